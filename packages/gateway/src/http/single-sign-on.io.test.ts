@@ -110,10 +110,10 @@ class Browser {
   }
 
   /** The answer of a method about sessions, or the status of a refusal. */
-  async call(method: string): Promise<unknown> {
+  async call(method: string, service = "SessionService"): Promise<unknown> {
     const cookie = `holdfast-sid=${this.#cookies.get("holdfast-sid")}`;
     const headers = { cookie, "Content-Type": "application/json", "Sec-Fetch-Site": "same-origin" };
-    const url = `${edge.origin}/holdfast.drive.v1.SessionService/${method}`;
+    const url = `${edge.origin}/holdfast.drive.v1.${service}/${method}`;
     const response = await fetch(url, { method: "POST", headers, body: "{}" });
     return response.ok ? response.json() : response.status;
   }
@@ -195,6 +195,14 @@ describe("signing in with a provider", () => {
     const headers = { Authorization: `Bearer ${token}`, "Content-Type": "application/json" };
     const url = `${edge.origin}/holdfast.drive.v1.SessionService/SignOut`;
     expect(await (await fetch(url, { method: "POST", headers, body: "{}" })).json()).toEqual({});
+  });
+
+  test("ends in all other browsers when the owner disconnects the provider", async () => {
+    const [owner, other] = [new Browser(), new Browser()];
+    for (const browser of [owner, other]) await browser.signIn("bob");
+    expect(await owner.call("DisconnectProvider", "SecurityService")).toEqual({});
+    await expect.poll(() => other.whoAmI()).toBe(401);
+    expect(await owner.whoAmI()).toMatchObject({ email: "bob@example.org" });
   });
 
   test("ends when the provider says so, and nobody else can", async () => {

@@ -137,7 +137,7 @@ function createProviderMethods(
     },
 
     async disconnectProvider(_request, context) {
-      await singleSignOn?.disconnect(callerOf(context).userId, scopeOf(context));
+      await singleSignOn?.disconnect(callerOf(context), scopeOf(context));
       return {};
     },
   };

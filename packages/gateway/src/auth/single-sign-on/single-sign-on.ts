@@ -64,8 +64,8 @@ export interface SingleSignOn {
   finish(end: JourneyEnd, scope: RequestScope): Promise<SignOnResult>;
   /** Whether an account can be used with the provider. */
   isConnected(userId: bigint, scope: RequestScope): Promise<boolean>;
-  /** Ends the connections of an account with the provider. */
-  disconnect(userId: bigint, scope: RequestScope): Promise<void>;
+  /** Ends the connections of an account with the provider, and the other sessions that were started with it. */
+  disconnect(caller: Pick<Caller, "userId" | "tokenSha256">, scope: RequestScope): Promise<void>;
   /** Where the browser signs out from the provider too; empty if the session was not started with it. */
   signOutAddress(caller: Pick<Caller, "tokenSha256">, scope: RequestScope): Promise<string>;
   /** Ends the sessions that the provider has ended. Errors: denied (not the provider's message). */
@@ -133,9 +133,9 @@ export function createSingleSignOn(
 
     isConnected: async (userId, scope) => (await identitiesAt(userId, scope)).length > 0,
 
-    async disconnect(userId, scope) {
+    async disconnect({ userId, tokenSha256 }, scope) {
       for (const identity of await identitiesAt(userId, scope)) {
-        const value = create(DisconnectIdentitySchema, { userId, identity });
+        const value = create(DisconnectIdentitySchema, { userId, identity, keepTokenSha256: tokenSha256 });
         await execute(parts, { case: "disconnectIdentity", value }, scope);
       }
     },

@@ -1,4 +1,4 @@
-import { ok, refused, utf8Length } from "@holdfast/base";
+import { equalBytes, ok, refused, utf8Length } from "@holdfast/base";
 import { idPart, textPart } from "../codec/key-codec.ts";
 import { listOf, nested, record, text, uint } from "../codec/value-codec.ts";
 import type { CommandOf } from "../commands.ts";
@@ -73,12 +73,22 @@ export function decideConnectIdentity(tables: TableReader, command: CommandOf<"c
   return ok({ events: [{ kind: "identityConnected", userId, issuer, subject }], outcome: { userId } });
 }
 
-/** The opposite. */
+/** Disconnects an identity, and signs out whoever came in by its provider. */
 export function decideDisconnectIdentity(tables: TableReader, command: CommandOf<"disconnectIdentity">): DecideResult {
   const { userId, identity } = command;
   if (identity === undefined || userOfIdentity(tables, identity) !== userId) return ok({ events: [], outcome: {} });
   const { issuer, subject } = identity;
-  return ok({ events: [{ kind: "identityDisconnected", userId, issuer, subject }], outcome: { userId } });
+  const { keepTokenSha256 = new Uint8Array() } = command;
+  const ended = endSessionsOfIssuer(tables, userId, issuer).filter(
+    ({ tokenSha256 }) => !equalBytes(tokenSha256, keepTokenSha256),
+  );
+  return ok({ events: [{ kind: "identityDisconnected", userId, issuer, subject }, ...ended], outcome: { userId } });
+}
+
+function endSessionsOfIssuer(tables: TableReader, userId: number, issuer: string): readonly EventOf<"sessionEnded">[] {
+  return sessionsOf(tables, userId)
+    .filter(({ session }) => session.issuer === issuer)
+    .map(({ tokenSha256 }) => ({ kind: "sessionEnded", tokenSha256 }));
 }
 
 /** The end of all connections of an account. */
