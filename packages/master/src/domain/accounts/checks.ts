@@ -51,3 +51,8 @@ export function cutText(text: string, bytesMax: number): string {
   }
   return cut;
 }
+
+/** Whether a text from outside can be a part of a table's key. */
+export function isKeyText(text: string): boolean {
+  return text !== "" && text.isWellFormed() && !text.includes("\0");
+}

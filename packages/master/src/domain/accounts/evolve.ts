@@ -10,6 +10,7 @@ import type { Tables } from "../tables.ts";
 import { newestFirstKey, oldestFirstKey } from "../time-key.ts";
 import { evolveAttemptsCounted } from "./attempts.ts";
 import { linkEvolvers } from "./links.ts";
+import { indexProviderSession, unindexProviderSession } from "./provider-sessions.ts";
 import { removeUserEvolvers } from "./remove-user.ts";
 import {
   sessionExpirySet,
@@ -82,6 +83,7 @@ export function evolveSessionStarted(tables: Tables, event: EventOf<"sessionStar
     providerSessionId: providerSession?.sessionId ?? "",
   };
   tables.set(sessionTable, [tokenSha256], session);
+  indexProviderSession(tables, session, tokenSha256);
   orderedInsert(tables, sessionsSet(userId), newestFirstKey(session.startedAtMs, tokenSha256));
   if (event.signedInAtMs > 0) changeUser(tables, userId, { lastSignInAtMs: event.signedInAtMs });
   orderedInsert(tables, sessionExpirySet, oldestFirstKey(expiresAtMs, tokenSha256));
@@ -102,6 +104,7 @@ export function evolveSessionEnded(tables: Tables, event: EventOf<"sessionEnded"
   const session = tables.get(sessionTable, [event.tokenSha256]);
   if (session === undefined) return;
   tables.delete(sessionTable, [event.tokenSha256]);
+  unindexProviderSession(tables, session, event.tokenSha256);
   orderedRemove(tables, sessionsSet(session.userId), newestFirstKey(session.startedAtMs, event.tokenSha256));
   orderedRemove(tables, sessionExpirySet, oldestFirstKey(session.expiresAtMs, event.tokenSha256));
 }

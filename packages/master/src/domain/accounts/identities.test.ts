@@ -57,10 +57,10 @@ describe("an identity at a provider", () => {
     start();
     for (const sessionId of ["a", "b", "c"]) start({ issuer, sessionId });
     start({ issuer: "https://other.example", sessionId: "a" });
-    const end = (providerSession: string): number => {
-      world.must({ kind: "endProviderSessions", identity, providerSession });
+    const end = (providerSession: string, subject = identity.subject): number => {
+      world.must({ kind: "endProviderSessions", identity: { issuer, subject }, providerSession });
       return orderedCount(world.tables, sessionsSet(userId));
     };
-    expect([end("a"), end("a"), end("")]).toEqual([4, 4, 2]);
+    expect([end("a"), end("a"), end("", ""), end("b", ""), end("")]).toEqual([4, 4, 4, 3, 2]);
   });
 });

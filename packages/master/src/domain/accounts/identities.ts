@@ -7,7 +7,9 @@ import type { EventOf } from "../events.ts";
 import type { Evolvers } from "../evolve-context.ts";
 import { invalid, notFound } from "../namespace/lookup.ts";
 import { defineTable, type TableReader, type Tables } from "../tables.ts";
+import { isKeyText } from "./checks.ts";
 import { sessionsOf } from "./decide-sessions.ts";
+import { sessionsStartedBy } from "./provider-sessions.ts";
 import { usersTable } from "./state.ts";
 
 /** A person at an OpenID Connect provider. */
@@ -52,7 +54,7 @@ export function identitiesOf(tables: TableReader, userId: number): readonly Iden
 }
 
 function isUsable({ issuer, subject }: Identity): boolean {
-  return [issuer, subject].every((part) => part !== "" && part.isWellFormed() && !part.includes("\0"));
+  return isKeyText(issuer) && isKeyText(subject);
 }
 
 /** Connects an account with an identity. */
@@ -96,19 +98,19 @@ export function disconnectIdentities(tables: TableReader, userId: number): reado
   return identitiesOf(tables, userId).map((identity) => ({ kind: "identityDisconnected", userId, ...identity }));
 }
 
-/** Ends an account's sessions that were started with a provider. */
+/** Ends what one session at a provider has started, or all that the provider has started for a person. */
 export function decideEndProviderSessions(
   tables: TableReader,
   { identity, providerSession }: CommandOf<"endProviderSessions">,
 ): DecideResult {
-  const userId = identity === undefined ? undefined : userOfIdentity(tables, identity);
-  if (userId === undefined) return ok({ events: [], outcome: {} });
-  const ended = sessionsOf(tables, userId).filter(
-    ({ session }) =>
-      session.issuer === identity?.issuer && (providerSession === "" || session.providerSessionId === providerSession),
-  );
-  const events = ended.map(({ tokenSha256 }) => ({ kind: "sessionEnded", tokenSha256 }) as const);
-  return ok({ events, outcome: { userId } });
+  if (identity === undefined) return ok({ events: [], outcome: {} });
+  const { issuer } = identity;
+  if (providerSession !== "") {
+    const hashes = sessionsStartedBy(tables, { issuer, providerSessionId: providerSession });
+    return ok({ events: hashes.map((tokenSha256) => ({ kind: "sessionEnded", tokenSha256 })), outcome: {} });
+  }
+  const userId = userOfIdentity(tables, identity);
+  return ok({ events: userId === undefined ? [] : endSessionsOfIssuer(tables, userId, issuer), outcome: {} });
 }
 
 function evolveIdentityConnected(tables: Tables, { userId, issuer, subject }: EventOf<"identityConnected">): void {

@@ -1482,6 +1482,8 @@ export const IdentitySchema: GenMessage<Identity> = /*@__PURE__*/
  */
 export type EndProviderSessions = Message<"holdfast.master.v1.EndProviderSessions"> & {
   /**
+   * The subject can be empty if the session is named.
+   *
    * @generated from field: holdfast.master.v1.Identity identity = 1;
    */
   identity?: Identity | undefined;
