@@ -88,7 +88,7 @@ describe.skipIf(mustSkipBrowser("security"))("the security page", () => {
         headers: { Authorization: `Basic ${btoa(`frame:${password}`)}` },
       });
     expect((await put()).status).toBe(403);
-    await expect.poll(() => cluster.commands).toContain("recordAppPasswordUse");
+    await expect.poll(() => cluster.commands).toContain("recordUse");
     await page.reload();
     await item("Photo frame")
       .getByText(/^Used just now/)

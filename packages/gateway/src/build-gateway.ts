@@ -13,7 +13,7 @@ import { createReplacementStart, type StartReplacement } from "./admin/start-rep
 import { StatusFeed } from "./admin/status-feed.ts";
 import { createAuthenticators, type Authenticators } from "./auth/authenticators.ts";
 import { createAppPasswords, type AppPasswords } from "./auth/app-passwords.ts";
-import { AppPasswordUses } from "./auth/app-password-uses.ts";
+import { CredentialUses } from "./auth/credential-uses.ts";
 import { createAccountLinks, type AccountLinks } from "./auth/account-links.ts";
 import {
   followSetUp,
@@ -162,7 +162,7 @@ function createSignIn(
   const outbox = createOutbox({ ...parts, sealer, file });
   const messages = createMessages({ ...parts, transports: parts.messageTransports ?? {}, outbox });
   const attempts = createAttempts({ masters, timers, random });
-  const uses = new AppPasswordUses({ masters, clock, random, logger });
+  const uses = new CredentialUses({ masters, clock, random, logger });
   const sessionsParts = { masters, hasher, attempts, sealer, messages, cache, uses, clock, random };
   const { signInProvider } = parts;
   return {

@@ -26,6 +26,7 @@ const admin: Caller = {
   idleMs: 0,
   access: { isApp: false, isReadOnly: false, folderId: 0n },
   confirmedAtMs: 0,
+  lastUse: { atMs: 0, address: "" },
 };
 const newNode = { name: "", joinSecret: "" };
 const scope = { requestId: "0".repeat(32), signal: new AbortController().signal };

@@ -86,7 +86,7 @@ test("repeated use asks the masters nothing, and is recorded once an hour with t
   for (let count = 0; count < 1000; count++) await ask("192.0.2.2");
   await world.runFor(100);
   expect(questions).toBe(0);
-  expect(commands.filter((name) => name === "recordAppPasswordUse")).toHaveLength(1);
+  expect(commands.filter((name) => name === "recordUse")).toHaveLength(1);
   const [own] = await settle(gateway.appPasswords.list(caller, scope()));
   expect(own?.appPassword.lastAddress).toBe("192.0.2.1");
   await world.runFor(hourMs);

@@ -70,6 +70,7 @@ async function askForSession(
     idleMs: sessionIdleMs({ isAdmin: user.isAdmin, channel: session.channel, absoluteMs }),
     expiresAtMs: Number(session.expiresAtMs),
     confirmedAtMs: clock.wallMs() - Number(session.confirmedAgeMs),
+    lastUse: { atMs: Number(session.lastUsedAtMs), address: session.lastAddress },
   });
 }
 

@@ -4,7 +4,7 @@ import { must } from "@holdfast/base";
 import { silentLogger } from "@holdfast/observability";
 import type { Message } from "../messages/messages.ts";
 import { ada, startSimulatedGateway, type SimulatedGateway } from "../testing/simulated-gateway.ts";
-import { AppPasswordUses } from "./app-password-uses.ts";
+import { CredentialUses } from "./credential-uses.ts";
 import { createAttempts } from "./attempts.ts";
 import { createMemoryPasswordHasher } from "./memory-password-hasher.ts";
 import { createSealer } from "./sealer.ts";
@@ -174,7 +174,7 @@ function sessionsElsewhere(): Sessions {
     sealer: createSealer(masters, random),
     messages: { send: () => undefined, sendNow: async () => "sent", isSet: () => true, stop: () => undefined },
     cache: new SessionCache(clock, edge.gateway.config.sessionCache),
-    uses: new AppPasswordUses({ masters, clock, random, logger: silentLogger }),
+    uses: new CredentialUses({ masters, clock, random, logger: silentLogger }),
     clock,
     random,
   });

@@ -151,7 +151,8 @@ export async function continueSignIn(
   const channel = foundChannel === "cli" ? "cli" : "browser";
   const idleMs = sessionIdleMs({ isAdmin: user.isAdmin, channel, absoluteMs });
   const confirmedAtMs = parts.clock.wallMs();
-  const caller = callerOf(user, { hash, expiresAtMs: confirmedAtMs + absoluteMs, idleMs, confirmedAtMs });
+  const lastUse = { atMs: confirmedAtMs, address: value.address };
+  const caller = callerOf(user, { hash, expiresAtMs: confirmedAtMs + absoluteMs, idleMs, confirmedAtMs, lastUse });
   return { caller, channel, token, deviceToken };
 }
 

@@ -1,7 +1,7 @@
 import type { Clock, Random } from "@holdfast/runtime";
 import type { AppPassword, User } from "@holdfast/proto/master/v1/master";
 import type { Access, Caller, Masters } from "../drive/ports.ts";
-import type { AppPasswordUses } from "./app-password-uses.ts";
+import type { CredentialUses } from "./credential-uses.ts";
 import type { Messages } from "../messages/messages.ts";
 import type { Attempts } from "./attempts.ts";
 import type { PasswordHasher } from "./password-hasher.ts";
@@ -15,7 +15,7 @@ export interface SessionsParts {
   readonly sealer: Sealer;
   readonly messages: Messages;
   readonly cache: SessionCache;
-  readonly uses: AppPasswordUses;
+  readonly uses: CredentialUses;
   readonly clock: Clock;
   readonly random: Random;
 }
@@ -30,6 +30,7 @@ export function callerOf(
     readonly expiresAtMs: number;
     readonly idleMs: number;
     readonly confirmedAtMs: number;
+    readonly lastUse: Caller["lastUse"];
   },
 ): Caller {
   const { userId, email, isAdmin, rootEntryId } = user;
@@ -40,6 +41,7 @@ export function callerOf(
     rootEntryId,
     access: fullAccess,
     confirmedAtMs: session.confirmedAtMs,
+    lastUse: session.lastUse,
     tokenSha256: session.hash,
     expiresAtMs: session.expiresAtMs,
     idleMs: session.idleMs,
@@ -56,6 +58,7 @@ export function callerOfApp(user: User, appPassword: AppPassword): Caller {
     rootEntryId: folderId === 0n ? user.rootEntryId : folderId,
     access: { isApp: true, isReadOnly, folderId },
     confirmedAtMs: 0,
+    lastUse: { atMs: Number(appPassword.lastUsedAtMs), address: appPassword.lastAddress },
     tokenSha256,
     expiresAtMs: expiresAtMs === 0n ? Infinity : Number(expiresAtMs),
     idleMs: 0,

@@ -131,6 +131,7 @@ export async function startSession(
   );
   const confirmedAtMs = parts.clock.wallMs();
   const expiresAtMs = confirmedAtMs + lifetime.absoluteMs;
-  const caller = callerOf(user, { hash, expiresAtMs, idleMs: lifetime.idleMs, confirmedAtMs });
+  const lastUse = { atMs: confirmedAtMs, address: value.address };
+  const caller = callerOf(user, { hash, expiresAtMs, idleMs: lifetime.idleMs, confirmedAtMs, lastUse });
   return { caller, channel, token, deviceToken };
 }

@@ -29,6 +29,8 @@ export interface Caller {
   readonly access: Access;
   /** When the user last gave the password in this session, by this machine's clock; 0 for an app password. */
   readonly confirmedAtMs: number;
+  /** The last use that the masters have recorded. The address is empty if it is unknown. */
+  readonly lastUse: { readonly atMs: number; readonly address: string };
   /** Identifies the session or the app password, but cannot be used to sign in. */
   readonly tokenSha256: Uint8Array;
   /** Expiry by the leader's clock. */

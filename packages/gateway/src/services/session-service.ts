@@ -12,11 +12,13 @@ import {
   SignOutResponseSchema,
   WhoAmIResponseSchema,
   type Account,
+  type SessionInfo,
   type SessionService,
 } from "@holdfast/proto/drive/v1/drive";
 import type { Gateway } from "../build-gateway.ts";
 import { createAccountLinkMethods } from "./account-link-methods.ts";
 import type { Caller } from "../drive/ports.ts";
+import type { OwnSession } from "../auth/sessions.ts";
 import type { StartedSession } from "../auth/sign-in.ts";
 import { callerOf, factsOf, scopeOf } from "./request-facts.ts";
 
@@ -72,10 +74,7 @@ export function createSessionService(gateway: Gateway): ServiceImpl<typeof Sessi
     async listSessions(_request, context) {
       const caller = callerOf(context);
       const own = await sessions.list(caller, scopeOf(context));
-      const infos = own.map(({ sessionId, session, isCurrent }) => {
-        const { channel, startedAtMs, expiresAtMs, client, address } = session;
-        return create(SessionInfoSchema, { sessionId, channel, startedAtMs, expiresAtMs, client, address, isCurrent });
-      });
+      const infos = own.map(sessionInfoOf);
       return create(ListSessionsResponseSchema, { sessions: infos });
     },
 
@@ -128,6 +127,20 @@ function signedIn(
 function giveCookie(context: HandlerContext, started: StartedSession): void {
   context.responseHeader.delete("Set-Cookie");
   for (const cookie of factsOf(context).cookiesFor(started)) context.responseHeader.append("Set-Cookie", cookie);
+}
+
+function sessionInfoOf({ sessionId, session, isCurrent }: OwnSession): SessionInfo {
+  return create(SessionInfoSchema, {
+    sessionId,
+    isCurrent,
+    channel: session.channel,
+    client: session.client,
+    startedAtMs: session.startedAtMs,
+    expiresAtMs: session.expiresAtMs,
+    address: session.address,
+    lastUsedAtMs: session.lastUsedAtMs,
+    lastAddress: session.lastAddress,
+  });
 }
 
 function accountOf(caller: Caller): Account {

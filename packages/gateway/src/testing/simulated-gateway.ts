@@ -147,7 +147,7 @@ export function createSimulatedGateway(
       while (!(await settle(gateway.readiness.check())).isReady) await world.runFor(20);
     },
     signIn: async (account = ada) => {
-      const attempt = { ...account, channel: "cli", keepSignedIn: false, ip: "10.0.0.1", client: "test" } as const;
+      const attempt = { ...account, channel: "cli", keepSignedIn: false, ip: "127.0.0.1", client: "test" } as const;
       const answer = await settle(gateway.sessions.signIn(attempt, scope()));
       assert("token" in answer, "an account without channels needs no code");
       return answer;

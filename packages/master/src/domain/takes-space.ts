@@ -37,7 +37,7 @@ const takingNone: ReadonlySet<DomainCommand["kind"]> = new Set([
   "confirmSession",
   "createAppPassword",
   "endAppPassword",
-  "recordAppPasswordUse",
+  "recordUse",
   "beginSignIn",
   "issueCode",
   "continueSignIn",

@@ -31,6 +31,7 @@ export function userToWire(userId: number, user: UserRecord, options: { readonly
 
 /** Converts a session to its message. `nowMs`: leader time. */
 export function sessionToWire(tokenSha256: Uint8Array, session: SessionRecord, nowMs: number): Session {
+  const isUsed = session.lastUsedAtMs > 0;
   return create(SessionSchema, {
     tokenSha256,
     userId: BigInt(session.userId),
@@ -40,6 +41,8 @@ export function sessionToWire(tokenSha256: Uint8Array, session: SessionRecord, n
     client: session.client,
     address: session.address,
     issuer: session.issuer,
+    lastUsedAtMs: BigInt(isUsed ? session.lastUsedAtMs : session.startedAtMs),
+    lastAddress: isUsed ? session.lastAddress : session.address,
     confirmedAgeMs: BigInt(Math.max(0, nowMs - (session.confirmedAtMs || session.startedAtMs))),
   });
 }

@@ -1,4 +1,5 @@
 import { ok, refused } from "@holdfast/base";
+import { appPasswordTable } from "../app-passwords/state.ts";
 import type { CommandOf } from "../commands.ts";
 import type { DecideContext, DecideResult, Deciders, Decision } from "../decision.ts";
 import type { DomainEvent, EventOf } from "../events.ts";
@@ -18,6 +19,8 @@ const sessionLifetimeMsMax = 400 * 24 * 3_600_000;
 /** Bytes that are kept of a user agent. */
 export const clientBytesMax = 200;
 const addressBytesMax = 64;
+/** Limits what a client that keeps changing its address or its gateway adds to the log. */
+const useIntervalMsMin = 60_000;
 
 /** Somebody signed in; the gateway has checked the password. */
 export function decideStartSession(
@@ -94,6 +97,18 @@ export function decideConfirmSession(
   return ok({ events: [{ kind: "sessionConfirmed", tokenSha256 }, ...forgotten], outcome: { userId } });
 }
 
+/** Records when and from where a session or an app password was used. */
+function decideRecordUse(tables: TableReader, command: CommandOf<"recordUse">, { atMs }: DecideContext): DecideResult {
+  const { tokenSha256 } = command;
+  const fault = tokenFault(tokenSha256);
+  if (fault !== undefined) return invalid(`The use can't be recorded: ${fault}`);
+  const session = tables.get(sessionTable, [tokenSha256]);
+  const used = session ?? tables.get(appPasswordTable, [tokenSha256]);
+  if (used === undefined || atMs - used.lastUsedAtMs < useIntervalMsMin) return ok({ events: [], outcome: {} });
+  const kind = session === undefined ? "appPasswordUsed" : "sessionUsed";
+  return ok({ events: [{ kind, tokenSha256, address: cutText(command.address, addressBytesMax) }], outcome: {} });
+}
+
 /** Signed out or revoked. */
 export function decideEndSession(tables: TableReader, command: CommandOf<"endSession">): DecideResult {
   const { tokenSha256, userId } = command;
@@ -157,5 +172,6 @@ function endedOf(key: Uint8Array): EventOf<"sessionEnded"> {
 export const sessionDeciders = {
   startSession: decideStartSession,
   confirmSession: decideConfirmSession,
+  recordUse: decideRecordUse,
   endSession: decideEndSession,
 } satisfies Partial<Deciders>;

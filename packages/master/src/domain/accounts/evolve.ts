@@ -81,6 +81,8 @@ export function evolveSessionStarted(tables: Tables, event: EventOf<"sessionStar
     confirmedAtMs: context.atMs,
     issuer: providerSession?.issuer ?? "",
     providerSessionId: providerSession?.sessionId ?? "",
+    lastUsedAtMs: 0,
+    lastAddress: "",
   };
   tables.set(sessionTable, [tokenSha256], session);
   indexProviderSession(tables, session, tokenSha256);
@@ -97,6 +99,16 @@ export function evolveSessionConfirmed(
 ): void {
   const session = tables.get(sessionTable, [tokenSha256]);
   if (session !== undefined) tables.set(sessionTable, [tokenSha256], { ...session, confirmedAtMs: context.atMs });
+}
+
+function evolveSessionUsed(
+  tables: Tables,
+  { tokenSha256, address }: EventOf<"sessionUsed">,
+  context: EvolveContext,
+): void {
+  const session = tables.get(sessionTable, [tokenSha256]);
+  if (session === undefined) return;
+  tables.set(sessionTable, [tokenSha256], { ...session, lastUsedAtMs: dateOf(context), lastAddress: address });
 }
 
 /** The end of a session; of one that is not there, nothing. */
@@ -119,6 +131,7 @@ export const accountEvolvers = {
   setupTokenIssued: evolveSetupTokenIssued,
   sessionStarted: evolveSessionStarted,
   sessionConfirmed: evolveSessionConfirmed,
+  sessionUsed: evolveSessionUsed,
   sessionEnded: evolveSessionEnded,
   attemptsCounted: evolveAttemptsCounted,
   ...linkEvolvers,

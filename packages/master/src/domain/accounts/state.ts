@@ -67,6 +67,9 @@ export interface SessionRecord {
   /** The OpenID Connect provider with which it was started, and the id of its session there; empty = none. */
   readonly issuer: string;
   readonly providerSessionId: string;
+  /** The last use that was recorded; 0 and empty = none after the sign-in. */
+  readonly lastUsedAtMs: number;
+  readonly lastAddress: string;
 }
 
 /** Sessions; key: SHA-256 of the token. */
@@ -84,6 +87,8 @@ export const sessionTable = defineTable({
     confirmedAtMs: later(uint),
     issuer: later(text),
     providerSessionId: later(text),
+    lastUsedAtMs: later(uint),
+    lastAddress: later(text),
   }),
 });
 

@@ -51,19 +51,19 @@ describe("an app password", () => {
     world.must(createAppPassword());
   });
 
-  it("has its use recorded at most once an hour", () => {
+  it("has its use recorded at most once a minute", () => {
     const tokenSha256 = world.token();
     world.must(createAppPassword({ tokenSha256 }));
     const use = (address: string): number => {
-      const result = world.decide({ kind: "recordAppPasswordUse", tokenSha256, address });
+      const result = world.decide({ kind: "recordUse", tokenSha256, address });
       return result.ok ? world.apply(result.value) : -1;
     };
     world.atMs += hourMs;
     expect([use("192.0.2.1"), use("192.0.2.2")]).toEqual([1, 0]);
-    world.atMs += hourMs;
+    world.atMs += 60_000;
     expect(use("192.0.2.3")).toBe(1);
     expect(world.tables.get(appPasswordTable, [tokenSha256])).toMatchObject({ lastAddress: "192.0.2.3" });
-    expect(world.run({ kind: "recordAppPasswordUse", tokenSha256: world.token(), address: "" })).toEqual({});
+    expect(world.run({ kind: "recordUse", tokenSha256: world.token(), address: "" })).toEqual({});
   });
 
   it.each([

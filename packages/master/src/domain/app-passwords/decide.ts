@@ -1,5 +1,5 @@
 import { ok, refused, utf8Length } from "@holdfast/base";
-import { cutText, tokenFault } from "../accounts/checks.ts";
+import { tokenFault } from "../accounts/checks.ts";
 import { usersTable } from "../accounts/state.ts";
 import type { CommandOf } from "../commands.ts";
 import type { DecideContext, DecideResult, Deciders } from "../decision.ts";
@@ -13,10 +13,7 @@ import { appPasswordsSet, appPasswordTable } from "./state.ts";
 /** App passwords that one account may have, with expired ones. */
 export const appPasswordsOfUserMax = 100;
 const nameBytesMax = 100;
-const addressBytesMax = 64;
 const lifetimeMsMax = 10 * 366 * 24 * 3_600_000;
-/** Uses are recorded at most this often, because some programs send many requests a second. */
-const useIntervalMs = 3_600_000;
 
 /** A new password for a program. */
 export function decideCreateAppPassword(
@@ -85,25 +82,8 @@ export function endAppPasswords(tables: TableReader, userId: number): readonly E
   });
 }
 
-/** A program used it. */
-export function decideRecordAppPasswordUse(
-  tables: TableReader,
-  command: CommandOf<"recordAppPasswordUse">,
-  context: DecideContext,
-): DecideResult {
-  const { tokenSha256 } = command;
-  const fault = tokenFault(tokenSha256);
-  if (fault !== undefined) return invalid(`The use can't be recorded: ${fault}`);
-  const present = tables.get(appPasswordTable, [tokenSha256]);
-  const isRecent = present !== undefined && context.atMs - present.lastUsedAtMs < useIntervalMs;
-  if (present === undefined || isRecent) return ok({ events: [], outcome: {} });
-  const address = cutText(command.address, addressBytesMax);
-  return ok({ events: [{ kind: "appPasswordUsed", tokenSha256, address }], outcome: {} });
-}
-
 /** Commands about app passwords. */
 export const appPasswordDeciders = {
   createAppPassword: decideCreateAppPassword,
   endAppPassword: decideEndAppPassword,
-  recordAppPasswordUse: decideRecordAppPasswordUse,
 } satisfies Partial<Deciders>;

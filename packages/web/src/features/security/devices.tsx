@@ -56,12 +56,11 @@ export function Devices({ changes, onChange }: SecurityChanges): ReactNode {
 function Device({ session, onEnd }: { readonly session: SessionInfo; readonly onEnd: () => void }): ReactNode {
   const isTerminal = session.channel === "cli";
   const title = capitalised(isTerminal ? "the command line" : clientWords(session.client));
-  const since = `signed in ${formatWhen(Number(session.startedAtMs), nowMs())}`;
   return (
     <SecurityItem
       icon={isTerminal ? SquareTerminal : isHandheld(session.client) ? Smartphone : Laptop}
       title={title}
-      detail={session.address === "" ? capitalised(since) : `${session.address} · ${since}`}
+      detail={describeUse(session)}
       isHighlighted={session.isCurrent}
       action={
         session.isCurrent ? (
@@ -74,4 +73,12 @@ function Device({ session, onEnd }: { readonly session: SessionInfo; readonly on
       }
     />
   );
+}
+
+/** For example "192.0.2.14 · used 14:02 · signed in 3 Dec from 198.51.100.7". */
+function describeUse({ address, startedAtMs, lastAddress, lastUsedAtMs }: SessionInfo): string {
+  const used = lastUsedAtMs === startedAtMs ? "" : `used ${formatWhen(Number(lastUsedAtMs), nowMs())}`;
+  const from = address === "" || address === lastAddress ? "" : ` from ${address}`;
+  const parts = [used, `signed in ${formatWhen(Number(startedAtMs), nowMs())}${from}`].filter((part) => part !== "");
+  return lastAddress === "" ? capitalised(parts.join(" · ")) : [lastAddress, ...parts].join(" · ");
 }
