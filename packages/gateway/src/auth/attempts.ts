@@ -14,7 +14,7 @@ const waitingMax = 200;
 
 /** Under what an attempt is counted. `value` is only sent as a hash. */
 export interface Attempt {
-  readonly kind: "account" | "device" | "address" | "message";
+  readonly kind: "account" | "device" | "address" | "message" | "authenticator";
   readonly value: string;
 }
 
@@ -55,6 +55,14 @@ export async function codeAttemptOf(
 ): Promise<Attempt> {
   const [own] = await attemptsOf(parts, { ...client, ip: undefined }, scope);
   return { kind: "message", value: own?.value ?? client.email };
+}
+
+/**
+ * Adds the count for codes of an authenticator app to the result of `attemptsOf`. It depends on the password, so an owner who
+ * changes a stolen one does not inherit the thief's waits.
+ */
+export function withAuthenticatorAttempt(attempts: readonly Attempt[], passwordHash: string): readonly Attempt[] {
+  return [...attempts, { kind: "authenticator", value: `${attempts[0]?.value} ${passwordHash}` }];
 }
 
 /** A link that is sent. Everybody may ask for one, so it is not counted with the codes that the owner needs. */
@@ -101,7 +109,7 @@ export function createAttempts({
       for (;;) {
         const waitMs = await count(attempts, signal);
         if (waitMs === 0) return;
-        if (waitMs > leftMs || waitingCount >= waitingMax) throw tooMany(waitMs);
+        if (waitMs > leftMs || waitingCount >= waitingMax) throw tooMany(waitMs, attempts);
         leftMs -= waitMs;
         waitingCount += 1;
         try {
@@ -114,10 +122,11 @@ export function createAttempts({
   };
 }
 
-function tooMany(waitMs: number): HoldfastError {
+function tooMany(waitMs: number, attempts: readonly Attempt[]): HoldfastError {
   const seconds = Math.ceil(waitMs / 1000);
-  return new HoldfastError(
-    "tooBusy",
-    `Too many attempts. Wait ${seconds} s, then try again. The account is not locked.`,
-  );
+  const time = seconds <= 120 ? `${seconds} s` : `${Math.ceil(seconds / 60)} minutes`;
+  const advice = attempts.some(({ kind }) => kind === "authenticator")
+    ? "A recovery code works at once. If these attempts were not yours, somebody has your password: change it."
+    : "The account is not locked.";
+  return new HoldfastError("tooBusy", `Too many attempts. Wait ${time}, then try again. ${advice}`);
 }

@@ -35,7 +35,7 @@ export async function readProof(parts: SessionsParts, typed: TypedProof, scope: 
   const digits = typedCode(code);
   if (digits === undefined) throw noCode("A code has six digits.");
   if (way !== "authenticator") return { codeMac: await codeMacOf(parts, { ticketSha256, code: digits }, scope) };
-  // A sign-in can be begun again and again, so guesses are slowed down as those of the password are.
+  // A sign-in can be begun again and again, so its five tries alone limit nothing.
   await parts.attempts.admit(attempts, scope.signal);
   const seed = await findSeed(parts, user, scope);
   const step = seed === undefined ? 0 : stepOfCode(seed, digits, parts.clock.wallMs());

@@ -26,8 +26,8 @@ beforeEach(async () => {
   await edge.settle(edge.gateway.admin.createUser(caller, account, edge.scope()));
 });
 
-async function passwordGiven(deviceToken?: string): Promise<SecondStep> {
-  const attempt = { ...bob, ...origin, channel: "browser", keepSignedIn: false, deviceToken } as const;
+async function passwordGiven(deviceToken?: string, account = bob): Promise<SecondStep> {
+  const attempt = { ...account, ...origin, channel: "browser", keepSignedIn: false, deviceToken } as const;
   const answer = await edge.settle(edge.gateway.sessions.signIn(attempt, edge.scope()));
   if (!("ticket" in answer)) throw new Error("nobody is signed in by the password alone");
   return answer;
@@ -139,6 +139,26 @@ describe("an account with an authenticator app", () => {
     expect(await edge.settle(authenticators.find(caller, edge.scope()))).toBe(10);
     return { secret, recoveryCodes };
   }
+
+  test("makes a guesser of codes wait for minutes, but not the owner with a new password", async () => {
+    const { secret } = await setUp();
+    const way = "authenticator";
+    const answers: string[] = [];
+    for (let count = 0; count < 18; count++) {
+      await edge.world.runFor(61_000);
+      const { ticket } = await passwordGiven();
+      await edge.world.runFor(61_000);
+      answers.push(await enter(ticket, wrong(shown(secret)), { way }));
+    }
+    expect(answers.slice(-3)).toEqual(["unauthenticated", "tooBusy", "tooBusy"]);
+    const { caller } = await edge.signIn(ada);
+    const renewed = { ...bob, password: "another password" };
+    const account = { ...renewed, isAdmin: false, phone: "", channels: [], isForced: true };
+    await edge.settle(edge.gateway.admin.createUser(caller, account, edge.scope()));
+    const { ticket } = await passwordGiven(undefined, renewed);
+    await edge.world.runFor(61_000);
+    expect(await enter(ticket, shown(secret), { way })).toHaveLength(43);
+  });
 
   test("needs the app's code, each once, and takes a recovery code or a sent one instead", async () => {
     const { secret, recoveryCodes } = await setUp();

@@ -9,7 +9,7 @@ import {
   type User,
 } from "@holdfast/proto/master/v1/master";
 import type { RequestScope } from "../drive/ports.ts";
-import { attemptsOf, codeAttemptOf, keysOf } from "./attempts.ts";
+import { attemptsOf, codeAttemptOf, keysOf, withAuthenticatorAttempt } from "./attempts.ts";
 import { codeWaysOf, type CodeWay } from "./code-ways.ts";
 import { issueDeviceToken } from "./device-token.ts";
 import { codeMessage, newCode } from "./one-time-code.ts";
@@ -133,7 +133,7 @@ export async function continueSignIn(
   const { user: found, channel: foundChannel, lifetimeMs } = await findSignIn(parts, request.ticket, scope);
   const user = must(found, "a sign-in has an account");
   const client = { ...request, email: user.email };
-  const attempts = await attemptsOf(parts, client, scope);
+  const attempts = withAuthenticatorAttempt(await attemptsOf(parts, client, scope), user.passwordHash);
   const token = newToken(parts.random);
   const [ticketSha256, hash] = [tokenSha256(request.ticket), tokenSha256(token)];
   const value = create(ContinueSignInSchema, {

@@ -11,7 +11,7 @@ import type { SessionRecord, UserRecord } from "../domain/accounts/state.ts";
 import type { AppPasswordRecord } from "../domain/app-passwords/state.ts";
 import { messageOf } from "../plain/plain.ts";
 
-/** Converts an account to its message. The password hash is included only for a password check. */
+/** Converts an account to its message. The password hash is included only for signing in. */
 export function userToWire(userId: number, user: UserRecord, options: { readonly withHash: boolean }): User {
   return create(UserSchema, {
     userId: BigInt(userId),

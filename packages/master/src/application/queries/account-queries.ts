@@ -158,7 +158,7 @@ export function getSignIn(tables: TableReader, request: GetSignInRequest, read: 
   if (signIn === undefined || user === undefined || user.isDisabled || signIn.expiresAtMs <= read.nowMs)
     throw absent("The sign-in");
   return create(GetSignInResponseSchema, {
-    user: withAuthenticatorFlag(tables, userToWire(signIn.userId, user, { withHash: false })),
+    user: withAuthenticatorFlag(tables, userToWire(signIn.userId, user, { withHash: true })),
     channel: signIn.channel,
     lifetimeMs: BigInt(signIn.lifetimeMs),
   });

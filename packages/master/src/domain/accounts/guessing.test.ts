@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { createUser, DomainWorld } from "../../testing/domain-world.ts";
-import { triesMax } from "../sign-in/next-step.ts";
+import { signInLifetimeMs, triesMax } from "../sign-in/next-step.ts";
 import type { AttemptKey } from "./attempts.ts";
 
 const guessCount = 1_000_000;
@@ -10,6 +10,8 @@ const signInsOfOwner = 100;
 const noBytes = new Uint8Array(0);
 const wrong = new Uint8Array(32);
 const session = { channel: "browser", lifetimeMs: 1000, client: "" } as const;
+
+type Counted = "account" | "message" | "authenticator";
 
 /** The masters, while somebody guesses all day from 100,000 addresses, and the owner signs in from a known browser. */
 class GuessedWorld extends DomainWorld {
@@ -32,12 +34,12 @@ class GuessedWorld extends DomainWorld {
   }
 
   /** Whether the guesser was told to wait. */
-  isClosed(kind: "account" | "message"): boolean {
+  isClosed(kind: Counted): boolean {
     return this.atMs < (this.#closedUntilMs.get(kind) ?? 0);
   }
 
   /** Whether the masters let the guesser try now, at whichever gateway. */
-  isAdmitted(kind: "account" | "message"): boolean {
+  isAdmitted(kind: Counted): boolean {
     // Who was told to wait is refused until then. Some ask all the same.
     if (this.isClosed(kind) && this.#guess % 1000 !== 0) return false;
     const address = key("address", 2 + Math.floor(this.#guess / guessesPerAddress));
@@ -72,25 +74,27 @@ it("of a million guesses at a password in a day, fewer than 1,500 are checked", 
 
 it.each([
   ["codes that are sent", "email", 620],
-  ["codes of an authenticator app", "authenticator", 1205],
+  ["codes of an authenticator app", "authenticator", 22],
 ])("of a million guesses at %s, with the right password, few are checked", (_what, way, expected) => {
   const world = new GuessedWorld();
   const isSent = way === "email";
   let ticketSha256: Uint8Array = wrong;
   let triesLeft = 0;
+  let begunAtMs = 0;
   const begin = (): boolean => {
-    if ((isSent && world.isClosed("message")) || !world.isAdmitted("account")) return false;
+    if (world.isClosed(isSent ? "message" : "authenticator") || !world.isAdmitted("account")) return false;
     ticketSha256 = world.token();
     world.must({ kind: "beginSignIn", ticketSha256, userId: world.userId, ...session });
     if (isSent && !world.isAdmitted("message")) return false;
     if (isSent) world.must({ kind: "issueCode", ticketSha256, way, codeMac: new Uint8Array(32).fill(7) });
     triesLeft = triesMax;
+    begunAtMs = world.atMs;
     return true;
   };
   const checked = world.countChecked(() => {
-    if (triesLeft === 0 && !begin()) return false;
-    // Apps' codes are counted like passwords, because nothing limits how many sign-ins are begun.
-    if (!isSent && !world.isAdmitted("account")) return false;
+    const isOver = triesLeft === 0 || world.atMs >= begunAtMs + signInLifetimeMs - 1000;
+    if (isOver && !begin()) return false;
+    if (!isSent && !world.isAdmitted("authenticator")) return false;
     const proof = isSent ? { codeMac: wrong } : { codeMac: noBytes, authenticatorStep: 0 };
     const none = { recoverySha256: noBytes, successfulAttempts: [], address: "" };
     const guess = { kind: "continueSignIn", ticketSha256, tokenSha256: world.token(), ...none, ...proof } as const;

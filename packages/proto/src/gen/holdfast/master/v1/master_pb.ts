@@ -962,7 +962,7 @@ export const CountAttemptsSchema: GenMessage<CountAttempts> = /*@__PURE__*/
  */
 export type AttemptKey = Message<"holdfast.master.v1.AttemptKey"> & {
   /**
-   * "account", "device", "address" or "message". Each has its own limit.
+   * "account", "device", "address", "message" or "authenticator". Each has its own limit.
    *
    * @generated from field: string kind = 1;
    */
@@ -3471,7 +3471,7 @@ export type User = Message<"holdfast.master.v1.User"> & {
   email: string;
 
   /**
-   * PHC string. Only in GetUserResponse.
+   * PHC string. Only in GetUserResponse and GetSignInResponse.
    *
    * @generated from field: string password_hash = 3;
    */
@@ -4383,7 +4383,7 @@ export const GetSignInRequestSchema: GenMessage<GetSignInRequest> = /*@__PURE__*
  */
 export type GetSignInResponse = Message<"holdfast.master.v1.GetSignInResponse"> & {
   /**
-   * Its account, without the password hash.
+   * Its account.
    *
    * @generated from field: holdfast.master.v1.User user = 1;
    */
