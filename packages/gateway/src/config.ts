@@ -188,6 +188,12 @@ export const gatewaySettings = defineSettings({
     default: false,
     help: "A first sign-in with the provider makes the account.",
   },
+  recoverAccount: {
+    type: "text",
+    default: "",
+    isEmptyAllowed: true,
+    help: "E-mail address of an account. A link that gives it a new password and no second step is written to the run directory.",
+  },
   userStore: {
     type: "text",
     environment: "DFS_USER_STORE",

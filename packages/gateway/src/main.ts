@@ -1,15 +1,16 @@
 import { readFile } from "node:fs/promises";
 import { resolve } from "node:path";
+import { HoldfastError } from "@holdfast/base";
 import { createJsonLogger, createMetrics, measureEventLoopDelay } from "@holdfast/observability/node";
 import { createGrpcNetwork } from "@holdfast/rpc/node";
 import { createNodeClock, createNodeRandom, createNodeTimers, runMain, shownHost } from "@holdfast/runtime/node";
 import { openThumbnails } from "@holdfast/thumbnails/node";
 import type { Supervisor } from "./admin/local-nodes.ts";
-import type { SetupLink } from "./auth/first-accounts.ts";
+import type { FirstAccounts, SetupLink } from "./auth/first-accounts.ts";
 import { createArgon2PasswordHasher } from "./auth/argon2-password-hasher.ts";
 import { gatewaySettings, type GatewaySettings } from "./config.ts";
 import { defaultGatewayConfig, type GatewayConfig } from "./gateway-config.ts";
-import { createFileSetupLink } from "./http/file-setup-link.ts";
+import { createFileRecovery, createFileSetupLink } from "./http/file-setup-link.ts";
 import { readFirstAccounts } from "./http/first-accounts-from-disk.ts";
 import { defaultHttpConfig, type HttpConfig } from "./http/http-config.ts";
 import { createHttpHandler } from "./http/http-handler.ts";
@@ -34,7 +35,7 @@ async function gatewayConfigOf(
     masterAddresses: values.masters,
     clusterId: values.clusterId,
     authorityFingerprint: enrolment?.authorityFingerprint,
-    firstAccounts: await readFirstAccounts(values),
+    firstAccounts: { ...(await readFirstAccounts(values)), ...recoveryOf(values, http) },
     pageUrl: pageUrlOf(values, http),
     partSizeBytes: values.partSizeBytes,
     uploadsHeldBytesMax: values.uploadsHeldBytes,
@@ -70,6 +71,16 @@ function supervisorOf({ supervisor, supervisorSecretFile }: GatewaySettings): { 
 function setupLinkOf(values: GatewaySettings, http: HttpConfig): SetupLink {
   if (values.runDirectory === "") return { publish: async () => undefined, withdraw: async () => undefined };
   return createFileSetupLink(resolve(values.runDirectory), pageUrlOf(values, http));
+}
+
+function recoveryOf(values: GatewaySettings, http: HttpConfig): Pick<FirstAccounts, "recovery"> {
+  if (values.recoverAccount === "") return {};
+  if (values.runDirectory === "")
+    throw new HoldfastError(
+      "invalidArgument",
+      "--recover-account needs --run-directory for its link. Nothing was started.",
+    );
+  return { recovery: createFileRecovery(resolve(values.runDirectory), pageUrlOf(values, http), values.recoverAccount) };
 }
 
 /** Without a public address, links lead to this machine. */

@@ -38,6 +38,8 @@ export interface LocalCluster {
   readonly origin: string;
   /** One-time link for creating the first account; undefined if there is an account. */
   setupLink(): Promise<string | undefined>;
+  /** One-time link for `--recover-account`; undefined if that account is missing or disabled. */
+  recoveryLink(): Promise<string | undefined>;
   /** Stops the processes in reverse order and releases the data directory. */
   stop(): Promise<void>;
 }
@@ -80,13 +82,14 @@ export async function startCluster(settings: ClusterSettings, options: ClusterOp
     const openReason = await closeToOthers(data.path);
     if (openReason !== undefined) options.report(openReason);
     await endLeftovers(data, options.report);
-    await rm(path.join(data.runPath, "setup-url"), { force: true });
+    for (const link of ["setup-url", "recovery-url"]) await rm(path.join(data.runPath, link), { force: true });
     const refusal = await startProcesses(settings, data, { ...options, onStop: (step) => undo.push(step) });
     const origin = `http://${settings.host.includes(":") ? `[${settings.host}]` : settings.host}:${settings.port}`;
     await waitUntilReady(origin, { runPath: data.runPath, signal: options.signal, refusal });
     const setupLink = async (): Promise<string | undefined> => readText(path.join(data.runPath, "setup-url"));
+    const recoveryLink = async (): Promise<string | undefined> => readText(path.join(data.runPath, "recovery-url"));
     const shownOrigin = settings.publicUrl.replace(/\/+$/, "") || `http://${shownHost(settings.host)}:${settings.port}`;
-    return { origin: shownOrigin, setupLink, stop };
+    return { origin: shownOrigin, setupLink, recoveryLink, stop };
   } catch (error) {
     await stop();
     throw error;

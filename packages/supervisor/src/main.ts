@@ -39,6 +39,11 @@ function watchForStop(environment: EnvironmentSettings): AbortSignal {
   return controller.signal;
 }
 
+function describeRecovery(email: string, link: string | undefined): string {
+  if (link === undefined) return `There is no account ${email}, or it is disabled. Nothing was changed.\n`;
+  return `This link gives ${email} a new password and switches its codes off (it works once, for an hour): ${link.trim()}\n`;
+}
+
 /** Runs the cluster until it is stopped. Returns the exit code. */
 async function main(): Promise<number> {
   const environment = takeSettings();
@@ -64,6 +69,8 @@ async function main(): Promise<number> {
   }
   const setupLink = await cluster.setupLink();
   if (setupLink !== undefined) output.write(`Make the first account here (the link works once): ${setupLink.trim()}\n`);
+  const { recoverAccount } = parsed.values;
+  if (recoverAccount !== "") output.write(describeRecovery(recoverAccount, await cluster.recoveryLink()));
   const missing = missingTransports(parsed.values);
   if (missing !== "") {
     report(

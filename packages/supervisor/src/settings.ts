@@ -41,6 +41,12 @@ const gatewaySettings = {
   oidcGroupsClaim: { type: "text", default: "groups", isEmptyAllowed: true, help: "claim with a person's groups" },
   oidcAdminGroup: { type: "text", default: "", isEmptyAllowed: true, help: "group whose members are administrators" },
   oidcMakesAccounts: { type: "boolean", default: false, help: "a first sign-in with the provider makes the account" },
+  recoverAccount: {
+    type: "text",
+    default: "",
+    isEmptyAllowed: true,
+    help: "print a link that gives the account with this e-mail address a new password and no second step",
+  },
 } as const satisfies SettingsTable;
 
 /** Settings of `npm start`, as flags after `npm start --` or as environment variables. */
@@ -90,7 +96,7 @@ export const clusterSettings = defineSettings({
 
 export type ClusterSettings = SettingsOf<typeof clusterSettings.table>;
 
-/** The gateway's flags for messages. Relative paths of files begin at `directory`. */
+/** The flags that are passed on to the gateway. Relative paths of files begin at `directory`. */
 export function gatewayFlags(settings: ClusterSettings, directory: string): readonly string[] {
   return Object.keys(gatewaySettings).flatMap((key) => {
     const value = String(settings[key as keyof typeof gatewaySettings]);

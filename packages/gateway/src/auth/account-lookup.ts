@@ -7,7 +7,7 @@ import type { Masters, RequestScope } from "../drive/ports.ts";
 export async function findUser(
   masters: Masters,
   which: MessageInitShape<typeof GetUserRequestSchema>,
-  scope: RequestScope,
+  scope: Pick<RequestScope, "signal">,
 ): Promise<User | undefined> {
   try {
     return (await masters.queries.getUser(create(GetUserRequestSchema, which), scope)).user;

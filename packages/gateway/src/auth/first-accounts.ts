@@ -3,13 +3,14 @@ import { backOffMs, HoldfastError, isHoldfastError, toHex } from "@holdfast/base
 import type { Logger } from "@holdfast/observability";
 import {
   CreateUserSchema,
-  GetUserRequestSchema,
+  IssuePasswordLinkSchema,
   IssueSetupTokenSchema,
   ListUsersRequestSchema,
   type CreateUser,
 } from "@holdfast/proto/master/v1/master";
 import { linkAbort, type Random, type Timers } from "@holdfast/runtime";
 import type { Masters } from "../drive/ports.ts";
+import { findUser } from "./account-lookup.ts";
 import type { PasswordHasher } from "./password-hasher.ts";
 import { newToken, tokenSha256 } from "./token.ts";
 import type { ImportedAccount } from "./user-store.ts";
@@ -28,6 +29,14 @@ export interface FirstAccounts {
   readonly defaultUser: { readonly email: string; readonly password: string } | undefined;
   /** From the accounts file. */
   readonly imported: readonly ImportedAccount[];
+  readonly recovery?: AccountRecovery;
+}
+
+/** The way back for an administrator who has lost password, phone and recovery codes, and runs the machine. */
+export interface AccountRecovery {
+  readonly email: string;
+  /** Gives the link's token to the person who started the gateway. Not called if the account is missing or disabled. */
+  publish(token: string): Promise<void>;
 }
 
 export interface FirstAccountsParts {
@@ -41,6 +50,7 @@ export interface FirstAccountsParts {
 }
 
 const setupTokenLifetimeMs = 24 * 60 * 60 * 1000;
+const recoveryLinkLifetimeMs = 60 * 60 * 1000;
 const retrying = { minMs: 100, maxMs: 2000 };
 const attemptTimeoutMs = 10_000;
 
@@ -61,14 +71,15 @@ export async function seedFirstAccounts(
       createIfAbsent(parts, { ...imported, channels: [...imported.channels] }, inner),
     );
   }
-  const { defaultUser } = accounts;
+  const { defaultUser, recovery } = accounts;
   if (defaultUser !== undefined) {
     await persistently(parts, signal, async (inner) => {
-      if (await hasUser(parts.masters, defaultUser.email, inner)) return;
+      if ((await findUser(parts.masters, { email: defaultUser.email }, { signal: inner })) !== undefined) return;
       const passwordHash = await parts.hasher.hash(defaultUser.password);
       await createIfAbsent(parts, { email: defaultUser.email, passwordHash, isAdmin: true }, inner);
     });
   }
+  if (recovery !== undefined) await persistently(parts, signal, (inner) => issueRecoveryLink(parts, recovery, inner));
   const isSetUpNeeded = await persistently(parts, signal, (inner) => needsSetUp(parts.masters, inner));
   if (isSetUpNeeded) await issueSetupToken(parts, signal);
   else await parts.setupLink.withdraw();
@@ -123,14 +134,23 @@ async function createIfAbsent(
   await parts.masters.execute({ case: "createUser", value }, { requestId, signal, actor: actorOf(parts) });
 }
 
-async function hasUser(masters: Masters, email: string, signal: AbortSignal): Promise<boolean> {
-  try {
-    await masters.queries.getUser(create(GetUserRequestSchema, { email }), { signal });
-    return true;
-  } catch (thrown) {
-    if (isHoldfastError(thrown, "notFound")) return false;
-    throw thrown;
-  }
+async function issueRecoveryLink(
+  parts: FirstAccountsParts,
+  recovery: AccountRecovery,
+  signal: AbortSignal,
+): Promise<void> {
+  const user = await findUser(parts.masters, { email: recovery.email }, { signal });
+  if (user === undefined || user.isDisabled) return parts.logger.warn("gateway.no_account_to_recover");
+  const token = newToken(parts.random);
+  const value = create(IssuePasswordLinkSchema, {
+    userId: user.userId,
+    tokenSha256: tokenSha256(token),
+    lifetimeMs: BigInt(recoveryLinkLifetimeMs),
+    isRecovery: true,
+  });
+  const requestId = toHex(parts.random.bytes(16));
+  await parts.masters.execute({ case: "issuePasswordLink", value }, { requestId, signal, actor: actorOf(parts) });
+  await recovery.publish(token);
 }
 
 async function needsSetUp(masters: Masters, signal: AbortSignal): Promise<boolean> {

@@ -1,6 +1,8 @@
-import { rename, rm, writeFile } from "node:fs/promises";
+import { rm } from "node:fs/promises";
 import { join } from "node:path";
-import type { SetupLink } from "../auth/first-accounts.ts";
+import { writeFileDurably } from "@holdfast/runtime/node";
+import type { AccountRecovery, SetupLink } from "../auth/first-accounts.ts";
+import { normalisedEmail } from "../auth/policy.ts";
 
 /**
  * Writes the set-up link to `<runDirectory>/setup-url`, readable only by its owner, and deletes it when it is not
@@ -9,14 +11,15 @@ import type { SetupLink } from "../auth/first-accounts.ts";
 export function createFileSetupLink(runDirectory: string, origin: string): SetupLink {
   const path = join(runDirectory, "setup-url");
   return {
-    async publish(token) {
-      const draft = `${path}.new`;
-      await rm(draft, { force: true });
-      await writeFile(draft, `${origin}/setup?token=${token}\n`, { mode: 0o600, flag: "wx" });
-      await rename(draft, path);
-    },
-    async withdraw() {
-      await rm(path, { force: true });
-    },
+    publish: (token) => writeFileDurably(path, `${origin}/setup?token=${token}\n`),
+    withdraw: () => rm(path, { force: true }),
+  };
+}
+
+/** Writes the recovery link of an account to `<runDirectory>/recovery-url`, readable only by its owner. */
+export function createFileRecovery(runDirectory: string, origin: string, email: string): AccountRecovery {
+  return {
+    email: normalisedEmail(email),
+    publish: (token) => writeFileDurably(join(runDirectory, "recovery-url"), `${origin}/reset#${token}\n`),
   };
 }

@@ -6,6 +6,7 @@ import type { DecideContext, DecideResult, Deciders } from "../decision.ts";
 import type { Evolvers } from "../evolve-context.ts";
 import type { DomainEvent, EventOf } from "../events.ts";
 import { invalid, notFound } from "../namespace/lookup.ts";
+import { endSecondStep } from "../sign-in/code-ways.ts";
 import { defineTable, type TableReader, type Tables } from "../tables.ts";
 import { passwordHashFault, tokenFault } from "./checks.ts";
 import { endSessions } from "./decide-sessions.ts";
@@ -34,7 +35,7 @@ export const linkOfUserTable = defineTable({
   value: record<{ readonly tokenSha256: Uint8Array }>({ tokenSha256: blob }),
 });
 
-const linkKinds = ["invitation", "reset", "handed"] as const;
+const linkKinds = ["invitation", "reset", "handed", "recovery"] as const;
 const lifetimeMsMax = 30 * 24 * 3_600_000;
 
 /** The account's link of a kind, if there is one; it may have expired. */
@@ -78,7 +79,7 @@ export function decideIssuePasswordLink(
   if (user.isDisabled)
     return refused({ kind: "denied", message: "This account is disabled. Nothing was changed; enable it first." });
   const expiresAtMs = context.atMs + lifetimeMs;
-  const linkKind = command.isHanded ? "handed" : "reset";
+  const linkKind = command.isRecovery === true ? "recovery" : command.isHanded ? "handed" : "reset";
   return ok({
     events: [{ kind: "accountLinkIssued", userId, linkKind, tokenSha256, expiresAtMs }],
     outcome: { userId },
@@ -101,8 +102,16 @@ export function decideSetPasswordByLink(
       message: "This link is wrong, was used or has expired. Nothing was changed; ask for a new one.",
     });
   }
-  const events = [{ kind: "userPasswordChanged", userId, passwordHash } as const, ...endLinks(tables, userId)];
-  return ok({ events: [...events, ...endSessions(tables, userId)], outcome: { userId } });
+  const isRecovery = tables.get(accountLinkTable, [tokenSha256])?.linkKind === "recovery";
+  return ok({
+    events: [
+      { kind: "userPasswordChanged", userId, passwordHash },
+      ...endLinks(tables, userId),
+      ...endSessions(tables, userId),
+      ...(isRecovery ? endSecondStep(tables, userId) : []),
+    ],
+    outcome: { userId },
+  });
 }
 
 /** The end of all links of an account: whoever holds one can't change its new password. */

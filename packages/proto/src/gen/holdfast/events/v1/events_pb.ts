@@ -1292,7 +1292,8 @@ export type AccountLinkIssued = Message<"holdfast.events.v1.AccountLinkIssued"> 
   userId: bigint;
 
   /**
-   * "invitation"; "reset": sent to whoever forgot the password; "handed": given to them by an administrator.
+   * "invitation"; "reset": sent to whoever forgot the password; "handed": given to them by an administrator;
+   * "recovery": printed at the start, and also switches the second step off.
    *
    * @generated from field: string link_kind = 2;
    */

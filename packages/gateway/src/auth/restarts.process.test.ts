@@ -1,0 +1,53 @@
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { createClient } from "@connectrpc/connect";
+import { createConnectTransport } from "@connectrpc/connect-node";
+import { SecurityService, SessionService } from "@holdfast/proto/drive/v1/drive";
+import { TOTP } from "otpauth";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { startLocalCluster, testUser, type LocalCluster } from "../../../../tests/conformance/src/local-cluster.ts";
+
+let dataPath: string;
+let cluster: LocalCluster;
+/** The authenticator app of the only administrator. */
+let app: TOTP;
+
+const small = ["--masters", "1", "--chunkservers", "1", "--replication", "1"];
+const transport = () => createConnectTransport({ baseUrl: cluster.origin, httpVersion: "1.1" });
+const sessions = () => createClient(SessionService, transport());
+const signIn = (password: string = testUser.password) =>
+  sessions().signIn({ email: testUser.email, password, channel: "cli" });
+
+async function restart(...flags: string[]): Promise<void> {
+  await cluster.stop();
+  cluster = await startLocalCluster({ dataPath, flags: [...small, ...flags] });
+}
+
+beforeAll(async () => {
+  dataPath = await mkdtemp(path.join(tmpdir(), "holdfast-restarts-"));
+  cluster = await startLocalCluster({ dataPath, flags: [...small, "--recover-account", "nobody@example.org"] });
+  const options = { headers: { Authorization: `Bearer ${(await signIn()).token}` } };
+  const security = createClient(SecurityService, transport());
+  const { secret } = await security.prepareAuthenticator({}, options);
+  app = new TOTP({ secret });
+  await security.setAuthenticator({ secret, code: app.generate() }, options);
+});
+afterAll(async () => {
+  await cluster.stop();
+  await rm(dataPath, { recursive: true });
+});
+
+test("an account that does not exist gets no recovery link", () => {
+  expect(cluster.output()).toContain("There is no account nobody@example.org");
+});
+
+test("a recovery link changes nothing until it is used, and then opens the account without its app, once", async () => {
+  await restart("--recover-account", testUser.email.toUpperCase());
+  const [, token = ""] = /\/reset#(\S+)/.exec(cluster.output()) ?? [];
+  expect((await signIn()).token).toBe("");
+  const password = "a newer passphrase";
+  await sessions().setPasswordByLink({ token, password });
+  expect((await signIn(password)).account?.isAdmin).toBe(true);
+  await expect(sessions().setPasswordByLink({ token, password })).rejects.toThrow("was used already");
+});
