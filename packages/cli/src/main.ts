@@ -13,6 +13,7 @@ import {
   adminNodeUndrain,
 } from "./commands/admin-node-order.ts";
 import { adminNodeReplace } from "./commands/admin-node-replace.ts";
+import { adminNewSealingKey } from "./commands/admin-sealing-key.ts";
 import { adminOutbox, adminTestMessage } from "./commands/admin-messages.ts";
 import { adminEvents, adminHealth, adminStatus } from "./commands/admin-status.ts";
 import { adminWeakest, adminWhatIf } from "./commands/admin-what-if.ts";
@@ -97,6 +98,7 @@ const commands: Readonly<Record<string, Command>> = {
   "admin replication": adminReplication,
   "admin chunk": adminChunk,
   "admin events": adminEvents,
+  "admin new-sealing-key": adminNewSealingKey,
   "admin outbox": adminOutbox,
   "admin test-message": adminTestMessage,
 };

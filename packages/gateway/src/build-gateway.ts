@@ -17,6 +17,7 @@ import { CredentialUses } from "./auth/credential-uses.ts";
 import { createAccountLinks, type AccountLinks } from "./auth/account-links.ts";
 import {
   followSetUp,
+  persistently,
   seedFirstAccounts,
   type FirstAccounts,
   type FirstAccountsParts,
@@ -25,7 +26,8 @@ import {
 import { createAttempts } from "./auth/attempts.ts";
 import { createPasskeys, type Passkeys } from "./auth/passkeys.ts";
 import type { PasswordHasher } from "./auth/password-hasher.ts";
-import { createSealer } from "./auth/sealer.ts";
+import { resealSeeds } from "./auth/reseal.ts";
+import { createSealer, type Sealer } from "./auth/sealer.ts";
 import { SessionCache } from "./auth/session-cache.ts";
 import { createSingleSignOn, type SignInProvider, type SingleSignOn } from "./auth/single-sign-on/single-sign-on.ts";
 import { createSessions, type Sessions } from "./auth/sessions.ts";
@@ -96,16 +98,12 @@ export function assembleGateway(config: GatewayConfig, parts: GatewayParts): Gat
     cache.onChange(message);
     statusFeed.onChange(message);
   });
-  const { sessions, authenticators, passkeys, accountLinks, singleSignOn, messages, outbox } = createSignIn(
-    config,
-    parts,
-    cache,
-  );
+  const { messages, outbox, sealer, ...signIn } = createSignIn(config, parts, cache);
   const readiness = new Readiness(masters, clock);
   const stopping = new AbortController();
   feed.start();
   const accounts = runFirstAccounts(
-    { ...parts, gatewayName: config.name, hasher: parts.passwordHasher },
+    { ...parts, gatewayName: config.name, hasher: parts.passwordHasher, sealer },
     {
       accounts: config.firstAccounts,
       signal: stopping.signal,
@@ -123,13 +121,9 @@ export function assembleGateway(config: GatewayConfig, parts: GatewayParts): Gat
   return {
     config,
     ...assembleDrive(config, parts, feed),
-    sessions,
-    authenticators,
-    passkeys,
-    singleSignOn,
+    ...signIn,
     appPasswords: createAppPasswords({ masters, cache, random }),
     admin: createAdmin({ masters, hasher: parts.passwordHasher, statusFeed, messages, outbox, clock }),
-    accountLinks,
     people: createPeople({ masters, messages, random, clock }),
     fleet,
     localNodes,
@@ -156,6 +150,7 @@ function createSignIn(
 ): Pick<Gateway, "sessions" | "authenticators" | "passkeys" | "accountLinks" | "singleSignOn"> & {
   readonly messages: Messages;
   readonly outbox: Outbox;
+  readonly sealer: Sealer;
 } {
   const { masters, clock, timers, random, logger, passwordHasher: hasher, outboxFile: file } = parts;
   const sealer = createSealer(masters, random);
@@ -173,6 +168,7 @@ function createSignIn(
     singleSignOn: signInProvider === undefined ? undefined : createSingleSignOn(sessionsParts, signInProvider),
     messages,
     outbox,
+    sealer,
   };
 }
 
@@ -194,15 +190,16 @@ function assembleDrive(
   return { drive, archives, isReceiving: () => budget.heldBytes > 0 };
 }
 
-/** Creates the first accounts. Never rejects: a failure is logged, and the gateway does not become ready. */
+/** Creates the first accounts, then reseals. Never rejects: a failure is logged, and without accounts the gateway is not ready. */
 async function runFirstAccounts(
-  parts: FirstAccountsParts,
+  parts: FirstAccountsParts & { readonly sealer: Sealer },
   run: { readonly accounts: FirstAccounts; readonly signal: AbortSignal; readonly onSeeded: () => void },
 ): Promise<void> {
   try {
     const isSetUpNeeded = await seedFirstAccounts(parts, run.accounts, run.signal);
     run.onSeeded();
     if (isSetUpNeeded) await followSetUp(parts, run.signal);
+    else await persistently(parts, run.signal, () => resealSeeds(parts, run.signal));
   } catch (thrown) {
     if (run.signal.aborted && isHoldfastError(thrown, "cancelled")) return;
     parts.logger.error("gateway.first_accounts_failed", {

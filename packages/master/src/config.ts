@@ -84,6 +84,12 @@ export const masterSettings = {
     isEmptyAllowed: true,
     help: "File with the key of the cluster's authority, the same at every master: everything inside speaks TLS.",
   },
+  sealingKeysFile: {
+    type: "text",
+    default: "",
+    isEmptyAllowed: true,
+    help: "File of `holdfast admin new-sealing-key`, the same at every master; empty = the sealing key was never changed.",
+  },
   trustedNetwork: {
     type: "boolean",
     default: false,

@@ -35,12 +35,22 @@ async function readJoinSecret(values: SettingsOf<typeof masterSettings>): Promis
   return "";
 }
 
+/** Errors: `invalidArgument` (the file can't be read, or is damaged). */
+async function readAddedSealingKeys(file: string): Promise<string> {
+  if (file === "") return "";
+  const text = await readFile(file, "utf8").catch(() => "");
+  if (/^([0-9a-f]{64}\s+)+$/.test(`${text}\n`)) return text;
+  const message = `The sealing keys in ${file} can't be read. Nothing was changed. Restore the file from a backup.`;
+  throw new HoldfastError("invalidArgument", message);
+}
+
 await runMain({
   name: "holdfast-master",
   settings: defineSettings(masterSettings),
   createLogger: (values) => createJsonLogger({ clock, levelMin: values.logLevel, fields: { process: values.name } }),
   start: async (values, logger) => {
     const joinSecret = await readJoinSecret(values);
+    const added = await readAddedSealingKeys(values.sealingKeysFile);
     const config = configFromSettings(values, { absolutePath: (path) => resolve(path), joinSecret });
     const timers = createNodeTimers();
     const random = createNodeRandom();
@@ -72,7 +82,7 @@ await runMain({
       logger,
       metrics,
       openStore: openLevelStore,
-      sealingKeys: deriveSealingKeys({ authority: certificates?.authority ?? "", joinSecret }),
+      sealingKeys: deriveSealingKeys({ added, authority: certificates?.authority ?? "", joinSecret }),
       ...(certificates === undefined ? {} : { certificates }),
     };
     const master = await buildMaster(config, ports);

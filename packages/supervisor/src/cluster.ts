@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { readdir, readFile, rm } from "node:fs/promises";
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
@@ -212,6 +213,7 @@ async function shapeOf(
   const { host, port, replication, preset } = settings;
   const joinSecretFile = path.join(data.path, "join.secret");
   await keepSecretFile(joinSecretFile);
+  const sealingKeysFile = path.join(data.path, "sealing.keys");
   return {
     innerHost: settings.advertiseHost,
     dataPath: data.path,
@@ -224,6 +226,7 @@ async function shapeOf(
     chunkSizeBytes,
     preset,
     joinSecretFile,
+    sealingKeysFile: existsSync(sealingKeysFile) ? sealingKeysFile : "",
     publicUrl: settings.publicUrl,
     trustedProxies: settings.trustedProxies,
     supervisorSecretFile: path.join(data.runPath, "supervisor.secret"),

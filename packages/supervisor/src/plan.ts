@@ -17,6 +17,8 @@ export interface ClusterShape {
   readonly pagePath: string;
   /** Nodes of this machine join with this secret instead of a token. */
   readonly joinSecretFile: string;
+  /** Empty = the sealing key was never changed. */
+  readonly sealingKeysFile: string;
   /** Address for connections between the cluster's processes. */
   readonly innerHost: string;
   /** Private key (only for masters) and certificate of the cluster's authority. */
@@ -62,6 +64,7 @@ export function planMasters(shape: ClusterShape): readonly PlannedProcess[] {
       ...["--data", `${shape.dataPath}/${name}`, "--health-port", String(shape.ports[`${name}-health`] ?? 0)],
       ...["--replication", String(shape.replication), "--chunk-size-bytes", String(shape.chunkSizeBytes)],
       ...["--join-secret-file", shape.joinSecretFile, "--authority-file", shape.authority.keyFile],
+      ...(shape.sealingKeysFile === "" ? [] : ["--sealing-keys-file", shape.sealingKeysFile]),
       ...sharedParameters(shape),
     ],
   }));

@@ -9,12 +9,15 @@ const keyBytes = 32;
  * cluster that got an authority later still reads what it encrypted before. Empty if there is no secret at all.
  */
 export function deriveSealingKeys(secrets: {
+  /** Content of the file of `holdfast admin new-sealing-key`: a secret a line, the newest first. */
+  readonly added?: string;
   /** Content of the authority's file; empty = none. */
   readonly authority: string;
   /** Empty = none. */
   readonly joinSecret: string;
 }): readonly Uint8Array[] {
-  return [pemBlock(secrets.authority, "PRIVATE KEY") ?? "", secrets.joinSecret]
+  const added = (secrets.added ?? "").split("\n").map((line) => line.trim());
+  return [...added, pemBlock(secrets.authority, "PRIVATE KEY") ?? "", secrets.joinSecret]
     .filter((secret) => secret !== "")
     .map((secret) => new Uint8Array(hkdfSync("sha256", secret, "", "holdfast sealing key 1", keyBytes)));
 }

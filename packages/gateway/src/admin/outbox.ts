@@ -1,5 +1,5 @@
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
-import { toHex } from "@holdfast/base";
+import { isHoldfastError, toHex } from "@holdfast/base";
 import { KeptMessageSchema, type KeptMessage } from "@holdfast/proto/drive/v1/drive";
 import { KeepMessageSchema, ListKeptMessagesRequestSchema } from "@holdfast/proto/master/v1/master";
 import type { Logger } from "@holdfast/observability";
@@ -40,12 +40,17 @@ export function createOutbox({ masters, sealer, file, clock, timers, random, log
 
   const list = async (signal: AbortSignal): Promise<readonly KeptMessage[]> => {
     const { messages } = await masters.queries.listKeptMessages(create(ListKeptMessagesRequestSchema), { signal });
-    return Promise.all(
-      messages.map(async ({ sealed, keptAtMs, expiresAtMs }) => {
-        const message = fromBinary(KeptMessageSchema, await sealer.open(purpose, sealed, signal));
-        return { ...message, atMs: keptAtMs, expiresAtMs };
-      }),
-    );
+    const readable: KeptMessage[] = [];
+    for (const { sealed, keptAtMs, expiresAtMs } of messages) {
+      try {
+        const message = fromBinary(KeptMessageSchema, await sealer.openStored(purpose, sealed, signal));
+        readable.push({ ...message, atMs: keptAtMs, expiresAtMs });
+      } catch (thrown) {
+        // A message whose key is gone must not hide the newer ones.
+        if (!isHoldfastError(thrown, "precondition")) throw thrown;
+      }
+    }
+    return readable;
   };
 
   /** Writes the file now, and again when the next message expires. */

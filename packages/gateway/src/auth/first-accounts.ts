@@ -159,7 +159,7 @@ async function needsSetUp(masters: Masters, signal: AbortSignal): Promise<boolea
 }
 
 /** Retries after temporary errors until it succeeds or the signal aborts. */
-async function persistently<T>(
+export async function persistently<T>(
   parts: FirstAccountsParts,
   signal: AbortSignal,
   work: (signal: AbortSignal) => Promise<T>,

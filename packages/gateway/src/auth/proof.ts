@@ -59,7 +59,7 @@ async function findSeed(
   try {
     const request = create(GetAuthenticatorRequestSchema, { userId });
     const { sealedSeed } = await masters.queries.getAuthenticator(request, scope);
-    return await sealer.open(seedPurpose, sealedSeed, scope.signal);
+    return await sealer.openStored(seedPurpose, sealedSeed, scope.signal);
   } catch (thrown) {
     if (isHoldfastError(thrown, "notFound")) return undefined;
     throw thrown;

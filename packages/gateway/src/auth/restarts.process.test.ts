@@ -1,4 +1,4 @@
-import { mkdtemp, rm } from "node:fs/promises";
+import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { createClient } from "@connectrpc/connect";
@@ -6,6 +6,7 @@ import { createConnectTransport } from "@connectrpc/connect-node";
 import { SecurityService, SessionService } from "@holdfast/proto/drive/v1/drive";
 import { TOTP } from "otpauth";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { CommandLine } from "../../../../tests/conformance/src/command-line.ts";
 import { startLocalCluster, testUser, type LocalCluster } from "../../../../tests/conformance/src/local-cluster.ts";
 
 let dataPath: string;
@@ -40,6 +41,21 @@ afterAll(async () => {
 
 test("an account that does not exist gets no recovery link", () => {
   expect(cluster.output()).toContain("There is no account nobody@example.org");
+});
+
+test("an authenticator app works on after the sealing key was changed, and the one before was given up", async () => {
+  const log = (): Promise<string> => readFile(path.join(dataPath, "run/gateway-1.log"), "utf8");
+  for (const count of [1, 2]) {
+    await new CommandLine(path.join(dataPath, "run")).ok(["admin", "new-sealing-key", "--data", dataPath]);
+    await restart();
+    await expect.poll(async () => (await log()).match(/"resealedCount":1/g), { timeout: 20_000 }).toHaveLength(count);
+  }
+  const file = path.join(dataPath, "sealing.keys");
+  await writeFile(file, (await readFile(file, "utf8")).split("\n")[0] ?? "");
+  await restart();
+  const ticket = (await signIn()).secondStep?.ticket ?? "";
+  const code = app.generate({ timestamp: Date.now() + 30_000 });
+  expect((await sessions().continueSignIn({ ticket, code, way: "authenticator" })).account?.isAdmin).toBe(true);
 });
 
 test("a recovery link changes nothing until it is used, and then opens the account without its app, once", async () => {

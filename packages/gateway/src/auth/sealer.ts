@@ -17,8 +17,15 @@ const tagBytes = 16;
 export interface Sealer {
   /** Encrypts with AES-256-GCM. The result is 32 bytes longer. */
   seal(purpose: string, clear: Uint8Array, signal: AbortSignal): Promise<Uint8Array>;
-  /** Decrypts. Errors: precondition if it is damaged, or was sealed by another cluster or for another purpose. */
+  /**
+   * Decrypts what a client brings back. Only the newest key counts, because an older one may be stolen. Errors: precondition
+   * if it is damaged, or was sealed with another key or for another purpose.
+   */
   open(purpose: string, sealed: Uint8Array, signal: AbortSignal): Promise<Uint8Array>;
+  /** Decrypts what the masters have stored, with any key. Errors: the same. */
+  openStored(purpose: string, sealed: Uint8Array, signal: AbortSignal): Promise<Uint8Array>;
+  /** Whether it was sealed with the newest key. */
+  isCurrent(sealed: Uint8Array, signal: AbortSignal): Promise<boolean>;
   /** Returns 32 bytes, HMAC-SHA-256. For what is too short to be stored as a plain hash, such as six digits. */
   mac(purpose: string, parts: readonly (string | Uint8Array)[], signal: AbortSignal): Promise<Uint8Array>;
 }
@@ -52,20 +59,9 @@ export function createSealer({ queries }: Pick<Masters, "queries">, random: Rand
       return concatBytes([id, nonce, encrypted, plainBytes(cipher.getAuthTag())]);
     },
 
-    async open(purpose, sealed, signal) {
-      const found = (await keys(signal)).find(({ id }) => equalBytes(id, sealed.subarray(0, keyIdBytes)));
-      if (found === undefined || sealed.length < keyIdBytes + nonceBytes + tagBytes) throw unreadable();
-      const nonce = sealed.subarray(keyIdBytes, keyIdBytes + nonceBytes);
-      const decipher = createDecipheriv("aes-256-gcm", found.key, nonce)
-        .setAAD(encodeUtf8(purpose))
-        .setAuthTag(sealed.subarray(-tagBytes));
-      const encrypted = sealed.subarray(keyIdBytes + nonceBytes, -tagBytes);
-      try {
-        return concatBytes([plainBytes(decipher.update(encrypted)), plainBytes(decipher.final())]);
-      } catch (cause) {
-        throw unreadable(cause);
-      }
-    },
+    open: async (purpose, sealed, signal) => decrypt([await newest(signal)], purpose, sealed),
+    openStored: async (purpose, sealed, signal) => decrypt(await keys(signal), purpose, sealed),
+    isCurrent: async (sealed, signal) => isSealedWith(await newest(signal), sealed),
 
     async mac(purpose, parts, signal) {
       const { key } = await newest(signal);
@@ -80,12 +76,31 @@ export function createSealer({ queries }: Pick<Masters, "queries">, random: Rand
   };
 }
 
+function isSealedWith({ id }: SealingKey, sealed: Uint8Array): boolean {
+  return equalBytes(id, sealed.subarray(0, keyIdBytes));
+}
+
+function decrypt(keys: readonly SealingKey[], purpose: string, sealed: Uint8Array): Uint8Array {
+  const found = keys.find((key) => isSealedWith(key, sealed));
+  if (found === undefined || sealed.length < keyIdBytes + nonceBytes + tagBytes) throw unreadable();
+  const nonce = sealed.subarray(keyIdBytes, keyIdBytes + nonceBytes);
+  const decipher = createDecipheriv("aes-256-gcm", found.key, nonce)
+    .setAAD(encodeUtf8(purpose))
+    .setAuthTag(sealed.subarray(-tagBytes));
+  const encrypted = sealed.subarray(keyIdBytes + nonceBytes, -tagBytes);
+  try {
+    return concatBytes([plainBytes(decipher.update(encrypted)), plainBytes(decipher.final())]);
+  } catch (cause) {
+    throw unreadable(cause);
+  }
+}
+
 function sha256(bytes: Uint8Array): Uint8Array {
   return plainBytes(createHash("sha256").update(bytes).digest());
 }
 
 function unreadable(cause?: unknown): HoldfastError {
   const message =
-    "What was stored can't be read with this cluster's keys. Nothing was changed. Set it up again, or restore the earlier file of the authority.";
+    "What was stored can't be read with this cluster's keys. Nothing was changed. Set it up again, or restore the files authority.pem and sealing.keys.";
   return new HoldfastError("precondition", message, { cause });
 }

@@ -42,6 +42,7 @@ const takingNone: ReadonlySet<DomainCommand["kind"]> = new Set([
   "issueCode",
   "continueSignIn",
   "setAuthenticator",
+  "resealAuthenticator",
   "removeAuthenticator",
   "setCodeWays",
   "keepMessage",

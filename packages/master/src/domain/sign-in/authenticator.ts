@@ -1,4 +1,4 @@
-import { ok } from "@holdfast/base";
+import { equalBytes, ok } from "@holdfast/base";
 import { usersTable } from "../accounts/state.ts";
 import { idPart } from "../codec/key-codec.ts";
 import { blob, listOf, record, uint } from "../codec/value-codec.ts";
@@ -39,6 +39,14 @@ export function decideSetAuthenticator(tables: TableReader, command: CommandOf<"
   return ok({ events: [{ kind: "authenticatorSet", userId, sealedSeed, lastStep, recoveryCodes }], outcome: {} });
 }
 
+function decideResealAuthenticator(tables: TableReader, command: CommandOf<"resealAuthenticator">): DecideResult {
+  const { userId, formerSealedSeed, sealedSeed } = command;
+  if (sealedSeed.length !== formerSealedSeed.length) return invalid("The sealed seed is not valid");
+  const present = tables.get(authenticatorTable, [userId]);
+  const isSame = present !== undefined && equalBytes(present.sealedSeed, formerSealedSeed);
+  return ok({ events: isSame ? [{ kind: "authenticatorResealed", userId, sealedSeed }] : [], outcome: {} });
+}
+
 /** The account has no authenticator app any more. */
 export function decideRemoveAuthenticator(
   tables: TableReader,
@@ -51,6 +59,7 @@ export function decideRemoveAuthenticator(
 /** Commands about authenticator apps. */
 export const authenticatorDeciders = {
   setAuthenticator: decideSetAuthenticator,
+  resealAuthenticator: decideResealAuthenticator,
   removeAuthenticator: decideRemoveAuthenticator,
 } satisfies Partial<Deciders>;
 
@@ -62,6 +71,10 @@ export const authenticatorEvolvers = {
     const authenticator = tables.get(authenticatorTable, [userId]);
     if (authenticator === undefined) return;
     tables.set(authenticatorTable, [userId], { ...authenticator, lastStep, recoveryCodes });
+  },
+  authenticatorResealed: (tables, { userId, sealedSeed }) => {
+    const authenticator = tables.get(authenticatorTable, [userId]);
+    if (authenticator !== undefined) tables.set(authenticatorTable, [userId], { ...authenticator, sealedSeed });
   },
   authenticatorRemoved: (tables, { userId }) => tables.delete(authenticatorTable, [userId]),
 } satisfies Partial<Evolvers>;

@@ -1,0 +1,47 @@
+import { create } from "@bufbuild/protobuf";
+import { isHoldfastError, toHex } from "@holdfast/base";
+import type { Logger } from "@holdfast/observability";
+import {
+  GetAuthenticatorRequestSchema,
+  ListUsersRequestSchema,
+  ResealAuthenticatorSchema,
+} from "@holdfast/proto/master/v1/master";
+import { seedPurpose } from "./authenticators.ts";
+import type { SessionsParts } from "./session-parts.ts";
+
+type ResealParts = Pick<SessionsParts, "masters" | "sealer" | "random"> & { readonly logger: Logger };
+
+/**
+ * Encrypts the seeds of all authenticator apps with the newest sealing key, so that older keys can be given up. It may be
+ * interrupted, repeated, and run by several gateways at once. Errors: unavailable, cancelled.
+ */
+export async function resealSeeds(parts: ResealParts, signal: AbortSignal): Promise<void> {
+  const { users } = await parts.masters.queries.listUsers(create(ListUsersRequestSchema), { signal });
+  const counts = { resealedCount: 0, unreadableCount: 0 };
+  for (const { userId } of users.filter(({ hasAuthenticator }) => hasAuthenticator)) {
+    try {
+      if (await resealSeed(parts, userId, signal)) counts.resealedCount++;
+    } catch (thrown) {
+      if (isHoldfastError(thrown, "precondition")) counts.unreadableCount++;
+      else if (!isHoldfastError(thrown, "notFound")) throw thrown;
+    }
+  }
+  parts.logger[counts.unreadableCount > 0 ? "warn" : "info"]("gateway.seeds_checked", counts);
+}
+
+/** Returns whether it was necessary. */
+async function resealSeed(
+  { masters, sealer, random }: ResealParts,
+  userId: bigint,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const request = create(GetAuthenticatorRequestSchema, { userId });
+  const { sealedSeed: formerSealedSeed } = await masters.queries.getAuthenticator(request, { signal });
+  if (await sealer.isCurrent(formerSealedSeed, signal)) return false;
+  const seed = await sealer.openStored(seedPurpose, formerSealedSeed, signal);
+  const sealedSeed = await sealer.seal(seedPurpose, seed, signal);
+  const value = create(ResealAuthenticatorSchema, { userId, formerSealedSeed, sealedSeed });
+  const requestId = toHex(random.bytes(16));
+  await masters.execute({ case: "resealAuthenticator", value }, { requestId, signal, actor: "sealing" });
+  return true;
+}
