@@ -1,9 +1,8 @@
 import { create } from "@bufbuild/protobuf";
-import { GetClusterStatusRequestSchema } from "@holdfast/proto/master/v1/master";
-import { Liveness } from "@holdfast/proto/model/v1/model";
+import { GetFileLayoutRequestSchema } from "@holdfast/proto/master/v1/master";
 import { decodeJoinToken } from "@holdfast/base";
 import type { Page } from "playwright-core";
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
+import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { axeFindings } from "./src/accessibility.ts";
 import { mustSkipBrowser, signIn, type Visitor } from "./src/browser.ts";
 import { chooseAction } from "./src/choose-action.ts";
@@ -16,12 +15,10 @@ describe.skipIf(mustSkipBrowser("admin"))("the actions of the admin page", () =>
   let visitor: Visitor;
   let page: Page;
 
-  beforeAll(async () => {
+  // Every test has a cluster of its own, because where copies lie depends on all that was done before.
+  beforeEach(async () => {
     shown = await startClusterPage();
     for (const name of ["node-3", "node-4"]) await label(name);
-  });
-  afterAll(() => shown.stop());
-  beforeEach(async () => {
     visitor = await shown.enter();
     page = visitor.page;
     page.setDefaultTimeout(60_000);
@@ -29,10 +26,9 @@ describe.skipIf(mustSkipBrowser("admin"))("the actions of the admin page", () =>
     await page.locator("[data-node='node-1']").waitFor();
   });
   afterEach(async () => {
-    expect(visitor.problems).toEqual([]);
-    await visitor.context.close();
-    shown.fillDisks(false);
-    await pauseRepair(false);
+    const problems = [...visitor.problems];
+    await shown.stop();
+    expect(problems).toEqual([]);
   });
 
   const dialog = () => page.getByRole("dialog");
@@ -42,10 +38,16 @@ describe.skipIf(mustSkipBrowser("admin"))("the actions of the admin page", () =>
   const pauseRepair = (isRepairPaused: boolean) => shown.order({ case: "setHousekeeping", value: { isRepairPaused } });
   const label = async (name: string) =>
     shown.order({ case: "labelNode", value: { nodeId: await shown.nodeId(name), zone: "attic", rack: "" } });
+  const firstChunkId = async (path: string) => {
+    const { caller, masters, scope } = shown.cluster;
+    const file = { userId: caller.userId, entryId: (await shown.find(path))?.entryId ?? 0n };
+    const { chunks } = await masters.queries.getFileLayout(create(GetFileLayoutRequestSchema, file), scope());
+    return String(chunks[0]?.chunkId);
+  };
   const startNode = () => shown.cluster.gateway.localNodes.start(shown.cluster.caller, newNode, shown.cluster.scope());
 
   test("a drain shows what would happen before its button works, then its progress, and can be cancelled", async () => {
-    shown.fillDisks(true);
+    await shown.fillDisks();
     let letGo = (): void => undefined;
     const held = new Promise<void>((resolve) => (letGo = resolve));
     await page.route(/Predict$/, async (route) => {
@@ -127,7 +129,6 @@ describe.skipIf(mustSkipBrowser("admin"))("the actions of the admin page", () =>
     await dialog().getByLabel("Rack").fill("r7");
     await dialog().getByRole("button", { name: "Save" }).click();
     await row("node-3").getByText("rack r7").waitFor();
-    await label("node-3");
   });
 
   test("a drill shows its remaining time, marks its events, and can be stopped at once", async () => {
@@ -173,7 +174,6 @@ describe.skipIf(mustSkipBrowser("admin"))("the actions of the admin page", () =>
     await dialog().getByRole("combobox").selectOption("2");
     await dialog().getByRole("button", { name: "Keep 2 copies" }).click();
     await page.getByText("2 copies of every chunk", { exact: true }).first().waitFor();
-    await shown.order({ case: "setReplication", value: { replication: 3 } });
   });
 
   test("a join command is shown once and listed, its node is waited for, and it can be revoked", async () => {
@@ -233,20 +233,23 @@ describe.skipIf(mustSkipBrowser("admin"))("the actions of the admin page", () =>
     await dialog().getByLabel("What dies").selectOption("Everything in zone attic");
     await dialog().getByLabel("node-1").waitFor({ state: "detached" });
     await page.keyboard.press("Escape");
+    await dialog().waitFor({ state: "detached" });
     await page.getByRole("button", { name: "History of a chunk…" }).click();
-    await dialog().getByLabel("Chunk id").fill("1");
-    await page.keyboard.press("Enter");
+    await dialog()
+      .getByLabel("Chunk id")
+      .fill(await firstChunkId("/song idea.flac"));
+    await dialog().getByLabel("Chunk id").press("Enter");
     await dialog()
       .getByText(/^Placed on node-\d+, node-\d+/)
       .waitFor();
     await dialog().getByLabel("Chunk id").fill("99999");
-    await page.keyboard.press("Enter");
+    await dialog().getByLabel("Chunk id").press("Enter");
     await dialog().getByRole("alert").getByText("99999").waitFor();
     expect(shown.cluster.commands.filter((name) => name === "fleet")).toHaveLength(before);
   });
 
   test("by keyboard alone: open the menu, drain, confirm; the focus comes back", async () => {
-    shown.fillDisks(true);
+    await shown.fillDisks();
     await page.getByRole("button", { name: "Actions on node-2" }).focus();
     await page.keyboard.press("Enter");
     await page.getByRole("menuitem", { name: "Drain…" }).waitFor();
@@ -267,7 +270,6 @@ describe.skipIf(mustSkipBrowser("admin"))("the actions of the admin page", () =>
     await choose("node-2", "Cancel the drain…");
     await page.keyboard.press("Escape");
     await dialog().waitFor({ state: "detached" });
-    await shown.order({ case: "activateNode", value: { nodeId: await shown.nodeId("node-2") } });
   });
 
   test("other users than administrators see none of it", async () => {
@@ -281,16 +283,7 @@ describe.skipIf(mustSkipBrowser("admin"))("the actions of the admin page", () =>
 
   for (const theme of ["light", "dark"] as const) {
     test(`axe finds nothing in ${theme}, dialogs and tasks included`, async () => {
-      shown.fillDisks(true);
-      // Ordered before the leader has heard of it, the drain would be over at once.
-      const roomiestBytes = async () => {
-        const { masters, scope } = shown.cluster;
-        const { nodes } = await masters.queries.getClusterStatus(create(GetClusterStatusRequestSchema), scope());
-        return Math.max(
-          ...nodes.map(({ liveness, freeBytes }) => (liveness === Liveness.LIVE ? Number(freeBytes) : 0)),
-        );
-      };
-      await expect.poll(roomiestBytes, { timeout: 15_000 }).toBeLessThan(100_000);
+      await shown.fillDisks();
       const nodeId = await shown.nodeId("node-2");
       await shown.order({ case: "drainNode", value: { nodeId, reason: "axe" } });
       const other = await shown.enter({ theme });
@@ -302,7 +295,6 @@ describe.skipIf(mustSkipBrowser("admin"))("the actions of the admin page", () =>
         await other.page.getByRole("button", { name: "Actions on node-3" }).click();
         await other.page.getByRole("menuitem", { name: action }).click();
         await other.page.getByText("All copies can be had again").waitFor();
-        await other.page.waitForTimeout(250);
         expect([action, await axeFindings(other.page, "[role=dialog]")]).toEqual([action, []]);
         await other.page.keyboard.press("Escape");
         await other.page.getByRole("dialog").waitFor({ state: "detached" });
@@ -310,10 +302,8 @@ describe.skipIf(mustSkipBrowser("admin"))("the actions of the admin page", () =>
       await other.page.getByRole("button", { name: "Add a node" }).click();
       await other.page.getByRole("button", { name: "Make a join command" }).click();
       await other.page.getByTestId("join-command").waitFor();
-      await other.page.waitForTimeout(250);
       expect(await axeFindings(other.page, "[role=dialog]")).toEqual([]);
       await other.context.close();
-      await shown.order({ case: "activateNode", value: { nodeId } });
     });
   }
 

@@ -167,11 +167,9 @@ describe.skipIf(mustSkipBrowser("page"))("the page as a whole", () => {
       expect(await axeFindings(page)).toEqual([]);
       await page.getByRole("navigation", { name: "Places" }).getByRole("button", { name: "New" }).click();
       await page.getByRole("menuitem", { name: "New folder" }).waitFor();
-      await page.waitForTimeout(300);
       expect(await axeFindings(page, "[role=menu]")).toEqual([]);
       await page.getByRole("menuitem", { name: "New folder" }).click();
       await page.getByRole("dialog").waitFor();
-      await page.waitForTimeout(300);
       expect(await axeFindings(page)).toEqual([]);
       await page.keyboard.press("Escape");
       await page.goto("/trash");

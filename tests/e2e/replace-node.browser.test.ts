@@ -1,5 +1,5 @@
 import type { Page } from "playwright-core";
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
+import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { axeFindings } from "./src/accessibility.ts";
 import { mustSkipBrowser, type Visitor } from "./src/browser.ts";
 import { chooseAction } from "./src/choose-action.ts";
@@ -10,11 +10,9 @@ describe.skipIf(mustSkipBrowser("replacing a node"))("replacing a node on the ad
   let visitor: Visitor;
   let page: Page;
 
-  beforeAll(async () => {
-    shown = await startClusterPage();
-  });
-  afterAll(() => shown.stop());
+  // Every test has a cluster of its own, because where copies lie depends on all that was done before.
   beforeEach(async () => {
+    shown = await startClusterPage();
     visitor = await shown.enter();
     page = visitor.page;
     page.setDefaultTimeout(30_000);
@@ -22,9 +20,9 @@ describe.skipIf(mustSkipBrowser("replacing a node"))("replacing a node on the ad
     await page.locator("[data-node='node-1']").waitFor();
   });
   afterEach(async () => {
-    expect(visitor.problems).toEqual([]);
-    await visitor.context.close();
-    shown.fillDisks(false);
+    const problems = [...visitor.problems];
+    await shown.stop();
+    expect(problems).toEqual([]);
   });
 
   const dialog = () => page.getByRole("dialog");
@@ -46,7 +44,7 @@ describe.skipIf(mustSkipBrowser("replacing a node"))("replacing a node on the ad
   });
 
   test("a node is replaced by a local one with the keyboard only; the new process has its name and can be stopped", async () => {
-    shown.fillDisks(true);
+    await shown.fillDisks();
     const replacesNodeId = await shown.nodeId("node-4");
     await choose("node-4", "Replace…");
     await dialog().getByLabel("Works for").waitFor();
@@ -70,7 +68,7 @@ describe.skipIf(mustSkipBrowser("replacing a node"))("replacing a node on the ad
     await page.getByText("its process node-5 on this machine is stopped").waitFor();
     await page.getByRole("button", { name: "Start node-4" }).click();
     await page.getByText("node-4 was started").waitFor();
-    shown.fillDisks(false);
+    shown.freeDisks();
     await page.locator("[data-node='node-4.old']").waitFor({ state: "detached" });
     await page.getByRole("button", { name: "End process node-4" }).click();
     await page.getByRole("button", { name: "End process node-4" }).waitFor({ state: "detached" });
@@ -78,7 +76,7 @@ describe.skipIf(mustSkipBrowser("replacing a node"))("replacing a node on the ad
   });
 
   test("a refused local replacement shows the reason; it is only offered if nodes can be started", async () => {
-    shown.fillDisks(true);
+    await shown.fillDisks();
     const nodeId = await shown.nodeId("node-1");
     await choose("node-1", "Replace…");
     await dialog().getByLabel("On this machine").check();
@@ -93,11 +91,9 @@ describe.skipIf(mustSkipBrowser("replacing a node"))("replacing a node on the ad
       .getByText(/was replaced by .* already/)
       .waitFor();
     expect(await processes()).toHaveLength(processCount);
-    const { list } = gateway.localNodes;
     Object.assign(gateway.localNodes, { list: async () => undefined });
     await dialog().getByLabel("On this machine").waitFor({ state: "detached" });
     await dialog().getByRole("button", { name: "Make a join command" }).waitFor();
-    Object.assign(gateway.localNodes, { list });
   });
 
   for (const [theme, node] of [
@@ -105,14 +101,12 @@ describe.skipIf(mustSkipBrowser("replacing a node"))("replacing a node on the ad
     ["dark", "node-2"],
   ] as const) {
     test(`axe finds nothing in ${theme}, and nothing is beyond 360 px, before and after the start`, async () => {
-      await expect.poll(async () => (await shown.fleet()).tasks, { timeout: 30_000 }).toEqual([]);
-      shown.fillDisks(true);
+      await shown.fillDisks();
       const phone = await shown.enter({ theme, width: 360, height: 740, isTouch: true });
       const { page: small } = phone;
       await small.goto("/admin");
       const successor = `node-${(await processes()).length + 1}`;
       const fits = async () => {
-        await small.waitForTimeout(250);
         expect(await axeFindings(small, "[role=dialog]")).toEqual([]);
         const beyond = await small.evaluate(() =>
           [...document.querySelectorAll("[role=dialog], [role=dialog] *")]

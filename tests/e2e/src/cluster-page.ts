@@ -2,7 +2,8 @@ import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import { isHoldfastError, must } from "@holdfast/base";
 import { FleetCommandSchema, GetFleetRequestSchema, type GetFleetResponse } from "@holdfast/proto/fleet/v1/fleet";
 import { GetClusterStatusRequestSchema } from "@holdfast/proto/master/v1/master";
-import type { Entry } from "@holdfast/proto/model/v1/model";
+import { Liveness, type Entry } from "@holdfast/proto/model/v1/model";
+import { waitFor } from "@holdfast/tests-conformance";
 import type { Browser, Page } from "playwright-core";
 import { seedAccount, startPageCluster } from "../../../packages/web/dev/cluster.ts";
 import { launchBrowser, openVisitor, signIn, type Visitor } from "./browser.ts";
@@ -31,8 +32,9 @@ export interface ClusterPage {
   order(command: NonNullable<MessageInitShape<typeof FleetCommandSchema>["command"]>): Promise<void>;
   /** The id of the node with this name. */
   nodeId(name: string): Promise<number>;
-  /** Fills the disks of all nodes with something else, so that copies stay where they are; or frees them. */
-  fillDisks(areFull: boolean): void;
+  /** Fills the disks of all nodes with something else, so that copies stay, and waits until the leader knows. */
+  fillDisks(): Promise<void>;
+  freeDisks(): void;
   /** What the leader says of the fleet now. */
   fleet(): Promise<GetFleetResponse>;
   /** Ends every session but the one that tests look with. */
@@ -80,15 +82,15 @@ export async function startClusterPage(): Promise<ClusterPage> {
       await cluster.gateway.fleet.change(caller, create(FleetCommandSchema, { command }), scope());
     },
     nodeId: async (name) => {
-      const { nodes } = await cluster.masters.queries.getClusterStatus(create(GetClusterStatusRequestSchema), scope());
+      const nodes = await listNodes(cluster);
       return must(
         nodes.find((node) => node.name === name),
         `there is a ${name}`,
       ).nodeId;
     },
-    fillDisks: (areFull) => {
-      for (const { name, disk } of cluster.world.machines())
-        if (name.startsWith("node-")) disk.foreignBytes = areFull ? disk.capacityBytes - startBytes : 0;
+    fillDisks: () => fillDisks(cluster),
+    freeDisks: () => {
+      for (const disk of nodeDisks(cluster)) disk.foreignBytes = 0;
     },
     fleet: () => cluster.gateway.fleet.queries(caller).getFleet(create(GetFleetRequestSchema)),
     endOtherSessions: async () => {
@@ -107,6 +109,23 @@ export async function startClusterPage(): Promise<ClusterPage> {
       await cluster.stop();
     },
   };
+}
+
+async function listNodes({ masters, scope }: PageCluster) {
+  return (await masters.queries.getClusterStatus(create(GetClusterStatusRequestSchema), scope())).nodes;
+}
+
+function nodeDisks({ world }: PageCluster) {
+  return [...world.machines()].filter(({ name }) => name.startsWith("node-")).map(({ disk }) => disk);
+}
+
+async function fillDisks(cluster: PageCluster): Promise<void> {
+  for (const disk of nodeDisks(cluster)) disk.foreignBytes = disk.capacityBytes - startBytes;
+  await waitFor("the leader to see full disks", async () =>
+    (await listNodes(cluster)).every(
+      ({ liveness, freeBytes }) => liveness !== Liveness.LIVE || freeBytes <= startBytes,
+    ),
+  );
 }
 
 /** Limits how many bytes a page sends in a second. Returns a function that ends the limit. */
