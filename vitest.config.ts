@@ -2,6 +2,9 @@ import { defineConfig } from "vitest/config";
 
 const exclude = ["**/node_modules/**", "**/dist/**"];
 
+/** Node itself loads the code, as it does in the product. Through Vite every call between two modules costs a lookup. */
+const experimental = { viteModuleRunner: false, nodeLoader: false };
+
 /** Projects by suffix: what a test may touch is in its name (CONTRIBUTING.md, "Tests"). */
 export default defineConfig({
   test: {
@@ -9,6 +12,9 @@ export default defineConfig({
       {
         test: {
           name: "unit",
+          // These tests touch nothing outside themselves, so their files can share the modules that are loaded.
+          isolate: false,
+          experimental,
           include: ["{packages,tests,tools,bench}/**/*.test.ts"],
           exclude: [...exclude, "**/*.{io,sim,defect,process,browser}.test.ts"],
           // Milliseconds where nothing else runs; `npm test` gives them what time other tests leave.
@@ -19,27 +25,37 @@ export default defineConfig({
       {
         test: {
           name: "io",
+          experimental,
           include: ["{packages,tests,tools,bench}/**/*.io.test.ts"],
           exclude,
           testTimeout: 30_000,
           hookTimeout: 30_000,
         },
       },
-      { test: { name: "sim", include: ["{packages,tests}/**/*.sim.test.ts"], exclude, testTimeout: 300_000 } },
+      {
+        test: {
+          name: "sim",
+          isolate: false,
+          experimental,
+          include: ["{packages,tests}/**/*.sim.test.ts"],
+          exclude,
+          testTimeout: 300_000,
+        },
+      },
       {
         test: {
           name: "defect",
+          experimental,
           include: ["{packages,tests}/**/*.defect.test.ts"],
           exclude,
           testTimeout: 300_000,
-          // Node itself loads the code, so that defects can be patched into it.
           execArgv: ["--import", import.meta.resolve("./tests/defects/src/load.ts")],
-          experimental: { viteModuleRunner: false },
         },
       },
       {
         test: {
           name: "process",
+          experimental,
           include: ["{packages,tests}/**/*.process.test.ts"],
           exclude,
           testTimeout: 300_000,
@@ -50,6 +66,7 @@ export default defineConfig({
       {
         test: {
           name: "browser",
+          experimental,
           include: ["tests/**/*.browser.test.ts"],
           exclude,
           testTimeout: 300_000,
