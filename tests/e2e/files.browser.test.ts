@@ -164,7 +164,7 @@ describe.skipIf(mustSkipBrowser("files"))("files on the page", () => {
   test("the checksum is copied also over plain HTTP under a name of the local network", async () => {
     const bytes = Buffer.from("sealed");
     await shown.cluster.store("sealed.txt", bytes);
-    const browser = await launchBrowser(["drive.lan"]);
+    const browser = await launchBrowser({ localNames: ["drive.lan"], isWhole: true });
     try {
       const url = shown.cluster.origin.replace("127.0.0.1", "drive.lan");
       const { page, problems } = await openVisitor(browser, { url });

@@ -32,7 +32,7 @@ describe.skipIf(mustSkipBrowser("passkeys"))("a passkey", () => {
   beforeAll(async () => {
     await ensureBuiltPage();
     cluster = await startPageCluster();
-    browser = await launchBrowser();
+    browser = await launchBrowser({ isWhole: true });
     // Browsers allow no passkeys for 127.0.0.1.
     visitor = await openVisitor(browser, { url: cluster.origin.replace("127.0.0.1", "localhost") });
     ({ page } = visitor);

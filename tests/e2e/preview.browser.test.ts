@@ -31,7 +31,7 @@ describe.skipIf(mustSkipBrowser("preview"))("files shown over the list", () => {
 
   beforeAll(async () => {
     cluster = await startLocalCluster();
-    browser = await launchBrowser();
+    browser = await launchBrowser({ isWhole: true });
     const edge = await signInToEdge(cluster.origin);
     const requestId = randomBytes(16).toString("hex");
     const { entry } = await edge.drive.createFolder({ requestId, name: "To look at" });

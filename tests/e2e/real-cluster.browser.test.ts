@@ -20,7 +20,7 @@ describe.skipIf(mustSkipBrowser("a real cluster"))("the page on a real cluster",
   beforeAll(async () => {
     folder = await mkdtemp(path.join(tmpdir(), "holdfast-e2e-"));
     cluster = await startLocalCluster({ isWithoutUser: true });
-    browser = await launchBrowser();
+    browser = await launchBrowser({ isWhole: true });
     visitor = await openVisitor(browser, { url: cluster.origin });
   });
   afterAll(async () => {

@@ -32,7 +32,7 @@ describe.skipIf(mustSkipBrowser("reverse proxies"))("behind a reverse proxy", ()
   beforeAll(async () => {
     folder = await mkdtemp(path.join(tmpdir(), "holdfast-proxies-"));
     cluster = await startLocalCluster({ dataPath: path.join(folder, "data"), flags: small });
-    browser = await launchBrowser([host]);
+    browser = await launchBrowser({ localNames: [host] });
     commandLine = new CommandLine(folder);
     await logIn(cluster.origin);
   });

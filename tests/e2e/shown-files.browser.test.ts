@@ -25,7 +25,7 @@ describe.skipIf(mustSkipBrowser("shown files"))("a file opened by its address", 
 
   beforeAll(async () => {
     cluster = await startLocalCluster({ flags: ["--masters", "1", "--chunkservers", "3"] });
-    browser = await launchBrowser();
+    browser = await launchBrowser({ isWhole: true });
     client = await signIn(cluster.origin);
     ({ page } = await openVisitor(browser, { url: cluster.origin }));
     await page.goto("/signin");

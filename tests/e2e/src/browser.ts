@@ -8,6 +8,8 @@ const candidates = [
   "/usr/bin/chromium-browser",
   "/usr/bin/google-chrome",
 ];
+/** The same engine without tabs and toolbars, which a whole Chromium draws for every visitor even when it is headless. */
+const headlessShell = "/usr/bin/chromium-headless-shell";
 const flags = [
   "--no-sandbox",
   "--disable-gpu",
@@ -30,9 +32,17 @@ export function mustSkipBrowser(suite: string): boolean {
   return isMissing;
 }
 
-/** Starts a headless Chromium. `localNames` resolve to this machine; browsers treat them as any other insecure site. */
-export function launchBrowser(localNames: readonly string[] = []): Promise<Browser> {
-  const executablePath = must(findChromium(), "there is a Chromium on this machine");
+export interface BrowserOptions {
+  /** Names that resolve to this machine. Browsers treat them as any other site. */
+  readonly localNames?: readonly string[];
+  /** For tests of what the headless shell lacks: the PDF viewer, and the rules for downloads and passkeys. */
+  readonly isWhole?: boolean;
+}
+
+/** Starts a headless Chromium. */
+export function launchBrowser({ localNames = [], isWhole = false }: BrowserOptions = {}): Promise<Browser> {
+  const isShell = !isWhole && process.env["HOLDFAST_CHROMIUM"] === undefined && existsSync(headlessShell);
+  const executablePath = isShell ? headlessShell : must(findChromium(), "there is a Chromium on this machine");
   const rules = localNames.map((name) => `MAP ${name} 127.0.0.1`).join(",");
   const args = rules === "" ? flags : [...flags, `--host-resolver-rules=${rules}`];
   return chromium.launch({ executablePath, headless: true, args });

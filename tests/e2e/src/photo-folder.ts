@@ -6,7 +6,7 @@ import { makeSampleFiles } from "./sample-files.ts";
 /** Measures scrolling through a folder of photos during an upload: `node ... [photos]`. */
 const photoCount = Number(process.argv[2] ?? "2000");
 const cluster = await startLocalCluster();
-const browser = await launchBrowser();
+const browser = await launchBrowser({ isWhole: true });
 try {
   const edge = await signInToEdge(cluster.origin);
   const samples = (await makeSampleFiles(browser)).filter(({ name }) => name.endsWith(".jpg"));

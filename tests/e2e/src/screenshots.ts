@@ -10,7 +10,7 @@ import { makeSampleFiles } from "./sample-files.ts";
 const folder = path.resolve(process.argv[2] ?? path.join(import.meta.dirname, "../../../docs/images"));
 await mkdir(folder, { recursive: true });
 const cluster = await startLocalCluster();
-const browser = await launchBrowser();
+const browser = await launchBrowser({ isWhole: true });
 try {
   const edge = await signInToEdge(cluster.origin);
   const samples = await makeSampleFiles(browser);

@@ -15,7 +15,7 @@ declare global {
 const source = path.resolve(process.argv[2] ?? ".");
 const folder = await mkdtemp(path.join(tmpdir(), "holdfast-tree-"));
 const cluster = await startLocalCluster();
-const browser = await launchBrowser();
+const browser = await launchBrowser({ isWhole: true });
 try {
   const { page } = await openVisitor(browser, { url: cluster.origin });
   await signIn(page, testUser);
