@@ -31,6 +31,7 @@ import { createSealer, type Sealer } from "./auth/sealer.ts";
 import { SessionCache } from "./auth/session-cache.ts";
 import { createSingleSignOn, type SignInProvider, type SingleSignOn } from "./auth/single-sign-on/single-sign-on.ts";
 import { createSessions, type Sessions } from "./auth/sessions.ts";
+import { SignInPace } from "./auth/sign-in-pace.ts";
 import { ByteBudget } from "./drive/byte-budget.ts";
 import { ChangeFeed } from "./drive/change-feed.ts";
 import { createDrive, type Drive } from "./drive/drive.ts";
@@ -98,7 +99,9 @@ export function assembleGateway(config: GatewayConfig, parts: GatewayParts): Gat
     cache.onChange(message);
     statusFeed.onChange(message);
   });
-  const { messages, outbox, sealer, ...signIn } = createSignIn(config, parts, cache);
+  const { isTransferring, ...files } = assembleDrive(config, parts, feed);
+  const pace = new SignInPace(config.signInPace, clock, isTransferring);
+  const { messages, outbox, sealer, ...signIn } = createSignIn(config, parts, cache, pace);
   const readiness = new Readiness(masters, clock);
   const stopping = new AbortController();
   feed.start();
@@ -120,7 +123,7 @@ export function assembleGateway(config: GatewayConfig, parts: GatewayParts): Gat
   });
   return {
     config,
-    ...assembleDrive(config, parts, feed),
+    ...files,
     ...signIn,
     appPasswords: createAppPasswords({ masters, cache, random }),
     admin: createAdmin({ masters, hasher: parts.passwordHasher, statusFeed, messages, outbox, clock }),
@@ -147,6 +150,7 @@ function createSignIn(
   { pageUrl }: GatewayConfig,
   parts: GatewayParts,
   cache: SessionCache,
+  pace: SignInPace,
 ): Pick<Gateway, "sessions" | "authenticators" | "passkeys" | "accountLinks" | "singleSignOn"> & {
   readonly messages: Messages;
   readonly outbox: Outbox;
@@ -158,7 +162,7 @@ function createSignIn(
   const messages = createMessages({ ...parts, transports: parts.messageTransports ?? {}, outbox });
   const attempts = createAttempts({ masters, timers, random });
   const uses = new CredentialUses({ masters, clock, random, logger });
-  const sessionsParts = { masters, hasher, attempts, sealer, messages, cache, uses, clock, random };
+  const sessionsParts = { masters, hasher, attempts, pace, sealer, messages, cache, uses, clock, random };
   const { signInProvider } = parts;
   return {
     sessions: createSessions(sessionsParts),
@@ -177,7 +181,7 @@ function assembleDrive(
   config: GatewayConfig,
   { masters, bytes, timers, random, logger }: GatewayParts,
   feed: ChangeFeed,
-): Pick<Gateway, "drive" | "archives" | "isReceiving"> {
+): Pick<Gateway, "drive" | "archives" | "isReceiving"> & { readonly isTransferring: () => boolean } {
   const waiting = { waitingMax: config.uploadsWaitingMax, waitMsMax: config.uploadsWaitMsMax };
   const budget = new ByteBudget({ ...waiting, heldBytesMax: config.uploadsHeldBytesMax }, timers);
   const readBudget = new ByteBudget({ ...waiting, heldBytesMax: config.downloadsHeldBytesMax }, timers);
@@ -187,7 +191,12 @@ function assembleDrive(
   const drive = createDrive({ masters, bytes, feed, timers, options });
   const fillChecksums = createFillChecksums(masters, { bytes, random });
   const archives = createArchives(masters, { openFile: drive.openFile, fillChecksums, random });
-  return { drive, archives, isReceiving: () => budget.heldBytes > 0 };
+  return {
+    drive,
+    archives,
+    isReceiving: () => budget.heldBytes > 0,
+    isTransferring: () => budget.heldBytes + readBudget.heldBytes > 0,
+  };
 }
 
 /** Creates the first accounts, then reseals. Never rejects: a failure is logged, and without accounts the gateway is not ready. */

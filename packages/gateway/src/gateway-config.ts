@@ -1,5 +1,6 @@
 import type { FirstAccounts } from "./auth/first-accounts.ts";
 import type { SessionCacheLimits } from "./auth/session-cache.ts";
+import type { SignInPaceLimits } from "./auth/sign-in-pace.ts";
 import type { ChangeFeedLimits } from "./drive/change-feed.ts";
 
 /** Configuration; constant while the gateway runs. */
@@ -34,6 +35,7 @@ export interface GatewayConfig {
   /** Maximum memory for all downloads at full speed. Further ones continue with small pieces. */
   readonly downloadsHeldBytesMax: number;
   readonly sessionCache: SessionCacheLimits;
+  readonly signInPace: SignInPaceLimits;
   readonly changeFeed: ChangeFeedLimits;
   /** Version of Holdfast, shown by `WhoAmI`. */
   readonly version: string;
@@ -57,6 +59,7 @@ export const defaultGatewayConfig = {
   downloadHeldBytesMax: 20 * mebibyte,
   downloadsHeldBytesMax: 256 * mebibyte,
   sessionCache: { freshMsMax: 10_000, staleMsMax: 30_000, sessionsMax: 10_000 },
+  signInPace: { burstMax: 20, perSecond: 1 },
   changeFeed: { replayMessagesMax: 4096, behindMessagesMax: 1024, watchersMax: 1000, silenceMsMax: 15_000 },
   version: "holdfast 0.1.0",
 } as const satisfies Omit<GatewayConfig, "masterAddresses">;

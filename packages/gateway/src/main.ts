@@ -1,4 +1,5 @@
 import { readFile } from "node:fs/promises";
+import { availableParallelism } from "node:os";
 import { resolve } from "node:path";
 import { HoldfastError } from "@holdfast/base";
 import { createJsonLogger, createMetrics, measureEventLoopDelay } from "@holdfast/observability/node";
@@ -37,6 +38,7 @@ async function gatewayConfigOf(
     authorityFingerprint: enrolment?.authorityFingerprint,
     firstAccounts: { ...(await readFirstAccounts(values)), ...recoveryOf(values, http) },
     pageUrl: pageUrlOf(values, http),
+    signInPace: { ...defaultGatewayConfig.signInPace, perSecond: availableParallelism() / 2 },
     partSizeBytes: values.partSizeBytes,
     uploadsHeldBytesMax: values.uploadsHeldBytes,
   };

@@ -24,12 +24,7 @@ export function boundedPasswordHasher(hasher: PasswordHasher, limits: PasswordHa
   const waiting: (() => void)[] = [];
   const inTurn = async <T>(work: () => Promise<T>): Promise<T> => {
     if (runningCount >= limits.runningMax) {
-      if (waiting.length >= limits.waitingMax) {
-        throw new HoldfastError(
-          "tooBusy",
-          "Too many people are signing in right now. Nothing was changed. Try again in a moment.",
-        );
-      }
+      if (waiting.length >= limits.waitingMax) throw tooManySignIns();
       // The hash that ends passes its slot on, so the count does not change.
       await new Promise<void>((resolve) => waiting.push(resolve));
     } else runningCount++;
@@ -46,4 +41,12 @@ export function boundedPasswordHasher(hasher: PasswordHasher, limits: PasswordHa
     verify: async (password, phc) => inTurn(() => hasher.verify(password, phc)),
     dummyHash: hasher.dummyHash,
   };
+}
+
+/** The refusal of a password that was not looked at. */
+export function tooManySignIns(): HoldfastError {
+  return new HoldfastError(
+    "tooBusy",
+    "Too many people are signing in right now. Nothing was changed. Try again in a moment.",
+  );
 }

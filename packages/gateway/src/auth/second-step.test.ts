@@ -10,6 +10,7 @@ import { createMemoryPasswordHasher } from "./memory-password-hasher.ts";
 import { createSealer } from "./sealer.ts";
 import { SessionCache } from "./session-cache.ts";
 import { createSessions, type Sessions } from "./sessions.ts";
+import { SignInPace } from "./sign-in-pace.ts";
 import type { SecondStep } from "./second-step.ts";
 
 const bob = { email: "bob@example.org", password: "battery staple" };
@@ -191,6 +192,7 @@ function sessionsElsewhere(): Sessions {
     masters,
     hasher: createMemoryPasswordHasher(),
     attempts: createAttempts({ masters, timers, random }),
+    pace: new SignInPace(edge.gateway.config.signInPace, clock, () => false),
     sealer: createSealer(masters, random),
     messages: { send: () => undefined, sendNow: async () => "sent", isSet: () => true, stop: () => undefined },
     cache: new SessionCache(clock, edge.gateway.config.sessionCache),

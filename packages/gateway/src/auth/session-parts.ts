@@ -7,11 +7,13 @@ import type { Attempts } from "./attempts.ts";
 import type { PasswordHasher } from "./password-hasher.ts";
 import type { SessionCache } from "./session-cache.ts";
 import type { Sealer } from "./sealer.ts";
+import type { SignInPace } from "./sign-in-pace.ts";
 
 export interface SessionsParts {
   readonly masters: Masters;
   readonly hasher: PasswordHasher;
   readonly attempts: Attempts;
+  readonly pace: SignInPace;
   readonly sealer: Sealer;
   readonly messages: Messages;
   readonly cache: SessionCache;

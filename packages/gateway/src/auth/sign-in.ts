@@ -52,7 +52,9 @@ export async function signIn(
 ): Promise<StartedSession | SecondStep> {
   const email = normalisedEmail(attempt.email);
   const attempts = await attemptsOf(parts, { ...attempt, email }, scope);
-  await parts.attempts.admit(attempts, scope.signal);
+  const admit = (): Promise<void> => parts.attempts.admit(attempts, scope.signal);
+  const isKnownBrowser = attempts.some(({ kind }) => kind === "device");
+  await (isKnownBrowser ? admit() : parts.pace.take(admit));
   const user = await findUser(parts.masters, { email }, scope);
   const isRight = await parts.hasher.verify(attempt.password, user?.passwordHash ?? parts.hasher.dummyHash);
   if (!isRight || user === undefined || user.isDisabled)

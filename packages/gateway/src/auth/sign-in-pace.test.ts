@@ -1,0 +1,44 @@
+import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { expect, test } from "vitest";
+import { ada, startSimulatedGateway } from "../testing/simulated-gateway.ts";
+
+test("during an upload new browsers sign in at a limited rate, and known ones always", async () => {
+  const edge = await startSimulatedGateway({ signInPace: { burstMax: 3, perSecond: 0.1 } });
+  const { caller, deviceToken } = await edge.signIn();
+  const signIn = async (count: number, token?: string): Promise<string[]> => {
+    const attempt = { ...ada, channel: "browser", keepSignedIn: false, ip: "10.0.0.1", client: "test" } as const;
+    const answers: string[] = [];
+    while (answers.length < count) {
+      const answer = edge.gateway.sessions.signIn({ ...attempt, deviceToken: token }, edge.scope());
+      answers.push(
+        await edge.settle(
+          answer.then(
+            () => "ok",
+            ({ kind }: { kind: string }) => kind,
+          ),
+        ),
+      );
+    }
+    return answers;
+  };
+  const end = Promise.withResolvers<void>();
+  async function* source(): AsyncGenerator<Uint8Array> {
+    yield new Uint8Array(100_000);
+    await end.promise;
+  }
+  const file = { parentId: 0n, name: "film", conflict: ConflictPolicy.FAIL, modifiedAtMs: 0n, source: source() };
+  const upload = edge.gateway.drive.writeFile(caller, file, edge.scope());
+  await edge.world.runFor(100);
+
+  expect(await signIn(4)).toEqual(["ok", "ok", "ok", "tooBusy"]);
+  const commandCount = edge.commands.length;
+  expect(await signIn(1)).toEqual(["tooBusy"]);
+  expect(edge.commands).toHaveLength(commandCount);
+  expect(await signIn(2, deviceToken)).toEqual(["ok", "ok"]);
+  await edge.world.runFor(10_000);
+  expect(await signIn(2)).toEqual(["ok", "tooBusy"]);
+
+  end.resolve();
+  await edge.settle(upload);
+  expect(await signIn(4)).toEqual(["ok", "ok", "ok", "ok"]);
+});
