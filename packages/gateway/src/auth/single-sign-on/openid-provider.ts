@@ -117,10 +117,11 @@ export function createOpenidProvider(config: ProviderConfig, logger: Logger): Op
       ),
 
     readLogoutToken: async (token) => {
-      const jwksUri = await ask((provider) => provider.serverMetadata().jwks_uri);
+      const { issuer, jwks_uri: jwksUri } = await ask((provider) => provider.serverMetadata());
       if (jwksUri === undefined) throw new HoldfastError("precondition", "The provider publishes no keys.");
       keys ??= createRemoteJWKSet(new URL(jwksUri), { timeoutDuration: timeoutSeconds * 1000 });
-      return verified(token, keys, config);
+      // Tokens name the issuer as the provider writes it; the setting may differ by a slash at the end.
+      return { ...(await verified(token, keys, { ...config, issuer })), issuer: config.issuer };
     },
   };
 }
@@ -145,6 +146,16 @@ async function verified(
 /** Errors of `openid-client` that mean that this person's sign-in failed, not that something is set up wrongly. */
 const refusedCodes: ReadonlySet<string> = new Set(["access_denied", "invalid_grant", "login_required"]);
 
+const secretAdvice = "Check the client's id and secret, and --oidc-client-authentication.";
+const adviceByError: Readonly<Record<string, string>> = {
+  invalid_scope: "The provider does not know one of --oidc-scopes. Keycloak tells groups by a mapper, not by a scope.",
+  invalid_client: secretAdvice,
+  OAUTH_WWW_AUTHENTICATE_CHALLENGE: secretAdvice,
+  OAUTH_JSON_ATTRIBUTE_COMPARISON_FAILED:
+    "Write --oidc-issuer as the provider does, with or without a slash at the end.",
+  OAUTH_JWT_TIMESTAMP_CHECK_FAILED: "The clock of this machine or that of the provider is wrong.",
+};
+
 function explained(cause: unknown, { issuer }: ProviderConfig, logger: Logger): HoldfastError {
   if (cause instanceof HoldfastError) return cause;
   const { error = "", code = "" } = cause as { readonly error?: string; readonly code?: string };
@@ -153,7 +164,8 @@ function explained(cause: unknown, { issuer }: ProviderConfig, logger: Logger): 
     return new HoldfastError("unauthenticated", message, { cause });
   }
   const reason = reasonOf(cause);
-  logger.warn("gateway.single_sign_on_failed", { issuer, error, code, reason });
+  const advice = adviceByError[error] ?? adviceByError[code] ?? "";
+  logger.warn("gateway.single_sign_on_failed", { issuer, error, code, reason, advice });
   if (cause instanceof TypeError || code === "OAUTH_TIMEOUT")
     return new HoldfastError("unavailable", "The sign-in provider does not answer. Try again, or use your password.", {
       cause,
