@@ -140,6 +140,25 @@ describe("e-mail", () => {
     },
   );
 
+  test.skipIf(!existsSync("/usr/bin/openssl"))(
+    "with a user nothing is sent to a server that offers no sign-in",
+    async () => {
+      const { key, cert } = await certificateFor("localhost");
+      const server = await mailServer({ key, cert, disabledCommands: ["AUTH"] });
+      const settings = { host: "localhost", authority: cert, login: { user: "files", password: "secret" } };
+      await expect(messagesTo(server.port, settings).messages.sendNow(code)).rejects.toMatchObject({
+        kind: "precondition",
+      });
+      expect(server.mails).toEqual([]);
+    },
+  );
+
+  test("an address with ü before the @ arrives unchanged, also at a server without SMTPUTF8", async () => {
+    const server = await mailServer({ hideSMTPUTF8: true });
+    await messagesTo(server.port).messages.sendNow({ ...code, to: "jürgen@example.org" });
+    expect(server.mails).toMatchObject([{ to: ["jürgen@example.org"] }]);
+  });
+
   test("a silent server does not hold up whoever sends, and no more than so many messages wait", async () => {
     const silent = await new Promise<TcpServer>((resolve) => {
       const server = createServer().listen(0, "127.0.0.1", () => resolve(server));

@@ -26,6 +26,8 @@ export function createSmtpTransport({ host, port, login, from, authority }: Smtp
     secure: port === implicitTlsPort,
     requireTLS: login !== undefined,
     ...(login === undefined ? {} : { auth: { user: login.user, pass: login.password } }),
+    // Otherwise nodemailer sends as nobody to a server that offers no sign-in, and a wrong set-up goes unnoticed.
+    forceAuth: login !== undefined,
     tls: authority === undefined ? {} : { ca: authority },
     // Without these a silent server holds a connection for ten minutes.
     connectionTimeout: timeoutMs,
