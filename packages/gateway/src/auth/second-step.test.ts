@@ -134,6 +134,12 @@ describe("an account with an authenticator app", () => {
     const caller = await edge.settle(sessions.authenticate(await enter(ticket, newestCode()), edge.scope()));
     const { secret, uri } = authenticators.prepare(caller);
     expect(uri).toMatch(/^otpauth:\/\/totp\/Holdfast:bob%40example\.org\?/);
+    // Several apps ignore other parameters, and show wrong codes.
+    expect(Object.fromEntries(new URL(uri).searchParams)).toMatchObject({
+      algorithm: "SHA1",
+      digits: "6",
+      period: "30",
+    });
     const set = (code: string) => edge.settle(authenticators.set(caller, { secret, code }, edge.scope()));
     await expect(set(wrong(shown(secret)))).rejects.toMatchObject({ kind: "invalidArgument" });
     const recoveryCodes = await set(shown(secret));
