@@ -9,7 +9,7 @@ import {
 import { HoldfastError } from "@holdfast/base";
 import { uriOfIdentity, type PeerIdentity } from "@holdfast/rpc";
 import { provenKey, type CertificateRequest } from "./certificate-request.ts";
-import { signCertificate } from "./certificate.ts";
+import { signCertificate, spkiOf } from "./certificate.ts";
 import { pemBlock } from "./pem.ts";
 
 const dayMs = 24 * 3_600_000;
@@ -49,7 +49,7 @@ export function createAuthority(clusterId: string): string {
       subject: name,
       notBeforeMs,
       notAfterMs: neverMs,
-      uri: undefined,
+      purpose: { kind: "clusterAuthority" },
       publicKey,
       issuerPublicKey: publicKey,
     },
@@ -100,17 +100,13 @@ function issue(
       subject: `${identity.role} ${identity.id}`,
       notBeforeMs,
       notAfterMs: nowMs + certificateLifetimeMs,
-      uri: uriOfIdentity(identity),
+      purpose: { kind: "process", uri: uriOfIdentity(identity) },
       // Encode the key again instead of copying the bytes from the request.
       publicKey: spkiOf(proven),
       issuerPublicKey: spkiOf(createPublicKey(key)),
     },
     key,
   );
-}
-
-function spkiOf(key: KeyObject): Uint8Array {
-  return new Uint8Array(key.export({ format: "der", type: "spki" }));
 }
 
 function noAuthority(cause?: unknown): HoldfastError {

@@ -27,9 +27,20 @@ export interface CertificateFacts {
   readonly publicKey: Uint8Array;
   /** The issuer's key in the same format. */
   readonly issuerPublicKey: Uint8Array;
-  /** The name of the process; undefined for the authority's own certificate. */
-  readonly uri: string | undefined;
+  readonly purpose: CertificatePurpose;
 }
+
+/** What a certificate may be used for. Hosts are DNS names or IPv4 addresses. */
+export type CertificatePurpose =
+  | { readonly kind: "clusterAuthority" }
+  | { readonly kind: "process"; readonly uri: string }
+  | { readonly kind: "siteAuthority"; readonly hosts: readonly string[] }
+  | { readonly kind: "site"; readonly hosts: readonly string[] };
+
+/** Tags of a GeneralName (RFC 5280, 4.2.1.6). */
+const nameTags = { dns: 0x82, uri: 0x86, address: 0x87 } as const;
+const serverUsage = "1.3.6.1.5.5.7.3.1";
+const clientUsage = "1.3.6.1.5.5.7.3.2";
 
 const ecdsaWithSha256 = (): Der => sequence(objectId("1.2.840.10045.4.3.2"));
 
@@ -50,26 +61,51 @@ export function signCertificate(facts: CertificateFacts, issuerKey: KeyObject): 
   return pemOf("CERTIFICATE", sequence(content, ecdsaWithSha256(), bitString(signature)));
 }
 
-function extensionsOf({ uri, publicKey, issuerPublicKey }: CertificateFacts): readonly Der[] {
-  const own = keyIdentifier(publicKey);
-  const issuers = keyIdentifier(issuerPublicKey);
-  const both = [extension("2.5.29.14", octetString(own)), extension("2.5.29.35", sequence(tagged(0x80, issuers)))];
-  if (uri === undefined) {
-    return [
-      // Basic constraints: an authority without further ones below it. Key usage: signs certificates (bit 5).
-      extension("2.5.29.19", sequence(isTrue(), integer(Buffer.from([0]))), { isCritical: true }),
-      extension("2.5.29.15", bitString(Buffer.from([0b0000_0100]), 2), { isCritical: true }),
-      ...both,
-    ];
-  }
+function extensionsOf({ purpose, publicKey, issuerPublicKey }: CertificateFacts): readonly Der[] {
   return [
-    // Basic constraints: no authority. Key usage: signs TLS handshakes (bit 0), as client and as server.
+    ...extensionsFor(purpose),
+    extension("2.5.29.14", octetString(keyIdentifier(publicKey))),
+    extension("2.5.29.35", sequence(tagged(0x80, keyIdentifier(issuerPublicKey)))),
+  ];
+}
+
+function extensionsFor(purpose: CertificatePurpose): readonly Der[] {
+  // Basic constraints: an authority without further ones below it. Key usage: signs certificates (bit 5).
+  const authority = [
+    extension("2.5.29.19", sequence(isTrue(), integer(Buffer.from([0]))), { isCritical: true }),
+    extension("2.5.29.15", bitString(Buffer.from([0b0000_0100]), 2), { isCritical: true }),
+  ];
+  // Basic constraints: no authority. Key usage: signs TLS handshakes (bit 0).
+  const endEntity = [
     extension("2.5.29.19", sequence(), { isCritical: true }),
     extension("2.5.29.15", bitString(Buffer.from([0b1000_0000]), 7), { isCritical: true }),
-    extension("2.5.29.37", sequence(objectId("1.3.6.1.5.5.7.3.1"), objectId("1.3.6.1.5.5.7.3.2"))),
-    extension("2.5.29.17", sequence(tagged(0x86, Buffer.from(uri, "ascii")))),
-    ...both,
   ];
+  const usages = (...ids: readonly string[]): Der => extension("2.5.29.37", sequence(...ids.map(objectId)));
+  const names = (...items: readonly Der[]): Der => extension("2.5.29.17", sequence(...items));
+  switch (purpose.kind) {
+    case "clusterAuthority":
+      return authority;
+    case "process":
+      return [...endEntity, usages(serverUsage, clientUsage), names(tagged(nameTags.uri, Buffer.from(purpose.uri)))];
+    case "siteAuthority":
+      return [...authority, usages(serverUsage), nameConstraints(purpose.hosts)];
+    case "site":
+      return [...endEntity, usages(serverUsage), names(...purpose.hosts.map((host) => hostName(host, [])))];
+  }
+}
+
+/**
+ * Limits an authority to these hosts and their subdomains (RFC 5280, 4.2.1.10). A kind of name that is not listed would be
+ * unlimited, so the list always has a name and an address that nobody uses.
+ */
+function nameConstraints(hosts: readonly string[]): Der {
+  const subtrees = [...hosts, "invalid", "0.0.0.0"].map((host) => sequence(hostName(host, [255, 255, 255, 255])));
+  return extension("2.5.29.30", sequence(tagged(0xa0, ...subtrees)), { isCritical: true });
+}
+
+function hostName(host: string, addressMask: readonly number[]): Der {
+  if (!/^[\d.]+$/.test(host)) return tagged(nameTags.dns, Buffer.from(host));
+  return tagged(nameTags.address, Buffer.from([...host.split(".").map(Number), ...addressMask]));
 }
 
 function extension(id: string, value: Der, { isCritical = false }: { readonly isCritical?: boolean } = {}): Der {
@@ -83,4 +119,9 @@ function commonName(name: string): Der {
 /** A shortened hash of the key (RFC 7093, 2, method 4). */
 function keyIdentifier(publicKey: Uint8Array): Uint8Array {
   return createHash("sha256").update(publicKey).digest().subarray(0, 20);
+}
+
+/** A public key in the format of `CertificateFacts`. */
+export function spkiOf(key: KeyObject): Uint8Array {
+  return new Uint8Array(key.export({ format: "der", type: "spki" }));
 }

@@ -6,3 +6,4 @@ export { issueOwnCredentials } from "./own-credentials.ts";
 export { keepRenewed } from "./renewal.ts";
 export { deriveSealingKeys } from "./sealing-keys.ts";
 export { createCertificateRequest } from "./certificate-request.ts";
+export { createSiteAuthority, issueSiteCertificate } from "./site-authority.ts";
