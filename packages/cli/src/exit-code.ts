@@ -82,6 +82,11 @@ export function toHoldfastError(thrown: unknown): HoldfastError {
     return new HoldfastError(kind, detail.message, { requestId: detail.requestId, cause: thrown });
   }
   const cause = error.cause;
+  if (cause instanceof Error && "code" in cause && /CERT|LEAF_SIGNATURE/.test(String(cause.code))) {
+    const advice = "If the Drive has its own authority, its page /trust says how to install it (docs/https.md).";
+    const message = `The server's certificate is not trusted: ${cause.message.replace(/;.*/, "")}. Nothing was sent. ${advice}`;
+    return new HoldfastError("denied", message, { cause });
+  }
   if (cause instanceof Error && "code" in cause && typeof cause.code === "string" && cause.code.startsWith("E")) {
     return new HoldfastError(
       "unavailable",

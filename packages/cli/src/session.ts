@@ -6,6 +6,7 @@ import { AdminService, DriveService, SecurityService, SessionService } from "@ho
 import { FleetQueryService } from "@holdfast/proto/fleet/v1/fleet";
 import { toHoldfastError } from "./exit-code.ts";
 import { loadProfile, type Profile } from "./profile.ts";
+import { trustSystemAuthorities } from "./system-authorities.ts";
 import { createTerminal } from "./terminal.ts";
 import { BodyLimit } from "./transfer/body-limit.ts";
 
@@ -39,6 +40,7 @@ export function edgeClient<S extends DescService>(
   service: S,
   profile: { readonly server: string; readonly token?: string },
 ): Client<S> {
+  if (profile.server.startsWith("https:")) trustSystemAuthorities();
   const authorise: Interceptor = (next) => (request) => {
     if (profile.token !== undefined) request.header.set("Authorization", `Bearer ${profile.token}`);
     return next(request);
