@@ -3,24 +3,9 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { seedAccount, startPageCluster } from "../../packages/web/dev/cluster.ts";
 import { launchBrowser, mustSkipBrowser, openVisitor, signIn, type Visitor } from "./src/browser.ts";
 import { ensureBuiltPage } from "./src/built-page.ts";
+import { addAuthenticator } from "./src/virtual-authenticator.ts";
 
 type PageCluster = Awaited<ReturnType<typeof startPageCluster>>;
-
-/** Chromium's virtual authenticator: a platform one that knows its user, as a phone does. */
-async function addAuthenticator(page: Page): Promise<void> {
-  const session = await page.context().newCDPSession(page);
-  await session.send("WebAuthn.enable");
-  await session.send("WebAuthn.addVirtualAuthenticator", {
-    options: {
-      protocol: "ctap2",
-      transport: "internal",
-      hasResidentKey: true,
-      hasUserVerification: true,
-      isUserVerified: true,
-      automaticPresenceSimulation: true,
-    },
-  });
-}
 
 /** The tests run in order on one account. */
 describe.skipIf(mustSkipBrowser("passkeys"))("a passkey", () => {
@@ -58,6 +43,14 @@ describe.skipIf(mustSkipBrowser("passkeys"))("a passkey", () => {
     await signOut();
     // The authenticator answers at once, as soon as the e-mail field offers passkeys.
     await page.getByRole("button", { name: /^Account/ }).waitFor();
+  });
+
+  test("is made once for a device, with algorithms that every Node.js can check", async () => {
+    await page.goto(new URL("/security", page.url()).href);
+    await page.getByRole("button", { name: "Add a passkey" }).first().click();
+    await page.getByText("This device already has a passkey").first().waitFor();
+    const { options } = await cluster.gateway.passkeys.prepare(cluster.caller, page.url(), cluster.scope());
+    expect(JSON.parse(options)).toMatchObject({ pubKeyCredParams: [{ alg: -8 }, { alg: -7 }, { alg: -257 }] });
   });
 
   test("opens nothing after it was removed", async () => {

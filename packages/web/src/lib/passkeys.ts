@@ -2,6 +2,7 @@ import type {
   PublicKeyCredentialCreationOptionsJSON,
   PublicKeyCredentialRequestOptionsJSON,
 } from "@simplewebauthn/browser";
+import { HoldfastError } from "@holdfast/base";
 import { security, sessions } from "./rpc.ts";
 
 const library = () => import("@simplewebauthn/browser");
@@ -22,7 +23,10 @@ export async function signInWithPasskey({ isOffered }: { readonly isOffered: boo
   const { startAuthentication } = await library();
   const { options, state } = await sessions.beginPasskeySignIn({});
   const optionsJSON = JSON.parse(options) as PublicKeyCredentialRequestOptionsJSON;
-  const response = await startAuthentication({ optionsJSON, useBrowserAutofill: isOffered });
+  const response = await startAuthentication({ optionsJSON, useBrowserAutofill: isOffered }).catch((cause: Error) => {
+    // Nobody has asked for a passkey yet, so nobody is told why the browser offers none.
+    throw isOffered ? new DOMException(cause.message, "AbortError") : explained(cause);
+  });
   await sessions.finishPasskeySignIn({ state, response: JSON.stringify(response), keepSignedIn: false });
 }
 
@@ -31,8 +35,23 @@ export async function addPasskey(name: string): Promise<void> {
   const { startRegistration } = await library();
   const { options, state } = await security.preparePasskey({});
   const optionsJSON = JSON.parse(options) as PublicKeyCredentialCreationOptionsJSON;
-  const response = await startRegistration({ optionsJSON });
+  const response = await startRegistration({ optionsJSON }).catch((cause: Error) => {
+    throw explained(cause);
+  });
   await security.addPasskey({ state, response: JSON.stringify(response), name });
+}
+
+const reasonByError: Readonly<Record<string, string>> = {
+  InvalidStateError: "This device already has a passkey for your account",
+  SecurityError: "Passkeys belong to another address of this Drive",
+};
+
+function explained(cause: Error): Error {
+  // Only the message tells Chromium's refusal on a page with a warning from a dialog that was cancelled.
+  const reason = cause.message.includes("certificate")
+    ? "Passkeys work only after this device trusts the Drive's certificate"
+    : reasonByError[cause.name];
+  return reason === undefined ? cause : new HoldfastError("precondition", reason, { cause });
 }
 
 /** Whether the browser itself ended a passkey dialog: the person cancelled it, or another one began. */
