@@ -37,6 +37,7 @@ catalog:
   "@types/react": 19.3.0
   "@types/react-dom": ^19.0.0
   "@vitejs/plugin-react": 6.3.0
+  acme-client: 5.4.0
   dompurify: 3.5.1
   fast-check: 4.10.2
   highlight.js: 11.12.0

@@ -147,7 +147,7 @@ export function assembleGateway(config: GatewayConfig, parts: GatewayParts): Gat
 
 /** Sessions, and how codes for them reach people. */
 function createSignIn(
-  { pageUrl }: GatewayConfig,
+  { pageUrl, passkeyDomain }: GatewayConfig,
   parts: GatewayParts,
   cache: SessionCache,
   pace: SignInPace,
@@ -166,7 +166,7 @@ function createSignIn(
   const { signInProvider } = parts;
   return {
     sessions: createSessions(sessionsParts),
-    passkeys: createPasskeys(sessionsParts),
+    passkeys: createPasskeys({ ...sessionsParts, passkeyDomain }),
     authenticators: createAuthenticators({ masters, sealer, clock, random }),
     accountLinks: createAccountLinks({ ...sessionsParts, logger, pageUrl }),
     singleSignOn: signInProvider === undefined ? undefined : createSingleSignOn(sessionsParts, signInProvider),

@@ -16,6 +16,8 @@ export interface GatewayConfig {
   readonly firstAccounts: FirstAccounts;
   /** Address of the page for links in messages, without a slash at the end. */
   readonly pageUrl: string;
+  /** Domain that passkeys belong to; empty = the host of the address at which the page was opened. */
+  readonly passkeyDomain: string;
   /** Smaller files are stored in their event instead of in chunks. */
   readonly inlineBytesMax: number;
   /** Size of the parts of an upload; a multiple of the chunk size. */
@@ -49,6 +51,7 @@ export const defaultGatewayConfig = {
   clusterId: "",
   firstAccounts: { defaultUser: undefined, imported: [] },
   pageUrl: "http://127.0.0.1:8080",
+  passkeyDomain: "",
   inlineBytesMax: 4096,
   partSizeBytes: 8 * mebibyte,
   segmentBytes: 128 * mebibyte,

@@ -18,6 +18,7 @@ import { createHttpHandler } from "./http/http-handler.ts";
 import { startHttpServer } from "./http/http-server.ts";
 import { createOutboxFile } from "./http/outbox-file.ts";
 import { linkTo, parsePublicUrl } from "./http/public-address.ts";
+import { openTls } from "./http/tls/open-tls.ts";
 import { openMessageTransports } from "./messages/node/message-transports.ts";
 import { openSignInProvider } from "./auth/single-sign-on/node/sign-in-provider.ts";
 import { openEnrolment, type Enrolment } from "./node/enrolment.ts";
@@ -38,22 +39,18 @@ async function gatewayConfigOf(
     authorityFingerprint: enrolment?.authorityFingerprint,
     firstAccounts: { ...(await readFirstAccounts(values)), ...recoveryOf(values, http) },
     pageUrl: pageUrlOf(values, http),
+    passkeyDomain: values.passkeyDomain,
     signInPace: { ...defaultGatewayConfig.signInPace, perSecond: availableParallelism() / 2 },
     partSizeBytes: values.partSizeBytes,
     uploadsHeldBytesMax: values.uploadsHeldBytes,
   };
 }
 
-async function httpConfigOf(values: GatewaySettings): Promise<HttpConfig> {
-  const hasTls = values.tlsCertificate !== "";
-  const tls = hasTls
-    ? { certificate: await readFile(values.tlsCertificate, "utf8"), key: await readFile(values.tlsKey, "utf8") }
-    : undefined;
+function httpConfigOf(values: GatewaySettings): HttpConfig {
   return {
     ...defaultHttpConfig,
     host: values.host,
     port: values.port,
-    tls,
     publicAddress: parsePublicUrl(values.publicUrl),
     trustedProxies: values.trustedProxies,
     webDirectory: resolve(values.webDirectory),
@@ -100,7 +97,9 @@ await runMain({
     const metrics = createMetrics();
     const ports = { clock, logger, metrics, timers: createNodeTimers(), random: createNodeRandom() };
     const enrolment = await openEnrolment(values, ports);
-    const http = await httpConfigOf(values);
+    const plainHttp = httpConfigOf(values);
+    const tls = await openTls(values, plainHttp, ports);
+    const http = { ...plainHttp, tls: tls?.config };
     const config = await gatewayConfigOf(values, http, enrolment);
     const network = createGrpcNetwork({
       ...ports,
@@ -133,12 +132,13 @@ await runMain({
     const stopMeasuring = measureEventLoopDelay(metrics);
     isReceiving = gateway.isReceiving;
     const server = await startHttpServer(http, createHttpHandler(gateway, http, ports));
+    tls?.keepRenewed(server);
     logger.info("gateway.listening", { address: server.address });
     return {
       stop: async () => {
         stopMeasuring();
         enrolment?.stop();
-        await Promise.all([gateway.stop(), server.stop()]);
+        await Promise.all([gateway.stop(), server.stop(), tls?.stop()]);
         await network.close();
       },
     };

@@ -30,6 +30,7 @@ import {
 } from "./plan.ts";
 import { openPortRegistry, type PortRegistry } from "./port-registry.ts";
 import { requireOwnAddress, requirePort } from "./ports.ts";
+import { probeGateway } from "./probe-gateway.ts";
 import { createProcessMaker, type ProcessMaker } from "./process-maker.ts";
 import { keepSecretFile, writeSecretFile } from "./secret-file.ts";
 import { type ClusterSettings, gatewayFlags } from "./settings.ts";
@@ -37,6 +38,8 @@ import { type ClusterSettings, gatewayFlags } from "./settings.ts";
 export interface LocalCluster {
   /** URL for users, such as "http://127.0.0.1:8080". */
   readonly origin: string;
+  /** With `--https private`: the certificate that devices have to trust, in PEM. */
+  readonly siteAuthority: string | undefined;
   /** One-time link for creating the first account; undefined if there is an account. */
   setupLink(): Promise<string | undefined>;
   /** One-time link for `--recover-account`; undefined if that account is missing or disabled. */
@@ -67,6 +70,8 @@ const readyTimeoutMs = 80_000;
  */
 export async function startCluster(settings: ClusterSettings, options: ClusterOptions): Promise<LocalCluster> {
   await requirePort(settings.port, settings.host);
+  if (settings.httpPort !== 0 || settings.https === "acme")
+    await requirePort(settings.httpPort || 80, settings.host, "--http-port");
   await requireOwnAddress(settings.advertiseHost);
   const dataPath = path.resolve(options.callerDirectory, settings.data);
   const data = await claimDataDirectory(dataPath, {
@@ -85,12 +90,15 @@ export async function startCluster(settings: ClusterSettings, options: ClusterOp
     await endLeftovers(data, options.report);
     for (const link of ["setup-url", "recovery-url"]) await rm(path.join(data.runPath, link), { force: true });
     const refusal = await startProcesses(settings, data, { ...options, onStop: (step) => undo.push(step) });
-    const origin = `http://${settings.host.includes(":") ? `[${settings.host}]` : settings.host}:${settings.port}`;
+    const scheme = settings.https === "off" && settings.tlsCertificate === "" ? "http" : "https";
+    const origin = `${scheme}://${settings.host.includes(":") ? `[${settings.host}]` : settings.host}:${settings.port}`;
     await waitUntilReady(origin, { runPath: data.runPath, signal: options.signal, refusal });
     const setupLink = async (): Promise<string | undefined> => readText(path.join(data.runPath, "setup-url"));
     const recoveryLink = async (): Promise<string | undefined> => readText(path.join(data.runPath, "recovery-url"));
-    const shownOrigin = settings.publicUrl.replace(/\/+$/, "") || `http://${shownHost(settings.host)}:${settings.port}`;
-    return { origin: shownOrigin, setupLink, recoveryLink, stop };
+    const shownOrigin =
+      settings.publicUrl.replace(/\/+$/, "") || `${scheme}://${shownHost(settings.host)}:${settings.port}`;
+    const siteAuthority = settings.https === "private" ? await probeGateway(`${origin}/holdfast.crt`) : undefined;
+    return { origin: shownOrigin, siteAuthority, setupLink, recoveryLink, stop };
   } catch (error) {
     await stop();
     throw error;
@@ -113,7 +121,7 @@ async function startProcesses(
   const basePort = settings.basePort === 0 ? undefined : settings.basePort;
   const hosts = [...new Set(["127.0.0.1", settings.advertiseHost])];
   // Nothing listens on the gateway's port yet, so it must be excluded explicitly.
-  const reserved = [settings.port];
+  const reserved = [settings.port, settings.httpPort];
   const portRegistry = await openPortRegistry(path.join(data.runPath, "ports.json"), { basePort, hosts, reserved });
   const ports = await portRegistry.take([...masterPortNames(Number(settings.masters)), "supervisor"]);
   const supervisorAddress = `127.0.0.1:${ports["supervisor"] ?? 0}`;
@@ -278,11 +286,7 @@ async function waitUntilReady(
     if (signal.aborted)
       throw new HoldfastError("cancelled", "Stopped before it was ready. Data that was there is safe.");
     if (refusal() !== "") throw new HoldfastError("precondition", refusal());
-    const isReady = await fetch(`${origin}/readyz`, { signal: AbortSignal.timeout(2_000) }).then(
-      (response) => response.ok,
-      () => false,
-    );
-    if (isReady) return;
+    if ((await probeGateway(`${origin}/readyz`)) !== undefined) return;
     await delay(100);
   }
   throw new HoldfastError(

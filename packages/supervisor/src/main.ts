@@ -1,3 +1,4 @@
+import { X509Certificate } from "node:crypto";
 import { once } from "node:events";
 import path from "node:path";
 import { isHoldfastError } from "@holdfast/base";
@@ -66,6 +67,10 @@ async function main(): Promise<number> {
     if (error.kind === "cancelled") return 0;
     report(`Holdfast cannot start. ${error.message}`);
     return 1;
+  }
+  if (cluster.siteAuthority !== undefined) {
+    output.write(`Let each device trust this Drive once (browsers warn until then): ${cluster.origin}/trust\n`);
+    output.write(`The SHA-256 fingerprint to compare: ${new X509Certificate(cluster.siteAuthority).fingerprint256}\n`);
   }
   const setupLink = await cluster.setupLink();
   if (setupLink !== undefined) output.write(`Make the first account here (the link works once): ${setupLink.trim()}\n`);

@@ -88,7 +88,7 @@ export function planGateway(shape: ClusterShape): PlannedProcess {
     ...["--public-url", shape.publicUrl, "--trusted-proxies", shape.trustedProxies.join(",")],
     ...shape.gatewayFlags,
     ...["--web-directory", shape.pagePath, "--run-directory", shape.runPath],
-    ...["--cache-directory", `${shape.dataPath}/cache`],
+    ...["--cache-directory", `${shape.dataPath}/cache`, "--tls-directory", `${shape.dataPath}/tls`],
     ...["--supervisor", shape.supervisorAddress, "--supervisor-secret-file", shape.supervisorSecretFile],
     ...["--join-secret-file", shape.joinSecretFile, "--authority", shape.authority.certificateFile],
     ...sharedParameters(shape),

@@ -16,7 +16,7 @@ async function probePort(port: number, host: string): Promise<{ readonly port: n
 }
 
 /** Checks that the gateway's port is free. Errors: `precondition`, with advice for newcomers. */
-export async function requirePort(port: number, host: string): Promise<void> {
+export async function requirePort(port: number, host: string, flag = "--port"): Promise<void> {
   const probe = await probePort(port, host);
   if ("port" in probe) return;
   const reason =
@@ -29,7 +29,7 @@ export async function requirePort(port: number, host: string): Promise<void> {
           : probe.code;
   throw new HoldfastError(
     "precondition",
-    `Port ${port} on ${host} cannot be used: ${reason}. Nothing was started. Choose another with --port.`,
+    `Port ${port} on ${host} cannot be used: ${reason}. Nothing was started. Choose another with ${flag}.`,
   );
 }
 

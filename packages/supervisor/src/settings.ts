@@ -3,6 +3,29 @@ import { defineSettings, flagOf, type SettingsOf, type SettingsTable } from "@ho
 
 /** Passed on to the gateway as they are; it checks them. */
 const gatewaySettings = {
+  https: {
+    type: "choice",
+    choices: ["off", "acme", "private"],
+    default: "off",
+    help: "serve HTTPS with certificates from Let's Encrypt, or from an own authority (docs/https.md)",
+  },
+  tlsCertificate: { type: "text", default: "", isEmptyAllowed: true, help: "or with the certificate in this PEM file" },
+  tlsKey: { type: "text", default: "", isEmptyAllowed: true, help: "PEM file of its key" },
+  acmeUrl: { type: "text", default: "", isEmptyAllowed: true, help: "ACME directory to use instead of Let's Encrypt" },
+  httpPort: {
+    type: "integer",
+    unit: "TCP port",
+    min: 0,
+    max: 65_535,
+    default: 0,
+    help: "port on which plain HTTP is led to HTTPS; 0 = none, or 80 with ACME",
+  },
+  passkeyDomain: {
+    type: "text",
+    default: "",
+    isEmptyAllowed: true,
+    help: "the Drive's name before a move, so that passkeys go on working",
+  },
   smtpHost: {
     type: "text",
     default: "",
@@ -51,7 +74,7 @@ const gatewaySettings = {
 
 /** Settings of `npm start`, as flags after `npm start --` or as environment variables. */
 export const clusterSettings = defineSettings({
-  port: { type: "integer", unit: "TCP port", min: 1, max: 65_535, default: 8080, help: "the gateway's HTTP port" },
+  port: { type: "integer", unit: "TCP port", min: 1, max: 65_535, default: 8080, help: "the gateway's port" },
   host: { type: "text", default: "127.0.0.1", help: "the address the gateway listens on" },
   publicUrl: {
     type: "text",
@@ -101,7 +124,8 @@ export function gatewayFlags(settings: ClusterSettings, directory: string): read
   return Object.keys(gatewaySettings).flatMap((key) => {
     const value = String(settings[key as keyof typeof gatewaySettings]);
     if (value === "") return [];
-    return [flagOf(key), key.endsWith("File") ? path.resolve(directory, value) : value];
+    const isPath = key.endsWith("File") || key.startsWith("tls");
+    return [flagOf(key), isPath ? path.resolve(directory, value) : value];
   });
 }
 

@@ -67,7 +67,7 @@ export class CommandLine {
   }
 
   /** Runs a command and throws if it fails. */
-  async ok(words: readonly string[], options: { readonly input?: string | Buffer } = {}): Promise<CommandResult> {
+  async ok(words: readonly string[], options: RunOptions = {}): Promise<CommandResult> {
     const result = await this.run(words, options);
     if (result.code !== 0)
       throw new Error(

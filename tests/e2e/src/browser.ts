@@ -35,17 +35,33 @@ export function mustSkipBrowser(suite: string): boolean {
 export interface BrowserOptions {
   /** Names that resolve to this machine. Browsers treat them as any other site. */
   readonly localNames?: readonly string[];
+  /** The port to which all ports of these names lead. */
+  readonly localPort?: number;
   /** For tests of what the headless shell lacks: the PDF viewer, and the rules for downloads and passkeys. */
   readonly isWhole?: boolean;
+  /** Home folder, in which Chromium looks for the authorities that its user trusts. */
+  readonly home?: string;
 }
 
 /** Starts a headless Chromium. */
-export function launchBrowser({ localNames = [], isWhole = false }: BrowserOptions = {}): Promise<Browser> {
+export function launchBrowser({
+  localNames = [],
+  localPort,
+  isWhole = false,
+  home,
+}: BrowserOptions = {}): Promise<Browser> {
   const isShell = !isWhole && process.env["HOLDFAST_CHROMIUM"] === undefined && existsSync(headlessShell);
   const executablePath = isShell ? headlessShell : must(findChromium(), "there is a Chromium on this machine");
-  const rules = localNames.map((name) => `MAP ${name} 127.0.0.1`).join(",");
+  const rules = localNames
+    .map((name) => `MAP ${name} 127.0.0.1${localPort === undefined ? "" : `:${localPort}`}`)
+    .join(",");
   const args = rules === "" ? flags : [...flags, `--host-resolver-rules=${rules}`];
-  return chromium.launch({ executablePath, headless: true, args });
+  return chromium.launch({
+    executablePath,
+    headless: true,
+    args,
+    ...(home === undefined ? {} : { env: { HOME: home } }),
+  });
 }
 
 /** `problems` has all errors of the page; tests expect it to be empty. */

@@ -52,16 +52,18 @@ export interface Passkeys {
   remove(caller: Caller, credentialId: Uint8Array, scope: RequestScope): Promise<void>;
 }
 
+type PasskeysParts = SessionsParts & { readonly passkeyDomain: string };
+
 const challengeBytes = 32;
 /** Ed25519, ES256 and RS256. Newer ones can't be checked by every Node.js that may run the gateway. */
 const algorithms = [-8, -7, -257];
 
 /** Implements `Passkeys` with the masters. */
-export function createPasskeys(parts: SessionsParts): Passkeys {
+export function createPasskeys(parts: PasskeysParts): Passkeys {
   return {
     async beginSignIn(address, scope) {
       const options = await generateAuthenticationOptions({
-        rpID: siteOf(address).rpId,
+        rpID: rpIdOf(parts, address),
         challenge: copied(parts.random.bytes(challengeBytes)),
         userVerification: "required",
       });
@@ -75,7 +77,7 @@ export function createPasskeys(parts: SessionsParts): Passkeys {
       const known = await listPasskeys(parts, { userId }, scope);
       const options = await generateRegistrationOptions({
         rpName: "Holdfast",
-        rpID: siteOf(address).rpId,
+        rpID: rpIdOf(parts, address),
         userName: email,
         userID: copied(encodeUtf8(`holdfast:${userId}`)),
         challenge: copied(parts.random.bytes(challengeBytes)),
@@ -94,7 +96,7 @@ export function createPasskeys(parts: SessionsParts): Passkeys {
         credentialId: copied(Buffer.from(credential.id, "base64url")),
         publicKey: credential.publicKey,
         counter: BigInt(credential.counter),
-        rpId: siteOf(answer.address).rpId,
+        rpId: rpIdOf(parts, answer.address),
         name: answer.name,
         transports: credential.transports ?? [],
       });
@@ -137,17 +139,16 @@ async function finishSignIn(
 
 /** Checks a new passkey. */
 async function verifiedCredential(
-  parts: SessionsParts,
+  parts: PasskeysParts,
   { state, response, address }: PasskeyAnswer,
   scope: RequestScope,
 ): Promise<WebAuthnCredential> {
   const { challenge } = await challengeOf(parts, { purpose: "new passkey", state }, scope);
-  const { rpId, origin } = siteOf(address);
   const { registrationInfo } = await verifyRegistrationResponse({
     response: parsed<RegistrationResponseJSON>(response),
     expectedChallenge: challenge,
-    expectedOrigin: origin,
-    expectedRPID: rpId,
+    expectedOrigin: siteOf(address).origin,
+    expectedRPID: rpIdOf(parts, address),
     supportedAlgorithmIDs: algorithms,
   }).catch(refuseAnswer);
   return must(registrationInfo, "a verified passkey has a key").credential;
@@ -182,11 +183,16 @@ async function verifiedCounter(
   }
 }
 
+function rpIdOf({ passkeyDomain }: PasskeysParts, address: string): string {
+  const { hostname } = siteOf(address);
+  return passkeyDomain === "" ? hostname : passkeyDomain;
+}
+
 /** The domain and origin of an address. Browsers allow passkeys only over HTTPS and on localhost, and never for IP addresses. */
-function siteOf(address: string): { readonly rpId: string; readonly origin: string } {
+function siteOf(address: string): { readonly hostname: string; readonly origin: string } {
   const { hostname, origin, protocol } = new URL(address);
   const isIpAddress = /^[\d.]+$/.test(hostname) || hostname.startsWith("[");
-  if ((protocol === "https:" || hostname === "localhost") && !isIpAddress) return { rpId: hostname, origin };
+  if ((protocol === "https:" || hostname === "localhost") && !isIpAddress) return { hostname, origin };
   const message = "Browsers allow passkeys only at an address with a name, over HTTPS. Use your password here.";
   throw new HoldfastError("precondition", message);
 }

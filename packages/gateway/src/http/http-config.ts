@@ -1,5 +1,6 @@
 import type { PausedReaderLimits } from "./paused-readers.ts";
 import type { PublicAddress } from "./public-address.ts";
+import type { ServerCertificate } from "./tls/served-certificate.ts";
 
 export interface HttpConfig {
   readonly host: string;
@@ -9,8 +10,8 @@ export interface HttpConfig {
   readonly publicAddress: PublicAddress | undefined;
   /** Addresses and networks of proxies whose `Forwarded` headers are trusted. */
   readonly trustedProxies: readonly string[];
-  /** Certificate and key in PEM, if the gateway itself uses TLS. */
-  readonly tls: { readonly certificate: string; readonly key: string } | undefined;
+  /** Set if the gateway itself uses TLS. `authority` is the certificate that people have to trust first, in PEM. */
+  readonly tls: (ServerCertificate & { readonly authority?: string | undefined }) | undefined;
   /** Folder of the built page. */
   readonly webDirectory: string;
   /** An inactive connection is closed after this time, except for paused downloads. */

@@ -20,11 +20,13 @@ import type { HttpHandler } from "./http-server.ts";
 import { RequestLog } from "./request-log.ts";
 import { PausedReaders } from "./paused-readers.ts";
 import { pathInside } from "./public-address.ts";
+import { passkeyDocuments, sendDocument } from "./public-documents.ts";
 import { setCommonHeaders } from "./security-headers.ts";
 import { beginSingleSignOn, endProviderSessions, finishSingleSignOn } from "./single-sign-on-routes.ts";
 import { Site } from "./site.ts";
 import { StaticRoute } from "./static-route.ts";
 import { getTags, getThumbnail } from "./thumbnail-route.ts";
+import { trustDocuments } from "./tls/trust-page.ts";
 import { endUnreadBody } from "./unread-body.ts";
 import { putFile, putPart } from "./upload-routes.ts";
 
@@ -89,6 +91,8 @@ export function createHttpHandler(gateway: Gateway, config: HttpConfig, parts: H
   const log = new RequestLog(parts.logger, parts.metrics, parts.clock);
   const page = new StaticRoute(config.webDirectory, parts.clock);
   const rpc = createRpcHandler(gateway, config, parts.logger);
+  const { publicAddress, tls } = config;
+  const documents = new Map([...passkeyDocuments(publicAddress), ...trustDocuments(tls?.authority, publicAddress)]);
   const dispatch = async (exchange: Exchange, route: Route | undefined): Promise<void> => {
     const { request, response, url } = exchange;
     const method = request.method ?? "";
@@ -104,7 +108,8 @@ export function createHttpHandler(gateway: Gateway, config: HttpConfig, parts: H
     if (`${url.pathname}/` === site.basePath) return redirect(exchange, site.basePath);
     if (healthPaths.includes(url.pathname))
       return serveHealth(gateway, parts.metrics, { path: url.pathname, response });
-    return page.serve(exchange);
+    const document = documents.get(url.pathname);
+    return document === undefined ? page.serve(exchange) : sendDocument(request, response, document);
   };
 
   return (request, response) => {

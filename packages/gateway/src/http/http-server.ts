@@ -3,9 +3,12 @@ import { createServer as createTlsServer } from "node:https";
 import type { AddressInfo, Socket } from "node:net";
 import { HoldfastError } from "@holdfast/base";
 import type { HttpConfig } from "./http-config.ts";
+import type { ServerCertificate } from "./tls/served-certificate.ts";
 
 export interface HttpServer {
   readonly address: string;
+  /** Serves new connections with another certificate. Only for a server that was started with one. */
+  readonly useCertificate: (next: ServerCertificate) => void;
   /** Refuses new connections, and closes the others after `stopGraceMs`. */
   stop(): Promise<void>;
 }
@@ -14,7 +17,11 @@ export interface HttpServer {
 export type HttpHandler = (request: IncomingMessage, response: ServerResponse) => void;
 
 /** Starts an HTTP server with the configured limits. Errors: precondition if the port cannot be used. */
-export async function startHttpServer(config: HttpConfig, handler: HttpHandler): Promise<HttpServer> {
+export async function startHttpServer(
+  config: HttpConfig,
+  handler: HttpHandler,
+  portFlag = "--port",
+): Promise<HttpServer> {
   const options = {
     maxHeaderSize: config.headerBytesMax,
     headersTimeout: config.headersTimeoutMs,
@@ -27,33 +34,45 @@ export async function startHttpServer(config: HttpConfig, handler: HttpHandler):
     connectionsCheckingInterval: 5000,
   };
   const { tls } = config;
-  const server: Server =
-    tls === undefined ? createServer(options) : createTlsServer({ ...options, cert: tls.certificate, key: tls.key });
+  const tlsServer =
+    tls &&
+    createTlsServer({ ...options, handshakeTimeout: config.headersTimeoutMs, cert: tls.certificate, key: tls.key });
+  const server: Server = tlsServer ?? createServer(options);
+  // Node's own list lacks connections that have not finished their TLS handshake.
+  const sockets = new Set<Socket>();
+  server.on("connection", (socket: Socket) => sockets.add(socket.once("close", () => sockets.delete(socket))));
+  tlsServer?.prependListener("tlsClientError", (_error, socket) => socket.destroy());
   server.timeout = config.idleTimeoutMs;
   server.maxConnections = config.connectionsMax;
   server.on("request", handler);
   // Without this listener, Node would request the body before the handler has checked the headers.
   server.on("checkContinue", handler);
   server.on("clientError", refuseConnection);
-  await listen(server, config);
+  await listen(server, config, portFlag);
   const { port } = server.address() as AddressInfo;
-  return { address: `${config.host}:${port}`, stop: () => stop(server, config.stopGraceMs) };
+  return {
+    address: `${config.host}:${port}`,
+    useCertificate: ({ certificate, key }) => tlsServer?.setSecureContext({ cert: certificate, key }),
+    stop: () => stop(server, sockets, config.stopGraceMs),
+  };
 }
 
-async function listen(server: Server, config: HttpConfig): Promise<void> {
+async function listen(server: Server, config: HttpConfig, portFlag: string): Promise<void> {
   await new Promise<void>((resolve, reject) => {
     server.once("error", (cause) => {
-      const message = `The gateway cannot listen on ${config.host}:${config.port}. Nothing was started. Choose another port with --port.`;
+      const message = `The gateway cannot listen on ${config.host}:${config.port}. Nothing was started. Choose another port with ${portFlag}.`;
       reject(new HoldfastError("precondition", message, { cause }));
     });
     server.listen({ port: config.port, host: config.host }, resolve);
   });
 }
 
-async function stop(server: Server, graceMs: number): Promise<void> {
+async function stop(server: Server, sockets: ReadonlySet<Socket>, graceMs: number): Promise<void> {
   const closed = new Promise<void>((resolve) => server.close(() => resolve()));
   server.closeIdleConnections();
-  const cut = setTimeout(() => server.closeAllConnections(), graceMs);
+  const cut = setTimeout(() => {
+    for (const socket of sockets) socket.destroy();
+  }, graceMs);
   await closed;
   clearTimeout(cut);
 }

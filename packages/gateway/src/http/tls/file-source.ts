@@ -1,0 +1,29 @@
+import { readFile } from "node:fs/promises";
+import { HoldfastError } from "@holdfast/base";
+import { certificateFault, type CertificateSource } from "./served-certificate.ts";
+
+/**
+ * Reads a certificate that another program renews. The files are read again and again instead of being watched, because
+ * certbot and Kubernetes replace links on the way to them. Errors: invalidArgument.
+ */
+export function createFileSource(certificateFile: string, keyFile: string): CertificateSource {
+  return {
+    intervalMs: 2000,
+    async next(current) {
+      const found = { certificate: await read(certificateFile), key: await read(keyFile) };
+      if (found.certificate === current?.certificate) return current;
+      const fault = certificateFault(found);
+      if (fault === undefined) return found;
+      throw new HoldfastError(
+        "invalidArgument",
+        `${certificateFile} and ${keyFile} cannot be used for HTTPS: ${fault}.`,
+      );
+    },
+  };
+}
+
+function read(file: string): Promise<string> {
+  return readFile(file, "utf8").catch((cause: NodeJS.ErrnoException) => {
+    throw new HoldfastError("invalidArgument", `The file ${file} cannot be read (${cause.code}).`, { cause });
+  });
+}

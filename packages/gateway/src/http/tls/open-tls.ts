@@ -1,0 +1,95 @@
+import { join } from "node:path";
+import type { HttpConfig } from "../http-config.ts";
+import { startHttpServer, type HttpHandler, type HttpServer } from "../http-server.ts";
+import { pathInside } from "../public-address.ts";
+import { sendDocument, type PublicDocument } from "../public-documents.ts";
+import { createFileSource } from "./file-source.ts";
+import { planTls, type TlsPlan, type TlsSettings } from "./tls-settings.ts";
+import { openPrivateSource } from "./private-source.ts";
+import { followCertificate, type CertificatePorts, type CertificateSource } from "./served-certificate.ts";
+import { trustDocuments } from "./trust-page.ts";
+
+/** What the gateway needs to serve HTTPS itself. */
+export interface Tls {
+  /** The certificate to start with. */
+  readonly config: NonNullable<HttpConfig["tls"]>;
+  /** Gives the server every later certificate. Open connections keep theirs. */
+  keepRenewed(server: HttpServer): void;
+  stop(): Promise<void>;
+}
+
+/**
+ * Listens on the port for plain HTTP, if there is one, and gets the first certificate. Returns undefined without HTTPS.
+ * Errors: invalidArgument, precondition (the port can't be used).
+ */
+export async function openTls(
+  settings: TlsSettings,
+  http: HttpConfig,
+  ports: CertificatePorts,
+): Promise<Tls | undefined> {
+  const plan = planTls(settings);
+  if (plan === undefined) return undefined;
+  const challenges = new Map<string, string>();
+  const source = await openSource(plan, settings, challenges, ports);
+  const { authority } = source;
+  const handler = plainHandler(http, trustDocuments(authority, http.publicAddress), challenges);
+  const plain =
+    plan.httpPort === 0 ? undefined : await startHttpServer({ ...http, port: plan.httpPort }, handler, "--http-port");
+  const first = await source.next(undefined).catch(async (thrown: unknown) => {
+    await plain?.stop();
+    throw thrown;
+  });
+  let stopFollowing = (): void => undefined;
+  return {
+    config: { ...first, authority },
+    keepRenewed(server) {
+      stopFollowing = followCertificate(source, first, server.useCertificate, ports);
+    },
+    async stop() {
+      stopFollowing();
+      await plain?.stop();
+    },
+  };
+}
+
+async function openSource(
+  { source, hosts }: TlsPlan,
+  settings: TlsSettings,
+  challenges: Map<string, string>,
+  { clock }: CertificatePorts,
+): Promise<CertificateSource & { readonly authority?: string }> {
+  if (source === "files") return createFileSource(settings.tlsCertificate, settings.tlsKey);
+  const directory = join(settings.tlsDirectory, hosts.join("+"));
+  if (source === "private") return openPrivateSource({ directory, hosts }, clock);
+  // Other gateways are spared the memory of its packages.
+  const { createAcmeSource } = await import("./acme-source.ts");
+  return createAcmeSource({ url: settings.acmeUrl, directory, hosts, challenges }, clock);
+}
+
+/** Answers what has to be had before HTTPS works, and sends everybody else there. */
+function plainHandler(
+  { publicAddress, port }: HttpConfig,
+  documents: ReadonlyMap<string, PublicDocument>,
+  challenges: ReadonlyMap<string, string>,
+): HttpHandler {
+  return (request, response) => {
+    const url = URL.parse(request.url ?? "", `http://${request.headers.host ?? ""}`);
+    // A program that was redirected would never notice that it sends its password in the clear.
+    if (
+      url?.protocol !== "http:" ||
+      !["GET", "HEAD"].includes(request.method ?? "") ||
+      "authorization" in request.headers
+    ) {
+      response
+        .writeHead(400, { "Content-Type": "text/plain", Connection: "close" })
+        .end("This Drive is used over HTTPS.\n");
+      return;
+    }
+    const answer = challenges.get(url.pathname);
+    if (answer !== undefined) return sendDocument(request, response, { type: "text/plain", text: answer });
+    const document = documents.get(pathInside(url.pathname, publicAddress?.basePath ?? "/"));
+    if (document !== undefined) return sendDocument(request, response, document);
+    const origin = publicAddress?.origin ?? `https://${url.hostname}:${port}`;
+    response.writeHead(307, { Location: `${origin}${url.pathname}${url.search}`, "Content-Length": 0 }).end();
+  };
+}

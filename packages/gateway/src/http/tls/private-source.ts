@@ -1,0 +1,42 @@
+import { X509Certificate } from "node:crypto";
+import { join } from "node:path";
+import { HoldfastError } from "@holdfast/base";
+import type { Clock } from "@holdfast/runtime";
+import { createSiteAuthority, issueSiteCertificate } from "@holdfast/trust";
+import { keepFile } from "./kept-file.ts";
+import {
+  certificateFault,
+  isRenewalDue,
+  type CertificateSource,
+  type ServerCertificate,
+} from "./served-certificate.ts";
+
+/**
+ * Issues certificates with a site authority that is kept in `directory`. `authority` is its certificate in PEM. Errors:
+ * invalidArgument (its file is damaged).
+ */
+export async function openPrivateSource(
+  { directory, hosts }: { readonly directory: string; readonly hosts: readonly string[] },
+  clock: Clock,
+): Promise<CertificateSource & { readonly authority: string }> {
+  const file = join(directory, "site-authority.pem");
+  const text = await keepFile(file, () => createSiteAuthority(hosts, clock.wallMs()));
+  if (certificateFault({ certificate: text, key: text }) !== undefined)
+    throw new HoldfastError(
+      "invalidArgument",
+      `${file} is damaged. Restore it, or remove it and let every device trust the new one.`,
+    );
+  const authority = new X509Certificate(text).toString();
+  const isGood = (current: ServerCertificate, nowMs: number): boolean =>
+    new X509Certificate(current.certificate).validFromDate.getTime() <= nowMs && !isRenewalDue(current, nowMs);
+  return {
+    authority,
+    // Often, because small machines learn the time only after their start.
+    intervalMs: 60_000,
+    async next(current) {
+      if (current !== undefined && isGood(current, clock.wallMs())) return current;
+      const { certificate, key } = issueSiteCertificate(text, hosts, clock.wallMs());
+      return { certificate: certificate + authority, key };
+    },
+  };
+}

@@ -1,0 +1,89 @@
+import { createPrivateKey, X509Certificate } from "node:crypto";
+import { createSecureContext } from "node:tls";
+import type { Logger, Metrics } from "@holdfast/observability";
+import type { Clock, Timers } from "@holdfast/runtime";
+
+/** A certificate with the rest of its chain, and its key, in PEM. */
+export interface ServerCertificate {
+  readonly certificate: string;
+  readonly key: string;
+}
+
+/** Where the gateway's certificate for HTTPS comes from. */
+export interface CertificateSource {
+  /** How often `next` is called. */
+  readonly intervalMs: number;
+  /** Returns the certificate to serve from now on; `current` is undefined at the start. */
+  next(current: ServerCertificate | undefined): Promise<ServerCertificate>;
+}
+
+export interface CertificatePorts {
+  readonly clock: Clock;
+  readonly timers: Timers;
+  readonly logger: Logger;
+  readonly metrics: Metrics;
+}
+
+/** Whether two thirds of the lifetime are over. A fixed number of days would not suit authorities with short lifetimes. */
+export function isRenewalDue({ certificate }: ServerCertificate, nowMs: number): boolean {
+  const { validFromDate, validToDate } = new X509Certificate(certificate);
+  return nowMs >= (validFromDate.getTime() + 2 * validToDate.getTime()) / 3;
+}
+
+/** Says why a server can't use the pair; undefined if it can. */
+export function certificateFault({ certificate, key }: ServerCertificate): string | undefined {
+  try {
+    if (!new X509Certificate(certificate).checkPrivateKey(createPrivateKey(key)))
+      return "the key belongs to another certificate";
+    createSecureContext({ cert: certificate, key });
+    return undefined;
+  } catch (thrown) {
+    return `they must be in PEM, the key without a password (${(thrown as Error).message})`;
+  }
+}
+
+/**
+ * Calls `use` with every new certificate of the source. After a failure the last one stays in use. Returns a function that
+ * stops it.
+ */
+export function followCertificate(
+  source: CertificateSource,
+  first: ServerCertificate,
+  use: (certificate: ServerCertificate) => void,
+  { timers, logger, metrics }: CertificatePorts,
+): () => void {
+  const expiry = metrics.gauge({
+    name: "holdfast_gateway_certificate_expiry_timestamp_seconds",
+    help: "When the certificate for HTTPS ends.",
+  });
+  let current = first;
+  let lastReason = "";
+  let isBusy = false;
+  const announce = (): void => {
+    const { validToDate, subjectAltName = "" } = new X509Certificate(current.certificate);
+    expiry.set(validToDate.getTime() / 1000);
+    logger.info("gateway.certificate_in_use", { names: subjectAltName, validUntil: validToDate.toISOString() });
+  };
+  const check = async (): Promise<void> => {
+    if (isBusy) return;
+    isBusy = true;
+    try {
+      const next = await source.next(current);
+      lastReason = "";
+      if (next.certificate === current.certificate) return;
+      use(next);
+      current = next;
+      announce();
+    } catch (thrown) {
+      const reason = (thrown as Error).message;
+      if (reason !== lastReason) logger.warn("gateway.certificate_not_renewed", { reason });
+      lastReason = reason;
+    } finally {
+      isBusy = false;
+    }
+  };
+  announce();
+  void check();
+  const timer = timers.every(source.intervalMs, () => void check());
+  return () => timer.cancel();
+}
