@@ -5,6 +5,12 @@ const exclude = ["**/node_modules/**", "**/dist/**"];
 /** Node itself loads the code, as it does in the product. Through Vite every call between two modules costs a lookup. */
 const experimental = { viteModuleRunner: false, nodeLoader: false };
 
+/**
+ * Only ends a test that hangs. `npm test` gives pure tests the time that others leave, so how long they take says nothing
+ * about them.
+ */
+const spareTimeoutMs = 1_200_000;
+
 /** Projects by suffix: what a test may touch is in its name (CONTRIBUTING.md, "Tests"). */
 export default defineConfig({
   test: {
@@ -17,9 +23,8 @@ export default defineConfig({
           experimental,
           include: ["{packages,tests,tools,bench}/**/*.test.ts"],
           exclude: [...exclude, "**/*.{io,sim,defect,process,browser}.test.ts"],
-          // Milliseconds where nothing else runs; `npm test` gives them what time other tests leave.
-          testTimeout: 120_000,
-          hookTimeout: 120_000,
+          testTimeout: spareTimeoutMs,
+          hookTimeout: spareTimeoutMs,
         },
       },
       {
@@ -39,7 +44,7 @@ export default defineConfig({
           experimental,
           include: ["{packages,tests}/**/*.sim.test.ts"],
           exclude,
-          testTimeout: 300_000,
+          testTimeout: spareTimeoutMs,
         },
       },
       {
@@ -48,7 +53,7 @@ export default defineConfig({
           experimental,
           include: ["{packages,tests}/**/*.defect.test.ts"],
           exclude,
-          testTimeout: 300_000,
+          testTimeout: spareTimeoutMs,
           execArgv: ["--import", import.meta.resolve("./tests/defects/src/load.ts")],
         },
       },

@@ -55,64 +55,56 @@ async function judgeDamaged(
 }
 
 describe("a damaged log", () => {
-  it(
-    "knows what a flipped bit took from it, wherever that is, and is whole once that is given back",
-    { timeout: 120_000 },
-    async () => {
-      const parts = await prepare();
-      const segments = parts.files.filter(([path]) => path.includes("log-"));
-      expect(segments.length).toBeGreaterThan(1);
-      let repaired = 0;
-      let unusable = 0;
-      for (const [path, bytes] of segments) {
-        for (let at = 0; at < bytes.length; at++) {
+  it("knows what a flipped bit took from it, wherever that is, and is whole once that is given back", async () => {
+    const parts = await prepare();
+    const segments = parts.files.filter(([path]) => path.includes("log-"));
+    expect(segments.length).toBeGreaterThan(1);
+    let repaired = 0;
+    let unusable = 0;
+    for (const [path, bytes] of segments) {
+      for (let at = 0; at < bytes.length; at++) {
+        const outcome = await judgeDamaged(
+          parts,
+          (copy) => {
+            copy[at] = (copy[at] ?? 0) ^ (1 << (at % 8));
+            return copy;
+          },
+          path,
+        );
+        if (outcome === "unusable") unusable++;
+        else if (outcome > 0) {
+          repaired++;
+          // At most one record, and the entries that it may have replaced.
+          expect(outcome).toBeLessThanOrEqual(14);
+        }
+      }
+    }
+    expect(repaired).toBeGreaterThan(800);
+    // Damage to the first record can't be repaired, because no other record repeats it.
+    expect(unusable).toBeLessThan(350);
+  });
+
+  it("knows what a sector took from it that was overwritten by another one of the same log", async () => {
+    const parts = await prepare();
+    const segments = parts.files.filter(([path]) => path.includes("log-"));
+    let repaired = 0;
+    for (const [path, bytes] of segments) {
+      for (let to = 512; to + 512 <= bytes.length; to += 56) {
+        for (let from = 0; from + 512 <= bytes.length; from += 72) {
           const outcome = await judgeDamaged(
             parts,
             (copy) => {
-              copy[at] = (copy[at] ?? 0) ^ (1 << (at % 8));
+              copy.copyWithin(to, from, from + 512);
               return copy;
             },
             path,
           );
-          if (outcome === "unusable") unusable++;
-          else if (outcome > 0) {
-            repaired++;
-            // At most one record, and the entries that it may have replaced.
-            expect(outcome).toBeLessThanOrEqual(14);
-          }
+          if (outcome !== "unusable" && outcome > 0) repaired++;
         }
       }
-      expect(repaired).toBeGreaterThan(800);
-      // Damage to the first record can't be repaired, because no other record repeats it.
-      expect(unusable).toBeLessThan(350);
-    },
-  );
-
-  it(
-    "knows what a sector took from it that was overwritten by another one of the same log",
-    { timeout: 120_000 },
-    async () => {
-      const parts = await prepare();
-      const segments = parts.files.filter(([path]) => path.includes("log-"));
-      let repaired = 0;
-      for (const [path, bytes] of segments) {
-        for (let to = 512; to + 512 <= bytes.length; to += 56) {
-          for (let from = 0; from + 512 <= bytes.length; from += 72) {
-            const outcome = await judgeDamaged(
-              parts,
-              (copy) => {
-                copy.copyWithin(to, from, from + 512);
-                return copy;
-              },
-              path,
-            );
-            if (outcome !== "unusable" && outcome > 0) repaired++;
-          }
-        }
-      }
-      expect(repaired).toBeGreaterThan(50);
-    },
-  );
+    }
+    expect(repaired).toBeGreaterThan(50);
+  });
 
   it("does not mistake damage to its last entries for a torn write, after they were marked as durable", async () => {
     const parts = await prepare("mark");
@@ -129,7 +121,7 @@ describe("a damaged log", () => {
     expect(repaired).toBeGreaterThan(100);
   });
 
-  it("can be repaired after a crash at any moment of the repair", { timeout: 60_000 }, async () => {
+  it("can be repaired after a crash at any moment of the repair", async () => {
     const parts = await prepare();
     const { world, machine, truth, files } = parts;
     const first = files.find(([path]) => path.endsWith("1"));

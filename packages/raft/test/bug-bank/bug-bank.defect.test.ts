@@ -6,7 +6,7 @@ import { scenarios } from "./scenarios.ts";
 /** Maximum effort of each finder in this test. For medians over more seeds: `npm run raft:bug-bank`. */
 const effort = { random: 400, explore: 300_000, vopr: 60, script: 1 } as const;
 
-describe("every planted historical bug is found", { timeout: 120_000 }, () => {
+describe("every planted historical bug is found", () => {
   for (const { name, about, finder } of [...plantedBugs, canary]) {
     it(`${name}: ${about}`, async () => {
       const found = await find(name, finder, { firstSeed: 1, effort: effort[finder] });

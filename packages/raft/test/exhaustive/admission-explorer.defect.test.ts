@@ -9,7 +9,7 @@ describe("founding and joining, for every order of questions and answers", () =>
     { size: 3, serving: 0, lossesMax: 1 },
   ])(
     "nobody founds where there was a group before it: $size members, $serving serving, $lossesMax lost",
-    { timeout: 120_000 },
+
     (bounds) => {
       const report = exploreAdmission({ ...bounds, statesMax: 150_000 });
       expect(report).toMatchObject({ violation: undefined, isComplete: true });

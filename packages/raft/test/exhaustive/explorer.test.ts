@@ -8,7 +8,7 @@ import { StateTable } from "./state-table.ts";
 
 describe("all reachable states of three real cores satisfy the invariants", () => {
   for (const { name, bounds, states } of exploreProfiles.filter(({ isQuick }) => isQuick)) {
-    it(`${name}: ${states} states`, { timeout: 60_000 }, () => {
+    it(`${name}: ${states} states`, () => {
       const report = new Explorer(bounds).run();
       expect(report).toMatchObject({ states, isComplete: true });
     });

@@ -4,7 +4,7 @@ import { fuzz } from "./fuzz.ts";
 /** For more: `npm run raft:fuzz -- --messages N`. */
 const messages = 30_000;
 
-it(`${messages} malformed messages cause no exception and violate no invariant`, { timeout: 60_000 }, () => {
+it(`${messages} malformed messages cause no exception and violate no invariant`, () => {
   const report = fuzz({ seed: 1, messages });
   // Enough of the messages must get past the decoder and reach members in every role.
   expect(report.decoded).toBeGreaterThan(messages / 25);
