@@ -20,12 +20,11 @@ export interface LogPlace {
 }
 
 /**
- * Reads the identity of a log folder. Undefined when the folder was never completed. The file has the format of a
- * segment header with sequence 0. Errors: `wrongCluster` when it belongs to another cluster or peer, `invalidArgument`
- * when a newer version wrote it, `dataLoss` when it is damaged.
+ * Reads whose log a folder holds. Undefined when the folder was never completed. The file has the format of a segment
+ * header with sequence 0. Errors: `invalidArgument` when a newer version wrote it, `dataLoss` when it is damaged.
  */
-export async function readIdentity(disk: Disk, place: LogPlace): Promise<LogIdentity | undefined> {
-  const path = `${place.directory}/${identityName}`;
+export async function findIdentity(disk: Disk, directory: string): Promise<LogIdentity | undefined> {
+  const path = `${directory}/${identityName}`;
   if ((await disk.stat(path)) === undefined) return undefined;
   const bytes = await disk.readFile(path);
   if (isNewerSegmentHeader(bytes)) throw writtenByNewerVersion(path, "an identity of a later format");
@@ -36,7 +35,14 @@ export async function readIdentity(disk: Disk, place: LogPlace): Promise<LogIden
       `${path} is damaged, so nobody knows whose log this is; nothing was changed. Restore it, or remove the whole folder and let the node join anew`,
     );
   }
-  const { clusterId, peer } = header.identity;
+  return header.identity;
+}
+
+/** As `findIdentity`. Further errors: `wrongCluster` when the log belongs to another cluster or peer. */
+export async function readIdentity(disk: Disk, place: LogPlace): Promise<LogIdentity | undefined> {
+  const identity = await findIdentity(disk, place.directory);
+  if (identity === undefined) return undefined;
+  const { clusterId, peer } = identity;
   if (clusterId !== place.clusterId || peer !== place.peer) {
     const found = `master ${peer} of cluster "${clusterId}"`;
     throw new HoldfastError(
@@ -44,7 +50,7 @@ export async function readIdentity(disk: Disk, place: LogPlace): Promise<LogIden
       `${place.directory} holds the log of ${found}, not of master ${place.peer} of cluster "${place.clusterId}"; nothing was changed. Check the data directory and the ids`,
     );
   }
-  return header.identity;
+  return identity;
 }
 
 /** Creates a new identity in memory. */

@@ -73,7 +73,8 @@ export class Applier {
   }
 }
 
-function toCommitted(entry: Entry): CommittedEntry[] {
+/** The entry as the state machine gets it; nothing if it has no data of the application. */
+export function toCommitted(entry: Entry): CommittedEntry[] {
   return entry.payload.kind === "application"
     ? [{ index: entry.index, term: entry.term, data: entry.payload.data }]
     : [];
