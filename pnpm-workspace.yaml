@@ -38,6 +38,7 @@ catalog:
   "@types/react-dom": ^19.0.0
   "@vitejs/plugin-react": 6.3.0
   acme-client: 5.4.0
+  age-encryption: 0.3.1
   dompurify: 3.5.1
   fast-check: 4.10.2
   highlight.js: 11.12.0

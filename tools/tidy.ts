@@ -47,6 +47,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
     "history",
     "services",
     "node",
+    "recovery",
     ".",
   ],
   chunkserver: [

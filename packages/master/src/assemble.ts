@@ -32,6 +32,7 @@ import { FleetObserver } from "./observed/fleet-observer.ts";
 import { createJoinGate } from "./services/fleet/join-gate.ts";
 import { leadershipOf } from "./observed/leadership.ts";
 import { createJoinService } from "./services/join-service.ts";
+import { createBackupService } from "./services/backup-service.ts";
 import { createWatchService } from "./services/watch-service.ts";
 import { createQueryServices } from "./query-services.ts";
 import type { MasterPorts } from "./server.ts";
@@ -102,6 +103,12 @@ export function assemble(core: Core): Parts {
     createCommandService({ store, submitter, guarded: guard.guard(submitter), freedSpace }),
     ...createQueryServices(core, { ...common, clocks, progress, fleetProgress, history, guard }),
     createWatchService(feed),
+    createBackupService({
+      backup: ports.backup,
+      snapshots: stateMachine.snapshots,
+      gate: common.gate,
+      clock: clusterClock,
+    }),
     fleet.service,
     createJoinService({ clusterId: config.clusterId, issuer, store, leadership, joinGate, clock, logger }),
   ];

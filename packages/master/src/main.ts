@@ -15,9 +15,11 @@ import {
   type SettingsOf,
 } from "@holdfast/runtime/node";
 import { deriveSealingKeys } from "@holdfast/trust";
-import { configFromSettings, masterSettings } from "./config.ts";
+import { configFromSettings, masterSettings, type MasterConfig } from "./config.ts";
+import { encryptBackup } from "./node/backup-encryption.ts";
 import { openCertificates } from "./node/certificates.ts";
 import { buildMaster } from "./server.ts";
+import type { BackupPorts } from "./services/backup-service.ts";
 
 const clock = createNodeClock();
 
@@ -42,6 +44,14 @@ async function readAddedSealingKeys(file: string): Promise<string> {
   if (/^([0-9a-f]{64}\s+)+$/.test(`${text}\n`)) return text;
   const message = `The sealing keys in ${file} can't be read. Nothing was changed. Restore the file from a backup.`;
   throw new HoldfastError("invalidArgument", message);
+}
+
+function backupPortsOf(
+  { clusterId, chunkSizeBytes, peers }: MasterConfig,
+  secrets: Pick<BackupPorts["cluster"], "authority" | "joinSecret" | "sealingKeys">,
+): BackupPorts {
+  const masterAddresses = Object.fromEntries(peers.map(({ id, address }) => [id, address]));
+  return { cluster: { clusterId, chunkSizeBytes, masterAddresses, ...secrets }, encrypt: encryptBackup };
 }
 
 await runMain({
@@ -73,6 +83,7 @@ await runMain({
       isTrustedNetwork: values.trustedNetwork,
       ...(certificates === undefined ? {} : { security: certificates.trust }),
     });
+    const authority = certificates?.authority ?? "";
     const ports = {
       clock,
       timers,
@@ -82,7 +93,8 @@ await runMain({
       logger,
       metrics,
       openStore: openLevelStore,
-      sealingKeys: deriveSealingKeys({ added, authority: certificates?.authority ?? "", joinSecret }),
+      sealingKeys: deriveSealingKeys({ added, authority, joinSecret }),
+      backup: backupPortsOf(config, { authority, joinSecret, sealingKeys: added }),
       ...(certificates === undefined ? {} : { certificates }),
     };
     const master = await buildMaster(config, ports);

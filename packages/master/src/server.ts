@@ -9,9 +9,8 @@ import { NodeDigests } from "./application/node-digests.ts";
 import { StateHashes } from "./application/state-hashes.ts";
 import { ProjectionsStateMachine } from "./application/state-machine.ts";
 import type { MasterConfig } from "./config.ts";
-import { chunkLedgerProjection } from "./projections/chunk-ledger.ts";
-import { accountHistoryProjection } from "./projections/account-history.ts";
-import { eventLogProjection } from "./projections/event-log.ts";
+import { allProjections } from "./projections/all-projections.ts";
+import type { BackupPorts } from "./services/backup-service.ts";
 import { type CertificateIssuer } from "./services/join-service.ts";
 import { assemble, type Core, type Parts } from "./assemble.ts";
 import { readinessOf } from "./readiness.ts";
@@ -29,6 +28,8 @@ export interface MasterPorts extends RaftPorts {
   };
   /** Secret keys of 32 bytes for gateways; see `GetSealingKeys`. Empty if the cluster has no secret to derive them from. */
   readonly sealingKeys: readonly Uint8Array[];
+  /** Absent in the simulator, where no backups are made. */
+  readonly backup?: BackupPorts;
 }
 
 export interface MasterReadiness {
@@ -88,7 +89,7 @@ export async function buildMaster(config: MasterConfig, ports: MasterPorts): Pro
     hashes,
     formats: projections,
     pause: () => ports.timers.sleep(0),
-    projections: [eventLogProjection, chunkLedgerProjection, accountHistoryProjection],
+    projections: allProjections,
   });
   try {
     return await startMaster(config, { ...ports, logger }, { store, copySets, digests, hashes, stateMachine });

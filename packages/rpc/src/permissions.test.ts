@@ -1,6 +1,7 @@
 import { ChunkControlService, ChunkDataService } from "@holdfast/proto/chunk/v1/chunk";
 import { FleetQueryService } from "@holdfast/proto/fleet/v1/fleet";
 import {
+  BackupService,
   CommandService,
   FleetService,
   JoinService,
@@ -23,6 +24,7 @@ describe("who may call what", () => {
     [RaftService, ["master"], "master"],
     [CommandService, ["node", "gateway"], "master"],
     [QueryService, ["master", "gateway"], "master"],
+    [BackupService, ["gateway"], "master"],
     [WatchService, ["gateway"], "master"],
     [FleetService, ["node"], "master"],
     [FleetQueryService, ["master", "gateway"], "master"],

@@ -18,6 +18,7 @@ import {
 import { entryEvolvers } from "./namespace/evolve.ts";
 import { evolveMessageKept } from "./messages/outbox.ts";
 import { signInEvolvers } from "./sign-in/evolve.ts";
+import { evolveClusterRecovered } from "./recovery.ts";
 import { clusterTable } from "./state.ts";
 import type { Tables } from "./tables.ts";
 import {
@@ -56,6 +57,7 @@ const contentEvolvers = {
 const evolvers: Evolvers = {
   clusterInitialised: (tables, { clusterId, chunkSizeBytes, replication }) =>
     tables.set(clusterTable, [], { clusterId, chunkSizeBytes, replication }),
+  clusterRecovered: evolveClusterRecovered,
   ...accountEvolvers,
   ...identityEvolvers,
   ...appPasswordEvolvers,

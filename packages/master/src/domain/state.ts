@@ -88,6 +88,9 @@ export const usageTable = defineTable({
   value: record<UsageRecord>({ fileCount: uint, bytes: uint }),
 });
 
+/** Counter with `ClusterRecovered.idFloor` of the last recovery; 0 = there was none. */
+export const idFloorCounter = "recovery:idFloor";
+
 /** Kinds of ids that the log issues. Each kind starts at 1. */
 export type IdKind = "entry" | "version" | "user" | "chunk" | "grant" | "node" | "joinToken" | "drill" | "message";
 

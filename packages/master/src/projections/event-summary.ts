@@ -14,6 +14,8 @@ export function summarise(event: DomainEvent, tables: TableReader): string {
   switch (event.kind) {
     case "clusterInitialised":
       return `Cluster set up: ${event.replication} copies, chunks of ${event.chunkSizeBytes} bytes`;
+    case "clusterRecovered":
+      return "Cluster recovered from one master or a backup; later changes that only the lost masters knew are gone";
     case "folderCreated":
       return `Folder "${event.name}" made`;
     case "fileCreated":

@@ -242,6 +242,7 @@ export const sampleEvents: readonly DomainEvent[] = [
   { kind: "passkeyRemoved", userId: 1, credentialId: Uint8Array.of(1, 2, 3), name: "Chrome on Linux" },
   { kind: "sessionUsed", tokenSha256, address: "192.0.2.15" },
   { kind: "authenticatorResealed", userId: 1, sealedSeed: Uint8Array.of(7, 8, 9) },
+  { kind: "clusterRecovered", idFloor: 3_000_000_000_000, grantedChunkIds: [8, 9] },
 ];
 
 /** Name of the file with the encoded event. */

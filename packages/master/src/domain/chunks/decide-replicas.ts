@@ -3,7 +3,7 @@ import type { DomainEvent, EventOf } from "../events.ts";
 import { drillBehindDamage } from "../fleet/drills.ts";
 import { standingsIn } from "../fleet/standing.ts";
 import { nodeIntent, nodeTable } from "../fleet/tables.ts";
-import { clusterTable, readCounter } from "../state.ts";
+import { clusterTable, idFloorCounter, readCounter } from "../state.ts";
 import type { TableReader } from "../tables.ts";
 import { chunkTable, grantedTable, isHeld, trimTable, type ChunkRow } from "./tables.ts";
 
@@ -84,7 +84,7 @@ export function decideCopyReport(
  * that this log did not give out proves nothing: the log may be the one that is wrong.
  */
 function isLeftOver(tables: TableReader, nodeId: number, chunkId: number): boolean {
-  if (chunkId > readCounter(tables, "id:chunk")) return false;
+  if (chunkId > readCounter(tables, "id:chunk") || chunkId <= readCounter(tables, idFloorCounter)) return false;
   if (tables.get(grantedTable, [chunkId]) !== undefined) return false;
   return tables.get(trimTable, [nodeId, chunkId]) === undefined;
 }

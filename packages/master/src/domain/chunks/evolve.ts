@@ -176,7 +176,8 @@ function onTrimmed(tables: Tables, event: EventOf<"replicaTrimmed">): void {
   if (isGone) tables.delete(garbageTable, [event.chunkId]);
 }
 
-function endGrant(tables: Tables, chunkId: number): void {
+/** Forgets that a chunk was granted. Its copies stay. */
+export function endGrant(tables: Tables, chunkId: number): void {
   const granted = tables.get(grantedTable, [chunkId]);
   if (granted === undefined) return;
   tables.delete(grantedTable, [chunkId]);

@@ -65,6 +65,16 @@ describe("garbage", () => {
     expect(world.report(2, { added: [waiting, foreign], listed: [waiting, foreign] })).toEqual([]);
   });
 
+  test("after a recovery, chunks that the lost masters may have committed stay, and their ids are not given again", () => {
+    const world = new ChunkWorld();
+    const grantedChunkIds = world.grant(2).map(({ chunkId }) => chunkId);
+    world.fold({ kind: "clusterRecovered", idFloor: 1000, grantedChunkIds });
+    expect(world.grant(1)).toMatchObject([{ chunkId: 1001 }]);
+    const listed = [...grantedChunkIds, 500].map((chunkId) => world.copy(chunkId));
+    expect(world.report(2, { listed })).toEqual([]);
+    expect(decideTrimGarbage(world.tables, grantedChunkIds, { ...world.context, atMs: Infinity })).toEqual([]);
+  });
+
   test("granted chunks that were never committed are trimmed everywhere after they expired", () => {
     const world = new ChunkWorld();
     const [used, unused] = world.grant(2);

@@ -1,0 +1,41 @@
+import { open, readFile } from "node:fs/promises";
+import { ReadableStream as NodeStream } from "node:stream/web";
+import { HoldfastError } from "@holdfast/base";
+
+/** Loaded at the first use, so that masters start faster. */
+const age = () => import("age-encryption");
+
+const streamOf = (source: AsyncIterable<Uint8Array>) => NodeStream.from(source) as ReadableStream<Uint8Array>;
+
+/** Implements `BackupPorts.encrypt` in the format of age (age-encryption.org/v1). */
+export async function* encryptBackup(
+  recipient: string,
+  content: AsyncIterable<Uint8Array>,
+): AsyncGenerator<Uint8Array> {
+  const encrypter = new (await age()).Encrypter();
+  try {
+    encrypter.addRecipient(recipient);
+  } catch (cause) {
+    throw new HoldfastError("invalidArgument", "The recipient of a backup is a public key of age: age1...", { cause });
+  }
+  yield* await encrypter.encrypt(streamOf(content));
+}
+
+/** Reads a backup. Errors: `denied` (not its key), `dataLoss` (changed or cut short), those of the file system. */
+export async function* decryptBackup(file: string, keyFile: string): AsyncGenerator<Uint8Array> {
+  const decrypter = new (await age()).Decrypter();
+  const [key = ""] = /^AGE-SECRET-KEY-\S+/m.exec(await readFile(keyFile, "utf8")) ?? [];
+  const source = streamOf((await open(file)).createReadStream());
+  let content: ReadableStream<Uint8Array>;
+  try {
+    decrypter.addIdentity(key);
+    content = await decrypter.decrypt(source);
+  } catch (cause) {
+    throw new HoldfastError("denied", `${keyFile} is not the key of ${file}, or one of them is damaged.`, { cause });
+  }
+  try {
+    yield* content;
+  } catch (cause) {
+    throw new HoldfastError("dataLoss", `${file} is damaged or incomplete.`, { cause });
+  }
+}

@@ -1,0 +1,11 @@
+import type { Projection } from "../application/state-machine.ts";
+import { accountHistoryProjection } from "./account-history.ts";
+import { chunkLedgerProjection } from "./chunk-ledger.ts";
+import { eventLogProjection } from "./event-log.ts";
+
+/** Whoever applies entries to a master's tables keeps these up to date. */
+export const allProjections: readonly Projection[] = [
+  eventLogProjection,
+  chunkLedgerProjection,
+  accountHistoryProjection,
+];

@@ -1,0 +1,162 @@
+import { sizeDelimitedDecodeStream } from "@bufbuild/protobuf/wire";
+import { HoldfastError, must } from "@holdfast/base";
+import { BackupRecordSchema, type BackupHeader } from "@holdfast/proto/master/v1/master";
+import {
+  findIdentity,
+  openSurvivor,
+  type LogIndex,
+  type PeerId,
+  type RaftPorts,
+  type Survivor,
+  type Term,
+} from "@holdfast/raft";
+import { readProgress } from "../application/fold-entry.ts";
+import { ProjectionsStore, type ProjectionsPlace } from "../application/projections-store.ts";
+import { ProjectionsStateMachine } from "../application/state-machine.ts";
+import { tableRange } from "../application/table-range.ts";
+import { dataFormat } from "../data-format/data-format.ts";
+import { grantedTable } from "../domain/chunks/tables.ts";
+import { recoveryPosition } from "../domain/recovery.ts";
+import { usageTable } from "../domain/state.ts";
+import { readerOf } from "../domain/tables.ts";
+import { encodeBatch } from "../event-codec/event-codec.ts";
+import { allProjections } from "../projections/all-projections.ts";
+import { listBatches } from "../projections/event-log.ts";
+
+/** `data` is the folder of a master that does not run. */
+export type RecoveryOptions = ProjectionsPlace & Pick<RaftPorts, "clock" | "random" | "logger">;
+
+/** How much a master knows. */
+export interface MasterKnowledge {
+  readonly id: number;
+  readonly otherIds: readonly number[];
+  readonly fileCount: number;
+  /** Of the last applied entry, since 1970. */
+  readonly lastChangeAtMs: number;
+  readonly lastIndex: number;
+  /** Entries in its log that the two numbers above don't count yet. */
+  readonly unappliedCount: number;
+}
+
+interface State {
+  readonly store: ProjectionsStore;
+  readonly machine: ProjectionsStateMachine;
+}
+
+/** A clock may be this far behind the last change; an hour is much more than masters tolerate of each other. */
+const clockBehindMsMax = 3_600_000;
+
+/**
+ * Lets a master lead alone, or with `isDryRun` only says what it knows. Errors: `notFound` (no master's folder),
+ * `precondition` (it runs, knows nothing, or the clock is wrong), `dataLoss`.
+ */
+export async function recoverMaster(
+  options: RecoveryOptions,
+  { isDryRun }: { readonly isDryRun: boolean },
+): Promise<MasterKnowledge> {
+  const directory = `${options.data}/raft`;
+  const identity = await findIdentity(options.disk, directory);
+  if (identity === undefined)
+    throw new HoldfastError(
+      "notFound",
+      `${options.data} is not the folder of a master, such as data/master-1. Nothing was changed.`,
+    );
+  await using cleanup = new AsyncDisposableStack();
+  const state = await openState(options, cleanup);
+  const survivor = await openSurvivor({ ...identity, directory }, options, state.machine);
+  cleanup.defer(() => survivor.close());
+  if (survivor.members.length === 0 || survivor.lastIndex === 0)
+    throw new HoldfastError(
+      "precondition",
+      `${options.data} is new and knows nothing. Nothing was changed. Name the master that survived.`,
+    );
+  if (!isDryRun) await leadAlone(options, state, survivor, survivor.members);
+  return {
+    id: identity.peer,
+    otherIds: survivor.members.filter((id) => id !== identity.peer),
+    fileCount: readerOf(state.store).get(usageTable, [0])?.fileCount ?? 0,
+    lastChangeAtMs: lastChangeAtMs(state),
+    lastIndex: survivor.lastIndex,
+    unappliedCount: Math.max(0, survivor.lastIndex - state.machine.appliedIndex()),
+  };
+}
+
+/**
+ * Makes master 1 in a new folder from the decrypted content of a backup, able to lead alone. After an error the folder must
+ * be removed. Errors: `invalidArgument` (of a newer version), `dataLoss`, `precondition`, those of `content`.
+ */
+export async function restoreMaster(
+  options: RecoveryOptions,
+  content: AsyncIterable<Uint8Array>,
+): Promise<BackupHeader> {
+  await options.disk.makeDirectory(options.data);
+  await using cleanup = new AsyncDisposableStack();
+  const state = await openState(options, cleanup);
+  const installation = await must(state.machine.snapshots, "the state can be replaced").begin();
+  let header: BackupHeader | undefined;
+  for await (const { record } of sizeDelimitedDecodeStream(BackupRecordSchema, content)) {
+    if (record.case === "rows") await installation.add({ data: record.value, lastKey: new Uint8Array() });
+    else if (record.case === "header" && record.value.format <= dataFormat) header = record.value;
+    else
+      throw new HoldfastError(
+        "invalidArgument",
+        "A newer version of Holdfast made this backup. Restore it with that one.",
+      );
+  }
+  if (header === undefined) throw new HoldfastError("dataLoss", "This is no backup of Holdfast.");
+  await installation.install(Number(header.index) as LogIndex);
+  const place = { clusterId: header.clusterId, peer: 1, directory: `${options.data}/raft` };
+  const survivor = await openSurvivor(place, options, state.machine);
+  cleanup.defer(() => survivor.close());
+  await leadAlone(
+    options,
+    state,
+    survivor,
+    Object.keys(header.masterAddresses).map((_id, position) => (position + 1) as PeerId),
+  );
+  return header;
+}
+
+async function openState(options: RecoveryOptions, cleanup: AsyncDisposableStack): Promise<State> {
+  const store = await ProjectionsStore.open(options);
+  cleanup.defer(() => store.close());
+  const machine = new ProjectionsStateMachine({
+    store,
+    formats: store,
+    logger: options.logger,
+    projections: allProjections,
+    pause: async () => undefined,
+    replacing: { begin: () => store.replace(), forget: () => undefined },
+  });
+  return { store, machine };
+}
+
+function lastChangeAtMs({ store }: State): number {
+  return listBatches(readerOf(store), { beforeIndex: 0, eventsMin: 1 })[0]?.atMs ?? 0;
+}
+
+async function leadAlone(
+  { clock }: RecoveryOptions,
+  state: State,
+  survivor: Survivor,
+  members: readonly PeerId[],
+): Promise<void> {
+  const nowMs = Math.floor(clock.wallMs());
+  if (nowMs < lastChangeAtMs(state) - clockBehindMsMax)
+    throw new HoldfastError("precondition", "The clock of this machine is behind the last change. Set it first.");
+  await survivor.applyAll();
+  const { appliedIndex, leadTerm, atMs } = readProgress(readerOf(state.store));
+  const { index, term } = recoveryPosition({ index: appliedIndex, term: Math.max(leadTerm, survivor.term) }, nowMs);
+  const grantedChunkIds: number[] = [];
+  for await (const [[chunkId]] of tableRange(state.store, grantedTable, {})) grantedChunkIds.push(chunkId);
+  const data = encodeBatch({
+    requestId: "",
+    actor: "recovery",
+    // The log's time is left to the masters, which compare their clocks first.
+    atMs,
+    events: [{ kind: "clusterRecovered", idFloor: index, grantedChunkIds }],
+    outcome: new Uint8Array(),
+    sequence: 1,
+  });
+  await survivor.leadAlone({ index: index as LogIndex, term: term as Term, data }, members);
+}

@@ -1,0 +1,63 @@
+import { create, type MessageInitShape } from "@bufbuild/protobuf";
+import { sizeDelimitedEncode } from "@bufbuild/protobuf/wire";
+import { HoldfastError } from "@holdfast/base";
+import {
+  BackupRecordSchema,
+  BackupResponseSchema,
+  BackupService,
+  type BackupHeader,
+} from "@holdfast/proto/master/v1/master";
+import type { SnapshotSupport, StateSnapshot } from "@holdfast/raft";
+import { serve, type ServedService } from "@holdfast/rpc";
+import type { Clock } from "@holdfast/runtime";
+import type { ReadGate } from "../application/read-gate.ts";
+import { dataFormat } from "../data-format/data-format.ts";
+
+export interface BackupPorts {
+  /** What is not in the tables. */
+  readonly cluster: Omit<BackupHeader, "$typeName" | "$unknown" | "format" | "index" | "madeAtMs">;
+  /** Errors: `invalidArgument` (the recipient is no public key). */
+  readonly encrypt: (recipient: string, content: AsyncIterable<Uint8Array>) => AsyncIterable<Uint8Array>;
+}
+
+/**
+ * Streams backups. They are encrypted here, so that the cluster's keys pass neither a gateway nor plain HTTP in the clear.
+ * Errors: `precondition`, those of `ReadGate.pass` and `BackupPorts.encrypt`.
+ */
+export function createBackupService(options: {
+  readonly backup: BackupPorts | undefined;
+  readonly snapshots: SnapshotSupport | undefined;
+  readonly gate: ReadGate;
+  readonly clock: Clock;
+}): ServedService {
+  const { backup, snapshots, gate, clock } = options;
+  return serve(BackupService, {
+    async *backup({ recipient }, { signal }) {
+      if (backup === undefined || snapshots === undefined)
+        throw new HoldfastError("precondition", "A cluster in memory makes no backups.");
+      await gate.pass({ atLeastIndex: 0, signal });
+      const snapshot = await snapshots.open();
+      try {
+        const content = contentOf(snapshot, backup.cluster, clock.wallMs());
+        for await (const data of backup.encrypt(recipient, content)) yield create(BackupResponseSchema, { data });
+      } finally {
+        await snapshot.close();
+      }
+    },
+  });
+}
+
+async function* contentOf(
+  snapshot: StateSnapshot,
+  cluster: BackupPorts["cluster"],
+  nowMs: number,
+): AsyncGenerator<Uint8Array> {
+  const header = { ...cluster, format: dataFormat, index: BigInt(snapshot.index), madeAtMs: BigInt(Math.floor(nowMs)) };
+  yield encoded({ record: { case: "header", value: header } });
+  for await (const { data } of snapshot.pieces(new Uint8Array()))
+    yield encoded({ record: { case: "rows", value: data } });
+}
+
+function encoded(record: MessageInitShape<typeof BackupRecordSchema>): Uint8Array {
+  return sizeDelimitedEncode(BackupRecordSchema, create(BackupRecordSchema, record));
+}
