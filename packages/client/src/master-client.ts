@@ -2,6 +2,8 @@ import { create } from "@bufbuild/protobuf";
 import type { DescMethodUnary, DescService, Message } from "@bufbuild/protobuf";
 import { FleetQueryService } from "@holdfast/proto/fleet/v1/fleet";
 import {
+  BackupRequestSchema,
+  BackupService,
   CommandService,
   ExecuteRequestSchema,
   QueryService,
@@ -35,6 +37,8 @@ export interface MasterClient {
   readonly fleet: ServiceClient<typeof FleetQueryService>;
   /** Streams changes after `fromIndex`. Throws when the connection breaks; the next call asks another master. */
   watch(fromIndex: bigint, signal: AbortSignal): AsyncIterable<WatchResponse>;
+  /** Streams an encrypted backup from the master that answered last. Errors: those of `BackupService`; it is not repeated. */
+  backup(recipient: string, signal: AbortSignal): AsyncIterable<Uint8Array>;
 }
 
 export interface MasterClientOptions extends LeaderCallerOptions {
@@ -67,6 +71,10 @@ export function createMasterClient(options: MasterClientOptions): MasterClient {
     queries: leaderQueries(QueryService, caller, timeoutMs),
     fleet: leaderQueries(FleetQueryService, caller, timeoutMs),
     watch: (fromIndex, signal) => watchFrom({ caller, network: options.network, fromIndex, signal }),
+    async *backup(recipient, signal) {
+      const client = options.network.client(BackupService, caller.leaderAddress());
+      for await (const { data } of client.backup(create(BackupRequestSchema, { recipient }), { signal })) yield data;
+    },
   };
 }
 

@@ -37,6 +37,8 @@ export interface Admin {
   getStatus(caller: Caller, scope: RequestScope): Promise<GetClusterStatusResponse>;
   /** Yields the status now, then every second and after changes. Errors: denied, tooBusy, unavailable. */
   watchStatus(caller: Caller, scope: RequestScope): AsyncIterable<GetClusterStatusResponse>;
+  /** Streams a backup that is encrypted for a public key of age. Errors: denied, invalidArgument, unavailable. */
+  backup(caller: Caller, recipient: string, scope: RequestScope): AsyncIterable<Uint8Array>;
   /** Newest first. Errors: denied. */
   listEvents(
     caller: Caller,
@@ -77,6 +79,13 @@ export function createAdmin({ masters, hasher, statusFeed, messages, outbox, clo
     async *watchStatus(caller, scope) {
       requireAdmin(caller);
       yield* statusFeed.watch(scope.signal);
+    },
+
+    async *backup(caller, recipient, scope) {
+      requireAdmin(caller);
+      // Finds the leader.
+      await masters.queries.getClusterStatus(create(GetClusterStatusRequestSchema), scope);
+      yield* masters.backup(recipient, scope.signal);
     },
 
     async listEvents(caller, page, scope) {

@@ -11,6 +11,7 @@ import { connectRoutes } from "../services/connect-routes.ts";
 import { methodPaths, needOfRoute, type RouteName } from "../services/needs.ts";
 import { requestFactsKey, type RequestFacts } from "../services/request-facts.ts";
 import { getArchive, postArchive } from "./archive-routes.ts";
+import { postBackup } from "./backup-route.ts";
 import { getContent } from "./download-route.ts";
 import { sendError } from "./error-response.ts";
 import { header, type Exchange } from "./exchange.ts";
@@ -76,6 +77,7 @@ export const apiRoutes: readonly Route[] = [
     serve: endProviderSessions,
   },
   { name: "GetTags", methods: ["GET", "HEAD"], pattern: /^\/api\/v1\/files\/([^/]+)\/tags$/, serve: getTags },
+  { name: "PostBackup", methods: ["POST"], pattern: /^\/api\/v1\/backups$/, serve: postBackup },
 ];
 
 const healthPaths: readonly string[] = ["/healthz", "/readyz", "/metrics"];

@@ -115,6 +115,7 @@ const routeNeeds = {
   GetContent: "read",
   GetThumbnail: "read",
   GetTags: "read",
+  PostBackup: "confirmedAdministrator",
 } as const satisfies Readonly<Record<string, Need>>;
 
 /** Names of the plain HTTP routes. A route without a need is a type error. */
