@@ -1,5 +1,6 @@
 import type { Command } from "./command.ts";
 import { logout, userCreate, whoami } from "./commands/account.ts";
+import { adminBackup } from "./commands/admin-backup.ts";
 import { adminFaultLs, adminFaultStop } from "./commands/admin-fault.ts";
 import { adminBalance, adminChunk, adminRepair, adminReplication } from "./commands/admin-housekeeping.ts";
 import { adminJoinToken } from "./commands/admin-join-token.ts";
@@ -23,6 +24,7 @@ import { mkdir, mv, rm } from "./commands/change.ts";
 import { nodeStart } from "./commands/node.ts";
 import { cat, get } from "./commands/get.ts";
 import { login } from "./commands/login.ts";
+import { masterRecover } from "./commands/master-recover.ts";
 import { put } from "./commands/put.ts";
 import { trashLs, trashPurge, trashRestore } from "./commands/trash.ts";
 import { df, du } from "./commands/usage.ts";
@@ -74,6 +76,8 @@ const commands: Readonly<Record<string, Command>> = {
   "user end-sessions": userEndSessions,
   "user password-link": userPasswordLink,
   "node start": nodeStart,
+  "master recover": masterRecover,
+  "admin backup": adminBackup,
   "admin status": adminStatus,
   "admin health": adminHealth,
   "admin node ls": adminNodeLs,

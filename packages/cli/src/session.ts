@@ -64,17 +64,23 @@ export function edgeClient<S extends DescService>(
           throw toHoldfastError(error);
         }
       };
-      return async (...words: readonly unknown[]): Promise<unknown> => {
-        try {
-          return await attempt(words);
-        } catch (error) {
-          if (!isHoldfastError(error, "passwordNeeded")) throw error;
-          await givePasswordAgain(profile, error);
-          return attempt(words);
-        }
-      };
+      return (...words: readonly unknown[]) => withPasswordAgain(profile, () => attempt(words));
     },
   });
+}
+
+/** Makes a request. If it is refused as dangerous, asks for the password and repeats it. */
+export async function withPasswordAgain<T>(
+  profile: { readonly server: string; readonly token?: string },
+  attempt: () => Promise<T>,
+): Promise<T> {
+  try {
+    return await attempt();
+  } catch (error) {
+    if (!isHoldfastError(error, "passwordNeeded")) throw error;
+    await givePasswordAgain(profile, error);
+    return attempt();
+  }
 }
 
 /** Asks for the password before a dangerous change. Errors: `passwordNeeded` without a terminal to ask on, `denied`. */

@@ -1,0 +1,88 @@
+import { existsSync, openAsBlob } from "node:fs";
+import { mkdir, open, readdir, readFile, rename, rm, stat, writeFile } from "node:fs/promises";
+import path from "node:path";
+import { formatBytes, HoldfastError } from "@holdfast/base";
+import { parseWords } from "../arguments.ts";
+import type { Command } from "../command.ts";
+import { isLocalFault, localFailure, locally } from "../local/local-failure.ts";
+import { openSession, withPasswordAgain } from "../session.ts";
+import { sendBytes } from "../transfer/http-bytes.ts";
+import { withRetries } from "../transfer/retry.ts";
+
+/** Loaded here, so that other commands start faster. */
+const age = () => import("age-encryption");
+const secretFile = { mode: 0o600, flag: "wx", flush: true } as const;
+
+export const adminBackup: Command = {
+  usage: "admin backup DIR [--key-file FILE]",
+  summary: "save what the masters know (names, accounts, keys; not the contents of files) in a new folder",
+  async run(words, { output, signal }) {
+    const parsed = parseWords(words, { "key-file": { type: "string" } }, { min: 1, max: 1, usage: adminBackup.usage });
+    const folder = path.resolve(parsed.positionals[0] ?? "");
+    const keyFile = path.resolve(parsed.text("key-file") ?? path.join(folder, "backup.key"));
+    if (existsSync(folder) && (await locally(folder, "read", () => readdir(folder))).length > 0)
+      throw new HoldfastError(
+        "notEmpty",
+        `${folder} is not empty. Nothing was changed; each backup gets a new folder.`,
+      );
+    const isKeyNew = !existsSync(keyFile);
+    const key = isKeyNew ? await (await age()).generateIdentity() : await readKey(keyFile);
+    const { profile } = await openSession();
+    const address = `/api/v1/backups?recipient=${await (await age()).identityToRecipient(key)}`;
+    const request = () => sendBytes(profile, { method: "POST", path: address, signal });
+    const response = await withPasswordAgain(profile, () => withRetries(request, signal));
+
+    const file = path.join(folder, "metadata.age");
+    const unfinished = `${file}.part`;
+    await locally(folder, "written", () => mkdir(folder, { recursive: true, mode: 0o700 }));
+    try {
+      await writeFile(unfinished, response, secretFile).catch((cause: unknown) => {
+        if (isLocalFault(cause) && cause.syscall !== "read") throw localFailure(cause, file, "written");
+        throw new HoldfastError("unavailable", "The backup broke off, and was not kept. Try again.", { cause });
+      });
+      await verify(unfinished, key);
+      if (isKeyNew) await locally(keyFile, "written", () => writeFile(keyFile, `${key}\n`, secretFile));
+      await rename(unfinished, file);
+    } finally {
+      await rm(unfinished, { force: true });
+    }
+    for (const changed of [folder, path.dirname(folder), path.dirname(keyFile)]) await syncFolder(changed);
+
+    const sizeBytes = (await stat(file)).size;
+    output.document({ path: folder, keyFile, sizeBytes });
+    output.line(
+      `The backup is in ${folder} (${formatBytes(sizeBytes)}), and was read back. The contents of files stay on the nodes.`,
+    );
+    if (path.dirname(keyFile) === folder)
+      output.note(
+        `Its key lies beside it, so whoever has this folder can take over the cluster. Move ${keyFile} to a safe place.`,
+      );
+    else if (isKeyNew)
+      output.note(`A new key is in ${keyFile}. Keep a copy elsewhere: nothing can be restored without it.`);
+  },
+};
+
+async function readKey(keyFile: string): Promise<string> {
+  const [key] = /^AGE-SECRET-KEY-\S+/m.exec(await locally(keyFile, "read", () => readFile(keyFile, "utf8"))) ?? [];
+  if (key !== undefined) return key;
+  throw new HoldfastError(
+    "invalidArgument",
+    `${keyFile} holds no key. Name a file that does not exist to get a new one.`,
+  );
+}
+
+async function verify(file: string, key: string): Promise<void> {
+  const decrypter = new (await age()).Decrypter();
+  decrypter.addIdentity(key);
+  try {
+    const content = await decrypter.decrypt((await openAsBlob(file)).stream());
+    await content.pipeTo(new WritableStream());
+  } catch (cause) {
+    throw new HoldfastError("checksumMismatch", "The backup arrived damaged, and was not kept. Try again.", { cause });
+  }
+}
+
+async function syncFolder(folder: string): Promise<void> {
+  await using handle = await open(folder, "r");
+  await handle.sync();
+}

@@ -1,0 +1,69 @@
+import { existsSync, statSync } from "node:fs";
+import path from "node:path";
+import { HoldfastError } from "@holdfast/base";
+import { parseWords } from "../arguments.ts";
+import type { Command } from "../command.ts";
+import { UsageError } from "../exit-code.ts";
+import { formatTime } from "../output.ts";
+
+const script = path.resolve(import.meta.dirname, "../../../master/src/recovery/main.ts");
+const rules = { data: { type: "string" }, yes: { type: "boolean" }, "dry-run": { type: "boolean" } } as const;
+
+/** See `MasterKnowledge` in packages/master. */
+interface Knowledge {
+  readonly id: number;
+  readonly otherIds: readonly number[];
+  readonly fileCount: number;
+  readonly lastChangeAtMs: number;
+  readonly lastIndex: number;
+  readonly unappliedCount: number;
+}
+
+export const masterRecover: Command = {
+  usage: "master recover --data DIR [--dry-run] [--yes]",
+  summary: "after most masters were lost for good: let the stopped one in DIR lead alone",
+  async run(words, { output, terminal }) {
+    const parsed = parseWords(words, rules, { min: 0, max: 0, usage: masterRecover.usage });
+    const folder = parsed.text("data");
+    if (folder === undefined) throw new UsageError("Name the folder of the master that survived: --data data/master-1");
+    const data = path.resolve(folder);
+    if (existsSync(data) && statSync(data).uid !== process.getuid?.())
+      throw new HoldfastError(
+        "denied",
+        `Run this as the owner of ${data}, who could not read the new files otherwise.`,
+      );
+    // Imported here so that other commands start faster.
+    const { askScript } = await import("@holdfast/runtime/node");
+    const known = (await askScript(script, ["inspect", data])) as Knowledge;
+    for (const line of describe(known)) output.line(line);
+    if (parsed.flag("dry-run")) return output.document({ ...known, isRecovered: false });
+    if (!parsed.flag("yes")) {
+      if (!terminal.isInteractive) throw new UsageError("Nothing was changed. Add --yes to go on.");
+      if ((await terminal.ask('Type "recover" to go on: ')).trim() !== "recover")
+        throw new HoldfastError("cancelled", "Nothing was changed.");
+    }
+    const recovered = (await askScript(script, ["recover", data])) as Knowledge;
+    output.document({ ...recovered, isRecovered: true });
+    output.line(
+      `master-${known.id} can lead alone now. Start the cluster as before; the others join it with empty folders.`,
+    );
+  },
+};
+
+function describe({
+  id,
+  otherIds,
+  fileCount,
+  lastChangeAtMs,
+  lastIndex,
+  unappliedCount,
+}: Knowledge): readonly string[] {
+  const others = new Intl.ListFormat("en").format(otherIds.map((other) => `master-${other}`)) || "other masters";
+  return [
+    `master-${id} knows what happened up to ${formatTime(lastChangeAtMs)} (log entry ${lastIndex}). Files: ${fileCount}.`,
+    ...(unappliedCount === 0 ? [] : [`Later entries in its log, which are kept too: ${unappliedCount}.`]),
+    `Whatever only ${others} knew is lost, even if their folders turn up again:`,
+    "later uploads, renames, deletions, new passwords and ended sessions.",
+    "Go on only if they are lost for good. Of several survivors, recover only the one with the latest time.",
+  ];
+}
