@@ -32,6 +32,7 @@ import { openPortRegistry, type PortRegistry } from "./port-registry.ts";
 import { requireOwnAddress, requirePort } from "./ports.ts";
 import { probeGateway } from "./probe-gateway.ts";
 import { createProcessMaker, type ProcessMaker } from "./process-maker.ts";
+import { refuseLostMasters, restoreBackup } from "./restore.ts";
 import { keepSecretFile, writeSecretFile } from "./secret-file.ts";
 import { type ClusterSettings, gatewayFlags } from "./settings.ts";
 
@@ -73,11 +74,7 @@ export async function startCluster(settings: ClusterSettings, options: ClusterOp
   if (settings.httpPort !== 0 || settings.https === "acme")
     await requirePort(settings.httpPort || 80, settings.host, "--http-port");
   await requireOwnAddress(settings.advertiseHost);
-  const dataPath = path.resolve(options.callerDirectory, settings.data);
-  const data = await claimDataDirectory(dataPath, {
-    masters: Number(settings.masters),
-    chunkSizeBytes: settings.chunkSizeBytes,
-  });
+  const data = await openData(settings, options);
   const undo: (() => Promise<void>)[] = [() => data.release()];
   const stop = async (): Promise<void> => {
     for (let step = undo.pop(); step !== undefined; step = undo.pop()) await step();
@@ -103,6 +100,17 @@ export async function startCluster(settings: ClusterSettings, options: ClusterOp
     await stop();
     throw error;
   }
+}
+
+function openData(settings: ClusterSettings, { callerDirectory, report }: ClusterOptions): Promise<DataDirectory> {
+  const dataPath = path.resolve(callerDirectory, settings.data);
+  const masters = Number(settings.masters);
+  return claimDataDirectory(dataPath, { masters, chunkSizeBytes: settings.chunkSizeBytes }, () => {
+    if (settings.restore === "") return refuseLostMasters(dataPath);
+    const backupPath = path.resolve(callerDirectory, settings.restore);
+    const keyFile = path.resolve(callerDirectory, settings.restoreKeyFile || path.join(backupPath, "backup.key"));
+    return restoreBackup(dataPath, { backupPath, keyFile, masters, report });
+  });
 }
 
 /**
@@ -291,7 +299,7 @@ async function waitUntilReady(
   }
   throw new HoldfastError(
     "unavailable",
-    `The cluster was not ready within ${readyTimeoutMs / 1_000} s and was stopped. Data that was there is safe. The logs in ${runPath} say why.`,
+    `The cluster was not ready within ${readyTimeoutMs / 1_000} s and was stopped. Data that was there is safe. The logs in ${runPath} say why; if folders were lost, see docs/operations/losses.md.`,
   );
 }
 

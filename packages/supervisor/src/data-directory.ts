@@ -32,11 +32,13 @@ const formatNewest = 2;
 
 /**
  * Creates or opens the data directory and locks it for this process. Errors (`precondition`): not writable, files of
- * somebody else, another number of masters or chunk size, another running instance.
+ * somebody else, another number of masters or chunk size, another running instance. `prepare` runs under the lock,
+ * before the identity is read.
  */
 export async function claimDataDirectory(
   dataPath: string,
   wanted: { readonly masters: number; readonly chunkSizeBytes: number },
+  prepare?: () => Promise<void>,
 ): Promise<DataDirectory> {
   const runPath = path.join(dataPath, "run");
   await ensureWritable(dataPath);
@@ -45,6 +47,7 @@ export async function claimDataDirectory(
   const lockPath = path.join(runPath, "supervisor.pid");
   await claimLock(lockPath, dataPath);
   try {
+    await prepare?.();
     const identity = await keepFormat(dataPath, await readOrCreateIdentity(dataPath, wanted));
     const release = async (): Promise<void> => {
       await keepFormat(dataPath, identity);
@@ -94,8 +97,8 @@ async function makeFolders(folder: string): Promise<void> {
 async function refuseForeign(dataPath: string): Promise<void> {
   const names = await readdir(dataPath);
   if (names.length === 0 || names.includes(identityName)) return;
-  // `run` can exist without an identity after an interrupted start.
-  const foreign = names.filter((name) => name !== "run" && name !== "user_store.json");
+  // `run` can exist without an identity after an interrupted start; nodes are moved here for a restore.
+  const foreign = names.filter((name) => !/^(run|tls|user_store\.json|local-nodes\.json|node-\d+)$/.test(name));
   if (foreign.length === 0) return;
   throw new HoldfastError(
     "precondition",

@@ -23,11 +23,7 @@ export function nodeNameOf(fileName: string): string {
 export function createJoinFiles(dataPath: string, joinSecretFile: string): JoinFiles {
   // Not in `run`, which may be deleted: without its token, a replacement would join as an additional node.
   const ownFileOf = (name: string): string => path.join(dataPath, `${name}${suffix}`);
-  const nodeIdOf = async (name: string): Promise<number> => {
-    // An unreadable folder must not affect other nodes. The node's own process reports the problem.
-    const text = await readFile(path.join(dataPath, name, "node.json"), "utf8").catch(() => "");
-    return nodeIdFrom(text);
-  };
+  const nodeIdOf = (name: string): Promise<number> => readNodeId(dataPath, name);
   return {
     nodeIdOf,
     keep: (name, joinSecret) => writeFileDurably(ownFileOf(name), `${joinSecret}\n`),
@@ -39,6 +35,12 @@ export function createJoinFiles(dataPath: string, joinSecretFile: string): JoinF
       return joinSecretFile;
     },
   };
+}
+
+/** The id of the node in a folder of the data directory; 0 if it has not joined. */
+export async function readNodeId(dataPath: string, name: string): Promise<number> {
+  // An unreadable folder must not affect other nodes. The node's own process reports the problem.
+  return nodeIdFrom(await readFile(path.join(dataPath, name, "node.json"), "utf8").catch(() => ""));
 }
 
 async function readIfThere(file: string): Promise<string | undefined> {

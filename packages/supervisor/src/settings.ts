@@ -114,6 +114,18 @@ export const clusterSettings = defineSettings({
   },
   ...gatewaySettings,
   preset: { type: "choice", choices: ["demo", "production"], default: "demo", help: "times and rates" },
+  restore: {
+    type: "text",
+    default: "",
+    isEmptyAllowed: true,
+    help: "begin new masters from this backup (docs/operations/losses.md)",
+  },
+  restoreKeyFile: {
+    type: "text",
+    default: "",
+    isEmptyAllowed: true,
+    help: "its key; empty = backup.key in the backup",
+  },
   noRestart: { type: "boolean", default: false, help: "leave a process that died as it is" },
 });
 

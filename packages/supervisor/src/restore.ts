@@ -1,0 +1,106 @@
+import { existsSync } from "node:fs";
+import { open, readdir, readFile, rename, rm } from "node:fs/promises";
+import path from "node:path";
+import { HoldfastError } from "@holdfast/base";
+import type { BackupHeader } from "@holdfast/proto/master/v1/master";
+import { askScript, writeFileDurably } from "@holdfast/runtime/node";
+import type { ClusterIdentity } from "./data-directory.ts";
+import { readNodeId } from "./join-files.ts";
+
+const script = path.resolve(import.meta.dirname, "../../master/src/recovery/main.ts");
+
+export interface RestoreOptions {
+  /** A folder of `holdfast admin backup`. */
+  readonly backupPath: string;
+  readonly keyFile: string;
+  /** The number of masters that is about to start. */
+  readonly masters: number;
+  readonly report: (line: string) => void;
+}
+
+/**
+ * Makes master-1 and the cluster's secrets from a backup, in a locked data directory without masters. The master's folder gets
+ * its name last, so after a crash this can be repeated. Errors: `precondition`, `denied` (wrong key), `dataLoss`.
+ */
+export async function restoreBackup(
+  dataPath: string,
+  { backupPath, keyFile, masters, report }: RestoreOptions,
+): Promise<void> {
+  const file = path.join(backupPath, "metadata.age");
+  const [master] = await mastersIn(dataPath);
+  if (master !== undefined)
+    refuse(`${dataPath} has a ${master}. Start without --restore, or move the masters' folders away.`);
+  if (!existsSync(file)) refuse(`${backupPath} is no backup: it has no metadata.age.`);
+  if (!existsSync(keyFile)) refuse(`The backup's key is not in ${keyFile}. Name its file with --restore-key-file.`);
+  const unfinished = path.join(dataPath, "run", "restore");
+  await rm(unfinished, { recursive: true, force: true });
+  try {
+    const header = (await askScript(script, ["restore", unfinished, file, keyFile])) as BackupHeader;
+    const addresses = Object.values(header.masterAddresses);
+    if (addresses.length !== masters) refuse(`This backup needs --masters ${addresses.length}.`);
+    await requireSameCluster(dataPath, header.clusterId);
+    for (const [name, text] of Object.entries(filesOf(header)))
+      if (text !== "") await writeFileDurably(path.join(dataPath, name), text);
+    await rename(unfinished, path.join(dataPath, "master-1"));
+    await using folder = await open(dataPath, "r");
+    await folder.sync();
+    report(
+      `Restored the backup of ${new Date(Number(header.madeAtMs)).toISOString()}. Leave --restore out from now on.`,
+    );
+    if ((await joinedNodesIn(dataPath)).length === 0)
+      report(
+        `The contents of files are on the nodes, and ${dataPath} has none of their folders. Waiting for nodes of other machines at ${addresses.join(", ")}.`,
+      );
+  } finally {
+    await rm(unfinished, { recursive: true, force: true });
+  }
+}
+
+/**
+ * Refuses to found new masters for nodes that had others: these would give out the ids of the nodes' chunks again, and remove
+ * them when nobody uses them. Errors: `precondition`.
+ */
+export async function refuseLostMasters(dataPath: string): Promise<void> {
+  if ((await mastersIn(dataPath)).length > 0 || (await joinedNodesIn(dataPath)).length === 0) return;
+  refuse(
+    `The nodes in ${dataPath} are there, but none of their masters. Bring their folders back, or start with --restore BACKUP (docs/operations/losses.md).`,
+  );
+}
+
+function filesOf(header: BackupHeader): Readonly<Record<string, string>> {
+  const { format, clusterId, chunkSizeBytes } = header;
+  const addresses = Object.values(header.masterAddresses);
+  const identity: ClusterIdentity = { format, clusterId, masters: addresses.length, chunkSizeBytes };
+  // Nodes on other machines look for the masters at their old ports.
+  const ports = addresses.map((address, position) => [`master-${position + 1}`, Number(address.split(":").at(-1))]);
+  return {
+    "holdfast.json": `${JSON.stringify(identity, undefined, 2)}\n`,
+    "authority.pem": header.authority,
+    "join.secret": header.joinSecret,
+    "sealing.keys": header.sealingKeys,
+    "run/ports.json": JSON.stringify(Object.fromEntries(ports)),
+  };
+}
+
+async function requireSameCluster(dataPath: string, clusterId: string): Promise<void> {
+  const names = ["holdfast.json", ...(await joinedNodesIn(dataPath)).map((node) => `${node}/node.json`)];
+  for (const file of names.map((name) => path.join(dataPath, name)).filter(existsSync))
+    if (!(await readFile(file, "utf8")).includes(clusterId)) refuse(`${file} is of another cluster than this backup.`);
+}
+
+/** Names of the masters' folders that are not empty. */
+async function mastersIn(dataPath: string): Promise<readonly string[]> {
+  const names = (await readdir(dataPath)).filter((name) => /^master-\d+$/.test(name));
+  const contents = await Promise.all(names.map((name) => readdir(path.join(dataPath, name)).catch(() => [])));
+  return names.filter((_name, position) => contents[position]?.some((name) => name !== "lost+found"));
+}
+
+async function joinedNodesIn(dataPath: string): Promise<readonly string[]> {
+  const names = (await readdir(dataPath)).filter((name) => name.startsWith("node-"));
+  const nodeIds = await Promise.all(names.map((name) => readNodeId(dataPath, name)));
+  return names.filter((_name, position) => nodeIds[position] !== 0);
+}
+
+function refuse(sentences: string): never {
+  throw new HoldfastError("precondition", `${sentences} Nothing was changed.`);
+}

@@ -1,0 +1,114 @@
+import { randomBytes } from "node:crypto";
+import { cp, mkdir, mkdtemp, readdir, readFile, rename, rm, stat, truncate } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { expect, it, onTestFinished } from "vitest";
+import { CommandLine } from "./command-line.ts";
+import { signIn, type EdgeClient } from "./edge-client.ts";
+import { freePort, runSupervisor, startLocalCluster } from "./local-cluster.ts";
+import { waitFor } from "./wait-for.ts";
+
+const shape = ["--chunkservers", "2", "--replication", "2"];
+
+interface Stored {
+  readonly entryId: bigint;
+  readonly bytes: Buffer;
+}
+
+async function store(client: EdgeClient, name: string, sizeBytes: number): Promise<Stored> {
+  const bytes = randomBytes(sizeBytes);
+  const { entryId } = (await (await client.put(name, bytes)).json()) as { readonly entryId: string };
+  return { entryId: BigInt(entryId), bytes };
+}
+
+async function expectFiles(client: EdgeClient, files: readonly Stored[]): Promise<void> {
+  for (const { entryId, bytes } of files)
+    expect(bytes.equals(Buffer.from(await (await client.get(entryId)).arrayBuffer()))).toBe(true);
+}
+
+/** Starts a cluster, and waits until all three masters vote. */
+async function start(dataPath: string, ...flags: readonly string[]) {
+  const cluster = await startLocalCluster({ dataPath, flags: [...shape, ...flags] });
+  onTestFinished(() => cluster.destroy());
+  const client = await signIn(cluster.origin);
+  await untilMastersAgree(client);
+  const environment = { HOLDFAST_SERVER: cluster.origin, HOLDFAST_TOKEN: client.token };
+  const holdfast = (...words: readonly string[]) => new CommandLine(dataPath).run(words, { environment });
+  return { cluster, client, holdfast };
+}
+
+async function untilMastersAgree(client: EdgeClient): Promise<void> {
+  const masters = async () => (await client.admin.getStatus({})).status?.masters ?? [];
+  const [newest] = (await client.admin.listEvents({ limit: 1 })).events;
+  const agrees = ({ role, appliedIndex }: { role: string; appliedIndex: bigint }): boolean =>
+    ["leader", "follower"].includes(role) && appliedIndex >= (newest?.index ?? 1n);
+  await waitFor(
+    "three masters with the newest event",
+    async () => (await masters()).filter(agrees).length === 3,
+    60_000,
+  );
+}
+
+async function refusedStart(dataPath: string, ...flags: readonly string[]): Promise<string> {
+  const { child, exited, output } = runSupervisor({ dataPath, port: await freePort(), flags: [...shape, ...flags] });
+  onTestFinished(() => void child.kill());
+  expect(await exited).toBe(1);
+  await waitFor("its reason", () => output().includes("cannot start"));
+  return output();
+}
+
+it("two masters are lost and one recovers; then all are lost, and backups bring the files back", async () => {
+  const folder = await mkdtemp(path.join(tmpdir(), "holdfast-losses-"));
+  onTestFinished(() => rm(folder, { recursive: true }));
+  const at = (name: string): string => path.join(folder, name);
+  const lose = async (data: string, ...ids: readonly number[]) => {
+    for (const id of ids) await rm(at(`${data}/master-${id}`), { recursive: true });
+  };
+
+  const first = await start(at("data"));
+  const early = [await store(first.client, "small", 100), await store(first.client, "large", 5_000_000)];
+  expect(await first.holdfast("admin", "backup", at("monday"))).toMatchObject({ code: 0 });
+  const later = [await store(first.client, "after monday", 5_000_000)];
+  const recover = ["master", "recover", "--data", at("data/master-2")];
+  expect(await first.holdfast(...recover, "--yes")).toMatchObject({ code: 4 });
+  await untilMastersAgree(first.client);
+  await first.cluster.killEverything();
+
+  await lose("data", 1, 3);
+  expect(await first.holdfast(...recover)).toMatchObject({ code: 2, stderr: expect.stringContaining("--yes") });
+  expect((await first.holdfast(...recover, "--yes", "--json")).json()).toMatchObject({
+    fileCount: 3,
+    otherIds: [1, 3],
+  });
+  const recovered = await start(at("data"));
+  later.push(await store(recovered.client, "after the recovery", 100_000));
+  await expectFiles(recovered.client, [...early, ...later]);
+  expect(await recovered.holdfast("admin", "backup", at("tuesday"), "--key-file", at("key"))).toMatchObject({
+    code: 0,
+  });
+  expect(await readdir(at("tuesday"))).toEqual(["metadata.age"]);
+  expect(await readFile(at("tuesday/metadata.age"), "latin1")).not.toMatch(/PRIVATE KEY|after monday/);
+  await recovered.cluster.stop();
+
+  await lose("data", 1, 2, 3);
+  expect(await refusedStart(at("data"))).toContain("--restore");
+  await mkdir(at("new"));
+  for (const node of ["node-1", "node-2"]) await rename(at(`data/${node}`), at(`new/${node}`));
+  expect(await refusedStart(at("new"), "--restore", at("monday"), "--restore-key-file", at("key"))).toContain(
+    "is not the key",
+  );
+  await cp(at("monday"), at("cut"), { recursive: true });
+  await truncate(at("cut/metadata.age"), (await stat(at("cut/metadata.age"))).size - 100);
+  expect(await refusedStart(at("new"), "--restore", at("cut"))).toContain("damaged");
+
+  // The older backup first, as by mistake. It must not cost the chunks that only the newer one knows.
+  const older = await start(at("new"), "--restore", at("monday"));
+  await expectFiles(older.client, [...early, await store(older.client, "new", 5_000_000)]);
+  for (const { entryId } of later) expect((await older.client.get(entryId)).status).toBe(404);
+  expect(await older.holdfast("admin", "health", "--wait", "--strict")).toMatchObject({ code: 0 });
+  await older.cluster.stop();
+  const restoreNewer = ["--restore", at("tuesday"), "--restore-key-file", at("key")];
+  expect(await refusedStart(at("new"), ...restoreNewer)).toContain("Start without --restore");
+  await lose("new", 1, 2, 3);
+  await expectFiles((await start(at("new"), ...restoreNewer)).client, [...early, ...later]);
+});
