@@ -55,6 +55,8 @@ describe.skipIf(mustSkipBrowser("signing in with a code"))("signing in with a co
     await page.getByRole("alert").getByText("This code is wrong. You have 4 more tries.").waitFor();
     await page.keyboard.type(code);
     await page.getByRole("grid").waitFor();
+    await page.goto("/security");
+    await page.getByRole("listitem").filter({ hasText: "Codes by SMS" }).getByText("+4915112345678").waitFor();
     expect(problems).toEqual([]);
   });
 

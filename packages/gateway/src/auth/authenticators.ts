@@ -7,7 +7,9 @@ import {
 } from "@holdfast/proto/master/v1/master";
 import { onBehalfOf } from "../drive/actor.ts";
 import type { Caller, RequestScope } from "../drive/ports.ts";
+import { findUser } from "./account-lookup.ts";
 import { authenticatorSeedBytes, parseSeed, shownSeed, stepOfCode } from "./authenticator-code.ts";
+import { codeWaysOf } from "./code-ways.ts";
 import { typedCode } from "./one-time-code.ts";
 import type { SessionsParts } from "./session-parts.ts";
 import { newRecoveryCode, plainRecoveryCode, tokenSha256 } from "./token.ts";
@@ -16,6 +18,8 @@ import { newRecoveryCode, plainRecoveryCode, tokenSha256 } from "./token.ts";
 export interface Authenticators {
   /** Number of recovery codes that are left; undefined if no app is set up. */
   find(caller: Caller, scope: RequestScope): Promise<number | undefined>;
+  /** Addresses and numbers to which codes are sent after the password. */
+  codesSentTo(caller: Caller, scope: RequestScope): Promise<string[]>;
   /** Returns a new secret. It is not stored before `set`. */
   prepare(caller: Caller): { readonly secret: string; readonly uri: string };
   /**
@@ -48,6 +52,11 @@ export function createAuthenticators(
         if (isHoldfastError(thrown, "notFound")) return undefined;
         throw thrown;
       }
+    },
+
+    async codesSentTo({ userId }, scope) {
+      const user = await findUser(masters, { userId }, scope);
+      return (user === undefined ? [] : codeWaysOf(user)).map(({ to }) => to).filter((to) => to !== "");
     },
 
     prepare: ({ email }) => shownSeed(random.bytes(authenticatorSeedBytes), email),

@@ -53,7 +53,8 @@ export function createSecurityService(gateway: Gateway): ServiceImpl<typeof Secu
 
     async getAuthenticator(_request, context) {
       const recoveryCodesLeft = await authenticators.find(callerOf(context), scopeOf(context));
-      return { isSet: recoveryCodesLeft !== undefined, recoveryCodesLeft: recoveryCodesLeft ?? 0 };
+      const codesSentTo = await authenticators.codesSentTo(callerOf(context), scopeOf(context));
+      return { isSet: recoveryCodesLeft !== undefined, recoveryCodesLeft: recoveryCodesLeft ?? 0, codesSentTo };
     },
 
     prepareAuthenticator: (_request, context) => authenticators.prepare(callerOf(context)),

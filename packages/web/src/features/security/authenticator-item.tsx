@@ -1,4 +1,4 @@
-import { Smartphone } from "lucide-react";
+import { Mail, Smartphone } from "lucide-react";
 import { lazy, Suspense, useState, type ReactNode } from "react";
 import type { PrepareAuthenticatorResponse } from "@holdfast/proto/drive/v1/drive";
 import { explainFailure } from "../../lib/failure.ts";
@@ -17,7 +17,7 @@ const AuthenticatorDialog = lazy(() =>
 
 const load = () => security.getAuthenticator({});
 
-/** The account's authenticator app: set up, replaced or removed here. */
+/** The account's authenticator app: set up, replaced or removed here. Below it, where codes are sent. */
 export function AuthenticatorItem({ changes, onChange }: SecurityChanges): ReactNode {
   const { value, problem } = useLoaded(load, changes);
   const [prepared, setPrepared] = useState<PrepareAuthenticatorResponse | undefined>(undefined);
@@ -63,6 +63,15 @@ export function AuthenticatorItem({ changes, onChange }: SecurityChanges): React
           </span>
         }
       />
+      {value?.codesSentTo.map((to) => (
+        <SecurityItem
+          key={to}
+          icon={Mail}
+          title={to.includes("@") ? "Codes by e-mail" : "Codes by SMS"}
+          detail={`To ${to}; an administrator can change that`}
+          action={null}
+        />
+      ))}
       {prepared !== undefined && (
         <Suspense>
           <AuthenticatorDialog prepared={prepared} onSet={onChange} onClose={() => setPrepared(undefined)} />
