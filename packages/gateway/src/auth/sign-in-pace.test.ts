@@ -2,11 +2,11 @@ import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { expect, test } from "vitest";
 import { ada, startSimulatedGateway } from "../testing/simulated-gateway.ts";
 
-test("during an upload new browsers sign in at a limited rate, and known ones always", async () => {
-  const edge = await startSimulatedGateway({ signInPace: { burstMax: 3, perSecond: 0.1 } });
+test("during an upload new browsers sign in at a limited rate, first tries before others, and known ones always", async () => {
+  const edge = await startSimulatedGateway({ signInPace: { burstMax: 6, perSecond: 0.1 } });
   const { caller, deviceToken } = await edge.signIn();
-  const signIn = async (count: number, token?: string): Promise<string[]> => {
-    const attempt = { ...ada, channel: "browser", keepSignedIn: false, ip: "10.0.0.1", client: "test" } as const;
+  const signIn = async (count: number, token?: string, ip = "10.0.0.1"): Promise<string[]> => {
+    const attempt = { ...ada, channel: "browser", keepSignedIn: false, ip, client: "test" } as const;
     const answers: string[] = [];
     while (answers.length < count) {
       const answer = edge.gateway.sessions.signIn({ ...attempt, deviceToken: token }, edge.scope());
@@ -37,6 +37,8 @@ test("during an upload new browsers sign in at a limited rate, and known ones al
   expect(await signIn(2, deviceToken)).toEqual(["ok", "ok"]);
   await edge.world.runFor(10_000);
   expect(await signIn(2)).toEqual(["ok", "tooBusy"]);
+  expect(await signIn(3, undefined, "10.0.0.2")).toEqual(["ok", "ok", "ok"]);
+  expect(await signIn(1, undefined, "10.0.0.3")).toEqual(["tooBusy"]);
 
   end.resolve();
   await edge.settle(upload);

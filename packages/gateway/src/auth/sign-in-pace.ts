@@ -7,6 +7,10 @@ export interface SignInPaceLimits {
   readonly perSecond: number;
 }
 
+/** Half of the bucket is kept for clients that took fewer tokens than this in the present period. */
+const firstTriesMax = 3;
+const periodMs = 600_000;
+
 /**
  * Limits how many passwords are checked while files are transferred, as a token bucket. One check costs as much processor
  * time as storing 2 MB, and anybody can ask for one.
@@ -17,6 +21,8 @@ export class SignInPace {
   readonly #isTransferring: () => boolean;
   /** When the bucket will be full again, on the monotonic clock. */
   #fullAtMs = 0;
+  /** Tokens by client in the present period. The rate limits its size. */
+  #taken = { period: 0, counts: new Map<string, number>() };
 
   constructor(limits: SignInPaceLimits, clock: Clock, isTransferring: () => boolean) {
     this.#limits = limits;
@@ -28,12 +34,17 @@ export class SignInPace {
    * Takes a token after `admit` has succeeded, so that guessers who have to wait use up none. Without a token `admit` is
    * not called. Errors: tooBusy, and those of `admit`.
    */
-  async take(admit: () => Promise<void>): Promise<void> {
+  async take(client: string, admit: () => Promise<void>): Promise<void> {
     if (!this.#isTransferring()) return admit();
     const intervalMs = 1000 / this.#limits.perSecond;
     const bucketMs = this.#limits.burstMax * intervalMs;
-    if (this.#fullAtMs + intervalMs > this.#clock.monotonicMs() + bucketMs) throw tooManySignIns();
+    const period = Math.floor(this.#clock.monotonicMs() / periodMs);
+    if (period !== this.#taken.period) this.#taken = { period, counts: new Map() };
+    const { counts } = this.#taken;
+    const usableMs = (counts.get(client) ?? 0) < firstTriesMax ? bucketMs : bucketMs / 2;
+    if (this.#fullAtMs + intervalMs > this.#clock.monotonicMs() + usableMs) throw tooManySignIns();
     await admit();
+    counts.set(client, (counts.get(client) ?? 0) + 1);
     // Requests that arrive together all find the last token. Their debt is limited to one more bucket.
     const nowMs = this.#clock.monotonicMs();
     this.#fullAtMs = Math.min(Math.max(this.#fullAtMs, nowMs) + intervalMs, nowMs + 2 * bucketMs);

@@ -54,7 +54,8 @@ export async function signIn(
   const attempts = await attemptsOf(parts, { ...attempt, email }, scope);
   const admit = (): Promise<void> => parts.attempts.admit(attempts, scope.signal);
   const isKnownBrowser = attempts.some(({ kind }) => kind === "device");
-  await (isKnownBrowser ? admit() : parts.pace.take(admit));
+  const client = addressAttempts(attempt.ip)[0]?.value ?? toHex(tokenSha256(email));
+  await (isKnownBrowser ? admit() : parts.pace.take(client, admit));
   const user = await findUser(parts.masters, { email }, scope);
   const isRight = await parts.hasher.verify(attempt.password, user?.passwordHash ?? parts.hasher.dummyHash);
   if (!isRight || user === undefined || user.isDisabled)
