@@ -39,7 +39,10 @@ export async function restoreBackup(
     const addresses = Object.values(header.masterAddresses);
     if (addresses.length !== masters) refuse(`This backup needs --masters ${addresses.length}.`);
     await requireSameCluster(dataPath, header.clusterId);
-    for (const [name, text] of Object.entries(filesOf(header)))
+    // Keys that are still here may be newer, and the first one counts.
+    const presentKeys = await readFile(path.join(dataPath, "sealing.keys"), "utf8").catch(() => "");
+    const sealingKeys = [...new Set(`${presentKeys}\n${header.sealingKeys}`.match(/[0-9a-f]{64}/g))].join("\n");
+    for (const [name, text] of Object.entries(filesOf({ ...header, sealingKeys })))
       if (text !== "") await writeFileDurably(path.join(dataPath, name), text);
     await rename(unfinished, path.join(dataPath, "master-1"));
     await using folder = await open(dataPath, "r");
