@@ -80,6 +80,7 @@ it("two masters are lost and one recovers; then all are lost, and backups bring 
     fileCount: 3,
     otherIds: [1, 3],
   });
+  await first.holdfast("admin", "new-sealing-key", "--data", at("data"));
   const recovered = await start(at("data"));
   later.push(await store(recovered.client, "after the recovery", 100_000));
   await expectFiles(recovered.client, [...early, ...later]);
@@ -110,5 +111,49 @@ it("two masters are lost and one recovers; then all are lost, and backups bring 
   const restoreNewer = ["--restore", at("tuesday"), "--restore-key-file", at("key")];
   expect(await refusedStart(at("new"), ...restoreNewer)).toContain("Start without --restore");
   await lose("new", 1, 2, 3);
+  await first.holdfast("admin", "new-sealing-key", "--data", at("new"));
+  const keysIn = async (data: string) => (await readFile(at(`${data}/sealing.keys`), "utf8")).trim().split("\n");
+  const keys = [...(await keysIn("new")), ...(await keysIn("data"))];
   await expectFiles((await start(at("new"), ...restoreNewer)).client, [...early, ...later]);
+  expect(await keysIn("new")).toEqual(keys);
+});
+
+it("a restore keeps a last copy that the backup orders away, and a node that joined later", async () => {
+  const folder = await mkdtemp(path.join(tmpdir(), "holdfast-losses-"));
+  onTestFinished(() => rm(folder, { recursive: true }));
+  const [dataPath, backup] = [path.join(folder, "data"), path.join(folder, "backup")];
+  const flags = ["--masters", "1", "--chunkservers", "2", "--replication", "2"];
+  const cluster = await startLocalCluster({ dataPath, flags });
+  onTestFinished(() => cluster.destroy());
+  const client = await signIn(cluster.origin);
+  const environment = { HOLDFAST_SERVER: cluster.origin, HOLDFAST_TOKEN: client.token };
+  const admin = (...words: readonly string[]) => new CommandLine(folder).ok(["admin", ...words], { environment });
+  const drain = (node: string) => admin("node", "drain", node, "--yes", "--wait");
+  const file = await store(client, "file", 100_000);
+  await admin("node", "stop", "node-1", "--yes");
+  await admin("replication", "1", "--yes");
+  await admin("node", "drain", "node-1", "--yes");
+  const events = async () => (await client.admin.listEvents({ limit: 500 })).events;
+  await waitFor(
+    "an order that node-1 can't hear",
+    async () => (await events()).some(({ summary }) => /node-1 to be removed \((drained|extra|repl)/.test(summary)),
+    60_000,
+  );
+  await admin("backup", backup);
+
+  await admin("node", "undrain", "node-1");
+  await admin("node", "start", "node-1");
+  await drain("node-2");
+  await admin("node", "start");
+  await waitFor("node-3", async () => (await events()).filter(({ type }) => type === "NodeJoined").length === 3);
+  await cluster.stop();
+  await rm(path.join(dataPath, "master-1"), { recursive: true });
+  const restored = await startLocalCluster({ dataPath, port: cluster.port, flags: [...flags, "--restore", backup] });
+  onTestFinished(() => restored.destroy());
+  const nodes = async () => (await client.admin.getStatus({})).status?.nodes ?? [];
+  await waitFor("node-3", async () => (await nodes()).length === 3);
+  await admin("node", "undrain", "node-1");
+  await waitFor("the copy on node-1", async () => (await client.get(file.entryId)).ok, 60_000);
+  await drain("node-1");
+  await expectFiles(client, [file]);
 });

@@ -15,6 +15,7 @@ interface Knowledge {
   readonly otherIds: readonly number[];
   readonly fileCount: number;
   readonly lastChangeAtMs: number;
+  readonly lastTerm: number;
   readonly lastIndex: number;
   readonly unappliedCount: number;
 }
@@ -55,15 +56,16 @@ function describe({
   otherIds,
   fileCount,
   lastChangeAtMs,
+  lastTerm,
   lastIndex,
   unappliedCount,
 }: Knowledge): readonly string[] {
   const others = new Intl.ListFormat("en").format(otherIds.map((other) => `master-${other}`)) || "other masters";
   return [
-    `master-${id} knows what happened up to ${formatTime(lastChangeAtMs)} (log entry ${lastIndex}). Files: ${fileCount}.`,
+    `master-${id} knows what happened up to ${formatTime(lastChangeAtMs)} (term ${lastTerm}, entry ${lastIndex}). Files: ${fileCount}.`,
     ...(unappliedCount === 0 ? [] : [`Later entries in its log, which are kept too: ${unappliedCount}.`]),
     `Whatever only ${others} knew is lost, even if their folders turn up again:`,
     "later uploads, renames, deletions, new passwords and ended sessions.",
-    "Go on only if they are lost for good. Of several survivors, recover only the one with the latest time.",
+    "Go on only if they are lost for good. Of several survivors, recover the one with the highest term, then entry.",
   ];
 }

@@ -32,6 +32,8 @@ export interface DecideContext {
 /** A node as the leader's heartbeats show it. */
 export interface ObservedNode {
   readonly nodeId: number;
+  /** This leader has seen that the node holds every copy that the tables expect of it. */
+  readonly isCompared?: boolean;
   /** Unknown until it was heard in this term. */
   readonly liveness: "unknown" | "live" | "suspect" | "dead";
   readonly usedBytes: number;

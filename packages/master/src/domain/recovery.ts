@@ -1,9 +1,11 @@
 import { endGrant } from "./chunks/evolve.ts";
 import type { EventOf } from "./events.ts";
-import { counterTable, idFloorCounter, noteId } from "./state.ts";
-import type { Tables } from "./tables.ts";
+import { counterTable, idFloorCounter, noteId, readCounter } from "./state.ts";
+import type { TableReader, Tables } from "./tables.ts";
 
 const epochMs = Date.UTC(2026, 0, 1);
+const entriesPerMs = 100;
+const returnWindowMs = 7 * 24 * 3_600_000;
 
 /**
  * Returns a term and a log index above all that the lost masters can have reached; the index also serves as the floor of
@@ -15,7 +17,16 @@ export function recoveryPosition(
   nowMs: number,
 ): { readonly term: number; readonly index: number } {
   const ageMs = Math.floor(nowMs - epochMs);
-  return { term: Math.max(known.term + 1, Math.floor(ageMs / 1000)), index: Math.max(known.index + 1, ageMs * 100) };
+  return {
+    term: Math.max(known.term + 1, Math.floor(ageMs / 1000)),
+    index: Math.max(known.index + 1, ageMs * entriesPerMs),
+  };
+}
+
+/** Whether nodes that only the lost masters knew are let in by their certificate: for a week after a recovery. */
+export function mayNodesReturn(tables: TableReader, atMs: number): boolean {
+  const idFloor = readCounter(tables, idFloorCounter);
+  return idFloor > 0 && atMs < epochMs + idFloor / entriesPerMs + returnWindowMs;
 }
 
 /** Skips the ids that nodes' disks and browsers' caches may still have with another meaning. */

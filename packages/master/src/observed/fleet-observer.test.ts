@@ -87,7 +87,13 @@ describe("FleetObserver", () => {
     expect(observer.observedNodes().size).toBe(0);
     observer.accept(1, stream, { sequence: 1, load });
     clock.nowMs += 100;
-    expect(observer.observedNodes().get(1)).toEqual({ nodeId: 1, diskGroup: 1, liveness: "live", ...load });
+    expect(observer.observedNodes().get(1)).toEqual({
+      nodeId: 1,
+      isCompared: false,
+      diskGroup: 1,
+      liveness: "live",
+      ...load,
+    });
     clock.nowMs += 3000;
     expect(observer.observedNodes().get(1)?.liveness).toBe("suspect");
     observer.restart();

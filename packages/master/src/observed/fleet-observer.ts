@@ -69,6 +69,7 @@ export class FleetObserver {
   readonly #limits: LivenessLimits;
   readonly #cautionLimits: CautionLimits;
   readonly #observed = new Map<number, Observed>();
+  readonly #comparedNodeIds = new Set<number>();
   #watchingSinceMs: number;
   #streamCount = 0;
   #slowness: ReadonlyMap<number, Slowness> = new Map();
@@ -95,6 +96,7 @@ export class FleetObserver {
    */
   restart(): void {
     this.#observed.clear();
+    this.#comparedNodeIds.clear();
     this.#breaksMs.clear();
     this.#slowness = new Map();
     this.#cautions = new Map();
@@ -234,10 +236,20 @@ export class FleetObserver {
       const { nodeId } = node;
       const share = must(shares.get(nodeId), "every node that was heard has its share");
       const caution = this.#cautions.get(nodeId);
-      nodes.set(nodeId, { ...node, ...share, ...(caution === undefined ? {} : { caution }) });
+      nodes.set(nodeId, {
+        ...node,
+        ...share,
+        isCompared: this.#comparedNodeIds.has(nodeId),
+        ...(caution === undefined ? {} : { caution }),
+      });
     }
     this.#cache = { atMs: nowMs, nodes };
     return nodes;
+  }
+
+  /** See `ObservedNode.isCompared`. */
+  noteCompared(nodeId: number): void {
+    this.#comparedNodeIds.add(nodeId);
   }
 
   /** The last report of a node to this leader, if any. */

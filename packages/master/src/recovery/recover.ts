@@ -15,7 +15,8 @@ import { ProjectionsStore, type ProjectionsPlace } from "../application/projecti
 import { ProjectionsStateMachine } from "../application/state-machine.ts";
 import { tableRange } from "../application/table-range.ts";
 import { dataFormat } from "../data-format/data-format.ts";
-import { grantedTable } from "../domain/chunks/tables.ts";
+import { chunkTable, grantedTable, isHeld, trimTable } from "../domain/chunks/tables.ts";
+import type { DomainEvent } from "../domain/events.ts";
 import { recoveryPosition } from "../domain/recovery.ts";
 import { usageTable } from "../domain/state.ts";
 import { readerOf } from "../domain/tables.ts";
@@ -33,8 +34,10 @@ export interface MasterKnowledge {
   readonly fileCount: number;
   /** Of the last applied entry, since 1970. */
   readonly lastChangeAtMs: number;
+  /** Of the last entry in its log. The log with the higher term is the newer one; with equal terms, the longer. */
+  readonly lastTerm: number;
   readonly lastIndex: number;
-  /** Entries in its log that the two numbers above don't count yet. */
+  /** Entries in its log that `fileCount` and `lastChangeAtMs` don't count yet. */
   readonly unappliedCount: number;
 }
 
@@ -76,6 +79,7 @@ export async function recoverMaster(
     otherIds: survivor.members.filter((id) => id !== identity.peer),
     fileCount: readerOf(state.store).get(usageTable, [0])?.fileCount ?? 0,
     lastChangeAtMs: lastChangeAtMs(state),
+    lastTerm: survivor.lastTerm,
     lastIndex: survivor.lastIndex,
     unappliedCount: Math.max(0, survivor.lastIndex - state.machine.appliedIndex()),
   };
@@ -147,16 +151,26 @@ async function leadAlone(
   await survivor.applyAll();
   const { appliedIndex, leadTerm, atMs } = readProgress(readerOf(state.store));
   const { index, term } = recoveryPosition({ index: appliedIndex, term: Math.max(leadTerm, survivor.term) }, nowMs);
-  const grantedChunkIds: number[] = [];
-  for await (const [[chunkId]] of tableRange(state.store, grantedTable, {})) grantedChunkIds.push(chunkId);
   const data = encodeBatch({
     requestId: "",
     actor: "recovery",
     // The log's time is left to the masters, which compare their clocks first.
     atMs,
-    events: [{ kind: "clusterRecovered", idFloor: index, grantedChunkIds }],
+    events: await recoveryEvents(state, index),
     outcome: new Uint8Array(),
     sequence: 1,
   });
   await survivor.leadAlone({ index: index as LogIndex, term: term as Term, data }, members);
+}
+
+async function recoveryEvents({ store }: State, idFloor: number): Promise<readonly DomainEvent[]> {
+  const grantedChunkIds: number[] = [];
+  for await (const [[chunkId]] of tableRange(store, grantedTable, {})) grantedChunkIds.push(chunkId);
+  const events: DomainEvent[] = [{ kind: "clusterRecovered", idFloor, grantedChunkIds }];
+  // A copy that was one too many then may be the last one now. Its order ends unsent; if it is there, its node reports it.
+  for await (const [[nodeId, chunkId]] of tableRange(store, trimTable, {})) {
+    const row = readerOf(store).get(chunkTable, [chunkId]);
+    if (row !== undefined && isHeld(row)) events.push({ kind: "replicaTrimmed", chunkId, nodeId });
+  }
+  return events;
 }

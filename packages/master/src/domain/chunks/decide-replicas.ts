@@ -167,7 +167,12 @@ export function decideTrimExtra(
 /** Nodes whose copy is proof enough to remove another one: up and active in the log, and heard at this moment. */
 export function solidCopies(tables: TableReader, row: ChunkRow, context: DecideContext): readonly number[] {
   const { isSolid } = standingsIn(tables);
-  return row.confirmedNodeIds.filter((nodeId) => isSolid(nodeId) && context.nodes.get(nodeId)?.liveness === "live");
+  // The lost masters may have removed copies that these tables still count.
+  const isRecovered = readCounter(tables, idFloorCounter) > 0;
+  return row.confirmedNodeIds.filter((nodeId) => {
+    const node = context.nodes.get(nodeId);
+    return isSolid(nodeId) && node?.liveness === "live" && (!isRecovered || node.isCompared === true);
+  });
 }
 
 function trimEverywhere(

@@ -75,6 +75,16 @@ describe("garbage", () => {
     expect(decideTrimGarbage(world.tables, grantedChunkIds, { ...world.context, atMs: Infinity })).toEqual([]);
   });
 
+  test("after a recovery, only nodes whose inventory has matched justify the removal of a copy", () => {
+    const world = new ChunkWorld();
+    const chunkId = world.store();
+    for (const nodeId of [1, 2, 3, 4, 5]) world.report(nodeId, { added: [world.copy(chunkId)] });
+    world.fold({ kind: "clusterRecovered", idFloor: 1000, grantedChunkIds: [] });
+    expect(decideTrimExtra(world.tables, { chunkId, nodeId: 1 }, world.context)).toEqual([]);
+    const nodes = new Map([...world.context.nodes].map(([nodeId, node]) => [nodeId, { ...node, isCompared: true }]));
+    expect(decideTrimExtra(world.tables, { chunkId, nodeId: 1 }, { ...world.context, nodes })).toHaveLength(1);
+  });
+
   test("granted chunks that were never committed are trimmed everywhere after they expired", () => {
     const world = new ChunkWorld();
     const [used, unused] = world.grant(2);

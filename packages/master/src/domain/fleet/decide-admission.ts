@@ -21,7 +21,8 @@ export function admitByToken(
     return refuse(
       "denied",
       "This directory says that it belongs to this cluster, and the cluster does not know it: it is from another time, or a copy. " +
-        `Start with an empty directory. ${howToJoin}`,
+        "Keep it if masters were lost: it may hold the last copies of files (docs/operations/losses.md). " +
+        `Otherwise start with an empty directory. ${howToJoin}`,
     );
   }
   const token = findJoinToken(tables, proof.credentialSha256);

@@ -1,6 +1,7 @@
 import { ok, refused } from "@holdfast/base";
 import type { DecideResult } from "../decision.ts";
 import type { DomainEvent } from "../events.ts";
+import { mayNodesReturn } from "../recovery.ts";
 import { clusterTable, nextIds } from "../state.ts";
 import type { TableReader } from "../tables.ts";
 import { drillBehindSilence } from "./drills.ts";
@@ -28,6 +29,8 @@ export interface NodeIntroduction {
 export interface JoinProof {
   /** It presented the join secret, or the cluster accepts every node. */
   readonly isAdmitted: boolean;
+  /** The cluster's authority vouches for it. */
+  readonly hasCertificate?: boolean;
   /** SHA-256 of the presented secret or token; undefined when there was none. */
   readonly credentialSha256: Uint8Array | undefined;
 }
@@ -91,8 +94,12 @@ function decideJoin(
   introduction: NodeIntroduction,
   { proof, atMs }: { readonly proof: JoinProof; readonly atMs: number },
 ): DecideResult {
-  const { clusterId: _, ...own } = introduction;
-  const admission = proof.isAdmitted ? ok(0) : admitByToken(tables, introduction, { proof, atMs });
+  const { clusterId, ...own } = introduction;
+  const isReturning = clusterId !== "" && proof.hasCertificate === true && mayNodesReturn(tables, atMs);
+  // A replacement has the name of a node that is a member again.
+  if (isReturning && tables.get(nodeByNameTable, [own.name]) !== undefined)
+    own.name = `${own.name.slice(0, 56)}.${own.nodeUuid.slice(0, 6)}`;
+  const admission = proof.isAdmitted || isReturning ? ok(0) : admitByToken(tables, introduction, { proof, atMs });
   if (!admission.ok) return admission;
   const [nodeId = 1] = nextIds(tables, "node");
   const joinTokenId = admission.value;

@@ -213,6 +213,7 @@ export class HeartbeatSession {
       digests,
       listings,
       order: (wanted) => this.#push({ case: "listBuckets", value: { buckets: [...wanted] } }),
+      onMatched: () => this.#options.observer.noteCompared(nodeId),
       note: (found, whenCommitted) => {
         for (const copy of found.unexpected) copies.note("listed", copy);
         for (const chunkId of found.missingChunkIds) copies.note("missing", { chunkId, generation: 0, lengthBytes: 0 });
@@ -291,7 +292,7 @@ export class HeartbeatSession {
   /** Accepts the node, and commits new properties if there are any. Returns false when the node is refused. */
   async #introduce({ introduction, joinCredential }: NodeReport): Promise<boolean> {
     const { store, submitter, joinGate } = this.#options;
-    const proof = joinGate(joinCredential);
+    const proof = { ...joinGate(joinCredential), hasCertificate: this.#caller !== undefined };
     const known = decideIntroduction(readerOf(store), introduction, { proof, atMs: 0 });
     if (known.ok && known.value.events.length === 0) return true;
     const actor = `node:${readerOf(store).get(nodeByUuidTable, [introduction.nodeUuid])?.nodeId ?? 0}`;

@@ -17,6 +17,7 @@ import { encodeFacts } from "./member-facts.ts";
  */
 export interface Survivor {
   readonly term: Term;
+  readonly lastTerm: Term;
   readonly lastIndex: LogIndex;
   /** All members according to this log, ascending; none if the log is new. */
   readonly members: readonly PeerId[];
@@ -56,6 +57,7 @@ export async function openSurvivor(
   }
   return {
     term: boot.hardState.term,
+    lastTerm: (boot.termRuns.at(-1) ?? boot.logStart).term,
     lastIndex: boot.lastIndex,
     members: membersAtEnd(boot),
     applyAll: () => applyAll(store, stateMachine, applyBatchBytesMax),

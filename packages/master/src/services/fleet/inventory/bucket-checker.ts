@@ -19,6 +19,8 @@ export interface BucketCheckerOptions {
   readonly listings: OneAtATime;
   /** Asks the node to list these buckets. */
   readonly order: (buckets: readonly number[]) => void;
+  /** Called after digests, once every bucket has been as expected. */
+  readonly onMatched: () => void;
   /** Receives the differences that a listing showed. Must call back when they are committed. */
   readonly note: (
     found: { readonly unexpected: readonly HeldCopy[]; readonly missingChunkIds: readonly number[] },
@@ -35,6 +37,8 @@ export class BucketChecker {
   /** Requested buckets, with the copies that were expected before the request. */
   readonly #asked = new Map<number, ReadonlyMap<number, CopySetChunkRow>>();
   #isAsking = false;
+  /** Buckets whose digest has never been the expected one; undefined before the first digests. */
+  #unmatched: readonly number[] | undefined;
 
   constructor(options: BucketCheckerOptions) {
     this.#options = options;
@@ -51,6 +55,10 @@ export class BucketChecker {
     }));
     const plan = planBucketChecks(this.#states, comparisons);
     this.#states = plan.states;
+    this.#unmatched = (this.#unmatched ?? plan.toList).filter(
+      (bucket) => plan.states.get(bucket)?.unsettledCount !== 0,
+    );
+    if (this.#unmatched.length === 0) this.#options.onMatched();
     for (const bucket of plan.toList) if (!this.#asked.has(bucket)) this.#waiting.add(bucket);
     await this.#askNext();
   }
