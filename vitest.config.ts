@@ -71,6 +71,8 @@ export default defineConfig({
       {
         test: {
           name: "browser",
+          // As long as Playwright waits for an element. The default of a second would make every poll a timed test.
+          expect: { poll: { timeout: 30_000 } },
           experimental,
           include: ["tests/**/*.browser.test.ts"],
           exclude,
