@@ -92,7 +92,7 @@ describe.skipIf(mustSkipBrowser("uploads"))("uploads on the page", () => {
     const bytes = randomBytes(30_000_001);
     await writeFile(join(folder, "large.bin"), bytes);
     const { page } = visitor;
-    const endLimit = await limitUploads(page, 6_000_000);
+    const endLimit = await limitUploads(page, 2_000_000);
     await choose(page, join(folder, "large.bin"));
     const row = page.locator("[data-status][data-name='large.bin']");
     const percent = async () => Number(await row.getByRole("progressbar").getAttribute("aria-valuenow"));
@@ -122,14 +122,16 @@ describe.skipIf(mustSkipBrowser("uploads"))("uploads on the page", () => {
     const bytes = randomBytes(40_000_000);
     await writeFile(join(folder, "resumed.bin"), bytes);
     const { page } = visitor;
-    const endLimit = await limitUploads(page, 8_000_000);
+    // Two parts get through. The others are held back, so that the upload can't end before the reload.
+    let passCount = 2;
+    await page.route(/\/parts\//, (route) => (passCount-- > 0 ? route.continue() : undefined));
     const partsAtFirst = uploadCommands("storeUploadPart");
     await choose(page, join(folder, "resumed.bin"));
     const partCount = () => uploadCommands("storeUploadPart") - partsAtFirst;
-    await expect.poll(partCount, { timeout: 30_000 }).toBeGreaterThan(0);
+    await expect.poll(partCount).toBe(2);
     page.on("dialog", (dialog) => void dialog.accept().catch(() => undefined));
     await page.reload();
-    await endLimit();
+    passCount = Infinity;
     await rowOf(page, "notes.md").waitFor();
     await choose(page, join(folder, "resumed.bin"));
     await page.getByText("1 file uploaded").waitFor({ timeout: 60_000 });
