@@ -58,7 +58,6 @@ describe.skipIf(mustSkipBrowser("HTTPS") || !existsSync(certutil))("npm start wi
     const certificate = await link.evaluate(async ({ href }: HTMLAnchorElement) => (await fetch(href)).text());
     const { fingerprint256 } = new X509Certificate(certificate);
     expect(cluster.output()).toContain(fingerprint256);
-    await page.getByText(fingerprint256).waitFor();
     expect(await axeFindings(page)).toEqual([]);
     await signIn(page, testUser, firstUrl);
     await page.goto(`${firstUrl}/security`);

@@ -1,4 +1,3 @@
-import { X509Certificate } from "node:crypto";
 import { linkTo, type PublicAddress } from "../public-address.ts";
 import type { PublicDocument } from "../public-documents.ts";
 
@@ -29,7 +28,6 @@ const style = `
   h1 { font-size: 1.6rem; line-height: 1.25; font-weight: 600; }
   h2 { font-size: 1.05rem; margin: 2rem 0 0.5rem; }
   h1, code { overflow-wrap: anywhere; }
-  p > code:only-child { display: block; max-width: 48ch; }
   details { border-bottom: 1px solid #8885; }
   summary { padding: 0.6rem 0; cursor: pointer; }
   ol { margin-top: 0; }
@@ -45,12 +43,13 @@ export function trustDocuments(
 ): ReadonlyMap<string, PublicDocument> {
   if (authority === undefined || address === undefined) return new Map();
   return new Map([
-    ["/trust", { type: "text/html; charset=utf-8", text: page(new X509Certificate(authority), address) }],
+    ["/trust", { type: "text/html; charset=utf-8", text: page(address) }],
     ["/holdfast.crt", { type: "application/x-x509-ca-cert", text: authority }],
   ]);
 }
 
-function page({ fingerprint256 }: X509Certificate, address: PublicAddress): string {
+/** It does not show the fingerprint: whoever could swap the file could swap that too. */
+function page(address: PublicAddress): string {
   const { hostname } = new URL(address.origin);
   const devices = Object.entries(stepsByDevice).map(
     ([device, steps]) =>
@@ -62,15 +61,16 @@ function page({ fingerprint256 }: X509Certificate, address: PublicAddress): stri
 <title>Trust ${hostname} · Holdfast</title>
 <style>${style}</style>
 <main>
+  <b>Holdfast</b>
   <h1>Let this device trust ${hostname}</h1>
   <p>Do this once on each device. The browser then stops warning, and passkeys work. The certificate is limited to this
   Drive's address.</p>
   <h2>1. Get the certificate</h2>
   <p><a href="holdfast.crt">Download holdfast.crt</a></p>
   <h2>2. Make sure that it is the right one</h2>
-  <p>Ask your administrator for its SHA-256 fingerprint, and compare it with the one that your device shows for the file.
-  It should be:</p>
-  <p><code>${fingerprint256}</code></p>
+  <p>Ask your administrator for the fingerprint that Holdfast prints when it starts. Open the file, and find the same one under
+  its details, as SHA-256. In a terminal:</p>
+  <p><code>openssl x509 -in holdfast.crt -noout -fingerprint -sha256</code></p>
   <h2>3. Install it</h2>
   ${devices.join("")}
   <h2>4. Start the browser again</h2>
