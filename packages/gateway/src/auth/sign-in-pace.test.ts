@@ -40,6 +40,15 @@ test("during an upload new browsers sign in at a limited rate, first tries befor
   expect(await signIn(3, undefined, "10.0.0.2")).toEqual(["ok", "ok", "ok"]);
   expect(await signIn(1, undefined, "10.0.0.3")).toEqual(["tooBusy"]);
 
+  await edge.world.runFor(10_000);
+  const together = ["10.0.1.1", "10.0.1.2"].map((ip) =>
+    edge.gateway.sessions.signIn({ ...ada, channel: "cli", keepSignedIn: false, ip, client: "test" }, edge.scope()),
+  );
+  expect(await edge.settle(Promise.allSettled(together))).toMatchObject([
+    { status: "fulfilled" },
+    { status: "rejected" },
+  ]);
+
   end.resolve();
   await edge.settle(upload);
   expect(await signIn(4)).toEqual(["ok", "ok", "ok", "ok"]);

@@ -10,6 +10,7 @@ export interface SignInPaceLimits {
 /** Half of the bucket is kept for clients that took fewer tokens than this in the present period. */
 const firstTriesMax = 3;
 const periodMs = 600_000;
+const clientsMax = 10_000;
 
 /**
  * Limits how many passwords are checked while files are transferred, as a token bucket. One check costs as much processor
@@ -21,7 +22,7 @@ export class SignInPace {
   readonly #isTransferring: () => boolean;
   /** When the bucket will be full again, on the monotonic clock. */
   #fullAtMs = 0;
-  /** Tokens by client in the present period. The rate limits its size. */
+  /** Tokens by client in the present period. */
   #taken = { period: 0, counts: new Map<string, number>() };
 
   constructor(limits: SignInPaceLimits, clock: Clock, isTransferring: () => boolean) {
@@ -31,22 +32,26 @@ export class SignInPace {
   }
 
   /**
-   * Takes a token after `admit` has succeeded, so that guessers who have to wait use up none. Without a token `admit` is
-   * not called. Errors: tooBusy, and those of `admit`.
+   * Takes a token and calls `admit`. If that fails the token goes back, so that guessers who have to wait use up none.
+   * Errors: tooBusy, and those of `admit`.
    */
   async take(client: string, admit: () => Promise<void>): Promise<void> {
     if (!this.#isTransferring()) return admit();
-    const intervalMs = 1000 / this.#limits.perSecond;
-    const bucketMs = this.#limits.burstMax * intervalMs;
-    const period = Math.floor(this.#clock.monotonicMs() / periodMs);
-    if (period !== this.#taken.period) this.#taken = { period, counts: new Map() };
-    const { counts } = this.#taken;
-    const usableMs = (counts.get(client) ?? 0) < firstTriesMax ? bucketMs : bucketMs / 2;
-    if (this.#fullAtMs + intervalMs > this.#clock.monotonicMs() + usableMs) throw tooManySignIns();
-    await admit();
-    counts.set(client, (counts.get(client) ?? 0) + 1);
-    // Requests that arrive together all find the last token. Their debt is limited to one more bucket.
     const nowMs = this.#clock.monotonicMs();
-    this.#fullAtMs = Math.min(Math.max(this.#fullAtMs, nowMs) + intervalMs, nowMs + 2 * bucketMs);
+    const period = Math.floor(nowMs / periodMs);
+    if (period !== this.#taken.period || this.#taken.counts.size >= clientsMax)
+      this.#taken = { period, counts: new Map() };
+    const count = this.#taken.counts.get(client) ?? 0;
+    const intervalMs = 1000 / this.#limits.perSecond;
+    const usableMs = this.#limits.burstMax * intervalMs * (count < firstTriesMax ? 1 : 0.5);
+    if (this.#fullAtMs + intervalMs > nowMs + usableMs) throw tooManySignIns();
+    this.#taken.counts.set(client, count + 1);
+    this.#fullAtMs = Math.max(this.#fullAtMs, nowMs) + intervalMs;
+    try {
+      await admit();
+    } catch (thrown) {
+      this.#fullAtMs -= intervalMs;
+      throw thrown;
+    }
   }
 }
