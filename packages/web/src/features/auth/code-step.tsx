@@ -1,4 +1,4 @@
-import { ArrowLeft, KeyRound, Mail, ShieldCheck, Smartphone, type LucideIcon } from "lucide-react";
+import { ArrowLeft, Inbox, KeyRound, Mail, ShieldCheck, Smartphone, type LucideIcon } from "lucide-react";
 import { useRef, useState, type ChangeEvent, type FormEvent, type ReactNode } from "react";
 import type { CodeWay, SecondStep } from "@holdfast/proto/drive/v1/drive";
 import { explainFailure, type Failure } from "../../lib/failure.ts";
@@ -113,6 +113,11 @@ export function CodeStep({ step, onSignedIn, onLeave }: CodeStepProps): ReactNod
               )}
             </WayItem>
           ))}
+        {["email", "sms"].includes(wayKind) && (
+          <WayItem icon={Inbox}>
+            <span>Nothing came? Ask your administrator: codes that can't be sent wait in their outbox.</span>
+          </WayItem>
+        )}
         <WayItem icon={ArrowLeft}>
           <button type="button" className={styles["link"]} onClick={() => onLeave()}>
             Sign in as somebody else
@@ -136,7 +141,7 @@ function Lead({ way }: { readonly way: CodeWay | undefined }): ReactNode {
 function WayItem({ icon: Icon, children }: { readonly icon: LucideIcon; readonly children: ReactNode }): ReactNode {
   return (
     <li>
-      <Icon size={18} aria-hidden />
+      <Icon size={18} style={{ flex: "none" }} aria-hidden />
       {children}
     </li>
   );
