@@ -7,8 +7,8 @@ const offeredKey = "holdfast.passkey-offered";
 export function offerPasskey(open: (page: "/security") => void): void {
   if (passkeyObstacle() !== undefined || localStorage.getItem(offeredKey) !== null) return;
   localStorage.setItem(offeredKey, "1");
-  showToast("Next time without a password?", {
-    detail: "A passkey opens your files with your fingerprint, face or PIN.",
+  showToast("Skip the password", {
+    detail: "Use fingerprint, face or PIN.",
     action: { label: "Add a passkey", onSelect: () => open("/security") },
   });
 }
