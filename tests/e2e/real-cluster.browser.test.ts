@@ -121,7 +121,7 @@ describe.skipIf(mustSkipBrowser("a real cluster"))("the page on a real cluster",
       .waitFor();
     // All nodes of this cluster share one disk, so its loss would affect every file.
     const [, fileCount = ""] = /^\D*(\d+) files have/.exec(await page.getByRole("status").first().innerText()) ?? [];
-    await page.locator('[data-weakest="Shared disk"]').getByText(`${fileCount} files could not be read`).waitFor();
+    await page.locator('[data-weakest="Shared disk"]').getByText(`${fileCount} files would be unreadable`).waitFor();
     expect(visitor.problems).toEqual([]);
   });
 

@@ -31,7 +31,7 @@ function Point({ point }: { readonly point: Weakness }): ReactNode {
   const who = point.zone === "" ? listWords(point.nodeIds.map(nameOf)) : `zone ${point.zone}`;
   const isLossy = point.filesLost + point.chunksLost > 0;
   const price = isLossy
-    ? `${formatItems(point.filesLost, "file")} could not be read`
+    ? `${formatItems(point.filesLost, "file")} would be unreadable`
     : point.chunksAtOne > 0
       ? `${formatItems(point.chunksAtOne, "chunk")} would be down to one copy`
       : "nothing becomes unreadable";
