@@ -156,6 +156,7 @@ async function leadAlone(
     actor: "recovery",
     // The log's time is left to the masters, which compare their clocks first.
     atMs,
+    datedAtMs: nowMs,
     events: await recoveryEvents(state, index),
     outcome: new Uint8Array(),
     sequence: 1,
