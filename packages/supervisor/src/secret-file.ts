@@ -1,20 +1,16 @@
 import { randomBytes } from "node:crypto";
-import { readFile } from "node:fs/promises";
 import { HoldfastError } from "@holdfast/base";
-import { writeFileDurably } from "@holdfast/runtime/node";
+import { keepFile, writeFileDurably } from "@holdfast/runtime/node";
 
 const secretPattern = /^[0-9a-f]{64}$/;
+const newSecret = (): string => randomBytes(32).toString("hex");
 
 /**
  * Returns the secret in a file, which is created at the first call: 64 random hex digits, readable only by this user.
  * Errors: precondition (the file has other content; it is not changed).
  */
 export async function keepSecretFile(file: string): Promise<string> {
-  const text = await readFile(file, "utf8").catch((error: NodeJS.ErrnoException) => {
-    if (error.code === "ENOENT") return undefined;
-    throw error;
-  });
-  if (text === undefined) return writeSecretFile(file);
+  const text = await keepFile(file, () => `${newSecret()}\n`);
   if (secretPattern.test(text.trim())) return text.trim();
   throw new HoldfastError(
     "precondition",
@@ -24,7 +20,7 @@ export async function keepSecretFile(file: string): Promise<string> {
 
 /** Replaces the secret by a new one, durably. */
 export async function writeSecretFile(file: string): Promise<string> {
-  const secret = randomBytes(32).toString("hex");
+  const secret = newSecret();
   await writeFileDurably(file, `${secret}\n`);
   return secret;
 }

@@ -15,3 +15,4 @@ export type { MainLogger, MainProgram, RunningProcess } from "./run-main.ts";
 export { defineSettings, flagOf } from "./settings.ts";
 export type { ParsedSettings, Settings, SettingSpec, SettingsOf, SettingsSource, SettingsTable } from "./settings.ts";
 export { answerParent, askScript } from "./ask-script.ts";
+export { keepFile } from "./keep-file.ts";

@@ -1,5 +1,4 @@
-import { readFile } from "node:fs/promises";
-import { writeFileDurably } from "@holdfast/runtime/node";
+import { keepFile } from "@holdfast/runtime/node";
 import { createAuthority } from "../authority.ts";
 
 /**
@@ -7,12 +6,5 @@ import { createAuthority } from "../authority.ts";
  * can pretend to be any process of the cluster. Errors: those of the file system.
  */
 export async function keepAuthorityFile(file: string, clusterId: string): Promise<string> {
-  const known = await readFile(file, "utf8").catch((error: NodeJS.ErrnoException) => {
-    if (error.code === "ENOENT") return undefined;
-    throw error;
-  });
-  if (known !== undefined) return known;
-  const made = createAuthority(clusterId);
-  await writeFileDurably(file, made);
-  return made;
+  return keepFile(file, () => createAuthority(clusterId));
 }

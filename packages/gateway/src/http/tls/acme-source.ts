@@ -1,9 +1,8 @@
 import { join } from "node:path";
 import { HoldfastError } from "@holdfast/base";
 import type { Clock } from "@holdfast/runtime";
-import { writeFileDurably } from "@holdfast/runtime/node";
+import { keepFile, writeFileDurably } from "@holdfast/runtime/node";
 import acme from "acme-client";
-import { keepFile } from "./kept-file.ts";
 import {
   certificateFault,
   isRenewalDue,

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { HoldfastError } from "@holdfast/base";
 import type { Clock } from "@holdfast/runtime";
 import { createSiteAuthority, issueSiteCertificate } from "@holdfast/trust";
-import { keepFile } from "./kept-file.ts";
+import { keepFile } from "@holdfast/runtime/node";
 import {
   certificateFault,
   isRenewalDue,
