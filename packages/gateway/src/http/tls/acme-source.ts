@@ -1,11 +1,11 @@
 import { join } from "node:path";
 import { HoldfastError } from "@holdfast/base";
-import type { Clock } from "@holdfast/runtime";
 import { keepFile, writeFileDurably } from "@holdfast/runtime/node";
 import acme from "acme-client";
 import {
   certificateFault,
   isRenewalDue,
+  type CertificatePorts,
   type CertificateSource,
   type ServerCertificate,
 } from "./served-certificate.ts";
@@ -30,7 +30,7 @@ acme.axios.defaults.timeout = timeoutMs;
  * Orders certificates by ACME. At the start a stored one is used however old it is, so that the Drive does not depend on the
  * authority. Errors: invalidArgument, which no supervisor answers with a restart: authorities limit failed orders.
  */
-export function createAcmeSource(options: AcmeOptions, clock: Clock): CertificateSource {
+export function createAcmeSource(options: AcmeOptions, { clock, logger }: CertificatePorts): CertificateSource {
   // A folder for each authority, so that a certificate from a trial is not kept for real use.
   const directory = join(options.directory, new URL(options.url).hostname);
   const file = join(directory, "certificate.pem");
@@ -44,7 +44,10 @@ export function createAcmeSource(options: AcmeOptions, clock: Clock): Certificat
         if (certificateFault(stored) === undefined) return stored;
       } else if (!isRenewalDue(current, clock.wallMs())) return current;
       const text = await obtain();
-      await writeFileDurably(file, text);
+      // On a full disk it is served all the same. Ordering again every hour would use up the authority's limit.
+      await writeFileDurably(file, text).catch(({ message }: Error) =>
+        logger.warn("gateway.certificate_not_stored", { reason: message }),
+      );
       return pairOf(text);
     },
   };
@@ -65,6 +68,7 @@ async function order({ url, hosts, directory, challenges }: AcmeOptions): Promis
     const [, csr] = await acme.crypto.createCsr({ altNames: [...hosts] }, key);
     const client = new acme.Client({ directoryUrl: url, accountKey, backoffMin: 500, backoffMax: 8000 });
     // For an account that exists, `auto` would send an update without changes, which an authority may refuse.
+    // If there is none yet this question fails, and `auto` makes one.
     await client.createAccount({ onlyReturnExisting: true }).catch((thrown: unknown) => {
       if (thrown instanceof TypeError) throw thrown;
     });

@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync } from "node:fs";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { createConnection } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -176,6 +176,16 @@ describe.skipIf(!existsSync(pebble))("certificates by ACME", { timeout: 90_000 }
     const renewed = await site.served();
     await site.stop();
     expect(await (await serve(settings, late)).served()).toEqual({ ...renewed, isTrusted: true });
+  });
+
+  test("a renewed one is served although it can't be stored", async () => {
+    const site = await serve((await startPebble()).settings);
+    const first = await site.served();
+    // A folder in the place of the temporary file makes the write fail, as a full disk does.
+    await mkdir(join(folder, "localhost/localhost/certificate.pem.tmp"));
+    site.time.aheadMs = 0.7 * (first.endMs - Date.now());
+    await site.replaced(first);
+    await site.logged("gateway.certificate_not_stored");
   });
 
   test("a port 80 that leads elsewhere is explained in the authority's words", async () => {

@@ -56,14 +56,14 @@ async function openSource(
   { source, hosts }: TlsPlan,
   settings: TlsSettings,
   challenges: Map<string, string>,
-  { clock }: CertificatePorts,
+  ports: CertificatePorts,
 ): Promise<CertificateSource & { readonly authority?: string }> {
   if (source === "files") return createFileSource(settings.tlsCertificate, settings.tlsKey);
   const directory = join(settings.tlsDirectory, hosts.join("+"));
-  if (source === "private") return openPrivateSource({ directory, hosts }, clock);
+  if (source === "private") return openPrivateSource({ directory, hosts }, ports.clock);
   // Other gateways are spared the memory of its packages.
   const { createAcmeSource } = await import("./acme-source.ts");
-  return createAcmeSource({ url: settings.acmeUrl, directory, hosts, challenges }, clock);
+  return createAcmeSource({ url: settings.acmeUrl, directory, hosts, challenges }, ports);
 }
 
 /** Answers what has to be had before HTTPS works, and sends everybody else there. */
