@@ -33,7 +33,7 @@ export function mustSkipBrowser(suite: string): boolean {
 }
 
 export interface BrowserOptions {
-  /** Names that resolve to this machine. Browsers treat them as any other site. */
+  /** Names that lead to 127.0.0.1. Unlike localhost, they are no secure context without HTTPS. */
   readonly localNames?: readonly string[];
   /** The port to which all ports of these names lead. */
   readonly localPort?: number;

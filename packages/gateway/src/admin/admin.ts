@@ -83,7 +83,7 @@ export function createAdmin({ masters, hasher, statusFeed, messages, outbox, clo
 
     async *backup(caller, recipient, scope) {
       requireAdmin(caller);
-      // Finds the leader.
+      // A stream is not redirected to the leader, so an ordinary question finds it first.
       await masters.queries.getClusterStatus(create(GetClusterStatusRequestSchema), scope);
       yield* masters.backup(recipient, scope.signal);
     },

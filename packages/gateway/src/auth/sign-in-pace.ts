@@ -13,8 +13,8 @@ const periodMs = 600_000;
 const clientsMax = 10_000;
 
 /**
- * Limits how many passwords are checked while files are transferred, as a token bucket. One check costs as much processor
- * time as storing 2 MB, and anybody can ask for one.
+ * Limits how many passwords are checked while files are transferred, as a token bucket. A check takes a core for tens of
+ * milliseconds, and anybody can ask for one.
  */
 export class SignInPace {
   readonly #limits: SignInPaceLimits;

@@ -41,6 +41,7 @@ export async function startHttpServer(
   // Node's own list lacks connections that have not finished their TLS handshake.
   const sockets = new Set<Socket>();
   server.on("connection", (socket: Socket) => sockets.add(socket.once("close", () => sockets.delete(socket))));
+  // Otherwise a failed handshake would get an HTTP answer from `refuseConnection`, which can never be sent.
   tlsServer?.prependListener("tlsClientError", (_error, socket) => socket.destroy());
   server.timeout = config.idleTimeoutMs;
   server.maxConnections = config.connectionsMax;

@@ -13,7 +13,7 @@ export interface Enrolment {
 }
 
 /**
- * Requests a new certificate at every start, because a gateway stores nothing. Until a master answers, calls fail with
+ * Requests a new certificate at every start, because a gateway does not store it. Until a master answers, calls fail with
  * `unavailable`. Returns undefined on a trusted network without an authority; then there is no encryption. Errors:
  * `precondition` (no authority on another network, or an unreadable file).
  */

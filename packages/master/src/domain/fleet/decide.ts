@@ -96,7 +96,7 @@ function decideJoin(
 ): DecideResult {
   const { clusterId, ...own } = introduction;
   const isReturning = clusterId !== "" && proof.hasCertificate === true && mayNodesReturn(tables, atMs);
-  // A replacement has the name of a node that is a member again.
+  // If this node replaced another one after the backup, the restored tables still give its name to that one.
   if (isReturning && tables.get(nodeByNameTable, [own.name]) !== undefined)
     own.name = `${own.name.slice(0, 56)}.${own.nodeUuid.slice(0, 6)}`;
   const admission = proof.isAdmitted || isReturning ? ok(0) : admitByToken(tables, introduction, { proof, atMs });
