@@ -56,7 +56,8 @@ export class ChunkWriter {
       for (let tries = 0; tries < triesMax; tries++) {
         if (tries > 1) await timers.sleep(backOffMs(retryPauses, tries - 2, random.fraction()), scope.signal);
         attempt ??= new GrantAttempt(await grants.take(scope.signal), facts.writeCopiesMin);
-        const { clusterId, writeCopiesMin } = facts;
+        const { clusterId } = facts;
+        const { writeCopiesMin } = attempt;
         const chunk = { ...content, clusterId, chunkId: attempt.granted.chunkId, generation: firstGeneration };
         const outcome = await sendChunk(this.#options, chunk, { places: attempt.places, writeCopiesMin }, scope);
         this.#noteCulprit(attempt.note(outcome), chunk.chunkId);
@@ -103,16 +104,16 @@ interface FailedNode {
 /** The state of one grant: which nodes have the chunk, and which can still be tried. */
 class GrantAttempt {
   readonly granted: GrantedChunk;
-  readonly #writeCopiesMin: number;
+  readonly writeCopiesMin: number;
   readonly #confirmed = new Set<number>();
   #places: readonly ChunkPlace[];
   #mayReorder = true;
   #crc32: number | undefined;
 
-  constructor(granted: GrantedChunk, writeCopiesMin: number) {
+  constructor(granted: GrantedChunk, defaultCopiesMin: number) {
     this.granted = granted;
     this.#places = granted.places;
-    this.#writeCopiesMin = writeCopiesMin;
+    this.writeCopiesMin = granted.copiesMin || defaultCopiesMin;
   }
 
   get places(): readonly ChunkPlace[] {
@@ -120,7 +121,7 @@ class GrantAttempt {
   }
 
   get isDone(): boolean {
-    return this.#confirmed.size >= this.#writeCopiesMin;
+    return this.#confirmed.size >= this.writeCopiesMin;
   }
 
   /** Records the outcome of an attempt. Returns the node that failed, if any. */
@@ -139,7 +140,7 @@ class GrantAttempt {
 
   /** Whether enough nodes are left to try again without the failed one. */
   hasAnotherOrder(): boolean {
-    return this.#mayReorder && this.#places.length >= this.#writeCopiesMin;
+    return this.#mayReorder && this.#places.length >= this.writeCopiesMin;
   }
 
   writtenChunk(content: ChunkContent): WrittenChunk {

@@ -6,7 +6,7 @@ import type { MasterClient } from "./master-client.ts";
 export interface ClusterFacts {
   readonly clusterId: string;
   readonly chunkSizeBytes: number;
-  /** Copies that must be durable before a write succeeds. */
+  /** Copies that must be durable before a write succeeds, unless its grant says it. */
   readonly writeCopiesMin: number;
 }
 

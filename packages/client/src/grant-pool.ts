@@ -10,6 +10,8 @@ import { cancelledError } from "./request-scope.ts";
 export interface GrantedChunk {
   readonly chunkId: bigint;
   readonly places: readonly ChunkPlace[];
+  /** Copies that must be durable; 0 from masters of earlier versions. */
+  readonly copiesMin: number;
   /** Monotonic ms. A chunk taken before this time can be written and committed before the grant expires. */
   readonly usableUntilMs: number;
 }
@@ -152,7 +154,7 @@ export class GrantPool {
     const { outcome } = await masters.execute({ case: "grantChunks", value }, this.#scope());
     const grant = must(outcome?.grant, "a grant's outcome holds the grant");
     const usableUntilMs = askedAtMs + Number(grant.lifetimeMs) * usableLifeShare;
-    return grant.chunks.map(({ chunkId, places }) => ({ chunkId, places, usableUntilMs }));
+    return grant.chunks.map(({ chunkId, places }) => ({ chunkId, places, usableUntilMs, copiesMin: grant.copiesMin }));
   }
 
   /** For commands that do not belong to a user's request. */

@@ -63,11 +63,12 @@ export function decideGrantChunks(
   }
   const nodes = placementNodes(tables, context);
   const chunkIds = nextIds(tables, "chunk", command.count);
+  const copiesMin = copiesNeeded(cluster, context);
   const planned = planPlacement({
     nodes,
     chunkIds,
     copies: cluster.replication,
-    copiesMin: copiesNeeded(cluster, context),
+    copiesMin,
     chunkSizeBytes: cluster.chunkSizeBytes,
     avoidNodeIds: command.avoidNodeIds,
   });
@@ -88,7 +89,7 @@ export function decideGrantChunks(
   }));
   return ok({
     events: [{ kind: "chunksGranted", grantId, gateway: command.gateway, chunks, expiresAtMs }],
-    outcome: { grant: { grantId, chunks: places, expiresAtMs, lifetimeMs: grantLifetimeMs } },
+    outcome: { grant: { grantId, chunks: places, expiresAtMs, lifetimeMs: grantLifetimeMs, copiesMin } },
   });
 }
 
@@ -157,7 +158,9 @@ function flawOf(
   // A node that was declared failed or removed while the bytes were on their way proves nothing.
   const confirmed = new Set(chunk.confirmedNodeIds.filter((nodeId) => isTrusted(tables, nodeId)));
   const replication = tables.get(clusterTable, [])?.replication ?? 1;
-  const needed = Math.max(1, Math.min(limits.writeCopiesMin, replication));
+  // A grant has fewer places if it was made before the number of copies was raised.
+  const placeCount = tables.get(grantedTable, [chunk.chunkId])?.nodeIds.length ?? replication;
+  const needed = Math.max(1, Math.min(limits.writeCopiesMin, replication, placeCount));
   if (confirmed.size < needed) {
     const message = `${name} has ${confirmed.size} durable copies of the ${needed} needed. Nothing was committed; write it again.`;
     return { kind: "precondition", message };
