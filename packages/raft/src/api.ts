@@ -21,6 +21,8 @@ export interface RaftConfig {
    * will be added to an existing group lists the members that it knows, and itself.
    */
   readonly peers: readonly RaftPeer[];
+  /** The group is known to exist: a new folder waits to be let in, even if all members' folders are new. */
+  readonly isFounded?: boolean;
   /** Absolute path of the log's folder, which is created if necessary. Nothing else may write to it. */
   readonly directory: string;
   /** Overrides of the defaults in `raftSettings`. */
@@ -271,7 +273,9 @@ export interface RaftNode {
   status(): RaftStatus;
   /** Calls back for every event, in order. Returns a function that ends this. */
   subscribe(listener: (event: RaftEvent) => void): () => void;
-  /** The host:port of a member, from the log or else from the configuration. */
+  /** Replaces the addresses of `RaftConfig.peers`, after a member has moved. The membership stays as it is. */
+  setAddresses(peers: readonly RaftPeer[]): void;
+  /** The host:port of a member, from the configuration or else from the log. */
   addressOf(peer: PeerId): string | undefined;
   /** Stops the node. Open proposals end as `unknown`. */
   stop(): Promise<void>;

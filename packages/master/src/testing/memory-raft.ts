@@ -105,6 +105,8 @@ export class MemoryRaft implements RaftNode {
     return () => this.listeners.delete(listener);
   }
 
+  setAddresses(): void {}
+
   addressOf(peer: PeerId): string | undefined {
     return `master-${peer}:1`;
   }

@@ -70,6 +70,7 @@ export function createNodeParts(opened: OpenedNode, post: Post, core: () => Raft
     joinState: opened.joinState,
     self: { id, incarnation },
     others: peers.map((peer) => peer.id).filter((peer) => peer !== id),
+    isFounded: opened.config.isFounded ?? false,
     founding: opened.founding,
     hasSnapshots: stateMachine.snapshots !== undefined,
     confirmationTicksMax: settings.electionTicksMin,

@@ -1,5 +1,5 @@
 import { assert, HoldfastError } from "@holdfast/base";
-import type { MembershipRequest, ProposeOutcome, RaftEvent, RaftNode, RaftStatus } from "../api.ts";
+import type { MembershipRequest, ProposeOutcome, RaftEvent, RaftNode, RaftPeer, RaftStatus } from "../api.ts";
 import type { RaftView } from "../core/raft-core.ts";
 import type { LogIndex, PeerId } from "../core/types.ts";
 import { compactableIndex } from "./compaction.ts";
@@ -102,6 +102,11 @@ export class LocalRaftNode implements RaftNode {
   subscribe(subscriber: (event: RaftEvent) => void): () => void {
     this.#subscribers.add(subscriber);
     return () => void this.#subscribers.delete(subscriber);
+  }
+
+  setAddresses(peers: readonly RaftPeer[]): void {
+    this.#loop.parts.members.configure(peers);
+    if (this.#loop.isRunning) this.#loop.refreshPeers();
   }
 
   readonly addressOf = (peer: PeerId): string | undefined => this.#loop.parts.members.addressOf(peer);

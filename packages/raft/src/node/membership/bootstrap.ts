@@ -11,6 +11,8 @@ export interface BootstrapOptions {
   readonly joinState: JoinState;
   readonly self: { readonly id: PeerId; readonly incarnation: string };
   readonly others: readonly PeerId[];
+  /** See `RaftConfig.isFounded`. */
+  readonly isFounded?: boolean;
   /** The start of a founder's log. */
   readonly founding: SnapshotMeta;
   /**
@@ -99,6 +101,7 @@ export class Bootstrap {
     if (this.#isDecided) return undefined;
     const { kind, cofounders } = this.#admission.decide(this.#isLed && this.#ticks >= confirmationTicks);
     if (kind === "wait") return undefined;
+    if (kind === "found" && this.#options.isFounded === true) return undefined;
     this.#isDecided = true;
     const { founding, hasSnapshots } = this.#options;
     const isFounding = kind === "found" || !hasSnapshots;

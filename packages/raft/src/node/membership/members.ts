@@ -12,7 +12,7 @@ import { PromiseMemory } from "./promises.ts";
 /** The members of the group, their addresses, and their promises: the votes and acknowledgements that they gave. */
 export class Members {
   readonly #self: PeerId;
-  readonly #configured: readonly RaftPeer[];
+  #configured: readonly RaftPeer[];
   readonly #promises: PromiseMemory;
   #factsHistory: MemberFactsHistory;
   /** Configuration entries that are being applied. */
@@ -46,6 +46,11 @@ export class Members {
   addressOf(peer: PeerId): string | undefined {
     const remembered = this.memberFacts.get(peer)?.address;
     return this.#configured.find(({ id }) => id === peer)?.address ?? (remembered === "" ? undefined : remembered);
+  }
+
+  /** Replaces the configuration's addresses. */
+  configure(peers: readonly RaftPeer[]): void {
+    this.#configured = peers;
   }
 
   /**
