@@ -25,7 +25,10 @@ export interface ChunkserverPorts {
    * Gets this node a certificate before it serves anybody. Undefined in a cluster without TLS. Errors: `denied`,
    * `precondition` (the node may not join, or was removed).
    */
-  readonly enrol?: (self: { readonly nodeUuid: string; readonly masterAddresses: readonly string[] }) => Promise<void>;
+  readonly enrol?: (self: {
+    readonly nodeUuid: string;
+    readonly masterAddresses: () => readonly string[];
+  }) => Promise<void>;
   /** Called with the uuids of all nodes whose certificates are revoked. */
   readonly onNodesRefused?: (nodeUuids: readonly string[]) => void;
   /** Called each time a leader refuses this node. The node keeps asking. */

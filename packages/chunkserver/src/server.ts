@@ -85,7 +85,7 @@ async function start(
   throttle.start();
   onStop(async () => throttle.stop());
 
-  const address = listenAddressOf(config, masterAddresses);
+  const address = listenAddressOf(config, masterAddresses());
   const backgroundReads = backgroundReadsOf(config, ports, { store: background, throttle });
   const listener = await listen(config, ports, { store: measured, node, address, backgroundReads });
   onStop(() => listener.close(config.stopGraceMs));
@@ -276,10 +276,11 @@ function splitAddress(address: string): { readonly host: string; readonly port: 
   return { host: address.slice(0, position), port: address.slice(position + 1) };
 }
 
-/** The configured masters, or those that the node knew when it last joined. */
-function mastersOf(config: ChunkserverConfig, identity: NodeIdentity): readonly string[] {
-  const masterAddresses = config.masterAddresses.length > 0 ? config.masterAddresses : identity.masterAddresses;
-  if (masterAddresses.length > 0) return masterAddresses;
+/** The configured and the remembered masters, until a leader has named the present ones. */
+function mastersOf(config: ChunkserverConfig, identity: NodeIdentity): () => readonly string[] {
+  const remembered = identity.masterAddresses;
+  const atStart = [...new Set([...config.masterAddresses, ...remembered])];
+  if (atStart.length > 0) return () => (identity.masterAddresses === remembered ? atStart : identity.masterAddresses);
   throw new HoldfastError(
     "precondition",
     `${config.dataDirectory} has not joined a cluster yet, so the masters are not known. Start it once with a join token.`,

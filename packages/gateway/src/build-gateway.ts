@@ -43,6 +43,7 @@ import { Readiness } from "./readiness.ts";
 /** The use-cases of a gateway, independent of HTTP and Connect. */
 export interface Gateway {
   readonly config: GatewayConfig;
+  readonly addresses: GatewayParts["addresses"];
   readonly drive: Drive;
   readonly archives: Archives;
   readonly sessions: Sessions;
@@ -69,6 +70,8 @@ export interface Gateway {
 export interface GatewayParts {
   readonly masters: Masters;
   readonly bytes: FileBytes;
+  /** Where the masters (host:port) and the gateways (URLs) are now. */
+  readonly addresses: () => { readonly masters: readonly string[]; readonly gateways: readonly string[] };
   readonly clock: Clock;
   readonly timers: Timers;
   readonly random: Random;
@@ -116,13 +119,14 @@ export function assembleGateway(config: GatewayConfig, parts: GatewayParts): Gat
   const { localNodes } = parts;
   const fleet = createFleet({
     masters,
-    masterAddresses: config.masterAddresses,
+    masterAddresses: () => parts.addresses().masters,
     random,
     clock,
     authorityFingerprint: config.authorityFingerprint,
   });
   return {
     config,
+    addresses: parts.addresses,
     ...files,
     ...signIn,
     appPasswords: createAppPasswords({ masters, cache, random }),

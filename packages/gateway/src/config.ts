@@ -21,6 +21,12 @@ export const gatewaySettings = defineSettings({
     help: "Port to listen on; 0 takes a free one.",
   },
   masters: { type: "list", help: "host:port of every master, with commas." },
+  addressesFile: {
+    type: "text",
+    default: "",
+    isEmptyAllowed: true,
+    help: "The supervisor's addresses.json; it replaces --masters whenever it changes, and names the other gateways.",
+  },
   webDirectory: { type: "text", default: "packages/web/dist", help: "Directory of the built page." },
   runDirectory: {
     type: "text",

@@ -4,11 +4,19 @@ import { resolve } from "node:path";
 import { HoldfastError } from "@holdfast/base";
 import { createJsonLogger, createMetrics, measureEventLoopDelay } from "@holdfast/observability/node";
 import { createGrpcNetwork } from "@holdfast/rpc/node";
-import { createNodeClock, createNodeRandom, createNodeTimers, runMain, shownHost } from "@holdfast/runtime/node";
+import {
+  createNodeClock,
+  createNodeRandom,
+  createNodeTimers,
+  followAddresses,
+  runMain,
+  shownHost,
+} from "@holdfast/runtime/node";
 import { openThumbnails } from "@holdfast/thumbnails/node";
 import type { Supervisor } from "./admin/local-nodes.ts";
 import type { FirstAccounts, SetupLink } from "./auth/first-accounts.ts";
 import { createArgon2PasswordHasher } from "./auth/argon2-password-hasher.ts";
+import type { Gateway } from "./build-gateway.ts";
 import { gatewaySettings, type GatewaySettings } from "./config.ts";
 import { defaultGatewayConfig, type GatewayConfig } from "./gateway-config.ts";
 import { createFileRecovery, createFileSetupLink } from "./http/file-setup-link.ts";
@@ -96,7 +104,11 @@ await runMain({
   start: async (values, logger) => {
     const metrics = createMetrics();
     const ports = { clock, logger, metrics, timers: createNodeTimers(), random: createNodeRandom() };
-    const enrolment = await openEnrolment(values, ports);
+    let addresses: ReturnType<Gateway["addresses"]> = { masters: values.masters, gateways: [] };
+    const stopFollowing = followAddresses(values.addressesFile, ({ masters, gateways }) => {
+      addresses = { masters: masters.map(({ address }) => address), gateways };
+    });
+    const enrolment = await openEnrolment(values, () => addresses.masters, ports);
     const plainHttp = httpConfigOf(values);
     const tls = await openTls(values, plainHttp, ports);
     const http = { ...plainHttp, tls: tls?.config };
@@ -122,6 +134,7 @@ await runMain({
       ...ports,
       ...(thumbnails === undefined ? {} : { thumbnails }),
       network,
+      addresses: () => addresses,
       passwordHasher,
       setupLink: setupLinkOf(values, http),
       ...(values.runDirectory === "" ? {} : { outboxFile: createOutboxFile(resolve(values.runDirectory)) }),
@@ -137,6 +150,7 @@ await runMain({
     return {
       stop: async () => {
         stopMeasuring();
+        stopFollowing();
         enrolment?.stop();
         await Promise.all([gateway.stop(), server.stop(), tls?.stop()]);
         await network.close();

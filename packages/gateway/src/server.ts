@@ -9,7 +9,7 @@ import type { OutboxFile } from "./admin/outbox.ts";
 import type { SetupLink } from "./auth/first-accounts.ts";
 import type { SignInProvider } from "./auth/single-sign-on/single-sign-on.ts";
 import type { PasswordHasher } from "./auth/password-hasher.ts";
-import { assembleGateway, type Gateway } from "./build-gateway.ts";
+import { assembleGateway, type Gateway, type GatewayParts } from "./build-gateway.ts";
 import type { GatewayConfig } from "./gateway-config.ts";
 import type { MessageTransport } from "./messages/messages.ts";
 
@@ -30,6 +30,8 @@ export interface GatewayPorts {
   readonly signInProvider?: SignInProvider;
   /** Undefined if the gateway was not started by `npm start`. */
   readonly supervisor?: Supervisor;
+  /** Undefined = the masters stay those of the configuration, and no other gateways are known. */
+  readonly addresses?: GatewayParts["addresses"];
   /** Undefined = no thumbnails. */
   readonly thumbnails?: Thumbnails;
   /** Network for the supervisor: without encryption, because it is on this machine. Default `network`. */
@@ -41,9 +43,10 @@ export interface GatewayPorts {
  * added on top of it; the simulator calls it directly.
  */
 export async function buildGateway(config: GatewayConfig, ports: GatewayPorts): Promise<Gateway> {
-  const masters = createMasterClient({ ...ports, addresses: config.masterAddresses });
+  const { addresses = () => ({ masters: config.masterAddresses, gateways: [] }) } = ports;
+  const masters = createMasterClient({ ...ports, addresses: () => addresses().masters });
   const bytes = createFileBytes({ ...ports, masters, owner: config.name });
   const { network, supervisor } = ports;
   const localNodes = createLocalNodes(supervisor === undefined ? undefined : { network, supervisor });
-  return assembleGateway(config, { ...ports, masters, bytes, localNodes, close: async () => undefined });
+  return assembleGateway(config, { ...ports, addresses, masters, bytes, localNodes, close: async () => undefined });
 }

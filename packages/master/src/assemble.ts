@@ -36,7 +36,7 @@ import { createBackupService } from "./services/backup-service.ts";
 import { createWatchService } from "./services/watch-service.ts";
 import { createQueryServices } from "./query-services.ts";
 import type { MasterPorts } from "./server.ts";
-import { masterNames } from "./master-names.ts";
+import { listMembers, masterNames } from "./master-names.ts";
 
 /** When the data folder's disk has less free space than this, callers' changes are refused. */
 const diskReserveBytesDefault = 256 << 20;
@@ -76,7 +76,9 @@ export function assemble(core: Core): Parts {
   const common = createCommon(core);
   const { clusterClock, clock, leadership, observer, submitter } = common;
   const joinGate = createJoinGate(config.joinSecret);
-  const fleet = createFleet({ store, digests, submitter, observer, leadership, joinGate, clock, timers, logger });
+  const members = () => listMembers(config, raft);
+  const masterAddresses = () => members().map(({ address }) => address);
+  const fleet = createFleet({ ...common, store, digests, joinGate, masterAddresses, timers, logger });
   const feed = new ChangeFeed(stateMachine.appliedIndex());
   const refuseNodes = (reasons: ReadonlyMap<string, string>): void => ports.certificates?.refuseNodes(reasons);
   feedApplied({ stateMachine, store, metrics, feed, fleet, observer, leadership, refuseNodes });
@@ -92,7 +94,7 @@ export function assemble(core: Core): Parts {
     fleetProgress,
     sendOrder: (nodeId, order) => fleet.order(nodeId, order),
   });
-  const clocks = compareClocks(config, ports, clusterClock);
+  const clocks = compareClocks(core, clusterClock);
   const history = keepHistory({ ...ports, store, copySets, stateMachine, leadership, observer, progress });
   const reserveBytes = config.diskReserveBytes ?? diskReserveBytesDefault;
   const freedSpace = new FreedSpace(ports.clock);
@@ -107,6 +109,7 @@ export function assemble(core: Core): Parts {
       backup: ports.backup,
       snapshots: stateMachine.snapshots,
       gate: common.gate,
+      members,
       clock: clusterClock,
     }),
     fleet.service,
@@ -171,7 +174,9 @@ function createCommon({ config, ports, store, stateMachine, raft }: Core): Commo
   };
 }
 
-function compareClocks(config: MasterConfig, ports: MasterPorts, clusterClock: ClusterClock): ClockComparison {
-  const { self, peers } = masterNames(config);
+function compareClocks({ config, ports, raft }: Core, clusterClock: ClusterClock): ClockComparison {
+  const { self, peers: others } = masterNames(config, raft);
+  // A master that leads alone must not depend on its standby to know the time.
+  const peers = () => (raft.status().voters.join() === String(self.id) ? [] : others());
   return new ClockComparison({ ...ports, self: self.id, peers, machine: ports.clock, clusterClock });
 }

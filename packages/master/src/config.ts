@@ -10,12 +10,19 @@ export const masterSettings = {
     type: "integer",
     unit: "number",
     min: 1,
-    max: 255,
+    max: 65_535,
     help: "Which of the masters this is; never used again for another one.",
   },
   name: { type: "text", help: 'Name shown to people, such as "master-1".' },
   listen: { type: "text", help: "host:port for gRPC; the other masters, gateways and chunkservers come here." },
   peers: { type: "list", help: "All masters, this one included: 1=host:port,2=host:port,3=host:port." },
+  founded: { type: "boolean", default: false, help: "The cluster exists: with an empty folder, wait to be let in." },
+  addressesFile: {
+    type: "text",
+    default: "",
+    isEmptyAllowed: true,
+    help: "The supervisor's addresses.json; it replaces the addresses of --peers whenever it changes.",
+  },
   data: { type: "text", help: "Folder for the log and its projections; nothing else may write there." },
   clusterId: { type: "text", help: "32 hex digits, the same for everything in the cluster." },
   replication: {
@@ -127,6 +134,8 @@ export interface MasterConfig {
   readonly listen: string;
   /** All masters, including this one. */
   readonly peers: readonly MasterPeer[];
+  /** See `RaftConfig.isFounded`. */
+  readonly isFounded?: boolean;
   /** Absolute path. */
   readonly data: string;
   /** 32 hex digits. */
@@ -163,7 +172,7 @@ export function configFromSettings(
   const peers = values.peers.map((text) => parsePeer(text, faults)).filter((peer) => peer !== undefined);
   if (new Set(peers.map((peer) => peer.id)).size !== peers.length) faults.push("--peers names an id twice");
   if (!peers.some((peer) => peer.id === values.id)) faults.push(`--peers does not name this master (${values.id})`);
-  if (peers.length % 2 === 0) faults.push("--peers should be an odd number of masters: 1, 3 or 5");
+  if (peers.length % 2 === 0 && !values.founded) faults.push("--peers should be an odd number of masters: 1, 3 or 5");
   if (!/^[0-9a-f]{32}$/.test(values.clusterId)) faults.push("--cluster-id is 32 lower-case hex digits");
   if (!isAddress(values.listen)) faults.push("--listen is host:port");
   if (joinSecret !== "" && joinSecret.length < joinSecretLengthMin)
@@ -177,6 +186,7 @@ export function configFromSettings(
     name,
     listen,
     peers,
+    isFounded: values.founded,
     data: absolutePath(values.data),
     clusterId,
     replication,
@@ -190,8 +200,8 @@ export function configFromSettings(
 }
 
 function parsePeer(text: string, faults: string[]): MasterPeer | undefined {
-  const [, id = "", address = ""] = /^(\d{1,3})=(.+)$/.exec(text) ?? [];
-  if (id !== "" && Number(id) >= 1 && Number(id) <= 255 && isAddress(address)) return { id: Number(id), address };
+  const [, id = "", address = ""] = /^(\d{1,5})=(.+)$/.exec(text) ?? [];
+  if (id !== "" && Number(id) >= 1 && isAddress(address)) return { id: Number(id), address };
   faults.push(`--peers: "${text}" is not id=host:port`);
   return undefined;
 }

@@ -10,6 +10,7 @@ import {
   createNodeRandom,
   createNodeTimers,
   defineSettings,
+  followAddresses,
   openLevelStore,
   runMain,
   type SettingsOf,
@@ -18,7 +19,7 @@ import { deriveSealingKeys } from "@holdfast/trust";
 import { configFromSettings, masterSettings, type MasterConfig } from "./config.ts";
 import { encryptBackup } from "./node/backup-encryption.ts";
 import { openCertificates } from "./node/certificates.ts";
-import { buildMaster } from "./server.ts";
+import { buildMaster, type Master } from "./server.ts";
 import type { BackupPorts } from "./services/backup-service.ts";
 
 const clock = createNodeClock();
@@ -47,11 +48,23 @@ async function readAddedSealingKeys(file: string): Promise<string> {
 }
 
 function backupPortsOf(
-  { clusterId, chunkSizeBytes, peers }: MasterConfig,
+  { clusterId, chunkSizeBytes }: MasterConfig,
   secrets: Pick<BackupPorts["cluster"], "authority" | "joinSecret" | "sealingKeys">,
 ): BackupPorts {
-  const masterAddresses = Object.fromEntries(peers.map(({ id, address }) => [id, address]));
-  return { cluster: { clusterId, chunkSizeBytes, masterAddresses, ...secrets }, encrypt: encryptBackup };
+  return { cluster: { clusterId, chunkSizeBytes, ...secrets }, encrypt: encryptBackup };
+}
+
+/** After a failed sync, memory and disk may differ. The master ends, and its next start reads what is really on the disk. */
+function untilFailed(master: Master): Promise<never> {
+  return new Promise<never>((_, reject) => {
+    master.raft.subscribe((event) => {
+      if (event.kind !== "diskFailed") return;
+      const { message, cause } = event;
+      // After `invalidArgument` (data of a newer version) a restart does not help. After damage it does.
+      const kind = isHoldfastError(cause, "invalidArgument") ? cause.kind : "internal";
+      reject(new HoldfastError(kind, message, { cause }));
+    });
+  });
 }
 
 await runMain({
@@ -99,23 +112,15 @@ await runMain({
     };
     const master = await buildMaster(config, ports);
     ballast.start();
-    // After a failed sync, memory and disk may differ. The process exits, and the next start reads what is really on
-    // the disk.
-    const failed = new Promise<never>((_, reject) => {
-      master.raft.subscribe((event) => {
-        if (event.kind !== "diskFailed") return;
-        const { message, cause } = event;
-        // After `invalidArgument` (data of a newer version) a restart does not help. After damage it does.
-        const kind = isHoldfastError(cause, "invalidArgument") ? cause.kind : "internal";
-        reject(new HoldfastError(kind, message, { cause }));
-      });
-    });
+    const stopFollowing = followAddresses(values.addressesFile, ({ masters }) => master.setAddresses(masters));
+    const failed = untilFailed(master);
     const address = `${values.healthHost}:${values.healthPort}`;
     const health = await startHealthServer({ address, metrics, logger, readiness: () => master.readiness() });
     logger.info("master.listening", { id: config.id, address: master.address, health: health.address });
     return {
       failed,
       stop: async () => {
+        stopFollowing();
         certificates?.stop();
         await health.stop();
         await master.stop();

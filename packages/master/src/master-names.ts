@@ -1,20 +1,28 @@
-import type { MasterConfig } from "./config.ts";
+import type { RaftNode } from "@holdfast/raft";
+import type { MasterConfig, MasterPeer } from "./config.ts";
 import type { PeerMaster } from "./services/master-list.ts";
 
+/** The present members by id, with and without a vote. A master that has not joined yet knows only its configuration. */
+export function listMembers(config: MasterConfig, raft: RaftNode): readonly MasterPeer[] {
+  const { voters, learners } = raft.status();
+  if (voters.length === 0) return config.peers;
+  return [...voters, ...learners]
+    .toSorted((left, right) => left - right)
+    .map((id) => ({ id, address: raft.addressOf(id) ?? "" }))
+    .filter(({ address }) => address !== "");
+}
+
 /** The names of this master and the others, as the admin page shows them. */
-export function masterNames(config: MasterConfig): {
-  readonly self: PeerMaster;
-  readonly peers: readonly PeerMaster[];
-} {
-  const named = config.peers.map(({ id, address }) => ({
-    id,
-    address,
-    name: id === config.id ? config.name : `master-${id}`,
-  }));
-  const self = named.find((peer) => peer.id === config.id) ?? {
-    id: config.id,
-    name: config.name,
-    address: config.listen,
+export function masterNames(
+  config: MasterConfig,
+  raft: RaftNode,
+): { readonly self: PeerMaster; readonly peers: () => readonly PeerMaster[] } {
+  const { id, name, listen } = config;
+  return {
+    self: { id, name, address: config.peers.find((peer) => peer.id === id)?.address ?? listen },
+    peers: () =>
+      listMembers(config, raft)
+        .filter((peer) => peer.id !== id)
+        .map((peer) => ({ ...peer, name: `master-${peer.id}` })),
   };
-  return { self, peers: named.filter((peer) => peer.id !== config.id) };
 }

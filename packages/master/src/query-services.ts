@@ -34,7 +34,7 @@ interface MasterViews {
 }
 
 function viewMasters({ config, ports, store, raft }: Core, { clock, clocks, guard }: QueryParts): MasterViews {
-  const { self: own, peers } = masterNames(config);
+  const { self: own, peers } = masterNames(config, raft);
   const tables = readerOf(store);
   const self: MasterViews["self"] = () => {
     const { appliedIndex } = readProgress(tables);

@@ -49,6 +49,8 @@ export interface Master {
   foldedState(): { readonly index: number; readonly stateHash: Uint8Array };
   /** Calls back for every applied batch, for checks. Returns a function that ends this. */
   onApplied(listener: AppliedListener): () => void;
+  /** Replaces the addresses of `MasterConfig.peers`. */
+  setAddresses(peers: MasterConfig["peers"]): void;
   /** Refuses new calls, ends streams, stops Raft and closes the store. Idempotent. */
   stop(): Promise<void>;
 }
@@ -140,6 +142,10 @@ async function startMaster(
     raft,
     foldedState: () => stateMachine.foldedState(),
     onApplied: (listener) => stateMachine.onApplied(listener),
+    setAddresses: (peers) => {
+      raft.setAddresses(raftConfigOf({ ...config, peers }).peers);
+      parts.fleet.onMastersChanged();
+    },
     readiness: () => readinessOf(raft, store, parts),
     stop: () => (stopping ??= stop()),
   };
@@ -152,9 +158,10 @@ function raftConfigOf(config: MasterConfig): Parameters<typeof openRaftNode>[0] 
   type RaftConfig = Parameters<typeof openRaftNode>[0];
   return {
     clusterId: config.clusterId,
-    // Raft has its own type for ids; the settings were checked to be 1 to 255.
+    // Raft has its own type for ids; the settings were checked.
     id: config.id as RaftConfig["id"],
     peers: config.peers as RaftConfig["peers"],
+    isFounded: config.isFounded ?? false,
     directory: `${config.data}/raft`,
     ...(config.raft === undefined ? {} : { settings: config.raft }),
   };
@@ -168,6 +175,7 @@ function followLeadership(raft: RaftNode, { controllers, fleet, observer, health
       health.diskFailure = event.message;
       logger.error("master.disk_failed", { message: event.message });
     }
+    if (event.kind === "membershipChanged") fleet.onMastersChanged();
     if (event.kind === "readyToLead") {
       logger.info("master.leading", { term: event.term });
       isLeading = true;

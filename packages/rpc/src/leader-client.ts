@@ -1,13 +1,13 @@
 import type { DescService } from "@bufbuild/protobuf";
-import { assert, backOffMs, isHoldfastError, must, toHex, type HoldfastError } from "@holdfast/base";
+import { backOffMs, isHoldfastError, must, toHex, type HoldfastError } from "@holdfast/base";
 import type { Clock, Random, Timers } from "@holdfast/runtime";
 import { retryClassOf } from "./errors/code-table.ts";
 import type { Network } from "./network.ts";
 import type { CallOptions, ServiceClient } from "./service.ts";
 
 export interface LeaderCallerOptions {
-  /** host:port of all masters known. */
-  readonly addresses: readonly string[];
+  /** host:port of all masters known; a function if they can change. Never empty. */
+  readonly addresses: readonly string[] | (() => readonly string[]);
   readonly network: Network;
   readonly timers: Timers;
   readonly random: Random;
@@ -46,8 +46,8 @@ const retrying = { minMs: 20, maxMs: 120 };
 
 /** Creates a leader caller. It starts with the first address. */
 export function createLeaderCaller(options: LeaderCallerOptions): LeaderCaller {
-  assert(options.addresses.length > 0, "there is a master to ask");
-  const believed = new LeaderGuess(options.addresses);
+  const { addresses } = options;
+  const believed = new LeaderGuess(typeof addresses === "function" ? addresses : () => addresses);
   return {
     leaderAddress: () => believed.address,
     learn: (leaderAddress) => believed.learn(leaderAddress),
@@ -57,22 +57,23 @@ export function createLeaderCaller(options: LeaderCallerOptions): LeaderCaller {
 
 /** Chooses the master to ask: the one last named as leader, otherwise the next in the list. */
 class LeaderGuess {
-  readonly #addresses: readonly string[];
+  readonly #addresses: () => readonly string[];
   #position = 0;
   #hint: string | undefined;
 
-  constructor(addresses: readonly string[]) {
+  constructor(addresses: () => readonly string[]) {
     this.#addresses = addresses;
   }
 
   get address(): string {
-    return this.#hint ?? must(this.#addresses[this.#position], "the position is inside the list");
+    const addresses = this.#addresses();
+    return this.#hint ?? must(addresses[this.#position % addresses.length], "there is a master to ask");
   }
 
   learn(leaderAddress: string | undefined): void {
     const isNews = leaderAddress !== undefined && leaderAddress !== this.address;
     // Two masters may name each other as leader. Then ask the next one.
-    if (!isNews) this.#position = (this.#position + 1) % this.#addresses.length;
+    if (!isNews) this.#position++;
     this.#hint = isNews ? leaderAddress : undefined;
   }
 }

@@ -26,7 +26,7 @@ export interface DrillsOptions {
 
 /** How a node that drills cut off asks a master whether its drill is over. */
 export interface DrillPoll {
-  readonly masterAddresses: readonly string[];
+  readonly masterAddresses: () => readonly string[];
   readonly nodeUuid: string;
 }
 
@@ -56,7 +56,7 @@ export class Drills {
   readonly #ended = new Set<number>();
   #store: Pick<ChunkStore, "verify"> | undefined;
   #poll: DrillPoll | undefined;
-  #masters = new MasterSelector([]);
+  #masters = new MasterSelector(() => []);
   #pollTimer: Timer | undefined;
   #isPolling = false;
   #isStopped = false;

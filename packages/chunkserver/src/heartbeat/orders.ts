@@ -20,8 +20,8 @@ export interface OrdersOptions {
   readonly term: HighestTerm;
   /** Its name is stored if the welcome does not give the node another one. */
   readonly sender: Pick<ReportSender, "name">;
-  /** Stored with the identity, for the next start. */
-  readonly masterAddresses: readonly string[];
+  /** Stored with the identity if the leader names none. */
+  readonly masterAddresses: () => readonly string[];
   readonly replicator: Pick<Replicator, "order" | "cancel">;
   readonly drills: Pick<Drills, "run">;
   readonly logger: Logger;
@@ -41,7 +41,7 @@ export class Orders {
    * wrongCluster, those of the disk.
    */
   async welcome(welcome: Welcome): Promise<boolean> {
-    const { identity, term, sender, masterAddresses, logger } = this.#options;
+    const { identity, term, sender, logger } = this.#options;
     const welcomeTerm = safeInteger(welcome.term);
     if (!(await term.observe(welcomeTerm))) {
       logger.warn("chunkserver.stale_leader", { term: welcomeTerm, highestTerm: term.term });
@@ -50,9 +50,17 @@ export class Orders {
     const isFirst = identity.facts.nodeId === 0;
     const { clusterId, nodeId } = welcome;
     const name = welcome.name === "" ? sender.name : welcome.name;
+    const masterAddresses =
+      welcome.masterAddresses.length > 0 ? welcome.masterAddresses : this.#options.masterAddresses();
     await identity.join({ clusterId, nodeId, name, masterAddresses });
     if (isFirst) logger.info("chunkserver.joined", { nodeId, clusterId, name });
     return true;
+  }
+
+  /** Stores where the masters are now. Errors: those of the disk. */
+  async masters(masterAddresses: readonly string[]): Promise<void> {
+    const { identity } = this.#options;
+    await identity.join({ ...identity.facts, name: identity.name, masterAddresses });
   }
 
   /** Starts to fetch a copy. Never rejects. */

@@ -35,7 +35,7 @@ export interface ReporterOptions {
   readonly timers: Timers;
   readonly random: Random;
   readonly logger: Logger;
-  readonly masterAddresses: readonly string[];
+  readonly masterAddresses: () => readonly string[];
   readonly store: ChunkStore;
   readonly identity: NodeIdentity;
   readonly term: HighestTerm;
@@ -162,6 +162,9 @@ export class Reporter {
         return undefined;
       case "drills":
         void this.#orders.drills(order.value);
+        return undefined;
+      case "masters":
+        await this.#orders.masters(order.value.addresses);
         return undefined;
       case "refusedNodes":
         this.#options.onNodesRefused(order.value.nodeUuids);

@@ -50,7 +50,7 @@ export class NodeIdentity {
     return this.#saved.name;
   }
 
-  /** host:port of the masters at the last join; empty if it never joined. */
+  /** host:port of the masters, as a leader last named them; empty if it never joined. */
   get masterAddresses(): readonly string[] {
     return this.#saved.masterAddresses;
   }
@@ -70,8 +70,7 @@ export class NodeIdentity {
     assertCluster(this.#options.expectedClusterId, welcome.clusterId);
     const { nodeId, clusterId, name, masterAddresses } = welcome;
     const joined = { facts: { nodeUuid: facts.nodeUuid, clusterId, nodeId }, name, masterAddresses };
-    if (textOf(joined) === textOf(this.#saved)) return;
-    await this.#options.directories.write(fileName, textOf(joined));
+    if (textOf(joined) !== textOf(this.#saved)) await this.#options.directories.write(fileName, textOf(joined));
     this.#saved = joined;
   }
 }

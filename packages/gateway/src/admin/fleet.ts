@@ -51,7 +51,7 @@ export interface Fleet {
 
 export interface FleetParts {
   readonly masters: Masters;
-  readonly masterAddresses: readonly string[];
+  readonly masterAddresses: () => readonly string[];
   /** Undefined in a cluster without certificates. */
   readonly authorityFingerprint: string | undefined;
   readonly random: Random;
@@ -88,7 +88,12 @@ export function createFleet({ masters, masterAddresses, authorityFingerprint, ra
       const expiresAtMs = clock.wallMs() + lifetimeMs;
       const command = create(FleetCommandSchema, { command: { case: "issueJoinToken", value } });
       const { outcome } = await change(caller, command, scope);
-      const joinToken = encodeJoinToken({ masterAddresses, clusterId, secret, authorityFingerprint });
+      const joinToken = encodeJoinToken({
+        masterAddresses: masterAddresses().slice(0, 9),
+        clusterId,
+        secret,
+        authorityFingerprint,
+      });
       return {
         joinTokenId: must(outcome.joinTokenId || undefined, "an issued join token has an id"),
         joinToken,

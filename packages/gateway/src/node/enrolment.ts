@@ -18,7 +18,8 @@ export interface Enrolment {
  * `precondition` (no authority on another network, or an unreadable file).
  */
 export async function openEnrolment(
-  { authority: authorityFile, joinSecretFile, clusterId, name, masters, trustedNetwork }: GatewaySettings,
+  { authority: authorityFile, joinSecretFile, clusterId, name, trustedNetwork }: GatewaySettings,
+  masterAddresses: () => readonly string[],
   ports: EnrolmentPorts,
 ): Promise<Enrolment | undefined> {
   if (authorityFile === "") {
@@ -33,7 +34,7 @@ export async function openEnrolment(
   const trust = new ClusterTrust(clusterId);
   const identity = { clusterId, role: "gateway", id: name } as const;
   const obtain = (): Promise<TlsCredentials> =>
-    enrollWithRetries({ identity, masterAddresses: masters, credential, credentials: { authority } }, ports);
+    enrollWithRetries({ identity, masterAddresses, credential, credentials: { authority } }, ports);
   obtain().then(
     (credentials) => trust.use(credentials),
     (error: unknown) => ports.logger.error("gateway.refused", { reason: error instanceof Error ? error.message : "" }),

@@ -172,6 +172,7 @@ function connectGateway(
     { ...defaultGatewayConfig, masterAddresses, firstAccounts, ...config, name },
     {
       ...ports,
+      addresses: () => ({ masters: masterAddresses, gateways: [] }),
       localNodes: parts.createLocalNodes?.(world, cluster) ?? createLocalNodes(undefined),
       masters,
       bytes,

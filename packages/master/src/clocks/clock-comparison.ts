@@ -9,7 +9,7 @@ import { agreedOffsetMs, clockCaution } from "./plan.ts";
 
 export interface ClockComparisonOptions {
   readonly self: number;
-  readonly peers: readonly { readonly id: number; readonly address: string }[];
+  readonly peers: () => readonly { readonly id: number; readonly address: string }[];
   /** This machine's clock. */
   readonly machine: Clock;
   /** Receives the result. */
@@ -62,7 +62,8 @@ export class ClockComparison {
   }
 
   async #compare(): Promise<void> {
-    const { self, peers, machine, clusterClock } = this.#options;
+    const { self, machine, clusterClock } = this.#options;
+    const peers = this.#options.peers();
     this.#comparedMs = machine.monotonicMs();
     const offsets = await Promise.all(peers.map(async (peer) => ({ id: peer.id, offsetMs: await this.#ask(peer) })));
     const known = offsets.flatMap(({ id, offsetMs }) => (offsetMs === undefined ? [] : [{ id, offsetMs }]));

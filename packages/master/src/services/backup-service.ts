@@ -15,7 +15,7 @@ import { dataFormat } from "../data-format/data-format.ts";
 
 export interface BackupPorts {
   /** What is not in the tables. */
-  readonly cluster: Omit<BackupHeader, "$typeName" | "$unknown" | "format" | "index" | "madeAtMs">;
+  readonly cluster: Omit<BackupHeader, "$typeName" | "$unknown" | "format" | "index" | "madeAtMs" | "masterAddresses">;
   /** Errors: `invalidArgument` (the recipient is no public key). */
   readonly encrypt: (recipient: string, content: AsyncIterable<Uint8Array>) => AsyncIterable<Uint8Array>;
 }
@@ -28,6 +28,7 @@ export function createBackupService(options: {
   readonly backup: BackupPorts | undefined;
   readonly snapshots: SnapshotSupport | undefined;
   readonly gate: ReadGate;
+  readonly members: () => readonly { readonly id: number; readonly address: string }[];
   readonly clock: Clock;
 }): ServedService {
   const { backup, snapshots, gate, clock } = options;
@@ -38,7 +39,8 @@ export function createBackupService(options: {
       await gate.pass({ atLeastIndex: 0, signal });
       const snapshot = await snapshots.open();
       try {
-        const content = contentOf(snapshot, backup.cluster, clock.wallMs());
+        const masterAddresses = Object.fromEntries(options.members().map(({ id, address }) => [id, address]));
+        const content = contentOf(snapshot, { ...backup.cluster, masterAddresses }, clock.wallMs());
         for await (const data of backup.encrypt(recipient, content)) yield create(BackupResponseSchema, { data });
       } finally {
         await snapshot.close();
@@ -49,7 +51,7 @@ export function createBackupService(options: {
 
 async function* contentOf(
   snapshot: StateSnapshot,
-  cluster: BackupPorts["cluster"],
+  cluster: BackupPorts["cluster"] & Pick<BackupHeader, "masterAddresses">,
   nowMs: number,
 ): AsyncGenerator<Uint8Array> {
   const header = { ...cluster, format: dataFormat, index: BigInt(snapshot.index), madeAtMs: BigInt(Math.floor(nowMs)) };

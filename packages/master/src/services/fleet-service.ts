@@ -27,6 +27,8 @@ export interface Fleet {
   onApplied(batch: AppliedBatch): void;
   /** Sends an order to a node. Returns false when there is no stream to it or its queue is full. */
   order(nodeId: number, order: HeartbeatResponse): boolean;
+  /** Call it when masters may have come, gone or moved. */
+  onMastersChanged(): void;
   /** Call it when leadership ends. Closes all streams and names the new leader. */
   endLeadership(): void;
 }
@@ -36,6 +38,7 @@ export function createFleet(given: Omit<SessionOptions, "listings">): Fleet {
   const options: SessionOptions = { ...given, listings: new OneAtATime() };
   const sessions = new Sessions();
   const byNode = (nodeId: number): readonly HeartbeatSession[] => sessions.ofNode(nodeId);
+  let toldAddresses = options.masterAddresses().join();
   return {
     service: serve(FleetService, {
       heartbeat: (requests: AsyncIterable<HeartbeatRequest>, context: CallContext) =>
@@ -62,6 +65,13 @@ export function createFleet(given: Omit<SessionOptions, "listings">): Fleet {
       }
     },
     order: (nodeId, order) => byNode(nodeId).some((session) => session.order(order)),
+    onMastersChanged: () => {
+      const addresses = [...options.masterAddresses()];
+      if (addresses.join() === toldAddresses) return;
+      toldAddresses = addresses.join();
+      const order = create(HeartbeatResponseSchema, { order: { case: "masters", value: { addresses } } });
+      for (const session of sessions.all()) session.order(order);
+    },
     endLeadership: () => {
       for (const session of sessions.all()) session.end("redirect");
     },

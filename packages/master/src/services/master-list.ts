@@ -21,7 +21,7 @@ export interface MasterListOptions {
   readonly clock: Clock;
   /** The current state of this master. */
   readonly self: () => Master;
-  readonly peers: readonly PeerMaster[];
+  readonly peers: () => readonly PeerMaster[];
   /** How far a master's clock is ahead of the correct time. */
   readonly clockAheadMs: (masterId: number) => number;
 }
@@ -31,7 +31,7 @@ export type MasterList = () => Promise<readonly Master[]>;
 
 /** Asks the other masters at most once a second. */
 export function createMasterList({ network, clock, self, peers, clockAheadMs }: MasterListOptions): MasterList {
-  const others = cached(clock, () => Promise.all(peers.map((peer) => askPeer(network, peer))));
+  const others = cached(clock, () => Promise.all(peers().map((peer) => askPeer(network, peer))));
   return async () =>
     [...(await others()), self()]
       .toSorted((left, right) => left.masterId - right.masterId)

@@ -16,3 +16,5 @@ export { defineSettings, flagOf } from "./settings.ts";
 export type { ParsedSettings, Settings, SettingSpec, SettingsOf, SettingsSource, SettingsTable } from "./settings.ts";
 export { answerParent, askScript } from "./ask-script.ts";
 export { keepFile } from "./keep-file.ts";
+export { followAddresses, readAddresses } from "./addresses-file.ts";
+export type { ClusterAddresses } from "./addresses-file.ts";

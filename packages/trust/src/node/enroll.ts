@@ -2,7 +2,7 @@ import { create } from "@bufbuild/protobuf";
 import { HoldfastError, isHoldfastError } from "@holdfast/base";
 import type { Logger, Metrics } from "@holdfast/observability";
 import { IssueCertificateRequestSchema, JoinService } from "@holdfast/proto/master/v1/master";
-import { createLeaderCaller, type PeerIdentity } from "@holdfast/rpc";
+import { createLeaderCaller, type LeaderCallerOptions, type PeerIdentity } from "@holdfast/rpc";
 import { createGrpcNetwork, type TlsCredentials } from "@holdfast/rpc/node";
 import type { Clock, Random, Timers } from "@holdfast/runtime";
 import { ClusterTrust } from "../cluster-trust.ts";
@@ -10,7 +10,7 @@ import { createCertificateRequest } from "../certificate-request.ts";
 
 export interface EnrolmentRequest {
   readonly identity: PeerIdentity;
-  readonly masterAddresses: readonly string[];
+  readonly masterAddresses: LeaderCallerOptions["addresses"];
   /** The authority's certificate, and this process's own one if it is still valid. */
   readonly credentials: TlsCredentials;
   /** Secret of a join token, or the join secret. Empty if the current certificate is enough. */

@@ -55,6 +55,7 @@ async function leaderOf(): Promise<{
     logger: silentLogger,
     digests: new NodeDigests(store),
     listings: new OneAtATime(),
+    masterAddresses: () => [],
     joinGate: createJoinGate(undefined),
     leadership: { isReady: () => true, term: () => 1, leaderAddress: () => "" },
   };

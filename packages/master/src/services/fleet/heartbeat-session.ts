@@ -45,6 +45,7 @@ export interface SessionOptions {
   readonly observer: FleetObserver;
   readonly leadership: Leadership;
   readonly joinGate: JoinGate;
+  readonly masterAddresses: () => readonly string[];
   readonly clock: Clock;
   readonly timers: Timers;
   readonly logger: Logger;
@@ -198,7 +199,11 @@ export class HeartbeatSession {
     if (!opened.ok) return this.#refuse(opened.error.kind, opened.error.message);
     const { clusterId } = must(tables.get(clusterTable, []), "nodes join after the cluster exists");
     const called = tables.get(nodeTable, [nodeId])?.name ?? name;
-    this.#push({ case: "welcome", value: { nodeId, clusterId, term: BigInt(this.#term), name: called } });
+    const masterAddresses = [...this.#options.masterAddresses()];
+    this.#push({
+      case: "welcome",
+      value: { nodeId, clusterId, term: BigInt(this.#term), name: called, masterAddresses },
+    });
     this.onNodesRefused(tables);
     logger.info("fleet.node_connected", { nodeId, name, address, term: this.#term });
     return this.#start({ nodeId, nodeUuid, streamNumber: opened.value });
