@@ -1,27 +1,29 @@
-import { Client, credentials, Metadata, type ClientDuplexStream, type ServiceError } from "@grpc/grpc-js";
+import type { Client, ClientDuplexStream, ServiceError } from "@grpc/grpc-js";
 import { HoldfastError } from "@holdfast/base";
 import type { Clock } from "@holdfast/runtime";
 import type { ClientByteCall, EncodedMessage, OpenCall } from "../binding/byte-call.ts";
 import { errorTrailer, fromWireError } from "../errors/wire-error.ts";
 import { channelOptions, requestIdHeader } from "./grpc-options.ts";
+import { loadGrpc } from "./load-grpc.ts";
 import { readMessage, writeMessage } from "./message-stream.ts";
 
 const asIs = (message: Buffer): Buffer => message;
 
 /** A grpc-js connection to one address. All methods use the streaming interface, which is the same on the wire. */
 export class GrpcConnection {
+  readonly #grpc = loadGrpc();
   readonly #client: Client;
   readonly #clock: Clock;
   readonly #calls = new Set<GrpcClientCall>();
 
   constructor(address: string, clock: Clock) {
-    this.#client = new Client(address, credentials.createInsecure(), channelOptions);
+    this.#client = new this.#grpc.Client(address, this.#grpc.credentials.createInsecure(), channelOptions);
     this.#clock = clock;
   }
 
   /** Starts a call. Errors come from its `receive`. */
   open(call: OpenCall): ClientByteCall {
-    const metadata = new Metadata();
+    const metadata = new this.#grpc.Metadata();
     metadata.set(requestIdHeader, call.requestId);
     const options = call.timeoutMs === undefined ? {} : { deadline: this.#clock.wallMs() + call.timeoutMs };
     const stream = this.#client.makeBidiStreamRequest(call.path, asIs, asIs, metadata, options);

@@ -1,5 +1,4 @@
 import type { DescService } from "@bufbuild/protobuf";
-import { logVerbosity, setLogVerbosity } from "@grpc/grpc-js";
 import { assert, HoldfastError } from "@holdfast/base";
 import type { Logger, Metrics } from "@holdfast/observability";
 import type { Clock, Random, Timers } from "@holdfast/runtime";
@@ -56,8 +55,6 @@ export function createGrpcNetwork(options: GrpcNetworkOptions): Network {
   const { security } = options;
   const securedPeer = ({ typeName }: DescService): SecuredPeer | undefined =>
     security === undefined ? undefined : { security, role: roleServing(typeName) };
-  // Calls report their errors; grpc-js would also print them to the console.
-  setLogVerbosity(logVerbosity.NONE);
   assert(security === undefined || leanFor === "everything", "only the lean transport speaks TLS");
   const requireSafe = (address: string, deed: string): void => {
     if (security !== undefined || options.isTrustedNetwork === true) return;

@@ -1,4 +1,4 @@
-import { Metadata, Server, ServerCredentials, type ServerDuplexStream } from "@grpc/grpc-js";
+import type { Server, ServerDuplexStream } from "@grpc/grpc-js";
 import { HoldfastError, toHex } from "@holdfast/base";
 import type { Timers } from "@holdfast/runtime";
 import type { EncodedMessage, ServerByteCall } from "../binding/byte-call.ts";
@@ -9,6 +9,7 @@ import type { ServedService } from "../service.ts";
 import { joined } from "./grpc-client.ts";
 import type { NetworkSecurity } from "./network-security.ts";
 import { raiseServerWindows, requestIdHeader, serverOptions } from "./grpc-options.ts";
+import { loadGrpc } from "./load-grpc.ts";
 import { readMessage, writeMessage } from "./message-stream.ts";
 
 const asIs = (message: Buffer): Buffer => message;
@@ -27,7 +28,7 @@ export interface GrpcServerOptions {
 /** Serves with grpc-js. Errors: `precondition` if the address cannot be used. */
 export async function listenGrpc(options: GrpcServerOptions): Promise<Listener> {
   const { ports } = options;
-  const server = new Server(serverOptions);
+  const server = new (loadGrpc().Server)(serverOptions);
   const answers = bindServices(options.services, ports, new CallLimit(options.callsMax));
   const openCalls = new Set<GrpcServerCall>();
   for (const { service } of options.services) {
@@ -66,7 +67,7 @@ function definitionOf(path: string) {
 
 function bind(server: Server, address: string): Promise<number> {
   return new Promise((resolve, reject) => {
-    server.bindAsync(address, ServerCredentials.createInsecure(), (cause, port) => {
+    server.bindAsync(address, loadGrpc().ServerCredentials.createInsecure(), (cause, port) => {
       if (cause === null) resolve(port);
       else reject(new HoldfastError("precondition", `cannot listen on ${address}; choose a free port`, { cause }));
     });
@@ -151,7 +152,7 @@ class GrpcServerCall implements ServerByteCall {
       return;
     }
     const { status, message, detail } = toWireError(error, this.requestId);
-    const metadata = new Metadata();
+    const metadata = new (loadGrpc().Metadata)();
     metadata.set(errorTrailer, Buffer.from(detail));
     this.#stream.emit("error", { code: status, details: message, metadata });
   }
