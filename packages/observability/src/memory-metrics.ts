@@ -1,9 +1,6 @@
 import { assert } from "@holdfast/base";
 import type { Counter, Gauge, Histogram, MetricDescription, Metrics } from "./metrics.ts";
 
-/** Upper bounds of histogram buckets for durations in ms. */
-const defaultBounds = [0.1, 0.25, 0.5, 1, 2.5, 5, 10, 25, 50, 100, 250, 500, 1000, 2500, 5000, 10_000];
-
 interface Series {
   render(name: string, labels: string): string;
 }
@@ -36,8 +33,7 @@ export function createMetrics(): Metrics {
   return {
     counter: (description) => seriesOf("counter", description, () => new MemoryCounter()),
     gauge: (description) => seriesOf("gauge", description, () => new MemoryGauge()),
-    histogram: (description, bounds = defaultBounds) =>
-      seriesOf("histogram", description, () => new MemoryHistogram(bounds)),
+    histogram: (description, bounds) => seriesOf("histogram", description, () => new MemoryHistogram(bounds)),
     render: () =>
       [...families]
         .sort(byName)

@@ -24,7 +24,7 @@ export interface MetricDescription {
 export interface Metrics {
   counter(description: MetricDescription): Counter;
   gauge(description: MetricDescription): Gauge;
-  histogram(description: MetricDescription, bounds?: readonly number[]): Histogram;
+  histogram(description: MetricDescription, bounds: readonly number[]): Histogram;
   /** Prometheus text format. */
   render(): string;
 }

@@ -43,7 +43,7 @@ async function untilMetric(pattern: RegExp): Promise<void> {
 }
 
 const untilPaused = (count: number): Promise<void> =>
-  untilMetric(new RegExp(`^holdfast_gateway_downloads_paused_count ${count}$`, "m"));
+  untilMetric(new RegExp(`^holdfast_gateway_downloads_paused ${count}$`, "m"));
 
 /** Waits until the server closes an inactive connection, which takes as long as the idle timeout. */
 async function untilIdleTimeout(): Promise<void> {

@@ -25,7 +25,7 @@ export class PausedReaders {
   constructor(limits: PausedReaderLimits, metrics: Metrics) {
     this.limits = limits;
     this.#gauge = metrics.gauge({
-      name: "holdfast_gateway_downloads_paused_count",
+      name: "holdfast_gateway_downloads_paused",
       help: "Downloads whose readers take nothing at the moment.",
     });
   }

@@ -1,5 +1,12 @@
 import type { ServerResponse } from "node:http";
-import type { Counter, Gauge, Histogram, Logger, Metrics } from "@holdfast/observability";
+import {
+  durationHistogram,
+  type Counter,
+  type Gauge,
+  type Histogram,
+  type Logger,
+  type Metrics,
+} from "@holdfast/observability";
 import type { Clock } from "@holdfast/runtime";
 
 export interface LoggedRequest {
@@ -25,7 +32,7 @@ export class RequestLog {
     this.#logger = logger;
     this.#metrics = metrics;
     this.#clock = clock;
-    this.#running = metrics.gauge({ name: "holdfast_gateway_requests_running_count", help: "Requests in progress." });
+    this.#running = metrics.gauge({ name: "holdfast_gateway_requests_running", help: "Requests in progress." });
   }
 
   /** Logs the request when its response has ended. */
@@ -69,9 +76,9 @@ export class RequestLog {
   #durationOf(route: string): Histogram {
     const known = this.#durations.get(route);
     if (known !== undefined) return known;
-    const name = "holdfast_gateway_request_duration_ms";
+    const name = "holdfast_gateway_request_duration_seconds";
     const help = "Time from head to end of answer.";
-    const made = this.#metrics.histogram({ name, help, labels: { route } }, durationBoundsMs);
+    const made = durationHistogram(this.#metrics, { name, help, labels: { route } }, durationBoundsMs);
     this.#durations.set(route, made);
     return made;
   }

@@ -1,5 +1,5 @@
 import { assert, HoldfastError, type Result } from "@holdfast/base";
-import type { Counter, Gauge, Histogram, Metrics } from "@holdfast/observability";
+import { durationHistogram, type Counter, type Gauge, type Histogram, type Metrics } from "@holdfast/observability";
 import type { ProposeOutcome, RaftNode } from "@holdfast/raft";
 import type { Clock, KeyValueStore } from "@holdfast/runtime";
 import type { DecideContext, Decision, ObservedNode, Refusal } from "../domain/decision.ts";
@@ -289,13 +289,13 @@ function handlerMetrics(metrics: Metrics): HandlerMetrics {
     refusedBusy: counter("commands_busy_total", "Commands refused because too many were in flight"),
     repeated: counter("commands_repeated_total", "Retries answered from the dedup window"),
     inFlight: metrics.gauge({
-      name: "holdfast_master_batches_in_flight_count",
+      name: "holdfast_master_batches_in_flight",
       help: "Batches proposed and not settled",
     }),
     rows: metrics.histogram(
       { name: "holdfast_master_batch_rows", help: "Rows that one batch changes, on every master in one go" },
       rowBounds,
     ),
-    commitMs: metrics.histogram({ name: "holdfast_master_commit_ms", help: "Proposal to applied, ms" }),
+    commitMs: durationHistogram(metrics, { name: "holdfast_master_commit_seconds", help: "Proposal to applied" }),
   };
 }

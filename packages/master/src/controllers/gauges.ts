@@ -19,24 +19,24 @@ export interface GaugesOptions {
 export function createGauges({ store, copySets, observer, metrics }: GaugesOptions): Controller {
   const nodes = (liveness: string) =>
     metrics.gauge({
-      name: "holdfast_master_nodes_count",
+      name: "holdfast_master_nodes",
       help: "Nodes by liveness, at the leader",
       labels: { liveness },
     });
   const chunks = (state: string) =>
     metrics.gauge({
-      name: "holdfast_master_chunks_count",
+      name: "holdfast_master_chunks",
       help: "Held chunks by state, at the leader",
       labels: { state },
     });
   const drills = (kind: string) =>
     metrics.gauge({
-      name: "holdfast_master_drills_count",
+      name: "holdfast_master_drills",
       help: "Failure drills that run, by kind, at the leader",
       labels: { kind },
     });
   const cautioned = metrics.gauge({
-    name: "holdfast_master_nodes_cautioned_count",
+    name: "holdfast_master_nodes_cautioned",
     help: "Slow or flapping nodes that get new copies last, at the leader",
   });
   return {

@@ -1,4 +1,5 @@
 import { monitorEventLoopDelay } from "node:perf_hooks";
+import { durationHistogram } from "../duration-histogram.ts";
 import type { Metrics } from "../metrics.ts";
 
 const intervalMs = 1000;
@@ -9,9 +10,9 @@ const resolutionMs = 10;
  * Returns a function that stops it.
  */
 export function measureEventLoopDelay(metrics: Metrics): () => void {
-  const delays = metrics.histogram({
-    name: "holdfast_process_event_loop_delay_ms",
-    help: "Longest delay of the event loop in each second, ms",
+  const delays = durationHistogram(metrics, {
+    name: "holdfast_process_event_loop_delay_seconds",
+    help: "Longest delay of the event loop in each second",
   });
   const monitor = monitorEventLoopDelay({ resolution: resolutionMs });
   monitor.enable();

@@ -1,6 +1,6 @@
 import type { DescMethod, Message } from "@bufbuild/protobuf";
 import { HoldfastError } from "@holdfast/base";
-import type { Counter, Metrics } from "@holdfast/observability";
+import { durationHistogram, type Counter, type Metrics } from "@holdfast/observability";
 import type { Clock } from "@holdfast/runtime";
 import { toHoldfastError, type IncidentPorts } from "../errors/wire-error.ts";
 import type { CallContext, ServedService } from "../service.ts";
@@ -77,8 +77,8 @@ function limited(path: string, answer: Answer, limit: CallLimit): Answer {
 
 function measured(path: string, answer: Answer, ports: ServerPorts): AnswerCall {
   const labels = { method: path.slice(1) };
-  const duration = ports.metrics.histogram({
-    name: "holdfast_rpc_server_call_duration_ms",
+  const duration = durationHistogram(ports.metrics, {
+    name: "holdfast_rpc_server_call_duration_seconds",
     help: "Time from a call's start to its end, in ms",
     labels,
   });

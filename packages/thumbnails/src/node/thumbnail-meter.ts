@@ -1,4 +1,4 @@
-import type { Gauge, Metrics } from "@holdfast/observability";
+import { durationHistogram, type Gauge, type Metrics } from "@holdfast/observability";
 import type { Outcome, Wanted } from "../thumbnails.ts";
 
 const durationBoundsMs = [10, 25, 50, 100, 250, 500, 1000, 2500, 5000, 10_000, 30_000];
@@ -13,7 +13,7 @@ export class ThumbnailMeter {
     this.#metrics = metrics;
     this.#cache = metrics.gauge({ name: "holdfast_thumbnails_cache_bytes", help: "Bytes of thumbnails kept on disk." });
     this.#waiting = metrics.gauge({
-      name: "holdfast_thumbnails_waiting_count",
+      name: "holdfast_thumbnails_waiting",
       help: "Thumbnails asked for whose turn has not come.",
     });
   }
@@ -36,7 +36,7 @@ export class ThumbnailMeter {
     if (outcome.kind !== "made") return;
     const labels = { wanted };
     this.#metrics.counter({ name: "holdfast_thumbnails_made_total", help: "Thumbnails made.", labels }).add();
-    const description = { name: "holdfast_thumbnails_duration_ms", help: "Time from turn to thumbnail.", labels };
-    this.#metrics.histogram(description, durationBoundsMs).observe(ms);
+    const description = { name: "holdfast_thumbnails_duration_seconds", help: "Time from turn to thumbnail.", labels };
+    durationHistogram(this.#metrics, description, durationBoundsMs).observe(ms);
   }
 }
