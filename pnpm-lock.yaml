@@ -526,6 +526,9 @@ importers:
       '@holdfast/trust':
         specifier: workspace:*
         version: link:../trust
+      age-encryption:
+        specifier: 'catalog:'
+        version: 0.3.1
 
   packages/thumbnails:
     dependencies:

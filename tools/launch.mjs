@@ -98,7 +98,8 @@ const child = spawn(nodeBinary, [...script.map((part) => path.join(root, part)),
   cwd: name === "holdfast" ? process.cwd() : root,
   env: {
     ...(isCluster ? variables({ areSettings: false }) : process.env),
-    ...(isCluster ? { HOLDFAST_SETTINGS_FD: "3", HOLDFAST_PARENT_PID: String(process.pid) } : {}),
+    ...(isCluster ? { HOLDFAST_SETTINGS_FD: "3" } : {}),
+    ...(isCluster || parameters[0] === "join" ? { HOLDFAST_PARENT_PID: String(process.pid) } : {}),
     HOLDFAST_CALLER_DIRECTORY: process.env.INIT_CWD ?? process.cwd(),
     // Compiled code is kept between starts: a later start of the cluster takes three quarters of the time.
     NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE ?? path.join(root, "node_modules", ".cache", "compile"),

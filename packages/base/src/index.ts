@@ -1,3 +1,4 @@
+export { joinAddress, splitAddress } from "./address.ts";
 export { assert, AssertionError, exhaustive, must } from "./assert.ts";
 export { AsyncQueue } from "./async-queue.ts";
 export { backOffMs } from "./back-off.ts";

@@ -10,6 +10,7 @@ import {
   createNodeRandom,
   createNodeTimers,
   defineSettings,
+  defineProgram,
   runMain,
 } from "@holdfast/runtime/node";
 import { keepBallast } from "@holdfast/runtime";
@@ -212,12 +213,13 @@ function configOf(values: SettingsOf<typeof settings.table>, joining: Omit<Joini
   };
 }
 
-await runMain({
+/** The chunkserver. On small machines the supervisor runs it in its own process. */
+export const program = defineProgram({
   name: "holdfast-chunkserver",
   settings,
   ownFolders: (values) => [values.data, ...values.moreData],
-  createLogger: (values) =>
-    createJsonLogger({ clock, levelMin: values.logLevel, fields: { role: "chunkserver", node: values.name } }),
+  createLogger: (values, write) =>
+    createJsonLogger({ clock, write, levelMin: values.logLevel, fields: { role: "chunkserver", node: values.name } }),
   start: async (values, logger) => {
     const metrics = createMetrics();
     const ports = {
@@ -283,3 +285,5 @@ await runMain({
     };
   },
 });
+
+if (import.meta.main) await runMain(program);

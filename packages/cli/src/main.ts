@@ -23,6 +23,8 @@ import { ls, stat } from "./commands/browse.ts";
 import { mkdir, mv, rm } from "./commands/change.ts";
 import { nodeStart } from "./commands/node.ts";
 import { cat, get } from "./commands/get.ts";
+import { join } from "./commands/join.ts";
+import { adminMachineAdd, adminMachineLs, adminMachineRemove, adminMachineSet } from "./commands/admin-machine.ts";
 import { login } from "./commands/login.ts";
 import { masterRecover } from "./commands/master-recover.ts";
 import { put } from "./commands/put.ts";
@@ -75,11 +77,16 @@ const commands: Readonly<Record<string, Command>> = {
   "user remove": userRemove,
   "user end-sessions": userEndSessions,
   "user password-link": userPasswordLink,
+  join,
   "node start": nodeStart,
   "master recover": masterRecover,
   "admin backup": adminBackup,
   "admin status": adminStatus,
   "admin health": adminHealth,
+  "admin machine ls": adminMachineLs,
+  "admin machine add": adminMachineAdd,
+  "admin machine set": adminMachineSet,
+  "admin machine remove": adminMachineRemove,
   "admin node ls": adminNodeLs,
   "admin node show": adminNodeShow,
   "admin node drain": adminNodeDrain,
@@ -109,11 +116,16 @@ const commands: Readonly<Record<string, Command>> = {
 
 const usageColumns = 58;
 
-function helpText(): string {
-  const lines = Object.values(commands).map(({ usage, summary }) =>
-    usage.length <= usageColumns
-      ? `  ${usage.padEnd(usageColumns)}  ${summary}`
-      : `  ${usage}\n  ${"".padEnd(usageColumns)}  ${summary}`,
+/** The commands that begin with these words; all if there are none such. */
+function helpText(words: readonly string[]): string {
+  const named = Object.entries(commands).filter(([name]) =>
+    name.split(" ").every((word, position) => word === (words[position] ?? word)),
+  );
+  const lines = (named.length > 0 ? named.map(([, command]) => command) : Object.values(commands)).map(
+    ({ usage, summary }) =>
+      usage.length <= usageColumns
+        ? `  ${usage.padEnd(usageColumns)}  ${summary}`
+        : `  ${usage}\n  ${"".padEnd(usageColumns)}  ${summary}`,
   );
   return `Keeps files in a Holdfast cluster. Every line below begins with "holdfast".\n\n${lines.join("\n")}\n\n--json prints one document (JSON Lines for long work). Remote paths are absolute (/docs/a.txt); - is standard input or output.`;
 }
@@ -133,8 +145,14 @@ function findCommand(
 async function main(words: readonly string[]): Promise<number> {
   const isJson = words.includes("--json");
   const output = createOutput(isJson);
+  if (words[0] === "--version" || words[0] === "version") {
+    const version = (await import("@holdfast/runtime/node")).readVersion();
+    output.document({ version });
+    output.line(`holdfast ${version}`);
+    return exitCodes.ok;
+  }
   if (words.length === 0 || words[0] === "help" || words.includes("--help")) {
-    process.stdout.write(`${helpText()}\n`);
+    process.stdout.write(`${helpText(words.filter((word) => word !== "help" && !word.startsWith("-")))}\n`);
     return exitCodes.ok;
   }
   const controller = new AbortController();

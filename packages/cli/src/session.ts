@@ -4,6 +4,7 @@ import type { DescService } from "@bufbuild/protobuf";
 import { HoldfastError, isHoldfastError } from "@holdfast/base";
 import { AdminService, DriveService, SecurityService, SessionService } from "@holdfast/proto/drive/v1/drive";
 import { FleetQueryService } from "@holdfast/proto/fleet/v1/fleet";
+import { OverviewService } from "@holdfast/proto/machines/v1/machines";
 import { toHoldfastError } from "./exit-code.ts";
 import { loadProfile, type Profile } from "./profile.ts";
 import { trustSystemAuthorities } from "./system-authorities.ts";
@@ -18,6 +19,7 @@ export interface Session {
   readonly account: Client<typeof SessionService>;
   readonly security: Client<typeof SecurityService>;
   readonly admin: Client<typeof AdminService>;
+  readonly overview: Client<typeof OverviewService>;
   readonly fleet: Client<typeof FleetQueryService>;
 }
 
@@ -31,6 +33,7 @@ export async function openSession(): Promise<Session> {
     account: edgeClient(SessionService, profile),
     security: edgeClient(SecurityService, profile),
     admin: edgeClient(AdminService, profile),
+    overview: edgeClient(OverviewService, profile),
     fleet: edgeClient(FleetQueryService, profile),
   };
 }

@@ -1,6 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import type { DescMethodUnary, DescService, Message } from "@bufbuild/protobuf";
 import { FleetQueryService } from "@holdfast/proto/fleet/v1/fleet";
+import { OverviewService } from "@holdfast/proto/machines/v1/machines";
 import {
   BackupRequestSchema,
   BackupService,
@@ -35,6 +36,7 @@ export interface MasterClient {
   readonly queries: ServiceClient<typeof QueryService>;
   /** Questions of administrators about nodes. */
   readonly fleet: ServiceClient<typeof FleetQueryService>;
+  readonly overview: ServiceClient<typeof OverviewService>;
   /** Streams changes after `fromIndex`. Throws when the connection breaks; the next call asks another master. */
   watch(fromIndex: bigint, signal: AbortSignal): AsyncIterable<WatchResponse>;
   /** Streams an encrypted backup from the master that answered last. Errors: those of `BackupService`; it is not repeated. */
@@ -70,6 +72,7 @@ export function createMasterClient(options: MasterClientOptions): MasterClient {
     },
     queries: leaderQueries(QueryService, caller, timeoutMs),
     fleet: leaderQueries(FleetQueryService, caller, timeoutMs),
+    overview: leaderQueries(OverviewService, caller, timeoutMs),
     watch: (fromIndex, signal) => watchFrom({ caller, network: options.network, fromIndex, signal }),
     async *backup(recipient, signal) {
       const client = options.network.client(BackupService, caller.leaderAddress());

@@ -9,6 +9,8 @@ import {
   createNodeRandom,
   createNodeTimers,
   followAddresses,
+  defineProgram,
+  readVersion,
   runMain,
   shownHost,
 } from "@holdfast/runtime/node";
@@ -42,6 +44,7 @@ async function gatewayConfigOf(
   return {
     ...defaultGatewayConfig,
     name: values.name,
+    version: `holdfast ${readVersion()}`,
     masterAddresses: values.masters,
     clusterId: values.clusterId,
     authorityFingerprint: enrolment?.authorityFingerprint,
@@ -96,11 +99,12 @@ function pageUrlOf({ host, port }: GatewaySettings, { publicAddress, tls }: Http
   return `${tls === undefined ? "http" : "https"}://${shownHost(host)}:${port}`;
 }
 
-await runMain({
+/** The gateway. On small machines the supervisor runs it in its own process. */
+export const program = defineProgram({
   name: "holdfast-gateway",
   settings: gatewaySettings,
-  createLogger: (values) =>
-    createJsonLogger({ clock, levelMin: values.logLevel, fields: { role: "gateway", node: values.name } }),
+  createLogger: (values, write) =>
+    createJsonLogger({ clock, write, levelMin: values.logLevel, fields: { role: "gateway", node: values.name } }),
   start: async (values, logger) => {
     const metrics = createMetrics();
     const ports = { clock, logger, metrics, timers: createNodeTimers(), random: createNodeRandom() };
@@ -158,3 +162,5 @@ await runMain({
     };
   },
 });
+
+if (import.meta.main) await runMain(program);

@@ -33,6 +33,8 @@ import { createJoinGate } from "./services/fleet/join-gate.ts";
 import { leadershipOf } from "./observed/leadership.ts";
 import { createJoinService } from "./services/join-service.ts";
 import { createBackupService } from "./services/backup-service.ts";
+import { MachineObserver } from "./observed/machine-observer.ts";
+import { createMachineService } from "./services/machine-service.ts";
 import { createWatchService } from "./services/watch-service.ts";
 import { createQueryServices } from "./query-services.ts";
 import type { MasterPorts } from "./server.ts";
@@ -60,6 +62,7 @@ export interface Parts {
   readonly fleet: Fleet;
   readonly feed: ChangeFeed;
   readonly observer: FleetObserver;
+  readonly machines: MachineObserver;
   readonly guard: DiskGuard;
   readonly history: HistoryKeeper;
   readonly auditor: StateAuditor;
@@ -87,6 +90,7 @@ export function assemble(core: Core): Parts {
   const controllers = createControllers({
     ...ports,
     ...common,
+    raft,
     config,
     store,
     copySets,
@@ -101,17 +105,19 @@ export function assemble(core: Core): Parts {
   stateMachine.onApplied(({ events }) => freedSpace.note(events));
   const guard = new DiskGuard({ disk: ports.disk, timers, logger, path: config.data, reserveBytes });
   const issuer = ports.certificates?.issuer;
+  const backups = {
+    backup: ports.backup,
+    snapshots: stateMachine.snapshots,
+    gate: common.gate,
+    members,
+    clock: clusterClock,
+  };
   const services = [
     createCommandService({ store, submitter, guarded: guard.guard(submitter), freedSpace }),
     ...createQueryServices(core, { ...common, clocks, progress, fleetProgress, history, guard }),
     createWatchService(feed),
-    createBackupService({
-      backup: ports.backup,
-      snapshots: stateMachine.snapshots,
-      gate: common.gate,
-      members,
-      clock: clusterClock,
-    }),
+    createBackupService(backups),
+    createMachineService({ ...common, ...backups, store, joinGate, presetName: config.preset }),
     fleet.service,
     createJoinService({ clusterId: config.clusterId, issuer, store, leadership, joinGate, clock, logger }),
   ];
@@ -121,6 +127,7 @@ export function assemble(core: Core): Parts {
     fleet,
     feed,
     observer,
+    machines: common.machines,
     guard,
     history,
     auditor: new StateAuditor({ hashes, raft, network: ports.network, clock: ports.clock, timers, logger, metrics }),
@@ -137,6 +144,7 @@ export interface Common {
   readonly preset: Preset;
   readonly leadership: ReturnType<typeof leadershipOf>;
   readonly observer: FleetObserver;
+  readonly machines: MachineObserver;
   readonly writeCopiesMin: number;
   readonly submitter: CommandHandler;
   readonly gate: ReadGate;
@@ -168,6 +176,7 @@ function createCommon({ config, ports, store, stateMachine, raft }: Core): Commo
     preset,
     leadership: leadershipOf(raft),
     observer,
+    machines: new MachineObserver(ports.clock),
     writeCopiesMin,
     submitter,
     gate: new ReadGate(raft),

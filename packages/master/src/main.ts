@@ -12,6 +12,7 @@ import {
   defineSettings,
   followAddresses,
   openLevelStore,
+  defineProgram,
   runMain,
   type SettingsOf,
 } from "@holdfast/runtime/node";
@@ -67,10 +68,12 @@ function untilFailed(master: Master): Promise<never> {
   });
 }
 
-await runMain({
+/** The master. On small machines the supervisor runs it in its own process. */
+export const program = defineProgram({
   name: "holdfast-master",
   settings: defineSettings(masterSettings),
-  createLogger: (values) => createJsonLogger({ clock, levelMin: values.logLevel, fields: { process: values.name } }),
+  createLogger: (values, write) =>
+    createJsonLogger({ clock, write, levelMin: values.logLevel, fields: { process: values.name } }),
   start: async (values, logger) => {
     const joinSecret = await readJoinSecret(values);
     const added = await readAddedSealingKeys(values.sealingKeysFile);
@@ -132,3 +135,5 @@ await runMain({
   ownFolders: (values) => [values.data],
   pidFile: (values) => (values.pidFile === "" ? undefined : values.pidFile),
 });
+
+if (import.meta.main) await runMain(program);

@@ -1,6 +1,6 @@
 import { HoldfastError } from "@holdfast/base";
 import type { ClockComparison } from "./clocks/clock-comparison.ts";
-import { createClusterStatus } from "./services/cluster-status.ts";
+import { createClusterStatus, type ClusterStatus } from "./services/cluster-status.ts";
 import type { FleetProgress } from "./controllers/fleet-progress.ts";
 import type { RepairProgress } from "./controllers/repair/progress.ts";
 import { placementNodes } from "./domain/fleet/placement-nodes.ts";
@@ -9,6 +9,7 @@ import { clusterTable } from "./domain/state.ts";
 import type { HistoryKeeper } from "./history/history-keeper.ts";
 import { createFleetQueryService } from "./services/fleet-query-service.ts";
 import { createPlaceRanker } from "./services/fleet/rank-places.ts";
+import { createOverviewService } from "./services/overview-service.ts";
 import { createQueryService } from "./services/query-service.ts";
 import { readProgress } from "./application/fold-entry.ts";
 import type { DiskGuard } from "./disk-guard.ts";
@@ -19,7 +20,7 @@ import { masterToWire } from "./wire/master.ts";
 import type { Common, Core, Parts } from "./assemble.ts";
 
 /** Objects that the query services need. */
-interface QueryParts extends Omit<Common, "clusterClock" | "submitter"> {
+interface QueryParts extends Omit<Common, "submitter"> {
   readonly clocks: ClockComparison;
   readonly progress: RepairProgress;
   readonly fleetProgress: FleetProgress;
@@ -44,9 +45,13 @@ function viewMasters({ config, ports, store, raft }: Core, { clock, clocks, guar
   return { self, masters: createMasterList({ network: ports.network, clock, self, peers, clockAheadMs }) };
 }
 
-function queryService(core: Core, parts: QueryParts & MasterViews): ReturnType<typeof createQueryService> {
-  const { config, ports, store, copySets, hashes, raft } = core;
-  const { gate, clock, self, masters, leadership, observer, progress, writeCopiesMin } = parts;
+function queryService(
+  core: Core,
+  parts: QueryParts & MasterViews,
+  clusterStatus: ClusterStatus,
+): ReturnType<typeof createQueryService> {
+  const { config, ports, store, hashes, raft } = core;
+  const { gate, clock, self, observer } = parts;
   return createQueryService({
     raft,
     gate,
@@ -73,17 +78,7 @@ function queryService(core: Core, parts: QueryParts & MasterViews): ReturnType<t
     },
     pause: () => ports.timers.sleep(0),
     sealingKeys: ports.sealingKeys,
-    clusterStatus: createClusterStatus({
-      gate,
-      leadership,
-      store,
-      copySets,
-      observer,
-      clock,
-      masters,
-      writeCopiesMin,
-      repair: () => progress.get(),
-    }),
+    clusterStatus,
   });
 }
 
@@ -108,8 +103,13 @@ function fleetQueryService(core: Core, parts: QueryParts & MasterViews): ReturnT
   });
 }
 
-/** Creates the two query services: for files and accounts, and for nodes. */
+/** Creates the query services: for files and accounts, for nodes, and for machines. */
 export function createQueryServices(core: Core, parts: QueryParts): Parts["services"] {
   const all = { ...parts, ...viewMasters(core, parts) };
-  return [queryService(core, all), fleetQueryService(core, all)];
+  const clusterStatus = createClusterStatus({ ...core, ...all, repair: () => parts.progress.get() });
+  return [
+    queryService(core, all, clusterStatus),
+    fleetQueryService(core, all),
+    createOverviewService({ ...core, ...all, clusterStatus }),
+  ];
 }

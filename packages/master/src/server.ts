@@ -168,7 +168,10 @@ function raftConfigOf(config: MasterConfig): Parameters<typeof openRaftNode>[0] 
 }
 
 /** Starts and stops the work that only the leader does. */
-function followLeadership(raft: RaftNode, { controllers, fleet, observer, health, logger }: Parts): () => void {
+function followLeadership(
+  raft: RaftNode,
+  { controllers, fleet, observer, machines, health, logger }: Parts,
+): () => void {
   let isLeading = false;
   return raft.subscribe((event) => {
     if (event.kind === "diskFailed") {
@@ -180,6 +183,7 @@ function followLeadership(raft: RaftNode, { controllers, fleet, observer, health
       logger.info("master.leading", { term: event.term });
       isLeading = true;
       observer.restart();
+      machines.restart();
       controllers.start();
     }
     if (event.kind === "roleChanged" && event.role !== "leader" && isLeading) {

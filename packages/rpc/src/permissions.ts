@@ -9,11 +9,14 @@ const callersOf: Readonly<Record<string, readonly PeerRole[] | "anybody">> = {
   "holdfast.master.v1.BackupService": ["gateway"],
   "holdfast.master.v1.FleetService": ["node"],
   "holdfast.fleet.v1.FleetQueryService": ["gateway", "master"],
+  "holdfast.machines.v1.OverviewService": ["gateway"],
   "holdfast.chunk.v1.ChunkDataService": ["gateway", "node"],
   "holdfast.chunk.v1.ChunkControlService": ["gateway", "master", "node"],
   "holdfast.supervisor.v1.LocalNodesService": ["gateway"],
   // New processes have no certificate yet; the service checks their credentials itself.
   "holdfast.master.v1.JoinService": "anybody",
+  // Supervisors show a secret, which does not expire while their machine is off.
+  "holdfast.machines.v1.MachineService": "anybody",
 };
 
 /** The role that serves each service; clients check it in the server's certificate. */

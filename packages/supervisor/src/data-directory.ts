@@ -11,7 +11,7 @@ export interface ClusterIdentity {
   readonly format: number;
   /** 32 random hex digits. Every node's identity and every chunk's footer contain it. */
   readonly clusterId: string;
-  /** 1, 3 or 5; cannot be changed later. */
+  /** How many the cluster began with here: 1, 3 or 5; 0 on a machine that joined. */
   readonly masters: number;
   /** Cannot be changed later. */
   readonly chunkSizeBytes: number;
@@ -28,7 +28,7 @@ export interface DataDirectory {
 
 const identityName = "holdfast.json";
 /** See `dataFormat` in packages/master. */
-const formatNewest = 2;
+const formatNewest = 3;
 
 /**
  * Creates or opens the data directory and locks it for this process. Errors (`precondition`): not writable, files of
@@ -58,6 +58,15 @@ export async function claimDataDirectory(
     await rm(lockPath, { force: true });
     throw error;
   }
+}
+
+/** Gives a directory the identity of the cluster that it has joined. Versions that can't join refuse it. */
+export function writeJoinedIdentity(
+  dataPath: string,
+  cluster: Pick<ClusterIdentity, "clusterId" | "chunkSizeBytes">,
+): Promise<void> {
+  const identity: ClusterIdentity = { format: formatNewest, masters: 0, ...cluster };
+  return writeFileDurably(path.join(dataPath, identityName), `${JSON.stringify(identity, undefined, 2)}\n`);
 }
 
 async function ensureWritable(dataPath: string): Promise<void> {
@@ -98,7 +107,12 @@ async function refuseForeign(dataPath: string): Promise<void> {
   const names = await readdir(dataPath);
   if (names.length === 0 || names.includes(identityName)) return;
   // `run` can exist without an identity after an interrupted start; nodes are moved here for a restore.
-  const foreign = names.filter((name) => !/^(run|tls|user_store\.json|local-nodes\.json|node-\d+)$/.test(name));
+  const foreign = names.filter(
+    (name) =>
+      !/^(run|tls|backups|lost\+found|authority\.crt|machine\.json|addresses\.json|user_store\.json|local-nodes\.json|node-\d+)$/.test(
+        name,
+      ),
+  );
   if (foreign.length === 0) return;
   throw new HoldfastError(
     "precondition",
@@ -165,9 +179,9 @@ async function readOrCreateIdentity(
  */
 async function keepFormat(dataPath: string, identity: ClusterIdentity): Promise<ClusterIdentity> {
   const texts = await Promise.all(
-    Array.from({ length: identity.masters }, (_, index) =>
-      readFile(path.join(dataPath, `master-${index + 1}`, "projections.current"), "utf8").catch(() => ""),
-    ),
+    (await readdir(dataPath))
+      .filter((name) => /^master-\d+$/.test(name))
+      .map((name) => readFile(path.join(dataPath, name, "projections.current"), "utf8").catch(() => "")),
   );
   const formats = texts.map((text) => Number(/ format (\d{1,6}) /.exec(text)?.[1] ?? 1));
   const format = Math.max(identity.format, ...formats);
@@ -199,7 +213,7 @@ function checkedIdentity(file: string, text: string, masters: number): ClusterId
     !/^[0-9a-f]{32}$/.test(found.clusterId)
   )
     throw new HoldfastError("precondition", `${file} is damaged. Nothing was changed. Restore it from a backup.`);
-  if (found.masters !== masters) {
+  if (found.masters !== 0 && found.masters !== masters) {
     throw new HoldfastError(
       "precondition",
       `This data belongs to a cluster of ${found.masters} masters, and ${masters} were asked for. Nothing was changed. Start with --masters ${found.masters}.`,

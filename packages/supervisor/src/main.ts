@@ -3,9 +3,16 @@ import { once } from "node:events";
 import path from "node:path";
 import { isHoldfastError } from "@holdfast/base";
 import { openLogOutput } from "@holdfast/observability/node";
-import { type EnvironmentSettings, followParent, isShownInTerminal, takeSettings } from "@holdfast/runtime/node";
-import { type LocalCluster, startCluster } from "./cluster.ts";
-import { clusterSettings, missingTransports } from "./settings.ts";
+import {
+  type EnvironmentSettings,
+  environmentOf,
+  flagOf,
+  followParent,
+  isShownInTerminal,
+  takeSettings,
+} from "@holdfast/runtime/node";
+import { type LocalCluster, removedMessage, startCluster } from "./cluster.ts";
+import { clusterSettings, missingTransports, type ClusterSettings } from "./settings.ts";
 
 const root = path.resolve(import.meta.dirname, "../../..");
 /** npm and the launcher may each forward the same Ctrl+C, so a second signal only counts after this time. */
@@ -45,6 +52,15 @@ function describeRecovery(email: string, link: string | undefined): string {
   return `This link gives ${email} a new password and switches its codes off (it works once, for an hour): ${link.trim()}\n`;
 }
 
+/** The settings that a flag or a variable has set. */
+function givenOf(values: ClusterSettings, environment: EnvironmentSettings): Partial<ClusterSettings> {
+  const flags = process.argv.map((word) => word.split("=")[0]);
+  const given = Object.entries(clusterSettings.table).filter(
+    ([key, spec]) => flags.includes(flagOf(key)) || environment[environmentOf(key, spec)] !== undefined,
+  );
+  return Object.fromEntries(given.map(([key]) => [key, values[key as keyof ClusterSettings]]));
+}
+
 /** Runs the cluster until it is stopped. Returns the exit code. */
 async function main(): Promise<number> {
   const environment = takeSettings();
@@ -61,12 +77,13 @@ async function main(): Promise<number> {
   let cluster: LocalCluster;
   try {
     const callerDirectory = environment["HOLDFAST_CALLER_DIRECTORY"] ?? process.cwd();
-    cluster = await startCluster(parsed.values, { root, callerDirectory, environment, report, signal: stopWanted });
+    const asked = { values: parsed.values, given: givenOf(parsed.values, environment) };
+    cluster = await startCluster(asked, { root, callerDirectory, environment, report, signal: stopWanted });
   } catch (error) {
     if (!isHoldfastError(error)) throw error;
     if (error.kind === "cancelled") return 0;
     report(`Holdfast cannot start. ${error.message}`);
-    return 1;
+    return error.kind === "wrongCluster" ? 2 : 1;
   }
   if (cluster.siteAuthority !== undefined) {
     output.write(`Let each device trust this Drive once (browsers warn until then): ${cluster.origin}/trust\n`);
@@ -77,17 +94,17 @@ async function main(): Promise<number> {
   const { recoverAccount } = parsed.values;
   if (recoverAccount !== "") output.write(describeRecovery(recoverAccount, await cluster.recoveryLink()));
   const missing = missingTransports(parsed.values);
-  if (missing !== "") {
+  if (missing !== "" && cluster.origin !== undefined) {
     report(
       `No way to send ${missing} is set (docs/messages.md): codes and links wait in the outbox, npx holdfast admin outbox.`,
     );
   }
-  output.write(`Holdfast is ready: ${cluster.origin}\n`);
-  if (!stopWanted.aborted) await once(stopWanted, "abort");
+  output.write(`Holdfast is ready: ${cluster.origin ?? "this machine has joined; the page is served by others."}\n`);
+  if (!stopWanted.aborted) await Promise.race([once(stopWanted, "abort"), cluster.removed]);
   report("Stopping ...");
   await cluster.stop();
-  report("Stopped. All data is safe on disk.");
-  return 0;
+  report(stopWanted.aborted ? "Stopped. All data is safe on disk." : removedMessage);
+  return stopWanted.aborted ? 0 : 2;
 }
 
 process.exit(await main());

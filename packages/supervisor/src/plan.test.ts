@@ -1,6 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { masterPortNames, planGateway, planMasters, plannedNodeNames, planNode, portNamesOf } from "./plan.ts";
-import type { PlannedProcess } from "./plan.ts";
+import { planGateway, planMaster, plannedNodeNames, planNode, portNamesOf } from "./plan.ts";
+import type { ClusterShape, PlannedProcess } from "./plan.ts";
+
+const mastersAt = (host: string) => [1, 2, 3].map((id) => ({ id, address: `${host}:${id}` }));
+const planMasters = (of: ClusterShape) => of.masters.map(({ id }) => planMaster(of, id, { [`master-${id}`]: id }));
 
 const shape = {
   dataPath: "/data",
@@ -11,7 +14,12 @@ const shape = {
   trustedProxies: [],
   gatewayFlags: [],
   port: 8080,
-  masters: 3,
+  masters: mastersAt("127.0.0.1"),
+  joinedName: "",
+  zone: "",
+  moreData: [],
+  isFounded: false,
+  addressesFile: "/data/addresses.json",
   replication: 2,
   chunkSizeBytes: 4_194_304,
   preset: "demo",
@@ -22,7 +30,6 @@ const shape = {
   authority: { keyFile: "/data/authority.pem", certificateFile: "/data/authority.crt" },
   supervisorAddress: "127.0.0.1:9",
   supervisorSecretFile: "/data/run/supervisor.secret",
-  ports: { "master-1": 1, "master-2": 2, "master-3": 3 },
 };
 
 function after({ parameters }: PlannedProcess, flag: string): string | undefined {
@@ -48,7 +55,7 @@ describe("the plan of a local cluster", () => {
   });
 
   it("gives masters the authority's key, and the others its certificate and the join secret", () => {
-    const spread = { ...shape, innerHost: "10.0.0.5" };
+    const spread = { ...shape, innerHost: "10.0.0.5", masters: mastersAt("10.0.0.5") };
     const [master = planGateway(shape)] = planMasters(spread);
     expect([after(master, "--listen"), after(master, "--authority-file")]).toEqual([
       "10.0.0.5:1",
@@ -64,7 +71,7 @@ describe("the plan of a local cluster", () => {
   });
 
   it("needs two ports for every master and chunkserver", () => {
-    const names = [...masterPortNames(5), ...plannedNodeNames(9).flatMap(portNamesOf)];
+    const names = [...planMasters(shape).map(({ name }) => name), ...plannedNodeNames(11)].flatMap(portNamesOf);
     expect(new Set(names).size).toBe(28);
   });
 });

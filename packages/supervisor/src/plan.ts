@@ -1,3 +1,5 @@
+import { joinAddress } from "@holdfast/base";
+
 /** Everything that the flags of the processes depend on. */
 export interface ClusterShape {
   readonly dataPath: string;
@@ -10,12 +12,21 @@ export interface ClusterShape {
   readonly trustedProxies: readonly string[];
   /** Settings that only the gateway reads. */
   readonly gatewayFlags: readonly string[];
-  readonly masters: number;
+  /** The name of a machine that joined; empty on the first one. */
+  readonly joinedName: string;
+  readonly zone: string;
+  /** Further folders of the first node. */
+  readonly moreData: readonly string[];
+  /** All masters of the cluster, with host:port. */
+  readonly masters: readonly { readonly id: number; readonly address: string }[];
+  /** Masters run on other machines too, so those here must never begin a new cluster. */
+  readonly isFounded: boolean;
+  readonly addressesFile: string;
   readonly replication: number;
   readonly chunkSizeBytes: number;
   readonly preset: string;
   readonly pagePath: string;
-  /** Nodes of this machine join with this secret instead of a token. */
+  /** Nodes of this machine join with this secret instead of a token; empty = the machine does not have it. */
   readonly joinSecretFile: string;
   /** Empty = the sealing key was never changed. */
   readonly sealingKeysFile: string;
@@ -26,8 +37,6 @@ export interface ClusterShape {
   /** host:port of the supervisor's service, on loopback. */
   readonly supervisorAddress: string;
   readonly supervisorSecretFile: string;
-  /** The masters' ports, by the names of `masterPortNames`. */
-  readonly ports: Readonly<Record<string, number>>;
 }
 
 /** A process with its flags. */
@@ -35,11 +44,6 @@ export interface PlannedProcess {
   readonly name: string;
   readonly package: "master" | "chunkserver" | "gateway";
   readonly parameters: readonly string[];
-}
-
-/** Each master needs a port for gRPC and one for health checks. */
-export function masterPortNames(masters: number): readonly string[] {
-  return masterNames(masters).flatMap(portNamesOf);
 }
 
 /** The names under which the ports of a process are stored. */
@@ -52,30 +56,36 @@ export function plannedNodeNames(chunkservers: number): readonly string[] {
   return Array.from({ length: chunkservers }, (_, index) => `node-${index + 1}`);
 }
 
-/** Flags of all masters, in starting order. */
-export function planMasters(shape: ClusterShape): readonly PlannedProcess[] {
-  const names = masterNames(shape.masters);
-  const peers = names.map((name, index) => `${index + 1}=${addressOf(shape, shape.ports, name)}`).join(",");
-  return names.map((name, index) => ({
-    name,
-    package: "master",
-    parameters: [
-      ...["--id", String(index + 1), "--name", name, "--listen", addressOf(shape, shape.ports, name), "--peers", peers],
-      ...["--data", `${shape.dataPath}/${name}`, "--health-port", String(shape.ports[`${name}-health`] ?? 0)],
-      ...["--replication", String(shape.replication), "--chunk-size-bytes", String(shape.chunkSizeBytes)],
-      ...["--join-secret-file", shape.joinSecretFile, "--authority-file", shape.authority.keyFile],
-      ...(shape.sealingKeysFile === "" ? [] : ["--sealing-keys-file", shape.sealingKeysFile]),
-      ...sharedParameters(shape),
-    ],
-  }));
+/** Flags of a master. `ports` has the names of `portNamesOf`. */
+export function planMaster(shape: ClusterShape, id: number, ports: Readonly<Record<string, number>>): PlannedProcess {
+  const name = `master-${id}`;
+  const peers = shape.masters.map((peer) => `${peer.id}=${peer.address}`).join(",");
+  const parameters = [
+    ...["--id", String(id), "--name", name, "--listen", addressOf(shape, ports, name), "--peers", peers],
+    ...["--founded", String(shape.isFounded), "--addresses-file", shape.addressesFile],
+    ...["--data", `${shape.dataPath}/${name}`, "--health-port", String(ports[`${name}-health`] ?? 0)],
+    ...["--replication", String(shape.replication), "--chunk-size-bytes", String(shape.chunkSizeBytes)],
+    ...["--join-secret-file", shape.joinSecretFile, "--authority-file", shape.authority.keyFile],
+    ...(shape.sealingKeysFile === "" ? [] : ["--sealing-keys-file", shape.sealingKeysFile]),
+    ...sharedParameters(shape),
+  ];
+  return { name, package: "master", parameters };
 }
 
 /** Flags of a chunkserver. `ports` has the names of `portNamesOf`. */
 export function planNode(shape: ClusterShape, name: string, ports: Readonly<Record<string, number>>): PlannedProcess {
   const parameters = [
-    ...["--name", name, "--listen", addressOf(shape, ports, name), "--masters", masterAddresses(shape)],
+    ...[
+      "--name",
+      nodeName(shape, name),
+      "--listen",
+      addressOf(shape, ports, name),
+      "--masters",
+      masterAddresses(shape),
+    ],
     ...["--data", `${shape.dataPath}/${name}`, "--health-port", String(ports[`${name}-health`] ?? 0)],
     ...["--join-secret-file", shape.joinSecretFile, "--authority", shape.authority.certificateFile],
+    ...["--zone", shape.zone, "--more-data", name === "node-1" ? shape.moreData.join(",") : ""],
     ...sharedParameters(shape),
   ];
   return { name, package: "chunkserver", parameters };
@@ -84,10 +94,19 @@ export function planNode(shape: ClusterShape, name: string, ports: Readonly<Reco
 /** Flags of the gateway. */
 export function planGateway(shape: ClusterShape): PlannedProcess {
   const parameters = [
-    ...["--name", "gateway-1", "--host", shape.host, "--port", String(shape.port), "--masters", masterAddresses(shape)],
+    ...[
+      "--name",
+      shape.joinedName || "gateway-1",
+      "--host",
+      shape.host,
+      "--port",
+      String(shape.port),
+      "--masters",
+      masterAddresses(shape),
+    ],
     ...["--public-url", shape.publicUrl, "--trusted-proxies", shape.trustedProxies.join(",")],
     ...shape.gatewayFlags,
-    ...["--web-directory", shape.pagePath, "--run-directory", shape.runPath],
+    ...["--web-directory", shape.pagePath, "--run-directory", shape.runPath, "--addresses-file", shape.addressesFile],
     ...["--cache-directory", `${shape.dataPath}/cache`, "--tls-directory", `${shape.dataPath}/tls`],
     ...["--supervisor", shape.supervisorAddress, "--supervisor-secret-file", shape.supervisorSecretFile],
     ...["--join-secret-file", shape.joinSecretFile, "--authority", shape.authority.certificateFile],
@@ -96,14 +115,14 @@ export function planGateway(shape: ClusterShape): PlannedProcess {
   return { name: "gateway-1", package: "gateway", parameters };
 }
 
-function masterNames(masters: number): readonly string[] {
-  return Array.from({ length: masters }, (_, index) => `master-${index + 1}`);
+/** Every machine has a folder node-1, but names are unique in the cluster. */
+function nodeName({ joinedName }: ClusterShape, folder: string): string {
+  if (joinedName === "") return folder;
+  return folder === "node-1" ? joinedName : `${joinedName}.${folder}`;
 }
 
-function masterAddresses(shape: ClusterShape): string {
-  return masterNames(shape.masters)
-    .map((name) => addressOf(shape, shape.ports, name))
-    .join(",");
+function masterAddresses({ masters }: ClusterShape): string {
+  return masters.map(({ address }) => address).join(",");
 }
 
 function addressOf(
@@ -111,7 +130,7 @@ function addressOf(
   ports: Readonly<Record<string, number>>,
   name: string,
 ): string {
-  return `${innerHost.includes(":") ? `[${innerHost}]` : innerHost}:${ports[name] ?? 0}`;
+  return joinAddress(innerHost, ports[name] ?? 0);
 }
 
 function sharedParameters({ clusterId, preset }: ClusterShape): readonly string[] {

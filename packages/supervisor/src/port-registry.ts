@@ -7,6 +7,8 @@ export interface PortRegistryOptions {
   readonly basePort?: number | undefined;
   /** Addresses on which the ports must be free. Default loopback. */
   readonly hosts?: readonly string[];
+  /** Ports that other machines know, by name. They count even if the file is gone. */
+  readonly published?: Readonly<Record<string, number>>;
   /** Ports that must not be used although they are free now. */
   readonly reserved?: readonly number[];
 }
@@ -41,7 +43,7 @@ export class PortRegistry {
 
 /** Reads the stored ports. If the file is missing or damaged, the processes get new ones. */
 export async function openPortRegistry(file: string, options: PortRegistryOptions = {}): Promise<PortRegistry> {
-  return new PortRegistry(file, options, await readPrevious(file));
+  return new PortRegistry(file, options, { ...(await readPrevious(file)), ...options.published });
 }
 
 async function readPrevious(file: string): Promise<Readonly<Record<string, number>>> {

@@ -33,6 +33,11 @@ export async function requirePort(port: number, host: string, flag = "--port"): 
   );
 }
 
+/** Whether this machine can listen on `host`. */
+export async function isOwnAddress(host: string): Promise<boolean> {
+  return "port" in (await probePort(0, host));
+}
+
 /** Checks that `host` is an address of this machine. Errors: `precondition`. */
 export async function requireOwnAddress(host: string): Promise<void> {
   const probe = await probePort(0, host);
@@ -82,17 +87,16 @@ export async function choosePorts(
   const taken = new Set<number>(options.taken);
   const hosts = options.hosts ?? ["127.0.0.1"];
   const isKnownElsewhere = hosts.some((host) => host !== "127.0.0.1");
-  let next = options.basePort ?? 0;
   for (const name of names) {
-    const candidates = options.basePort === undefined ? anyPorts(options.previous[name], isKnownElsewhere) : [];
-    if (options.basePort !== undefined) for (let step = 0; step < 300; step++) candidates.push(next + step);
+    const { basePort, previous } = options;
+    const candidates =
+      basePort === undefined ? anyPorts(previous[name], isKnownElsewhere) : portsFrom(basePort, name, previous);
     for (const candidate of candidates) {
       if (candidate !== 0 && taken.has(candidate)) continue;
       const probe = await probeOnAll(candidate, hosts);
       if (!("port" in probe) || taken.has(probe.port)) continue;
       chosen[name] = probe.port;
       taken.add(probe.port);
-      next = probe.port + 1;
       break;
     }
     if (chosen[name] === undefined) {
@@ -100,6 +104,13 @@ export async function choosePorts(
     }
   }
   return chosen;
+}
+
+/** The previous port first, because other machines know it; then those that no other process had. */
+function portsFrom(basePort: number, name: string, previous: Readonly<Record<string, number>>): number[] {
+  const range = Array.from({ length: 300 }, (_, step) => basePort + step).filter((port) => port < 65_536);
+  const used = Object.values(previous);
+  return [...range.filter((port) => port === previous[name]), ...range.filter((port) => !used.includes(port))];
 }
 
 /**

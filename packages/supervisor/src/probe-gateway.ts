@@ -1,6 +1,7 @@
 import { get as getPlain } from "node:http";
 import { get as getSecure } from "node:https";
 import { text } from "node:stream/consumers";
+import { connect } from "node:tls";
 
 /**
  * Reads a public text from the supervisor's own gateway; undefined without an answer of 200. The certificate is not checked:
@@ -14,5 +15,18 @@ export function probeGateway(url: string): Promise<string | undefined> {
     get(url, options, (response) => {
       text(response).then((body) => resolve(response.statusCode === 200 ? body : undefined), fail);
     }).on("error", fail);
+  });
+}
+
+/** When the certificate of the supervisor's own gateway ends, in ms since 1970; 0 if it shows none. */
+export function probeCertificateEndMs(host: string, port: number): Promise<number> {
+  return new Promise((resolve) => {
+    const socket = connect({ host, port, rejectUnauthorized: false, timeout: 2_000 });
+    const end = (endMs = 0): void => {
+      socket.destroy();
+      resolve(endMs);
+    };
+    socket.on("secureConnect", () => end(socket.getPeerX509Certificate()?.validToDate.getTime()));
+    socket.on("timeout", () => end()).on("error", () => end());
   });
 }

@@ -1,8 +1,9 @@
 import path from "node:path";
 import type { EnvironmentSettings } from "@holdfast/runtime/node";
 import type { DataDirectory } from "./data-directory.ts";
+import { EmbeddedProcess } from "./embedded-process.ts";
 import type { PlannedProcess } from "./plan.ts";
-import { SupervisedProcess } from "./supervised-process.ts";
+import { SupervisedProcess, type Supervised } from "./supervised-process.ts";
 
 export interface ProcessMakerOptions {
   /** Path of the repository. */
@@ -10,6 +11,8 @@ export interface ProcessMakerOptions {
   readonly data: Pick<DataDirectory, "path" | "runPath">;
   /** Restart a process that dies. */
   readonly isRestarted: boolean;
+  /** Run everything in the supervisor's process. */
+  readonly isEmbedded: boolean;
   /** Settings of `npm start`. */
   readonly settings: EnvironmentSettings;
   /** Aborts when the whole cluster has to stop. */
@@ -18,26 +21,31 @@ export interface ProcessMakerOptions {
   readonly report: (line: string) => void;
 }
 
-/** Prepares a process without starting it. */
-export type ProcessMaker = (planned: PlannedProcess) => SupervisedProcess;
+/** Prepares a process without starting it. It is planned again for each restart, because the masters may be others by then. */
+export type ProcessMaker = (plan: () => PlannedProcess) => Supervised;
 
 /** Returns a function that adds paths, Node's flags and the environment to a planned process. */
 export function createProcessMaker(options: ProcessMakerOptions): ProcessMaker {
   const { root, data, isRestarted, ending, report } = options;
   const supervision = { runPath: data.runPath, nodePath: process.execPath, isRestarted, ending, report };
-  return (planned) =>
-    new SupervisedProcess(
+  const Process = options.isEmbedded ? EmbeddedProcess : SupervisedProcess;
+  return (plan) => {
+    const planned = plan();
+    return new Process(
       {
         name: planned.name,
         script: path.join(root, "packages", planned.package, "src/main.ts"),
         nodeFlags: nodeFlagsOf(planned),
-        parameters: planned.parameters,
+        get parameters() {
+          return plan().parameters;
+        },
         // Disk operations use Node's thread pool, whose size must be set in the environment.
         environment: planned.package === "chunkserver" ? { UV_THREADPOOL_SIZE: "8" } : {},
         settings: planned.package === "gateway" ? accountSettings(options) : {},
       },
       supervision,
     );
+  };
 }
 
 /** Settings for initial accounts (DFS_DEFAULT_USER_EMAIL, DFS_USER_STORE and others). */

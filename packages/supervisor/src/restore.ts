@@ -1,20 +1,24 @@
-import { existsSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import { open, readdir, readFile, rename, rm } from "node:fs/promises";
 import path from "node:path";
-import { HoldfastError } from "@holdfast/base";
+import { HoldfastError, splitAddress } from "@holdfast/base";
 import type { BackupHeader } from "@holdfast/proto/master/v1/master";
 import { askScript, writeFileDurably } from "@holdfast/runtime/node";
 import type { ClusterIdentity } from "./data-directory.ts";
 import { readNodeId } from "./join-files.ts";
+import { addressesFileOf, readKnownAddresses, readMachineState, writeMachineState } from "./machine/machine-file.ts";
 
 const script = path.resolve(import.meta.dirname, "../../master/src/recovery/main.ts");
 
 export interface RestoreOptions {
-  /** A folder of `holdfast admin backup`. */
+  /** The folder of a backup, or its file. */
   readonly backupPath: string;
+  /** Empty = backup.key in the backup's folder, or else in the data directory. */
   readonly keyFile: string;
   /** The number of masters that is about to start. */
   readonly masters: number;
+  /** The address at which other machines reach this one. */
+  readonly host: string;
   readonly report: (line: string) => void;
 }
 
@@ -24,9 +28,12 @@ export interface RestoreOptions {
  */
 export async function restoreBackup(
   dataPath: string,
-  { backupPath, keyFile, masters, report }: RestoreOptions,
+  { backupPath, keyFile: givenKeyFile, masters, host, report }: RestoreOptions,
 ): Promise<void> {
-  const file = path.join(backupPath, "metadata.age");
+  const isFile = statSync(backupPath, { throwIfNoEntry: false })?.isFile() === true;
+  const file = isFile ? backupPath : path.join(backupPath, "metadata.age");
+  const beside = path.join(path.dirname(file), "backup.key");
+  const keyFile = givenKeyFile || ([beside, path.join(dataPath, "backup.key")].find(existsSync) ?? beside);
   const [master] = await mastersIn(dataPath);
   if (master !== undefined)
     refuse(`${dataPath} has a ${master}. Start without --restore, or move the masters' folders away.`);
@@ -35,15 +42,18 @@ export async function restoreBackup(
   const unfinished = path.join(dataPath, "run", "restore");
   await rm(unfinished, { recursive: true, force: true });
   try {
-    const header = (await askScript(script, ["restore", unfinished, file, keyFile])) as BackupHeader;
+    const header = (await askScript(script, ["restore", unfinished, file, keyFile, String(masters)])) as BackupHeader;
     const addresses = Object.values(header.masterAddresses);
-    if (addresses.length !== masters) refuse(`This backup needs --masters ${addresses.length}.`);
     await requireSameCluster(dataPath, header.clusterId);
     // Keys that are still here may be newer, and the first one counts.
     const presentKeys = await readFile(path.join(dataPath, "sealing.keys"), "utf8").catch(() => "");
     const sealingKeys = [...new Set(`${presentKeys}\n${header.sealingKeys}`.match(/[0-9a-f]{64}/g))].join("\n");
-    for (const [name, text] of Object.entries(filesOf({ ...header, sealingKeys })))
+    for (const [name, text] of Object.entries(filesOf({ ...header, sealingKeys }, masters, host)))
       if (text !== "") await writeFileDurably(path.join(dataPath, name), text);
+    const state = await readMachineState(dataPath);
+    const masterIds = Array.from({ length: masters }, (_, position) => position + 1);
+    if (state !== undefined) await writeMachineState(dataPath, { ...state, masterIds, hasGateway: true });
+    await rm(addressesFileOf(dataPath), { force: true });
     await rename(unfinished, path.join(dataPath, "master-1"));
     await using folder = await open(dataPath, "r");
     await folder.sync();
@@ -64,18 +74,24 @@ export async function restoreBackup(
  * them when nobody uses them. Errors: `precondition`.
  */
 export async function refuseLostMasters(dataPath: string): Promise<void> {
+  const { masterIds = [] } = (await readMachineState(dataPath)) ?? {};
+  // With masters on other machines, an empty one here waits to be let in.
+  if ((await readKnownAddresses(dataPath, [])).masters.some(({ id }) => !masterIds.includes(id))) return;
   if ((await mastersIn(dataPath)).length > 0 || (await joinedNodesIn(dataPath)).length === 0) return;
   refuse(
     `The nodes in ${dataPath} are there, but none of their masters. Bring their folders back, or start with --restore BACKUP (docs/operations/losses.md).`,
   );
 }
 
-function filesOf(header: BackupHeader): Readonly<Record<string, string>> {
+function filesOf(header: BackupHeader, masters: number, host: string): Readonly<Record<string, string>> {
   const { format, clusterId, chunkSizeBytes } = header;
-  const addresses = Object.values(header.masterAddresses);
-  const identity: ClusterIdentity = { format, clusterId, masters: addresses.length, chunkSizeBytes };
-  // Nodes on other machines look for the masters at their old ports.
-  const ports = addresses.map((address, position) => [`master-${position + 1}`, Number(address.split(":").at(-1))]);
+  const identity: ClusterIdentity = { format, clusterId, masters, chunkSizeBytes };
+  // Other machines look for the masters where they were, so the ports that this machine had come first.
+  const addresses = Object.values(header.masterAddresses).map(splitAddress);
+  const oldPorts = new Set(
+    [...addresses.filter((address) => address.host === host), ...addresses].map(({ port }) => port),
+  );
+  const ports = [...oldPorts].slice(0, masters).map((port, position) => [`master-${position + 1}`, port]);
   return {
     "holdfast.json": `${JSON.stringify(identity, undefined, 2)}\n`,
     "authority.pem": header.authority,

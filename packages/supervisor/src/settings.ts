@@ -72,6 +72,8 @@ const gatewaySettings = {
   },
 } as const satisfies SettingsTable;
 
+const role = { type: "choice", choices: ["auto", "yes", "no"], default: "auto" } as const;
+
 /** Settings of `npm start`, as flags after `npm start --` or as environment variables. */
 export const clusterSettings = defineSettings({
   port: { type: "integer", unit: "TCP port", min: 1, max: 65_535, default: 8080, help: "the gateway's port" },
@@ -93,7 +95,52 @@ export const clusterSettings = defineSettings({
     help: "address of this machine at which machines that join reach it",
   },
   data: { type: "text", default: "data", help: "folder of everything on disk, relative to where npm was called" },
-  masters: { type: "choice", choices: ["1", "3", "5"], default: "3", help: "how many masters" },
+  name: {
+    type: "text",
+    default: "",
+    isEmptyAllowed: true,
+    help: "this machine's name, at its first start; empty = its host name",
+  },
+  zone: {
+    type: "text",
+    default: "",
+    isEmptyAllowed: true,
+    help: "where it stands, at its first start; copies are spread over zones",
+  },
+  moreData: {
+    type: "list",
+    default: [],
+    help: "further folders for its first node, one for each further disk, with commas",
+  },
+  join: {
+    type: "text",
+    default: "",
+    isEmptyAllowed: true,
+    isSecret: true,
+    help: "join token of another machine's cluster",
+  },
+  master: { ...role, help: "whether a joining machine runs a master; auto = if the cluster lacks one" },
+  gateway: { ...role, help: "the same for a gateway" },
+  moved: {
+    type: "list",
+    default: [],
+    help: "OLD=NEW for each other machine with a new address, if this one can't find them",
+  },
+  small: { type: "boolean", default: false, help: "one process for everything; chosen by itself below 2 GB of memory" },
+  backupIntervalSeconds: {
+    type: "integer",
+    unit: "seconds",
+    min: 0,
+    max: 31_536_000,
+    default: 86_400,
+    help: "time between the backups that this machine keeps; 0 = none",
+  },
+  newBackupKey: {
+    type: "boolean",
+    default: false,
+    help: "encrypt backups for backup.key in the data folder from now on; it is made if absent",
+  },
+  masters: { type: "choice", choices: ["1", "3", "5"], default: "3", help: "how many masters the cluster begins with" },
   chunkservers: { type: "integer", unit: "processes", min: 1, max: 64, default: 4, help: "how many chunkservers" },
   replication: { type: "integer", unit: "copies", min: 1, max: 10, default: 3, help: "copies of a chunk" },
   basePort: {
@@ -144,4 +191,10 @@ export function gatewayFlags(settings: ClusterSettings, directory: string): read
 /** What can't be sent with these settings: "e-mail or SMS", one of them, or nothing. */
 export function missingTransports({ smtpHost, smsUrl }: Pick<ClusterSettings, "smtpHost" | "smsUrl">): string {
   return [smtpHost === "" ? "e-mail" : "", smsUrl === "" ? "SMS" : ""].filter((name) => name !== "").join(" or ");
+}
+
+/** What the gateway is set up for; all gateways of a cluster should agree. */
+export function gatewayFeatures({ smtpHost, smsUrl, oidcIssuer }: ClusterSettings): string[] {
+  const features = { "e-mail": smtpHost, SMS: smsUrl, "single sign-on": oidcIssuer };
+  return Object.entries(features).flatMap(([name, value]) => (value === "" ? [] : [name]));
 }

@@ -2,6 +2,7 @@ import type { ChildProcess } from "node:child_process";
 import { closeSync, openSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { type EnvironmentSettings, spawnWithSettings } from "@holdfast/runtime/node";
+import { Deaths } from "./deaths.ts";
 import { logSizeMaxBytes } from "./log-files.ts";
 
 export interface ProcessPlan {
@@ -11,6 +12,7 @@ export interface ProcessPlan {
   readonly script: string;
   /** Flags of Node itself. */
   readonly nodeFlags: readonly string[];
+  /** Read anew for each restart. */
   readonly parameters: readonly string[];
   /** Environment variables that Node itself reads. */
   readonly environment: Readonly<Record<string, string>>;
@@ -29,24 +31,23 @@ export interface SupervisionOptions {
   readonly report: (line: string) => void;
 }
 
-const restartDelayMs = 1_000;
-const restartDelayMaxMs = 10_000;
-/** A process that ran for longer than this is restarted without a longer delay. */
-const healthyAfterMs = 10_000;
 const pidRetryMs = 1_000;
 
 /** Exit code for errors that a restart would not help, such as wrong settings or data of another cluster. */
 const exitLasting = 2;
 
+/** A master, node or gateway, whether or not it has a process of its own. */
+export type Supervised = Pick<SupervisedProcess, keyof SupervisedProcess>;
+
 /** Runs a process and restarts it when it dies, unless it was stopped or a restart would not help. */
 export class SupervisedProcess {
   readonly plan: ProcessPlan;
+  readonly deaths = new Deaths();
   readonly #options: SupervisionOptions;
   #child: ChildProcess | undefined;
   #exited: Promise<void> = Promise.resolve();
   #restartTimer: NodeJS.Timeout | undefined;
   #isStopping = false;
-  #quickDeathCount = 0;
   #refusal = "";
 
   constructor(plan: ProcessPlan, options: SupervisionOptions) {
@@ -146,13 +147,11 @@ export class SupervisedProcess {
   }
 
   #died(description: string, livedMs: number): void {
-    this.#quickDeathCount = livedMs > healthyAfterMs ? 0 : this.#quickDeathCount + 1;
+    const delayMs = this.deaths.note(description, livedMs);
     if (!this.#options.isRestarted) {
       this.#options.report(`${this.plan.name} ended (${description}); not started again (--no-restart)`);
       return;
     }
-    // The first restarts come after 1 s. Only a process that keeps dying at once has to wait longer.
-    const delayMs = Math.min(restartDelayMaxMs, restartDelayMs * Math.max(1, this.#quickDeathCount - 3));
     this.#options.report(`${this.plan.name} ended (${description}); starting it again in ${delayMs / 1_000} s`);
     this.#restartTimer = setTimeout(() => this.start(), delayMs);
   }

@@ -10,13 +10,15 @@ import { openSession, type Session } from "../session.ts";
 import { withRetries } from "../transfer/retry.ts";
 
 export const adminJoinToken: Command = {
-  usage: "admin node join-token [create [--ttl 1h] [--label TEXT] [--rotate] | ls | revoke ID | revoke --all]",
+  usage:
+    "admin node join-token [create [--ttl 1h] [--label TEXT] [--node-only] [--rotate] | ls | revoke ID | revoke --all]",
   summary: "let a new machine in, once; or see and revoke what is out",
   async run(words, context) {
     const rules = {
       ttl: { type: "string" },
       label: { type: "string" },
       rotate: { type: "boolean" },
+      "node-only": { type: "boolean" },
       all: { type: "boolean" },
     } as const;
     const parsed = parseWords(words, rules, { min: 0, max: 2, usage: adminJoinToken.usage });
@@ -33,7 +35,11 @@ async function createToken(session: Session, parsed: Parsed, context: CommandCon
   const lifetimeMs = BigInt(Math.round(parseDurationMs(parsed.text("ttl") ?? "1h")));
   if (parsed.flag("rotate"))
     await order(session, { case: "revokeJoinToken", value: { joinTokenId: 0, isAll: true } }, context);
-  const issued = await session.admin.createJoinToken({ lifetimeMs, label: parsed.text("label") ?? "" });
+  const issued = await session.admin.createJoinToken({
+    lifetimeMs,
+    label: parsed.text("label") ?? "",
+    givesKeys: !parsed.flag("node-only"),
+  });
   context.output.document(joinTokenDocument(issued));
   showJoinCommand(issued, context);
 }

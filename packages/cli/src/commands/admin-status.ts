@@ -1,6 +1,7 @@
 import { formatBytes } from "@holdfast/base";
 import { setTimeout as delay } from "node:timers/promises";
 import { fleetDocument, fleetSentences } from "../admin/fleet-view.ts";
+import { overviewDocument, problemLines, readOverview, toleranceText } from "../admin/overview.ts";
 import { parseDurationMs, parseWords } from "../arguments.ts";
 import {
   healthSentence,
@@ -25,13 +26,16 @@ export const adminStatus: Command = {
     const session = await openSession();
     const status = await readStatus(session);
     const fleet = await withRetries(() => session.fleet.getFleet({}));
-    output.document({ ...statusDocument(status), ...fleetDocument(fleet, status) });
+    const overview = await readOverview(session);
+    output.document({ ...statusDocument(status), ...overviewDocument(overview), ...fleetDocument(fleet, status) });
     const sentences = [
       healthSentence(status),
+      toleranceText(overview),
       ...status.cautions,
       repairSentence(status),
       roomSentence(status),
       ...fleetSentences(fleet, status),
+      ...problemLines(overview),
     ];
     output.line(`${sentences.filter((line) => line !== "").join("\n")}\n`);
     output.line(`${mastersTable(status)}\n`);
@@ -42,7 +46,7 @@ export const adminStatus: Command = {
 
 export const adminHealth: Command = {
   usage: "admin health [--wait] [--timeout 60s] [--strict]",
-  summary: "whether every chunk has its full number of copies",
+  summary: "whether every chunk has its copies, and what needs you; with --strict any warning ends with 12",
   async run(words, { output, signal }) {
     const rules = { wait: { type: "boolean" }, strict: { type: "boolean" }, timeout: { type: "string" } } as const;
     const parsed = parseWords(words, rules, { min: 0, max: 0, usage: adminHealth.usage });
@@ -51,10 +55,17 @@ export const adminHealth: Command = {
     for (;;) {
       const status = await readStatus(session);
       const { chunks } = status;
-      const isHealthy = Number(chunks?.under ?? 0) + Number(chunks?.missing ?? 0) === 0;
+      const overview = await readOverview(session, signal);
+      const hasCopies = Number(chunks?.under ?? 0) + Number(chunks?.missing ?? 0) === 0;
+      const isHealthy =
+        hasCopies && !(parsed.flag("strict") && overview.problems.some(({ severity }) => severity !== "notice"));
       if (isHealthy || !parsed.flag("wait") || performance.now() > untilMs) {
-        output.document({ isHealthy, ...(statusDocument(status)["chunks"] as object) });
-        output.line(healthSentence(status));
+        output.document({
+          isHealthy,
+          ...(statusDocument(status)["chunks"] as object),
+          problems: overviewDocument(overview)["problems"],
+        });
+        output.line([healthSentence(status), ...problemLines(overview)].join("\n"));
         if (!isHealthy && (parsed.flag("strict") || parsed.flag("wait")))
           throw new ExitSignal(exitCodes.unhealthy, "The cluster is not fully healthy.");
         return;

@@ -9,6 +9,7 @@ import {
   type LoggedEvent,
 } from "@holdfast/proto/master/v1/master";
 import type { KeptMessage } from "@holdfast/proto/drive/v1/drive";
+import { GetOverviewRequestSchema, type GetOverviewResponse } from "@holdfast/proto/machines/v1/machines";
 import type { Clock } from "@holdfast/runtime";
 import type { PasswordHasher } from "../auth/password-hasher.ts";
 import { normalisedEmail } from "../auth/policy.ts";
@@ -35,6 +36,8 @@ export interface NewAccount {
 export interface Admin {
   /** Errors: denied, unavailable. */
   getStatus(caller: Caller, scope: RequestScope): Promise<GetClusterStatusResponse>;
+  /** Errors: denied, unavailable. */
+  getOverview(caller: Caller, scope: RequestScope): Promise<GetOverviewResponse>;
   /** Yields the status now, then every second and after changes. Errors: denied, tooBusy, unavailable. */
   watchStatus(caller: Caller, scope: RequestScope): AsyncIterable<GetClusterStatusResponse>;
   /** Streams a backup that is encrypted for a public key of age. Errors: denied, invalidArgument, unavailable. */
@@ -74,6 +77,11 @@ export function createAdmin({ masters, hasher, statusFeed, messages, outbox, clo
     async getStatus(caller, scope) {
       requireAdmin(caller);
       return masters.queries.getClusterStatus(create(GetClusterStatusRequestSchema), scope);
+    },
+
+    async getOverview(caller, scope) {
+      requireAdmin(caller);
+      return masters.overview.getOverview(create(GetOverviewRequestSchema), scope);
     },
 
     async *watchStatus(caller, scope) {

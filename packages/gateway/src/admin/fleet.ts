@@ -42,7 +42,12 @@ export interface Fleet {
    */
   createJoinToken(
     caller: Caller,
-    options: { readonly lifetimeMs: number; readonly label: string; readonly replacesNodeId: number },
+    options: {
+      readonly lifetimeMs: number;
+      readonly label: string;
+      readonly replacesNodeId: number;
+      readonly givesKeys?: boolean;
+    },
     scope: RequestScope,
   ): Promise<IssuedJoinToken>;
   /** Queries that the leading master answers. Errors: denied, those of the query. */
@@ -84,6 +89,7 @@ export function createFleet({ masters, masterAddresses, authorityFingerprint, ra
         lifetimeMs: BigInt(lifetimeMs),
         label: options.label === "" && replaced !== undefined ? `replaces ${replaced.name}` : options.label,
         replacesNodeId: options.replacesNodeId,
+        givesKeys: options.givesKeys ?? false,
       });
       const expiresAtMs = clock.wallMs() + lifetimeMs;
       const command = create(FleetCommandSchema, { command: { case: "issueJoinToken", value } });
@@ -97,7 +103,9 @@ export function createFleet({ masters, masterAddresses, authorityFingerprint, ra
       return {
         joinTokenId: must(outcome.joinTokenId || undefined, "an issued join token has an id"),
         joinToken,
-        command: `HOLDFAST_JOIN=${joinToken} npx holdfast node start --data ./holdfast-node`,
+        command: value.givesKeys
+          ? `npx holdfast join ${joinToken}`
+          : `HOLDFAST_JOIN=${joinToken} npx holdfast node start --data ./holdfast-node`,
         expiresAtMs,
       };
     },

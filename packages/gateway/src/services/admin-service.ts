@@ -80,11 +80,11 @@ function createFleetMethods(
       return create(ChangeFleetResponseSchema, await fleet.change(caller, command, scopeOf(context, requestId)));
     },
 
-    async createJoinToken({ lifetimeMs, label, replacesNodeId }, context) {
+    async createJoinToken({ lifetimeMs, label, replacesNodeId, givesKeys }, context) {
       const caller = callerOf(context);
       const issued = await fleet.createJoinToken(
         caller,
-        { lifetimeMs: safeInteger(lifetimeMs), label, replacesNodeId },
+        { lifetimeMs: safeInteger(lifetimeMs), label, replacesNodeId, givesKeys },
         scopeOf(context),
       );
       return create(CreateJoinTokenResponseSchema, { ...issued, expiresAtMs: BigInt(issued.expiresAtMs) });

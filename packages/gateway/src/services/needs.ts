@@ -1,6 +1,7 @@
 import type { DescMethod, DescService, Message, MessageShape } from "@bufbuild/protobuf";
 import { AdminService, DriveService, SecurityService, SessionService } from "@holdfast/proto/drive/v1/drive";
 import { FleetQueryService, type FleetCommand } from "@holdfast/proto/fleet/v1/fleet";
+import { OverviewService } from "@holdfast/proto/machines/v1/machines";
 import type { Need } from "../auth/policy.ts";
 
 /** What a method needs, in some cases depending on the request. */
@@ -82,8 +83,8 @@ const adminNeeds: NeedsOf<typeof AdminService> = {
   removeUser: "confirmedAdministrator",
   endUserSessions: "administrator",
   createPasswordLink: "confirmedAdministrator",
-  changeFleet: ({ command }) => (isForced(command) ? "confirmedAdministrator" : "administrator"),
-  createJoinToken: "administrator",
+  changeFleet: ({ command }) => (isForced(command) || givesKeys(command) ? "confirmedAdministrator" : "administrator"),
+  createJoinToken: (request) => (request.givesKeys ? "confirmedAdministrator" : "administrator"),
   listLocalNodes: "administrator",
   startLocalNode: "administrator",
   stopLocalNode: "administrator",
@@ -93,6 +94,13 @@ const adminNeeds: NeedsOf<typeof AdminService> = {
 function isForced(order: FleetCommand | undefined): boolean {
   const value = order?.command.value;
   return value !== undefined && "isForced" in value && value.isForced;
+}
+
+/** Whoever controls a master's or a gateway's machine controls the cluster. */
+function givesKeys(order: FleetCommand | undefined): boolean {
+  const command = order?.command;
+  if (command?.case === "setRoles") return command.value.master === true || command.value.gateway === true;
+  return command?.case === "issueJoinToken" && command.value.givesKeys;
 }
 
 const fleetQueryNeeds: NeedsOf<typeof FleetQueryService> = {
@@ -142,6 +150,7 @@ const needByPath: ReadonlyMap<string, AnyNeed> = new Map([
   ...methodsOf(DriveService, driveNeeds),
   ...methodsOf(AdminService, adminNeeds),
   ...methodsOf(FleetQueryService, fleetQueryNeeds),
+  ...methodsOf(OverviewService, { getOverview: "administrator" }),
 ]);
 
 /** Paths of all Connect methods. */

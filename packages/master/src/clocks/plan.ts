@@ -31,7 +31,8 @@ const spans = [
   ["second", 1000],
 ] as const;
 
-function spanText(ms: number): string {
+/** A duration in its largest unit, such as "3 days". */
+export function spanText(ms: number): string {
   const [unit, unitMs] = spans.find(([, each]) => ms >= 0.95 * each) ?? ["second", 1000];
   const count = Math.round(ms / unitMs);
   return `${count} ${unit}${count === 1 ? "" : "s"}`;

@@ -18,6 +18,7 @@ import { createDamagedController } from "./damaged/controller.ts";
 import { createGarbageController } from "./garbage/controller.ts";
 import { createGauges } from "./gauges.ts";
 import { createLivenessController } from "./liveness/controller.ts";
+import { createMastersController, type MastersControllerOptions } from "./masters/controller.ts";
 import { createRemovedController } from "./removed/controller.ts";
 import { createCopiesController, type CopiesControllerOptions } from "./copies-controller.ts";
 import type { Preset } from "./presets.ts";
@@ -36,10 +37,10 @@ const fleetExpiryIntervalMs = 500;
 /** Replaced nodes that nothing depends on any more are removed within this time. */
 const retirementIntervalMs = 1000;
 
-export interface ControllersOptions extends Pick<
-  CopiesControllerOptions,
-  "copySets" | "leadership" | "progress" | "sendOrder"
-> {
+export interface ControllersOptions
+  extends
+    MastersControllerOptions,
+    Pick<CopiesControllerOptions, "copySets" | "leadership" | "progress" | "sendOrder"> {
   readonly config: ClusterRecord;
   readonly preset: Preset;
   readonly store: KeyValueStore;
@@ -62,6 +63,7 @@ export function createControllers(options: ControllersOptions): readonly Control
     createGauges({ store, copySets, observer, metrics }),
     createLivenessController({ store, submitter, observer, clock, logger }),
     createCopiesController({ ...options, preset }),
+    createMastersController(options),
     createGarbageController({ ...steps, intervalMs: preset.garbageIntervalMs }),
     createDamagedController({ ...steps, intervalMs: preset.garbageIntervalMs }),
     createRemovedController({ ...steps, intervalMs: preset.garbageIntervalMs }),

@@ -5,7 +5,7 @@ import type { KeyValueChange } from "@holdfast/runtime";
 import { formatOneFields, formatOneTags } from "./format-one.ts";
 
 /** Version of the tables and events. A release that adds to either increases it. */
-export const dataFormat = 2;
+export const dataFormat = 3;
 
 /** The lowest format that can read a log entry. The entry must have been decoded successfully before. */
 export function formatOfEntry(data: Uint8Array): number {

@@ -7,6 +7,7 @@ import { evolveDedup } from "./dedup.ts";
 import type { DomainEvent, EventBatch } from "./events.ts";
 import type { EvolveContext, Evolvers } from "./evolve-context.ts";
 import { fleetEvolvers } from "./fleet/evolve.ts";
+import { machineEvolvers } from "./machines/state.ts";
 import { evolveVersionChecksummed } from "./namespace/checksums.ts";
 import {
   evolveChunksFreed,
@@ -68,6 +69,7 @@ const evolvers: Evolvers = {
   ...contentEvolvers,
   ...chunkEvolvers,
   ...fleetEvolvers,
+  ...machineEvolvers,
   versionChecksummed: evolveVersionChecksummed,
   trashEmptied: evolveTrashEmptied,
   uploadStarted: evolveUploadStarted,

@@ -92,7 +92,18 @@ export const usageTable = defineTable({
 export const idFloorCounter = "recovery:idFloor";
 
 /** Kinds of ids that the log issues. Each kind starts at 1. */
-export type IdKind = "entry" | "version" | "user" | "chunk" | "grant" | "node" | "joinToken" | "drill" | "message";
+export type IdKind =
+  | "entry"
+  | "version"
+  | "user"
+  | "chunk"
+  | "grant"
+  | "node"
+  | "joinToken"
+  | "drill"
+  | "message"
+  | "machine"
+  | "master";
 
 /** The value of a counter; 0 if it was never set. */
 export function readCounter(tables: TableReader, name: string): number {

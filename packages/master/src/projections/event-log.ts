@@ -91,7 +91,7 @@ export function listBatches(
 
 /** Types of events about the cluster itself; nearly all others are about files and their copies. */
 const clusterTypes =
-  /^(Cluster|Node|Maintenance|Drill|JoinToken|Replication|Housekeeping|ReplicaLost|User|CodeWays|Session(?!Used)|SetupToken|AppPassword)/;
+  /^(Cluster|Machine|BackupKey|Node|Maintenance|Drill|JoinToken|Replication|Housekeeping|ReplicaLost|User|CodeWays|Session(?!Used)|SetupToken|AppPassword)/;
 const batchesPerStep = 500;
 
 /**

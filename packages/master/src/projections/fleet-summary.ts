@@ -41,6 +41,10 @@ export function summariseFleet(event: DomainEvent, tables: TableReader): string 
 
 function summariseSettings(event: DomainEvent, tables: TableReader): string | undefined {
   switch (event.kind) {
+    case "machineChanged":
+      return `Machine ${event.name} ${event.change}`;
+    case "backupKeyChanged":
+      return `Backups are encrypted for the key ${event.recipient}`;
     case "replicationChanged":
       return `${event.replication} ${event.replication === 1 ? "copy" : "copies"} of every chunk wanted from now on`;
     case "housekeepingChanged": {

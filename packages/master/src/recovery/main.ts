@@ -10,8 +10,8 @@ import {
 import { decryptBackup } from "../node/backup-encryption.ts";
 import { recoverMaster, restoreMaster } from "./recover.ts";
 
-// The command line and the supervisor run this with `askScript`: inspect DATA, recover DATA, or restore DATA FILE KEY_FILE.
-const [action, data = "", file = "", keyFile = ""] = process.argv.slice(2);
+// The command line and the supervisor run this with `askScript`: inspect DATA, recover DATA, or restore DATA FILE KEY_FILE MASTERS.
+const [action, data = "", file = "", keyFile = "", masterCount] = process.argv.slice(2);
 const options = {
   data,
   disk: createNodeDisk(),
@@ -24,6 +24,6 @@ const options = {
 makeFilesPrivate();
 await answerParent(
   action === "restore"
-    ? restoreMaster(options, decryptBackup(file, keyFile))
+    ? restoreMaster(options, decryptBackup(file, keyFile), Number(masterCount))
     : recoverMaster(options, { isDryRun: action !== "recover" }),
 );

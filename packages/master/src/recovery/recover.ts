@@ -17,6 +17,7 @@ import { tableRange } from "../application/table-range.ts";
 import { dataFormat } from "../data-format/data-format.ts";
 import { chunkTable, grantedTable, isHeld, trimTable } from "../domain/chunks/tables.ts";
 import type { DomainEvent } from "../domain/events.ts";
+import { listAllMachines, machineChanged } from "../domain/machines/state.ts";
 import { recoveryPosition } from "../domain/recovery.ts";
 import { usageTable } from "../domain/state.ts";
 import { readerOf } from "../domain/tables.ts";
@@ -73,7 +74,7 @@ export async function recoverMaster(
       "precondition",
       `${options.data} is new and knows nothing. Nothing was changed. Name the master that survived.`,
     );
-  if (!isDryRun) await leadAlone(options, state, survivor, survivor.members);
+  if (!isDryRun) await leadAlone(options, state, survivor, { members: survivor.members, events: [] });
   return {
     id: identity.peer,
     otherIds: survivor.members.filter((id) => id !== identity.peer),
@@ -92,6 +93,7 @@ export async function recoverMaster(
 export async function restoreMaster(
   options: RecoveryOptions,
   content: AsyncIterable<Uint8Array>,
+  masterCount: number,
 ): Promise<BackupHeader> {
   await options.disk.makeDirectory(options.data);
   await using cleanup = new AsyncDisposableStack();
@@ -112,12 +114,12 @@ export async function restoreMaster(
   const place = { clusterId: header.clusterId, peer: 1, directory: `${options.data}/raft` };
   const survivor = await openSurvivor(place, options, state.machine);
   cleanup.defer(() => survivor.close());
-  await leadAlone(
-    options,
-    state,
-    survivor,
-    Object.keys(header.masterAddresses).map((_id, position) => (position + 1) as PeerId),
-  );
+  const members = Array.from({ length: masterCount }, (_, position) => (position + 1) as PeerId);
+  // Machines keep their roles, and get new masters when they report.
+  const events = listAllMachines(readerOf(state.store))
+    .filter(({ masters }) => masters.length > 0)
+    .map((row) => machineChanged({ ...row, masters: [] }, "has no master after the restore"));
+  await leadAlone(options, state, survivor, { members, events });
   return header;
 }
 
@@ -143,7 +145,7 @@ async function leadAlone(
   { clock }: RecoveryOptions,
   state: State,
   survivor: Survivor,
-  members: readonly PeerId[],
+  { members, events }: { readonly members: readonly PeerId[]; readonly events: readonly DomainEvent[] },
 ): Promise<void> {
   const nowMs = Math.floor(clock.wallMs());
   if (nowMs < lastChangeAtMs(state) - clockBehindMsMax)
@@ -157,7 +159,7 @@ async function leadAlone(
     // The log's time is left to the masters, which compare their clocks first.
     atMs,
     datedAtMs: nowMs,
-    events: await recoveryEvents(state, index),
+    events: [...(await recoveryEvents(state, index)), ...events],
     outcome: new Uint8Array(),
     sequence: 1,
   });

@@ -20,33 +20,42 @@ export interface BackupPorts {
   readonly encrypt: (recipient: string, content: AsyncIterable<Uint8Array>) => AsyncIterable<Uint8Array>;
 }
 
-/**
- * Streams backups. They are encrypted here, so that the cluster's keys pass neither a gateway nor plain HTTP in the clear.
- * Errors: `precondition`, those of `ReadGate.pass` and `BackupPorts.encrypt`.
- */
-export function createBackupService(options: {
+export interface BackupSources {
   readonly backup: BackupPorts | undefined;
   readonly snapshots: SnapshotSupport | undefined;
   readonly gate: ReadGate;
   readonly members: () => readonly { readonly id: number; readonly address: string }[];
   readonly clock: Clock;
-}): ServedService {
-  const { backup, snapshots, gate, clock } = options;
+}
+
+/** Serves the backups that administrators ask for. */
+export function createBackupService(sources: BackupSources): ServedService {
   return serve(BackupService, {
     async *backup({ recipient }, { signal }) {
-      if (backup === undefined || snapshots === undefined)
-        throw new HoldfastError("precondition", "A cluster in memory makes no backups.");
-      await gate.pass({ atLeastIndex: 0, signal });
-      const snapshot = await snapshots.open();
-      try {
-        const masterAddresses = Object.fromEntries(options.members().map(({ id, address }) => [id, address]));
-        const content = contentOf(snapshot, { ...backup.cluster, masterAddresses }, clock.wallMs());
-        for await (const data of backup.encrypt(recipient, content)) yield create(BackupResponseSchema, { data });
-      } finally {
-        await snapshot.close();
-      }
+      for await (const data of streamBackup(sources, recipient, signal)) yield create(BackupResponseSchema, { data });
     },
   });
+}
+
+/**
+ * Streams a backup. It is encrypted here, so that the cluster's keys pass neither a gateway nor plain HTTP in the clear.
+ * Errors: `precondition`, those of `ReadGate.pass` and `BackupPorts.encrypt`.
+ */
+export async function* streamBackup(
+  { backup, snapshots, gate, members, clock }: BackupSources,
+  recipient: string,
+  signal: AbortSignal,
+): AsyncGenerator<Uint8Array> {
+  if (backup === undefined || snapshots === undefined)
+    throw new HoldfastError("precondition", "A cluster in memory makes no backups.");
+  await gate.pass({ atLeastIndex: 0, signal });
+  const snapshot = await snapshots.open();
+  try {
+    const masterAddresses = Object.fromEntries(members().map(({ id, address }) => [id, address]));
+    yield* backup.encrypt(recipient, contentOf(snapshot, { ...backup.cluster, masterAddresses }, clock.wallMs()));
+  } finally {
+    await snapshot.close();
+  }
 }
 
 async function* contentOf(

@@ -33,7 +33,8 @@ export type MasterList = () => Promise<readonly Master[]>;
 export function createMasterList({ network, clock, self, peers, clockAheadMs }: MasterListOptions): MasterList {
   const others = cached(clock, () => Promise.all(peers().map((peer) => askPeer(network, peer))));
   return async () =>
-    [...(await others()), self()]
+    // A member may have left since they were asked.
+    [...(await others()).filter(({ masterId }) => peers().some(({ id }) => id === masterId)), self()]
       .toSorted((left, right) => left.masterId - right.masterId)
       .map((master) => {
         const aheadMs = clockAheadMs(master.masterId);

@@ -243,6 +243,23 @@ export const sampleEvents: readonly DomainEvent[] = [
   { kind: "sessionUsed", tokenSha256, address: "192.0.2.15" },
   { kind: "authenticatorResealed", userId: 1, sealedSeed: Uint8Array.of(7, 8, 9) },
   { kind: "clusterRecovered", idFloor: 3_000_000_000_000, grantedChunkIds: [8, 9] },
+  {
+    kind: "machineChanged",
+    machineId: 2,
+    name: "attic",
+    secretSha256: tokenSha256,
+    joinTokenId: 1,
+    host: "192.0.2.2",
+    wantsMaster: true,
+    masters: [{ id: 6, address: "192.0.2.2:7300", isLeaving: true }],
+    hasGateway: true,
+    gatewayUrl: "http://192.0.2.2:8080",
+    nodeIds: [2],
+    isRemoved: true,
+    change: "was removed for ever",
+    replicationGoal: 3,
+  },
+  { kind: "backupKeyChanged", recipient: "age1sample" },
 ];
 
 /** Name of the file with the encoded event. */

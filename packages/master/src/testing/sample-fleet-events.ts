@@ -8,6 +8,7 @@ export const fleetSampleEvents: readonly DomainEvent[] = [
     tokenSha256: new Uint8Array(32).fill(171),
     expiresAtMs: 1_800_000_000_000,
     label: "für Regal 4",
+    givesKeys: false,
     replacesNodeId: 0,
   },
   {
@@ -51,6 +52,7 @@ export const fleetSampleEvents: readonly DomainEvent[] = [
     tokenSha256: new Uint8Array(32).fill(172),
     expiresAtMs: 1_800_000_000_000,
     label: "new disk shelf",
+    givesKeys: false,
     replacesNodeId: 1,
   },
   { kind: "nodeReplaced", nodeId: 1, byNodeId: 3, retiredName: "node-1.old", copiesTotal: 12_345 },

@@ -12,7 +12,7 @@ export interface JsonLoggerOptions {
   /** Added to every line, such as role and node. */
   readonly fields?: LogFields;
   /** Receives each line with its newline. Default: writes to standard error. */
-  readonly write?: (line: string) => void;
+  readonly write?: ((line: string) => void) | undefined;
 }
 
 /** Writes one JSON object per line: time, level, event, then the fields. */

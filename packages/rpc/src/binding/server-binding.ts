@@ -79,7 +79,7 @@ function measured(path: string, answer: Answer, ports: ServerPorts): AnswerCall 
   const labels = { method: path.slice(1) };
   const duration = durationHistogram(ports.metrics, {
     name: "holdfast_rpc_server_call_duration_seconds",
-    help: "Time from a call's start to its end, in ms",
+    help: "Time from a call's start to its end",
     labels,
   });
   const counters = new Map<string, Counter>();

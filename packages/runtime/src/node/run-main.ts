@@ -22,7 +22,8 @@ export interface MainProgram<T extends SettingsTable, L extends MainLogger> {
   /** Used in messages, for example "holdfast-master". */
   readonly name: string;
   readonly settings: Settings<T>;
-  readonly createLogger: (values: SettingsOf<T>) => L;
+  /** `write` takes the log's lines; undefined = standard error. */
+  readonly createLogger: (values: SettingsOf<T>, write?: (line: string) => void) => L;
   /**
    * Starts the process. If it throws a `HoldfastError`, the process ends with its message and exit code 1, or 2 if a
    * restart would not help: a setting or a file is wrong or of a newer version (`invalidArgument`), or the data belong
@@ -38,10 +39,21 @@ export interface MainProgram<T extends SettingsTable, L extends MainLogger> {
 }
 
 const exitLasting = 2;
-const lastingKinds = ["invalidArgument", "wrongCluster", "dataLoss"] as const;
 const parentCheckIntervalMs = 500;
 /** How long a start may continue after the process was asked to stop. */
 const startGraceMs = 3000;
+
+/** Declares a program. The types of its settings and logger are inferred. */
+export function defineProgram<T extends SettingsTable, L extends MainLogger>(
+  program: MainProgram<T, L>,
+): MainProgram<T, L> {
+  return program;
+}
+
+/** Whether a program that failed with this error would fail again after a restart. */
+export function isLasting(error: unknown): boolean {
+  return isHoldfastError(error, "invalidArgument", "wrongCluster", "dataLoss");
+}
 
 /**
  * Runs a process: parses its settings, starts it, and stops it on SIGINT, SIGTERM or the end of its parent process.
@@ -90,7 +102,7 @@ export async function runMain<T extends SettingsTable, L extends MainLogger>(
   } catch (error) {
     logger.error("process.failed", describe(error));
     process.stderr.write(`${program.name} failed: ${error instanceof Error ? error.message : String(error)}\n`);
-    process.exit(isHoldfastError(error, ...lastingKinds) ? exitLasting : 1);
+    process.exit(isLasting(error) ? exitLasting : 1);
   }
 }
 

@@ -12,6 +12,7 @@ import type { PlannedCopy } from "../copies/copy-order.ts";
 import type { FleetProgress } from "../fleet-progress.ts";
 import type { RepairPlan } from "../repair/plan.ts";
 import { planBalance, type ActiveMove, type BalanceLimits, type BalancePlan } from "./plan.ts";
+import { planSpread } from "./spread.ts";
 
 /** How often the levels are looked at, besides the limits. */
 export interface BalancePace {
@@ -57,7 +58,9 @@ export class Balancer {
     const active = this.#activeMoves(look, nowMs);
     const { nodes, sets, order, cluster } = look;
     const { replication, chunkSizeBytes } = cluster;
-    this.#plan = planBalance({ nodes, sets, order, active, replication, chunkSizeBytes, limits });
+    const view = { nodes, sets, order, active, replication, chunkSizeBytes, limits };
+    const spread = planSpread(view);
+    this.#plan = { ...planBalance(view), ...(spread === undefined ? {} : { ...spread, isStuck: false }) };
     return this.#restReason === "" ? [...again, ...(await this.#choose(look))] : again;
   }
 

@@ -70,7 +70,7 @@ describe("forecast", () => {
   });
 
   test("a replacement: the newcomer alone gets what the old one holds, under the old name; the others stay as full", () => {
-    const value = { tokenSha256: new Uint8Array(32), lifetimeMs: 1, label: "", replacesNodeId: 1 };
+    const value = { tokenSha256: new Uint8Array(32), lifetimeMs: 1, label: "", givesKeys: false, replacesNodeId: 1 };
     const order = { case: "issueJoinToken", value } as const;
     for (const old of [node(1), node(1, dead)]) {
       const nodes = [old, node(2), node(3), node(4)];

@@ -15,7 +15,7 @@ const secret = { isAdmitted: true, credentialSha256: undefined };
 function world(): ChunkWorld {
   const made = new ChunkWorld();
   made.fold({ kind: "nodeRemoved", nodeId: 2, copiesLeft: 0 });
-  const value = { tokenSha256, lifetimeMs: 600_000, label: "", replacesNodeId: 0 };
+  const value = { tokenSha256, lifetimeMs: 600_000, label: "", givesKeys: false, replacesNodeId: 0 };
   const order = { case: "issueJoinToken", value } as const;
   const decided = decideFleet(made.tables, { kind: "fleet", order, candidateChunkIds: [] }, made.context);
   if (decided.ok) made.fold(...decided.value.events);

@@ -1,5 +1,6 @@
 import { exhaustive } from "@holdfast/base";
 import type { DecideContext, DecideResult } from "../decision.ts";
+import { decideRemoveMachine, decideSetRoles } from "../machines/decide-orders.ts";
 import type { TableReader } from "../tables.ts";
 import { decideStartDrill, decideStopDrill } from "./decide-drills.ts";
 import { decideActivate, decideDrain, decideFail, decideMaintenance, decideRemove } from "./decide-intents.ts";
@@ -38,6 +39,10 @@ export function decideFleet(tables: TableReader, command: FleetCommand, context:
       return decideStartDrill(tables, { ...order.value, candidateChunkIds: command.candidateChunkIds }, context);
     case "stopDrill":
       return decideStopDrill(tables, order.value);
+    case "setRoles":
+      return decideSetRoles(tables, order.value);
+    case "removeMachine":
+      return decideRemoveMachine(tables, order.value);
     default:
       return exhaustive(order);
   }

@@ -20,7 +20,7 @@ export function decideIssueJoinToken(
   order: FleetOrderOf<"issueJoinToken">,
   context: DecideContext,
 ): DecideResult {
-  const { tokenSha256, lifetimeMs, label, replacesNodeId } = order;
+  const { tokenSha256, lifetimeMs, label, replacesNodeId, givesKeys } = order;
   if (tokenSha256.length !== 32) return refuse("invalidArgument", "A join token is named by its SHA-256.");
   if (lifetimeMs < lifetimeMsMin || lifetimeMs > lifetimeMsMax) {
     return refuse("invalidArgument", "A join token works for 1 minute to 7 days.");
@@ -43,7 +43,10 @@ export function decideIssueJoinToken(
   const [joinTokenId = 1] = nextIds(tables, "joinToken");
   const expiresAtMs = context.atMs + lifetimeMs;
   return ok({
-    events: [...ended, { kind: "joinTokenIssued", joinTokenId, tokenSha256, expiresAtMs, label, replacesNodeId }],
+    events: [
+      ...ended,
+      { kind: "joinTokenIssued", joinTokenId, tokenSha256, expiresAtMs, label, replacesNodeId, givesKeys },
+    ],
     outcome: { fleet: { joinTokenId, drillId: 0 } },
   });
 }

@@ -41,7 +41,8 @@ export interface JoinProof {
  */
 const capacityChangeShareMin = 0.25;
 
-const nodeNamePattern = /^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/;
+/** Names of nodes and machines. */
+export const nodeNamePattern = /^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/;
 
 /**
  * Lets a new node join, or records changed properties of a known one. Idempotent: without changes there are no events.

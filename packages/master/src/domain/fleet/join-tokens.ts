@@ -1,5 +1,5 @@
 import { blobPart, uint32Part } from "../codec/key-codec.ts";
-import { blob, listOf, record, text, uint } from "../codec/value-codec.ts";
+import { blob, flag, later, listOf, record, text, uint } from "../codec/value-codec.ts";
 import { defineTable, type TableReader, type Tables } from "../tables.ts";
 import { tokenReplacesTable } from "./replacements.ts";
 
@@ -21,6 +21,8 @@ export interface JoinTokenRow {
   /** 0 = unused. */
   readonly usedByNodeId: number;
   readonly actor: string;
+  /** The machine may become a master or a gateway. */
+  readonly givesKeys: boolean;
 }
 
 /** Maximum number of valid tokens. */
@@ -43,6 +45,7 @@ export const joinTokenTable = defineTable({
     endedAtMs: uint,
     usedByNodeId: uint,
     actor: text,
+    givesKeys: later(flag),
   }),
 });
 

@@ -1,4 +1,5 @@
 import type { DecideContext } from "../decision.ts";
+import { listMachines, machineOfNode } from "../machines/state.ts";
 import type { TableReader } from "../tables.ts";
 import { listNodes, nodeIntent } from "./tables.ts";
 
@@ -8,8 +9,10 @@ export interface PlacementNode {
   readonly name: string;
   readonly address: string;
   readonly zone: string;
-  /** Failure domain inside the zone. */
+  /** Failure domain inside the zone; without a label, its machine. */
   readonly rack: string;
+  /** Undefined on a host without a supervisor. */
+  readonly machineId?: number | undefined;
   /** Equal for nodes on the same disk, which would be lost together. */
   readonly diskGroup: number;
   readonly isActive: boolean;
@@ -26,15 +29,18 @@ export interface PlacementNode {
 
 /** All nodes of the cluster by id, including those without heartbeats. */
 export function placementNodes(tables: TableReader, context: Pick<DecideContext, "nodes">): readonly PlacementNode[] {
+  const machines = listMachines(tables);
   return listNodes(tables).map((row) => {
     const observed = context.nodes.get(row.nodeId);
     const liveness = observed?.liveness ?? "unknown";
+    const machine = machineOfNode(machines, row);
     return {
       nodeId: row.nodeId,
       name: row.name,
       address: row.address,
       zone: row.zone,
-      rack: row.rack,
+      rack: row.rack || (machine?.name ?? ""),
+      machineId: machine?.machineId,
       diskGroup: observed?.diskGroup ?? row.nodeId,
       isActive: row.intent === nodeIntent.active,
       // A node that is down according to the log is not used before NodeUp is committed.

@@ -20,7 +20,13 @@ class World extends ChunkWorld {
   }
 
   replace(nodeId: number, token = nodeId): DecideResult {
-    const value = { tokenSha256: hash(token), lifetimeMs: 600_000, label: "", replacesNodeId: nodeId };
+    const value = {
+      tokenSha256: hash(token),
+      lifetimeMs: 600_000,
+      label: "",
+      givesKeys: false,
+      replacesNodeId: nodeId,
+    };
     return this.order({ case: "issueJoinToken", value });
   }
 
@@ -135,7 +141,7 @@ describe("replacing a node", () => {
     world.replace(1, 11);
     world.order({
       case: "issueJoinToken",
-      value: { tokenSha256: hash(12), lifetimeMs: 600_000, label: "", replacesNodeId: 0 },
+      value: { tokenSha256: hash(12), lifetimeMs: 600_000, label: "", givesKeys: false, replacesNodeId: 0 },
     });
     world.replace(2, 13);
     expect(world.replace(1, 14)).toMatchObject({

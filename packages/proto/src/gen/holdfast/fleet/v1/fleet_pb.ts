@@ -12,7 +12,7 @@ import type { Message, UnknownEnum } from "@bufbuild/protobuf";
  * Describes the file holdfast/fleet/v1/fleet.proto.
  */
 export const file_holdfast_fleet_v1_fleet: GenFile = /*@__PURE__*/
-  fileDesc("Ch1ob2xkZmFzdC9mbGVldC92MS9mbGVldC5wcm90bxIRaG9sZGZhc3QuZmxlZXQudjEizQUKDEZsZWV0Q29tbWFuZBIyCgpkcmFpbl9ub2RlGAEgASgLMhwuaG9sZGZhc3QuZmxlZXQudjEuRHJhaW5Ob2RlSAASOAoNYWN0aXZhdGVfbm9kZRgCIAEoCzIfLmhvbGRmYXN0LmZsZWV0LnYxLkFjdGl2YXRlTm9kZUgAEkAKEXN0YXJ0X21haW50ZW5hbmNlGAMgASgLMiMuaG9sZGZhc3QuZmxlZXQudjEuU3RhcnRNYWludGVuYW5jZUgAEjAKCWZhaWxfbm9kZRgEIAEoCzIbLmhvbGRmYXN0LmZsZWV0LnYxLkZhaWxOb2RlSAASNAoLcmVtb3ZlX25vZGUYBSABKAsyHS5ob2xkZmFzdC5mbGVldC52MS5SZW1vdmVOb2RlSAASMgoKbGFiZWxfbm9kZRgGIAEoCzIcLmhvbGRmYXN0LmZsZWV0LnYxLkxhYmVsTm9kZUgAEjwKD3NldF9yZXBsaWNhdGlvbhgHIAEoCzIhLmhvbGRmYXN0LmZsZWV0LnYxLlNldFJlcGxpY2F0aW9uSAASPgoQc2V0X2hvdXNla2VlcGluZxgIIAEoCzIiLmhvbGRmYXN0LmZsZWV0LnYxLlNldEhvdXNla2VlcGluZ0gAEj0KEGlzc3VlX2pvaW5fdG9rZW4YCSABKAsyIS5ob2xkZmFzdC5mbGVldC52MS5Jc3N1ZUpvaW5Ub2tlbkgAEj8KEXJldm9rZV9qb2luX3Rva2VuGAogASgLMiIuaG9sZGZhc3QuZmxlZXQudjEuUmV2b2tlSm9pblRva2VuSAASNAoLc3RhcnRfZHJpbGwYCyABKAsyHS5ob2xkZmFzdC5mbGVldC52MS5TdGFydERyaWxsSAASMgoKc3RvcF9kcmlsbBgMIAEoCzIcLmhvbGRmYXN0LmZsZWV0LnYxLlN0b3BEcmlsbEgAQgkKB2NvbW1hbmQiNwoMRmxlZXRPdXRjb21lEhUKDWpvaW5fdG9rZW5faWQYASABKA0SEAoIZHJpbGxfaWQYAiABKAQiLAoJRHJhaW5Ob2RlEg8KB25vZGVfaWQYASABKA0SDgoGcmVhc29uGAIgASgJIh8KDEFjdGl2YXRlTm9kZRIPCgdub2RlX2lkGAEgASgNIlsKEFN0YXJ0TWFpbnRlbmFuY2USDwoHbm9kZV9pZBgBIAEoDRITCgtkdXJhdGlvbl9tcxgCIAEoBBIOCgZyZWFzb24YAyABKAkSEQoJaXNfZm9yY2VkGAQgASgIIj4KCEZhaWxOb2RlEg8KB25vZGVfaWQYASABKA0SDgoGcmVhc29uGAIgASgJEhEKCWlzX2ZvcmNlZBgDIAEoCCIwCgpSZW1vdmVOb2RlEg8KB25vZGVfaWQYASABKA0SEQoJaXNfZm9yY2VkGAIgASgIIjgKCUxhYmVsTm9kZRIPCgdub2RlX2lkGAEgASgNEgwKBHpvbmUYAiABKAkSDAoEcmFjaxgDIAEoCSIlCg5TZXRSZXBsaWNhdGlvbhITCgtyZXBsaWNhdGlvbhgBIAEoDSK5AQoPU2V0SG91c2VrZWVwaW5nEh4KEWlzX2JhbGFuY2VfcGF1c2VkGAEgASgISACIAQESHQoQaXNfcmVwYWlyX3BhdXNlZBgCIAEoCEgBiAEBEiIKFWlzX21hc3NfbG9zc19hY2NlcHRlZBgDIAEoCEgCiAEBQhQKEl9pc19iYWxhbmNlX3BhdXNlZEITChFfaXNfcmVwYWlyX3BhdXNlZEIYChZfaXNfbWFzc19sb3NzX2FjY2VwdGVkImQKDklzc3VlSm9pblRva2VuEhQKDHRva2VuX3NoYTI1NhgBIAEoDBITCgtsaWZldGltZV9tcxgCIAEoBBINCgVsYWJlbBgDIAEoCRIYChByZXBsYWNlc19ub2RlX2lkGAQgASgNIjgKD1Jldm9rZUpvaW5Ub2tlbhIVCg1qb2luX3Rva2VuX2lkGAEgASgNEg4KBmlzX2FsbBgCIAEoCCJwCgpTdGFydERyaWxsEg8KB25vZGVfaWQYASABKA0SKgoEa2luZBgCIAEoDjIcLmhvbGRmYXN0LmZsZWV0LnYxLkRyaWxsS2luZBITCgtkdXJhdGlvbl9tcxgDIAEoBBIQCghkZWxheV9tcxgEIAEoDSIuCglTdG9wRHJpbGwSEAoIZHJpbGxfaWQYASABKAQSDwoHbm9kZV9pZBgCIAEoDSKiAQoFRHJpbGwSEAoIZHJpbGxfaWQYASABKAQSDwoHbm9kZV9pZBgCIAEoDRIqCgRraW5kGAMgASgOMhwuaG9sZGZhc3QuZmxlZXQudjEuRHJpbGxLaW5kEhUKDXN0YXJ0ZWRfYXRfbXMYBCABKAQSEgoKZW5kc19hdF9tcxgFIAEoBBIQCghkZWxheV9tcxgGIAEoDRINCgVhY3RvchgHIAEoCSKgAQoJSm9pblRva2VuEhUKDWpvaW5fdG9rZW5faWQYASABKA0SDQoFbGFiZWwYAiABKAkSFAoMaXNzdWVkX2F0X21zGAMgASgEEhUKDWV4cGlyZXNfYXRfbXMYBCABKAQSFwoPdXNlZF9ieV9ub2RlX2lkGAUgASgNEg0KBWFjdG9yGAYgASgJEhgKEHJlcGxhY2VzX25vZGVfaWQYByABKA0iigIKCE5vZGVUYXNrEg8KB25vZGVfaWQYASABKA0SDAoEa2luZBgCIAEoCRIVCg1zdGFydGVkX2F0X21zGAMgASgEEhIKCmVuZHNfYXRfbXMYBCABKAQSFAoMY29waWVzX3RvdGFsGAUgASgEEhMKC2NvcGllc19sZWZ0GAYgASgEEhIKCmJ5dGVzX2xlZnQYByABKAQSFAoMcmVtYWluaW5nX21zGAggASgEEhcKD2Jsb2NrZWRfcmVhc29ucxgJIAMoCRIOCgZyZWFzb24YCiABKAkSGQoRaXNfc2FmZV90b19yZW1vdmUYCyABKAgSGwoTcmVwbGFjZWRfYnlfbm9kZV9pZBgMIAEoDSLFAQoNQmFsYW5jZVN0YXR1cxIRCglpc19wYXVzZWQYASABKAgSFQoNcGxhbm5lZF9tb3ZlcxgCIAEoBBIUCgxhY3RpdmVfbW92ZXMYAyABKAQSEgoKZG9uZV9tb3ZlcxgEIAEoBBIYChBieXRlc19wZXJfc2Vjb25kGAUgASgEEhQKDHJlbWFpbmluZ19tcxgGIAEoBBIYChBzcHJlYWRfcGVyX21pbGxlGAcgASgNEhYKDnN0b3BwZWRfcmVhc29uGAggASgJIpcBCg5QcmVkaWN0UmVxdWVzdBIwCgpsb3N0X25vZGVzGAEgASgLMhouaG9sZGZhc3QuZmxlZXQudjEuTm9kZVNldEgAEhMKCWxvc3Rfem9uZRgCIAEoCUgAEjIKB2NvbW1hbmQYAyABKAsyHy5ob2xkZmFzdC5mbGVldC52MS5GbGVldENvbW1hbmRIAEIKCghxdWVzdGlvbiIbCgdOb2RlU2V0EhAKCG5vZGVfaWRzGAEgAygNIpkCCg9QcmVkaWN0UmVzcG9uc2USEgoKZmlsZXNfbG9zdBgBIAEoBBIbChNmaWxlc19sb3N0X2V4YW1wbGVzGAIgAygJEh0KFWNodW5rc19ieV9jb3BpZXNfbGVmdBgDIAMoBBIVCg1ieXRlc190b19jb3B5GAQgASgEEhEKCXJlcGFpcl9tcxgFIAEoBBIvCgVmaWxscxgGIAMoCzIgLmhvbGRmYXN0LmZsZWV0LnYxLlByZWRpY3RlZEZpbGwSFQoNaXNfcmVwYWlyYWJsZRgHIAEoCBITCgtpc193cml0YWJsZRgIIAEoCBIPCgdyZWZ1c2FsGAkgASgJEg8KB3N1bW1hcnkYCiABKAkSDQoFaW5kZXgYCyABKAQiTAoNUHJlZGljdGVkRmlsbBIPCgdub2RlX2lkGAEgASgNEhIKCnVzZWRfYnl0ZXMYAiABKAQSFgoOY2FwYWNpdHlfYnl0ZXMYAyABKAQiEwoRR2V0V2Vha2VzdFJlcXVlc3Qi0wEKEkdldFdlYWtlc3RSZXNwb25zZRIqCgRwYWlyGAEgASgLMhwuaG9sZGZhc3QuZmxlZXQudjEuV2Vha1BvaW50EioKBHpvbmUYAiABKAsyHC5ob2xkZmFzdC5mbGVldC52MS5XZWFrUG9pbnQSKgoEbm9kZRgDIAEoCzIcLmhvbGRmYXN0LmZsZWV0LnYxLldlYWtQb2ludBINCgVpbmRleBgEIAEoBBIqCgRkaXNrGAUgASgLMhwuaG9sZGZhc3QuZmxlZXQudjEuV2Vha1BvaW50ImsKCVdlYWtQb2ludBIQCghub2RlX2lkcxgBIAMoDRIMCgR6b25lGAIgASgJEhMKC2NodW5rc19sb3N0GAMgASgEEhUKDWNodW5rc19hdF9vbmUYBCABKAQSEgoKZmlsZXNfbG9zdBgFIAEoBCIRCg9HZXRGbGVldFJlcXVlc3QihwIKEEdldEZsZWV0UmVzcG9uc2USKgoFdGFza3MYASADKAsyGy5ob2xkZmFzdC5mbGVldC52MS5Ob2RlVGFzaxIxCgdiYWxhbmNlGAIgASgLMiAuaG9sZGZhc3QuZmxlZXQudjEuQmFsYW5jZVN0YXR1cxIoCgZkcmlsbHMYAyADKAsyGC5ob2xkZmFzdC5mbGVldC52MS5EcmlsbBIxCgtqb2luX3Rva2VucxgEIAMoCzIcLmhvbGRmYXN0LmZsZWV0LnYxLkpvaW5Ub2tlbhIYChBpc19yZXBhaXJfcGF1c2VkGAUgASgIEg4KBnByZXNldBgGIAEoCRINCgVpbmRleBgHIAEoBCIlChFHZXRIaXN0b3J5UmVxdWVzdBIQCghhZnRlcl9tcxgBIAEoBCJcChJHZXRIaXN0b3J5UmVzcG9uc2USEwoLaW50ZXJ2YWxfbXMYASABKA0SMQoHc2FtcGxlcxgCIAMoCzIgLmhvbGRmYXN0LmZsZWV0LnYxLkhpc3RvcnlTYW1wbGUi/gIKDUhpc3RvcnlTYW1wbGUSDQoFYXRfbXMYASABKAQSFgoOY2h1bmtzX2hlYWx0aHkYAiABKAQSFAoMY2h1bmtzX3VuZGVyGAMgASgEEhMKC2NodW5rc19vdmVyGAQgASgEEhYKDmNodW5rc19taXNzaW5nGAUgASgEEhYKDnJlcGFpcl93YWl0aW5nGAYgASgEEhUKDXJlcGFpcl9hY3RpdmUYByABKAQSHQoVY29weV9ieXRlc19wZXJfc2Vjb25kGAggASgEEhIKCm5vZGVzX2xpdmUYCSABKA0SEwoLbm9kZXNfdG90YWwYCiABKA0SEgoKdXNlZF9ieXRlcxgLIAEoBBIWCg5jYXBhY2l0eV9ieXRlcxgMIAEoBBIbChNjb21tYW5kc19wZXJfc2Vjb25kGA0gASgNEiwKBW5vZGVzGA4gAygLMh0uaG9sZGZhc3QuZmxlZXQudjEuTm9kZVNhbXBsZRIVCg13YWl0aW5nX2J5dGVzGA8gASgEIs4BCgpOb2RlU2FtcGxlEg8KB25vZGVfaWQYASABKA0SEgoKdXNlZF9ieXRlcxgCIAEoBBITCgtjaHVua19jb3VudBgDIAEoBBIeChZ3cml0ZV9ieXRlc19wZXJfc2Vjb25kGAQgASgEEh0KFXJlYWRfYnl0ZXNfcGVyX3NlY29uZBgFIAEoBBIaChJ3cml0ZV9wOTVfdGVudGhfbXMYBiABKA0SGQoRcmVhZF9wOTVfdGVudGhfbXMYByABKA0SEAoIbGl2ZW5lc3MYCCABKA0iKQoVR2V0Q2h1bmtMZWRnZXJSZXF1ZXN0EhAKCGNodW5rX2lkGAEgASgEIn4KFkdldENodW5rTGVkZ2VyUmVzcG9uc2USLwoHZW50cmllcxgBIAMoCzIeLmhvbGRmYXN0LmZsZWV0LnYxLkxlZGdlckVudHJ5EhcKD3BsYWNlZF9ub2RlX2lkcxgCIAMoDRIaChJjb25maXJtZWRfbm9kZV9pZHMYAyADKA0ikgEKC0xlZGdlckVudHJ5Eg0KBWluZGV4GAEgASgEEg0KBWF0X21zGAIgASgEEgwKBGtpbmQYAyABKAkSDwoHbm9kZV9pZBgEIAEoDRIOCgZyZWFzb24YBSABKAkSDQoFYWN0b3IYBiABKAkSGQoRZXZpZGVuY2Vfbm9kZV9pZHMYByADKA0SDAoEdGVybRgIIAEoBCqDAQoJRHJpbGxLaW5kEhoKFkRSSUxMX0tJTkRfVU5TUEVDSUZJRUQQABITCg9EUklMTF9LSU5EX1NUT1AQARIYChREUklMTF9LSU5EX1BBUlRJVElPThACEhMKD0RSSUxMX0tJTkRfU0xPVxADEhYKEkRSSUxMX0tJTkRfQ09SUlVQVBAEMtcDChFGbGVldFF1ZXJ5U2VydmljZRJTCghHZXRGbGVldBIiLmhvbGRmYXN0LmZsZWV0LnYxLkdldEZsZWV0UmVxdWVzdBojLmhvbGRmYXN0LmZsZWV0LnYxLkdldEZsZWV0UmVzcG9uc2USUAoHUHJlZGljdBIhLmhvbGRmYXN0LmZsZWV0LnYxLlByZWRpY3RSZXF1ZXN0GiIuaG9sZGZhc3QuZmxlZXQudjEuUHJlZGljdFJlc3BvbnNlElkKCkdldFdlYWtlc3QSJC5ob2xkZmFzdC5mbGVldC52MS5HZXRXZWFrZXN0UmVxdWVzdBolLmhvbGRmYXN0LmZsZWV0LnYxLkdldFdlYWtlc3RSZXNwb25zZRJZCgpHZXRIaXN0b3J5EiQuaG9sZGZhc3QuZmxlZXQudjEuR2V0SGlzdG9yeVJlcXVlc3QaJS5ob2xkZmFzdC5mbGVldC52MS5HZXRIaXN0b3J5UmVzcG9uc2USZQoOR2V0Q2h1bmtMZWRnZXISKC5ob2xkZmFzdC5mbGVldC52MS5HZXRDaHVua0xlZGdlclJlcXVlc3QaKS5ob2xkZmFzdC5mbGVldC52MS5HZXRDaHVua0xlZGdlclJlc3BvbnNlYgZwcm90bzM");
+  fileDesc("Ch1ob2xkZmFzdC9mbGVldC92MS9mbGVldC5wcm90bxIRaG9sZGZhc3QuZmxlZXQudjEiuwYKDEZsZWV0Q29tbWFuZBIyCgpkcmFpbl9ub2RlGAEgASgLMhwuaG9sZGZhc3QuZmxlZXQudjEuRHJhaW5Ob2RlSAASOAoNYWN0aXZhdGVfbm9kZRgCIAEoCzIfLmhvbGRmYXN0LmZsZWV0LnYxLkFjdGl2YXRlTm9kZUgAEkAKEXN0YXJ0X21haW50ZW5hbmNlGAMgASgLMiMuaG9sZGZhc3QuZmxlZXQudjEuU3RhcnRNYWludGVuYW5jZUgAEjAKCWZhaWxfbm9kZRgEIAEoCzIbLmhvbGRmYXN0LmZsZWV0LnYxLkZhaWxOb2RlSAASNAoLcmVtb3ZlX25vZGUYBSABKAsyHS5ob2xkZmFzdC5mbGVldC52MS5SZW1vdmVOb2RlSAASMgoKbGFiZWxfbm9kZRgGIAEoCzIcLmhvbGRmYXN0LmZsZWV0LnYxLkxhYmVsTm9kZUgAEjwKD3NldF9yZXBsaWNhdGlvbhgHIAEoCzIhLmhvbGRmYXN0LmZsZWV0LnYxLlNldFJlcGxpY2F0aW9uSAASPgoQc2V0X2hvdXNla2VlcGluZxgIIAEoCzIiLmhvbGRmYXN0LmZsZWV0LnYxLlNldEhvdXNla2VlcGluZ0gAEj0KEGlzc3VlX2pvaW5fdG9rZW4YCSABKAsyIS5ob2xkZmFzdC5mbGVldC52MS5Jc3N1ZUpvaW5Ub2tlbkgAEj8KEXJldm9rZV9qb2luX3Rva2VuGAogASgLMiIuaG9sZGZhc3QuZmxlZXQudjEuUmV2b2tlSm9pblRva2VuSAASNAoLc3RhcnRfZHJpbGwYCyABKAsyHS5ob2xkZmFzdC5mbGVldC52MS5TdGFydERyaWxsSAASMgoKc3RvcF9kcmlsbBgMIAEoCzIcLmhvbGRmYXN0LmZsZWV0LnYxLlN0b3BEcmlsbEgAEjAKCXNldF9yb2xlcxgNIAEoCzIbLmhvbGRmYXN0LmZsZWV0LnYxLlNldFJvbGVzSAASOgoOcmVtb3ZlX21hY2hpbmUYDiABKAsyIC5ob2xkZmFzdC5mbGVldC52MS5SZW1vdmVNYWNoaW5lSABCCQoHY29tbWFuZCJgCghTZXRSb2xlcxISCgptYWNoaW5lX2lkGAEgASgNEhMKBm1hc3RlchgCIAEoCEgAiAEBEhQKB2dhdGV3YXkYAyABKAhIAYgBAUIJCgdfbWFzdGVyQgoKCF9nYXRld2F5IjYKDVJlbW92ZU1hY2hpbmUSEgoKbWFjaGluZV9pZBgBIAEoDRIRCglpc19mb3JjZWQYAiABKAgiNwoMRmxlZXRPdXRjb21lEhUKDWpvaW5fdG9rZW5faWQYASABKA0SEAoIZHJpbGxfaWQYAiABKAQiLAoJRHJhaW5Ob2RlEg8KB25vZGVfaWQYASABKA0SDgoGcmVhc29uGAIgASgJIh8KDEFjdGl2YXRlTm9kZRIPCgdub2RlX2lkGAEgASgNIlsKEFN0YXJ0TWFpbnRlbmFuY2USDwoHbm9kZV9pZBgBIAEoDRITCgtkdXJhdGlvbl9tcxgCIAEoBBIOCgZyZWFzb24YAyABKAkSEQoJaXNfZm9yY2VkGAQgASgIIj4KCEZhaWxOb2RlEg8KB25vZGVfaWQYASABKA0SDgoGcmVhc29uGAIgASgJEhEKCWlzX2ZvcmNlZBgDIAEoCCIwCgpSZW1vdmVOb2RlEg8KB25vZGVfaWQYASABKA0SEQoJaXNfZm9yY2VkGAIgASgIIjgKCUxhYmVsTm9kZRIPCgdub2RlX2lkGAEgASgNEgwKBHpvbmUYAiABKAkSDAoEcmFjaxgDIAEoCSIlCg5TZXRSZXBsaWNhdGlvbhITCgtyZXBsaWNhdGlvbhgBIAEoDSK5AQoPU2V0SG91c2VrZWVwaW5nEh4KEWlzX2JhbGFuY2VfcGF1c2VkGAEgASgISACIAQESHQoQaXNfcmVwYWlyX3BhdXNlZBgCIAEoCEgBiAEBEiIKFWlzX21hc3NfbG9zc19hY2NlcHRlZBgDIAEoCEgCiAEBQhQKEl9pc19iYWxhbmNlX3BhdXNlZEITChFfaXNfcmVwYWlyX3BhdXNlZEIYChZfaXNfbWFzc19sb3NzX2FjY2VwdGVkIngKDklzc3VlSm9pblRva2VuEhQKDHRva2VuX3NoYTI1NhgBIAEoDBITCgtsaWZldGltZV9tcxgCIAEoBBINCgVsYWJlbBgDIAEoCRIYChByZXBsYWNlc19ub2RlX2lkGAQgASgNEhIKCmdpdmVzX2tleXMYBSABKAgiOAoPUmV2b2tlSm9pblRva2VuEhUKDWpvaW5fdG9rZW5faWQYASABKA0SDgoGaXNfYWxsGAIgASgIInAKClN0YXJ0RHJpbGwSDwoHbm9kZV9pZBgBIAEoDRIqCgRraW5kGAIgASgOMhwuaG9sZGZhc3QuZmxlZXQudjEuRHJpbGxLaW5kEhMKC2R1cmF0aW9uX21zGAMgASgEEhAKCGRlbGF5X21zGAQgASgNIi4KCVN0b3BEcmlsbBIQCghkcmlsbF9pZBgBIAEoBBIPCgdub2RlX2lkGAIgASgNIqIBCgVEcmlsbBIQCghkcmlsbF9pZBgBIAEoBBIPCgdub2RlX2lkGAIgASgNEioKBGtpbmQYAyABKA4yHC5ob2xkZmFzdC5mbGVldC52MS5EcmlsbEtpbmQSFQoNc3RhcnRlZF9hdF9tcxgEIAEoBBISCgplbmRzX2F0X21zGAUgASgEEhAKCGRlbGF5X21zGAYgASgNEg0KBWFjdG9yGAcgASgJIqABCglKb2luVG9rZW4SFQoNam9pbl90b2tlbl9pZBgBIAEoDRINCgVsYWJlbBgCIAEoCRIUCgxpc3N1ZWRfYXRfbXMYAyABKAQSFQoNZXhwaXJlc19hdF9tcxgEIAEoBBIXCg91c2VkX2J5X25vZGVfaWQYBSABKA0SDQoFYWN0b3IYBiABKAkSGAoQcmVwbGFjZXNfbm9kZV9pZBgHIAEoDSKKAgoITm9kZVRhc2sSDwoHbm9kZV9pZBgBIAEoDRIMCgRraW5kGAIgASgJEhUKDXN0YXJ0ZWRfYXRfbXMYAyABKAQSEgoKZW5kc19hdF9tcxgEIAEoBBIUCgxjb3BpZXNfdG90YWwYBSABKAQSEwoLY29waWVzX2xlZnQYBiABKAQSEgoKYnl0ZXNfbGVmdBgHIAEoBBIUCgxyZW1haW5pbmdfbXMYCCABKAQSFwoPYmxvY2tlZF9yZWFzb25zGAkgAygJEg4KBnJlYXNvbhgKIAEoCRIZChFpc19zYWZlX3RvX3JlbW92ZRgLIAEoCBIbChNyZXBsYWNlZF9ieV9ub2RlX2lkGAwgASgNIsUBCg1CYWxhbmNlU3RhdHVzEhEKCWlzX3BhdXNlZBgBIAEoCBIVCg1wbGFubmVkX21vdmVzGAIgASgEEhQKDGFjdGl2ZV9tb3ZlcxgDIAEoBBISCgpkb25lX21vdmVzGAQgASgEEhgKEGJ5dGVzX3Blcl9zZWNvbmQYBSABKAQSFAoMcmVtYWluaW5nX21zGAYgASgEEhgKEHNwcmVhZF9wZXJfbWlsbGUYByABKA0SFgoOc3RvcHBlZF9yZWFzb24YCCABKAkilwEKDlByZWRpY3RSZXF1ZXN0EjAKCmxvc3Rfbm9kZXMYASABKAsyGi5ob2xkZmFzdC5mbGVldC52MS5Ob2RlU2V0SAASEwoJbG9zdF96b25lGAIgASgJSAASMgoHY29tbWFuZBgDIAEoCzIfLmhvbGRmYXN0LmZsZWV0LnYxLkZsZWV0Q29tbWFuZEgAQgoKCHF1ZXN0aW9uIhsKB05vZGVTZXQSEAoIbm9kZV9pZHMYASADKA0imQIKD1ByZWRpY3RSZXNwb25zZRISCgpmaWxlc19sb3N0GAEgASgEEhsKE2ZpbGVzX2xvc3RfZXhhbXBsZXMYAiADKAkSHQoVY2h1bmtzX2J5X2NvcGllc19sZWZ0GAMgAygEEhUKDWJ5dGVzX3RvX2NvcHkYBCABKAQSEQoJcmVwYWlyX21zGAUgASgEEi8KBWZpbGxzGAYgAygLMiAuaG9sZGZhc3QuZmxlZXQudjEuUHJlZGljdGVkRmlsbBIVCg1pc19yZXBhaXJhYmxlGAcgASgIEhMKC2lzX3dyaXRhYmxlGAggASgIEg8KB3JlZnVzYWwYCSABKAkSDwoHc3VtbWFyeRgKIAEoCRINCgVpbmRleBgLIAEoBCJMCg1QcmVkaWN0ZWRGaWxsEg8KB25vZGVfaWQYASABKA0SEgoKdXNlZF9ieXRlcxgCIAEoBBIWCg5jYXBhY2l0eV9ieXRlcxgDIAEoBCITChFHZXRXZWFrZXN0UmVxdWVzdCLTAQoSR2V0V2Vha2VzdFJlc3BvbnNlEioKBHBhaXIYASABKAsyHC5ob2xkZmFzdC5mbGVldC52MS5XZWFrUG9pbnQSKgoEem9uZRgCIAEoCzIcLmhvbGRmYXN0LmZsZWV0LnYxLldlYWtQb2ludBIqCgRub2RlGAMgASgLMhwuaG9sZGZhc3QuZmxlZXQudjEuV2Vha1BvaW50Eg0KBWluZGV4GAQgASgEEioKBGRpc2sYBSABKAsyHC5ob2xkZmFzdC5mbGVldC52MS5XZWFrUG9pbnQiawoJV2Vha1BvaW50EhAKCG5vZGVfaWRzGAEgAygNEgwKBHpvbmUYAiABKAkSEwoLY2h1bmtzX2xvc3QYAyABKAQSFQoNY2h1bmtzX2F0X29uZRgEIAEoBBISCgpmaWxlc19sb3N0GAUgASgEIhEKD0dldEZsZWV0UmVxdWVzdCKHAgoQR2V0RmxlZXRSZXNwb25zZRIqCgV0YXNrcxgBIAMoCzIbLmhvbGRmYXN0LmZsZWV0LnYxLk5vZGVUYXNrEjEKB2JhbGFuY2UYAiABKAsyIC5ob2xkZmFzdC5mbGVldC52MS5CYWxhbmNlU3RhdHVzEigKBmRyaWxscxgDIAMoCzIYLmhvbGRmYXN0LmZsZWV0LnYxLkRyaWxsEjEKC2pvaW5fdG9rZW5zGAQgAygLMhwuaG9sZGZhc3QuZmxlZXQudjEuSm9pblRva2VuEhgKEGlzX3JlcGFpcl9wYXVzZWQYBSABKAgSDgoGcHJlc2V0GAYgASgJEg0KBWluZGV4GAcgASgEIiUKEUdldEhpc3RvcnlSZXF1ZXN0EhAKCGFmdGVyX21zGAEgASgEIlwKEkdldEhpc3RvcnlSZXNwb25zZRITCgtpbnRlcnZhbF9tcxgBIAEoDRIxCgdzYW1wbGVzGAIgAygLMiAuaG9sZGZhc3QuZmxlZXQudjEuSGlzdG9yeVNhbXBsZSL+AgoNSGlzdG9yeVNhbXBsZRINCgVhdF9tcxgBIAEoBBIWCg5jaHVua3NfaGVhbHRoeRgCIAEoBBIUCgxjaHVua3NfdW5kZXIYAyABKAQSEwoLY2h1bmtzX292ZXIYBCABKAQSFgoOY2h1bmtzX21pc3NpbmcYBSABKAQSFgoOcmVwYWlyX3dhaXRpbmcYBiABKAQSFQoNcmVwYWlyX2FjdGl2ZRgHIAEoBBIdChVjb3B5X2J5dGVzX3Blcl9zZWNvbmQYCCABKAQSEgoKbm9kZXNfbGl2ZRgJIAEoDRITCgtub2Rlc190b3RhbBgKIAEoDRISCgp1c2VkX2J5dGVzGAsgASgEEhYKDmNhcGFjaXR5X2J5dGVzGAwgASgEEhsKE2NvbW1hbmRzX3Blcl9zZWNvbmQYDSABKA0SLAoFbm9kZXMYDiADKAsyHS5ob2xkZmFzdC5mbGVldC52MS5Ob2RlU2FtcGxlEhUKDXdhaXRpbmdfYnl0ZXMYDyABKAQizgEKCk5vZGVTYW1wbGUSDwoHbm9kZV9pZBgBIAEoDRISCgp1c2VkX2J5dGVzGAIgASgEEhMKC2NodW5rX2NvdW50GAMgASgEEh4KFndyaXRlX2J5dGVzX3Blcl9zZWNvbmQYBCABKAQSHQoVcmVhZF9ieXRlc19wZXJfc2Vjb25kGAUgASgEEhoKEndyaXRlX3A5NV90ZW50aF9tcxgGIAEoDRIZChFyZWFkX3A5NV90ZW50aF9tcxgHIAEoDRIQCghsaXZlbmVzcxgIIAEoDSIpChVHZXRDaHVua0xlZGdlclJlcXVlc3QSEAoIY2h1bmtfaWQYASABKAQifgoWR2V0Q2h1bmtMZWRnZXJSZXNwb25zZRIvCgdlbnRyaWVzGAEgAygLMh4uaG9sZGZhc3QuZmxlZXQudjEuTGVkZ2VyRW50cnkSFwoPcGxhY2VkX25vZGVfaWRzGAIgAygNEhoKEmNvbmZpcm1lZF9ub2RlX2lkcxgDIAMoDSKSAQoLTGVkZ2VyRW50cnkSDQoFaW5kZXgYASABKAQSDQoFYXRfbXMYAiABKAQSDAoEa2luZBgDIAEoCRIPCgdub2RlX2lkGAQgASgNEg4KBnJlYXNvbhgFIAEoCRINCgVhY3RvchgGIAEoCRIZChFldmlkZW5jZV9ub2RlX2lkcxgHIAMoDRIMCgR0ZXJtGAggASgEKoMBCglEcmlsbEtpbmQSGgoWRFJJTExfS0lORF9VTlNQRUNJRklFRBAAEhMKD0RSSUxMX0tJTkRfU1RPUBABEhgKFERSSUxMX0tJTkRfUEFSVElUSU9OEAISEwoPRFJJTExfS0lORF9TTE9XEAMSFgoSRFJJTExfS0lORF9DT1JSVVBUEAQy1wMKEUZsZWV0UXVlcnlTZXJ2aWNlElMKCEdldEZsZWV0EiIuaG9sZGZhc3QuZmxlZXQudjEuR2V0RmxlZXRSZXF1ZXN0GiMuaG9sZGZhc3QuZmxlZXQudjEuR2V0RmxlZXRSZXNwb25zZRJQCgdQcmVkaWN0EiEuaG9sZGZhc3QuZmxlZXQudjEuUHJlZGljdFJlcXVlc3QaIi5ob2xkZmFzdC5mbGVldC52MS5QcmVkaWN0UmVzcG9uc2USWQoKR2V0V2Vha2VzdBIkLmhvbGRmYXN0LmZsZWV0LnYxLkdldFdlYWtlc3RSZXF1ZXN0GiUuaG9sZGZhc3QuZmxlZXQudjEuR2V0V2Vha2VzdFJlc3BvbnNlElkKCkdldEhpc3RvcnkSJC5ob2xkZmFzdC5mbGVldC52MS5HZXRIaXN0b3J5UmVxdWVzdBolLmhvbGRmYXN0LmZsZWV0LnYxLkdldEhpc3RvcnlSZXNwb25zZRJlCg5HZXRDaHVua0xlZGdlchIoLmhvbGRmYXN0LmZsZWV0LnYxLkdldENodW5rTGVkZ2VyUmVxdWVzdBopLmhvbGRmYXN0LmZsZWV0LnYxLkdldENodW5rTGVkZ2VyUmVzcG9uc2ViBnByb3RvMw");
 
 /**
  * An administrator's order. It is one command, whose events are committed together.
@@ -95,6 +95,18 @@ export type FleetCommand = Message<"holdfast.fleet.v1.FleetCommand"> & {
      */
     value: StopDrill;
     case: "stopDrill";
+  } | {
+    /**
+     * @generated from field: holdfast.fleet.v1.SetRoles set_roles = 13;
+     */
+    value: SetRoles;
+    case: "setRoles";
+  } | {
+    /**
+     * @generated from field: holdfast.fleet.v1.RemoveMachine remove_machine = 14;
+     */
+    value: RemoveMachine;
+    case: "removeMachine";
   } | { case: undefined; value?: undefined };
 };
 
@@ -104,6 +116,64 @@ export type FleetCommand = Message<"holdfast.fleet.v1.FleetCommand"> & {
  */
 export const FleetCommandSchema: GenMessage<FleetCommand> = /*@__PURE__*/
   messageDesc(file_holdfast_fleet_v1_fleet, 0);
+
+/**
+ * Gives a machine a master or a gateway, or takes it away. The leader carries this out step by step, while serving.
+ * Errors: notFound, precondition (no other machine has that role).
+ *
+ * @generated from message holdfast.fleet.v1.SetRoles
+ */
+export type SetRoles = Message<"holdfast.fleet.v1.SetRoles"> & {
+  /**
+   * @generated from field: uint32 machine_id = 1;
+   */
+  machineId: number;
+
+  /**
+   * Absent = unchanged.
+   *
+   * @generated from field: optional bool master = 2;
+   */
+  master?: boolean | undefined;
+
+  /**
+   * @generated from field: optional bool gateway = 3;
+   */
+  gateway?: boolean | undefined;
+};
+
+/**
+ * Describes the message holdfast.fleet.v1.SetRoles.
+ * Use `create(SetRolesSchema)` to create a new message.
+ */
+export const SetRolesSchema: GenMessage<SetRoles> = /*@__PURE__*/
+  messageDesc(file_holdfast_fleet_v1_fleet, 1);
+
+/**
+ * Removes a machine with its nodes, masters and gateway for ever. Errors: those of SetRoles and RemoveNode.
+ *
+ * @generated from message holdfast.fleet.v1.RemoveMachine
+ */
+export type RemoveMachine = Message<"holdfast.fleet.v1.RemoveMachine"> & {
+  /**
+   * @generated from field: uint32 machine_id = 1;
+   */
+  machineId: number;
+
+  /**
+   * See RemoveNode.
+   *
+   * @generated from field: bool is_forced = 2;
+   */
+  isForced: boolean;
+};
+
+/**
+ * Describes the message holdfast.fleet.v1.RemoveMachine.
+ * Use `create(RemoveMachineSchema)` to create a new message.
+ */
+export const RemoveMachineSchema: GenMessage<RemoveMachine> = /*@__PURE__*/
+  messageDesc(file_holdfast_fleet_v1_fleet, 2);
 
 /**
  * Result of an order. Contains only the fields that the order returns.
@@ -131,7 +201,7 @@ export type FleetOutcome = Message<"holdfast.fleet.v1.FleetOutcome"> & {
  * Use `create(FleetOutcomeSchema)` to create a new message.
  */
 export const FleetOutcomeSchema: GenMessage<FleetOutcome> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 1);
+  messageDesc(file_holdfast_fleet_v1_fleet, 3);
 
 /**
  * Moves all copies away from a node, which gets no new ones. Draining a draining node changes nothing. Errors:
@@ -158,7 +228,7 @@ export type DrainNode = Message<"holdfast.fleet.v1.DrainNode"> & {
  * Use `create(DrainNodeSchema)` to create a new message.
  */
 export const DrainNodeSchema: GenMessage<DrainNode> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 2);
+  messageDesc(file_holdfast_fleet_v1_fleet, 4);
 
 /**
  * Makes a node active again: cancels a drain, ends maintenance, or withdraws a declared failure. Errors: notFound,
@@ -178,7 +248,7 @@ export type ActivateNode = Message<"holdfast.fleet.v1.ActivateNode"> & {
  * Use `create(ActivateNodeSchema)` to create a new message.
  */
 export const ActivateNodeSchema: GenMessage<ActivateNode> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 3);
+  messageDesc(file_holdfast_fleet_v1_fleet, 5);
 
 /**
  * Allows a node to be down for some time without repair. Errors: notFound, precondition (chunks would have no live copy
@@ -215,7 +285,7 @@ export type StartMaintenance = Message<"holdfast.fleet.v1.StartMaintenance"> & {
  * Use `create(StartMaintenanceSchema)` to create a new message.
  */
 export const StartMaintenanceSchema: GenMessage<StartMaintenance> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 4);
+  messageDesc(file_holdfast_fleet_v1_fleet, 6);
 
 /**
  * Declares a node failed: its copies don't count any more, and repair starts without the usual delay. Errors: notFound,
@@ -247,7 +317,7 @@ export type FailNode = Message<"holdfast.fleet.v1.FailNode"> & {
  * Use `create(FailNodeSchema)` to create a new message.
  */
 export const FailNodeSchema: GenMessage<FailNode> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 5);
+  messageDesc(file_holdfast_fleet_v1_fleet, 7);
 
 /**
  * Removes a node from the cluster. Its data folder can't be used again. Errors: notFound, precondition (it has needed
@@ -274,7 +344,7 @@ export type RemoveNode = Message<"holdfast.fleet.v1.RemoveNode"> & {
  * Use `create(RemoveNodeSchema)` to create a new message.
  */
 export const RemoveNodeSchema: GenMessage<RemoveNode> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 6);
+  messageDesc(file_holdfast_fleet_v1_fleet, 8);
 
 /**
  * Changes a node's labels. Existing copies move only if necessary. Errors: notFound, invalidArgument.
@@ -307,7 +377,7 @@ export type LabelNode = Message<"holdfast.fleet.v1.LabelNode"> & {
  * Use `create(LabelNodeSchema)` to create a new message.
  */
 export const LabelNodeSchema: GenMessage<LabelNode> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 7);
+  messageDesc(file_holdfast_fleet_v1_fleet, 9);
 
 /**
  * Changes the wanted number of copies of all chunks, including existing ones. Errors: invalidArgument (not 1 to 9, or
@@ -327,7 +397,7 @@ export type SetReplication = Message<"holdfast.fleet.v1.SetReplication"> & {
  * Use `create(SetReplicationSchema)` to create a new message.
  */
 export const SetReplicationSchema: GenMessage<SetReplication> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 8);
+  messageDesc(file_holdfast_fleet_v1_fleet, 10);
 
 /**
  * Pauses and resumes automatic work. Absent fields don't change.
@@ -358,7 +428,7 @@ export type SetHousekeeping = Message<"holdfast.fleet.v1.SetHousekeeping"> & {
  * Use `create(SetHousekeepingSchema)` to create a new message.
  */
 export const SetHousekeepingSchema: GenMessage<SetHousekeeping> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 9);
+  messageDesc(file_holdfast_fleet_v1_fleet, 11);
 
 /**
  * Issues a join token, with which one new node may join. Outcome: join_token_id. Errors: invalidArgument, tooBusy
@@ -396,6 +466,13 @@ export type IssueJoinToken = Message<"holdfast.fleet.v1.IssueJoinToken"> & {
    * @generated from field: uint32 replaces_node_id = 4;
    */
   replacesNodeId: number;
+
+  /**
+   * The machine may become a master or a gateway, and so get the cluster's keys.
+   *
+   * @generated from field: bool gives_keys = 5;
+   */
+  givesKeys: boolean;
 };
 
 /**
@@ -403,7 +480,7 @@ export type IssueJoinToken = Message<"holdfast.fleet.v1.IssueJoinToken"> & {
  * Use `create(IssueJoinTokenSchema)` to create a new message.
  */
 export const IssueJoinTokenSchema: GenMessage<IssueJoinToken> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 10);
+  messageDesc(file_holdfast_fleet_v1_fleet, 12);
 
 /**
  * Revokes a join token. A node that has already joined with it stays. Revoking an unknown or used token succeeds.
@@ -429,7 +506,7 @@ export type RevokeJoinToken = Message<"holdfast.fleet.v1.RevokeJoinToken"> & {
  * Use `create(RevokeJoinTokenSchema)` to create a new message.
  */
 export const RevokeJoinTokenSchema: GenMessage<RevokeJoinToken> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 11);
+  messageDesc(file_holdfast_fleet_v1_fleet, 13);
 
 /**
  * Starts a drill. Outcome: drill_id. Errors: notFound, precondition (another drill is running, or chunks would have no
@@ -466,7 +543,7 @@ export type StartDrill = Message<"holdfast.fleet.v1.StartDrill"> & {
  * Use `create(StartDrillSchema)` to create a new message.
  */
 export const StartDrillSchema: GenMessage<StartDrill> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 12);
+  messageDesc(file_holdfast_fleet_v1_fleet, 14);
 
 /**
  * Ends a drill. Ending one that is over succeeds.
@@ -494,7 +571,7 @@ export type StopDrill = Message<"holdfast.fleet.v1.StopDrill"> & {
  * Use `create(StopDrillSchema)` to create a new message.
  */
 export const StopDrillSchema: GenMessage<StopDrill> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 13);
+  messageDesc(file_holdfast_fleet_v1_fleet, 15);
 
 /**
  * A running drill.
@@ -547,7 +624,7 @@ export type Drill = Message<"holdfast.fleet.v1.Drill"> & {
  * Use `create(DrillSchema)` to create a new message.
  */
 export const DrillSchema: GenMessage<Drill> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 14);
+  messageDesc(file_holdfast_fleet_v1_fleet, 16);
 
 /**
  * A valid or used join token.
@@ -606,7 +683,7 @@ export type JoinToken = Message<"holdfast.fleet.v1.JoinToken"> & {
  * Use `create(JoinTokenSchema)` to create a new message.
  */
 export const JoinTokenSchema: GenMessage<JoinToken> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 15);
+  messageDesc(file_holdfast_fleet_v1_fleet, 17);
 
 /**
  * What a node that is not active is doing.
@@ -702,7 +779,7 @@ export type NodeTask = Message<"holdfast.fleet.v1.NodeTask"> & {
  * Use `create(NodeTaskSchema)` to create a new message.
  */
 export const NodeTaskSchema: GenMessage<NodeTask> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 16);
+  messageDesc(file_holdfast_fleet_v1_fleet, 18);
 
 /**
  * Status of balancing.
@@ -770,7 +847,7 @@ export type BalanceStatus = Message<"holdfast.fleet.v1.BalanceStatus"> & {
  * Use `create(BalanceStatusSchema)` to create a new message.
  */
 export const BalanceStatusSchema: GenMessage<BalanceStatus> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 17);
+  messageDesc(file_holdfast_fleet_v1_fleet, 19);
 
 /**
  * @generated from message holdfast.fleet.v1.PredictRequest
@@ -811,7 +888,7 @@ export type PredictRequest = Message<"holdfast.fleet.v1.PredictRequest"> & {
  * Use `create(PredictRequestSchema)` to create a new message.
  */
 export const PredictRequestSchema: GenMessage<PredictRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 18);
+  messageDesc(file_holdfast_fleet_v1_fleet, 20);
 
 /**
  * @generated from message holdfast.fleet.v1.NodeSet
@@ -828,7 +905,7 @@ export type NodeSet = Message<"holdfast.fleet.v1.NodeSet"> & {
  * Use `create(NodeSetSchema)` to create a new message.
  */
 export const NodeSetSchema: GenMessage<NodeSet> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 19);
+  messageDesc(file_holdfast_fleet_v1_fleet, 21);
 
 /**
  * @generated from message holdfast.fleet.v1.PredictResponse
@@ -917,7 +994,7 @@ export type PredictResponse = Message<"holdfast.fleet.v1.PredictResponse"> & {
  * Use `create(PredictResponseSchema)` to create a new message.
  */
 export const PredictResponseSchema: GenMessage<PredictResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 20);
+  messageDesc(file_holdfast_fleet_v1_fleet, 22);
 
 /**
  * @generated from message holdfast.fleet.v1.PredictedFill
@@ -944,7 +1021,7 @@ export type PredictedFill = Message<"holdfast.fleet.v1.PredictedFill"> & {
  * Use `create(PredictedFillSchema)` to create a new message.
  */
 export const PredictedFillSchema: GenMessage<PredictedFill> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 21);
+  messageDesc(file_holdfast_fleet_v1_fleet, 23);
 
 /**
  * @generated from message holdfast.fleet.v1.GetWeakestRequest
@@ -957,7 +1034,7 @@ export type GetWeakestRequest = Message<"holdfast.fleet.v1.GetWeakestRequest"> &
  * Use `create(GetWeakestRequestSchema)` to create a new message.
  */
 export const GetWeakestRequestSchema: GenMessage<GetWeakestRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 22);
+  messageDesc(file_holdfast_fleet_v1_fleet, 24);
 
 /**
  * The groups of nodes whose loss would be worst.
@@ -1002,7 +1079,7 @@ export type GetWeakestResponse = Message<"holdfast.fleet.v1.GetWeakestResponse">
  * Use `create(GetWeakestResponseSchema)` to create a new message.
  */
 export const GetWeakestResponseSchema: GenMessage<GetWeakestResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 23);
+  messageDesc(file_holdfast_fleet_v1_fleet, 25);
 
 /**
  * A group of nodes, and the consequences of its loss.
@@ -1049,7 +1126,7 @@ export type WeakPoint = Message<"holdfast.fleet.v1.WeakPoint"> & {
  * Use `create(WeakPointSchema)` to create a new message.
  */
 export const WeakPointSchema: GenMessage<WeakPoint> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 24);
+  messageDesc(file_holdfast_fleet_v1_fleet, 26);
 
 /**
  * @generated from message holdfast.fleet.v1.GetFleetRequest
@@ -1062,7 +1139,7 @@ export type GetFleetRequest = Message<"holdfast.fleet.v1.GetFleetRequest"> & {
  * Use `create(GetFleetRequestSchema)` to create a new message.
  */
 export const GetFleetRequestSchema: GenMessage<GetFleetRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 25);
+  messageDesc(file_holdfast_fleet_v1_fleet, 27);
 
 /**
  * @generated from message holdfast.fleet.v1.GetFleetResponse
@@ -1119,7 +1196,7 @@ export type GetFleetResponse = Message<"holdfast.fleet.v1.GetFleetResponse"> & {
  * Use `create(GetFleetResponseSchema)` to create a new message.
  */
 export const GetFleetResponseSchema: GenMessage<GetFleetResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 26);
+  messageDesc(file_holdfast_fleet_v1_fleet, 28);
 
 /**
  * @generated from message holdfast.fleet.v1.GetHistoryRequest
@@ -1138,7 +1215,7 @@ export type GetHistoryRequest = Message<"holdfast.fleet.v1.GetHistoryRequest"> &
  * Use `create(GetHistoryRequestSchema)` to create a new message.
  */
 export const GetHistoryRequestSchema: GenMessage<GetHistoryRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 27);
+  messageDesc(file_holdfast_fleet_v1_fleet, 29);
 
 /**
  * The masters keep the samples themselves, also after a change of leader.
@@ -1166,7 +1243,7 @@ export type GetHistoryResponse = Message<"holdfast.fleet.v1.GetHistoryResponse">
  * Use `create(GetHistoryResponseSchema)` to create a new message.
  */
 export const GetHistoryResponseSchema: GenMessage<GetHistoryResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 28);
+  messageDesc(file_holdfast_fleet_v1_fleet, 30);
 
 /**
  * The state of the cluster at one time.
@@ -1275,7 +1352,7 @@ export type HistorySample = Message<"holdfast.fleet.v1.HistorySample"> & {
  * Use `create(HistorySampleSchema)` to create a new message.
  */
 export const HistorySampleSchema: GenMessage<HistorySample> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 29);
+  messageDesc(file_holdfast_fleet_v1_fleet, 31);
 
 /**
  * The state of a node at one time.
@@ -1335,7 +1412,7 @@ export type NodeSample = Message<"holdfast.fleet.v1.NodeSample"> & {
  * Use `create(NodeSampleSchema)` to create a new message.
  */
 export const NodeSampleSchema: GenMessage<NodeSample> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 30);
+  messageDesc(file_holdfast_fleet_v1_fleet, 32);
 
 /**
  * @generated from message holdfast.fleet.v1.GetChunkLedgerRequest
@@ -1352,7 +1429,7 @@ export type GetChunkLedgerRequest = Message<"holdfast.fleet.v1.GetChunkLedgerReq
  * Use `create(GetChunkLedgerRequestSchema)` to create a new message.
  */
 export const GetChunkLedgerRequestSchema: GenMessage<GetChunkLedgerRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 31);
+  messageDesc(file_holdfast_fleet_v1_fleet, 33);
 
 /**
  * @generated from message holdfast.fleet.v1.GetChunkLedgerResponse
@@ -1385,7 +1462,7 @@ export type GetChunkLedgerResponse = Message<"holdfast.fleet.v1.GetChunkLedgerRe
  * Use `create(GetChunkLedgerResponseSchema)` to create a new message.
  */
 export const GetChunkLedgerResponseSchema: GenMessage<GetChunkLedgerResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 32);
+  messageDesc(file_holdfast_fleet_v1_fleet, 34);
 
 /**
  * An event in the history of a chunk's copies.
@@ -1451,7 +1528,7 @@ export type LedgerEntry = Message<"holdfast.fleet.v1.LedgerEntry"> & {
  * Use `create(LedgerEntrySchema)` to create a new message.
  */
 export const LedgerEntrySchema: GenMessage<LedgerEntry> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 33);
+  messageDesc(file_holdfast_fleet_v1_fleet, 35);
 
 /**
  * A failure that Holdfast injects for a limited time.

@@ -1,0 +1,52 @@
+import { placementObstacle } from "../../domain/chunks/placement/plan.ts";
+import type { CopyNode } from "../copies/copy-node.ts";
+import type { BalancePlan, BalanceView, SetMove } from "./plan.ts";
+
+/**
+ * Moves copies that share a machine to machines that have none, however full the nodes are compared with each other: files
+ * from the time of one machine would otherwise be lost with it. Each move gains a rack, so balancing never undoes it.
+ * Undefined if there is nothing to spread.
+ */
+export function planSpread(
+  view: BalanceView,
+): Pick<BalancePlan, "moves" | "plannedMoves" | "plannedBytes"> | undefined {
+  const { nodes, sets, active, limits, replication, chunkSizeBytes } = view;
+  if (new Set(nodes.map(({ machineId }) => machineId)).size < 2) return undefined;
+  const solid = new Map(
+    nodes.filter((node) => node.isActive && node.liveness === "live").map((node) => [node.nodeId, node]),
+  );
+  const targets = nodes
+    .filter((node) => placementObstacle(node, chunkSizeBytes) === undefined)
+    .toSorted((left, right) => right.freeBytes - left.freeBytes);
+  const begun = active.map(({ sourceId, targetId }) => ({ sourceId, targetId }));
+  const plan = { moves: [] as SetMove[], plannedMoves: 0, plannedBytes: 0 };
+  for (const { key, nodeIds, heldCount, heldBytes } of sets) {
+    const holders = nodeIds.flatMap((nodeId) => solid.get(nodeId) ?? []);
+    if (heldCount === 0 || nodeIds.length !== replication || holders.length !== replication) continue;
+    const source = holders.find(
+      (node) =>
+        node.machineId !== undefined &&
+        holders.some((other) => other !== node && other.machineId === node.machineId && isSameRack(node, other)),
+    );
+    if (source === undefined) continue;
+    const target = targets.find((node) => !holders.some((holder) => isSameRack(node, holder)));
+    if (target === undefined) continue;
+    plan.plannedMoves += heldCount;
+    plan.plannedBytes += heldBytes;
+    const ends = { sourceId: source.nodeId, targetId: target.nodeId };
+    const count = Math.min(
+      heldCount,
+      limits.movesMax - begun.length,
+      limits.inPerTargetMax - begun.filter(({ targetId }) => targetId === ends.targetId).length,
+      limits.outPerSourceMax - begun.filter(({ sourceId }) => sourceId === ends.sourceId).length,
+    );
+    if (count <= 0) continue;
+    begun.push(...Array.from({ length: count }, () => ends));
+    plan.moves.push({ key, ...ends, count });
+  }
+  return plan.plannedMoves === 0 ? undefined : plan;
+}
+
+function isSameRack(one: CopyNode, other: CopyNode): boolean {
+  return one.zone === other.zone && one.rack === other.rack;
+}

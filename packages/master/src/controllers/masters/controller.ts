@@ -1,0 +1,78 @@
+import type { Logger } from "@holdfast/observability";
+import type { PeerId, RaftNode } from "@holdfast/raft";
+import type { Clock, KeyValueStore } from "@holdfast/runtime";
+import type { Submitter } from "../../application/submission.ts";
+import { decideAssignment } from "../../domain/machines/decide-orders.ts";
+import { listAllMachines } from "../../domain/machines/state.ts";
+import { readerOf } from "../../domain/tables.ts";
+import type { MachineObserver } from "../../observed/machine-observer.ts";
+import type { Controller } from "../controller.ts";
+import { planMasters, type MastersStep } from "./plan.ts";
+
+export interface MastersControllerOptions {
+  readonly raft: RaftNode;
+  readonly store: KeyValueStore;
+  readonly submitter: Submitter;
+  readonly machines: MachineObserver;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/** Raft forgets at each check of its quorum who answered, so a member counts as answering for this long. */
+const answerLastsMs = 1000;
+
+/** Changes Raft's members until they are the masters that machines should run. */
+export function createMastersController(options: MastersControllerOptions): Controller {
+  const { raft, store, machines, clock, logger } = options;
+  const answeredAtMs = new Map<number, number>();
+  let before = { term: 0, commitIndex: 0 };
+  return {
+    name: "masters",
+    intervalMs: 250,
+    step: async () => {
+      const rows = listAllMachines(readerOf(store));
+      if (rows.length < 2) return;
+      const { id: leaderId, term, commitIndex, voters, learners, peers } = raft.status();
+      const nowMs = clock.monotonicMs();
+      for (const { id, isActive } of peers) if (isActive) answeredAtMs.set(id, nowMs);
+      const readyIds = peers
+        .filter(
+          ({ id, matchIndex }) =>
+            matchIndex >= before.commitIndex && nowMs - (answeredAtMs.get(id) ?? -Infinity) < answerLastsMs,
+        )
+        .map(({ id }) => id);
+      const isFirstLook = before.term !== term;
+      before = { term, commitIndex };
+      if (isFirstLook) return;
+      const memberIds = [...voters, ...learners];
+      const step = planMasters({
+        leaderId,
+        members: memberIds.map((id) => ({
+          id,
+          isVoter: voters.includes(id),
+          isReady: id === leaderId || readyIds.includes(id),
+        })),
+        machines: rows.map((row) => ({ ...row, isAway: machines.livenessOf(row.machineId) === "away" })),
+      });
+      if (step === undefined) return;
+      logger.info("masters.step", { step: JSON.stringify(step) });
+      await carryOut(options, step, memberIds);
+    },
+  };
+}
+
+function carryOut(
+  { raft, submitter }: MastersControllerOptions,
+  step: MastersStep,
+  memberIds: readonly number[],
+): Promise<unknown> {
+  if ("machineId" in step)
+    return submitter.submit({
+      actor: "controller:masters",
+      decide: (tables) => decideAssignment(tables, step, memberIds),
+    });
+  if (step.kind === "transfer") return raft.transferLeadership(step.id as PeerId);
+  if (step.kind === "addLearner")
+    return raft.changeMembership([{ kind: "addLearner", peer: { id: step.id as PeerId, address: step.address } }]);
+  return raft.changeMembership(step.ids.map((id) => ({ kind: step.kind, id: id as PeerId })));
+}

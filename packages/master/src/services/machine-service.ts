@@ -1,0 +1,94 @@
+import { createHash } from "node:crypto";
+import { create } from "@bufbuild/protobuf";
+import { HoldfastError, must, plainBytes } from "@holdfast/base";
+import {
+  FetchBackupResponseSchema,
+  MachineService,
+  ReportResponseSchema,
+  type ReportResponse,
+} from "@holdfast/proto/machines/v1/machines";
+import { serve, type ServedService } from "@holdfast/rpc";
+import type { KeyValueStore } from "@holdfast/runtime";
+import type { Submitter } from "../application/submission.ts";
+import { decideReport, findMachine } from "../domain/machines/decide-report.ts";
+import { backupKeyTable, isReachableUrl, listAllMachines, type MachineRow } from "../domain/machines/state.ts";
+import { clusterTable } from "../domain/state.ts";
+import { readerOf, type TableReader } from "../domain/tables.ts";
+import { notLeader, type Leadership } from "../observed/leadership.ts";
+import type { MachineObserver } from "../observed/machine-observer.ts";
+import { streamBackup, type BackupSources } from "./backup-service.ts";
+import type { JoinGate } from "./fleet/join-gate.ts";
+
+export interface MachineServiceOptions extends BackupSources {
+  readonly store: KeyValueStore;
+  readonly submitter: Submitter;
+  readonly leadership: Leadership;
+  readonly joinGate: JoinGate;
+  readonly machines: MachineObserver;
+  readonly presetName: string;
+}
+
+/** Serves the supervisors of all machines. */
+export function createMachineService(options: MachineServiceOptions): ServedService {
+  const { store, submitter, leadership, gate, machines, members, clock } = options;
+  const tables = readerOf(store);
+  return serve(MachineService, {
+    async report(report, { signal }) {
+      if (!leadership.isReady()) throw notLeader(leadership);
+      const secretSha256 = sha256(report.secret);
+      const proof = options.joinGate(report.credential);
+      const isAway = (machineId: number): boolean => machines.livenessOf(machineId) === "away";
+      const decide = (state: TableReader, { atMs }: { readonly atMs: number }) =>
+        decideReport(state, report, { secretSha256, proof, atMs, isAway, memberIds: members().map(({ id }) => id) });
+      // Strangers are refused before they cost a round of Raft.
+      const decided = decide(tables, { atMs: clock.wallMs() });
+      if (!decided.ok) throw new HoldfastError(decided.error.kind, decided.error.message);
+      if (decided.value.events.length > 0) await submitter.submit({ actor: "supervisor", decide });
+      // The supervisor stops the masters that the answer lacks, so a deposed leader must not answer.
+      await gate.pass({ atLeastIndex: 0, signal });
+      const row = must(findMachine(tables, secretSha256), "a machine that was let in is in the tables");
+      machines.note(row.machineId, report.condition);
+      return answerTo(row, report.needsKeys, options);
+    },
+
+    async *fetchBackup({ secret }, { signal }) {
+      if (findMachine(tables, sha256(secret))?.isRemoved !== false)
+        throw new HoldfastError("denied", "Only machines of this cluster keep its backups.");
+      const key = tables.get(backupKeyTable, []);
+      if (key === undefined) throw new HoldfastError("precondition", "The cluster has no key for backups yet.");
+      for await (const data of streamBackup(options, key.recipient, signal))
+        yield create(FetchBackupResponseSchema, { data });
+    },
+  });
+}
+
+function answerTo(
+  row: MachineRow,
+  needsKeys: boolean,
+  { store, members, backup, presetName }: MachineServiceOptions,
+): ReportResponse {
+  const { name, hasGateway } = row;
+  if (row.isRemoved && row.masters.length === 0) return create(ReportResponseSchema, { name, isRemoved: true });
+  const tables = readerOf(store);
+  const machines = listAllMachines(tables);
+  const started = machines.flatMap(({ masters }) => masters).filter(({ address }) => address !== "");
+  // What a machine reported is newer than the address that Raft uses.
+  const addressById = new Map([...members(), ...started].map(({ id, address }) => [id, address]));
+  const { joinSecret = "", authority = "", sealingKeys = "" } = (needsKeys ? backup?.cluster : undefined) ?? {};
+  return create(ReportResponseSchema, {
+    name,
+    masterIds: row.masters.map(({ id }) => id),
+    hasGateway,
+    masters: [...addressById].map(([id, address]) => ({ id, address })),
+    gatewayUrls: [...new Set(machines.map(({ gatewayUrl }) => gatewayUrl).filter(isReachableUrl))],
+    chunkSizeBytes: tables.get(clusterTable, [])?.chunkSizeBytes ?? 0,
+    preset: presetName,
+    backupRecipient: tables.get(backupKeyTable, [])?.recipient ?? "",
+    ...(hasGateway ? { joinSecret } : {}),
+    ...(row.wantsMaster ? { joinSecret, authority, sealingKeys } : {}),
+  });
+}
+
+function sha256(secret: string): Uint8Array {
+  return plainBytes(createHash("sha256").update(secret).digest());
+}

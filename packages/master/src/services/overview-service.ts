@@ -1,0 +1,47 @@
+import { create } from "@bufbuild/protobuf";
+import { GetOverviewResponseSchema, OverviewService } from "@holdfast/proto/machines/v1/machines";
+import type { RaftNode } from "@holdfast/raft";
+import { serve, type ServedService } from "@holdfast/rpc";
+import type { Clock, KeyValueStore } from "@holdfast/runtime";
+import type { CopySetSource } from "../application/copy-set-index.ts";
+import { listAllMachines } from "../domain/machines/state.ts";
+import { readerOf } from "../domain/tables.ts";
+import type { MachineObserver } from "../observed/machine-observer.ts";
+import type { ClusterStatus } from "./cluster-status.ts";
+import { groupByMachine } from "./overview/machines.ts";
+import { findProblems } from "./overview/problems.ts";
+import { describeTolerance, findMustStay } from "./overview/tolerance.ts";
+
+/** Serves the overview. Errors: those of `ClusterStatus`. */
+export function createOverviewService(options: {
+  readonly clusterStatus: ClusterStatus;
+  readonly raft: Pick<RaftNode, "status">;
+  readonly store: KeyValueStore;
+  readonly copySets: CopySetSource;
+  readonly machines: MachineObserver;
+  readonly clusterClock: Clock;
+}): ServedService {
+  const { clusterStatus, raft, store, copySets, clusterClock } = options;
+  return serve(OverviewService, {
+    async getOverview(_request, { signal }) {
+      const status = await clusterStatus(signal);
+      const rows = listAllMachines(readerOf(store)).filter(
+        ({ isRemoved, masters }) => !isRemoved || masters.length > 0,
+      );
+      const machines = groupByMachine(status, rows, options.machines);
+      const view = {
+        status,
+        machines,
+        voterIds: raft.status().voters,
+        sets: await copySets.sets(),
+        nowMs: clusterClock.wallMs(),
+      };
+      const mustStay = findMustStay(view);
+      return create(GetOverviewResponseSchema, {
+        machines: machines.map((machine) => ({ ...machine, mustStayReason: mustStay.get(machine) ?? "" })),
+        tolerance: describeTolerance(view, mustStay),
+        problems: findProblems(view),
+      });
+    },
+  });
+}

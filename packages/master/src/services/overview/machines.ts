@@ -1,0 +1,76 @@
+import { create } from "@bufbuild/protobuf";
+import { splitAddress } from "@holdfast/base";
+import { MachineSchema, type Machine } from "@holdfast/proto/machines/v1/machines";
+import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/master";
+import { Liveness, type Master } from "@holdfast/proto/model/v1/model";
+import type { CountedSet } from "../../domain/chunks/counted-set.ts";
+import { machineOfNode, type MachineRow } from "../../domain/machines/state.ts";
+import type { MachineObserver } from "../../observed/machine-observer.ts";
+
+/** Everything from which the overview follows. */
+export interface ClusterView {
+  readonly status: GetClusterStatusResponse;
+  readonly machines: readonly Machine[];
+  readonly voterIds: readonly number[];
+  readonly sets: readonly Pick<CountedSet, "nodeIds" | "heldCount">[];
+  /** Since 1970. */
+  readonly nowMs: number;
+}
+
+/** Groups masters and nodes by machine. Those without a supervisor are grouped by their address. */
+export function groupByMachine(
+  status: GetClusterStatusResponse,
+  rows: readonly MachineRow[],
+  observer: Pick<MachineObserver, "livenessOf" | "conditionOf">,
+): readonly Machine[] {
+  const nodesBy = Map.groupBy(status.nodes, (node) => machineOfNode(rows, node) ?? splitAddress(node.address).host);
+  const mastersBy = Map.groupBy(
+    status.masters,
+    ({ masterId, address }) =>
+      rows.find((row) => row.masters.some(({ id }) => id === masterId)) ?? splitAddress(address).host,
+  );
+  return [...new Set([...rows, ...mastersBy.keys(), ...nodesBy.keys()])].map((owner) => {
+    const nodes = nodesBy.get(owner) ?? [];
+    const masters = mastersBy.get(owner) ?? [];
+    const processes = {
+      zone: nodes[0]?.zone ?? "",
+      nodeIds: nodes.map(({ nodeId }) => nodeId),
+      masterIds: masters.map(({ masterId }) => masterId),
+    };
+    if (typeof owner === "string") {
+      const isLive =
+        nodes.some(({ liveness }) => liveness !== Liveness.DEAD) || masters.some(({ role }) => role !== "unreachable");
+      const masterRole = masterRoleOf(masters, masters.length > 0);
+      return create(MachineSchema, {
+        ...processes,
+        name: owner,
+        host: owner,
+        liveness: isLive ? "live" : "away",
+        masterRole,
+      });
+    }
+    const { machineId, name, host, wantsMaster, hasGateway, gatewayUrl, joinTokenId } = owner;
+    return create(MachineSchema, {
+      ...processes,
+      machineId,
+      name,
+      host,
+      wantsMaster,
+      hasGateway,
+      gatewayUrl,
+      joinTokenId,
+      liveness: observer.livenessOf(machineId),
+      condition: observer.conditionOf(machineId),
+      masterRole: masterRoleOf(masters, wantsMaster),
+    });
+  });
+}
+
+function masterRoleOf(masters: readonly Master[], wantsMaster: boolean): string {
+  if (!wantsMaster) return masters.length === 0 ? "" : "leaving";
+  const answering = masters.filter(({ role }) => role !== "unreachable");
+  if (answering.some(({ role }) => role === "leader")) return "leader";
+  if (answering.some(({ isLearner }) => !isLearner)) return "master";
+  if (answering.some(({ standing }) => standing === "member")) return "standby";
+  return masters.length > answering.length ? "away" : "joining";
+}

@@ -1,0 +1,239 @@
+import { create } from "@bufbuild/protobuf";
+import { formatBytes, listWords } from "@holdfast/base";
+import { ProblemSchema, type Machine, type MachineCondition, type Problem } from "@holdfast/proto/machines/v1/machines";
+import { Intent, Liveness } from "@holdfast/proto/model/v1/model";
+import { clockCaution, spanText } from "../../clocks/plan.ts";
+import type { ClusterView } from "./machines.ts";
+
+const severities = ["critical", "warning", "notice"] as const;
+const diskShareMax = 0.85;
+const certificateWarningMs = 14 * 86_400_000;
+/** What other masters say of themselves is up to a second old, so a busy leader is always somewhat ahead. */
+const behindEntriesMax = 10_000n;
+
+type Found = Generator<
+  Pick<Problem, "kind" | "subject" | "title" | "cause" | "action"> & { readonly severity: (typeof severities)[number] }
+>;
+
+/** Everything that needs an administrator, the most urgent first. docs/operations/health.md lists the kinds. */
+export function findProblems(view: ClusterView): Problem[] {
+  const found = [...ofCopies(view), ...ofBackups(view)];
+  for (const machine of view.machines) {
+    const { name, host, liveness, condition, masterIds, hasGateway } = machine;
+    if (liveness === "away")
+      found.push({
+        kind: "machine_away",
+        severity: masterIds.length > 0 || hasGateway ? "warning" : "notice",
+        subject: name,
+        title: `${name} is away`,
+        cause: `Nothing answers at ${host}.`,
+        action: "Start it again. If it is lost for good, remove it.",
+      });
+    else found.push(...ofMasters(view, machine), ...ofNodes(view, machine), ...ofClock(view, machine));
+    if (liveness === "live" && condition !== undefined) found.push(...ofCondition(view, name, condition));
+  }
+  return [...found, ...ofDifferences(view)]
+    .sort((left, right) => severities.indexOf(left.severity) - severities.indexOf(right.severity))
+    .map((problem) => create(ProblemSchema, problem));
+}
+
+function* ofCopies({ status: { chunks, repair, nodes, replication } }: ClusterView): Found {
+  const counted = (count: bigint): string => (count === 1n ? "1 chunk has" : `${count} chunks have`);
+  if (chunks === undefined) return;
+  if (chunks.missing > 0n)
+    yield {
+      kind: "chunks_missing",
+      severity: "critical",
+      subject: "",
+      title: "Some files can't be read",
+      cause: `${counted(chunks.missing)} no copy on a running node.`,
+      action: "Bring back the nodes that are away.",
+    };
+  const usable = nodes.filter(({ liveness, intent }) => liveness !== Liveness.DEAD && intent === Intent.ACTIVE);
+  if (chunks.under > 0n)
+    yield {
+      kind: "copies_short",
+      severity: "warning",
+      subject: "",
+      title: "Some files lack a copy",
+      cause: `${counted(chunks.under)} fewer than ${replication}.`,
+      action:
+        usable.length < replication
+          ? "Bring a node back, or add a machine."
+          : repair?.stoppedReason || "Wait for the repair.",
+    };
+}
+
+function* ofMasters({ status }: ClusterView, machine: Machine): Found {
+  for (const { masterId, name, role, address, appliedIndex, standing } of status.masters) {
+    if (!machine.masterIds.includes(masterId)) continue;
+    if (role === "unreachable")
+      yield {
+        kind: "master_away",
+        severity: "warning",
+        subject: name,
+        title: `${name} is away`,
+        cause: `The leader gets no answer from ${address}.`,
+        action: `Read run/${name}.log on ${machine.name}, and check its firewall.`,
+      };
+    else if (standing !== "member" || status.index - appliedIndex > behindEntriesMax)
+      yield {
+        kind: "master_behind",
+        severity: "warning",
+        subject: name,
+        title: `${name} is behind`,
+        cause: "It is still fetching what the other masters know.",
+        action: `If this lasts, check the disk and the network of ${machine.name}.`,
+      };
+  }
+}
+
+function* ofNodes({ status }: ClusterView, machine: Machine): Found {
+  for (const { nodeId, name, liveness, intent, disks } of status.nodes) {
+    if (!machine.nodeIds.includes(nodeId) || intent !== Intent.ACTIVE) continue;
+    if (liveness === Liveness.DEAD)
+      yield {
+        kind: "node_away",
+        severity: "notice",
+        subject: name,
+        title: `The node ${name} is away`,
+        cause: "Its copies don't count.",
+        action: "Start it again, or replace it.",
+      };
+    for (const { path, state, capacityBytes, freeBytes } of liveness === Liveness.DEAD ? [] : disks) {
+      const subject = `${name}:${path}`;
+      if (state === "failed")
+        yield {
+          kind: "disk_failed",
+          severity: "warning",
+          subject,
+          title: `A disk of ${name} has failed`,
+          cause: `${path} takes no writes.`,
+          action: "Replace it (docs/machines.md).",
+        };
+      // The supervisor's figure, which counts other programs' files too, already stands for this disk.
+      else if (!isFilled(machine.condition?.diskUsedBytes ?? 0n, machine.condition?.diskFreeBytes ?? 0n))
+        yield* ofDisk(subject, capacityBytes - freeBytes, freeBytes);
+    }
+  }
+}
+
+function isFilled(usedBytes: bigint, freeBytes: bigint): boolean {
+  return Number(usedBytes) > diskShareMax * Number(usedBytes + freeBytes);
+}
+
+function* ofDisk(subject: string, usedBytes: bigint, freeBytes: bigint): Found {
+  if (!isFilled(usedBytes, freeBytes)) return;
+  yield {
+    kind: "disk_filling",
+    severity: "warning",
+    subject,
+    title: `The disk of ${subject} is ${(100n * usedBytes) / (usedBytes + freeBytes)} % full`,
+    cause: `${formatBytes(Number(freeBytes))} are free. A full disk takes no new copies.`,
+    action: "Make room on it, or add a machine.",
+  };
+}
+
+function* ofClock({ status }: ClusterView, { name, masterIds, nodeIds }: Machine): Found {
+  const caution = [
+    ...status.masters.filter(({ masterId }) => masterIds.includes(masterId)),
+    ...status.nodes.filter(({ nodeId }) => nodeIds.includes(nodeId)),
+  ]
+    .map(({ clockAheadMs }) => clockCaution(Number(clockAheadMs)))
+    .find((text) => text !== "");
+  if (caution === undefined) return;
+  yield {
+    kind: "clock_off",
+    severity: "warning",
+    subject: name,
+    title: `${name}: ${caution}`,
+    cause: "Certificates and one-time codes depend on the time.",
+    action: "Run there: timedatectl set-ntp true",
+  };
+}
+
+function* ofCondition({ nowMs }: ClusterView, subject: string, condition: MachineCondition): Found {
+  yield* ofDisk(subject, condition.diskUsedBytes, condition.diskFreeBytes);
+  for (const { name, reason } of condition.failing)
+    yield {
+      kind: "process_failing",
+      severity: "warning",
+      subject: `${subject}:${name}`,
+      title: `${name} on ${subject} keeps failing`,
+      cause: reason,
+      action: `Read run/${name}.log in its data folder.`,
+    };
+  const leftMs = Number(condition.certificateEndsAtMs) - nowMs;
+  if (condition.certificateEndsAtMs > 0n && leftMs < certificateWarningMs)
+    yield {
+      kind: "certificate_ending",
+      severity: leftMs > 0 ? "warning" : "critical",
+      subject,
+      title: `The certificate of ${subject} ${leftMs > 0 ? `ends in ${spanText(leftMs)}` : "has ended"}`,
+      cause: "Browsers refuse a page whose certificate has ended.",
+      action: "Replace its files; if it should renew itself, read run/gateway-1.log there.",
+    };
+  const ageMs = condition.backupAtMs === 0n ? 0 : nowMs - Number(condition.backupAtMs);
+  const isOld = condition.backupIntervalMs > 0n && ageMs > 2 * Number(condition.backupIntervalMs);
+  if (isOld || condition.backupFailure !== "")
+    yield {
+      kind: "backup_old",
+      severity: "warning",
+      subject,
+      title: ageMs === 0 ? `${subject} has no backup` : `The last backup on ${subject} is ${spanText(ageMs)} old`,
+      cause: condition.backupFailure || "The machine was off when one was due.",
+      action: "It tries again every minute. Check the room in its folder backups.",
+    };
+  if (condition.backupKeyFile !== "")
+    yield {
+      kind: "backup_key",
+      severity: "notice",
+      subject,
+      title: "Keep the key of the backups",
+      cause: `It would be lost with ${subject}, and no backup opens without it.`,
+      action: `Copy ${condition.backupKeyFile} into your password manager, then delete the file.`,
+    };
+}
+
+function* ofBackups({ machines }: ClusterView): Found {
+  if (!machines.every(({ condition }) => condition?.backupIntervalMs === 0n)) return;
+  yield {
+    kind: "backup_off",
+    severity: "notice",
+    subject: "",
+    title: "No machine makes backups",
+    cause: "Files are of no use without what the masters know.",
+    action: "Start one without --backup-interval-seconds 0.",
+  };
+}
+
+function* ofDifferences({ machines }: ClusterView): Found {
+  const live = machines.flatMap(({ name, liveness, condition }) =>
+    liveness === "live" && condition !== undefined ? [{ name, condition }] : [],
+  );
+  const versions = Map.groupBy(live, ({ condition }) => condition.version);
+  if (versions.size > 1)
+    yield {
+      kind: "versions_mixed",
+      severity: "warning",
+      subject: "",
+      title: "The machines run different versions",
+      cause: [...versions]
+        .map(([version, list]) => `${listWords(list.map(({ name }) => name))}: ${version}.`)
+        .join(" "),
+      action: "Upgrade the rest, one at a time (docs/operations/upgrade.md).",
+    };
+  const features = [...new Set(live.flatMap(({ condition }) => condition.gatewayFeatures))];
+  for (const { name, condition } of live) {
+    const lacking = features.filter((feature) => !condition.gatewayFeatures.includes(feature));
+    if (condition.isGatewayRunning && lacking.length > 0)
+      yield {
+        kind: "gateways_differ",
+        severity: "warning",
+        subject: name,
+        title: `The gateway of ${name} lacks ${listWords(lacking)}`,
+        cause: "People who need that can't sign in there.",
+        action: "Start it with the same flags for that as the other gateways.",
+      };
+  }
+}

@@ -1,0 +1,23 @@
+import { readFileSync } from "node:fs";
+import path from "node:path";
+
+const root = path.resolve(import.meta.dirname, "../../../..");
+
+/** The version of this checkout, such as "0.1.0+109f669f"; without Git's files, "0.1.0". */
+export function readVersion(): string {
+  const { version } = JSON.parse(read("package.json")) as { readonly version: string };
+  const head = read(".git/HEAD").trim().replace("ref: ", "");
+  const packed = read(".git/packed-refs")
+    .split("\n")
+    .find((line) => line.endsWith(` ${head}`));
+  const commit = head.startsWith("refs/") ? read(`.git/${head}`) || (packed ?? "") : head;
+  return commit === "" ? version : `${version}+${commit.slice(0, 8)}`;
+}
+
+function read(name: string): string {
+  try {
+    return readFileSync(path.join(root, name), "utf8");
+  } catch {
+    return "";
+  }
+}

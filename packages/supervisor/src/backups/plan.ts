@@ -1,0 +1,21 @@
+const dayMs = 86_400_000;
+const kept = { newest: 7, weeks: 5 };
+
+/** The backups to delete, by their times: all but the newest seven, and the first of each of the last five weeks that have one. */
+export function planPruning(timesMs: readonly number[]): readonly number[] {
+  const sorted = timesMs.toSorted((left, right) => left - right);
+  const weekly = [...Map.groupBy(sorted, (atMs) => Math.floor(atMs / (7 * dayMs))).values()].map(([first]) => first);
+  const keptMs = new Set([...sorted.slice(-kept.newest), ...weekly.slice(-kept.weeks)]);
+  return sorted.filter((atMs) => !keptMs.has(atMs));
+}
+
+/** The name of a backup's folder, such as "2026-12-25T031500Z". */
+export function backupName(atMs: number): string {
+  return new Date(atMs).toISOString().replace(/:|\.\d+/g, "");
+}
+
+/** The reverse of `backupName`; undefined for any other name. */
+export function backupTimeMs(name: string): number | undefined {
+  const atMs = Date.parse(name.replace(/T(\d\d)(\d\d)/, "T$1:$2:"));
+  return Number.isNaN(atMs) || backupName(atMs) !== name ? undefined : atMs;
+}

@@ -1,0 +1,73 @@
+import { statfs } from "node:fs/promises";
+import { joinAddress } from "@holdfast/base";
+import { readVersion, shownHost } from "@holdfast/runtime/node";
+import type { Backups } from "../backups/backups.ts";
+import { readNodeId } from "../join-files.ts";
+import type { LocalNodes } from "../local-nodes.ts";
+import { probeCertificateEndMs } from "../probe-gateway.ts";
+import { gatewayFeatures, type ClusterSettings } from "../settings.ts";
+import type { Supervised } from "../supervised-process.ts";
+import type { MachineReport } from "./leader-link.ts";
+import type { Roles } from "./roles.ts";
+
+const certificateLookMs = 10_000;
+
+/** The gateway's URL for this machine's supervisor (`own`), and for people (`shown`). */
+export function gatewayUrls({ https, tlsCertificate, host, port, publicUrl, advertiseHost }: ClusterSettings): {
+  readonly own: string;
+  readonly shown: string;
+} {
+  const scheme = https === "off" && tlsCertificate === "" ? "http" : "https";
+  const isAdvertised = ["0.0.0.0", "::"].includes(host) && advertiseHost !== "127.0.0.1";
+  return {
+    own: `${scheme}://${joinAddress(host, port)}`,
+    shown: publicUrl.replace(/\/+$/, "") || `${scheme}://${shownHost(isAdvertised ? advertiseHost : host)}:${port}`,
+  };
+}
+
+/** Returns a function that says how this machine is now. */
+export function describeMachine(
+  settings: ClusterSettings,
+  parts: {
+    readonly dataPath: string;
+    readonly roles: Roles;
+    readonly nodes: LocalNodes;
+    readonly nodeProcesses: ReadonlyMap<string, Supervised>;
+    readonly backups: Backups;
+  },
+): () => Promise<MachineReport> {
+  const { dataPath, roles, nodes, nodeProcesses, backups } = parts;
+  // Read once: after `git pull` the old version still runs.
+  const version = readVersion();
+  const urls = gatewayUrls(settings);
+  let certificate = { endsAtMs: 0, seenAtMs: 0 };
+  return async () => {
+    const { gateway, masters } = roles;
+    const isLookDue = certificate.endsAtMs === 0 || performance.now() - certificate.seenAtMs > certificateLookMs;
+    if (urls.own.startsWith("https:") && isLookDue)
+      certificate = {
+        endsAtMs: await probeCertificateEndMs(settings.host, settings.port),
+        seenAtMs: performance.now(),
+      };
+    const { blocks, bfree, bavail, bsize } = await statfs(dataPath, { bigint: true });
+    const nodeIds = await Promise.all(nodes.list().map(({ name }) => readNodeId(dataPath, name)));
+    const failing = [...masters.values(), ...nodeProcesses.values(), ...(gateway === undefined ? [] : [gateway])]
+      .map(({ plan, refusal, deaths }) => ({ name: plan.name, reason: refusal || deaths.trouble }))
+      .filter(({ reason }) => reason !== "");
+    return {
+      nodeIds: nodeIds.filter((nodeId) => nodeId !== 0),
+      gatewayUrl: gateway === undefined ? "" : (URL.parse(urls.shown)?.href.replace(/\/$/, "") ?? ""),
+      replicationGoal: roles.state.secret === "" && settings.chunkservers === 1 ? settings.replication : 0,
+      condition: {
+        ...(await backups.condition()),
+        version,
+        diskUsedBytes: (blocks - bfree) * bsize,
+        diskFreeBytes: bavail * bsize,
+        isGatewayRunning: gateway?.state === "running",
+        gatewayFeatures: gateway === undefined ? [] : gatewayFeatures(settings),
+        certificateEndsAtMs: BigInt(certificate.endsAtMs),
+        failing,
+      },
+    };
+  };
+}

@@ -1,0 +1,85 @@
+import { existsSync } from "node:fs";
+import { readFile, rm } from "node:fs/promises";
+import path from "node:path";
+import { decodeJoinToken, HoldfastError, isOnLoopback, type JoinToken } from "@holdfast/base";
+import { writeFileDurably } from "@holdfast/runtime/node";
+import { fetchAuthority } from "@holdfast/trust/node";
+import { writeJoinedIdentity } from "../data-directory.ts";
+import { choosePorts, requireOwnAddress } from "../ports.ts";
+import { keepSecretFile } from "../secret-file.ts";
+import type { ClusterSettings } from "../settings.ts";
+import { openLeaderLink } from "./leader-link.ts";
+import { writeAddresses, writeMachineState } from "./machine-file.ts";
+import { addressTowards, smallShape, type GivenSettings } from "./resolve-settings.ts";
+
+/** The first inner port of a machine that joins, so that one rule in a firewall fits all. */
+const basePort = 7300;
+const wishes = { auto: undefined, yes: true, no: false } as const;
+
+/** Undefined without a token. Errors: `invalidArgument`. */
+export function tokenOf({ join }: ClusterSettings): JoinToken | undefined {
+  if (join === "") return undefined;
+  const token = decodeJoinToken(join);
+  if (token.ok) return token.value;
+  throw new HoldfastError("invalidArgument", `${token.error} Nothing was changed.`);
+}
+
+/**
+ * Makes a locked data directory part of the token's cluster, unless it is already. Its identity is written last, so after a
+ * crash this can be repeated with the same token. Errors: `denied`, `wrongCluster`, `unavailable`, `precondition`.
+ */
+export async function joinCluster(
+  dataPath: string,
+  token: JoinToken,
+  { values, given }: GivenSettings,
+  signal: AbortSignal,
+): Promise<void> {
+  const inData = (name: string): string => path.join(dataPath, name);
+  if (existsSync(inData("holdfast.json"))) {
+    if ((await readFile(inData("holdfast.json"), "utf8")).includes(token.clusterId)) return;
+    throw new HoldfastError(
+      "wrongCluster",
+      `${dataPath} belongs to another cluster. Nothing was changed. Choose an empty folder with --data.`,
+    );
+  }
+  if (token.authorityFingerprint === undefined)
+    throw new HoldfastError(
+      "precondition",
+      "This cluster has no certificates. Join it with `holdfast node start --trusted-network`.",
+    );
+  const host = given.advertiseHost ?? (await addressTowards(token.masterAddresses));
+  await requireOwnAddress(host);
+  const authority = await fetchAuthority(token.masterAddresses, token.authorityFingerprint).catch((cause: unknown) => {
+    if (!isOnLoopback(token)) throw cause;
+    const message =
+      "The token names no address that another machine can reach. Start the first one with --advertise-host ADDRESS, and make a new token.";
+    throw new HoldfastError("unavailable", message, { cause });
+  });
+  const secret = await keepSecretFile(inData("run/joining.secret"));
+  const link = openLeaderLink(authority, secret, () => token.masterAddresses);
+  const roles = { wantsMaster: wishes[values.master], wantsGateway: wishes[values.gateway] };
+  const answer = await link
+    .report({ ...roles, credential: token.secret, name: values.name, host }, signal)
+    .finally(() => link.close());
+
+  const { port = values.port } = await choosePorts(["port"], {
+    previous: {},
+    basePort: values.port,
+    hosts: ["127.0.0.1", host],
+  });
+  const preset = answer.preset === "production" ? "production" : "demo";
+  await writeFileDurably(inData("authority.crt"), authority);
+  await writeAddresses(dataPath, { masters: answer.masters, gateways: answer.gatewayUrls });
+  await writeMachineState(dataPath, {
+    secret,
+    name: answer.name,
+    host,
+    // The roles come with their keys, in the answer to the next report.
+    masterIds: [],
+    hasGateway: false,
+    isGatewayOpen: given.host === undefined && answer.gatewayUrls.some((url) => url.startsWith("http:")),
+    defaults: { ...smallShape, preset, port, basePort: given.basePort ?? (isOnLoopback(token) ? 0 : basePort) },
+  });
+  await writeJoinedIdentity(dataPath, { clusterId: token.clusterId, chunkSizeBytes: answer.chunkSizeBytes });
+  await rm(inData("run/joining.secret"));
+}

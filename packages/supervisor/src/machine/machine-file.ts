@@ -1,0 +1,75 @@
+import { readFile } from "node:fs/promises";
+import path from "node:path";
+import { HoldfastError, joinAddress, parseObject, splitAddress } from "@holdfast/base";
+import { readAddresses, writeFileDurably, type ClusterAddresses } from "@holdfast/runtime/node";
+import type { ClusterSettings } from "../settings.ts";
+
+/** Content of `machine.json`: what this machine needs in order to start while no leader answers. */
+export interface MachineState {
+  /** Identifies a machine that joined. Empty on the first one, which the join secret identifies. */
+  readonly secret: string;
+  readonly name: string;
+  /** The address at which others last reached it. */
+  readonly host: string;
+  readonly masterIds: readonly number[];
+  readonly hasGateway: boolean;
+  /** Without `--host`, its gateway listens on `host`, because another one served plain HTTP to the network when it joined. */
+  readonly isGatewayOpen: boolean;
+  /** Chosen at the first start; flags override them. */
+  readonly defaults: Partial<
+    Pick<ClusterSettings, "masters" | "chunkservers" | "preset" | "port" | "basePort" | "moreData">
+  >;
+}
+
+/** Undefined before the first start. Errors: `precondition` (the file is damaged). */
+export async function readMachineState(dataPath: string): Promise<MachineState | undefined> {
+  const file = path.join(dataPath, "machine.json");
+  const text = await readFile(file, "utf8").catch((error: NodeJS.ErrnoException) => {
+    if (error.code === "ENOENT" || error.code === "ENOTDIR") return undefined;
+    throw new HoldfastError("precondition", `${file} can't be read (${error.code}). Nothing was changed.`);
+  });
+  if (text === undefined) return undefined;
+  const state = parseObject(text);
+  if (typeof state?.["secret"] === "string" && Array.isArray(state["masterIds"]))
+    return state as unknown as MachineState;
+  throw new HoldfastError("precondition", `${file} is damaged. Nothing was changed. Restore it from a backup.`);
+}
+
+/** Durable when it settles. */
+export function writeMachineState(dataPath: string, state: MachineState): Promise<void> {
+  return writeIfChanged(path.join(dataPath, "machine.json"), state);
+}
+
+/** Path of the file from which this machine's processes learn where the others are. */
+export function addressesFileOf(dataPath: string): string {
+  return path.join(dataPath, "addresses.json");
+}
+
+/** Durable when it settles. */
+export function writeAddresses(dataPath: string, { masters, gateways }: ClusterAddresses): Promise<void> {
+  const sorted = masters.map(({ id, address }) => ({ id, address })).sort((left, right) => left.id - right.id);
+  return writeIfChanged(addressesFileOf(dataPath), { masters: sorted, gateways });
+}
+
+/** The stored addresses, with hosts replaced as `moved` says ("OLD=NEW"). Errors: `invalidArgument`. */
+export async function readKnownAddresses(dataPath: string, moved: readonly string[]): Promise<ClusterAddresses> {
+  const newHosts = new Map(
+    moved.map((pair) => {
+      const [, from, to] = /^([\w.:-]+)=([\w.:-]+)$/.exec(pair) ?? [];
+      if (from !== undefined && to !== undefined) return [from, to];
+      throw new HoldfastError("invalidArgument", `--moved takes OLD=NEW, such as 10.0.0.1=10.0.1.1, not "${pair}".`);
+    }),
+  );
+  const { masters = [], gateways = [] } = (await readAddresses(addressesFileOf(dataPath))) ?? {};
+  const move = (address: string): string => {
+    const { host, port } = splitAddress(address);
+    return joinAddress(newHosts.get(host) ?? host, port);
+  };
+  return { masters: masters.map(({ id, address }) => ({ id, address: move(address) })), gateways };
+}
+
+/** Most calls change nothing, and must then work on a full disk. */
+async function writeIfChanged(file: string, value: object): Promise<void> {
+  const text = `${JSON.stringify(value, undefined, 2)}\n`;
+  if ((await readFile(file, "utf8").catch(() => "")) !== text) await writeFileDurably(file, text);
+}

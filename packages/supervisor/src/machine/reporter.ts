@@ -1,0 +1,116 @@
+import { existsSync } from "node:fs";
+import { readFile } from "node:fs/promises";
+import path from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
+import { isHoldfastError } from "@holdfast/base";
+import type { ReportResponse } from "@holdfast/proto/machines/v1/machines";
+import { writeFileDurably } from "@holdfast/runtime/node";
+import type { Backups } from "../backups/backups.ts";
+import type { LeaderLink, MachineReport } from "./leader-link.ts";
+import type { Roles } from "./roles.ts";
+
+const intervalMs = 1000;
+
+export interface ReporterOptions {
+  readonly dataPath: string;
+  readonly link: LeaderLink;
+  readonly roles: Roles;
+  readonly backups: Backups;
+  /** The secret of the join token that this start was given; otherwise empty. */
+  readonly tokenSecret: string;
+  /** The part of a report that does not follow from the roles. */
+  readonly describe: () => Promise<MachineReport>;
+  readonly report: (line: string) => void;
+}
+
+/** Tells the leader every second what runs here, and does what it answers. Without an answer everything runs on as it is. */
+export class Reporter {
+  /** Whether the leader knows this machine with a node, and its roles were started. */
+  isSettled = false;
+  /** Resolves when an administrator has removed this machine. */
+  readonly removed = Promise.withResolvers<void>();
+  readonly #options: ReporterOptions;
+  readonly #stopping = new AbortController();
+  readonly #running: Promise<void>;
+  #trouble = "";
+
+  constructor(options: ReporterOptions) {
+    this.#options = options;
+    this.#running = this.#run();
+  }
+
+  async stop(): Promise<void> {
+    this.#stopping.abort();
+    await this.#running;
+  }
+
+  async #run(): Promise<void> {
+    const { signal } = this.#stopping;
+    while (!signal.aborted) {
+      try {
+        await this.#exchange(signal);
+        this.#tell("");
+      } catch (error) {
+        if (!signal.aborted) this.#tell(this.#explain(error));
+      }
+      await delay(intervalMs, undefined, { signal }).catch(() => undefined);
+    }
+  }
+
+  async #exchange(signal: AbortSignal): Promise<void> {
+    const { dataPath, link, roles, backups, tokenSecret, describe } = this.#options;
+    const { state, shape } = roles;
+    const report = {
+      ...(await describe()),
+      name: state.name,
+      host: state.host,
+      credential: shape.joinSecretFile === "" ? tokenSecret : (await readFile(shape.joinSecretFile, "utf8")).trim(),
+      masters: shape.masters.filter(({ id }) => state.masterIds.includes(id)),
+      backupRecipient: backups.newRecipient,
+    };
+    let answer = await link.report(report, signal);
+    if (missingKeys(dataPath, answer).length > 0) {
+      answer = await link.report({ ...report, needsKeys: true }, signal);
+      await keepKeys(dataPath, answer);
+      if (missingKeys(dataPath, answer).length > 0) return;
+    }
+    const { name, masterIds, hasGateway, masters, gatewayUrls, isRemoved } = answer;
+    await roles.apply(
+      { ...state, name, masterIds, hasGateway },
+      { masters: isRemoved ? shape.masters : masters, gateways: gatewayUrls },
+    );
+    if (isRemoved) return this.removed.resolve();
+    if (masterIds.some((id) => !state.masterIds.includes(id)))
+      this.#options.report(`${name} runs a master from now on.`);
+    if (hasGateway && !state.hasGateway) this.#options.report(`${name} runs a gateway from now on.`);
+    this.isSettled ||= (report.nodeIds ?? []).length > 0;
+    await backups.onAnswer({ recipient: answer.backupRecipient, mayMakeKey: shape.joinSecretFile !== "" }, signal);
+  }
+
+  #explain(error: unknown): string {
+    if (!isHoldfastError(error, "unavailable", "notLeader", "deadline"))
+      return error instanceof Error ? error.message : String(error);
+    const addresses = this.#options.roles.shape.masters.map(({ address }) => address).join(", ");
+    return `No master leads at ${addresses}. Waiting for most of them; if they are lost or have moved, see docs/operations/losses.md.`;
+  }
+
+  #tell(trouble: string): void {
+    if (trouble !== this.#trouble) this.#options.report(trouble || "The leading master answers again.");
+    this.#trouble = trouble;
+  }
+}
+
+function missingKeys(dataPath: string, { masterIds, hasGateway }: ReportResponse): readonly string[] {
+  const needed = masterIds.length > 0 ? ["join.secret", "authority.pem"] : hasGateway ? ["join.secret"] : [];
+  return needed.filter((name) => !existsSync(path.join(dataPath, name)));
+}
+
+/** The authority comes last, because with it nothing counts as missing. */
+async function keepKeys(dataPath: string, { joinSecret, sealingKeys, authority }: ReportResponse): Promise<void> {
+  for (const [name, text] of Object.entries({
+    "join.secret": joinSecret,
+    "sealing.keys": sealingKeys,
+    "authority.pem": authority,
+  }))
+    if (text !== "" && !existsSync(path.join(dataPath, name))) await writeFileDurably(path.join(dataPath, name), text);
+}

@@ -1,0 +1,57 @@
+import { createSocket } from "node:dgram";
+import { existsSync } from "node:fs";
+import { hostname, totalmem } from "node:os";
+import path from "node:path";
+import { HoldfastError, splitAddress } from "@holdfast/base";
+import { isOwnAddress } from "../ports.ts";
+import type { ClusterSettings } from "../settings.ts";
+import { readKnownAddresses, readMachineState } from "./machine-file.ts";
+
+const smallBelowBytes = 2 * 1024 ** 3;
+
+/** The settings as they were parsed, and which of them a flag or a variable has set. */
+export interface GivenSettings {
+  readonly values: ClusterSettings;
+  readonly given: Partial<ClusterSettings>;
+}
+
+/** The cluster that a small machine begins with, and the share of a machine that joins. */
+export const smallShape = { masters: "1", chunkservers: 1 } as const;
+
+/** Fills in what was not given from this machine's memory, network and earlier starts. Changes nothing. */
+export async function resolveSettings({ values, given }: GivenSettings, dataPath: string): Promise<ClusterSettings> {
+  const state = await readMachineState(dataPath);
+  const small = given.small ?? Math.min(totalmem(), process.constrainedMemory() || Infinity) < smallBelowBytes;
+  const isNew = !["holdfast.json", "node-2"].some((name) => existsSync(path.join(dataPath, name)));
+  const { masters } = await readKnownAddresses(dataPath, values.moved);
+  const others = masters.filter(({ id }) => state?.masterIds.includes(id) !== true).map(({ address }) => address);
+  const isStillOwn = state !== undefined && (await isOwnAddress(state.host));
+  const advertiseHost = given.advertiseHost ?? (isStillOwn ? state.host : await addressTowards(others));
+  return {
+    ...values,
+    ...(small && isNew ? smallShape : {}),
+    ...state?.defaults,
+    ...(state?.isGatewayOpen === true ? { host: advertiseHost } : {}),
+    ...given,
+    small,
+    advertiseHost,
+    name: state?.name ?? (values.name || (/[A-Za-z0-9][\w-]{0,57}/.exec(hostname())?.[0] ?? "machine")),
+  };
+}
+
+/**
+ * The address from which this machine reaches others (host:port); loopback if there are none. Sends nothing. Errors:
+ * `unavailable` (no route).
+ */
+export async function addressTowards(addresses: readonly string[]): Promise<string> {
+  if (addresses.length === 0) return "127.0.0.1";
+  for (const { host, port } of addresses.map(splitAddress)) {
+    await using socket = createSocket(host.includes(":") ? "udp6" : "udp4");
+    const error = await new Promise((resolve) => socket.connect(port, host, (failure?: Error) => resolve(failure)));
+    if (error === undefined) return socket.address().address;
+  }
+  throw new HoldfastError(
+    "unavailable",
+    `This machine has no route to the masters at ${addresses.join(", ")}. Check its network; if they have new addresses, say --moved OLD=NEW.`,
+  );
+}

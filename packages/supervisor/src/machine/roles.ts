@@ -1,0 +1,121 @@
+import { existsSync } from "node:fs";
+import { mkdir, rename } from "node:fs/promises";
+import path from "node:path";
+import { joinAddress } from "@holdfast/base";
+import type { ClusterAddresses } from "@holdfast/runtime/node";
+import { planGateway, planMaster, portNamesOf, type ClusterShape } from "../plan.ts";
+import type { PortRegistry } from "../port-registry.ts";
+import type { ProcessMaker } from "../process-maker.ts";
+import type { Supervised } from "../supervised-process.ts";
+import { addressesFileOf, writeAddresses, writeMachineState, type MachineState } from "./machine-file.ts";
+
+/** How long a process may take to stop before it is killed. */
+export const stopGraceMs = 10_000;
+
+/** The part of the shape that does not change while the machine runs. */
+export type FixedShape = Omit<
+  ClusterShape,
+  "masters" | "isFounded" | "addressesFile" | "joinSecretFile" | "sealingKeysFile"
+>;
+
+export interface RolesOptions {
+  readonly fixed: FixedShape;
+  readonly make: ProcessMaker;
+  readonly portRegistry: PortRegistry;
+  readonly report: (line: string) => void;
+}
+
+/** The masters and the gateway of this machine, which come and go as the leader says. */
+export class Roles {
+  readonly masters = new Map<number, Supervised>();
+  gateway: Supervised | undefined;
+  readonly #options: RolesOptions;
+  #state: MachineState;
+  #addresses: ClusterAddresses["masters"] = [];
+  #ports: Readonly<Record<string, number>> = {};
+
+  constructor(options: RolesOptions, state: MachineState) {
+    this.#options = options;
+    this.#state = state;
+  }
+
+  get state(): MachineState {
+    return this.#state;
+  }
+
+  /** Whether all masters of the cluster run here. */
+  get isAlone(): boolean {
+    return this.#addresses.every(({ id }) => this.#state.masterIds.includes(id));
+  }
+
+  get shape(): ClusterShape {
+    const { fixed } = this.#options;
+    const ifThere = (name: string): string => [path.join(fixed.dataPath, name)].find(existsSync) ?? "";
+    return {
+      ...fixed,
+      masters: this.#addresses,
+      isFounded: !this.isAlone || this.#addresses.length % 2 === 0,
+      addressesFile: addressesFileOf(fixed.dataPath),
+      joinSecretFile: ifThere("join.secret"),
+      sealingKeysFile: ifThere("sealing.keys"),
+    };
+  }
+
+  /** Stores the roles and addresses, and starts and stops processes to match. Calls must not overlap; repeat one that failed. */
+  async apply(state: MachineState, known: ClusterAddresses): Promise<void> {
+    const { fixed, make, portRegistry } = this.#options;
+    for (const id of this.masters.keys()) if (!state.masterIds.includes(id)) await this.#retire(id);
+    const newIds = state.masterIds.filter((id) => !this.masters.has(id));
+    if (newIds.length > 0)
+      this.#ports = {
+        ...this.#ports,
+        ...(await portRegistry.take(newIds.flatMap((id) => portNamesOf(`master-${id}`)))),
+      };
+    this.#addresses = [
+      ...state.masterIds.map((id) => ({ id, address: joinAddress(fixed.innerHost, this.#ports[`master-${id}`] ?? 0) })),
+      ...known.masters.filter(({ id }) => !state.masterIds.includes(id)),
+    ];
+    await writeAddresses(fixed.dataPath, { masters: this.#addresses, gateways: known.gateways });
+    await writeMachineState(fixed.dataPath, state);
+    this.#state = state;
+    for (const id of newIds) {
+      const master = make(() => planMaster(this.shape, id, this.#ports));
+      this.masters.set(id, master);
+      master.start();
+    }
+    if (!state.hasGateway) await this.stopGateway();
+    else if (this.gateway === undefined) {
+      this.gateway = make(() => planGateway(this.shape));
+      this.gateway.start();
+    }
+  }
+
+  /** Why this machine will never be ready; empty while it may be. */
+  get refusal(): string {
+    const refusals = [...this.masters.values()].map(({ refusal }) => refusal).filter((refusal) => refusal !== "");
+    // Those that are left can lead without it while they are most.
+    const [refusal = ""] = 2 * refusals.length > this.#addresses.length ? refusals : [];
+    return this.gateway?.refusal || refusal;
+  }
+
+  async stopGateway(): Promise<void> {
+    await this.gateway?.stop(stopGraceMs);
+    this.gateway = undefined;
+  }
+
+  async stopMasters(): Promise<void> {
+    await Promise.all([...this.masters.values()].map((master) => master.stop(stopGraceMs)));
+  }
+
+  /** The folder is kept: after a restore from an old backup, it may know more than the leader does. */
+  async #retire(id: number): Promise<void> {
+    const { fixed, report } = this.#options;
+    await this.masters.get(id)?.stop(stopGraceMs);
+    const folder = path.join(fixed.dataPath, `master-${id}`);
+    const retired = path.join(fixed.dataPath, "retired");
+    await mkdir(retired, { recursive: true });
+    if (existsSync(folder)) await rename(folder, path.join(retired, `master-${id}-${Date.now()}`));
+    this.masters.delete(id);
+    report(`master-${id} is no longer needed here. Its folder is in ${retired}, and may be deleted.`);
+  }
+}

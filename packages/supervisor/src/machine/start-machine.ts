@@ -1,0 +1,169 @@
+import { readFile } from "node:fs/promises";
+import path from "node:path";
+import { splitAddress } from "@holdfast/base";
+import { makeFilesPrivate, writeFileDurably, type EnvironmentSettings } from "@holdfast/runtime/node";
+import { openAuthority, type CertificateAuthority } from "@holdfast/trust";
+import { keepAuthorityFile } from "@holdfast/trust/node";
+import { Backups } from "../backups/backups.ts";
+import type { DataDirectory } from "../data-directory.ts";
+import { ensurePageBuilt } from "../page-build.ts";
+import { portNamesOf } from "../plan.ts";
+import { openPortRegistry } from "../port-registry.ts";
+import { createProcessMaker } from "../process-maker.ts";
+import { keepSecretFile } from "../secret-file.ts";
+import { gatewayFlags, type ClusterSettings } from "../settings.ts";
+import { describeMachine } from "./condition.ts";
+import { tokenOf } from "./join.ts";
+import { openLeaderLink } from "./leader-link.ts";
+import { readKnownAddresses, readMachineState, type MachineState } from "./machine-file.ts";
+import { openNodes, serveLocalNodes } from "./nodes.ts";
+import { Reporter } from "./reporter.ts";
+import { Roles, type FixedShape } from "./roles.ts";
+
+export interface ClusterOptions {
+  /** Path of the repository. */
+  readonly root: string;
+  /** Base of a relative `data` path. */
+  readonly callerDirectory: string;
+  /** Settings for accounts are passed on to the gateway. */
+  readonly environment: EnvironmentSettings;
+  /** Called with messages for the user. */
+  readonly report: (line: string) => void;
+  /** Aborts when the cluster has to stop, also during the start. */
+  readonly signal: AbortSignal;
+}
+
+const smallUploadsHeldBytes = 64 << 20;
+
+/** Starts what this machine ran last, and follows the leader from then on. `cleanup` stops it, the gateway first. */
+export async function startMachine(
+  settings: ClusterSettings,
+  data: DataDirectory,
+  options: ClusterOptions,
+  cleanup: AsyncDisposableStack,
+): Promise<{ readonly roles: Roles; readonly reporter: Reporter }> {
+  const { root, report, callerDirectory } = options;
+  const dataPath = data.path;
+  const pagePath = await ensurePageBuilt(root, process.execPath, report);
+  // Not earlier, because other users of the machine may need to read the built page.
+  makeFilesPrivate();
+  const state = await stateOf(settings, dataPath, callerDirectory);
+  const known = await readKnownAddresses(dataPath, settings.moved);
+  const own = known.masters.filter(({ id }) => state.masterIds.includes(id));
+  const portRegistry = await openPortRegistry(path.join(data.runPath, "ports.json"), {
+    basePort: settings.basePort === 0 ? undefined : settings.basePort,
+    hosts: [...new Set(["127.0.0.1", settings.advertiseHost])],
+    // Nothing listens on the gateway's port yet, so it must be excluded explicitly.
+    reserved: [settings.port, settings.httpPort],
+    published: Object.fromEntries(own.map(({ id, address }) => [`master-${id}`, splitAddress(address).port])),
+  });
+  const authority = state.secret === "" ? await keepAuthority(data) : undefined;
+  const secret = state.secret || (await keepSecretFile(path.join(dataPath, "join.secret")));
+  // The masters come first, so that master-1 has the base port.
+  await portRegistry.take(state.masterIds.flatMap((id) => portNamesOf(`master-${id}`)));
+  const supervisorAddress =
+    authority === undefined ? "" : `127.0.0.1:${(await portRegistry.take(["supervisor"]))["supervisor"]}`;
+  const fixed = { ...shapeOf(settings, data, state, callerDirectory), pagePath, supervisorAddress };
+  const make = createProcessMaker({
+    root,
+    data,
+    report,
+    isRestarted: !settings.noRestart,
+    isEmbedded: settings.small,
+    settings: options.environment,
+    ending: options.signal,
+  });
+  const roles = new Roles({ fixed, make, portRegistry, report }, state);
+  const tokenSecret = tokenOf(settings)?.secret ?? "";
+  const { nodes, nodeProcesses } = await openNodes(settings.chunkservers, tokenSecret, {
+    roles,
+    fixed,
+    make,
+    portRegistry,
+  });
+  cleanup.defer(() => roles.stopMasters());
+  cleanup.defer(() => nodes.stopAll());
+  if (authority !== undefined) cleanup.defer(await serveLocalNodes(nodes, authority, fixed));
+  cleanup.defer(() => roles.stopGateway());
+  report(state.secret === "" ? "Starting the cluster ..." : `Starting ${state.name} at ${state.host} ...`);
+  await roles.apply(state, known);
+  await nodes.startAll();
+
+  const certificate = await readFile(fixed.authority.certificateFile, "utf8");
+  const link = openLeaderLink(certificate, secret, () => roles.shape.masters.map(({ address }) => address));
+  const intervalMs = settings.backupIntervalSeconds * 1000;
+  const backups = new Backups({
+    dataPath,
+    intervalMs,
+    isKeyNew: settings.newBackupKey,
+    fetch: (signal) => link.fetchBackup(signal),
+    report,
+  });
+  const describe = describeMachine(settings, { dataPath, roles, nodes, nodeProcesses, backups });
+  const reporter = new Reporter({ dataPath, link, roles, backups, tokenSecret, describe, report });
+  cleanup.defer(() => link.close());
+  cleanup.defer(() => backups.settled());
+  cleanup.defer(() => reporter.stop());
+  return { roles, reporter };
+}
+
+/** A machine without a stored state founds a cluster, or did so before machines could join. */
+async function stateOf(settings: ClusterSettings, dataPath: string, callerDirectory: string): Promise<MachineState> {
+  const { name, masters, chunkservers, small, advertiseHost: host } = settings;
+  const state = (await readMachineState(dataPath)) ?? {
+    secret: "",
+    name,
+    host,
+    masterIds: Array.from({ length: Number(masters) }, (_, position) => position + 1),
+    hasGateway: true,
+    isGatewayOpen: false,
+    defaults: small ? { masters, chunkservers } : {},
+  };
+  const moreData = settings.moreData.map((folder) => path.resolve(callerDirectory, folder));
+  return { ...state, host, defaults: { ...state.defaults, moreData } };
+}
+
+function shapeOf(
+  settings: ClusterSettings,
+  data: DataDirectory,
+  state: MachineState,
+  callerDirectory: string,
+): Omit<FixedShape, "pagePath" | "supervisorAddress"> {
+  const { host, port, publicUrl, trustedProxies, preset, zone } = settings;
+  const { clusterId, chunkSizeBytes } = data.identity;
+  return {
+    dataPath: data.path,
+    runPath: data.runPath,
+    clusterId,
+    chunkSizeBytes,
+    host,
+    port,
+    publicUrl,
+    trustedProxies,
+    preset,
+    zone,
+    innerHost: state.host,
+    joinedName: state.secret === "" ? "" : state.name,
+    moreData: state.defaults.moreData ?? [],
+    // The leader raises it as nodes join.
+    replication: settings.chunkservers === 1 ? 1 : settings.replication,
+    gatewayFlags: [
+      ...gatewayFlags(settings, callerDirectory),
+      ...(settings.small ? ["--uploads-held-bytes", String(smallUploadsHeldBytes)] : []),
+    ],
+    authority: {
+      keyFile: path.join(data.path, "authority.pem"),
+      certificateFile: path.join(data.path, "authority.crt"),
+    },
+    supervisorSecretFile: path.join(data.runPath, "supervisor.secret"),
+  };
+}
+
+/** Creates the cluster's authority at the first start. Only masters get its private key; all processes get its certificate. */
+async function keepAuthority(data: DataDirectory): Promise<CertificateAuthority> {
+  const authority = openAuthority(
+    await keepAuthorityFile(path.join(data.path, "authority.pem"), data.identity.clusterId),
+  );
+  await writeFileDurably(path.join(data.path, "authority.crt"), authority.certificate);
+  return authority;
+}
