@@ -2,12 +2,17 @@ import { mkdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { homedir } from "node:os";
 import path from "node:path";
 import { HoldfastError } from "@holdfast/base";
+import type { Failover } from "./failover.ts";
 
 export interface Profile {
   /** For example "http://127.0.0.1:8080" or "https://example.org/drive"; no trailing slash. */
   readonly server: string;
   /** Bearer token. */
   readonly token: string;
+  /** Further gateways of the same cluster. */
+  readonly gateways?: readonly string[];
+  /** Set in a session, whose `server` follows it. */
+  readonly failover?: Failover;
 }
 
 /** Where the command line keeps what it must remember of this user. */
@@ -63,7 +68,8 @@ export async function loadProfile(): Promise<Profile> {
       "Not signed in. Run `holdfast login --server URL`, or set HOLDFAST_SERVER and HOLDFAST_TOKEN.",
     );
   }
-  return { server: serverAddress(server), token };
+  const [first = "", ...others] = server.split(",").map(serverAddress);
+  return { server: first, token, gateways: server === stored?.server ? (stored.gateways ?? []) : others };
 }
 
 /**
@@ -97,6 +103,13 @@ async function readPrivate<T>(file: string): Promise<T | undefined> {
 /** Stores the profile. */
 export async function saveProfile(profile: Profile): Promise<void> {
   await writePrivate(profilePath(), profile);
+}
+
+/** Stores the gateways that a server has named, if the token is that of the stored profile. */
+export async function rememberGateways(token: string, gateways: readonly string[]): Promise<void> {
+  const stored = await readPrivate<Profile>(profilePath());
+  if (stored?.token === token && stored.gateways?.join() !== gateways.join())
+    await saveProfile({ ...stored, gateways });
 }
 
 /** Writes a file that only its owner can read. */

@@ -6,10 +6,14 @@ import { AdminService, DriveService, SecurityService, SessionService } from "@ho
 import { FleetQueryService } from "@holdfast/proto/fleet/v1/fleet";
 import { OverviewService } from "@holdfast/proto/machines/v1/machines";
 import { toHoldfastError } from "./exit-code.ts";
-import { loadProfile, type Profile } from "./profile.ts";
+import { Failover } from "./failover.ts";
+import { loadProfile, rememberGateways, type Profile } from "./profile.ts";
 import { trustSystemAuthorities } from "./system-authorities.ts";
 import { createTerminal } from "./terminal.ts";
 import { BodyLimit } from "./transfer/body-limit.ts";
+
+/** A profile, or before signing in only its server. */
+type Target = Pick<Profile, "server"> & Partial<Profile>;
 
 /** Clients for a gateway with the user's token. */
 export interface Session {
@@ -23,9 +27,19 @@ export interface Session {
   readonly fleet: Client<typeof FleetQueryService>;
 }
 
-/** Creates the clients for the stored profile. Does not connect yet. */
+/** Creates the clients for the stored profile. If it knows several gateways, they use one that answers. */
 export async function openSession(): Promise<Session> {
-  const profile = await loadProfile();
+  const { server, token, gateways = [] } = await loadProfile();
+  if ([server, ...gateways].some((url) => url.startsWith("https:"))) trustSystemAuthorities();
+  const failover = new Failover(server, gateways, (sentence) => void process.stderr.write(`${sentence}\n`));
+  await failover.start();
+  const profile: Profile = {
+    get server() {
+      return failover.server;
+    },
+    token,
+    failover,
+  };
   return {
     profile,
     bodyLimit: new BodyLimit(),
@@ -39,10 +53,7 @@ export async function openSession(): Promise<Session> {
 }
 
 /** Creates a client for a gateway's service. Its calls only reject with `HoldfastError`. */
-export function edgeClient<S extends DescService>(
-  service: S,
-  profile: { readonly server: string; readonly token?: string },
-): Client<S> {
+export function edgeClient<S extends DescService>(service: S, profile: Target): Client<S> {
   if (profile.server.startsWith("https:")) trustSystemAuthorities();
   const authorise: Interceptor = (next) => (request) => {
     if (profile.token !== undefined) request.header.set("Authorization", `Bearer ${profile.token}`);
@@ -51,7 +62,7 @@ export function edgeClient<S extends DescService>(
   const transport = createConnectTransport({
     baseUrl: profile.server,
     httpVersion: "1.1",
-    interceptors: [authorise],
+    interceptors: [authorise, followGateways(profile)],
     useBinaryFormat: true,
   });
   // Errors must be converted outside the library, because it wraps everything that an interceptor throws.
@@ -61,10 +72,14 @@ export function edgeClient<S extends DescService>(
       const call: unknown = Reflect.get(target, name, receiver);
       if (typeof call !== "function") return call;
       const attempt = async (words: readonly unknown[]): Promise<unknown> => {
+        const left = Promise.withResolvers<never>();
+        const stopWatching = profile.failover?.onLeft(left.reject);
         try {
-          return await (Reflect.apply(call, target, words) as Promise<unknown>);
+          return await Promise.race([Reflect.apply(call, target, words) as Promise<unknown>, left.promise]);
         } catch (error) {
           throw toHoldfastError(error);
+        } finally {
+          stopWatching?.();
         }
       };
       return (...words: readonly unknown[]) => withPasswordAgain(profile, () => attempt(words));
@@ -72,11 +87,25 @@ export function edgeClient<S extends DescService>(
   });
 }
 
+/** Sends each call to the gateway in use, and remembers the gateways that the answers name. */
+function followGateways(profile: Target): Interceptor {
+  let known: string | null = null;
+  return (next) => async (request) => {
+    const response = await next({
+      ...request,
+      url: `${profile.server}/${request.service.typeName}/${request.method.name}`,
+    });
+    const named = response.header.get("Holdfast-Gateways");
+    if (named === null || named === known) return response;
+    known = named;
+    // A profile that can't be written must not fail the command.
+    await rememberGateways(profile.token ?? "", named.split(" ")).catch(() => undefined);
+    return response;
+  };
+}
+
 /** Makes a request. If it is refused as dangerous, asks for the password and repeats it. */
-export async function withPasswordAgain<T>(
-  profile: { readonly server: string; readonly token?: string },
-  attempt: () => Promise<T>,
-): Promise<T> {
+export async function withPasswordAgain<T>(profile: Target, attempt: () => Promise<T>): Promise<T> {
   try {
     return await attempt();
   } catch (error) {
@@ -87,10 +116,7 @@ export async function withPasswordAgain<T>(
 }
 
 /** Asks for the password before a dangerous change. Errors: `passwordNeeded` without a terminal to ask on, `denied`. */
-async function givePasswordAgain(
-  profile: { readonly server: string; readonly token?: string },
-  refusal: HoldfastError,
-): Promise<void> {
+async function givePasswordAgain(profile: Target, refusal: HoldfastError): Promise<void> {
   const terminal = createTerminal();
   if (!terminal.isInteractive) {
     throw new HoldfastError(

@@ -35,6 +35,10 @@ export const login: Command = {
     const answer = code === undefined ? await signIn(account, context) : await goOn(account, code);
     await saveProfile({ server, token: answer.token });
     await removeHalfSignIn();
+    // Its answer names the other gateways.
+    await edgeClient(SessionService, { server, token: answer.token })
+      .whoAmI({})
+      .catch(() => undefined);
     output.document({ server, email: answer.account?.email, isAdmin: answer.account?.isAdmin });
     output.line(`Signed in to ${server} as ${answer.account?.email ?? email}.`);
   },

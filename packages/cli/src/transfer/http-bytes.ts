@@ -60,6 +60,8 @@ export async function sendBytes(profile: Profile, request: BytesRequest): Promis
     });
     outgoing.once("response", (response) => resolve((incoming = response)));
     outgoing.once("error", fail);
+    const stopWatching = profile.failover?.onLeft((error) => outgoing.destroy(error));
+    outgoing.once("close", () => stopWatching?.());
     outgoing.end(request.body);
   });
   const status = response.statusCode ?? 0;

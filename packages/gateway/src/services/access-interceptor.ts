@@ -22,6 +22,9 @@ export function accessInterceptor(gateway: Gateway): Interceptor {
     facts.onSignedIn(caller);
     request.contextValues.set(callerKey, caller);
     const response = await next(request);
+    const { gateways } = gateway.addresses();
+    // Clients move on to one of these when this gateway is away.
+    if (gateways.length > 0) response.header.set("Holdfast-Gateways", gateways.join(" "));
     return response.stream ? { ...response, message: whileAllowed(response.message, authorise) } : response;
   };
 }

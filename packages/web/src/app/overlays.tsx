@@ -12,11 +12,13 @@ import { useOverlays } from "../ui/overlay-store.ts";
 import { usePasswordQuestion } from "../ui/password-question.ts";
 import { Toasts } from "../ui/toasts.tsx";
 import { TooltipHost } from "../ui/tooltip-host.tsx";
+import { useOtherGateways } from "./use-other-gateways.ts";
 
 /** Menus, dialogs and tooltips. They are in a separate chunk, so that the list appears sooner. */
 export function Overlays({ rootId }: { readonly rootId: number }): ReactNode {
   const dialog = useOverlays((state) => state.dialog);
   const isAsked = usePasswordQuestion((state) => state.answer !== undefined);
+  useOtherGateways();
   return (
     <>
       <MenuHost />

@@ -1,0 +1,48 @@
+import { useEffect, useState } from "react";
+import { basePath } from "../lib/base-path.ts";
+import { sessions } from "../lib/rpc.ts";
+import { after, every } from "../lib/time.ts";
+import { useChrome } from "../ui/chrome-store.ts";
+import { closeToast, showToast } from "../ui/toast-store.ts";
+
+const patienceMs = 2000;
+const refreshMs = 60_000;
+
+/**
+ * Offers the other gateways when this one has been away for two seconds. The page does not go there by itself: uploads that
+ * are under way would end, and the browser has a separate sign-in for each address.
+ */
+export function useOtherGateways(): void {
+  const [named, setNamed] = useState("");
+  const isLost = useChrome((chrome) => chrome.connection === "lost");
+  useEffect(() => {
+    const onHeader = (headers: Headers) => setNamed(headers.get("Holdfast-Gateways") ?? "");
+    const ask = () => void sessions.whoAmI({}, { onHeader }).catch(() => undefined);
+    ask();
+    return every(refreshMs, () => document.hidden || ask());
+  }, []);
+  useEffect(() => {
+    const all = named.split(" ");
+    if (!isLost || all.length < 2) return undefined;
+    const others = all.filter(
+      (url) => new URL(url).origin !== location.origin && (url.startsWith("https:") || location.protocol === "http:"),
+    );
+    const toastIds: number[] = [];
+    const cancel = after(patienceMs, () => toastIds.push(...others.slice(0, 2).map(offer)));
+    return () => {
+      cancel();
+      for (const id of toastIds) closeToast(id);
+    };
+  }, [isLost, named]);
+}
+
+function offer(url: string): number {
+  return showToast(`${location.host} does not answer`, {
+    detail: `Your files are also at ${new URL(url).host}. You may have to sign in there.`,
+    isError: true,
+    action: {
+      label: "Go there",
+      onSelect: () => location.assign(`${url}/${location.pathname.slice(basePath.length)}`),
+    },
+  });
+}
