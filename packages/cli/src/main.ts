@@ -16,7 +16,7 @@ import {
 import { adminNodeReplace } from "./commands/admin-node-replace.ts";
 import { adminNewSealingKey } from "./commands/admin-sealing-key.ts";
 import { adminOutbox, adminTestMessage } from "./commands/admin-messages.ts";
-import { adminEvents, adminHealth, adminStatus } from "./commands/admin-status.ts";
+import { adminEvents, adminHealth, adminMetricsToken, adminStatus } from "./commands/admin-status.ts";
 import { adminWeakest, adminWhatIf } from "./commands/admin-what-if.ts";
 import { appPasswordCreate, appPasswordEnd, appPasswordLs } from "./commands/app-password.ts";
 import { ls, stat } from "./commands/browse.ts";
@@ -83,6 +83,7 @@ const commands: Readonly<Record<string, Command>> = {
   "admin backup": adminBackup,
   "admin status": adminStatus,
   "admin health": adminHealth,
+  "admin metrics-token": adminMetricsToken,
   "admin machine ls": adminMachineLs,
   "admin machine add": adminMachineAdd,
   "admin machine set": adminMachineSet,

@@ -5,6 +5,7 @@ import { noThumbnails, type Thumbnails } from "@holdfast/thumbnails";
 import { createAdmin, type Admin } from "./admin/admin.ts";
 import { createArchives, type Archives } from "./archive/archives.ts";
 import { createFillChecksums } from "./archive/fill-checksums.ts";
+import { createClusterMetrics, type ClusterMetrics } from "./admin/cluster-metrics.ts";
 import { createFleet, type Fleet } from "./admin/fleet.ts";
 import type { LocalNodes } from "./admin/local-nodes.ts";
 import { createOutbox, type Outbox, type OutboxFile } from "./admin/outbox.ts";
@@ -55,6 +56,7 @@ export interface Gateway {
   readonly accountLinks: AccountLinks;
   readonly admin: Admin;
   readonly people: People;
+  readonly clusterMetrics: ClusterMetrics;
   readonly fleet: Fleet;
   readonly localNodes: LocalNodes;
   readonly startReplacement: StartReplacement;
@@ -131,6 +133,7 @@ export function assembleGateway(config: GatewayConfig, parts: GatewayParts): Gat
     ...signIn,
     appPasswords: createAppPasswords({ masters, cache, random }),
     admin: createAdmin({ masters, hasher: parts.passwordHasher, statusFeed, messages, outbox, clock }),
+    clusterMetrics: createClusterMetrics(masters, sealer),
     people: createPeople({ masters, messages, random, clock }),
     fleet,
     localNodes,

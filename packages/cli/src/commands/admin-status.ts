@@ -16,6 +16,7 @@ import type { Command } from "../command.ts";
 import { exitCodes, ExitSignal } from "../exit-code.ts";
 import { formatTime } from "../output.ts";
 import { openSession } from "../session.ts";
+import { readAll, sendBytes } from "../transfer/http-bytes.ts";
 import { withRetries } from "../transfer/retry.ts";
 
 export const adminStatus: Command = {
@@ -72,6 +73,18 @@ export const adminHealth: Command = {
       }
       await delay(500, undefined, { signal });
     }
+  },
+};
+
+export const adminMetricsToken: Command = {
+  usage: "admin metrics-token",
+  summary: "print the token with which Prometheus may read /api/v1/metrics, and nothing else",
+  async run(words, { output, signal }) {
+    parseWords(words, {}, { min: 0, max: 0, usage: adminMetricsToken.usage });
+    const { profile } = await openSession();
+    const token = await readAll(await sendBytes(profile, { method: "GET", path: "/api/v1/metrics/token", signal }));
+    output.document({ token });
+    output.line(token);
   },
 };
 

@@ -1,6 +1,9 @@
 import type { ServerResponse } from "node:http";
 import type { Metrics } from "@holdfast/observability";
 import type { Gateway } from "../build-gateway.ts";
+import type { Exchange } from "./exchange.ts";
+
+const metricsType = "text/plain; version=0.0.4; charset=utf-8";
 
 /** Serves `GET /healthz`, `/readyz` and `/metrics` for load balancers and operators. */
 export async function serveHealth(
@@ -10,9 +13,22 @@ export async function serveHealth(
 ): Promise<void> {
   const { path, response } = call;
   if (path === "/healthz") return sendText(response, 200, "ok\n");
-  if (path === "/metrics") return sendText(response, 200, metrics.render(), "text/plain; version=0.0.4; charset=utf-8");
+  if (path === "/metrics") return sendText(response, 200, metrics.render(), metricsType);
   const { isReady, reason } = await gateway.readiness.check();
   sendText(response, isReady ? 200 : 503, `${isReady ? "ready" : reason}\n`);
+}
+
+/** Serves `GET /api/v1/metrics`. */
+export async function getClusterMetrics(
+  { clusterMetrics }: Gateway,
+  { response, facts, scope }: Exchange,
+): Promise<void> {
+  sendText(response, 200, await clusterMetrics.render(facts.token, scope), metricsType);
+}
+
+/** Serves `GET /api/v1/metrics/token`. */
+export async function getMetricsToken({ clusterMetrics }: Gateway, exchange: Exchange): Promise<void> {
+  sendText(exchange.response, 200, await clusterMetrics.token(await exchange.caller(), exchange.scope));
 }
 
 function sendText(

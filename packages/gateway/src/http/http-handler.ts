@@ -15,7 +15,7 @@ import { postBackup } from "./backup-route.ts";
 import { getContent } from "./download-route.ts";
 import { sendError } from "./error-response.ts";
 import { header, type Exchange } from "./exchange.ts";
-import { serveHealth } from "./health-routes.ts";
+import { getClusterMetrics, getMetricsToken, serveHealth } from "./health-routes.ts";
 import type { HttpConfig } from "./http-config.ts";
 import type { HttpHandler } from "./http-server.ts";
 import { RequestLog } from "./request-log.ts";
@@ -78,6 +78,8 @@ export const apiRoutes: readonly Route[] = [
   },
   { name: "GetTags", methods: ["GET", "HEAD"], pattern: /^\/api\/v1\/files\/([^/]+)\/tags$/, serve: getTags },
   { name: "PostBackup", methods: ["POST"], pattern: /^\/api\/v1\/backups$/, serve: postBackup },
+  { name: "GetClusterMetrics", methods: ["GET"], pattern: /^\/api\/v1\/metrics$/, serve: getClusterMetrics },
+  { name: "GetMetricsToken", methods: ["GET"], pattern: /^\/api\/v1\/metrics\/token$/, serve: getMetricsToken },
 ];
 
 const healthPaths: readonly string[] = ["/healthz", "/readyz", "/metrics"];

@@ -123,6 +123,9 @@ const routeNeeds = {
   GetContent: "read",
   GetThumbnail: "read",
   GetTags: "read",
+  // It checks a token of its own.
+  GetClusterMetrics: "nobody",
+  GetMetricsToken: "administrator",
   PostBackup: "confirmedAdministrator",
 } as const satisfies Readonly<Record<string, Need>>;
 

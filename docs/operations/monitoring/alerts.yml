@@ -1,0 +1,28 @@
+# The masters decide what a problem is; these rules only say how long to wait.
+groups:
+  - name: holdfast
+    rules:
+      - alert: HoldfastUnreachable
+        expr: absent(holdfast_cluster_files)
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: No gateway answers, or no master leads.
+      - alert: HoldfastCritical
+        expr: max by (kind, subject) (holdfast_cluster_problem{severity="critical"})
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.kind }} {{ $labels.subject }}: see holdfast admin health"
+      - alert: HoldfastWarning
+        expr: max by (kind, subject) (holdfast_cluster_problem{severity="warning"})
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.kind }} {{ $labels.subject }}: see holdfast admin health"
+      - alert: HoldfastNoSpareMachine
+        expr: max(holdfast_cluster_can_lose_any_machine) == 0 and count(max by (machine) (holdfast_machine_up)) >= 3
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: "The failure of one machine would stop the cluster: see holdfast admin machine ls"
