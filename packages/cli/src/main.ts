@@ -28,6 +28,7 @@ import { adminMachineAdd, adminMachineLs, adminMachineRemove, adminMachineSet } 
 import { login } from "./commands/login.ts";
 import { masterRecover } from "./commands/master-recover.ts";
 import { put } from "./commands/put.ts";
+import { serviceInstall } from "./commands/service.ts";
 import { trashLs, trashPurge, trashRestore } from "./commands/trash.ts";
 import { df, du } from "./commands/usage.ts";
 import {
@@ -78,6 +79,7 @@ const commands: Readonly<Record<string, Command>> = {
   "user end-sessions": userEndSessions,
   "user password-link": userPasswordLink,
   join,
+  "service install": serviceInstall,
   "node start": nodeStart,
   "master recover": masterRecover,
   "admin backup": adminBackup,

@@ -1,0 +1,97 @@
+import { execFile } from "node:child_process";
+import { existsSync, statSync } from "node:fs";
+import { writeFile } from "node:fs/promises";
+import path from "node:path";
+import { promisify } from "node:util";
+import { HoldfastError } from "@holdfast/base";
+import { parseWords } from "../arguments.ts";
+import type { Command } from "../command.ts";
+import { UsageError } from "../exit-code.ts";
+import { locally } from "../local/local-failure.ts";
+
+const root = path.resolve(import.meta.dirname, "../../../..");
+const unitFile = "/etc/systemd/system/holdfast.service";
+
+export const serviceInstall: Command = {
+  usage: "service install [--user NAME] [--print] [-- FLAGS OF NPM START]",
+  summary: "let systemd run this machine's part, now and at every boot; --print only shows the unit",
+  async run(words, { output }) {
+    const rules = { user: { type: "string" }, print: { type: "boolean" } } as const;
+    const parsed = parseWords(words, rules, { min: 0, max: Infinity, usage: serviceInstall.usage });
+    const flags = parsed.positionals;
+    if (flags.some((flag) => flag.includes("hfj_")))
+      throw new UsageError(
+        "Everybody can read a unit. Run `holdfast join TOKEN` once, stop it, and leave the token out here.",
+      );
+    const user = await run("id", "-nu", "--", parsed.text("user") ?? String(statSync(root).uid));
+    const searchPath = (process.env["PATH"] ?? "")
+      .split(":")
+      .filter((folder) => path.isAbsolute(folder) && !folder.includes("node_modules"));
+    const unit = unitOf({ user, flags, directory: process.cwd(), searchPath: searchPath.join(":") });
+    if (user === "root")
+      output.note("The service would run as root. docs/operations/service.md gives it a user of its own.");
+    if (parsed.flag("print")) return void process.stdout.write(unit);
+    if (!existsSync("/run/systemd/system"))
+      throw new HoldfastError(
+        "precondition",
+        "systemd does not run on this machine. Nothing was changed; --print shows the unit.",
+      );
+    await locally(unitFile, "written", () => writeFile(unitFile, unit, { mode: 0o644 }));
+    for (const step of [["daemon-reload"], ["enable", "holdfast"], ["restart", "holdfast"]])
+      await run("systemctl", ...step);
+    output.document({ unitFile, user });
+    output.line(`Holdfast starts as ${user}, now and at every boot. Watch it with: journalctl -fu holdfast`);
+  },
+};
+
+/** The text of the unit. Relative paths in `flags` begin at `directory`. */
+export function unitOf(service: {
+  readonly user: string;
+  readonly directory: string;
+  readonly searchPath: string;
+  readonly flags: readonly string[];
+}): string {
+  const escaped = (text: string): string => text.replaceAll("%", "%%");
+  const quoted = (word: string): string => (/^[\w./:,=-]+$/.test(word) ? word : escaped(JSON.stringify(word)));
+  const command = [
+    path.join(root, "node_modules/nodejs/bin/node"),
+    path.join(root, "tools/launch.mjs"),
+    "start",
+    ...service.flags,
+  ];
+  return `[Unit]
+Description=Holdfast file store
+Wants=network-online.target
+After=network-online.target local-fs.target remote-fs.target
+
+[Service]
+User=${service.user}
+WorkingDirectory=${escaped(service.directory)}
+Environment=${quoted(`PATH=${service.searchPath}`)}
+ExecStart=${command.map((word) => quoted(word).replaceAll("$", () => "$$")).join(" ")}
+UMask=0077
+# The first process stops the others in order, so that requests under way are finished.
+KillMode=mixed
+TimeoutStopSec=90
+# A process that the kernel kills for its memory is restarted alone.
+OOMPolicy=continue
+Restart=on-failure
+RestartSec=5
+# Wrong settings, or a machine that was removed.
+RestartPreventExitStatus=2
+LimitNOFILE=65536
+AmbientCapabilities=CAP_NET_BIND_SERVICE
+NoNewPrivileges=yes
+
+[Install]
+WantedBy=multi-user.target
+`;
+}
+
+async function run(program: string, ...parameters: readonly string[]): Promise<string> {
+  try {
+    return (await promisify(execFile)(program, parameters)).stdout.trim();
+  } catch (cause) {
+    throw new HoldfastError("precondition", cause instanceof Error ? cause.message.trim() : String(cause), { cause });
+  }
+}
