@@ -6,8 +6,7 @@ cd "$(dirname "$0")/.."
 
 image=${1:-holdfast:local}
 node_binary=node_modules/nodejs/bin/node
-[ -x "$node_binary" ] || { echo "Run npm start or npm test once first: they bring the dependencies." >&2; exit 1; }
-[ -f packages/web/dist/index.html ] || { echo "The page is not built yet: run npm start once." >&2; exit 1; }
+node tools/launch.mjs build
 
 stage=$(mktemp -d)
 trap 'rm -rf "$stage"' EXIT
@@ -29,7 +28,7 @@ if ! docker image inspect "$base" >/dev/null 2>&1; then
   tar -C "$stage/base" -cf - . | docker import --change 'WORKDIR /app' --change 'ENTRYPOINT ["/bin/node"]' - "$base" >/dev/null
 fi
 
-mkdir "$stage/context"
+mkdir -p "$stage/context/.git"
 "$node_binary" tools/runtime-files.ts > "$stage/files"
 tar --exclude='*.test.ts' -cf - -T "$stage/files" | tar -C "$stage/context" -xf -
 cat > "$stage/context/Dockerfile" <<END
@@ -37,6 +36,9 @@ FROM $base
 COPY node_modules /app/node_modules
 COPY package.json /app/
 COPY packages /app/packages
+COPY .git /app/.git
+ENV HOLDFAST_DATA=/data
+CMD ["packages/supervisor/src/main.ts"]
 END
 # The classic builder is part of every engine; what it has to say about its age helps nobody.
 DOCKER_BUILDKIT=0 docker build --quiet --tag "$image" "$stage/context" 2>"$stage/complaints" || { cat "$stage/complaints" >&2; exit 1; }

@@ -15,6 +15,7 @@ const stampFile = path.join(root, "node_modules", ".holdfast-installed");
 /** What each command runs under the pinned Node. */
 const commands = {
   start: ["packages/supervisor/src/main.ts"],
+  build: ["tools/build.ts"],
   test: ["tools/test.ts"],
   check: ["tools/check.ts"],
   sim: ["tests/simulation/src/main.ts"],

@@ -4,9 +4,9 @@ import { root } from "./run-steps.ts";
 
 /**
  * Prints what the cluster's processes need to run, one path per line relative to the repository: the packages without
- * their tests, and of `node_modules` only what they depend on, directly or through others. For compose/make-image.sh.
+ * their tests, and of `node_modules` only what they depend on, directly or through others. For images.
  */
-const processes = ["master", "chunkserver", "gateway", "cli"];
+const processes = ["master", "chunkserver", "gateway", "cli", "supervisor"];
 
 interface Manifest {
   readonly dependencies?: Readonly<Record<string, string>>;
@@ -56,4 +56,7 @@ for (const name of processes) visit(path.join(root, "packages", name));
 const page = path.join(root, "packages/web/dist");
 if (existsSync(page) && statSync(page).isDirectory() && readdirSync(page).length > 0) found.add(relative(page));
 found.add("package.json");
+// The version is read from these.
+for (const name of [".git/HEAD", ".git/packed-refs", ".git/refs/heads"])
+  if (existsSync(path.join(root, name))) found.add(name);
 process.stdout.write(`${[...found].sort((left, right) => (left < right ? -1 : 1)).join("\n")}\n`);

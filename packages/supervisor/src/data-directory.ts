@@ -151,6 +151,8 @@ export async function isOurProcess(pid: number, word: string): Promise<boolean> 
     return false;
   }
   try {
+    // In a restarted container an old pid often names a thread of this very process.
+    if (existsSync(`/proc/self/task/${pid}`)) return false;
     return (await readFile(`/proc/${pid}/cmdline`, "utf8")).includes(word);
   } catch {
     // Without /proc only the pid can be checked.

@@ -1,5 +1,6 @@
 import { spawn } from "node:child_process";
 import { createHash, randomBytes } from "node:crypto";
+import { existsSync } from "node:fs";
 import { mkdir, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { HoldfastError } from "@holdfast/base";
@@ -42,6 +43,8 @@ async function filesIn(place: string): Promise<readonly string[]> {
 export async function ensurePageBuilt(root: string, nodePath: string, report: (line: string) => void): Promise<string> {
   const web = path.join(root, "packages/web");
   const output = path.join(web, "dist");
+  // An image has the page without its sources.
+  if (!existsSync(path.join(web, "package.json")) && existsSync(output)) return output;
   const fingerprint = await pageFingerprint(root);
   const built = await readFile(path.join(output, stampName), "utf8").catch(() => undefined);
   if (built === fingerprint) return output;
