@@ -15,7 +15,7 @@ const firstView = new RegExp(
   [
     "node_modules/(react|react-dom|scheduler|zustand|use-sync-external-store)/",
     "node_modules/@(tanstack|connectrpc|bufbuild)/",
-    "packages/(base/src/(?!join-token)|proto/src/)",
+    "packages/(base/src/(?!join-token|address)|proto/src/(?!gen/holdfast/machines))",
     "packages/web/src/(lib/(?!tab-lock|sha256|passkeys)|app/(main|router|shell|start-failure)|features/auth/session|features/files/(?!trash|details|drive-overlays|folder-tree|folder-picture|picture|preview|file-cell|text-page|empty|live)|ui/(?!menu-host|modal|kelp|empty|tooltip|toasts\\.))",
   ].join("|"),
 );
@@ -78,6 +78,7 @@ export default defineConfig(({ command }) => {
           "holdfast.drive.v1.DriveService",
           "holdfast.drive.v1.AdminService",
           "holdfast.fleet.v1.FleetQueryService",
+          "holdfast.machines.v1.OverviewService",
         ],
         messages: ["holdfast.errors.v1.ErrorDetail"],
       }),

@@ -65,6 +65,11 @@ const admin = createRoute({
   component: lazyRouteComponent(() => import("../features/admin/admin-page.tsx"), "AdminPage"),
 });
 
+const addMachine = createRoute({
+  getParentRoute: () => inside,
+  path: "/admin/add",
+  component: lazyRouteComponent(() => import("../features/admin/machines/add-machine-page.tsx"), "AddMachinePage"),
+});
 const people = createRoute({
   getParentRoute: () => inside,
   path: "/admin/people",
@@ -107,7 +112,7 @@ const reset = createRoute({ getParentRoute: () => root, path: "/reset", componen
 /** URLs contain ids, so that links survive a rename. */
 export const router = createRouter({
   routeTree: root.addChildren([
-    inside.addChildren([home, folder, trash, storage, security, admin, people]),
+    inside.addChildren([home, folder, trash, storage, security, admin, addMachine, people]),
     signIn,
     setUp,
     invite,

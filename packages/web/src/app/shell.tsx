@@ -87,7 +87,14 @@ function Sidebar(): ReactNode {
         <Logo size={28} />
         Holdfast
       </Link>
-      <NewButton />
+      {signedIn?.isAdmin === true && path.startsWith("/admin") ? (
+        <Link to="/admin/add" className={styles["new"]}>
+          <Plus size={20} aria-hidden />
+          Add a machine
+        </Link>
+      ) : (
+        <NewButton />
+      )}
       <div className={styles["tree"]}>
         <Suspense fallback={null}>
           <FolderTree rootId={rootId} currentId={currentId} />

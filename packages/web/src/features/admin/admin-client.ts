@@ -2,9 +2,11 @@ import { createClient } from "@connectrpc/connect";
 import type { MessageInitShape } from "@bufbuild/protobuf";
 import { AdminService } from "@holdfast/proto/drive/v1/drive";
 import { FleetQueryService, type FleetCommandSchema, type PredictRequestSchema } from "@holdfast/proto/fleet/v1/fleet";
+import { OverviewService } from "@holdfast/proto/machines/v1/machines";
 import { translated, transport } from "../../lib/rpc.ts";
 
 export const admin = translated(createClient(AdminService, transport));
+export const overviewQueries = translated(createClient(OverviewService, transport));
 export const fleetQueries = translated(createClient(FleetQueryService, transport));
 
 export type FleetOrder = NonNullable<MessageInitShape<typeof FleetCommandSchema>["command"]>;

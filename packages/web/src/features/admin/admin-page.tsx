@@ -1,4 +1,5 @@
 import { formatBytes } from "@holdfast/base";
+import type { GetOverviewResponse } from "@holdfast/proto/machines/v1/machines";
 import { CloudAlert } from "lucide-react";
 import { lazy, Suspense, useEffect, useMemo, useState, type ReactNode } from "react";
 import type { Failure } from "../../lib/failure.ts";
@@ -10,15 +11,17 @@ import { closeAdminDialog, useAdminDialog } from "./admin-store.ts";
 import { DataSection } from "./data-section.tsx";
 import { EventsSection } from "./events-section.tsx";
 import { JoinTokens } from "./join-tokens.tsx";
+import { MachinesSection } from "./machines/machines-section.tsx";
+import { NeedsYou, WhatCanFail } from "./machines/summary.tsx";
 import { MastersTable } from "./masters-table.tsx";
 import type { Cluster } from "./model/cluster.ts";
-import { headlineOf } from "./model/headline.ts";
+import { headlineOf, staleHeadline } from "./model/headline.ts";
 import { NodeNames } from "./node-names.ts";
 import { NodesSection } from "./nodes-section.tsx";
 import { DrillNotices } from "./notices.tsx";
 import { OutboxSection } from "./outbox-section.tsx";
 import { useCluster } from "./use-cluster.ts";
-import { useFleet, useLocalNodes } from "./use-fleet.ts";
+import { useFleet, useLocalNodes, useOverview } from "./use-fleet.ts";
 import { WeakestSection } from "./weakest-section.tsx";
 
 const toneShapes = { ok: "●", warn: "◐", crit: "✕", unknown: "○" } as const;
@@ -29,6 +32,7 @@ const Dialogs = lazy(() => import("./dialogs/admin-dialogs.tsx").then((module) =
 export function AdminPage(): ReactNode {
   const view = useCluster();
   const { cluster } = view;
+  const overview = useOverview();
   return (
     <Sheet
       title="Overview · Holdfast admin"
@@ -36,17 +40,24 @@ export function AdminPage(): ReactNode {
       actions={<LiveNote seenAtMs={view.seenAtMs} />}
     >
       <div className={styles["scroller"]} tabIndex={0} role="region" aria-label="Cluster overview">
-        {cluster === undefined ? (
+        {cluster === undefined || overview === undefined ? (
           view.failure !== undefined && <AdminFailure failure={view.failure} />
         ) : (
-          <Overview cluster={cluster} />
+          <Overview cluster={cluster} overview={overview} isStale={view.failure !== undefined} />
         )}
       </div>
     </Sheet>
   );
 }
 
-function Overview({ cluster }: { readonly cluster: Cluster }): ReactNode {
+interface OverviewProps {
+  readonly cluster: Cluster;
+  readonly overview: GetOverviewResponse;
+  /** The cluster has stopped answering. */
+  readonly isStale: boolean;
+}
+
+function Overview({ cluster, overview, isStale }: OverviewProps): ReactNode {
   const fleet = useFleet();
   const localNodes = useLocalNodes();
   const names = new Map(cluster.nodes.map((node) => [node.nodeId, node.name]));
@@ -56,10 +67,14 @@ function Overview({ cluster }: { readonly cluster: Cluster }): ReactNode {
   useEffect(() => closeAdminDialog, []);
   return (
     <NodeNames value={(nodeId) => names.get(nodeId) ?? `node ${nodeId}`}>
-      <div className={styles["sheet"]}>
-        <Headline cluster={cluster} />
+      <div className={styles["sheet"]} data-stale={isStale}>
+        <div className={styles["summary"]}>
+          <Headline cluster={cluster} overview={overview} isStale={isStale} />
+          <NeedsYou problems={overview.problems} />
+        </div>
         <DrillNotices fleet={fleet} />
         <OutboxSection />
+        <MachinesSection machines={overview.machines} nodes={cluster.nodes} />
         <DataSection cluster={cluster} fleet={fleet} />
         <Capacity cluster={cluster} />
         <NodesSection nodes={cluster.nodes} fleet={fleet} localNodes={localNodes} />
@@ -84,11 +99,11 @@ function Overview({ cluster }: { readonly cluster: Cluster }): ReactNode {
   );
 }
 
-function Headline({ cluster }: { readonly cluster: Cluster }): ReactNode {
-  const headline = headlineOf(cluster);
+function Headline({ cluster, overview, isStale }: OverviewProps): ReactNode {
+  const headline = isStale ? staleHeadline : headlineOf(cluster, overview.problems);
   const { chunks, files } = cluster;
   return (
-    <section className={styles["top"]} aria-label="State of the data">
+    <section aria-label="State of the data">
       <p className={styles["headline"]} role="status">
         <span className={styles[headline.tone]} aria-hidden>
           {toneShapes[headline.tone]}{" "}
@@ -107,6 +122,7 @@ function Headline({ cluster }: { readonly cluster: Cluster }): ReactNode {
         {formatItems(files.total, "file")} · {formatBytes(files.bytes)} · {formatItems(chunks.total, "chunk")} · as of
         log index {formatCount(cluster.index)}
       </p>
+      {!isStale && <WhatCanFail overview={overview} />}
     </section>
   );
 }

@@ -1,3 +1,4 @@
+import type { Machine } from "@holdfast/proto/machines/v1/machines";
 import { create } from "zustand";
 import { after } from "../../lib/time.ts";
 import type { ClusterNode } from "./model/cluster.ts";
@@ -5,7 +6,10 @@ import type { ClusterNode } from "./model/cluster.ts";
 /** Changes of the cluster's automatic work. */
 export type HousekeepingChange = "pauseBalance" | "resumeBalance" | "pauseRepair" | "resumeRepair" | "acceptLoss";
 
+export type MachineChange = "addMaster" | "removeMaster" | "addGateway" | "removeGateway" | "remove";
+
 export type AdminDialog =
+  | { readonly kind: "machine"; readonly machine: Machine; readonly change: MachineChange }
   | {
       readonly kind: "drain" | "activate" | "maintenance" | "fail" | "replace" | "remove" | "label" | "drill";
       readonly node: ClusterNode;

@@ -1,7 +1,8 @@
 import { isHoldfastError } from "@holdfast/base";
+import type { GetOverviewResponse } from "@holdfast/proto/machines/v1/machines";
 import { useEffect, useState } from "react";
 import { delay } from "../../lib/time.ts";
-import { admin, fleetQueries } from "./admin-client.ts";
+import { admin, fleetQueries, overviewQueries } from "./admin-client.ts";
 import { fleetFromWire, weaknessesFromWire, type Fleet, type Weakness } from "./model/fleet.ts";
 import type { LocalNode } from "./model/local-nodes.ts";
 import { samplesFromWire, withSamples, type Sample } from "./model/history.ts";
@@ -16,6 +17,13 @@ export function useFleet(): Fleet | undefined {
   const [fleet, setFleet] = useState<Fleet>();
   useRepeated(async (signal) => setFleet(fleetFromWire(await fleetQueries.getFleet({}, { signal }))), fleetMs);
   return fleet;
+}
+
+/** Loads the machines, what can fail and what needs somebody, every second. */
+export function useOverview(): GetOverviewResponse | undefined {
+  const [overview, setOverview] = useState<GetOverviewResponse>();
+  useRepeated(async (signal) => setOverview(await overviewQueries.getOverview({}, { signal })), fleetMs);
+  return overview;
 }
 
 /** Loads the recent history; later requests only fetch new samples. */

@@ -5,6 +5,7 @@ import type { Fleet } from "../model/fleet.ts";
 import { AddNodeDialog } from "./add-node-dialog.tsx";
 import { ChunkDialog } from "./chunk-dialog.tsx";
 import { HousekeepingDialog, ReplicationDialog, WhatIfDialog } from "./cluster-dialogs.tsx";
+import { MachineDialog } from "./machine-dialog.tsx";
 import {
   ActivateDialog,
   DrainDialog,
@@ -53,6 +54,8 @@ export function AdminDialogs(props: {
       return <AddNodeDialog {...props} />;
     case "whatIf":
       return <WhatIfDialog cluster={props.cluster} startWith={dialog} />;
+    case "machine":
+      return <MachineDialog machine={dialog.machine} change={dialog.change} />;
     case "chunk":
       return <ChunkDialog />;
   }

@@ -22,6 +22,8 @@ export interface ClusterNode {
   /** Why the node is used as little as possible, for example because it is slow; can be empty. */
   readonly caution: string;
   readonly diskState: string;
+  /** `fill`: 0 to 1, of the room that chunks may use. */
+  readonly disks: readonly { readonly path: string; readonly fill: number }[];
   readonly writeP95Ms: number;
   readonly readP95Ms: number;
   readonly writeBytesPerSecond: number;
@@ -117,6 +119,10 @@ export function clusterFromWire(wire: GetClusterStatusResponse): Cluster {
       rack: node.rack,
       caution: node.caution === "" && node.isGray ? "slow" : node.caution,
       diskState: node.diskState,
+      disks: node.disks.map(({ path, capacityBytes, freeBytes }) => ({
+        path,
+        fill: count(capacityBytes - freeBytes) / Math.max(1, count(capacityBytes)),
+      })),
       writeP95Ms: node.writeP95TenthMs / 10,
       readP95Ms: node.readP95TenthMs / 10,
       writeBytesPerSecond: count(node.writeBytesPerSecond),

@@ -1,14 +1,23 @@
+import type { Problem } from "@holdfast/proto/machines/v1/machines";
 import { formatCount, formatItems } from "../../../lib/format.ts";
 import type { Cluster } from "./cluster.ts";
 
 /** "unknown" is shown in grey, never in green. */
 export type Tone = "ok" | "warn" | "crit" | "unknown";
 
+export const staleHeadline = {
+  tone: "unknown",
+  text: "The cluster does not answer. This is how it last was.",
+} as const;
+
 /**
  * Summarises the state of the data in one sentence: losses first, then risks, then missing information. "ok" requires
  * that there are no other warnings either.
  */
-export function headlineOf(cluster: Cluster): { readonly text: string; readonly tone: Tone } {
+export function headlineOf(
+  cluster: Cluster,
+  problems: readonly Pick<Problem, "severity" | "title">[] = [],
+): { readonly text: string; readonly tone: Tone } {
   const { chunks, files, replication } = cluster;
   if (chunks.missing > 0) {
     return {
@@ -30,8 +39,11 @@ export function headlineOf(cluster: Cluster): { readonly text: string; readonly 
   }
   if (cluster.nodes.some((node) => node.liveness === "unknown"))
     return { tone: "unknown", text: "Waiting for the nodes to report. Nothing is known to be missing." };
-  const tone = cluster.cautions.length > 0 ? "warn" : "ok";
-  if (files.total === 0) return { tone, text: tone === "ok" ? "No files yet. The cluster is ready." : "No files yet." };
+  const urgent = problems.find(({ severity }) => severity !== "notice");
+  const but = urgent === undefined ? "" : ` ${urgent.title}.`;
+  const tone = cluster.cautions.length > 0 || urgent !== undefined ? "warn" : "ok";
+  if (files.total === 0)
+    return { tone, text: tone === "ok" ? "No files yet. The cluster is ready." : `No files yet.${but}` };
   const subject = files.total === 1 ? "The only file has" : `All ${formatCount(files.total)} files have`;
-  return { tone, text: `${subject} ${formatItems(replication, "confirmed copy", "confirmed copies")}.` };
+  return { tone, text: `${subject} ${formatItems(replication, "confirmed copy", "confirmed copies")}.${but}` };
 }

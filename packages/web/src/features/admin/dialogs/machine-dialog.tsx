@@ -1,0 +1,89 @@
+import type { Machine } from "@holdfast/proto/machines/v1/machines";
+import type { ReactNode } from "react";
+import { randomHex } from "../../../lib/random.ts";
+import { Button } from "../../../ui/button.tsx";
+import { Modal } from "../../../ui/modal.tsx";
+import { admin, type FleetOrder } from "../admin-client.ts";
+import { closeAdminDialog, type MachineChange } from "../admin-store.ts";
+import { Problem } from "./problem.tsx";
+import { useWork } from "./use-work.ts";
+
+interface Question {
+  readonly title: string;
+  readonly text: string;
+  readonly verb: string;
+  readonly order: FleetOrder;
+}
+
+function questionsOf({ machineId, name, gatewayUrl }: Machine): Record<MachineChange, Question> {
+  const keys = "Whoever controls it then controls the whole cluster.";
+  const roles = (value: { master?: boolean; gateway?: boolean }): FleetOrder => ({
+    case: "setRoles",
+    value: { machineId, ...value },
+  });
+  return {
+    addMaster: {
+      title: `Make ${name} a master?`,
+      text: `It fetches what the masters know while people go on working. ${keys}`,
+      verb: "Make it a master",
+      order: roles({ master: true }),
+    },
+    removeMaster: {
+      title: `Take the master from ${name}?`,
+      text: "The others take over while people go on working. With fewer than three masters, the cluster stops when the leading one fails.",
+      verb: "Take it away",
+      order: roles({ master: false }),
+    },
+    addGateway: {
+      title: `Make ${name} a gateway?`,
+      text: `It serves this page too. ${keys}`,
+      verb: "Make it a gateway",
+      order: roles({ gateway: true }),
+    },
+    removeGateway: {
+      title: `Take the gateway from ${name}?`,
+      text: `${gatewayUrl || "It"} stops answering. People who use it need the address of another gateway.`,
+      verb: "Take it away",
+      order: roles({ gateway: false }),
+    },
+    remove: {
+      title: `Remove ${name} for ever?`,
+      text: "Its copies stop counting at once, and are made again from the others where there is a node for them. If it holds the last copy of a file, this is refused.",
+      verb: "Remove",
+      order: { case: "removeMachine", value: { machineId, isForced: true } },
+    },
+  };
+}
+
+/** Asks before a machine gets or loses a role, or is removed. */
+export function MachineDialog({
+  machine,
+  change,
+}: {
+  readonly machine: Machine;
+  readonly change: MachineChange;
+}): ReactNode {
+  const { isBusy, problem, run } = useWork();
+  const { title, text, verb, order } = questionsOf(machine)[change];
+  const carryOut = async () => {
+    await admin.changeFleet({ requestId: randomHex(), command: { command: order } });
+    closeAdminDialog();
+  };
+  return (
+    <Modal
+      title={title}
+      text={text}
+      onClose={closeAdminDialog}
+      footer={
+        <>
+          <Button onClick={closeAdminDialog}>Cancel</Button>
+          <Button look={change === "remove" ? "danger" : "primary"} disabled={isBusy} onClick={() => run(carryOut)}>
+            {verb}
+          </Button>
+        </>
+      }
+    >
+      <Problem text={problem} />
+    </Modal>
+  );
+}
