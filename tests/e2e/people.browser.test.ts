@@ -109,6 +109,8 @@ describe.skipIf(mustSkipBrowser("people"))("people", () => {
     const { page } = await openVisitor(browser, { url: cluster.origin, ...phone });
     await page.goto("/signin");
     await page.getByRole("link", { name: "Forgotten password?" }).click();
+    // The sign-in page has such a field too, and stays until the next one is loaded.
+    await page.getByRole("heading", { name: "Forgotten password" }).waitFor();
     await page.getByLabel("E-mail").fill(eva.email);
     expect(await axeFindings(page)).toEqual([]);
     await page.keyboard.press("Enter");

@@ -1,4 +1,5 @@
 import { existsSync } from "node:fs";
+import { setTimeout as delay } from "node:timers/promises";
 import { must } from "@holdfast/base";
 import { chromium, type Browser, type BrowserContext, type Page } from "playwright-core";
 
@@ -19,6 +20,9 @@ const flags = [
   "--disable-component-update",
   "--disable-sync",
 ];
+
+/** Delays the page's scripts and calls, so that a test which acts before the page is there fails on a fast machine too. */
+const latencyMs = Number(process.env["HOLDFAST_TEST_LATENCY_MS"] ?? 0);
 
 /** Path of Chromium; undefined if it is not installed. */
 export function findChromium(): string | undefined {
@@ -97,6 +101,8 @@ export async function openVisitor(
       ...touch,
     }));
   const page = await context.newPage();
+  if (latencyMs > 0)
+    await page.route(/\/assets\/|\/holdfast\./, (route) => delay(latencyMs).then(() => route.fallback()));
   const problems: string[] = [];
   page.on("pageerror", (error) => problems.push(`page error: ${error.message}`));
   page.on("console", (message) => {
