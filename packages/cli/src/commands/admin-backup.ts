@@ -14,13 +14,17 @@ const age = () => import("age-encryption");
 const secretFile = { mode: 0o600, flag: "wx", flush: true } as const;
 
 export const adminBackup: Command = {
-  usage: "admin backup DIR [--key-file FILE]",
-  summary: "save what the masters know (names, accounts, keys; not the contents of files) in a new folder",
+  usage: "admin backup DIR|FILE.age [--key-file FILE]",
+  summary: "save what the masters know (names, accounts, keys; not the contents of files) in a new folder or file",
   async run(words, { output, signal }) {
     const parsed = parseWords(words, { "key-file": { type: "string" } }, { min: 1, max: 1, usage: adminBackup.usage });
-    const folder = path.resolve(parsed.positionals[0] ?? "");
+    const target = path.resolve(parsed.positionals[0] ?? "");
+    const file = target.endsWith(".age") ? target : path.join(target, "metadata.age");
+    const folder = path.dirname(file);
+    if (file === target && existsSync(file))
+      throw new HoldfastError("nameTaken", `${file} exists. Nothing was changed.`);
     const keyFile = path.resolve(parsed.text("key-file") ?? path.join(folder, "backup.key"));
-    if (existsSync(folder) && (await locally(folder, "read", () => readdir(folder))).length > 0)
+    if (folder === target && existsSync(folder) && (await locally(folder, "read", () => readdir(folder))).length > 0)
       throw new HoldfastError(
         "notEmpty",
         `${folder} is not empty. Nothing was changed; each backup gets a new folder.`,
@@ -32,7 +36,6 @@ export const adminBackup: Command = {
     const request = () => sendBytes(profile, { method: "POST", path: address, signal });
     const response = await withPasswordAgain(profile, () => withRetries(request, signal));
 
-    const file = path.join(folder, "metadata.age");
     const unfinished = `${file}.part`;
     await locally(folder, "written", () => mkdir(folder, { recursive: true, mode: 0o700 }));
     try {
@@ -49,9 +52,9 @@ export const adminBackup: Command = {
     for (const changed of [folder, path.dirname(folder), path.dirname(keyFile)]) await syncFolder(changed);
 
     const sizeBytes = (await stat(file)).size;
-    output.document({ path: folder, keyFile, sizeBytes });
+    output.document({ path: target, keyFile, sizeBytes });
     output.line(
-      `The backup is in ${folder} (${formatBytes(sizeBytes)}), and was read back. The contents of files stay on the nodes.`,
+      `The backup is in ${target} (${formatBytes(sizeBytes)}), and was read back. The contents of files stay on the nodes.`,
     );
     if (path.dirname(keyFile) === folder)
       output.note(
