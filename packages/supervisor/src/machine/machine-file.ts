@@ -15,7 +15,7 @@ export interface MachineState {
   readonly hasGateway: boolean;
   /** Without `--host`, its gateway listens on `host`, because another one served plain HTTP to the network when it joined. */
   readonly isGatewayOpen: boolean;
-  /** Chosen at the first start; flags override them. */
+  /** From earlier starts; flags override them. */
   readonly defaults: Partial<
     Pick<ClusterSettings, "masters" | "chunkservers" | "preset" | "port" | "basePort" | "moreData">
   >;

@@ -109,7 +109,7 @@ export async function startMachine(
 
 /** A machine without a stored state founds a cluster, or did so before machines could join. */
 async function stateOf(settings: ClusterSettings, dataPath: string, callerDirectory: string): Promise<MachineState> {
-  const { name, masters, chunkservers, small, advertiseHost: host } = settings;
+  const { name, masters, chunkservers, basePort, advertiseHost: host } = settings;
   const state = (await readMachineState(dataPath)) ?? {
     secret: "",
     name,
@@ -117,10 +117,10 @@ async function stateOf(settings: ClusterSettings, dataPath: string, callerDirect
     masterIds: Array.from({ length: Number(masters) }, (_, position) => position + 1),
     hasGateway: true,
     isGatewayOpen: false,
-    defaults: small ? { masters, chunkservers } : {},
+    defaults: {},
   };
   const moreData = settings.moreData.map((folder) => path.resolve(callerDirectory, folder));
-  return { ...state, host, defaults: { ...state.defaults, moreData } };
+  return { ...state, host, defaults: { ...state.defaults, masters, chunkservers, basePort, moreData } };
 }
 
 function shapeOf(
