@@ -233,7 +233,7 @@ describe("everything else", () => {
   test("join tokens: only the command goes to standard output; rotate revokes the old token first", async () => {
     await run(adminJoinToken, "--label cellar");
     const { lines, documents } = await run(adminJoinToken, "--rotate --ttl 10m --label attic");
-    expect(lines).toEqual([expect.stringMatching(/^HOLDFAST_JOIN=hfj_\S+ npx holdfast node start --data /)]);
+    expect(lines).toEqual([expect.stringMatching(/^npx holdfast join hfj_\S+$/)]);
     expect(documents).toMatchObject([{ joinTokenId: 2, command: lines[0] }]);
     const listed = (await run(adminJoinToken, "ls")).documents[0] as { readonly joinTokens: readonly Token[] };
     expect(listed.joinTokens).toMatchObject([{ joinTokenId: 2, label: "attic" }]);

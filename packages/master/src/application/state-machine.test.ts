@@ -79,7 +79,7 @@ describe("state machine", () => {
     const options = { store, logger: createRecordingLogger(), pause: async () => undefined, formats };
     await new ProjectionsStateMachine(options).apply([], at(1));
     expect(areSumsFilled(readerOf(store))).toBe(true);
-    expect(formats.format).toBe(2);
+    expect(formats.format).toBe(3);
   });
 
   it("counts entries without application data as applied", async () => {

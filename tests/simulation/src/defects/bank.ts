@@ -44,8 +44,8 @@ export const defectBank: readonly PlantedDefect[] = [
       inDomain("chunks/decide.ts", "confirmed.size < needed", "false"),
       inFolder("packages/client/src")(
         "chunk-writer.ts",
-        "this.#writeCopiesMin = writeCopiesMin",
-        "this.#writeCopiesMin = 1",
+        "this.writeCopiesMin = granted.copiesMin || defaultCopiesMin",
+        "this.writeCopiesMin = 1",
       ),
     ],
   },
