@@ -169,7 +169,10 @@ export class Replicator {
       if (signal.aborted) return;
       await write.commit(chunk.sha256);
       metrics
-        .counter({ name: "holdfast_chunkserver_fetched_bytes", help: "Bytes of copies fetched from other nodes." })
+        .counter({
+          name: "holdfast_chunkserver_fetched_bytes_total",
+          help: "Bytes of copies fetched from other nodes.",
+        })
         .add(chunk.lengthBytes);
     } finally {
       await write.abort();

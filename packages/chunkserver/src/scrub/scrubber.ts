@@ -35,7 +35,7 @@ export class Scrubber {
   constructor(options: ScrubberOptions) {
     this.#options = options;
     this.#verifiedBytes = options.metrics.counter({
-      name: "holdfast_chunkserver_scrubbed_bytes",
+      name: "holdfast_chunkserver_scrubbed_bytes_total",
       help: "Bytes of chunks re-read by the scrub.",
     });
   }

@@ -25,11 +25,11 @@ export interface ChunkDataServiceOptions extends ChunkReceiverOptions {
 export function createChunkDataService(options: ChunkDataServiceOptions): ServiceHandlers<typeof ChunkDataService> {
   const { store, node, metrics, backgroundReads } = options;
   const readBytes = metrics.counter({
-    name: "holdfast_chunkserver_read_bytes",
+    name: "holdfast_chunkserver_read_bytes_total",
     help: "Bytes of chunks sent to readers.",
   });
   const writtenChunks = metrics.counter({
-    name: "holdfast_chunkserver_written_chunks",
+    name: "holdfast_chunkserver_written_chunks_total",
     help: "Chunk writes received to their end.",
   });
 
