@@ -45,6 +45,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
     "audit",
     "controllers",
     "history",
+    "labels",
     "services",
     "node",
     "recovery",

@@ -117,7 +117,7 @@ export function assemble(core: Core): Parts {
     ...createQueryServices(core, { ...common, clocks, progress, fleetProgress, history, guard }),
     createWatchService(feed),
     createBackupService(backups),
-    createMachineService({ ...common, ...backups, store, joinGate, presetName: config.preset }),
+    createMachineService({ ...ports, ...common, ...backups, store, joinGate, presetName: config.preset }),
     fleet.service,
     createJoinService({ clusterId: config.clusterId, issuer, store, leadership, joinGate, clock, logger }),
   ];

@@ -110,7 +110,7 @@ async function waitUntilReady(
   { origin, runPath, signal }: { readonly origin: string; readonly runPath: string; readonly signal: AbortSignal },
 ): Promise<void> {
   const untilMs = performance.now() + readyTimeoutMs;
-  while (performance.now() < untilMs || !roles.isAlone) {
+  while (performance.now() < untilMs || !roles.isAlone || roles.state.host !== "127.0.0.1") {
     if (signal.aborted)
       throw new HoldfastError("cancelled", "Stopped before it was ready. Data that was there is safe.");
     if (roles.refusal !== "") throw new HoldfastError("precondition", roles.refusal);

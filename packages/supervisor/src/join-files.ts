@@ -1,5 +1,6 @@
 import { readFile, rm } from "node:fs/promises";
 import path from "node:path";
+import { parseObject } from "@holdfast/base";
 import { writeFileDurably } from "@holdfast/runtime/node";
 
 /** Join secrets and identities of this machine's chunkservers (docs/formats/data-directory.md). */
@@ -39,8 +40,20 @@ export function createJoinFiles(dataPath: string, joinSecretFile: string): JoinF
 
 /** The id of the node in a folder of the data directory; 0 if it has not joined. */
 export async function readNodeId(dataPath: string, name: string): Promise<number> {
+  return (await readJoinedNode(dataPath, name))?.nodeId ?? 0;
+}
+
+/** The identity of the node in a folder of the data directory; undefined if it has not joined. */
+export async function readJoinedNode(
+  dataPath: string,
+  name: string,
+): Promise<{ readonly nodeId: number; readonly nodeUuid: string } | undefined> {
   // An unreadable folder must not affect other nodes. The node's own process reports the problem.
-  return nodeIdFrom(await readFile(path.join(dataPath, name, "node.json"), "utf8").catch(() => ""));
+  const { nodeId, nodeUuid } =
+    parseObject(await readFile(path.join(dataPath, name, "node.json"), "utf8").catch(() => "")) ?? {};
+  return typeof nodeId === "number" && Number.isSafeInteger(nodeId) && nodeId > 0
+    ? { nodeId, nodeUuid: String(nodeUuid) }
+    : undefined;
 }
 
 async function readIfThere(file: string): Promise<string | undefined> {
@@ -48,15 +61,4 @@ async function readIfThere(file: string): Promise<string | undefined> {
     if (error.code === "ENOENT") return undefined;
     throw error;
   });
-}
-
-function nodeIdFrom(text: string): number {
-  try {
-    const value: unknown = JSON.parse(text);
-    const nodeId = typeof value === "object" && value !== null && "nodeId" in value ? value.nodeId : 0;
-    return typeof nodeId === "number" && Number.isSafeInteger(nodeId) ? nodeId : 0;
-  } catch (error) {
-    if (error instanceof SyntaxError) return 0;
-    throw error;
-  }
 }

@@ -10,8 +10,11 @@ import { addressesFileOf, readKnownAddresses, readMachineState, writeMachineStat
 
 const script = path.resolve(import.meta.dirname, "../../master/src/recovery/main.ts");
 
+/** See `restoreMaster` in packages/master. */
+type Restored = BackupHeader & { readonly fileCount: number; readonly damagedCount: number };
+
 export interface RestoreOptions {
-  /** The folder of a backup, or its file. */
+  /** The folder of a backup, its file, or the folder of a node with labels. */
   readonly backupPath: string;
   /** Empty = backup.key in the backup's folder, or else in the data directory. */
   readonly keyFile: string;
@@ -31,7 +34,8 @@ export async function restoreBackup(
   { backupPath, keyFile: givenKeyFile, masters, host, report }: RestoreOptions,
 ): Promise<void> {
   const isFile = statSync(backupPath, { throwIfNoEntry: false })?.isFile() === true;
-  const file = isFile ? backupPath : path.join(backupPath, "metadata.age");
+  const keysOfNode = [path.join(backupPath, "labels", "keys.age")].find(existsSync);
+  const file = isFile ? backupPath : (keysOfNode ?? path.join(backupPath, "metadata.age"));
   const beside = path.join(path.dirname(file), "backup.key");
   const keyFile = givenKeyFile || ([beside, path.join(dataPath, "backup.key")].find(existsSync) ?? beside);
   const [master] = await mastersIn(dataPath);
@@ -42,7 +46,19 @@ export async function restoreBackup(
   const unfinished = path.join(dataPath, "run", "restore");
   await rm(unfinished, { recursive: true, force: true });
   try {
-    const header = (await askScript(script, ["restore", unfinished, file, keyFile, String(masters)])) as BackupHeader;
+    const labels = (await joinedNodesIn(dataPath))
+      .map((node) => path.join(dataPath, node, "labels", "files"))
+      .filter(existsSync)
+      .sort((left, right) => statSync(right).mtimeMs - statSync(left).mtimeMs);
+    if (keysOfNode !== undefined) labels.unshift(path.join(backupPath, "labels", "files"));
+    const header = (await askScript(script, [
+      "restore",
+      unfinished,
+      file,
+      keyFile,
+      String(masters),
+      ...labels.slice(0, 1),
+    ])) as Restored;
     const addresses = Object.values(header.masterAddresses);
     await requireSameCluster(dataPath, header.clusterId);
     // Keys that are still here may be newer, and the first one counts.
@@ -57,9 +73,7 @@ export async function restoreBackup(
     await rename(unfinished, path.join(dataPath, "master-1"));
     await using folder = await open(dataPath, "r");
     await folder.sync();
-    report(
-      `Restored the backup of ${new Date(Number(header.madeAtMs)).toISOString()}. Leave --restore out from now on.`,
-    );
+    report(describe(header));
     if ((await joinedNodesIn(dataPath)).length === 0)
       report(
         `The contents of files are on the nodes, and ${dataPath} has none of their folders. Waiting for nodes of other machines at ${addresses.join(", ")}.`,
@@ -79,8 +93,23 @@ export async function refuseLostMasters(dataPath: string): Promise<void> {
   if ((await readKnownAddresses(dataPath, [])).masters.some(({ id }) => !masterIds.includes(id))) return;
   if ((await mastersIn(dataPath)).length > 0 || (await joinedNodesIn(dataPath)).length === 0) return;
   refuse(
-    `The nodes in ${dataPath} are there, but none of their masters. Bring their folders back, or start with --restore BACKUP (docs/operations/losses.md).`,
+    `The nodes in ${dataPath} are there, but none of their masters. Bring their folders back, or start with --restore BACKUP; without one, --restore ${path.join(dataPath, "node-1")} (docs/operations/losses.md).`,
   );
+}
+
+function describe({ index, madeAtMs, fileCount, damagedCount }: Restored): string {
+  return [
+    index > 0n
+      ? `Restored the backup of ${new Date(Number(madeAtMs)).toISOString()}.`
+      : "Began anew without a backup, so no account has a password: see --recover-account.",
+    ...(fileCount === 0
+      ? []
+      : [`Files found on the nodes: ${fileCount}. They are in their owners' folders "Recovered".`]),
+    ...(damagedCount === 0
+      ? []
+      : ["Some labels on this machine are damaged, so files may be lacking; other machines have their own."]),
+    "Leave --restore out from now on.",
+  ].join(" ");
 }
 
 function filesOf(header: BackupHeader, masters: number, host: string): Readonly<Record<string, string>> {

@@ -135,21 +135,7 @@ export function createAdmin({ masters, hasher, statusFeed, messages, outbox, clo
 
     async sendTestMessage(caller, address) {
       requireAdmin(caller);
-      const to = address.trim();
-      const channel = channelOf(to);
-      if (channel === undefined) {
-        throw new HoldfastError(
-          "invalidArgument",
-          `"${to}" is neither an e-mail address nor a telephone number such as +4915112345678. Nothing was sent.`,
-        );
-      }
-      return messages.sendNow({
-        channel,
-        to,
-        subject: "Test message from Holdfast",
-        text: `This is a test message from Holdfast. ${caller.email} asked for it; there is nothing to do.`,
-        expiresAtMs: clock.wallMs() + testMessageLifetimeMs,
-      });
+      return sendTestMessage({ messages, clock }, caller, address);
     },
   };
 }
@@ -160,4 +146,26 @@ function requireContact({ phone, channels }: NewAccount): void {
   }
   if (!channels.every(isContactChannel))
     throw new HoldfastError("invalidArgument", "A channel is 'email' or 'sms'. Nothing was changed.");
+}
+
+function sendTestMessage(
+  { messages, clock }: Pick<AdminParts, "messages" | "clock">,
+  caller: Caller,
+  address: string,
+): Promise<"sent" | "kept"> {
+  const to = address.trim();
+  const channel = channelOf(to);
+  if (channel === undefined) {
+    throw new HoldfastError(
+      "invalidArgument",
+      `"${to}" is neither an e-mail address nor a telephone number such as +4915112345678. Nothing was sent.`,
+    );
+  }
+  return messages.sendNow({
+    channel,
+    to,
+    subject: "Test message from Holdfast",
+    text: `This is a test message from Holdfast. ${caller.email} asked for it; there is nothing to do.`,
+    expiresAtMs: clock.wallMs() + testMessageLifetimeMs,
+  });
 }

@@ -1,3 +1,4 @@
+import { createReadStream } from "node:fs";
 import { silentLogger } from "@holdfast/observability";
 import {
   answerParent,
@@ -10,8 +11,8 @@ import {
 import { decryptBackup } from "../node/backup-encryption.ts";
 import { recoverMaster, restoreMaster } from "./recover.ts";
 
-// The command line and the supervisor run this with `askScript`: inspect DATA, recover DATA, or restore DATA FILE KEY_FILE MASTERS.
-const [action, data = "", file = "", keyFile = "", masterCount] = process.argv.slice(2);
+// The command line and the supervisor run this with `askScript`: inspect DATA, recover DATA, or restore DATA FILE KEY_FILE MASTERS [LABELS].
+const [action, data = "", file = "", keyFile = "", masterCount, labelsFile] = process.argv.slice(2);
 const options = {
   data,
   disk: createNodeDisk(),
@@ -21,9 +22,13 @@ const options = {
   openStore: openLevelStore,
 };
 
+async function* labels(): AsyncGenerator<Uint8Array> {
+  if (labelsFile !== undefined) yield* createReadStream(labelsFile, { highWaterMark: 4 << 20 });
+}
+
 makeFilesPrivate();
 await answerParent(
   action === "restore"
-    ? restoreMaster(options, decryptBackup(file, keyFile), Number(masterCount))
+    ? restoreMaster(options, decryptBackup(file, keyFile), { masterCount: Number(masterCount), labels })
     : recoverMaster(options, { isDryRun: action !== "recover" }),
 );

@@ -22,8 +22,10 @@ import { recoveryPosition } from "../domain/recovery.ts";
 import { usageTable } from "../domain/state.ts";
 import { readerOf } from "../domain/tables.ts";
 import { encodeBatch } from "../event-codec/event-codec.ts";
+import { openLabels } from "../labels/label-records.ts";
 import { allProjections } from "../projections/all-projections.ts";
 import { listBatches } from "../projections/event-log.ts";
+import { applyWithoutLog, recoverFiles, type RecoveredFiles } from "./recover-files.ts";
 
 /** `data` is the folder of a master that does not run. */
 export type RecoveryOptions = ProjectionsPlace & Pick<RaftPorts, "clock" | "random" | "logger">;
@@ -87,14 +89,14 @@ export async function recoverMaster(
 }
 
 /**
- * Makes master 1 in a new folder from the decrypted content of a backup, able to lead alone. After an error the folder must
+ * Makes master 1 in a new folder from the decrypted content of a backup and a file of labels, able to lead alone. After an error the folder must
  * be removed. Errors: `invalidArgument` (of a newer version), `dataLoss`, `precondition`, those of `content`.
  */
 export async function restoreMaster(
   options: RecoveryOptions,
   content: AsyncIterable<Uint8Array>,
-  masterCount: number,
-): Promise<BackupHeader> {
+  { masterCount, labels }: { readonly masterCount: number; readonly labels: () => AsyncIterable<Uint8Array> },
+): Promise<BackupHeader & RecoveredFiles> {
   await options.disk.makeDirectory(options.data);
   await using cleanup = new AsyncDisposableStack();
   const state = await openState(options, cleanup);
@@ -110,8 +112,15 @@ export async function restoreMaster(
       );
   }
   if (header === undefined) throw new HoldfastError("dataLoss", "This is no backup of Holdfast.");
-  await installation.install(Number(header.index) as LogIndex);
-  const place = { clusterId: header.clusterId, peer: 1, directory: `${options.data}/raft` };
+  const { clusterId, chunkSizeBytes, replication, joinSecret } = header;
+  const nowMs = requireClock(options, Number(header.madeAtMs));
+  if (header.index > 0n) await installation.install(Number(header.index) as LogIndex);
+  else {
+    await installation.discard();
+    await applyWithoutLog(state, [{ kind: "clusterInitialised", clusterId, chunkSizeBytes, replication }], nowMs);
+  }
+  const recovered = await recoverFiles(state, () => openLabels(labels(), joinSecret), nowMs);
+  const place = { clusterId, peer: 1, directory: `${options.data}/raft` };
   const survivor = await openSurvivor(place, options, state.machine);
   cleanup.defer(() => survivor.close());
   const members = Array.from({ length: masterCount }, (_, position) => (position + 1) as PeerId);
@@ -120,7 +129,7 @@ export async function restoreMaster(
     .filter(({ masters }) => masters.length > 0)
     .map((row) => machineChanged({ ...row, masters: [] }, "has no master after the restore"));
   await leadAlone(options, state, survivor, { members, events });
-  return header;
+  return { ...header, ...recovered };
 }
 
 async function openState(options: RecoveryOptions, cleanup: AsyncDisposableStack): Promise<State> {
@@ -141,15 +150,20 @@ function lastChangeAtMs({ store }: State): number {
   return listBatches(readerOf(store), { beforeIndex: 0, eventsMin: 1 })[0]?.atMs ?? 0;
 }
 
+/** Returns the time, from which new ids follow. */
+function requireClock({ clock }: RecoveryOptions, changedAtMs: number): number {
+  const nowMs = Math.floor(clock.wallMs());
+  if (nowMs >= changedAtMs - clockBehindMsMax) return nowMs;
+  throw new HoldfastError("precondition", "The clock of this machine is behind the last change. Set it first.");
+}
+
 async function leadAlone(
-  { clock }: RecoveryOptions,
+  options: RecoveryOptions,
   state: State,
   survivor: Survivor,
   { members, events }: { readonly members: readonly PeerId[]; readonly events: readonly DomainEvent[] },
 ): Promise<void> {
-  const nowMs = Math.floor(clock.wallMs());
-  if (nowMs < lastChangeAtMs(state) - clockBehindMsMax)
-    throw new HoldfastError("precondition", "The clock of this machine is behind the last change. Set it first.");
+  const nowMs = requireClock(options, lastChangeAtMs(state));
   await survivor.applyAll();
   const { appliedIndex, leadTerm, atMs } = readProgress(readerOf(state.store));
   const { index, term } = recoveryPosition({ index: appliedIndex, term: Math.max(leadTerm, survivor.term) }, nowMs);

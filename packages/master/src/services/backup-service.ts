@@ -15,7 +15,10 @@ import { dataFormat } from "../data-format/data-format.ts";
 
 export interface BackupPorts {
   /** What is not in the tables. */
-  readonly cluster: Omit<BackupHeader, "$typeName" | "$unknown" | "format" | "index" | "madeAtMs" | "masterAddresses">;
+  readonly cluster: Omit<
+    BackupHeader,
+    "$typeName" | "$unknown" | "format" | "index" | "madeAtMs" | "masterAddresses" | "replication"
+  >;
   /** Errors: `invalidArgument` (the recipient is no public key). */
   readonly encrypt: (recipient: string, content: AsyncIterable<Uint8Array>) => AsyncIterable<Uint8Array>;
 }
@@ -45,27 +48,36 @@ export async function* streamBackup(
   { backup, snapshots, gate, members, clock }: BackupSources,
   recipient: string,
   signal: AbortSignal,
+  withoutRows?: Pick<BackupHeader, "replication">,
 ): AsyncGenerator<Uint8Array> {
   if (backup === undefined || snapshots === undefined)
     throw new HoldfastError("precondition", "A cluster in memory makes no backups.");
   await gate.pass({ atLeastIndex: 0, signal });
-  const snapshot = await snapshots.open();
+  const snapshot = withoutRows === undefined ? await snapshots.open() : undefined;
   try {
     const masterAddresses = Object.fromEntries(members().map(({ id, address }) => [id, address]));
-    yield* backup.encrypt(recipient, contentOf(snapshot, { ...backup.cluster, masterAddresses }, clock.wallMs()));
+    yield* backup.encrypt(
+      recipient,
+      contentOf(snapshot, { ...backup.cluster, masterAddresses, ...withoutRows }, clock.wallMs()),
+    );
   } finally {
-    await snapshot.close();
+    await snapshot?.close();
   }
 }
 
 async function* contentOf(
-  snapshot: StateSnapshot,
+  snapshot: StateSnapshot | undefined,
   cluster: BackupPorts["cluster"] & Pick<BackupHeader, "masterAddresses">,
   nowMs: number,
 ): AsyncGenerator<Uint8Array> {
-  const header = { ...cluster, format: dataFormat, index: BigInt(snapshot.index), madeAtMs: BigInt(Math.floor(nowMs)) };
+  const header = {
+    ...cluster,
+    format: dataFormat,
+    index: BigInt(snapshot?.index ?? 0),
+    madeAtMs: BigInt(Math.floor(nowMs)),
+  };
   yield encoded({ record: { case: "header", value: header } });
-  for await (const { data } of snapshot.pieces(new Uint8Array()))
+  for await (const { data } of snapshot?.pieces(new Uint8Array()) ?? [])
     yield encoded({ record: { case: "rows", value: data } });
 }
 

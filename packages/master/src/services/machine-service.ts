@@ -3,17 +3,21 @@ import { create } from "@bufbuild/protobuf";
 import { HoldfastError, must, plainBytes } from "@holdfast/base";
 import {
   FetchBackupResponseSchema,
+  FetchLabelsResponseSchema,
   MachineService,
   ReportResponseSchema,
   type ReportResponse,
 } from "@holdfast/proto/machines/v1/machines";
 import { serve, type ServedService } from "@holdfast/rpc";
-import type { KeyValueStore } from "@holdfast/runtime";
+import type { KeyValueStore, Random, Timers } from "@holdfast/runtime";
+import { readProgress } from "../application/fold-entry.ts";
 import type { Submitter } from "../application/submission.ts";
 import { decideReport, findMachine } from "../domain/machines/decide-report.ts";
 import { backupKeyTable, isReachableUrl, listAllMachines, type MachineRow } from "../domain/machines/state.ts";
-import { clusterTable } from "../domain/state.ts";
+import { clusterTable, readCounter } from "../domain/state.ts";
 import { readerOf, type TableReader } from "../domain/tables.ts";
+import { sealLabels } from "../labels/label-records.ts";
+import { listLabels } from "../labels/list-labels.ts";
 import { notLeader, type Leadership } from "../observed/leadership.ts";
 import type { MachineObserver } from "../observed/machine-observer.ts";
 import { streamBackup, type BackupSources } from "./backup-service.ts";
@@ -25,8 +29,12 @@ export interface MachineServiceOptions extends BackupSources {
   readonly leadership: Leadership;
   readonly joinGate: JoinGate;
   readonly machines: MachineObserver;
+  readonly timers: Timers;
+  readonly random: Random;
   readonly presetName: string;
 }
+
+const pieceBytes = 256 << 10;
 
 /** Serves the supervisors of all machines. */
 export function createMachineService(options: MachineServiceOptions): ServedService {
@@ -51,12 +59,28 @@ export function createMachineService(options: MachineServiceOptions): ServedServ
       return answerTo(row, report.needsKeys, options);
     },
 
-    async *fetchBackup({ secret }, { signal }) {
-      if (findMachine(tables, sha256(secret))?.isRemoved !== false)
-        throw new HoldfastError("denied", "Only machines of this cluster keep its backups.");
+    async *fetchLabels({ secret, afterVersionId }, { signal }) {
+      requireMachine(tables, secret);
+      const joinSecret = options.backup?.cluster.joinSecret ?? "";
+      if (joinSecret === "")
+        throw new HoldfastError("precondition", "The cluster has no secret to encrypt labels with.");
+      await gate.pass({ atLeastIndex: 0, signal });
+      const range = { afterId: Number(afterVersionId), throughId: readCounter(tables, "id:version") };
+      const throughVersionId = BigInt(range.throughId);
+      yield create(FetchLabelsResponseSchema, { throughVersionId });
+      for await (const labels of listLabels(store, range, () => options.timers.sleep(0, signal))) {
+        const record = sealLabels(labels, joinSecret, options.random);
+        for (let at = 0; at < record.length; at += pieceBytes)
+          yield create(FetchLabelsResponseSchema, { throughVersionId, data: record.subarray(at, at + pieceBytes) });
+      }
+    },
+
+    async *fetchBackup({ secret, isWithoutRows }, { signal }) {
+      requireMachine(tables, secret);
+      const withoutRows = isWithoutRows ? { replication: tables.get(clusterTable, [])?.replication ?? 1 } : undefined;
       const key = tables.get(backupKeyTable, []);
       if (key === undefined) throw new HoldfastError("precondition", "The cluster has no key for backups yet.");
-      for await (const data of streamBackup(options, key.recipient, signal))
+      for await (const data of streamBackup(options, key.recipient, signal, withoutRows))
         yield create(FetchBackupResponseSchema, { data });
     },
   });
@@ -83,10 +107,16 @@ function answerTo(
     gatewayUrls: [...new Set(machines.map(({ gatewayUrl }) => gatewayUrl).filter(isReachableUrl))],
     chunkSizeBytes: tables.get(clusterTable, [])?.chunkSizeBytes ?? 0,
     preset: presetName,
+    index: BigInt(readProgress(tables).appliedIndex),
     backupRecipient: tables.get(backupKeyTable, [])?.recipient ?? "",
     ...(hasGateway ? { joinSecret } : {}),
     ...(row.wantsMaster ? { joinSecret, authority, sealingKeys } : {}),
   });
+}
+
+function requireMachine(tables: TableReader, secret: string): void {
+  if (findMachine(tables, sha256(secret))?.isRemoved !== false)
+    throw new HoldfastError("denied", "Only machines of this cluster keep its backups.");
 }
 
 function sha256(secret: string): Uint8Array {

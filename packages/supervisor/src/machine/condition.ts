@@ -2,7 +2,7 @@ import { statfs } from "node:fs/promises";
 import { joinAddress } from "@holdfast/base";
 import { readVersion, shownHost } from "@holdfast/runtime/node";
 import type { Backups } from "../backups/backups.ts";
-import { readNodeId } from "../join-files.ts";
+import { readJoinedNode } from "../join-files.ts";
 import type { LocalNodes } from "../local-nodes.ts";
 import { probeCertificateEndMs } from "../probe-gateway.ts";
 import { gatewayFeatures, type ClusterSettings } from "../settings.ts";
@@ -50,12 +50,12 @@ export function describeMachine(
         seenAtMs: performance.now(),
       };
     const { blocks, bfree, bavail, bsize } = await statfs(dataPath, { bigint: true });
-    const nodeIds = await Promise.all(nodes.list().map(({ name }) => readNodeId(dataPath, name)));
+    const joined = await Promise.all(nodes.list().map(({ name }) => readJoinedNode(dataPath, name)));
     const failing = [...masters.values(), ...nodeProcesses.values(), ...(gateway === undefined ? [] : [gateway])]
       .map(({ plan, refusal, deaths }) => ({ name: plan.name, reason: refusal || deaths.trouble }))
       .filter(({ reason }) => reason !== "");
     return {
-      nodeIds: nodeIds.filter((nodeId) => nodeId !== 0),
+      nodeUuids: joined.flatMap((node) => node?.nodeUuid ?? []),
       gatewayUrl: gateway === undefined ? "" : (URL.parse(urls.shown)?.href.replace(/\/$/, "") ?? ""),
       replicationGoal: roles.state.secret === "" && settings.chunkservers === 1 ? settings.replication : 0,
       condition: {

@@ -2,6 +2,8 @@ import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import { createMetrics, silentLogger } from "@holdfast/observability";
 import {
   FetchBackupRequestSchema,
+  FetchLabelsRequestSchema,
+  type FetchLabelsResponse,
   MachineService,
   ReportRequestSchema,
   type ReportResponse,
@@ -16,8 +18,9 @@ export type MachineReport = Omit<MessageInitShape<typeof ReportRequestSchema>, "
 /** A supervisor's calls to the leading master. Errors: those of `MachineService`, `unavailable`, `cancelled`. */
 export interface LeaderLink {
   report(report: MachineReport, signal: AbortSignal): Promise<ReportResponse>;
-  /** Asks the master that answered last. */
-  fetchBackup(signal: AbortSignal): AsyncIterable<Uint8Array>;
+  /** These two ask the master that answered last. */
+  fetchBackup(signal: AbortSignal, isWithoutRows?: boolean): AsyncIterable<Uint8Array>;
+  fetchLabels(afterVersionId: number, signal: AbortSignal): AsyncIterable<FetchLabelsResponse>;
   close(): Promise<void>;
 }
 
@@ -32,11 +35,17 @@ export function openLeaderLink(authority: string, secret: string, addresses: () 
       const request = create(ReportRequestSchema, { ...report, secret });
       return caller.call(MachineService, (client, options) => client.report(request, options), { signal });
     },
-    async *fetchBackup(signal) {
+    async *fetchBackup(signal, isWithoutRows = false) {
       const client = network.client(MachineService, caller.leaderAddress());
-      for await (const { data } of client.fetchBackup(create(FetchBackupRequestSchema, { secret }), { signal }))
+      for await (const { data } of client.fetchBackup(create(FetchBackupRequestSchema, { secret, isWithoutRows }), {
+        signal,
+      }))
         yield data;
     },
+    fetchLabels: (afterId, signal) =>
+      network
+        .client(MachineService, caller.leaderAddress())
+        .fetchLabels(create(FetchLabelsRequestSchema, { secret, afterVersionId: BigInt(afterId) }), { signal }),
     close: () => network.close(),
   };
 }

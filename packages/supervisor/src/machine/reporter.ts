@@ -6,6 +6,7 @@ import { isHoldfastError } from "@holdfast/base";
 import type { ReportResponse } from "@holdfast/proto/machines/v1/machines";
 import { writeFileDurably } from "@holdfast/runtime/node";
 import type { Backups } from "../backups/backups.ts";
+import type { Labels } from "../backups/labels.ts";
 import type { LeaderLink, MachineReport } from "./leader-link.ts";
 import type { Roles } from "./roles.ts";
 
@@ -16,8 +17,11 @@ export interface ReporterOptions {
   readonly link: LeaderLink;
   readonly roles: Roles;
   readonly backups: Backups;
+  readonly labels: Labels;
   /** The secret of the join token that this start was given; otherwise empty. */
   readonly tokenSecret: string;
+  /** Ask once for a gateway. */
+  readonly wantsGateway: boolean;
   /** The part of a report that does not follow from the roles. */
   readonly describe: () => Promise<MachineReport>;
   readonly report: (line: string) => void;
@@ -66,6 +70,7 @@ export class Reporter {
       host: state.host,
       credential: shape.joinSecretFile === "" ? tokenSecret : (await readFile(shape.joinSecretFile, "utf8")).trim(),
       masters: shape.masters.filter(({ id }) => state.masterIds.includes(id)),
+      ...(this.#options.wantsGateway && !this.isSettled ? { wantsGateway: true } : {}),
       backupRecipient: backups.newRecipient,
     };
     let answer = await link.report(report, signal);
@@ -83,7 +88,8 @@ export class Reporter {
     if (masterIds.some((id) => !state.masterIds.includes(id)))
       this.#options.report(`${name} runs a master from now on.`);
     if (hasGateway && !state.hasGateway) this.#options.report(`${name} runs a gateway from now on.`);
-    this.isSettled ||= (report.nodeIds ?? []).length > 0;
+    this.isSettled ||= (report.nodeUuids ?? []).length > 0;
+    this.#options.labels.onAnswer({ index: answer.index, recipient: answer.backupRecipient }, signal);
     await backups.onAnswer({ recipient: answer.backupRecipient, mayMakeKey: shape.joinSecretFile !== "" }, signal);
   }
 

@@ -5,6 +5,7 @@ import { makeFilesPrivate, writeFileDurably, type EnvironmentSettings } from "@h
 import { openAuthority, type CertificateAuthority } from "@holdfast/trust";
 import { keepAuthorityFile } from "@holdfast/trust/node";
 import { Backups } from "../backups/backups.ts";
+import { Labels } from "../backups/labels.ts";
 import type { DataDirectory } from "../data-directory.ts";
 import { ensurePageBuilt } from "../page-build.ts";
 import { portNamesOf } from "../plan.ts";
@@ -88,8 +89,21 @@ export async function startMachine(
   report(state.secret === "" ? "Starting the cluster ..." : `Starting ${state.name} at ${state.host} ...`);
   await roles.apply(state, known);
   await nodes.startAll();
+  return {
+    roles,
+    reporter: await followLeader(settings, { dataPath, roles, nodes, nodeProcesses, secret, report }, cleanup),
+  };
+}
 
-  const certificate = await readFile(fixed.authority.certificateFile, "utf8");
+async function followLeader(
+  settings: ClusterSettings,
+  parts: Omit<Parameters<typeof describeMachine>[1], "backups"> &
+    Pick<ClusterOptions, "report"> & { readonly secret: string },
+  cleanup: AsyncDisposableStack,
+): Promise<Reporter> {
+  const { dataPath, roles, secret, report } = parts;
+  const tokenSecret = tokenOf(settings)?.secret ?? "";
+  const certificate = await readFile(roles.shape.authority.certificateFile, "utf8");
   const link = openLeaderLink(certificate, secret, () => roles.shape.masters.map(({ address }) => address));
   const intervalMs = settings.backupIntervalSeconds * 1000;
   const backups = new Backups({
@@ -99,17 +113,29 @@ export async function startMachine(
     fetch: (signal) => link.fetchBackup(signal),
     report,
   });
-  const describe = describeMachine(settings, { dataPath, roles, nodes, nodeProcesses, backups });
-  const reporter = new Reporter({ dataPath, link, roles, backups, tokenSecret, describe, report });
+  const describe = describeMachine(settings, { ...parts, backups });
+  const labels = new Labels(dataPath, link, report);
+  const reporter = new Reporter({
+    dataPath,
+    link,
+    roles,
+    labels,
+    backups,
+    tokenSecret,
+    describe,
+    wantsGateway: settings.gateway === "yes",
+    report,
+  });
   cleanup.defer(() => link.close());
   cleanup.defer(() => backups.settled());
+  cleanup.defer(() => labels.stop());
   cleanup.defer(() => reporter.stop());
-  return { roles, reporter };
+  return reporter;
 }
 
 /** A machine without a stored state founds a cluster, or did so before machines could join. */
 async function stateOf(settings: ClusterSettings, dataPath: string, callerDirectory: string): Promise<MachineState> {
-  const { name, masters, chunkservers, basePort, advertiseHost: host } = settings;
+  const { name, masters, chunkservers, basePort, preset, advertiseHost: host } = settings;
   const state = (await readMachineState(dataPath)) ?? {
     secret: "",
     name,
@@ -120,7 +146,7 @@ async function stateOf(settings: ClusterSettings, dataPath: string, callerDirect
     defaults: {},
   };
   const moreData = settings.moreData.map((folder) => path.resolve(callerDirectory, folder));
-  return { ...state, host, defaults: { ...state.defaults, masters, chunkservers, basePort, moreData } };
+  return { ...state, host, defaults: { ...state.defaults, masters, chunkservers, basePort, preset, moreData } };
 }
 
 function shapeOf(

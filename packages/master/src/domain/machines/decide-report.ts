@@ -6,7 +6,7 @@ import { admitByToken } from "../fleet/decide-admission.ts";
 import { nodeNamePattern, type JoinProof } from "../fleet/decide.ts";
 import { joinTokenTable } from "../fleet/join-tokens.ts";
 import { refuse, unchanged } from "../fleet/refusals.ts";
-import { nodeByNameTable, nodeTable } from "../fleet/tables.ts";
+import { nodeByNameTable, nodeByUuidTable } from "../fleet/tables.ts";
 import { clusterTable, nextIds } from "../state.ts";
 import type { TableReader } from "../tables.ts";
 import {
@@ -101,7 +101,9 @@ function admit(tables: TableReader, report: ReportRequest, context: ReportContex
 }
 
 /** The machine's node gets the same name. */
-function freeName(tables: TableReader, { name: wished, nodeIds }: ReportRequest): string {
+function freeName(tables: TableReader, report: ReportRequest): string {
+  const wished = report.name;
+  const nodeIds = nodeIdsOf(tables, report);
   for (let number = 1; ; number++) {
     const name = number === 1 ? wished : `${wished.slice(0, 58)}-${number}`;
     const node = tables.get(nodeByNameTable, [name]);
@@ -121,12 +123,14 @@ function withReport(tables: TableReader, row: MachineRow, report: ReportRequest,
     ...master,
     address: report.masters.find(({ id }) => id === master.id)?.address ?? master.address,
   }));
-  const newNodeIds = [...new Set(report.nodeIds)].filter(
-    (nodeId) =>
-      tables.get(nodeTable, [nodeId]) !== undefined && !machines.some(({ nodeIds }) => nodeIds.includes(nodeId)),
+  const newNodeIds = nodeIdsOf(tables, report).filter(
+    (nodeId) => !machines.some(({ nodeIds }) => nodeIds.includes(nodeId)),
   );
   // Whichever machine founds or restores the cluster has all roles.
-  const roles = founders.length > 0 ? { ...row, wantsMaster: true, hasGateway: true, isRemoved: false } : row;
+  const roles =
+    founders.length > 0
+      ? { ...row, wantsMaster: true, hasGateway: true, isRemoved: false }
+      : { ...row, hasGateway: row.hasGateway || (context.proof.isAdmitted && report.wantsGateway === true) };
   return {
     ...roles,
     host: report.host,
@@ -136,9 +140,14 @@ function withReport(tables: TableReader, row: MachineRow, report: ReportRequest,
   };
 }
 
+function nodeIdsOf(tables: TableReader, { nodeUuids }: ReportRequest): readonly number[] {
+  return [...new Set(nodeUuids)].flatMap((nodeUuid) => tables.get(nodeByUuidTable, [nodeUuid])?.nodeId ?? []);
+}
+
 /** Empty if nothing changed. */
 function describeChange(before: MachineRow, after: MachineRow): string {
   if (before.host !== after.host) return `moved to ${after.host}`;
+  if (before.hasGateway !== after.hasGateway) return "gets a gateway";
   const started = after.masters.filter(
     ({ id, address }) => !before.masters.some((old) => old.id === id && old.address === address),
   );
@@ -149,8 +158,18 @@ function describeChange(before: MachineRow, after: MachineRow): string {
   return after.nodeIds.length === 1 ? "runs a node" : `runs ${after.nodeIds.length} nodes`;
 }
 
-function flawOf({ secret, name, host, masters, gatewayUrl, backupRecipient }: ReportRequest): string | undefined {
+function flawOf({
+  secret,
+  name,
+  host,
+  masters,
+  nodeUuids,
+  gatewayUrl,
+  backupRecipient,
+}: ReportRequest): string | undefined {
   if (!/^[0-9a-f]{64}$/.test(secret)) return "A machine's secret is 64 hex digits.";
+  if (nodeUuids.length > 256 || !nodeUuids.every((uuid) => /^[0-9a-f]{32}$/.test(uuid)))
+    return "A machine has up to 256 nodes, each named by 32 hex digits.";
   if (!nodeNamePattern.test(name)) return "A machine's name is 1 to 63 letters, digits, dots, dashes and underscores.";
   if (!/^[\w.:-]{1,253}$/.test(host)) return "A machine's address is a host name or an IP address.";
   if (!masters.every(({ address }) => /^[\w.:[\]-]{1,255}:\d{1,5}$/.test(address)))

@@ -19,6 +19,7 @@ const node: ClusterNode = {
   rack: "",
   caution: "",
   diskState: "ok",
+  disks: [],
   writeP95Ms: 4,
   readP95Ms: 1,
   writeBytesPerSecond: 0,

@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/machines/v1/machines.proto.
  */
 export const file_holdfast_machines_v1_machines: GenFile = /*@__PURE__*/
-  fileDesc("CiNob2xkZmFzdC9tYWNoaW5lcy92MS9tYWNoaW5lcy5wcm90bxIUaG9sZGZhc3QubWFjaGluZXMudjEiiQMKDVJlcG9ydFJlcXVlc3QSDgoGc2VjcmV0GAEgASgJEhIKCmNyZWRlbnRpYWwYAiABKAkSDAoEbmFtZRgDIAEoCRIZCgx3YW50c19tYXN0ZXIYBCABKAhIAIgBARIaCg13YW50c19nYXRld2F5GAUgASgISAGIAQESDAoEaG9zdBgGIAEoCRI0CgdtYXN0ZXJzGAcgAygLMiMuaG9sZGZhc3QubWFjaGluZXMudjEuTWFzdGVyQWRkcmVzcxIQCghub2RlX2lkcxgIIAMoDRITCgtnYXRld2F5X3VybBgJIAEoCRIYChByZXBsaWNhdGlvbl9nb2FsGAogASgNEhgKEGJhY2t1cF9yZWNpcGllbnQYCyABKAkSOQoJY29uZGl0aW9uGAwgASgLMiYuaG9sZGZhc3QubWFjaGluZXMudjEuTWFjaGluZUNvbmRpdGlvbhISCgpuZWVkc19rZXlzGA0gASgIQg8KDV93YW50c19tYXN0ZXJCEAoOX3dhbnRzX2dhdGV3YXkiLAoNTWFzdGVyQWRkcmVzcxIKCgJpZBgBIAEoDRIPCgdhZGRyZXNzGAIgASgJIsUCChBNYWNoaW5lQ29uZGl0aW9uEg8KB3ZlcnNpb24YASABKAkSFwoPZGlza191c2VkX2J5dGVzGAIgASgEEhcKD2Rpc2tfZnJlZV9ieXRlcxgDIAEoBBIaChJpc19nYXRld2F5X3J1bm5pbmcYBCABKAgSGAoQZ2F0ZXdheV9mZWF0dXJlcxgFIAMoCRIeChZjZXJ0aWZpY2F0ZV9lbmRzX2F0X21zGAYgASgEEhQKDGJhY2t1cF9hdF9tcxgHIAEoBBIaChJiYWNrdXBfaW50ZXJ2YWxfbXMYCCABKAQSFgoOYmFja3VwX2ZhaWx1cmUYCSABKAkSFwoPYmFja3VwX2tleV9maWxlGAogASgJEjUKB2ZhaWxpbmcYCyADKAsyJC5ob2xkZmFzdC5tYWNoaW5lcy52MS5GYWlsaW5nUHJvY2VzcyIuCg5GYWlsaW5nUHJvY2VzcxIMCgRuYW1lGAEgASgJEg4KBnJlYXNvbhgCIAEoCSKpAgoOUmVwb3J0UmVzcG9uc2USDAoEbmFtZRgBIAEoCRISCgppc19yZW1vdmVkGAIgASgIEhIKCm1hc3Rlcl9pZHMYAyADKA0SEwoLaGFzX2dhdGV3YXkYBCABKAgSNAoHbWFzdGVycxgFIAMoCzIjLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLk1hc3RlckFkZHJlc3MSFAoMZ2F0ZXdheV91cmxzGAYgAygJEhgKEGNodW5rX3NpemVfYnl0ZXMYByABKA0SDgoGcHJlc2V0GAggASgJEhgKEGJhY2t1cF9yZWNpcGllbnQYCSABKAkSEwoLam9pbl9zZWNyZXQYCiABKAkSEQoJYXV0aG9yaXR5GAsgASgJEhQKDHNlYWxpbmdfa2V5cxgMIAEoCSIkChJGZXRjaEJhY2t1cFJlcXVlc3QSDgoGc2VjcmV0GAEgASgJIiMKE0ZldGNoQmFja3VwUmVzcG9uc2USDAoEZGF0YRgBIAEoDCIUChJHZXRPdmVydmlld1JlcXVlc3QiqwEKE0dldE92ZXJ2aWV3UmVzcG9uc2USLwoIbWFjaGluZXMYASADKAsyHS5ob2xkZmFzdC5tYWNoaW5lcy52MS5NYWNoaW5lEjIKCXRvbGVyYW5jZRgCIAEoCzIfLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLlRvbGVyYW5jZRIvCghwcm9ibGVtcxgDIAMoCzIdLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLlByb2JsZW0iwAIKB01hY2hpbmUSEgoKbWFjaGluZV9pZBgBIAEoDRIMCgRuYW1lGAIgASgJEgwKBGhvc3QYAyABKAkSEAoIbGl2ZW5lc3MYBCABKAkSDAoEem9uZRgFIAEoCRIQCghub2RlX2lkcxgGIAMoDRISCgptYXN0ZXJfaWRzGAcgAygNEhMKC21hc3Rlcl9yb2xlGAggASgJEhQKDHdhbnRzX21hc3RlchgJIAEoCBITCgtoYXNfZ2F0ZXdheRgKIAEoCBITCgtnYXRld2F5X3VybBgLIAEoCRI5Cgljb25kaXRpb24YDCABKAsyJi5ob2xkZmFzdC5tYWNoaW5lcy52MS5NYWNoaW5lQ29uZGl0aW9uEhgKEG11c3Rfc3RheV9yZWFzb24YDSABKAkSFQoNam9pbl90b2tlbl9pZBgOIAEoDSJqCglUb2xlcmFuY2USFAoMY2FuX2xvc2VfYW55GAEgASgIEhAKCHNlbnRlbmNlGAIgASgJEhEKCW5leHRfc3RlcBgDIAEoCRIOCgZhY3Rpb24YBCABKAkSEgoKbWFjaGluZV9pZBgFIAEoDSJoCgdQcm9ibGVtEgwKBGtpbmQYASABKAkSEAoIc2V2ZXJpdHkYAiABKAkSDwoHc3ViamVjdBgDIAEoCRINCgV0aXRsZRgEIAEoCRINCgVjYXVzZRgFIAEoCRIOCgZhY3Rpb24YBiABKAkyywEKDk1hY2hpbmVTZXJ2aWNlElMKBlJlcG9ydBIjLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLlJlcG9ydFJlcXVlc3QaJC5ob2xkZmFzdC5tYWNoaW5lcy52MS5SZXBvcnRSZXNwb25zZRJkCgtGZXRjaEJhY2t1cBIoLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkZldGNoQmFja3VwUmVxdWVzdBopLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkZldGNoQmFja3VwUmVzcG9uc2UwATJ1Cg9PdmVydmlld1NlcnZpY2USYgoLR2V0T3ZlcnZpZXcSKC5ob2xkZmFzdC5tYWNoaW5lcy52MS5HZXRPdmVydmlld1JlcXVlc3QaKS5ob2xkZmFzdC5tYWNoaW5lcy52MS5HZXRPdmVydmlld1Jlc3BvbnNlYgZwcm90bzM");
+  fileDesc("CiNob2xkZmFzdC9tYWNoaW5lcy92MS9tYWNoaW5lcy5wcm90bxIUaG9sZGZhc3QubWFjaGluZXMudjEiiwMKDVJlcG9ydFJlcXVlc3QSDgoGc2VjcmV0GAEgASgJEhIKCmNyZWRlbnRpYWwYAiABKAkSDAoEbmFtZRgDIAEoCRIZCgx3YW50c19tYXN0ZXIYBCABKAhIAIgBARIaCg13YW50c19nYXRld2F5GAUgASgISAGIAQESDAoEaG9zdBgGIAEoCRI0CgdtYXN0ZXJzGAcgAygLMiMuaG9sZGZhc3QubWFjaGluZXMudjEuTWFzdGVyQWRkcmVzcxISCgpub2RlX3V1aWRzGAggAygJEhMKC2dhdGV3YXlfdXJsGAkgASgJEhgKEHJlcGxpY2F0aW9uX2dvYWwYCiABKA0SGAoQYmFja3VwX3JlY2lwaWVudBgLIAEoCRI5Cgljb25kaXRpb24YDCABKAsyJi5ob2xkZmFzdC5tYWNoaW5lcy52MS5NYWNoaW5lQ29uZGl0aW9uEhIKCm5lZWRzX2tleXMYDSABKAhCDwoNX3dhbnRzX21hc3RlckIQCg5fd2FudHNfZ2F0ZXdheSIsCg1NYXN0ZXJBZGRyZXNzEgoKAmlkGAEgASgNEg8KB2FkZHJlc3MYAiABKAkixQIKEE1hY2hpbmVDb25kaXRpb24SDwoHdmVyc2lvbhgBIAEoCRIXCg9kaXNrX3VzZWRfYnl0ZXMYAiABKAQSFwoPZGlza19mcmVlX2J5dGVzGAMgASgEEhoKEmlzX2dhdGV3YXlfcnVubmluZxgEIAEoCBIYChBnYXRld2F5X2ZlYXR1cmVzGAUgAygJEh4KFmNlcnRpZmljYXRlX2VuZHNfYXRfbXMYBiABKAQSFAoMYmFja3VwX2F0X21zGAcgASgEEhoKEmJhY2t1cF9pbnRlcnZhbF9tcxgIIAEoBBIWCg5iYWNrdXBfZmFpbHVyZRgJIAEoCRIXCg9iYWNrdXBfa2V5X2ZpbGUYCiABKAkSNQoHZmFpbGluZxgLIAMoCzIkLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkZhaWxpbmdQcm9jZXNzIi4KDkZhaWxpbmdQcm9jZXNzEgwKBG5hbWUYASABKAkSDgoGcmVhc29uGAIgASgJIrgCCg5SZXBvcnRSZXNwb25zZRIMCgRuYW1lGAEgASgJEhIKCmlzX3JlbW92ZWQYAiABKAgSEgoKbWFzdGVyX2lkcxgDIAMoDRITCgtoYXNfZ2F0ZXdheRgEIAEoCBI0CgdtYXN0ZXJzGAUgAygLMiMuaG9sZGZhc3QubWFjaGluZXMudjEuTWFzdGVyQWRkcmVzcxIUCgxnYXRld2F5X3VybHMYBiADKAkSGAoQY2h1bmtfc2l6ZV9ieXRlcxgHIAEoDRIOCgZwcmVzZXQYCCABKAkSGAoQYmFja3VwX3JlY2lwaWVudBgJIAEoCRITCgtqb2luX3NlY3JldBgKIAEoCRIRCglhdXRob3JpdHkYCyABKAkSFAoMc2VhbGluZ19rZXlzGAwgASgJEg0KBWluZGV4GA0gASgEIj0KEkZldGNoQmFja3VwUmVxdWVzdBIOCgZzZWNyZXQYASABKAkSFwoPaXNfd2l0aG91dF9yb3dzGAIgASgIIiMKE0ZldGNoQmFja3VwUmVzcG9uc2USDAoEZGF0YRgBIAEoDCI+ChJGZXRjaExhYmVsc1JlcXVlc3QSDgoGc2VjcmV0GAEgASgJEhgKEGFmdGVyX3ZlcnNpb25faWQYAiABKAQiPwoTRmV0Y2hMYWJlbHNSZXNwb25zZRIMCgRkYXRhGAEgASgMEhoKEnRocm91Z2hfdmVyc2lvbl9pZBgCIAEoBCI1CgZMYWJlbHMSKwoGbGFiZWxzGAEgAygLMhsuaG9sZGZhc3QubWFjaGluZXMudjEuTGFiZWwiuwIKBUxhYmVsEhAKCGVudHJ5X2lkGAEgASgEEhIKCnZlcnNpb25faWQYAiABKAQSEwoLb3duZXJfZW1haWwYAyABKAkSFgoOaXNfb3duZXJfYWRtaW4YBCABKAgSGQoRaXNfb3duZXJfZGlzYWJsZWQYBSABKAgSDwoHZm9sZGVycxgGIAMoCRIMCgRuYW1lGAcgASgJEhIKCnNpemVfYnl0ZXMYCCABKAQSDgoGc2hhMjU2GAkgASgMEhYKDmlubGluZV9jb250ZW50GAogASgMEhYKDm1vZGlmaWVkX2F0X21zGAsgASgEEhIKBWNyYzMyGAwgASgHSACIAQESMwoGY2h1bmtzGA0gAygLMiMuaG9sZGZhc3QubWFjaGluZXMudjEuTGFiZWxsZWRDaHVua0IICgZfY3JjMzIiWwoNTGFiZWxsZWRDaHVuaxIQCghjaHVua19pZBgBIAEoBBISCgpnZW5lcmF0aW9uGAIgASgNEhQKDGxlbmd0aF9ieXRlcxgDIAEoDRIOCgZzaGEyNTYYBCABKAwiFAoSR2V0T3ZlcnZpZXdSZXF1ZXN0IqsBChNHZXRPdmVydmlld1Jlc3BvbnNlEi8KCG1hY2hpbmVzGAEgAygLMh0uaG9sZGZhc3QubWFjaGluZXMudjEuTWFjaGluZRIyCgl0b2xlcmFuY2UYAiABKAsyHy5ob2xkZmFzdC5tYWNoaW5lcy52MS5Ub2xlcmFuY2USLwoIcHJvYmxlbXMYAyADKAsyHS5ob2xkZmFzdC5tYWNoaW5lcy52MS5Qcm9ibGVtIsACCgdNYWNoaW5lEhIKCm1hY2hpbmVfaWQYASABKA0SDAoEbmFtZRgCIAEoCRIMCgRob3N0GAMgASgJEhAKCGxpdmVuZXNzGAQgASgJEgwKBHpvbmUYBSABKAkSEAoIbm9kZV9pZHMYBiADKA0SEgoKbWFzdGVyX2lkcxgHIAMoDRITCgttYXN0ZXJfcm9sZRgIIAEoCRIUCgx3YW50c19tYXN0ZXIYCSABKAgSEwoLaGFzX2dhdGV3YXkYCiABKAgSEwoLZ2F0ZXdheV91cmwYCyABKAkSOQoJY29uZGl0aW9uGAwgASgLMiYuaG9sZGZhc3QubWFjaGluZXMudjEuTWFjaGluZUNvbmRpdGlvbhIYChBtdXN0X3N0YXlfcmVhc29uGA0gASgJEhUKDWpvaW5fdG9rZW5faWQYDiABKA0iagoJVG9sZXJhbmNlEhQKDGNhbl9sb3NlX2FueRgBIAEoCBIQCghzZW50ZW5jZRgCIAEoCRIRCgluZXh0X3N0ZXAYAyABKAkSDgoGYWN0aW9uGAQgASgJEhIKCm1hY2hpbmVfaWQYBSABKA0iaAoHUHJvYmxlbRIMCgRraW5kGAEgASgJEhAKCHNldmVyaXR5GAIgASgJEg8KB3N1YmplY3QYAyABKAkSDQoFdGl0bGUYBCABKAkSDQoFY2F1c2UYBSABKAkSDgoGYWN0aW9uGAYgASgJMrECCg5NYWNoaW5lU2VydmljZRJTCgZSZXBvcnQSIy5ob2xkZmFzdC5tYWNoaW5lcy52MS5SZXBvcnRSZXF1ZXN0GiQuaG9sZGZhc3QubWFjaGluZXMudjEuUmVwb3J0UmVzcG9uc2USZAoLRmV0Y2hCYWNrdXASKC5ob2xkZmFzdC5tYWNoaW5lcy52MS5GZXRjaEJhY2t1cFJlcXVlc3QaKS5ob2xkZmFzdC5tYWNoaW5lcy52MS5GZXRjaEJhY2t1cFJlc3BvbnNlMAESZAoLRmV0Y2hMYWJlbHMSKC5ob2xkZmFzdC5tYWNoaW5lcy52MS5GZXRjaExhYmVsc1JlcXVlc3QaKS5ob2xkZmFzdC5tYWNoaW5lcy52MS5GZXRjaExhYmVsc1Jlc3BvbnNlMAEydQoPT3ZlcnZpZXdTZXJ2aWNlEmIKC0dldE92ZXJ2aWV3EiguaG9sZGZhc3QubWFjaGluZXMudjEuR2V0T3ZlcnZpZXdSZXF1ZXN0GikuaG9sZGZhc3QubWFjaGluZXMudjEuR2V0T3ZlcnZpZXdSZXNwb25zZWIGcHJvdG8z");
 
 /**
  * @generated from message holdfast.machines.v1.ReportRequest
@@ -40,7 +40,8 @@ export type ReportRequest = Message<"holdfast.machines.v1.ReportRequest"> & {
   name: string;
 
   /**
-   * Whether it takes these roles when it joins; absent = if the cluster lacks them.
+   * Whether it takes these roles when it joins; absent = if the cluster lacks them. Later, a machine with the join
+   * secret can still ask for a gateway, because without any nobody could order one.
    *
    * @generated from field: optional bool wants_master = 4;
    */
@@ -66,9 +67,9 @@ export type ReportRequest = Message<"holdfast.machines.v1.ReportRequest"> & {
   /**
    * Its nodes that have joined.
    *
-   * @generated from field: repeated uint32 node_ids = 8;
+   * @generated from field: repeated string node_uuids = 8;
    */
-  nodeIds: number[];
+  nodeUuids: string[];
 
   /**
    * Where its gateway answers; empty = it has none.
@@ -323,6 +324,13 @@ export type ReportResponse = Message<"holdfast.machines.v1.ReportResponse"> & {
    * @generated from field: string sealing_keys = 12;
    */
   sealingKeys: string;
+
+  /**
+   * Log index of the answer.
+   *
+   * @generated from field: uint64 index = 13;
+   */
+  index: bigint;
 };
 
 /**
@@ -342,6 +350,13 @@ export type FetchBackupRequest = Message<"holdfast.machines.v1.FetchBackupReques
    * @generated from field: string secret = 1;
    */
   secret: string;
+
+  /**
+   * Only the header with the cluster's keys, with the index 0.
+   *
+   * @generated from field: bool is_without_rows = 2;
+   */
+  isWithoutRows: boolean;
 };
 
 /**
@@ -371,6 +386,194 @@ export const FetchBackupResponseSchema: GenMessage<FetchBackupResponse> = /*@__P
   messageDesc(file_holdfast_machines_v1_machines, 6);
 
 /**
+ * @generated from message holdfast.machines.v1.FetchLabelsRequest
+ */
+export type FetchLabelsRequest = Message<"holdfast.machines.v1.FetchLabelsRequest"> & {
+  /**
+   * See ReportRequest.
+   *
+   * @generated from field: string secret = 1;
+   */
+  secret: string;
+
+  /**
+   * Only files whose content is newer than this version; 0 = all.
+   *
+   * @generated from field: uint64 after_version_id = 2;
+   */
+  afterVersionId: bigint;
+};
+
+/**
+ * Describes the message holdfast.machines.v1.FetchLabelsRequest.
+ * Use `create(FetchLabelsRequestSchema)` to create a new message.
+ */
+export const FetchLabelsRequestSchema: GenMessage<FetchLabelsRequest> = /*@__PURE__*/
+  messageDesc(file_holdfast_machines_v1_machines, 7);
+
+/**
+ * @generated from message holdfast.machines.v1.FetchLabelsResponse
+ */
+export type FetchLabelsResponse = Message<"holdfast.machines.v1.FetchLabelsResponse"> & {
+  /**
+   * The next bytes of the file of labels.
+   *
+   * @generated from field: bytes data = 1;
+   */
+  data: Uint8Array;
+
+  /**
+   * The newest version that the whole stream covers.
+   *
+   * @generated from field: uint64 through_version_id = 2;
+   */
+  throughVersionId: bigint;
+};
+
+/**
+ * Describes the message holdfast.machines.v1.FetchLabelsResponse.
+ * Use `create(FetchLabelsResponseSchema)` to create a new message.
+ */
+export const FetchLabelsResponseSchema: GenMessage<FetchLabelsResponse> = /*@__PURE__*/
+  messageDesc(file_holdfast_machines_v1_machines, 8);
+
+/**
+ * The decrypted content of one record in the file of labels.
+ *
+ * @generated from message holdfast.machines.v1.Labels
+ */
+export type Labels = Message<"holdfast.machines.v1.Labels"> & {
+  /**
+   * @generated from field: repeated holdfast.machines.v1.Label labels = 1;
+   */
+  labels: Label[];
+};
+
+/**
+ * Describes the message holdfast.machines.v1.Labels.
+ * Use `create(LabelsSchema)` to create a new message.
+ */
+export const LabelsSchema: GenMessage<Labels> = /*@__PURE__*/
+  messageDesc(file_holdfast_machines_v1_machines, 9);
+
+/**
+ * All that is needed to make a file of chunks again.
+ *
+ * @generated from message holdfast.machines.v1.Label
+ */
+export type Label = Message<"holdfast.machines.v1.Label"> & {
+  /**
+   * @generated from field: uint64 entry_id = 1;
+   */
+  entryId: bigint;
+
+  /**
+   * @generated from field: uint64 version_id = 2;
+   */
+  versionId: bigint;
+
+  /**
+   * @generated from field: string owner_email = 3;
+   */
+  ownerEmail: string;
+
+  /**
+   * @generated from field: bool is_owner_admin = 4;
+   */
+  isOwnerAdmin: boolean;
+
+  /**
+   * @generated from field: bool is_owner_disabled = 5;
+   */
+  isOwnerDisabled: boolean;
+
+  /**
+   * The folders below the owner's root.
+   *
+   * @generated from field: repeated string folders = 6;
+   */
+  folders: string[];
+
+  /**
+   * @generated from field: string name = 7;
+   */
+  name: string;
+
+  /**
+   * These five are those of holdfast.events.v1.VersionCommitted.
+   *
+   * @generated from field: uint64 size_bytes = 8;
+   */
+  sizeBytes: bigint;
+
+  /**
+   * @generated from field: bytes sha256 = 9;
+   */
+  sha256: Uint8Array;
+
+  /**
+   * @generated from field: bytes inline_content = 10;
+   */
+  inlineContent: Uint8Array;
+
+  /**
+   * @generated from field: uint64 modified_at_ms = 11;
+   */
+  modifiedAtMs: bigint;
+
+  /**
+   * @generated from field: optional fixed32 crc32 = 12;
+   */
+  crc32?: number | undefined;
+
+  /**
+   * In order.
+   *
+   * @generated from field: repeated holdfast.machines.v1.LabelledChunk chunks = 13;
+   */
+  chunks: LabelledChunk[];
+};
+
+/**
+ * Describes the message holdfast.machines.v1.Label.
+ * Use `create(LabelSchema)` to create a new message.
+ */
+export const LabelSchema: GenMessage<Label> = /*@__PURE__*/
+  messageDesc(file_holdfast_machines_v1_machines, 10);
+
+/**
+ * @generated from message holdfast.machines.v1.LabelledChunk
+ */
+export type LabelledChunk = Message<"holdfast.machines.v1.LabelledChunk"> & {
+  /**
+   * @generated from field: uint64 chunk_id = 1;
+   */
+  chunkId: bigint;
+
+  /**
+   * @generated from field: uint32 generation = 2;
+   */
+  generation: number;
+
+  /**
+   * @generated from field: uint32 length_bytes = 3;
+   */
+  lengthBytes: number;
+
+  /**
+   * @generated from field: bytes sha256 = 4;
+   */
+  sha256: Uint8Array;
+};
+
+/**
+ * Describes the message holdfast.machines.v1.LabelledChunk.
+ * Use `create(LabelledChunkSchema)` to create a new message.
+ */
+export const LabelledChunkSchema: GenMessage<LabelledChunk> = /*@__PURE__*/
+  messageDesc(file_holdfast_machines_v1_machines, 11);
+
+/**
  * @generated from message holdfast.machines.v1.GetOverviewRequest
  */
 export type GetOverviewRequest = Message<"holdfast.machines.v1.GetOverviewRequest"> & {
@@ -381,7 +584,7 @@ export type GetOverviewRequest = Message<"holdfast.machines.v1.GetOverviewReques
  * Use `create(GetOverviewRequestSchema)` to create a new message.
  */
 export const GetOverviewRequestSchema: GenMessage<GetOverviewRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 7);
+  messageDesc(file_holdfast_machines_v1_machines, 12);
 
 /**
  * @generated from message holdfast.machines.v1.GetOverviewResponse
@@ -410,7 +613,7 @@ export type GetOverviewResponse = Message<"holdfast.machines.v1.GetOverviewRespo
  * Use `create(GetOverviewResponseSchema)` to create a new message.
  */
 export const GetOverviewResponseSchema: GenMessage<GetOverviewResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 8);
+  messageDesc(file_holdfast_machines_v1_machines, 13);
 
 /**
  * @generated from message holdfast.machines.v1.Machine
@@ -510,7 +713,7 @@ export type Machine = Message<"holdfast.machines.v1.Machine"> & {
  * Use `create(MachineSchema)` to create a new message.
  */
 export const MachineSchema: GenMessage<Machine> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 9);
+  messageDesc(file_holdfast_machines_v1_machines, 14);
 
 /**
  * @generated from message holdfast.machines.v1.Tolerance
@@ -557,7 +760,7 @@ export type Tolerance = Message<"holdfast.machines.v1.Tolerance"> & {
  * Use `create(ToleranceSchema)` to create a new message.
  */
 export const ToleranceSchema: GenMessage<Tolerance> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 10);
+  messageDesc(file_holdfast_machines_v1_machines, 15);
 
 /**
  * @generated from message holdfast.machines.v1.Problem
@@ -611,7 +814,7 @@ export type Problem = Message<"holdfast.machines.v1.Problem"> & {
  * Use `create(ProblemSchema)` to create a new message.
  */
 export const ProblemSchema: GenMessage<Problem> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 11);
+  messageDesc(file_holdfast_machines_v1_machines, 16);
 
 /**
  * For supervisors. They check the master's certificate, and prove who they are with a secret. Only the leader answers.
@@ -639,6 +842,16 @@ export const MachineService: GenService<{
     methodKind: "server_streaming";
     input: typeof FetchBackupRequestSchema;
     output: typeof FetchBackupResponseSchema;
+  },
+  /**
+   * Streams encrypted labels of files (docs/formats/labels.md). Errors: denied.
+   *
+   * @generated from rpc holdfast.machines.v1.MachineService.FetchLabels
+   */
+  fetchLabels: {
+    methodKind: "server_streaming";
+    input: typeof FetchLabelsRequestSchema;
+    output: typeof FetchLabelsResponseSchema;
   },
 }> = /*@__PURE__*/
   serviceDesc(file_holdfast_machines_v1_machines, 0);

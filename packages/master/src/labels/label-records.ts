@@ -1,0 +1,56 @@
+import { createCipheriv, createDecipheriv, hkdfSync } from "node:crypto";
+import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
+import { concatBytes } from "@holdfast/base";
+import { LabelsSchema, type Label } from "@holdfast/proto/machines/v1/machines";
+import type { Random } from "@holdfast/runtime";
+
+const lengthBytes = 4;
+const nonceBytes = 12;
+const tagBytes = 16;
+
+function keyOf(joinSecret: string): Uint8Array {
+  return new Uint8Array(hkdfSync("sha256", joinSecret, "", "holdfast labels 1", 32));
+}
+
+/** Encrypts labels into one record of docs/formats/labels.md. */
+export function sealLabels(labels: Label[], joinSecret: string, random: Random): Uint8Array {
+  const nonce = random.bytes(nonceBytes);
+  const cipher = createCipheriv("aes-256-gcm", keyOf(joinSecret), nonce);
+  const encrypted = cipher.update(toBinary(LabelsSchema, create(LabelsSchema, { labels })));
+  const record = concatBytes([new Uint8Array(lengthBytes), nonce, encrypted, cipher.final(), cipher.getAuthTag()]);
+  new DataView(record.buffer, record.byteOffset).setUint32(0, record.length - lengthBytes);
+  return record;
+}
+
+/** Reads a file of labels. Yields undefined for a record that is damaged or cut short, and goes on after it. */
+export async function* openLabels(
+  file: AsyncIterable<Uint8Array>,
+  joinSecret: string,
+): AsyncGenerator<Label | undefined> {
+  const key = keyOf(joinSecret);
+  let rest: Uint8Array = new Uint8Array();
+  for await (const piece of file) {
+    rest = concatBytes([rest, piece]);
+    while (rest.length >= lengthBytes) {
+      const end = lengthBytes + new DataView(rest.buffer, rest.byteOffset).getUint32(0);
+      if (rest.length < end) break;
+      yield* openRecord(rest.subarray(lengthBytes, end), key) ?? [undefined];
+      rest = rest.subarray(end);
+    }
+  }
+  if (rest.length > 0) yield undefined;
+}
+
+function openRecord(sealed: Uint8Array, key: Uint8Array): readonly Label[] | undefined {
+  try {
+    const decipher = createDecipheriv("aes-256-gcm", key, sealed.subarray(0, nonceBytes), {
+      authTagLength: tagBytes,
+    }).setAuthTag(sealed.subarray(-tagBytes));
+    return fromBinary(
+      LabelsSchema,
+      concatBytes([decipher.update(sealed.subarray(nonceBytes, -tagBytes)), decipher.final()]),
+    ).labels;
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,85 @@
+import { must } from "@holdfast/base";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import type { Label } from "@holdfast/proto/machines/v1/machines";
+import { userByEmailTable, usersTable } from "../domain/accounts/state.ts";
+import { chunkTable } from "../domain/chunks/tables.ts";
+import type { DomainEvent } from "../domain/events.ts";
+import { chooseName } from "../domain/namespace/decide.ts";
+import { keepBothName } from "../domain/namespace/keep-both.ts";
+import { childNamed } from "../domain/namespace/lookup.ts";
+import { entryKind } from "../domain/namespace/state.ts";
+import { nextIds } from "../domain/state.ts";
+import type { TableReader } from "../domain/tables.ts";
+
+/**
+ * Yields the events that put a labelled file into its owner's folder "Recovered", whatever the quota. Each step must be
+ * applied to `tables` before the next is asked for. Yields nothing if another file has its chunks.
+ */
+export function* planRecovered(tables: TableReader, label: Label): Generator<readonly DomainEvent[], void> {
+  const chunkIds = label.chunks.map(({ chunkId }) => Number(chunkId));
+  const known = chunkIds.flatMap((chunkId) => tables.get(chunkTable, [chunkId]) ?? []);
+  if (known.some(({ holderUploadId }) => holderUploadId === "")) return;
+  const nextId = (kind: "entry" | "version" | "user"): number => nextIds(tables, kind)[0] ?? 1;
+
+  const ownerId = tables.get(userByEmailTable, [label.ownerEmail])?.userId ?? nextId("user");
+  if (tables.get(usersTable, [ownerId]) === undefined) {
+    yield [
+      {
+        kind: "userCreated",
+        userId: ownerId,
+        email: label.ownerEmail,
+        passwordHash: "",
+        isAdmin: label.isOwnerAdmin,
+        rootEntryId: nextId("entry"),
+        phone: "",
+        channels: [],
+      },
+    ];
+    if (label.isOwnerDisabled) yield [{ kind: "userDisabled", userId: ownerId }];
+  }
+
+  let parentId = must(tables.get(usersTable, [ownerId]), "the owner exists by now").rootEntryId;
+  for (const wanted of label.folders[0] === "Recovered" ? label.folders : ["Recovered", ...label.folders]) {
+    const isTaken = (name: string): boolean => childNamed(tables, parentId, name)?.entry.kind === entryKind.file;
+    const name = isTaken(wanted) ? keepBothName(wanted, { isFolder: true, isTaken }) : wanted;
+    if (name === undefined) break;
+    const present = childNamed(tables, parentId, name);
+    const entryId = present?.entryId ?? nextId("entry");
+    if (present === undefined) yield [{ kind: "folderCreated", entryId, parentId, name, ownerId, modifiedAtMs: 0 }];
+    parentId = entryId;
+  }
+
+  const entryId = nextId("entry");
+  const name = chooseName(tables, { parentId, name: label.name, conflict: ConflictPolicy.KEEP_BOTH, isFolder: false });
+  const { sha256, inlineContent, crc32 } = label;
+  yield [
+    // The nodes say which of them has a copy when they report.
+    ...label.chunks.map(({ chunkId, generation, lengthBytes, sha256: chunkSha256 }): DomainEvent => ({
+      kind: "chunkPlaced",
+      chunkId: Number(chunkId),
+      generation,
+      lengthBytes,
+      sha256: chunkSha256,
+      nodeIds: [],
+      confirmedNodeIds: [],
+    })),
+    { kind: "fileCreated", entryId, parentId, name: name.ok ? name.value : String(entryId), ownerId },
+    {
+      kind: "versionCommitted",
+      entryId,
+      versionId: nextId("version"),
+      sizeBytes: Number(label.sizeBytes),
+      sha256,
+      chunkIds,
+      inlineContent,
+      modifiedAtMs: Number(label.modifiedAtMs),
+      crc32,
+    },
+    // The backup knows this file as an unfinished upload, which must not be finished a second time.
+    ...[...new Set(known.map(({ holderUploadId }) => holderUploadId))].map((uploadId): DomainEvent => ({
+      kind: "uploadEnded",
+      uploadId,
+      isCommitted: true,
+    })),
+  ];
+}
