@@ -4,6 +4,7 @@ import { type FigureReport, figureTable } from "./figures/figure.ts";
 import { measureLeaderKills } from "./figures/leader-kills.ts";
 import { measureRepair } from "./figures/repair.ts";
 import { measureRollingRestarts } from "./figures/rolling-restarts.ts";
+import { runMonth } from "./month/month.ts";
 import { tableOf } from "./report-table.ts";
 import { runChaos } from "./run-chaos.ts";
 
@@ -12,6 +13,7 @@ const help = `npm run chaos -- [--minutes 5] [--seed N] [--driver process|contai
 Starts a cluster of real processes, hurts it under load for so long, and checks everything afterwards.
 Exit code 1 when something was lost, wrong, resurrected, or out of order.
 
+npm run chaos -- --month                 an administrator's month on five machines, by the lines of docs/operations
 npm run chaos -- --leader-kills 50       time without writes when the leader is killed under load
 npm run chaos -- --rolling-restarts 3    every process restarted in turn under load, so many times
 npm run chaos -- --repair 200 [--declared]
@@ -34,6 +36,7 @@ async function main(): Promise<number> {
       "rolling-restarts": { type: "string" },
       repair: { type: "string" },
       declared: { type: "boolean", default: false },
+      month: { type: "boolean", default: false },
       help: { type: "boolean", default: false },
     },
   });
@@ -42,6 +45,7 @@ async function main(): Promise<number> {
     console.log(help);
     return 0;
   }
+  if (values.month) return runMonth("whole", report).then(() => 0);
   if (values["leader-kills"] !== undefined)
     return finish(await measureLeaderKills({ kills: Number(values["leader-kills"]), clients: 6, report }));
   if (values["rolling-restarts"] !== undefined)

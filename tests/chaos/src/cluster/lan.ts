@@ -51,6 +51,11 @@ export class Lan {
     return ["ip", "netns", "exec", this.#host(name).namespace, ...command];
   }
 
+  /** The processes that run on a host. */
+  async pidsOn(name: string): Promise<readonly string[]> {
+    return (await runCommand(["ip", "netns", "pids", this.#host(name).namespace])).match(/\d+/g) ?? [];
+  }
+
   async destroy(): Promise<void> {
     const namespaces = [...[...this.#hosts.values()].map((host) => host.namespace), this.#prefix];
     // Deleting a namespace also removes its interfaces. Missing ones are ignored.

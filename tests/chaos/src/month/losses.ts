@@ -1,0 +1,91 @@
+import assert from "node:assert/strict";
+import { cp, readdir } from "node:fs/promises";
+import { testUser } from "@holdfast/tests-conformance";
+import type { Host } from "./host.ts";
+import type { Site } from "./site.ts";
+import type { Experience } from "./users.ts";
+
+const remove = (site: Site, { name }: Host) =>
+  site.admin("npx holdfast admin machine remove slip --force --yes", { slip: name });
+
+export function cutPowerInTurn(site: Site): Promise<Experience> {
+  return site.users.during(async () => {
+    for (const host of site.servers) {
+      await host.cutPower();
+      await site.users.goOn();
+      await site.untilProblem("machine_away");
+      await site.restart(host);
+      await site.untilAnyCanFail();
+    }
+  });
+}
+
+/** The first machine goes, whose gateway the laptop has signed in to. */
+export function loseOneMachine(site: Site): Promise<Experience> {
+  const { cellar, laptop } = site.hosts;
+  return site.users.during(async () => {
+    await cellar.cutPower();
+    await cellar.lose(/./);
+    await site.users.goOn();
+    assert.match((await laptop.run("npx holdfast whoami")).output, /does not answer; going on with/);
+    await remove(site, cellar);
+    await site.join(cellar);
+    await site.untilAnyCanFail();
+  });
+}
+
+export async function loseTwoMachines(site: Site): Promise<undefined> {
+  const { cellar, attic, slip } = site.hosts;
+  await site.untilAnyCanFail();
+  for (const host of [cellar, attic]) await host.cutPower();
+  for (const host of [cellar, attic]) await host.lose(/./);
+  await slip.stop();
+  const survivor = (await readdir(slip.path("data"))).find((name) => name.startsWith("master-"));
+  await slip.run(site.line("npx holdfast master recover --data data/master-1", { "master-1": `${survivor} --yes` }));
+  await site.restart(slip, "--gateway yes", "Starting slip");
+  await site.untilProblem("machine_away");
+  await site.signIn(slip);
+  await site.checkFiles();
+  for (const host of [cellar, attic]) await remove(site, host);
+  for (const host of [cellar, attic]) await site.join(host);
+  await site.untilAnyCanFail();
+}
+
+export async function loseAllMasters(site: Site): Promise<undefined> {
+  const { attic, laptop } = site.hosts;
+  await site.signIn(attic);
+  await site.admin("npx holdfast admin backup monday --key-file holdfast.key");
+  await cp(laptop.path("monday"), attic.path("monday"), { recursive: true });
+  await site.users.write(9_000_000);
+  await site.users.write(100);
+  await restore(site, site.line("npm start -- --restore monday --restore-key-file holdfast.key"));
+  assert.match(attic.output, /Files found on the nodes: 2\./);
+  await site.untilAnyCanFail();
+}
+
+export async function loseAllMastersAndBackups(site: Site): Promise<undefined> {
+  const { attic } = site.hosts;
+  await restore(
+    site,
+    site.line("npm start -- --restore data/node-1 --restore-key-file holdfast.key --recover-account ada@example.org"),
+  );
+  const token = /\/reset#(?:token=)?(\S+)/.exec(attic.output)?.[1];
+  const body = JSON.stringify({ token, password: testUser.password });
+  await site.users.ask("/holdfast.drive.v1.SessionService/SetPasswordByLink", {
+    method: "POST",
+    headers: { "Content-Type": "application/json" },
+    body,
+  });
+  await site.signIn(attic);
+  await site.admin("npx holdfast admin health --wait");
+  await site.untilAnyCanFail();
+}
+
+/** Loses every master, and restores on a machine that is not the first one. */
+async function restore(site: Site, line: string): Promise<void> {
+  const { cellar, attic, slip, laptop } = site.hosts;
+  for (const host of [attic, cellar, slip]) await host.stop();
+  for (const host of site.servers) await host.lose(/^(master-|backups|retired)/);
+  await cp(laptop.path("holdfast.key"), attic.path("holdfast.key"));
+  await Promise.all([site.restart(cellar), site.restart(slip), attic.start(`${line} --host 0.0.0.0`)]);
+}

@@ -1,0 +1,62 @@
+import assert from "node:assert/strict";
+import * as losses from "./losses.ts";
+import * as routine from "./routine.ts";
+import { documentedLines, Site } from "./site.ts";
+import type { Experience } from "./users.ts";
+
+interface Day {
+  readonly title: string;
+  /** Returns undefined if nobody works meanwhile. */
+  readonly run: (site: Site) => Promise<Experience | undefined>;
+  readonly isInShortForm?: boolean;
+  /** No request may fail, not even one that succeeds when it is repeated. */
+  readonly isSeamless?: boolean;
+}
+
+const days: readonly Day[] = [
+  { title: "one machine grows to three", run: routine.buildThreeMachines, isInShortForm: true, isSeamless: true },
+  { title: "monitoring", run: routine.monitor, isInShortForm: true },
+  { title: "each machine loses power", run: losses.cutPowerInTurn },
+  { title: "3, 5, 1 and 3 masters", run: routine.changeMasters, isSeamless: true },
+  { title: "one address moves", run: routine.moveOneAddress },
+  { title: "all addresses move", run: routine.moveAllAddresses },
+  { title: "the first machine is lost", run: losses.loseOneMachine, isInShortForm: true },
+  { title: "a disk fills", run: routine.fillDisk },
+  { title: "a certificate ends", run: routine.endCertificate },
+  { title: "two machines are lost", run: losses.loseTwoMachines },
+  { title: "all masters are lost", run: losses.loseAllMasters },
+  { title: "all masters and backups are lost", run: losses.loseAllMastersAndBackups, isInShortForm: true },
+  { title: "upgrade, and no way back", run: routine.upgrade },
+];
+
+/**
+ * An administrator's first month, by the lines of docs/operations. After each day every acknowledged file is compared.
+ * The short form has fewer days, on small machines. Needs root; throws at the first thing that is wrong.
+ */
+export async function runMonth(form: "short" | "whole", report: (line: string) => void): Promise<void> {
+  await using cleanup = new AsyncDisposableStack();
+  const site = await Site.create(cleanup);
+  for (const host of Object.values(site.hosts)) host.environment = { HOLDFAST_SMALL: String(form === "short") };
+  for (const { title, run, isSeamless } of days.filter((day) => form === "whole" || day.isInShortForm === true)) {
+    const startedAtMs = performance.now();
+    try {
+      const seen = await run(site);
+      const took = `${((performance.now() - startedAtMs) / 1000).toFixed(0)} s`;
+      if (isSeamless === true) assert.deepEqual(seen?.failures, []);
+      await site.checkFiles();
+      const load =
+        seen === undefined
+          ? ""
+          : `; ${seen.writes} writes, ${seen.failures.length} repeated, longest wait ${(seen.longestWaitMs / 1000).toFixed(1)} s`;
+      report(`${title}: ${took}${load}; all ${site.users.files.size} files are right`);
+    } catch (cause) {
+      for (const host of site.servers) report(`${host.name} said:\n${host.output}`);
+      throw new Error(`${title}: ${String(cause)}`, { cause });
+    }
+  }
+  if (form === "whole")
+    assert.deepEqual(
+      documentedLines.filter((line) => !site.typedLines.has(line)),
+      [],
+    );
+}

@@ -1,0 +1,183 @@
+import assert from "node:assert/strict";
+import { copyFile, cp, mkdir, readFile, rm, symlink, writeFile } from "node:fs/promises";
+import { testUser } from "@holdfast/tests-conformance";
+import { runCommand } from "../cluster/run-command.ts";
+import { repository } from "./host.ts";
+import type { Site } from "./site.ts";
+import type { Experience } from "./users.ts";
+
+export async function buildThreeMachines(site: Site): Promise<Experience> {
+  const { cellar, attic, slip, laptop } = site.hosts;
+  cellar.environment = {
+    ...cellar.environment,
+    DFS_DEFAULT_USER_EMAIL: testUser.email,
+    DFS_DEFAULT_USER_PASSWORD: testUser.password,
+  };
+  await cellar.start(
+    site.line(
+      "npm start -- --name cellar --advertise-host 192.168.1.10 --host 0.0.0.0 --base-port 7300 --masters 1 --chunkservers 1 --preset production",
+      // In production a repair waits for ten minutes.
+      { "192.168.1.10": cellar.address, production: "demo" },
+    ),
+  );
+  await site.signIn(cellar);
+  await site.users.write(9_000_000);
+  await site.untilProblem("backup_key");
+  await copyFile(cellar.path("data/backup.key"), laptop.path("holdfast.key"));
+  await rm(cellar.path("data/backup.key"));
+  return site.users.during(async () => {
+    await site.join(attic);
+    await site.until("a standby", ({ machines }) => machines[1]?.masterRole === "standby");
+    await site.join(slip);
+    await site.untilAnyCanFail();
+    await site.admin("npx holdfast admin machine ls");
+  });
+}
+
+export async function changeMasters(site: Site): Promise<Experience> {
+  const { loft, shelf } = site.hosts;
+  const take = (name: string) => site.admin("npx holdfast admin machine set slip --master no", { slip: name });
+  const give = (name: string) =>
+    site.admin("npx holdfast admin machine set slip --master yes --gateway yes", { slip: name });
+  const untilVoters = (count: number) =>
+    site.until(
+      `${count} voters`,
+      ({ machines }) => machines.filter(({ masterRole }) => ["leader", "master"].includes(masterRole)).length === count,
+    );
+  const seen = await site.users.during(async () => {
+    for (const host of [loft, shelf]) await site.join(host);
+    for (const name of ["loft", "shelf"]) await give(name);
+    await untilVoters(5);
+    for (const name of ["cellar", "attic", "slip", "loft"]) await take(name);
+    await untilVoters(1);
+    for (const name of ["cellar", "attic", "slip"]) await give(name);
+    await take("shelf");
+    await untilVoters(3);
+  });
+  for (const host of [loft, shelf]) {
+    await site.untilAnyCanFail();
+    await site.admin("npx holdfast admin machine remove slip --force --yes", { slip: host.name });
+    await site.until(`${host.name} to hear of its removal`, () => host.output.includes("removed this machine"));
+  }
+  await site.untilAnyCanFail();
+  return seen;
+}
+
+export function moveOneAddress(site: Site): Promise<Experience> {
+  const { attic } = site.hosts;
+  return site.users.during(async () => {
+    await attic.stop();
+    await attic.takeNewAddress();
+    await site.restart(attic);
+    await site.untilAnyCanFail();
+  });
+}
+
+export async function moveAllAddresses(site: Site): Promise<undefined> {
+  const moves: string[] = [];
+  for (const host of site.servers) {
+    const { address } = host;
+    await host.stop();
+    await host.takeNewAddress();
+    moves.push(`${address}=${host.address}`);
+  }
+  const example = "192.168.1.10=192.168.1.20,192.168.1.12=192.168.1.22";
+  const line = site.line(`npx holdfast join --moved ${example}`, { [example]: `${moves.join()} --host 0.0.0.0` });
+  await Promise.all(site.servers.map((host) => host.start(line)));
+  await site.signIn(site.hosts.cellar);
+  await site.untilAnyCanFail();
+}
+
+export function fillDisk(site: Site): Promise<Experience> {
+  const { slip } = site.hosts;
+  return site.users.during(async () => {
+    await slip.disk.fill();
+    await site.untilProblem("disk_filling");
+    assert.match(await site.admin("npx holdfast admin health --strict", {}, 12), /The disk of slip/);
+    await site.users.goOn();
+    await slip.disk.free();
+    await site.untilAnyCanFail();
+  });
+}
+
+export function endCertificate(site: Site): Promise<Experience> {
+  const { slip } = site.hosts;
+  const issue = (when: string) =>
+    runCommand([
+      "faketime",
+      when,
+      "openssl",
+      ..."req -x509 -newkey rsa:2048 -nodes -days 90 -subj /CN=slip".split(" "),
+      "-keyout",
+      slip.path("key.pem"),
+      "-out",
+      slip.path("site.pem"),
+    ]);
+  return site.users.during(async () => {
+    await slip.stop();
+    await issue("90 days ago 30 seconds");
+    await site.restart(slip, "--gateway yes --tls-certificate site.pem --tls-key key.pem");
+    await site.until("its end", ({ problems }) =>
+      problems.some(({ title }) => title === "The certificate of slip has ended"),
+    );
+    await issue("now");
+    await site.until("the new one", ({ problems }) => problems.every(({ kind }) => kind !== "certificate_ending"));
+    await slip.stop();
+    await site.restart(slip);
+    await site.untilAnyCanFail();
+  });
+}
+
+/** The next version is this one with a higher number and a newer format of the data. */
+export async function upgrade(site: Site): Promise<Experience> {
+  const next = site.hosts.laptop.path("next");
+  await mkdir(next);
+  for (const name of ["packages", "package.json", "pnpm-lock.yaml"])
+    await cp(`${repository}/${name}`, `${next}/${name}`, { recursive: true, verbatimSymlinks: true });
+  await symlink(`${repository}/node_modules`, `${next}/node_modules`);
+  for (const name of [
+    "package.json",
+    "packages/master/src/data-format/data-format.ts",
+    "packages/supervisor/src/data-directory.ts",
+  ]) {
+    const text = await readFile(`${next}/${name}`, "utf8");
+    await writeFile(`${next}/${name}`, text.replace(/(?<="version": "|dataFormat = |formatNewest = )\d+/, "99"));
+  }
+  return site.users.during(async () => {
+    for (const host of site.servers) {
+      await host.stop();
+      host.checkout = next;
+      assert.match((await host.run(site.line("npx holdfast --version"))).stdout, /^holdfast 99\./);
+      await site.restart(host);
+      if (host === site.servers[0]) await site.untilProblem("versions_mixed");
+      await site.untilAnyCanFail();
+    }
+    const { cellar } = site.hosts;
+    await cellar.stop();
+    cellar.checkout = repository;
+    assert.match((await cellar.run("npx holdfast join", 1)).output, /written by a newer version/);
+    cellar.checkout = next;
+    await site.restart(cellar);
+    await site.untilAnyCanFail();
+  });
+}
+
+/** Prometheus' own tool judges the metrics of the cluster and of each kind of process, and the files for Prometheus. */
+export async function monitor(site: Site): Promise<undefined> {
+  const { attic, laptop } = site.hosts;
+  const token = await site.admin("npx holdfast admin metrics-token");
+  const ask = (path: string, bearer: string) =>
+    fetch(`http://${attic.address}:8080${path}`, { headers: { Authorization: `Bearer ${bearer}` } });
+  assert.equal((await ask("/api/v1/metrics", `${token}0`)).status, 401);
+  assert.equal((await ask("/api/v1/metrics/token", token)).status, 401);
+  const ofCluster = await (await ask("/api/v1/metrics", token)).text();
+  assert.match(ofCluster, /^holdfast_machine_up\{machine="slip"\} 1$/m);
+  const texts = [ofCluster, await (await ask("/metrics", "")).text()];
+  for (const host of site.servers) texts.push(...(await host.readInnerMetrics()));
+  for (const text of texts) await runCommand(["promtool", "check", "metrics"], text);
+  await cp(`${repository}/docs/operations/monitoring`, laptop.disk.path, { recursive: true });
+  await writeFile(laptop.path("holdfast.token"), token);
+  await runCommand(["promtool", "check", "config", laptop.path("prometheus.yml")]);
+  assert.match(await site.admin("npx holdfast admin events --cluster"), /Machine slip joined/);
+  assert.match(await site.admin("npx holdfast service install --print"), /^UMask=0077$/m);
+}
