@@ -71,10 +71,13 @@ class LeaderGuess {
   }
 
   learn(leaderAddress: string | undefined): void {
-    const isNews = leaderAddress !== undefined && leaderAddress !== this.address;
+    const failed = this.address;
+    const isNews = leaderAddress !== undefined && leaderAddress !== failed;
     // Two masters may name each other as leader. Then ask the next one.
     if (!isNews) this.#position++;
     this.#hint = isNews ? leaderAddress : undefined;
+    // A machine without power would cost a second timeout.
+    if (this.address === failed) this.#position++;
   }
 }
 
