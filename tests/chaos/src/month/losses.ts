@@ -53,7 +53,7 @@ export async function loseTwoMachines(site: Site): Promise<undefined> {
 
 export async function loseAllMasters(site: Site): Promise<undefined> {
   const { attic, laptop } = site.hosts;
-  await site.signIn(attic);
+  await site.signIn(site.hosts.cellar);
   await site.admin("npx holdfast admin backup monday --key-file holdfast.key");
   await cp(laptop.path("monday"), attic.path("monday"), { recursive: true });
   await site.users.write(9_000_000);
