@@ -1,30 +1,21 @@
-import { useEffect, useState } from "react";
+import { useEffect } from "react";
 import { basePath } from "../lib/base-path.ts";
-import { sessions } from "../lib/rpc.ts";
-import { after, every } from "../lib/time.ts";
+import { gatewayUrls } from "../lib/rpc.ts";
+import { after } from "../lib/time.ts";
 import { useChrome } from "../ui/chrome-store.ts";
 import { closeToast, showToast } from "../ui/toast-store.ts";
 
 const patienceMs = 2000;
-const refreshMs = 60_000;
 
 /**
  * Offers the other gateways when this one has been away for two seconds. The page does not go there by itself: uploads that
  * are under way would end, and the browser has a separate sign-in for each address.
  */
 export function useOtherGateways(): void {
-  const [named, setNamed] = useState("");
   const isLost = useChrome((chrome) => chrome.connection === "lost");
   useEffect(() => {
-    const onHeader = (headers: Headers) => setNamed(headers.get("Holdfast-Gateways") ?? "");
-    const ask = () => void sessions.whoAmI({}, { onHeader }).catch(() => undefined);
-    ask();
-    return every(refreshMs, () => document.hidden || ask());
-  }, []);
-  useEffect(() => {
-    const all = named.split(" ");
-    if (!isLost || all.length < 2) return undefined;
-    const others = all.filter(
+    if (!isLost || gatewayUrls.length < 2) return undefined;
+    const others = gatewayUrls.filter(
       (url) => new URL(url).origin !== location.origin && (url.startsWith("https:") || location.protocol === "http:"),
     );
     const toastIds: number[] = [];
@@ -33,7 +24,7 @@ export function useOtherGateways(): void {
       cancel();
       for (const id of toastIds) closeToast(id);
     };
-  }, [isLost, named]);
+  }, [isLost]);
 }
 
 function offer(url: string): number {

@@ -71,12 +71,17 @@ function fail(thrown: unknown, isSessionService: boolean): never {
   throw error;
 }
 
+/** All gateways of the cluster, as the last answer named them. */
+export let gatewayUrls: readonly string[] = [];
+
 /** Transport for all Connect calls. Streams must set `timeoutMs: 0`. */
 export const transport = createConnectTransport({
   interceptors: [
-    (next) => (request) => {
+    (next) => async (request) => {
       request.header.set(...pageMark);
-      return next(request);
+      const response = await next(request);
+      gatewayUrls = response.header.get("Holdfast-Gateways")?.split(" ") ?? gatewayUrls;
+      return response;
     },
   ],
   baseUrl: `${location.origin}${basePath.slice(0, -1)}`,
