@@ -126,3 +126,11 @@ test("a leader that is cut off does not hold a request longer than one try", asy
   expect((await ask()).isPresent).toBe(true);
   expect(world.nowMs() - startMs).toBeLessThan(6000);
 });
+
+test.each(addresses)("%s is not asked twice in a row when it does not answer", (leader) => {
+  const { caller } = cluster("next");
+  caller.learn(leader);
+  const asked = caller.leaderAddress();
+  caller.learn(undefined);
+  expect(caller.leaderAddress()).not.toBe(asked);
+});

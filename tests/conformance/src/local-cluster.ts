@@ -53,7 +53,7 @@ export async function startLocalCluster(options: LocalClusterOptions = {}): Prom
       () => {
         if (child.exitCode !== null)
           throw new Error(`the cluster ended with code ${child.exitCode}:\n${started.output()}`);
-        return /^Holdfast is ready: \S+$/m.test(started.output());
+        return /^Holdfast is ready: .+$/m.test(started.output());
       },
       120_000,
     );

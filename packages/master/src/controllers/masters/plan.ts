@@ -66,7 +66,7 @@ function remove({ members, machines, leaderId }: MastersView, staying: readonly 
     ({ wantsMaster, isAway, masters }) => wantsMaster && !isAway && !masters.some(({ id }) => isSettled(id)),
   );
   const successor = staying.find(({ isVoter, isReady }) => isVoter && isReady);
-  for (const { id, isVoter, isReady } of members.filter((member) => !staying.includes(member))) {
+  for (const { id, isVoter, isReady } of members.filter((member) => !staying.some((other) => other.id === member.id))) {
     if (!isVoter) return { kind: "remove", ids: [id] };
     const rest = members.filter((member) => member.isVoter && member.id !== id);
     const hasMajority = 2 * rest.filter((member) => member.isReady).length > rest.length;

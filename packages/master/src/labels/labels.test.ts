@@ -1,0 +1,100 @@
+import { create } from "@bufbuild/protobuf";
+import { concatBytes } from "@holdfast/base";
+import { LabelSchema, type Label } from "@holdfast/proto/machines/v1/machines";
+import { createSimWorld } from "@holdfast/runtime/sim";
+import { expect, it } from "vitest";
+import type { DomainCommand } from "../domain/commands.ts";
+import { recoverFiles } from "../recovery/recover-files.ts";
+import { commitFile } from "../testing/domain-world.ts";
+import { createFolder, TestMaster } from "../testing/test-master.ts";
+import { openLabels, sealLabels } from "./label-records.ts";
+import { listLabels } from "./list-labels.ts";
+
+async function* each<T>(items: readonly T[]): AsyncGenerator<T> {
+  yield* items;
+}
+
+async function all<T>(items: AsyncIterable<T>): Promise<T[]> {
+  const found: T[] = [];
+  for await (const item of items) found.push(item);
+  return found;
+}
+
+/** A master with an account and one file, as at the time of a backup. */
+async function backedUp() {
+  const master = new TestMaster();
+  const { userId, rootId } = await master.initialise();
+  const run = async (command: DomainCommand) => (await master.execute(command)).outcome.entryId ?? 0;
+  const file = (parentId: number, name: string) =>
+    run(commitFile({ userId, parentId, name, inlineContent: Uint8Array.of(7), sizeBytes: 1 }));
+  await file(rootId, "old");
+  const labels = async () =>
+    (await all(listLabels(master.store, { afterId: 0, throughId: 2 ** 50 }, async () => undefined))).flat();
+  const recover = async (found: readonly Label[]) => {
+    await recoverFiles({ store: master.store, machine: master.stateMachine }, () => each(found), Date.UTC(2027, 0));
+    return (await labels()).map(
+      ({ folders, name, inlineContent }) => `${[...folders, name].join("/")}=${inlineContent.join()}`,
+    );
+  };
+  return { userId, rootId, run, file, labels, recover };
+}
+
+const label = (entryId: bigint, versionId: bigint, name: string, more = {}) =>
+  create(LabelSchema, {
+    entryId,
+    versionId,
+    name,
+    ownerEmail: "new@example.org",
+    sizeBytes: 1n,
+    inlineContent: Uint8Array.of(Number(versionId)),
+    ...more,
+  });
+
+it("brings back, with its folders, what is newer than the backup and not in the trash", async () => {
+  const { userId, rootId, run, file, labels } = await backedUp();
+  await file(await run(createFolder(userId, await run(createFolder(userId, rootId, "a")), "b")), "new");
+  await run({ kind: "trashEntry", userId, entryId: await file(rootId, "trashed"), onlyIfEmpty: false });
+  expect(await (await backedUp()).recover(await labels())).toEqual(["old=7", "Recovered/a/b/new=7"]);
+});
+
+it("takes the newest version of a file, and keeps different files that had the same name", async () => {
+  const found = [
+    label(10n, 5n, "x"),
+    label(10n, 6n, "x"),
+    label(11n, 7n, "x"),
+    label(12n, 8n, "y", { folders: ["x"] }),
+  ];
+  expect(await (await backedUp()).recover(found)).toEqual([
+    "old=7",
+    "Recovered/x=6",
+    "Recovered/x (2)=7",
+    "Recovered/x (3)/y=8",
+  ]);
+});
+
+it("never gives a chunk to a second file", async () => {
+  const content = {
+    inlineContent: new Uint8Array(),
+    chunks: [{ chunkId: 9n, generation: 1, lengthBytes: 1, sha256: new Uint8Array(32) }],
+  };
+  expect(await (await backedUp()).recover([label(10n, 5n, "x", content), label(11n, 6n, "y", content)])).toEqual([
+    "old=7",
+    "Recovered/x=",
+  ]);
+});
+
+it("hides names without the secret; a damaged or torn record costs only itself", async () => {
+  const { random } = createSimWorld(1).machine("master").startProcess();
+  const seal = (name: string) => sealLabels([label(1n, 1n, name)], "secret", random);
+  const file = concatBytes([
+    seal("first name"),
+    seal("damaged").fill(0, 20, 30),
+    seal("third"),
+    seal("torn").subarray(0, 30),
+  ]);
+  const read = async (secret: string) =>
+    (await all(openLabels(each([...file].map((byte) => Uint8Array.of(byte))), secret))).map((found) => found?.name);
+  expect(await read("secret")).toEqual(["first name", undefined, "third", undefined]);
+  expect((await read("other")).join("")).toBe("");
+  expect(new TextDecoder().decode(file)).not.toContain("first name");
+});

@@ -1,0 +1,104 @@
+import { create } from "@bufbuild/protobuf";
+import { must } from "@holdfast/base";
+import { MachineSchema } from "@holdfast/proto/machines/v1/machines";
+import { GetClusterStatusResponseSchema } from "@holdfast/proto/master/v1/master";
+import { Intent, Liveness } from "@holdfast/proto/model/v1/model";
+import { expect, it } from "vitest";
+import { findProblems } from "./problems.ts";
+import { describeTolerance, findMustStay } from "./tolerance.ts";
+
+const dayMs = 86_400_000n;
+const nowMs = 100n * dayMs;
+
+/** Three sound machines, of which the first two have a gateway; the fields replace those of attic. */
+function viewWith(attic: { machine?: object; condition?: object; master?: object; node?: object; view?: object }) {
+  const names = ["cellar", "attic", "slip"];
+  const ids = [1, 2, 3];
+  const of = (id: number) => (id === 2 ? attic : {});
+  const status = create(GetClusterStatusResponseSchema, {
+    index: 50_000n,
+    replication: 3,
+    writeCopiesMin: 2,
+    masters: ids.map((id) => ({
+      masterId: id,
+      name: `master-${id}`,
+      role: "follower",
+      standing: "member",
+      appliedIndex: 49_990n,
+      ...of(id).master,
+    })),
+    nodes: ids.map((id) => ({ nodeId: id, liveness: Liveness.LIVE, intent: Intent.ACTIVE, ...of(id).node })),
+  });
+  const sound = {
+    version: "1",
+    diskUsedBytes: 85n,
+    diskFreeBytes: 15n,
+    backupAtMs: nowMs - dayMs,
+    backupIntervalMs: dayMs,
+  };
+  const machines = ids.map((id) =>
+    create(MachineSchema, {
+      machineId: id,
+      name: must(names[id - 1], "three names"),
+      liveness: "live",
+      nodeIds: [id],
+      masterIds: [id],
+      wantsMaster: true,
+      hasGateway: id < 3,
+      gatewayUrl: id < 3 ? `http://10.0.0.${id}` : "",
+      condition: { ...sound, isGatewayRunning: id < 3, ...of(id).condition },
+      ...of(id).machine,
+    }),
+  );
+  return {
+    status,
+    machines,
+    voterIds: ids,
+    sets: [{ nodeIds: ids, heldCount: 1 }],
+    nowMs: Number(nowMs),
+    ...attic.view,
+  };
+}
+
+it.each([
+  ["Any one machine can fail now.", "", {}],
+  [
+    "but not cellar: it holds the only gateway.",
+    "Make attic a gateway.",
+    { machine: { hasGateway: false, gatewayUrl: "" } },
+  ],
+  ["but not cellar: it holds the only gateway.", "--host", { machine: { gatewayUrl: "http://127.0.0.1:8080" } }],
+  ["but not attic: it holds the only copies", "Wait", { view: { sets: [{ nodeIds: [2], heldCount: 1 }] } }],
+  [
+    "but not cellar: the masters would have no majority.",
+    "Make attic a master.",
+    { machine: { wantsMaster: false }, view: { voterIds: [1] } },
+  ],
+  ["but not cellar and slip.", "problem", { node: { diskState: "full" } }],
+  [
+    "No machine may fail now.",
+    "Start attic again.",
+    { machine: { liveness: "away" }, master: { role: "unreachable" } },
+  ],
+])("says what can fail: %s %s", (sentence, nextStep, attic) => {
+  const view = viewWith(attic);
+  const told = describeTolerance(view, findMustStay(view));
+  expect(told.sentence).toContain(sentence);
+  expect(told.nextStep).toContain(nextStep);
+  expect(told.canLoseAny).toBe(nextStep === "");
+});
+
+it.each([
+  ["attic is away", { machine: { liveness: "away" }, master: { role: "unreachable" } }],
+  ["master-2 is away", { master: { role: "unreachable" } }],
+  ["master-2 is behind", { master: { appliedIndex: 1n } }],
+  ["attic: its clock is 2 minutes behind", { node: { clockAheadMs: -120_000n } }],
+  ["The disk of attic is 86 % full", { condition: { diskUsedBytes: 86n, diskFreeBytes: 14n } }],
+  ["The machines run different versions", { condition: { version: "2" } }],
+  ["The certificate of attic ends in 12 days", { condition: { certificateEndsAtMs: nowMs + 12n * dayMs } }],
+  ["The last backup on attic is 3 days old", { condition: { backupAtMs: nowMs - 3n * dayMs } }],
+  ["node-1 on attic keeps failing", { condition: { failing: [{ name: "node-1", reason: "It ended 5 times." }] } }],
+  ["The gateway of cellar lacks SMS", { condition: { gatewayFeatures: ["SMS"] } }],
+])("warns of this and nothing else: %s", (title, attic) => {
+  expect(findProblems(viewWith(attic))).toMatchObject([{ title, severity: "warning" }]);
+});

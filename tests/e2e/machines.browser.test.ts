@@ -1,0 +1,94 @@
+import { randomBytes } from "node:crypto";
+import { rm } from "node:fs/promises";
+import path from "node:path";
+import {
+  freePort,
+  signIn as signInByApi,
+  startLocalCluster,
+  testUser,
+  type LocalCluster,
+} from "@holdfast/tests-conformance";
+import { expect, onTestFinished, test } from "vitest";
+import { axeFindings } from "./src/accessibility.ts";
+import { launchBrowser, mustSkipBrowser, openVisitor, rowOf, signIn } from "./src/browser.ts";
+
+/** Three masters and four nodes, as after plain `npm start`, but in one process. */
+const firstMachine = ["--masters", "3", "--chunkservers", "4", "--backup-interval-seconds", "5"];
+
+/** Each gateway has a name of its own for the browser. */
+async function start(
+  name: string,
+  flags: readonly string[],
+  token = "",
+): Promise<LocalCluster & { readonly url: string }> {
+  const port = await freePort();
+  const url = `http://${name}.test:${port}`;
+  const machine = await startLocalCluster({
+    port,
+    flags: ["--small", "--name", name, "--public-url", url, ...flags],
+    environment: { HOLDFAST_JOIN: token },
+  });
+  onTestFinished(() => machine.destroy());
+  return { ...machine, url };
+}
+
+test.skipIf(mustSkipBrowser("machines"))(
+  "two machines are added on the page, and old files outlive the first one",
+  async () => {
+    const cellar = await start("cellar", firstMachine);
+    const bytes = randomBytes(9_000_000);
+    const { entryId } = (await (await (await signInByApi(cellar.origin)).put("old.bin", bytes)).json()) as {
+      entryId: string;
+    };
+    const browser = await launchBrowser({ localNames: ["cellar.test", "attic.test"] });
+    onTestFinished(() => browser.close());
+    const { page, problems } = await openVisitor(browser, { url: cellar.url });
+    page.setDefaultTimeout(60_000);
+    const says = (sentence: string) => page.getByTestId("tolerance").getByText(sentence).waitFor();
+    const add = async (name: string, ...flags: readonly string[]) => {
+      await page.getByRole("button", { name: "Add a machine" }).click();
+      await page.getByLabel("Where does it stand?").fill(name);
+      await page.getByRole("button", { name: "Make the line" }).click();
+      const [token, ...place] = (await page.getByTestId("join-line").innerText())
+        .replace("npx holdfast join ", "")
+        .split(" ");
+      const machine = await start(name, [...place, ...flags], token);
+      await page.getByRole("heading", { name: `${name} is in` }).waitFor();
+      expect(await axeFindings(page)).toEqual([]);
+      await page.getByRole("link", { name: "Admin" }).click();
+      return machine;
+    };
+
+    await signIn(page, testUser);
+    await page.goto("/admin");
+    await says("Everything depends on one machine, cellar.");
+    await page.getByText("Keep the key of the backups").waitFor();
+    await rm(path.join(cellar.dataPath, "backup.key"));
+    await page.getByText("Keep the key of the backups").waitFor({ state: "detached" });
+    const attic = await add("attic", "--backup-interval-seconds", "5");
+    await add("slip", "--master", "no");
+    await says("Any one machine can fail, but not cellar: the masters would have no majority.");
+    await page.locator("[data-machine=attic]").getByText("backup just now").waitFor();
+    expect(await axeFindings(page)).toEqual([]);
+    await page.getByRole("button", { name: "See what changes" }).click();
+    await page.getByRole("button", { name: "Make it a master" }).click();
+    await says("Any one machine can fail now.");
+
+    await page.getByRole("link", { name: "Holdfast" }).first().click();
+    await rowOf(page, "old.bin").waitFor();
+    await cellar.killEverything();
+    await page.getByRole("button", { name: "Go there" }).click();
+    await page.waitForURL(`${attic.url}/signin`);
+    await signIn(page, testUser, attic.url);
+    const download = await (await signInByApi(attic.origin)).get(BigInt(entryId));
+    expect(bytes.equals(Buffer.from(await download.arrayBuffer()))).toBe(true);
+    await page.getByRole("link", { name: "Admin" }).click();
+    await page.locator("[data-problem=machine_away]").waitFor();
+    await says("No machine may fail now.");
+    await page.getByRole("button", { name: "Change the machine cellar" }).click();
+    await page.getByRole("menuitem", { name: "Remove…" }).click();
+    await page.getByRole("dialog").getByRole("button", { name: "Remove" }).click();
+    await page.locator("[data-machine=cellar]").waitFor({ state: "detached" });
+    expect(problems).toEqual([]);
+  },
+);
