@@ -10,7 +10,7 @@ import {
 } from "@holdfast/tests-conformance";
 import { expect, onTestFinished, test } from "vitest";
 import { axeFindings } from "./src/accessibility.ts";
-import { launchBrowser, mustSkipBrowser, openVisitor, rowOf, signIn } from "./src/browser.ts";
+import { dropFiles, launchBrowser, mustSkipBrowser, openVisitor, rowOf, signIn } from "./src/browser.ts";
 
 /** Three masters and four nodes, as after plain `npm start`, but in one process. */
 const firstMachine = ["--masters", "3", "--chunkservers", "4", "--backup-interval-seconds", "5"];
@@ -89,6 +89,11 @@ test.skipIf(mustSkipBrowser("machines"))(
     await page.getByRole("menuitem", { name: "Remove…" }).click();
     await page.getByRole("dialog").getByRole("button", { name: "Remove" }).click();
     await page.locator("[data-machine=cellar]").waitFor({ state: "detached" });
+    await page.goto(attic.url);
+    await rowOf(page, "old.bin").waitFor();
+    await page.getByText(/of [\d.]+ [GT]B used/).waitFor();
+    await dropFiles(page, [{ name: "new.txt", text: "x".repeat(10_000) }]);
+    await rowOf(page, "new.txt").waitFor();
     expect(problems).toEqual([]);
   },
 );

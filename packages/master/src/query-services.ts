@@ -51,7 +51,7 @@ function queryService(
   clusterStatus: ClusterStatus,
 ): ReturnType<typeof createQueryService> {
   const { config, ports, store, hashes, raft } = core;
-  const { gate, clock, self, observer } = parts;
+  const { gate, clock, self, observer, writeCopiesMin } = parts;
   return createQueryService({
     raft,
     gate,
@@ -70,7 +70,12 @@ function queryService(
           "Not all nodes have reported their free space yet. Try again in a moment.",
         );
       const usable = nodes.filter((node) => node.isActive && node.isWritable && node.liveness !== "dead");
-      const copies = tables.get(clusterTable, [])?.replication ?? config.replication;
+      const replication = tables.get(clusterTable, [])?.replication ?? config.replication;
+      // While nodes are away or full, uploads go on with fewer copies.
+      const copies = Math.min(
+        replication,
+        Math.max(writeCopiesMin, usable.filter((node) => node.freeBytes > 0).length),
+      );
       return roomForFiles(
         usable.map((node) => node.freeBytes),
         copies,

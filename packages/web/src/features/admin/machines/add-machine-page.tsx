@@ -57,7 +57,8 @@ export function AddMachinePage(): ReactNode {
               }}
             />
             <span>
-              Only store copies <span>It does not get the cluster’s keys, and becomes neither master nor gateway.</span>
+              Only store copies.{" "}
+              <span>It does not get the cluster’s keys, and becomes neither master nor gateway.</span>
             </span>
           </label>
           {issued !== undefined && <JoinLine issued={issued} zone={zone.trim()} />}
