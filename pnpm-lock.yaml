@@ -159,6 +159,9 @@ catalogs:
     recharts:
       specifier: 3.10.1
       version: 3.10.1
+    rolldown:
+      specifier: 1.2.19
+      version: 1.2.19
     sharp:
       specifier: 0.35.6
       version: 0.35.6
@@ -218,6 +221,9 @@ importers:
       oxlint-tsgolint:
         specifier: 'catalog:'
         version: 7.0.2007
+      rolldown:
+        specifier: 'catalog:'
+        version: 1.2.19
       typescript:
         specifier: 'catalog:'
         version: 7.0.2

@@ -70,6 +70,7 @@ catalog:
   smtp-server: 3.21.7
   testcontainers: 12.2.0
   typescript: 7.0.2
+  rolldown: 1.2.19
   vite: 8.3.8
   vitest: 5.1.1
   yauzl: 3.4.0

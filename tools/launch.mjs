@@ -7,6 +7,7 @@ import { constants } from "node:os";
 import path from "node:path";
 import { isatty } from "node:tty";
 import { fileURLToPath } from "node:url";
+import { freshBundle, programs } from "./bundles.mjs";
 
 const root = path.dirname(path.dirname(fileURLToPath(import.meta.url)));
 const nodeBinary = path.join(root, "node_modules", "nodejs", "bin", process.platform === "win32" ? "node.exe" : "node");
@@ -91,6 +92,14 @@ if (script === undefined) {
 const fingerprint = installFingerprint();
 if (!isInstalled(fingerprint)) install(fingerprint);
 
+// Without bundles, for example in a checkout that can't be written, everything runs from its sources.
+const startsPrograms = ["start", "build", "test", "chaos"].includes(name) || parameters[0] === "join";
+if (startsPrograms && programs.some((program) => freshBundle(program) === undefined))
+  spawnSync(nodeBinary, [path.join(root, "tools/make-bundles.mjs")], {
+    stdio: name === "build" ? "inherit" : "ignore",
+    env: variables({ areSettings: false }),
+  });
+
 // Settings of a cluster go through a pipe (packages/runtime/src/node/process-settings.ts): a password in the environment
 // could be read in /proc for as long as the cluster runs.
 const isCluster = name === "start";
@@ -104,6 +113,7 @@ const child = spawn(nodeBinary, [...script.map((part) => path.join(root, part)),
     HOLDFAST_CALLER_DIRECTORY: process.env.INIT_CWD ?? process.cwd(),
     // Compiled code is kept between starts: a later start of the cluster takes three quarters of the time.
     NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE ?? path.join(root, "node_modules", ".cache", "compile"),
+    NODE_OPTIONS: `${process.env.NODE_OPTIONS ?? ""} --import=${new URL("bundles.mjs", import.meta.url).href}`.trim(),
     PATH: `${path.join(root, "node_modules", ".bin")}${path.delimiter}${process.env.PATH ?? ""}`,
   },
 });

@@ -4,6 +4,7 @@ import { writeFile } from "node:fs/promises";
 import { setPriority } from "node:os";
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
+import { createRequire } from "node:module";
 import { fileURLToPath } from "node:url";
 
 /** Limits that the kernel enforces. */
@@ -24,9 +25,11 @@ const limitThenRun = 'ulimit -c 0; ulimit -t "$1" 2>/dev/null; ulimit -v "$2" 2>
  * read its own program and has no network.
  */
 export function spawnWorker(limits: KernelLimits): ChildProcess {
-  const script = fileURLToPath(import.meta.resolve("../main.ts"));
+  const script = fileURLToPath(new URL("../main.ts", import.meta.url));
   const packages = path.resolve(script, "../../..");
-  const installed = fileURLToPath(import.meta.resolve("sharp")).replace(/(?<=[/\\]node_modules[/\\]).*$/, "");
+  const installed = createRequire(import.meta.url)
+    .resolve("sharp")
+    .replace(/(?<=[/\\]node_modules[/\\]).*$/, "");
   const node = [
     process.execPath,
     "--permission",
