@@ -61,12 +61,20 @@ export async function restoreBackup(
     ])) as Restored;
     const addresses = Object.values(header.masterAddresses);
     await requireSameCluster(dataPath, header.clusterId);
+    const state = await readMachineState(dataPath);
+    const own = (await readKnownAddresses(dataPath, [])).masters.filter(({ id }) => state?.masterIds.includes(id));
+    // Other machines look for the masters where they were, so the ports that this machine had come first.
+    const known = [
+      ...own.map(({ address }) => address),
+      ...addresses.filter((address) => splitAddress(address).host === host),
+      ...addresses,
+    ];
+    const oldPorts = [...new Set(known.map((address) => splitAddress(address).port))];
     // Keys that are still here may be newer, and the first one counts.
     const presentKeys = await readFile(path.join(dataPath, "sealing.keys"), "utf8").catch(() => "");
     const sealingKeys = [...new Set(`${presentKeys}\n${header.sealingKeys}`.match(/[0-9a-f]{64}/g))].join("\n");
-    for (const [name, text] of Object.entries(filesOf({ ...header, sealingKeys }, masters, host)))
+    for (const [name, text] of Object.entries(filesOf({ ...header, sealingKeys }, masters, oldPorts)))
       if (text !== "") await writeFileDurably(path.join(dataPath, name), text);
-    const state = await readMachineState(dataPath);
     const masterIds = Array.from({ length: masters }, (_, position) => position + 1);
     if (state !== undefined) await writeMachineState(dataPath, { ...state, masterIds, hasGateway: true });
     await rm(addressesFileOf(dataPath), { force: true });
@@ -74,6 +82,10 @@ export async function restoreBackup(
     await using folder = await open(dataPath, "r");
     await folder.sync();
     report(describe(header));
+    if (labels.length === 0)
+      report(
+        "This machine has no file labels, so files from after the backup are lacking. Other machines may have them (docs/operations/losses.md).",
+      );
     if ((await joinedNodesIn(dataPath)).length === 0)
       report(
         `The contents of files are on the nodes, and ${dataPath} has none of their folders. Waiting for nodes of other machines at ${addresses.join(", ")}.`,
@@ -112,15 +124,10 @@ function describe({ index, madeAtMs, fileCount, damagedCount }: Restored): strin
   ].join(" ");
 }
 
-function filesOf(header: BackupHeader, masters: number, host: string): Readonly<Record<string, string>> {
+function filesOf(header: BackupHeader, masters: number, oldPorts: readonly number[]): Readonly<Record<string, string>> {
   const { format, clusterId, chunkSizeBytes } = header;
   const identity: ClusterIdentity = { format, clusterId, masters, chunkSizeBytes };
-  // Other machines look for the masters where they were, so the ports that this machine had come first.
-  const addresses = Object.values(header.masterAddresses).map(splitAddress);
-  const oldPorts = new Set(
-    [...addresses.filter((address) => address.host === host), ...addresses].map(({ port }) => port),
-  );
-  const ports = [...oldPorts].slice(0, masters).map((port, position) => [`master-${position + 1}`, port]);
+  const ports = oldPorts.slice(0, masters).map((port, position) => [`master-${position + 1}`, port]);
   return {
     "holdfast.json": `${JSON.stringify(identity, undefined, 2)}\n`,
     "authority.pem": header.authority,

@@ -117,7 +117,14 @@ export async function restoreMaster(
   if (header.index > 0n) await installation.install(Number(header.index) as LogIndex);
   else {
     await installation.discard();
-    await applyWithoutLog(state, [{ kind: "clusterInitialised", clusterId, chunkSizeBytes, replication }], nowMs);
+    await applyWithoutLog(
+      state,
+      [
+        { kind: "clusterInitialised", clusterId, chunkSizeBytes, replication },
+        { kind: "backupKeyChanged", recipient: header.backupRecipient },
+      ],
+      nowMs,
+    );
   }
   const recovered = await recoverFiles(state, () => openLabels(labels(), joinSecret), nowMs);
   const place = { clusterId, peer: 1, directory: `${options.data}/raft` };

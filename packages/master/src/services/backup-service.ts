@@ -17,7 +17,7 @@ export interface BackupPorts {
   /** What is not in the tables. */
   readonly cluster: Omit<
     BackupHeader,
-    "$typeName" | "$unknown" | "format" | "index" | "madeAtMs" | "masterAddresses" | "replication"
+    "$typeName" | "$unknown" | "format" | "index" | "madeAtMs" | "masterAddresses" | "replication" | "backupRecipient"
   >;
   /** Errors: `invalidArgument` (the recipient is no public key). */
   readonly encrypt: (recipient: string, content: AsyncIterable<Uint8Array>) => AsyncIterable<Uint8Array>;
@@ -48,7 +48,7 @@ export async function* streamBackup(
   { backup, snapshots, gate, members, clock }: BackupSources,
   recipient: string,
   signal: AbortSignal,
-  withoutRows?: Pick<BackupHeader, "replication">,
+  withoutRows?: Pick<BackupHeader, "replication" | "backupRecipient">,
 ): AsyncGenerator<Uint8Array> {
   if (backup === undefined || snapshots === undefined)
     throw new HoldfastError("precondition", "A cluster in memory makes no backups.");

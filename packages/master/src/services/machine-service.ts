@@ -14,7 +14,7 @@ import { readProgress } from "../application/fold-entry.ts";
 import type { Submitter } from "../application/submission.ts";
 import { decideReport, findMachine } from "../domain/machines/decide-report.ts";
 import { backupKeyTable, isReachableUrl, listAllMachines, type MachineRow } from "../domain/machines/state.ts";
-import { clusterTable, readCounter } from "../domain/state.ts";
+import { clusterTable, idFloorCounter, readCounter } from "../domain/state.ts";
 import { readerOf, type TableReader } from "../domain/tables.ts";
 import { sealLabels } from "../labels/label-records.ts";
 import { listLabels } from "../labels/list-labels.ts";
@@ -77,9 +77,10 @@ export function createMachineService(options: MachineServiceOptions): ServedServ
 
     async *fetchBackup({ secret, isWithoutRows }, { signal }) {
       requireMachine(tables, secret);
-      const withoutRows = isWithoutRows ? { replication: tables.get(clusterTable, [])?.replication ?? 1 } : undefined;
       const key = tables.get(backupKeyTable, []);
       if (key === undefined) throw new HoldfastError("precondition", "The cluster has no key for backups yet.");
+      const replication = tables.get(clusterTable, [])?.replication ?? 1;
+      const withoutRows = isWithoutRows ? { replication, backupRecipient: key.recipient } : undefined;
       for await (const data of streamBackup(options, key.recipient, signal, withoutRows))
         yield create(FetchBackupResponseSchema, { data });
     },
@@ -107,6 +108,7 @@ function answerTo(
     gatewayUrls: [...new Set(machines.map(({ gatewayUrl }) => gatewayUrl).filter(isReachableUrl))],
     chunkSizeBytes: tables.get(clusterTable, [])?.chunkSizeBytes ?? 0,
     preset: presetName,
+    idFloor: BigInt(readCounter(tables, idFloorCounter)),
     index: BigInt(readProgress(tables).appliedIndex),
     backupRecipient: tables.get(backupKeyTable, [])?.recipient ?? "",
     ...(hasGateway ? { joinSecret } : {}),

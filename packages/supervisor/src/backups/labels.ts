@@ -4,6 +4,7 @@ import path from "node:path";
 import { isHoldfastError, parseObject } from "@holdfast/base";
 import { writeFileDurably } from "@holdfast/runtime/node";
 import type { LeaderLink } from "../machine/leader-link.ts";
+import { backupName } from "./plan.ts";
 
 /** Renames and deletions only reach the labels by a rewrite, which may take one part in 200 of the time. */
 const rewriting = { restFactor: 200, restMsMin: 30_000, restMsMax: 86_400_000 };
@@ -17,6 +18,8 @@ interface Position {
   readonly rewriteAtMs: number;
   /** The backup key for which the cluster's keys are encrypted. */
   readonly recipient: string;
+  /** Changes with every recovery and restore. */
+  readonly idFloor: number;
 }
 
 /** Keeps the labels of all files beside the chunks of this machine's first node (docs/formats/labels.md). */
@@ -24,7 +27,7 @@ export class Labels {
   readonly #node: string;
   readonly #link: LeaderLink;
   readonly #report: (line: string) => void;
-  #latest = { index: 0n, recipient: "" };
+  #latest = { index: 0n, recipient: "", idFloor: 0 };
   #appendedIndex = 0n;
   #rewrittenIndex = 0n;
   #notBeforeMs = 0;
@@ -37,7 +40,7 @@ export class Labels {
   }
 
   /** Call it whenever the leader has answered. Fetches what is new, in the background. */
-  onAnswer(latest: { readonly index: bigint; readonly recipient: string }, signal: AbortSignal): void {
+  onAnswer(latest: { readonly index: bigint } & Pick<Position, "recipient" | "idFloor">, signal: AbortSignal): void {
     this.#latest = latest;
     if (latest.index === this.#rewrittenIndex || performance.now() < this.#notBeforeMs) return;
     this.#updating ??= this.#tryUpdate(signal, false).finally(() => (this.#updating = undefined));
@@ -64,10 +67,15 @@ export class Labels {
   }
 
   async #update(signal: AbortSignal, isLast: boolean): Promise<void> {
-    const { index, recipient } = this.#latest;
-    const position = await this.#readPosition();
+    const { index, recipient, idFloor } = this.#latest;
+    let position = await this.#readPosition();
+    if (position !== undefined && position.idFloor !== idFloor) {
+      // These labels may know files that the restored masters lack.
+      await rename(this.#at(""), `${this.#at("")}-before-${backupName(Date.now())}`);
+      position = undefined;
+    }
     if (position?.recipient !== recipient || (Date.now() >= position.rewriteAtMs && !isLast)) {
-      await this.#rewrite(recipient, signal);
+      await this.#rewrite({ recipient, idFloor }, signal);
       this.#rewrittenIndex = index;
     } else if (index !== this.#appendedIndex || isLast) {
       const reached = await this.#append("files", position, signal);
@@ -76,7 +84,7 @@ export class Labels {
     this.#appendedIndex = index;
   }
 
-  async #rewrite(recipient: string, signal: AbortSignal): Promise<void> {
+  async #rewrite({ recipient, idFloor }: Pick<Position, "recipient" | "idFloor">, signal: AbortSignal): Promise<void> {
     const startedAtMs = performance.now();
     await mkdir(this.#at(""), { recursive: true });
     const reached = await this.#append("files.new", { versionId: 0, sizeBytes: 0 }, signal);
@@ -89,7 +97,7 @@ export class Labels {
     await rm(this.#at("position.json"), { force: true });
     await rename(this.#at("files.new"), this.#at("files"));
     const rewriteAtMs = Date.now() + Math.min(rewriting.restMsMax, Math.max(rewriting.restMsMin, Math.round(restMs)));
-    await this.#writePosition({ ...reached, rewriteAtMs, recipient });
+    await this.#writePosition({ ...reached, rewriteAtMs, recipient, idFloor });
   }
 
   async #append(

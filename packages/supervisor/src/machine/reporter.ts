@@ -89,7 +89,10 @@ export class Reporter {
       this.#options.report(`${name} runs a master from now on.`);
     if (hasGateway && !state.hasGateway) this.#options.report(`${name} runs a gateway from now on.`);
     this.isSettled ||= (report.nodeUuids ?? []).length > 0;
-    this.#options.labels.onAnswer({ index: answer.index, recipient: answer.backupRecipient }, signal);
+    this.#options.labels.onAnswer(
+      { index: answer.index, idFloor: Number(answer.idFloor), recipient: answer.backupRecipient },
+      signal,
+    );
     await backups.onAnswer({ recipient: answer.backupRecipient, mayMakeKey: shape.joinSecretFile !== "" }, signal);
   }
 
