@@ -3,7 +3,9 @@ import { HoldfastError } from "@holdfast/base";
 import { keepFile, writeFileDurably } from "@holdfast/runtime/node";
 
 const secretPattern = /^[0-9a-f]{64}$/;
-const newSecret = (): string => randomBytes(32).toString("hex");
+
+/** 64 random hex digits. */
+export const newSecret = (): string => randomBytes(32).toString("hex");
 
 /**
  * Returns the secret in a file, which is created at the first call: 64 random hex digits, readable only by this user.

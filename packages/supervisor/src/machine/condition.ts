@@ -57,7 +57,7 @@ export function describeMachine(
     return {
       nodeUuids: joined.flatMap((node) => node?.nodeUuid ?? []),
       gatewayUrl: gateway === undefined ? "" : (URL.parse(urls.shown)?.href.replace(/\/$/, "") ?? ""),
-      replicationGoal: roles.state.secret === "" && settings.chunkservers === 1 ? settings.replication : 0,
+      replicationGoal: roles.state.isFirst && settings.chunkservers === 1 ? settings.replication : 0,
       condition: {
         ...(await backups.condition()),
         version,

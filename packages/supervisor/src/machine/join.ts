@@ -72,6 +72,7 @@ export async function joinCluster(
   await writeAddresses(dataPath, { masters: answer.masters, gateways: answer.gatewayUrls });
   await writeMachineState(dataPath, {
     secret,
+    isFirst: false,
     name: answer.name,
     host,
     // The roles come with their keys, in the answer to the next report.

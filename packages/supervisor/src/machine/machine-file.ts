@@ -6,8 +6,10 @@ import type { ClusterSettings } from "../settings.ts";
 
 /** Content of `machine.json`: what this machine needs in order to start while no leader answers. */
 export interface MachineState {
-  /** Identifies a machine that joined. Empty on the first one, which the join secret identifies. */
+  /** Identifies the machine to the leader. */
   readonly secret: string;
+  /** It began its cluster, and did not join it. */
+  readonly isFirst: boolean;
   readonly name: string;
   /** The address at which others last reached it. */
   readonly host: string;

@@ -1,6 +1,6 @@
 import { readFile } from "node:fs/promises";
 import path from "node:path";
-import { splitAddress } from "@holdfast/base";
+import { HoldfastError, splitAddress } from "@holdfast/base";
 import { makeFilesPrivate, writeFileDurably, type EnvironmentSettings } from "@holdfast/runtime/node";
 import { openAuthority, type CertificateAuthority } from "@holdfast/trust";
 import { keepAuthorityFile } from "@holdfast/trust/node";
@@ -11,7 +11,7 @@ import { ensurePageBuilt } from "../page-build.ts";
 import { portNamesOf } from "../plan.ts";
 import { openPortRegistry } from "../port-registry.ts";
 import { createProcessMaker } from "../process-maker.ts";
-import { keepSecretFile } from "../secret-file.ts";
+import { keepSecretFile, newSecret } from "../secret-file.ts";
 import { gatewayFlags, type ClusterSettings } from "../settings.ts";
 import { describeMachine } from "./condition.ts";
 import { tokenOf } from "./join.ts";
@@ -49,6 +49,11 @@ export async function startMachine(
   // Not earlier, because other users of the machine may need to read the built page.
   makeFilesPrivate();
   const state = await stateOf(settings, dataPath, callerDirectory);
+  if (state.isFirst && data.identity.masters === 0)
+    throw new HoldfastError(
+      "precondition",
+      `${dataPath} has lost its machine.json. Remove this machine from the cluster, and join with an empty folder.`,
+    );
   const known = await readKnownAddresses(dataPath, settings.moved);
   const own = known.masters.filter(({ id }) => state.masterIds.includes(id));
   const portRegistry = await openPortRegistry(path.join(data.runPath, "ports.json"), {
@@ -58,8 +63,8 @@ export async function startMachine(
     reserved: [settings.port, settings.httpPort],
     published: Object.fromEntries(own.map(({ id, address }) => [`master-${id}`, splitAddress(address).port])),
   });
-  const authority = state.secret === "" ? await keepAuthority(data) : undefined;
-  const secret = state.secret || (await keepSecretFile(path.join(dataPath, "join.secret")));
+  const authority = state.isFirst ? await keepAuthority(data) : undefined;
+  if (state.isFirst) await keepSecretFile(path.join(dataPath, "join.secret"));
   // The masters come first, so that master-1 has the base port.
   await portRegistry.take(state.masterIds.flatMap((id) => portNamesOf(`master-${id}`)));
   const supervisorAddress =
@@ -86,25 +91,28 @@ export async function startMachine(
   cleanup.defer(() => nodes.stopAll());
   if (authority !== undefined) cleanup.defer(await serveLocalNodes(nodes, authority, fixed));
   cleanup.defer(() => roles.stopGateway());
-  report(state.secret === "" ? "Starting the cluster ..." : `Starting ${state.name} at ${state.host} ...`);
+  report(state.isFirst ? "Starting the cluster ..." : `Starting ${state.name} at ${state.host} ...`);
   await roles.apply(state, known);
   await nodes.startAll();
   return {
     roles,
-    reporter: await followLeader(settings, { dataPath, roles, nodes, nodeProcesses, secret, report }, cleanup),
+    reporter: await followLeader(settings, { dataPath, roles, nodes, nodeProcesses, report }, cleanup),
   };
 }
 
 async function followLeader(
   settings: ClusterSettings,
-  parts: Omit<Parameters<typeof describeMachine>[1], "backups"> &
-    Pick<ClusterOptions, "report"> & { readonly secret: string },
+  parts: Omit<Parameters<typeof describeMachine>[1], "backups"> & Pick<ClusterOptions, "report">,
   cleanup: AsyncDisposableStack,
 ): Promise<Reporter> {
-  const { dataPath, roles, secret, report } = parts;
+  const { dataPath, roles, report } = parts;
   const tokenSecret = tokenOf(settings)?.secret ?? "";
   const certificate = await readFile(roles.shape.authority.certificateFile, "utf8");
-  const link = openLeaderLink(certificate, secret, () => roles.shape.masters.map(({ address }) => address));
+  // A new token helps a machine that was off while all masters that it knew were replaced.
+  const addresses = () => [
+    ...new Set([...roles.shape.masters.map(({ address }) => address), ...(tokenOf(settings)?.masterAddresses ?? [])]),
+  ];
+  const link = openLeaderLink(certificate, roles.state.secret, addresses);
   const intervalMs = settings.backupIntervalSeconds * 1000;
   const backups = new Backups({
     dataPath,
@@ -137,7 +145,8 @@ async function followLeader(
 async function stateOf(settings: ClusterSettings, dataPath: string, callerDirectory: string): Promise<MachineState> {
   const { name, masters, chunkservers, basePort, preset, advertiseHost: host } = settings;
   const state = (await readMachineState(dataPath)) ?? {
-    secret: "",
+    secret: newSecret(),
+    isFirst: true,
     name,
     host,
     masterIds: Array.from({ length: Number(masters) }, (_, position) => position + 1),
@@ -169,7 +178,7 @@ function shapeOf(
     preset,
     zone,
     innerHost: state.host,
-    joinedName: state.secret === "" ? "" : state.name,
+    joinedName: state.isFirst ? "" : state.name,
     moreData: state.defaults.moreData ?? [],
     // The leader raises it as nodes join.
     replication: settings.chunkservers === 1 ? 1 : settings.replication,

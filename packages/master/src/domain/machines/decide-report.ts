@@ -70,6 +70,11 @@ function admit(tables: TableReader, report: ReportRequest, context: ReportContex
   const { proof, secretSha256, isAway } = context;
   if (!proof.isAdmitted && proof.credentialSha256 === undefined)
     return refuse("denied", "The cluster does not know this machine. Run `holdfast join` with a new token.");
+  // Its folders of nodes were moved to a new data folder, for a restore.
+  const former = listMachines(tables).find(({ nodeIds }) =>
+    nodeIdsOf(tables, report).some((nodeId) => nodeIds.includes(nodeId)),
+  );
+  if (proof.isAdmitted && former !== undefined) return ok({ ...former, secretSha256 });
   const admission = proof.isAdmitted ? ok(0) : admitByToken(tables, { clusterId: "" }, context);
   if (!admission.ok) return admission;
   const joinTokenId = admission.value;

@@ -123,3 +123,10 @@ it("keeps a machine whose nodes together hold every copy of a chunk, even by for
   world.store();
   expect(apply(decideRemoveMachine(world.tables, { machineId: 1, isForced: true }))).toContain("last copies");
 });
+
+it("knows a machine with a new secret by its nodes, but only for the join secret", () => {
+  const { report, roles } = founded();
+  report(5, { nodeUuids: uuids(1) });
+  report(8, { nodeUuids: uuids(1) }, 1);
+  expect(roles()).toEqual(["box master gateway", "box-2"]);
+});
