@@ -74,6 +74,7 @@ it.each([
     "Make attic a master.",
     { machine: { wantsMaster: false }, view: { voterIds: [1] } },
   ],
+  ["but not cellar and slip.", "Wait", { master: { standing: "joining" } }],
   ["but not cellar and slip.", "problem", { node: { diskState: "full" } }],
   [
     "No machine may fail now.",

@@ -1,7 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { formatBytes, listWords } from "@holdfast/base";
 import { ProblemSchema, type Machine, type MachineCondition, type Problem } from "@holdfast/proto/machines/v1/machines";
-import { Intent, Liveness } from "@holdfast/proto/model/v1/model";
+import { Intent, Liveness, type Master } from "@holdfast/proto/model/v1/model";
 import { clockCaution, spanText } from "../../clocks/plan.ts";
 import type { ClusterView } from "./machines.ts";
 
@@ -64,6 +64,14 @@ function* ofCopies({ status: { chunks, repair, nodes, replication } }: ClusterVi
     };
 }
 
+/** Whether a master that answers could not take over yet. */
+export function isBehind(
+  { standing, appliedIndex }: Pick<Master, "standing" | "appliedIndex">,
+  index: bigint,
+): boolean {
+  return standing !== "member" || index - appliedIndex > behindEntriesMax;
+}
+
 function* ofMasters({ status }: ClusterView, machine: Machine): Found {
   for (const { masterId, name, role, address, appliedIndex, standing } of status.masters) {
     if (!machine.masterIds.includes(masterId)) continue;
@@ -76,7 +84,7 @@ function* ofMasters({ status }: ClusterView, machine: Machine): Found {
         cause: `The leader gets no answer from ${address}.`,
         action: `Read run/${name}.log on ${machine.name}, and check its firewall.`,
       };
-    else if (standing !== "member" || status.index - appliedIndex > behindEntriesMax)
+    else if (isBehind({ standing, appliedIndex }, status.index))
       yield {
         kind: "master_behind",
         severity: "warning",

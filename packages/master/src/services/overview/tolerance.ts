@@ -5,10 +5,13 @@ import { Intent, Liveness } from "@holdfast/proto/model/v1/model";
 import { machinesWanted } from "../../domain/machines/decide-report.ts";
 import { isReachableUrl } from "../../domain/machines/state.ts";
 import type { ClusterView } from "./machines.ts";
+import { isBehind } from "./problems.ts";
 
 /** Why files could not be read or written without a machine; only for those where that is so. */
 export function findMustStay({ status, machines, voterIds, sets }: ClusterView): ReadonlyMap<Machine, string> {
-  const voters = status.masters.filter(({ masterId, role }) => voterIds.includes(masterId) && role !== "unreachable");
+  const voters = status.masters.filter(
+    (master) => voterIds.includes(master.masterId) && master.role !== "unreachable" && !isBehind(master, status.index),
+  );
   const readable = status.nodes.filter(
     ({ liveness, intent }) => liveness !== Liveness.DEAD && intent !== Intent.FAILED,
   );
@@ -39,14 +42,14 @@ export function findMustStay({ status, machines, voterIds, sets }: ClusterView):
   );
 }
 
-/** A gateway on loopback is no substitute for one that other machines use. */
+/** A gateway on loopback is no substitute for one on another host. */
 function servingGateways(machines: readonly Machine[]): readonly Machine[] {
   const running = machines.filter(
     ({ liveness, gatewayUrl, condition }) =>
       liveness !== "away" && gatewayUrl !== "" && condition?.isGatewayRunning !== false,
   );
   const reachable = running.filter(({ gatewayUrl }) => isReachableUrl(gatewayUrl));
-  return reachable.length > 0 ? reachable : running;
+  return reachable.length > 0 ? reachable : running.filter(({ host }) => host === running[0]?.host);
 }
 
 /** Says what can fail now, and what would improve that. */
