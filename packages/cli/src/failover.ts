@@ -12,12 +12,10 @@ export class Failover {
   readonly #tell: (sentence: string) => void;
   #leaving = new AbortController();
 
-  /** Somebody who signed in over HTTPS is never moved to plain HTTP. */
+  /** A token that travelled encrypted, or only to loopback as into a tunnel, is never sent in the clear over a network. */
   constructor(server: string, others: readonly string[], tell: (sentence: string) => void) {
     this.server = server;
-    this.#servers = [
-      ...new Set([server, ...others.filter((url) => url.startsWith("https:") || server.startsWith("http:"))]),
-    ];
+    this.#servers = [...new Set([server, ...others.filter((url) => isProtected(url) || !isProtected(server))])];
     this.#tell = tell;
   }
 
@@ -56,6 +54,10 @@ export class Failover {
     this.#leaving.abort();
     this.#leaving = new AbortController();
   }
+}
+
+function isProtected(url: string): boolean {
+  return /^(https:|http:\/\/(127(\.\d+){3}|localhost|\[::1\])([:/]|$))/.test(url);
 }
 
 function firstToSay(word: string, path: string, servers: readonly string[]): Promise<string | undefined> {
