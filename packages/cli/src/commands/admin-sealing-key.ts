@@ -24,6 +24,8 @@ export const adminNewSealingKey: Command = {
     // After sudo, the user of the service could not read it otherwise.
     if (process.getuid?.() === 0) await chown(file, owner.uid, owner.gid);
     output.document({ file });
-    output.line(`A new key is in ${file}. Keep that file with your backups, and restart Holdfast.`);
+    output.line(
+      `A new key is in ${file}. Keep that file with your backups, copy it to every other machine that has authority.pem, and restart Holdfast.`,
+    );
   },
 };

@@ -23,6 +23,9 @@ export const serviceInstall: Command = {
       throw new UsageError(
         "Everybody can read a unit. Run `holdfast join TOKEN` once, stop it, and leave the token out here.",
       );
+    const once = flags.find((flag) => /^--(restore|recover-account|new-backup-key|moved)\b/.test(flag));
+    if (once !== undefined)
+      throw new UsageError(`${once} is for one start, and the service would repeat it at every boot.`);
     const user = await run("id", "-nu", "--", parsed.text("user") ?? String(statSync(root).uid));
     const searchPath = (process.env["PATH"] ?? "")
       .split(":")

@@ -74,6 +74,8 @@ export class Backups {
     const text = await keepFile(this.#keyFile, async () => `${await age.generateIdentity()}\n`);
     this.newRecipient = await age.identityToRecipient(/^AGE-SECRET-KEY-\S+/m.exec(text)?.[0] ?? "");
     this.#isKeyNew = false;
+    if (this.newRecipient === this.#recipient)
+      return this.#options.report(`${this.#keyFile} is the present key already. Move it away to get a new one.`);
     this.#options.report(`Backups go to ${this.#folder}. Only ${this.#keyFile} opens them: move it off this machine.`);
   }
 
