@@ -1,10 +1,11 @@
 import { createHash } from "node:crypto";
-import { create } from "@bufbuild/protobuf";
+import { create, toBinary } from "@bufbuild/protobuf";
 import { HoldfastError, must, plainBytes } from "@holdfast/base";
 import {
   FetchBackupResponseSchema,
   FetchLabelsResponseSchema,
   MachineService,
+  ReportRequestSchema,
   ReportResponseSchema,
   type ReportResponse,
 } from "@holdfast/proto/machines/v1/machines";
@@ -35,14 +36,20 @@ export interface MachineServiceOptions extends BackupSources {
 }
 
 const pieceBytes = 256 << 10;
+/** A supervisor needs two; the others are for streams that broke unnoticed. */
+const streamsPerMachineMax = 4;
+const reportBytesMax = 64 << 10;
 
 /** Serves the supervisors of all machines. */
 export function createMachineService(options: MachineServiceOptions): ServedService {
   const { store, submitter, leadership, gate, machines, members, clock } = options;
   const tables = readerOf(store);
+  const streamCounts = new Map<number, number>();
   return serve(MachineService, {
     async report(report, { signal }) {
       if (!leadership.isReady()) throw notLeader(leadership);
+      if (toBinary(ReportRequestSchema, report).length > reportBytesMax)
+        throw new HoldfastError("tooLarge", "The report is too long.");
       const secretSha256 = sha256(report.secret);
       const proof = options.joinGate(report.credential);
       const isAway = (machineId: number): boolean => machines.livenessOf(machineId) === "away";
@@ -60,7 +67,7 @@ export function createMachineService(options: MachineServiceOptions): ServedServ
     },
 
     async *fetchLabels({ secret, afterVersionId }, { signal }) {
-      requireMachine(tables, secret);
+      using _stream = openStream(tables, secret, streamCounts);
       const joinSecret = options.backup?.cluster.joinSecret ?? "";
       if (joinSecret === "")
         throw new HoldfastError("precondition", "The cluster has no secret to encrypt labels with.");
@@ -76,7 +83,7 @@ export function createMachineService(options: MachineServiceOptions): ServedServ
     },
 
     async *fetchBackup({ secret, isWithoutRows }, { signal }) {
-      requireMachine(tables, secret);
+      using _stream = openStream(tables, secret, streamCounts);
       const key = tables.get(backupKeyTable, []);
       if (key === undefined) throw new HoldfastError("precondition", "The cluster has no key for backups yet.");
       const replication = tables.get(clusterTable, [])?.replication ?? 1;
@@ -116,9 +123,14 @@ function answerTo(
   });
 }
 
-function requireMachine(tables: TableReader, secret: string): void {
-  if (findMachine(tables, sha256(secret))?.isRemoved !== false)
-    throw new HoldfastError("denied", "Only machines of this cluster keep its backups.");
+/** Each stream holds a snapshot of the tables. Errors: `denied`, `tooBusy`. */
+function openStream(tables: TableReader, secret: string, counts: Map<number, number>): Disposable {
+  const row = findMachine(tables, sha256(secret));
+  if (row?.isRemoved !== false) throw new HoldfastError("denied", "Only machines of this cluster keep its backups.");
+  const count = (): number => counts.get(row.machineId) ?? 0;
+  if (count() >= streamsPerMachineMax) throw new HoldfastError("tooBusy", "This machine is fetching too much at once.");
+  counts.set(row.machineId, count() + 1);
+  return { [Symbol.dispose]: () => void counts.set(row.machineId, count() - 1) };
 }
 
 function sha256(secret: string): Uint8Array {
