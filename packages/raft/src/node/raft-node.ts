@@ -5,6 +5,7 @@ import type { LogIndex, PeerId } from "../core/types.ts";
 import { compactableIndex } from "./compaction.ts";
 import { promisesKeptMs } from "./membership/promises.ts";
 import { changeOfRequests } from "./membership/requested-change.ts";
+import { isSuperseded } from "./membership/survivor.ts";
 import type { OpenedNode } from "./node-parts.ts";
 import { RaftLoop, writeFailed } from "./raft-loop.ts";
 import { changeIndexOf, mustBeTransferred, notLeader, readIndexOf } from "./replies.ts";
@@ -149,6 +150,7 @@ export class LocalRaftNode implements RaftNode {
     if (bootstrap.joinState === "undecided") return;
 
     const view = this.#loop.view();
+    if (isSuperseded(view)) return;
     // A leader that was paused this long must step down, like one with a stalled disk. So its followers count as silent
     // at once.
     const isZombie = lateMs > Math.max(settings.diskSlowMs, settings.loopStallMs) && view.role === "leader";

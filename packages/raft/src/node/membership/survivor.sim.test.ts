@@ -78,3 +78,28 @@ test("after a power cut at any moment the recovery can be repeated", async () =>
   }
   expect(cutCount).toBeGreaterThan(5);
 });
+
+test("an only voter that was believed lost never leads again once it has met the survivor", async () => {
+  const cluster = new SimCluster({ seed: 1, pieceEntries: 2 });
+  await cluster.startAll();
+  const old = await cluster.elect();
+  await cluster.world.runFor(1000);
+  const others = cluster.ids.filter((each) => each !== old.id);
+  for (const id of others) await cluster.world.settle(old.node.changeMembership([{ kind: "demote", id }]), 10_000);
+  await cluster.world.runFor(1000);
+  for (const id of cluster.ids) cluster.crash(id);
+  const id = must(others[0], "there is a learner");
+  await cluster.world.settle(recover(cluster, id, 2 ** 42), 10_000);
+  cluster.world.machine(nameOf(id)).powerCut();
+  await cluster.start(id);
+  const survivor = (await cluster.elect()).node;
+  await cluster.world.runFor(1000);
+  await cluster.world.settle(survivor.changeMembership([{ kind: "remove", id: old.id }]), 10_000);
+  for (let start = 0; start < 2; start++) {
+    await cluster.start(old.id);
+    await cluster.world.runFor(10_000);
+    expect(cluster.members.get(old.id)?.node.status()).toMatchObject({ role: "follower", term: 2 ** 42 + 1 });
+    expect(survivor.status()).toMatchObject({ role: "leader", term: 2 ** 42 + 1 });
+    cluster.crash(old.id);
+  }
+});

@@ -1,6 +1,7 @@
 import { assert, HoldfastError, must } from "@holdfast/base";
 import type { CommittedEntry, RaftPorts, StateMachine } from "../../api.ts";
 import { emptyMembership, type SnapshotMeta } from "../../core/entries.ts";
+import type { RaftView } from "../../core/raft-core.ts";
 import { nobody, type LogIndex, type PeerId, type Term } from "../../core/types.ts";
 import type { LogPlace } from "../../log-store/identity.ts";
 import type { LogBoot, LogStore } from "../../log-store/log-store.ts";
@@ -77,6 +78,17 @@ export async function openSurvivor(
     },
     close: () => store.close(),
   };
+}
+
+/** With pre-vote, no group holds this many elections without appending an entry. A recovery skips far more terms. */
+const skippedTermsMin = 10_000;
+
+/**
+ * Whether a voter has met a group that was recovered without it. It must not campaign: if its side had most of the old votes,
+ * it would win, in the terms of the survivor.
+ */
+export function isSuperseded({ id, role, term, lastTerm, membership }: RaftView): boolean {
+  return role === "follower" && term - lastTerm >= skippedTermsMin && membership.voters.includes(id);
 }
 
 async function applyAll(store: LogStore, stateMachine: StateMachine, bytesMax: number): Promise<void> {
