@@ -50,7 +50,7 @@ export function createMachineService(options: MachineServiceOptions): ServedServ
       if (!leadership.isReady()) throw notLeader(leadership);
       if (toBinary(ReportRequestSchema, report).length > reportBytesMax)
         throw new HoldfastError("tooLarge", "The report is too long.");
-      const secretSha256 = sha256(report.secret);
+      const secretSha256 = hashSecret(report.secret);
       const proof = options.joinGate(report.credential);
       const isAway = (machineId: number): boolean => machines.livenessOf(machineId) === "away";
       const decide = (state: TableReader, { atMs }: { readonly atMs: number }) =>
@@ -125,7 +125,7 @@ function answerTo(
 
 /** Each stream holds a snapshot of the tables. Errors: `denied`, `tooBusy`. */
 function openStream(tables: TableReader, secret: string, counts: Map<number, number>): Disposable {
-  const row = findMachine(tables, sha256(secret));
+  const row = findMachine(tables, hashSecret(secret));
   if (row?.isRemoved !== false) throw new HoldfastError("denied", "Only machines of this cluster keep its backups.");
   const count = (): number => counts.get(row.machineId) ?? 0;
   if (count() >= streamsPerMachineMax) throw new HoldfastError("tooBusy", "This machine is fetching too much at once.");
@@ -133,6 +133,9 @@ function openStream(tables: TableReader, secret: string, counts: Map<number, num
   return { [Symbol.dispose]: () => void counts.set(row.machineId, count() - 1) };
 }
 
-function sha256(secret: string): Uint8Array {
+/** Errors: `unauthenticated`. */
+function hashSecret(secret: string): Uint8Array {
+  if (!/^[0-9a-f]{64}$/.test(secret))
+    throw new HoldfastError("unauthenticated", "A machine shows a secret of 64 hex digits.");
   return plainBytes(createHash("sha256").update(secret).digest());
 }

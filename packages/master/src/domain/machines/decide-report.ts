@@ -163,16 +163,7 @@ function describeChange(before: MachineRow, after: MachineRow): string {
   return after.nodeIds.length === 1 ? "runs a node" : `runs ${after.nodeIds.length} nodes`;
 }
 
-function flawOf({
-  secret,
-  name,
-  host,
-  masters,
-  nodeUuids,
-  gatewayUrl,
-  backupRecipient,
-}: ReportRequest): string | undefined {
-  if (!/^[0-9a-f]{64}$/.test(secret)) return "A machine's secret is 64 hex digits.";
+function flawOf({ name, host, masters, nodeUuids, gatewayUrl, backupRecipient }: ReportRequest): string | undefined {
   if (nodeUuids.length > 256 || !nodeUuids.every((uuid) => /^[0-9a-f]{32}$/.test(uuid)))
     return "A machine has up to 256 nodes, each named by 32 hex digits.";
   if (!nodeNamePattern.test(name)) return "A machine's name is 1 to 63 letters, digits, dots, dashes and underscores.";

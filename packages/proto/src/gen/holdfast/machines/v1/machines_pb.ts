@@ -824,7 +824,8 @@ export const ProblemSchema: GenMessage<Problem> = /*@__PURE__*/
   messageDesc(file_holdfast_machines_v1_machines, 16);
 
 /**
- * For supervisors. They check the master's certificate, and prove who they are with a secret. Only the leader answers.
+ * For supervisors. They check the master's certificate, and prove who they are with a secret; without one the
+ * answer is unauthenticated. Only the leader answers.
  *
  * @generated from service holdfast.machines.v1.MachineService
  */
