@@ -190,7 +190,6 @@ describe.skipIf(mustSkipBrowser("files"))("files on the page", () => {
     const second = await shown.visit({ context: visitor.context });
     await second.page.goto("/");
     await rowOf(second.page, "notes.md").waitFor();
-    await second.page.waitForTimeout(300);
     const { page } = visitor;
     await rowOf(page, "notes.md").click();
     await page.keyboard.press("F2");
@@ -215,14 +214,17 @@ describe.skipIf(mustSkipBrowser("files"))("files on the page", () => {
   });
 
   test("a lost connection is shown, and missed changes are loaded later", async () => {
-    const { page, context } = visitor;
-    await page.waitForTimeout(300);
-    await context.setOffline(true);
+    const { page } = visitor;
+    await rowOf(page, "notes.md").or(rowOf(page, "minutes.md")).waitFor();
+    await expect.poll(() => feeds().length).toBe(1);
+    // Only the calls are cut: scripts that the page loads when it is idle may still be on their way.
+    const calls = /\/holdfast\./;
+    await page.route(calls, (route) => route.abort("internetdisconnected"));
     for (const { socket } of feeds()) socket.destroy();
     await page.getByText("Reconnecting…").waitFor();
     await shown.makeFolder("Made meanwhile");
-    await context.setOffline(false);
-    await rowOf(page, "Made meanwhile").waitFor({ timeout: 15_000 });
+    await page.unroute(calls);
+    await rowOf(page, "Made meanwhile").waitFor();
     await page.getByText("Reconnecting…").waitFor({ state: "detached" });
   });
 
