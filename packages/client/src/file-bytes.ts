@@ -42,6 +42,8 @@ export interface FileBytes {
   write(source: AsyncIterable<Uint8Array>, scope: RequestScope): Promise<WrittenBytes>;
   /** Frees the space of chunks that will not be committed. Does not wait. */
   release(chunks: readonly WrittenChunk[]): void;
+  /** Call it when nodes or the number of copies have changed: grants from before may have too few places, or all on one machine. */
+  dropGrants(): void;
   /** CRC-32 of a whole file. Errors: those of reading. */
   checksum(file: LocatedFile, scope: RequestScope): Promise<number>;
   /** Reads and verifies a range. Errors: dataLoss, unavailable, cancelled, invalidArgument. */
@@ -73,6 +75,7 @@ export function createFileBytes(options: FileBytesOptions): FileBytes {
   return {
     write: (source, scope) => writeBytes(writer, source, scope),
     release: (written) => chunks.release(written),
+    dropGrants: () => grants.dropAll(),
     checksum: (file, scope) => checksumOfFile({ ...reader, network }, file, scope),
     read: (file, range, scope) => readBytes(reader, file, range, scope),
   };

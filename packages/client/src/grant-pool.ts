@@ -47,6 +47,7 @@ export class GrantPool {
   #free: GrantedChunk[] = [];
   #batchCount = batchCountMin;
   #isFetching = false;
+  #isFetchOutdated = false;
 
   constructor(options: GrantPoolOptions) {
     this.#options = options;
@@ -91,6 +92,12 @@ export class GrantPool {
     this.#free = this.#free.filter(({ places }) => places.every((place) => place.nodeId !== nodeId));
   }
 
+  /** Drops all unused grants, also those that are on their way. They expire by themselves. */
+  dropAll(): void {
+    this.#free = [];
+    this.#isFetchOutdated = true;
+  }
+
   /** Whether the node failed recently. */
   isAvoided(nodeId: number): boolean {
     return (this.#avoidUntilMs.get(nodeId) ?? 0) > this.#options.clock.monotonicMs();
@@ -115,6 +122,7 @@ export class GrantPool {
   #fetch(): void {
     if (this.#isFetching) return;
     this.#isFetching = true;
+    this.#isFetchOutdated = false;
     void this.#fetchBatch();
   }
 
@@ -128,6 +136,7 @@ export class GrantPool {
       while (this.#free.length > 0 && this.#waiters.length > 0) {
         this.#waiters.shift()?.resolve(must(this.#takeBest(), "a chunk is free"));
       }
+      if (this.#isFetchOutdated) this.#free = [];
     } catch (error) {
       for (const waiter of this.#waiters.splice(0)) waiter.reject(error);
     } finally {

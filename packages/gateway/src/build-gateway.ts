@@ -103,6 +103,8 @@ export function assembleGateway(config: GatewayConfig, parts: GatewayParts): Gat
   feed.listen((message) => {
     cache.onChange(message);
     statusFeed.onChange(message);
+    if (message.isReset || message.changes.some(({ change }) => change.case === "node" || change.case === "placement"))
+      parts.bytes.dropGrants();
   });
   const { isTransferring, ...files } = assembleDrive(config, parts, feed);
   const pace = new SignInPace(config.signInPace, clock, isTransferring);

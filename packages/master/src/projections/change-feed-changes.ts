@@ -47,6 +47,8 @@ export function changesOf(batch: ChangedBatch, lookup: ChangeLookup): readonly C
     changes.push(create(ChangeSchema, { change: { case: "account", value: { userId: BigInt(userId) } } }));
   for (const tokenSha256 of collected.sessions)
     changes.push(create(ChangeSchema, { change: { case: "sessionGone", value: { tokenSha256 } } }));
+  if (batch.events.some(({ kind }) => kind === "replicationChanged" || kind === "machineChanged"))
+    changes.push(create(ChangeSchema, { change: { case: "placement", value: {} } }));
   return changes;
 }
 
