@@ -88,6 +88,8 @@ function admit(tables: TableReader, report: ReportRequest, context: ReportContex
   const present = listMachines(tables).filter(({ machineId }) => !isAway(machineId));
   const lacksMaster = present.filter((row) => row.wantsMaster).length < machinesWanted.master;
   const lacksGateway = present.filter((row) => row.hasGateway).length < machinesWanted.gateway;
+  // After a restore, a machine that the backup does not know keeps the roles that it has.
+  const hasRun = report.condition !== undefined;
   const [machineId = 1] = nextIds(tables, "machine");
   return ok({
     machineId,
@@ -95,9 +97,9 @@ function admit(tables: TableReader, report: ReportRequest, context: ReportContex
     secretSha256,
     joinTokenId,
     host: report.host,
-    wantsMaster: report.wantsMaster ?? (givesKeys && lacksMaster),
+    wantsMaster: report.wantsMaster ?? (givesKeys && (hasRun ? report.masters.length > 0 : lacksMaster)),
     masters: [],
-    hasGateway: report.wantsGateway ?? (givesKeys && lacksGateway),
+    hasGateway: report.wantsGateway ?? (givesKeys && (hasRun ? report.gatewayUrl !== "" : lacksGateway)),
     gatewayUrl: "",
     nodeIds: [],
     isRemoved: false,

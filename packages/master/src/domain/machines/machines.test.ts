@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { ReportRequestSchema, type ReportRequest } from "@holdfast/proto/machines/v1/machines";
+import { MachineConditionSchema, ReportRequestSchema, type ReportRequest } from "@holdfast/proto/machines/v1/machines";
 import { expect, it } from "vitest";
 import { ChunkWorld } from "../chunks/testing/chunk-world.ts";
 import type { DecideResult } from "../decision.ts";
@@ -129,4 +129,12 @@ it("knows a machine with a new secret by its nodes, but only for the join secret
   report(5, { nodeUuids: uuids(1) });
   report(8, { nodeUuids: uuids(1) }, 1);
   expect(roles()).toEqual(["box master gateway", "box-2"]);
+});
+
+it("leaves a machine that joined after the backup the roles that it has", () => {
+  const { report, roles } = founded();
+  const condition = create(MachineConditionSchema);
+  report(2, { condition, masters: [{ ...founder, id: 7 }] }, 1);
+  report(3, { condition, gatewayUrl: "http://attic" }, 1);
+  expect(roles().slice(1)).toEqual(["box-2 master", "box-3 gateway"]);
 });
