@@ -3,7 +3,7 @@ import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { HoldfastError } from "@holdfast/base";
 import { closeToOthers } from "@holdfast/runtime/node";
-import { claimDataDirectory, type DataDirectory, isOurProcess } from "./data-directory.ts";
+import { claimDataDirectory, type DataDirectory, isOurProcess, refuseRunning } from "./data-directory.ts";
 import { keepLogsShort } from "./log-files.ts";
 import { gatewayUrls } from "./machine/condition.ts";
 import { joinCluster, tokenOf } from "./machine/join.ts";
@@ -70,6 +70,7 @@ async function openData(
   { callerDirectory, report, signal }: ClusterOptions,
 ): Promise<DataDirectory & { readonly settings: ClusterSettings }> {
   const dataPath = path.resolve(callerDirectory, asked.values.data);
+  await refuseRunning(dataPath);
   const settings = await resolveSettings(asked, dataPath);
   const token = tokenOf(settings);
   if (!/^[A-Za-z0-9][\w.-]{0,62}$/.test(settings.name))

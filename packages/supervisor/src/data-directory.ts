@@ -129,17 +129,22 @@ async function claimLock(lockPath: string, dataPath: string): Promise<void> {
       return;
     } catch (cause) {
       if ((cause as NodeJS.ErrnoException).code !== "EEXIST") throw cause;
-      const owner = Number((await readFile(lockPath, "utf8")).trim());
-      if (await isOurProcess(owner, "supervisor")) {
-        throw new HoldfastError(
-          "precondition",
-          `Holdfast is already running on ${dataPath} (process ${owner}). Its data is safe. Stop that one first, or choose another directory with --data.`,
-        );
-      }
+      await refuseRunning(dataPath);
       await rm(lockPath, { force: true });
     }
   }
   throw new HoldfastError("precondition", `The lock ${lockPath} is contended. Try again.`);
+}
+
+/** Errors: `precondition` if a supervisor runs on this directory. */
+export async function refuseRunning(dataPath: string): Promise<void> {
+  const owner = Number((await readFile(path.join(dataPath, "run", "supervisor.pid"), "utf8").catch(() => "")).trim());
+  if (await isOurProcess(owner, "supervisor")) {
+    throw new HoldfastError(
+      "precondition",
+      `Holdfast is already running on ${dataPath} (process ${owner}). Its data is safe. Stop that one first, or choose another directory with --data.`,
+    );
+  }
 }
 
 /** Whether the process runs and its command line contains `word`; otherwise its pid was reused by another program. */

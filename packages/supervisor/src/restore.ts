@@ -40,8 +40,11 @@ export async function restoreBackup(
   const keyFile = givenKeyFile || ([beside, path.join(dataPath, "backup.key")].find(existsSync) ?? beside);
   const [master] = await mastersIn(dataPath);
   if (master !== undefined)
-    refuse(`${dataPath} has a ${master}. Start without --restore, or move the masters' folders away.`);
-  if (!existsSync(file)) refuse(`${backupPath} is no backup: it has no metadata.age.`);
+    refuse(
+      `${dataPath} has a ${master}. Start without --restore, or move the masters' folders away; a start without --restore makes an empty one.`,
+    );
+  if (!existsSync(file))
+    refuse(`${backupPath} is no backup: it has no metadata.age. Of scheduled backups, name one folder.`);
   if (!existsSync(keyFile)) refuse(`The backup's key is not in ${keyFile}. Name its file with --restore-key-file.`);
   const unfinished = path.join(dataPath, "run", "restore");
   await rm(unfinished, { recursive: true, force: true });

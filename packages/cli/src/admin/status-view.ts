@@ -178,7 +178,9 @@ export function healthSentence(status: GetClusterStatusResponse): string {
   if (missing > 0) return `${missing} of ${total} chunks have no readable copy now.`;
   if (under > 0)
     return `${under} of ${total} chunks have fewer than ${status.replication} confirmed copies; none is lost.`;
-  return total === 0 ? "No chunks are stored yet." : `All ${total} chunks have ${status.replication} confirmed copies.`;
+  return total === 0
+    ? "No chunks are stored yet."
+    : `All ${total} chunks have ${status.replication} confirmed ${status.replication === 1 ? "copy" : "copies"}.`;
 }
 
 /** Sums over all disks. A disk that several nodes share is counted once. */

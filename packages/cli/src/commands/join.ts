@@ -21,7 +21,7 @@ export const join: Command = {
     }).values;
     if (token === "" && !existsSync(path.join(String(data), "holdfast.json")))
       throw new UsageError(
-        `${path.resolve(String(data))} has not joined a cluster. Get a token with "Add a machine" on the admin page.\nusage: holdfast ${join.usage}`,
+        `${path.resolve(String(data))} has not joined a cluster. Name its folder with --data, or get a token with "Add a machine" on the admin page.\nusage: holdfast ${join.usage}`,
       );
     const decoded = token === "" ? undefined : decodeJoinToken(token);
     if (decoded?.ok === false) throw new UsageError(`${decoded.error} Nothing was changed.`);

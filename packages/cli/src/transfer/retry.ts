@@ -6,6 +6,9 @@ import { setTimeout as delay } from "node:timers/promises";
 const retryForMs = 120_000;
 const pauses = { minMs: 250, maxMs: 8_000 };
 
+const silenceMsMax = 2_000;
+let hasToldOfWaiting = false;
+
 /** Random. Use the same id for all attempts of a request, so that it is executed once. */
 export function newRequestId(): string {
   return randomBytes(16).toString("hex");
@@ -20,6 +23,13 @@ export async function withRetries<T>(attempt: () => Promise<T>, signal?: AbortSi
     } catch (error) {
       const isPassing = isHoldfastError(error, "unavailable", "tooBusy", "notLeader", "deadline");
       if (!isPassing || signal?.aborted === true || performance.now() - startedAtMs > retryForMs) throw error;
+      if (!hasToldOfWaiting && performance.now() - startedAtMs > silenceMsMax && !isHoldfastError(error, "tooBusy")) {
+        hasToldOfWaiting = true;
+        const reason = isHoldfastError(error, "notLeader")
+          ? "No master leads."
+          : (error as Error).message.replace(/(?<=\.) .*/, "");
+        process.stderr.write(`Trying again for up to two minutes: ${reason}\n`);
+      }
       await delay(backOffMs(pauses, tries, Math.random()), undefined, signal === undefined ? {} : { signal }).catch(
         (cause: unknown) => {
           throw new HoldfastError("cancelled", "Interrupted.", { cause });

@@ -22,7 +22,10 @@ export async function fetchAuthority(masterAddresses: readonly string[], fingerp
   }
   const masters = masterAddresses.join(", ");
   if (!isOther)
-    throw new HoldfastError("unavailable", `No master could be reached at ${masters}. Nothing was changed; try again.`);
+    throw new HoldfastError(
+      "unavailable",
+      `No master could be reached at ${masters}. Nothing was changed; check firewalls, and try again.`,
+    );
   throw new HoldfastError(
     "denied",
     `What answers at ${masters} is not the cluster of the join token: its authority is another one. Nothing was sent to it. ` +

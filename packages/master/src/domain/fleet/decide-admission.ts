@@ -6,8 +6,7 @@ import { findJoinToken, joinTokenState, type JoinTokenRow } from "./join-tokens.
 import { refuse } from "./refusals.ts";
 import { nodeTable } from "./tables.ts";
 
-const howToJoin =
-  "Make a join token with `holdfast admin node join-token` or on the admin page, and start the node with it.";
+const howToJoin = "Make a join token with `holdfast admin machine add` or on the admin page.";
 
 /** Finds the join token with which a new node may join. Errors: `denied`, with the reason and what to do. */
 export function admitByToken(
