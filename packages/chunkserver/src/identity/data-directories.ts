@@ -4,7 +4,19 @@ import { overwrite, writeAtomically } from "./write-atomically.ts";
 
 /** Names that a chunkserver creates in a data directory, and `lost+found`, which a new file system contains. */
 const ownNames = new Set([
-  ...["node.json", "term.json", "scrub.json", "lock", "chunks", "tmp", "trash", "quarantine", "log", "lost+found"],
+  ...[
+    "node.json",
+    "term.json",
+    "scrub.json",
+    "lock",
+    "chunks",
+    "tmp",
+    "trash",
+    "quarantine",
+    "labels",
+    "log",
+    "lost+found",
+  ],
   ...["node.json.new", "term.json.new", "scrub.json.new", "certificate.pem", "certificate.pem.new", "holdfast.ballast"],
 ]);
 
