@@ -100,7 +100,16 @@ function JoinLine({ issued, zone }: { readonly issued: CreateJoinTokenResponse; 
     showToast((await copyText(line, button)) ? "Copied" : "Click the line and press Ctrl+C");
   return (
     <section aria-labelledby="line">
-      <h2 id="line">Type this line on it, in a copy of this repository</h2>
+      <h2 id="line">Type this line on it</h2>
+      <p className={form["muted"]}>
+        In a copy of this repository
+        {way === "Shell" && (
+          <>
+            , after <code>npm run build</code>
+          </>
+        )}
+        .
+      </p>
       <div className={styles["line"]}>
         <div className={styles["ways"]}>
           {(["Shell", "Docker", "Compose"] as const).map((each) => (
