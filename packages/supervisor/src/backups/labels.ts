@@ -1,13 +1,16 @@
 import { existsSync } from "node:fs";
 import { mkdir, open, readFile, rename, rm, stat, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { isHoldfastError, parseObject } from "@holdfast/base";
+import { type ErrorKind, isHoldfastError, parseObject } from "@holdfast/base";
 import { writeFileDurably } from "@holdfast/runtime/node";
 import type { LeaderLink } from "../machine/leader-link.ts";
 import { backupName } from "./plan.ts";
 
 /** Renames and deletions only reach the labels by a rewrite, which may take one part in 200 of the time. */
 const rewriting = { restFactor: 200, restMsMin: 30_000, restMsMax: 86_400_000 };
+
+/** These errors accompany every change of leader, so they are not reported. */
+const transientKinds: readonly ErrorKind[] = ["notLeader", "unavailable", "deadline", "cancelled", "tooBusy"];
 
 /** Content of `position.json`. */
 interface Position {
@@ -54,15 +57,15 @@ export class Labels {
 
   async #tryUpdate(signal: AbortSignal, isLast: boolean): Promise<void> {
     try {
-      // A node refuses a new folder with foreign files in it.
       if (existsSync(path.join(this.#node, "node.json"))) await this.#update(signal, isLast);
       this.#notBeforeMs = 0;
     } catch (error) {
       await rm(this.#at("files.new"), { force: true }).catch(() => undefined);
-      if (isHoldfastError(error) || signal.aborted) return;
+      if (signal.aborted || (isHoldfastError(error) && transientKinds.includes(error.kind))) return;
       if (this.#notBeforeMs === 0)
         this.#report(`The labels of new files can't be kept on this machine: ${String(error)}`);
-      this.#notBeforeMs = performance.now() + rewriting.restMsMin;
+      // Only a failing local disk is given a rest; the leader is asked again at its next answer.
+      this.#notBeforeMs = performance.now() + (isHoldfastError(error) ? 0 : rewriting.restMsMin);
     }
   }
 
