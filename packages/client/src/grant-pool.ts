@@ -92,7 +92,7 @@ export class GrantPool {
     this.#free = this.#free.filter(({ places }) => places.every((place) => place.nodeId !== nodeId));
   }
 
-  /** Drops all unused grants, also those that are on their way. They expire by themselves. */
+  /** Drops all unused grants, which expire by themselves. A batch on its way serves only the callers that wait. */
   dropAll(): void {
     this.#free = [];
     this.#isFetchOutdated = true;

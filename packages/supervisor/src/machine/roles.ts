@@ -54,6 +54,7 @@ export class Roles {
     return {
       ...fixed,
       masters: this.#addresses,
+      // No cluster begins with an even number of masters; that only occurs during a change of members.
       isFounded: !this.isAlone || this.#addresses.length % 2 === 0,
       addressesFile: addressesFileOf(fixed.dataPath),
       joinSecretFile: ifThere("join.secret"),
