@@ -1,9 +1,9 @@
 import { existsSync, statSync } from "node:fs";
-import { open, readdir, readFile, rename, rm } from "node:fs/promises";
+import { readdir, readFile, rename, rm } from "node:fs/promises";
 import path from "node:path";
 import { HoldfastError, splitAddress } from "@holdfast/base";
 import type { BackupHeader } from "@holdfast/proto/master/v1/master";
-import { askScript, writeFileDurably } from "@holdfast/runtime/node";
+import { askScript, syncFolder, writeFileDurably } from "@holdfast/runtime/node";
 import type { ClusterIdentity } from "./data-directory.ts";
 import { readNodeId } from "./join-files.ts";
 import { addressesFileOf, readKnownAddresses, readMachineState, writeMachineState } from "./machine/machine-file.ts";
@@ -82,8 +82,7 @@ export async function restoreBackup(
     if (state !== undefined) await writeMachineState(dataPath, { ...state, masterIds, hasGateway: true });
     await rm(addressesFileOf(dataPath), { force: true });
     await rename(unfinished, path.join(dataPath, "master-1"));
-    await using folder = await open(dataPath, "r");
-    await folder.sync();
+    await syncFolder(dataPath);
     report(describe(header));
     if (labels.length === 0)
       report(

@@ -1,5 +1,5 @@
 import { existsSync, openAsBlob } from "node:fs";
-import { mkdir, open, readdir, readFile, rename, rm, stat, writeFile } from "node:fs/promises";
+import { mkdir, readdir, readFile, rename, rm, stat, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { formatBytes, HoldfastError } from "@holdfast/base";
 import { parseWords } from "../arguments.ts";
@@ -49,6 +49,7 @@ export const adminBackup: Command = {
     } finally {
       await rm(unfinished, { force: true });
     }
+    const { syncFolder } = await import("@holdfast/runtime/node");
     for (const changed of [folder, path.dirname(folder), path.dirname(keyFile)]) await syncFolder(changed);
 
     const sizeBytes = (await stat(file)).size;
@@ -83,9 +84,4 @@ async function verify(file: string, key: string): Promise<void> {
   } catch (cause) {
     throw new HoldfastError("checksumMismatch", "The backup arrived damaged, and was not kept. Try again.", { cause });
   }
-}
-
-async function syncFolder(folder: string): Promise<void> {
-  await using handle = await open(folder, "r");
-  await handle.sync();
 }

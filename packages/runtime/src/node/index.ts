@@ -9,7 +9,7 @@ export type { EnvironmentSettings, ProcessToSpawn } from "./process-settings.ts"
 export { closeToOthers, makeFilesPrivate } from "./private-files.ts";
 export { shownHost } from "./shown-host.ts";
 export { isShownInTerminal } from "./terminal.ts";
-export { writeFileDurably } from "./write-file-durably.ts";
+export { syncFolder, writeFileDurably } from "./write-file-durably.ts";
 export { defineProgram, followParent, isLasting, runMain } from "./run-main.ts";
 export type { MainLogger, MainProgram, RunningProcess } from "./run-main.ts";
 export { defineSettings, environmentOf, flagOf } from "./settings.ts";

@@ -17,10 +17,11 @@ export async function writeFileDurably(file: string, content: string): Promise<v
     await handle.close();
   }
   await rename(temporary, file);
-  const folder = await open(path.dirname(file), "r");
-  try {
-    await folder.sync();
-  } finally {
-    await folder.close();
-  }
+  await syncFolder(path.dirname(file));
+}
+
+/** Makes new, renamed and removed entries of a folder survive a power cut. Errors: those of the file system. */
+export async function syncFolder(folder: string): Promise<void> {
+  await using handle = await open(folder, "r");
+  await handle.sync();
 }

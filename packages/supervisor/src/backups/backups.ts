@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
-import { mkdir, open, readdir, rename, rm, writeFile } from "node:fs/promises";
+import { mkdir, readdir, rename, rm, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { keepFile } from "@holdfast/runtime/node";
+import { keepFile, syncFolder } from "@holdfast/runtime/node";
 import { backupName, backupTimeMs, planPruning } from "./plan.ts";
 
 /** The time before the first attempt, and between attempts that fail. */
@@ -108,9 +108,4 @@ export class Backups {
     const names = await readdir(this.#folder).catch(() => []);
     return names.flatMap((name) => backupTimeMs(name) ?? []).filter((atMs) => atMs <= Date.now());
   }
-}
-
-async function syncFolder(folder: string): Promise<void> {
-  await using handle = await open(folder, "r");
-  await handle.sync();
 }
