@@ -6,6 +6,7 @@ import { chunkEvolvers, evolveChunksHeld, evolveChunksReleased } from "./chunks/
 import { evolveDedup } from "./dedup.ts";
 import type { DomainEvent, EventBatch } from "./events.ts";
 import type { EvolveContext, Evolvers } from "./evolve-context.ts";
+import { evolveFeatureLevelRaised } from "./feature-level.ts";
 import { fleetEvolvers } from "./fleet/evolve.ts";
 import { machineEvolvers } from "./machines/state.ts";
 import { evolveVersionChecksummed } from "./namespace/checksums.ts";
@@ -59,6 +60,7 @@ const evolvers: Evolvers = {
   clusterInitialised: (tables, { clusterId, chunkSizeBytes, replication }) =>
     tables.set(clusterTable, [], { clusterId, chunkSizeBytes, replication }),
   clusterRecovered: evolveClusterRecovered,
+  featureLevelRaised: evolveFeatureLevelRaised,
   ...accountEvolvers,
   ...identityEvolvers,
   ...appPasswordEvolvers,

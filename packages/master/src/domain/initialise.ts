@@ -1,5 +1,6 @@
 import { ok } from "@holdfast/base";
 import type { DecideResult } from "./decision.ts";
+import { newestFeatureLevel } from "./feature-level.ts";
 import { invalid } from "./namespace/lookup.ts";
 import { clusterTable, type ClusterRecord } from "./state.ts";
 import type { TableReader } from "./tables.ts";
@@ -14,5 +15,11 @@ export function decideInitialise(tables: TableReader, wanted: ClusterRecord): De
   // The lower limit is for tests; the setting allows at least 1 MiB.
   if (chunkSizeBytes < 1024 || chunkSizeBytes > 64 * mebibyte) return invalid("A chunk has at most 64 MiB");
   if (replication < 1 || replication > 9) return invalid("A chunk has 1 to 9 copies");
-  return ok({ events: [{ kind: "clusterInitialised", clusterId, chunkSizeBytes, replication }], outcome: {} });
+  return ok({
+    events: [
+      { kind: "clusterInitialised", clusterId, chunkSizeBytes, replication },
+      { kind: "featureLevelRaised", level: newestFeatureLevel },
+    ],
+    outcome: {},
+  });
 }

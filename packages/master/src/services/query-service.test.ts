@@ -382,6 +382,7 @@ describe("events", () => {
       "FolderCreated",
       "SessionStarted",
       "UserCreated",
+      "FeatureLevelRaised",
       "ClusterInitialised",
     ]);
     const text = JSON.stringify(all.events.map((event) => event.summary));

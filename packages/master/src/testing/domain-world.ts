@@ -4,6 +4,7 @@ import type { CommandOutcome, DomainCommand, WrittenChunk } from "../domain/comm
 import type { DecideContext, DecideResult, Decision, ObservedNode } from "../domain/decision.ts";
 import type { DomainEvent } from "../domain/events.ts";
 import { evolveBatch } from "../domain/evolve.ts";
+import { newestFeatureLevel } from "../domain/feature-level.ts";
 import { tablesOf, type Tables } from "../domain/tables.ts";
 import { WriteBuffer } from "../application/write-buffer.ts";
 import { MemoryView } from "./memory-view.ts";
@@ -27,6 +28,7 @@ export class DomainWorld {
   constructor() {
     this.fold([
       { kind: "clusterInitialised", clusterId: "c".repeat(32), chunkSizeBytes: testChunkSizeBytes, replication: 3 },
+      { kind: "featureLevelRaised", level: newestFeatureLevel },
     ]);
     for (const nodeId of [1, 2, 3]) this.fold([joined(nodeId)]);
   }

@@ -260,6 +260,7 @@ export const sampleEvents: readonly DomainEvent[] = [
     replicationGoal: 3,
   },
   { kind: "backupKeyChanged", recipient: "age1sample" },
+  { kind: "featureLevelRaised", level: 1 },
 ];
 
 /** Name of the file with the encoded event. */
