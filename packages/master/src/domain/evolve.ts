@@ -2,7 +2,8 @@ import { accountEvolvers } from "./accounts/evolve.ts";
 import { identityEvolvers } from "./accounts/identities.ts";
 import { appPasswordEvolvers } from "./app-passwords/evolve.ts";
 import { archiveEvolvers } from "./archives/evolve.ts";
-import { chunkEvolvers, evolveChunksHeld, evolveChunksReleased } from "./chunks/evolve.ts";
+import { chunkEvolvers } from "./chunks/evolve.ts";
+import { holdForUpload, holdForVersion, releaseForUpload, releaseForVersions } from "./content/holders.ts";
 import { evolveDedup } from "./dedup.ts";
 import type { DomainEvent, EventBatch } from "./events.ts";
 import type { EvolveContext, Evolvers } from "./evolve-context.ts";
@@ -31,29 +32,23 @@ import {
   evolveUploadStarted,
 } from "./uploads/evolve.ts";
 
-/** Events after which chunks have another holder, or none. */
+/** Events after which chunks have other holders. */
 const contentEvolvers = {
   versionCommitted: (tables, event, context) => {
     evolveVersionCommitted(tables, event, context);
-    const { entryId, versionId, chunkIds } = event;
-    evolveChunksHeld(tables, { chunkIds, holder: { kind: "version", entryId, versionId } });
+    holdForVersion(tables, event);
   },
-  versionPurged: (tables, event, context) =>
-    evolveChunksReleased(tables, { chunkIds: evolveVersionPurged(tables, event), reason: "purged" }, context),
-  entryPurged: (tables, event, context) =>
-    evolveChunksReleased(tables, { chunkIds: evolveEntryPurged(tables, event), reason: "purged" }, context),
-  chunksFreed: (tables, event, context) =>
-    evolveChunksReleased(tables, { chunkIds: evolveChunksFreed(tables, event), reason: "purged" }, context),
+  versionPurged: (tables, event, context) => releaseForVersions(tables, evolveVersionPurged(tables, event), context),
+  entryPurged: (tables, event, context) => releaseForVersions(tables, evolveEntryPurged(tables, event), context),
+  chunksFreed: (tables, event, context) => releaseForVersions(tables, evolveChunksFreed(tables, event), context),
   uploadPartStored: (tables, event, context) => {
-    const { uploadId, chunkIds } = event;
     const replaced = evolveUploadPartStored(tables, event);
-    evolveChunksHeld(tables, { chunkIds, holder: { kind: "upload", uploadId } });
-    evolveChunksReleased(tables, { chunkIds: replaced, reason: "uploadEnded" }, context);
+    holdForUpload(tables, event);
+    releaseForUpload(tables, replaced, context);
   },
   uploadPartDropped: (tables, event, context) =>
-    evolveChunksReleased(tables, { chunkIds: evolveUploadPartDropped(tables, event), reason: "uploadEnded" }, context),
-  uploadEnded: (tables, event, context) =>
-    evolveChunksReleased(tables, { chunkIds: evolveUploadEnded(tables, event), reason: "uploadEnded" }, context),
+    releaseForUpload(tables, evolveUploadPartDropped(tables, event), context),
+  uploadEnded: (tables, event, context) => releaseForUpload(tables, evolveUploadEnded(tables, event), context),
 } satisfies Partial<Evolvers>;
 
 const evolvers: Evolvers = {

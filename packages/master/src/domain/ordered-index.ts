@@ -59,6 +59,8 @@ export const orderedFamily = {
   signInExpiry: 20,
   inherited: 14,
   adopting: 15,
+  furtherHolders: 0x20,
+  sparsePacks: 0x21,
   largeFiles: firstDerivedTag,
 } as const;
 

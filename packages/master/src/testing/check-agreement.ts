@@ -1,4 +1,6 @@
 import { expect } from "vitest";
+import { holdersOf, isSparse } from "../domain/content/holders.ts";
+import { sparsePacksSet } from "../domain/content/state.ts";
 import type { DomainWorld } from "./domain-world.ts";
 import { chunkTable, garbageTable, isHeld } from "../domain/chunks/tables.ts";
 import { childSortKey } from "../domain/namespace/collation.ts";
@@ -13,10 +15,10 @@ import {
 } from "../domain/namespace/state.ts";
 import { ownerOf } from "../domain/namespace/heirs.ts";
 import { isGone } from "../domain/namespace/lookup.ts";
-import { orderedCount, orderedPage } from "../domain/ordered-index.ts";
+import { orderedCount, orderedHas, orderedPage } from "../domain/ordered-index.ts";
 import { usageTable } from "../domain/state.ts";
 import { parseTableKey } from "../domain/tables.ts";
-import { newestFirstKey } from "../domain/time-key.ts";
+import { idKey, newestFirstKey } from "../domain/time-key.ts";
 import { trashSumsTable, type SumsRecord } from "../domain/usage/state.ts";
 import { addSums, noSums, sumsOf } from "../domain/usage/sums.ts";
 import { uploadPartTable, uploadTable } from "../domain/uploads/state.ts";
@@ -127,30 +129,33 @@ function isBelowPurged(entries: ReadonlyMap<number, EntryRecord>, entry: EntryRe
   return parent !== undefined && (parent.isPurged || isBelowPurged(entries, parent));
 }
 
-/** Checks that every chunk belongs to the version or upload that lists it, and is garbage if there is none. */
+/** Checks that every chunk is held by exactly the versions or the upload that list it, and is garbage if there is none. */
 export function checkChunks(world: DomainWorld): void {
-  const named = new Map<number, string>();
+  const { tables } = world;
+  const named = new Map<number, { holder: number | string; packedBytes: number }[]>();
+  const note = (chunkIds: readonly number[], holder: number | string, packedBytes = 0): void => {
+    for (const chunkId of chunkIds) named.set(chunkId, [...(named.get(chunkId) ?? []), { holder, packedBytes }]);
+  };
   for (const key of rows(world, versionTable.tag)) {
     const [versionId] = parseTableKey(versionTable, key);
-    for (const chunkId of world.tables.get(versionTable, [versionId])?.chunkIds ?? []) {
-      expect(named.has(chunkId)).toBe(false);
-      named.set(chunkId, `version ${versionId}`);
-    }
+    const version = tables.get(versionTable, [versionId]);
+    note(version?.chunkIds ?? [], versionId, version?.offsetBytes === undefined ? 0 : version.sizeBytes);
   }
   for (const key of rows(world, uploadPartTable.tag)) {
     const [uploadId, part] = parseTableKey(uploadPartTable, key);
-    for (const chunkId of world.tables.get(uploadPartTable, [uploadId, part])?.chunkIds ?? []) {
-      expect(named.has(chunkId)).toBe(false);
-      named.set(chunkId, `upload ${uploadId}`);
-    }
+    note(tables.get(uploadPartTable, [uploadId, part])?.chunkIds ?? [], uploadId);
   }
   for (const key of rows(world, chunkTable.tag)) {
     const [chunkId] = parseTableKey(chunkTable, key);
-    const row = world.tables.get(chunkTable, [chunkId]);
+    const row = tables.get(chunkTable, [chunkId]);
     if (row === undefined) continue;
-    const holder = row.holderUploadId === "" ? `version ${row.holderVersionId}` : `upload ${row.holderUploadId}`;
-    expect(isHeld(row) ? holder : undefined).toBe(named.get(chunkId));
-    expect(world.tables.get(garbageTable, [chunkId]) !== undefined).toBe(!isHeld(row));
+    const listed = named.get(chunkId) ?? [];
+    const holders =
+      row.holderUploadId === "" ? holdersOf(tables, chunkId).toSorted((a, b) => a - b) : [row.holderUploadId];
+    expect(holders).toEqual(listed.map(({ holder }) => holder));
+    expect(row.packedBytes ?? 0).toBe(listed.reduce((sum, { packedBytes }) => sum + packedBytes, 0));
+    expect(orderedHas(tables, sparsePacksSet, idKey(chunkId))).toBe(isSparse(row));
+    expect(tables.get(garbageTable, [chunkId]) !== undefined).toBe(!isHeld(row));
   }
 }
 

@@ -1,5 +1,4 @@
 import { create } from "@bufbuild/protobuf";
-import { must } from "@holdfast/base";
 import {
   ChunkLayoutSchema,
   ChunkPlaceSchema,
@@ -14,7 +13,7 @@ import {
   type GetUploadResponse,
   type StoredPart,
 } from "@holdfast/proto/master/v1/master";
-import { chunkTable } from "../../domain/chunks/tables.ts";
+import { extentsOf, type Extent } from "../../domain/content/content.ts";
 import { entryKind, versionTable } from "../../domain/namespace/state.ts";
 import { isWithin } from "../../domain/namespace/within.ts";
 import { clusterTable } from "../../domain/state.ts";
@@ -42,7 +41,7 @@ export function getFileLayout(
   if (version === undefined || version.entryId !== entryId) throw absent("The version");
   return create(GetFileLayoutResponseSchema, {
     entry: entryToWire(tables, entryId, entry),
-    chunks: version.chunkIds.map((chunkId) => chunkLayout(tables, chunkId, options.rankPlaces)),
+    chunks: extentsOf(tables, version).map((extent) => extentLayout(tables, extent, options.rankPlaces)),
     inlineContent: version.inlineContent,
     index: options.index,
     clusterId: tables.get(clusterTable, [])?.clusterId ?? "",
@@ -51,11 +50,9 @@ export function getFileLayout(
   });
 }
 
-function chunkLayout(tables: TableReader, chunkId: number, rankPlaces: RankPlaces): ChunkLayout {
-  const chunk = must(tables.get(chunkTable, [chunkId]), "a version's chunks are placed");
+function extentLayout(tables: TableReader, { chunkId, chunk, ...extent }: Extent, rankPlaces: RankPlaces): ChunkLayout {
   const places = rankPlaces(tables, chunk.confirmedNodeIds).map((place) => create(ChunkPlaceSchema, place));
-  const { generation, lengthBytes, sha256 } = chunk;
-  return create(ChunkLayoutSchema, { chunkId: BigInt(chunkId), generation, lengthBytes, sha256, places });
+  return create(ChunkLayoutSchema, { ...extent, chunkId: BigInt(chunkId), generation: chunk.generation, places });
 }
 
 /** An upload in progress with its durable parts. */

@@ -1,4 +1,3 @@
-import { must } from "@holdfast/base";
 import type { EventOf } from "../events.ts";
 import type { EvolveContext, Evolvers } from "../evolve-context.ts";
 import { noteId } from "../state.ts";
@@ -14,14 +13,6 @@ import {
   trimTable,
   type ChunkRow,
 } from "./tables.ts";
-
-/** Who needs a chunk from now on. A later holder replaces an earlier one. */
-type ChunkHolder =
-  | { readonly kind: "upload"; readonly uploadId: string }
-  | { readonly kind: "version"; readonly entryId: number; readonly versionId: number };
-
-/** Why nobody needs a chunk any more. */
-type ReleaseReason = "purged" | "uploadEnded";
 
 /** What each event of chunks and copies changes. Total: facts about chunks that are gone change nothing. */
 export const chunkEvolvers = {
@@ -39,42 +30,6 @@ export const chunkEvolvers = {
   trimOrdered: onTrimOrdered,
   replicaTrimmed: onTrimmed,
 } satisfies Partial<Evolvers>;
-
-/** Chunks that were placed are needed by this holder from now on. */
-export function evolveChunksHeld(
-  tables: Tables,
-  held: { readonly chunkIds: readonly number[]; readonly holder: ChunkHolder },
-): void {
-  const { holder } = held;
-  const change =
-    holder.kind === "upload"
-      ? { holderUploadId: holder.uploadId, holderEntryId: 0, holderVersionId: 0 }
-      : { holderUploadId: "", holderEntryId: holder.entryId, holderVersionId: holder.versionId };
-  for (const chunkId of held.chunkIds) {
-    const row = must(tables.get(chunkTable, [chunkId]), "a chunk is placed before it is held");
-    changeChunk(tables, chunkId, { ...row, ...change });
-    tables.delete(garbageTable, [chunkId]);
-  }
-}
-
-/**
- * Chunks that nobody needs any more become garbage. An ended upload does not release what a version holds by then, and
- * a purged version does not release what an upload holds.
- */
-export function evolveChunksReleased(
-  tables: Tables,
-  released: { readonly chunkIds: readonly number[]; readonly reason: ReleaseReason },
-  context: EvolveContext,
-): void {
-  for (const chunkId of released.chunkIds) {
-    const row = tables.get(chunkTable, [chunkId]);
-    if (row === undefined || !isHeld(row)) continue;
-    if ((row.holderUploadId !== "") !== (released.reason === "uploadEnded")) continue;
-    changeChunk(tables, chunkId, { ...row, holderUploadId: "", holderEntryId: 0, holderVersionId: 0 });
-    const reason = released.reason === "purged" ? "purged" : "upload-ended";
-    tables.set(garbageTable, [chunkId], { reason, sinceMs: context.atMs });
-  }
-}
 
 function onGranted(tables: Tables, event: EventOf<"chunksGranted">): void {
   const { grantId, expiresAtMs } = event;
@@ -103,6 +58,7 @@ function onPlaced(tables: Tables, event: EventOf<"chunkPlaced">): void {
     holderUploadId: "",
     holderEntryId: 0,
     holderVersionId: 0,
+    crc32: event.crc32,
   });
 }
 

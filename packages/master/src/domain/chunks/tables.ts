@@ -1,5 +1,5 @@
 import { idPart, textPart, uint32Part, uint8Part } from "../codec/key-codec.ts";
-import { blob, listOf, record, text, uint } from "../codec/value-codec.ts";
+import { blob, later, listOf, optionalUint, record, text, uint } from "../codec/value-codec.ts";
 import { defineTable } from "../tables.ts";
 
 /**
@@ -19,15 +19,20 @@ export interface ChunkRow {
   readonly corruptNodeIds: readonly number[];
   /** The upload that needs it, or "". */
   readonly holderUploadId: string;
-  /** The file that needs it, or 0. */
+  /** The file of `holderVersionId`. */
   readonly holderEntryId: number;
-  /** The version of that file. */
+  /** One of the versions that need it, or 0. `holdersOf` lists all. */
   readonly holderVersionId: number;
+  readonly crc32?: number | undefined;
+  /** Only for a pack: the sum of its holders' sizes. */
+  readonly packedBytes?: number | undefined;
+  /** Only for a pack that was made by compaction: its key in `compactedTable`. */
+  readonly compactionId?: number | undefined;
 }
 
 /** Whether an upload or file needs the chunk. Otherwise it is garbage. */
 export function isHeld(row: ChunkRow): boolean {
-  return row.holderUploadId !== "" || row.holderEntryId !== 0;
+  return row.holderUploadId !== "" || row.holderVersionId !== 0;
 }
 
 /** Chunks by id. */
@@ -45,6 +50,9 @@ export const chunkTable = defineTable({
     holderUploadId: text,
     holderEntryId: uint,
     holderVersionId: uint,
+    crc32: later(optionalUint),
+    packedBytes: later(optionalUint),
+    compactionId: later(optionalUint),
   }),
 });
 

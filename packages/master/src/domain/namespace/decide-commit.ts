@@ -2,6 +2,7 @@ import { crc32OfSmall, modifiedAtFault, ok, refused, type Result } from "@holdfa
 import { decideChunksWritten } from "../chunks/decide.ts";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { CommandOf, WrittenChunk } from "../commands.ts";
+import { contentOf, type VersionContent } from "../content/content.ts";
 import type { DecideContext, DecideResult, Decision, Refusal } from "../decision.ts";
 import type { DomainEvent } from "../events.ts";
 import { clusterTable, nextIds } from "../state.ts";
@@ -42,19 +43,13 @@ export function decideCommitFile(
 }
 
 /** What is to become the content of a file; its chunks are durable already. */
-export interface Content {
+export interface Content extends VersionContent {
   readonly parentId: number;
   readonly name: string;
   readonly ownerId: number;
   readonly conflict: number;
-  readonly sizeBytes: number;
-  readonly sha256: Uint8Array;
-  readonly chunkIds: readonly number[];
-  readonly inlineContent: Uint8Array;
   /** As its owner says; 0 = not said. */
   readonly modifiedAtMs: number;
-  /** Of all its bytes, where it is known. */
-  readonly crc32: number | undefined;
 }
 
 /** A new file, or a new version of the one that has the name. */
@@ -64,17 +59,8 @@ export function decideContent(tables: TableReader, content: Content): Result<Dec
   const parent = findAliveFolder(tables, content.parentId, content.ownerId);
   if (!parent.ok) return parent;
   const [versionId = 0] = nextIds(tables, "version");
-  const { sizeBytes, sha256, chunkIds, inlineContent, modifiedAtMs, parentId, ownerId } = content;
-  const version = {
-    kind: "versionCommitted",
-    versionId,
-    sizeBytes,
-    sha256,
-    chunkIds,
-    inlineContent,
-    modifiedAtMs,
-    crc32: content.crc32,
-  } as const;
+  const { sizeBytes, modifiedAtMs, parentId, ownerId } = content;
+  const version = { kind: "versionCommitted", versionId, modifiedAtMs, ...contentOf(content) } as const;
   const present = childNamed(tables, parentId, content.name);
   if (present?.entry.kind === entryKind.file && content.conflict === ConflictPolicy.REPLACE) {
     const { entryId } = present;

@@ -1,4 +1,5 @@
 import { assert, must } from "@holdfast/base";
+import type { Holding } from "../content/holders.ts";
 import type { EventOf } from "../events.ts";
 import { dateOf, type EvolveContext } from "../evolve-context.ts";
 import { orderedCount, orderedInsert, orderedPage, orderedRank, orderedRemove } from "../ordered-index.ts";
@@ -42,6 +43,7 @@ export function evolveVersionCommitted(
     newerVersionId: 0,
     modifiedAtMs,
     crc32,
+    offsetBytes: event.offsetBytes,
   });
   const former = entry.versionId === 0 ? undefined : tables.get(versionTable, [entry.versionId]);
   if (former !== undefined) tables.set(versionTable, [entry.versionId], { ...former, newerVersionId: versionId });
@@ -61,8 +63,8 @@ export function evolveVersionCommitted(
   noteFileSize(tables, entryId, entry, sizeBytes);
 }
 
-/** Deletes a file's oldest version. Returns its chunks, which are not needed any more. */
-export function evolveVersionPurged(tables: Tables, event: EventOf<"versionPurged">): readonly number[] {
+/** Deletes a file's oldest version. Returns the chunks to release. */
+export function evolveVersionPurged(tables: Tables, event: EventOf<"versionPurged">): readonly Holding[] {
   const { entryId, versionId } = event;
   const entry = entryOf(tables, entryId);
   assert(entry.oldestVersionId === versionId, "the oldest version goes first");
@@ -76,7 +78,7 @@ export function evolveVersionPurged(tables: Tables, event: EventOf<"versionPurge
 }
 
 /** Frees some chunks of a deleted version. Returns these chunks. */
-export function evolveChunksFreed(tables: Tables, event: EventOf<"chunksFreed">): readonly number[] {
+export function evolveChunksFreed(tables: Tables, event: EventOf<"chunksFreed">): readonly Holding[] {
   const { versionId, chunkCount } = event;
   const version = must(tables.get(versionTable, [versionId]), "a version that is being freed is there");
   const leftCount = Math.max(0, version.chunkIds.length - chunkCount);
@@ -86,7 +88,7 @@ export function evolveChunksFreed(tables: Tables, event: EventOf<"chunksFreed">)
     tables.delete(versionTable, [versionId]);
     orderedRemove(tables, freeingSet, idKey(versionId));
   }
-  return version.chunkIds.slice(leftCount);
+  return [{ ...version, versionId, chunkIds: version.chunkIds.slice(leftCount) }];
 }
 
 /** Hides everything in the trash from its owner. The entries are deleted one by one later. */
@@ -99,10 +101,10 @@ export function evolveTrashEmptied(tables: Tables, { ownerId }: EventOf<"trashEm
 }
 
 /**
- * Deletes an entry. A folder with children stays hidden until the last of them is deleted. Returns the chunks that are
- * not needed any more.
+ * Deletes an entry. A folder with children stays hidden until the last of them is deleted. Returns the chunks to
+ * release.
  */
-export function evolveEntryPurged(tables: Tables, event: EventOf<"entryPurged">): readonly number[] {
+export function evolveEntryPurged(tables: Tables, event: EventOf<"entryPurged">): readonly Holding[] {
   const { entryId } = event;
   const entry = entryOf(tables, entryId);
   assert(!entry.isPurged, "an entry is purged once");
@@ -146,31 +148,31 @@ function forgetFile(
   tables: Tables,
   { entryId, isFreedLater }: EventOf<"entryPurged">,
   entry: EntryRecord,
-): readonly number[] {
-  const chunkIds: number[] = [];
+): readonly Holding[] {
+  const released: Holding[] = [];
   let bytes = 0;
   let versionId = entry.oldestVersionId;
   for (let count = 0; count < entry.versionCount; count++) {
     const version = must(tables.get(versionTable, [versionId]), "a file's versions form a chain");
-    for (const chunkId of forgetVersion(tables, { versionId, version, isFreedLater })) chunkIds.push(chunkId);
+    released.push(...forgetVersion(tables, { versionId, version, isFreedLater }));
     bytes += version.sizeBytes;
     versionId = version.newerVersionId;
   }
   tables.delete(entryTable, [entryId]);
   noteFileSize(tables, entryId, entry, 0);
   addToUsage(tables, entry.ownerId, { files: -1, bytes: -bytes });
-  return chunkIds;
+  return released;
 }
 
-/** Returns the chunks that are not needed any more: all of them, or none if they will be freed in steps. */
+/** Returns the chunks to release: all of them, or none if they will be freed in steps. */
 function forgetVersion(
   tables: Tables,
   purged: { readonly versionId: number; readonly version: VersionRecord; readonly isFreedLater: boolean },
-): readonly number[] {
+): readonly Holding[] {
   const { versionId, version } = purged;
   if (!purged.isFreedLater || version.chunkIds.length === 0) {
     tables.delete(versionTable, [versionId]);
-    return version.chunkIds;
+    return [{ ...version, versionId }];
   }
   // Without an entry, nobody can request this version any more.
   tables.set(versionTable, [versionId], { ...version, entryId: 0, newerVersionId: 0 });

@@ -83,6 +83,8 @@ export interface VersionRecord {
   readonly modifiedAtMs: number;
   /** Of the whole content; undefined while unknown. */
   readonly crc32: number | undefined;
+  /** Set if the version is in a pack: where its bytes begin in its only chunk. */
+  readonly offsetBytes?: number | undefined;
 }
 
 /** Versions of files; key: version id. */
@@ -100,6 +102,7 @@ export const versionTable = defineTable({
     newerVersionId: uint,
     modifiedAtMs: later(uint),
     crc32: later(optionalUint),
+    offsetBytes: later(optionalUint),
   }),
 });
 

@@ -1,8 +1,9 @@
 import type { KeyValueStore } from "@holdfast/runtime";
 import type { CountedSet } from "../../domain/chunks/counted-set.ts";
-import { chunkTable, copySetChunkTable } from "../../domain/chunks/tables.ts";
+import { copySetChunkTable } from "../../domain/chunks/tables.ts";
+import { holdersOf } from "../../domain/content/holders.ts";
 import { isGone } from "../../domain/namespace/lookup.ts";
-import { entryTable } from "../../domain/namespace/state.ts";
+import { entryTable, versionTable } from "../../domain/namespace/state.ts";
 import type { TableReader } from "../../domain/tables.ts";
 import { tableRange } from "../../application/table-range.ts";
 
@@ -36,10 +37,13 @@ export async function countFiles(
     if (left <= 0 || entryIds.size >= filesMax) break;
     for await (const [[, , chunkId]] of tableRange(store, copySetChunkTable, { prefix: [key], limit: left })) {
       signal.throwIfAborted();
-      left -= 1;
-      const entryId = tables.get(chunkTable, [chunkId])?.holderEntryId ?? 0;
-      if (entryId !== 0) entryIds.add(entryId);
-      if (entryIds.size >= filesMax) break;
+      const versionIds = holdersOf(tables, chunkId, filesMax - entryIds.size);
+      left -= Math.max(1, versionIds.length);
+      for (const versionId of versionIds) {
+        const entryId = tables.get(versionTable, [versionId])?.entryId ?? 0;
+        if (entryId !== 0) entryIds.add(entryId);
+      }
+      if (left <= 0 || entryIds.size >= filesMax) break;
     }
   }
   return { count: entryIds.size, entryIds: [...entryIds] };

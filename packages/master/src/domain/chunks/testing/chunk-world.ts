@@ -6,7 +6,7 @@ import { readStandings } from "../../fleet/standing.ts";
 import { clusterTable, readCounter } from "../../state.ts";
 import { decideCopyReport, type CopyReport } from "../decide-replicas.ts";
 import { decideChunksWritten, decideGrantChunks } from "../decide.ts";
-import { evolveChunksHeld, evolveChunksReleased } from "../evolve.ts";
+import { holdForUpload, holdForVersion, releaseForUpload, releaseForVersions } from "../../content/holders.ts";
 import { countHealth, type CountedCopySet } from "../health.ts";
 import { addDigests, bucketOf, copyDigest } from "../inventory-digest.ts";
 import { chunkTable, copySetChunkTable, copySetTable, corruptCounter, isHeld, nodeBucketTable } from "../tables.ts";
@@ -61,15 +61,14 @@ export class ChunkWorld {
   }
 
   hold(chunkIds: readonly number[], holder: { uploadId: string } | { entryId: number }): void {
-    const whose =
-      "uploadId" in holder
-        ? ({ kind: "upload", ...holder } as const)
-        : ({ kind: "version", versionId: 1, ...holder } as const);
-    evolveChunksHeld(this.tables, { chunkIds, holder: whose });
+    if ("uploadId" in holder) holdForUpload(this.tables, { ...holder, chunkIds });
+    else holdForVersion(this.tables, { ...holder, chunkIds, versionId: 1, sizeBytes: 0 });
   }
 
   release(chunkIds: readonly number[], reason: "purged" | "uploadEnded"): void {
-    evolveChunksReleased(this.tables, { chunkIds, reason }, { index: 1, atMs: this.atMs, actor: "test" });
+    const context = { index: 1, atMs: this.atMs, actor: "test" };
+    if (reason === "uploadEnded") releaseForUpload(this.tables, chunkIds, context);
+    else releaseForVersions(this.tables, [{ chunkIds, versionId: 1, sizeBytes: 0 }], context);
   }
 
   grant(count: number): readonly { chunkId: number; nodeIds: readonly number[] }[] {

@@ -1,0 +1,36 @@
+import { must } from "@holdfast/base";
+import { chunkTable, type ChunkRow } from "../chunks/tables.ts";
+import type { VersionRecord } from "../namespace/state.ts";
+import type { TableReader } from "../tables.ts";
+
+/** The bytes of a version, without whose they are. */
+export type VersionContent = Pick<
+  VersionRecord,
+  "sizeBytes" | "sha256" | "crc32" | "chunkIds" | "offsetBytes" | "inlineContent"
+>;
+
+/** The fields with which a `versionCommitted` event shares the bytes of another version. */
+export function contentOf(version: VersionContent): VersionContent {
+  const { sizeBytes, sha256, crc32, chunkIds, offsetBytes, inlineContent } = version;
+  return { sizeBytes, sha256, crc32, chunkIds, offsetBytes, inlineContent };
+}
+
+/** A run of bytes in a chunk, with the checksums of just these bytes. */
+export interface Extent {
+  readonly chunkId: number;
+  readonly chunk: ChunkRow;
+  readonly offsetBytes: number;
+  readonly lengthBytes: number;
+  readonly sha256: Uint8Array;
+  readonly crc32: number | undefined;
+}
+
+/** The extents of a version in order; none if its content is inline. */
+export function extentsOf(tables: TableReader, content: VersionContent): readonly Extent[] {
+  const { offsetBytes, sizeBytes, sha256, crc32 } = content;
+  return content.chunkIds.map((chunkId) => {
+    const chunk = must(tables.get(chunkTable, [chunkId]), "a version's chunks are placed");
+    if (offsetBytes !== undefined) return { chunkId, chunk, offsetBytes, lengthBytes: sizeBytes, sha256, crc32 };
+    return { chunkId, chunk, offsetBytes: 0, lengthBytes: chunk.lengthBytes, sha256: chunk.sha256, crc32: chunk.crc32 };
+  });
+}
