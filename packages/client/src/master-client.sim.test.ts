@@ -3,6 +3,7 @@ import { HoldfastError } from "@holdfast/base";
 import {
   CommandService,
   EndSessionSchema,
+  ExecuteGroupResponseSchema,
   ExecuteResponseSchema,
   GetEntryRequestSchema,
   GetEntryResponseSchema,
@@ -39,6 +40,7 @@ async function withMasters(
   const run = async (): Promise<void> => {
     for (const name of ["m1", "m2", "m3"]) {
       const commands: ServiceHandlers<typeof CommandService> = {
+        executeGroup: async () => create(ExecuteGroupResponseSchema),
         execute: async (request) => {
           assertLeader(name);
           executed.push([name, request]);

@@ -149,7 +149,7 @@ class Story {
   }
 
   layout(entryId: bigint): Promise<GetFileLayoutResponse> {
-    const request = create(GetFileLayoutRequestSchema, { entryId, userId: this.#owner.userId });
+    const request = create(GetFileLayoutRequestSchema, { readsExtents: true, entryId, userId: this.#owner.userId });
     return this.cluster.world.settle(
       this.cluster.caller.call(QueryService, (client, options) => client.getFileLayout(request, options)),
       20_000,

@@ -2,6 +2,7 @@ import { create } from "@bufbuild/protobuf";
 import { AsyncQueue } from "@holdfast/base";
 import {
   CommandService,
+  ExecuteGroupResponseSchema,
   ExecuteResponseSchema,
   FleetService,
   HeartbeatResponseSchema,
@@ -52,7 +53,7 @@ export class FakeLeader {
         heartbeat: (requests) => this.#heartbeat(requests),
         pollDrills: async () => create(PollDrillsResponseSchema, { drillIds: [...this.runningDrillIds] }),
       }),
-      serve(CommandService, { execute }),
+      serve(CommandService, { executeGroup: async () => create(ExecuteGroupResponseSchema), execute }),
     ]);
   }
 

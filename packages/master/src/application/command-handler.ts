@@ -1,15 +1,17 @@
 import { assert, HoldfastError, type Result } from "@holdfast/base";
-import { durationHistogram, type Counter, type Gauge, type Histogram, type Metrics } from "@holdfast/observability";
+import type { Metrics } from "@holdfast/observability";
 import type { ProposeOutcome, RaftNode } from "@holdfast/raft";
 import type { Clock, KeyValueStore } from "@holdfast/runtime";
 import type { DecideContext, Decision, ObservedNode, Refusal } from "../domain/decision.ts";
 import { findOutcome } from "../domain/dedup.ts";
 import { evolveBatch } from "../domain/evolve.ts";
 import type { EventBatch } from "../domain/events.ts";
+import { featureLevels, hasLevel } from "../domain/feature-level.ts";
 import { readerOf, tablesOf } from "../domain/tables.ts";
 import { encodeBatch } from "../event-codec/event-codec.ts";
 import { decodeOutcome, encodeOutcome } from "../wire/command.ts";
 import { readProgress } from "./fold-entry.ts";
+import { handlerMetrics, type HandlerMetrics } from "./handler-metrics.ts";
 import { Overlay } from "./overlay.ts";
 import type { Submission, SubmitResult, Submitter } from "./submission.ts";
 
@@ -39,9 +41,15 @@ export interface CommandHandlerOptions {
 /** A batch in flight. */
 interface InFlight {
   readonly sequence: number;
-  readonly bytes: number;
   /** Resolves when applied. Rejects if the batch failed or its fate is unknown. */
   readonly done: Promise<number>;
+}
+
+/** Decisions that will share a log entry. */
+interface Group {
+  readonly batches: EventBatch[];
+  readonly done: Promise<number>;
+  rowCount: number;
 }
 
 /**
@@ -63,6 +71,7 @@ export class CommandHandler implements Submitter {
   /** A batch failed, and later batches are not settled yet. */
   private isDraining = false;
   private tail: InFlight | undefined;
+  private group: Group | undefined;
 
   constructor(options: CommandHandlerOptions) {
     this.options = options;
@@ -87,6 +96,27 @@ export class CommandHandler implements Submitter {
       return await answer;
     } finally {
       this.requests.delete(requestId);
+    }
+  }
+
+  /**
+   * Puts everything that `submitAll` submits before it returns into one log entry, if the feature level allows it. The
+   * submissions must be small, and have request ids and one actor.
+   */
+  inOneEntry<T>(submitAll: () => T): T {
+    if (!hasLevel(readerOf(this.options.store), featureLevels.sharedContent)) return submitAll();
+    const { promise: done, resolve } = Promise.withResolvers<number>();
+    const group: Group = { batches: [], done, rowCount: 0 };
+    this.group = group;
+    try {
+      return submitAll();
+    } finally {
+      this.group = undefined;
+      const [first, ...furtherOutcomes] = group.batches;
+      if (first !== undefined) {
+        const events = group.batches.flatMap((batch) => batch.events);
+        resolve(this.send(first, encodeBatch({ ...first, events, furtherOutcomes }), group.rowCount));
+      }
     }
   }
 
@@ -121,7 +151,6 @@ export class CommandHandler implements Submitter {
       sequence: this.nextSequence,
     };
     const index = await this.propose(batch);
-    this.counts.committed.add();
     return { index, outcome, events };
   }
 
@@ -162,7 +191,7 @@ export class CommandHandler implements Submitter {
 
   private contextFor(submission: Submission): DecideContext {
     const { clock, observedNodes, writeCopiesMin } = this.options;
-    const atMs = Math.max(Math.floor(clock.wallMs()), this.lastAtMs, 0);
+    const atMs = this.group?.batches[0]?.atMs ?? Math.max(Math.floor(clock.wallMs()), this.lastAtMs, 0);
     return { atMs, term: this.term, actor: submission.actor, writeCopiesMin, nodes: observedNodes() };
   }
 
@@ -187,16 +216,31 @@ export class CommandHandler implements Submitter {
   }
 
   private propose(batch: EventBatch): Promise<number> {
-    const { raft } = this.options;
+    const { group } = this;
+    if (group !== undefined) {
+      group.rowCount = this.addToOverlay(batch);
+      group.batches.push(batch);
+      this.tail = { sequence: batch.sequence, done: group.done };
+      return group.done;
+    }
     const data = encodeBatch(batch);
     if (data.length > batchBytesMax) {
       throw new HoldfastError("tooLarge", "The change is too large for one log entry. Nothing was changed; split it.");
     }
+    return this.send(batch, data, this.addToOverlay(batch));
+  }
+
+  /** Leaves out the outcome, which no decision reads. */
+  private addToOverlay(batch: EventBatch): number {
     const { sequence, atMs, actor } = batch;
-    const index = raft.status().lastIndex + 1;
-    const rowCount = this.overlay.push(sequence, (buffer) =>
-      evolveBatch(tablesOf(buffer), batch, { index, atMs, actor }),
+    const index = this.options.raft.status().lastIndex + 1;
+    return this.overlay.push(sequence, (buffer) =>
+      evolveBatch(tablesOf(buffer), { ...batch, requestId: "" }, { index, atMs, actor }),
     );
+  }
+
+  private send({ sequence, atMs }: EventBatch, data: Uint8Array, rowCount: number): Promise<number> {
+    const { raft } = this.options;
     this.counts.rows.observe(rowCount);
     this.nextSequence += 1;
     this.lastAtMs = atMs;
@@ -209,7 +253,7 @@ export class CommandHandler implements Submitter {
       this.counts.commitMs.observe(this.options.clock.monotonicMs() - startedAtMs);
       return this.settle(place, outcome);
     });
-    this.tail = { ...place, done };
+    this.tail = { sequence, done };
     // The submitter awaits `done`; without this handler Node.js would report an unhandled rejection.
     done.catch(() => undefined);
     return done;
@@ -225,6 +269,7 @@ export class CommandHandler implements Submitter {
     }
     if (outcome.kind === "applied" && !this.options.isVoid(outcome.index)) {
       if (isCurrent) this.retire(place.sequence);
+      this.counts.committed.add();
       return outcome.index;
     }
     if (isCurrent) {
@@ -267,35 +312,4 @@ function notLeader(raft: RaftNode): HoldfastError {
     "This master does not lead (yet). Nothing was changed; ask the leader.",
     leaderAddress === undefined ? {} : { leaderAddress },
   );
-}
-
-interface HandlerMetrics {
-  readonly committed: Counter;
-  readonly refused: Counter;
-  readonly refusedBusy: Counter;
-  readonly repeated: Counter;
-  readonly inFlight: Gauge;
-  readonly commitMs: Histogram;
-  readonly rows: Histogram;
-}
-
-const rowBounds = [10, 30, 100, 300, 1000, 3000, 10_000, 30_000, 100_000];
-
-function handlerMetrics(metrics: Metrics): HandlerMetrics {
-  const counter = (name: string, help: string): Counter => metrics.counter({ name: `holdfast_master_${name}`, help });
-  return {
-    committed: counter("batches_committed_total", "Event batches decided here and applied"),
-    refused: counter("commands_refused_total", "Commands refused by a decision"),
-    refusedBusy: counter("commands_busy_total", "Commands refused because too many were in flight"),
-    repeated: counter("commands_repeated_total", "Retries answered from the dedup window"),
-    inFlight: metrics.gauge({
-      name: "holdfast_master_batches_in_flight",
-      help: "Batches proposed and not settled",
-    }),
-    rows: metrics.histogram(
-      { name: "holdfast_master_batch_rows", help: "Rows that one batch changes, on every master in one go" },
-      rowBounds,
-    ),
-    commitMs: durationHistogram(metrics, { name: "holdfast_master_commit_seconds", help: "Proposal to applied" }),
-  };
 }

@@ -14,7 +14,7 @@ interface OverlayRow {
 export class Overlay implements LayeredView {
   private readonly readBase: LayeredView["getText"];
   private readonly rows = new Map<string, OverlayRow>();
-  private readonly keysOf = new Map<number, readonly string[]>();
+  private readonly keysOf = new Map<number, string[]>();
 
   constructor(base: ByteView) {
     this.readBase = layeredRead(base);
@@ -29,13 +29,13 @@ export class Overlay implements LayeredView {
     return row === undefined ? this.readBase(text, key) : row.change.value;
   }
 
-  /** Adds the changes of a batch and returns the number of rows. If `change` throws, nothing is added. */
+  /** Adds changes to a batch and returns its number of rows. If `change` throws, nothing is added. */
   push(sequence: number, change: (buffer: WriteBuffer) => void): number {
     const buffer = new WriteBuffer(this);
     change(buffer);
-    const keys: string[] = [];
+    const keys = this.keysOf.get(sequence) ?? [];
     for (const [text, change] of buffer.entries()) {
-      keys.push(text);
+      if (this.rows.get(text)?.sequence !== sequence) keys.push(text);
       this.rows.set(text, { change, sequence });
     }
     this.keysOf.set(sequence, keys);

@@ -16,7 +16,7 @@ export const dedupAgeMsMax = 24 * 3_600_000;
  * execute twice.
  */
 export const dedupOutcomesMin = 10_000;
-/** Maximum number of outcomes deleted per batch. More than one, so that the table shrinks when it is too large. */
+/** Maximum number of outcomes deleted for each new one. More than one, so that the table shrinks when it is too large. */
 const prunedMax = 4;
 
 /** The outcome of a request. */
@@ -48,20 +48,24 @@ export function findOutcome(tables: TableReader, requestId: string): DedupRecord
   return tables.get(dedupTable, [requestId]);
 }
 
-/** Stores the outcome of a batch for retries, and deletes the oldest ones. */
+/** Stores the outcomes of a batch for retries, and deletes the oldest ones. */
 export function evolveDedup(tables: Tables, batch: EventBatch, context: EvolveContext): void {
   if (batch.requestId === "") return;
-  const next = readCounter(tables, "dedup:next");
-  tables.set(dedupTable, [batch.requestId], { index: context.index, atMs: batch.atMs, outcome: batch.outcome });
-  tables.set(dedupRingTable, [next], { requestId: batch.requestId, atMs: batch.atMs });
-  addToCounter(tables, "dedup:next", 1);
-  prune(tables, next + 1, batch.atMs);
+  const { atMs } = batch;
+  const kept = [batch, ...(batch.furtherOutcomes ?? [])];
+  let next = readCounter(tables, "dedup:next");
+  for (const { requestId, outcome } of kept) {
+    tables.set(dedupTable, [requestId], { index: context.index, atMs, outcome });
+    tables.set(dedupRingTable, [next++], { requestId, atMs });
+  }
+  addToCounter(tables, "dedup:next", kept.length);
+  prune(tables, next, atMs, prunedMax * kept.length);
 }
 
-function prune(tables: Tables, next: number, atMs: number): void {
+function prune(tables: Tables, next: number, atMs: number, countMax: number): void {
   const first = readCounter(tables, "dedup:first");
   let at = first;
-  while (at < next && at - first < prunedMax) {
+  while (at < next && at - first < countMax) {
     const oldest = tables.get(dedupRingTable, [at]);
     const isOld = oldest !== undefined && next - at > dedupOutcomesMin && oldest.atMs + dedupAgeMsMax < atMs;
     if (oldest !== undefined && !isOld && next - at <= dedupOutcomesMax) break;

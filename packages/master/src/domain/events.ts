@@ -21,6 +21,8 @@ export interface EventBatch {
   readonly events: readonly DomainEvent[];
   /** Encoded CommandOutcome, kept under `requestId`. */
   readonly outcome: Uint8Array;
+  /** Of the other commands, if several share the batch. */
+  readonly furtherOutcomes?: readonly Pick<EventBatch, "requestId" | "outcome">[];
   /** Place among the batches of one leader in one term, from 1. */
   readonly sequence: number;
 }

@@ -12,6 +12,7 @@ export function encodeBatch(batch: EventBatch): Uint8Array {
     atMs: BigInt(batch.atMs),
     events: batch.events.map((event) => eventToWire(event)),
     outcome: batch.outcome,
+    furtherOutcomes: [...(batch.furtherOutcomes ?? [])],
     sequence: BigInt(batch.sequence),
     datedAtMs: BigInt(batch.datedAtMs ?? 0),
   });
@@ -31,6 +32,7 @@ export function decodeBatch(bytes: Uint8Array): EventBatch {
     atMs: Number(message.atMs),
     events: message.events.map((event) => eventFromWire(event)),
     outcome: message.outcome,
+    ...(message.furtherOutcomes.length === 0 ? {} : { furtherOutcomes: message.furtherOutcomes }),
     sequence: Number(message.sequence),
     ...(message.datedAtMs === 0n ? {} : { datedAtMs: Number(message.datedAtMs) }),
   };

@@ -72,15 +72,13 @@ it("takes the newest version of a file, and keeps different files that had the s
   ]);
 });
 
-it("never gives a chunk to a second file", async () => {
-  const content = {
+it("lets copies share a chunk, but never gives it to a file with other bytes", async () => {
+  const content = (hashByte: number) => ({
     inlineContent: new Uint8Array(),
-    chunks: [{ chunkId: 9n, generation: 1, lengthBytes: 1, sha256: new Uint8Array(32) }],
-  };
-  expect(await (await backedUp()).recover([label(10n, 5n, "x", content), label(11n, 6n, "y", content)])).toEqual([
-    "old=7",
-    "Recovered/x=",
-  ]);
+    chunks: [{ chunkId: 9n, generation: 1, lengthBytes: 1, sha256: new Uint8Array(32).fill(hashByte) }],
+  });
+  const found = [label(10n, 5n, "x", content(0)), label(11n, 6n, "copy", content(0)), label(12n, 7n, "y", content(1))];
+  expect(await (await backedUp()).recover(found)).toEqual(["old=7", "Recovered/x=", "Recovered/copy="]);
 });
 
 it("hides names without the secret; a damaged or torn record costs only itself", async () => {

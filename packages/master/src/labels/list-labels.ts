@@ -81,6 +81,7 @@ async function labelOf(
     inlineContent,
     modifiedAtMs: BigInt(version.modifiedAtMs || version.createdAtMs),
     crc32,
+    offsetBytes: version.offsetBytes,
     chunks,
   });
 }

@@ -1,8 +1,8 @@
-import { must } from "@holdfast/base";
+import { equalBytes, must } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
-import type { Label } from "@holdfast/proto/machines/v1/machines";
+import type { Label, LabelledChunk } from "@holdfast/proto/machines/v1/machines";
 import { userByEmailTable, usersTable } from "../domain/accounts/state.ts";
-import { chunkTable } from "../domain/chunks/tables.ts";
+import { chunkTable, isHeld } from "../domain/chunks/tables.ts";
 import type { DomainEvent } from "../domain/events.ts";
 import { chooseName } from "../domain/namespace/decide.ts";
 import { keepBothName } from "../domain/namespace/keep-both.ts";
@@ -13,12 +13,17 @@ import type { TableReader } from "../domain/tables.ts";
 
 /**
  * Yields the events that put a labelled file into its owner's folder "Recovered", whatever the quota. Each step must be
- * applied to `tables` before the next is asked for. Yields nothing if another file has its chunks.
+ * applied to `tables` before the next is asked for. Yields nothing if its chunks are being deleted or have other bytes.
  */
 export function* planRecovered(tables: TableReader, label: Label): Generator<readonly DomainEvent[], void> {
   const chunkIds = label.chunks.map(({ chunkId }) => Number(chunkId));
-  const known = chunkIds.flatMap((chunkId) => tables.get(chunkTable, [chunkId]) ?? []);
-  if (known.some(({ holderUploadId }) => holderUploadId === "")) return;
+  const uploadIds = new Set<string>();
+  for (const { chunkId, sha256 } of label.chunks) {
+    const known = tables.get(chunkTable, [Number(chunkId)]);
+    if (known === undefined) continue;
+    if (!isHeld(known) || !equalBytes(known.sha256, sha256)) return;
+    if (known.holderUploadId !== "") uploadIds.add(known.holderUploadId);
+  }
   const nextId = (kind: "entry" | "version" | "user"): number => nextIds(tables, kind)[0] ?? 1;
 
   const ownerId = tables.get(userByEmailTable, [label.ownerEmail])?.userId ?? nextId("user");
@@ -53,16 +58,7 @@ export function* planRecovered(tables: TableReader, label: Label): Generator<rea
   const name = chooseName(tables, { parentId, name: label.name, conflict: ConflictPolicy.KEEP_BOTH, isFolder: false });
   const { sha256, inlineContent, crc32 } = label;
   yield [
-    // The nodes say which of them has a copy when they report.
-    ...label.chunks.map(({ chunkId, generation, lengthBytes, sha256: chunkSha256 }): DomainEvent => ({
-      kind: "chunkPlaced",
-      chunkId: Number(chunkId),
-      generation,
-      lengthBytes,
-      sha256: chunkSha256,
-      nodeIds: [],
-      confirmedNodeIds: [],
-    })),
+    ...label.chunks.map(placedEvent),
     { kind: "fileCreated", entryId, parentId, name: name.ok ? name.value : String(entryId), ownerId },
     {
       kind: "versionCommitted",
@@ -74,12 +70,26 @@ export function* planRecovered(tables: TableReader, label: Label): Generator<rea
       inlineContent,
       modifiedAtMs: Number(label.modifiedAtMs),
       crc32,
+      offsetBytes: label.offsetBytes,
     },
     // The backup knows this file as an unfinished upload, which must not be finished a second time.
-    ...[...new Set(known.map(({ holderUploadId }) => holderUploadId))].map((uploadId): DomainEvent => ({
+    ...[...uploadIds].map((uploadId): DomainEvent => ({
       kind: "uploadEnded",
       uploadId,
       isCommitted: true,
     })),
   ];
+}
+
+/** The nodes say which of them has a copy when they report. */
+function placedEvent({ chunkId, generation, lengthBytes, sha256 }: LabelledChunk): DomainEvent {
+  return {
+    kind: "chunkPlaced",
+    chunkId: Number(chunkId),
+    generation,
+    lengthBytes,
+    sha256,
+    nodeIds: [],
+    confirmedNodeIds: [],
+  };
 }

@@ -8,16 +8,19 @@ import {
 } from "@holdfast/proto/master/v1/master";
 import { serve, type CallContext, type ServedService } from "@holdfast/rpc";
 import type { KeyValueStore } from "@holdfast/runtime";
+import type { CommandHandler } from "../application/command-handler.ts";
 import type { FreedSpace } from "../application/freed-space.ts";
 import type { Submission, Submitter, SubmitResult } from "../application/submission.ts";
 import type { DomainCommand } from "../domain/commands.ts";
 import { decide } from "../domain/decide.ts";
+import { featureLevels, hasLevel } from "../domain/feature-level.ts";
 import { nodeByUuidTable } from "../domain/fleet/tables.ts";
 import { outsideFault } from "../domain/namespace/within.ts";
 import { takesSpace } from "../domain/takes-space.ts";
 import { readerOf, type TableReader } from "../domain/tables.ts";
 import { commandFromWire, outcomeToWire } from "../wire/command.ts";
 import { requestInteger } from "../wire/request.ts";
+import { answerOfGroup, requestsOfGroup } from "./command-group.ts";
 import { prepareFleetCommand } from "./prepare-fleet-command.ts";
 
 const actorLengthMax = 128;
@@ -34,7 +37,7 @@ function ownNodeId(tables: TableReader, nodeUuid: string): number | undefined {
 
 export interface CommandServiceOptions {
   readonly store: KeyValueStore;
-  readonly submitter: Submitter;
+  readonly submitter: Pick<CommandHandler, "submit" | "inOneEntry">;
   /** Refuses changes while the master's disk is nearly full. */
   readonly guarded: Submitter;
   readonly freedSpace: Pick<FreedSpace, "isComing">;
@@ -52,23 +55,38 @@ export function createCommandService(options: CommandServiceOptions): ServedServ
       throw new HoldfastError("tooBusy", "What was deleted is making room. Nothing was changed; retry in a moment.");
     }
   };
+  // A command that may be in a group is submitted before the first await.
+  const execute = async (request: ExecuteRequest): Promise<ExecuteResponse> => {
+    const { requestId, actor } = request;
+    if (requestId === "")
+      throw new HoldfastError("invalidArgument", "A command needs a request id. Nothing was changed.");
+    if (!/^[\x21-\x7e]+$/.test(actor) || actor.length > actorLengthMax) {
+      throw new HoldfastError("invalidArgument", 'A command needs an actor such as "user:7". Nothing was changed.');
+    }
+    const withinFolderId = requestInteger(request.withinFolderId, "within_folder_id");
+    const plain = commandFromWire(request.command);
+    const command = plain.kind === "fleet" ? await prepareFleetCommand(store, plain) : plain;
+    const result = await submit(command, {
+      requestId,
+      actor,
+      decide: (tables, context) => outsideFault(tables, command, withinFolderId) ?? decide(tables, command, context),
+    });
+    return create(ExecuteResponseSchema, {
+      takesGroups: hasLevel(readerOf(store), featureLevels.sharedContent),
+      index: BigInt(result.index),
+      outcome: outcomeToWire(result.outcome),
+    });
+  };
   return serve(CommandService, {
-    async execute(request: ExecuteRequest, { caller }: Pick<CallContext, "caller">): Promise<ExecuteResponse> {
-      const { requestId, actor } = request;
+    async execute(request, { caller }: Pick<CallContext, "caller">) {
       if (caller?.role === "node") requireOwnReport(request, ownNodeId(readerOf(store), caller.id));
-      if (requestId === "")
-        throw new HoldfastError("invalidArgument", "A command needs a request id. Nothing was changed.");
-      if (!/^[\x21-\x7e]+$/.test(actor) || actor.length > actorLengthMax) {
-        throw new HoldfastError("invalidArgument", 'A command needs an actor such as "user:7". Nothing was changed.');
-      }
-      const withinFolderId = requestInteger(request.withinFolderId, "within_folder_id");
-      const command = await prepareFleetCommand(store, commandFromWire(request.command));
-      const result = await submit(command, {
-        requestId,
-        actor,
-        decide: (tables, context) => outsideFault(tables, command, withinFolderId) ?? decide(tables, command, context),
-      });
-      return create(ExecuteResponseSchema, { index: BigInt(result.index), outcome: outcomeToWire(result.outcome) });
+      return execute(request);
+    },
+    async executeGroup(group, { caller }: Pick<CallContext, "caller">) {
+      if (caller?.role === "node")
+        throw new HoldfastError("denied", "A node may not store files. Nothing was changed.");
+      const requests = requestsOfGroup(group);
+      return answerOfGroup(await Promise.allSettled(submitter.inOneEntry(() => requests.map(execute))));
     },
   });
 }

@@ -8,6 +8,7 @@ import { createMetrics, createRecordingLogger, silentLogger } from "@holdfast/ob
 import { ChunkControlService, StatChunkRequestSchema, StatChunkResponseSchema } from "@holdfast/proto/chunk/v1/chunk";
 import {
   CommandService,
+  ExecuteGroupResponseSchema,
   ExecuteRequestSchema,
   ExecuteResponseSchema,
   FleetService,
@@ -90,7 +91,10 @@ const fleet = serve(FleetService, {
     throw new Error("not asked for here");
   },
 });
-const commands = serve(CommandService, { execute: async () => create(ExecuteResponseSchema) });
+const commands = serve(CommandService, {
+  executeGroup: async () => create(ExecuteGroupResponseSchema),
+  execute: async () => create(ExecuteResponseSchema),
+});
 const control = serve(ChunkControlService, {
   statChunk: async () => create(StatChunkResponseSchema),
   getNodeStatus: () => Promise.reject(new Error("not asked for here")),

@@ -1,4 +1,5 @@
 import { create } from "@bufbuild/protobuf";
+import { HoldfastError } from "@holdfast/base";
 import {
   ChunkLayoutSchema,
   ChunkPlaceSchema,
@@ -39,6 +40,11 @@ export function getFileLayout(
   const versionId = wanted === 0 ? entry.versionId : wanted;
   const version = tables.get(versionTable, [versionId]);
   if (version === undefined || version.entryId !== entryId) throw absent("The version");
+  if (version.offsetBytes !== undefined && !request.readsExtents)
+    throw new HoldfastError(
+      "unavailable",
+      "This gateway is too old to read the file. The file is safe; upgrade the gateway.",
+    );
   return create(GetFileLayoutResponseSchema, {
     entry: entryToWire(tables, entryId, entry),
     chunks: extentsOf(tables, version).map((extent) => extentLayout(tables, extent, options.rankPlaces)),

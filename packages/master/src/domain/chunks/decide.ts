@@ -2,6 +2,7 @@ import { must, ok, refused, type Result } from "@holdfast/base";
 import type { CommandOf, WrittenChunk } from "../commands.ts";
 import type { DecideContext, DecideResult, Deciders, Refusal } from "../decision.ts";
 import type { DomainEvent, EventOf } from "../events.ts";
+import { featureLevels, hasLevel } from "../feature-level.ts";
 import { drillBehindDamage } from "../fleet/drills.ts";
 import { placementNodes } from "../fleet/placement-nodes.ts";
 import { standingsIn } from "../fleet/standing.ts";
@@ -209,6 +210,7 @@ function placedEvent(tables: TableReader, chunk: WrittenChunk): EventOf<"chunkPl
     sha256,
     nodeIds: [...new Set(nodeIds)],
     confirmedNodeIds: [...new Set(confirmedNodeIds)],
+    crc32: hasLevel(tables, featureLevels.sharedContent) ? chunk.crc32 : undefined,
   };
 }
 

@@ -3,6 +3,7 @@ import { decideChunksWritten } from "../chunks/decide.ts";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { CommandOf, WrittenChunk } from "../commands.ts";
 import { contentOf, type VersionContent } from "../content/content.ts";
+import { decidePacked } from "../content/decide-packed.ts";
 import type { DecideContext, DecideResult, Decision, Refusal } from "../decision.ts";
 import type { DomainEvent } from "../events.ts";
 import { clusterTable, nextIds } from "../state.ts";
@@ -30,13 +31,18 @@ export function decideCommitFile(
 ): DecideResult {
   const fault = contentFault(tables, command);
   if (fault !== undefined) return fault;
-  const written = decideChunksWritten(tables, command.chunks, context);
+  const { extent } = command;
+  const written =
+    extent === undefined
+      ? decideChunksWritten(tables, command.chunks, context)
+      : decidePacked(tables, command, context);
   if (!written.ok) return written;
   const committed = decideContent(tables, {
     ...command,
     ownerId: command.userId,
     crc32: command.chunks.length === 0 ? crc32OfSmall(command.inlineContent) : checksumOf(command.chunks),
     chunkIds: command.chunks.map((chunk) => chunk.chunkId),
+    ...extent,
   });
   if (!committed.ok) return committed;
   return ok({ ...committed.value, events: [...written.value, ...committed.value.events] });
@@ -114,6 +120,7 @@ function contentFault(
     return length === command.sizeBytes ? undefined : invalid("The size is not that of the content");
   }
   if (command.inlineContent.length > 0) return invalid("A file has chunks or inline content, not both");
+  if (command.extent !== undefined) return undefined;
   return chunksFault(tables, { chunks: command.chunks, lengthBytes: command.sizeBytes });
 }
 

@@ -1,0 +1,46 @@
+import { create } from "@bufbuild/protobuf";
+import { HoldfastError, isHoldfastError } from "@holdfast/base";
+import type { ErrorKind as WireErrorKind } from "@holdfast/proto/errors/v1/errors";
+import {
+  ExecuteGroupResponseSchema,
+  type ExecuteGroupRequest,
+  type ExecuteGroupResponse,
+  type ExecuteRequest,
+  type ExecuteResponse,
+} from "@holdfast/proto/master/v1/master";
+import { errorKindToWire, retryClassOf } from "@holdfast/rpc";
+
+/** With about six rows for each file, a group stays below a thousand. */
+const requestsMax = 128;
+
+/** Checks a group, and gives its pack to the files that lie in it. Errors: invalidArgument. */
+export function requestsOfGroup({ requests, pack }: ExecuteGroupRequest): readonly ExecuteRequest[] {
+  if (requests.length > requestsMax || !requests.every((one) => one.actor === requests[0]?.actor && isSmall(one)))
+    throw new HoldfastError(
+      "invalidArgument",
+      `A group has at most ${requestsMax} folders and small files of one actor. Nothing was changed.`,
+    );
+  for (const request of requests) {
+    const command = request.command?.command;
+    if (pack !== undefined && command?.case === "commitFile" && command.value.extent !== undefined)
+      command.value.chunks = [pack];
+  }
+  return requests;
+}
+
+function isSmall(request: ExecuteRequest): boolean {
+  const command = request.command?.command;
+  return command?.case === "createFolder" || (command?.case === "commitFile" && command.value.chunks.length === 0);
+}
+
+/** Collects answers and refusals. Throws any other error, after which the caller repeats the whole group. */
+export function answerOfGroup(results: readonly PromiseSettledResult<ExecuteResponse>[]): ExecuteGroupResponse {
+  const answers = results.map((result) => {
+    if (result.status === "fulfilled") return { answer: { case: "done", value: result.value } } as const;
+    const error: unknown = result.reason;
+    if (!isHoldfastError(error) || error.kind === "internal" || retryClassOf(error.kind) !== "never") throw error;
+    const value = { kind: errorKindToWire(error.kind) as WireErrorKind, message: error.message };
+    return { answer: { case: "refusal", value } } as const;
+  });
+  return create(ExecuteGroupResponseSchema, { answers });
+}
