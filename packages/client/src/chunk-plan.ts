@@ -3,7 +3,7 @@ export interface ChunkRead {
   readonly chunkIndex: number;
   readonly offsetBytes: number;
   readonly lengthBytes: number;
-  /** Whole chunks can be verified by their SHA-256. */
+  /** Whole extents can be verified by their checksum. */
   readonly isWhole: boolean;
 }
 

@@ -1,4 +1,5 @@
 import { createHash } from "node:crypto";
+import { crc32 } from "node:zlib";
 import { create } from "@bufbuild/protobuf";
 import { equalBytes, HoldfastError, must, toHex } from "@holdfast/base";
 import type { ErrorKind } from "@holdfast/base";
@@ -54,8 +55,8 @@ export class ChunkReader {
   }
 
   /**
-   * Reads and verifies data of a chunk. The node verifies every block; whole chunks are also verified here by their
-   * SHA-256. If a copy is slow, the next one is asked as well; damaged copies are reported. Errors: dataLoss,
+   * Reads and verifies data of a chunk. The node verifies every block; whole extents are also verified here by their
+   * checksum. If a copy is slow, the next one is asked as well; damaged copies are reported. Errors: dataLoss,
    * unavailable (no copy could be read), tooBusy, cancelled.
    */
   read(wanted: WantedChunk, scope: RequestScope): Promise<ChunkFrames> {
@@ -144,23 +145,22 @@ class HedgedRead {
   async #fetch(place: ChunkPlace, signal: AbortSignal, onFirst: () => void): Promise<ChunkFrames> {
     const { clusterId, layout, read } = this.#wanted;
     const { chunkId, generation } = layout;
-    const { offsetBytes, lengthBytes } = read;
+    const { lengthBytes } = read;
+    const offsetBytes = layout.offsetBytes + read.offsetBytes;
     const request = create(ReadChunkRequestSchema, { clusterId, chunkId, generation, offsetBytes, lengthBytes });
     const client = this.#options.network.client(ChunkDataService, place.address);
     const options = { signal, requestId: this.#scope.requestId, timeoutMs: this.#options.limits.tryTimeoutMs };
     const frames: Uint8Array[] = [];
-    const hash = read.isWhole ? createHash("sha256") : undefined;
     let receivedBytes = 0;
     for await (const { data } of client.readChunk(request, options)) {
       if (receivedBytes === 0) onFirst();
       receivedBytes += data.length;
-      hash?.update(data);
       frames.push(data);
     }
     if (receivedBytes !== lengthBytes)
       throw new HoldfastError("dataLoss", `A node gave ${receivedBytes} of ${lengthBytes} bytes.`);
-    if (hash !== undefined && !equalBytes(hash.digest(), layout.sha256)) {
-      throw new HoldfastError("dataLoss", "A node's copy does not match the SHA-256 of the file's chunk.");
+    if (read.isWhole && !matches(layout, frames)) {
+      throw new HoldfastError("dataLoss", "A node's copy does not match the checksum of the file's chunk.");
     }
     return frames;
   }
@@ -200,6 +200,12 @@ class HedgedRead {
     settle();
     for (const cancel of this.#tries) cancel.abort();
   }
+}
+
+/** Prefers the CRC-32, which costs a fraction of the SHA-256. Chunks of earlier releases have none. */
+function matches(layout: ChunkLayout, frames: ChunkFrames): boolean {
+  if (layout.crc32 !== undefined) return frames.reduce((sum, frame) => crc32(frame, sum), 0) === layout.crc32;
+  return equalBytes(frames.reduce((hash, frame) => hash.update(frame), createHash("sha256")).digest(), layout.sha256);
 }
 
 /** Other errors of a node, such as an unknown chunk, are about that node and not about the file. */

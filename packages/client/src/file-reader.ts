@@ -93,25 +93,28 @@ async function readOne(
     } catch (error) {
       if (isHoldfastError(error, "cancelled") || retries === layoutRetriesMax) throw error;
       await options.timers.sleep(backOffMs(layoutRetryPauses, retries), scope.signal);
-      const known = await findAgain(options, file, { chunk, scope });
+      const known = await findAgain(options, file, { read, scope });
       if (known === undefined) throw error;
       chunk = known;
     }
   }
 }
 
-/** Asks the masters for the current locations of a chunk. Undefined if the version no longer has it. */
+/** Asks the masters where an extent is now. Compaction may have moved it to another chunk. */
 async function findAgain(
   options: FileReaderOptions,
   { layout, userId }: LocatedFile,
-  lost: { readonly chunk: ChunkLayout; readonly scope: RequestScope },
+  lost: { readonly read: ChunkRead; readonly scope: RequestScope },
 ): Promise<ChunkLayout | undefined> {
   const entryId = layout.entry?.entryId ?? 0n;
-  const request = create(GetFileLayoutRequestSchema, { entryId, versionId: layout.versionId, userId });
+  const request = create(GetFileLayoutRequestSchema, {
+    readsExtents: true,
+    entryId,
+    versionId: layout.versionId,
+    userId,
+  });
   const fresh = await options.masters.queries.getFileLayout(request, lost.scope);
-  return fresh.chunks.find(
-    ({ chunkId, generation }) => chunkId === lost.chunk.chunkId && generation === lost.chunk.generation,
-  );
+  return fresh.chunks[lost.read.chunkIndex];
 }
 
 function chunkAt(layout: GetFileLayoutResponse, read: ChunkRead): ChunkLayout {

@@ -39,7 +39,12 @@ export function createFillChecksums(
       const work = async (): Promise<void> => {
         for (let entry = batch.pop(); entry !== undefined; entry = batch.pop()) {
           const { entryId, versionId } = entry;
-          const request = create(GetFileLayoutRequestSchema, { ...seenBy(caller), entryId, versionId });
+          const request = create(GetFileLayoutRequestSchema, {
+            readsExtents: true,
+            ...seenBy(caller),
+            entryId,
+            versionId,
+          });
           const layout = await masters.queries.getFileLayout(request, scope);
           entry.crc32 = await bytes.checksum({ layout, userId: caller.userId }, scope);
           versions.push({ $typeName: "holdfast.master.v1.VersionChecksum", versionId, crc32: entry.crc32 });

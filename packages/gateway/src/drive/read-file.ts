@@ -40,7 +40,7 @@ export interface ReadFileOptions {
 /** Implements `OpenFileForReading`. */
 export function createOpenFile(masters: Masters, options: ReadFileOptions): OpenFileForReading {
   return async (caller, which, scope) => {
-    const request = create(GetFileLayoutRequestSchema, { ...which, ...seenBy(caller) });
+    const request = create(GetFileLayoutRequestSchema, { readsExtents: true, ...which, ...seenBy(caller) });
     const layout = await masters.queries.getFileLayout(request, scope);
     const entry = must(layout.entry, "a layout names its file");
     if (entry.kind !== EntryKind.FILE)

@@ -97,7 +97,11 @@ export async function startHttpGateway(options: HttpGatewayOptions = {}): Promis
     get: async (entryId, headers = {}, query = "") =>
       fetch(`${origin}/api/v1/files/${entryId}/content${query}`, { headers: { ...bearer, ...headers } }),
     damage: async (entryId, position) => {
-      const request = create(GetFileLayoutRequestSchema, { userId: caller.userId, entryId: BigInt(entryId) });
+      const request = create(GetFileLayoutRequestSchema, {
+        readsExtents: true,
+        userId: caller.userId,
+        entryId: BigInt(entryId),
+      });
       const { chunks } = await masters.queries.getFileLayout(request, scope());
       const { chunkId, generation } = must(chunks.at(position), "the file has that chunk");
       const path = pathOf({ chunkId: Number(chunkId), generation });
