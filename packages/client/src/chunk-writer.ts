@@ -1,5 +1,6 @@
+import { createHash } from "node:crypto";
 import { create } from "@bufbuild/protobuf";
-import { backOffMs, HoldfastError, howToMakeRoom } from "@holdfast/base";
+import { backOffMs, concatBytes, HoldfastError, howToMakeRoom } from "@holdfast/base";
 import type { ErrorKind } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { WrittenChunkSchema } from "@holdfast/proto/master/v1/master";
@@ -33,6 +34,12 @@ export interface ChunkContent {
   /** Must not change any more. */
   readonly bytes: Uint8Array;
   readonly sha256: Uint8Array;
+}
+
+/** Joins pieces into one chunk. */
+export function chunkContentOf(pieces: readonly Uint8Array[]): ChunkContent {
+  const bytes = concatBytes(pieces);
+  return { bytes, sha256: createHash("sha256").update(bytes).digest() };
 }
 
 /** Writes chunks to the nodes named in grants, and tries others when nodes fail. */

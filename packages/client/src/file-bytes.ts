@@ -13,6 +13,7 @@ import { readBytes, type LocatedFile } from "./file-reader.ts";
 import { writeBytes } from "./file-writer.ts";
 import type { WrittenBytes } from "./file-writer.ts";
 import { GrantPool } from "./grant-pool.ts";
+import { GroupWriter } from "./group-writer.ts";
 import type { MasterClient } from "./master-client.ts";
 import { ReplicaChoice } from "./replica-choice.ts";
 import type { RequestScope } from "./request-scope.ts";
@@ -40,6 +41,8 @@ export interface FileBytes {
    * expires. Errors: those of the source, cancelled, noSpace, unavailable, tooBusy.
    */
   write(source: AsyncIterable<Uint8Array>, scope: RequestScope): Promise<WrittenBytes>;
+  /** For small files and folders. */
+  readonly groups: GroupWriter;
   /** Frees the space of chunks that will not be committed. Does not wait. */
   release(chunks: readonly WrittenChunk[]): void;
   /** Call it when nodes or the number of copies have changed: grants from before may have too few places, or all on one machine. */
@@ -74,6 +77,7 @@ export function createFileBytes(options: FileBytesOptions): FileBytes {
   };
   return {
     write: (source, scope) => writeBytes(writer, source, scope),
+    groups: new GroupWriter({ ...writer, masters, timers }),
     release: (written) => chunks.release(written),
     dropGrants: () => grants.dropAll(),
     checksum: (file, scope) => checksumOfFile({ ...reader, network }, file, scope),

@@ -1,18 +1,27 @@
 import { create } from "@bufbuild/protobuf";
 import type { DescMethodUnary, DescService, Message } from "@bufbuild/protobuf";
+import { HoldfastError, must } from "@holdfast/base";
 import { FleetQueryService } from "@holdfast/proto/fleet/v1/fleet";
 import { OverviewService } from "@holdfast/proto/machines/v1/machines";
 import {
   BackupRequestSchema,
   BackupService,
   CommandService,
+  ExecuteGroupRequestSchema,
   ExecuteRequestSchema,
   QueryService,
   WatchRequestSchema,
   WatchService,
 } from "@holdfast/proto/master/v1/master";
-import type { Command, ExecuteResponse, WatchResponse } from "@holdfast/proto/master/v1/master";
-import { createLeaderCaller } from "@holdfast/rpc";
+import type {
+  Command,
+  ExecuteRequest,
+  ExecuteResponse,
+  GroupedAnswer,
+  WatchResponse,
+  WrittenChunk,
+} from "@holdfast/proto/master/v1/master";
+import { createLeaderCaller, errorKindFromWire } from "@holdfast/rpc";
 import type { CallOptions, LeaderCaller, LeaderCallerOptions, Network, ServiceClient } from "@holdfast/rpc";
 import type { RequestScope } from "./request-scope.ts";
 
@@ -32,6 +41,14 @@ export interface CommandOptions extends RequestScope {
 export interface MasterClient {
   /** Errors: those of the command, `cancelled`, and a retryable kind after the deadline. */
   execute(command: CommandCase, options: CommandOptions): Promise<ExecuteResponse>;
+  /** Whether the last answer to `execute` said that `executeGroup` may be used. */
+  takesGroups(): boolean;
+  /** Executes small commands as one log entry, and returns the answer or the refusal of each. Errors: see `execute`. */
+  executeGroup(
+    commands: readonly { readonly command: CommandCase; readonly options: CommandOptions }[],
+    pack: WrittenChunk | undefined,
+    scope: RequestScope,
+  ): Promise<readonly (ExecuteResponse | HoldfastError)[]>;
   /** Linearizable reads. */
   readonly queries: ServiceClient<typeof QueryService>;
   /** Questions of administrators about nodes. */
@@ -60,15 +77,33 @@ const commandTimeoutMsDefault = 40_000;
 export function createMasterClient(options: MasterClientOptions): MasterClient {
   const caller = createLeaderCaller(options);
   const timeoutMs = options.timeoutMs ?? 15_000;
+  const commandCall = ({ requestId, signal }: RequestScope) => ({
+    timeoutMs: options.commandTimeoutMs ?? commandTimeoutMsDefault,
+    requestId,
+    signal,
+  });
+  let takesGroups = false;
   return {
-    execute: ({ ...command }, { requestId, actor, withinFolderId = 0n, signal }) => {
-      const request = create(ExecuteRequestSchema, { requestId, actor, withinFolderId, command: { command } });
-      const timeoutMs = options.commandTimeoutMs ?? commandTimeoutMsDefault;
-      return caller.call(CommandService, (client, call) => client.execute(request, call), {
-        timeoutMs,
-        requestId,
-        signal,
-      });
+    async execute(command, scope) {
+      const request = requestOf(command, scope);
+      const done = await caller.call(
+        CommandService,
+        (client, call) => client.execute(request, call),
+        commandCall(scope),
+      );
+      ({ takesGroups } = done);
+      return done;
+    },
+    takesGroups: () => takesGroups,
+    async executeGroup(commands, pack, scope) {
+      const requests = commands.map((one) => requestOf(one.command, one.options));
+      const request = create(ExecuteGroupRequestSchema, { requests, pack });
+      const { answers } = await caller.call(
+        CommandService,
+        (client, call) => client.executeGroup(request, call),
+        commandCall(scope),
+      );
+      return answers.map(resultOf);
     },
     queries: leaderQueries(QueryService, caller, timeoutMs),
     fleet: leaderQueries(FleetQueryService, caller, timeoutMs),
@@ -79,6 +114,16 @@ export function createMasterClient(options: MasterClientOptions): MasterClient {
       for await (const { data } of client.backup(create(BackupRequestSchema, { recipient }), { signal })) yield data;
     },
   };
+}
+
+function requestOf(command: CommandCase, { requestId, actor, withinFolderId = 0n }: CommandOptions): ExecuteRequest {
+  return create(ExecuteRequestSchema, { requestId, actor, withinFolderId, command: { command } });
+}
+
+function resultOf({ answer }: GroupedAnswer): ExecuteResponse | HoldfastError {
+  if (answer.case === "done") return answer.value;
+  const { kind, message } = must(answer.value, "a command is done or refused");
+  return new HoldfastError(errorKindFromWire(kind), message);
 }
 
 type UnaryCall = (request: Message, options?: CallOptions) => Promise<Message>;

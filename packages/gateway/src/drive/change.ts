@@ -12,7 +12,7 @@ import {
 import { onBehalfOf } from "./actor.ts";
 import { entryAfter } from "./entry-after.ts";
 import { requireName } from "./name.ts";
-import type { Caller, Masters, RequestScope } from "./ports.ts";
+import type { Caller, FileBytes, Masters, RequestScope } from "./ports.ts";
 
 /** Moves an entry, renames it, or both. */
 export interface MoveRequest {
@@ -60,13 +60,13 @@ export interface Change {
 }
 
 /** Implements `Change` with the masters' commands. */
-export function createChange(masters: Masters): Change {
+export function createChange(masters: Masters, { groups }: FileBytes): Change {
   return {
     async createFolder(caller, folder, scope) {
       requireName(folder.name);
       const parentId = folder.parentId === 0n ? caller.rootEntryId : folder.parentId;
       const value = create(CreateFolderSchema, { ...folder, parentId, userId: caller.userId });
-      const done = await masters.execute({ case: "createFolder", value }, onBehalfOf(caller, scope));
+      const done = await groups.execute({ case: "createFolder", value }, onBehalfOf(caller, scope));
       return entryAfter(masters, { caller, entryId: done.outcome?.entryId ?? 0n, done }, scope);
     },
 

@@ -29,7 +29,7 @@ export interface DriveParts {
 export function createDrive({ masters, bytes, feed, timers, options }: DriveParts): Drive {
   return {
     ...createBrowse(masters),
-    ...createChange(masters),
+    ...createChange(masters, bytes),
     writeFile: createWriteFile(masters, { ...options, bytes }),
     openFile: createOpenFile(masters, { ...options, bytes }),
     uploads: createUploads(masters, { ...options, bytes }),

@@ -2,7 +2,7 @@ import { must } from "@holdfast/base";
 import type { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { CommitFile, ExecuteResponse } from "@holdfast/proto/master/v1/master";
 import { onBehalfOf } from "./actor.ts";
-import { executePlacing } from "./execute-placing.ts";
+import { placing } from "./placing.ts";
 import type { Caller, Masters, RequestScope } from "./ports.ts";
 
 /** A whole file from a client. */
@@ -38,7 +38,7 @@ export async function commitFile(
   { caller, commit }: { readonly caller: Caller; readonly commit: CommitFile },
   scope: RequestScope,
 ): Promise<StoredFile> {
-  const done = await executePlacing(masters, { case: "commitFile", value: commit }, onBehalfOf(caller, scope));
+  const done = await placing(masters.execute({ case: "commitFile", value: commit }, onBehalfOf(caller, scope)));
   return storedFileOf(commit, done);
 }
 

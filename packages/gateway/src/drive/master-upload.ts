@@ -8,7 +8,7 @@ import {
   type StartUpload,
 } from "@holdfast/proto/master/v1/master";
 import { onBehalfOf } from "./actor.ts";
-import { executePlacing } from "./execute-placing.ts";
+import { placing } from "./placing.ts";
 import type { Caller, Masters, RequestScope, WrittenBytes } from "./ports.ts";
 
 /** The future file and the size of its parts. */
@@ -41,7 +41,7 @@ export class MasterUpload {
   async storePart(part: number, { chunks, sizeBytes, sha256 }: WrittenBytes, scope: RequestScope): Promise<void> {
     const content = { part, sha256, chunks: [...chunks], lengthBytes: sizeBytes };
     const value = create(StoreUploadPartSchema, { ...content, ...this.#key() });
-    await executePlacing(this.#masters, { case: "storeUploadPart", value }, onBehalfOf(this.#caller, scope));
+    await placing(this.#masters.execute({ case: "storeUploadPart", value }, onBehalfOf(this.#caller, scope)));
   }
 
   /** Makes the file visible. Errors: notFound, precondition (parts missing), nameTaken, invalidArgument. */

@@ -1,8 +1,10 @@
 import { create } from "@bufbuild/protobuf";
 import { CommitFileSchema } from "@holdfast/proto/master/v1/master";
-import { commitFile, type IncomingFile, type StoredFile } from "./file-commit.ts";
-import { peekBytes, requireCaller, requireSha256, sha256Of } from "./incoming-bytes.ts";
+import { onBehalfOf } from "./actor.ts";
+import { storedFileOf, type IncomingFile, type StoredFile } from "./file-commit.ts";
+import { peekBytes, requireSha256, sha256Of } from "./incoming-bytes.ts";
 import { requireName } from "./name.ts";
+import { placing } from "./placing.ts";
 import type { Caller, Masters, RequestScope } from "./ports.ts";
 import { writeChunked, type WriteFileOptions } from "./write-chunked.ts";
 
@@ -25,14 +27,29 @@ export function createWriteFile(masters: Masters, options: WriteFileOptions): Wr
       conflict: file.conflict,
       modifiedAtMs: file.modifiedAtMs ?? 0n,
     });
-    const peeked = await peekBytes(file.source, options.inlineBytesMax);
-    if (peeked.whole === undefined)
-      return writeChunked({ masters, options }, { caller, file, commit, source: peeked.source }, scope);
-    commit.inlineContent = peeked.whole;
-    commit.sizeBytes = BigInt(peeked.whole.length);
-    commit.sha256 = sha256Of(peeked.whole);
-    requireSha256(file.sha256, commit.sha256);
-    requireCaller(scope.signal);
-    return commitFile(masters, { caller, commit }, scope);
+    const { groups } = options.bytes;
+    const store = async (whole: Uint8Array): Promise<StoredFile> => {
+      const isInline = whole.length <= options.inlineBytesMax;
+      if (isInline) commit.inlineContent = whole;
+      commit.sizeBytes = BigInt(whole.length);
+      commit.sha256 = sha256Of(whole);
+      requireSha256(file.sha256, commit.sha256);
+      const command = { case: "commitFile", value: commit } as const;
+      return storedFileOf(
+        commit,
+        await placing(groups.execute(command, onBehalfOf(caller, scope), isInline ? undefined : whole)),
+      );
+    };
+    const { lengthBytes = 0 } = file;
+    const isPacked = lengthBytes > options.inlineBytesMax && (await groups.isSmall(lengthBytes));
+    const release = isPacked ? await options.budget.acquire(lengthBytes, scope.signal) : undefined;
+    try {
+      const { whole, source } = await peekBytes(file.source, isPacked ? lengthBytes : options.inlineBytesMax);
+      return await (whole === undefined
+        ? writeChunked({ masters, options }, { caller, file, commit, source }, scope)
+        : store(whole));
+    } finally {
+      release?.();
+    }
   };
 }

@@ -204,13 +204,22 @@ function startMachines(parts: SimulatedGatewayParts): Pick<SimulatedGateway, "wo
 function recorded(client: Masters): Pick<SimulatedGateway, "masters" | "commands"> {
   const commands: string[] = [];
   const requestIds = new Set<string>();
+  const record = (kind: string, requestId: string): void => {
+    if (!requestIds.has(requestId)) commands.push(kind);
+    requestIds.add(requestId);
+  };
+  const executeGroup: Masters["executeGroup"] = async (group, pack, scope) => {
+    const results = await client.executeGroup(group, pack, scope);
+    for (const [position, { command, options }] of group.entries())
+      if (!(results[position] instanceof Error)) record(command.case, options.requestId);
+    return results;
+  };
   const execute: Masters["execute"] = async (command, options) => {
     const response = await client.execute(command, options);
-    if (!requestIds.has(options.requestId)) commands.push(command.case);
-    requestIds.add(options.requestId);
+    record(command.case, options.requestId);
     return response;
   };
-  return { masters: { ...client, execute }, commands };
+  return { masters: { ...client, execute, executeGroup }, commands };
 }
 
 async function collect(source: AsyncIterable<Uint8Array>): Promise<Uint8Array> {

@@ -9,8 +9,8 @@ export interface ChunkFacts extends ExpectedCopy {
   readonly confirmed: Set<number>;
   /** Nodes that were ordered to delete their copy, with the term of the order. */
   readonly trims: Map<number, number>;
-  /** What uses the chunk: "entry/version" or an upload's id; undefined = nothing. */
-  holder: string | undefined;
+  /** What uses the chunk: "entry/version" or an upload's id. */
+  readonly holders: Set<string>;
 }
 
 /** State of a node according to the committed events. */
@@ -39,7 +39,7 @@ export class ClusterFacts {
 
   /** All chunks that are in use. */
   *held(): Generator<ChunkFacts> {
-    for (const chunk of this.chunks.values()) if (chunk.holder !== undefined) yield chunk;
+    for (const chunk of this.chunks.values()) if (chunk.holders.size > 0) yield chunk;
   }
 
   /** Whether copies are being created by repair or balancing. */
@@ -69,7 +69,7 @@ export class ClusterFacts {
         const { chunkId, generation, lengthBytes } = event;
         const [confirmed, trims] = [new Set(event.confirmedNodeIds), new Map<number, number>()];
         const sha256 = toHex(event.sha256);
-        this.chunks.set(chunkId, { chunkId, generation, lengthBytes, sha256, confirmed, trims, holder: undefined });
+        this.chunks.set(chunkId, { chunkId, generation, lengthBytes, sha256, confirmed, trims, holders: new Set() });
         return;
       }
       case "nodeJoined":
@@ -149,15 +149,14 @@ export class ClusterFacts {
   #hold(chunkIds: readonly number[], holder: string): void {
     for (const chunkId of chunkIds) {
       const chunk = this.chunks.get(chunkId);
-      if (chunk !== undefined) chunk.holder = holder;
+      if (chunk !== undefined) chunk.holders.add(holder);
     }
   }
 
   #release(chunkIds: readonly number[], holder: string): void {
     for (const chunkId of chunkIds) {
       const chunk = this.chunks.get(chunkId);
-      if (chunk?.holder !== holder) continue;
-      chunk.holder = undefined;
+      if (chunk?.holders.delete(holder) !== true || chunk.holders.size > 0) continue;
       for (const nodeId of this.nodes.keys()) this.#beingCopied.delete(orderKey(nodeId, chunkId));
     }
   }

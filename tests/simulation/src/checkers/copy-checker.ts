@@ -101,7 +101,7 @@ export class CopyChecker implements CopyHarm {
         wrong.push(`chunk ${chunk.chunkId} is whole on ${whole.join(", ") || "no disk"}`);
     }
     for (const chunk of this.facts.chunks.values()) {
-      if (chunk.holder !== undefined) continue;
+      if (chunk.holders.size > 0) continue;
       const left = [...this.#machines.values()].filter(({ name }) => name !== without);
       for (const machine of left)
         if (this.files.isThere(machine, chunk))
@@ -173,7 +173,7 @@ export class CopyChecker implements CopyHarm {
   #checkTrim(event: EventOf<"trimOrdered">): void {
     this.#orderedAtMs.set(orderKey(event.nodeId, event.chunkId), this.#options.world.nowMs());
     const chunk = this.facts.chunks.get(event.chunkId);
-    if (chunk?.holder === undefined) return;
+    if (chunk === undefined || chunk.holders.size === 0) return;
     const others = [...chunk.confirmed].filter(
       (nodeId) => nodeId !== event.nodeId && this.facts.nodes.get(nodeId)?.isDown === false,
     );
@@ -213,7 +213,7 @@ export class CopyChecker implements CopyHarm {
   }
 
   /** Copies that were damaged by faults count as durable, because the product cannot know of the damage yet. */
-  #isDurableOn(nodeId: number, copy: Omit<ChunkFacts, "confirmed" | "trims" | "holder">): boolean {
+  #isDurableOn(nodeId: number, copy: Omit<ChunkFacts, "confirmed" | "trims" | "holders">): boolean {
     const machine = this.#machineOf(nodeId);
     if (machine === undefined) return this.#wiped.has(nodeId);
     return this.#damaged.has(`${machine.name}/${copy.chunkId}`) || this.files.isDurable(machine, copy);
@@ -264,7 +264,7 @@ export class CopyChecker implements CopyHarm {
 
   #checkQuarantined(machine: SimMachine, chunkId: number): void {
     const chunk = this.facts.chunks.get(chunkId);
-    if (chunk?.holder === undefined) return;
+    if (chunk === undefined || chunk.holders.size === 0) return;
     if (this.files.isDurable(machine, chunk))
       this.#report(`${machine.name} put its copy of chunk ${chunkId} aside, and it was whole`);
   }

@@ -1,0 +1,126 @@
+import { crc32 } from "node:zlib";
+import { create } from "@bufbuild/protobuf";
+import { HoldfastError, must } from "@holdfast/base";
+import { PackedExtentSchema, type ExecuteResponse, type WrittenChunk } from "@holdfast/proto/master/v1/master";
+import { GroupQueue, type Timers } from "@holdfast/runtime";
+import { chunkContentOf } from "./chunk-writer.ts";
+import type { FileWriterOptions } from "./file-writer.ts";
+import type { CommandCase, CommandOptions, MasterClient } from "./master-client.ts";
+import { assertWanted, cancelledError, type RequestScope } from "./request-scope.ts";
+
+/** The masters take no more in one group. */
+const itemsMax = 128;
+const packBytesMax = 2 * 1024 * 1024;
+/** For larger files a chunk of their own costs little beside their bytes. */
+const packedFileBytesMax = 128 * 1024;
+
+/** A command that may share a log entry with others. A file in it has no chunks. */
+export type SmallCommand = Extract<CommandCase, { case: "commitFile" | "createFolder" }>;
+
+export interface GroupWriterOptions extends FileWriterOptions {
+  readonly masters: MasterClient;
+  readonly timers: Timers;
+}
+
+interface Member {
+  readonly command: SmallCommand;
+  readonly options: CommandOptions;
+  readonly content: Uint8Array;
+  readonly sizeBytes: number;
+  readonly answer: PromiseWithResolvers<ExecuteResponse>;
+}
+
+const noBytes = new Uint8Array(0);
+
+/** Stores the small files and folders of one actor that arrive together with one chunk, a pack, and one log entry. */
+export class GroupWriter {
+  readonly #options: GroupWriterOptions;
+  readonly #queue: GroupQueue<Member>;
+
+  constructor(options: GroupWriterOptions) {
+    this.#options = options;
+    this.#queue = new GroupQueue(options.timers, (group) => this.#run(group));
+  }
+
+  /** Whether a file of this size may be given to `execute`. Errors: those of a query. */
+  async isSmall(sizeBytes: number): Promise<boolean> {
+    return sizeBytes <= packedFileBytesMax && sizeBytes <= (await this.#options.facts.get()).chunkSizeBytes;
+  }
+
+  /**
+   * Writes `content`, the bytes of a file that is not inline, and executes the command. Errors: those of
+   * `MasterClient.execute` and of `FileBytes.write`.
+   */
+  async execute(
+    command: SmallCommand,
+    options: CommandOptions,
+    content: Uint8Array = noBytes,
+  ): Promise<ExecuteResponse> {
+    const { facts, masters } = this.#options;
+    const sizeBytes = content.length;
+    const bytesMax = sizeBytes === 0 ? 0 : Math.min(packBytesMax, (await facts.get()).chunkSizeBytes);
+    const member = { command, options, content, sizeBytes, answer: Promise.withResolvers<ExecuteResponse>() };
+    // What needs no node neither waits for nodes nor fails with them.
+    const key = `${options.actor} ${sizeBytes > 0}`;
+    if (masters.takesGroups()) this.#queue.add(key, member, { itemsMax, bytesMax });
+    else void this.#run([member]);
+    return member.answer.promise;
+  }
+
+  async #run(members: readonly Member[]): Promise<void> {
+    const group = stillWanted(members);
+    const [first] = group;
+    if (first === undefined) return;
+    const stop = new AbortController();
+    const onAbort = (): void => {
+      if (group.every(({ options }) => options.signal.aborted)) stop.abort();
+    };
+    const signals = new Set(group.map(({ options }) => options.signal));
+    for (const signal of signals) signal.addEventListener("abort", onAbort);
+    const scope = { requestId: first.options.requestId, signal: stop.signal };
+    let chunk: WrittenChunk | undefined;
+    try {
+      if (first.sizeBytes > 0) chunk = await this.#write(group, scope);
+      if (group.length === 1) first.answer.resolve(await this.#options.masters.execute(first.command, first.options));
+      else await this.#commit(stillWanted(group), chunk, scope);
+    } catch (error) {
+      // The masters ignore the release of a chunk that was committed after all.
+      if (chunk !== undefined) this.#options.chunks.release([chunk]);
+      for (const { answer } of group) answer.reject(error);
+    } finally {
+      for (const signal of signals) signal.removeEventListener("abort", onAbort);
+    }
+  }
+
+  /** Writes the contents as one chunk, and notes in each command where its bytes are. */
+  async #write(group: readonly Member[], scope: RequestScope): Promise<WrittenChunk> {
+    const { chunks, facts } = this.#options;
+    const chunk = await chunks.write(chunkContentOf(group.map(({ content }) => content)), await facts.get(), scope);
+    let offsetBytes = 0;
+    for (const { command, content } of group) {
+      if (command.case !== "commitFile") continue;
+      if (group.length === 1) command.value.chunks = [chunk];
+      else command.value.extent = create(PackedExtentSchema, { offsetBytes, crc32: crc32(content) });
+      offsetBytes += content.length;
+    }
+    return chunk;
+  }
+
+  async #commit(group: readonly Member[], pack: WrittenChunk | undefined, scope: RequestScope): Promise<void> {
+    assertWanted(scope);
+    const results = await this.#options.masters.executeGroup(group, pack, scope);
+    for (const [position, { answer }] of group.entries()) {
+      const result = must(results[position], "each command of a group is answered");
+      if (result instanceof HoldfastError) answer.reject(result);
+      else answer.resolve(result);
+    }
+    if (pack !== undefined && results.every((result) => result instanceof HoldfastError))
+      this.#options.chunks.release([pack]);
+  }
+}
+
+/** Answers the members whose caller has gone, and returns the others. */
+function stillWanted(members: readonly Member[]): readonly Member[] {
+  for (const { options, answer } of members) if (options.signal.aborted) answer.reject(cancelledError());
+  return members.filter(({ options }) => !options.signal.aborted);
+}
