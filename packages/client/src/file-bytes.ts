@@ -8,6 +8,7 @@ import type { ReadLimits } from "./chunk-reader.ts";
 import type { SendLimits } from "./chunk-sender.ts";
 import { ChunkWriter } from "./chunk-writer.ts";
 import { ClusterFactsSource } from "./cluster-facts.ts";
+import { compactPacks } from "./compact-packs.ts";
 import { checksumOfFile } from "./file-checksum.ts";
 import { readBytes, type LocatedFile } from "./file-reader.ts";
 import { writeBytes } from "./file-writer.ts";
@@ -43,6 +44,8 @@ export interface FileBytes {
   write(source: AsyncIterable<Uint8Array>, scope: RequestScope): Promise<WrittenBytes>;
   /** For small files and folders. */
   readonly groups: GroupWriter;
+  /** See `compactPacks`. */
+  compact(signal: AbortSignal): Promise<void>;
   /** Frees the space of chunks that will not be committed. Does not wait. */
   release(chunks: readonly WrittenChunk[]): void;
   /** Call it when nodes or the number of copies have changed: grants from before may have too few places, or all on one machine. */
@@ -68,6 +71,7 @@ export function createFileBytes(options: FileBytesOptions): FileBytes {
   const facts = new ClusterFactsSource(masters);
   const grants = new GrantPool({ masters, clock, random, owner });
   const chunks = new ChunkWriter({ network, timers, random, logger, grants, limits });
+  const toAllCopies = new ChunkWriter({ ...options, grants, limits: { ...limits, graceMs: limits.stallMs } });
   const writer = { facts, chunks };
   const replicas = new ReplicaChoice(clock);
   const reader = {
@@ -78,6 +82,7 @@ export function createFileBytes(options: FileBytesOptions): FileBytes {
   return {
     write: (source, scope) => writeBytes(writer, source, scope),
     groups: new GroupWriter({ ...writer, masters, timers }),
+    compact: (signal) => compactPacks({ ...options, facts, reader: reader.chunks, writer: toAllCopies }, signal),
     release: (written) => chunks.release(written),
     dropGrants: () => grants.dropAll(),
     checksum: (file, scope) => checksumOfFile({ ...reader, network }, file, scope),

@@ -35,6 +35,7 @@ import { createSessions, type Sessions } from "./auth/sessions.ts";
 import { SignInPace } from "./auth/sign-in-pace.ts";
 import { ByteBudget } from "./drive/byte-budget.ts";
 import { ChangeFeed } from "./drive/change-feed.ts";
+import { startCompaction } from "./drive/compaction.ts";
 import { createDrive, type Drive } from "./drive/drive.ts";
 import type { FileBytes, Masters } from "./drive/ports.ts";
 import type { GatewayConfig } from "./gateway-config.ts";
@@ -112,6 +113,7 @@ export function assembleGateway(config: GatewayConfig, parts: GatewayParts): Gat
   const readiness = new Readiness(masters, clock);
   const stopping = new AbortController();
   feed.start();
+  const compaction = startCompaction(parts, stopping.signal);
   const accounts = runFirstAccounts(
     { ...parts, gatewayName: config.name, hasher: parts.passwordHasher, sealer },
     {
@@ -148,7 +150,7 @@ export function assembleGateway(config: GatewayConfig, parts: GatewayParts): Gat
       await thumbnails.stop();
       statusFeed.stop();
       await feed.stop();
-      await accounts;
+      await Promise.all([accounts, compaction.stop()]);
       await parts.close();
     },
   };

@@ -26,7 +26,8 @@ export async function peekBytes(source: AsyncIterable<Uint8Array>, bytesMax: num
   return { whole: undefined, source: continued(head, iterator) };
 }
 
-async function* once(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
+/** A stream of one piece. */
+export async function* once(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
   yield bytes;
 }
 

@@ -8,6 +8,7 @@ import { removeUserDeciders } from "./accounts/remove-user.ts";
 import { decideKeepArchive } from "./archives/decide.ts";
 import { chunkDeciders } from "./chunks/decide.ts";
 import type { DomainCommand } from "./commands.ts";
+import { decideCompactPacks } from "./content/compaction.ts";
 import type { DecideContext, Deciders, DecideResult } from "./decision.ts";
 import { decideFleet } from "./fleet/decide-fleet.ts";
 import { decideKeepChecksums } from "./namespace/checksums.ts";
@@ -35,6 +36,7 @@ const deciders: Deciders = {
   ...uploadDeciders,
   ...chunkDeciders,
   commitFile: decideCommitFile,
+  compactPacks: decideCompactPacks,
   keepChecksums: decideKeepChecksums,
   keepArchive: decideKeepArchive,
   keepMessage: decideKeepMessage,

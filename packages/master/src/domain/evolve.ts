@@ -3,6 +3,7 @@ import { identityEvolvers } from "./accounts/identities.ts";
 import { appPasswordEvolvers } from "./app-passwords/evolve.ts";
 import { archiveEvolvers } from "./archives/evolve.ts";
 import { chunkEvolvers } from "./chunks/evolve.ts";
+import { evolveExtentsMoved } from "./content/compaction.ts";
 import { holdForUpload, holdForVersion, releaseForUpload, releaseForVersions } from "./content/holders.ts";
 import { evolveDedup } from "./dedup.ts";
 import type { DomainEvent, EventBatch } from "./events.ts";
@@ -41,6 +42,7 @@ const contentEvolvers = {
   versionPurged: (tables, event, context) => releaseForVersions(tables, evolveVersionPurged(tables, event), context),
   entryPurged: (tables, event, context) => releaseForVersions(tables, evolveEntryPurged(tables, event), context),
   chunksFreed: (tables, event, context) => releaseForVersions(tables, evolveChunksFreed(tables, event), context),
+  extentsMoved: evolveExtentsMoved,
   uploadPartStored: (tables, event, context) => {
     const replaced = evolveUploadPartStored(tables, event);
     holdForUpload(tables, event);

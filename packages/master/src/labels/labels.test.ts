@@ -4,8 +4,10 @@ import { LabelSchema, type Label } from "@holdfast/proto/machines/v1/machines";
 import { createSimWorld } from "@holdfast/runtime/sim";
 import { expect, it } from "vitest";
 import type { DomainCommand } from "../domain/commands.ts";
-import { recoverFiles } from "../recovery/recover-files.ts";
-import { commitFile } from "../testing/domain-world.ts";
+import type { DomainEvent } from "../domain/events.ts";
+import { applyWithoutLog, recoverFiles } from "../recovery/recover-files.ts";
+import { commitFile, DomainWorld } from "../testing/domain-world.ts";
+import { commitPacked, compactInto, packedFileBytes } from "../testing/pack-commands.ts";
 import { createFolder, TestMaster } from "../testing/test-master.ts";
 import { openLabels, sealLabels } from "./label-records.ts";
 import { listLabels } from "./list-labels.ts";
@@ -79,6 +81,34 @@ it("lets copies share a chunk, but never gives it to a file with other bytes", a
   });
   const found = [label(10n, 5n, "x", content(0)), label(11n, 6n, "copy", content(0)), label(12n, 7n, "y", content(1))];
   expect(await (await backedUp()).recover(found)).toEqual(["old=7", "Recovered/x=", "Recovered/copy="]);
+});
+
+it.each([
+  ["before the files", 0],
+  ["after the files", Infinity],
+])("follows a compaction that is newer than a backup made %s", async (_when, eventsMax) => {
+  const world = new DomainWorld();
+  const { userId, rootId } = world.user();
+  const setUpCount = world.history.length;
+  for (const command of commitPacked({ userId, parentId: rootId }, world.written(8 * packedFileBytes)).slice(6))
+    world.must(command);
+  const stateOf = async (events: readonly DomainEvent[]) => {
+    const { store, stateMachine: machine } = new TestMaster();
+    await applyWithoutLog({ store, machine }, events, 1);
+    const labels = async (afterId: number) =>
+      (await all(listLabels(store, { afterId, throughId: 2 ** 50 }, async () => undefined))).flat();
+    return { store, machine, labels };
+  };
+  const backup = await stateOf(world.history.slice(0, setUpCount + eventsMax));
+  const found = await (await stateOf(world.history)).labels(0);
+  world.must(compactInto(world.tables, world.written(2 * packedFileBytes)));
+  found.push(...(await (await stateOf(world.history)).labels(2)));
+  await recoverFiles(backup, () => each(found), Date.UTC(2027, 0));
+  const files = (await backup.labels(0)).filter(({ name }) => name !== "");
+  expect(files.map(({ name, chunks, offsetBytes }) => [name, chunks[0]?.chunkId, offsetBytes])).toEqual([
+    ["6", 2n, 0],
+    ["7", 2n, packedFileBytes],
+  ]);
 });
 
 it("hides names without the secret; a damaged or torn record costs only itself", async () => {

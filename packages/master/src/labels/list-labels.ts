@@ -1,10 +1,12 @@
 import { create } from "@bufbuild/protobuf";
 import { must } from "@holdfast/base";
-import { LabelSchema, type Label } from "@holdfast/proto/machines/v1/machines";
+import { LabelledChunkSchema, LabelSchema, type Label, type LabelledChunk } from "@holdfast/proto/machines/v1/machines";
 import type { KeyValueStore } from "@holdfast/runtime";
 import { tableRange } from "../application/table-range.ts";
 import { usersTable } from "../domain/accounts/state.ts";
-import { chunkTable } from "../domain/chunks/tables.ts";
+import { chunkTable, type ChunkRow } from "../domain/chunks/tables.ts";
+import { holdersOf } from "../domain/content/holders.ts";
+import { compactedTable } from "../domain/content/state.ts";
 import { ownerOf } from "../domain/namespace/heirs.ts";
 import { findAlive } from "../domain/namespace/lookup.ts";
 import { entryTable, versionTable, type VersionRecord } from "../domain/namespace/state.ts";
@@ -13,7 +15,10 @@ import { readerOf, type TableReader } from "../domain/tables.ts";
 /** After this many versions or chunks, the leader's other work gets a turn. */
 const stepRowsMax = 200;
 
-/** Yields, in groups, the labels of files outside the trash whose present version lies in a range of ids. */
+/**
+ * Yields, in groups, the labels of files outside the trash whose present version lies in a range of ids, and then those of
+ * the compactions in that range.
+ */
 export async function* listLabels(
   store: KeyValueStore,
   range: { readonly afterId: number; readonly throughId: number },
@@ -23,10 +28,8 @@ export async function* listLabels(
   const tables = readerOf(store);
   const labels: Label[] = [];
   let rowCount = 0;
-  for await (const [[versionId], version] of tableRange(store, versionTable, {
-    prefix: [range.afterId + 1],
-    through: [range.throughId],
-  })) {
+  const ids = { prefix: [range.afterId + 1], through: [range.throughId] } as const;
+  for await (const [[versionId], version] of tableRange(store, versionTable, ids)) {
     const label = await labelOf(tables, versionId, version, pause);
     if (label !== undefined) labels.push(label);
     rowCount += 1 + version.chunkIds.length;
@@ -36,6 +39,28 @@ export async function* listLabels(
     await pause();
   }
   if (labels.length > 0) yield labels;
+  for await (const [[compactionId], { chunkId }] of tableRange(store, compactedTable, ids)) {
+    yield movesInto(tables, chunkId, compactionId);
+    await pause();
+  }
+}
+
+/** Older versions and the trash are included, because a backup has them in a pack that is gone. */
+function movesInto(tables: TableReader, chunkId: number, compactionId: number): Label[] {
+  const row = tables.get(chunkTable, [chunkId]);
+  if (row === undefined) return [];
+  return holdersOf(tables, chunkId).map((versionId) =>
+    create(LabelSchema, {
+      compactionId: BigInt(compactionId),
+      versionId: BigInt(versionId),
+      chunks: [labelledChunk(chunkId, row)],
+      offsetBytes: tables.get(versionTable, [versionId])?.offsetBytes,
+    }),
+  );
+}
+
+function labelledChunk(chunkId: number, { generation, lengthBytes, sha256 }: ChunkRow): LabelledChunk {
+  return create(LabelledChunkSchema, { chunkId: BigInt(chunkId), generation, lengthBytes, sha256 });
 }
 
 async function labelOf(
@@ -60,12 +85,7 @@ async function labelOf(
     const row = tables.get(chunkTable, [chunkId]);
     // The file was deleted during a pause.
     if (row === undefined) return undefined;
-    chunks.push({
-      chunkId: BigInt(chunkId),
-      generation: row.generation,
-      lengthBytes: row.lengthBytes,
-      sha256: row.sha256,
-    });
+    chunks.push(labelledChunk(chunkId, row));
     if (chunks.length % stepRowsMax === 0) await pause();
   }
   return create(LabelSchema, {

@@ -7,7 +7,7 @@ import type { DomainEvent } from "../domain/events.ts";
 import { chooseName } from "../domain/namespace/decide.ts";
 import { keepBothName } from "../domain/namespace/keep-both.ts";
 import { childNamed } from "../domain/namespace/lookup.ts";
-import { entryKind } from "../domain/namespace/state.ts";
+import { entryKind, versionTable } from "../domain/namespace/state.ts";
 import { nextIds } from "../domain/state.ts";
 import type { TableReader } from "../domain/tables.ts";
 
@@ -79,6 +79,17 @@ export function* planRecovered(tables: TableReader, label: Label): Generator<rea
       isCommitted: true,
     })),
   ];
+}
+
+/** The events that repeat one compaction, given by its labels, for the versions that a backup has. */
+export function planMoved(tables: TableReader, moves: readonly Label[]): readonly DomainEvent[] {
+  const pack = moves[0]?.chunks[0];
+  const extents = moves
+    .map(({ versionId, offsetBytes = 0 }) => ({ versionId: Number(versionId), offsetBytes }))
+    .filter(({ versionId }) => tables.get(versionTable, [versionId]) !== undefined);
+  if (pack === undefined || extents.length === 0) return [];
+  const [compactionId = 0] = nextIds(tables, "version");
+  return [placedEvent(pack), { kind: "extentsMoved", chunkId: Number(pack.chunkId), extents, compactionId }];
 }
 
 /** The nodes say which of them has a copy when they report. */

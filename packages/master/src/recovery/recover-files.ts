@@ -8,7 +8,7 @@ import { recoveryPosition } from "../domain/recovery.ts";
 import { readCounter, usageTable } from "../domain/state.ts";
 import { readerOf } from "../domain/tables.ts";
 import { encodeBatch } from "../event-codec/event-codec.ts";
-import { planRecovered } from "../labels/plan.ts";
+import { planMoved, planRecovered } from "../labels/plan.ts";
 
 interface State {
   readonly store: KeyValueStore;
@@ -41,7 +41,10 @@ export function applyWithoutLog(
   return machine.apply([{ index, term: leadTerm as Term, data }], index);
 }
 
-/** Adds the newest version of every labelled file that is newer than the restored state. The labels are read twice. */
+/**
+ * Repeats the compactions since the restored state, and adds the newest version of every labelled file that is newer than
+ * it. The labels are read twice.
+ */
 export async function recoverFiles(
   state: State,
   labels: () => AsyncIterable<Label | undefined>,
@@ -51,18 +54,25 @@ export async function recoverFiles(
   const countFiles = (): number => tables.get(usageTable, [0])?.fileCount ?? 0;
   const before = { fileCount: countFiles(), versionId: readCounter(tables, "id:version") };
   const newestByEntry = new Map<bigint, bigint>();
+  const moveByVersion = new Map<bigint, Label>();
   let damagedCount = 0;
   for await (const label of labels()) {
     if (label === undefined) damagedCount++;
-    else if (label.versionId > before.versionId) newestByEntry.set(label.entryId, label.versionId);
+    else if (label.compactionId > before.versionId) moveByVersion.set(label.versionId, label);
+    else if (label.compactionId === 0n && label.versionId > before.versionId)
+      newestByEntry.set(label.entryId, label.versionId);
   }
-  if (newestByEntry.size === 0) return { fileCount: 0, damagedCount };
+  if (newestByEntry.size + moveByVersion.size === 0) return { fileCount: 0, damagedCount };
   const idFloor = recoveryPosition({ term: 0, index: state.machine.appliedIndex() }, nowMs).index;
   await applyWithoutLog(state, [{ kind: "clusterRecovered", idFloor, grantedChunkIds: [] }], nowMs);
+  for (const moves of Map.groupBy(moveByVersion.values(), ({ compactionId }) => compactionId).values())
+    await applyWithoutLog(state, planMoved(tables, moves), nowMs);
   for await (const label of labels()) {
     if (label === undefined || newestByEntry.get(label.entryId) !== label.versionId) continue;
     newestByEntry.delete(label.entryId);
-    for (const events of planRecovered(tables, label)) await applyWithoutLog(state, events, nowMs);
+    const { chunks, offsetBytes } = moveByVersion.get(label.versionId) ?? label;
+    for (const events of planRecovered(tables, { ...label, chunks, offsetBytes }))
+      await applyWithoutLog(state, events, nowMs);
   }
   return { fileCount: countFiles() - before.fileCount, damagedCount };
 }

@@ -33,7 +33,7 @@ import {
   type AccountRead,
 } from "../application/queries/account-queries.ts";
 import { getEntry, listFolder, listTrash, resolvePath } from "../application/queries/entry-queries.ts";
-import { getFileLayout, getUpload, type RankPlaces } from "../application/queries/file-queries.ts";
+import { getFileLayout, getUpload, listSparsePacks, type RankPlaces } from "../application/queries/file-queries.ts";
 import { getTree } from "../application/queries/tree-query.ts";
 import { getArchive, getUsage, listLargest } from "../application/queries/usage-queries.ts";
 import type { ReadGate } from "../application/read-gate.ts";
@@ -97,6 +97,8 @@ export function createQueryService(options: QueryServiceOptions): ServedService 
     listLargest: (request, context) => read(request, context, ({ index }) => listLargest(tables, request, index)),
     getFileLayout: (request, context) =>
       read(request, context, ({ index }) => getFileLayout(tables, request, { index, rankPlaces: options.rankPlaces })),
+    listSparsePacks: (request, context) =>
+      read({ atLeastIndex: 0n }, context, () => listSparsePacks(tables, request, options.rankPlaces)),
     getUpload: (request, context) => read(request, context, (now) => getUpload(tables, request, now)),
     getUser: (request, context) => read(request, context, (now) => getUser(tables, request, now)),
     listUsers: async (request, context) => {

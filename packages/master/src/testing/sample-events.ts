@@ -1,5 +1,6 @@
 import type { DomainEvent } from "../domain/events.ts";
 import { fleetSampleEvents } from "./sample-fleet-events.ts";
+import { packSampleEvents } from "./sample-pack-events.ts";
 import { peopleSampleEvents } from "./sample-people-events.ts";
 import { purgeSampleEvents } from "./sample-purge-events.ts";
 import { codeWaySampleEvents, signInSampleEvents } from "./sample-sign-in-events.ts";
@@ -261,6 +262,7 @@ export const sampleEvents: readonly DomainEvent[] = [
   },
   { kind: "backupKeyChanged", recipient: "age1sample" },
   { kind: "featureLevelRaised", level: 1 },
+  ...packSampleEvents,
 ];
 
 /** Name of the file with the encoded event. */

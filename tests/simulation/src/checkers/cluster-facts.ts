@@ -131,6 +131,14 @@ export class ClusterFacts {
         this.#hold(event.chunkIds, event.uploadId);
         return;
       }
+      case "extentsMoved":
+        for (const key of [...this.#versions.keys()]) {
+          if (!event.extents.some(({ versionId }) => key.endsWith(`/${versionId}`))) continue;
+          this.#releaseVersion(key);
+          this.#versions.set(key, [event.chunkId]);
+          this.#hold([event.chunkId], key);
+        }
+        return;
       case "uploadEnded":
         this.#release(this.#uploads.get(event.uploadId) ?? [], event.uploadId);
         this.#uploads.delete(event.uploadId);

@@ -3,17 +3,21 @@ import { HoldfastError } from "@holdfast/base";
 import {
   ChunkLayoutSchema,
   ChunkPlaceSchema,
-  type ChunkPlace,
   GetFileLayoutResponseSchema,
   GetUploadResponseSchema,
+  ListSparsePacksResponseSchema,
   StoredPartSchema,
   type ChunkLayout,
+  type ChunkPlace,
   type GetFileLayoutRequest,
   type GetFileLayoutResponse,
   type GetUploadRequest,
   type GetUploadResponse,
+  type ListSparsePacksRequest,
+  type ListSparsePacksResponse,
   type StoredPart,
 } from "@holdfast/proto/master/v1/master";
+import { planCompaction } from "../../domain/content/compaction.ts";
 import { extentsOf, type Extent } from "../../domain/content/content.ts";
 import { entryKind, versionTable } from "../../domain/namespace/state.ts";
 import { isWithin } from "../../domain/namespace/within.ts";
@@ -53,6 +57,18 @@ export function getFileLayout(
     clusterId: tables.get(clusterTable, [])?.clusterId ?? "",
     modifiedAtMs: BigInt(version.modifiedAtMs === 0 ? version.createdAtMs : version.modifiedAtMs),
     versionId: BigInt(versionId),
+  });
+}
+
+/** The extents that the next compaction should copy. */
+export function listSparsePacks(
+  tables: TableReader,
+  request: ListSparsePacksRequest,
+  rankPlaces: RankPlaces,
+): ListSparsePacksResponse {
+  const planned = planCompaction(tables, requestInteger(request.afterChunkId, "after_chunk_id"));
+  return create(ListSparsePacksResponseSchema, {
+    extents: planned.map((extent) => extentLayout(tables, extent, rankPlaces)),
   });
 }
 

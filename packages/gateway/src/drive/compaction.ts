@@ -1,0 +1,27 @@
+import { isHoldfastError } from "@holdfast/base";
+import type { Logger } from "@holdfast/observability";
+import { RecurringWork, type Timers } from "@holdfast/runtime";
+import type { FileBytes } from "./ports.ts";
+
+const intervalMs = 10_000;
+
+/** Rewrites mostly dead packs from time to time. The signal ends a run; `stop` waits for it. */
+export function startCompaction(
+  { bytes, timers, logger }: { readonly bytes: FileBytes; readonly timers: Timers; readonly logger: Logger },
+  signal: AbortSignal,
+): Pick<RecurringWork, "stop"> {
+  let lastReason = "";
+  const work = new RecurringWork(timers, intervalMs, async () => {
+    try {
+      await bytes.compact(signal);
+      lastReason = "";
+    } catch (error) {
+      if (signal.aborted) return;
+      if (!isHoldfastError(error)) throw error;
+      if (error.message !== lastReason) logger.info("gateway.compaction_postponed", { reason: error.message });
+      lastReason = error.message;
+    }
+  });
+  work.start();
+  return work;
+}
