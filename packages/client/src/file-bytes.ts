@@ -11,7 +11,7 @@ import { ClusterFactsSource } from "./cluster-facts.ts";
 import { compactPacks } from "./compact-packs.ts";
 import { checksumOfFile } from "./file-checksum.ts";
 import { readBytes, type LocatedFile } from "./file-reader.ts";
-import { writeBytes } from "./file-writer.ts";
+import { writeBytes, type FileWriterOptions } from "./file-writer.ts";
 import type { WrittenBytes } from "./file-writer.ts";
 import { GrantPool } from "./grant-pool.ts";
 import { GroupWriter } from "./group-writer.ts";
@@ -41,7 +41,11 @@ export interface FileBytes {
    * after a separate commit; chunks that are never committed are deleted when they are released or when their grant
    * expires. Errors: those of the source, cancelled, noSpace, unavailable, tooBusy.
    */
-  write(source: AsyncIterable<Uint8Array>, scope: RequestScope): Promise<WrittenBytes>;
+  write(
+    source: AsyncIterable<Uint8Array>,
+    scope: RequestScope,
+    hashing?: Pick<FileWriterOptions, "isHashedByCaller">,
+  ): Promise<WrittenBytes>;
   /** For small files and folders. */
   readonly groups: GroupWriter;
   /** See `compactPacks`. */
@@ -80,7 +84,7 @@ export function createFileBytes(options: FileBytesOptions): FileBytes {
     chunks: new ChunkReader({ network, timers, random, logger, masters, replicas, limits, owner }),
   };
   return {
-    write: (source, scope) => writeBytes(writer, source, scope),
+    write: (source, scope, hashing) => writeBytes({ ...writer, ...hashing }, source, scope),
     groups: new GroupWriter({ ...writer, masters, timers }),
     compact: (signal) => compactPacks({ ...options, facts, reader: reader.chunks, writer: toAllCopies }, signal),
     release: (written) => chunks.release(written),

@@ -15,13 +15,15 @@ export interface WrittenBytes {
   /** In file order. Each has its minimum of durable copies. */
   readonly chunks: readonly WrittenChunk[];
   readonly sizeBytes: number;
-  /** SHA-256 of the whole stream. */
+  /** SHA-256 of the whole stream, unless the caller hashes it. */
   readonly sha256: Uint8Array;
 }
 
 export interface FileWriterOptions {
   readonly chunks: ChunkWriter;
   readonly facts: ClusterFactsSource;
+  /** The caller hashes the stream itself. `sha256` is then that of the chunks' hashes, which saves a pass over the bytes. */
+  readonly isHashedByCaller?: boolean;
 }
 
 /**
@@ -88,10 +90,7 @@ class Upload {
   }
 
   #startChunk(bytes: Uint8Array): void {
-    this.#wholeHash.update(bytes);
-    // For the first chunk, the hash of the file so far is the hash of the chunk.
-    const isFirst = this.#written.length === 0;
-    const sha256 = (isFirst ? this.#wholeHash.copy() : createHash("sha256").update(bytes)).digest();
+    const sha256 = this.#hashChunk(bytes);
     this.#sizeBytes += bytes.length;
     const written = this.#writeChunk({ bytes, sha256 });
     this.#written.push(written);
@@ -103,6 +102,15 @@ class Upload {
       },
     );
     this.#inFlight.add(over);
+  }
+
+  #hashChunk(bytes: Uint8Array): Uint8Array {
+    const { isHashedByCaller = false } = this.#options;
+    // For the first chunk, the hash of the stream so far is the hash of the chunk.
+    if (this.#written.length === 0 && !isHashedByCaller) return this.#wholeHash.update(bytes).copy().digest();
+    const sha256 = createHash("sha256").update(bytes).digest();
+    this.#wholeHash.update(isHashedByCaller ? sha256 : bytes);
+    return sha256;
   }
 
   async #writeChunk(content: { readonly bytes: Uint8Array; readonly sha256: Uint8Array }): Promise<WrittenChunk> {

@@ -27,6 +27,10 @@ export class SegmentedSource {
     this.#whole = options.isHashed ? createHash("sha256") : undefined;
   }
 
+  get isHashed(): boolean {
+    return this.#whole !== undefined;
+  }
+
   /** Whether the last segment was read. Valid after a segment has ended. */
   get isExhausted(): boolean {
     return this.#isExhausted;

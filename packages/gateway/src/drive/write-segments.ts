@@ -25,7 +25,7 @@ export async function writeSegments(
     // Asked when it ends: once it is durable, the next one may have been read to its end.
     const isLast = segment.ended.then(() => source.isExhausted);
     try {
-      const written = await bytes.write(segment.source, inner);
+      const written = await bytes.write(segment.source, inner, { isHashedByCaller: source.isHashed });
       await onSegment({ number, isOnly: number === 0 && (await isLast), written });
     } catch (thrown) {
       failure ??= { thrown };
