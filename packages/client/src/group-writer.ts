@@ -2,9 +2,10 @@ import { crc32 } from "node:zlib";
 import { create } from "@bufbuild/protobuf";
 import { HoldfastError, must } from "@holdfast/base";
 import { PackedExtentSchema, type ExecuteResponse, type WrittenChunk } from "@holdfast/proto/master/v1/master";
-import { GroupQueue, type Timers } from "@holdfast/runtime";
+import type { Timers } from "@holdfast/runtime";
 import { chunkContentOf } from "./chunk-writer.ts";
 import type { FileWriterOptions } from "./file-writer.ts";
+import { GroupQueue } from "./group-queue.ts";
 import type { CommandCase, CommandOptions, MasterClient } from "./master-client.ts";
 import { assertWanted, cancelledError, type RequestScope } from "./request-scope.ts";
 

@@ -7,4 +7,3 @@ export type { KeyValueChange, KeyValueRange, KeyValueSnapshot, KeyValueStore } f
 export type { Random } from "./ports/random.ts";
 export type { Timer, Timers } from "./ports/timers.ts";
 export { RecurringWork } from "./recurring-work.ts";
-export { GroupQueue } from "./group-queue.ts";

@@ -182,6 +182,13 @@ describe("refusals", () => {
     expect(world.run(part(0, once))).toBe("precondition");
   });
 
+  it("not of parts of different lengths that add up to the size", () => {
+    world.must(start());
+    for (const [number, lengthBytes] of [10, testChunkSizeBytes + 1, 3].entries())
+      world.must(part(number, world.written(lengthBytes)));
+    expect(world.run(commit(testChunkSizeBytes + 14))).toMatchObject({ name: "f" });
+  });
+
   it("of a chunk in two parts", () => {
     world.must(start());
     const chunks = world.written(10);
@@ -195,7 +202,7 @@ describe("refusals", () => {
     world.must(part(1, world.written(10)));
     expect(world.run(commit(10))).toBe("precondition");
     world.must(part(0, world.written(10)));
-    expect(world.run(commit(20))).toBe("precondition");
+    expect(world.run(commit(partSizeBytes + 10))).toBe("precondition");
     world.must(part(0, world.written(partSizeBytes), { sha256: new Uint8Array(32).fill(7) }));
     expect(world.run(commit(partSizeBytes + 11))).toBe("invalidArgument");
     // The announced size was another one.

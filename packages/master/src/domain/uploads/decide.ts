@@ -147,7 +147,7 @@ export function decideCommitUpload(
   const upload = found.value;
   if (upload.expiresAtMs <= context.atMs) return notFound("The upload");
   if (sha256.length !== 0 && sha256.length !== 32) return invalid("A SHA-256 has 32 bytes");
-  const parts = collectParts(tables, uploadId, upload);
+  const parts = collectParts(tables, command, upload);
   if (!parts.ok) return parts;
   if (upload.storedBytes !== sizeBytes) return invalid("The size is not the sum of the parts");
   if (upload.sizeBytes !== 0 && upload.sizeBytes !== sizeBytes) return invalid("The size is not the announced one");
@@ -171,16 +171,20 @@ export function decideCommitUpload(
   return ok({ ...committed.value, events: [...committed.value.events, ended] });
 }
 
+/** Parts may have any length. A short one is only named as the fault when bytes are missing. */
 function collectParts(
   tables: TableReader,
-  uploadId: string,
+  { uploadId, sizeBytes }: CommandOf<"commitUpload">,
   upload: UploadRecord,
 ): Result<readonly UploadPartRecord[], Refusal> {
   const parts: UploadPartRecord[] = [];
   for (let number = 0; number < upload.partLimit; number++) {
     const part = tables.get(uploadPartTable, [uploadId, number]);
     const isLast = number === upload.partLimit - 1;
-    if (part === undefined || (!isLast && part.lengthBytes !== upload.partSizeBytes)) {
+    if (
+      part === undefined ||
+      (upload.storedBytes < sizeBytes && !isLast && part.lengthBytes !== upload.partSizeBytes)
+    ) {
       return refused({
         kind: "precondition",
         message: `Part ${number} of the upload is missing or too short. Nothing is lost; send it and commit again.`,

@@ -2514,7 +2514,7 @@ export type StartUpload = Message<"holdfast.master.v1.StartUpload"> & {
   sizeBytes: bigint;
 
   /**
-   * Size of each part except the last. It should be a multiple of the chunk size, because otherwise each part ends with
+   * Largest size of a part. It should be a multiple of the chunk size, because otherwise each part ends with
    * a smaller chunk.
    *
    * @generated from field: uint32 part_size_bytes = 6;

@@ -1,4 +1,4 @@
-import type { Timers } from "./ports/timers.ts";
+import type { Timers } from "@holdfast/runtime";
 
 export interface GroupLimits {
   readonly itemsMax: number;
