@@ -4,7 +4,7 @@ import { create, type DescService } from "@bufbuild/protobuf";
 import { errorKinds, must } from "@holdfast/base";
 import { AdminService, DriveService } from "@holdfast/proto/drive/v1/drive";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
-import { ErrorDetailSchema } from "@holdfast/proto/errors/v1/errors";
+import { ErrorDetailSchema, ErrorKind } from "@holdfast/proto/errors/v1/errors";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { AppPasswordWish } from "../auth/app-passwords.ts";
 import { accessFault, type Permitted } from "../auth/policy.ts";
@@ -165,6 +165,8 @@ const reachingOut: {
   listFolder: ({ outsideFolderId }) => [{ folderId: outsideFolderId }, { folderId: edge.caller.rootEntryId }],
   getUsage: () => [],
   watch: () => [],
+  // Its refusals are inside the answer; it has a test of its own.
+  putFiles: () => [],
   createFolder: ({ outsideFolderId }) => [{ parentId: outsideFolderId, name: "x" }],
   moveEntry: ({ limitId, insideId, outsideFolderId, outsideFileId }) => [
     { entryId: outsideFileId, targetParentId: limitId },
@@ -242,6 +244,14 @@ describe("an app password for one folder", () => {
         uploadId: places.outsideUploadId,
       }),
     ).toBe("done");
+  });
+
+  test("stores nothing outside among many files", async () => {
+    const before = await everything();
+    const files = ["a", "b", "c"].map((name) => ({ parentId: places.outsideFolderId, name }));
+    const { results } = await clientOf(DriveService, app).putFiles({ files });
+    expect(results.map(({ error }) => error?.kind)).toEqual(files.map(() => ErrorKind.NOT_FOUND));
+    expect(await everything()).toEqual(before);
   });
 
   test("reaches nothing outside by plain HTTP", async () => {

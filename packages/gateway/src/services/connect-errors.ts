@@ -1,7 +1,7 @@
 import { Code, ConnectError, type Interceptor } from "@connectrpc/connect";
 import { errorKinds, HoldfastError, type ErrorKind } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
-import { ErrorDetailSchema, type ErrorKind as WireErrorKind } from "@holdfast/proto/errors/v1/errors";
+import { ErrorDetailSchema, type ErrorDetail, type ErrorKind as WireErrorKind } from "@holdfast/proto/errors/v1/errors";
 import { requestFactsKey } from "./request-facts.ts";
 
 /** Connect's status code for each error kind; a missing kind is a type error. */
@@ -31,13 +31,20 @@ export const connectCodeByKind = {
   passwordNeeded: Code.PermissionDenied,
 } as const satisfies Record<ErrorKind, Code>;
 
+/** The kind and the message of an error as clients get them. */
+export function errorDetailOf(
+  { kind, message }: HoldfastError,
+  requestId: string,
+): Pick<ErrorDetail, "kind" | "message" | "requestId"> {
+  // `errorKinds` has the same order as the enum, whose 0 means "unspecified".
+  return { kind: (errorKinds.indexOf(kind) + 1) as WireErrorKind, message, requestId };
+}
+
 /** Converts an error for clients: a status code, the message, and the kind in an `ErrorDetail`. */
 export function toConnectError(thrown: unknown, requestId: string): ConnectError {
   if (thrown instanceof ConnectError) return thrown;
   const error = thrown instanceof HoldfastError ? thrown : internalError(thrown);
-  // `errorKinds` has the same order as the enum, whose 0 means "unspecified".
-  const kind = (errorKinds.indexOf(error.kind) + 1) as WireErrorKind;
-  const value = { kind, message: error.message, requestId };
+  const value = errorDetailOf(error, requestId);
   return new ConnectError(
     error.message,
     connectCodeByKind[error.kind],

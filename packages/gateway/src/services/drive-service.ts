@@ -15,6 +15,7 @@ import {
   type DriveService,
 } from "@holdfast/proto/drive/v1/drive";
 import type { Gateway } from "../build-gateway.ts";
+import { putFiles } from "./put-files.ts";
 import { callerOf, scopeOf } from "./request-facts.ts";
 
 /** Handlers of `DriveService`. */
@@ -63,6 +64,7 @@ export function createDriveService(gateway: Gateway): ServiceImpl<typeof DriveSe
       yield* drive.watch(caller, fromIndex, scopeOf(context));
     },
 
+    putFiles: ({ files }, context) => putFiles(drive, files, context),
     ...createTrashMethods(gateway),
     ...createUploadMethods(gateway),
   };

@@ -58,6 +58,7 @@ const driveNeeds: NeedsOf<typeof DriveService> = {
   trashEntry: "write",
   purgeEntry: "write",
   startUpload: "write",
+  putFiles: "write",
   getUpload: "write",
   commitUpload: "write",
   abortUpload: "write",
