@@ -11,6 +11,7 @@ export async function forEachConcurrently<T>(
   const stop = new AbortController();
   const signal = AbortSignal.any([options.signal, stop.signal]);
   let failure: { readonly thrown: unknown } | undefined;
+  let onEnded = (): void => undefined;
   const fail = (thrown: unknown): void => {
     failure ??= { thrown };
     stop.abort();
@@ -19,9 +20,12 @@ export async function forEachConcurrently<T>(
     for await (const item of items) {
       const task = work(item, signal)
         .catch(fail)
-        .finally(() => running.delete(task));
+        .finally(() => {
+          running.delete(task);
+          onEnded();
+        });
       running.add(task);
-      if (running.size >= options.concurrencyMax) await Promise.race(running);
+      if (running.size >= options.concurrencyMax) await new Promise<void>((resolve) => (onEnded = resolve));
       if (failure !== undefined) break;
     }
   } catch (thrown) {
@@ -29,4 +33,22 @@ export async function forEachConcurrently<T>(
   }
   await Promise.all(running);
   if (failure !== undefined) throw failure.thrown;
+}
+
+/** Runs work when it is its turn. */
+export type Limit = <T>(work: () => Promise<T>) => Promise<T>;
+
+/** Lets at most `concurrencyMax` pieces of work run at a time, in the order of their arrival. */
+export function createLimit(concurrencyMax: number): Limit {
+  const waiting: (() => void)[] = [];
+  let count = 0;
+  return async (work) => {
+    if (++count > concurrencyMax) await new Promise<void>((resolve) => waiting.push(resolve));
+    try {
+      return await work();
+    } finally {
+      count--;
+      waiting.shift()?.();
+    }
+  };
 }

@@ -87,7 +87,7 @@ async function putWhole({ session, target, onStored, modifiedAtMs }: Upload, byt
   const query = new URLSearchParams({ parent: String(target.parentId), name: target.name, conflict: target.conflict });
   const headers = {
     "X-Content-SHA256": createHash("sha256").update(bytes).digest("hex"),
-    "Idempotency-Key": randomBytes(16).toString("hex"),
+    "Idempotency-Key": target.requestId ?? randomBytes(16).toString("hex"),
     ...(modifiedAtMs === undefined ? {} : { "X-Modified-At-Ms": String(modifiedAtMs) }),
   };
   const path = `/api/v1/files?${query}`;

@@ -11,6 +11,8 @@ import type { UploadMemory } from "./upload-memory.ts";
 const partsInFlightMax = 4;
 
 export interface UploadTarget {
+  /** Of an earlier attempt that may have stored the file. */
+  readonly requestId?: string;
   readonly parentId: bigint;
   readonly name: string;
   readonly conflict: "replace" | "fail";

@@ -1,13 +1,15 @@
 import { stat } from "node:fs/promises";
-import { keptModifiedAtMs, must } from "@holdfast/base";
+import { HoldfastError, keptModifiedAtMs, must } from "@holdfast/base";
 import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
 import { isUnchanged } from "../local/plan.ts";
 import { locally } from "../local/local-failure.ts";
 import type { Found, LocalFolder } from "../local/walk-local.ts";
+import type { FileProgress } from "../progress.ts";
 import { childrenOf, joinPath } from "../remote-path.ts";
 import type { Session } from "../session.ts";
-import { forEachConcurrently } from "./concurrency.ts";
+import { createLimit, forEachConcurrently, type Limit } from "./concurrency.ts";
 import { newRequestId, withRetries } from "./retry.ts";
+import { SmallFiles } from "./small-files.ts";
 import type { TransferReport } from "./transfer-report.ts";
 import { uploadFile } from "./upload-file.ts";
 
@@ -16,6 +18,9 @@ import { uploadFile } from "./upload-file.ts";
  * their own.
  */
 export const filesInFlightMax = 16;
+
+/** Enough to fill several requests with small files. */
+const foundAheadMax = 512;
 
 export interface RemoteFolder {
   readonly id: bigint;
@@ -49,33 +54,36 @@ export async function uploadTree(upload: TreeUpload, found: AsyncIterable<Found 
   const { session, report, into } = upload;
   // Files wait until their folder is created. Undefined: that failed and was reported.
   const remotes = new WeakMap<LocalFolder, Promise<RemoteFolder | undefined>>();
-  const options = { concurrencyMax: filesInFlightMax, signal: upload.signal };
+  const senders = { smallFiles: new SmallFiles(session), limit: createLimit(filesInFlightMax) };
+  const limitFolders = createLimit(filesInFlightMax);
+  const options = { concurrencyMax: foundAheadMax, signal: upload.signal };
   await forEachConcurrently(found, options, async (one, signal) => {
     if (one.kind === "leftOut") return report.failed({ localPath: one.path }, one.failure);
-    if (one.kind === "named") return putFile({ ...upload, signal }, one, into);
+    if (one.kind === "named") return putFile({ ...upload, ...senders, signal }, one, into);
     const above = one.kind === "folder" ? one.folder.parent : one.folder;
     const parent = above === undefined ? Promise.resolve(into) : remotes.get(above);
     if (one.kind === "folder") {
-      const made = makeRemote(session, one.folder, parent).catch((thrown: unknown) => {
-        one.folder.isGivenUp = true;
-        report.failed({ localPath: one.folder.path }, thrown);
-        return undefined;
-      });
+      const made = Promise.resolve(parent)
+        .then((remote) => limitFolders(() => makeRemote(session, one.folder, signal.aborted ? undefined : remote)))
+        .catch((thrown: unknown) => {
+          one.folder.isGivenUp = true;
+          report.failed({ localPath: one.folder.path }, thrown);
+          return undefined;
+        });
       remotes.set(one.folder, made);
       await made;
       return;
     }
     const folder = await parent;
-    if (folder !== undefined) await putFile({ ...upload, signal }, one, folder);
+    if (folder !== undefined) await putFile({ ...upload, ...senders, signal }, one, folder);
   });
 }
 
 async function makeRemote(
   session: Session,
   { name, modifiedAtMs }: LocalFolder,
-  parent: Promise<RemoteFolder | undefined> | undefined,
+  above: RemoteFolder | undefined,
 ): Promise<RemoteFolder | undefined> {
-  const above = await parent;
   // For "folder/." the files go directly into the target.
   if (above === undefined || name === "") return above;
   const request = { requestId: newRequestId(), parentId: above.id, name, keepExisting: true };
@@ -99,21 +107,32 @@ export function remoteFolder(session: Session, entry: Entry, path: string): Remo
 }
 
 async function putFile(
-  upload: TreeUpload,
+  upload: TreeUpload & { readonly smallFiles: SmallFiles; readonly limit: Limit },
   { path, name }: { readonly path: Buffer; readonly name: string },
   folder: RemoteFolder,
 ): Promise<void> {
   const { session, report, signal } = upload;
   const subject = { path: joinPath(folder.path, name), localPath: path };
-  let progress;
+  let progress: FileProgress | undefined;
   try {
-    const { size, mtimeMs } = await locally(path, "read", () => stat(path));
+    const found = await locally(path, "read", () => stat(path));
+    const { size, mtimeMs } = found;
     const here = { sizeBytes: size, modifiedAtMs: keptModifiedAtMs(mtimeMs) };
     const there = await folder.childNamed(name);
     if (there?.kind === EntryKind.FILE && isUnchanged(here, timesOf(there))) return report.unchanged(subject, size);
-    progress = report.file(subject.path, size);
     const conflict = upload.isClobbering ? "replace" : "fail";
-    await uploadFile(session, path, { parentId: folder.id, name, conflict, progress, signal });
+    const target = { parentId: folder.id, name, conflict, signal, requestId: newRequestId() } as const;
+    if (await upload.smallFiles.tryPut(path, found, target)) {
+      progress = report.file(subject.path, size);
+      progress.add(size);
+      progress.done();
+    } else
+      await upload.limit(async () => {
+        if (signal.aborted)
+          throw new HoldfastError("cancelled", "Interrupted. What was finished stays; nothing is half-done.");
+        progress = report.file(subject.path, size);
+        await uploadFile(session, path, { ...target, progress });
+      });
     report.done(subject, size);
   } catch (thrown) {
     progress?.failed();
