@@ -9,9 +9,11 @@ import { measureTransfer } from "./transfer.ts";
 import type { Measurement } from "./measurement.ts";
 import { printReport } from "./report.ts";
 import { startLocalCluster } from "@holdfast/tests-conformance";
+import { measureVersus } from "./versus.ts";
 
 /** Each benchmark runs on a new cluster, so that one does not fill the caches for another. */
 const benches: Readonly<Record<string, (options: BenchOptions) => Promise<readonly Measurement[]>>> = {
+  versus: (options) => measureVersus({ ...options, against: values.against, weed: values.weed }),
   transfer: (options) => withCluster((cluster) => measureTransfer(cluster, options.gibibytes)),
   "small-files": (options) => withCluster((cluster) => measureSmallFiles(cluster, options.files)),
   "real-input": (options) =>
@@ -64,6 +66,8 @@ async function withCluster<T>(
 const usage = `npm run bench -- [BENCH ...] [options]
 Whole-system figures, each on a cluster of its own. Without a name all but "scale" run (about 10 minutes).
 Benches: ${Object.keys(benches).join(", ")}
+  --against PATH      another checkout, installed, that "versus" runs by turns with this one; may be repeated
+  --weed PATH         the program of SeaweedFS, for "versus"
   --gib N             size of the file of "transfer" (1)
   --files N           files of each kind of "small-files" (3000)
   --tree N            files of the tree of "real-input" (10000)
@@ -108,6 +112,8 @@ function parseWords() {
       help: { type: "boolean", default: false },
       "advertise-host": { type: "string" },
       "no-large": { type: "boolean", default: false },
+      against: { type: "string", multiple: true, default: [] },
+      weed: { type: "string" },
       gib: { type: "string", default: "1" },
       files: { type: "string", default: "3000" },
       photos: { type: "string", default: "1000" },

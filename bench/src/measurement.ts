@@ -9,9 +9,10 @@ export interface Measurement {
   readonly detail?: string;
 }
 
+const names = ["gateway-1", "master-1", "master-2", "master-3", "node-1", "node-2", "node-3", "node-4"];
+
 /** Reads the peak resident memory of every process of the cluster from the kernel. */
 export async function measureMemory(cluster: LocalCluster, when: string): Promise<readonly Measurement[]> {
-  const names = ["gateway-1", "master-1", "master-2", "master-3", "node-1", "node-2", "node-3", "node-4"];
   const measurements: Measurement[] = [];
   for (const name of names) {
     const pid = await cluster.pid(name);
@@ -29,9 +30,13 @@ export async function measureMemory(cluster: LocalCluster, when: string): Promis
 }
 
 export async function cpuSeconds(cluster: LocalCluster): Promise<number> {
+  return cpuSecondsOf(await Promise.all(names.map((name) => cluster.pid(name))));
+}
+
+/** Processor time that the processes have used so far. */
+export async function cpuSecondsOf(pids: readonly (number | undefined)[]): Promise<number> {
   let ticks = 0;
-  for (const name of ["gateway-1", "master-1", "master-2", "master-3", "node-1", "node-2", "node-3", "node-4"]) {
-    const pid = await cluster.pid(name);
+  for (const pid of pids) {
     const stat = pid === undefined ? "" : await readFile(`/proc/${pid}/stat`, "utf8").catch(() => "");
     const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
     ticks += Number(fields[11] ?? 0) + Number(fields[12] ?? 0);

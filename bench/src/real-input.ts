@@ -120,7 +120,7 @@ async function killEachKind(cluster: LocalCluster): Promise<readonly string[]> {
 }
 
 /** Copies files from node_modules with their folders, and adds files with unusual names. */
-async function makeTree(tree: string, fileCount: number): Promise<number> {
+export async function makeTree(tree: string, fileCount: number, fileBytesMax = 4 * mebibyte): Promise<number> {
   const source = path.resolve(import.meta.dirname, "../../node_modules/.pnpm");
   let count = 0;
   for (const name of oddNames) {
@@ -130,7 +130,7 @@ async function makeTree(tree: string, fileCount: number): Promise<number> {
   }
   for await (const file of filesBelow(source)) {
     const target = path.join(tree, path.relative(source, file));
-    if ((await stat(file)).size > 4 * mebibyte) continue;
+    if ((await stat(file)).size > fileBytesMax) continue;
     await mkdir(path.dirname(target), { recursive: true });
     await copyFile(file, target);
     if (++count >= fileCount) break;

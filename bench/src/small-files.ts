@@ -47,10 +47,15 @@ async function putOne(
   if (!response.ok) throw new Error(`HTTP ${response.status}: ${body}`);
 }
 
-async function concurrently(count: number, work: (number: number) => Promise<void>): Promise<void> {
+/** Does `work` so many times, with several clients. */
+export async function concurrently(
+  count: number,
+  work: (number: number) => Promise<void>,
+  clients = clientCount,
+): Promise<void> {
   let next = 0;
   await Promise.all(
-    Array.from({ length: clientCount }, async () => {
+    Array.from({ length: clients }, async () => {
       while (next < count) await work(next++);
     }),
   );

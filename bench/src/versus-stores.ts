@@ -1,0 +1,129 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdir } from "node:fs/promises";
+import { Agent, request } from "node:http";
+import path from "node:path";
+import { Readable } from "node:stream";
+import type * as conformance from "@holdfast/tests-conformance";
+import { testUser, waitFor } from "@holdfast/tests-conformance";
+import { cpuSeconds, cpuSecondsOf } from "./measurement.ts";
+
+/** A running store. What it can't do is left out. */
+export interface Store {
+  readonly name: string;
+  /** Stores a file of `count` times these bytes. Returns a function that downloads it and gives its size. */
+  put(name: string, bytes: Uint8Array, count?: number): Promise<() => Promise<number>>;
+  readonly createFolder?: (name: string) => Promise<unknown>;
+  readonly putTree?: (localPath: string, name: string) => Promise<unknown>;
+  /** Of all its servers so far. */
+  cpuSeconds(): Promise<number>;
+}
+
+const agent = new Agent({ keepAlive: true });
+
+/** The one client for all stores; `fetch` would take a large part of the cores. Of a download only the size is kept. */
+function send(method: string, url: string, headers: object, body: readonly Uint8Array[] = []) {
+  return new Promise<{ text: string; sizeBytes: number }>((resolve, reject) => {
+    const length = { "Content-Length": body.reduce((sum, piece) => sum + piece.length, 0) };
+    const outgoing = request(url, { method, agent, headers: { ...headers, ...length } }, (response) => {
+      const answer = { text: "", sizeBytes: 0 };
+      response.on("data", (piece: Buffer) => {
+        answer.sizeBytes += piece.length;
+        if (method !== "GET") answer.text += piece.toString();
+      });
+      response.on("error", reject).on("end", () => {
+        if ((response.statusCode ?? 0) < 300) resolve(answer);
+        else reject(new Error(`${url}: HTTP ${response.statusCode} ${answer.text}`));
+      });
+    }).on("error", reject);
+    if (body.length > 1) Readable.from(body).pipe(outgoing);
+    else outgoing.end(body[0]);
+  });
+}
+
+/** Starts the cluster of a checkout with that checkout's own test code. */
+export async function startHoldfast(
+  name: string,
+  checkout: string,
+  folder: string,
+  cleanup: AsyncDisposableStack,
+): Promise<Store> {
+  const own = (await import(path.resolve(checkout, "tests/conformance/src/index.ts"))) as typeof conformance;
+  const cluster = await own.startLocalCluster({ dataPath: path.join(folder, "data") });
+  cleanup.defer(() => cluster.destroy());
+  const { origin } = cluster;
+  const headers = { Authorization: `Bearer ${(await own.signIn(origin)).token}` };
+  const holdfast = new own.CommandLine(path.join(folder, "profile"));
+  await holdfast.ok(["login", "--server", origin, "--email", testUser.email, "--password-stdin"], {
+    input: testUser.password,
+  });
+  return {
+    name,
+    async put(file, bytes, count = 1) {
+      const { text } = await send(
+        "PUT",
+        `${origin}/api/v1/files?name=${file}`,
+        headers,
+        Array.from({ length: count }, () => bytes),
+      );
+      const { entryId } = JSON.parse(text) as { entryId: string };
+      return async () => (await send("GET", `${origin}/api/v1/files/${entryId}/content`, headers)).sizeBytes;
+    },
+    createFolder: (folderName) =>
+      send(
+        "POST",
+        `${origin}/holdfast.drive.v1.DriveService/CreateFolder`,
+        { ...headers, "Content-Type": "application/json" },
+        [Buffer.from(JSON.stringify({ name: folderName }))],
+      ),
+    putTree: (localPath, target) => holdfast.ok(["put", "-r", `${localPath}/.`, `/${target}`]),
+    cpuSeconds: () => cpuSeconds(cluster),
+  };
+}
+
+/** Starts a master, four volume servers and a filer with three copies. Returns it without and with `?fsync=true`. */
+export async function startSeaweed(
+  program: string,
+  folder: string,
+  cleanup: AsyncDisposableStack,
+): Promise<readonly Store[]> {
+  const master = "127.0.0.1:19333";
+  const origin = "http://127.0.0.1:18888";
+  const lines = [
+    "master -port=19333 -mdir=. -defaultReplication=002",
+    ...[1, 2, 3, 4].map((number) => `volume -port=${18_080 + number} -dir=. -max=20 -mserver=${master}`),
+    `filer -port=18888 -master=${master} -defaultReplicaPlacement=002`,
+  ];
+  const pids: (number | undefined)[] = [];
+  for (const [position, line] of lines.entries()) {
+    const cwd = path.join(folder, String(position));
+    await mkdir(cwd, { recursive: true });
+    const child = spawn(program, [...line.split(" "), "-ip=127.0.0.1"], { cwd, stdio: "ignore" });
+    await once(child, "spawn");
+    pids.push(child.pid);
+    cleanup.defer(async () => void (child.kill("SIGKILL") && (await once(child, "exit"))));
+  }
+  const headers = { "Content-Type": "application/octet-stream" };
+  await waitFor(
+    "SeaweedFS",
+    () =>
+      send("PUT", `${origin}/ready`, headers, [new Uint8Array(16_384)]).then(
+        () => true,
+        () => false,
+      ),
+    120_000,
+  );
+  return ["", "?fsync=true"].map((query) => ({
+    name: `SeaweedFS${query}`,
+    async put(file, bytes, count = 1) {
+      await send(
+        "PUT",
+        `${origin}/${file}${query}`,
+        headers,
+        Array.from({ length: count }, () => bytes),
+      );
+      return async () => (await send("GET", `${origin}/${file}`, {})).sizeBytes;
+    },
+    cpuSeconds: () => cpuSecondsOf(pids),
+  }));
+}

@@ -1,0 +1,146 @@
+import { execFileSync } from "node:child_process";
+import { randomBytes } from "node:crypto";
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { percentile } from "@holdfast/tests-conformance";
+import type { Measurement } from "./measurement.ts";
+import { makeTree } from "./real-input.ts";
+import { concurrently } from "./small-files.ts";
+import { startHoldfast, startSeaweed, type Store } from "./versus-stores.ts";
+
+export interface VersusOptions {
+  /** Other checkouts, with their packages installed. */
+  readonly against: readonly string[];
+  /** The program of SeaweedFS. */
+  readonly weed: string | undefined;
+  readonly files: number;
+  readonly treeFiles: number;
+  readonly gibibytes: number;
+}
+
+interface Workload {
+  readonly what: string;
+  readonly unit: "files" | "folders" | "MB";
+  readonly operationCount: number;
+  readonly unitsPerOperation: number;
+  readonly clientCount: number;
+  /** Undefined if the store can't do it. */
+  readonly operation: (store: Store) => ((name: string) => Promise<unknown>) | undefined;
+}
+
+const roundCount = 3;
+const mebibyte = 2 ** 20;
+
+/** Gives this build, other builds and SeaweedFS the same work by turns. Each figure is that of the median round. */
+export async function measureVersus(options: VersusOptions): Promise<readonly Measurement[]> {
+  await using cleanup = new AsyncDisposableStack();
+  const folder = await mkdtemp(path.join(tmpdir(), "holdfast-versus-"));
+  cleanup.defer(() => rm(folder, { recursive: true }));
+  const stores = [await startHoldfast("this build", path.join(import.meta.dirname, "../.."), `${folder}/own`, cleanup)];
+  for (const cwd of options.against) {
+    const commit = execFileSync("git", ["rev-parse", "--short=7", "HEAD"], { cwd, encoding: "utf8" }).trim();
+    stores.push(await startHoldfast(commit, cwd, `${folder}/${commit}`, cleanup));
+  }
+  if (options.weed !== undefined) stores.push(...(await startSeaweed(options.weed, `${folder}/weed`, cleanup)));
+  const measurements: Measurement[] = [];
+  for (const workload of await workloads(options, `${folder}/tree`))
+    measurements.push(...(await byTurns(workload, stores)));
+  return measurements;
+}
+
+async function workloads({ files, treeFiles, gibibytes }: VersusOptions, tree: string): Promise<readonly Workload[]> {
+  const bytes = randomBytes(mebibyte);
+  const pieceCount = Math.ceil(gibibytes * 1024);
+  const many = { unit: "files", operationCount: files, unitsPerOperation: 1, clientCount: 16 } as const;
+  const large = {
+    unit: "MB",
+    operationCount: 1,
+    unitsPerOperation: (pieceCount * mebibyte) / 1e6,
+    clientCount: 1,
+  } as const;
+  const put = (sizeBytes: number) => (store: Store) => (name: string) => store.put(name, bytes.subarray(0, sizeBytes));
+  const downloads = new Map<Store, () => Promise<number>>();
+  return [
+    { ...many, what: "16 KiB files, 16 clients", operation: put(16_384) },
+    { ...many, what: "16 KiB files, 1 client", operation: put(16_384), clientCount: 1, operationCount: 300 },
+    { ...many, what: "empty files, 16 clients", operation: put(0) },
+    { ...many, what: "folders, 16 clients", unit: "folders", operation: (store) => store.createFolder },
+    {
+      ...large,
+      what: "put -r of real files up to 128 KiB",
+      unit: "files",
+      unitsPerOperation: await makeTree(tree, treeFiles, 128 * 1024),
+      operation: ({ putTree, createFolder }) =>
+        putTree && ((name) => Promise.resolve(createFolder?.(name)).then(() => putTree(tree, name))),
+    },
+    {
+      ...large,
+      what: `${gibibytes} GiB up`,
+      operation: (store) => async (name) => downloads.set(store, await store.put(name, bytes, pieceCount)),
+    },
+    {
+      ...large,
+      what: `${gibibytes} GiB down`,
+      operation: (store) => async () => {
+        if ((await downloads.get(store)?.()) !== pieceCount * mebibyte)
+          throw new Error(`${store.name} gave another size`);
+      },
+    },
+  ];
+}
+
+async function byTurns(workload: Workload, stores: readonly Store[]): Promise<readonly Measurement[]> {
+  const rounds = [];
+  for (let round = 0; round < roundCount; round++)
+    for (const store of stores) {
+      const operation = workload.operation(store);
+      if (operation === undefined) continue;
+      const figures = await runOnce(workload, store, operation);
+      console.log(`${workload.what}: ${store.name}: ${Math.round(figures.rate)} ${workload.unit}/s`);
+      rounds.push({ name: store.name, ...figures });
+    }
+  let ownRate: number | undefined;
+  return [...Map.groupBy(rounds, ({ name }) => name)].map(([name, own]) => {
+    const median = (figure: "rate" | "cpuMs" | "p50" | "p99") =>
+      percentile(
+        own.map((round) => round[figure]),
+        0.5,
+      );
+    const details = [
+      `rounds ${own.map(({ rate }) => Math.round(rate)).join(", ")}`,
+      `${median("cpuMs").toFixed(2)} core-s per 1,000 ${workload.unit}`,
+    ];
+    if (workload.operationCount > 1)
+      details.push(`p50 ${median("p50").toFixed(1)}, p99 ${median("p99").toFixed(1)} ms`);
+    if (ownRate !== undefined) details.push(`this build: **${(ownRate / median("rate")).toFixed(2)} times**`);
+    ownRate ??= median("rate");
+    return {
+      what: `${workload.what}: ${name}`,
+      value: Math.round(median("rate")),
+      unit: `${workload.unit}/s`,
+      detail: details.join("; "),
+    };
+  });
+}
+
+async function runOnce(workload: Workload, store: Store, operation: (name: string) => Promise<unknown>) {
+  // What the store before has left unsynced must not slow this one.
+  execFileSync("sync");
+  const prefix = randomBytes(4).toString("hex");
+  const durationsMs: number[] = [];
+  const timed = async (number: number): Promise<void> => {
+    const sentAtMs = performance.now();
+    await operation(`${prefix}-${number}`);
+    durationsMs.push(performance.now() - sentAtMs);
+  };
+  const [cpuBefore, startedAtMs] = [await store.cpuSeconds(), performance.now()];
+  await concurrently(workload.operationCount, timed, workload.clientCount);
+  const units = workload.operationCount * workload.unitsPerOperation;
+  return {
+    rate: (1000 * units) / (performance.now() - startedAtMs),
+    cpuMs: (1000 * ((await store.cpuSeconds()) - cpuBefore)) / units,
+    p50: percentile(durationsMs, 0.5),
+    p99: percentile(durationsMs, 0.99),
+  };
+}
