@@ -25,7 +25,8 @@ let folder = "";
 beforeEach(async () => {
   setDefaultCACertificates([authority]);
   folder = await mkdtemp(join(tmpdir(), "holdfast-tls-"));
-  return () => rm(folder, { recursive: true });
+  // These hooks run in reverse order, so the servers have stopped by then.
+  onTestFinished(() => rm(folder, { recursive: true }));
 });
 
 async function writePair({ certificate, key } = issue()) {

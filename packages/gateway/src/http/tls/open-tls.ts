@@ -39,14 +39,14 @@ export async function openTls(
     await plain?.stop();
     throw thrown;
   });
-  let stopFollowing = (): void => undefined;
+  let stopFollowing = async (): Promise<void> => undefined;
   return {
     config: { ...first, authority },
     keepRenewed(server) {
       stopFollowing = followCertificate(source, first, server.useCertificate, ports);
     },
     async stop() {
-      stopFollowing();
+      await stopFollowing();
       await plain?.stop();
     },
   };

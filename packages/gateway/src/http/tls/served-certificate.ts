@@ -44,29 +44,27 @@ export function certificateFault({ certificate, key }: ServerCertificate): strin
 
 /**
  * Calls `use` with every new certificate of the source. After a failure the last one stays in use. Returns a function that
- * stops it.
+ * stops it and waits for a renewal under way, so that its certificate is stored.
  */
 export function followCertificate(
   source: CertificateSource,
   first: ServerCertificate,
   use: (certificate: ServerCertificate) => void,
   { timers, logger, metrics }: CertificatePorts,
-): () => void {
+): () => Promise<void> {
   const expiry = metrics.gauge({
     name: "holdfast_gateway_certificate_expiry_timestamp_seconds",
     help: "When the certificate for HTTPS ends.",
   });
   let current = first;
   let lastReason = "";
-  let isBusy = false;
+  let running: Promise<void> | undefined;
   const announce = (): void => {
     const { validToDate, subjectAltName = "" } = new X509Certificate(current.certificate);
     expiry.set(validToDate.getTime() / 1000);
     logger.info("gateway.certificate_in_use", { names: subjectAltName, validUntil: validToDate.toISOString() });
   };
   const check = async (): Promise<void> => {
-    if (isBusy) return;
-    isBusy = true;
     try {
       const next = await source.next(current);
       lastReason = "";
@@ -78,12 +76,14 @@ export function followCertificate(
       const reason = (thrown as Error).message;
       if (reason !== lastReason) logger.warn("gateway.certificate_not_renewed", { reason });
       lastReason = reason;
-    } finally {
-      isBusy = false;
     }
   };
   announce();
-  void check();
-  const timer = timers.every(source.intervalMs, () => void check());
-  return () => timer.cancel();
+  const start = (): void => void (running ??= check().finally(() => (running = undefined)));
+  start();
+  const timer = timers.every(source.intervalMs, start);
+  return async () => {
+    timer.cancel();
+    await running;
+  };
 }
