@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 import { must } from "@holdfast/base";
-import { chromium, type Browser, type BrowserContext, type Page } from "playwright-core";
+import { chromium, type Browser, type BrowserContext, type Locator, type Page } from "playwright-core";
 
 const candidates = [
   process.env["HOLDFAST_CHROMIUM"],
@@ -101,8 +101,7 @@ export async function openVisitor(
       ...touch,
     }));
   const page = await context.newPage();
-  if (latencyMs > 0)
-    await page.route(/\/assets\/|\/holdfast\./, (route) => delay(latencyMs).then(() => route.fallback()));
+  if (latencyMs > 0) await slowDown(page);
   const problems: string[] = [];
   page.on("pageerror", (error) => problems.push(`page error: ${error.message}`));
   page.on("console", (message) => {
@@ -110,6 +109,20 @@ export async function openVisitor(
       problems.push(`console: ${message.text()}`);
   });
   return { context, page, problems };
+}
+
+/** Dialogs and menus take the focus in an animation frame, so those come late as well. */
+async function slowDown(page: Page): Promise<void> {
+  await page.route(/\/assets\/|\/holdfast\./, (route) => delay(latencyMs).then(() => route.fallback()));
+  await page.addInitScript((delayMs) => {
+    window.requestAnimationFrame = (callback) => window.setTimeout(() => callback(performance.now()), delayMs);
+    window.cancelAnimationFrame = (id) => window.clearTimeout(id);
+  }, latencyMs);
+}
+
+/** Waits until the page has put the focus on the element or into it. Call it before keys that are meant for it. */
+export function untilFocused(locator: Locator): Promise<void> {
+  return locator.and(locator.page().locator(":focus-within")).waitFor();
 }
 
 /** Signs in through the form and waits for the list. `url`: address of the Drive if it is under a path. */
