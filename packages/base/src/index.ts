@@ -26,3 +26,4 @@ export { ok, refused } from "./result.ts";
 export type { Result } from "./result.ts";
 export { errorKindOfStatusCode } from "./status-code.ts";
 export { decodeUtf8, encodeUtf8, utf8Length } from "./utf8.ts";
+export { featureLevels, newestFeatureLevel } from "./feature-levels.ts";

@@ -36,7 +36,7 @@ import { createBackupService } from "./services/backup-service.ts";
 import { MachineObserver } from "./observed/machine-observer.ts";
 import { createMachineService } from "./services/machine-service.ts";
 import { createWatchService } from "./services/watch-service.ts";
-import { createQueryServices } from "./query-services.ts";
+import { createQueryServices, viewMasters } from "./query-services.ts";
 import type { MasterPorts } from "./server.ts";
 import { listMembers, masterNames } from "./master-names.ts";
 
@@ -87,9 +87,14 @@ export function assemble(core: Core): Parts {
   feedApplied({ stateMachine, store, metrics, feed, fleet, observer, leadership, refuseNodes });
   const progress = new RepairProgress();
   const fleetProgress = new FleetProgress();
+  const clocks = compareClocks(core, clusterClock);
+  const reserveBytes = config.diskReserveBytes ?? diskReserveBytesDefault;
+  const guard = new DiskGuard({ disk: ports.disk, timers, logger, path: config.data, reserveBytes });
+  const views = viewMasters(core, { clock, clocks, guard });
   const controllers = createControllers({
     ...ports,
     ...common,
+    ...views,
     raft,
     config,
     store,
@@ -98,12 +103,9 @@ export function assemble(core: Core): Parts {
     fleetProgress,
     sendOrder: (nodeId, order) => fleet.order(nodeId, order),
   });
-  const clocks = compareClocks(core, clusterClock);
   const history = keepHistory({ ...ports, store, copySets, stateMachine, leadership, observer, progress });
-  const reserveBytes = config.diskReserveBytes ?? diskReserveBytesDefault;
   const freedSpace = new FreedSpace(ports.clock);
   stateMachine.onApplied(({ events }) => freedSpace.note(events));
-  const guard = new DiskGuard({ disk: ports.disk, timers, logger, path: config.data, reserveBytes });
   const issuer = ports.certificates?.issuer;
   const backups = {
     backup: ports.backup,
@@ -114,7 +116,7 @@ export function assemble(core: Core): Parts {
   };
   const services = [
     createCommandService({ store, submitter, guarded: guard.guard(submitter), freedSpace }),
-    ...createQueryServices(core, { ...common, clocks, progress, fleetProgress, history, guard }),
+    ...createQueryServices(core, { ...common, ...views, clocks, progress, fleetProgress, history, guard }),
     createWatchService(feed),
     createBackupService(backups),
     createMachineService({ ...ports, ...common, ...backups, store, joinGate, presetName: config.preset }),

@@ -34,7 +34,11 @@ interface MasterViews {
   readonly masters: MasterList;
 }
 
-function viewMasters({ config, ports, store, raft }: Core, { clock, clocks, guard }: QueryParts): MasterViews {
+/** Creates the views that queries and controllers share. */
+export function viewMasters(
+  { config, ports, store, raft }: Core,
+  { clock, clocks, guard }: Pick<QueryParts, "clock" | "clocks" | "guard">,
+): MasterViews {
   const { self: own, peers } = masterNames(config, raft);
   const tables = readerOf(store);
   const self: MasterViews["self"] = () => {
@@ -109,12 +113,11 @@ function fleetQueryService(core: Core, parts: QueryParts & MasterViews): ReturnT
 }
 
 /** Creates the query services: for files and accounts, for nodes, and for machines. */
-export function createQueryServices(core: Core, parts: QueryParts): Parts["services"] {
-  const all = { ...parts, ...viewMasters(core, parts) };
-  const clusterStatus = createClusterStatus({ ...core, ...all, repair: () => parts.progress.get() });
+export function createQueryServices(core: Core, parts: QueryParts & MasterViews): Parts["services"] {
+  const clusterStatus = createClusterStatus({ ...core, ...parts, repair: () => parts.progress.get() });
   return [
-    queryService(core, all, clusterStatus),
-    fleetQueryService(core, all),
-    createOverviewService({ ...core, ...all, clusterStatus }),
+    queryService(core, parts, clusterStatus),
+    fleetQueryService(core, parts),
+    createOverviewService({ ...core, ...parts, clusterStatus }),
   ];
 }

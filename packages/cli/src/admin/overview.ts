@@ -26,10 +26,15 @@ export function findMachine({ machines }: GetOverviewResponse, name: string): Ma
 }
 
 /** The overview for `--json`, with the fields of machines.proto. */
-export function overviewDocument({ machines, tolerance, problems }: GetOverviewResponse): Record<string, unknown> {
+export function overviewDocument({
+  machines,
+  tolerance,
+  problems,
+  featureLevel,
+}: GetOverviewResponse): Record<string, unknown> {
   const plain = (key: string, value: unknown): unknown =>
     key.startsWith("$") ? undefined : typeof value === "bigint" ? Number(value) : value;
-  return JSON.parse(JSON.stringify({ machines, tolerance, problems }, plain)) as Record<string, unknown>;
+  return JSON.parse(JSON.stringify({ machines, tolerance, problems, featureLevel }, plain)) as Record<string, unknown>;
 }
 
 /** What can fail now, with the next step. */

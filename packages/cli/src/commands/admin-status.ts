@@ -36,6 +36,7 @@ export const adminStatus: Command = {
       repairSentence(status),
       roomSentence(status),
       ...fleetSentences(fleet, status),
+      overview.featureLevel?.sentence ?? "",
       ...problemLines(overview),
     ];
     output.line(`${sentences.filter((line) => line !== "").join("\n")}\n`);

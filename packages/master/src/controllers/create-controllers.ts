@@ -15,6 +15,7 @@ import type { FleetObserver } from "../observed/fleet-observer.ts";
 import type { Controller } from "./controller.ts";
 import type { FleetProgress } from "./fleet-progress.ts";
 import { createDamagedController } from "./damaged/controller.ts";
+import { createFeatureLevelController, type FeatureLevelControllerOptions } from "./feature-level/controller.ts";
 import { createGarbageController } from "./garbage/controller.ts";
 import { createGauges } from "./gauges.ts";
 import { createLivenessController } from "./liveness/controller.ts";
@@ -40,6 +41,7 @@ const retirementIntervalMs = 1000;
 export interface ControllersOptions
   extends
     MastersControllerOptions,
+    Pick<FeatureLevelControllerOptions, "masters">,
     Pick<CopiesControllerOptions, "copySets" | "leadership" | "progress" | "sendOrder"> {
   readonly config: ClusterRecord;
   readonly preset: Preset;
@@ -64,6 +66,7 @@ export function createControllers(options: ControllersOptions): readonly Control
     createLivenessController({ store, submitter, observer, clock, logger }),
     createCopiesController({ ...options, preset }),
     createMastersController(options),
+    createFeatureLevelController(options),
     createGarbageController({ ...steps, intervalMs: preset.garbageIntervalMs }),
     createDamagedController({ ...steps, intervalMs: preset.garbageIntervalMs }),
     createRemovedController({ ...steps, intervalMs: preset.garbageIntervalMs }),

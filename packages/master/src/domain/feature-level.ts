@@ -4,17 +4,23 @@ import type { EventOf } from "./events.ts";
 import { counterTable, readCounter } from "./state.ts";
 import type { TableReader, Tables } from "./tables.ts";
 
-/** A master stops at an event or field that it does not know, so new ones wait for their level. Earlier releases have 0. */
-export const featureLevels = { sharedContent: 1 } as const;
-
-/** The highest level that this build knows. */
-export const newestFeatureLevel = Math.max(...Object.values(featureLevels));
+export { featureLevels, newestFeatureLevel } from "@holdfast/base";
 
 const counter = "featureLevel";
 
+/** The level that the cluster has reached. */
+export function readLevel(tables: TableReader): number {
+  return readCounter(tables, counter);
+}
+
+/** The event that leads to a level; none if the cluster has it, because the level never falls. */
+export function eventsToReach(tables: TableReader, level: number): readonly EventOf<"featureLevelRaised">[] {
+  return hasLevel(tables, level) ? [] : [{ kind: "featureLevelRaised", level }];
+}
+
 /** Whether the events of a level may be written. */
 export function hasLevel(tables: TableReader, level: number): boolean {
-  return readCounter(tables, counter) >= level;
+  return readLevel(tables) >= level;
 }
 
 /** The refusal of a command that needs a level which the cluster has not reached; otherwise undefined. */

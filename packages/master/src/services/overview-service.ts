@@ -8,6 +8,7 @@ import { listAllMachines } from "../domain/machines/state.ts";
 import { readerOf } from "../domain/tables.ts";
 import type { MachineObserver } from "../observed/machine-observer.ts";
 import type { ClusterStatus } from "./cluster-status.ts";
+import { describeFeatureLevel } from "./overview/feature-level.ts";
 import { groupByMachine } from "./overview/machines.ts";
 import { findProblems } from "./overview/problems.ts";
 import { describeTolerance, findMustStay } from "./overview/tolerance.ts";
@@ -41,6 +42,11 @@ export function createOverviewService(options: {
         machines: machines.map((machine) => ({ ...machine, mustStayReason: mustStay.get(machine) ?? "" })),
         tolerance: describeTolerance(view, mustStay),
         problems: findProblems(view),
+        featureLevel: describeFeatureLevel(readerOf(store), {
+          members: raft.status(),
+          masters: status.masters,
+          machines: options.machines,
+        }),
       });
     },
   });

@@ -1,4 +1,5 @@
 import { create } from "@bufbuild/protobuf";
+import { newestFeatureLevel } from "@holdfast/base";
 import { MasterSchema, type Master } from "@holdfast/proto/model/v1/model";
 import type { RaftStatus } from "@holdfast/raft";
 
@@ -30,5 +31,6 @@ export function masterToWire(status: RaftStatus, self: MasterFacts): Master {
     isLearner,
     standing: status.joinState,
     fileSystemId: self.fileSystemId,
+    featureLevel: newestFeatureLevel,
   });
 }

@@ -1,5 +1,5 @@
 import { statfs } from "node:fs/promises";
-import { joinAddress } from "@holdfast/base";
+import { joinAddress, newestFeatureLevel } from "@holdfast/base";
 import { readVersion, shownHost } from "@holdfast/runtime/node";
 import type { Backups } from "../backups/backups.ts";
 import { readJoinedNode } from "../join-files.ts";
@@ -61,6 +61,7 @@ export function describeMachine(
       condition: {
         ...(await backups.condition()),
         version,
+        featureLevel: newestFeatureLevel,
         diskUsedBytes: (blocks - bfree) * bsize,
         diskFreeBytes: bavail * bsize,
         isGatewayRunning: gateway?.state === "running",

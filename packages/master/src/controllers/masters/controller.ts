@@ -3,6 +3,7 @@ import type { PeerId, RaftNode } from "@holdfast/raft";
 import type { Clock, KeyValueStore } from "@holdfast/runtime";
 import type { Submitter } from "../../application/submission.ts";
 import { decideAssignment } from "../../domain/machines/decide-orders.ts";
+import { readLevel } from "../../domain/feature-level.ts";
 import { listAllMachines } from "../../domain/machines/state.ts";
 import { readerOf } from "../../domain/tables.ts";
 import type { MachineObserver } from "../../observed/machine-observer.ts";
@@ -45,12 +46,17 @@ export function createMastersController(options: MastersControllerOptions): Cont
       before = { term, commitIndex };
       if (isFirstLook) return;
       const memberIds = [...voters, ...learners];
+      const level = readLevel(readerOf(store));
+      // Such a master stops at the next new event, so no majority may depend on it.
+      const outdatedIds = rows
+        .filter(({ machineId }) => (machines.conditionOf(machineId)?.featureLevel ?? level) < level)
+        .flatMap(({ masters }) => masters.map(({ id }) => id));
       const step = planMasters({
         leaderId,
         members: memberIds.map((id) => ({
           id,
           isVoter: voters.includes(id),
-          isReady: id === leaderId || readyIds.includes(id),
+          isReady: id === leaderId || (readyIds.includes(id) && !outdatedIds.includes(id)),
         })),
         machines: rows.map((row) => ({ ...row, isAway: machines.livenessOf(row.machineId) === "away" })),
       });

@@ -74,7 +74,7 @@ function Overview({ cluster, overview, isStale }: OverviewProps): ReactNode {
         </div>
         <DrillNotices fleet={fleet} />
         <OutboxSection />
-        <MachinesSection machines={overview.machines} nodes={cluster.nodes} />
+        <MachinesSection featureLevel={overview.featureLevel} machines={overview.machines} nodes={cluster.nodes} />
         <DataSection cluster={cluster} fleet={fleet} />
         <Capacity cluster={cluster} />
         <NodesSection nodes={cluster.nodes} fleet={fleet} localNodes={localNodes} />

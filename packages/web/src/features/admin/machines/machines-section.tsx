@@ -1,4 +1,4 @@
-import type { Machine } from "@holdfast/proto/machines/v1/machines";
+import type { FeatureLevel, Machine } from "@holdfast/proto/machines/v1/machines";
 import { Ellipsis, HardDrive, LogIn, Network, Star } from "lucide-react";
 import type { ReactNode } from "react";
 import { formatItems, formatRate, formatWhen } from "../../../lib/format.ts";
@@ -22,9 +22,11 @@ const roleWords: Readonly<Record<string, string>> = {
 export function MachinesSection({
   machines,
   nodes,
+  featureLevel,
 }: {
   readonly machines: readonly Machine[];
   readonly nodes: readonly ClusterNode[];
+  readonly featureLevel: FeatureLevel | undefined;
 }): ReactNode {
   const places = [...Map.groupBy(machines, ({ zone }) => zone)];
   const isPlaced = places.length > 1;
@@ -47,6 +49,7 @@ export function MachinesSection({
           </div>
         ))}
       </div>
+      {featureLevel !== undefined && <p className={`${styles["small"]} ${styles["level"]}`}>{featureLevel.sentence}</p>}
     </section>
   );
 }

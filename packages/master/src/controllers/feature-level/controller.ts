@@ -1,0 +1,38 @@
+import { ok } from "@holdfast/base";
+import type { KeyValueStore } from "@holdfast/runtime";
+import type { Submitter } from "../../application/submission.ts";
+import { eventsToReach, hasLevel, newestFeatureLevel } from "../../domain/feature-level.ts";
+import { clusterTable } from "../../domain/state.ts";
+import { readerOf, type TableReader } from "../../domain/tables.ts";
+import type { Controller } from "../controller.ts";
+import { planFeatureLevel, type LevelReports } from "./plan.ts";
+
+export interface FeatureLevelControllerOptions {
+  readonly raft: { status(): LevelReports["members"] };
+  readonly store: KeyValueStore;
+  readonly submitter: Submitter;
+  readonly machines: LevelReports["machines"];
+  /** Asks all masters. */
+  readonly masters: () => Promise<LevelReports["masters"]>;
+}
+
+/** Raises the feature level when the last master or gateway has been upgraded. */
+export function createFeatureLevelController(options: FeatureLevelControllerOptions): Controller {
+  const { raft, submitter, machines } = options;
+  const applied = readerOf(options.store);
+  return {
+    name: "feature-level",
+    intervalMs: 1000,
+    step: async (isLeading) => {
+      if (hasLevel(applied, newestFeatureLevel) || applied.get(clusterTable, []) === undefined) return;
+      const masters = await options.masters();
+      const eventsFor = (tables: TableReader) =>
+        eventsToReach(tables, planFeatureLevel(tables, { members: raft.status(), masters, machines }).commonLevel);
+      if (!isLeading() || eventsFor(applied).length === 0) return;
+      await submitter.submit({
+        actor: "controller:feature-level",
+        decide: (tables) => ok({ events: eventsFor(tables), outcome: {} }),
+      });
+    },
+  };
+}

@@ -1,0 +1,37 @@
+import { newestFeatureLevel } from "../../domain/feature-level.ts";
+import { listMachines } from "../../domain/machines/state.ts";
+import type { TableReader } from "../../domain/tables.ts";
+
+/** What the leader has heard. */
+export interface LevelReports {
+  /** Raft's members, with and without a vote. */
+  readonly members: { readonly voters: readonly number[]; readonly learners: readonly number[] };
+  readonly masters: readonly { readonly masterId: number; readonly featureLevel: number }[];
+  readonly machines: { conditionOf(machineId: number): { readonly featureLevel: number } | undefined };
+}
+
+/**
+ * The highest level that all masters and all machines with a gateway know, and who keeps it below the newest. Whoever
+ * is silent counts as 0: it may come back with any version.
+ */
+export function planFeatureLevel(
+  tables: TableReader,
+  { members, masters, machines }: LevelReports,
+): { readonly commonLevel: number; readonly waitingFor: readonly string[] } {
+  const all = [
+    ...[...members.voters, ...members.learners].map((id) => ({
+      name: `master-${id}`,
+      level: masters.find(({ masterId }) => masterId === id)?.featureLevel ?? 0,
+    })),
+    ...listMachines(tables)
+      .filter(({ hasGateway }) => hasGateway)
+      .map(({ name, machineId }) => ({
+        name: `the gateway of ${name}`,
+        level: machines.conditionOf(machineId)?.featureLevel ?? 0,
+      })),
+  ];
+  return {
+    commonLevel: Math.min(newestFeatureLevel, ...all.map(({ level }) => level)),
+    waitingFor: all.filter(({ level }) => level < newestFeatureLevel).map(({ name }) => name),
+  };
+}
