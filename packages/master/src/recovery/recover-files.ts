@@ -4,6 +4,7 @@ import type { KeyValueStore } from "@holdfast/runtime";
 import { readProgress } from "../application/fold-entry.ts";
 import type { ProjectionsStateMachine } from "../application/state-machine.ts";
 import type { DomainEvent } from "../domain/events.ts";
+import { eventsToReach, newestFeatureLevel } from "../domain/feature-level.ts";
 import { recoveryPosition } from "../domain/recovery.ts";
 import { readCounter, usageTable } from "../domain/state.ts";
 import { readerOf } from "../domain/tables.ts";
@@ -64,7 +65,9 @@ export async function recoverFiles(
   }
   if (newestByEntry.size + moveByVersion.size === 0) return { fileCount: 0, damagedCount };
   const idFloor = recoveryPosition({ term: 0, index: state.machine.appliedIndex() }, nowMs).index;
-  await applyWithoutLog(state, [{ kind: "clusterRecovered", idFloor, grantedChunkIds: [] }], nowMs);
+  // The backup may be from before an upgrade, and the labels from after it.
+  const raised = eventsToReach(tables, newestFeatureLevel);
+  await applyWithoutLog(state, [...raised, { kind: "clusterRecovered", idFloor, grantedChunkIds: [] }], nowMs);
   for (const moves of Map.groupBy(moveByVersion.values(), ({ compactionId }) => compactionId).values())
     await applyWithoutLog(state, planMoved(tables, moves), nowMs);
   for await (const label of labels()) {

@@ -17,6 +17,7 @@ import { tableRange } from "../application/table-range.ts";
 import { dataFormat } from "../data-format/data-format.ts";
 import { chunkTable, grantedTable, isHeld, trimTable } from "../domain/chunks/tables.ts";
 import type { DomainEvent } from "../domain/events.ts";
+import { newestFeatureLevel } from "../domain/feature-level.ts";
 import { listAllMachines, machineChanged } from "../domain/machines/state.ts";
 import { recoveryPosition } from "../domain/recovery.ts";
 import { usageTable } from "../domain/state.ts";
@@ -121,6 +122,7 @@ export async function restoreMaster(
       state,
       [
         { kind: "clusterInitialised", clusterId, chunkSizeBytes, replication },
+        { kind: "featureLevelRaised", level: newestFeatureLevel },
         { kind: "backupKeyChanged", recipient: header.backupRecipient },
       ],
       nowMs,
