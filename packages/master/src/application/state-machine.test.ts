@@ -82,6 +82,20 @@ describe("state machine", () => {
     expect(formats.format).toBe(3);
   });
 
+  it("leaves the data to the version before until the feature level is raised", async () => {
+    const formats = { format: 3, raiseFormat: async (format: number) => void (formats.format = format) };
+    const machine = new ProjectionsStateMachine({
+      store: createMemoryStore(),
+      logger: createRecordingLogger(),
+      pause: async () => undefined,
+      formats,
+    });
+    await machine.apply([entry(1, [account])], at(1));
+    expect(formats.format).toBe(3);
+    await machine.apply([entry(2, [{ kind: "featureLevelRaised", level: 1 }])], at(2));
+    expect(formats.format).toBe(4);
+  });
+
   it("counts entries without application data as applied", async () => {
     const machine = open();
     await machine.apply([], at(7));

@@ -1,8 +1,8 @@
 import { assert } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import type { CommittedEntry, LogIndex, SnapshotSupport, StateMachine } from "@holdfast/raft";
-import type { KeyValueChange, KeyValueStore } from "@holdfast/runtime";
-import { dataFormat, formatOfEntry, formatOfRows } from "../data-format/data-format.ts";
+import type { KeyValueStore } from "@holdfast/runtime";
+import { dataFormat, formatOfEntry, formatOfLevel, formatOfRows, levelZeroFormat } from "../data-format/data-format.ts";
 import type { EventBatch } from "../domain/events.ts";
 import { progressTable } from "../domain/state.ts";
 import { readerOf, tablesOf } from "../domain/tables.ts";
@@ -129,7 +129,7 @@ export class ProjectionsStateMachine implements StateMachine {
 
   /** An older version would not update the sums, so it must not open these tables any more. */
   private async fillSums(): Promise<void> {
-    await this.options.formats?.raiseFormat(dataFormat);
+    await this.options.formats?.raiseFormat(levelZeroFormat);
     await fillSums(this.options.store);
   }
 
@@ -174,14 +174,17 @@ export class ProjectionsStateMachine implements StateMachine {
   }
 
   /** The format needed for these rows and entries, which older versions would misread or not keep up to date. */
-  private formatNeeded(entries: readonly CommittedEntry[], changes: readonly KeyValueChange[]): number {
-    if ((this.options.formats?.format ?? dataFormat) >= dataFormat) return 0;
-    return Math.max(formatOfRows(changes), ...entries.map(({ data }) => formatOfEntry(data)));
+  private formatNeeded(entries: readonly CommittedEntry[], buffer: WriteBuffer): number {
+    const format = this.options.formats?.format ?? dataFormat;
+    if (format >= dataFormat) return 0;
+    const ofLevel = formatOfLevel(readerOf(buffer));
+    if (format >= levelZeroFormat) return ofLevel;
+    return Math.max(ofLevel, formatOfRows(buffer.changes()), ...entries.map(({ data }) => formatOfEntry(data)));
   }
 
   private async commit(buffer: WriteBuffer, index: LogIndex, entries: readonly CommittedEntry[] = []): Promise<void> {
     const changes = buffer.changes();
-    const format = this.formatNeeded(entries, changes);
+    const format = this.formatNeeded(entries, buffer);
     if (format > 1) await this.options.formats?.raiseFormat(format);
     const written = this.options.store.write(changes);
     this.applied = index;

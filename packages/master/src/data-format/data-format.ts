@@ -2,19 +2,29 @@ import { fromBinary } from "@bufbuild/protobuf";
 import { reflect, type ReflectMessage } from "@bufbuild/protobuf/reflect";
 import { EventBatchSchema } from "@holdfast/proto/events/v1/events";
 import type { KeyValueChange } from "@holdfast/runtime";
+import { featureLevels, hasLevel } from "../domain/feature-level.ts";
+import type { TableReader } from "../domain/tables.ts";
 import { formatOneFields, formatOneTags } from "./format-one.ts";
 
 /** Version of the tables and events. A release that adds to either increases it. */
-export const dataFormat = 3;
+export const dataFormat = 4;
 
-/** The lowest format that can read a log entry. The entry must have been decoded successfully before. */
-export function formatOfEntry(data: Uint8Array): number {
-  return isBeyondFormatOne(reflect(EventBatchSchema, fromBinary(EventBatchSchema, data))) ? dataFormat : 1;
+/** The format of the last version without feature levels. It can open the data until the level is raised. */
+export const levelZeroFormat = 3;
+
+/** The lowest format that knows the feature level of these tables. */
+export function formatOfLevel(tables: TableReader): number {
+  return hasLevel(tables, featureLevels.sharedContent) ? dataFormat : 1;
 }
 
-/** The lowest format that keeps these rows up to date. */
+/** The lowest format that can read a log entry of level 0. The entry must have been decoded successfully before. */
+export function formatOfEntry(data: Uint8Array): number {
+  return isBeyondFormatOne(reflect(EventBatchSchema, fromBinary(EventBatchSchema, data))) ? levelZeroFormat : 1;
+}
+
+/** The lowest format that keeps these rows of level 0 up to date. */
 export function formatOfRows(changes: readonly KeyValueChange[]): number {
-  return changes.every(({ key }) => isFormatOneTag(key[0] ?? 0)) ? 1 : dataFormat;
+  return changes.every(({ key }) => isFormatOneTag(key[0] ?? 0)) ? 1 : levelZeroFormat;
 }
 
 function isFormatOneTag(tag: number): boolean {
