@@ -2,15 +2,17 @@ import type { Timers } from "@holdfast/runtime";
 import { createBrowse, type Browse } from "./browse.ts";
 import { createChange, type Change } from "./change.ts";
 import type { ChangeFeed } from "./change-feed.ts";
+import { createCopy, type Copy } from "./copy.ts";
 import { createOpenFile, type OpenFileForReading, type ReadFileOptions } from "./read-file.ts";
 import type { FileBytes, Masters } from "./ports.ts";
 import { createUploads, type Uploads, type UploadsOptions } from "./uploads.ts";
+import { createVersions, type Versions } from "./versions.ts";
 import { createWatchChanges, type WatchChanges } from "./watch.ts";
 import type { WriteFileOptions } from "./write-chunked.ts";
 import { createWriteFile, type WriteFile } from "./write-file.ts";
 
 /** All operations on a user's files and folders, independent of HTTP and Connect. */
-export interface Drive extends Browse, Change {
+export interface Drive extends Browse, Change, Copy, Versions {
   readonly writeFile: WriteFile;
   readonly openFile: OpenFileForReading;
   readonly uploads: Uploads;
@@ -29,6 +31,8 @@ export interface DriveParts {
 export function createDrive({ masters, bytes, feed, timers, options }: DriveParts): Drive {
   return {
     ...createBrowse(masters),
+    ...createCopy(masters),
+    ...createVersions(masters),
     ...createChange(masters, bytes),
     writeFile: createWriteFile(masters, { ...options, bytes }),
     openFile: createOpenFile(masters, { ...options, bytes }),

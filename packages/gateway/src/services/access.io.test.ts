@@ -148,6 +148,7 @@ interface Places {
   readonly insideId: bigint;
   readonly outsideFolderId: bigint;
   readonly outsideFileId: bigint;
+  readonly outsideVersionId: bigint;
   readonly outsideUploadId: string;
 }
 
@@ -177,6 +178,12 @@ const reachingOut: {
   trashEntry: ({ limitId, outsideFileId }) => [{ entryId: outsideFileId }, { entryId: limitId }],
   purgeEntry: ({ limitId, outsideFileId }) => [{ entryId: outsideFileId }, { entryId: limitId }],
   restoreEntry: ({ outsideFileId }) => [{ entryId: outsideFileId }],
+  copyEntry: (places) => reachingOut.moveEntry(places),
+  getCopy: ({ outsideFolderId }) => [{ entryId: outsideFolderId }],
+  listVersions: ({ outsideFileId }) => [{ entryId: outsideFileId }],
+  restoreVersion: ({ outsideFileId, outsideVersionId }) => [{ entryId: outsideFileId, versionId: outsideVersionId }],
+  keepVersion: ({ outsideFileId, outsideVersionId }) => [{ entryId: outsideFileId, versionId: outsideVersionId }],
+  purgeVersion: ({ outsideFileId, outsideVersionId }) => [{ entryId: outsideFileId, versionId: outsideVersionId }],
   emptyTrash: () => [{}],
   listTrash: () => [{}],
   listLargest: () => [{ kind: 2 }],
@@ -213,7 +220,9 @@ describe("an app password for one folder", () => {
       conflict: ConflictPolicy.FAIL,
     };
     await edge.gateway.drive.uploads.start(edge.caller, { ...upload, modifiedAtMs: 0n }, edge.scope());
-    places = { limitId, insideId, outsideFolderId, outsideFileId, outsideUploadId };
+    const [version] = await edge.gateway.drive.listVersions(edge.caller, outsideFileId, edge.scope());
+    const outsideVersionId = version?.versionId ?? 0n;
+    places = { outsideVersionId, limitId, insideId, outsideFolderId, outsideFileId, outsideUploadId };
     app = await makeAppPassword({ folderId: limitId });
   });
 

@@ -17,6 +17,7 @@ import {
 import type { Gateway } from "../build-gateway.ts";
 import { putFiles } from "./put-files.ts";
 import { callerOf, scopeOf } from "./request-facts.ts";
+import { createVersionMethods } from "./version-methods.ts";
 
 /** Handlers of `DriveService`. */
 export function createDriveService(gateway: Gateway): ServiceImpl<typeof DriveService> {
@@ -48,6 +49,13 @@ export function createDriveService(gateway: Gateway): ServiceImpl<typeof DriveSe
       return create(MoveEntryResponseSchema, { entry });
     },
 
+    copyEntry({ requestId, entryId, targetParentId, targetName, conflict }, context) {
+      const copy = { entryId, targetParentId, targetName, conflict };
+      return drive.copyEntry(callerOf(context), copy, scopeOf(context, requestId));
+    },
+
+    getCopy: ({ entryId }, context) => drive.getCopy(callerOf(context), entryId, scopeOf(context)),
+
     async getUsage(_request, context) {
       const caller = callerOf(context);
       return create(GetUsageResponseSchema, await drive.getUsage(caller, scopeOf(context)));
@@ -65,6 +73,7 @@ export function createDriveService(gateway: Gateway): ServiceImpl<typeof DriveSe
     },
 
     putFiles: ({ files }, context) => putFiles(drive, files, context),
+    ...createVersionMethods(gateway),
     ...createTrashMethods(gateway),
     ...createUploadMethods(gateway),
   };

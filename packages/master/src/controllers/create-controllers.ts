@@ -6,6 +6,7 @@ import { decideAdoptTrash } from "../domain/accounts/remove-user.ts";
 import { decideExpireArchives } from "../domain/archives/decide.ts";
 import { decideFleetExpiry } from "../domain/fleet/decide-expiry.ts";
 import { decideRetire } from "../domain/fleet/decide-replacement.ts";
+import { decideContinueCopy } from "../domain/folder-copies/decide.ts";
 import { decideInitialise } from "../domain/initialise.ts";
 import { decideContinuePurge } from "../domain/namespace/decide-purge.ts";
 import { clusterTable, type ClusterRecord } from "../domain/state.ts";
@@ -25,6 +26,7 @@ import { createCopiesController, type CopiesControllerOptions } from "./copies-c
 import type { Preset } from "./presets.ts";
 import { createRestingSubmitter } from "./resting-submitter.ts";
 import { createStepController } from "./step-controller.ts";
+import { createThinningController } from "./thinning-controller.ts";
 
 /** Events, and chunks that become garbage by them, of one batch of housekeeping. */
 const batchCostMax = 200;
@@ -70,6 +72,13 @@ export function createControllers(options: ControllersOptions): readonly Control
     createGarbageController({ ...steps, intervalMs: preset.garbageIntervalMs }),
     createDamagedController({ ...steps, intervalMs: preset.garbageIntervalMs }),
     createRemovedController({ ...steps, intervalMs: preset.garbageIntervalMs }),
+    createThinningController({ ...steps, intervalMs: preset.purgeIntervalMs }),
+    createStepController({
+      ...steps,
+      name: "folder-copy",
+      intervalMs: preset.purgeIntervalMs,
+      decide: decideContinueCopy,
+    }),
     createStepController({
       ...steps,
       name: "replacement",

@@ -11,6 +11,7 @@ import type { DomainCommand } from "./commands.ts";
 import { decideCompactPacks } from "./content/compaction.ts";
 import type { DecideContext, Deciders, DecideResult } from "./decision.ts";
 import { decideFleet } from "./fleet/decide-fleet.ts";
+import { copySourceFault, decideCopyEntry } from "./folder-copies/decide.ts";
 import { decideKeepChecksums } from "./namespace/checksums.ts";
 import { decideCommitFile } from "./namespace/decide-commit.ts";
 import { purgeDeciders } from "./namespace/decide-purge.ts";
@@ -20,6 +21,7 @@ import { decideKeepMessage } from "./messages/outbox.ts";
 import { signInDeciders } from "./sign-in/decide.ts";
 import type { TableReader } from "./tables.ts";
 import { uploadDeciders } from "./uploads/decide.ts";
+import { versionDeciders } from "./versions/decide.ts";
 
 const deciders: Deciders = {
   ...accountDeciders,
@@ -35,6 +37,8 @@ const deciders: Deciders = {
   ...purgeDeciders,
   ...uploadDeciders,
   ...chunkDeciders,
+  ...versionDeciders,
+  copyEntry: decideCopyEntry,
   commitFile: decideCommitFile,
   compactPacks: decideCompactPacks,
   keepChecksums: decideKeepChecksums,
@@ -47,5 +51,6 @@ const deciders: Deciders = {
 export function decide(tables: TableReader, command: DomainCommand, context: DecideContext): DecideResult {
   // The function that is found by a kind takes exactly that kind, which TypeScript cannot see.
   const decideKind = deciders[command.kind] as (...parameters: Parameters<typeof decide>) => DecideResult;
-  return decideKind(tables, command, context);
+  const decided = decideKind(tables, command, context);
+  return decided.ok ? (copySourceFault(tables, decided.value) ?? decided) : decided;
 }

@@ -10,6 +10,7 @@ import type { DomainEvent, EventBatch } from "./events.ts";
 import type { EvolveContext, Evolvers } from "./evolve-context.ts";
 import { evolveFeatureLevelRaised } from "./feature-level.ts";
 import { fleetEvolvers } from "./fleet/evolve.ts";
+import { folderCopyEvolvers } from "./folder-copies/state.ts";
 import { machineEvolvers } from "./machines/state.ts";
 import { evolveVersionChecksummed } from "./namespace/checksums.ts";
 import {
@@ -17,6 +18,7 @@ import {
   evolveEntryPurged,
   evolveTrashEmptied,
   evolveVersionCommitted,
+  evolveVersionKept,
   evolveVersionPurged,
 } from "./namespace/evolve-versions.ts";
 import { entryEvolvers } from "./namespace/evolve.ts";
@@ -69,6 +71,8 @@ const evolvers: Evolvers = {
   ...chunkEvolvers,
   ...fleetEvolvers,
   ...machineEvolvers,
+  ...folderCopyEvolvers,
+  versionKept: evolveVersionKept,
   versionChecksummed: evolveVersionChecksummed,
   trashEmptied: evolveTrashEmptied,
   uploadStarted: evolveUploadStarted,

@@ -20,6 +20,7 @@ import { decideAdoptTrash } from "./accounts/remove-user.ts";
 import { decide } from "./decide.ts";
 import { evolveBatch } from "./evolve.ts";
 import type { EventBatch } from "./events.ts";
+import { decideContinueCopy } from "./folder-copies/decide.ts";
 import { decideContinuePurge } from "./namespace/decide-purge.ts";
 import { ownerOf } from "./namespace/heirs.ts";
 import { entryKind, entryTable, versionTable } from "./namespace/state.ts";
@@ -64,6 +65,7 @@ const wish: fc.Arbitrary<Wish> = fc.noBias(
         "empty",
       ],
       ...["start", "part", "part", "part", "commit", "commit", "abort", "continue"],
+      ...["copy", "copy", "overwrite", "overwrite", "restoreVersion", "keepVersion", "purgeVersion"],
     ),
     user: fc.integer({ min: 1, max: 2 }),
     pick: fc.nat(1000),
@@ -143,9 +145,24 @@ function commandOf(
     }
     case "abort":
       return { kind: "abortUpload", uploadId, userId };
+    case "copy":
+      return { kind: "copyEntry", userId, entryId, targetParentId, targetName: conflict === 0 ? "" : name, conflict };
     default:
-      return undefined;
+      return versionCommandOf({ tables, written }, { what, user: userId, pick, other, name, conflict });
   }
+}
+
+function versionCommandOf({ tables, written }: Stage, { what, pick, name, conflict }: Wish): DomainCommand | undefined {
+  const versionId = 1 + (pick % Math.max(1, readCounter(tables, "id:version")));
+  const entryId = tables.get(versionTable, [versionId])?.entryId ?? 0;
+  const entry = tables.get(entryTable, [entryId]);
+  if (entry === undefined) return undefined;
+  const userId = ownerOf(tables, entry);
+  if (what === "restoreVersion" || what === "purgeVersion") return { kind: what, userId, entryId, versionId };
+  if (what === "keepVersion") return { kind: what, userId, entryId, versionId, name, isKept: conflict > 0 };
+  if (what !== "overwrite") return undefined;
+  const file = { userId, parentId: entry.parentId, name: entry.name };
+  return commitFile({ ...file, conflict: 2, sizeBytes: 1500, chunks: written(1500) });
 }
 
 function play(wishes: readonly Wish[], world = startedWorld()): DomainWorld {
@@ -154,6 +171,7 @@ function play(wishes: readonly Wish[], world = startedWorld()): DomainWorld {
     if (command !== undefined) world.run(command);
     else if (world.apply(decideContinuePurge(world.tables, 2)) === 0) world.apply(decideAdoptTrash(world.tables, 1));
   }
+  while (world.apply(decideContinueCopy(world.tables)) > 0);
   return world;
 }
 
@@ -182,6 +200,9 @@ describe("random commands", () => {
       "entryPurged",
       "trashEmptied",
       "chunksFreed",
+      "versionKept",
+      "versionPurged",
+      "copyEnded",
     ];
     for (const kind of [
       ...expected,

@@ -61,6 +61,7 @@ export const orderedFamily = {
   adopting: 15,
   furtherHolders: 0x20,
   sparsePacks: 0x21,
+  runningCopies: 0x28,
   largeFiles: firstDerivedTag,
 } as const;
 

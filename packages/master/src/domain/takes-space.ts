@@ -13,6 +13,8 @@ const takingNone: ReadonlySet<DomainCommand["kind"]> = new Set([
   "trashEntry",
   "restoreEntry",
   "purgeEntry",
+  "purgeVersion",
+  "keepVersion",
   "emptyTrash",
   // People take their files with them when a disk is full.
   "keepArchive",

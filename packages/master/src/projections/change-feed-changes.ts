@@ -71,6 +71,8 @@ class Collected {
         this.entries.set(event.entryId, 0);
         return;
       case "versionCommitted":
+      case "versionKept":
+      case "versionPurged":
         this.#noteEntry(event.entryId, undefined);
         return;
       case "entryMoved":

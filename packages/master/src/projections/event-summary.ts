@@ -24,6 +24,12 @@ export function summarise(event: DomainEvent, tables: TableReader): string {
       return `${entryName(tables, event.entryId)} has new content of ${event.sizeBytes} bytes`;
     case "versionPurged":
       return `An old version of ${entryName(tables, event.entryId)} given up`;
+    case "versionKept":
+      return `A version of ${entryName(tables, event.entryId)} is ${event.isKept ? "kept" : "no longer kept"}`;
+    case "copyAdvanced":
+      return `The copy ${entryName(tables, event.entryId)} goes on`;
+    case "copyEnded":
+      return `The copy ${entryName(tables, event.entryId)} is ${event.failure === "" ? "complete" : "incomplete"}`;
     case "entryMoved":
       return event.sourceParentId === event.targetParentId
         ? `"${event.sourceName}" renamed to "${event.targetName}"`

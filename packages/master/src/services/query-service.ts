@@ -36,6 +36,7 @@ import { getEntry, listFolder, listTrash, resolvePath } from "../application/que
 import { getFileLayout, getUpload, listSparsePacks, type RankPlaces } from "../application/queries/file-queries.ts";
 import { getTree } from "../application/queries/tree-query.ts";
 import { getArchive, getUsage, listLargest } from "../application/queries/usage-queries.ts";
+import { getCopy, listVersions } from "../application/queries/version-queries.ts";
 import type { ReadGate } from "../application/read-gate.ts";
 import { clusterTable } from "../domain/state.ts";
 import { readerOf, type TableReader } from "../domain/tables.ts";
@@ -95,6 +96,8 @@ export function createQueryService(options: QueryServiceOptions): ServedService 
     getUsage: (request, context) =>
       read(request, context, ({ index }) => getUsage(tables, request, { index, freeBytes: options.freeBytes(tables) })),
     listLargest: (request, context) => read(request, context, ({ index }) => listLargest(tables, request, index)),
+    listVersions: (request, context) => read(request, context, () => listVersions(tables, request)),
+    getCopy: (request, context) => read(request, context, () => getCopy(tables, request)),
     getFileLayout: (request, context) =>
       read(request, context, ({ index }) => getFileLayout(tables, request, { index, rankPlaces: options.rankPlaces })),
     listSparsePacks: (request, context) =>

@@ -21,6 +21,7 @@ import { planCompaction } from "../../domain/content/compaction.ts";
 import { extentsOf, type Extent } from "../../domain/content/content.ts";
 import { entryKind, versionTable } from "../../domain/namespace/state.ts";
 import { isWithin } from "../../domain/namespace/within.ts";
+import { modificationTimeOf } from "../../domain/namespace/versions.ts";
 import { clusterTable } from "../../domain/state.ts";
 import type { PlainOf } from "../../plain/plain.ts";
 import type { TableReader } from "../../domain/tables.ts";
@@ -55,7 +56,7 @@ export function getFileLayout(
     inlineContent: version.inlineContent,
     index: options.index,
     clusterId: tables.get(clusterTable, [])?.clusterId ?? "",
-    modifiedAtMs: BigInt(version.modifiedAtMs === 0 ? version.createdAtMs : version.modifiedAtMs),
+    modifiedAtMs: BigInt(modificationTimeOf(version)),
     versionId: BigInt(versionId),
   });
 }

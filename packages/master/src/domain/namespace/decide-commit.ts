@@ -6,21 +6,23 @@ import { contentOf, type VersionContent } from "../content/content.ts";
 import { decidePacked } from "../content/decide-packed.ts";
 import type { DecideContext, DecideResult, Decision, Refusal } from "../decision.ts";
 import type { DomainEvent } from "../events.ts";
+import { featureLevels, hasLevel } from "../feature-level.ts";
 import { clusterTable, nextIds } from "../state.ts";
 import type { TableReader } from "../tables.ts";
 import { nameFault } from "./check-name.ts";
 import { checksumOf } from "./checksums.ts";
 import { chooseName } from "./decide.ts";
-import { weighVersions } from "./decide-purge.ts";
+import { versionPurged } from "./decide-purge.ts";
 import { quotaFault } from "../usage/quota.ts";
 import { childNamed, depthFault, findAliveFolder, invalid } from "./lookup.ts";
-import { entryKind, versionTable, type EntryRecord } from "./state.ts";
+import { entryKind, type EntryRecord } from "./state.ts";
+import { versionsOf } from "./versions.ts";
 
 /** Bytes of a file that may travel inside its event. */
 export const inlineContentBytesMax = 4096;
 /** Chunks that one command may bring; larger files are uploaded in parts. */
 export const commandChunksMax = 4096;
-/** Versions of a file that are kept; one more gives up the oldest. */
+/** Versions that a file can have; one more gives up the oldest that is not kept. */
 export const versionsMax = 32;
 
 /** A whole file in one command. */
@@ -66,15 +68,17 @@ export function decideContent(tables: TableReader, content: Content): Result<Dec
   if (!parent.ok) return parent;
   const [versionId = 0] = nextIds(tables, "version");
   const { sizeBytes, modifiedAtMs, parentId, ownerId } = content;
-  const version = { kind: "versionCommitted", versionId, modifiedAtMs, ...contentOf(content) } as const;
+  const author = hasLevel(tables, featureLevels.sharedContent) ? { authorId: ownerId } : {};
+  const version = { kind: "versionCommitted", versionId, modifiedAtMs, ...author, ...contentOf(content) } as const;
   const present = childNamed(tables, parentId, content.name);
   if (present?.entry.kind === entryKind.file && content.conflict === ConflictPolicy.REPLACE) {
     const { entryId } = present;
-    const givenUp = oldestBeyond(tables, entryId, present.entry);
+    const givenUp = oldestBeyond(tables, present.entry);
     const tooMuch = quotaFault(tables, ownerId, sizeBytes - givenUp.sizeBytes);
     if (tooMuch !== undefined) return tooMuch;
     return ok({
-      events: [...givenUp.events, { ...version, entryId }],
+      // In this order, because the new version may share the chunks of the one that is given up.
+      events: [{ ...version, entryId }, ...givenUp.events],
       outcome: { entryId, versionId, name: content.name },
     });
   }
@@ -96,14 +100,12 @@ export function decideContent(tables: TableReader, content: Content): Result<Dec
 
 function oldestBeyond(
   tables: TableReader,
-  entryId: number,
   entry: EntryRecord,
 ): { readonly events: readonly DomainEvent[]; readonly sizeBytes: number } {
-  if (entry.versionCount < versionsMax) return { events: [], sizeBytes: 0 };
-  const versionId = entry.oldestVersionId;
-  const { isFreedLater } = weighVersions(tables, [versionId]);
-  const sizeBytes = tables.get(versionTable, [versionId])?.sizeBytes ?? 0;
-  return { events: [{ kind: "versionPurged", entryId, versionId, isFreedLater }], sizeBytes };
+  if (entry.versionCount >= versionsMax)
+    for (const version of versionsOf(tables, entry))
+      if (!version.isKept) return { events: [versionPurged(version)], sizeBytes: version.sizeBytes };
+  return { events: [], sizeBytes: 0 };
 }
 
 function contentFault(

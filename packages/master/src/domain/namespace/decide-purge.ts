@@ -16,8 +16,8 @@ import {
   purgingSet,
   trashSet,
   versionTable,
-  type EntryRecord,
 } from "./state.ts";
+import { versionsOf, type Version } from "./versions.ts";
 
 /** Chunks that one event may turn into garbage; those of larger files follow in steps. */
 export const freedAtOnceMax = 16;
@@ -28,7 +28,7 @@ export function decidePurgeEntry(tables: TableReader, command: CommandOf<"purgeE
   const entry = tables.get(entryTable, [entryId]);
   if (entry === undefined || !isOwnedBy(tables, entry, userId) || isGone(tables, entry))
     return notFound("The file or folder");
-  const { isFreedLater } = weighVersions(tables, versionsOf(tables, entry));
+  const { isFreedLater } = weighVersions(versionsOf(tables, entry));
   const purged: DomainEvent = { kind: "entryPurged", entryId, ownerId: userId, isFreedLater };
   if (entry.trashedAtMs > 0) return ok({ events: [purged], outcome: { entryId } });
   const found = findAlive(tables, entryId, userId);
@@ -56,13 +56,10 @@ export function trashCount(tables: TableReader, ownerId: number): number {
 }
 
 /** Whether the chunks of these versions are too many to become garbage at once; `chunkCount` is then a lower bound. */
-export function weighVersions(
-  tables: TableReader,
-  versionIds: Iterable<number>,
-): { readonly isFreedLater: boolean; readonly chunkCount: number } {
+function weighVersions(versions: Iterable<Version>): { readonly isFreedLater: boolean; readonly chunkCount: number } {
   let chunkCount = 0;
-  for (const versionId of versionIds) {
-    chunkCount += tables.get(versionTable, [versionId])?.chunkIds.length ?? 0;
+  for (const version of versions) {
+    chunkCount += version.chunkIds.length;
     if (chunkCount > freedAtOnceMax) return { isFreedLater: true, chunkCount };
   }
   return { isFreedLater: false, chunkCount };
@@ -86,7 +83,7 @@ export function decideContinuePurge(tables: TableReader, costMax: number): Decis
   }
   for (const entryId of unreachableEntries(tables, left)) {
     const entry = must(tables.get(entryTable, [entryId]), "what lies in a folder or in the trash is there");
-    const { isFreedLater, chunkCount } = weighVersions(tables, versionsOf(tables, entry));
+    const { isFreedLater, chunkCount } = weighVersions(versionsOf(tables, entry));
     left -= isFreedLater ? 1 : 1 + chunkCount;
     if (left < 0 && events.length > 0) break;
     events.push({ kind: "entryPurged", entryId, ownerId: 0, isFreedLater });
@@ -108,13 +105,10 @@ function* unreachableEntries(tables: TableReader, limit: number): Generator<numb
   }
 }
 
-/** A file's versions, oldest first. */
-function* versionsOf(tables: TableReader, entry: EntryRecord): Generator<number, void, undefined> {
-  let versionId = entry.oldestVersionId;
-  for (let count = 0; count < entry.versionCount; count++) {
-    yield versionId;
-    versionId = must(tables.get(versionTable, [versionId]), "a file's versions form a chain").newerVersionId;
-  }
+/** The event that deletes one older version. */
+export function versionPurged(version: Version): DomainEvent {
+  const { entryId, versionId } = version;
+  return { kind: "versionPurged", entryId, versionId, isFreedLater: weighVersions([version]).isFreedLater };
 }
 
 /** Commands that delete for ever. */

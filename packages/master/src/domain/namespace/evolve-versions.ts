@@ -1,5 +1,6 @@
 import { assert, must } from "@holdfast/base";
 import type { Holding } from "../content/holders.ts";
+import { forgetCopy } from "../folder-copies/state.ts";
 import type { EventOf } from "../events.ts";
 import { dateOf, type EvolveContext } from "../evolve-context.ts";
 import { orderedCount, orderedInsert, orderedPage, orderedRank, orderedRemove } from "../ordered-index.ts";
@@ -22,6 +23,7 @@ import {
   type EntryRecord,
   type VersionRecord,
 } from "./state.ts";
+import { versionsOf } from "./versions.ts";
 
 /** Adds a version to a file. The previous one is kept. */
 export function evolveVersionCommitted(
@@ -44,6 +46,9 @@ export function evolveVersionCommitted(
     modifiedAtMs,
     crc32,
     offsetBytes: event.offsetBytes,
+    authorId: event.authorId,
+    isKept: false,
+    name: "",
   });
   const former = entry.versionId === 0 ? undefined : tables.get(versionTable, [entry.versionId]);
   if (former !== undefined) tables.set(versionTable, [entry.versionId], { ...former, newerVersionId: versionId });
@@ -63,15 +68,27 @@ export function evolveVersionCommitted(
   noteFileSize(tables, entryId, entry, sizeBytes);
 }
 
-/** Deletes a file's oldest version. Returns the chunks to release. */
+/** Stores whether a version is kept, and its name. */
+export function evolveVersionKept(tables: Tables, { versionId, isKept, name }: EventOf<"versionKept">): void {
+  const version = must(tables.get(versionTable, [versionId]), "an event keeps a version that is there");
+  tables.set(versionTable, [versionId], { ...version, isKept, name });
+}
+
+/** Deletes an older version of a file. Returns the chunks to release. */
 export function evolveVersionPurged(tables: Tables, event: EventOf<"versionPurged">): readonly Holding[] {
   const { entryId, versionId } = event;
   const entry = entryOf(tables, entryId);
-  assert(entry.oldestVersionId === versionId, "the oldest version goes first");
   assert(entry.versionId !== versionId, "the current version stays");
   const version = must(tables.get(versionTable, [versionId]), "an event purges a version that is there");
-  const versionCount = entry.versionCount - 1;
-  tables.set(entryTable, [entryId], { ...entry, versionCount, oldestVersionId: version.newerVersionId });
+  const { newerVersionId } = version;
+  const isOldest = entry.oldestVersionId === versionId;
+  if (!isOldest) {
+    const older = [...versionsOf(tables, entry)].find((one) => one.newerVersionId === versionId);
+    assert(older !== undefined, "a purged version belongs to its file");
+    tables.set(versionTable, [older.versionId], { ...older, newerVersionId });
+  }
+  const oldestVersionId = isOldest ? newerVersionId : entry.oldestVersionId;
+  tables.set(entryTable, [entryId], { ...entry, versionCount: entry.versionCount - 1, oldestVersionId });
   addToUsage(tables, entry.ownerId, { files: 0, bytes: -version.sizeBytes });
   addToFolders(tables, entry.parentId, { fileCount: 0, bytes: 0, oldBytes: version.sizeBytes }, -1);
   return forgetVersion(tables, { versionId, version, isFreedLater: event.isFreedLater });
@@ -119,6 +136,7 @@ export function evolveEntryPurged(tables: Tables, event: EventOf<"entryPurged">)
   }
   if (entry.kind === entryKind.file) return forgetFile(tables, event, entry);
   tables.delete(folderSumsTable, [entryId]);
+  forgetCopy(tables, entryId);
   if (entry.childCount === 0) {
     tables.delete(entryTable, [entryId]);
     return [];

@@ -85,6 +85,12 @@ export interface VersionRecord {
   readonly crc32: number | undefined;
   /** Set if the version is in a pack: where its bytes begin in its only chunk. */
   readonly offsetBytes?: number | undefined;
+  /** The account that stored it; undefined if an earlier release did. */
+  readonly authorId?: number | undefined;
+  /** It is never deleted automatically. */
+  readonly isKept: boolean;
+  /** Of a kept version; empty = none. */
+  readonly name: string;
 }
 
 /** Versions of files; key: version id. */
@@ -103,6 +109,9 @@ export const versionTable = defineTable({
     modifiedAtMs: later(uint),
     crc32: later(optionalUint),
     offsetBytes: later(optionalUint),
+    authorId: later(optionalUint),
+    isKept: later(flag),
+    name: later(text),
   }),
 });
 

@@ -31,6 +31,13 @@ const touchedBy: { readonly [K in DomainCommand["kind"]]?: (command: CommandOf<K
     entryIds: [entryId],
     folderIds: targetParentId === 0 ? [] : [targetParentId],
   }),
+  copyEntry: ({ entryId, targetParentId }) => ({
+    entryIds: [entryId],
+    folderIds: targetParentId === 0 ? [] : [targetParentId],
+  }),
+  restoreVersion: ({ entryId }) => ({ entryIds: [entryId] }),
+  keepVersion: ({ entryId }) => ({ entryIds: [entryId] }),
+  purgeVersion: ({ entryId }) => ({ entryIds: [entryId] }),
   trashEntry: ({ entryId }) => ({ entryIds: [entryId] }),
   purgeEntry: ({ entryId }) => ({ entryIds: [entryId] }),
   startUpload: ({ parentId }) => ({ folderIds: [parentId] }),

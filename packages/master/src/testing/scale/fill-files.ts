@@ -117,6 +117,8 @@ export function* versionRows(files: ScaleFiles): Generator<KeyValueChange, void,
       ...content,
       inlineContent: noBytes,
       newerVersionId: 0,
+      isKept: false,
+      name: "",
       modifiedAtMs: 0,
       crc32: undefined,
     };

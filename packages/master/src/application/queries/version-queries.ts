@@ -1,0 +1,46 @@
+import { HoldfastError } from "@holdfast/base";
+import {
+  GetCopyResponseSchema,
+  ListVersionsResponseSchema,
+  type GetCopyRequest,
+  type GetCopyResponse,
+  type ListVersionsRequest,
+  type ListVersionsResponse,
+} from "@holdfast/proto/master/v1/master";
+import { usersTable } from "../../domain/accounts/state.ts";
+import { folderCopyTable } from "../../domain/folder-copies/state.ts";
+import { entryKind } from "../../domain/namespace/state.ts";
+import { modificationTimeOf, versionsOf } from "../../domain/namespace/versions.ts";
+import type { TableReader } from "../../domain/tables.ts";
+import { sumsOf } from "../../domain/usage/sums.ts";
+import { messageOf } from "../../plain/plain.ts";
+import { readEntry } from "./entry-queries.ts";
+
+/** A file's versions, newest first. */
+export function listVersions(tables: TableReader, request: ListVersionsRequest): ListVersionsResponse {
+  const { entry } = readEntry(tables, request);
+  if (entry.kind !== entryKind.file)
+    throw new HoldfastError("invalidArgument", "A folder has no versions; its files do.");
+  const versions = [...versionsOf(tables, entry)].toReversed().map((version) => ({
+    ...version,
+    modifiedAtMs: modificationTimeOf(version),
+    arrivedAtMs: version.createdAtMs,
+    // In earlier releases only the owner could store a version.
+    authorEmail: tables.get(usersTable, [version.authorId ?? entry.ownerId])?.email ?? "",
+    isCurrent: version.versionId === entry.versionId,
+  }));
+  return messageOf(ListVersionsResponseSchema, { versions });
+}
+
+/** How far the copy is that made a folder. */
+export function getCopy(tables: TableReader, request: GetCopyRequest): GetCopyResponse {
+  const { entryId, entry } = readEntry(tables, request);
+  const copy = tables.get(folderCopyTable, [entryId]);
+  if (copy !== undefined && copy.failure !== "")
+    throw new HoldfastError(
+      "precondition",
+      `The copy "${entry.name}" is incomplete, because ${copy.failure}. The original is unchanged.`,
+    );
+  const { fileCount } = sumsOf(tables, entryId, entry);
+  return messageOf(GetCopyResponseSchema, { isCopying: copy !== undefined, fileCount });
+}

@@ -1,0 +1,101 @@
+import { must, ok, refused } from "@holdfast/base";
+import type { CommandOf } from "../commands.ts";
+import type { DecideResult, Decision, Refusal } from "../decision.ts";
+import { featureLevels, levelFault } from "../feature-level.ts";
+import { findAlive, findAliveFolder, invalid, type LocatedEntry } from "../namespace/lookup.ts";
+import { entryKind } from "../namespace/state.ts";
+import { isWithin } from "../namespace/within.ts";
+import type { TableReader } from "../tables.ts";
+import { quotaFault } from "../usage/quota.ts";
+import { sumsOf } from "../usage/sums.ts";
+import { createDraft } from "./draft.ts";
+import { runningCopies } from "./state.ts";
+import { copyStep, decideCopyOne, firstCursor, predates } from "./step.ts";
+
+/** Copies of large folders that one account may have running. */
+const runningCopiesMax = 16;
+
+/** Copies a file or a small folder at once. The rest of a large folder follows in steps of `decideContinueCopy`. */
+export function decideCopyEntry(tables: TableReader, command: CommandOf<"copyEntry">): DecideResult {
+  const { userId, conflict } = command;
+  const source = levelFault(tables, featureLevels.sharedContent) ?? findAlive(tables, command.entryId, userId);
+  if (!source.ok) return source;
+  const { entry } = source.value;
+  if (entry.parentId === 0) return invalid("A user's root folder can't be copied");
+  const parentId = command.targetParentId === 0 ? entry.parentId : command.targetParentId;
+  const parent = findAliveFolder(tables, parentId, userId);
+  if (!parent.ok) return parent;
+  if (isWithin(tables, parentId, command.entryId)) {
+    const message = "A folder can't be copied into itself or into a folder inside it. Nothing was changed.";
+    return refused({ kind: "wouldCycle", message });
+  }
+  const name = command.targetName === "" ? entry.name : command.targetName;
+  const top = decideCopyOne(tables, entry, { userId, parentId, name, conflict });
+  if (!top.ok) return top;
+  if (top.value.outcome.entryId === command.entryId) return invalid("A file can't be copied onto itself");
+  if (entry.kind === entryKind.file) return top;
+  return folderFault(tables, source.value, userId) ?? decideFirstStep(tables, command, top.value);
+}
+
+function folderFault(tables: TableReader, { entryId, entry }: LocatedEntry, userId: number): DecideResult | undefined {
+  const running = runningCopies(tables);
+  if (running.some((copy) => overlap(tables, entryId, copy.entryId)))
+    return notYet(`A copy is still filling "${entry.name}"`);
+  if (running.filter((copy) => copy.userId === userId).length >= runningCopiesMax)
+    return notYet(`${runningCopiesMax} folders of this account are being copied`);
+  return quotaFault(tables, userId, sumsOf(tables, entryId, entry).bytes);
+}
+
+function decideFirstStep(tables: TableReader, command: CommandOf<"copyEntry">, top: Decision): DecideResult {
+  const entryId = must(top.outcome.entryId, "a copy has an id");
+  const draft = createDraft(tables);
+  draft.add(top.events);
+  const refusal = copyStep(draft, {
+    entryId,
+    userId: command.userId,
+    cursors: [firstCursor(command.entryId, entryId)],
+  });
+  if (refusal !== undefined) return refused(refusal);
+  const isCopying = draft.events.at(-1)?.kind === "copyAdvanced";
+  return ok({ events: draft.events, outcome: { ...top.outcome, isCopying } });
+}
+
+/** The next step of one running copy. No events: none is running. */
+export function decideContinueCopy(tables: TableReader): Decision {
+  const [copy] = runningCopies(tables);
+  if (copy === undefined) return { events: [], outcome: {} };
+  const { entryId, userId } = copy;
+  const draft = createDraft(tables);
+  const target = findAlive(tables, entryId, userId);
+  const refusal = target.ok ? copyStep(draft, copy) : target.error;
+  if (refusal !== undefined) draft.add([{ kind: "copyEnded", entryId, failure: failureOf(refusal) }]);
+  return { events: draft.events, outcome: {} };
+}
+
+/** A refusal's own message says that nothing was changed, which is not true of a copy that has begun. */
+function failureOf({ kind }: Refusal): string {
+  if (kind === "quotaExceeded") return "the account's quota is used up";
+  return kind === "notFound" ? "it was deleted meanwhile" : "its folders would be nested too deeply";
+}
+
+/** The refusal of a decision that moves or deletes what a running copy reads, which would then miss it unnoticed. */
+export function copySourceFault(tables: TableReader, { events }: Decision): DecideResult | undefined {
+  for (const event of events) {
+    if (event.kind !== "entryMoved" && event.kind !== "entryTrashed") continue;
+    for (const copy of runningCopies(tables)) {
+      const { sourceId } = must(copy.cursors[0], "a running copy has a cursor");
+      if (predates(event.entryId, copy) && overlap(tables, event.entryId, sourceId))
+        return notYet("This is being copied right now");
+    }
+  }
+  return undefined;
+}
+
+function overlap(tables: TableReader, oneId: number, otherId: number): boolean {
+  return isWithin(tables, oneId, otherId) || isWithin(tables, otherId, oneId);
+}
+
+function notYet(reason: string): DecideResult {
+  const message = `${reason}. Nothing was changed; wait until the copy is complete, or delete the copy to stop it.`;
+  return refused({ kind: "precondition", message });
+}

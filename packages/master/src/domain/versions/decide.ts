@@ -1,0 +1,72 @@
+import { ok, refused, type Result } from "@holdfast/base";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import type { CommandOf } from "../commands.ts";
+import { contentOf } from "../content/content.ts";
+import type { DecideResult, Deciders, Refusal } from "../decision.ts";
+import { featureLevels, levelFault } from "../feature-level.ts";
+import { decideContent } from "../namespace/decide-commit.ts";
+import { versionPurged } from "../namespace/decide-purge.ts";
+import { findAlive, invalid, notFound } from "../namespace/lookup.ts";
+import { versionTable, type EntryRecord } from "../namespace/state.ts";
+import { versionsOf, type Version } from "../namespace/versions.ts";
+import type { TableReader } from "../tables.ts";
+
+/** Well below `versionsMax`, so that recent versions always have room. */
+export const keptVersionsMax = 20;
+const nameLengthMax = 100;
+
+function findVersion(
+  tables: TableReader,
+  { entryId, versionId, userId }: Omit<CommandOf<"purgeVersion">, "kind">,
+): Result<{ readonly entry: EntryRecord; readonly version: Version }, Refusal> {
+  const found = levelFault(tables, featureLevels.sharedContent) ?? findAlive(tables, entryId, userId);
+  if (!found.ok) return found;
+  const version = tables.get(versionTable, [versionId]);
+  if (version?.entryId !== entryId) return notFound("The version");
+  return ok({ entry: found.value.entry, version: { ...version, versionId } });
+}
+
+/** The new version is modified now: programs that compare times must not take it for outdated. */
+function decideRestoreVersion(tables: TableReader, command: CommandOf<"restoreVersion">): DecideResult {
+  const found = findVersion(tables, command);
+  if (!found.ok) return found;
+  const { parentId, name, versionId } = found.value.entry;
+  if (versionId === command.versionId)
+    return ok({ events: [], outcome: { entryId: command.entryId, versionId, name } });
+  const file = { parentId, name, ownerId: command.userId, conflict: ConflictPolicy.REPLACE, modifiedAtMs: 0 };
+  return decideContent(tables, { ...file, ...contentOf(found.value.version) });
+}
+
+function decideKeepVersion(tables: TableReader, command: CommandOf<"keepVersion">): DecideResult {
+  const found = findVersion(tables, command);
+  if (!found.ok) return found;
+  const { entry, version } = found.value;
+  const { entryId, versionId, isKept } = command;
+  const name = isKept ? (command.name ?? version.name) : "";
+  if (name.length > nameLengthMax || /\p{Cc}/u.test(name))
+    return invalid(`The name of a version is one line of at most ${nameLengthMax} characters`);
+  const others = [...versionsOf(tables, entry)].filter((one) => one.isKept && one.versionId !== versionId);
+  if (isKept && others.length >= keptVersionsMax) {
+    const message = `At most ${keptVersionsMax} versions of a file can be kept. Nothing was changed; stop keeping another one first.`;
+    return refused({ kind: "precondition", message });
+  }
+  return ok({ events: [{ kind: "versionKept", entryId, versionId, isKept, name }], outcome: { entryId } });
+}
+
+function decidePurgeVersion(tables: TableReader, command: CommandOf<"purgeVersion">): DecideResult {
+  const found = findVersion(tables, command);
+  if (!found.ok) return found;
+  if (found.value.entry.versionId === command.versionId) {
+    const message =
+      "The current version can't be deleted. Nothing was changed; restore another one first, or delete the file.";
+    return refused({ kind: "precondition", message });
+  }
+  return ok({ events: [versionPurged(found.value.version)], outcome: { entryId: command.entryId } });
+}
+
+/** Commands for single versions of a file. */
+export const versionDeciders = {
+  restoreVersion: decideRestoreVersion,
+  keepVersion: decideKeepVersion,
+  purgeVersion: decidePurgeVersion,
+} satisfies Partial<Deciders>;
