@@ -21,6 +21,7 @@ import { adminWeakest, adminWhatIf } from "./commands/admin-what-if.ts";
 import { appPasswordCreate, appPasswordEnd, appPasswordLs } from "./commands/app-password.ts";
 import { ls, stat } from "./commands/browse.ts";
 import { mkdir, mv, rm } from "./commands/change.ts";
+import { cp } from "./commands/copy.ts";
 import { nodeStart } from "./commands/node.ts";
 import { cat, get } from "./commands/get.ts";
 import { join } from "./commands/join.ts";
@@ -30,6 +31,7 @@ import { masterRecover } from "./commands/master-recover.ts";
 import { put } from "./commands/put.ts";
 import { serviceInstall } from "./commands/service.ts";
 import { trashLs, trashPurge, trashRestore } from "./commands/trash.ts";
+import { versionsGet, versionsKeep, versionsLs, versionsRestore, versionsRm } from "./commands/versions.ts";
 import { df, du } from "./commands/usage.ts";
 import {
   userCodes,
@@ -61,10 +63,16 @@ const commands: Readonly<Record<string, Command>> = {
   get,
   cat,
   mv,
+  cp,
   rm,
   "trash ls": trashLs,
   "trash restore": trashRestore,
   "trash purge": trashPurge,
+  "versions ls": versionsLs,
+  "versions get": versionsGet,
+  "versions restore": versionsRestore,
+  "versions keep": versionsKeep,
+  "versions rm": versionsRm,
   "app-password create": appPasswordCreate,
   "app-password ls": appPasswordLs,
   "app-password end": appPasswordEnd,

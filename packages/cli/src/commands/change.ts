@@ -2,9 +2,10 @@ import { HoldfastError } from "@holdfast/base";
 import { parseWords } from "../arguments.ts";
 import type { Command } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
-import { entryAt, findEntry, folderAt, isFolder, joinPath, remotePath, splitPath } from "../remote-path.ts";
+import { entryAt, findEntry, folderAt, isFolder, remotePath, splitPath } from "../remote-path.ts";
 import { openSession, type Session } from "../session.ts";
 import { newRequestId, withRetries } from "../transfer/retry.ts";
+import { placements } from "./placements.ts";
 
 /** Creates a folder, with `withParents` also its missing parents. Returns its id. */
 export async function makeFolder(session: Session, path: string, withParents: boolean): Promise<bigint> {
@@ -83,25 +84,9 @@ export const mv: Command = {
   async run(words, { output }) {
     const parsed = parseWords(words, {}, { min: 2, max: 10_000, usage: mv.usage });
     const session = await openSession();
-    const target = parsed.positionals.at(-1) ?? "";
-    const targetPath = remotePath(target);
-    const sources = parsed.positionals.slice(0, -1).map(remotePath);
-    const existing = await findEntry(session, targetPath);
-    const isInto = existing !== undefined && isFolder(existing);
-    if (!isInto && (sources.length > 1 || target.endsWith("/")))
-      throw new HoldfastError("notFound", `${targetPath} is not a folder. Nothing was moved.`);
-    for (const source of sources) {
-      const entry = await entryAt(session, source);
-      const place = isInto ? { folder: targetPath, name: splitPath(source).name } : splitPath(targetPath);
-      const parentId = isInto ? existing.entryId : (await folderAt(session, place.folder)).entryId;
-      const request = {
-        requestId: newRequestId(),
-        entryId: entry.entryId,
-        targetParentId: parentId,
-        targetName: place.name,
-      };
+    for await (const { source, target, request } of placements(session, parsed.positionals)) {
       await withRetries(() => session.drive.moveEntry(request));
-      output.record({ source, target: joinPath(place.folder, place.name) });
+      output.record({ source, target });
     }
   },
 };

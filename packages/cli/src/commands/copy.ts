@@ -1,0 +1,42 @@
+import { setTimeout as delay } from "node:timers/promises";
+import { HoldfastError, must } from "@holdfast/base";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { parseWords } from "../arguments.ts";
+import type { Command } from "../command.ts";
+import { UsageError } from "../exit-code.ts";
+import { isFolder } from "../remote-path.ts";
+import { openSession } from "../session.ts";
+import { withRetries } from "../transfer/retry.ts";
+import { placements } from "./placements.ts";
+
+const pollMs = 200;
+const pollsPerNote = 25;
+
+export const cp: Command = {
+  usage: "cp [-r] SOURCE... TARGET",
+  summary: "copy on the server; a file that exists gets a new version",
+  async run(words, { output, signal }) {
+    const rules = { recursive: { type: "boolean", short: "r" } } as const;
+    const parsed = parseWords(words, rules, { min: 2, max: 10_000, usage: cp.usage });
+    const session = await openSession();
+    for await (const { source, target, entry, request } of placements(session, parsed.positionals)) {
+      if (signal.aborted) throw new HoldfastError("cancelled", `Interrupted before ${source}.`);
+      if (isFolder(entry) && !parsed.flag("recursive"))
+        throw new UsageError(`${source} is a folder; use -r to copy it with all it holds.`);
+      const copy = await withRetries(
+        () => session.drive.copyEntry({ ...request, conflict: ConflictPolicy.REPLACE }),
+        signal,
+      );
+      const { entryId } = must(copy.entry, "the answer names the copy");
+      for (let polls = 1, { isCopying } = copy; isCopying; polls++) {
+        await delay(pollMs, undefined, { signal }).catch(() => {
+          throw new HoldfastError("cancelled", `The server goes on copying. To stop it, remove ${target}.`);
+        });
+        const progress = await withRetries(() => session.drive.getCopy({ entryId }), signal);
+        isCopying = progress.isCopying;
+        if (polls % pollsPerNote === 0) output.note(`${target}: ${progress.fileCount} of ${entry.treeFileCount} files`);
+      }
+      output.record({ source, target, entryId: String(entryId) });
+    }
+  },
+};

@@ -1,0 +1,31 @@
+import { HoldfastError } from "@holdfast/base";
+import type { MoveEntryRequest } from "@holdfast/proto/drive/v1/drive";
+import type { Entry } from "@holdfast/proto/model/v1/model";
+import { entryAt, findEntry, folderAt, isFolder, joinPath, remotePath, splitPath } from "../remote-path.ts";
+import type { Session } from "../session.ts";
+import { newRequestId } from "../transfer/retry.ts";
+
+interface Placement {
+  readonly source: string;
+  readonly target: string;
+  readonly entry: Entry;
+  readonly request: Pick<MoveEntryRequest, "requestId" | "entryId" | "targetParentId" | "targetName">;
+}
+
+/** Where each source of `SOURCE... TARGET` goes: into the target if that is a folder, otherwise to its path. */
+export async function* placements(session: Session, words: readonly string[]): AsyncIterable<Placement> {
+  const target = words.at(-1) ?? "";
+  const targetPath = remotePath(target);
+  const sources = words.slice(0, -1).map(remotePath);
+  const existing = await findEntry(session, targetPath);
+  const isInto = existing !== undefined && isFolder(existing);
+  if (!isInto && (sources.length > 1 || target.endsWith("/")))
+    throw new HoldfastError("notFound", `${targetPath} is not a folder. Nothing was changed.`);
+  for (const source of sources) {
+    const entry = await entryAt(session, source);
+    const place = isInto ? { folder: targetPath, name: splitPath(source).name } : splitPath(targetPath);
+    const targetParentId = isInto ? existing.entryId : (await folderAt(session, place.folder)).entryId;
+    const request = { requestId: newRequestId(), entryId: entry.entryId, targetParentId, targetName: place.name };
+    yield { source, target: joinPath(place.folder, place.name), entry, request };
+  }
+}

@@ -1,0 +1,70 @@
+import { mkdtemp, readFile, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { ada, startHttpGateway, type HttpGateway } from "../../../gateway/src/testing/http-gateway.ts";
+import type { Command } from "../command.ts";
+import { entryAt } from "../remote-path.ts";
+import { openSession } from "../session.ts";
+import { recordedContext } from "../testing/recorded-context.ts";
+import { mkdir } from "./change.ts";
+import { cp } from "./copy.ts";
+import { versionsGet, versionsKeep, versionsLs, versionsRestore, versionsRm } from "./versions.ts";
+
+let cluster: HttpGateway;
+let directory: string;
+beforeAll(async () => {
+  cluster = await startHttpGateway();
+  directory = await mkdtemp(path.join(tmpdir(), "holdfast-versions-"));
+  vi.stubEnv("HOLDFAST_SERVER", cluster.origin);
+  vi.stubEnv("HOLDFAST_TOKEN", cluster.bearer.Authorization.slice("Bearer ".length));
+});
+afterAll(async () => {
+  vi.unstubAllEnvs();
+  await cluster.stop();
+  await rm(directory, { recursive: true });
+});
+
+/** Returns what `--json` prints. */
+async function run(command: Command, ...words: string[]): Promise<unknown> {
+  const context = recordedContext();
+  let printed: unknown;
+  await command.run(words, { ...context, output: { ...context.output, document: (value) => void (printed = value) } });
+  return printed;
+}
+
+test("versions are listed, kept, restored, deleted and downloaded", async () => {
+  const first = Buffer.alloc(9000, "first");
+  for (const content of [first, Buffer.from("second")]) await cluster.put("a.txt", content, { conflict: "replace" });
+  await run(versionsKeep, "/a.txt", "2", "--name", "As signed");
+  await run(versionsKeep, "/a.txt", "2");
+  await run(versionsRestore, "/a.txt", "1");
+  await run(versionsRm, "/a.txt", "1");
+  await expect(run(versionsRm, "/a.txt", "3")).rejects.toMatchObject({ kind: "precondition" });
+  expect(await run(versionsLs, "/a.txt")).toMatchObject({
+    versions: [
+      { versionId: "3", sizeBytes: 9000, by: ada.email, isCurrent: true, name: "" },
+      { versionId: "2", sizeBytes: 6, isCurrent: false, isKept: true, name: "As signed" },
+    ],
+    olderBytes: 6,
+  });
+  for (const [id, content] of [
+    ["2", "second"],
+    ["3", String(first)],
+  ] as const) {
+    await run(versionsGet, "/a.txt", id, directory);
+    expect(await readFile(path.join(directory, "a.txt"), "utf8")).toBe(content);
+  }
+});
+
+test("cp -r ends when a large folder is complete", async () => {
+  await cluster.put("b.txt", Buffer.alloc(9000));
+  await run(mkdir, "/0");
+  await run(cp, "/b.txt", "/0");
+  await expect(run(cp, "/0", "/1")).rejects.toThrow("use -r");
+  for (let level = 1; level <= 6; level++) {
+    await run(mkdir, `/${level}`);
+    for (const half of ["a", "b"]) await run(cp, "-r", `/${level - 1}`, `/${level}/${half}`);
+  }
+  expect((await entryAt(await openSession(), "/6")).treeFileCount).toBe(64n);
+});
