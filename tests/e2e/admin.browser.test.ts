@@ -4,7 +4,7 @@ import { decodeJoinToken } from "@holdfast/base";
 import type { Page } from "playwright-core";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { axeFindings } from "./src/accessibility.ts";
-import { mustSkipBrowser, signIn, type Visitor } from "./src/browser.ts";
+import { mustSkipBrowser, signIn, untilFocused, type Visitor } from "./src/browser.ts";
 import { chooseAction } from "./src/choose-action.ts";
 import { guest as guestAccount, startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
 
@@ -253,9 +253,12 @@ describe.skipIf(mustSkipBrowser("admin"))("the actions of the admin page", () =>
     await page.getByRole("button", { name: "Actions on node-2" }).focus();
     await page.keyboard.press("Enter");
     await page.getByRole("menuitem", { name: "Drain…" }).waitFor();
+    await untilFocused(page.getByRole("menu"));
     await page.keyboard.type("dra");
+    await untilFocused(page.getByRole("menuitem", { name: "Drain…" }));
     await page.keyboard.press("Enter");
     await dialog().getByText("every chunk keeps a copy").waitFor();
+    await untilFocused(dialog());
     const focused = () => page.evaluate(() => document.activeElement?.textContent ?? "");
     for (let presses = 0; presses < 10 && (await focused()) !== "Drain node-2"; presses++)
       await page.keyboard.press("Tab");
@@ -268,6 +271,7 @@ describe.skipIf(mustSkipBrowser("admin"))("the actions of the admin page", () =>
       .poll(() => page.evaluate(() => document.activeElement?.getAttribute("aria-label")))
       .toBe("Actions on node-2");
     await choose("node-2", "Cancel the drain…");
+    await untilFocused(dialog());
     await page.keyboard.press("Escape");
     await dialog().waitFor({ state: "detached" });
   });

@@ -3,7 +3,7 @@ import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { startPageCluster } from "../../packages/web/dev/cluster.ts";
 import { axeFindings } from "./src/accessibility.ts";
-import { launchBrowser, mustSkipBrowser, openVisitor, signIn } from "./src/browser.ts";
+import { launchBrowser, mustSkipBrowser, openVisitor, signIn, untilFocused } from "./src/browser.ts";
 import { ensureBuiltPage } from "./src/built-page.ts";
 
 const account = { email: "mirte@example.org", password: "a long passphrase" } as const;
@@ -51,6 +51,7 @@ describe.skipIf(mustSkipBrowser("authenticator apps"))("an authenticator app", (
     const other = await openVisitor(browser, { url: cluster.origin });
     await givePassword(other.page);
     await other.page.getByText("Your authenticator app shows six digits for Holdfast.").waitFor();
+    await untilFocused(other.page.getByRole("textbox"));
     // Every code works once, so the app's next one.
     await other.page.keyboard.type(codeOf(secret, 1));
     await other.page.getByRole("grid").waitFor();

@@ -1,7 +1,15 @@
 import { createHash } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
-import { launchBrowser, mustSkipBrowser, openVisitor, rowOf, signIn, type Visitor } from "./src/browser.ts";
+import {
+  launchBrowser,
+  mustSkipBrowser,
+  openVisitor,
+  rowOf,
+  signIn,
+  untilFocused,
+  type Visitor,
+} from "./src/browser.ts";
 import { seedAccount, startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
 
 describe.skipIf(mustSkipBrowser("files"))("files on the page", () => {
@@ -27,6 +35,7 @@ describe.skipIf(mustSkipBrowser("files"))("files on the page", () => {
     const { page } = visitor;
     await page.getByRole("navigation", { name: "Places" }).getByRole("button", { name: "New" }).click();
     await page.getByRole("menuitem", { name: "New folder" }).click();
+    await untilFocused(page.getByRole("textbox"));
     await page.keyboard.type("Garden plans");
     await page.keyboard.press("Enter");
     await rowOf(page, "Garden plans").dblclick();
@@ -41,6 +50,7 @@ describe.skipIf(mustSkipBrowser("files"))("files on the page", () => {
     const { page } = visitor;
     await page.getByRole("navigation", { name: "Places" }).getByRole("button", { name: "New" }).click();
     await page.getByRole("menuitem", { name: "New folder" }).click();
+    await untilFocused(page.getByRole("textbox"));
     await page.keyboard.type("Design");
     await page.keyboard.press("Enter");
     await page.getByRole("alert").getByText("already something named").waitFor();

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { axeFindings } from "./src/accessibility.ts";
-import { mustSkipBrowser, rowOf, signIn } from "./src/browser.ts";
+import { mustSkipBrowser, rowOf, signIn, untilFocused } from "./src/browser.ts";
 import { distFolder } from "./src/built-page.ts";
 import { guest as guestAccount, seedAccount, startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
 
@@ -113,6 +113,7 @@ describe.skipIf(mustSkipBrowser("page"))("the page as a whole", () => {
     const { page, context, problems } = await shown.visit();
     await page.goto("/signin");
     await page.getByRole("heading", { name: "Sign in" }).waitFor();
+    await untilFocused(page.getByLabel("E-mail"));
     await page.keyboard.type(seedAccount.email);
     await page.keyboard.press("Tab");
     await page.keyboard.type(seedAccount.password);

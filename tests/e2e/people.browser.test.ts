@@ -2,7 +2,15 @@ import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { seedAccount, startPageCluster } from "../../packages/web/dev/cluster.ts";
 import { axeFindings } from "./src/accessibility.ts";
-import { launchBrowser, mustSkipBrowser, openVisitor, rowOf, signIn, type Visitor } from "./src/browser.ts";
+import {
+  launchBrowser,
+  mustSkipBrowser,
+  openVisitor,
+  rowOf,
+  signIn,
+  untilFocused,
+  type Visitor,
+} from "./src/browser.ts";
 import { ensureBuiltPage } from "./src/built-page.ts";
 
 const eva = { email: "eva@example.org", password: "kelp and barnacles" };
@@ -45,6 +53,7 @@ describe.skipIf(mustSkipBrowser("people"))("people", () => {
     await page.getByRole("button", { name: "Invite" }).focus();
     await page.keyboard.press("Enter");
     await page.getByRole("dialog").waitFor();
+    await untilFocused(page.getByRole("dialog"));
     await page.keyboard.type(eva.email);
     await page.keyboard.press("Tab");
     await page.keyboard.type("Eva Lind");

@@ -1,7 +1,7 @@
 import type { Page } from "playwright-core";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { axeFindings } from "./src/accessibility.ts";
-import { mustSkipBrowser, type Visitor } from "./src/browser.ts";
+import { mustSkipBrowser, untilFocused, type Visitor } from "./src/browser.ts";
 import { chooseAction } from "./src/choose-action.ts";
 import { startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
 
@@ -48,6 +48,7 @@ describe.skipIf(mustSkipBrowser("replacing a node"))("replacing a node on the ad
     const replacesNodeId = await shown.nodeId("node-4");
     await choose("node-4", "Replace…");
     await dialog().getByLabel("Works for").waitFor();
+    await untilFocused(dialog());
     await dialog().getByLabel("On another machine").focus();
     await page.keyboard.press("ArrowDown");
     await dialog().getByText("every chunk keeps a copy").waitFor();

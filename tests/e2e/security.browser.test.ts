@@ -2,7 +2,7 @@ import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { seedAccount, startPageCluster } from "../../packages/web/dev/cluster.ts";
 import { axeFindings } from "./src/accessibility.ts";
-import { launchBrowser, mustSkipBrowser, openVisitor, signIn, type Visitor } from "./src/browser.ts";
+import { launchBrowser, mustSkipBrowser, openVisitor, signIn, untilFocused, type Visitor } from "./src/browser.ts";
 import { ensureBuiltPage } from "./src/built-page.ts";
 
 type PageCluster = Awaited<ReturnType<typeof startPageCluster>>;
@@ -61,15 +61,17 @@ describe.skipIf(mustSkipBrowser("security"))("the security page", () => {
   test("an app password for one folder is made by keyboard after the password is given again, and works", async () => {
     await page.getByRole("button", { name: "New app password" }).focus();
     await page.keyboard.press("Enter");
+    await untilFocused(page.getByRole("dialog").getByRole("textbox"));
     await page.keyboard.type("Photo frame");
-    await page.getByRole("treeitem", { name: "Holidays 2026" }).click();
+    await page.getByRole("dialog").getByRole("treeitem", { name: "Holidays 2026" }).click();
     await page.getByLabel("Can only read").press("Space");
     await page.getByLabel("Works for").selectOption("90 days");
     await page.getByRole("button", { name: "Make the password" }).press("Enter");
-    await page.getByRole("dialog", { name: "Is it you?" }).waitFor();
+    await untilFocused(page.getByRole("dialog", { name: "Is it you?" }).locator("input[type=password]"));
     await page.keyboard.type("wrong password");
     await page.keyboard.press("Enter");
     await page.getByRole("alert").getByText("not your current password").waitFor();
+    await untilFocused(page.getByRole("dialog").locator("input[type=password]"));
     await page.keyboard.type(seedAccount.password);
     await page.keyboard.press("Enter");
     const shown = page.getByTestId("secret");
@@ -110,7 +112,7 @@ describe.skipIf(mustSkipBrowser("security"))("the security page", () => {
       await other.context.close();
     }
     await page.getByRole("button", { name: "New app password" }).click();
-    await page.getByRole("treeitem", { name: "Recipes" }).last().waitFor();
+    await page.getByRole("dialog").getByRole("treeitem", { name: "Recipes" }).waitFor();
     expect(await axeFindings(page, "[role=dialog]")).toEqual([]);
     await page.keyboard.press("Escape");
   });

@@ -3,7 +3,7 @@ import type { Browser } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { seedAccount, startPageCluster } from "../../packages/web/dev/cluster.ts";
 import { axeFindings } from "./src/accessibility.ts";
-import { launchBrowser, mustSkipBrowser, openVisitor, signIn, type Visitor } from "./src/browser.ts";
+import { launchBrowser, mustSkipBrowser, openVisitor, signIn, untilFocused, type Visitor } from "./src/browser.ts";
 import { ensureBuiltPage } from "./src/built-page.ts";
 
 type Cluster = Awaited<ReturnType<typeof startPageCluster>>;
@@ -51,8 +51,10 @@ describe.skipIf(mustSkipBrowser("signing in with a code"))("signing in with a co
     const { page, problems } = await passwordGiven("mirte@example.org");
     await page.getByText("We sent six digits to m•••@example.org").waitFor();
     const code = await codeFor("mirte@example.org");
+    await untilFocused(page.getByRole("textbox"));
     await page.keyboard.type(`${code.slice(0, -1)}${(Number(code.at(-1)) + 1) % 10}`);
     await page.getByRole("alert").getByText("This code is wrong. You have 4 more tries.").waitFor();
+    await untilFocused(page.getByRole("textbox"));
     await page.keyboard.type(code);
     await page.getByRole("grid").waitFor();
     await page.goto("/security");
