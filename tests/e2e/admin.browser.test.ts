@@ -40,7 +40,7 @@ describe.skipIf(mustSkipBrowser("admin"))("the actions of the admin page", () =>
     shown.order({ case: "labelNode", value: { nodeId: await shown.nodeId(name), zone: "attic", rack: "" } });
   const firstChunkId = async (path: string) => {
     const { caller, masters, scope } = shown.cluster;
-    const file = { userId: caller.userId, entryId: (await shown.find(path))?.entryId ?? 0n };
+    const file = { userId: caller.userId, readsExtents: true, entryId: (await shown.find(path))?.entryId ?? 0n };
     const { chunks } = await masters.queries.getFileLayout(create(GetFileLayoutRequestSchema, file), scope());
     return String(chunks[0]?.chunkId);
   };

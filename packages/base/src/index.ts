@@ -1,3 +1,5 @@
+export { asAccount, judgeAccess, mayUseOwn } from "./access.ts";
+export type { AccessTarget, Action, Principal } from "./access.ts";
 export { joinAddress, splitAddress } from "./address.ts";
 export { assert, AssertionError, exhaustive, must } from "./assert.ts";
 export { AsyncQueue } from "./async-queue.ts";

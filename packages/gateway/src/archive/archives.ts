@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { promisify } from "node:util";
 import { deflateRaw, inflateRaw } from "node:zlib";
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
-import { HoldfastError, toHex } from "@holdfast/base";
+import { HoldfastError, mayUseOwn, toHex } from "@holdfast/base";
 import { ArchiveManifestSchema, type ArchiveManifest } from "@holdfast/proto/drive/v1/drive";
 import {
   GetArchiveRequestSchema,
@@ -103,7 +103,7 @@ export function createArchives(masters: Masters, options: ArchivesOptions): Arch
 
     async open(caller, archiveId, scope) {
       const known = opened.get(archiveId);
-      const isOwn = known?.ownerId === caller.userId;
+      const isOwn = known !== undefined && mayUseOwn(Number(caller.userId), "read", Number(known.ownerId));
       const { layout, manifest, tag } = remember(archiveId, isOwn ? known : await load(caller, archiveId, scope));
       // The names in it may come from all of the account's files.
       if (caller.access.folderId !== 0n && caller.access.folderId !== manifest.folderId)

@@ -1,4 +1,5 @@
 import { create } from "@bufbuild/protobuf";
+import { mayUseOwn } from "@holdfast/base";
 import {
   WatchResponseSchema as DriveWatchResponseSchema,
   type WatchResponse as DriveWatchResponse,
@@ -65,13 +66,14 @@ export function createWatchChanges({ masters, feed, timers }: WatchParts): Watch
 
 /** Returns the changes that concern the caller's entries. */
 export function changesFor(caller: Pick<Caller, "userId">, message: Pick<WatchResponse, "changes">): Change[] {
+  const mayRead = (ownerId = 0n): boolean => mayUseOwn(Number(caller.userId), "read", Number(ownerId));
   return message.changes.filter(({ change }) => {
     switch (change.case) {
       case "entry":
-        return change.value.entry?.ownerId === caller.userId;
+        return mayRead(change.value.entry?.ownerId);
       case "entryGone":
       case "trashGone":
-        return change.value.ownerId === caller.userId;
+        return mayRead(change.value.ownerId);
       default:
         return false;
     }

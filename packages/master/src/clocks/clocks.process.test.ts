@@ -59,7 +59,7 @@ test.skipIf(!canSetClocks)(
     /** How far the date of a new folder is ahead. */
     const dateAheadMs = async (): Promise<number> => {
       const made = await execute(cluster, { case: "createFolder", value: { ...owner, name: `folder ${requests}` } });
-      const request = create(GetEntryRequestSchema, { entryId: made?.entryId ?? 0n });
+      const request = create(GetEntryRequestSchema, { userId: owner.userId, entryId: made?.entryId ?? 0n });
       const answer = await cluster.caller.call(QueryService, (client, options) => client.getEntry(request, options));
       return Number(answer.entry?.createdAtMs) - Date.now();
     };

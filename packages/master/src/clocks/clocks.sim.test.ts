@@ -32,7 +32,10 @@ async function datesOff(cluster: SimMasters): Promise<readonly number[]> {
   const { outcome } = await cluster.execute({ case: "createFolder", value });
   const { entry, events } = await cluster.world.settle(
     cluster.caller.call(QueryService, async (client, options) => ({
-      ...(await client.getEntry(create(GetEntryRequestSchema, { entryId: outcome?.entryId ?? 0n }), options)),
+      ...(await client.getEntry(
+        create(GetEntryRequestSchema, { userId: owner.userId, entryId: outcome?.entryId ?? 0n }),
+        options,
+      )),
       events: (await client.listEvents(create(ListEventsRequestSchema, { limit: 1 }), options)).events,
     })),
     20_000,

@@ -3,12 +3,12 @@ import { must } from "@holdfast/base";
 import { LabelledChunkSchema, LabelSchema, type Label, type LabelledChunk } from "@holdfast/proto/machines/v1/machines";
 import type { KeyValueStore } from "@holdfast/runtime";
 import { tableRange } from "../application/table-range.ts";
+import { findAlive } from "../domain/access/find-entry.ts";
 import { usersTable } from "../domain/accounts/state.ts";
 import { chunkTable, type ChunkRow } from "../domain/chunks/tables.ts";
 import { holdersOf } from "../domain/content/holders.ts";
 import { compactedTable } from "../domain/content/state.ts";
 import { ownerOf } from "../domain/namespace/heirs.ts";
-import { findAlive } from "../domain/namespace/lookup.ts";
 import { entryTable, versionTable, type VersionRecord } from "../domain/namespace/state.ts";
 import { readerOf, type TableReader } from "../domain/tables.ts";
 
@@ -74,7 +74,7 @@ async function labelOf(
   if (entry?.versionId !== versionId) return undefined;
   const ownerId = ownerOf(tables, entry);
   const owner = tables.get(usersTable, [ownerId]);
-  const found = findAlive(tables, entryId, ownerId);
+  const found = findAlive(tables, entryId, { kind: "cluster" }, "read");
   if (owner === undefined || !found.ok) return undefined;
   const folders = found.value.ancestorIds
     .slice(0, -1)

@@ -132,7 +132,7 @@ describe("entries", () => {
     await expect(ask("getEntry", { entryId: BigInt(a), userId: 99n })).rejects.toMatchObject({ kind: "notFound" });
     await expect(ask("listFolder", { folderId: BigInt(a), userId: 99n })).rejects.toMatchObject({ kind: "notFound" });
     await expect(ask("getEntry", { entryId: 2n ** 60n })).rejects.toMatchObject({ kind: "invalidArgument" });
-    await expect(ask("getEntry", { entryId: BigInt(a) })).resolves.toBeDefined();
+    await expect(ask("getEntry", { entryId: BigInt(a) })).rejects.toMatchObject({ kind: "notFound" });
   });
 
   it("are found by path, in any Unicode normal form, also with a trailing slash", async () => {
@@ -260,7 +260,11 @@ describe("files", () => {
     const first = await store(1);
     const { outcome } = await store(2);
     const layout = (fields: object) =>
-      ask<GetFileLayoutResponse>("getFileLayout", { entryId: BigInt(outcome.entryId ?? 0), ...fields });
+      ask<GetFileLayoutResponse>("getFileLayout", {
+        userId: BigInt(userId),
+        entryId: BigInt(outcome.entryId ?? 0),
+        ...fields,
+      });
     expect((await layout({})).inlineContent).toEqual(Uint8Array.of(2));
     expect((await layout({ versionId: BigInt(first.outcome.versionId ?? 0) })).inlineContent).toEqual(Uint8Array.of(1));
     expect((await layout({})).clusterId).toBe("c".repeat(32));
@@ -326,15 +330,21 @@ describe("freshness", () => {
   it("asks Raft unless an index is given", async () => {
     await makeFolders(["a"]);
     const before = master.raft.readIndexCount;
-    await ask("listFolder", { folderId: BigInt(rootId), atLeastIndex: BigInt(master.stateMachine.appliedIndex()) });
+    await ask("listFolder", {
+      userId: BigInt(userId),
+      folderId: BigInt(rootId),
+      atLeastIndex: BigInt(master.stateMachine.appliedIndex()),
+    });
     expect(master.raft.readIndexCount).toBe(before);
-    await ask("listFolder", { folderId: BigInt(rootId) });
+    await ask("listFolder", { userId: BigInt(userId), folderId: BigInt(rootId) });
     expect(master.raft.readIndexCount).toBe(before + 1);
   });
 
   it("concurrent reads share a round, unless it began before them", async () => {
     const before = master.raft.readIndexCount;
-    await Promise.all(Array.from({ length: 50 }, () => ask("listFolder", { folderId: BigInt(rootId) })));
+    await Promise.all(
+      Array.from({ length: 50 }, () => ask("listFolder", { userId: BigInt(userId), folderId: BigInt(rootId) })),
+    );
     expect(master.raft.readIndexCount).toBe(before + 2);
   });
 
@@ -342,10 +352,14 @@ describe("freshness", () => {
     await makeFolders(["a"]);
     const atLeastIndex = BigInt(master.stateMachine.appliedIndex());
     master.raft.loseLeadership();
-    await expect(ask("listFolder", { folderId: BigInt(rootId), atLeastIndex })).resolves.toMatchObject({
+    await expect(
+      ask("listFolder", { userId: BigInt(userId), folderId: BigInt(rootId), atLeastIndex }),
+    ).resolves.toMatchObject({
       totalCount: 1,
     });
-    await expect(ask("listFolder", { folderId: BigInt(rootId) })).rejects.toMatchObject({ kind: "notLeader" });
+    await expect(ask("listFolder", { userId: BigInt(userId), folderId: BigInt(rootId) })).rejects.toMatchObject({
+      kind: "notLeader",
+    });
     const status = await ask<GetMasterStatusResponse>("getMasterStatus", {});
     expect(status).toMatchObject({ isReadyLeader: false, leaderId: 2, clusterId: "c".repeat(32) });
     expect(status.stateHash).toEqual(master.stateMachine.foldedState().stateHash);

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { HoldfastError } from "@holdfast/base";
+import { asAccount, HoldfastError, type Principal } from "@holdfast/base";
 import {
   GetEntryResponseSchema,
   ListFolderResponseSchema,
@@ -17,10 +17,9 @@ import {
   type TrashOrigin,
 } from "@holdfast/proto/master/v1/master";
 import type { Entry } from "@holdfast/proto/model/v1/model";
+import { findAliveFolder, findEntry } from "../../domain/access/find-entry.ts";
 import { usersTable } from "../../domain/accounts/state.ts";
-import { isOwnedBy } from "../../domain/namespace/heirs.ts";
-import { childNamed, findAliveFolder, isGone } from "../../domain/namespace/lookup.ts";
-import { isWithin } from "../../domain/namespace/within.ts";
+import { childNamed, isGone } from "../../domain/namespace/lookup.ts";
 import { childrenSet, entryKind, entryTable, trashSet, type EntryRecord } from "../../domain/namespace/state.ts";
 import { orderedPage, orderedPageAfter, type OrderedSet } from "../../domain/ordered-index.ts";
 import type { TableReader } from "../../domain/tables.ts";
@@ -31,20 +30,25 @@ import { pageLimit, requestInteger } from "../../wire/request.ts";
 const pageDefaults = { whenZero: 200, max: 1000 } as const;
 const cursorBytesMax = 2048;
 
-/** An entry that the user may see; user 0 may see all. Errors: `notFound`. */
+/** Who asks a query. */
+export function principalOf(request: { readonly userId: bigint; readonly withinFolderId: bigint }): Principal {
+  return asAccount(
+    requestInteger(request.userId, "user_id"),
+    requestInteger(request.withinFolderId, "within_folder_id"),
+  );
+}
+
+/** An entry that the user may see. Errors: `notFound`. */
 export function readEntry(
   tables: TableReader,
   wish: { readonly entryId: bigint; readonly userId: bigint; readonly withinFolderId: bigint },
 ): { readonly entryId: number; readonly entry: EntryRecord } {
   const entryId = requestInteger(wish.entryId, "entry_id");
-  const userId = requestInteger(wish.userId, "user_id");
-  const entry = tables.get(entryTable, [entryId]);
-  if (entry === undefined || isGone(tables, entry) || (userId !== 0 && !isOwnedBy(tables, entry, userId)))
-    throw absent("The file or folder");
-  const withinFolderId = requestInteger(wish.withinFolderId, "within_folder_id");
-  if (withinFolderId !== 0 && !isWithin(tables, entryId, withinFolderId)) throw absent("The file or folder");
+  const found = findEntry(tables, entryId, principalOf(wish), "read");
+  if (!found.ok) throw absent("The file or folder");
+  const { entry } = found.value;
   // For somebody who is limited to a folder, it is the top.
-  return { entryId, entry: entryId === withinFolderId ? { ...entry, parentId: 0 } : entry };
+  return { entryId, entry: wish.entryId === wish.withinFolderId ? { ...entry, parentId: 0 } : entry };
 }
 
 /** An entry with the folders above it. For an entry in the trash these end at the trashed folder. */

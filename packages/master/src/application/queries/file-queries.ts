@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { HoldfastError } from "@holdfast/base";
+import { HoldfastError, mayUseOwn } from "@holdfast/base";
 import {
   ChunkLayoutSchema,
   ChunkPlaceSchema,
@@ -17,10 +17,10 @@ import {
   type ListSparsePacksResponse,
   type StoredPart,
 } from "@holdfast/proto/master/v1/master";
+import { findEntry } from "../../domain/access/find-entry.ts";
 import { planCompaction } from "../../domain/content/compaction.ts";
 import { extentsOf, type Extent } from "../../domain/content/content.ts";
 import { entryKind, versionTable } from "../../domain/namespace/state.ts";
-import { isWithin } from "../../domain/namespace/within.ts";
 import { modificationTimeOf } from "../../domain/namespace/versions.ts";
 import { clusterTable } from "../../domain/state.ts";
 import type { PlainOf } from "../../plain/plain.ts";
@@ -28,7 +28,7 @@ import type { TableReader } from "../../domain/tables.ts";
 import { uploadPartTable, uploadTable } from "../../domain/uploads/state.ts";
 import { entryToWire } from "../../wire/entry.ts";
 import { requestInteger } from "../../wire/request.ts";
-import { absent, readEntry } from "./entry-queries.ts";
+import { absent, principalOf, readEntry } from "./entry-queries.ts";
 
 /** Live nodes among these, best first, with their addresses. */
 export type RankPlaces = (tables: TableReader, nodeIds: readonly number[]) => readonly PlainOf<ChunkPlace>[];
@@ -88,9 +88,8 @@ export function getUpload(
   const upload = /^[0-9a-f]{32}$/.test(uploadId) ? tables.get(uploadTable, [uploadId]) : undefined;
   const userId = requestInteger(request.userId, "user_id");
   if (upload === undefined || upload.expiresAtMs <= options.nowMs) throw absent("The upload");
-  if (userId !== 0 && upload.ownerId !== userId) throw absent("The upload");
-  const withinFolderId = requestInteger(request.withinFolderId, "within_folder_id");
-  if (withinFolderId !== 0 && !isWithin(tables, upload.parentId, withinFolderId)) throw absent("The upload");
+  const isInReach = request.withinFolderId === 0n || findEntry(tables, upload.parentId, principalOf(request), "add").ok;
+  if (!mayUseOwn(userId, "read", upload.ownerId) || !isInReach) throw absent("The upload");
   const parts: StoredPart[] = [];
   for (let part = 0; part < upload.partLimit; part++) {
     const stored = tables.get(uploadPartTable, [uploadId, part]);

@@ -8,14 +8,13 @@ import {
   type TreeEntry,
 } from "@holdfast/proto/master/v1/master";
 import { EntryKind } from "@holdfast/proto/model/v1/model";
-import { findAlive } from "../../domain/namespace/lookup.ts";
-import { isWithin } from "../../domain/namespace/within.ts";
+import { findAlive } from "../../domain/access/find-entry.ts";
 import { childrenSet, entryKind, entryTable, versionTable } from "../../domain/namespace/state.ts";
 import { orderedPage } from "../../domain/ordered-index.ts";
 import type { TableReader } from "../../domain/tables.ts";
 import { idAtEnd } from "../../domain/time-key.ts";
 import { requestInteger } from "../../wire/request.ts";
-import { absent } from "./entry-queries.ts";
+import { absent, principalOf } from "./entry-queries.ts";
 
 /** Entries of one answer, which must fit into one message. */
 const entriesMax = 200_000;
@@ -31,13 +30,10 @@ export function* getTree(
   request: GetTreeRequest,
   index: bigint,
 ): Generator<undefined, GetTreeResponse, undefined> {
-  const userId = requestInteger(request.userId, "user_id");
-  const withinFolderId = requestInteger(request.withinFolderId, "within_folder_id");
   const entries: TreeEntry[] = [];
   for (const wanted of request.entryIds) {
     const entryId = requestInteger(wanted, "entry_ids");
-    const isVisible = withinFolderId === 0 || isWithin(view, entryId, withinFolderId);
-    if (!isVisible || !findAlive(view, entryId, userId).ok) throw absent("One of the files or folders");
+    if (!findAlive(view, entryId, principalOf(request), "read").ok) throw absent("One of the files or folders");
     for (const entry of walk(view, entryId, 0)) {
       if (entries.length === entriesMax)
         throw new HoldfastError(

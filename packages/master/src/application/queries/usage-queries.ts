@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { compareBytes } from "@holdfast/base";
+import { asAccount, compareBytes, mayUseOwn } from "@holdfast/base";
 import {
   GetArchiveResponseSchema,
   GetUsageResponseSchema,
@@ -14,10 +14,10 @@ import {
   type ListLargestResponse,
 } from "@holdfast/proto/master/v1/master";
 import { EntryKind } from "@holdfast/proto/model/v1/model";
+import { findAlive } from "../../domain/access/find-entry.ts";
 import { usersTable, type UserRecord } from "../../domain/accounts/state.ts";
 import { archiveTable } from "../../domain/archives/state.ts";
 import { inheritedSet } from "../../domain/namespace/heirs.ts";
-import { findAlive } from "../../domain/namespace/lookup.ts";
 import { childrenSet, entryKind, entryTable, type EntryRecord } from "../../domain/namespace/state.ts";
 import { orderedPage } from "../../domain/ordered-index.ts";
 import type { TableReader } from "../../domain/tables.ts";
@@ -74,7 +74,8 @@ export function listLargest(tables: TableReader, request: ListLargestRequest, in
 export function getArchive(tables: TableReader, request: GetArchiveRequest, nowMs: number): GetArchiveResponse {
   const archive = /^[0-9a-f]{32}$/.test(request.archiveId) ? tables.get(archiveTable, [request.archiveId]) : undefined;
   const userId = requestInteger(request.userId, "user_id");
-  if (archive === undefined || archive.ownerId !== userId || archive.expiresAtMs <= nowMs) throw absent("The archive");
+  if (archive === undefined || !mayUseOwn(userId, "read", archive.ownerId) || archive.expiresAtMs <= nowMs)
+    throw absent("The archive");
   return create(GetArchiveResponseSchema, { manifest: archive.manifest, expiresAtMs: BigInt(archive.expiresAtMs) });
 }
 
@@ -90,7 +91,7 @@ function* largestFiles(tables: TableReader, userId: number): Generator<number, v
   );
   for (const key of keys.toSorted(compareBytes).slice(0, looksMax)) {
     const entryId = idAtEnd(key);
-    if (findAlive(tables, entryId, userId).ok) yield entryId;
+    if (findAlive(tables, entryId, asAccount(userId), "read").ok) yield entryId;
   }
 }
 

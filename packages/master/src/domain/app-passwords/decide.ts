@@ -1,10 +1,11 @@
 import { ok, refused, utf8Length } from "@holdfast/base";
+import { findAliveFolder } from "../access/find-entry.ts";
 import { tokenFault } from "../accounts/checks.ts";
 import { usersTable } from "../accounts/state.ts";
 import type { CommandOf } from "../commands.ts";
 import type { DecideContext, DecideResult, Deciders } from "../decision.ts";
 import type { EventOf } from "../events.ts";
-import { findAliveFolder, invalid, notFound } from "../namespace/lookup.ts";
+import { invalid, notFound } from "../namespace/lookup.ts";
 import { orderedPage } from "../ordered-index.ts";
 import type { TableReader } from "../tables.ts";
 import { restOfTimeKey } from "../time-key.ts";

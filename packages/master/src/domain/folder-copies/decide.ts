@@ -1,10 +1,10 @@
-import { must, ok, refused } from "@holdfast/base";
+import { asAccount, must, ok, refused } from "@holdfast/base";
+import { findAlive, findAliveFolder, type LocatedEntry } from "../access/find-entry.ts";
 import type { CommandOf } from "../commands.ts";
 import type { DecideResult, Decision, Refusal } from "../decision.ts";
 import { featureLevels, levelFault } from "../feature-level.ts";
-import { findAlive, findAliveFolder, invalid, type LocatedEntry } from "../namespace/lookup.ts";
+import { invalid } from "../namespace/lookup.ts";
 import { entryKind } from "../namespace/state.ts";
-import { isWithin } from "../namespace/within.ts";
 import type { TableReader } from "../tables.ts";
 import { quotaFault } from "../usage/quota.ts";
 import { sumsOf } from "../usage/sums.ts";
@@ -18,7 +18,8 @@ const runningCopiesMax = 16;
 /** Copies a file or a small folder at once. The rest of a large folder follows in steps of `decideContinueCopy`. */
 export function decideCopyEntry(tables: TableReader, command: CommandOf<"copyEntry">): DecideResult {
   const { userId, conflict } = command;
-  const source = levelFault(tables, featureLevels.sharedContent) ?? findAlive(tables, command.entryId, userId);
+  const source =
+    levelFault(tables, featureLevels.sharedContent) ?? findAlive(tables, command.entryId, asAccount(userId), "read");
   if (!source.ok) return source;
   const { entry } = source.value;
   if (entry.parentId === 0) return invalid("A user's root folder can't be copied");
@@ -66,7 +67,7 @@ export function decideContinueCopy(tables: TableReader): Decision {
   if (copy === undefined) return { events: [], outcome: {} };
   const { entryId, userId } = copy;
   const draft = createDraft(tables);
-  const target = findAlive(tables, entryId, userId);
+  const target = findAlive(tables, entryId, asAccount(userId), "add");
   const refusal = target.ok ? copyStep(draft, copy) : target.error;
   if (refusal !== undefined) draft.add([{ kind: "copyEnded", entryId, failure: failureOf(refusal) }]);
   return { events: draft.events, outcome: {} };
@@ -89,6 +90,11 @@ export function copySourceFault(tables: TableReader, { events }: Decision): Deci
     }
   }
   return undefined;
+}
+
+function isWithin(tables: TableReader, entryId: number, folderId: number): boolean {
+  const found = findAlive(tables, entryId, { kind: "cluster" }, "read");
+  return found.ok && (entryId === folderId || found.value.ancestorIds.includes(folderId));
 }
 
 function overlap(tables: TableReader, oneId: number, otherId: number): boolean {

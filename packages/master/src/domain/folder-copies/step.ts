@@ -1,10 +1,10 @@
-import { must } from "@holdfast/base";
+import { asAccount, must } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { findAlive } from "../access/find-entry.ts";
 import { contentOf } from "../content/content.ts";
 import type { DecideResult, Refusal } from "../decision.ts";
 import { decideContent } from "../namespace/decide-commit.ts";
 import { chooseName, decideCreateFolder } from "../namespace/decide.ts";
-import { findAlive } from "../namespace/lookup.ts";
 import { childrenSet, entryKind, entryTable, versionTable, type EntryRecord } from "../namespace/state.ts";
 import { modificationTimeOf } from "../namespace/versions.ts";
 import { orderedPageAfter } from "../ordered-index.ts";
@@ -53,7 +53,7 @@ export function copyStep(draft: Draft, copy: RunningCopy): Refusal | undefined {
   const { tables } = draft;
   const { entryId, userId } = copy;
   // What was deleted from the copy meanwhile is not filled any further.
-  const cursors = copy.cursors.filter(({ targetId }) => findAlive(tables, targetId, userId).ok);
+  const cursors = copy.cursors.filter(({ targetId }) => findAlive(tables, targetId, asAccount(userId), "add").ok);
   for (let count = 0; count < stepEntriesMax && draft.rowCount() < stepRowsMax; count++) {
     const cursor = cursors.pop();
     if (cursor === undefined) break;

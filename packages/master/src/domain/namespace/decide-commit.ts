@@ -1,4 +1,5 @@
 import { crc32OfSmall, modifiedAtFault, ok, refused, type Result } from "@holdfast/base";
+import { findAliveFolder } from "../access/find-entry.ts";
 import { decideChunksWritten } from "../chunks/decide.ts";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { CommandOf, WrittenChunk } from "../commands.ts";
@@ -14,7 +15,7 @@ import { checksumOf } from "./checksums.ts";
 import { chooseName } from "./decide.ts";
 import { versionPurged } from "./decide-purge.ts";
 import { quotaFault } from "../usage/quota.ts";
-import { childNamed, depthFault, findAliveFolder, invalid } from "./lookup.ts";
+import { childNamed, depthFault, invalid } from "./lookup.ts";
 import { entryKind, type EntryRecord } from "./state.ts";
 import { versionsOf } from "./versions.ts";
 

@@ -1,12 +1,13 @@
-import { must, ok } from "@holdfast/base";
+import { asAccount, mayUseOwn, must, ok } from "@holdfast/base";
+import { findEntry } from "../access/find-entry.ts";
 import type { CommandOf } from "../commands.ts";
 import type { DecideResult, Deciders, Decision } from "../decision.ts";
 import type { DomainEvent } from "../events.ts";
 import { orderedCount, orderedPage, orderedRank } from "../ordered-index.ts";
 import type { TableReader } from "../tables.ts";
 import { idAtEnd, newestFirstKey } from "../time-key.ts";
-import { isOwnedBy, ownerOf } from "./heirs.ts";
-import { findAlive, invalid, isGone, notFound } from "./lookup.ts";
+import { ownerOf } from "./heirs.ts";
+import { invalid, notFound } from "./lookup.ts";
 import {
   childrenSet,
   emptiedSet,
@@ -25,14 +26,13 @@ export const freedAtOnceMax = 16;
 /** For ever. What is below a folder follows in steps of `decideContinuePurge`. */
 export function decidePurgeEntry(tables: TableReader, command: CommandOf<"purgeEntry">): DecideResult {
   const { entryId, userId } = command;
-  const entry = tables.get(entryTable, [entryId]);
-  if (entry === undefined || !isOwnedBy(tables, entry, userId) || isGone(tables, entry))
-    return notFound("The file or folder");
-  const { isFreedLater } = weighVersions(versionsOf(tables, entry));
-  const purged: DomainEvent = { kind: "entryPurged", entryId, ownerId: userId, isFreedLater };
-  if (entry.trashedAtMs > 0) return ok({ events: [purged], outcome: { entryId } });
-  const found = findAlive(tables, entryId, userId);
+  const found = findEntry(tables, entryId, asAccount(userId), "change");
   if (!found.ok) return found;
+  const { entry, ownerId, isInTrash } = found.value;
+  const { isFreedLater } = weighVersions(versionsOf(tables, entry));
+  const purged: DomainEvent = { kind: "entryPurged", entryId, ownerId, isFreedLater };
+  if (entry.trashedAtMs > 0) return ok({ events: [purged], outcome: { entryId } });
+  if (isInTrash) return notFound("The file or folder");
   if (entry.parentId === 0) return invalid("A user's root folder can't be deleted");
   return ok({
     events: [{ kind: "entryTrashed", entryId, sourceParentId: entry.parentId }, purged],
@@ -43,7 +43,7 @@ export function decidePurgeEntry(tables: TableReader, command: CommandOf<"purgeE
 /** All that lies in the trash, for ever. Its entries follow in steps of `decideContinuePurge`. */
 export function decideEmptyTrash(tables: TableReader, { userId }: CommandOf<"emptyTrash">): DecideResult {
   // That of a removed account is its heir's.
-  const isOwn = ownerOf(tables, { ownerId: userId }) === userId;
+  const isOwn = mayUseOwn(userId, "change", ownerOf(tables, { ownerId: userId }));
   if (!isOwn || trashCount(tables, userId) === 0) return ok({ events: [], outcome: {} });
   return ok({ events: [{ kind: "trashEmptied", ownerId: userId }], outcome: {} });
 }

@@ -1,17 +1,17 @@
-import { ok, refused } from "@holdfast/base";
+import { asAccount, ok, refused } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { findAlive, findAliveFolder, findEntry } from "../access/find-entry.ts";
 import type { CommandOf } from "../commands.ts";
 import type { DecideResult, Deciders } from "../decision.ts";
 import type { TableReader } from "../tables.ts";
 import { usersTable } from "../accounts/state.ts";
 import { chooseName } from "./decide.ts";
-import { isOwnedBy } from "./heirs.ts";
-import { depthFault, findAlive, findAliveFolder, invalid, isGone, notFound } from "./lookup.ts";
-import { entryKind, entryTable } from "./state.ts";
+import { depthFault, invalid, notFound } from "./lookup.ts";
+import { entryKind } from "./state.ts";
 
 /** Into the trash, with everything below it. */
 export function decideTrashEntry(tables: TableReader, command: CommandOf<"trashEntry">): DecideResult {
-  const found = findAlive(tables, command.entryId, command.userId);
+  const found = findAlive(tables, command.entryId, asAccount(command.userId), "change");
   if (!found.ok) return found;
   const { entryId, entry } = found.value;
   if (entry.parentId === 0) return invalid("A user's root folder can't be put into the trash");
@@ -24,11 +24,9 @@ export function decideTrashEntry(tables: TableReader, command: CommandOf<"trashE
 /** Out of the trash: to the named folder, else where it was, else to the root. A taken name gets a number. */
 export function decideRestoreEntry(tables: TableReader, command: CommandOf<"restoreEntry">): DecideResult {
   const { entryId, userId } = command;
-  const entry = tables.get(entryTable, [entryId]);
-  const isThere = entry !== undefined && entry.trashedAtMs > 0 && !isGone(tables, entry);
-  if (!isThere || !isOwnedBy(tables, entry, userId)) {
-    return notFound("The trashed file or folder");
-  }
+  const found = findEntry(tables, entryId, asAccount(userId), "change");
+  if (!found.ok || found.value.entry.trashedAtMs === 0) return notFound("The trashed file or folder");
+  const { entry } = found.value;
   const targetId =
     command.targetParentId === 0 ? originOrRoot(tables, entry.originParentId, userId) : command.targetParentId;
   const target = findAliveFolder(tables, targetId, userId);

@@ -1,12 +1,13 @@
-import { modifiedAtFault, ok, refused, type Result } from "@holdfast/base";
+import { asAccount, modifiedAtFault, ok, refused, type Result } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { findAlive, findAliveFolder, type LocatedEntry } from "../access/find-entry.ts";
 import type { CommandOf } from "../commands.ts";
 import type { DecideResult, Deciders, Refusal } from "../decision.ts";
 import { nextIds } from "../state.ts";
 import type { TableReader } from "../tables.ts";
 import { nameFault } from "./check-name.ts";
 import { keepBothName } from "./keep-both.ts";
-import { childNamed, depthFault, findAlive, findAliveFolder, invalid, nameTaken, type LocatedEntry } from "./lookup.ts";
+import { childNamed, depthFault, invalid, nameTaken } from "./lookup.ts";
 import { childTable, entryKind } from "./state.ts";
 
 /** A folder in a folder of the user's. */
@@ -26,16 +27,16 @@ export function decideCreateFolder(tables: TableReader, command: CommandOf<"crea
   const tooDeep = depthFault(parent.value);
   if (tooDeep !== undefined) return tooDeep;
   const [entryId = 0] = nextIds(tables, "entry");
-  const { parentId, name, userId, modifiedAtMs } = command;
+  const { parentId, name, modifiedAtMs } = command;
   return ok({
-    events: [{ kind: "folderCreated", entryId, parentId, name, ownerId: userId, modifiedAtMs }],
+    events: [{ kind: "folderCreated", entryId, parentId, name, ownerId: parent.value.ownerId, modifiedAtMs }],
     outcome: { entryId, name },
   });
 }
 
 /** Another name, another folder, or both. */
 export function decideMoveEntry(tables: TableReader, command: CommandOf<"moveEntry">): DecideResult {
-  const found = findAlive(tables, command.entryId, command.userId);
+  const found = findAlive(tables, command.entryId, asAccount(command.userId), "change");
   if (!found.ok) return found;
   const { entryId, entry } = found.value;
   if (entry.parentId === 0) return invalid("A user's root folder can't be moved or renamed");

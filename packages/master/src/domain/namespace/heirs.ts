@@ -29,13 +29,3 @@ export function ownerOf(tables: TableReader, { ownerId }: Pick<EntryRecord, "own
   for (let heir = tables.get(heirTable, [id]); heir !== undefined; heir = tables.get(heirTable, [id])) id = heir.heirId;
   return id;
 }
-
-/** Whether a user may use an entry. What lay in the trash of a removed account is nobody's until the heir gets it. */
-export function isOwnedBy(
-  tables: TableReader,
-  entry: Pick<EntryRecord, "ownerId" | "trashedAtMs">,
-  userId: number,
-): boolean {
-  const isAdopted = entry.trashedAtMs === 0 || entry.ownerId === userId;
-  return isAdopted && ownerOf(tables, entry) === userId;
-}

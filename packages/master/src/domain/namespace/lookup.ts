@@ -1,20 +1,10 @@
-import { refused, ok, type Result } from "@holdfast/base";
+import { refused, type AccessTarget } from "@holdfast/base";
 import type { Refusal } from "../decision.ts";
 import type { TableReader } from "../tables.ts";
-import { isOwnedBy } from "./heirs.ts";
-import { childTable, emptiedTable, entryKind, entryTable, type EntryRecord } from "./state.ts";
+import { childTable, emptiedTable, entryTable, type EntryRecord } from "./state.ts";
 
 /** Maximum number of folders above a new or moved entry, including the root. */
 export const depthMax = 256;
-/** Moving deep folders into deep folders can exceed `depthMax`, but never this limit. */
-const chainMax = 4096;
-
-/** An entry and the ids of the folders above it, nearest first. */
-export interface LocatedEntry {
-  readonly entryId: number;
-  readonly entry: EntryRecord;
-  readonly ancestorIds: readonly number[];
-}
 
 /** The refusal when an entry does not exist or belongs to another user. */
 export function notFound(what: string): { readonly ok: false; readonly error: Refusal } {
@@ -32,32 +22,8 @@ export function isGone(tables: TableReader, entry: EntryRecord): boolean {
   return entry.trashedAtMs <= (tables.get(emptiedTable, [entry.ownerId])?.throughMs ?? 0);
 }
 
-/** An entry of this user that is neither in the trash nor below a trashed folder. */
-export function findAlive(tables: TableReader, entryId: number, userId: number): Result<LocatedEntry, Refusal> {
-  const entry = tables.get(entryTable, [entryId]);
-  if (entry === undefined || !isOwnedBy(tables, entry, userId)) return notFound("The file or folder");
-  const ancestorIds: number[] = [];
-  let current = entry;
-  for (;;) {
-    if (current.trashedAtMs > 0 || current.isPurged) return notFound("The file or folder");
-    if (current.parentId === 0) return ok({ entryId, entry, ancestorIds });
-    ancestorIds.push(current.parentId);
-    const parent = tables.get(entryTable, [current.parentId]);
-    if (parent === undefined || ancestorIds.length > chainMax) return notFound("The file or folder");
-    current = parent;
-  }
-}
-
-/** Like `findAlive`, for a folder. */
-export function findAliveFolder(tables: TableReader, entryId: number, userId: number): Result<LocatedEntry, Refusal> {
-  const found = findAlive(tables, entryId, userId);
-  if (!found.ok) return notFound("The folder");
-  if (found.value.entry.kind !== entryKind.folder) return invalid("The target is a file, not a folder");
-  return found;
-}
-
 /** The refusal when a new folder here would be nested too deeply; otherwise undefined. */
-export function depthFault(folder: LocatedEntry): { readonly ok: false; readonly error: Refusal } | undefined {
+export function depthFault(folder: AccessTarget): { readonly ok: false; readonly error: Refusal } | undefined {
   if (folder.ancestorIds.length + 1 < depthMax) return undefined;
   return invalid(`Folders can be nested at most ${depthMax} deep`);
 }

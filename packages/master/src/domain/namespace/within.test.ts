@@ -1,11 +1,13 @@
+import { asAccount } from "@holdfast/base";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { commitFile, DomainWorld, moveEntry, startUpload } from "../../testing/domain-world.ts";
+import { findEntry } from "../access/find-entry.ts";
 import type { DomainCommand } from "../commands.ts";
-import { isWithin, outsideFault } from "./within.ts";
+import { outsideFault } from "./within.ts";
 
-describe("isWithin", () => {
-  it("is true for the folder and all below it, in any tree, but not in the trash", () => {
+describe("an account that is limited to a folder", () => {
+  it("finds the folder and all below it, in any tree, but not in the trash", () => {
     const parents = fc.array(fc.nat(1000), { minLength: 1, maxLength: 12 });
     fc.assert(
       fc.property(parents, fc.nat(1000), fc.nat(1000), (picks, limitPick, trashPick) => {
@@ -25,7 +27,9 @@ describe("isWithin", () => {
         for (const folderId of folders) {
           const chain = [folderId];
           for (let id = parentOf.get(folderId); id !== undefined; id = parentOf.get(id)) chain.push(id);
-          expect(isWithin(world.tables, folderId, limitId)).toBe(chain.includes(limitId) && !chain.includes(trashedId));
+          expect(findEntry(world.tables, folderId, asAccount(userId, limitId), "read").ok).toBe(
+            chain.includes(limitId) && !chain.includes(trashedId),
+          );
         }
       }),
     );
@@ -62,8 +66,8 @@ describe("outsideFault", () => {
 
   it.each(aboutEntry)("allows %s only below the folder", (_kind, command) => {
     expect(kindOf(command(inside))).toBeUndefined();
-    for (const entryId of [limitId, outside, rootId, other.rootId, 999])
-      expect(kindOf(command(entryId))).toBe("notFound");
+    expect(kindOf(command(limitId))).toBe("denied");
+    for (const entryId of [outside, rootId, other.rootId, 999]) expect(kindOf(command(entryId))).toBe("notFound");
     expect(kindOf(command(outside), 0)).toBeUndefined();
   });
 

@@ -1,19 +1,9 @@
-import { refused } from "@holdfast/base";
+import { asAccount, refused } from "@holdfast/base";
+import { findEntry } from "../access/find-entry.ts";
 import type { CommandOf, DomainCommand } from "../commands.ts";
 import type { Refusal } from "../decision.ts";
 import type { TableReader } from "../tables.ts";
 import { uploadTable } from "../uploads/state.ts";
-import { ownerOf } from "./heirs.ts";
-import { findAlive, notFound } from "./lookup.ts";
-import { entryTable } from "./state.ts";
-
-/** Whether an entry is this folder or somewhere in it. False if one of them is in the trash. */
-export function isWithin(tables: TableReader, entryId: number, folderId: number): boolean {
-  const folder = tables.get(entryTable, [folderId]);
-  if (folder === undefined) return false;
-  const found = findAlive(tables, entryId, ownerOf(tables, folder));
-  return found.ok && (entryId === folderId || found.value.ancestorIds.includes(folderId));
-}
 
 /** What a command changes. */
 interface Touched {
@@ -74,8 +64,9 @@ export function outsideFault(
     });
   }
   const { folderIds = [], entryIds = [] } = touched(command, tables);
-  const isInside =
-    folderIds.every((id) => isWithin(tables, id, folderId)) &&
-    entryIds.every((id) => id !== folderId && isWithin(tables, id, folderId));
-  return isInside ? undefined : notFound("The file or folder");
+  const principal = asAccount("userId" in command ? command.userId : 0, folderId);
+  return [
+    ...folderIds.map((id) => findEntry(tables, id, principal, "add")),
+    ...entryIds.map((id) => findEntry(tables, id, principal, "change")),
+  ].find((found) => !found.ok);
 }

@@ -1,5 +1,6 @@
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
-import { equalBytes, modifiedAtFault, ok, refused, toHex, type Result } from "@holdfast/base";
+import { equalBytes, mayUseOwn, modifiedAtFault, ok, refused, toHex, type Result } from "@holdfast/base";
+import { findAliveFolder } from "../access/find-entry.ts";
 import { decideChunksWritten } from "../chunks/decide.ts";
 import type { CommandOf } from "../commands.ts";
 import type { DecideContext, DecideResult, Deciders, Decision, Refusal } from "../decision.ts";
@@ -8,7 +9,7 @@ import { nameFault } from "../namespace/check-name.ts";
 import { checksumOf } from "../namespace/checksums.ts";
 import { chunksFault, decideContent, notInitialised } from "../namespace/decide-commit.ts";
 import { freedAtOnceMax } from "../namespace/decide-purge.ts";
-import { childNamed, findAliveFolder, invalid, nameTaken, notFound } from "../namespace/lookup.ts";
+import { childNamed, invalid, nameTaken, notFound } from "../namespace/lookup.ts";
 import { orderedCount, orderedPage } from "../ordered-index.ts";
 import { clusterTable } from "../state.ts";
 import type { TableReader } from "../tables.ts";
@@ -45,7 +46,7 @@ export function decideStartUpload(
   }
   const isFail = conflict === ConflictPolicy.UNSPECIFIED || conflict === ConflictPolicy.FAIL;
   if (isFail && childNamed(tables, parentId, name) !== undefined) return nameTaken(name);
-  const tooMuch = quotaFault(tables, userId, sizeBytes);
+  const tooMuch = quotaFault(tables, parent.value.ownerId, sizeBytes);
   if (tooMuch !== undefined) return tooMuch;
   if (orderedCount(tables, uploadExpirySet) >= uploadsMax) {
     return refused({ kind: "tooBusy", message: "Too many uploads are in progress. Nothing was changed; retry later." });
@@ -254,7 +255,7 @@ function chunkSizeOf(tables: TableReader): number {
 
 function findUpload(tables: TableReader, uploadId: string, userId: number): Result<UploadRecord, Refusal> {
   const upload = uploadId.includes("\0") ? undefined : tables.get(uploadTable, [uploadId]);
-  return upload === undefined || upload.ownerId !== userId ? notFound("The upload") : ok(upload);
+  return upload === undefined || !mayUseOwn(userId, "change", upload.ownerId) ? notFound("The upload") : ok(upload);
 }
 
 /** Commands about uploads in parts. */

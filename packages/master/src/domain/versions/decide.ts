@@ -1,12 +1,13 @@
-import { ok, refused, type Result } from "@holdfast/base";
+import { asAccount, ok, refused, type Result } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { findAlive } from "../access/find-entry.ts";
 import type { CommandOf } from "../commands.ts";
 import { contentOf } from "../content/content.ts";
 import type { DecideResult, Deciders, Refusal } from "../decision.ts";
 import { featureLevels, levelFault } from "../feature-level.ts";
 import { decideContent } from "../namespace/decide-commit.ts";
 import { versionPurged } from "../namespace/decide-purge.ts";
-import { findAlive, invalid, notFound } from "../namespace/lookup.ts";
+import { invalid, notFound } from "../namespace/lookup.ts";
 import { versionTable, type EntryRecord } from "../namespace/state.ts";
 import { versionsOf, type Version } from "../namespace/versions.ts";
 import type { TableReader } from "../tables.ts";
@@ -19,7 +20,8 @@ function findVersion(
   tables: TableReader,
   { entryId, versionId, userId }: Omit<CommandOf<"purgeVersion">, "kind">,
 ): Result<{ readonly entry: EntryRecord; readonly version: Version }, Refusal> {
-  const found = levelFault(tables, featureLevels.sharedContent) ?? findAlive(tables, entryId, userId);
+  const found =
+    levelFault(tables, featureLevels.sharedContent) ?? findAlive(tables, entryId, asAccount(userId), "change");
   if (!found.ok) return found;
   const version = tables.get(versionTable, [versionId]);
   if (version?.entryId !== entryId) return notFound("The version");

@@ -1,8 +1,7 @@
+import { findAlive } from "../access/find-entry.ts";
 import type { Decision } from "../decision.ts";
 import { featureLevels, hasLevel } from "../feature-level.ts";
 import { versionPurged } from "../namespace/decide-purge.ts";
-import { ownerOf } from "../namespace/heirs.ts";
-import { findAlive } from "../namespace/lookup.ts";
 import { entryTable } from "../namespace/state.ts";
 import { versionsOf, type Version } from "../namespace/versions.ts";
 import type { TableReader } from "../tables.ts";
@@ -35,6 +34,7 @@ export function thinnedOut<V extends Pick<Version, "createdAtMs" | "isKept">>(
 /** Deletes the dispensable versions of one file. Files in the trash stay as they are. */
 export function decideThinVersions(tables: TableReader, entryId: number, nowMs: number): Decision {
   const entry = hasLevel(tables, featureLevels.sharedContent) ? tables.get(entryTable, [entryId]) : undefined;
-  if (entry === undefined || !findAlive(tables, entryId, ownerOf(tables, entry)).ok) return { events: [], outcome: {} };
+  if (entry === undefined || !findAlive(tables, entryId, { kind: "cluster" }, "change").ok)
+    return { events: [], outcome: {} };
   return { events: thinnedOut([...versionsOf(tables, entry)], nowMs).map(versionPurged), outcome: {} };
 }

@@ -2760,7 +2760,7 @@ export type GetEntryRequest = Message<"holdfast.master.v1.GetEntryRequest"> & {
   entryId: bigint;
 
   /**
-   * The user who makes the request; 0 = no check.
+   * The user who makes the request.
    *
    * @generated from field: uint64 user_id = 2;
    */
@@ -2893,7 +2893,7 @@ export type ListFolderRequest = Message<"holdfast.master.v1.ListFolderRequest"> 
   folderId: bigint;
 
   /**
-   * The user who makes the request; 0 = no check.
+   * The user who makes the request.
    *
    * @generated from field: uint64 user_id = 2;
    */
@@ -3498,7 +3498,7 @@ export type GetFileLayoutRequest = Message<"holdfast.master.v1.GetFileLayoutRequ
   entryId: bigint;
 
   /**
-   * The user who makes the request; 0 = no check.
+   * The user who makes the request.
    *
    * @generated from field: uint64 user_id = 2;
    */

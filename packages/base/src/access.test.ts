@@ -1,0 +1,31 @@
+import { expect, it } from "vitest";
+import { asAccount, judgeAccess, type Principal } from "./access.ts";
+
+const [ownerId, rootId, folderId] = [7, 1, 2];
+const targets = [
+  { entryId: rootId, ancestorIds: [] },
+  { entryId: folderId, ancestorIds: [rootId] },
+  { entryId: 4, ancestorIds: [3, folderId, rootId] },
+  { entryId: 5, ancestorIds: [rootId] },
+  { entryId: 3, ancestorIds: [folderId], isInTrash: true },
+];
+const signs = { allowed: "y", denied: "n", absent: "-" };
+
+// Columns: the root, the folder, inside it, beside it, inside it while it is in the trash. Each: read, add, change.
+it.each<[string, string, Principal]>([
+  ["yyy yyy yyy yyy yyy", "the cluster", { kind: "cluster" }],
+  ["yyy yyy yyy yyy yyy", "the owner", asAccount(ownerId)],
+  ["--- yyn yyy --- ---", "the owner, limited to the folder", asAccount(ownerId, folderId)],
+  ["--- --- --- --- ---", "another account", asAccount(8)],
+  ["--- --- --- --- ---", "another account that names the folder", asAccount(8, folderId)],
+  ["--- --- --- --- ---", "account 0", asAccount(0)],
+  ["--- ynn ynn --- ---", "a link for viewing", { kind: "link", entryId: folderId, role: "viewer" }],
+  ["--- nyn --- --- ---", "a link for uploading", { kind: "link", entryId: folderId, role: "uploader" }],
+])("%s: %s", (expected, _who, principal) => {
+  const cells = targets.map((target) =>
+    (["read", "add", "change"] as const)
+      .map((action) => signs[judgeAccess(principal, action, { ownerId, isInTrash: false, ...target })])
+      .join(""),
+  );
+  expect(cells.join(" ")).toBe(expected);
+});
