@@ -45,10 +45,10 @@ export interface Change {
   ): Promise<Entry>;
   /** Errors: notFound, nameTaken, wouldCycle, versionConflict, invalidArgument. */
   moveEntry(caller: Caller, move: MoveRequest, scope: RequestScope): Promise<Entry>;
-  /** Errors: notFound, notEmpty, invalidArgument (a root). */
+  /** Errors: notFound, notEmpty, versionConflict, invalidArgument (a root). */
   trashEntry(
     caller: Caller,
-    entry: { readonly entryId: bigint; readonly onlyIfEmpty: boolean },
+    entry: { readonly entryId: bigint; readonly onlyIfEmpty: boolean; readonly ifTag?: string | undefined },
     scope: RequestScope,
   ): Promise<void>;
   /** Errors: notFound, nameTaken. */
@@ -77,8 +77,8 @@ export function createChange(masters: Masters, { groups }: FileBytes): Change {
       return entryAfter(masters, { caller, entryId: move.entryId, done }, scope);
     },
 
-    async trashEntry(caller, { entryId, onlyIfEmpty }, scope) {
-      const value = create(TrashEntrySchema, { entryId, onlyIfEmpty, userId: caller.userId });
+    async trashEntry(caller, { entryId, onlyIfEmpty, ifTag }, scope) {
+      const value = create(TrashEntrySchema, { entryId, onlyIfEmpty, ifTag, userId: caller.userId });
       await masters.execute({ case: "trashEntry", value }, onBehalfOf(caller, scope));
     },
 

@@ -13,3 +13,13 @@ test("a repeated rename succeeds even if the file was deleted meanwhile", async 
   await settle(gateway.drive.purgeEntry(caller, entryId, scope()));
   expect(await settle(gateway.drive.moveEntry(caller, move, once))).toMatchObject({ entryId });
 });
+
+test("a change needs no second question to the leader", async () => {
+  const { settle, scope, gateway, signIn, masters } = await startSimulatedGateway();
+  const { caller } = await signIn();
+  masters.queries = { ...masters.queries, getEntry: () => Promise.reject(new Error("asked again")) };
+  const folder = { parentId: 0n, name: "new", keepExisting: false };
+  expect(await settle(gateway.drive.createFolder(caller, folder, scope()))).toMatchObject({
+    parentId: caller.rootEntryId,
+  });
+});

@@ -9,7 +9,7 @@ import type { Caller, Masters, RequestScope } from "./ports.ts";
 export interface DoneChange {
   readonly caller: Caller;
   readonly entryId: bigint;
-  readonly done: Pick<ExecuteResponse, "index" | "outcome">;
+  readonly done: Pick<ExecuteResponse, "index" | "outcome" | "entry">;
 }
 
 /**
@@ -21,6 +21,8 @@ export async function entryAfter(
   { caller, entryId, done }: DoneChange,
   scope: RequestScope,
 ): Promise<Entry> {
+  if (done.entry !== undefined) return done.entry;
+  // Masters of earlier releases don't send it along.
   const request = create(GetEntryRequestSchema, { ...seenBy(caller), entryId, atLeastIndex: done.index });
   try {
     return must((await masters.queries.getEntry(request, scope)).entry, "a found entry is in the answer");

@@ -1,5 +1,5 @@
 import { must } from "@holdfast/base";
-import type { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { CommitFile, ExecuteResponse } from "@holdfast/proto/master/v1/master";
 import { onBehalfOf } from "./actor.ts";
 import { placing } from "./placing.ts";
@@ -18,6 +18,9 @@ export interface IncomingFile {
   readonly sha256?: Uint8Array | undefined;
   /** Modification time on the client, if known. */
   readonly modifiedAtMs?: bigint | undefined;
+  /** See `CommitFile`. */
+  readonly ifVersionId?: bigint | undefined;
+  readonly clientChecksums?: string | undefined;
 }
 
 export interface StoredFile {
@@ -30,6 +33,14 @@ export interface StoredFile {
   readonly sha256: Uint8Array;
   /** Log index of the commit. */
   readonly index: bigint;
+}
+
+/** A master of an earlier release ignores the condition. With this policy it refuses instead of replacing the file. */
+export function guardedConflict({
+  conflict,
+  ifVersionId,
+}: Pick<IncomingFile, "conflict" | "ifVersionId">): ConflictPolicy {
+  return ifVersionId === undefined ? conflict : ConflictPolicy.FAIL;
 }
 
 /** Makes a written file visible. */

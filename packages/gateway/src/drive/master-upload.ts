@@ -4,6 +4,7 @@ import {
   CommitUploadSchema,
   StartUploadSchema,
   StoreUploadPartSchema,
+  type CommitUpload,
   type ExecuteResponse,
   type StartUpload,
 } from "@holdfast/proto/master/v1/master";
@@ -14,8 +15,11 @@ import type { Caller, Masters, RequestScope, WrittenBytes } from "./ports.ts";
 /** The future file and the size of its parts. */
 export type UploadPlan = Pick<
   StartUpload,
-  "parentId" | "name" | "conflict" | "modifiedAtMs" | "sizeBytes" | "partSizeBytes"
+  "parentId" | "name" | "conflict" | "ifVersionId" | "modifiedAtMs" | "sizeBytes" | "partSizeBytes"
 >;
+
+/** What is only known when all parts were sent. */
+export type WholeUpload = Pick<CommitUpload, "sizeBytes" | "sha256" | "clientChecksums">;
 
 /** Commands for one upload in parts. Each is idempotent by its scope's request id. */
 export class MasterUpload {
@@ -45,11 +49,8 @@ export class MasterUpload {
   }
 
   /** Makes the file visible. Errors: notFound, precondition (parts missing), nameTaken, invalidArgument. */
-  async commit(
-    { sizeBytes, sha256 }: { readonly sizeBytes: bigint; readonly sha256: Uint8Array },
-    scope: RequestScope,
-  ): Promise<ExecuteResponse> {
-    const value = create(CommitUploadSchema, { sizeBytes, sha256, ...this.#key() });
+  async commit({ sizeBytes, sha256, clientChecksums }: WholeUpload, scope: RequestScope): Promise<ExecuteResponse> {
+    const value = create(CommitUploadSchema, { sizeBytes, sha256, clientChecksums, ...this.#key() });
     return this.#masters.execute({ case: "commitUpload", value }, onBehalfOf(this.#caller, scope));
   }
 

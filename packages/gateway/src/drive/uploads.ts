@@ -6,9 +6,10 @@ import type { Entry } from "@holdfast/proto/model/v1/model";
 import { GetUploadRequestSchema, type GetUploadResponse } from "@holdfast/proto/master/v1/master";
 import { seenBy } from "./actor.ts";
 import { entryAfter } from "./entry-after.ts";
+import { guardedConflict } from "./file-commit.ts";
 import { writeGuarded, type WriteGuard } from "./guarded-write.ts";
 import { atMost, requireCaller, requireSha256 } from "./incoming-bytes.ts";
-import { MasterUpload } from "./master-upload.ts";
+import { MasterUpload, type WholeUpload } from "./master-upload.ts";
 import { requireName } from "./name.ts";
 import type { Caller, Masters, RequestScope, WrittenBytes } from "./ports.ts";
 
@@ -37,6 +38,8 @@ export interface UploadStart {
   readonly name: string;
   readonly sizeBytes: bigint;
   readonly conflict: ConflictPolicy;
+  /** See `CommitFile`. */
+  readonly ifVersionId?: bigint | undefined;
   /** The largest request body that proxies accept; 0 = unlimited. */
   readonly bodyBytesMax?: number;
   /** Modification time on the client; 0 = unknown. */
@@ -52,11 +55,7 @@ export interface Uploads {
   /** Stores a part, or replaces it. Errors: notFound, tooLarge, checksumMismatch, tooBusy, cancelled, unavailable. */
   storePart(caller: Caller, part: IncomingPart, scope: RequestScope): Promise<StoredUploadPart>;
   /** Idempotent. Errors: notFound, precondition (parts missing), nameTaken, invalidArgument. */
-  commit(
-    caller: Caller,
-    upload: { readonly uploadId: string; readonly sizeBytes: bigint; readonly sha256: Uint8Array },
-    scope: RequestScope,
-  ): Promise<Entry>;
+  commit(caller: Caller, upload: WholeUpload & { readonly uploadId: string }, scope: RequestScope): Promise<Entry>;
   /** Deletes an upload; does nothing if it does not exist. */
   abort(caller: Caller, uploadId: string, scope: RequestScope): Promise<void>;
 }
@@ -96,7 +95,10 @@ export function createUploads(masters: Masters, options: UploadsOptions): Upload
       const parentId = file.parentId === 0n ? caller.rootEntryId : file.parentId;
       const upload = uploadOf(caller, uploadId);
       const partSizeBytes = partSizeFor(options.partSizeBytes, bodyBytesMax);
-      await upload.start({ ...file, parentId, partSizeBytes }, { ...scope, requestId: uploadId });
+      await upload.start(
+        { ...file, parentId, conflict: guardedConflict(file), partSizeBytes },
+        { ...scope, requestId: uploadId },
+      );
       return partSizeBytes;
     },
 

@@ -146,10 +146,13 @@ class LongUpload {
   }
 
   #begin(): Promise<void> {
-    const { parentId, name, conflict, modifiedAtMs } = this.#file.commit;
+    const { parentId, name, conflict, ifVersionId, modifiedAtMs } = this.#file.commit;
     const partSizeBytes = this.#world.options.segmentBytes;
     const sizeBytes = BigInt(this.#file.sizeBytes);
-    return this.#upload.start({ parentId, name, conflict, modifiedAtMs, partSizeBytes, sizeBytes }, this.#once());
+    return this.#upload.start(
+      { parentId, name, conflict, ifVersionId, modifiedAtMs, partSizeBytes, sizeBytes },
+      this.#once(),
+    );
   }
 
   /** A scope with a new request id, for commands of this attempt only. */

@@ -1,7 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { CommitFileSchema } from "@holdfast/proto/master/v1/master";
 import { onBehalfOf } from "./actor.ts";
-import { storedFileOf, type IncomingFile, type StoredFile } from "./file-commit.ts";
+import { guardedConflict, storedFileOf, type IncomingFile, type StoredFile } from "./file-commit.ts";
 import { peekBytes, requireSha256, sha256Of } from "./incoming-bytes.ts";
 import { requireName } from "./name.ts";
 import { placing } from "./placing.ts";
@@ -24,7 +24,9 @@ export function createWriteFile(masters: Masters, options: WriteFileOptions): Wr
       parentId,
       name: file.name,
       userId: caller.userId,
-      conflict: file.conflict,
+      conflict: guardedConflict(file),
+      ifVersionId: file.ifVersionId,
+      clientChecksums: file.clientChecksums,
       modifiedAtMs: file.modifiedAtMs ?? 0n,
     });
     const { groups } = options.bytes;

@@ -1,3 +1,6 @@
+import { HoldfastError } from "@holdfast/base";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+
 export interface ReadConditions {
   readonly ifMatch: string | undefined;
   readonly ifNoneMatch: string | undefined;
@@ -22,6 +25,26 @@ export function evaluateConditions(conditions: ReadConditions, tag: string): "go
  */
 export function isRangeWanted(conditions: ReadConditions, tag: string): boolean {
   return conditions.ifRange === undefined || conditions.ifRange.trim() === tag;
+}
+
+/** The conditions of a PUT as fields of its file. Errors: invalidArgument, precondition (a tag that no version has). */
+export function writeConditionOf(
+  ifMatch: string | undefined,
+  ifNoneMatch: string | undefined,
+): { readonly ifVersionId: bigint } | { readonly conflict: ConflictPolicy } | undefined {
+  if (ifMatch === undefined && ifNoneMatch === undefined) return undefined;
+  if (ifMatch === undefined && ifNoneMatch === "*") return { conflict: ConflictPolicy.FAIL };
+  if (ifMatch === undefined || ifNoneMatch !== undefined || ifMatch.includes(","))
+    throw new HoldfastError(
+      "invalidArgument",
+      "A PUT takes If-Match with one tag or *, or If-None-Match: *. Nothing was stored.",
+    );
+  const digits = ifMatch === "*" ? "0" : /^"v([1-9][0-9]{0,15})"$/.exec(ifMatch)?.[1];
+  if (digits !== undefined) return { ifVersionId: BigInt(digits) };
+  throw new HoldfastError(
+    "precondition",
+    'If-Match names no version; a tag looks like "v7", with the quotes. Nothing was stored.',
+  );
 }
 
 function lists(header: string, tag: string, comparison: "strong" | "weak"): boolean {

@@ -1,7 +1,8 @@
-import { fromHex, HoldfastError, keptModifiedAtMs, modifiedAtFault, toHex } from "@holdfast/base";
+import { fromHex, HoldfastError, isHoldfastError, keptModifiedAtMs, modifiedAtFault, toHex } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { Gateway } from "../build-gateway.ts";
 import { parseRequestId } from "../drive/request-id.ts";
+import { versionTag, writeConditionOf } from "./conditional.ts";
 import { sendJson } from "./error-response.ts";
 import { bodyOf, contentLengthOf, header, idOf, type Exchange } from "./exchange.ts";
 
@@ -21,6 +22,7 @@ export async function putFile(gateway: Gateway, exchange: Exchange): Promise<voi
   if (name === undefined)
     throw new HoldfastError("invalidArgument", "The query must name the file (name=...). Nothing was stored.");
   const requestId = parseRequestId(header(request, "idempotency-key") ?? "") ?? scope.requestId;
+  const condition = writeConditionOf(header(request, "if-match"), header(request, "if-none-match"));
   const file = {
     parentId: idOf(queryText(url, "parent") ?? "0"),
     name,
@@ -28,9 +30,15 @@ export async function putFile(gateway: Gateway, exchange: Exchange): Promise<voi
     lengthBytes: contentLengthOf(request),
     sha256: announcedSha256(exchange),
     modifiedAtMs: announcedModifiedAtMs(exchange),
+    clientChecksums: header(request, "x-checksums"),
     source: bodyOf(exchange),
+    ...condition,
   };
-  const stored = await gateway.drive.writeFile(caller, file, { ...scope, requestId });
+  const stored = await gateway.drive.writeFile(caller, file, { ...scope, requestId }).catch((cause: unknown) => {
+    const isUnmet = condition !== undefined && isHoldfastError(cause, "nameTaken", "versionConflict");
+    throw isUnmet ? new HoldfastError("precondition", cause.message, { cause }) : cause;
+  });
+  response.setHeader("ETag", versionTag(stored.versionId));
   sendJson(response, 201, {
     entryId: String(stored.entryId),
     parentId: String(stored.parentId),

@@ -85,9 +85,9 @@ function createTrashMethods(
 ): Pick<ServiceImpl<typeof DriveService>, "trashEntry" | "restoreEntry" | "purgeEntry" | "emptyTrash" | "listTrash"> {
   const { drive } = gateway;
   return {
-    async trashEntry({ requestId, entryId, onlyIfEmpty }, context) {
+    async trashEntry({ requestId, entryId, onlyIfEmpty, ifTag }, context) {
       const caller = callerOf(context);
-      await drive.trashEntry(caller, { entryId, onlyIfEmpty }, scopeOf(context, requestId));
+      await drive.trashEntry(caller, { entryId, onlyIfEmpty, ifTag }, scopeOf(context, requestId));
       return {};
     },
 
@@ -123,11 +123,14 @@ function createUploadMethods(
 ): Pick<ServiceImpl<typeof DriveService>, "startUpload" | "getUpload" | "commitUpload" | "abortUpload"> {
   const { uploads } = gateway.drive;
   return {
-    async startUpload({ uploadId, parentId, name, sizeBytes, conflict, bodyBytesMax, modifiedAtMs }, context) {
+    async startUpload(
+      { uploadId, parentId, name, sizeBytes, conflict, ifVersionId, bodyBytesMax, modifiedAtMs },
+      context,
+    ) {
       const caller = callerOf(context);
       const partSizeBytes = await uploads.start(
         caller,
-        { uploadId, parentId, name, sizeBytes, conflict, bodyBytesMax, modifiedAtMs },
+        { uploadId, parentId, name, sizeBytes, conflict, ifVersionId, bodyBytesMax, modifiedAtMs },
         scopeOf(context),
       );
       return create(StartUploadResponseSchema, { partSizeBytes });
@@ -138,9 +141,9 @@ function createUploadMethods(
       return create(GetUploadResponseSchema, { upload: await uploads.get(caller, uploadId, scopeOf(context)) });
     },
 
-    async commitUpload({ uploadId, sizeBytes, sha256 }, context) {
+    async commitUpload({ uploadId, sizeBytes, sha256, clientChecksums }, context) {
       const caller = callerOf(context);
-      const entry = await uploads.commit(caller, { uploadId, sizeBytes, sha256 }, scopeOf(context));
+      const entry = await uploads.commit(caller, { uploadId, sizeBytes, sha256, clientChecksums }, scopeOf(context));
       return create(CommitUploadResponseSchema, { entry });
     },
 

@@ -1,16 +1,18 @@
 import { create } from "@bufbuild/protobuf";
-import { HoldfastError, isHoldfastError } from "@holdfast/base";
+import { asAccount, HoldfastError, isHoldfastError } from "@holdfast/base";
 import {
   CommandService,
   ExecuteResponseSchema,
   type ExecuteRequest,
   type ExecuteResponse,
 } from "@holdfast/proto/master/v1/master";
+import type { Entry } from "@holdfast/proto/model/v1/model";
 import { serve, type CallContext, type ServedService } from "@holdfast/rpc";
 import type { KeyValueStore } from "@holdfast/runtime";
 import type { CommandHandler } from "../application/command-handler.ts";
 import type { FreedSpace } from "../application/freed-space.ts";
 import type { Submission, Submitter, SubmitResult } from "../application/submission.ts";
+import { findEntry } from "../domain/access/find-entry.ts";
 import type { DomainCommand } from "../domain/commands.ts";
 import { decide } from "../domain/decide.ts";
 import { featureLevels, hasLevel } from "../domain/feature-level.ts";
@@ -19,6 +21,7 @@ import { outsideFault } from "../domain/namespace/within.ts";
 import { takesSpace } from "../domain/takes-space.ts";
 import { readerOf, type TableReader } from "../domain/tables.ts";
 import { commandFromWire, outcomeToWire } from "../wire/command.ts";
+import { entryToWire } from "../wire/entry.ts";
 import { requestInteger } from "../wire/request.ts";
 import { answerOfGroup, requestsOfGroup } from "./command-group.ts";
 import { prepareFleetCommand } from "./prepare-fleet-command.ts";
@@ -33,6 +36,17 @@ function requireOwnReport({ actor, command }: ExecuteRequest, nodeId: number | u
 
 function ownNodeId(tables: TableReader, nodeUuid: string): number | undefined {
   return tables.get(nodeByUuidTable, [nodeUuid])?.nodeId;
+}
+
+/** A retry may come after the entry has left the caller's reach, so the rule for access is asked again. */
+function changedEntry(
+  tables: TableReader,
+  command: DomainCommand,
+  { entryId, withinFolderId }: { readonly entryId: number; readonly withinFolderId: number },
+): Entry | undefined {
+  if (entryId === 0 || !("userId" in command) || command.kind === "commitFile") return undefined;
+  const found = findEntry(tables, entryId, asAccount(command.userId, withinFolderId), "read");
+  return found.ok ? entryToWire(tables, entryId, found.value.entry) : undefined;
 }
 
 export interface CommandServiceOptions {
@@ -72,6 +86,7 @@ export function createCommandService(options: CommandServiceOptions): ServedServ
       decide: (tables, context) => outsideFault(tables, command, withinFolderId) ?? decide(tables, command, context),
     });
     return create(ExecuteResponseSchema, {
+      entry: changedEntry(readerOf(store), command, { entryId: result.outcome.entryId ?? 0, withinFolderId }),
       takesGroups: hasLevel(readerOf(store), featureLevels.sharedContent),
       index: BigInt(result.index),
       outcome: outcomeToWire(result.outcome),

@@ -3,6 +3,7 @@ import { EntryKind, EntrySchema, type Entry } from "@holdfast/proto/model/v1/mod
 import { ownerOf } from "../domain/namespace/heirs.ts";
 import { entryKind, entryTable, versionTable, type EntryRecord } from "../domain/namespace/state.ts";
 import { isGone } from "../domain/namespace/lookup.ts";
+import { tagOf } from "../domain/namespace/tags.ts";
 import { noSums, sumsOf } from "../domain/usage/sums.ts";
 import type { TableReader } from "../domain/tables.ts";
 
@@ -34,6 +35,8 @@ export function entryToWire(tables: TableReader, entryId: number, entry: EntryRe
     arrivedAtMs: BigInt(arrivedAtMs),
     treeFileCount: BigInt(below.fileCount),
     treeBytes: BigInt(below.bytes),
+    tag: tagOf(tables, entryId, entry),
+    clientChecksums: entry.clientChecksums,
   });
 }
 

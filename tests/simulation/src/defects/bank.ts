@@ -120,7 +120,7 @@ export const defectBank: readonly PlantedDefect[] = [
       inDomain(
         "uploads/decide.ts",
         "[...written.value, stored]",
-        '[...(part === 0 ? decideContent(tables, found.value).value.events.filter(({ kind }) => kind === "fileCreated") : []), ...written.value, stored]',
+        '[...(part === 0 ? decideContent(tables, { ...found.value, userId: command.userId }).value.events.filter(({ kind }) => kind === "fileCreated") : []), ...written.value, stored]',
       ),
     ],
   },

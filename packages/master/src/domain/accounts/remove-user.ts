@@ -11,6 +11,7 @@ import { attach, changeOwner, entryOf, stamp } from "../namespace/evolve.ts";
 import { adoptingSet, heirTable, inheritedSet, ownerOf } from "../namespace/heirs.ts";
 import { invalid, notFound } from "../namespace/lookup.ts";
 import { emptiedTable, entryTable, trashSet } from "../namespace/state.ts";
+import { touchFolders } from "../namespace/tags.ts";
 import { orderedInsert, orderedPage, orderedRemove } from "../ordered-index.ts";
 import { authenticatorTable } from "../sign-in/authenticator.ts";
 import type { TableReader, Tables } from "../tables.ts";
@@ -101,6 +102,7 @@ export function evolveUserRemoved(tables: Tables, event: EventOf<"userRemoved">,
   const folder = { ...entryOf(tables, rootEntryId), parentId: heir.rootEntryId, name: folderName, ...stamp(context) };
   tables.set(entryTable, [rootEntryId], folder);
   attach(tables, rootEntryId, folder);
+  touchFolders(tables, heir.rootEntryId, context);
   addToFolders(tables, heir.rootEntryId, sumsOf(tables, rootEntryId, folder));
   tables.set(heirTable, [userId], { heirId });
   orderedInsert(tables, inheritedSet(heirId), idKey(userId));

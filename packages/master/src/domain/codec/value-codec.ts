@@ -42,6 +42,13 @@ export const text: Field<string> = {
   absent: "",
 };
 
+/** A text that is undefined instead of empty. */
+export const optionalText: Field<string | undefined> = {
+  write: (value, writer) => writer.text(value ?? ""),
+  read: (reader) => reader.text() || undefined,
+  absent: undefined,
+};
+
 /** Any bytes. */
 export const blob: Field<Uint8Array> = {
   write: (value, writer) => {

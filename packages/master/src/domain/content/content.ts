@@ -6,13 +6,13 @@ import type { TableReader } from "../tables.ts";
 /** The bytes of a version, without whose they are. */
 export type VersionContent = Pick<
   VersionRecord,
-  "sizeBytes" | "sha256" | "crc32" | "chunkIds" | "offsetBytes" | "inlineContent"
+  "sizeBytes" | "sha256" | "crc32" | "chunkIds" | "offsetBytes" | "inlineContent" | "clientChecksums"
 >;
 
 /** The fields with which a `versionCommitted` event shares the bytes of another version. */
 export function contentOf(version: VersionContent): VersionContent {
-  const { sizeBytes, sha256, crc32, chunkIds, offsetBytes, inlineContent } = version;
-  return { sizeBytes, sha256, crc32, chunkIds, offsetBytes, inlineContent };
+  const { sizeBytes, sha256, crc32, chunkIds, offsetBytes, inlineContent, clientChecksums } = version;
+  return { sizeBytes, sha256, crc32, chunkIds, offsetBytes, inlineContent, clientChecksums };
 }
 
 /** A run of bytes in a chunk, with the checksums of just these bytes. */

@@ -30,7 +30,7 @@ export function decideCopyOne(tables: TableReader, source: EntryRecord, target: 
   if (source.kind === entryKind.file) {
     const version = must(tables.get(versionTable, [source.versionId]), "a file has a version");
     const modifiedAtMs = modificationTimeOf(version);
-    return decideContent(tables, { ...target, ...contentOf(version), ownerId: target.userId, modifiedAtMs });
+    return decideContent(tables, { ...target, ...contentOf(version), modifiedAtMs });
   }
   const name = chooseName(tables, { ...target, isFolder: true });
   if (!name.ok) return name;

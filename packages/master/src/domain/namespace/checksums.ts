@@ -1,7 +1,8 @@
 import { combineCrc32, ok, type ChecksummedLength } from "@holdfast/base";
 import type { CommandOf } from "../commands.ts";
-import type { DecideResult } from "../decision.ts";
+import type { DecideResult, Refusal } from "../decision.ts";
 import type { DomainEvent, EventOf } from "../events.ts";
+import { featureLevels, levelFault } from "../feature-level.ts";
 import type { TableReader, Tables } from "../tables.ts";
 import { invalid } from "./lookup.ts";
 import { versionTable } from "./state.ts";
@@ -32,4 +33,15 @@ export function decideKeepChecksums(tables: TableReader, { versions }: CommandOf
 export function evolveVersionChecksummed(tables: Tables, event: EventOf<"versionChecksummed">): void {
   const version = tables.get(versionTable, [event.versionId]);
   if (version !== undefined) tables.set(versionTable, [event.versionId], { ...version, crc32: event.crc32 });
+}
+
+/** The refusal of checksums that can't be kept; otherwise undefined. The form is that of ownCloud's `OC-Checksum`. */
+export function clientChecksumsFault(
+  tables: TableReader,
+  checksums: string | undefined,
+): { readonly ok: false; readonly error: Refusal } | undefined {
+  if (checksums === undefined) return undefined;
+  if (checksums.length > 512 || !checksums.split(" ").every((one) => /^[\w-]+:[\w+/=-]+$/.test(one)))
+    return invalid('Checksums are written as "SHA1:value MD5:value", in at most 512 characters');
+  return levelFault(tables, featureLevels.sharedContent);
 }

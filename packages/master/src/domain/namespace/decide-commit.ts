@@ -11,8 +11,8 @@ import { featureLevels, hasLevel } from "../feature-level.ts";
 import { clusterTable, nextIds } from "../state.ts";
 import type { TableReader } from "../tables.ts";
 import { nameFault } from "./check-name.ts";
-import { checksumOf } from "./checksums.ts";
-import { chooseName } from "./decide.ts";
+import { checksumOf, clientChecksumsFault } from "./checksums.ts";
+import { changedMeanwhile, chooseName } from "./decide.ts";
 import { versionPurged } from "./decide-purge.ts";
 import { quotaFault } from "../usage/quota.ts";
 import { childNamed, depthFault, invalid } from "./lookup.ts";
@@ -42,7 +42,6 @@ export function decideCommitFile(
   if (!written.ok) return written;
   const committed = decideContent(tables, {
     ...command,
-    ownerId: command.userId,
     crc32: command.chunks.length === 0 ? crc32OfSmall(command.inlineContent) : checksumOf(command.chunks),
     chunkIds: command.chunks.map((chunk) => chunk.chunkId),
     ...extent,
@@ -55,8 +54,11 @@ export function decideCommitFile(
 export interface Content extends VersionContent {
   readonly parentId: number;
   readonly name: string;
-  readonly ownerId: number;
+  /** Who writes. The file belongs to the owner of its folder. */
+  readonly userId: number;
   readonly conflict: number;
+  /** See `CommitFile`. */
+  readonly ifVersionId?: number | undefined;
   /** As its owner says; 0 = not said. */
   readonly modifiedAtMs: number;
 }
@@ -65,14 +67,20 @@ export interface Content extends VersionContent {
 export function decideContent(tables: TableReader, content: Content): Result<Decision, Refusal> {
   const fault = nameFault(content.name);
   if (fault !== undefined) return invalid(`The file can't be stored: ${fault}`);
-  const parent = findAliveFolder(tables, content.parentId, content.ownerId);
+  const parent = findAliveFolder(tables, content.parentId, content.userId);
   if (!parent.ok) return parent;
+  const unmet = conditionFault(tables, content) ?? clientChecksumsFault(tables, content.clientChecksums);
+  if (unmet !== undefined) return unmet;
   const [versionId = 0] = nextIds(tables, "version");
-  const { sizeBytes, modifiedAtMs, parentId, ownerId } = content;
-  const author = hasLevel(tables, featureLevels.sharedContent) ? { authorId: ownerId } : {};
+  const { sizeBytes, modifiedAtMs, parentId, userId } = content;
+  const { ownerId } = parent.value;
+  const author = hasLevel(tables, featureLevels.sharedContent) ? { authorId: userId } : {};
   const version = { kind: "versionCommitted", versionId, modifiedAtMs, ...author, ...contentOf(content) } as const;
   const present = childNamed(tables, parentId, content.name);
-  if (present?.entry.kind === entryKind.file && content.conflict === ConflictPolicy.REPLACE) {
+  if (
+    present?.entry.kind === entryKind.file &&
+    (content.conflict === ConflictPolicy.REPLACE || content.ifVersionId !== undefined)
+  ) {
     const { entryId } = present;
     const givenUp = oldestBeyond(tables, present.entry);
     const tooMuch = quotaFault(tables, ownerId, sizeBytes - givenUp.sizeBytes);
@@ -97,6 +105,16 @@ export function decideContent(tables: TableReader, content: Content): Result<Dec
     ],
     outcome: { entryId, versionId, name: name.value },
   });
+}
+
+/** The refusal if the file of this name does not have the version that the writer expects; otherwise undefined. */
+export function conditionFault(
+  tables: TableReader,
+  { parentId, name, ifVersionId }: Pick<Content, "parentId" | "name" | "ifVersionId">,
+): { readonly ok: false; readonly error: Refusal } | undefined {
+  if (ifVersionId === undefined) return undefined;
+  const versionId = childNamed(tables, parentId, name)?.entry.versionId ?? 0;
+  return versionId !== 0 && (ifVersionId === 0 || ifVersionId === versionId) ? undefined : changedMeanwhile();
 }
 
 function oldestBeyond(

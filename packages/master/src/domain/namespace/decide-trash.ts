@@ -5,9 +5,10 @@ import type { CommandOf } from "../commands.ts";
 import type { DecideResult, Deciders } from "../decision.ts";
 import type { TableReader } from "../tables.ts";
 import { usersTable } from "../accounts/state.ts";
-import { chooseName } from "./decide.ts";
+import { changedMeanwhile, chooseName } from "./decide.ts";
 import { depthFault, invalid, notFound } from "./lookup.ts";
 import { entryKind } from "./state.ts";
+import { tagOf } from "./tags.ts";
 
 /** Into the trash, with everything below it. */
 export function decideTrashEntry(tables: TableReader, command: CommandOf<"trashEntry">): DecideResult {
@@ -15,6 +16,8 @@ export function decideTrashEntry(tables: TableReader, command: CommandOf<"trashE
   if (!found.ok) return found;
   const { entryId, entry } = found.value;
   if (entry.parentId === 0) return invalid("A user's root folder can't be put into the trash");
+  if (command.ifTag !== undefined && (command.ifTag === "" || command.ifTag !== tagOf(tables, entryId, entry)))
+    return changedMeanwhile();
   if (command.onlyIfEmpty && entry.childCount > 0) {
     return refused({ kind: "notEmpty", message: `The folder "${entry.name}" is not empty. Nothing was changed.` });
   }

@@ -96,7 +96,8 @@ export function chooseName(
   return name === undefined ? nameTaken(wanted.name) : ok(name);
 }
 
-function changedMeanwhile(): { readonly ok: false; readonly error: Refusal } {
+/** The refusal when a condition on the present state does not hold. */
+export function changedMeanwhile(): { readonly ok: false; readonly error: Refusal } {
   return refused({
     kind: "versionConflict",
     message: "The file or folder was changed by somebody else meanwhile. Nothing was changed; look again and retry.",

@@ -23,6 +23,7 @@ import {
   type EntryRecord,
   type VersionRecord,
 } from "./state.ts";
+import { touchFolders } from "./tags.ts";
 import { versionsOf } from "./versions.ts";
 
 /** Adds a version to a file. The previous one is kept. */
@@ -46,6 +47,7 @@ export function evolveVersionCommitted(
     modifiedAtMs,
     crc32,
     offsetBytes: event.offsetBytes,
+    clientChecksums: event.clientChecksums,
     authorId: event.authorId,
     isKept: false,
     name: "",
@@ -58,6 +60,7 @@ export function evolveVersionCommitted(
     sha256,
     versionId,
     modifiedAtMs,
+    clientChecksums: event.clientChecksums,
     changedAtMs: dateOf(context),
     revision: context.index,
     versionCount: entry.versionCount + 1,
@@ -66,6 +69,7 @@ export function evolveVersionCommitted(
   addToUsage(tables, entry.ownerId, { files: 0, bytes: sizeBytes });
   addToFolders(tables, entry.parentId, { fileCount: 0, bytes: sizeBytes - entry.sizeBytes, oldBytes: entry.sizeBytes });
   noteFileSize(tables, entryId, entry, sizeBytes);
+  touchFolders(tables, entry.parentId, context);
 }
 
 /** Stores whether a version is kept, and its name. */

@@ -10,6 +10,7 @@ import { addToFolders, addToTrash, noSums, noteFileSize, sumsOf } from "../usage
 import { childSortKey } from "./collation.ts";
 import { ownerOf } from "./heirs.ts";
 import { childrenSet, childTable, emptiedTable, entryKind, entryTable, trashSet, type EntryRecord } from "./state.ts";
+import { touchFolders } from "./tags.ts";
 
 const noBytes = new Uint8Array(0);
 
@@ -44,6 +45,7 @@ export function entryOf(tables: Tables, entryId: number): EntryRecord {
 /** A folder. */
 export function evolveFolderCreated(tables: Tables, event: EventOf<"folderCreated">, context: EvolveContext): void {
   create(tables, { ...event, entryKind: entryKind.folder }, context);
+  touchFolders(tables, event.parentId, context);
 }
 
 /** A file, still without a version. */
@@ -75,6 +77,8 @@ export function evolveEntryMoved(tables: Tables, event: EventOf<"entryMoved">, c
   const moved = { ...entry, parentId: event.targetParentId, name: event.targetName, ...stamp(context) };
   tables.set(entryTable, [event.entryId], moved);
   attach(tables, event.entryId, moved);
+  touchFolders(tables, event.sourceParentId, context);
+  touchFolders(tables, event.targetParentId, context);
   addToFolders(tables, event.targetParentId, sums);
 }
 
@@ -87,6 +91,7 @@ export function evolveEntryTrashed(tables: Tables, event: EventOf<"entryTrashed"
   addToFolders(tables, entry.parentId, sums, -1);
   addToTrash(tables, entry.ownerId, sums);
   detach(tables, event.entryId, entry);
+  touchFolders(tables, event.sourceParentId, context);
   // Behind what was emptied, also within the same millisecond.
   const emptiedThroughMs = tables.get(emptiedTable, [entry.ownerId])?.throughMs ?? 0;
   const trashed = {
@@ -116,6 +121,7 @@ export function evolveEntryRestored(tables: Tables, event: EventOf<"entryRestore
   };
   tables.set(entryTable, [event.entryId], restored);
   attach(tables, event.entryId, restored);
+  touchFolders(tables, event.targetParentId, context);
   const sums = sumsOf(tables, event.entryId, entry);
   addToTrash(tables, entry.ownerId, sums, -1);
   addToFolders(tables, event.targetParentId, sums);

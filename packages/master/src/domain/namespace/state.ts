@@ -1,5 +1,5 @@
 import { idPart, textPart } from "../codec/key-codec.ts";
-import { blob, flag, later, listOf, optionalUint, record, text, uint } from "../codec/value-codec.ts";
+import { blob, flag, later, listOf, optionalText, optionalUint, record, text, uint } from "../codec/value-codec.ts";
 import { orderedFamily, type OrderedSet } from "../ordered-index.ts";
 import { defineTable } from "../tables.ts";
 
@@ -33,6 +33,9 @@ export interface EntryRecord {
   readonly isPurged: boolean;
   /** Of the current version or the folder, as given by the owner; 0 = not given. */
   readonly modifiedAtMs: number;
+  /** For a folder: log index of the last change below it, from feature level 1. */
+  readonly treeRevision?: number | undefined;
+  readonly clientChecksums?: string | undefined;
 }
 
 /** Files and folders; key: entry id. */
@@ -58,6 +61,8 @@ export const entryTable = defineTable({
     oldestVersionId: uint,
     isPurged: flag,
     modifiedAtMs: later(uint),
+    treeRevision: later(optionalUint),
+    clientChecksums: later(optionalText),
   }),
 });
 
@@ -91,6 +96,7 @@ export interface VersionRecord {
   readonly isKept: boolean;
   /** Of a kept version; empty = none. */
   readonly name: string;
+  readonly clientChecksums?: string | undefined;
 }
 
 /** Versions of files; key: version id. */
@@ -112,6 +118,7 @@ export const versionTable = defineTable({
     authorId: later(optionalUint),
     isKept: later(flag),
     name: later(text),
+    clientChecksums: later(optionalText),
   }),
 });
 

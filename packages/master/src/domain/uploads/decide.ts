@@ -5,9 +5,10 @@ import { decideChunksWritten } from "../chunks/decide.ts";
 import type { CommandOf } from "../commands.ts";
 import type { DecideContext, DecideResult, Deciders, Decision, Refusal } from "../decision.ts";
 import type { DomainEvent } from "../events.ts";
+import { featureLevels, levelFault } from "../feature-level.ts";
 import { nameFault } from "../namespace/check-name.ts";
 import { checksumOf } from "../namespace/checksums.ts";
-import { chunksFault, decideContent, notInitialised } from "../namespace/decide-commit.ts";
+import { chunksFault, conditionFault, decideContent, notInitialised } from "../namespace/decide-commit.ts";
 import { freedAtOnceMax } from "../namespace/decide-purge.ts";
 import { childNamed, invalid, nameTaken, notFound } from "../namespace/lookup.ts";
 import { orderedCount, orderedPage } from "../ordered-index.ts";
@@ -45,7 +46,11 @@ export function decideStartUpload(
     return refused({ kind: "precondition", message: "This upload id is in use. Nothing was changed; make a new one." });
   }
   const isFail = conflict === ConflictPolicy.UNSPECIFIED || conflict === ConflictPolicy.FAIL;
-  if (isFail && childNamed(tables, parentId, name) !== undefined) return nameTaken(name);
+  const { ifVersionId } = command;
+  if (ifVersionId !== undefined) {
+    const unmet = levelFault(tables, featureLevels.sharedContent) ?? conditionFault(tables, command);
+    if (unmet !== undefined) return unmet;
+  } else if (isFail && childNamed(tables, parentId, name) !== undefined) return nameTaken(name);
   const tooMuch = quotaFault(tables, parent.value.ownerId, sizeBytes);
   if (tooMuch !== undefined) return tooMuch;
   if (orderedCount(tables, uploadExpirySet) >= uploadsMax) {
@@ -63,6 +68,7 @@ export function decideStartUpload(
     conflict,
     expiresAtMs,
     modifiedAtMs,
+    ifVersionId,
   } as const;
   return ok({ events: [started], outcome: {} });
 }
@@ -154,11 +160,11 @@ export function decideCommitUpload(
   if (upload.sizeBytes !== 0 && upload.sizeBytes !== sizeBytes) return invalid("The size is not the announced one");
   const chunkIds = parts.value.flatMap((part) => part.chunkIds);
   if (chunkIds.length > fileChunksMax) return tooLarge();
-  const { parentId, name, conflict, ownerId, modifiedAtMs } = upload;
+  const { parentId, name, conflict, modifiedAtMs } = upload;
   const committed = decideContent(tables, {
     parentId,
     name,
-    ownerId,
+    userId,
     conflict,
     sizeBytes,
     sha256,
@@ -166,6 +172,8 @@ export function decideCommitUpload(
     inlineContent: noBytes,
     modifiedAtMs,
     crc32: checksumOf(parts.value),
+    ifVersionId: upload.ifVersionId,
+    clientChecksums: command.clientChecksums,
   });
   if (!committed.ok) return committed;
   const ended: DomainEvent = { kind: "uploadEnded", uploadId, isCommitted: true };

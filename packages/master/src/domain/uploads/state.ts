@@ -23,6 +23,8 @@ export interface UploadRecord {
   readonly storedBytes: number;
   /** Modification time of the file, as given by the owner; 0 = not given. */
   readonly modifiedAtMs: number;
+  /** See `StartUpload`. */
+  readonly ifVersionId?: number | undefined;
 }
 
 /** Uploads; key: upload id, 32 hex digits. */
@@ -42,6 +44,7 @@ export const uploadTable = defineTable({
     partLimit: uint,
     storedBytes: uint,
     modifiedAtMs: later(uint),
+    ifVersionId: later(optionalUint),
   }),
 });
 

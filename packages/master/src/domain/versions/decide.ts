@@ -35,7 +35,7 @@ function decideRestoreVersion(tables: TableReader, command: CommandOf<"restoreVe
   const { parentId, name, versionId } = found.value.entry;
   if (versionId === command.versionId)
     return ok({ events: [], outcome: { entryId: command.entryId, versionId, name } });
-  const file = { parentId, name, ownerId: command.userId, conflict: ConflictPolicy.REPLACE, modifiedAtMs: 0 };
+  const file = { parentId, name, userId: command.userId, conflict: ConflictPolicy.REPLACE, modifiedAtMs: 0 };
   return decideContent(tables, { ...file, ...contentOf(found.value.version) });
 }
 
