@@ -1,0 +1,34 @@
+import { assert } from "@holdfast/base";
+import { createMemoryStore } from "@holdfast/runtime/sim";
+import { expect, test } from "vitest";
+import type { Submitter } from "../application/submission.ts";
+import { versionTable } from "../domain/namespace/state.ts";
+import { commitFile, DomainWorld } from "../testing/domain-world.ts";
+import { createThinningController } from "./thinning-controller.ts";
+
+test("reaches every file in limited steps, and again after its rest", async () => {
+  const world = new DomainWorld();
+  const { userId, rootId: parentId } = world.user();
+  for (let number = 0; number < 600; number++)
+    world.must(commitFile({ userId, parentId, name: String(number % 300), conflict: 2 }));
+  const store = createMemoryStore();
+  for (let tag = 1; tag <= versionTable.tag; tag++)
+    await store.write(world.view.rowsOf(tag).map(([key, value]) => ({ key, value })));
+  const submitter: Submitter = {
+    submit: async ({ decide }) => {
+      const decided = decide(world.tables, world.context);
+      assert(decided.ok, "thinning is never refused");
+      world.apply(decided.value);
+      return { index: 1, ...decided.value };
+    },
+  };
+  const clock = { wallMs: () => world.atMs, monotonicMs: () => world.atMs };
+  const controller = createThinningController({ intervalMs: 1000, store, submitter, clock });
+  const leftAfterStep = async () => {
+    await controller.step(() => true);
+    return world.view.rowsOf(versionTable.tag).length;
+  };
+  expect([await leftAfterStep(), await leftAfterStep()]).toEqual([600, 600]);
+  world.atMs += 31 * 86_400_000;
+  expect([await leftAfterStep(), await leftAfterStep()]).toEqual([350, 300]);
+});
