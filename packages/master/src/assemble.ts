@@ -101,6 +101,7 @@ export function assemble(core: Core): Parts {
     copySets,
     progress,
     fleetProgress,
+    isDiskLow: () => guard.isLow(),
     sendOrder: (nodeId, order) => fleet.order(nodeId, order),
   });
   const history = keepHistory({ ...ports, store, copySets, stateMachine, leadership, observer, progress });

@@ -56,6 +56,8 @@ export interface ControllersOptions
   readonly metrics: Metrics;
   /** Where draining and balancing leave their numbers. */
   readonly fleetProgress: FleetProgress;
+  /** Whether this master's disk is nearly full. */
+  readonly isDiskLow: () => boolean;
 }
 
 /** Everything that the leader does on its own. */
@@ -77,7 +79,7 @@ export function createControllers(options: ControllersOptions): readonly Control
       ...steps,
       name: "folder-copy",
       intervalMs: preset.purgeIntervalMs,
-      decide: decideContinueCopy,
+      decide: (tables) => decideContinueCopy(tables, { isDiskLow: options.isDiskLow() }),
     }),
     createStepController({
       ...steps,

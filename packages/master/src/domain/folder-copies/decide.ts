@@ -62,10 +62,16 @@ function decideFirstStep(tables: TableReader, command: CommandOf<"copyEntry">, t
 }
 
 /** The next step of one running copy. No events: none is running. */
-export function decideContinueCopy(tables: TableReader): Decision {
+export function decideContinueCopy(tables: TableReader, { isDiskLow = false } = {}): Decision {
   const [copy] = runningCopies(tables);
   if (copy === undefined) return { events: [], outcome: {} };
   const { entryId, userId } = copy;
+  // Waiting for room would keep people from deleting the source.
+  if (isDiskLow)
+    return {
+      events: [{ kind: "copyEnded", entryId, failure: "the leading master's disk is nearly full" }],
+      outcome: {},
+    };
   const draft = createDraft(tables);
   const target = findAlive(tables, entryId, asAccount(userId), "add");
   const refusal = target.ok ? copyStep(draft, copy) : target.error;

@@ -115,3 +115,9 @@ test("the quota refuses a copy at its start, and stops it when the room is taken
   finish();
   expect([failureOf(entryId), usedBytes(world.tables, userId)]).toEqual([expect.stringContaining("quota"), quotaBytes]);
 });
+
+test("a nearly full disk stops a copy, so that its source can be deleted", () => {
+  const { entryId } = world.must(copy);
+  world.apply(decideContinueCopy(world.tables, { isDiskLow: true }));
+  expect([failureOf(entryId), trash(sourceId)]).toEqual([expect.stringContaining("disk"), { entryId: sourceId }]);
+});
