@@ -10,6 +10,7 @@ import {
   untilFocused,
   type Visitor,
 } from "./src/browser.ts";
+import { axeFindings } from "./src/accessibility.ts";
 import { seedAccount, startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
 
 describe.skipIf(mustSkipBrowser("files"))("files on the page", () => {
@@ -262,6 +263,60 @@ describe.skipIf(mustSkipBrowser("files"))("files on the page", () => {
     expect(callCount).toBeLessThan(60);
     await page.keyboard.press("Control+a");
     await page.getByText("2\u202f000 selected").first().waitFor();
+  });
+
+  test("a file is duplicated, copied and cut, by keys and by menus", async () => {
+    const { page } = visitor;
+    const folderId = await shown.makeFolder("Pasting");
+    await shown.makeFolder("inner", folderId);
+    await shown.cluster.put("a.txt", Buffer.from("text"), { parent: String(folderId) });
+    await page.goto(`/f/${folderId}`);
+    await rowOf(page, "a.txt").click();
+    await rowOf(page, "a.txt").press("Control+d");
+    await rowOf(page, "a (2).txt").click();
+    await rowOf(page, "a (2).txt").press("Control+x");
+    await rowOf(page, "inner").click({ button: "right" });
+    await page.getByRole("menuitem", { name: "Paste into this folder" }).click();
+    await rowOf(page, "a (2).txt").waitFor({ state: "detached" });
+    await rowOf(page, "a.txt").click();
+    await rowOf(page, "a.txt").press("Control+c");
+    await rowOf(page, "inner").dblclick();
+    await page.getByRole("grid", { name: "inner" }).waitFor();
+    await page.getByRole("button", { name: "Paste 1 item" }).click();
+    await rowOf(page, "a.txt").press("Control+v");
+    await rowOf(page, "a (3).txt").waitFor();
+    expect(await shown.names("/Pasting")).toEqual(["inner", "a.txt"]);
+    expect(String(await shown.read("/Pasting/inner/a (3).txt"))).toBe("text");
+  });
+
+  test("versions appear as they arrive, and are named, downloaded, restored and deleted", async () => {
+    const { page } = visitor;
+    const parent = String(await shown.makeFolder("Drafts"));
+    const store = (text: string) => shown.cluster.put("offer.txt", Buffer.from(text), { parent, conflict: "replace" });
+    await store("first");
+    await page.goto(`/f/${parent}`);
+    await rowOf(page, "offer.txt").click({ button: "right" });
+    await page.getByRole("menuitem", { name: "Versions…" }).click();
+    const dialog = page.getByRole("dialog");
+    await dialog.getByText("No older versions").waitFor();
+    await store("second");
+    const second = dialog.getByRole("listitem").nth(1);
+    await second.getByRole("button", { name: "Name and keep" }).click();
+    await second.getByRole("textbox").fill("As sent");
+    await second.getByRole("textbox").press("Enter");
+    await second.getByText("As sent").waitFor();
+    const [download] = await Promise.all([
+      page.waitForEvent("download"),
+      second.getByRole("button", { name: "Download" }).click(),
+    ]);
+    expect(await readFile(await download.path(), "utf8")).toBe("first");
+    await second.getByRole("button", { name: "Restore" }).click();
+    await dialog.getByText(/2.older versions, using 11/).waitFor();
+    expect(String(await shown.read("/Drafts/offer.txt"))).toBe("first");
+    await second.getByRole("button", { name: "Delete" }).click();
+    expect(await axeFindings(page, "[role=dialog]")).toEqual([]);
+    await second.getByRole("button", { name: "Delete for ever" }).click();
+    await dialog.getByText(/1.older version, using 5/).waitFor();
   });
 
   test("a folder that is gone says so", async () => {

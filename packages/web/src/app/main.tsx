@@ -5,6 +5,7 @@ import { must } from "@holdfast/base";
 import { StrictMode } from "react";
 import { createRoot } from "react-dom/client";
 import { forgetSession } from "../features/auth/session.ts";
+import { clearClipboard } from "../features/files/clipboard.ts";
 import { resetDrive } from "../features/files/drive-store.ts";
 import { gatewayUrl } from "../lib/base-path.ts";
 import { onPasswordNeeded, onSignedOut } from "../lib/rpc.ts";
@@ -13,6 +14,7 @@ import { router } from "./router.tsx";
 onSignedOut(() => {
   forgetSession();
   resetDrive();
+  clearClipboard();
   const { pathname, href } = router.state.location;
   if (pathname === "/signin" || pathname === "/setup") return;
   router

@@ -6,6 +6,7 @@ import {
   RefusalsDialog,
   ShortcutsDialog,
 } from "../features/files/drive-overlays.tsx";
+import { VersionsDialog } from "../features/files/versions/versions-dialog.tsx";
 import { PasswordDialog } from "../features/security/password-dialog.tsx";
 import { MenuHost } from "../ui/menu-host.tsx";
 import { useOverlays } from "../ui/overlay-store.ts";
@@ -27,6 +28,7 @@ export function Overlays({ rootId }: { readonly rootId: number }): ReactNode {
       {isAsked && <PasswordDialog />}
       {dialog?.kind === "newFolder" && <NewFolderDialog parentId={dialog.parentId} />}
       {dialog?.kind === "move" && <MoveDialog ids={dialog.ids} fromId={dialog.fromId} rootId={rootId} />}
+      {dialog?.kind === "versions" && <VersionsDialog entryId={dialog.entryId} />}
       {dialog?.kind === "confirm" && <ConfirmDialog dialog={dialog} />}
       {dialog?.kind === "refusals" && <RefusalsDialog dialog={dialog} />}
       {dialog?.kind === "shortcuts" && <ShortcutsDialog />}

@@ -3,6 +3,7 @@ import { Activity, FilePlus2, FolderPlus, FolderUp, Plus, Trash2, Users } from "
 import { lazy, Suspense, useEffect, useState, type MouseEvent, type ReactNode } from "react";
 import { signOut, useSession } from "../features/auth/session.ts";
 import { folderName } from "../features/files/drag.ts";
+import { clearClipboard } from "../features/files/clipboard.ts";
 import { resetDrive, useDrive } from "../features/files/drive-store.ts";
 import { explainFailure } from "../lib/failure.ts";
 import { whenIdle } from "../lib/time.ts";
@@ -192,6 +193,7 @@ function useChromeState(): void {
     const leave = async () => {
       await signOut();
       resetDrive();
+      clearClipboard();
       await navigate({ to: "/signin" });
     };
     const onSignOut = () =>

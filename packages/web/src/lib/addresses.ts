@@ -10,6 +10,11 @@ export function contentUrl(entry: FileVersion, isInline = false): string {
   return gatewayUrl(`api/v1/files/${entry.id}/content${isInline ? `?inline=1&version=${entry.versionId}` : ""}`);
 }
 
+/** URL for downloading one version of a file. */
+export function versionUrl(version: FileVersion): string {
+  return `${contentUrl(version)}?version=${version.versionId}`;
+}
+
 /** URL of a thumbnail of at most 512 or 2048 px. Its content never changes. */
 export function thumbnailUrl(entry: FileVersion, size: "small" | "large" = "small"): string {
   return gatewayUrl(`api/v1/files/${entry.id}/thumbnail?version=${entry.versionId}&size=${size}`);

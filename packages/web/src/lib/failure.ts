@@ -12,7 +12,7 @@ export interface Failure {
 const advice: Partial<Record<ErrorKind, string>> = {
   notFound: "It may have been moved or deleted in the meantime. Nothing else changed.",
   nameTaken: "Nothing was changed. Choose another name.",
-  wouldCycle: "A folder cannot go into itself. Nothing was moved.",
+  wouldCycle: "Choose another folder.",
   versionConflict: "It changed while you looked at it. Look again, then repeat.",
   notEmpty: "Nothing was deleted.",
   unauthenticated: "Your files are safe. Sign in again to go on.",

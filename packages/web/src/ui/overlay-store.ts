@@ -26,6 +26,7 @@ export interface OpenMenu {
 export type OpenDialog =
   | { readonly kind: "newFolder"; readonly parentId: number }
   | { readonly kind: "move"; readonly ids: readonly number[]; readonly fromId: number }
+  | { readonly kind: "versions"; readonly entryId: number }
   | {
       readonly kind: "confirm";
       readonly title: string;

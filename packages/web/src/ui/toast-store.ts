@@ -6,6 +6,8 @@ export interface Toast {
   readonly text: string;
   readonly detail: string;
   readonly isError: boolean;
+  /** It tells of work that is going on, and stays until it is closed. */
+  readonly isBusy: boolean;
   readonly undo: (() => Promise<void>) | undefined;
   /** A button in addition to undo. */
   readonly action: ToastAction | undefined;
@@ -36,6 +38,7 @@ export function showToast(
   options: {
     readonly detail?: string;
     readonly isError?: boolean;
+    readonly isBusy?: boolean;
     readonly undo?: () => Promise<void>;
     readonly action?: ToastAction;
   } = {},
@@ -45,6 +48,7 @@ export function showToast(
     text,
     detail: options.detail ?? "",
     isError: options.isError ?? false,
+    isBusy: options.isBusy ?? false,
     undo: options.undo,
     action: options.action,
   };

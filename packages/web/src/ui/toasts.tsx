@@ -1,4 +1,4 @@
-import { CircleAlert, CircleCheck, X } from "lucide-react";
+import { CircleAlert, CircleCheck, Hourglass, X } from "lucide-react";
 import { useEffect, useState, type ReactNode } from "react";
 import { after } from "../lib/time.ts";
 import { IconButton } from "./button.tsx";
@@ -20,8 +20,11 @@ export function Toasts(): ReactNode {
 
 function ToastCard({ toast }: { readonly toast: Toast }): ReactNode {
   const [isHeld, setHeld] = useState(false);
-  useEffect(() => (isHeld || toast.isError ? undefined : after(showMs, () => closeToast(toast.id))), [isHeld, toast]);
-  const Mark = toast.isError ? CircleAlert : CircleCheck;
+  useEffect(
+    () => (isHeld || toast.isError || toast.isBusy ? undefined : after(showMs, () => closeToast(toast.id))),
+    [isHeld, toast],
+  );
+  const Mark = toast.isError ? CircleAlert : toast.isBusy ? Hourglass : CircleCheck;
   return (
     <div
       className={`${styles["toast"]} ${toast.isError ? styles["error"] : ""}`}

@@ -1,10 +1,11 @@
 import { formatBytes } from "@holdfast/base";
-import { ArrowDownUp, Download, FolderInput, PencilLine, Trash2, X } from "lucide-react";
+import { ArrowDownUp, ClipboardPaste, Download, FolderInput, PencilLine, Trash2, X } from "lucide-react";
 import type { MouseEvent, ReactNode } from "react";
 import { formatCount, formatItems } from "../../lib/format.ts";
 import { IconButton } from "../../ui/button.tsx";
 import { openDialog, openMenu } from "../../ui/overlay-store.ts";
 import styles from "./action-row.module.css";
+import { clearClipboard, paste, useClipboard } from "./clipboard.ts";
 import { downloadEntries } from "./download.ts";
 import { useDrive } from "./drive-store.ts";
 import { orderAfterClick, type EntryOrder } from "./model/entry-order.ts";
@@ -28,9 +29,26 @@ export function ActionRow({ folderId }: { readonly folderId: number }): ReactNod
       ) : (
         <div className={styles["row"]}>
           <p className={styles["count"]}>{total === undefined || total === 0 ? "" : formatItems(total, "item")}</p>
+          <PasteButtons folderId={folderId} />
           {total !== undefined && total > 1 && <OrderButton folderId={folderId} />}
         </div>
       )}
+    </>
+  );
+}
+
+function PasteButtons({ folderId }: { readonly folderId: number }): ReactNode {
+  const count = useClipboard((state) => state.ids.size);
+  if (count === 0) return null;
+  return (
+    <>
+      <button type="button" className={`${styles["order"]} ${styles["paste"]}`} onClick={() => void paste(folderId)}>
+        <ClipboardPaste size={14} aria-hidden />
+        Paste {formatItems(count, "item")}
+      </button>
+      <IconButton label="Clear the clipboard" onClick={clearClipboard}>
+        <X size={14} />
+      </IconButton>
     </>
   );
 }

@@ -1,6 +1,21 @@
-import { Download, Eye, FolderInput, Info, PencilLine, Trash2, FolderOpen } from "lucide-react";
+import {
+  ClipboardPaste,
+  Copy,
+  CopyPlus,
+  History,
+  Scissors,
+  Download,
+  Eye,
+  FolderInput,
+  Info,
+  PencilLine,
+  Trash2,
+  FolderOpen,
+} from "lucide-react";
 import type { MenuItem } from "../../ui/overlay-store.ts";
 import { openDialog } from "../../ui/overlay-store.ts";
+import { paste, putOnClipboard, useClipboard } from "./clipboard.ts";
+import { copyEntries } from "./copy-entries.ts";
 import { useDrive } from "./drive-store.ts";
 import { downloadEntries } from "./download.ts";
 import { trashEntries } from "./operations.ts";
@@ -29,6 +44,13 @@ export function menuForSelection(
     icon: FolderInput,
     onSelect: () => openDialog({ kind: "move", ids, fromId: context.folderId }),
   });
+  items.push(
+    { label: "Cut", icon: Scissors, shortcut: "Ctrl+X", startsGroup: true, onSelect: () => putOnClipboard(ids, "cut") },
+    { label: "Copy", icon: Copy, shortcut: "Ctrl+C", onSelect: () => putOnClipboard(ids, "copy") },
+    { label: "Duplicate", icon: CopyPlus, shortcut: "Ctrl+D", onSelect: () => void copyEntries(ids, context.folderId) },
+  );
+  if (single?.kind === "folder" && useClipboard.getState().ids.size > 0)
+    items.push({ label: "Paste into this folder", icon: ClipboardPaste, onSelect: () => void paste(single.id) });
   items.push({
     label: useSelection.getState().isDetailsOpen ? "Hide details" : "Show details",
     icon: Info,
@@ -36,6 +58,12 @@ export function menuForSelection(
     startsGroup: true,
     onSelect: toggleDetails,
   });
+  if (single?.kind === "file")
+    items.push({
+      label: "Versions…",
+      icon: History,
+      onSelect: () => openDialog({ kind: "versions", entryId: single.id }),
+    });
   items.push({
     label: "Move to the trash",
     icon: Trash2,

@@ -1,9 +1,10 @@
 import { formatBytes } from "@holdfast/base";
-import { Check, Copy, Download, X } from "lucide-react";
+import { Check, Copy, Download, History, X } from "lucide-react";
 import { useState, type MouseEvent, type ReactNode } from "react";
 import { copyText } from "../../lib/copy-text.ts";
 import { formatCount, formatItems, formatMoment } from "../../lib/format.ts";
 import { Button, IconButton } from "../../ui/button.tsx";
+import { openDialog } from "../../ui/overlay-store.ts";
 import styles from "./details-panel.module.css";
 import { folderName } from "./drag.ts";
 import { useDrive } from "./drive-store.ts";
@@ -77,6 +78,15 @@ function EntryDetails({ entry, total }: { readonly entry: DriveEntry; readonly t
         <Button className={styles["download"] ?? ""} onClick={() => void downloadEntries([entry.id])}>
           <Download size={18} strokeWidth={1.75} />
           Download
+        </Button>
+      )}
+      {entry.kind === "file" && (
+        <Button
+          className={styles["versions"] ?? ""}
+          onClick={() => openDialog({ kind: "versions", entryId: entry.id })}
+        >
+          <History size={18} strokeWidth={1.75} />
+          Versions
         </Button>
       )}
       <dl className={styles["facts"]}>

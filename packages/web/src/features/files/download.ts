@@ -30,7 +30,7 @@ async function makeArchive(ids: readonly number[]): Promise<string> {
 }
 
 /** The server's response contains the file name. */
-function save(address: string): void {
+export function save(address: string): void {
   const anchor = document.createElement("a");
   anchor.href = address;
   anchor.download = "";

@@ -161,6 +161,8 @@ const shortcuts: readonly (readonly [string, string])[] = [
   ["Ctrl + A", "Select everything"],
   ["Esc", "Clear the selection"],
   ["F2", "Rename"],
+  ["Ctrl + X, C, V", "Cut, copy, paste"],
+  ["Ctrl + D", "Duplicate"],
   ["Del", "Move to the trash"],
   ["Ctrl + Z", "Undo"],
   ["Alt + ↑", "To the folder above"],

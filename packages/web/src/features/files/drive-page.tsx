@@ -7,6 +7,7 @@ import { Sheet } from "../../ui/sheet.tsx";
 import { Switch } from "../../ui/switch.tsx";
 import { ActionRow } from "./action-row.tsx";
 import { Breadcrumbs } from "./breadcrumbs.tsx";
+import { usePasteKey } from "./clipboard.ts";
 import styles from "./drive-page.module.css";
 import { folderName } from "./drag.ts";
 import { useDrive } from "./drive-store.ts";
@@ -30,6 +31,7 @@ export function DrivePage({
   readonly rootId: number;
 }): ReactNode {
   const folderId = useShownFolder(wantedId);
+  usePasteKey(wantedId);
   const navigate = useNavigate();
   const isKnown = useDrive((state) => state.folders.get(folderId)?.totalCount !== undefined);
   const failure = useDrive((state) => state.failures.get(folderId));

@@ -3,6 +3,7 @@ import { Check } from "lucide-react";
 import { memo, useState, type ReactNode } from "react";
 import { formatContents, formatWhen } from "../../lib/format.ts";
 import { useNow } from "../../ui/use-now.ts";
+import { useIsCut } from "./clipboard.ts";
 import { useDrive } from "./drive-store.ts";
 import styles from "./file-cell.module.css";
 import { MoreButton, type GridItem } from "./file-row.tsx";
@@ -23,6 +24,7 @@ export const FileCell = memo(function FileCell({
 }: GridItem & { readonly column: number }): ReactNode {
   const entry = useDrive((state) => (id === undefined ? undefined : state.entries.get(id)));
   const isFresh = useDrive((state) => id !== undefined && state.fresh.has(id));
+  const isCut = useIsCut(id);
   const isRenaming = useSelection((state) => id !== undefined && state.renamingId === id);
   // Ten cells may come and go with each frame of a fast scroll: what only a pointer or the keyboard shows is made for them.
   const [isReached, setReached] = useState(false);
@@ -30,6 +32,7 @@ export const FileCell = memo(function FileCell({
   const classes = [
     styles["cell"],
     isSelected ? styles["selected"] : "",
+    isCut ? styles["cut"] : "",
     isFresh ? styles["fresh"] : "",
     isDropTarget ? styles["dropCell"] : "",
   ].join(" ");

@@ -3,6 +3,7 @@ import { Check, Ellipsis } from "lucide-react";
 import { memo, type ReactNode } from "react";
 import { formatContents, formatMoment, formatWhen } from "../../lib/format.ts";
 import { useNow } from "../../ui/use-now.ts";
+import { useIsCut } from "./clipboard.ts";
 import { useDrive } from "./drive-store.ts";
 import styles from "./file-grid.module.css";
 import type { DriveEntry } from "./model/entry.ts";
@@ -31,10 +32,12 @@ export const FileRow = memo(function FileRow({
 }: GridItem & { readonly top: number }): ReactNode {
   const entry = useDrive((state) => (id === undefined ? undefined : state.entries.get(id)));
   const isFresh = useDrive((state) => id !== undefined && state.fresh.has(id));
+  const isCut = useIsCut(id);
   const isRenaming = useSelection((state) => id !== undefined && state.renamingId === id);
   const classes = [
     styles["row"],
     isSelected ? styles["selected"] : "",
+    isCut ? styles["cut"] : "",
     isFresh ? styles["fresh"] : "",
     isDropTarget ? styles["dropRow"] : "",
   ].join(" ");

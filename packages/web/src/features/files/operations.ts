@@ -135,7 +135,8 @@ async function move(entry: DriveEntry, target: { readonly parentId: number; read
   }
 }
 
-function adopt(wire: Parameters<typeof entryFromWire>[0] | undefined, sourceParentId: number): number {
+/** Shows an entry that this tab has changed. Returns its id. */
+export function adopt(wire: Parameters<typeof entryFromWire>[0] | undefined, sourceParentId: number): number {
   if (wire === undefined) return 0;
   const entry = entryFromWire(wire);
   expectOwnChange(entry.id);

@@ -73,7 +73,8 @@ function tellRefusals(refusals: readonly Refusal[], refused: string): void {
   showToast(title, { detail, isError: true, ...(isShortened ? { action: showAll } : {}) });
 }
 
-function told(entries: readonly DriveEntry[]): string {
+/** The name of a single entry, or the number of several. */
+export function told(entries: readonly DriveEntry[]): string {
   return entries.length === 1 ? (entries[0]?.name ?? "") : formatItems(entries.length, "item");
 }
 

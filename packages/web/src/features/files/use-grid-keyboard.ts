@@ -3,6 +3,8 @@ import { nowMs } from "../../lib/time.ts";
 import { openMenu } from "../../ui/overlay-store.ts";
 import { undo } from "../../ui/toast-store.ts";
 import { menuForSelection } from "./actions.ts";
+import { putOnClipboard } from "./clipboard.ts";
+import { copyEntries } from "./copy-entries.ts";
 import { useDrive } from "./drive-store.ts";
 import { clear, focusOn, selectAll, selectForMenu, selectOnly, selectRange, toggle } from "./model/selection.ts";
 import { emptyTypeAhead, findTyped, withLetter } from "./model/type-ahead.ts";
@@ -31,7 +33,8 @@ export function useGridKeyboard(grid: GridKeyboard): (event: KeyboardEvent) => v
   return (event) => {
     const isPart = event.target instanceof HTMLElement && event.target.dataset["part"] === "more";
     if (event.target instanceof HTMLInputElement || isPart) return;
-    const isHandled = moveKey(grid, event) || actionKey(grid, event) || letterKey(grid, event, typed);
+    const isHandled =
+      moveKey(grid, event) || actionKey(grid, event) || copyKey(grid, event) || letterKey(grid, event, typed);
     if (isHandled) event.preventDefault();
   };
 }
@@ -92,6 +95,18 @@ function actionKey(grid: GridKeyboard, event: KeyboardEvent): boolean {
   else if ((key === "F10" && event.shiftKey) || key === "ContextMenu") openRowMenu(grid, event);
   else return false;
   return true;
+}
+
+function copyKey({ folderId }: GridKeyboard, event: KeyboardEvent): boolean {
+  if (!(event.ctrlKey || event.metaKey) || event.shiftKey || event.altKey) return false;
+  const orders: Readonly<Record<string, (ids: readonly number[]) => void>> = {
+    c: (ids) => putOnClipboard(ids, "copy"),
+    x: (ids) => putOnClipboard(ids, "cut"),
+    d: (ids) => void copyEntries(ids, folderId),
+  };
+  const order = orders[event.key.toLowerCase()];
+  if (order !== undefined && !event.repeat) void withSelected(folderId, useSelection.getState().selection, order);
+  return order !== undefined;
 }
 
 function openRowMenu(grid: GridKeyboard, event: KeyboardEvent): void {

@@ -9,7 +9,7 @@ import { Button } from "../../ui/button.tsx";
 import { showToast } from "../../ui/toast-store.ts";
 import { NewAppPasswordDialog } from "./new-app-password-dialog.tsx";
 import { SecurityItem, SecuritySection, type SecurityChanges } from "./security-list.tsx";
-import { useLoaded } from "./use-loaded.ts";
+import { useLoaded } from "../../ui/use-loaded.ts";
 import styles from "./security-page.module.css";
 
 const load = async (): Promise<readonly AppPasswordInfo[]> => (await security.listAppPasswords({})).appPasswords;

@@ -8,7 +8,7 @@ import { Button } from "../../ui/button.tsx";
 import { showToast } from "../../ui/toast-store.ts";
 import { SecurityItem, type SecurityChanges } from "./security-list.tsx";
 import styles from "./security-page.module.css";
-import { useLoaded } from "./use-loaded.ts";
+import { useLoaded } from "../../ui/use-loaded.ts";
 
 // It brings the code that draws QR codes.
 const AuthenticatorDialog = lazy(() =>

@@ -5,7 +5,7 @@ import { nowMs } from "../../lib/time.ts";
 import { Button } from "../../ui/button.tsx";
 import { tellIncidents, type Incident } from "./model/incident-words.ts";
 import type { SecurityChanges } from "./security-list.tsx";
-import { useLoaded } from "./use-loaded.ts";
+import { useLoaded } from "../../ui/use-loaded.ts";
 import styles from "./security-page.module.css";
 
 const shownAtFirst = 12;

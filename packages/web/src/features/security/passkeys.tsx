@@ -10,7 +10,7 @@ import { Button } from "../../ui/button.tsx";
 import { showToast } from "../../ui/toast-store.ts";
 import { clientWords } from "./model/client-words.ts";
 import { SecurityItem, type SecurityChanges } from "./security-list.tsx";
-import { useLoaded } from "./use-loaded.ts";
+import { useLoaded } from "../../ui/use-loaded.ts";
 
 const load = async (): Promise<readonly PasskeyInfo[]> => (await security.listPasskeys({})).passkeys;
 

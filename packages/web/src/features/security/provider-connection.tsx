@@ -6,7 +6,7 @@ import { security } from "../../lib/rpc.ts";
 import { Button } from "../../ui/button.tsx";
 import { showToast } from "../../ui/toast-store.ts";
 import { SecurityItem, type SecurityChanges } from "./security-list.tsx";
-import { useLoaded } from "./use-loaded.ts";
+import { useLoaded } from "../../ui/use-loaded.ts";
 
 const load = async (): Promise<GetProviderConnectionResponse> => security.getProviderConnection({});
 

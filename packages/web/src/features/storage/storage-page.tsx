@@ -141,7 +141,7 @@ function ComesBack({ usage }: { readonly usage: Usage }): ReactNode {
           <History size={20} strokeWidth={1.5} aria-hidden />
           <span>
             Old versions
-            <small>{`${formatBytes(usage.oldVersionsBytes)}, which go with their files`}</small>
+            <small>{`${formatBytes(usage.oldVersionsBytes)}, thinned out after 30 days`}</small>
           </span>
         </li>
       </ul>

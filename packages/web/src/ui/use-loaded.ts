@@ -1,5 +1,5 @@
 import { useEffect, useState } from "react";
-import { explainFailure } from "../../lib/failure.ts";
+import { explainFailure } from "../lib/failure.ts";
 
 export interface Loaded<T> {
   /** Undefined until the first answer. */
@@ -9,7 +9,7 @@ export interface Loaded<T> {
 }
 
 /** Loads something from the server, and again when `changes` changes. `load` must stay the same between renders. */
-export function useLoaded<T>(load: () => Promise<T>, changes: number): Loaded<T> {
+export function useLoaded<T>(load: () => Promise<T>, changes: unknown): Loaded<T> {
   const [value, setValue] = useState<T | undefined>(undefined);
   const [problem, setProblem] = useState("");
   useEffect(() => {

@@ -1,0 +1,65 @@
+import { must } from "@holdfast/base";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { isRetryable } from "../../lib/failure.ts";
+import { formatItems } from "../../lib/format.ts";
+import { randomHex } from "../../lib/random.ts";
+import { drive } from "../../lib/rpc.ts";
+import { after, delay } from "../../lib/time.ts";
+import { closeToast, rewordToast, showToast } from "../../ui/toast-store.ts";
+import { folderName } from "./drag.ts";
+import { useDrive } from "./drive-store.ts";
+import type { DriveEntry } from "./model/entry.ts";
+import { adopt, trashEntries } from "./operations.ts";
+import { carryOut, told } from "./order.ts";
+
+const patienceMs = 300;
+const pollMs = 400;
+
+/** Copies entries into a folder. If a name exists there, the copy gets a number. Stop and undo trash the copies. */
+export async function copyEntries(ids: readonly number[], targetId: number): Promise<void> {
+  const sources = ids.flatMap((id) => useDrive.getState().entries.get(id) ?? []);
+  const copyIds: number[] = [];
+  const copied: DriveEntry[] = [];
+  const stop = new AbortController();
+  let toastId = 0;
+  const cancelToast = after(patienceMs, () => {
+    const action = { label: "Stop", onSelect: () => stop.abort() };
+    toastId = showToast(`Copying ${told(sources)}`, { isBusy: true, action });
+  });
+  await carryOut(sources, {
+    refused: "could not be copied",
+    act: async (source) => {
+      if (stop.signal.aborted) return;
+      const { entry, isCopying } = await drive.copyEntry({
+        requestId: randomHex(),
+        entryId: BigInt(source.id),
+        targetParentId: BigInt(targetId),
+        conflict: ConflictPolicy.KEEP_BOTH,
+      });
+      copyIds.push(adopt(entry, 0));
+      if (isCopying)
+        for await (const count of fileCounts(must(entry, "the answer names the copy").entryId, stop.signal))
+          rewordToast(toastId, `Copying ${source.name}: ${formatItems(count, "file")} so far`);
+      copied.push(source);
+    },
+  });
+  cancelToast();
+  closeToast(toastId);
+  const undo = () => trashEntries(copyIds);
+  if (stop.signal.aborted) await undo();
+  else if (copied.length > 0) showToast(`Copied ${told(copied)} to ${folderName(targetId)}`, { undo });
+}
+
+/** Yields the number of files in a new folder until the server has filled it. */
+async function* fileCounts(entryId: bigint, signal: AbortSignal): AsyncGenerator<number> {
+  while (!signal.aborted) {
+    try {
+      const { isCopying, fileCount } = await drive.getCopy({ entryId });
+      if (!isCopying) return;
+      yield Number(fileCount);
+    } catch (thrown) {
+      if (!isRetryable(thrown)) throw thrown;
+    }
+    await delay(pollMs, signal);
+  }
+}
