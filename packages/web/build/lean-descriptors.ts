@@ -33,8 +33,9 @@ export function leanDescriptors(options: {
         if (!options.services.includes(`${file.package}.${service.name}`)) service.method = [];
       for (const [place, message] of file.messageType.entries())
         empty(message, { parent: file.package, place, reachable });
-      const lean = Buffer.from(toBinary(FileDescriptorProtoSchema, file)).toString("base64").replace(/=+$/, "");
-      return { code: code.replace(text, () => lean), map: null };
+      // Base64 would hide the repeated names from compression.
+      const lean = JSON.stringify(Buffer.from(toBinary(FileDescriptorProtoSchema, file)).toString("latin1"));
+      return { code: code.replace(`"${text}"`, () => `btoa(${lean})`), map: null };
     },
   };
 }
