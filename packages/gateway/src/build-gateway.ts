@@ -113,7 +113,7 @@ export function assembleGateway(config: GatewayConfig, parts: GatewayParts): Gat
   const readiness = new Readiness(masters, clock);
   const stopping = new AbortController();
   feed.start();
-  const compaction = startCompaction(parts, stopping.signal);
+  const compaction = startCompaction(parts, config.compactionIntervalMs, stopping.signal);
   const accounts = runFirstAccounts(
     { ...parts, gatewayName: config.name, hasher: parts.passwordHasher, sealer },
     {

@@ -24,6 +24,8 @@ export interface GatewayConfig {
   readonly partSizeBytes: number;
   /** Longer whole files are stored as parts of this size; a multiple of the chunk size. */
   readonly segmentBytes: number;
+  /** How often the masters are asked for mostly dead packs. */
+  readonly compactionIntervalMs: number;
   /** Maximum memory for one upload. */
   readonly uploadHeldBytesMax: number;
   /** Maximum memory for all uploads. */
@@ -55,6 +57,7 @@ export const defaultGatewayConfig = {
   inlineBytesMax: 4096,
   partSizeBytes: 8 * mebibyte,
   segmentBytes: 128 * mebibyte,
+  compactionIntervalMs: 10_000,
   uploadHeldBytesMax: 20 * mebibyte,
   uploadsHeldBytesMax: 256 * mebibyte,
   uploadsWaitingMax: 1024,

@@ -3,11 +3,10 @@ import type { Logger } from "@holdfast/observability";
 import { RecurringWork, type Timers } from "@holdfast/runtime";
 import type { FileBytes } from "./ports.ts";
 
-const intervalMs = 10_000;
-
 /** Rewrites mostly dead packs from time to time. The signal ends a run; `stop` waits for it. */
 export function startCompaction(
   { bytes, timers, logger }: { readonly bytes: FileBytes; readonly timers: Timers; readonly logger: Logger },
+  intervalMs: number,
   signal: AbortSignal,
 ): Pick<RecurringWork, "stop"> {
   let lastReason = "";

@@ -125,6 +125,11 @@ export const defectBank: readonly PlantedDefect[] = [
     ],
   },
   {
+    name: "sharedChunkFreed",
+    what: "the purge of one holder frees a chunk that others share",
+    patches: [inDomain("content/holders.ts", "removeHolder(tables, { chunkId, row }, holding.versionId)", "noHolder")],
+  },
+  {
     name: "dedupForgotten",
     what: "the outcome of a repeated request is not remembered",
     patches: [inDomain("dedup.ts", "tables.get(dedupTable, [requestId])", "undefined")],

@@ -21,10 +21,11 @@ export interface SimulatedClientParts extends PatientCallerParts {
 }
 
 const namesMax = 6;
+const packedBytes = 1200;
 const sharedNames = ["s-0", "s-1"] as const;
 
 /**
- * A client that creates, replaces, uploads in parts, renames, deletes and reads files, one step at a time. Everything
+ * A client that creates, replaces, uploads in parts, copies, renames, deletes and reads files, one step at a time. Everything
  * it reads is compared with a model; operations on shared names are recorded in a history.
  */
 export class SimulatedClient {
@@ -77,6 +78,8 @@ export class SimulatedClient {
       if (random.chance(0.25)) await this.#upload(this.#newName());
       else await this.#write(this.#newName(), ConflictPolicy.FAIL);
     } else if (choice < 0.5) await this.#write(name, ConflictPolicy.REPLACE);
+    else if (choice < 0.53) await this.#writeTogether();
+    else if (choice < 0.6) await this.#copy(name);
     else if (choice < 0.75) await this.#verify(name);
     else if (choice < 0.85) await this.#rename(name);
     else await this.#remove(name, choice < 0.93);
@@ -127,6 +130,33 @@ export class SimulatedClient {
     const commit = { uploadId, sizeBytes: BigInt(bytes.length), sha256: fromHex(sha256(bytes)) };
     await this.#change(`upload ${name}`, bytes.length, ({ drive }, scope) =>
       drive.uploads.commit(caller, commit, scope),
+    );
+  }
+
+  /** Small files at one gateway at once, so that they share a pack. Most are purged, so that it is compacted. */
+  async #writeTogether(): Promise<void> {
+    const { caller, random } = this.#parts;
+    const files = Array.from({ length: 4 }, () => ({ name: this.#newName(), bytes: random.bytes(packedBytes) }));
+    this.model.begin(new Map(files.map(({ name, bytes }) => [name, sha256(bytes)])));
+    const file = { parentId: 0n, conflict: ConflictPolicy.FAIL, lengthBytes: packedBytes };
+    await this.#change("write together", files.length * packedBytes, ({ drive }, { requestId, signal }) =>
+      Promise.all(
+        files.map(({ name, bytes }) =>
+          drive.writeFile(caller, { ...file, name, source: inPieces(bytes) }, { requestId: requestId + name, signal }),
+        ),
+      ),
+    );
+    for (const { name } of files.slice(0, -1)) await this.#remove(name, true);
+  }
+
+  async #copy(name: string): Promise<void> {
+    const entry = await this.#find(name);
+    if (entry === undefined) return;
+    const targetName = this.#newName();
+    this.model.begin(new Map([[targetName, toHex(entry.sha256)]]));
+    const copy = { entryId: entry.entryId, targetParentId: 0n, targetName, conflict: ConflictPolicy.FAIL };
+    await this.#change(`copy ${name} to ${targetName}`, 0, ({ drive }, scope) =>
+      drive.copyEntry(this.#parts.caller, copy, scope),
     );
   }
 

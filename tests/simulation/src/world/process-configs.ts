@@ -124,6 +124,9 @@ export function gatewayOf(id: number, shape: WorldShape, ports: HostPorts): [Gat
     name: `gateway-${id}`,
     masterAddresses: addressesOf(shape),
     clusterId,
+    // So that several files fit into the small chunks of this world.
+    inlineBytesMax: 1000,
+    compactionIntervalMs: 900,
     partSizeBytes: 2 * shape.chunkSizeBytes,
     segmentBytes: 4 * shape.chunkSizeBytes,
     firstAccounts: { defaultUser: simulatedUser, imported: [] },
