@@ -24,6 +24,7 @@ import { readerOf } from "./domain/tables.ts";
 import { feedApplied } from "./feed-applied.ts";
 import { DiskGuard } from "./disk-guard.ts";
 import { ChangeFeed } from "./projections/change-feed.ts";
+import type { NameIndex } from "./projections/search/name-index.ts";
 import { createCommandService } from "./services/command-service.ts";
 import type { HistoryKeeper } from "./history/history-keeper.ts";
 import { keepHistory } from "./history/keep-history.ts";
@@ -51,6 +52,7 @@ export interface Core {
   readonly copySets: CopySetIndex;
   readonly digests: NodeDigests;
   readonly hashes: StateHashes;
+  readonly names: NameIndex;
   readonly stateMachine: ProjectionsStateMachine;
   readonly raft: RaftNode;
 }

@@ -62,6 +62,7 @@ function queryService(
     store,
     clock,
     hashes,
+    names: core.names,
     machine: ports.clock,
     self,
     rankPlaces: createPlaceRanker(() => observer.observedNodes()),

@@ -10,6 +10,7 @@ import { StateHashes } from "./application/state-hashes.ts";
 import { ProjectionsStateMachine } from "./application/state-machine.ts";
 import type { MasterConfig } from "./config.ts";
 import { allProjections } from "./projections/all-projections.ts";
+import { NameIndex } from "./projections/search/name-index.ts";
 import type { BackupPorts } from "./services/backup-service.ts";
 import { type CertificateIssuer } from "./services/join-service.ts";
 import { assemble, type Core, type Parts } from "./assemble.ts";
@@ -70,9 +71,13 @@ export async function buildMaster(config: MasterConfig, ports: MasterPorts): Pro
     onWrite: (batch) => {
       copySets.note(batch);
       digests.note(batch);
+      names.note(batch);
     },
   });
   const digests = new NodeDigests(store);
+  const pause = () => ports.timers.sleep(0);
+  const names = new NameIndex({ store, logger, pause });
+  names.refill();
   copySets.readFrom(store);
   const hashes = new StateHashes();
   const replacing = {
@@ -82,6 +87,7 @@ export async function buildMaster(config: MasterConfig, ports: MasterPorts): Pro
       copySets.forget();
       digests.forget();
       hashes.forget();
+      names.refill();
     },
   };
   const stateMachine = new ProjectionsStateMachine({
@@ -90,12 +96,13 @@ export async function buildMaster(config: MasterConfig, ports: MasterPorts): Pro
     replacing,
     hashes,
     formats: projections,
-    pause: () => ports.timers.sleep(0),
+    pause,
     projections: allProjections,
   });
   try {
-    return await startMaster(config, { ...ports, logger }, { store, copySets, digests, hashes, stateMachine });
+    return await startMaster(config, { ...ports, logger }, { store, copySets, digests, hashes, names, stateMachine });
   } catch (error) {
+    await names.stop();
     await store.close();
     throw error;
   }
@@ -104,7 +111,7 @@ export async function buildMaster(config: MasterConfig, ports: MasterPorts): Pro
 async function startMaster(
   config: MasterConfig,
   ports: MasterPorts,
-  state: Pick<Core, "store" | "copySets" | "digests" | "hashes" | "stateMachine">,
+  state: Pick<Core, "store" | "copySets" | "digests" | "hashes" | "names" | "stateMachine">,
 ): Promise<Master> {
   const { store, stateMachine } = state;
   const raft = await openRaftNode(raftConfigOf(config), ports, stateMachine);
@@ -135,6 +142,7 @@ async function startMaster(
     await raft.stop();
     await listener.close(stopGraceMs);
     await parts.controllers.settled();
+    await state.names.stop();
     await store.close();
   };
   return {

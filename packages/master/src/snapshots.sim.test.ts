@@ -1,6 +1,8 @@
+import { create } from "@bufbuild/protobuf";
+import { QueryService, SearchRequestSchema } from "@holdfast/proto/master/v1/master";
 import { describe, expect, test } from "vitest";
 import { userOf } from "../test/sim-files.ts";
-import { SimMasters } from "../test/sim-masters.ts";
+import { addressOf, SimMasters } from "../test/sim-masters.ts";
 
 const raft = {
   retainedEntriesMin: 10,
@@ -57,6 +59,12 @@ describe("snapshots between masters", () => {
     await cluster.start(away);
     expect(await cluster.settled()).toBe(true);
     expect(new Set(hashes(cluster)).size).toBe(1);
+    const request = create(SearchRequestSchema, { text: "folder", limit: 200, userId: owner.userId, atLeastIndex: 1n });
+    const found = await cluster.world.settle(
+      cluster.client.client(QueryService, addressOf(away)).search(request, { timeoutMs: 1000 }),
+      1000,
+    );
+    expect([found.entries.length, found.isIncomplete]).toEqual([80, false]);
     cluster.crash(away, "powerCut");
     await cluster.start(away);
     await makeFolders(cluster, owner, 10);

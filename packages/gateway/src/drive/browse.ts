@@ -7,7 +7,9 @@ import {
   ListLargestRequestSchema,
   ListTrashRequestSchema,
   ResolvePathRequestSchema,
+  SearchRequestSchema,
   type LargeEntry,
+  type SearchResponse,
   type TrashOrigin,
 } from "@holdfast/proto/master/v1/master";
 import { seenBy } from "./actor.ts";
@@ -63,6 +65,12 @@ export interface Browse {
     options: { readonly kind: EntryKind; readonly limit: number },
     scope: RequestScope,
   ): Promise<readonly LargeEntry[]>;
+  /** By name, newest first. Errors: invalidArgument. */
+  search(
+    caller: Caller,
+    page: { readonly text: string; readonly limit: number; readonly cursor: bigint },
+    scope: RequestScope,
+  ): Promise<SearchResponse>;
   /** Newest first. */
   listTrash(
     caller: Caller,
@@ -118,6 +126,9 @@ export function createBrowse(masters: Masters): Browse {
       return (await masters.queries.listLargest(create(ListLargestRequestSchema, { ...options, userId }), scope))
         .entries;
     },
+
+    search: (caller, page, scope) =>
+      masters.queries.search(create(SearchRequestSchema, { ...page, ...seenBy(caller) }), scope),
 
     async listTrash(caller, page, scope) {
       const request = create(ListTrashRequestSchema, { ...page, userId: caller.userId });

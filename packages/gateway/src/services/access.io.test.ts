@@ -165,6 +165,7 @@ const reachingOut: {
   ],
   listFolder: ({ outsideFolderId }) => [{ folderId: outsideFolderId }, { folderId: edge.caller.rootEntryId }],
   getUsage: () => [],
+  search: () => [],
   watch: () => [],
   // Its refusals are inside the answer; it has a test of its own.
   putFiles: () => [],

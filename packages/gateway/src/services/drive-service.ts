@@ -11,6 +11,7 @@ import {
   ListTrashResponseSchema,
   MoveEntryResponseSchema,
   RestoreEntryResponseSchema,
+  SearchResponseSchema,
   StartUploadResponseSchema,
   type DriveService,
 } from "@holdfast/proto/drive/v1/drive";
@@ -65,6 +66,15 @@ export function createDriveService(gateway: Gateway): ServiceImpl<typeof DriveSe
       const caller = callerOf(context);
       const entries = await drive.listLargest(caller, { kind, limit }, scopeOf(context));
       return create(ListLargestResponseSchema, { entries: [...entries] });
+    },
+
+    async search({ text, limit, cursor }, context) {
+      const {
+        entries,
+        isIncomplete,
+        cursor: next,
+      } = await drive.search(callerOf(context), { text, limit, cursor }, scopeOf(context));
+      return create(SearchResponseSchema, { entries, isIncomplete, cursor: next });
     },
 
     async *watch({ fromIndex }, context) {

@@ -50,6 +50,7 @@ const securityNeeds: NeedsOf<typeof SecurityService> = {
 
 const driveNeeds: NeedsOf<typeof DriveService> = {
   getEntry: "read",
+  search: "read",
   listFolder: "read",
   getUsage: "read",
   watch: "read",

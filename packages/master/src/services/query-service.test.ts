@@ -21,12 +21,14 @@ import {
 } from "@holdfast/proto/master/v1/master";
 import { EntryKind, MasterSchema } from "@holdfast/proto/model/v1/model";
 import type { ServedService } from "@holdfast/rpc";
+import { silentLogger } from "@holdfast/observability";
 import { beforeEach, describe, expect, it } from "vitest";
 import { ReadGate } from "../application/read-gate.ts";
 import { commitFile, createUser, startUpload, testChunkSizeBytes } from "../testing/domain-world.ts";
 import { createFolder, TestMaster } from "../testing/test-master.ts";
 import { callService } from "../testing/call-service.ts";
 import { createQueryService } from "./query-service.ts";
+import { NameIndex } from "../projections/search/name-index.ts";
 
 let master: TestMaster;
 let queries: ServedService;
@@ -48,6 +50,7 @@ beforeEach(async () => {
     clock,
     machine: clock,
     hashes: { list: () => [{ index: 64, stateHash: new Uint8Array(32).fill(7) }] },
+    names: new NameIndex({ store, logger: silentLogger, pause: async () => undefined }),
     gate: new ReadGate(raft),
     self: () => create(MasterSchema, { name: "master-1" }),
     rankPlaces: (_tables, nodeIds) => nodeIds.map((nodeId) => ({ nodeId, address: `node-${nodeId}:1` })),

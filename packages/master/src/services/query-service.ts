@@ -43,6 +43,8 @@ import { readerOf, type TableReader } from "../domain/tables.ts";
 import { messageOf } from "../plain/plain.ts";
 import { incidentsOf } from "../projections/account-history.ts";
 import { findClusterBatches, listBatches, type ListedBatch } from "../projections/event-log.ts";
+import type { NameIndex } from "../projections/search/name-index.ts";
+import { search } from "../projections/search/search.ts";
 import { inSlices } from "./fleet-query/in-slices.ts";
 import { pageLimit, requestInteger } from "../wire/request.ts";
 
@@ -54,6 +56,7 @@ export interface QueryServiceOptions {
   /** This machine's clock, uncorrected, for comparison by other masters. */
   readonly machine: Pick<Clock, "wallMs">;
   readonly hashes: Pick<StateHashes, "list">;
+  readonly names: NameIndex;
   /** The current state of this master. */
   readonly self: () => Master;
   readonly rankPlaces: RankPlaces;
@@ -75,6 +78,8 @@ export function createQueryService(options: QueryServiceOptions): ServedService 
     const nowMs = Math.max(options.clock.wallMs(), progress.atMs);
     return answer({ index: BigInt(progress.appliedIndex), nowMs });
   };
+  const readInSlices = async <T>(request: Read, context: CallContext, steps: (read: AccountRead) => Steps<T>) =>
+    inSlices(await read(request, context, steps), { pause: options.pause, signal: context.signal });
   return serve(QueryService, {
     getEntry: (request, context) => read(request, context, ({ index }) => getEntry(tables, request, index)),
     resolvePath: (request, context) => read(request, context, ({ index }) => resolvePath(tables, request, index)),
@@ -98,16 +103,14 @@ export function createQueryService(options: QueryServiceOptions): ServedService 
     listLargest: (request, context) => read(request, context, ({ index }) => listLargest(tables, request, index)),
     listVersions: (request, context) => read(request, context, () => listVersions(tables, request)),
     getCopy: (request, context) => read(request, context, () => getCopy(tables, request)),
+    search: (request, context) => readInSlices(request, context, () => search(tables, options.names, request)),
     getFileLayout: (request, context) =>
       read(request, context, ({ index }) => getFileLayout(tables, request, { index, rankPlaces: options.rankPlaces })),
     listSparsePacks: (request, context) =>
       read({ atLeastIndex: 0n }, context, () => listSparsePacks(tables, request, options.rankPlaces)),
     getUpload: (request, context) => read(request, context, (now) => getUpload(tables, request, now)),
     getUser: (request, context) => read(request, context, (now) => getUser(tables, request, now)),
-    listUsers: async (request, context) => {
-      const listed = await read(request, context, (now) => listUsers(tables, request, now));
-      return inSlices(listed, { pause: options.pause, signal: context.signal });
-    },
+    listUsers: (request, context) => readInSlices(request, context, (now) => listUsers(tables, request, now)),
     getSession: (request, context) => read(request, context, (now) => getSession(tables, request, now)),
     listSessions: (request, context) => read(request, context, (now) => listSessions(tables, request, now)),
     getSealingKeys: async () => {
@@ -146,6 +149,8 @@ function noSealingKeys(): HoldfastError {
     "This cluster has no secret of its own, so it can't keep codes and keys of people safe. Nothing was changed. Start the masters with --authority-file or --join-secret-file.";
   return new HoldfastError("precondition", message);
 }
+
+type Steps<T> = Generator<undefined, T, undefined>;
 
 interface Read {
   readonly atLeastIndex: bigint;

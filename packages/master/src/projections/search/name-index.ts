@@ -1,0 +1,106 @@
+import { isHoldfastError } from "@holdfast/base";
+import type { Logger } from "@holdfast/observability";
+import type { KeyValueChange, KeyValueStore } from "@holdfast/runtime";
+import { tableRange } from "../../application/table-range.ts";
+import { entryTable, type EntryRecord } from "../../domain/namespace/state.ts";
+import { parseTableKey } from "../../domain/tables.ts";
+import { blockEntries, NameBlock } from "./name-block.ts";
+import { searchForm } from "./search-form.ts";
+
+/** Entries that are read before other work gets a turn. */
+const stepEntries = 1024;
+
+export interface NameIndexOptions {
+  readonly store: KeyValueStore;
+  readonly logger: Logger;
+  /** Gives other work a turn. */
+  readonly pause: () => Promise<void>;
+}
+
+/** The names of all entries, in memory. It follows the store's writes, and reads older entries in steps (ADR 27). */
+export class NameIndex {
+  readonly #options: NameIndexOptions;
+  /** By the first entry id of each. */
+  readonly #blocks = new Map<number, NameBlock>();
+  #ordered: readonly (readonly [firstId: number, block: NameBlock])[] | undefined;
+  /** Entries that were written since the running fill began; the rows that it reads of them may be outdated. */
+  #writtenIds: Set<number> | undefined;
+  #filling: Promise<void> = Promise.resolve();
+  #isComplete = false;
+
+  constructor(options: NameIndexOptions) {
+    this.#options = options;
+  }
+
+  get isComplete(): boolean {
+    return this.#isComplete;
+  }
+
+  /** Begins anew, in the background. Call it at the start, and when a snapshot has replaced the tables. */
+  refill(): void {
+    const writtenIds = new Set<number>();
+    this.#writtenIds = writtenIds;
+    this.#isComplete = false;
+    this.#blocks.clear();
+    this.#ordered = undefined;
+    this.#filling = this.#filling.then(() => this.#fill(writtenIds));
+  }
+
+  /** Resolves when the store is not read any more. */
+  stop(): Promise<void> {
+    this.#writtenIds = undefined;
+    return this.#filling;
+  }
+
+  /** Call it with every batch that is written to the store. */
+  note(batch: readonly KeyValueChange[]): void {
+    for (const { key, value } of batch) {
+      if (key[0] !== entryTable.tag) continue;
+      const [entryId] = parseTableKey(entryTable, key);
+      this.#writtenIds?.add(entryId);
+      this.#set(entryId, value === undefined ? undefined : entryTable.value.decode(value));
+    }
+  }
+
+  /** The highest ids first. */
+  blocks(): readonly (readonly [firstId: number, block: NameBlock])[] {
+    return (this.#ordered ??= [...this.#blocks].sort((left, right) => right[0] - left[0]));
+  }
+
+  async #fill(writtenIds: ReadonlySet<number>): Promise<void> {
+    const { store, pause, logger } = this.#options;
+    const isWanted = (): boolean => this.#writtenIds === writtenIds;
+    let count = 0;
+    try {
+      for await (const [[entryId], entry] of tableRange(store, entryTable)) {
+        if (!isWanted()) return;
+        if (!writtenIds.has(entryId)) this.#set(entryId, entry);
+        if (++count % stepEntries === 0) await pause();
+      }
+      if (isWanted()) this.#isComplete = true;
+    } catch (error) {
+      if (!isHoldfastError(error)) throw error;
+      logger.error("master.names_unread", { message: error.message });
+    }
+    if (isWanted()) this.#writtenIds = undefined;
+  }
+
+  #set(entryId: number, entry: EntryRecord | undefined): void {
+    const slot = entryId % blockEntries;
+    const firstId = entryId - slot;
+    const known = this.#blocks.get(firstId);
+    // Roots, and entries that were trashed or purged themselves, have no parent.
+    if (entry === undefined || entry.parentId === 0) {
+      known?.setName(slot, "");
+      if (known?.isEmpty === true && this.#blocks.delete(firstId)) this.#ordered = undefined;
+      return;
+    }
+    const block = known ?? new NameBlock();
+    block.setName(slot, searchForm(entry.name));
+    block.parentIds[slot] = entry.parentId;
+    if (!block.ownerIds.includes(entry.ownerId)) block.ownerIds.push(entry.ownerId);
+    if (known !== undefined) return;
+    this.#blocks.set(firstId, block);
+    this.#ordered = undefined;
+  }
+}

@@ -1,0 +1,138 @@
+import { create } from "@bufbuild/protobuf";
+import { silentLogger } from "@holdfast/observability";
+import { SearchRequestSchema, type SearchRequest } from "@holdfast/proto/master/v1/master";
+import { createMemoryStore } from "@holdfast/runtime/sim";
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import { CachedStore } from "../../application/cached-store.ts";
+import { WriteBuffer } from "../../application/write-buffer.ts";
+import type { DomainEvent } from "../../domain/events.ts";
+import { evolve } from "../../domain/evolve.ts";
+import { readerOf, tablesOf } from "../../domain/tables.ts";
+import { NameIndex } from "./name-index.ts";
+import { search } from "./search.ts";
+
+const account = (id: number): DomainEvent => ({
+  kind: "userCreated",
+  userId: id,
+  rootEntryId: id,
+  email: `${id}@example.org`,
+  passwordHash: "x",
+  isAdmin: false,
+  phone: "",
+  channels: [],
+});
+const folder = (entryId: number, name: string, parentId = 1, ownerId = 1): DomainEvent => ({
+  kind: "folderCreated",
+  entryId,
+  parentId,
+  name,
+  ownerId,
+  modifiedAtMs: 0,
+});
+const renamed = (entryId: number, targetName: string): DomainEvent => ({
+  kind: "entryMoved",
+  entryId,
+  sourceParentId: 1,
+  sourceName: "",
+  targetParentId: 1,
+  targetName,
+});
+const trashed = (entryId: number): DomainEvent => ({ kind: "entryTrashed", entryId, sourceParentId: 1 });
+
+async function open(events: readonly DomainEvent[], pause = async (): Promise<void> => undefined) {
+  const store: CachedStore = new CachedStore(createMemoryStore(), { onWrite: (batch) => names.note(batch) });
+  const names = new NameIndex({ store, logger: silentLogger, pause });
+  const apply = (...batch: readonly DomainEvent[]) => {
+    const buffer = new WriteBuffer(store);
+    for (const event of batch) evolve(tablesOf(buffer), event, { index: 1, atMs: 1, actor: "test" });
+    return store.write(buffer.changes());
+  };
+  const ask = (text: string, more: Partial<Omit<SearchRequest, "$typeName" | "$unknown">> = {}) => {
+    const steps = search(readerOf(store), names, create(SearchRequestSchema, { text, userId: 1n, ...more }));
+    for (let step = steps.next(); ; step = steps.next()) if (step.done === true) return step.value;
+  };
+  const paths = (...request: Parameters<typeof ask>) =>
+    ask(...request).entries.map(({ folderPath, entry }) => `${folderPath}/${entry?.name}`.replace("//", "/"));
+  await apply(account(1), account(2), ...events);
+  return { names, apply, ask, paths };
+}
+
+test.each([
+  ["Résumé.PDF", "pdf RESUME"],
+  ["resume.pdf", "sumé"],
+  ["Straße", "STRASS"],
+  ["Łódź", "lodz"],
+  ["İstanbul", "ist"],
+  ["Οδοσήμανση", "ΟΔΟΣ"],
+  ["東京の写真", "京"],
+])("%s is found by %s", async (name, text) => {
+  expect((await open([folder(3, name), folder(4, "other")])).paths(text)).toEqual([`/${name}`]);
+});
+
+test("other accounts' entries, the trash and what is outside the caller's folder are not found", async () => {
+  const { paths, apply } = await open([
+    folder(3, "a1"),
+    folder(4, "a2", 3),
+    folder(5, "a3", 4),
+    folder(6, "a4", 2, 2),
+    folder(7, "a5"),
+  ]);
+  expect(paths("a")).toEqual(["/a5", "/a1/a2/a3", "/a1/a2", "/a1"]);
+  expect(paths("a", { userId: 2n })).toEqual(["/a4"]);
+  expect(paths("a", { userId: 0n })).toEqual([]);
+  expect(paths("a", { withinFolderId: 3n })).toEqual(["/a2/a3", "/a2"]);
+  await apply(trashed(3));
+  expect(paths("a")).toEqual(["/a5"]);
+  await apply({ kind: "entryRestored", entryId: 3, targetParentId: 7, targetName: "b" });
+  expect(paths("a3")).toEqual(["/a5/b/a2/a3"]);
+  expect(paths(" ")).toEqual([]);
+  expect(() => paths("a".repeat(256))).toThrow("at most 255");
+});
+
+test("while it fills, answers say so, and a change wins over the row that the fill reads later", async () => {
+  const [paused, resumed] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const old = Array.from({ length: 1100 }, (_, at) => folder(at + 3, `old-${at + 3}.`));
+  const { names, ask, paths, apply } = await open(old, () => {
+    paused.resolve();
+    return resumed.promise;
+  });
+  names.refill();
+  await paused.promise;
+  expect(paths("old-3.")).toEqual(["/old-3."]);
+  expect(ask("old-1102")).toMatchObject({ entries: [], isIncomplete: true });
+  await apply(renamed(1101, "new name"), trashed(1100), folder(2 ** 40, "new folder"));
+  resumed.resolve();
+  await expect.poll(() => ask("old").isIncomplete, { timeout: 10_000 }).toBe(false);
+  expect(paths("old-110")).toEqual(["/old-1102.", "/old-110."]);
+  expect(paths("new")).toEqual(["/new folder", "/new name"]);
+});
+
+test("after any renames, the pages hold exactly the names that contain all words", async () => {
+  const word = (maxLength: number) => fc.string({ unit: fc.constantFrom("a", "b", "c"), minLength: 1, maxLength });
+  const writes = fc.uniqueArray(fc.tuple(fc.integer({ min: 120, max: 135 }), word(8)), {
+    selector: ([, name]) => name,
+    maxLength: 40,
+    size: "max",
+  });
+  await fc.assert(
+    fc.asyncProperty(writes, word(4), word(2), async (list, one, other) => {
+      const { apply, ask } = await open([]);
+      const model = new Map<number, string>();
+      for (const [id, name] of list) {
+        await apply(model.has(id) ? renamed(id, name) : folder(id, name));
+        model.set(id, name);
+      }
+      const found: number[] = [];
+      let cursor = 0n;
+      do {
+        const page = ask(`${one} ${other}`, { limit: 2, cursor });
+        found.push(...page.entries.map(({ entry }) => Number(entry?.entryId)));
+        cursor = page.cursor;
+      } while (cursor !== 0n);
+      const wanted = [...model].filter(([, name]) => name.includes(one) && name.includes(other));
+      expect(found).toEqual(wanted.map(([id]) => id).sort((left, right) => right - left));
+    }),
+    { numRuns: 50 },
+  );
+});

@@ -1,0 +1,93 @@
+import { create } from "@bufbuild/protobuf";
+import { HoldfastError } from "@holdfast/base";
+import {
+  FoundEntrySchema,
+  SearchResponseSchema,
+  type FoundEntry,
+  type SearchRequest,
+  type SearchResponse,
+} from "@holdfast/proto/master/v1/master";
+import { principalOf } from "../../application/queries/entry-queries.ts";
+import { findAlive } from "../../domain/access/find-entry.ts";
+import { ownerOf } from "../../domain/namespace/heirs.ts";
+import { entryTable } from "../../domain/namespace/state.ts";
+import type { TableReader } from "../../domain/tables.ts";
+import { entryToWire } from "../../wire/entry.ts";
+import { pageLimit, requestInteger } from "../../wire/request.ts";
+import { filterBitsOf } from "./name-block.ts";
+import type { NameIndex } from "./name-index.ts";
+import { searchWords } from "./search-form.ts";
+
+const textLengthMax = 255;
+/** Blocks that are read and folders that are looked up before other work gets a turn: a few milliseconds. */
+const sliceReadsMax = 1024;
+
+/** A page of the entries whose names match. The index only suggests them; the tables say who may see them. */
+export function* search(
+  tables: TableReader,
+  names: NameIndex,
+  request: SearchRequest,
+): Generator<undefined, SearchResponse, undefined> {
+  if (request.text.length > textLengthMax)
+    throw new HoldfastError("invalidArgument", `A search has at most ${textLengthMax} characters.`);
+  const words = searchWords(request.text);
+  const bits = words.flatMap((word) => filterBitsOf(word)).reverse();
+  const limit = pageLimit(request.limit, { whenZero: 50, max: 200 });
+  const beforeId = requestInteger(request.cursor, "cursor") || Infinity;
+  const view = viewOf(tables, request);
+  const answer = create(SearchResponseSchema, { isIncomplete: !names.isComplete });
+  let reads = 0;
+  const seesOwner = memoised(view.seesOwner);
+  const seesFolder = memoised((folderId) => {
+    reads++;
+    return view.locate(folderId) !== undefined;
+  });
+  for (const [firstId, block] of words.length === 0 ? [] : names.blocks()) {
+    if (firstId >= beforeId || !block.mayContain(bits) || !block.ownerIds.some(seesOwner)) continue;
+    for (const slot of block.find(words)) {
+      if (firstId + slot >= beforeId || !seesFolder(block.parentIds[slot] ?? 0)) continue;
+      const found = view.describe(firstId + slot);
+      if (found === undefined) continue;
+      if (answer.entries.length === limit) return { ...answer, cursor: BigInt(firstId + slot + 1) };
+      answer.entries.push(found);
+    }
+    if (++reads < sliceReadsMax) continue;
+    reads = 0;
+    yield;
+  }
+  return answer;
+}
+
+/** The tables as the caller may see them. */
+function viewOf(tables: TableReader, request: SearchRequest) {
+  const userId = requestInteger(request.userId, "user_id");
+  const topId = requestInteger(request.withinFolderId, "within_folder_id");
+  const principal = principalOf(request);
+  const locate = (entryId: number) => {
+    const found = findAlive(tables, entryId, principal, "read");
+    return found.ok ? found.value : undefined;
+  };
+  const describe = (entryId: number): FoundEntry | undefined => {
+    const found = locate(entryId);
+    if (found === undefined) return undefined;
+    const { entry, ancestorIds } = found;
+    const belowTop = ancestorIds.slice(0, topId === 0 ? -1 : ancestorIds.indexOf(topId));
+    const folders = belowTop.map((id) => tables.get(entryTable, [id])?.name).reverse();
+    return create(FoundEntrySchema, {
+      entry: entryToWire(tables, entryId, entry),
+      folderPath: `/${folders.join("/")}`,
+    });
+  };
+  return { locate, describe, seesOwner: (ownerId: number) => ownerOf(tables, { ownerId }) === userId };
+}
+
+function memoised(ask: (id: number) => boolean): (id: number) => boolean {
+  const answers = new Map<number, boolean>();
+  return (id) => {
+    const known = answers.get(id);
+    if (known !== undefined) return known;
+    const answer = ask(id);
+    answers.set(id, answer);
+    return answer;
+  };
+}
