@@ -32,6 +32,7 @@ import { put } from "./commands/put.ts";
 import { serviceInstall } from "./commands/service.ts";
 import { trashLs, trashPurge, trashRestore } from "./commands/trash.ts";
 import { versionsGet, versionsKeep, versionsLs, versionsRestore, versionsRm } from "./commands/versions.ts";
+import { search } from "./commands/search.ts";
 import { df, du } from "./commands/usage.ts";
 import {
   userCodes,
@@ -56,6 +57,7 @@ const commands: Readonly<Record<string, Command>> = {
   whoami,
   ls,
   stat,
+  search,
   du,
   df,
   mkdir,
