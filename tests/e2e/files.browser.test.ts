@@ -47,6 +47,30 @@ describe.skipIf(mustSkipBrowser("files"))("files on the page", () => {
     await rowOf(page, "Garden plans").waitFor();
   });
 
+  test("the search field finds a name as it is typed; Back returns to the results, and Esc leaves them", async () => {
+    const { page } = visitor;
+    const field = page.getByRole("searchbox");
+    const result = page.getByRole("list", { name: "Results" }).getByRole("link");
+    await rowOf(page, "notes.md").click();
+    await page.keyboard.press("/");
+    await page.locator("#search:focus").waitFor();
+    await page.keyboard.type("VÉR.ts ser");
+    await page.waitForURL(/ser$/);
+    await page.locator("#found[aria-busy=false]").waitFor();
+    await expect.poll(() => result.allInnerTexts()).toEqual([expect.stringContaining("server.ts")]);
+    await page.keyboard.press("ArrowDown");
+    await page.keyboard.press("Enter");
+    await page.getByRole("dialog").getByText("server.ts").first().waitFor();
+    await page.goBack();
+    await result.waitFor();
+    await expect.poll(() => field.inputValue()).toBe("VÉR.ts ser");
+    await field.fill("no such name");
+    await page.getByText("No name matches").waitFor();
+    await field.press("Escape");
+    await rowOf(page, "notes.md").waitFor();
+    await expect.poll(() => field.inputValue()).toBe("");
+  });
+
   test("an existing folder name is reported in the dialog", async () => {
     const { page } = visitor;
     await page.getByRole("navigation", { name: "Places" }).getByRole("button", { name: "New" }).click();

@@ -54,6 +54,15 @@ const storage = createRoute({
   path: "/storage",
   component: lazyRouteComponent(() => import("../features/storage/storage-page.tsx"), "StoragePage"),
 });
+const found = createRoute({
+  getParentRoute: () => inside,
+  path: "/search",
+  // The router reads `?q=2026` as a number.
+  validateSearch: ({ q }: Record<string, unknown>) => ({
+    q: typeof q === "string" || typeof q === "number" ? String(q) : "",
+  }),
+  component: lazyRouteComponent(() => import("../features/search/search-page.tsx"), "SearchPage"),
+});
 const security = createRoute({
   getParentRoute: () => inside,
   path: "/security",
@@ -112,7 +121,7 @@ const reset = createRoute({ getParentRoute: () => root, path: "/reset", componen
 /** URLs contain ids, so that links survive a rename. */
 export const router = createRouter({
   routeTree: root.addChildren([
-    inside.addChildren([home, folder, trash, storage, security, admin, addMachine, people]),
+    inside.addChildren([home, folder, trash, storage, found, security, admin, addMachine, people]),
     signIn,
     setUp,
     invite,

@@ -5,6 +5,7 @@ import { signOut, useSession } from "../features/auth/session.ts";
 import { folderName } from "../features/files/drag.ts";
 import { clearClipboard } from "../features/files/clipboard.ts";
 import { resetDrive, useDrive } from "../features/files/drive-store.ts";
+import { SearchField } from "../features/search/search-field.tsx";
 import { explainFailure } from "../lib/failure.ts";
 import { whenIdle } from "../lib/time.ts";
 import { chooseFiles, onUploadOffered, type UploadOffer } from "../lib/upload-port.ts";
@@ -50,7 +51,9 @@ export function Shell(): ReactNode {
         />
       )}
       <div className={styles["view"]} id="view" tabIndex={-1}>
-        <TopBar />
+        <TopBar>
+          <SearchField />
+        </TopBar>
         <Outlet />
       </div>
       {hasFolder && (

@@ -86,3 +86,8 @@ function dayNumber(atMs: number): number {
   const date = new Date(atMs);
   return Math.floor(Date.UTC(date.getFullYear(), date.getMonth(), date.getDate()) / 86_400_000);
 }
+
+/** "/Trips/2026" as "Trips › 2026". */
+export function formatFolderPath(folderPath: string): string {
+  return folderPath === "/" ? "My files" : folderPath.slice(1).replaceAll("/", " › ");
+}

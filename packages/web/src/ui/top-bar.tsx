@@ -3,14 +3,13 @@ import { useEffect, useState, type MouseEvent, type ReactNode } from "react";
 import { after } from "../lib/time.ts";
 import { IconButton } from "./button.tsx";
 import { setDrawerOpen, useChrome } from "./chrome-store.ts";
-import { Logo } from "./logo.tsx";
 import { openDialog, openMenu } from "./overlay-store.ts";
 import styles from "./top-bar.module.css";
 import { setTheme, useTheme } from "./theme.ts";
 
 const lostAfterMs = 1500;
 
-export function TopBar(): ReactNode {
+export function TopBar({ children }: { readonly children: ReactNode }): ReactNode {
   const isDrawerOpen = useChrome((chrome) => chrome.isDrawerOpen);
   return (
     <header className={styles["header"]}>
@@ -22,10 +21,7 @@ export function TopBar(): ReactNode {
       >
         <MenuIcon size={20} />
       </IconButton>
-      <span className={styles["brand"]}>
-        <Logo size={24} />
-        Holdfast
-      </span>
+      {children}
       <ConnectionNote />
       <IconButton
         label="Keyboard shortcuts"

@@ -155,6 +155,7 @@ export function RefusalsDialog({ dialog }: { readonly dialog: Extract<OpenDialog
 const shortcuts: readonly (readonly [string, string])[] = [
   ["↑ ↓ Home End PgUp PgDn", "Go through the list"],
   ["Any letter", "Jump to a name"],
+  ["/", "Search your files"],
   ["Enter", "Open"],
   ["Space", "Select or unselect"],
   ["Shift + arrows", "Select a range"],

@@ -5,7 +5,7 @@ import { History, Trash2 } from "lucide-react";
 import { useEffect, useState, type CSSProperties, type ReactNode } from "react";
 import { explainFailure, type Failure } from "../../lib/failure.ts";
 import { kindOf } from "../../lib/file-kind.ts";
-import { formatItems } from "../../lib/format.ts";
+import { formatFolderPath, formatItems } from "../../lib/format.ts";
 import { drive } from "../../lib/rpc.ts";
 import { Sheet, SheetTitle } from "../../ui/sheet.tsx";
 import { Switch } from "../../ui/switch.tsx";
@@ -170,7 +170,7 @@ function useLargest(kind: Kind): {
           kind: kind === "files" ? "file" : "folder",
           sizeBytes: safeInteger(entry?.sizeBytes ?? 0n),
           allBytes: safeInteger(bytes),
-          folderPath: folderPath === "/" ? "My files" : folderPath.slice(1).replaceAll("/", " › "),
+          folderPath: formatFolderPath(folderPath),
         }));
         if (!isStopped) setKnown({ kind, entries });
       },

@@ -1,0 +1,66 @@
+import { useNavigate, useRouter, useRouterState } from "@tanstack/react-router";
+import { Search } from "lucide-react";
+import { useEffect, useRef, useState, type KeyboardEvent, type ReactNode, type RefObject } from "react";
+import styles from "./search-field.module.css";
+
+/** The field in the top bar. Its text is kept in the address, which the page of results follows. */
+export function SearchField(): ReactNode {
+  const navigate = useNavigate();
+  const { history } = useRouter();
+  const addressed = useRouterState({
+    select: ({ location }) => (location.pathname === "/search" ? String(location.search.q ?? "") : undefined),
+  });
+  // The address follows a moment later, which would move the caret.
+  const [typed, setTyped] = useState<string>();
+  useEffect(() => setTyped((text) => (addressed === undefined || text === addressed ? undefined : text)), [addressed]);
+  const input = useRef<HTMLInputElement>(null);
+  useSlashKey(input);
+  const change = (q: string) => {
+    setTyped(q);
+    void navigate({ to: "/search", search: { q }, replace: (typed ?? addressed) !== undefined });
+  };
+  const onKeyDown = (event: KeyboardEvent) => {
+    if (event.nativeEvent.isComposing || !["Escape", "ArrowDown", "Enter"].includes(event.key)) return;
+    event.preventDefault();
+    if (event.key !== "Escape") document.querySelector<HTMLElement>("#found a")?.focus();
+    else if (addressed === undefined) input.current?.blur();
+    else if (history.canGoBack()) history.back();
+    else void navigate({ to: "/" });
+  };
+  return (
+    <div role="search" className={styles["field"]}>
+      <Search size={18} aria-hidden />
+      <input
+        ref={input}
+        id="search"
+        type="search"
+        aria-label="Search your files"
+        placeholder="Search your files"
+        autoComplete="off"
+        spellCheck={false}
+        maxLength={255}
+        value={typed ?? addressed ?? ""}
+        onChange={(event) => change(event.target.value)}
+        onKeyDown={onKeyDown}
+      />
+      <kbd aria-hidden>/</kbd>
+    </div>
+  );
+}
+
+/** No name contains a slash, so the key is free although other characters jump to a name. */
+function useSlashKey(input: RefObject<HTMLInputElement | null>): void {
+  useEffect(() => {
+    const onKey = (event: globalThis.KeyboardEvent) => {
+      if (event.key !== "/" || event.ctrlKey || event.metaKey) return;
+      if (document.activeElement?.closest("input, textarea, select, dialog, [role$=dialog], [role=menu]") !== null)
+        return;
+      event.preventDefault();
+      event.stopPropagation();
+      input.current?.focus();
+      input.current?.select();
+    };
+    addEventListener("keydown", onKey, true);
+    return () => removeEventListener("keydown", onKey, true);
+  }, [input]);
+}
