@@ -2,6 +2,7 @@ import { parseArgs } from "node:util";
 import { measureAppPasswords } from "./app-passwords.ts";
 import { measureRealInput } from "./real-input.ts";
 import { measureScale, type ScaleState, scaleStates } from "./scale.ts";
+import { measureSearch } from "./search.ts";
 import { measureSignIns } from "./sign-ins.ts";
 import { measureSmallFiles } from "./small-files.ts";
 import { measureThumbnails } from "./thumbnails.ts";
@@ -28,6 +29,7 @@ const benches: Readonly<Record<string, (options: BenchOptions) => Promise<readon
       folder,
       profiles,
     }),
+  search: ({ entries }) => withCluster((cluster) => measureSearch(cluster, entries)),
   "app-passwords": () => measureAppPasswords(),
   thumbnails: (options) => measureThumbnails(options.photos),
   "sign-ins": () => withCluster(measureSignIns, ["--trusted-proxies", "127.0.0.1"]),
@@ -36,6 +38,7 @@ const benches: Readonly<Record<string, (options: BenchOptions) => Promise<readon
 interface BenchOptions {
   readonly gibibytes: number;
   readonly files: number;
+  readonly entries: number;
   readonly photos: number;
   readonly treeFiles: number;
   readonly largeGibibytes: readonly number[];
@@ -70,6 +73,7 @@ Benches: ${Object.keys(benches).join(", ")}
   --weed PATH         the program of SeaweedFS, for "versus"
   --gib N             size of the file of "transfer" (1)
   --files N           files of each kind of "small-files" (3000)
+  --entries N         entries of "search" (1000000)
   --tree N            files of the tree of "real-input" (10000)
   --no-large          "real-input" without its large files
   --advertise-host A  everything inside by mutual TLS, as for nodes on other machines (an address of this machine)
@@ -116,6 +120,7 @@ function parseWords() {
       weed: { type: "string" },
       gib: { type: "string", default: "1" },
       files: { type: "string", default: "3000" },
+      entries: { type: "string", default: "1000000" },
       photos: { type: "string", default: "1000" },
       tree: { type: "string", default: "10000" },
       nodes: { type: "string", default: "1000" },
@@ -138,6 +143,7 @@ for (const name of positionals) if (!(name in benches)) refuse(`there is no benc
 const options: BenchOptions = {
   gibibytes: numberOf(values.gib, "gib"),
   files: numberOf(values.files, "files"),
+  entries: numberOf(values.entries, "entries"),
   photos: numberOf(values.photos, "photos"),
   treeFiles: numberOf(values.tree, "tree"),
   nodes: numberOf(values.nodes, "nodes"),

@@ -2,3 +2,4 @@ export { addDigests, bucketOf, copyDigest, subtractDigest } from "../../domain/c
 export { fillStore, type FilledStore } from "./fill-store.ts";
 export { ScaleCopies, type ScaleInventories } from "./scale-copies.ts";
 export { scaleCapacityBytes, scaleChunkBytes, scaleNodeUuid, scaleZone, type ScaleSize } from "./scale-size.ts";
+export { fillNames } from "./fill-names.ts";
