@@ -7,6 +7,7 @@ import { measureRollingRestarts } from "./figures/rolling-restarts.ts";
 import { runMonth } from "./month/month.ts";
 import { tableOf } from "./report-table.ts";
 import { runChaos } from "./run-chaos.ts";
+import { runUpgrade } from "./upgrade/run-upgrade.ts";
 
 const help = `npm run chaos -- [--minutes 5] [--seed N] [--driver process|container] [--clients 6]
                [--plant defect,defect] [--json chaos-report.json]
@@ -16,6 +17,8 @@ Exit code 1 when something was lost, wrong, resurrected, or out of order.
 npm run chaos -- --month                 an administrator's month on five machines, by the lines of docs/operations
 npm run chaos -- --leader-kills 50       time without writes when the leader is killed under load
 npm run chaos -- --rolling-restarts 3    every process restarted in turn under load, so many times
+npm run chaos -- --upgrade-from COMMIT [--leader-last]
+               an earlier build with data in it, upgraded process by process under load
 npm run chaos -- --repair 200 [--declared]
                a node with so many MiB killed for good (and declared dead by an administrator): time, rate, readers`;
 
@@ -34,6 +37,8 @@ async function main(): Promise<number> {
       json: { type: "string", default: "chaos-report.json" },
       "leader-kills": { type: "string" },
       "rolling-restarts": { type: "string" },
+      "upgrade-from": { type: "string" },
+      "leader-last": { type: "boolean", default: false },
       repair: { type: "string" },
       declared: { type: "boolean", default: false },
       month: { type: "boolean", default: false },
@@ -50,6 +55,10 @@ async function main(): Promise<number> {
     return finish(await measureLeaderKills({ kills: Number(values["leader-kills"]), clients: 6, report }));
   if (values["rolling-restarts"] !== undefined)
     return finish(await measureRollingRestarts({ rounds: Number(values["rolling-restarts"]), seed, report }));
+  if (values["upgrade-from"] !== undefined)
+    return finish(
+      await runUpgrade({ commit: values["upgrade-from"], isLeaderLast: values["leader-last"], seed, report }),
+    );
   if (values.repair !== undefined) {
     const options = { mebibytes: Number(values.repair), isDeclared: values.declared, readers: 2, report };
     return finish(await measureRepair(options));

@@ -15,6 +15,8 @@ export interface ProcessPlan {
   /** Local folders that the process needs at the same absolute path. */
   readonly folders: readonly string[];
   readonly logPath: string;
+  /** A checkout of another version to run instead of this one. Not for containers. */
+  readonly buildPath?: string | undefined;
 }
 
 export type ProcessSignal = "SIGKILL" | "SIGTERM" | "SIGSTOP" | "SIGCONT" | "SIGUSR2";

@@ -16,6 +16,8 @@ export interface ClusterShape {
   readonly basePath: string;
   /** Names of planted defects; usually empty. */
   readonly planted: readonly string[];
+  /** Returns the `ProcessPlan.buildPath` of a process, at each of its starts. */
+  readonly buildPathOf?: (name: string) => string | undefined;
 }
 
 /** Names such as "master-1", in starting order. */
@@ -72,6 +74,7 @@ export function planProcess(shape: ClusterShape, name: string, endpointOf: (name
         ? { DFS_DEFAULT_USER_EMAIL: chaosUser.email, DFS_DEFAULT_USER_PASSWORD: chaosUser.password }
         : {}),
     },
+    buildPath: shape.buildPathOf?.(name),
     folders: role === "gateway" ? [runPath] : [runPath, dataPath],
     logPath: path.join(runPath, `${name}.log`),
   };

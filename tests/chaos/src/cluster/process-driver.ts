@@ -50,7 +50,7 @@ export class ProcessDriver implements ClusterDriver {
     this.#logPaths.set(plan.name, plan.logPath);
     const log = openSync(plan.logPath, "a");
     const child = spawn(program, parameters, {
-      cwd: root,
+      cwd: plan.buildPath ?? root,
       stdio: ["ignore", log, log],
       // A separate process group, so that Ctrl+C only reaches the test, which stops the others in order.
       detached: true,
