@@ -193,7 +193,7 @@ describe.skipIf(mustSkipBrowser("files"))("files on the page", () => {
     await page.getByText("Moved 2 of 6 items to the trash").waitFor();
     await page.getByRole("alert").getByText("4 items could not be deleted").waitFor();
     await page.getByRole("button", { name: "Show all" }).click();
-    expect(await page.getByRole("dialog").getByRole("listitem").count()).toBe(4);
+    await expect.poll(() => page.getByRole("dialog").getByRole("listitem").count()).toBe(4);
   });
 
   test("the checksum is copied also over plain HTTP under a name of the local network", async () => {
