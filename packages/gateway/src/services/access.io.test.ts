@@ -264,6 +264,11 @@ describe("an app password for one folder", () => {
     expect(await everything()).toEqual(before);
   });
 
+  test("finds nothing outside by name, and no folder above its own", async () => {
+    const { entries } = await clientOf(DriveService, app).search({ text: "p .txt" });
+    expect(entries.map(({ folderPath, entry }) => [folderPath, entry?.name])).toEqual([["/sub", "photo.txt"]]);
+  });
+
   test("reaches nothing outside by plain HTTP", async () => {
     const headers = { Authorization: `Basic ${btoa(`anything:${app}`)}` };
     const ask = async (path: string, init: RequestInit = {}): Promise<number> =>

@@ -5,6 +5,7 @@ import { createSimWorld } from "@holdfast/runtime/sim";
 import { expect, it } from "vitest";
 import type { DomainCommand } from "../domain/commands.ts";
 import type { DomainEvent } from "../domain/events.ts";
+import { newestFeatureLevel, readLevel } from "../domain/feature-level.ts";
 import { applyWithoutLog, recoverFiles } from "../recovery/recover-files.ts";
 import { commitFile, DomainWorld } from "../testing/domain-world.ts";
 import { commitPacked, compactInto, packedFileBytes } from "../testing/pack-commands.ts";
@@ -109,6 +110,15 @@ it.each([
     ["6", 2n, 0],
     ["7", 2n, packedFileBytes],
   ]);
+});
+
+it("keeps the feature level of a backup, unless newer labels are used", async () => {
+  const { store, tables, stateMachine: machine } = new TestMaster();
+  await applyWithoutLog({ store, machine }, new DomainWorld().history.slice(0, 1), 1);
+  await recoverFiles({ store, machine }, () => each([]), Date.UTC(2027, 0));
+  expect(readLevel(tables)).toBe(0);
+  await recoverFiles({ store, machine }, () => each([label(10n, 5n, "x")]), Date.UTC(2027, 0));
+  expect(readLevel(tables)).toBe(newestFeatureLevel);
 });
 
 it("hides names without the secret; a damaged or torn record costs only itself", async () => {
