@@ -1,6 +1,5 @@
 import { create } from "@bufbuild/protobuf";
 import {
-  GetClusterStatusResponseSchema,
   QueryService,
   type GetEntryResponse,
   type GetFileLayoutResponse,
@@ -19,16 +18,13 @@ import {
   type ListUsersResponse,
   type ResolvePathResponse,
 } from "@holdfast/proto/master/v1/master";
-import { EntryKind, MasterSchema } from "@holdfast/proto/model/v1/model";
+import { EntryKind } from "@holdfast/proto/model/v1/model";
 import type { ServedService } from "@holdfast/rpc";
-import { silentLogger } from "@holdfast/observability";
 import { beforeEach, describe, expect, it } from "vitest";
-import { ReadGate } from "../application/read-gate.ts";
 import { commitFile, createUser, startUpload, testChunkSizeBytes } from "../testing/domain-world.ts";
 import { createFolder, TestMaster } from "../testing/test-master.ts";
 import { callService } from "../testing/call-service.ts";
-import { createQueryService } from "./query-service.ts";
-import { NameIndex } from "../projections/search/name-index.ts";
+import { queryServiceOf } from "../testing/query-service-of.ts";
 
 let master: TestMaster;
 let queries: ServedService;
@@ -43,22 +39,7 @@ function ask<T>(method: keyof typeof QueryService.method, fields: object): Promi
 beforeEach(async () => {
   master = new TestMaster();
   ({ userId, rootId } = await master.initialise());
-  const { raft, store, clock } = master;
-  queries = createQueryService({
-    raft,
-    store,
-    clock,
-    machine: clock,
-    hashes: { list: () => [{ index: 64, stateHash: new Uint8Array(32).fill(7) }] },
-    names: new NameIndex({ store, logger: silentLogger, pause: async () => undefined }),
-    gate: new ReadGate(raft),
-    self: () => create(MasterSchema, { name: "master-1" }),
-    rankPlaces: (_tables, nodeIds) => nodeIds.map((nodeId) => ({ nodeId, address: `node-${nodeId}:1` })),
-    clusterStatus: async () => create(GetClusterStatusResponseSchema),
-    freeBytes: () => 1000,
-    pause: async () => undefined,
-    sealingKeys: [],
-  });
+  queries = queryServiceOf(master);
 });
 
 async function makeFolders(names: readonly string[], parentId = rootId): Promise<readonly number[]> {

@@ -68,9 +68,8 @@ export interface QueryServiceOptions {
   readonly clusterStatus: (signal: AbortSignal) => Promise<GetClusterStatusResponse>;
 }
 
-/** Answers queries. Each answer is computed without interruption, so it shows the state at one log index. */
-export function createQueryService(options: QueryServiceOptions): ServedService {
-  const tables = readerOf(options.store);
+/** Ways to answer once the tables are as fresh as a request wants them. */
+function createReads(options: QueryServiceOptions, tables: TableReader) {
   const read = async <T>(request: Read, context: CallContext, answer: (read: AccountRead) => T): Promise<T> => {
     const atLeastIndex = requestInteger(request.atLeastIndex, "at_least_index");
     await options.gate.pass({ atLeastIndex, signal: context.signal });
@@ -80,6 +79,13 @@ export function createQueryService(options: QueryServiceOptions): ServedService 
   };
   const readInSlices = async <T>(request: Read, context: CallContext, steps: (read: AccountRead) => Steps<T>) =>
     inSlices(await read(request, context, steps), { pause: options.pause, signal: context.signal });
+  return { read, readInSlices };
+}
+
+/** Answers queries. An answer that is not computed in slices shows the state at one log index. */
+export function createQueryService(options: QueryServiceOptions): ServedService {
+  const tables = readerOf(options.store);
+  const { read, readInSlices } = createReads(options, tables);
   return serve(QueryService, {
     getEntry: (request, context) => read(request, context, ({ index }) => getEntry(tables, request, index)),
     resolvePath: (request, context) => read(request, context, ({ index }) => resolvePath(tables, request, index)),

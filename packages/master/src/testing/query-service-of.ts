@@ -1,0 +1,29 @@
+import { create } from "@bufbuild/protobuf";
+import { silentLogger } from "@holdfast/observability";
+import { GetClusterStatusResponseSchema } from "@holdfast/proto/master/v1/master";
+import { MasterSchema } from "@holdfast/proto/model/v1/model";
+import type { ServedService } from "@holdfast/rpc";
+import { ReadGate } from "../application/read-gate.ts";
+import { NameIndex } from "../projections/search/name-index.ts";
+import { createQueryService } from "../services/query-service.ts";
+import type { TestMaster } from "./test-master.ts";
+
+/** The query service on a master's tables, with fixed answers about the rest of the cluster. */
+export function queryServiceOf(master: TestMaster): ServedService {
+  const { raft, store, clock } = master;
+  return createQueryService({
+    raft,
+    store,
+    clock,
+    machine: clock,
+    hashes: { list: () => [{ index: 64, stateHash: new Uint8Array(32).fill(7) }] },
+    names: new NameIndex({ store, logger: silentLogger, pause: async () => undefined }),
+    gate: new ReadGate(raft),
+    self: () => create(MasterSchema, { name: "master-1" }),
+    rankPlaces: (_tables, nodeIds) => nodeIds.map((nodeId) => ({ nodeId, address: `node-${nodeId}:1` })),
+    clusterStatus: async () => create(GetClusterStatusResponseSchema),
+    freeBytes: () => 1000,
+    pause: async () => undefined,
+    sealingKeys: [],
+  });
+}
