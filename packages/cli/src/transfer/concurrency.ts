@@ -1,3 +1,5 @@
+import { HoldfastError } from "@holdfast/base";
+
 /**
  * Runs `work` for all items, at most `concurrencyMax` at a time. After the first error, the signal of the others
  * aborts; when they have ended, the error is thrown.
@@ -35,16 +37,17 @@ export async function forEachConcurrently<T>(
   if (failure !== undefined) throw failure.thrown;
 }
 
-/** Runs work when it is its turn. */
-export type Limit = <T>(work: () => Promise<T>) => Promise<T>;
+/** Runs work when it is its turn. Errors: cancelled, if the signal has aborted by then. */
+export type Limit = <T>(work: () => Promise<T>, signal: AbortSignal) => Promise<T>;
 
 /** Lets at most `concurrencyMax` pieces of work run at a time, in the order of their arrival. */
 export function createLimit(concurrencyMax: number): Limit {
   const waiting: (() => void)[] = [];
   let count = 0;
-  return async (work) => {
+  return async (work, signal) => {
     if (++count > concurrencyMax) await new Promise<void>((resolve) => waiting.push(resolve));
     try {
+      if (signal.aborted) throw new HoldfastError("cancelled", "Interrupted.");
       return await work();
     } finally {
       count--;

@@ -1,5 +1,5 @@
 import { stat } from "node:fs/promises";
-import { HoldfastError, keptModifiedAtMs, must } from "@holdfast/base";
+import { keptModifiedAtMs, must } from "@holdfast/base";
 import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
 import { isUnchanged } from "../local/plan.ts";
 import { locally } from "../local/local-failure.ts";
@@ -64,7 +64,7 @@ export async function uploadTree(upload: TreeUpload, found: AsyncIterable<Found 
     const parent = above === undefined ? Promise.resolve(into) : remotes.get(above);
     if (one.kind === "folder") {
       const made = Promise.resolve(parent)
-        .then((remote) => limitFolders(() => makeRemote(session, one.folder, signal.aborted ? undefined : remote)))
+        .then((remote) => limitFolders(() => makeRemote(session, one.folder, remote), signal))
         .catch((thrown: unknown) => {
           one.folder.isGivenUp = true;
           report.failed({ localPath: one.folder.path }, thrown);
@@ -128,11 +128,12 @@ async function putFile(
       progress.done();
     } else
       await upload.limit(async () => {
-        if (signal.aborted)
-          throw new HoldfastError("cancelled", "Interrupted. What was finished stays; nothing is half-done.");
         progress = report.file(subject.path, size);
-        await uploadFile(session, path, { ...target, progress });
-      });
+        // The lost attempt may have stored the file as it was then, and its id would be answered with that success.
+        const now = await locally(path, "read", () => stat(path));
+        const requestId = now.size === size && now.mtimeMs === mtimeMs ? target.requestId : newRequestId();
+        await uploadFile(session, path, { ...target, requestId, progress });
+      }, signal);
     report.done(subject, size);
   } catch (thrown) {
     progress?.failed();
