@@ -2,7 +2,7 @@ import { combineCrc32, ok, type ChecksummedLength } from "@holdfast/base";
 import type { CommandOf } from "../commands.ts";
 import type { DecideResult, Refusal } from "../decision.ts";
 import type { DomainEvent, EventOf } from "../events.ts";
-import { featureLevels, levelFault } from "../feature-level.ts";
+import { featureLevels, hasLevel } from "../feature-level.ts";
 import type { TableReader, Tables } from "../tables.ts";
 import { invalid } from "./lookup.ts";
 import { versionTable } from "./state.ts";
@@ -43,5 +43,8 @@ export function clientChecksumsFault(
   if (checksums === undefined) return undefined;
   if (checksums.length > 512 || !checksums.split(" ").every((one) => /^[\w-]+:[\w+/=-]+$/.test(one)))
     return invalid('Checksums are written as "SHA1:value MD5:value", in at most 512 characters');
-  return levelFault(tables, featureLevels.sharedContent);
+  // Not `levelFault`: gateways take a `precondition` of a commit for an expired grant, and ask for the bytes again.
+  return hasLevel(tables, featureLevels.sharedContent)
+    ? undefined
+    : invalid("Checksums can be kept once every machine of the cluster has been upgraded");
 }
