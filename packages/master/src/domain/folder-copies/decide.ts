@@ -40,7 +40,7 @@ export function decideCopyEntry(tables: TableReader, command: CommandOf<"copyEnt
 
 function folderFault(tables: TableReader, { entryId, entry }: LocatedEntry, userId: number): DecideResult | undefined {
   const running = runningCopies(tables);
-  if (running.some((copy) => overlap(tables, entryId, copy.entryId)))
+  if (running.some(({ cursors }) => cursors.some(({ targetId }) => overlap(tables, entryId, targetId))))
     return notYet(`A copy is still filling "${entry.name}"`);
   if (running.filter((copy) => copy.userId === userId).length >= runningCopiesMax)
     return notYet(`${runningCopiesMax} folders of this account are being copied`);
