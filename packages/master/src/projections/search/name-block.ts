@@ -57,8 +57,10 @@ export class NameBlock {
       while (this.#startOf(slot + 1) <= at) slot++;
       const end = this.#startOf(slot + 1);
       const name = this.#text.slice(this.#startOf(slot), end);
-      if (words.every((word) => name.includes(word))) slots.push(slot);
-      at = this.#text.indexOf(first, end);
+      const missing = words.find((word) => !name.includes(word));
+      if (missing === undefined) slots.push(slot);
+      // Going on with the missing word lets the rarest word decide how many names are looked at.
+      at = this.#text.indexOf(missing ?? first, end);
     }
     return slots.reverse();
   }
