@@ -1,12 +1,12 @@
 import { create } from "@bufbuild/protobuf";
-import { formatBytes, HoldfastError } from "@holdfast/base";
 import {
   GetEntryRequestSchema,
   GetUsageRequestSchema,
   UsageSchema,
+  type CommitFile,
   type GetUsageResponse,
 } from "@holdfast/proto/master/v1/master";
-import { seenBy } from "./actor.ts";
+import { onBehalfOf, seenBy } from "./actor.ts";
 import type { Caller, Masters, RequestScope } from "./ports.ts";
 
 /** See `holdfast.drive.v1.GetUsageResponse`. */
@@ -34,13 +34,10 @@ export async function readOwnUsage(masters: Masters, caller: Caller, scope: Requ
 /** Refuses a file that the masters would refuse after it was sent. Errors: quotaExceeded. */
 export async function requireQuota(
   masters: Masters,
-  { caller, sizeBytes }: { readonly caller: Caller; readonly sizeBytes: number },
+  { caller, plannedFile }: { readonly caller: Caller; readonly plannedFile: CommitFile },
   scope: RequestScope,
 ): Promise<void> {
-  const { quotaBytes, freeBytes } = await readOwnUsage(masters, caller, scope);
-  if (quotaBytes === 0n || sizeBytes <= freeBytes) return;
-  throw new HoldfastError(
-    "quotaExceeded",
-    `This file has ${formatBytes(sizeBytes)}, and ${formatBytes(Number(freeBytes))} of your ${formatBytes(Number(quotaBytes))} are left. Nothing was stored; empty the trash, or ask an administrator for more.`,
-  );
+  const plannedRequestId = onBehalfOf(caller, scope).requestId;
+  const request = create(GetUsageRequestSchema, { userId: caller.userId, plannedFile, plannedRequestId });
+  await masters.queries.getUsage(request, scope);
 }

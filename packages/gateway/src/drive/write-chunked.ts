@@ -71,7 +71,8 @@ export async function writeChunked(world: World, incoming: ChunkedFile, scope: R
   const check = async (inner: RequestScope): Promise<void> => {
     const request = create(GetEntryRequestSchema, { ...seenBy(caller), entryId: commit.parentId });
     await masters.queries.getEntry(request, inner);
-    await requireQuota(masters, { caller, sizeBytes: file.lengthBytes ?? 0 }, inner);
+    const plannedFile = { ...commit, sizeBytes: BigInt(file.lengthBytes ?? 0) };
+    await requireQuota(masters, { caller, plannedFile }, inner);
   };
   const write = (inner: RequestScope): Promise<void> =>
     writeSegments({ bytes: options.bytes, source, onSegment }, inner);

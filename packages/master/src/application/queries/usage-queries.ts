@@ -1,6 +1,7 @@
 import { create } from "@bufbuild/protobuf";
-import { asAccount, compareBytes, mayUseOwn } from "@holdfast/base";
+import { asAccount, compareBytes, HoldfastError, mayUseOwn } from "@holdfast/base";
 import {
+  CommitFileSchema,
   GetArchiveResponseSchema,
   GetUsageResponseSchema,
   LargeEntrySchema,
@@ -14,9 +15,11 @@ import {
   type ListLargestResponse,
 } from "@holdfast/proto/master/v1/master";
 import { EntryKind } from "@holdfast/proto/model/v1/model";
-import { findAlive } from "../../domain/access/find-entry.ts";
+import { findAlive, findAliveFolder } from "../../domain/access/find-entry.ts";
 import { usersTable, type UserRecord } from "../../domain/accounts/state.ts";
 import { archiveTable } from "../../domain/archives/state.ts";
+import { findOutcome } from "../../domain/dedup.ts";
+import { plannedQuotaFault } from "../../domain/namespace/decide-commit.ts";
 import { inheritedSet } from "../../domain/namespace/heirs.ts";
 import { childrenSet, entryKind, entryTable, type EntryRecord } from "../../domain/namespace/state.ts";
 import { orderedPage } from "../../domain/ordered-index.ts";
@@ -24,6 +27,7 @@ import type { TableReader } from "../../domain/tables.ts";
 import { idAtEnd } from "../../domain/time-key.ts";
 import { largeFilesSet, trashSumsTable } from "../../domain/usage/state.ts";
 import { noSums, sumsOf } from "../../domain/usage/sums.ts";
+import { plainOf } from "../../plain/plain.ts";
 import { entryToWire } from "../../wire/entry.ts";
 import { pageLimit, requestInteger } from "../../wire/request.ts";
 import { absent } from "./entry-queries.ts";
@@ -40,6 +44,7 @@ export function getUsage(
 ): GetUsageResponse {
   const userId = requestInteger(request.userId, "user_id");
   const { rootEntryId: rootId, quotaBytes } = userOf(tables, userId);
+  requireQuota(tables, request);
   const root = tables.get(entryTable, [rootId]);
   const files = root === undefined ? noSums : sumsOf(tables, rootId, root);
   const trash = tables.get(trashSumsTable, [userId]) ?? noSums;
@@ -51,6 +56,14 @@ export function getUsage(
     quotaBytes: BigInt(quotaBytes),
     index: cluster.index,
   });
+}
+
+function requireQuota(tables: TableReader, { plannedFile, plannedRequestId }: GetUsageRequest): void {
+  if (plannedFile === undefined || findOutcome(tables, plannedRequestId) !== undefined) return;
+  const file = plainOf(CommitFileSchema, plannedFile);
+  const parent = findAliveFolder(tables, file.parentId, file.userId);
+  const fault = parent.ok ? plannedQuotaFault(tables, parent.value.ownerId, file) : undefined;
+  if (fault !== undefined) throw new HoldfastError(fault.error.kind, fault.error.message);
 }
 
 /** The largest files or folders of an account, without those in its trash. */

@@ -1,6 +1,7 @@
 import { beforeEach, describe, expect, it } from "vitest";
 import { commitFile, createUser, DomainWorld, moveEntry, startUpload } from "../../testing/domain-world.ts";
 import type { CommandOf, CommandOutcome, DomainCommand } from "../commands.ts";
+import { versionsMax } from "../namespace/decide-commit.ts";
 import { entryTable } from "../namespace/state.ts";
 import { orderedCount } from "../ordered-index.ts";
 import { usedBytes } from "../usage/quota.ts";
@@ -165,7 +166,36 @@ describe("a quota", () => {
     };
     expect([storePart(0), storePart(0), storePart(1)]).toEqual([{}, {}, "quotaExceeded"]);
   });
+
+  it("is asked again at the end of an upload, which can be committed once there is room", () => {
+    const { userId, rootId: parentId } = world.user();
+    world.must({ kind: "changeUser", userId, quotaBytes: 1024 });
+    const commit = sendParts({ userId, parentId, name: "a" });
+    world.must(commitFile({ userId, parentId, name: "b", inlineContent: new Uint8Array(1), sizeBytes: 1 }));
+    expect(world.run(commit)).toBe("quotaExceeded");
+    world.must({ kind: "changeUser", userId, quotaBytes: 1025 });
+    expect(world.run(commit)).toMatchObject({ name: "a" });
+  });
+
+  it("credits an upload from its start with the version that it will push out", () => {
+    const { userId, rootId: parentId } = world.user();
+    const file = { userId, parentId, name: "a", conflict: 2 };
+    world.must({ kind: "changeUser", userId, quotaBytes: versionsMax * 1024 });
+    for (let count = 0; count < versionsMax; count++)
+      world.must(commitFile({ ...file, inlineContent: new Uint8Array(1024), sizeBytes: 1024 }));
+    expect(world.run(startUpload({ ...file, conflict: 3, sizeBytes: 1024 }))).toBe("quotaExceeded");
+    expect(world.run(sendParts(file))).toMatchObject({ name: "a" });
+  });
 });
+
+/** Uploads 1024 bytes, and returns the command that commits them. */
+function sendParts(file: Pick<CommandOf<"startUpload">, "userId" | "parentId" | "name">): DomainCommand {
+  const start = startUpload({ ...file, sizeBytes: 1024 }) as CommandOf<"startUpload">;
+  const upload = { uploadId: start.uploadId, userId: file.userId, sha256: new Uint8Array(32) };
+  world.must(start);
+  world.must({ kind: "storeUploadPart", ...upload, part: 0, chunks: world.written(1024), lengthBytes: 1024 });
+  return { kind: "commitUpload", ...upload, sizeBytes: 1024 };
+}
 
 describe("a removed account", () => {
   const remove = (userId: number, heirId: number): CommandOutcome | string =>

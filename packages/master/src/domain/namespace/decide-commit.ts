@@ -76,11 +76,8 @@ export function decideContent(tables: TableReader, content: Content): Result<Dec
   const { ownerId } = parent.value;
   const author = hasLevel(tables, featureLevels.sharedContent) ? { authorId: userId } : {};
   const version = { kind: "versionCommitted", versionId, modifiedAtMs, ...author, ...contentOf(content) } as const;
-  const present = childNamed(tables, parentId, content.name);
-  if (
-    present?.entry.kind === entryKind.file &&
-    (content.conflict === ConflictPolicy.REPLACE || content.ifVersionId !== undefined)
-  ) {
+  const present = replacedBy(tables, content);
+  if (present !== undefined) {
     const { entryId } = present;
     const givenUp = oldestBeyond(tables, present.entry);
     const tooMuch = quotaFault(tables, ownerId, sizeBytes - givenUp.sizeBytes);
@@ -115,6 +112,26 @@ export function conditionFault(
   if (ifVersionId === undefined) return undefined;
   const versionId = childNamed(tables, parentId, name)?.entry.versionId ?? 0;
   return versionId !== 0 && (ifVersionId === 0 || ifVersionId === versionId) ? undefined : changedMeanwhile();
+}
+
+type Destination = Pick<Content, "parentId" | "name" | "conflict" | "ifVersionId">;
+
+/** The refusal that the quota would give if a file of this size were committed now; otherwise undefined. */
+export function plannedQuotaFault(
+  tables: TableReader,
+  ownerId: number,
+  file: Destination & Pick<Content, "sizeBytes">,
+): { readonly ok: false; readonly error: Refusal } | undefined {
+  const present = replacedBy(tables, file);
+  const freedBytes = present === undefined ? 0 : oldestBeyond(tables, present.entry).sizeBytes;
+  return quotaFault(tables, ownerId, file.sizeBytes - freedBytes);
+}
+
+/** The file that gets a new version, if there is one. */
+function replacedBy(tables: TableReader, file: Destination): ReturnType<typeof childNamed> {
+  if (file.conflict !== ConflictPolicy.REPLACE && file.ifVersionId === undefined) return undefined;
+  const present = childNamed(tables, file.parentId, file.name);
+  return present?.entry.kind === entryKind.file ? present : undefined;
 }
 
 function oldestBeyond(

@@ -8,13 +8,18 @@ import type { DomainEvent } from "../events.ts";
 import { featureLevels, levelFault } from "../feature-level.ts";
 import { nameFault } from "../namespace/check-name.ts";
 import { checksumOf } from "../namespace/checksums.ts";
-import { chunksFault, conditionFault, decideContent, notInitialised } from "../namespace/decide-commit.ts";
+import {
+  chunksFault,
+  conditionFault,
+  decideContent,
+  notInitialised,
+  plannedQuotaFault,
+} from "../namespace/decide-commit.ts";
 import { freedAtOnceMax } from "../namespace/decide-purge.ts";
 import { childNamed, invalid, nameTaken, notFound } from "../namespace/lookup.ts";
 import { orderedCount, orderedPage } from "../ordered-index.ts";
 import { clusterTable } from "../state.ts";
 import type { TableReader } from "../tables.ts";
-import { quotaFault } from "../usage/quota.ts";
 import { restOfTimeKey } from "../time-key.ts";
 import { uploadExpirySet, uploadPartTable, uploadTable, type UploadPartRecord, type UploadRecord } from "./state.ts";
 
@@ -51,7 +56,7 @@ export function decideStartUpload(
     const unmet = levelFault(tables, featureLevels.sharedContent) ?? conditionFault(tables, command);
     if (unmet !== undefined) return unmet;
   } else if (isFail && childNamed(tables, parentId, name) !== undefined) return nameTaken(name);
-  const tooMuch = quotaFault(tables, parent.value.ownerId, sizeBytes);
+  const tooMuch = plannedQuotaFault(tables, parent.value.ownerId, command);
   if (tooMuch !== undefined) return tooMuch;
   if (orderedCount(tables, uploadExpirySet) >= uploadsMax) {
     return refused({ kind: "tooBusy", message: "Too many uploads are in progress. Nothing was changed; retry later." });
@@ -122,7 +127,10 @@ export function decideStoreUploadPart(
     return ok({ events: [], outcome: {} });
   }
   const storedBytes = found.value.storedBytes - (former?.lengthBytes ?? 0);
-  const tooMuch = quotaFault(tables, found.value.ownerId, storedBytes + lengthBytes);
+  const tooMuch = plannedQuotaFault(tables, found.value.ownerId, {
+    ...found.value,
+    sizeBytes: storedBytes + lengthBytes,
+  });
   if (tooMuch !== undefined) return tooMuch;
   const written = decideChunksWritten(tables, chunks, context);
   if (!written.ok) return written;

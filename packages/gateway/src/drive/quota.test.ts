@@ -1,0 +1,51 @@
+import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { beforeEach, expect, test } from "vitest";
+import { startSimulatedGateway, type SimulatedGateway } from "../testing/simulated-gateway.ts";
+import type { Caller } from "./ports.ts";
+
+/** Large enough for the check in advance. */
+const largeBytes = 1024 * 1024;
+
+let simulated: SimulatedGateway;
+let owner: Caller;
+let isSent: boolean;
+beforeEach(async () => {
+  simulated = await startSimulatedGateway();
+  ({ caller: owner } = await simulated.signIn());
+  const change = { userId: owner.userId, quotaBytes: BigInt(largeBytes + 100) };
+  await simulated.settle(simulated.gateway.people.change(owner, change, simulated.scope()));
+});
+
+/** A client that needs a second of simulated time for each MiB. */
+async function* zeros(lengthBytes: number): AsyncGenerator<Uint8Array> {
+  isSent = false;
+  for (let left = lengthBytes; left > 0; left -= largeBytes) {
+    if (left < lengthBytes) await simulated.process.timers.sleep(1000);
+    yield new Uint8Array(Math.min(left, largeBytes));
+  }
+  isSent = true;
+}
+
+function write(lengthBytes: number, { caller = owner, scope = simulated.scope() } = {}) {
+  const file = { parentId: 0n, name: "a", conflict: ConflictPolicy.REPLACE, lengthBytes, source: zeros(lengthBytes) };
+  return simulated.settle(simulated.gateway.drive.writeFile(caller, file, scope));
+}
+
+test("the retry of a file that used up the quota gets the first answer", async () => {
+  const scope = simulated.scope();
+  const first = await write(largeBytes, { scope });
+  expect(await write(largeBytes, { scope })).toEqual(first);
+  await expect(write(largeBytes)).rejects.toMatchObject({ kind: "quotaExceeded" });
+});
+
+test("the oldest of 32 versions makes room for the next", async () => {
+  await write(largeBytes);
+  for (let count = 1; count < 32; count++) await write(1);
+  expect(await write(largeBytes)).toMatchObject({ sizeBytes: largeBytes });
+});
+
+test("a caller who is limited to a folder is refused before all is sent", async () => {
+  const caller = { ...owner, access: { ...owner.access, folderId: owner.rootEntryId } };
+  await expect(write(4 * largeBytes, { caller })).rejects.toMatchObject({ kind: "quotaExceeded" });
+  expect(isSent).toBe(false);
+});
