@@ -69,6 +69,7 @@ interface LargeEntry extends Pictured {
   readonly folderPath: string;
   /** Size including all content. */
   readonly allBytes: number;
+  readonly oldVersionBytes: number;
 }
 
 type Kind = "files" | "folders";
@@ -104,7 +105,10 @@ function Largest(): ReactNode {
               <SmallThumbnail entry={entry} className={styles["thumbnail"]} />
               <span className={styles["name"]}>
                 {entry.name}
-                <small>{entry.folderPath}</small>
+                <small>
+                  {entry.oldVersionBytes > 0 && `${formatBytes(entry.oldVersionBytes)} in old versions · `}
+                  {entry.folderPath}
+                </small>
               </span>
               <span className={styles["size"]}>
                 {formatBytes(entry.allBytes)}
@@ -124,10 +128,11 @@ function Largest(): ReactNode {
 }
 
 function ComesBack({ usage }: { readonly usage: Usage }): ReactNode {
+  const spareBytes = usage.trashBytes + usage.oldVersionsBytes;
   return (
     <section className={styles["back"]} aria-label="What deleting would give back">
-      <h2>{usage.trashBytes === 0 ? "Nothing to clear up" : `${formatBytes(usage.trashBytes)} can come back`}</h2>
-      <p>{usage.trashBytes === 0 ? "The trash is empty." : "None of your present files are touched."}</p>
+      <h2>{spareBytes === 0 ? "Nothing to clear up" : `${formatBytes(spareBytes)} can come back`}</h2>
+      <p>{spareBytes === 0 ? "The trash is empty." : "None of your present files are touched."}</p>
       <ul>
         <li>
           <Trash2 size={20} strokeWidth={1.5} aria-hidden />
@@ -142,6 +147,7 @@ function ComesBack({ usage }: { readonly usage: Usage }): ReactNode {
           <span>
             Old versions
             <small>{`${formatBytes(usage.oldVersionsBytes)}, thinned out after 30 days`}</small>
+            {usage.oldVersionsBytes > 0 && <small>To delete some now, choose “Versions…” in a file’s menu.</small>}
           </span>
         </li>
       </ul>
@@ -162,7 +168,7 @@ function useLargest(kind: Kind): {
     let isStopped = false;
     drive.listLargest({ kind: kind === "files" ? EntryKind.FILE : EntryKind.FOLDER, limit: 30 }).then(
       (answer) => {
-        const entries = answer.entries.map(({ entry, bytes, folderPath }): LargeEntry => ({
+        const entries = answer.entries.map(({ entry, bytes, oldVersionBytes, folderPath }): LargeEntry => ({
           id: safeInteger(entry?.entryId ?? 0n),
           parentId: safeInteger(entry?.parentId ?? 0n),
           versionId: safeInteger(entry?.versionId ?? 0n),
@@ -171,6 +177,7 @@ function useLargest(kind: Kind): {
           sizeBytes: safeInteger(entry?.sizeBytes ?? 0n),
           allBytes: safeInteger(bytes),
           folderPath: formatFolderPath(folderPath),
+          oldVersionBytes: safeInteger(oldVersionBytes),
         }));
         if (!isStopped) setKnown({ kind, entries });
       },
