@@ -122,7 +122,7 @@ test("a nearly full disk stops a copy, so that its source can be deleted", () =>
   expect([failureOf(entryId), trash(sourceId)]).toEqual([expect.stringContaining("disk"), { entryId: sourceId }]);
 });
 
-it("does not copy a folder that is still being filled, wherever it was moved", () => {
+test("does not copy a folder that is still being filled, wherever it was moved", () => {
   const entryId = world.must(copy).entryId + 1;
   world.must(moveEntry({ userId, entryId, targetParentId: rootId }));
   expect(world.run({ ...copy, entryId })).toBe("precondition");
