@@ -48,7 +48,7 @@ export interface UploadStart {
 
 /** Resumable uploads in parts. Any gateway can continue them. The file becomes visible with `commit`. */
 export interface Uploads {
-  /** Returns the size of all parts except the last one. Errors: notFound, nameTaken, invalidArgument. */
+  /** Returns the largest size of a part. Errors: notFound, nameTaken, invalidArgument. */
   start(caller: Caller, upload: UploadStart, scope: RequestScope): Promise<number>;
   /** Returns the parts that are stored. Errors: notFound. */
   get(caller: Caller, uploadId: string, scope: RequestScope): Promise<GetUploadResponse>;
@@ -61,7 +61,7 @@ export interface Uploads {
 }
 
 export interface UploadsOptions extends WriteGuard {
-  /** Size of all parts except the last one; a multiple of the chunk size. */
+  /** Largest size of a part; a multiple of the chunk size. */
   readonly partSizeBytes: number;
 }
 
