@@ -100,26 +100,22 @@ type FieldsOf<V> = { readonly [K in keyof V]: Field<V[K]> };
  * older, shorter records are read with the default of `absent`. Deterministic: equal values give equal bytes.
  */
 export function record<V extends object>(fields: FieldsOf<V>): ValueCodec<V> {
-  const names = Object.keys(fields) as (keyof V & string)[];
+  const columns = (Object.keys(fields) as (keyof V & string)[]).map((name) => ({ name, field: fields[name] }));
+  // Records are copies of this one. V8 turns an object that gets many properties one by one into a slow hash table.
+  const blank = Object.fromEntries(columns.map(({ name, field }) => [name, field.absent])) as V;
   return {
     encode: (value) => {
       recordWriter.restart();
-      let count = names.length;
-      for (let name = names[count - 1]; name !== undefined && isLeftOut(fields[name], value[name]);) {
-        count -= 1;
-        name = names[count - 1];
-      }
-      for (const name of count === names.length ? names : names.slice(0, count)) {
-        fields[name].write(value[name], recordWriter);
-      }
+      let left = 1 + columns.findLastIndex(({ name, field }) => !isLeftOut(field, value[name]));
+      for (const { name, field } of columns) if (left-- > 0) field.write(value[name], recordWriter);
       return recordWriter.take();
     },
     decode: (bytes) => {
       const reader = new ByteReader(bytes);
-      const value: Partial<V> = {};
-      for (const name of names) value[name] = reader.remaining === 0 ? fields[name].absent : fields[name].read(reader);
+      const value = { ...blank };
+      for (const { name, field } of columns) if (reader.remaining > 0) value[name] = field.read(reader);
       assert(!reader.isFailed, "a stored record is as long as its fields say");
-      return value as V;
+      return value;
     },
   };
 }
