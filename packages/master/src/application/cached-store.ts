@@ -10,7 +10,7 @@ const valueBytesMax = 64 * 1024;
 /**
  * Delay of writes that need not be durable. Counters and folders are rewritten by every batch, so merging saves writes.
  */
-const gatherMs = 25;
+const gatherMs = 200;
 /** Writers wait for the store when more than this is delayed. */
 const gatheredRowsMax = 16_384;
 const gatheredBytesMax = 8 * 2 ** 20;
