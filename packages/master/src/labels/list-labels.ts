@@ -28,13 +28,15 @@ export async function* listLabels(
   const tables = readerOf(store);
   const labels: Label[] = [];
   let rowCount = 0;
+  const paths: FolderPaths = new Map();
   const ids = { prefix: [range.afterId + 1], through: [range.throughId] } as const;
   for await (const [[versionId], version] of tableRange(store, versionTable, ids)) {
-    const label = await labelOf(tables, versionId, version, pause);
+    const label = await labelOf({ tables, paths }, versionId, version, pause);
     if (label !== undefined) labels.push(label);
     rowCount += 1 + version.chunkIds.length;
     if (rowCount < stepRowsMax) continue;
     rowCount = 0;
+    paths.clear();
     if (labels.length > 0) yield labels.splice(0);
     await pause();
   }
@@ -63,8 +65,21 @@ function labelledChunk(chunkId: number, { generation, lengthBytes, sha256 }: Chu
   return create(LabelledChunkSchema, { chunkId: BigInt(chunkId), generation, lengthBytes, sha256 });
 }
 
+/** The results of `pathOf` during one step, by folder. */
+type FolderPaths = Map<number, string[] | undefined>;
+
+/** The names from below the root down to a folder; undefined if it is in the trash or gone. */
+function pathOf(tables: TableReader, folderId: number): string[] | undefined {
+  const found = findAlive(tables, folderId, { kind: "cluster" }, "read");
+  if (!found.ok) return undefined;
+  return [folderId, ...found.value.ancestorIds]
+    .slice(0, -1)
+    .map((id) => must(tables.get(entryTable, [id]), "an ancestor exists").name)
+    .reverse();
+}
+
 async function labelOf(
-  tables: TableReader,
+  { tables, paths }: { readonly tables: TableReader; readonly paths: FolderPaths },
   versionId: number,
   version: VersionRecord,
   pause: () => Promise<void>,
@@ -74,12 +89,9 @@ async function labelOf(
   if (entry?.versionId !== versionId) return undefined;
   const ownerId = ownerOf(tables, entry);
   const owner = tables.get(usersTable, [ownerId]);
-  const found = findAlive(tables, entryId, { kind: "cluster" }, "read");
-  if (owner === undefined || !found.ok) return undefined;
-  const folders = found.value.ancestorIds
-    .slice(0, -1)
-    .map((id) => must(tables.get(entryTable, [id]), "an ancestor exists").name)
-    .reverse();
+  const folders = paths.get(entry.parentId) ?? pathOf(tables, entry.parentId);
+  paths.set(entry.parentId, folders);
+  if (owner === undefined || folders === undefined) return undefined;
   const chunks = [];
   for (const chunkId of version.chunkIds) {
     const row = tables.get(chunkTable, [chunkId]);
