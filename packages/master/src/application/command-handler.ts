@@ -3,17 +3,19 @@ import type { Metrics } from "@holdfast/observability";
 import type { ProposeOutcome, RaftNode } from "@holdfast/raft";
 import type { Clock, KeyValueStore } from "@holdfast/runtime";
 import type { DecideContext, Decision, ObservedNode, Refusal } from "../domain/decision.ts";
+import { DecodedRows } from "../domain/decoded-rows.ts";
 import { findOutcome } from "../domain/dedup.ts";
 import { evolveBatch } from "../domain/evolve.ts";
 import type { EventBatch } from "../domain/events.ts";
 import { featureLevels, hasLevel } from "../domain/feature-level.ts";
-import { readerOf, tablesOf } from "../domain/tables.ts";
+import { readerOf, tablesOf, type Tables } from "../domain/tables.ts";
 import { encodeBatch } from "../event-codec/event-codec.ts";
 import { decodeOutcome, encodeOutcome } from "../wire/command.ts";
 import { readProgress } from "./fold-entry.ts";
 import { handlerMetrics, type HandlerMetrics } from "./handler-metrics.ts";
 import { Overlay } from "./overlay.ts";
 import type { Submission, SubmitResult, Submitter } from "./submission.ts";
+import { WriteBuffer } from "./write-buffer.ts";
 
 const defaultInFlightBatchesMax = 4096;
 const inFlightBytesMax = 32 * 2 ** 20;
@@ -49,7 +51,8 @@ interface InFlight {
 interface Group {
   readonly batches: EventBatch[];
   readonly done: Promise<number>;
-  rowCount: number;
+  /** The state after these batches. */
+  readonly rows: DecodedRows;
 }
 
 /**
@@ -106,7 +109,8 @@ export class CommandHandler implements Submitter {
   inOneEntry<T>(submitAll: () => T): T {
     if (!hasLevel(readerOf(this.options.store), featureLevels.sharedContent)) return submitAll();
     const { promise: done, resolve } = Promise.withResolvers<number>();
-    const group: Group = { batches: [], done, rowCount: 0 };
+    const buffer = new WriteBuffer(this.overlay);
+    const group: Group = { batches: [], done, rows: new DecodedRows(tablesOf(buffer)) };
     this.group = group;
     try {
       return submitAll();
@@ -115,7 +119,8 @@ export class CommandHandler implements Submitter {
       const [first, ...furtherOutcomes] = group.batches;
       if (first !== undefined) {
         const events = group.batches.flatMap((batch) => batch.events);
-        resolve(this.send(first, encodeBatch({ ...first, events, furtherOutcomes }), group.rowCount));
+        group.rows.flush();
+        resolve(this.send(first, encodeBatch({ ...first, events, furtherOutcomes }), buffer));
       }
     }
   }
@@ -138,7 +143,7 @@ export class CommandHandler implements Submitter {
     this.enterTerm();
     this.checkRoom();
     const context = this.contextFor(submission);
-    const decided = submission.decide(readerOf(this.overlay), context);
+    const decided = submission.decide(this.group?.rows ?? readerOf(this.overlay), context);
     if (!decided.ok || decided.value.events.length === 0) return this.settleWithoutEvents(decided);
     const { events, outcome } = decided.value;
     const batch: EventBatch = {
@@ -218,7 +223,7 @@ export class CommandHandler implements Submitter {
   private propose(batch: EventBatch): Promise<number> {
     const { group } = this;
     if (group !== undefined) {
-      group.rowCount = this.addToOverlay(batch);
+      this.evolveAhead(group.rows, batch);
       group.batches.push(batch);
       this.tail = { sequence: batch.sequence, done: group.done };
       return group.done;
@@ -227,21 +232,22 @@ export class CommandHandler implements Submitter {
     if (data.length > batchBytesMax) {
       throw new HoldfastError("tooLarge", "The change is too large for one log entry. Nothing was changed; split it.");
     }
-    return this.send(batch, data, this.addToOverlay(batch));
+    const buffer = new WriteBuffer(this.overlay);
+    this.evolveAhead(tablesOf(buffer), batch);
+    return this.send(batch, data, buffer);
   }
 
   /** Leaves out the outcome, which no decision reads. */
-  private addToOverlay(batch: EventBatch): number {
-    const { sequence, atMs, actor } = batch;
+  private evolveAhead(tables: Tables, batch: EventBatch): void {
+    const { atMs, actor } = batch;
     const index = this.options.raft.status().lastIndex + 1;
-    return this.overlay.push(sequence, (buffer) =>
-      evolveBatch(tablesOf(buffer), { ...batch, requestId: "" }, { index, atMs, actor }),
-    );
+    evolveBatch(tables, { ...batch, requestId: "" }, { index, atMs, actor });
   }
 
-  private send({ sequence, atMs }: EventBatch, data: Uint8Array, rowCount: number): Promise<number> {
+  private send({ sequence, atMs }: EventBatch, data: Uint8Array, changes: WriteBuffer): Promise<number> {
     const { raft } = this.options;
-    this.counts.rows.observe(rowCount);
+    this.overlay.push(sequence, changes);
+    this.counts.rows.observe(changes.rowCount());
     this.nextSequence += 1;
     this.lastAtMs = atMs;
     this.inFlight += 1;

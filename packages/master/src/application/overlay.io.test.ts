@@ -46,9 +46,14 @@ describe("decisions on top of a LevelDB store", () => {
     };
     const before = await rows();
     const overlay = new Overlay(store);
+    const push = (sequence: number, change: (tables: Tables) => void): void => {
+      const buffer = new WriteBuffer(overlay);
+      change(tablesOf(buffer));
+      overlay.push(sequence, buffer);
+    };
     for (let number = 0; number < 200; number++)
-      overlay.push(number, (buffer) => orderedInsert(tablesOf(buffer), set, key(2 * number + 1)));
-    overlay.push(200, (buffer) => orderedRemove(tablesOf(buffer), set, key(0)));
+      push(number, (tables) => orderedInsert(tables, set, key(2 * number + 1)));
+    push(200, (tables) => orderedRemove(tables, set, key(0)));
     expect(orderedCount(readerOf(overlay), set)).toBe(499);
     expect(await rows()).toEqual(before);
     expect(orderedCount(readerOf(store), set)).toBe(300);

@@ -1,6 +1,6 @@
 import type { KeyValueChange } from "@holdfast/runtime";
 import type { ByteView } from "../domain/tables.ts";
-import { keyText, layeredRead, WriteBuffer, type LayeredView } from "./write-buffer.ts";
+import { keyText, layeredRead, type LayeredView, type WriteBuffer } from "./write-buffer.ts";
 
 interface OverlayRow {
   readonly change: KeyValueChange;
@@ -29,17 +29,14 @@ export class Overlay implements LayeredView {
     return row === undefined ? this.readBase(text, key) : row.change.value;
   }
 
-  /** Adds changes to a batch and returns its number of rows. If `change` throws, nothing is added. */
-  push(sequence: number, change: (buffer: WriteBuffer) => void): number {
-    const buffer = new WriteBuffer(this);
-    change(buffer);
-    const keys = this.keysOf.get(sequence) ?? [];
-    for (const [text, change] of buffer.entries()) {
-      if (this.rows.get(text)?.sequence !== sequence) keys.push(text);
+  /** Adds the changes of a batch. */
+  push(sequence: number, changes: WriteBuffer): void {
+    const keys: string[] = [];
+    for (const [text, change] of changes.entries()) {
+      keys.push(text);
       this.rows.set(text, { change, sequence });
     }
     this.keysOf.set(sequence, keys);
-    return keys.length;
   }
 
   /** Removes a batch that was applied. */

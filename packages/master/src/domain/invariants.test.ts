@@ -18,7 +18,7 @@ import { MemoryView } from "../testing/memory-view.ts";
 import type { CommandOutcome, DomainCommand, WrittenChunk } from "./commands.ts";
 import { decideAdoptTrash } from "./accounts/remove-user.ts";
 import { decide } from "./decide.ts";
-import { evolveBatch } from "./evolve.ts";
+import { evolve, evolveBatch } from "./evolve.ts";
 import type { EventBatch } from "./events.ts";
 import { decideContinueCopy } from "./folder-copies/decide.ts";
 import { decideContinuePurge } from "./namespace/decide-purge.ts";
@@ -286,7 +286,9 @@ function logOf(wishes: readonly Wish[]): { readonly batches: readonly EventBatch
   const push = (events: EventBatch["events"], requestId: string): void => {
     const sequence = batches.length + 1;
     const batch = { requestId, actor: "test", atMs: 1000 + sequence, events, outcome: Uint8Array.of(1), sequence };
-    overlay.push(sequence, (buffer) => evolveBatch(tablesOf(buffer), batch, contextOf(batch)));
+    const buffer = new WriteBuffer(overlay);
+    evolveBatch(tablesOf(buffer), batch, contextOf(batch));
+    overlay.push(sequence, buffer);
     batches.push(batch);
     while (batches.length - applied > 4) applyNext();
   };
@@ -350,3 +352,24 @@ describe("replicas", () => {
 function entryOf(batch: EventBatch): Parameters<typeof foldEntry>[1] {
   return { index: batch.sequence, term: 1, data: encodeBatch(batch) } as Parameters<typeof foldEntry>[1];
 }
+
+it("a batch changes the same bytes in the same order as its events one by one, as earlier releases folded them", () => {
+  fc.assert(
+    fc.property(wishesOf(80), (wishes) => {
+      const batch = {
+        requestId: "",
+        actor: "test",
+        atMs: 1000,
+        events: play(wishes).history,
+        outcome: Uint8Array.of(),
+        sequence: 1,
+      };
+      const together = new WriteBuffer(new MemoryView());
+      evolveBatch(tablesOf(together), batch, contextOf(batch));
+      const oneByOne = new WriteBuffer(new MemoryView());
+      for (const event of batch.events) evolve(tablesOf(oneByOne), event, contextOf(batch));
+      expect(together.changes()).toEqual(oneByOne.changes());
+    }),
+    { numRuns: 40 },
+  );
+});
