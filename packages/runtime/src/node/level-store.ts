@@ -214,7 +214,10 @@ function asPlain(value: Buffer | undefined): Uint8Array | undefined {
   return value === undefined ? undefined : plainBytes(value);
 }
 
-/** A Buffer on the same memory. */
+/** V8 keeps arrays up to this size in its heap. Asking for their `buffer` moves them out, which costs more than a copy. */
+const copiedBytesMax = 64;
+
 function asBuffer(bytes: Uint8Array): Buffer {
-  return Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+  if (bytes.length <= copiedBytesMax) return Buffer.from(bytes);
+  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 }
