@@ -1,4 +1,4 @@
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import type { Random } from "@holdfast/runtime";
 
 const tokenBytes = 32;
@@ -61,5 +61,5 @@ export function plainAppPassword(text: string): string | undefined {
 
 /** Tokens are only stored and sent to masters as this hash. */
 export function tokenSha256(token: string): Uint8Array {
-  return new Uint8Array(createHash("sha256").update(token).digest());
+  return new Uint8Array(hash("sha256", token, "buffer"));
 }

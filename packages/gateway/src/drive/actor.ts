@@ -1,4 +1,4 @@
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import type { Caller, CommandOptions, RequestScope } from "./ports.ts";
 
 /** The options for a command on behalf of a user. The masters refuse what is outside the caller's folder. */
@@ -13,7 +13,7 @@ export function onBehalfOf(caller: Caller, scope: RequestScope): CommandOptions 
  * learns the outcome of somebody else's request.
  */
 function ownRequestId({ userId, access }: Caller, requestId: string): string {
-  return createHash("sha256").update(`${userId}:${access.folderId}:${requestId}`).digest("hex").slice(0, 32);
+  return hash("sha256", `${userId}:${access.folderId}:${requestId}`).slice(0, 32);
 }
 
 /** The fields of a query that say who asks. The masters hide what is outside the caller's folder. */

@@ -1,4 +1,4 @@
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { concatBytes, equalBytes, HoldfastError } from "@holdfast/base";
 
 /** The result of `peekBytes`. */
@@ -53,7 +53,7 @@ export async function* atMost(source: AsyncIterable<Uint8Array>, bytesMax: numbe
 
 /** SHA-256 of the bytes. */
 export function sha256Of(bytes: Uint8Array): Uint8Array {
-  return new Uint8Array(createHash("sha256").update(bytes).digest());
+  return new Uint8Array(hash("sha256", bytes, "buffer"));
 }
 
 /** Throws checksumMismatch if the client has stated another hash. */
