@@ -1,9 +1,10 @@
-import { spawn } from "node:child_process";
+import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdir } from "node:fs/promises";
 import { Agent, request } from "node:http";
 import path from "node:path";
 import { Readable } from "node:stream";
+import { promisify } from "node:util";
 import type * as conformance from "@holdfast/tests-conformance";
 import { testUser, waitFor } from "@holdfast/tests-conformance";
 import { cpuSeconds, cpuSecondsOf } from "./measurement.ts";
@@ -21,24 +22,37 @@ export interface Store {
 
 const agent = new Agent({ keepAlive: true });
 
-/** The one client for all stores; `fetch` would take a large part of the cores. Of a download only the size is kept. */
+/** The one client for all stores; `fetch` would take a large part of the cores. */
 function send(method: string, url: string, headers: object, body: readonly Uint8Array[] = []) {
-  return new Promise<{ text: string; sizeBytes: number }>((resolve, reject) => {
+  return new Promise<string>((resolve, reject) => {
     const length = { "Content-Length": body.reduce((sum, piece) => sum + piece.length, 0) };
     const outgoing = request(url, { method, agent, headers: { ...headers, ...length } }, (response) => {
-      const answer = { text: "", sizeBytes: 0 };
+      let answer = "";
       response.on("data", (piece: Buffer) => {
-        answer.sizeBytes += piece.length;
-        if (method !== "GET") answer.text += piece.toString();
+        answer += piece.toString();
       });
       response.on("error", reject).on("end", () => {
         if ((response.statusCode ?? 0) < 300) resolve(answer);
-        else reject(new Error(`${url}: HTTP ${response.statusCode} ${answer.text}`));
+        else reject(new Error(`${url}: HTTP ${response.statusCode} ${answer}`));
       });
     }).on("error", reject);
     if (body.length > 1) Readable.from(body).pipe(outgoing);
     else outgoing.end(body[0]);
   });
+}
+
+/** Returns the number of bytes. Node's own client would take a third of a core to collect its buffers. */
+async function download(url: string, ...flags: readonly string[]): Promise<number> {
+  const { stdout } = await promisify(execFile)("curl", [
+    "-fsS",
+    "-o",
+    "/dev/null",
+    "-w",
+    "%{size_download}",
+    ...flags,
+    url,
+  ]);
+  return Number(stdout);
 }
 
 /** Starts the cluster of a checkout with that checkout's own test code. */
@@ -60,14 +74,15 @@ export async function startHoldfast(
   return {
     name,
     async put(file, bytes, count = 1) {
-      const { text } = await send(
+      const text = await send(
         "PUT",
         `${origin}/api/v1/files?name=${file}`,
         headers,
         Array.from({ length: count }, () => bytes),
       );
       const { entryId } = JSON.parse(text) as { entryId: string };
-      return async () => (await send("GET", `${origin}/api/v1/files/${entryId}/content`, headers)).sizeBytes;
+      return async () =>
+        download(`${origin}/api/v1/files/${entryId}/content`, "--header", `Authorization: ${headers.Authorization}`);
     },
     createFolder: (folderName) =>
       send(
@@ -122,7 +137,7 @@ export async function startSeaweed(
         headers,
         Array.from({ length: count }, () => bytes),
       );
-      return async () => (await send("GET", `${origin}/${file}`, {})).sizeBytes;
+      return async () => download(`${origin}/${file}`);
     },
     cpuSeconds: () => cpuSecondsOf(pids),
   }));
