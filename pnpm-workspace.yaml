@@ -67,6 +67,7 @@ catalog:
   react-dom: 19.3.1
   recharts: 3.10.1
   sharp: 0.35.6
+  "@node-rs/crc32": 1.10.8
   smtp-server: 3.21.7
   testcontainers: 12.2.0
   typescript: 7.0.2

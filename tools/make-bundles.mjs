@@ -6,7 +6,7 @@ import { build } from "rolldown";
 import { freshBundle, programs, stampOf } from "./bundles.mjs";
 
 /** These find native code or data beside their own files. */
-const leftInPlace = /^(level|sharp)$/;
+const leftInPlace = /^(level|sharp|@node-rs\/crc32)$/;
 
 /** Lets our modules find files and packages from where their sources are, and notes which ones were read. */
 function asFromSources(stamps) {

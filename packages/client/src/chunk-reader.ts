@@ -1,5 +1,4 @@
 import { createHash } from "node:crypto";
-import { crc32 } from "node:zlib";
 import { create } from "@bufbuild/protobuf";
 import { equalBytes, HoldfastError, must, toHex } from "@holdfast/base";
 import type { ErrorKind } from "@holdfast/base";
@@ -9,6 +8,7 @@ import { ReportBadReplicaSchema } from "@holdfast/proto/master/v1/master";
 import type { ChunkLayout, ChunkPlace } from "@holdfast/proto/master/v1/master";
 import type { Network } from "@holdfast/rpc";
 import type { Random, Timer, Timers } from "@holdfast/runtime";
+import { crc32 } from "@node-rs/crc32";
 import type { ChunkRead } from "./chunk-plan.ts";
 import type { MasterClient } from "./master-client.ts";
 import type { OngoingRead, ReplicaChoice } from "./replica-choice.ts";

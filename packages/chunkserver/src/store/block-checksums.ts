@@ -1,5 +1,5 @@
-import { crc32 } from "node:zlib";
 import { combineCrc32 } from "@holdfast/base";
+import { crc32 } from "@node-rs/crc32";
 
 /** Each block of this size has its own CRC-32. */
 export const blockSizeBytes = 65_536;
