@@ -85,7 +85,7 @@ export function createFileBytes(options: FileBytesOptions): FileBytes {
   };
   return {
     write: (source, scope, hashing) => writeBytes({ ...writer, ...hashing }, source, scope),
-    groups: new GroupWriter({ ...writer, masters, timers }),
+    groups: new GroupWriter({ ...writer, masters, timers, clock }),
     compact: (signal) => compactPacks({ ...options, facts, reader: reader.chunks, writer: toAllCopies }, signal),
     release: (written) => chunks.release(written),
     dropGrants: () => grants.dropAll(),

@@ -1,30 +1,42 @@
-import type { Timers } from "@holdfast/runtime";
+import type { Clock, Timers } from "@holdfast/runtime";
 
 export interface GroupLimits {
   readonly itemsMax: number;
   readonly bytesMax: number;
 }
 
+export interface GroupQueuePorts {
+  readonly clock: Clock;
+  readonly timers: Timers;
+}
+
 /** A group that takes longer, perhaps at a node that hangs, no longer holds up the next one. */
 const waitMsMax = 200;
+const gatherMsMax = 50;
+/** Larger groups save little more, so nobody waits for them. */
+const gatheredItemsMax = 32;
 
 interface Lane<T> {
   readonly waiting: T[];
   waitingBytes: number;
+  onAdded?: () => void;
 }
 
 /**
  * Gathers work as group commit does: the first item of a key starts at once, and what comes while it runs forms the next
  * group. A full group starts without waiting.
+ *
+ * Clients send their next file when the last one is answered, so left alone they would split into two groups that take
+ * turns. Therefore a group waits for the senders of the one before it, at most as long as that one took.
  */
 export class GroupQueue<T extends { readonly sizeBytes: number }> {
-  readonly #timers: Timers;
+  readonly #ports: GroupQueuePorts;
   readonly #run: (group: readonly T[]) => Promise<void>;
   readonly #lanes = new Map<string, Lane<T>>();
 
   /** `run` must not reject. */
-  constructor(timers: Timers, run: (group: readonly T[]) => Promise<void>) {
-    this.#timers = timers;
+  constructor(ports: GroupQueuePorts, run: (group: readonly T[]) => Promise<void>) {
+    this.#ports = ports;
     this.#run = run;
   }
 
@@ -35,21 +47,42 @@ export class GroupQueue<T extends { readonly sizeBytes: number }> {
       void this.#start(lane);
     lane.waiting.push(item);
     lane.waitingBytes += item.sizeBytes;
+    lane.onAdded?.();
   }
 
   async #drain(key: string, lane: Lane<T>): Promise<void> {
+    const { clock } = this.#ports;
     this.#lanes.set(key, lane);
     while (lane.waiting.length > 0) {
-      const overdue = Promise.withResolvers<void>();
-      const timer = this.#timers.after(waitMsMax, overdue.resolve);
-      await Promise.race([this.#start(lane), overdue.promise]);
-      timer.cancel();
+      const senderCount = lane.waiting.length;
+      const startedAtMs = clock.monotonicMs();
+      await this.#within(waitMsMax, this.#start(lane));
+      const missingCount = Math.min(senderCount, gatheredItemsMax - lane.waiting.length);
+      const gatherMs = Math.min(gatherMsMax, clock.monotonicMs() - startedAtMs);
+      if (missingCount > 0) await this.#within(gatherMs, arrivals(lane, missingCount));
     }
     this.#lanes.delete(key);
+  }
+
+  async #within(timeoutMs: number, work: Promise<void>): Promise<void> {
+    const overdue = Promise.withResolvers<void>();
+    const timer = this.#ports.timers.after(timeoutMs, overdue.resolve);
+    await Promise.race([work, overdue.promise]);
+    timer.cancel();
   }
 
   #start(lane: Lane<T>): Promise<void> {
     lane.waitingBytes = 0;
     return this.#run(lane.waiting.splice(0));
   }
+}
+
+/** Resolves when so many more items were added. */
+function arrivals<T>(lane: Lane<T>, count: number): Promise<void> {
+  let missingCount = count;
+  return new Promise((resolve) => {
+    lane.onAdded = () => {
+      if (--missingCount === 0) resolve();
+    };
+  });
 }

@@ -1,11 +1,10 @@
-import { crc32 } from "node:zlib";
 import { create } from "@bufbuild/protobuf";
 import { HoldfastError, must } from "@holdfast/base";
 import { PackedExtentSchema, type ExecuteResponse, type WrittenChunk } from "@holdfast/proto/master/v1/master";
-import type { Timers } from "@holdfast/runtime";
+import { crc32 } from "@node-rs/crc32";
 import { chunkContentOf } from "./chunk-writer.ts";
 import type { FileWriterOptions } from "./file-writer.ts";
-import { GroupQueue } from "./group-queue.ts";
+import { GroupQueue, type GroupQueuePorts } from "./group-queue.ts";
 import type { CommandCase, CommandOptions, MasterClient } from "./master-client.ts";
 import { assertWanted, cancelledError, type RequestScope } from "./request-scope.ts";
 
@@ -18,9 +17,8 @@ const packedFileBytesMax = 128 * 1024;
 /** A command that may share a log entry with others. A file in it has no chunks. */
 export type SmallCommand = Extract<CommandCase, { case: "commitFile" | "createFolder" }>;
 
-export interface GroupWriterOptions extends FileWriterOptions {
+export interface GroupWriterOptions extends FileWriterOptions, GroupQueuePorts {
   readonly masters: MasterClient;
-  readonly timers: Timers;
 }
 
 interface Member {
@@ -40,7 +38,7 @@ export class GroupWriter {
 
   constructor(options: GroupWriterOptions) {
     this.#options = options;
-    this.#queue = new GroupQueue(options.timers, (group) => this.#run(group));
+    this.#queue = new GroupQueue(options, (group) => this.#run(group));
   }
 
   /** Whether a file of this size may be given to `execute`. Errors: those of a query. */

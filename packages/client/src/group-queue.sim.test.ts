@@ -1,0 +1,35 @@
+import { createSimWorld } from "@holdfast/runtime/sim";
+import { expect, it } from "vitest";
+import { GroupQueue } from "./group-queue.ts";
+
+/** Each sender sends its number of items, the next one a moment after the last is done. A group takes 20 ms. */
+async function groupsOf(itemCounts: readonly number[]): Promise<{ sizes: number[]; tookMs: number }> {
+  const world = createSimWorld(1);
+  const ports = world.machine("gateway").startProcess();
+  const sizes: number[] = [];
+  const queue = new GroupQueue<{ sizeBytes: number; done: () => void }>(ports, async (group) => {
+    sizes.push(group.length);
+    await ports.timers.sleep(20);
+    for (const { done } of group) done();
+  });
+  const senders = itemCounts.map(async (count, position) => {
+    for (let sent = 0; sent < count; sent++) {
+      await ports.timers.sleep(1 + position);
+      await new Promise<void>((done) => queue.add("ann", { sizeBytes: 1, done }, { itemsMax: 128, bytesMax: 1000 }));
+    }
+  });
+  await world.settle(Promise.all(senders), 10_000);
+  return { sizes, tookMs: world.nowMs() };
+}
+
+it("a lone sender waits for nobody", async () => {
+  expect(await groupsOf([3])).toEqual({ sizes: [1, 1, 1], tookMs: 3 * 21 });
+});
+
+it("senders who wait for their answers stay in one group", async () => {
+  expect((await groupsOf([4, 3, 3, 3])).sizes).toEqual([1, 4, 4, 4]);
+});
+
+it("a sender who does not come back is awaited only as long as the last group took", async () => {
+  expect(await groupsOf([1, 1])).toEqual({ sizes: [1, 1], tookMs: 1 + 3 * 20 });
+});
