@@ -103,7 +103,9 @@ describe("disk trouble", () => {
 
   it("a member gets a snapshot if the lost entries were already deleted, and keeps its vote and folder", async () => {
     const { cluster, leader, follower } = await begin(77, {
-      ...{ retainedEntriesMin: 20, laggingEntriesMax: 40, compactionCheckMs: 100 },
+      retainedEntriesMin: 20,
+      laggingEntriesMax: 40,
+      compactionCheckMs: 100,
     });
     await proposeAll(cluster, leader, texts(100));
     await cluster.world.runFor(500);

@@ -31,7 +31,10 @@ const order = (index: number): PersistOrder => ({
 
 const append = (index: number): AppendRequest => ({
   kind: "appendRequest",
-  ...{ from: 1 as PeerId, to: 2 as PeerId, term: 1 as Term, commit: 0 as LogIndex },
+  from: 1 as PeerId,
+  to: 2 as PeerId,
+  term: 1 as Term,
+  commit: 0 as LogIndex,
   previous: { term: 1 as Term, index: (index - 1) as LogIndex },
   entries: makeEntries(index, index, 1),
 });

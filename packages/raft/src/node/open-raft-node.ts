@@ -38,7 +38,12 @@ export async function openRaftNode(
   const { directory, clusterId } = config;
   const opened = await openOrRenewLog({
     log: {
-      ...{ ...ports, logger, directory, clusterId, peer: config.id, founding },
+      ...ports,
+      logger,
+      directory,
+      clusterId,
+      peer: config.id,
+      founding,
       segmentBytesMax: settings.segmentBytesMax,
       windowBytesMax: settings.recentBytesMax,
       isRepairable: config.peers.length > 1,
@@ -49,7 +54,10 @@ export async function openRaftNode(
     appliedIndex: stateMachine.appliedIndex(),
     untilOthersLead: () =>
       untilOthersLead({
-        ...{ ...ports, logger, clusterId, self: config.id },
+        ...ports,
+        logger,
+        clusterId,
+        self: config.id,
         others: config.peers.filter(({ id }) => id !== config.id),
         provenMs: provenElections * settings.electionTicksMin * settings.tickMs,
       }),

@@ -15,14 +15,22 @@ const id = (peer: number): PeerId => peer as PeerId;
 const at = (index: number): LogIndex => index as LogIndex;
 const noContext = { voters: [id(1)], votersOutgoing: [], learners: [], learnersNext: [], autoLeave: false };
 const fact = (peer: number, over: Partial<MemberFact> = {}): MemberFact => ({
-  ...{ peer: id(peer), address: `m${peer}:7000`, incarnation: "ab".repeat(16), isVoterWanted: false, replaces: id(0) },
+  peer: id(peer),
+  address: `m${peer}:7000`,
+  incarnation: "ab".repeat(16),
+  isVoterWanted: false,
+  replaces: id(0),
   ...over,
 });
 
 describe("Admission", () => {
   const self = { id: id(1), incarnation: "01".repeat(16) };
   const answer = (over: Partial<PeerAnswer>): PeerAnswer => ({
-    ...{ incarnation: "00".repeat(16), peerStatus: "member", hasHistory: false, round: 0, cofounders: new Map() },
+    incarnation: "00".repeat(16),
+    peerStatus: "member",
+    hasHistory: false,
+    round: 0,
+    cofounders: new Map(),
     ...over,
   });
 
@@ -109,23 +117,29 @@ describe("CatchUp (§4.2.1)", () => {
 describe("PromiseMemory", () => {
   const incarnation = "cd".repeat(16);
   const hello = (term: number, vote: number, index: number, life = ""): PeerHello => ({
-    ...{
-      incarnation,
-      life,
-      durableTerm: term as Term,
-      durableVote: id(vote),
-      durableIndex: at(index),
-      isUndecided: false,
-      round: 0,
-    },
+    incarnation,
+    life,
+    durableTerm: term as Term,
+    durableVote: id(vote),
+    durableIndex: at(index),
+    isUndecided: false,
+    round: 0,
   });
   const header = { from: id(2), to: id(1) };
   const ack = (term: number, index: number): AppendResponse => ({
-    ...{ ...header, kind: "appendResponse", term: term as Term, index: at(index) },
+    ...header,
+    kind: "appendResponse",
+    term: term as Term,
+    index: at(index),
   });
   const vote = (term: number, over: Partial<VoteResponse> = {}): VoteResponse => ({
-    ...{ ...header, kind: "voteResponse", term: term as Term, isPreVote: false, isRejected: false },
-    ...{ commit: { term: 0 as Term, index: at(0) }, ...over },
+    ...header,
+    kind: "voteResponse",
+    term: term as Term,
+    isPreVote: false,
+    isRejected: false,
+    commit: { term: 0 as Term, index: at(0) },
+    ...over,
   });
 
   it("detects only members that lost acknowledgements or votes", () => {
@@ -180,7 +194,10 @@ describe("PromiseMemory", () => {
 
   it("records a leader's term from any message, and stores it at once", () => {
     const heartbeat = (term: number): HeartbeatRequest => ({
-      ...{ ...header, kind: "heartbeatRequest", term: term as Term, round: 1 },
+      ...header,
+      kind: "heartbeatRequest",
+      term: term as Term,
+      round: 1,
       commit: { term: 0 as Term, index: at(0) },
     });
     const memory = new PromiseMemory(id(1));

@@ -121,15 +121,23 @@ export class OutgoingSnapshot {
     let number = offer.piece;
     let chain: Uint8Array = offer.chain;
     const base = {
-      ...{ clusterId, from: self, term: BigInt(term), snapshotId: id },
-      ...{ lastIndex: BigInt(meta.index), lastTerm: BigInt(meta.term) },
+      clusterId,
+      from: self,
+      term: BigInt(term),
+      snapshotId: id,
+      lastIndex: BigInt(meta.index),
+      lastTerm: BigInt(meta.term),
     };
     for await (const piece of snapshot.pieces(offer.resumeKey)) {
       chain = chainOf(chain, piece.data);
       const { data, lastKey } = piece;
       yield create(InstallSnapshotRequestSchema, {
         ...base,
-        ...{ piece: number, data, crc32: crc32(data), resumeKey: lastKey, chain },
+        piece: number,
+        data,
+        crc32: crc32(data),
+        resumeKey: lastKey,
+        chain,
       });
       number++;
       this.#sentBytes += data.length;

@@ -26,7 +26,11 @@ function offerOf(id: number, index: number): OfferSnapshotRequest {
   const meta = { index: index as LogIndex, term: 1 as Term, membership, context: new Uint8Array(0) };
   const snapshotId = new Uint8Array(16).fill(id);
   return create(OfferSnapshotRequestSchema, {
-    ...{ clusterId: "c", from: 1, to: 2, term: 1n, snapshotId },
+    clusterId: "c",
+    from: 1,
+    to: 2,
+    term: 1n,
+    snapshotId,
     position: encodePosition(meta),
   });
 }
@@ -45,13 +49,11 @@ describe("the receiver of snapshots", () => {
     const put = Promise.withResolvers<boolean>();
     const handedOver = Promise.withResolvers<void>();
     const receiver = new SnapshotReceiver({
-      ...{
-        stateMachine: new RecordingStateMachine(10),
-        timers,
-        logger: silentLogger,
-        clusterId: "c",
-        self: 2 as PeerId,
-      },
+      stateMachine: new RecordingStateMachine(10),
+      timers,
+      logger: silentLogger,
+      clusterId: "c",
+      self: 2 as PeerId,
       position: () => ({ term: 1 as Term, commitIndex: 3 as LogIndex }),
       keptMs: 1000,
       installer: {

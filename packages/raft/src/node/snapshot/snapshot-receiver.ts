@@ -150,10 +150,18 @@ export class SnapshotReceiver {
     if (this.#incoming?.id !== id) {
       await this.#forget();
       this.#incoming = {
-        ...{ id, from: offer.from as PeerId, term: Number(offer.term) as Term, meta },
-        ...{ installation: await stateMachine.snapshots.begin(), sizeBytesEstimate: Number(offer.sizeBytesEstimate) },
-        ...{ piece: 0, resumeKey: new Uint8Array(0), chain: new Uint8Array(0), bytes: 0 },
-        ...{ stream: undefined, adding: Promise.resolve() },
+        id,
+        from: offer.from as PeerId,
+        term: Number(offer.term) as Term,
+        meta,
+        installation: await stateMachine.snapshots.begin(),
+        sizeBytesEstimate: Number(offer.sizeBytesEstimate),
+        piece: 0,
+        resumeKey: new Uint8Array(0),
+        chain: new Uint8Array(0),
+        bytes: 0,
+        stream: undefined,
+        adding: Promise.resolve(),
       };
       logger.info("raft.snapshot_receiving", { from: offer.from, index: meta.index });
     }
