@@ -12,7 +12,7 @@ const stampName = "source.sha256";
 async function pageFingerprint(root: string): Promise<string> {
   const hash = createHash("sha256");
   const names = await readdir(path.join(root, "packages/web"));
-  // What is built or installed comes and goes while somebody else builds.
+  // Generated folders are left out; another build may be changing them.
   const sources = names.filter((name) => !["node_modules", "dist", ".holdfast"].includes(name)).sort();
   const folders = [...sources.map((name) => `packages/web/${name}`), "packages/proto/src", "packages/base/src"];
   for (const folder of [...folders, "pnpm-lock.yaml"]) {

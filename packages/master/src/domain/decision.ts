@@ -56,7 +56,7 @@ export interface ObservedNode {
 /** A decision or a refusal. */
 export type DecideResult = Result<Decision, Refusal>;
 
-/** What follows from each command. */
+/** For each kind of command, the function that decides it. */
 export type Deciders = {
   readonly [K in DomainCommand["kind"]]: (
     tables: TableReader,

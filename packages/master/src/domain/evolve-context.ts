@@ -1,7 +1,7 @@
 import type { EventKind, EventOf } from "./events.ts";
 import type { Tables } from "./tables.ts";
 
-/** What each event changes. */
+/** For each kind of event, the function that applies it to the tables. */
 export type Evolvers = {
   readonly [K in EventKind]: (tables: Tables, event: EventOf<K>, context: EvolveContext) => void;
 };

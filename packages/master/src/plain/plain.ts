@@ -64,7 +64,7 @@ export function caseToPlain<O extends OneofCase>(schema: DescMessage, { case: ki
   return addPlain({ kind }, caseSchema(schema, kind), value as Message) as CasesOf<O>;
 }
 
-/** What `caseToPlain` was given. */
+/** The inverse of `caseToPlain`. */
 export function caseToMessage<O extends OneofCase>(schema: DescMessage, plain: CasesOf<O>): O {
   const { kind } = plain as { readonly kind: string };
   return { case: kind, value: messageOf(caseSchema(schema, kind), plain) } as unknown as O;

@@ -126,7 +126,7 @@ function wordsOf({ kind }: DomainEvent): string {
   return words.charAt(0).toUpperCase() + words.slice(1);
 }
 
-/** What administrators do with accounts. */
+/** Describes events of account administration; undefined for others. */
 function summarisePeople(event: DomainEvent, tables: TableReader): string | undefined {
   switch (event.kind) {
     case "userChanged":

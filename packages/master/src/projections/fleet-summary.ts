@@ -73,7 +73,7 @@ function summariseSettings(event: DomainEvent, tables: TableReader): string | un
   }
 }
 
-/** What was injected says so. */
+/** The suffix that marks an event as caused by a drill; empty for real events. */
 export function byDrill(drillId: number): string {
   return drillId === 0 ? "" : ` (drill ${drillId})`;
 }

@@ -43,7 +43,7 @@ export function encodeOutcome(outcome: CommandOutcome): Uint8Array {
   return toBinary(CommandOutcomeSchema, outcomeToWire(outcome));
 }
 
-/** What `encodeOutcome` kept. */
+/** The inverse of `encodeOutcome`. */
 export function decodeOutcome(bytes: Uint8Array): CommandOutcome {
   return plainOf(CommandOutcomeSchema, fromBinary(CommandOutcomeSchema, bytes));
 }

@@ -14,8 +14,7 @@ export interface Proposal {
 /**
  * How to make sure that a read is up to date. `round`: a majority must answer the leader after the read was requested.
  * `lease`: a majority has answered recently enough that it cannot have elected another leader by this node's clock
- * (dissertation §6.4.1); otherwise as `round`. Leases need `leaseDriftPercent` to be set equally on all members and to
- * be true of their clocks.
+ * (dissertation §6.4.1); otherwise as `round`. Only the replay of etcd's test scripts asks for a lease.
  */
 export type ReadMode = "round" | "lease";
 

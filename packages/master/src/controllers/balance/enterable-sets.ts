@@ -4,7 +4,6 @@ import { PartnerOrder } from "../../domain/chunks/placement/partner-order.ts";
 import { scatterWidthNodesMax } from "../../domain/chunks/placement/plan.ts";
 import type { CopyNode } from "../copies/copy-node.ts";
 
-/** What decides which copy sets a node may join. */
 export interface EnterableView {
   readonly nodes: readonly CopyNode[];
   readonly sets: readonly CountedSet[];

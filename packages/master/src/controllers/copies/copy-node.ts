@@ -14,7 +14,7 @@ export interface CopyNode extends PlacementNode {
   readonly isExcused: boolean;
   /** Declared dead by an administrator: nothing of it is waited for. */
   readonly isFailed: boolean;
-  /** Who took its place and shall hold its copies; undefined when nobody did, or that one is gone, too. */
+  /** The node that replaces this one and gets its copies; undefined if there is none any more. */
   readonly successorId: number | undefined;
   /** Bytes of needed copies there, by the log. */
   readonly heldBytes: number;

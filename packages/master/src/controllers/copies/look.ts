@@ -13,7 +13,7 @@ import { listChunks, readCopyNodes, readMoves, type SeenChunk, type SeenMove } f
 /** Nodes whose partners are worked out ahead in one look: a few milliseconds of a thousand nodes' hundred. */
 const warmedPerLook = 64;
 
-/** Everything that one step about copies rests on. */
+/** The state of the cluster that repair, drain, balance and trim share during one step. */
 export interface Look {
   readonly nowMs: number;
   readonly cluster: ClusterRecord;

@@ -51,7 +51,7 @@ export function readCopyNodes(
     const row = tables.get(nodeTable, [node.nodeId]);
     if (row === undefined) return [];
     const { intent } = row;
-    // Who was replaced is never active again.
+    // A replaced node is never active again.
     const successorId = intent === nodeIntent.active ? undefined : successorOf(tables, node.nodeId)?.nodeId;
     const isByOrder = intent === nodeIntent.maintenance || intent === nodeIntent.failed || successorId !== undefined;
     const isLeaving = intent === nodeIntent.draining || intent === nodeIntent.drained;

@@ -1,4 +1,4 @@
-/** How a node's readers fare, by its own word of the last seconds. */
+/** The read latency that a node has reported for the last seconds. */
 export interface ReaderSample {
   readonly nodeId: number;
   /** 95th percentile until a read's first byte, in 0.1 ms; 0 = nobody read. */
@@ -11,7 +11,7 @@ export interface ReaderSample {
 export interface ReaderState {
   /** Part of the allowed rate that copying may use there. */
   readonly share: number;
-  /** What readers waited while nothing was copied; 0 = not known. */
+  /** Read latency while nothing was copied; 0 = not known. */
   readonly restP95TenthMs: number;
 }
 

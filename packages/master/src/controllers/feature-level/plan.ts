@@ -2,7 +2,6 @@ import { newestFeatureLevel } from "../../domain/feature-level.ts";
 import { listMachines } from "../../domain/machines/state.ts";
 import type { TableReader } from "../../domain/tables.ts";
 
-/** What the leader has heard. */
 export interface LevelReports {
   /** Raft's members, with and without a vote. */
   readonly members: { readonly voters: readonly number[]; readonly learners: readonly number[] };

@@ -24,7 +24,7 @@ export interface RepairLimits {
   readonly giveUpAfterMs: number;
   /** This share of the nodes gone together is a fault of something else: nothing is copied. */
   readonly vanishedShareMax: number;
-  /** What "together" means. */
+  /** Nodes that go down within this time count as having vanished together. */
   readonly vanishedWindowMs: number;
 }
 
@@ -68,7 +68,6 @@ interface Wish {
   readonly isUrgent: boolean;
 }
 
-/** What to do now. */
 export interface RepairPlan {
   readonly copies: readonly PlannedCopy[];
   /** Why nothing is copied; empty when it goes on. */

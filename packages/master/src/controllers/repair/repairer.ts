@@ -78,7 +78,7 @@ export class Repairer {
   ): ShortChunk {
     const { placedNodeIds, confirmedNodeIds, lengthBytes } = chunk.row;
     const wallMs = this.#options.clock.wallMs();
-    // What a dead node causes is as old as its NodeDown, whoever leads since; the rest counts from when it was seen.
+    // The delay runs from NodeDown, so that a new leader does not restart it; without one, from when the lack was seen.
     const downForMs = confirmedNodeIds.map((nodeId) => wallMs - (down.get(nodeId)?.downAtMs ?? wallMs));
     const openNodeIds = openPlaces(this.#options.tables, chunk);
     const shortForMs = Math.max(ageMs, ...downForMs);

@@ -8,7 +8,7 @@ export function withoutNodes(scenario: Scenario, nodeIds: readonly number[]): Sc
   return { ...scenario, nodes: inheritRoom(changed(scenario.nodes, nodeIds, gone), nodeIds) };
 }
 
-/** What was a lost node's part of a disk is there for the others on it. */
+/** Gives a lost node's share of a disk to the other nodes on that disk. */
 function inheritRoom(nodes: readonly CopyNode[], lostIds: readonly number[]): readonly CopyNode[] {
   const lost = Map.groupBy(
     nodes.filter(({ nodeId }) => lostIds.includes(nodeId)),

@@ -17,7 +17,6 @@ export interface Scenario {
   readonly bytesPerSecondMax: number;
 }
 
-/** What such a cluster could still do. */
 export interface Forecast {
   /** Chunks by copies that count: element n has n. */
   readonly chunksByCopiesLeft: readonly number[];
@@ -34,7 +33,7 @@ export interface Forecast {
   readonly isWritable: boolean;
 }
 
-/** What a scenario means. Cost: the number of copy sets and nodes, whatever the number of chunks. */
+/** Predicts the effect of a scenario. Cost: the number of copy sets and nodes, whatever the number of chunks. */
 export function forecast(scenario: Scenario): Forecast {
   const { nodes, sets, replication, writeCopiesMin } = scenario;
   const scales = new CopyScales(nodes, replication);

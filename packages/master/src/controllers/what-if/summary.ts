@@ -2,7 +2,6 @@ import { formatBytes } from "@holdfast/base";
 import type { CopyNode } from "../copies/copy-node.ts";
 import type { Forecast } from "./forecast.ts";
 
-/** What the paragraph tells. */
 export interface SummaryFacts {
   /** "Without node-1 and node-2", "Draining node-1": the beginning of a sentence that ends with a colon. */
   readonly subject: string;

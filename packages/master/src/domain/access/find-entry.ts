@@ -74,7 +74,7 @@ function locate(tables: TableReader, entryId: number): LocatedEntry | undefined 
     top = parent;
   }
   const isInTrash = top.trashedAtMs > 0;
-  // What lay in the trash of a removed account is nobody's until the heir gets it.
+  // The trash of a removed account is hidden until the heir has adopted it.
   if (isGone(tables, top) || (isInTrash && ownerOf(tables, top) !== top.ownerId)) return undefined;
   return { entryId, entry, ancestorIds, ownerId: top.ownerId, isInTrash };
 }

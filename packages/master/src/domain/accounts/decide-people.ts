@@ -26,7 +26,7 @@ export function decideInviteUser(
   if (fault !== undefined) return invalid(`The person can't be invited: ${fault}`);
   const present = tables.get(userByEmailTable, [email]);
   const user = present === undefined ? undefined : tables.get(usersTable, [present.userId]);
-  // Who signs in with a provider has no password, and files all the same.
+  // An account that signs in with a provider has no password, but may have files.
   const isInUse = user !== undefined && (user.passwordHash !== "" || user.lastSignInAtMs > 0);
   if (isInUse) {
     return refused({

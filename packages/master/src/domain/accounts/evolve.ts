@@ -121,7 +121,7 @@ export function evolveSessionEnded(tables: Tables, event: EventOf<"sessionEnded"
   orderedRemove(tables, sessionExpirySet, oldestFirstKey(session.expiresAtMs, event.tokenSha256));
 }
 
-/** What each event of accounts and sessions changes. */
+/** Applies the events of accounts and sessions to the tables. */
 export const accountEvolvers = {
   userCreated: evolveUserCreated,
   userReplaced: evolveUserReplaced,

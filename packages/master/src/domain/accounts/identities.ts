@@ -134,7 +134,7 @@ export const identityDeciders = {
   endProviderSessions: decideEndProviderSessions,
 } satisfies Partial<Deciders>;
 
-/** What each event of identities changes. */
+/** Applies the events of identities to the tables. */
 export const identityEvolvers = {
   identityConnected: evolveIdentityConnected,
   identityDisconnected: evolveIdentityDisconnected,

@@ -147,7 +147,7 @@ export const linkDeciders = {
   setPasswordByLink: decideSetPasswordByLink,
 } satisfies Partial<Deciders>;
 
-/** What each event of links changes. */
+/** Applies the events of links to the tables. */
 export const linkEvolvers = {
   accountLinkIssued: evolveAccountLinkIssued,
   accountLinkEnded: evolveAccountLinkEnded,

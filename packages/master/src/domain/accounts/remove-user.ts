@@ -128,7 +128,7 @@ export function evolveEntryAdopted(tables: Tables, event: EventOf<"entryAdopted"
 /** Commands that end accounts. */
 export const removeUserDeciders = { removeUser: decideRemoveUser } satisfies Partial<Deciders>;
 
-/** What the end of an account changes. */
+/** Applies the removal of an account to the tables. */
 export const removeUserEvolvers = {
   userRemoved: evolveUserRemoved,
   entryAdopted: evolveEntryAdopted,

@@ -3,7 +3,7 @@ import { orderedInsert, orderedRemove } from "../ordered-index.ts";
 import { newestFirstKey } from "../time-key.ts";
 import { appPasswordsSet, appPasswordTable } from "./state.ts";
 
-/** What each event of app passwords changes. */
+/** Applies the events of app passwords to the tables. */
 export const appPasswordEvolvers = {
   appPasswordCreated(tables, event, context) {
     const { kind: _kind, tokenSha256, ...facts } = event;

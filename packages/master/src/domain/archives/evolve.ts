@@ -4,7 +4,7 @@ import { orderedInsert, orderedRemove } from "../ordered-index.ts";
 import type { Tables } from "../tables.ts";
 import { archiveKey, archivesSet, archiveTable } from "./state.ts";
 
-/** What a zip holds is fixed. */
+/** Stores the list of a zip's contents. */
 export function evolveArchiveKept(tables: Tables, event: EventOf<"archiveKept">): void {
   const { archiveId, ownerId, manifest, expiresAtMs } = event;
   tables.set(archiveTable, [archiveId], { ownerId, manifest, expiresAtMs });
@@ -20,7 +20,7 @@ export function evolveArchiveEnded(tables: Tables, { archiveId }: EventOf<"archi
   for (const group of [archive.ownerId, 0]) orderedRemove(tables, archivesSet(group), key);
 }
 
-/** What each event of archives changes. */
+/** Applies the events of archives to the tables. */
 export const archiveEvolvers = {
   archiveKept: evolveArchiveKept,
   archiveEnded: evolveArchiveEnded,

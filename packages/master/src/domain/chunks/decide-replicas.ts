@@ -14,7 +14,6 @@ export interface HeldCopy {
   readonly lengthBytes: number;
 }
 
-/** What a node says about its copies. */
 export interface CopyReport {
   readonly nodeId: number;
   /** Durable and verified since the last report. */

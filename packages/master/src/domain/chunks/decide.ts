@@ -94,7 +94,7 @@ export function decideGrantChunks(
   });
 }
 
-/** What was written under grants and will not be committed goes at once. Errors: `invalidArgument` (too many). */
+/** Frees granted chunks that will not be committed. Errors: `invalidArgument` (too many). */
 export function decideReleaseChunks(
   tables: TableReader,
   { chunkIds }: CommandOf<"releaseChunks">,

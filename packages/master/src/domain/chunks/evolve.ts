@@ -14,7 +14,7 @@ import {
   type ChunkRow,
 } from "./tables.ts";
 
-/** What each event of chunks and copies changes. Total: facts about chunks that are gone change nothing. */
+/** Applies the events of chunks and copies to the tables. Total: facts about chunks that are gone change nothing. */
 export const chunkEvolvers = {
   chunksGranted: onGranted,
   chunkPlaced: onPlaced,

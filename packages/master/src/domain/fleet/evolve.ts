@@ -18,7 +18,7 @@ import {
 } from "./tables.ts";
 
 /**
- * What each event of the fleet changes. None of them touches chunks: which copies count follows from the node's row when it is
+ * Applies the events of the fleet to the tables. None of them touches chunks: which copies count follows from the node's row when it is
  * asked (`standing.ts`), so the death of a node costs one row however much it holds.
  */
 export const fleetEvolvers = {
@@ -28,7 +28,7 @@ export const fleetEvolvers = {
     changeNode(tables, nodeId, facts);
   },
   nodeDown: (tables, { nodeId, reason, drillId }, { atMs }) => {
-    // Who is away with leave, or by a drill, is not called unreliable for it.
+    // Maintenance and drills don't count as flapping.
     if (drillId === 0 && nodeOf(tables, nodeId).intent !== nodeIntent.maintenance) noteFlap(tables, nodeId, atMs);
     changeNode(tables, nodeId, { isDown: true, downReason: reason, changedAtMs: atMs });
   },
@@ -93,7 +93,7 @@ function onReplaced(tables: Tables, event: EventOf<"nodeReplaced">, { atMs, acto
   tables.delete(nodeByNameTable, [name]);
   tables.set(nodeByNameTable, [retiredName], { nodeId });
   changeNode(tables, nodeId, { name: retiredName });
-  // Who was declared failed stays so: its copies do not count.
+  // A failed node is not drained, because its copies would count again.
   if (intent === nodeIntent.failed) return;
   const order = { reason: `replaced by ${name}`, sinceMs: atMs, endsAtMs: 0, copiesTotal, actor };
   changeIntent(tables, nodeId, { intent: nodeIntent.draining, order });

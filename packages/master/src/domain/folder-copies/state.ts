@@ -49,7 +49,7 @@ export function forgetCopy(tables: Tables, entryId: number): void {
   orderedRemove(tables, runningSet, idKey(entryId));
 }
 
-/** What each event of folder copies changes. */
+/** Applies the events of folder copies to the tables. */
 export const folderCopyEvolvers = {
   copyAdvanced: (tables, { entryId, userId, cursors }) => {
     const stepCount = (tables.get(folderCopyTable, [entryId])?.stepCount ?? 0) + 1;

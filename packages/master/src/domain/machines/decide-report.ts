@@ -119,7 +119,7 @@ function freeName(tables: TableReader, report: ReportRequest): string {
   }
 }
 
-/** A machine is believed about what is its own, or nobody's. */
+/** Applies a machine's report. It can't claim what another machine has reported. */
 function withReport(tables: TableReader, row: MachineRow, report: ReportRequest, context: ReportContext): MachineRow {
   const machines = listAllMachines(tables);
   const founders = report.masters

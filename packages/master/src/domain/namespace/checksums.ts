@@ -17,7 +17,7 @@ export function checksumOf(
   return known.length === pieces.length ? combineCrc32(known) : undefined;
 }
 
-/** What was found out about versions that have no CRC-32 yet. */
+/** Stores the CRC-32 that was computed for versions without one. */
 export function decideKeepChecksums(tables: TableReader, { versions }: CommandOf<"keepChecksums">): DecideResult {
   if (versions.length > versionsMax) return invalid(`At most ${versionsMax} checksums can be kept at once`);
   const events: DomainEvent[] = [];

@@ -164,12 +164,12 @@ export function changeOwner(tables: Tables, entryId: number, entry: EntryRecord,
   return owned;
 }
 
-/** What every change of an entry itself notes. */
+/** The time and revision for an entry that has just changed. */
 export function stamp(context: EvolveContext): Pick<EntryRecord, "changedAtMs" | "revision"> {
   return { changedAtMs: dateOf(context), revision: context.index };
 }
 
-/** What each event of entries changes. */
+/** Applies the events of entries to the tables. */
 export const entryEvolvers = {
   folderCreated: evolveFolderCreated,
   fileCreated: evolveFileCreated,

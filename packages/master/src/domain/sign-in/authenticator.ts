@@ -63,7 +63,7 @@ export const authenticatorDeciders = {
   removeAuthenticator: decideRemoveAuthenticator,
 } satisfies Partial<Deciders>;
 
-/** What each event of authenticator apps changes. */
+/** Applies the events of authenticator apps to the tables. */
 export const authenticatorEvolvers = {
   authenticatorSet: (tables, { userId, sealedSeed, lastStep, recoveryCodes }) =>
     tables.set(authenticatorTable, [userId], { sealedSeed, lastStep, recoveryCodes }),

@@ -39,7 +39,7 @@ function change(tables: Tables, ticketSha256: Uint8Array, facts: Partial<SignInR
   if (signIn !== undefined) tables.set(signInTable, [ticketSha256], { ...signIn, ...facts });
 }
 
-/** What each event of half-finished sign-ins changes. */
+/** Applies the events of half-finished sign-ins to the tables. */
 export const signInEvolvers = {
   signInBegun: evolveSignInBegun,
   codeIssued: evolveCodeIssued,

@@ -36,7 +36,6 @@ export type Verdict =
   | { readonly kind: "needsCode" }
   | { readonly kind: "tooEarly"; readonly waitMs: number };
 
-/** What the verdict depends on. */
 export interface SignInState {
   readonly signIn: SignInRecord | undefined;
   /** Of its account. */

@@ -110,7 +110,7 @@ export function usePasskey(
 ): EventOf<"passkeyUsed"> | undefined {
   const { credentialId, counter, challengeAtMs } = proof;
   const passkey = passkeyOf(tables, credentialId);
-  // A counter that does not rise means that there are two of them.
+  // A counter that does not rise means that the passkey was cloned.
   const isCopied = passkey !== undefined && counter <= passkey.counter && Math.max(counter, passkey.counter) > 0;
   if (passkey?.userId !== userId || isCopied || challengeAtMs <= passkey.challengeAtMs) return undefined;
   return { kind: "passkeyUsed", credentialId, counter, challengeAtMs };
@@ -156,7 +156,7 @@ export const passkeyDeciders = {
   removePasskey: decideRemovePasskey,
 } satisfies Partial<Deciders>;
 
-/** What each event of passkeys changes. */
+/** Applies the events of passkeys to the tables. */
 export const passkeyEvolvers = {
   passkeyAdded: evolvePasskeyAdded,
   passkeyUsed: evolvePasskeyUsed,

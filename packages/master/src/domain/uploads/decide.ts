@@ -216,7 +216,7 @@ function collectParts(
 export function decideAbortUpload(tables: TableReader, command: CommandOf<"abortUpload">): DecideResult {
   const { uploadId } = command;
   const found = findUpload(tables, uploadId, command.userId);
-  // One that was given up already is over for whoever sent it.
+  // An upload that was aborted before may still be being freed; there is nothing more to do.
   if (!found.ok || found.value.expiresAtMs === 0) return ok({ events: [], outcome: {} });
   const isLarge = chunkCountMax(found.value, chunkSizeOf(tables)) > freedAtOnceMax;
   const event: DomainEvent = isLarge

@@ -1,7 +1,6 @@
 /** Computed from heartbeats. `unknown`: a new leader has not heard from the node yet and is still waiting. */
 export type ObservedLiveness = "unknown" | "live" | "suspect" | "dead";
 
-/** What the leader knows about a node. */
 export interface LivenessFacts {
   readonly nodeId: number;
   readonly name: string;

@@ -26,7 +26,7 @@ interface Question {
   readonly refusal: string;
 }
 
-/** What would happen. Errors: `notFound` (node or zone), `invalidArgument`. */
+/** Predicts the effect of a loss or an order. Errors: `notFound` (node or zone), `invalidArgument`. */
 export async function predict(request: PredictRequest, read: FleetRead): Promise<PredictResponse> {
   const now = await readScenario(read);
   const { subject, scenario, refusal } = await ask(request.question, now, read);

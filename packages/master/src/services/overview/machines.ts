@@ -7,7 +7,6 @@ import type { CountedSet } from "../../domain/chunks/counted-set.ts";
 import { machineOfNode, type MachineRow } from "../../domain/machines/state.ts";
 import type { MachineObserver } from "../../observed/machine-observer.ts";
 
-/** Everything from which the overview follows. */
 export interface ClusterView {
   readonly status: GetClusterStatusResponse;
   readonly machines: readonly Machine[];
