@@ -67,6 +67,8 @@ const layers: Readonly<Record<string, readonly string[]>> = {
   runtime: ["ports", "contract", "ballast", "node", "sim"],
   rpc: ["errors", "contract", "binding", "node", "sim"],
   gateway: ["drive", "node", "messages", "auth", "archive", "admin", "services", "http"],
+  supervisor: ["backups", "machine"],
+  thumbnails: ["core", "node", "decoders"],
   web: ["lib", "ui", "features", "app"],
   cli: ["local", "transfer", "admin", "commands"],
 };

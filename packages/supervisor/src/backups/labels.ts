@@ -3,7 +3,7 @@ import { mkdir, open, readFile, rename, rm, stat, writeFile } from "node:fs/prom
 import path from "node:path";
 import { type ErrorKind, isHoldfastError, parseObject } from "@holdfast/base";
 import { writeFileDurably } from "@holdfast/runtime/node";
-import type { LeaderLink } from "../machine/leader-link.ts";
+import type { LeaderLink } from "../leader-link.ts";
 import { backupName } from "./plan.ts";
 
 /** Renames and deletions only reach the labels by a rewrite, which may take one part in 200 of the time. */

@@ -7,7 +7,7 @@ import type { LocalNodes } from "../local-nodes.ts";
 import { probeCertificateEndMs } from "../probe-gateway.ts";
 import { gatewayFeatures, type ClusterSettings } from "../settings.ts";
 import type { Supervised } from "../supervised-process.ts";
-import type { MachineReport } from "./leader-link.ts";
+import type { MachineReport } from "../leader-link.ts";
 import type { Roles } from "./roles.ts";
 
 const certificateLookMs = 10_000;

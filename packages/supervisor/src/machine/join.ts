@@ -8,7 +8,7 @@ import { writeJoinedIdentity } from "../data-directory.ts";
 import { choosePorts, requireOwnAddress } from "../ports.ts";
 import { keepSecretFile } from "../secret-file.ts";
 import type { ClusterSettings } from "../settings.ts";
-import { openLeaderLink } from "./leader-link.ts";
+import { openLeaderLink } from "../leader-link.ts";
 import { writeAddresses, writeMachineState } from "./machine-file.ts";
 import { addressTowards, smallShape, type GivenSettings } from "./resolve-settings.ts";
 

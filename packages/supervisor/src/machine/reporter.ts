@@ -7,7 +7,7 @@ import type { ReportResponse } from "@holdfast/proto/machines/v1/machines";
 import { writeFileDurably } from "@holdfast/runtime/node";
 import type { Backups } from "../backups/backups.ts";
 import type { Labels } from "../backups/labels.ts";
-import type { LeaderLink, MachineReport } from "./leader-link.ts";
+import type { LeaderLink, MachineReport } from "../leader-link.ts";
 import type { Roles } from "./roles.ts";
 
 const intervalMs = 1000;

@@ -15,7 +15,7 @@ import { keepSecretFile, newSecret } from "../secret-file.ts";
 import { gatewayFlags, type ClusterSettings } from "../settings.ts";
 import { describeMachine } from "./condition.ts";
 import { tokenOf } from "./join.ts";
-import { openLeaderLink } from "./leader-link.ts";
+import { openLeaderLink } from "../leader-link.ts";
 import { readKnownAddresses, readMachineState, type MachineState } from "./machine-file.ts";
 import { openNodes, serveLocalNodes } from "./nodes.ts";
 import { Reporter } from "./reporter.ts";
