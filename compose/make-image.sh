@@ -11,9 +11,13 @@ node tools/launch.mjs build
 stage=$(mktemp -d)
 trap 'rm -rf "$stage"' EXIT
 
-# Every library that the binary and the LevelDB addon name, at the path where the loader looks for it.
-addon=$(find node_modules/.pnpm -path '*classic-level*/prebuilds/linux-*' -name '*glibc*.node' | head -n 1)
-libraries=$(for object in "$node_binary" ${addon:+"$addon"}; do ldd "$object" | grep -o '/[^ ]*'; done | sort -u)
+"$node_binary" tools/runtime-files.ts > "$stage/files"
+
+# Every library of the system that the binary and the addons name, at the path where the loader looks for it. `ldd` fails
+# for addons that were built for other kinds of machines.
+addons=$(grep '^node_modules/' "$stage/files" | xargs -I{} find {} -name '*.node' -not -path '*musl*')
+libraries=$(for object in "$node_binary" $addons; do ldd "$object" 2>/dev/null || true; done |
+  grep -v node_modules | grep -o '/[^ ]*' | sort -u)
 base=holdfast-base:$("$node_binary" --version)-$(echo "$libraries" | xargs stat -Lc '%n %s' | sha256sum | cut -c 1-12)
 if ! docker image inspect "$base" >/dev/null 2>&1; then
   mkdir -p "$stage/base"/{bin,tmp,data,etc,app}
@@ -29,7 +33,6 @@ if ! docker image inspect "$base" >/dev/null 2>&1; then
 fi
 
 mkdir -p "$stage/context/.git"
-"$node_binary" tools/runtime-files.ts > "$stage/files"
 tar --exclude='*.test.ts' -cf - -T "$stage/files" | tar -C "$stage/context" -xf -
 cat > "$stage/context/Dockerfile" <<END
 FROM $base
