@@ -111,6 +111,8 @@ class LongUpload {
   readonly #scope: RequestScope;
   readonly #upload: MasterUpload;
   #begun: Promise<void> | undefined;
+  /** An earlier attempt of this request has committed the file. */
+  #isRepeated = false;
 
   constructor(world: World, file: LongFile, scope: RequestScope) {
     this.#world = world;
@@ -126,7 +128,8 @@ class LongUpload {
   /** Stores a segment; the first one creates the upload. */
   async store(part: number, written: WrittenBytes): Promise<void> {
     await (this.#begun ??= this.#begin());
-    await this.#upload.storePart(part, written, this.#once());
+    if (this.#isRepeated) this.#world.options.bytes.release(written.chunks);
+    else await this.#upload.storePart(part, written, this.#once());
   }
 
   /** Makes the file visible. */
@@ -146,14 +149,23 @@ class LongUpload {
     });
   }
 
-  #begin(): Promise<void> {
+  async #begin(): Promise<void> {
     const { parentId, name, conflict, ifVersionId, modifiedAtMs } = this.#file.commit;
     const partSizeBytes = this.#world.options.segmentBytes;
     const sizeBytes = BigInt(this.#file.sizeBytes);
-    return this.#upload.start(
-      { parentId, name, conflict, ifVersionId, modifiedAtMs, partSizeBytes, sizeBytes },
-      this.#once(),
-    );
+    try {
+      await this.#upload.start(
+        { parentId, name, conflict, ifVersionId, modifiedAtMs, partSizeBytes, sizeBytes },
+        this.#once(),
+      );
+    } catch (refusal) {
+      if (!isHoldfastError(refusal, "nameTaken", "versionConflict", "quotaExceeded", "notFound")) throw refusal;
+      // The file in the way may be this one. Without an upload, a commit only succeeds if its request id has an outcome.
+      await this.commit().catch((thrown: unknown) => {
+        throw isHoldfastError(thrown, "notFound") ? refusal : thrown;
+      });
+      this.#isRepeated = true;
+    }
   }
 
   /** A scope with a new request id, for commands of this attempt only. */

@@ -31,6 +31,14 @@ test.each([1, 5000, 3 * segmentBytes])("of writers of %i bytes with the same con
   expect((await at(`/${sizeBytes}`)).clientChecksums).toBeUndefined();
 });
 
+test("a long file that was stored does not stand in the way of its own retry", async () => {
+  const send = (digit: string) =>
+    put("name=retried", { "If-None-Match": "*", "Idempotency-Key": digit.repeat(32) }, 3 * segmentBytes);
+  const first: unknown = await (await send("a")).json();
+  expect(await (await send("a")).json()).toEqual(first);
+  expect((await send("b")).status).toBe(412);
+});
+
 test("a folder's tag changes with everything below it, and a file's only with its content", async () => {
   const {
     gateway: { drive },
