@@ -1,6 +1,7 @@
 import { createNodeRandom } from "@holdfast/runtime/node";
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { createArgon2PasswordHasher, deriveTag } from "./argon2-password-hasher.ts";
+import { createMemoryPasswordHasher } from "./memory-password-hasher.ts";
 import { boundedPasswordHasher } from "./password-hasher.ts";
 import { formatArgon2idHash, parseArgon2idHash } from "./phc.ts";
 
@@ -17,19 +18,28 @@ test("agrees with the reference implementation", async () => {
   expect(await hasher.verify("passwore", expected)).toBe(false);
 });
 
-test("a hash can be verified, is different each time, and has the stored format", async () => {
+test("a hash is different each time, and has the stored format", async () => {
   const [first, second] = [await hasher.hash("correct horse"), await hasher.hash("correct horse")];
   expect(first).toMatch(/^\$argon2id\$v=19\$m=19456,t=2,p=1\$[A-Za-z0-9+/]{22}\$[A-Za-z0-9+/]{43}$/);
   expect(first).not.toBe(second);
-  expect([
-    await hasher.verify("correct horse", first),
-    await hasher.verify("correct mouse", first),
-    await hasher.verify("x", hasher.dummyHash),
-  ]).toEqual([true, false, false]);
 });
 
-test("a password is accepted in any Unicode form", async () => {
-  expect(await hasher.verify("Ju\u0308rgen 123", await hasher.hash("J\u00fcrgen 123"))).toBe(true);
+describe.each([
+  ["Argon2id", hasher],
+  ["memory", createMemoryPasswordHasher()],
+])("the contract of a hasher: %s", (_name, port) => {
+  test("only the right password is accepted, and none for the dummy hash", async () => {
+    const hash = await port.hash("correct horse");
+    expect([
+      await port.verify("correct horse", hash),
+      await port.verify("correct mouse", hash),
+      await port.verify("x", port.dummyHash),
+    ]).toEqual([true, false, false]);
+  });
+
+  test("a password is accepted in any Unicode form", async () => {
+    expect(await port.verify("Ju\u0308rgen 123", await port.hash("J\u00fcrgen 123"))).toBe(true);
+  });
 });
 
 test.each([
