@@ -36,5 +36,9 @@ export function decideThinVersions(tables: TableReader, entryId: number, nowMs: 
   const entry = hasLevel(tables, featureLevels.sharedContent) ? tables.get(entryTable, [entryId]) : undefined;
   if (entry === undefined || !findAlive(tables, entryId, { kind: "cluster" }, "change").ok)
     return { events: [], outcome: {} };
-  return { events: thinnedOut([...versionsOf(tables, entry)], nowMs).map(versionPurged), outcome: {} };
+  // Versions without an author are from before the upgrade, when nobody could see or keep them.
+  const dispensable = thinnedOut([...versionsOf(tables, entry)], nowMs).filter(
+    ({ authorId }) => authorId !== undefined,
+  );
+  return { events: dispensable.map(versionPurged), outcome: {} };
 }

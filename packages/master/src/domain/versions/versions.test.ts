@@ -51,14 +51,15 @@ test("somebody else's version can't be reached, not through one's own file eithe
       expect(world.run({ kind, userId, entryId, versionId: 1 })).toBe("notFound");
 });
 
-test("nothing new is written before the upgrade; after it, the old versions are thinned out", () => {
+test("nothing new is written before the upgrade; after it, only newer versions are thinned out", () => {
   world.fold([{ kind: "featureLevelRaised", level: 0 }]);
   store(4);
   const thin = (days: number) => world.apply(decideThinVersions(world.tables, file.entryId, days * dayMs));
   expect([keep(2), thin(31), versions()[0]?.authorId]).toEqual(["precondition", 0, undefined]);
   world.fold([{ kind: "featureLevelRaised", level: 1 }]);
-  keep(2);
-  expect([thin(29), thin(31), sizes()]).toEqual([0, 2, [2, 4]]);
+  store(4);
+  keep(6);
+  expect([thin(29), thin(31), sizes()]).toEqual([0, 2, [1, 2, 3, 4, 2, 4]]);
   checkAgreement(world);
 });
 
