@@ -48,6 +48,25 @@ describe("command handler", () => {
     await expect(clash).rejects.toMatchObject({ kind: "unavailable" });
   });
 
+  it("fails a group whose rows can't be encoded, and goes on", async () => {
+    const event = {
+      kind: "folderCreated",
+      entryId: 99,
+      parentId: rootId,
+      ownerId: userId,
+      name: "a",
+      modifiedAtMs: -1,
+    } as const;
+    const decide = () => ({ ok: true, value: { events: [event], outcome: {} } }) as const;
+    const { handler } = master;
+    const raised = { events: [{ kind: "featureLevelRaised", level: 1 }], outcome: {} } as const;
+    await handler.submit({ actor: "test", decide: () => ({ ok: true, value: raised }) });
+    await expect(handler.inOneEntry(() => handler.submit({ requestId: "r", actor: "test", decide }))).rejects.toThrow(
+      "varint",
+    );
+    await expect(master.execute(createFolder(userId, 99, "b"))).rejects.toMatchObject({ kind: "notFound" });
+  });
+
   it("confirms leadership before it refuses", async () => {
     await master.execute(createFolder(userId, rootId, "a"));
     const before = master.raft.readIndexCount;

@@ -108,7 +108,8 @@ export class CommandHandler implements Submitter {
    */
   inOneEntry<T>(submitAll: () => T): T {
     if (!hasLevel(readerOf(this.options.store), featureLevels.sharedContent)) return submitAll();
-    const { promise: done, resolve } = Promise.withResolvers<number>();
+    const { promise: done, resolve, reject } = Promise.withResolvers<number>();
+    const { tail } = this;
     const buffer = new WriteBuffer(this.overlay);
     const group: Group = { batches: [], done, rows: new DecodedRows(tablesOf(buffer)) };
     this.group = group;
@@ -117,10 +118,15 @@ export class CommandHandler implements Submitter {
     } finally {
       this.group = undefined;
       const [first, ...furtherOutcomes] = group.batches;
-      if (first !== undefined) {
-        const events = group.batches.flatMap((batch) => batch.events);
-        group.rows.flush();
-        resolve(this.send(first, encodeBatch({ ...first, events, furtherOutcomes }), buffer));
+      try {
+        if (first !== undefined) {
+          const events = group.batches.flatMap((batch) => batch.events);
+          group.rows.flush();
+          resolve(this.send(first, encodeBatch({ ...first, events, furtherOutcomes }), buffer));
+        }
+      } catch (error) {
+        this.tail = tail;
+        reject(error);
       }
     }
   }
