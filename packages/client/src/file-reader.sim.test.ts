@@ -28,12 +28,13 @@ describe("reading", () => {
       ).rejects.toMatchObject({ kind: "invalidArgument" });
     }));
 
-  it("reads another copy when one is damaged or missing, and reports it", () =>
+  it.each(["CRC-32", "SHA-256"])("reads another copy when one is missing or fails its %s, and reports it", (checksum) =>
     withClient(async ({ bytes, scope, masters, nodes, process }) => {
       const content = sampleBytes(testChunkSizeBytes);
       const written = await bytes.write(inPieces(content, 100_000), scope);
       const layout = masters.layoutOf(written.chunks);
       const chunkId = must(written.chunks[0], "one chunk").chunkId;
+      if (checksum === "CRC-32") must(layout.chunks[0], "one chunk").crc32 = crc32(content);
       const [first, second] = nodes.nodes.filter((node) => node.chunks.has(chunkId));
       const damaged = content.slice();
       damaged[5] = (damaged[5] ?? 0) ^ 1;
@@ -47,7 +48,8 @@ describe("reading", () => {
         [first?.nodeId, "corrupt"],
         [second?.nodeId, "missing"],
       ]);
-    }));
+    }),
+  );
 
   it("hedges a slow copy with another, and asks the slow one last afterwards", () =>
     withClient(async ({ bytes, scope, masters, nodes, process }) => {
