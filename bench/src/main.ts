@@ -1,5 +1,6 @@
 import { parseArgs } from "node:util";
 import { measureAppPasswords } from "./app-passwords.ts";
+import { measureMetadataSize } from "./metadata-size.ts";
 import { measureRealInput } from "./real-input.ts";
 import { measureScale, type ScaleState, scaleStates } from "./scale.ts";
 import { measureSearch } from "./search.ts";
@@ -15,6 +16,7 @@ import { measureVersus } from "./versus.ts";
 /** Each benchmark runs on a new cluster, so that one does not fill the caches for another. */
 const benches: Readonly<Record<string, (options: BenchOptions) => Promise<readonly Measurement[]>>> = {
   versus: (options) => measureVersus({ ...options, against: values.against, weed: values.weed }),
+  "metadata-size": ({ files }) => measureMetadataSize(values.against, files),
   transfer: (options) => withCluster((cluster) => measureTransfer(cluster, options.gibibytes)),
   "small-files": (options) => withCluster((cluster) => measureSmallFiles(cluster, options.files)),
   "real-input": (options) =>
@@ -69,7 +71,7 @@ async function withCluster<T>(
 const usage = `npm run bench -- [BENCH ...] [options]
 Whole-system figures, each on a cluster of its own. Without a name all but "scale" run (about 10 minutes).
 Benches: ${Object.keys(benches).join(", ")}
-  --against PATH      another checkout, installed, that "versus" runs by turns with this one; may be repeated
+  --against PATH      another checkout, installed, that "versus" and "metadata-size" compare with this one; may be repeated
   --weed PATH         the program of SeaweedFS, for "versus"
   --gib N             size of the file of "transfer" (1)
   --files N           files of each kind of "small-files" (3000)

@@ -1,4 +1,4 @@
-import { execFile, spawn } from "node:child_process";
+import { execFile, execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdir } from "node:fs/promises";
 import { Agent, request } from "node:http";
@@ -53,6 +53,16 @@ async function download(url: string, ...flags: readonly string[]): Promise<numbe
     url,
   ]);
   return Number(stdout);
+}
+
+/** This checkout, then the others, named by their commits. */
+export function buildsOf(others: readonly string[]): readonly { readonly name: string; readonly checkout: string }[] {
+  const commitOf = (cwd: string) =>
+    execFileSync("git", ["rev-parse", "--short=7", "HEAD"], { cwd, encoding: "utf8" }).trim();
+  return [
+    { name: "this build", checkout: path.join(import.meta.dirname, "../..") },
+    ...others.map((checkout) => ({ name: commitOf(checkout), checkout })),
+  ];
 }
 
 /** Starts the cluster of a checkout with that checkout's own test code. */

@@ -7,7 +7,7 @@ import { percentile } from "@holdfast/tests-conformance";
 import type { Measurement } from "./measurement.ts";
 import { makeTree } from "./real-input.ts";
 import { concurrently } from "./small-files.ts";
-import { startHoldfast, startSeaweed, type Store } from "./versus-stores.ts";
+import { buildsOf, startHoldfast, startSeaweed, type Store } from "./versus-stores.ts";
 
 export interface VersusOptions {
   /** Other checkouts, with their packages installed. */
@@ -37,11 +37,9 @@ export async function measureVersus(options: VersusOptions): Promise<readonly Me
   await using cleanup = new AsyncDisposableStack();
   const folder = await mkdtemp(path.join(tmpdir(), "holdfast-versus-"));
   cleanup.defer(() => rm(folder, { recursive: true }));
-  const stores = [await startHoldfast("this build", path.join(import.meta.dirname, "../.."), `${folder}/own`, cleanup)];
-  for (const cwd of options.against) {
-    const commit = execFileSync("git", ["rev-parse", "--short=7", "HEAD"], { cwd, encoding: "utf8" }).trim();
-    stores.push(await startHoldfast(commit, cwd, `${folder}/${commit}`, cleanup));
-  }
+  const stores: Store[] = [];
+  for (const { name, checkout } of buildsOf(options.against))
+    stores.push(await startHoldfast(name, checkout, `${folder}/${stores.length}`, cleanup));
   if (options.weed !== undefined) stores.push(...(await startSeaweed(options.weed, `${folder}/weed`, cleanup)));
   const measurements: Measurement[] = [];
   for (const workload of await workloads(options, `${folder}/tree`))
