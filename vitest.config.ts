@@ -1,6 +1,7 @@
 import { defineConfig } from "vitest/config";
 
 const exclude = ["**/node_modules/**", "**/dist/**"];
+const setupFiles = ["tools/test-setup.ts"];
 
 /** Node itself loads the code, as it does in the product. Through Vite every call between two modules costs a lookup. */
 const experimental = { viteModuleRunner: false, nodeLoader: false };
@@ -21,6 +22,7 @@ export default defineConfig({
           // These tests touch nothing outside themselves, so their files can share the modules that are loaded.
           isolate: false,
           experimental,
+          setupFiles,
           include: ["{packages,tests,tools,bench}/**/*.test.ts"],
           exclude: [...exclude, "**/*.{io,sim,defect,process,browser}.test.ts"],
           testTimeout: spareTimeoutMs,
@@ -31,6 +33,7 @@ export default defineConfig({
         test: {
           name: "io",
           experimental,
+          setupFiles,
           include: ["{packages,tests,tools,bench}/**/*.io.test.ts"],
           exclude,
           testTimeout: 30_000,
@@ -42,6 +45,7 @@ export default defineConfig({
           name: "sim",
           isolate: false,
           experimental,
+          setupFiles,
           include: ["{packages,tests}/**/*.sim.test.ts"],
           exclude,
           testTimeout: spareTimeoutMs,
@@ -51,6 +55,7 @@ export default defineConfig({
         test: {
           name: "defect",
           experimental,
+          setupFiles,
           include: ["{packages,tests}/**/*.defect.test.ts"],
           exclude,
           testTimeout: spareTimeoutMs,
@@ -61,6 +66,7 @@ export default defineConfig({
         test: {
           name: "process",
           experimental,
+          setupFiles,
           include: ["{packages,tests}/**/*.process.test.ts"],
           exclude,
           testTimeout: 300_000,
@@ -74,6 +80,7 @@ export default defineConfig({
           // As long as Playwright waits for an element. The default of a second would make every poll a timed test.
           expect: { poll: { timeout: 30_000 } },
           experimental,
+          setupFiles,
           include: ["tests/**/*.browser.test.ts"],
           exclude,
           testTimeout: 300_000,
