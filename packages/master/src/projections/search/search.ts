@@ -78,6 +78,7 @@ function viewOf(tables: TableReader, request: SearchRequest) {
       folderPath: `/${folders.join("/")}`,
     });
   };
+  // `seesOwner` only spares the lookups of other accounts' names; `locate` judges. Sharing has to widen it.
   return { locate, describe, seesOwner: (ownerId: number) => ownerOf(tables, { ownerId }) === userId };
 }
 
