@@ -22,6 +22,8 @@ interface UpgradeOptions {
 }
 
 interface Run {
+  /** The feature level of the earlier build. */
+  readonly earlierLevel: number;
   readonly cluster: ChaosCluster;
   readonly session: EdgeSession;
   /** Restarts processes with this build, and lets the clients work after each. */
@@ -58,7 +60,8 @@ export async function runUpgrade({ commit, isLeaderLast, seed, report }: Upgrade
     const oldFiles = await writeOldFiles(session);
     await workload.start();
     await work(200);
-    await (isLeaderLast ? upgradeLeaderLast : upgradeUnderNewLeader)({ cluster, session, upgrade, work });
+    const earlierLevel = await levelOfBuild(earlier);
+    await (isLeaderLast ? upgradeLeaderLast : upgradeUnderNewLeader)({ cluster, session, upgrade, work, earlierLevel });
     const holdfast = await signInCommandLine(cluster);
     await waitFor("the newest level", async () => (await levelOf(holdfast)).level === newestFeatureLevel, 30_000);
     await work(200);
@@ -74,7 +77,7 @@ export async function runUpgrade({ commit, isLeaderLast, seed, report }: Upgrade
 }
 
 /** The hardest order: new gateways ask an old leader, then old masters follow a new one. */
-async function upgradeUnderNewLeader({ cluster, session, upgrade, work }: Run): Promise<void> {
+async function upgradeUnderNewLeader({ cluster, session, upgrade, work, earlierLevel }: Run): Promise<void> {
   await upgrade(["gateway-1", "node-1", "node-2", "master-1"]);
   const leadsAfterElection = async (): Promise<boolean> => {
     const leader = await leaderOf(session);
@@ -86,7 +89,8 @@ async function upgradeUnderNewLeader({ cluster, session, upgrade, work }: Run): 
   await upgrade(["gateway-2", "node-3", "master-2"]);
   await waitFor("the new master to lead", leadsAfterElection, 120_000);
   const { level, waitingFor } = await levelOf(await signInCommandLine(cluster));
-  assert(level < newestFeatureLevel && waitingFor.includes("master-3"), "the level waits for the last master");
+  assert.equal(level, earlierLevel, "the level waits for the last master");
+  assert.equal(waitingFor.includes("master-3"), earlierLevel < newestFeatureLevel, "the status says who is waited for");
   await upgrade(["master-3", "node-4"]);
 }
 
@@ -95,6 +99,11 @@ async function upgradeLeaderLast({ cluster, session, upgrade }: Run): Promise<vo
   assert(leader !== undefined, "a master leads");
   const followers = cluster.ofRole("master").filter((name) => name !== leader);
   await upgrade([...followers, leader, ...cluster.ofRole("node"), ...cluster.ofRole("gateway")]);
+}
+
+async function levelOfBuild(checkout: string): Promise<number> {
+  const base = (await import(`${checkout}/packages/base/src/index.ts`)) as { newestFeatureLevel?: number };
+  return base.newestFeatureLevel ?? 0;
 }
 
 async function levelOf(holdfast: Holdfast) {
