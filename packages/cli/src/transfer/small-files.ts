@@ -1,6 +1,6 @@
 import { hash } from "node:crypto";
 import { closeSync, constants, fstatSync, openSync, readSync, type Stats } from "node:fs";
-import { isHoldfastError, keptModifiedAtMs, must } from "@holdfast/base";
+import { isHoldfastError, keptModifiedAtMs } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { Session } from "../session.ts";
 import type { UploadTarget } from "./upload-parts.ts";
@@ -24,12 +24,15 @@ interface Waiting {
 /** Sends the small files that are found within a moment in one request. */
 export class SmallFiles {
   readonly #session: Session;
+  readonly #signal: AbortSignal;
   readonly #waiting: Waiting[] = [];
   #waitingBytes = 0;
   #timer: NodeJS.Timeout | undefined;
   #isRefused = false;
 
-  constructor(session: Session) {
+  /** Only `signal` ends a request. If the failure of another file did, files would be stored but not counted. */
+  constructor(session: Session, signal: AbortSignal) {
+    this.#signal = signal;
     this.#session = session;
   }
 
@@ -39,7 +42,9 @@ export class SmallFiles {
    */
   async tryPut(path: Buffer, found: Stats, target: UploadTarget): Promise<boolean> {
     const content =
-      this.#isRefused || !found.isFile() || found.size > smallFileBytesMax ? undefined : readUnchanged(path, found);
+      this.#isRefused || target.signal.aborted || !found.isFile() || found.size > smallFileBytesMax
+        ? undefined
+        : readUnchanged(path, found);
     if (content === undefined) return false;
     if (this.#waiting.length >= filesMax || this.#waitingBytes + content.length > bytesMax) void this.#send();
     this.#waitingBytes += content.length;
@@ -63,7 +68,7 @@ export class SmallFiles {
       content,
       sha256: hash("sha256", content, "buffer"),
     }));
-    const { signal } = must(group[0], "a group has a file").target;
+    const signal = this.#signal;
     const answer = await this.#session.drive.putFiles({ files }, { signal, timeoutMs }).catch((error: unknown) => {
       this.#isRefused ||= !isHoldfastError(error, "unavailable", "tooBusy");
       return undefined;

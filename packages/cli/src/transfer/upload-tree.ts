@@ -54,7 +54,7 @@ export async function uploadTree(upload: TreeUpload, found: AsyncIterable<Found 
   const { session, report, into } = upload;
   // Files wait until their folder is created. Undefined: that failed and was reported.
   const remotes = new WeakMap<LocalFolder, Promise<RemoteFolder | undefined>>();
-  const senders = { smallFiles: new SmallFiles(session), limit: createLimit(filesInFlightMax) };
+  const senders = { smallFiles: new SmallFiles(session, upload.signal), limit: createLimit(filesInFlightMax) };
   const limitFolders = createLimit(filesInFlightMax);
   const options = { concurrencyMax: foundAheadMax, signal: upload.signal };
   await forEachConcurrently(found, options, async (one, signal) => {
