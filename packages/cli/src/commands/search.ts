@@ -29,6 +29,8 @@ export const search: Command = {
       });
       output.line(isFolder(entry) ? `${path}/` : path);
     }
+    if (entries.length === 0 && /[*?]/.test(text))
+      output.note("Nothing found. There are no wildcards: type parts of the name, such as .pdf");
     output.document({ entries });
   },
 };
