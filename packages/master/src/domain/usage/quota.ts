@@ -27,6 +27,6 @@ export function quotaFault(
   if (moreBytes <= leftBytes) return undefined;
   return refused({
     kind: "quotaExceeded",
-    message: `This needs ${formatBytes(moreBytes)}, and ${formatBytes(leftBytes)} of this account's ${formatBytes(quotaBytes)} are left. Nothing was stored; empty the trash, delete older versions, or ask an administrator for more.`,
+    message: `This needs ${formatBytes(moreBytes)}, and ${formatBytes(leftBytes)} of this account's ${formatBytes(quotaBytes)} are left. It was not stored. Delete files or older versions and empty the trash, or ask an administrator for more.`,
   });
 }
