@@ -1,7 +1,7 @@
 import { useEffect } from "react";
 import { create } from "zustand";
 import { formatItems } from "../../lib/format.ts";
-import { showToast } from "../../ui/toast-store.ts";
+import { showToast, closeToast } from "../../ui/toast-store.ts";
 import { copyEntries } from "./copy-entries.ts";
 import { moveEntries } from "./operations.ts";
 
@@ -13,10 +13,13 @@ interface Clipboard {
 /** The entries that were copied or cut in this tab. */
 export const useClipboard = create<Clipboard>(() => ({ ids: new Set(), mode: "copy" }));
 
+let hintToastId = 0;
+
 export function putOnClipboard(ids: readonly number[], mode: Clipboard["mode"]): void {
   if (ids.length === 0) return;
   useClipboard.setState({ ids: new Set(ids), mode });
-  showToast(`Ready to ${mode === "cut" ? "move" : "copy"} ${formatItems(ids.length, "item")}`, {
+  closeToast(hintToastId);
+  hintToastId = showToast(`Ready to ${mode === "cut" ? "move" : "copy"} ${formatItems(ids.length, "item")}`, {
     detail: "Open a folder and paste.",
   });
 }
@@ -28,6 +31,7 @@ export function clearClipboard(): void {
 /** What was copied can be pasted again; what was cut is moved once. */
 export function paste(folderId: number): Promise<void> {
   const { ids, mode } = useClipboard.getState();
+  closeToast(hintToastId);
   if (mode === "copy") return copyEntries([...ids], folderId);
   clearClipboard();
   return moveEntries([...ids], folderId);
