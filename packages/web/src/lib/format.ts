@@ -63,6 +63,13 @@ export function formatDate(atMs: number): string {
   return atMs <= 0 ? "–" : dateFormat.format(atMs);
 }
 
+const exactFormat = new Intl.DateTimeFormat("en-GB", { dateStyle: "medium", timeStyle: "medium" });
+
+/** For things that can be seconds apart: "14 Aug 2026, 05:52:07". */
+export function formatExactDate(atMs: number): string {
+  return exactFormat.format(atMs);
+}
+
 /** Time of day with seconds. */
 export function formatClock(atMs: number): string {
   return new Intl.DateTimeFormat("en-GB", { timeStyle: "medium" }).format(atMs);

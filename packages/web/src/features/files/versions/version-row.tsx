@@ -3,7 +3,7 @@ import type { Version } from "@holdfast/proto/model/v1/model";
 import { Download, PencilLine, Pin, PinOff, Trash2 } from "lucide-react";
 import { useState, type FormEvent, type ReactNode } from "react";
 import { versionUrl } from "../../../lib/addresses.ts";
-import { formatDate } from "../../../lib/format.ts";
+import { formatExactDate } from "../../../lib/format.ts";
 import { randomHex } from "../../../lib/random.ts";
 import { drive } from "../../../lib/rpc.ts";
 import { Button, IconButton } from "../../../ui/button.tsx";
@@ -81,7 +81,7 @@ export function VersionRow({ entryId, version, isBusy, onChange, onFormClosed }:
 function Facts({ version }: { readonly version: Version }): ReactNode {
   const [title, ...facts] = [
     version.name,
-    formatDate(Number(version.arrivedAtMs)),
+    formatExactDate(Number(version.arrivedAtMs)),
     version.authorEmail || "a removed account",
     formatBytes(Number(version.sizeBytes)),
   ].filter(Boolean);
