@@ -75,7 +75,8 @@ test("each file of a group has its own refusal, cancellation and request id", as
   void writes[0]?.then(() => leaving.abort());
   expect(await outcomes(writes)).toEqual(["a", "nameTaken", "b", "nameTaken", "cancelled", "d"]);
   expect(await outcomes([write("e"), write("d", repeated), write("c")])).toEqual(["e", "d", "c"]);
-  expect(perEntry("versionCommitted")).toEqual([1, 2, 1, 1]);
+  // The entries hold a; b and d; e and c. The retry of d is not stored again.
+  expect(perEntry("versionCommitted")).toEqual([1, 2, 2]);
 });
 
 test("a pack is rewritten once it is mostly dead, and a download from before finds the new place", async () => {
