@@ -28,7 +28,7 @@ describe("cached store", () => {
     );
   });
 
-  it("reads a row from the store once, and a missing row too", async () => {
+  it("reads a row from the store once, also if it changes, and a missing row too", async () => {
     const store = createMemoryStore();
     let reads = 0;
     const cached = new CachedStore({
@@ -41,11 +41,19 @@ describe("cached store", () => {
       snapshot: () => store.snapshot(),
       close: () => store.close(),
     });
-    await cached.write([{ key: key(1), value: key(7) }]);
     const buffer = new WriteBuffer(cached);
-    for (let count = 0; count < 5; count++)
-      expect([buffer.get(key(1)), buffer.get(key(2))]).toEqual([key(7), undefined]);
-    expect(reads).toBe(1);
+    for (let count = 0; count < 5; count++) {
+      await cached.write([{ key: key(1), value: key(count) }]);
+      expect([buffer.get(key(1)), buffer.get(key(2))]).toEqual([key(count), undefined]);
+    }
+    expect(reads).toBe(2);
+  });
+
+  it("does not cache a new row that nobody reads", async () => {
+    const cached = new CachedStore(createMemoryStore());
+    expect(cached.get(key(1))).toBeUndefined();
+    await cached.write([1, 2].map((number) => ({ key: key(number), value: key(7) })));
+    expect(cached.rowCount()).toBe(0);
   });
 
   it("evicts unused rows and keeps used ones", () => {

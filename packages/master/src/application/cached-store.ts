@@ -74,7 +74,7 @@ export class CachedStore implements KeyValueStore, LayeredView {
       const text = keyText(change.key);
       this.gathered.set(text, change);
       this.gatheredBytes += text.length + (change.value?.length ?? 0);
-      this.remember(text, change.value);
+      this.refresh(text, change.value);
     }
     const isDurable = options?.isDurable === true;
     const isFull = this.gathered.size > gatheredRowsMax || this.gatheredBytes > gatheredBytesMax;
@@ -149,6 +149,13 @@ export class CachedStore implements KeyValueStore, LayeredView {
     } finally {
       this.passing -= 1;
     }
+  }
+
+  /** A new row is not cached before it is read. Most are never read again, and the garbage collector would copy them. */
+  private refresh(text: string, value: Uint8Array | undefined): void {
+    if (this.young.get(text) !== undefined) return this.remember(text, value);
+    this.young.delete(text);
+    this.old.delete(text);
   }
 
   private remember(text: string, value: Uint8Array | undefined): void {
