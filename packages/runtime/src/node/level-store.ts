@@ -180,11 +180,8 @@ class LevelStore implements KeyValueStore {
     const last = must(group.at(-1), "a group holds a batch").sequence;
     const operations = group.flatMap((batch) => batch.changes.map(toOperation));
     await this.#level.batch(operations, { sync: group.some((batch) => batch.isDurable) });
-    for (const { key } of operations) {
-      const name = key.toString("latin1");
-      const pending = this.#pending.get(name);
-      if (pending !== undefined && pending.sequence <= last) this.#pending.delete(name);
-    }
+    if (last === this.#sequence) return this.#pending.clear();
+    for (const [name, { sequence }] of this.#pending) if (sequence <= last) this.#pending.delete(name);
   }
 
   #mustBeOpen(): void {
