@@ -1,5 +1,8 @@
-import { concatBytes, ByteWriter, encodeUtf8 } from "@holdfast/base";
+import { ByteWriter } from "@holdfast/base";
 import { entryKind } from "./state.ts";
+
+// One buffer for all sort keys.
+const writer = new ByteWriter(1024);
 
 /**
  * Sort key of a folder's child. Sorts folders first, ignores case and accents, and compares numbers by value ("file2"
@@ -12,9 +15,9 @@ export function childSortKey(child: {
   readonly name: string;
   readonly entryId: number;
 }): Uint8Array {
-  const writer = new ByteWriter(96);
+  writer.restart();
   writer.byte(child.kind === entryKind.folder ? 0 : 1);
-  writer.bytes(nameSortKey(child.name));
+  writeName(child.name);
   writer.byte(0);
   writer.bigEndian(child.entryId, 8);
   return writer.take();
@@ -22,26 +25,34 @@ export function childSortKey(child: {
 
 /** Sort key of a name. Contains no zero byte. */
 export function nameSortKey(name: string): Uint8Array {
-  const parts: Uint8Array[] = [];
+  writer.restart();
+  writeName(name);
+  return writer.take();
+}
+
+function writeName(name: string): void {
   for (const run of fold(name).match(/[0-9]+|[^0-9]+/g) ?? []) {
     const isNumber = run.charCodeAt(0) >= 0x30 && run.charCodeAt(0) <= 0x39;
-    parts.push(isNumber ? numberKey(run) : encodeUtf8(run));
+    if (isNumber) writeNumber(run);
+    else writer.utf8(run);
   }
-  return concatBytes(parts);
 }
 
 /**
  * "0", then the number of digits without leading zeros, then these digits: sorts with the digits, and by value among
  * numbers.
  */
-function numberKey(run: string): Uint8Array {
+function writeNumber(run: string): void {
   const digits = run.replace(/^0+/, "");
-  return concatBytes([Uint8Array.of(0x30, Math.min(digits.length + 1, 0xff)), encodeUtf8(digits)]);
+  writer.byte(0x30);
+  writer.byte(Math.min(digits.length + 1, 0xff));
+  writer.utf8(digits);
 }
 
 const foldedBelow = 0x0530;
 
 function fold(name: string): string {
+  if (/^[ -~]*$/.test(name)) return name.toLowerCase();
   let folded = "";
   for (const symbol of name) {
     const point = symbol.codePointAt(0) ?? 0;
