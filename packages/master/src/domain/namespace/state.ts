@@ -38,16 +38,18 @@ export interface EntryRecord {
   readonly clientChecksums?: string | undefined;
 }
 
+const placeFields = { parentId: uint, name: text, kind: uint, ownerId: uint };
+
+/** Where an entry is, and whose. */
+export type EntryPlace = Pick<EntryRecord, keyof typeof placeFields>;
+
 /** Files and folders; key: entry id. */
 export const entryTable = defineTable({
   name: "entry",
   tag: 0x07,
   keyParts: [idPart],
   value: record<EntryRecord>({
-    parentId: uint,
-    name: text,
-    kind: uint,
-    ownerId: uint,
+    ...placeFields,
     createdAtMs: uint,
     changedAtMs: uint,
     sizeBytes: uint,
@@ -65,6 +67,9 @@ export const entryTable = defineTable({
     clientChecksums: later(optionalText),
   }),
 });
+
+/** Decodes only the first fields of a row of `entryTable`. */
+export const entryPlaceCodec = record<EntryPlace>(placeFields);
 
 /** Entry ids; key: parent, name. */
 export const childTable = defineTable({

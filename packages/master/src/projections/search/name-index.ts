@@ -2,7 +2,7 @@ import { isHoldfastError } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import type { KeyValueChange, KeyValueStore } from "@holdfast/runtime";
 import { tableRange } from "../../application/table-range.ts";
-import { entryTable, type EntryRecord } from "../../domain/namespace/state.ts";
+import { entryPlaceCodec, entryTable, type EntryPlace } from "../../domain/namespace/state.ts";
 import { parseTableKey } from "../../domain/tables.ts";
 import { blockEntries, NameBlock } from "./name-block.ts";
 import { searchForm } from "./search-form.ts";
@@ -58,7 +58,7 @@ export class NameIndex {
       if (key[0] !== entryTable.tag) continue;
       const [entryId] = parseTableKey(entryTable, key);
       this.#writtenIds?.add(entryId);
-      this.#set(entryId, value === undefined ? undefined : entryTable.value.decode(value));
+      this.#set(entryId, value === undefined ? undefined : entryPlaceCodec.decode(value));
     }
   }
 
@@ -72,7 +72,7 @@ export class NameIndex {
     const isWanted = (): boolean => this.#writtenIds === writtenIds;
     let count = 0;
     try {
-      for await (const [[entryId], entry] of tableRange(store, entryTable)) {
+      for await (const [[entryId], entry] of tableRange(store, { ...entryTable, value: entryPlaceCodec })) {
         if (!isWanted()) return;
         if (!writtenIds.has(entryId)) this.#set(entryId, entry);
         if (++count % stepEntries === 0) await pause();
@@ -85,7 +85,7 @@ export class NameIndex {
     if (isWanted()) this.#writtenIds = undefined;
   }
 
-  #set(entryId: number, entry: EntryRecord | undefined): void {
+  #set(entryId: number, entry: EntryPlace | undefined): void {
     const slot = entryId % blockEntries;
     const firstId = entryId - slot;
     const known = this.#blocks.get(firstId);
