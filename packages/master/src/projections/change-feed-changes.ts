@@ -30,8 +30,7 @@ export function changesOf(batch: ChangedBatch, lookup: ChangeLookup): readonly C
   const changes: Change[] = [];
   for (const [entryId, sourceParentId] of collected.entries) {
     const entry = lookup.entry(entryId);
-    const value = { entry, sourceParentId: BigInt(sourceParentId ?? entry?.parentId ?? 0) };
-    if (entry !== undefined) changes.push(create(ChangeSchema, { change: { case: "entry", value } }));
+    if (entry !== undefined) changes.push(entryChange(entry, BigInt(sourceParentId ?? entry.parentId)));
   }
   for (const [entryId, { parentId, ownerId }] of collected.gone) {
     const value = { entryId: BigInt(entryId), parentId: BigInt(parentId), ownerId: BigInt(ownerId) };
@@ -50,6 +49,13 @@ export function changesOf(batch: ChangedBatch, lookup: ChangeLookup): readonly C
   if (batch.events.some(({ kind }) => kind === "replicationChanged" || kind === "machineChanged"))
     changes.push(create(ChangeSchema, { change: { case: "placement", value: {} } }));
   return changes;
+}
+
+function entryChange(entry: Entry, sourceParentId: bigint): Change {
+  return {
+    $typeName: "holdfast.master.v1.Change",
+    change: { case: "entry", value: { $typeName: "holdfast.master.v1.EntryChanged", entry, sourceParentId } },
+  };
 }
 
 class Collected {

@@ -1,5 +1,4 @@
-import { create } from "@bufbuild/protobuf";
-import { EntryKind, EntrySchema, type Entry } from "@holdfast/proto/model/v1/model";
+import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
 import { ownerOf } from "../domain/namespace/heirs.ts";
 import { entryKind, entryTable, versionTable, type EntryRecord } from "../domain/namespace/state.ts";
 import { isGone } from "../domain/namespace/lookup.ts";
@@ -17,7 +16,9 @@ export function readWireEntry(tables: TableReader, entryId: number): Entry | und
 export function entryToWire(tables: TableReader, entryId: number, entry: EntryRecord): Entry {
   const arrivedAtMs = arrivalOf(tables, entry);
   const below = entry.kind === entryKind.folder ? sumsOf(tables, entryId, entry) : noSums;
-  return create(EntrySchema, {
+  // Not by `create`, which takes several times as long. Every master does this for every change.
+  return {
+    $typeName: "holdfast.model.v1.Entry",
     entryId: BigInt(entryId),
     parentId: BigInt(entry.parentId),
     name: entry.name,
@@ -36,8 +37,8 @@ export function entryToWire(tables: TableReader, entryId: number, entry: EntryRe
     treeFileCount: BigInt(below.fileCount),
     treeBytes: BigInt(below.bytes),
     tag: tagOf(tables, entryId, entry),
-    clientChecksums: entry.clientChecksums,
-  });
+    clientChecksums: entry.clientChecksums ?? "",
+  };
 }
 
 function arrivalOf(tables: TableReader, entry: EntryRecord): number {
