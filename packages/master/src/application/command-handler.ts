@@ -53,6 +53,8 @@ interface Group {
   readonly done: Promise<number>;
   /** The state after these batches. */
   readonly rows: DecodedRows;
+  /** A batch was applied only in part, which is a bug. Nothing of the group is proposed. */
+  failure?: { readonly error: unknown };
 }
 
 /**
@@ -119,6 +121,7 @@ export class CommandHandler implements Submitter {
       this.group = undefined;
       const [first, ...furtherOutcomes] = group.batches;
       try {
+        if (group.failure !== undefined) throw group.failure.error;
         if (first !== undefined) {
           const events = group.batches.flatMap((batch) => batch.events);
           group.rows.flush();
@@ -229,8 +232,12 @@ export class CommandHandler implements Submitter {
   private propose(batch: EventBatch): Promise<number> {
     const { group } = this;
     if (group !== undefined) {
-      this.evolveAhead(group.rows, batch);
       group.batches.push(batch);
+      try {
+        this.evolveAhead(group.rows, batch);
+      } catch (error) {
+        group.failure = { error };
+      }
       this.tail = { sequence: batch.sequence, done: group.done };
       return group.done;
     }
@@ -239,7 +246,9 @@ export class CommandHandler implements Submitter {
       throw new HoldfastError("tooLarge", "The change is too large for one log entry. Nothing was changed; split it.");
     }
     const buffer = new WriteBuffer(this.overlay);
-    this.evolveAhead(tablesOf(buffer), batch);
+    const rows = new DecodedRows(tablesOf(buffer));
+    this.evolveAhead(rows, batch);
+    rows.flush();
     return this.send(batch, data, buffer);
   }
 

@@ -1,4 +1,5 @@
 import type { CommittedEntry } from "@holdfast/raft";
+import { DecodedRows } from "../domain/decoded-rows.ts";
 import type { EventBatch } from "../domain/events.ts";
 import { evolveBatch } from "../domain/evolve.ts";
 import { progressTable, type ProgressRecord } from "../domain/state.ts";
@@ -27,6 +28,8 @@ export interface FoldedEntry {
   readonly before: ProgressRecord;
   /** An earlier batch is missing in the log, so this entry changed nothing. */
   readonly isVoid: boolean;
+  /** The tables after this entry, with the rows that it touched already decoded. Valid until the next entry. */
+  readonly tables: TableReader;
 }
 
 /**
@@ -40,7 +43,9 @@ export function foldEntry(view: MutableByteView, entry: CommittedEntry): FoldedE
   const expected = before.leadTerm === entry.term ? before.leadSequence + 1 : 1;
   const isVoid = batch.sequence !== expected;
   const buffer = new WriteBuffer(view);
-  if (!isVoid) evolveBatch(tablesOf(buffer), batch, { index: entry.index, atMs: batch.atMs, actor: batch.actor });
+  const rows = new DecodedRows(tablesOf(buffer));
+  if (!isVoid) evolveBatch(rows, batch, { index: entry.index, atMs: batch.atMs, actor: batch.actor });
+  rows.flush();
   const compared = buffer.changes().filter(({ key }) => !isDerivedKey(key));
   const stateHash = nextStateHash(before.stateHash, entry.index, compared);
   buffer.copyTo(view);
@@ -51,5 +56,5 @@ export function foldEntry(view: MutableByteView, entry: CommittedEntry): FoldedE
     leadTerm: isVoid ? before.leadTerm : entry.term,
     leadSequence: isVoid ? before.leadSequence : batch.sequence,
   });
-  return { batch, before, isVoid };
+  return { batch, before, isVoid, tables: rows };
 }

@@ -3,12 +3,11 @@ import type { Logger } from "@holdfast/observability";
 import type { CommittedEntry, LogIndex, SnapshotSupport, StateMachine } from "@holdfast/raft";
 import type { KeyValueStore } from "@holdfast/runtime";
 import { dataFormat, formatOfEntry, formatOfLevel, formatOfRows, levelZeroFormat } from "../data-format/data-format.ts";
-import type { EventBatch } from "../domain/events.ts";
 import { progressTable } from "../domain/state.ts";
 import { readerOf, tablesOf } from "../domain/tables.ts";
 import type { StateHashes } from "./state-hashes.ts";
 import { areSumsFilled, fillSums } from "./fill-sums.ts";
-import { foldEntry, readProgress } from "./fold-entry.ts";
+import { foldEntry, readProgress, type FoldedEntry } from "./fold-entry.ts";
 import type { Replacement } from "./projections-store.ts";
 import { stateSnapshots } from "./state-snapshots.ts";
 import type { AppliedListener } from "./submission.ts";
@@ -44,7 +43,10 @@ export interface ProjectionsOptions {
 export type ReplacedListener = (index: number) => void;
 
 /** Derives additional rows from applied batches, with tags from 0x60 to 0x7f. `evolve` does not read them. */
-export type Projection = (view: WriteBuffer, applied: { readonly index: number; readonly batch: EventBatch }) => void;
+export type Projection = (
+  view: WriteBuffer,
+  applied: Pick<FoldedEntry, "batch" | "tables"> & { readonly index: number },
+) => void;
 
 /**
  * Applies committed Raft entries to the tables, in order. Each entry is written atomically with its index and the state
@@ -151,16 +153,15 @@ export class ProjectionsStateMachine implements StateMachine {
   }
 
   private foldOne(buffer: WriteBuffer, entry: CommittedEntry): void {
-    const { batch, before, isVoid } = foldEntry(buffer, entry);
+    const { batch, before, isVoid, tables } = foldEntry(buffer, entry);
     this.options.hashes?.note(before, entry.index);
     if (isVoid) {
       this.rememberVoid(entry.index);
       this.options.logger.warn("master.batch_void", { index: entry.index, term: entry.term, actor: batch.actor });
       return;
     }
-    for (const projection of this.options.projections ?? []) projection(buffer, { index: entry.index, batch });
+    for (const projection of this.options.projections ?? []) projection(buffer, { index: entry.index, batch, tables });
     const { atMs, actor, events } = batch;
-    const tables = readerOf(buffer);
     for (const listener of this.listeners) listener({ index: entry.index, atMs, actor, events, tables });
   }
 

@@ -8,13 +8,16 @@ interface Row<K extends readonly unknown[], V> {
 
 type AnyRow = Row<readonly unknown[], unknown>;
 
+/** Rows by the first part of their key. Longer keys have a further map for each part. */
+type RowsByPart = Map<unknown, AnyRow | RowsByPart>;
+
 /**
  * Keeps the rows that were read or written as values until `flush`. A batch of many files changes the same counters and
  * folders hundreds of times; each is decoded and encoded only once. The tables below must not change meanwhile.
  */
 export class DecodedRows implements Tables {
   readonly #below: Tables;
-  readonly #rowsByTag: Map<unknown, AnyRow>[] = [];
+  readonly #rowsByTag: RowsByPart[] = [];
   readonly #changed = new Set<AnyRow>();
 
   constructor(below: Tables) {
@@ -45,13 +48,22 @@ export class DecodedRows implements Tables {
   }
 
   #row<K extends readonly unknown[], V>(table: Table<K, V>, key: K, isRead: boolean): AnyRow {
-    const rows = (this.#rowsByTag[table.tag] ??= new Map<unknown, AnyRow>());
-    // No part of a key contains NUL.
-    const id = key.length === 1 && typeof key[0] !== "object" ? key[0] : key.join("\0");
-    const known = rows.get(id);
+    let rows = (this.#rowsByTag[table.tag] ??= new Map() as RowsByPart);
+    for (let position = 0; position < key.length - 1; position++) {
+      const part = comparable(key[position]);
+      if (!rows.has(part)) rows.set(part, new Map());
+      rows = rows.get(part) as RowsByPart;
+    }
+    const lastPart = comparable(key.at(-1));
+    const known = rows.get(lastPart) as AnyRow | undefined;
     if (known !== undefined) return known;
     const row = { table, key, value: isRead ? this.#below.get(table, key) : undefined } as AnyRow;
-    rows.set(id, row);
+    rows.set(lastPart, row);
     return row;
   }
+}
+
+/** A map compares byte arrays by identity, so they become texts. */
+function comparable(part: unknown): unknown {
+  return part instanceof Uint8Array ? part.join() : part;
 }

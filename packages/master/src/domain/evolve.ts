@@ -5,7 +5,6 @@ import { archiveEvolvers } from "./archives/evolve.ts";
 import { chunkEvolvers } from "./chunks/evolve.ts";
 import { evolveExtentsMoved } from "./content/compaction.ts";
 import { holdForUpload, holdForVersion, releaseForUpload, releaseForVersions } from "./content/holders.ts";
-import { DecodedRows } from "./decoded-rows.ts";
 import { evolveDedup } from "./dedup.ts";
 import type { DomainEvent, EventBatch } from "./events.ts";
 import type { EvolveContext, Evolvers } from "./evolve-context.ts";
@@ -87,10 +86,8 @@ const evolvers: Evolvers = {
 export function evolveBatch(tables: Tables, batch: EventBatch, context: EvolveContext): void {
   const { datedAtMs } = batch;
   const dated = datedAtMs === undefined ? context : { ...context, datedAtMs };
-  const rows = new DecodedRows(tables);
-  for (const event of batch.events) evolve(rows, event, dated);
-  evolveDedup(rows, batch, context);
-  rows.flush();
+  for (const event of batch.events) evolve(tables, event, dated);
+  evolveDedup(tables, batch, context);
 }
 
 /** Folds one event. */

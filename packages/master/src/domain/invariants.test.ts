@@ -18,6 +18,7 @@ import { MemoryView } from "../testing/memory-view.ts";
 import type { CommandOutcome, DomainCommand, WrittenChunk } from "./commands.ts";
 import { decideAdoptTrash } from "./accounts/remove-user.ts";
 import { decide } from "./decide.ts";
+import { DecodedRows } from "./decoded-rows.ts";
 import { evolve, evolveBatch } from "./evolve.ts";
 import type { EventBatch } from "./events.ts";
 import { decideContinueCopy } from "./folder-copies/decide.ts";
@@ -365,7 +366,9 @@ it("a batch changes the same bytes in the same order as its events one by one, a
         sequence: 1,
       };
       const together = new WriteBuffer(new MemoryView());
-      evolveBatch(tablesOf(together), batch, contextOf(batch));
+      const rows = new DecodedRows(tablesOf(together));
+      evolveBatch(rows, batch, contextOf(batch));
+      rows.flush();
       const oneByOne = new WriteBuffer(new MemoryView());
       for (const event of batch.events) evolve(tablesOf(oneByOne), event, contextOf(batch));
       expect(together.changes()).toEqual(oneByOne.changes());

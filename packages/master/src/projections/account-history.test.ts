@@ -28,7 +28,7 @@ it("keeps the last incidents of each account, counts repeated ones, and skips wh
   const happen = (...events: readonly DomainEvent[]): void => {
     index += 1;
     const batch = { requestId: "", actor: "user:1", atMs: index, events, outcome: new Uint8Array(0), sequence: index };
-    accountHistoryProjection(view, { index, batch });
+    accountHistoryProjection(view, { index, batch, tables: readerOf(view) });
   };
   happen(signedIn("192.0.2.1"));
   happen(signedIn("192.0.2.1"), { kind: "sessionEnded", tokenSha256 });

@@ -9,7 +9,7 @@ function ledger(): { fold: (index: number, ...events: DomainEvent[]) => void; vi
   const view = new WriteBuffer(new MemoryView());
   const fold = (index: number, ...events: DomainEvent[]): void => {
     const batch = { requestId: "", actor: "test", atMs: index, events, outcome: new Uint8Array(0), sequence: 1 };
-    chunkLedgerProjection(view, { index, batch });
+    chunkLedgerProjection(view, { index, batch, tables: readerOf(view) });
   };
   return { fold, view };
 }

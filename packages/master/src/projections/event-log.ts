@@ -2,7 +2,7 @@ import { dateOf } from "../domain/evolve-context.ts";
 import { assert } from "@holdfast/base";
 import { idPart } from "../domain/codec/key-codec.ts";
 import { listOf, nested, record, text, uint } from "../domain/codec/value-codec.ts";
-import { defineTable, readerOf, tablesOf, type TableReader } from "../domain/tables.ts";
+import { defineTable, tablesOf, type TableReader } from "../domain/tables.ts";
 import type { DomainEvent } from "../domain/events.ts";
 import type { Projection } from "../application/state-machine.ts";
 import { summarise } from "./event-summary.ts";
@@ -51,12 +51,12 @@ export const eventLogCursorTable = defineTable({
 });
 
 /** Stores the latest batches for people to read. */
-export const eventLogProjection: Projection = (view, { index, batch }) => {
+export const eventLogProjection: Projection = (view, { index, batch, tables: after }) => {
   const tables = tablesOf(view);
   const next = tables.get(eventLogCursorTable, [])?.next ?? 0;
   const items = batch.events
     .slice(0, itemsMax)
-    .map((event) => ({ type: typeName(event.kind), summary: summarise(event, readerOf(view)) }));
+    .map((event) => ({ type: typeName(event.kind), summary: summarise(event, after) }));
   const more = batch.events.length - items.length;
   if (more > 0) items.push({ type: "More", summary: `and ${more} more events` });
   const allDrillIds = batch.events.slice(0, itemsMax).map((event) => drillOf(event));

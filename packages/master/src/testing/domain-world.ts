@@ -3,6 +3,7 @@ import { decide } from "../domain/decide.ts";
 import type { CommandOutcome, DomainCommand, WrittenChunk } from "../domain/commands.ts";
 import type { DecideContext, DecideResult, Decision, ObservedNode } from "../domain/decision.ts";
 import type { DomainEvent } from "../domain/events.ts";
+import { DecodedRows } from "../domain/decoded-rows.ts";
 import { evolveBatch } from "../domain/evolve.ts";
 import { newestFeatureLevel } from "../domain/feature-level.ts";
 import { tablesOf, type Tables } from "../domain/tables.ts";
@@ -76,7 +77,9 @@ export class DomainWorld {
     this.history.push(...events);
     const batch = { requestId, actor: "test", atMs: this.atMs, events, outcome: noBytes, sequence: this.index };
     const buffer = new WriteBuffer(this.view);
-    evolveBatch(tablesOf(buffer), batch, { index: this.index, atMs: this.atMs, actor: "test" });
+    const rows = new DecodedRows(tablesOf(buffer));
+    evolveBatch(rows, batch, { index: this.index, atMs: this.atMs, actor: "test" });
+    rows.flush();
     buffer.copyTo(this.view);
     this.largestBatchRows = Math.max(this.largestBatchRows, buffer.rowCount());
   }
