@@ -168,7 +168,7 @@ function createCommon({ config, ports, store, stateMachine, raft }: Core): Commo
   const submitter = new CommandHandler({
     raft,
     store,
-    isVoid: (index) => stateMachine.isVoid(index),
+    stateMachine,
     clock,
     dateMs,
     metrics: ports.metrics,

@@ -1,4 +1,5 @@
 import { beforeEach, describe, expect, it } from "vitest";
+import { eventsToReach, newestFeatureLevel } from "../domain/feature-level.ts";
 import { childTable } from "../domain/namespace/state.ts";
 import { createFolder, TestMaster } from "../testing/test-master.ts";
 import { readProgress } from "./fold-entry.ts";
@@ -128,6 +129,29 @@ describe("exactly once", () => {
     }
     expect(folderNamed("a")).toBeUndefined();
   });
+});
+
+describe("groups", () => {
+  const group = (...names: string[]) =>
+    Promise.all(
+      master.handler.inOneEntry(() => names.map((name) => master.execute(createFolder(userId, rootId, name)))),
+    );
+
+  it.each([false, true])(
+    "leave the leader with a follower's tables; their index is taken: %s",
+    async (isIndexTaken) => {
+      await master.handler.submit({
+        actor: "test",
+        decide: (tables) => ({ ok: true, value: { events: eventsToReach(tables, newestFeatureLevel), outcome: {} } }),
+      });
+      if (isIndexTaken) master.raft.skipIndex();
+      await group("a", "b");
+      await Promise.all([group("c", "d"), group("e")]);
+      const follower = new TestMaster();
+      await follower.stateMachine.apply(master.raft.log, master.stateMachine.appliedIndex());
+      expect(master.stateMachine.foldedState()).toEqual(follower.stateMachine.foldedState());
+    },
+  );
 });
 
 describe("leadership", () => {

@@ -14,6 +14,7 @@ import { decodeOutcome, encodeOutcome } from "../wire/command.ts";
 import { readProgress } from "./fold-entry.ts";
 import { handlerMetrics, type HandlerMetrics } from "./handler-metrics.ts";
 import { Overlay } from "./overlay.ts";
+import type { ProjectionsStateMachine } from "./state-machine.ts";
 import type { Submission, SubmitResult, Submitter } from "./submission.ts";
 import { WriteBuffer } from "./write-buffer.ts";
 
@@ -27,8 +28,7 @@ export interface CommandHandlerOptions {
   readonly raft: RaftNode;
   /** The applied state. Only the state machine writes to it. */
   readonly store: KeyValueStore;
-  /** Whether the entry at this index, which was just applied, was void. */
-  readonly isVoid: (index: number) => boolean;
+  readonly stateMachine: Pick<ProjectionsStateMachine, "isVoid" | "expect">;
   readonly clock: Clock;
   /** The correct date, if `clock` may be ahead of it. */
   readonly dateMs?: () => number;
@@ -125,7 +125,7 @@ export class CommandHandler implements Submitter {
         if (first !== undefined) {
           const events = group.batches.flatMap((batch) => batch.events);
           group.rows.flush();
-          resolve(this.send(first, encodeBatch({ ...first, events, furtherOutcomes }), buffer));
+          resolve(this.sendGroup({ ...first, events, furtherOutcomes }, buffer));
         }
       } catch (error) {
         this.tail = tail;
@@ -213,6 +213,8 @@ export class CommandHandler implements Submitter {
    * After most clocks were ahead, leader time may stay ahead for days. The dates that people see must be right at once.
    */
   private dateBehind(atMs: number): Pick<EventBatch, "datedAtMs"> {
+    const [first] = this.group?.batches ?? [];
+    if (first !== undefined) return first.datedAtMs === undefined ? {} : { datedAtMs: first.datedAtMs };
     const dateMs = Math.max(1, Math.floor(this.options.dateMs?.() ?? atMs));
     return atMs - dateMs > dateToleranceMs ? { datedAtMs: dateMs } : {};
   }
@@ -259,6 +261,16 @@ export class CommandHandler implements Submitter {
     evolveBatch(tables, { ...batch, requestId: "" }, { index, atMs, actor });
   }
 
+  private sendGroup(batch: EventBatch, changes: WriteBuffer): Promise<number> {
+    const { raft, store, stateMachine } = this.options;
+    const data = encodeBatch(batch);
+    const afterIndex = raft.status().lastIndex;
+    // Batches in flight may get other indexes than they expected, and rows contain indexes.
+    if (this.inFlight === 0 && readProgress(readerOf(store)).appliedIndex === afterIndex)
+      stateMachine.expect(data, { afterIndex, batch, changes });
+    return this.send(batch, data, changes);
+  }
+
   private send({ sequence, atMs }: EventBatch, data: Uint8Array, changes: WriteBuffer): Promise<number> {
     const { raft } = this.options;
     this.overlay.push(sequence, changes);
@@ -288,7 +300,7 @@ export class CommandHandler implements Submitter {
       this.counts.inFlight.set(this.inFlight);
       assert(this.inFlight >= 0, "no more batches settle than were proposed");
     }
-    if (outcome.kind === "applied" && !this.options.isVoid(outcome.index)) {
+    if (outcome.kind === "applied" && !this.options.stateMachine.isVoid(outcome.index)) {
       if (isCurrent) this.retire(place.sequence);
       this.counts.committed.add();
       return outcome.index;

@@ -32,19 +32,34 @@ export interface FoldedEntry {
   readonly tables: TableReader;
 }
 
+/** What the leader has computed for an entry before it proposed it. */
+export interface FoldedAhead {
+  /** The applied index of the tables that it read. It expected the entry right after that. */
+  readonly afterIndex: number;
+  readonly batch: EventBatch;
+  /** The changes by the events, without the outcomes. */
+  readonly changes: WriteBuffer;
+}
+
 /**
  * Applies one committed entry and the new progress. A batch whose sequence number is not the next one of its leader's
  * term was decided on top of a batch that never reached the log, so it is void: it changes nothing, on every master.
+ * `ahead` saves the work if it was computed from these very tables for this very index.
  * Errors: see `decodeBatch`. In that case nothing was written, and the caller stops.
  */
-export function foldEntry(view: MutableByteView, entry: CommittedEntry): FoldedEntry {
-  const batch = decodeBatch(entry.data);
+export function foldEntry(view: MutableByteView, entry: CommittedEntry, ahead?: FoldedAhead): FoldedEntry {
   const before = readProgress(readerOf(view));
+  const isKnown = ahead?.afterIndex === before.appliedIndex && entry.index === before.appliedIndex + 1;
+  const batch = isKnown ? ahead.batch : decodeBatch(entry.data);
   const expected = before.leadTerm === entry.term ? before.leadSequence + 1 : 1;
   const isVoid = batch.sequence !== expected;
   const buffer = new WriteBuffer(view);
   const rows = new DecodedRows(tablesOf(buffer));
-  if (!isVoid) evolveBatch(rows, batch, { index: entry.index, atMs: batch.atMs, actor: batch.actor });
+  if (!isVoid) {
+    if (isKnown) ahead.changes.copyTo(buffer);
+    const context = { index: entry.index, atMs: batch.atMs, actor: batch.actor };
+    evolveBatch(rows, isKnown ? { ...batch, events: [] } : batch, context);
+  }
   rows.flush();
   const compared = buffer.changes().filter(({ key }) => !isDerivedKey(key));
   const stateHash = nextStateHash(before.stateHash, entry.index, compared);

@@ -7,7 +7,7 @@ import { progressTable } from "../domain/state.ts";
 import { readerOf, tablesOf } from "../domain/tables.ts";
 import type { StateHashes } from "./state-hashes.ts";
 import { areSumsFilled, fillSums } from "./fill-sums.ts";
-import { foldEntry, readProgress, type FoldedEntry } from "./fold-entry.ts";
+import { foldEntry, readProgress, type FoldedAhead, type FoldedEntry } from "./fold-entry.ts";
 import type { Replacement } from "./projections-store.ts";
 import { stateSnapshots } from "./state-snapshots.ts";
 import type { AppliedListener } from "./submission.ts";
@@ -60,6 +60,7 @@ export class ProjectionsStateMachine implements StateMachine {
   readonly snapshots?: SnapshotSupport;
   private applied: LogIndex;
   private rowsSincePause = 0;
+  private expected: { readonly data: Uint8Array; readonly folded: FoldedAhead } | undefined;
 
   constructor(options: ProjectionsOptions) {
     this.options = options;
@@ -91,6 +92,11 @@ export class ProjectionsStateMachine implements StateMachine {
   /** Whether this process applied the entry without effect, because an earlier batch is missing. */
   isVoid(index: number): boolean {
     return this.voids.has(index);
+  }
+
+  /** Spares folding the entry with this data a second time. See `foldEntry`. */
+  expect(data: Uint8Array, folded: FoldedAhead): void {
+    this.expected = { data, folded };
   }
 
   /** Calls back for every applied batch. Returns a function that ends this. */
@@ -153,7 +159,8 @@ export class ProjectionsStateMachine implements StateMachine {
   }
 
   private foldOne(buffer: WriteBuffer, entry: CommittedEntry): void {
-    const { batch, before, isVoid, tables } = foldEntry(buffer, entry);
+    const ahead = this.expected?.data === entry.data ? this.expected.folded : undefined;
+    const { batch, before, isVoid, tables } = foldEntry(buffer, entry, ahead);
     this.options.hashes?.note(before, entry.index);
     if (isVoid) {
       this.rememberVoid(entry.index);

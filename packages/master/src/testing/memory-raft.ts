@@ -30,6 +30,7 @@ export class MemoryRaft implements RaftNode {
   private isLeader = true;
   private term = 1;
   private lastIndex: number;
+  private skippedCount = 0;
   readIndexCount = 0;
 
   constructor(stateMachine: StateMachine) {
@@ -44,12 +45,18 @@ export class MemoryRaft implements RaftNode {
     const failure = this.failures.shift();
     if (failure === "notLeader") return { kind: "notLeader", leader: 2 as PeerId };
     if (failure === "overloaded" || failure === "superseded" || failure === "unknown") return { kind: failure };
-    this.lastIndex += 1;
+    this.lastIndex += 1 + this.skippedCount;
+    this.skippedCount = 0;
     const entry = { index: this.lastIndex as LogIndex, term: this.term as Term, data };
     const isGivenUp = await this.gate(entry.term);
     if (isGivenUp) return { kind: "unknown" };
     await this.append(entry);
     return { kind: "applied", index: entry.index, term: entry.term };
+  }
+
+  /** An entry of Raft's own gets ahead of the next proposal. */
+  skipIndex(): void {
+    this.skippedCount += 1;
   }
 
   async readIndex(): Promise<LogIndex> {

@@ -46,7 +46,7 @@ export class TestMaster {
     this.handler = new CommandHandler({
       raft: this.raft,
       store: this.store,
-      isVoid: (index) => this.stateMachine.isVoid(index),
+      stateMachine: this.stateMachine,
       clock: this.clock,
       metrics: createMetrics(),
       observedNodes: () => new Map(),
