@@ -259,8 +259,9 @@ describe("an app password for one folder", () => {
   test("stores nothing outside among many files", async () => {
     const before = await everything();
     const files = ["a", "b", "c"].map((name) => ({ parentId: places.outsideFolderId, name }));
-    const { results } = await clientOf(DriveService, app).putFiles({ files });
-    expect(results.map(({ error }) => error?.kind)).toEqual(files.map(() => ErrorKind.NOT_FOUND));
+    const { results, folderResults } = await clientOf(DriveService, app).putFiles({ files, folders: files });
+    for (const each of [results, folderResults])
+      expect(each.map(({ error }) => error?.kind)).toEqual(files.map(() => ErrorKind.NOT_FOUND));
     expect(await everything()).toEqual(before);
   });
 

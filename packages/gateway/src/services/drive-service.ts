@@ -82,7 +82,7 @@ export function createDriveService(gateway: Gateway): ServiceImpl<typeof DriveSe
       yield* drive.watch(caller, fromIndex, scopeOf(context));
     },
 
-    putFiles: ({ files }, context) => putFiles(drive, files, context),
+    putFiles: (request, context) => putFiles(drive, request, context),
     ...createVersionMethods(gateway),
     ...createTrashMethods(gateway),
     ...createUploadMethods(gateway),
