@@ -1,7 +1,10 @@
 import { hash } from "node:crypto";
 import { closeSync, constants, fstatSync, openSync, readSync, type Stats } from "node:fs";
-import { isHoldfastError, keptModifiedAtMs } from "@holdfast/base";
+import type { MessageInitShape } from "@bufbuild/protobuf";
+import { isHoldfastError, keptModifiedAtMs, must } from "@holdfast/base";
+import type { CreateFolderRequestSchema, PutFilesResponse, SmallFileSchema } from "@holdfast/proto/drive/v1/drive";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import type { Entry } from "@holdfast/proto/model/v1/model";
 import type { Session } from "../session.ts";
 import type { UploadTarget } from "./upload-parts.ts";
 
@@ -9,25 +12,31 @@ import type { UploadTarget } from "./upload-parts.ts";
 const smallFileBytesMax = 128 * 1024;
 
 /** With their names, they stay below the 1 MiB that the gateway and nginx allow. */
-const filesMax = 128;
+const itemsMax = 128;
 const bytesMax = 900 * 1024;
 const gatherMs = 20;
 const timeoutMs = 60_000;
 
-interface Waiting {
-  readonly content: Uint8Array;
-  readonly modifiedAtMs: number;
-  readonly target: UploadTarget;
-  readonly settle: (isStored: boolean) => void;
+type FolderRequest = MessageInitShape<typeof CreateFolderRequestSchema>;
+
+/** A request that is being filled. */
+interface Gathered {
+  readonly files: MessageInitShape<typeof SmallFileSchema>[];
+  readonly folders: FolderRequest[];
+  sizeBytes: number;
+  readonly timer: NodeJS.Timeout;
+  /** Undefined if the request failed. */
+  readonly answer: PromiseWithResolvers<PutFilesResponse | undefined>;
 }
 
-/** Sends the small files that are found within a moment in one request. */
+/**
+ * Sends the small files and folders that are found within a moment in one request. What fails here is for a request of
+ * its own with the same request id: that one retries, suits proxies and older gateways, and says what is wrong.
+ */
 export class SmallFiles {
   readonly #session: Session;
   readonly #signal: AbortSignal;
-  readonly #waiting: Waiting[] = [];
-  #waitingBytes = 0;
-  #timer: NodeJS.Timeout | undefined;
+  #gathered: Gathered | undefined;
   #isRefused = false;
 
   /** Only `signal` ends a request. If the failure of another file did, files would be stored but not counted. */
@@ -36,44 +45,63 @@ export class SmallFiles {
     this.#session = session;
   }
 
-  /**
-   * Returns whether the file was stored. After any failure it is for `uploadFile`, with the same request id: that one
-   * retries, makes requests smaller for proxies, works with older gateways, and says what is wrong.
-   */
+  /** Returns whether the file was stored. */
   async tryPut(path: Buffer, found: Stats, target: UploadTarget): Promise<boolean> {
     const content =
       this.#isRefused || target.signal.aborted || !found.isFile() || found.size > smallFileBytesMax
         ? undefined
         : readUnchanged(path, found);
     if (content === undefined) return false;
-    if (this.#waiting.length >= filesMax || this.#waitingBytes + content.length > bytesMax) void this.#send();
-    this.#waitingBytes += content.length;
-    this.#timer ??= setTimeout(() => void this.#send(), gatherMs);
-    return new Promise((settle) =>
-      this.#waiting.push({ content, modifiedAtMs: keptModifiedAtMs(found.mtimeMs), target, settle }),
-    );
-  }
-
-  async #send(): Promise<void> {
-    clearTimeout(this.#timer);
-    this.#timer = undefined;
-    this.#waitingBytes = 0;
-    const group = this.#waiting.splice(0);
-    const files = group.map(({ content, modifiedAtMs, target }) => ({
+    const { files, answer } = this.#withRoomFor(content.length);
+    const position = files.length;
+    files.push({
       requestId: target.requestId ?? "",
       parentId: target.parentId,
       name: target.name,
       conflict: target.conflict === "replace" ? ConflictPolicy.REPLACE : ConflictPolicy.FAIL,
-      modifiedAtMs: BigInt(modifiedAtMs),
+      modifiedAtMs: BigInt(keptModifiedAtMs(found.mtimeMs)),
       content,
       sha256: hash("sha256", content, "buffer"),
-    }));
-    const signal = this.#signal;
-    const answer = await this.#session.drive.putFiles({ files }, { signal, timeoutMs }).catch((error: unknown) => {
-      this.#isRefused ||= !isHoldfastError(error, "unavailable", "tooBusy");
-      return undefined;
     });
-    for (const [position, { settle }] of group.entries()) settle((answer?.results[position]?.entryId ?? 0n) !== 0n);
+    return ((await answer.promise)?.results[position]?.entryId ?? 0n) !== 0n;
+  }
+
+  /** Returns the folder, or undefined if it was not created. */
+  async tryCreateFolder(request: FolderRequest): Promise<Entry | undefined> {
+    if (this.#isRefused) return undefined;
+    const { folders, answer } = this.#withRoomFor(0);
+    const position = folders.length;
+    folders.push(request);
+    return (await answer.promise)?.folderResults[position]?.entry;
+  }
+
+  #withRoomFor(sizeBytes: number): Gathered {
+    const open = this.#gathered;
+    if (
+      open !== undefined &&
+      (open.files.length + open.folders.length >= itemsMax || open.sizeBytes + sizeBytes > bytesMax)
+    )
+      this.#send();
+    this.#gathered ??= {
+      files: [],
+      folders: [],
+      sizeBytes: 0,
+      timer: setTimeout(() => this.#send(), gatherMs),
+      answer: Promise.withResolvers(),
+    };
+    this.#gathered.sizeBytes += sizeBytes;
+    return this.#gathered;
+  }
+
+  #send(): void {
+    const { files, folders, timer, answer } = must(this.#gathered, "only what was gathered is sent");
+    this.#gathered = undefined;
+    clearTimeout(timer);
+    const sent = this.#session.drive.putFiles({ files, folders }, { signal: this.#signal, timeoutMs });
+    sent.then(answer.resolve, (error: unknown) => {
+      this.#isRefused ||= !isHoldfastError(error, "unavailable", "tooBusy");
+      answer.resolve(undefined);
+    });
   }
 }
 

@@ -19,8 +19,11 @@ import { uploadFile } from "./upload-file.ts";
  */
 export const filesInFlightMax = 16;
 
-/** Enough to fill several requests with small files. */
-const foundAheadMax = 512;
+/** Enough to fill several requests. */
+const smallFilesInFlightMax = 512;
+
+/** Each level of folders costs a round trip. The further the walk is ahead, the more folders share one. */
+const foundAheadMax = 2048;
 
 export interface RemoteFolder {
   readonly id: bigint;
@@ -54,8 +57,12 @@ export async function uploadTree(upload: TreeUpload, found: AsyncIterable<Found 
   const { session, report, into } = upload;
   // Files wait until their folder is created. Undefined: that failed and was reported.
   const remotes = new WeakMap<LocalFolder, Promise<RemoteFolder | undefined>>();
-  const senders = { smallFiles: new SmallFiles(session, upload.signal), limit: createLimit(filesInFlightMax) };
-  const limitFolders = createLimit(filesInFlightMax);
+  const senders: Senders = {
+    smallFiles: new SmallFiles(session, upload.signal),
+    limitFiles: createLimit(smallFilesInFlightMax),
+    limitUploads: createLimit(filesInFlightMax),
+    limitFolders: createLimit(filesInFlightMax),
+  };
   const options = { concurrencyMax: foundAheadMax, signal: upload.signal };
   await forEachConcurrently(found, options, async (one, signal) => {
     if (one.kind === "leftOut") return report.failed({ localPath: one.path }, one.failure);
@@ -64,7 +71,7 @@ export async function uploadTree(upload: TreeUpload, found: AsyncIterable<Found 
     const parent = above === undefined ? Promise.resolve(into) : remotes.get(above);
     if (one.kind === "folder") {
       const made = Promise.resolve(parent)
-        .then((remote) => limitFolders(() => makeRemote(session, one.folder, remote), signal))
+        .then((remote) => makeRemote({ ...upload, ...senders, signal }, one.folder, remote))
         .catch((thrown: unknown) => {
           one.folder.isGivenUp = true;
           report.failed({ localPath: one.folder.path }, thrown);
@@ -75,20 +82,37 @@ export async function uploadTree(upload: TreeUpload, found: AsyncIterable<Found 
       return;
     }
     const folder = await parent;
-    if (folder !== undefined) await putFile({ ...upload, ...senders, signal }, one, folder);
+    if (folder !== undefined)
+      await senders.limitFiles(() => putFile({ ...upload, ...senders, signal }, one, folder), signal);
   });
 }
 
+interface Senders {
+  readonly smallFiles: SmallFiles;
+  readonly limitFiles: Limit;
+  /** For files and folders that need a request of their own. */
+  readonly limitUploads: Limit;
+  readonly limitFolders: Limit;
+}
+
 async function makeRemote(
-  session: Session,
+  { session, smallFiles, limitFolders, signal }: TreeUpload & Senders,
   { name, modifiedAtMs }: LocalFolder,
   above: RemoteFolder | undefined,
 ): Promise<RemoteFolder | undefined> {
   // For "folder/." the files go directly into the target.
   if (above === undefined || name === "") return above;
-  const request = { requestId: newRequestId(), parentId: above.id, name, keepExisting: true };
-  const made = await withRetries(() => session.drive.createFolder({ ...request, modifiedAtMs: BigInt(modifiedAtMs) }));
-  return remoteFolder(session, must(made.entry, "a folder that was made is told"), joinPath(above.path, name));
+  const request = {
+    requestId: newRequestId(),
+    parentId: above.id,
+    name,
+    keepExisting: true,
+    modifiedAtMs: BigInt(modifiedAtMs),
+  };
+  const entry =
+    (await smallFiles.tryCreateFolder(request)) ??
+    (await limitFolders(() => withRetries(() => session.drive.createFolder(request)), signal)).entry;
+  return remoteFolder(session, must(entry, "the answer has the new folder"), joinPath(above.path, name));
 }
 
 /** Wraps an existing folder. */
@@ -107,7 +131,7 @@ export function remoteFolder(session: Session, entry: Entry, path: string): Remo
 }
 
 async function putFile(
-  upload: TreeUpload & { readonly smallFiles: SmallFiles; readonly limit: Limit },
+  upload: TreeUpload & Senders,
   { path, name }: { readonly path: Buffer; readonly name: string },
   folder: RemoteFolder,
 ): Promise<void> {
@@ -127,7 +151,7 @@ async function putFile(
       progress.add(size);
       progress.done();
     } else
-      await upload.limit(async () => {
+      await upload.limitUploads(async () => {
         progress = report.file(subject.path, size);
         // The lost attempt may have stored the file as it was then, and its id would be answered with that success.
         const now = await locally(path, "read", () => stat(path));
