@@ -1,6 +1,6 @@
 import { HoldfastError, isHoldfastError, toHex } from "@holdfast/base";
 import type { Gauge, Metrics } from "@holdfast/observability";
-import { ChunkControlService, ChunkDataService } from "@holdfast/proto/chunk/v1/chunk";
+import { ChunkControlService, ChunkDataService, ChunkFileService } from "@holdfast/proto/chunk/v1/chunk";
 import { serve } from "@holdfast/rpc";
 import type { Listener } from "@holdfast/rpc";
 import type { ChunkserverConfig } from "./config.ts";
@@ -23,6 +23,7 @@ import { CopyThrottle } from "./replicate/copy-throttle.ts";
 import { Scrubber } from "./scrub/scrubber.ts";
 import { createChunkControlService } from "./services/chunk-control-service.ts";
 import { createChunkDataService } from "./services/chunk-data-service.ts";
+import { createChunkFileService } from "./services/chunk-file-service.ts";
 import type { ChunkStore, StoreStatus } from "./store/chunk-store.ts";
 import { openFileChunkStore } from "./store/file-chunk-store.ts";
 import { openMultiDiskStore } from "./store/open-multi-disk-store.ts";
@@ -254,6 +255,7 @@ function listen(
   return ports.network.listen(parts.address, [
     serve(ChunkDataService, data),
     serve(ChunkControlService, createChunkControlService(parts)),
+    serve(ChunkFileService, createChunkFileService(parts)),
   ]);
 }
 

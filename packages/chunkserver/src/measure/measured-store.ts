@@ -6,6 +6,7 @@ import type {
   ChunkStore,
   ChunkWrite,
   HeldChunk,
+  LocatedChunk,
   StoreStatus,
 } from "../store/chunk-store.ts";
 import type { LatencyMeter } from "./latency-meter.ts";
@@ -71,6 +72,15 @@ export class MeasuredStore implements ChunkStore {
       this.#meter.addReadBytes(piece.length);
       yield piece;
     }
+  }
+
+  /** The caller reads the whole file next, so that counts as a read here. */
+  async locate(key: ChunkKey): Promise<LocatedChunk> {
+    const beganMs = this.#clock.monotonicMs();
+    const located = await this.#store.locate(key);
+    if (this.#isTimed) this.#meter.noteRead(this.#clock.monotonicMs() - beganMs);
+    this.#meter.addReadBytes(located.lengthBytes);
+    return located;
   }
 
   facts(key: ChunkKey): Promise<CheckedFacts | undefined> {

@@ -9,6 +9,11 @@ export interface HeldChunk extends ChunkKey {
   readonly lengthBytes: number;
 }
 
+/** A copy with the path of its file. */
+export interface LocatedChunk extends HeldChunk {
+  readonly path: string;
+}
+
 /** A range of a copy's bytes. `lengthBytes` undefined = to the end. */
 export interface ChunkRange extends ChunkKey {
   readonly offsetBytes: number;
@@ -97,6 +102,8 @@ export interface ChunkStore {
    * Errors: notFound, invalidArgument (range), dataLoss (the copy is damaged and was moved to quarantine), tooBusy.
    */
   read(range: ChunkRange): AsyncIterable<Uint8Array>;
+  /** Finds the file of a copy, and verifies its first block. Errors: those of `read`. */
+  locate(key: ChunkKey): Promise<LocatedChunk>;
   /** Reads a copy's footer. Returns undefined if there is no such copy. Errors: dataLoss. */
   facts(key: ChunkKey): Promise<CheckedFacts | undefined>;
   /** Looks in memory only. */

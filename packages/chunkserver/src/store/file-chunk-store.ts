@@ -12,6 +12,7 @@ import type {
   ChunkStore,
   ChunkWrite,
   HeldChunk,
+  LocatedChunk,
   StoreStatus,
 } from "./chunk-store.ts";
 import { ChunkTrash } from "./chunk-trash.ts";
@@ -158,6 +159,13 @@ export class FileChunkStore implements ChunkStore {
     } finally {
       this.#activeReadCount--;
     }
+  }
+
+  async locate(key: ChunkKey): Promise<LocatedChunk> {
+    const lengthBytes = this.#index.lengthOf(key);
+    if (lengthBytes === undefined) throw noSuchCopy(key);
+    for await (const _piece of this.read({ ...key, offsetBytes: 0, lengthBytes: 1 })) void _piece;
+    return { ...key, lengthBytes, path: this.#paths.file(key) };
   }
 
   async facts(key: ChunkKey): Promise<CheckedFacts | undefined> {

@@ -11,6 +11,7 @@ import type {
   ChunkWrite,
   DiskState,
   HeldChunk,
+  LocatedChunk,
   InventoryListener,
   StoreStatus,
 } from "./chunk-store.ts";
@@ -118,6 +119,16 @@ export class MultiDiskStore implements ChunkStore {
     if (store === undefined) throw noSuchCopy(range);
     try {
       yield* store.read(range);
+    } catch (error) {
+      throw this.#noteReadError(store, error);
+    }
+  }
+
+  async locate(key: ChunkKey): Promise<LocatedChunk> {
+    const store = this.#holderOf(key);
+    if (store === undefined) throw noSuchCopy(key);
+    try {
+      return await store.locate(key);
     } catch (error) {
       throw this.#noteReadError(store, error);
     }

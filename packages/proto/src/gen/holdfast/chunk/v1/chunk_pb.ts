@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/chunk/v1/chunk.proto.
  */
 export const file_holdfast_chunk_v1_chunk: GenFile = /*@__PURE__*/
-  fileDesc("Ch1ob2xkZmFzdC9jaHVuay92MS9jaHVuay5wcm90bxIRaG9sZGZhc3QuY2h1bmsudjEikgEKEVdyaXRlQ2h1bmtSZXF1ZXN0EjAKBmhlYWRlchgBIAEoCzIeLmhvbGRmYXN0LmNodW5rLnYxLldyaXRlSGVhZGVySAASDgoEZGF0YRgCIAEoDEgAEjIKB3RyYWlsZXIYAyABKAsyHy5ob2xkZmFzdC5jaHVuay52MS5Xcml0ZVRyYWlsZXJIAEIHCgVmcmFtZSKQAQoLV3JpdGVIZWFkZXISEgoKY2x1c3Rlcl9pZBgBIAEoCRIQCghjaHVua19pZBgCIAEoBBISCgpnZW5lcmF0aW9uGAMgASgNEhQKDGxlbmd0aF9ieXRlcxgEIAEoDRIxCgdmb3J3YXJkGAUgAygLMiAuaG9sZGZhc3QuY2h1bmsudjEuRm9yd2FyZFRhcmdldCIxCg1Gb3J3YXJkVGFyZ2V0Eg8KB25vZGVfaWQYASABKA0SDwoHYWRkcmVzcxgCIAEoCSIeCgxXcml0ZVRyYWlsZXISDgoGc2hhMjU2GAEgASgMIoIBChJXcml0ZUNodW5rUmVzcG9uc2USDwoHbm9kZV9pZBgBIAEoDRISCgppc19kdXJhYmxlGAIgASgIEhIKCmVycm9yX2tpbmQYAyABKA0SFQoNZXJyb3JfbWVzc2FnZRgEIAEoCRISCgVjcmMzMhgFIAEoB0gAiAEBQggKBl9jcmMzMiKPAQoQUmVhZENodW5rUmVxdWVzdBISCgpjbHVzdGVyX2lkGAEgASgJEhAKCGNodW5rX2lkGAIgASgEEhIKCmdlbmVyYXRpb24YAyABKA0SFAoMb2Zmc2V0X2J5dGVzGAQgASgNEhQKDGxlbmd0aF9ieXRlcxgFIAEoDRIVCg1pc19iYWNrZ3JvdW5kGAYgASgIIiEKEVJlYWRDaHVua1Jlc3BvbnNlEgwKBGRhdGEYASABKAwiTAoQU3RhdENodW5rUmVxdWVzdBISCgpjbHVzdGVyX2lkGAEgASgJEhAKCGNodW5rX2lkGAIgASgEEhIKCmdlbmVyYXRpb24YAyABKA0iawoRU3RhdENodW5rUmVzcG9uc2USEgoKaXNfcHJlc2VudBgBIAEoCBIUCgxsZW5ndGhfYnl0ZXMYAiABKA0SDgoGc2hhMjU2GAMgASgMEhIKBWNyYzMyGAQgASgHSACIAQFCCAoGX2NyYzMyIhYKFEdldE5vZGVTdGF0dXNSZXF1ZXN0IqQBChVHZXROb2RlU3RhdHVzUmVzcG9uc2USEgoKY2x1c3Rlcl9pZBgBIAEoCRIRCglub2RlX3V1aWQYAiABKAkSDwoHbm9kZV9pZBgDIAEoDRITCgtjaHVua19jb3VudBgEIAEoBBISCgp1c2VkX2J5dGVzGAUgASgEEhYKDmNhcGFjaXR5X2J5dGVzGAYgASgEEhIKCmRpc2tfc3RhdGUYByABKAkyywEKEENodW5rRGF0YVNlcnZpY2USXQoKV3JpdGVDaHVuaxIkLmhvbGRmYXN0LmNodW5rLnYxLldyaXRlQ2h1bmtSZXF1ZXN0GiUuaG9sZGZhc3QuY2h1bmsudjEuV3JpdGVDaHVua1Jlc3BvbnNlKAEwARJYCglSZWFkQ2h1bmsSIy5ob2xkZmFzdC5jaHVuay52MS5SZWFkQ2h1bmtSZXF1ZXN0GiQuaG9sZGZhc3QuY2h1bmsudjEuUmVhZENodW5rUmVzcG9uc2UwATLRAQoTQ2h1bmtDb250cm9sU2VydmljZRJWCglTdGF0Q2h1bmsSIy5ob2xkZmFzdC5jaHVuay52MS5TdGF0Q2h1bmtSZXF1ZXN0GiQuaG9sZGZhc3QuY2h1bmsudjEuU3RhdENodW5rUmVzcG9uc2USYgoNR2V0Tm9kZVN0YXR1cxInLmhvbGRmYXN0LmNodW5rLnYxLkdldE5vZGVTdGF0dXNSZXF1ZXN0GiguaG9sZGZhc3QuY2h1bmsudjEuR2V0Tm9kZVN0YXR1c1Jlc3BvbnNlYgZwcm90bzM");
+  fileDesc("Ch1ob2xkZmFzdC9jaHVuay92MS9jaHVuay5wcm90bxIRaG9sZGZhc3QuY2h1bmsudjEikgEKEVdyaXRlQ2h1bmtSZXF1ZXN0EjAKBmhlYWRlchgBIAEoCzIeLmhvbGRmYXN0LmNodW5rLnYxLldyaXRlSGVhZGVySAASDgoEZGF0YRgCIAEoDEgAEjIKB3RyYWlsZXIYAyABKAsyHy5ob2xkZmFzdC5jaHVuay52MS5Xcml0ZVRyYWlsZXJIAEIHCgVmcmFtZSKQAQoLV3JpdGVIZWFkZXISEgoKY2x1c3Rlcl9pZBgBIAEoCRIQCghjaHVua19pZBgCIAEoBBISCgpnZW5lcmF0aW9uGAMgASgNEhQKDGxlbmd0aF9ieXRlcxgEIAEoDRIxCgdmb3J3YXJkGAUgAygLMiAuaG9sZGZhc3QuY2h1bmsudjEuRm9yd2FyZFRhcmdldCIxCg1Gb3J3YXJkVGFyZ2V0Eg8KB25vZGVfaWQYASABKA0SDwoHYWRkcmVzcxgCIAEoCSIeCgxXcml0ZVRyYWlsZXISDgoGc2hhMjU2GAEgASgMIoIBChJXcml0ZUNodW5rUmVzcG9uc2USDwoHbm9kZV9pZBgBIAEoDRISCgppc19kdXJhYmxlGAIgASgIEhIKCmVycm9yX2tpbmQYAyABKA0SFQoNZXJyb3JfbWVzc2FnZRgEIAEoCRISCgVjcmMzMhgFIAEoB0gAiAEBQggKBl9jcmMzMiKPAQoQUmVhZENodW5rUmVxdWVzdBISCgpjbHVzdGVyX2lkGAEgASgJEhAKCGNodW5rX2lkGAIgASgEEhIKCmdlbmVyYXRpb24YAyABKA0SFAoMb2Zmc2V0X2J5dGVzGAQgASgNEhQKDGxlbmd0aF9ieXRlcxgFIAEoDRIVCg1pc19iYWNrZ3JvdW5kGAYgASgIIiEKEVJlYWRDaHVua1Jlc3BvbnNlEgwKBGRhdGEYASABKAwiTgoSTG9jYXRlQ2h1bmtSZXF1ZXN0EhIKCmNsdXN0ZXJfaWQYASABKAkSEAoIY2h1bmtfaWQYAiABKAQSEgoKZ2VuZXJhdGlvbhgDIAEoDSIjChNMb2NhdGVDaHVua1Jlc3BvbnNlEgwKBHBhdGgYASABKAkiTAoQU3RhdENodW5rUmVxdWVzdBISCgpjbHVzdGVyX2lkGAEgASgJEhAKCGNodW5rX2lkGAIgASgEEhIKCmdlbmVyYXRpb24YAyABKA0iawoRU3RhdENodW5rUmVzcG9uc2USEgoKaXNfcHJlc2VudBgBIAEoCBIUCgxsZW5ndGhfYnl0ZXMYAiABKA0SDgoGc2hhMjU2GAMgASgMEhIKBWNyYzMyGAQgASgHSACIAQFCCAoGX2NyYzMyIhYKFEdldE5vZGVTdGF0dXNSZXF1ZXN0IqQBChVHZXROb2RlU3RhdHVzUmVzcG9uc2USEgoKY2x1c3Rlcl9pZBgBIAEoCRIRCglub2RlX3V1aWQYAiABKAkSDwoHbm9kZV9pZBgDIAEoDRITCgtjaHVua19jb3VudBgEIAEoBBISCgp1c2VkX2J5dGVzGAUgASgEEhYKDmNhcGFjaXR5X2J5dGVzGAYgASgEEhIKCmRpc2tfc3RhdGUYByABKAkyywEKEENodW5rRGF0YVNlcnZpY2USXQoKV3JpdGVDaHVuaxIkLmhvbGRmYXN0LmNodW5rLnYxLldyaXRlQ2h1bmtSZXF1ZXN0GiUuaG9sZGZhc3QuY2h1bmsudjEuV3JpdGVDaHVua1Jlc3BvbnNlKAEwARJYCglSZWFkQ2h1bmsSIy5ob2xkZmFzdC5jaHVuay52MS5SZWFkQ2h1bmtSZXF1ZXN0GiQuaG9sZGZhc3QuY2h1bmsudjEuUmVhZENodW5rUmVzcG9uc2UwATLRAQoTQ2h1bmtDb250cm9sU2VydmljZRJWCglTdGF0Q2h1bmsSIy5ob2xkZmFzdC5jaHVuay52MS5TdGF0Q2h1bmtSZXF1ZXN0GiQuaG9sZGZhc3QuY2h1bmsudjEuU3RhdENodW5rUmVzcG9uc2USYgoNR2V0Tm9kZVN0YXR1cxInLmhvbGRmYXN0LmNodW5rLnYxLkdldE5vZGVTdGF0dXNSZXF1ZXN0GiguaG9sZGZhc3QuY2h1bmsudjEuR2V0Tm9kZVN0YXR1c1Jlc3BvbnNlMnAKEENodW5rRmlsZVNlcnZpY2USXAoLTG9jYXRlQ2h1bmsSJS5ob2xkZmFzdC5jaHVuay52MS5Mb2NhdGVDaHVua1JlcXVlc3QaJi5ob2xkZmFzdC5jaHVuay52MS5Mb2NhdGVDaHVua1Jlc3BvbnNlYgZwcm90bzM");
 
 /**
  * @generated from message holdfast.chunk.v1.WriteChunkRequest
@@ -250,6 +250,54 @@ export const ReadChunkResponseSchema: GenMessage<ReadChunkResponse> = /*@__PURE_
   messageDesc(file_holdfast_chunk_v1_chunk, 6);
 
 /**
+ * @generated from message holdfast.chunk.v1.LocateChunkRequest
+ */
+export type LocateChunkRequest = Message<"holdfast.chunk.v1.LocateChunkRequest"> & {
+  /**
+   * The reader's cluster.
+   *
+   * @generated from field: string cluster_id = 1;
+   */
+  clusterId: string;
+
+  /**
+   * @generated from field: uint64 chunk_id = 2;
+   */
+  chunkId: bigint;
+
+  /**
+   * @generated from field: uint32 generation = 3;
+   */
+  generation: number;
+};
+
+/**
+ * Describes the message holdfast.chunk.v1.LocateChunkRequest.
+ * Use `create(LocateChunkRequestSchema)` to create a new message.
+ */
+export const LocateChunkRequestSchema: GenMessage<LocateChunkRequest> = /*@__PURE__*/
+  messageDesc(file_holdfast_chunk_v1_chunk, 7);
+
+/**
+ * @generated from message holdfast.chunk.v1.LocateChunkResponse
+ */
+export type LocateChunkResponse = Message<"holdfast.chunk.v1.LocateChunkResponse"> & {
+  /**
+   * Absolute, as the node sees it.
+   *
+   * @generated from field: string path = 1;
+   */
+  path: string;
+};
+
+/**
+ * Describes the message holdfast.chunk.v1.LocateChunkResponse.
+ * Use `create(LocateChunkResponseSchema)` to create a new message.
+ */
+export const LocateChunkResponseSchema: GenMessage<LocateChunkResponse> = /*@__PURE__*/
+  messageDesc(file_holdfast_chunk_v1_chunk, 8);
+
+/**
  * @generated from message holdfast.chunk.v1.StatChunkRequest
  */
 export type StatChunkRequest = Message<"holdfast.chunk.v1.StatChunkRequest"> & {
@@ -276,7 +324,7 @@ export type StatChunkRequest = Message<"holdfast.chunk.v1.StatChunkRequest"> & {
  * Use `create(StatChunkRequestSchema)` to create a new message.
  */
 export const StatChunkRequestSchema: GenMessage<StatChunkRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_chunk_v1_chunk, 7);
+  messageDesc(file_holdfast_chunk_v1_chunk, 9);
 
 /**
  * @generated from message holdfast.chunk.v1.StatChunkResponse
@@ -314,7 +362,7 @@ export type StatChunkResponse = Message<"holdfast.chunk.v1.StatChunkResponse"> &
  * Use `create(StatChunkResponseSchema)` to create a new message.
  */
 export const StatChunkResponseSchema: GenMessage<StatChunkResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_chunk_v1_chunk, 8);
+  messageDesc(file_holdfast_chunk_v1_chunk, 10);
 
 /**
  * @generated from message holdfast.chunk.v1.GetNodeStatusRequest
@@ -327,7 +375,7 @@ export type GetNodeStatusRequest = Message<"holdfast.chunk.v1.GetNodeStatusReque
  * Use `create(GetNodeStatusRequestSchema)` to create a new message.
  */
 export const GetNodeStatusRequestSchema: GenMessage<GetNodeStatusRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_chunk_v1_chunk, 9);
+  messageDesc(file_holdfast_chunk_v1_chunk, 11);
 
 /**
  * @generated from message holdfast.chunk.v1.GetNodeStatusResponse
@@ -386,7 +434,7 @@ export type GetNodeStatusResponse = Message<"holdfast.chunk.v1.GetNodeStatusResp
  * Use `create(GetNodeStatusResponseSchema)` to create a new message.
  */
 export const GetNodeStatusResponseSchema: GenMessage<GetNodeStatusResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_chunk_v1_chunk, 10);
+  messageDesc(file_holdfast_chunk_v1_chunk, 12);
 
 /**
  * Transfers the data of chunks.
@@ -446,4 +494,24 @@ export const ChunkControlService: GenService<{
   },
 }> = /*@__PURE__*/
   serviceDesc(file_holdfast_chunk_v1_chunk, 1);
+
+/**
+ * For a gateway on the node's machine, which reads the files of copies itself.
+ *
+ * @generated from service holdfast.chunk.v1.ChunkFileService
+ */
+export const ChunkFileService: GenService<{
+  /**
+   * Names the file of a copy. It begins with the data, which the reader has to verify. Counts as a read of the whole
+   * copy. Errors: those of ReadChunk.
+   *
+   * @generated from rpc holdfast.chunk.v1.ChunkFileService.LocateChunk
+   */
+  locateChunk: {
+    methodKind: "unary";
+    input: typeof LocateChunkRequestSchema;
+    output: typeof LocateChunkResponseSchema;
+  },
+}> = /*@__PURE__*/
+  serviceDesc(file_holdfast_chunk_v1_chunk, 2);
 
