@@ -10,6 +10,7 @@ import type { Network } from "@holdfast/rpc";
 import type { Random, Timer, Timers } from "@holdfast/runtime";
 import { crc32 } from "@node-rs/crc32";
 import type { ChunkRead } from "./chunk-plan.ts";
+import type { LocalCopies } from "./local-copies.ts";
 import type { MasterClient } from "./master-client.ts";
 import type { OngoingRead, ReplicaChoice } from "./replica-choice.ts";
 import { cancelledError, toHoldfastError } from "./request-scope.ts";
@@ -32,6 +33,7 @@ export interface ChunkReaderOptions {
   readonly logger: Logger;
   readonly masters: Pick<MasterClient, "execute">;
   readonly replicas: ReplicaChoice;
+  readonly localCopies: LocalCopies | undefined;
   readonly limits: ReadLimits;
   /** Name of the reader in reports of damaged copies. */
   readonly owner: string;
@@ -150,6 +152,12 @@ class HedgedRead {
     const request = create(ReadChunkRequestSchema, { clusterId, chunkId, generation, offsetBytes, lengthBytes });
     const client = this.#options.network.client(ChunkDataService, place.address);
     const options = { signal, requestId: this.#scope.requestId, timeoutMs: this.#options.limits.tryTimeoutMs };
+    if (read.isWhole && offsetBytes === 0) {
+      const copy = { address: place.address, clusterId, chunkId, generation, lengthBytes };
+      const pieces = await this.#options.localCopies?.tryRead(copy, options, onFirst);
+      // If they don't match, the node reads them too, finds the damage and sets its copy aside.
+      if (pieces !== undefined && matches(layout, pieces)) return pieces;
+    }
     const frames: Uint8Array[] = [];
     let receivedBytes = 0;
     for await (const { data } of client.readChunk(request, options)) {

@@ -15,6 +15,7 @@ import { writeBytes, type FileWriterOptions } from "./file-writer.ts";
 import type { WrittenBytes } from "./file-writer.ts";
 import { GrantPool } from "./grant-pool.ts";
 import { GroupWriter } from "./group-writer.ts";
+import { LocalCopies, type OwnMachine } from "./local-copies.ts";
 import type { MasterClient } from "./master-client.ts";
 import { ReplicaChoice } from "./replica-choice.ts";
 import type { RequestScope } from "./request-scope.ts";
@@ -28,6 +29,8 @@ export interface FileBytesOptions {
   readonly logger: Logger;
   /** Name of this gateway or program, for grants and reports. */
   readonly owner: string;
+  /** Undefined = all bytes come over the network. */
+  readonly machine?: OwnMachine;
   readonly limits?: Partial<SendLimits & ReadLimits>;
 }
 
@@ -78,10 +81,12 @@ export function createFileBytes(options: FileBytesOptions): FileBytes {
   const toAllCopies = new ChunkWriter({ ...options, grants, limits: { ...limits, graceMs: limits.stallMs } });
   const writer = { facts, chunks };
   const replicas = new ReplicaChoice(clock);
+  const { machine } = options;
+  const localCopies = machine && new LocalCopies({ network, clock, machine });
   const reader = {
     masters,
     timers,
-    chunks: new ChunkReader({ network, timers, random, logger, masters, replicas, limits, owner }),
+    chunks: new ChunkReader({ network, timers, random, logger, masters, replicas, localCopies, limits, owner }),
   };
   return {
     write: (source, scope, hashing) => writeBytes({ ...writer, ...hashing }, source, scope),

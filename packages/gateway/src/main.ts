@@ -29,6 +29,7 @@ import { startHttpServer } from "./http/http-server.ts";
 import { createOutboxFile } from "./http/outbox-file.ts";
 import { linkTo, parsePublicUrl } from "./http/public-address.ts";
 import { openTls } from "./http/tls/open-tls.ts";
+import { createOwnMachine } from "./node/own-machine.ts";
 import { openMessageTransports } from "./messages/node/message-transports.ts";
 import { openSignInProvider } from "./auth/single-sign-on/node/sign-in-provider.ts";
 import { openEnrolment, type Enrolment } from "./node/enrolment.ts";
@@ -142,6 +143,7 @@ export const program = defineProgram({
       passwordHasher,
       setupLink: setupLinkOf(values, http),
       ...(values.runDirectory === "" ? {} : { outboxFile: createOutboxFile(resolve(values.runDirectory)) }),
+      machine: createOwnMachine(),
       messageTransports: await openMessageTransports(values, ports.timers),
       ...(signInProvider === undefined ? {} : { signInProvider }),
       ...supervisorOf(values),

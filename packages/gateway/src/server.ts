@@ -1,5 +1,5 @@
 import type { ContactChannel } from "@holdfast/base";
-import { createFileBytes, createMasterClient } from "@holdfast/client";
+import { createFileBytes, createMasterClient, type OwnMachine } from "@holdfast/client";
 import type { Logger, Metrics } from "@holdfast/observability";
 import type { Network } from "@holdfast/rpc";
 import type { Clock, Random, Timers } from "@holdfast/runtime";
@@ -32,6 +32,8 @@ export interface GatewayPorts {
   readonly supervisor?: Supervisor;
   /** Undefined = the masters stay those of the configuration, and no other gateways are known. */
   readonly addresses?: GatewayParts["addresses"];
+  /** Undefined = the copies of nodes on this machine come over the network, too. */
+  readonly machine?: OwnMachine;
   /** Undefined = no thumbnails. */
   readonly thumbnails?: Thumbnails;
   /** Network for the supervisor: without encryption, because it is on this machine. Default `network`. */

@@ -1,4 +1,4 @@
-import { createFileBytes, createMasterClient } from "@holdfast/client";
+import { createFileBytes, createMasterClient, type OwnMachine } from "@holdfast/client";
 import { assert, concatBytes } from "@holdfast/base";
 import { createMetrics, silentLogger, type Logger, type Metrics } from "@holdfast/observability";
 import { createSimWorld, followRealTime, type RealTime, type SimProcess, type SimWorld } from "@holdfast/runtime/sim";
@@ -29,6 +29,8 @@ export interface SimulatedGatewayParts {
   readonly outboxFile?: OutboxFile;
   /** Default: the cluster was not started by `npm start`. */
   readonly createLocalNodes?: (world: SimWorld, cluster: SimulatedCluster) => LocalNodes;
+  /** Default: no node is on the gateway's machine. */
+  readonly machine?: OwnMachine;
   /** Initial time of all machines, in ms since 1970. Default: that of a simulated world. */
   readonly wallMs?: number;
 }

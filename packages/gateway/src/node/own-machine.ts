@@ -1,0 +1,18 @@
+import { lookup } from "node:dns/promises";
+import { networkInterfaces } from "node:os";
+import type { OwnMachine } from "@holdfast/client";
+import { createNodeDisk } from "@holdfast/runtime/node";
+
+/** The disk and the addresses of the machine that this process runs on. */
+export function createOwnMachine(): OwnMachine {
+  return { disk: createNodeDisk(), hasAddress };
+}
+
+async function hasAddress(hostAndPort: string): Promise<boolean> {
+  try {
+    const { address } = await lookup(hostAndPort.replace(/:\d+$/, "").replace(/^\[|\]$/g, ""));
+    return Object.values(networkInterfaces()).some((own) => own?.some((one) => one.address === address));
+  } catch {
+    return false;
+  }
+}
