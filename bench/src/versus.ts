@@ -6,7 +6,6 @@ import path from "node:path";
 import { percentile } from "@holdfast/tests-conformance";
 import type { Measurement } from "./measurement.ts";
 import { makeTree } from "./real-input.ts";
-import { concurrently } from "./small-files.ts";
 import { buildsOf, startHoldfast, startSeaweed, type Store } from "./versus-stores.ts";
 
 export interface VersusOptions {
@@ -14,7 +13,6 @@ export interface VersusOptions {
   readonly against: readonly string[];
   /** The program of SeaweedFS. */
   readonly weed: string | undefined;
-  readonly files: number;
   readonly treeFiles: number;
   readonly gibibytes: number;
 }
@@ -22,17 +20,18 @@ export interface VersusOptions {
 interface Workload {
   readonly what: string;
   readonly unit: "files" | "folders" | "MB";
-  readonly operationCount: number;
+  readonly roundCount: number;
+  /** Each client repeats its operation for so long in a round; 0 = once. */
+  readonly roundMs: number;
   readonly unitsPerOperation: number;
   readonly clientCount: number;
   /** Undefined if the store can't do it. */
   readonly operation: (store: Store) => ((name: string) => Promise<unknown>) | undefined;
 }
 
-const roundCount = 3;
 const mebibyte = 2 ** 20;
 
-/** Gives this build, other builds and SeaweedFS the same work by turns. Each figure is that of the median round. */
+/** Gives this build, other builds and SeaweedFS the same work by turns. Each figure is the median of the rounds. */
 export async function measureVersus(options: VersusOptions): Promise<readonly Measurement[]> {
   await using cleanup = new AsyncDisposableStack();
   const folder = await mkdtemp(path.join(tmpdir(), "holdfast-versus-"));
@@ -47,13 +46,15 @@ export async function measureVersus(options: VersusOptions): Promise<readonly Me
   return measurements;
 }
 
-async function workloads({ files, treeFiles, gibibytes }: VersusOptions, tree: string): Promise<readonly Workload[]> {
+async function workloads({ treeFiles, gibibytes }: VersusOptions, tree: string): Promise<readonly Workload[]> {
   const bytes = randomBytes(mebibyte);
   const pieceCount = Math.ceil(gibibytes * 1024);
-  const many = { unit: "files", operationCount: files, unitsPerOperation: 1, clientCount: 16 } as const;
+  // The speed of a shared machine drifts by a third within a minute, so rounds are short and many.
+  const many = { unit: "files", roundCount: 21, roundMs: 1500, unitsPerOperation: 1, clientCount: 16 } as const;
   const large = {
     unit: "MB",
-    operationCount: 1,
+    roundCount: 5,
+    roundMs: 0,
     unitsPerOperation: (pieceCount * mebibyte) / 1e6,
     clientCount: 1,
   } as const;
@@ -61,7 +62,7 @@ async function workloads({ files, treeFiles, gibibytes }: VersusOptions, tree: s
   const downloads = new Map<Store, () => Promise<number>>();
   return [
     { ...many, what: "16 KiB files, 16 clients", operation: put(16_384) },
-    { ...many, what: "16 KiB files, 1 client", operation: put(16_384), clientCount: 1, operationCount: 300 },
+    { ...many, what: "16 KiB files, 1 client", operation: put(16_384), clientCount: 1 },
     { ...many, what: "empty files, 16 clients", operation: put(0) },
     { ...many, what: "folders, 16 clients", unit: "folders", operation: (store) => store.createFolder },
     {
@@ -90,7 +91,7 @@ async function workloads({ files, treeFiles, gibibytes }: VersusOptions, tree: s
 
 async function byTurns(workload: Workload, stores: readonly Store[]): Promise<readonly Measurement[]> {
   const rounds = [];
-  for (let round = 0; round < roundCount; round++)
+  for (let round = 0; round < workload.roundCount; round++)
     for (const store of stores) {
       const operation = workload.operation(store);
       if (operation === undefined) continue;
@@ -105,12 +106,12 @@ async function byTurns(workload: Workload, stores: readonly Store[]): Promise<re
         own.map((round) => round[figure]),
         0.5,
       );
+    const rates = own.map(({ rate }) => rate);
     const details = [
-      `rounds ${own.map(({ rate }) => Math.round(rate)).join(", ")}`,
+      `rounds from ${Math.round(Math.min(...rates))} to ${Math.round(Math.max(...rates))}`,
       `${median("cpuMs").toFixed(2)} core-s per 1,000 ${workload.unit}`,
     ];
-    if (workload.operationCount > 1)
-      details.push(`p50 ${median("p50").toFixed(1)}, p99 ${median("p99").toFixed(1)} ms`);
+    if (workload.roundMs > 0) details.push(`p50 ${median("p50").toFixed(1)}, p99 ${median("p99").toFixed(1)} ms`);
     if (ownRate !== undefined) details.push(`this build: **${(ownRate / median("rate")).toFixed(2)} times**`);
     ownRate ??= median("rate");
     return {
@@ -127,14 +128,17 @@ async function runOnce(workload: Workload, store: Store, operation: (name: strin
   execFileSync("sync");
   const prefix = randomBytes(4).toString("hex");
   const durationsMs: number[] = [];
-  const timed = async (number: number): Promise<void> => {
-    const sentAtMs = performance.now();
-    await operation(`${prefix}-${number}`);
-    durationsMs.push(performance.now() - sentAtMs);
-  };
+  let nameCount = 0;
   const [cpuBefore, startedAtMs] = [await store.cpuSeconds(), performance.now()];
-  await concurrently(workload.operationCount, timed, workload.clientCount);
-  const units = workload.operationCount * workload.unitsPerOperation;
+  const runClient = async (): Promise<void> => {
+    do {
+      const sentAtMs = performance.now();
+      await operation(`${prefix}-${nameCount++}`);
+      durationsMs.push(performance.now() - sentAtMs);
+    } while (performance.now() - startedAtMs < workload.roundMs);
+  };
+  await Promise.all(Array.from({ length: workload.clientCount }, runClient));
+  const units = durationsMs.length * workload.unitsPerOperation;
   return {
     rate: (1000 * units) / (performance.now() - startedAtMs),
     cpuMs: (1000 * ((await store.cpuSeconds()) - cpuBefore)) / units,
