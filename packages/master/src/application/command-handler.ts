@@ -119,14 +119,8 @@ export class CommandHandler implements Submitter {
       return submitAll();
     } finally {
       this.group = undefined;
-      const [first, ...furtherOutcomes] = group.batches;
       try {
-        if (group.failure !== undefined) throw group.failure.error;
-        if (first !== undefined) {
-          const events = group.batches.flatMap((batch) => batch.events);
-          group.rows.flush();
-          resolve(this.sendGroup({ ...first, events, furtherOutcomes }, buffer));
-        }
+        if (group.batches.length > 0) resolve(this.sendGroup(group, buffer));
       } catch (error) {
         this.tail = tail;
         reject(error);
@@ -261,8 +255,13 @@ export class CommandHandler implements Submitter {
     evolveBatch(tables, { ...batch, requestId: "" }, { index, atMs, actor });
   }
 
-  private sendGroup(batch: EventBatch, changes: WriteBuffer): Promise<number> {
+  private sendGroup({ batches, rows, failure }: Group, changes: WriteBuffer): Promise<number> {
+    if (failure !== undefined) throw failure.error;
     const { raft, store, stateMachine } = this.options;
+    const [first, ...furtherOutcomes] = batches;
+    assert(first !== undefined, "an empty group is not sent");
+    const batch = { ...first, events: batches.flatMap(({ events }) => events), furtherOutcomes };
+    rows.flush();
     const data = encodeBatch(batch);
     const afterIndex = raft.status().lastIndex;
     // Batches in flight may get other indexes than they expected, and rows contain indexes.
