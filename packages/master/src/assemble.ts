@@ -26,7 +26,7 @@ import { DiskGuard } from "./disk-guard.ts";
 import { ChangeFeed } from "./projections/change-feed.ts";
 import type { NameIndex } from "./projections/search/name-index.ts";
 import { createCommandService } from "./services/command-service.ts";
-import type { HistoryKeeper } from "./history/history-keeper.ts";
+import type { RecentHistory } from "./history/recent-history.ts";
 import { keepHistory } from "./history/keep-history.ts";
 import { createFleet, type Fleet } from "./services/fleet-service.ts";
 import { FleetObserver } from "./observed/fleet-observer.ts";
@@ -66,7 +66,7 @@ export interface Parts {
   readonly observer: FleetObserver;
   readonly machines: MachineObserver;
   readonly guard: DiskGuard;
-  readonly history: HistoryKeeper;
+  readonly history: RecentHistory;
   readonly auditor: StateAuditor;
   readonly clocks: ClockComparison;
   /** Set when this node left the Raft group, because its disk failed or its tables were wrong. */

@@ -6,7 +6,7 @@ import type { RepairProgress } from "./controllers/repair/progress.ts";
 import { placementNodes } from "./domain/fleet/placement-nodes.ts";
 import { roomForFiles } from "./domain/fleet/room.ts";
 import { clusterTable } from "./domain/state.ts";
-import type { HistoryKeeper } from "./history/history-keeper.ts";
+import type { RecentHistory } from "./history/recent-history.ts";
 import { createFleetQueryService } from "./services/fleet-query-service.ts";
 import { createPlaceRanker } from "./services/fleet/rank-places.ts";
 import { createOverviewService } from "./services/overview-service.ts";
@@ -24,7 +24,7 @@ interface QueryParts extends Omit<Common, "submitter"> {
   readonly clocks: ClockComparison;
   readonly progress: RepairProgress;
   readonly fleetProgress: FleetProgress;
-  readonly history: HistoryKeeper;
+  readonly history: RecentHistory;
   readonly guard: DiskGuard;
 }
 

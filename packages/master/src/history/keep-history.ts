@@ -3,7 +3,7 @@ import type { Timers } from "@holdfast/runtime";
 import type { ProjectionsStateMachine } from "../application/state-machine.ts";
 import type { Leadership } from "../observed/leadership.ts";
 import { CommandRate } from "./command-rate.ts";
-import { HistoryKeeper } from "./history-keeper.ts";
+import { RecentHistory } from "./recent-history.ts";
 import { takeSample, type SampleOptions } from "./take-sample.ts";
 
 export interface HistoryOptions extends Omit<SampleOptions, "commandsPerSecond"> {
@@ -14,11 +14,11 @@ export interface HistoryOptions extends Omit<SampleOptions, "commandsPerSecond">
 }
 
 /** Creates the history of this master. Call `start` to begin. */
-export function keepHistory(options: HistoryOptions): HistoryKeeper {
+export function keepHistory(options: HistoryOptions): RecentHistory {
   const { stateMachine, leadership, timers, network, clock } = options;
   const commands = new CommandRate(clock);
   stateMachine.onApplied((batch) => commands.note(batch));
   const sample = (): ReturnType<typeof takeSample> =>
     takeSample({ ...options, commandsPerSecond: () => commands.perSecond() });
-  return new HistoryKeeper({ timers, network, leadership, sample });
+  return new RecentHistory({ timers, network, leadership, sample });
 }

@@ -63,12 +63,12 @@ export class Workload {
 
   /** Creates the first folders and starts the clients. */
   async start(): Promise<void> {
-    const keeper = this.#newSession(0);
-    await this.#openFolders(keeper, 0);
+    const folderSession = this.#newSession(0);
+    await this.#openFolders(folderSession, 0);
     const clients = Array.from({ length: this.#options.clients }, (_, index) => this.#runClient(index));
     this.#wide = new WideFolder(this.#newSession(this.#options.clients));
     const filling = this.#wide.fill(() => this.#isEnding);
-    this.#running = Promise.all([this.#keepFolders(keeper), filling, ...clients]).then(() => undefined);
+    this.#running = Promise.all([this.#keepFolders(folderSession), filling, ...clients]).then(() => undefined);
     // Errors are reported by `finish`. Without this handler they would end the process earlier.
     this.#running.catch(() => undefined);
   }

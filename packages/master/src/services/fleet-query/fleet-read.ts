@@ -2,7 +2,7 @@ import type { Clock, KeyValueStore } from "@holdfast/runtime";
 import type { CopySetSource } from "../../application/copy-set-index.ts";
 import type { PresetName } from "../../controllers/presets.ts";
 import type { Preset } from "../../controllers/presets.ts";
-import type { HistoryKeeper } from "../../history/history-keeper.ts";
+import type { RecentHistory } from "../../history/recent-history.ts";
 import type { TableReader } from "../../domain/tables.ts";
 import type { MasterList } from "../master-list.ts";
 import type { FleetObserver } from "../../observed/fleet-observer.ts";
@@ -20,7 +20,7 @@ export interface FleetQueryOptions {
   readonly copyBytesPerSecond: () => number;
   /** Gives other work a turn. */
   readonly pause: () => Promise<void>;
-  readonly history: Pick<HistoryKeeper, "since">;
+  readonly history: Pick<RecentHistory, "since">;
   readonly masters: MasterList;
 }
 

@@ -4,7 +4,7 @@ import {
   type GetHistoryRequest,
   type GetHistoryResponse,
 } from "@holdfast/proto/fleet/v1/fleet";
-import { historyIntervalMs } from "../../history/history-keeper.ts";
+import { historyIntervalMs } from "../../history/recent-history.ts";
 import { requestInteger } from "../../wire/request.ts";
 import type { FleetRead } from "./fleet-read.ts";
 

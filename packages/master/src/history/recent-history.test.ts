@@ -2,15 +2,15 @@ import { create } from "@bufbuild/protobuf";
 import { HistorySampleSchema, type HistorySample } from "@holdfast/proto/fleet/v1/fleet";
 import type { Network } from "@holdfast/rpc";
 import { expect, test } from "vitest";
-import { HistoryKeeper, historySamplesMax, nodeSamplesMax } from "./history-keeper.ts";
+import { RecentHistory, historySamplesMax, nodeSamplesMax } from "./recent-history.ts";
 
-function keeper(): HistoryKeeper {
+function emptyHistory(): RecentHistory {
   const unused = (): never => {
     throw new Error("nothing is fetched, and no time passes here");
   };
   const network: Network = { client: unused, listen: unused, close: unused };
   const leadership = { isReady: () => true, term: () => 1, leaderAddress: () => "" };
-  return new HistoryKeeper({
+  return new RecentHistory({
     timers: { after: unused, every: unused, sleep: unused },
     network,
     leadership,
@@ -24,7 +24,7 @@ function sample(atMs: number, nodeCount: number): HistorySample {
 }
 
 test("ignores samples that are not newer, and deletes the oldest", () => {
-  const history = keeper();
+  const history = emptyHistory();
   for (let atMs = 1; atMs <= historySamplesMax + 5; atMs++) {
     history.take([sample(atMs, 1)]);
     history.take([sample(atMs - 1, 1), sample(atMs, 1)]);
@@ -36,7 +36,7 @@ test("ignores samples that are not newer, and deletes the oldest", () => {
 });
 
 test("with a thousand nodes, only the newest samples contain single nodes", () => {
-  const history = keeper();
+  const history = emptyHistory();
   for (let atMs = 1; atMs <= 100; atMs++) history.take([sample(atMs, 1000)]);
   const samples = history.since(0);
   expect(samples).toHaveLength(100);

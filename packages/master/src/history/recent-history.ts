@@ -19,7 +19,7 @@ export const nodeSamplesMax = 20_000;
 /** If the leader takes longer, the samples are fetched with the next one. */
 const fetchTimeoutMs = 2000;
 
-export interface HistoryKeeperOptions {
+export interface RecentHistoryOptions {
   readonly timers: Timers;
   readonly network: Network;
   readonly leadership: Leadership;
@@ -32,12 +32,12 @@ export interface HistoryKeeperOptions {
  * every five seconds; the other masters fetch them, so that a new leader can continue the history. Kept in memory only;
  * see docs/adr.
  */
-export class HistoryKeeper {
-  readonly #options: HistoryKeeperOptions;
+export class RecentHistory {
+  readonly #options: RecentHistoryOptions;
   #samples: readonly HistorySample[] = [];
   readonly #turns: RecurringWork;
 
-  constructor(options: HistoryKeeperOptions) {
+  constructor(options: RecentHistoryOptions) {
     this.#options = options;
     this.#turns = new RecurringWork(options.timers, historyIntervalMs, () => this.#turn());
   }
