@@ -9,6 +9,8 @@ const chunkBytesMin = 1024 * 1024;
 const pieceBytes = 1024 * 1024;
 /** Node.js has four threads for files. A disk that hangs must not get them all. */
 const readsMax = 3;
+/** Nobody waits for reads that are older. */
+const hangingMs = 1000;
 /** How long it is remembered whether a node's files can be read here. */
 const rememberMs = 60_000;
 
@@ -38,7 +40,8 @@ export interface WantedCopy {
 export class LocalCopies {
   readonly #options: LocalCopiesOptions;
   readonly #byAddress = new Map<string, { readonly isLocal: Promise<boolean>; readonly untilMs: number }>();
-  #readCount = 0;
+  /** Files that are being read, with the times when they began. */
+  readonly #reads = new Map<Promise<unknown>, number>();
 
   constructor(options: LocalCopiesOptions) {
     this.#options = options;
@@ -55,7 +58,7 @@ export class LocalCopies {
       const request = create(LocateChunkRequestSchema, { clusterId, chunkId, generation });
       const { path } = await this.#options.network.client(ChunkFileService, address).locateChunk(request, call);
       onLocated();
-      return this.#readCount < readsMax ? await this.#readFile(path, lengthBytes) : undefined;
+      return await this.#inTurn(() => readStart(this.#options.machine.disk, path, lengthBytes));
     } catch (error) {
       if (!isHoldfastError(error) || error.kind === "dataLoss") throw error;
       // The node may be of an earlier release, run as another user, or have files of its own in a container.
@@ -76,20 +79,29 @@ export class LocalCopies {
     return isLocal;
   }
 
-  async #readFile(path: string, lengthBytes: number): Promise<Uint8Array[]> {
-    this.#readCount++;
-    try {
-      const file = await this.#options.machine.disk.open(path, "read");
-      try {
-        const pieces: Uint8Array[] = [];
-        for (let offset = 0; offset < lengthBytes; offset += pieceBytes)
-          pieces.push(await file.read(offset, Math.min(pieceBytes, lengthBytes - offset)));
-        return pieces;
-      } finally {
-        await file.close();
-      }
-    } finally {
-      this.#readCount--;
+  /** Returns undefined if all reads ahead hang. */
+  async #inTurn<T>(read: () => Promise<T>): Promise<T | undefined> {
+    const { clock } = this.#options;
+    while (this.#reads.size >= readsMax) {
+      if (clock.monotonicMs() - Math.max(...this.#reads.values()) > hangingMs) return undefined;
+      await Promise.race(this.#reads.keys()).catch(toldToItsReader);
     }
+    const reading = read().finally(() => this.#reads.delete(reading));
+    this.#reads.set(reading, clock.monotonicMs());
+    return reading;
+  }
+}
+
+const toldToItsReader = (_error: unknown): void => undefined;
+
+async function readStart(disk: OwnMachine["disk"], path: string, lengthBytes: number): Promise<Uint8Array[]> {
+  const file = await disk.open(path, "read");
+  try {
+    const pieces: Uint8Array[] = [];
+    for (let offset = 0; offset < lengthBytes; offset += pieceBytes)
+      pieces.push(await file.read(offset, Math.min(pieceBytes, lengthBytes - offset)));
+    return pieces;
+  } finally {
+    await file.close();
   }
 }

@@ -11,14 +11,14 @@ const content = Uint8Array.from({ length: chunkSizeBytes + 100 }, (_, at) => at 
 /** The gateway shares its machine with `node-1`. `open` is how it reaches that node's disk. */
 async function start(through: (open: OwnMachine["disk"]["open"]) => OwnMachine["disk"]["open"] = (open) => open) {
   const openedPaths: string[] = [];
-  const machine: OwnMachine = {
-    hasAddress: async (address) => address.startsWith("node-1:"),
+  const machine = {
+    hasAddress: async (address: string) => address.startsWith("node-1:"),
     disk: {
       open: (path, mode) => {
         openedPaths.push(path);
         return through((...file) => disk.open(...file))(path, mode);
       },
-    },
+    } satisfies OwnMachine["disk"],
   };
   const { gateway, settle, scope, signIn, readAll, world, cluster } = await startSimulatedGateway(
     {},
@@ -37,7 +37,7 @@ async function start(through: (open: OwnMachine["disk"]["open"]) => OwnMachine["
     const reads = await Promise.all([1, 2, 3].map(() => readAll(opened.read(range, scope()))));
     for (const read of reads) expect(Buffer.compare(read, wanted)).toBe(0);
   };
-  return { openedPaths, readOften, events, disk, settle, world };
+  return { machine, openedPaths, readOften, events, disk, settle, world };
 }
 
 test("a large chunk of a node on the gateway's machine is read from its file", async () => {
@@ -70,8 +70,10 @@ test("files that the gateway may not open come over the network, and are left al
   expect([triedCount > 0, openedPaths.length]).toEqual([true, triedCount]);
 });
 
-test("a file that hangs is read from another node", async () => {
-  const { readOften, openedPaths } = await start(() => () => new Promise(() => undefined));
+test("a disk that hangs fails no read, and gets only three threads", async () => {
+  const { readOften, openedPaths, machine } = await start(() => () => new Promise(() => undefined));
+  machine.hasAddress = async () => true;
   await readOften();
-  expect(openedPaths).not.toEqual([]);
+  await readOften();
+  expect(openedPaths).toHaveLength(3);
 });
