@@ -18,8 +18,15 @@ import { paste, putOnClipboard, useClipboard } from "./clipboard.ts";
 import { copyEntries } from "./copy-entries.ts";
 import { useDrive } from "./drive-store.ts";
 import { downloadEntries } from "./download.ts";
+import { clear } from "./model/selection.ts";
 import { trashEntries } from "./operations.ts";
-import { startRename, toggleDetails, useSelection } from "./selection-store.ts";
+import { changeSelection, startRename, toggleDetails, useSelection } from "./selection-store.ts";
+
+/** A selection would hide the button that pastes, and make the next tap select a folder instead of opening it. */
+function clipAndDeselect(ids: readonly number[], mode: "copy" | "cut"): void {
+  putOnClipboard(ids, mode);
+  changeSelection(clear);
+}
 
 /** The context menu of the selected entries. */
 export function menuForSelection(
@@ -45,8 +52,14 @@ export function menuForSelection(
     onSelect: () => openDialog({ kind: "move", ids, fromId: context.folderId }),
   });
   items.push(
-    { label: "Cut", icon: Scissors, shortcut: "Ctrl+X", startsGroup: true, onSelect: () => putOnClipboard(ids, "cut") },
-    { label: "Copy", icon: Copy, shortcut: "Ctrl+C", onSelect: () => putOnClipboard(ids, "copy") },
+    {
+      label: "Cut",
+      icon: Scissors,
+      shortcut: "Ctrl+X",
+      startsGroup: true,
+      onSelect: () => clipAndDeselect(ids, "cut"),
+    },
+    { label: "Copy", icon: Copy, shortcut: "Ctrl+C", onSelect: () => clipAndDeselect(ids, "copy") },
     { label: "Duplicate", icon: CopyPlus, shortcut: "Ctrl+D", onSelect: () => void copyEntries(ids, context.folderId) },
   );
   if (single?.kind === "folder" && useClipboard.getState().ids.size > 0)
