@@ -27,7 +27,7 @@ export function joinPath(folder: string, name: string): string {
 
 /** Errors: `notFound`. */
 export async function entryAt(session: Session, path: string): Promise<Entry> {
-  const { entry } = await withRetries(() => session.drive.getEntry({ path }));
+  const entry = await findEntry(session, path);
   if (entry === undefined) throw new HoldfastError("notFound", `${path} does not exist.`);
   return entry;
 }
@@ -35,7 +35,7 @@ export async function entryAt(session: Session, path: string): Promise<Entry> {
 /** As `entryAt`, but returns undefined if nothing exists there. */
 export async function findEntry(session: Session, path: string): Promise<Entry | undefined> {
   try {
-    return await entryAt(session, path);
+    return (await withRetries(() => session.drive.getEntry({ path }))).entry;
   } catch (error) {
     if (isHoldfastError(error, "notFound")) return undefined;
     throw error;
