@@ -1,4 +1,4 @@
-import type { BigIntStats, Dirent } from "node:fs";
+import type { BigIntStats, Dir, Dirent } from "node:fs";
 import { lstat, opendir, stat } from "node:fs/promises";
 import { HoldfastError, keptModifiedAtMs } from "@holdfast/base";
 import { displayPath, escapeName, escapeNameWhole, unescapeName } from "./escaped-name.ts";
@@ -40,7 +40,7 @@ export interface WalkStart {
 export async function* walkLocal(start: WalkStart): AsyncGenerator<Found, void, undefined> {
   const { path, name, parent, links } = start;
   let folder: LocalFolder;
-  let listing: AsyncIterable<Dirent<Buffer>>;
+  let listing: Dir;
   try {
     const facts = await stat(path, { bigint: true });
     const identity = identityOf(facts);
@@ -50,15 +50,15 @@ export async function* walkLocal(start: WalkStart): AsyncGenerator<Found, void, 
     const modifiedAtMs = keptModifiedAtMs(Number(facts.mtimeMs));
     folder = { path, name, parent, modifiedAtMs, identity, isGivenUp: false };
     // Node's types do not know that names can be Buffers.
-    listing = (await opendir(path, { encoding: "buffer" as BufferEncoding })) as unknown as AsyncIterable<
-      Dirent<Buffer>
-    >;
+    listing = await opendir(path, { encoding: "buffer" as BufferEncoding });
   } catch (thrown) {
     return yield { kind: "leftOut", path, failure: localFailure(thrown, path, "read") };
   }
+  // The consumer may stop before the loop, which would close it, has begun.
+  await using opened = listing;
   yield { kind: "folder", folder };
   try {
-    for await (const entry of listing) {
+    for await (const entry of opened as unknown as AsyncIterable<Dirent<Buffer>>) {
       if (folder.isGivenUp) return;
       yield* lookAt(folder, entry, links);
     }
