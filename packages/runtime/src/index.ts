@@ -7,3 +7,4 @@ export type { KeyValueChange, KeyValueRange, KeyValueSnapshot, KeyValueStore } f
 export type { Random } from "./ports/random.ts";
 export type { Timer, Timers } from "./ports/timers.ts";
 export { RecurringWork } from "./recurring-work.ts";
+export { Semaphore } from "./semaphore.ts";

@@ -1,6 +1,7 @@
 import { isHoldfastError, safeInteger } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import type { ReplicateChunk, RunDrills, TrimChunk, Welcome } from "@holdfast/proto/master/v1/master";
+import { Semaphore } from "@holdfast/runtime";
 import { drillOrderFromWire } from "../drills/drill-order.ts";
 import type { Drills } from "../drills/drills.ts";
 import type { HighestTerm } from "../identity/highest-term.ts";
@@ -10,7 +11,6 @@ import { replicateOrderFromWire } from "../replicate/replicate-order.ts";
 import { chunkKeyFromWire } from "../wire/chunk-requests-from-wire.ts";
 import type { ChunkStore } from "../store/chunk-store.ts";
 import type { ReportSender } from "./report.ts";
-import { Semaphore } from "../store/semaphore.ts";
 
 const trimsMax = 4;
 

@@ -1,6 +1,5 @@
-import type { Clock, Timers } from "@holdfast/runtime";
+import { Semaphore, type Clock, type Timers } from "@holdfast/runtime";
 import type { ChunkRange, ChunkStore } from "../store/chunk-store.ts";
-import { Semaphore } from "../store/semaphore.ts";
 import { RateLimiter } from "./rate-limiter.ts";
 import type { CopyThrottle } from "./copy-throttle.ts";
 

@@ -1,3 +1,4 @@
+import { Semaphore } from "@holdfast/runtime";
 import { crc32OfTable } from "./block-checksums.ts";
 import { equalBytes, HoldfastError, isHoldfastError, toHex } from "@holdfast/base";
 import { ChunkFolders } from "./chunk-folders.ts";
@@ -25,7 +26,6 @@ import { KeyedMutex } from "./keyed-mutex.ts";
 import { loadInventory } from "./load-inventory.ts";
 import { Quarantine } from "./quarantine.ts";
 import { removalUncertain, noSuchCopy, StoredCopies } from "./stored-copies.ts";
-import { Semaphore } from "./semaphore.ts";
 import { trimmedMeanwhile, WritingCopies } from "./writing-copies.ts";
 
 /** Stores each chunk in a file of its own (docs/formats/chunk-file.md). Create it with `openFileChunkStore`. */

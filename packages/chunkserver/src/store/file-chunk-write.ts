@@ -1,12 +1,11 @@
 import { createHash } from "node:crypto";
 import { crc32 } from "node:zlib";
 import { assert, equalBytes, HoldfastError, must } from "@holdfast/base";
-import type { Disk, DiskFile } from "@holdfast/runtime";
+import type { Disk, DiskFile, Semaphore } from "@holdfast/runtime";
 import { BlockChecksums, crc32OfTable } from "./block-checksums.ts";
 import { chunkFileSizeBytes, encodeFooter } from "./chunk-file.ts";
 import type { ChunkFacts, ChunkWrite, HeldChunk } from "./chunk-store.ts";
 import type { DiskHealth } from "./disk-health.ts";
-import type { Semaphore } from "./semaphore.ts";
 
 /** Data is collected up to this size before each write to disk, to save system calls. */
 const flushBytesMin = 256 * 1024;
