@@ -82,7 +82,7 @@ export function createFileBytes(options: FileBytesOptions): FileBytes {
   const writer = { facts, chunks };
   const replicas = new ReplicaChoice(clock);
   const { machine } = options;
-  const localCopies = machine && new LocalCopies({ network, clock, machine });
+  const localCopies = machine && new LocalCopies({ network, clock, timers, machine });
   const reader = {
     masters,
     timers,

@@ -2,15 +2,16 @@ import { create } from "@bufbuild/protobuf";
 import { isHoldfastError } from "@holdfast/base";
 import { ChunkFileService, LocateChunkRequestSchema } from "@holdfast/proto/chunk/v1/chunk";
 import type { CallOptions, Network } from "@holdfast/rpc";
-import type { Clock, Disk } from "@holdfast/runtime";
+import { linkAbort, Semaphore, type Clock, type Disk, type Timers } from "@holdfast/runtime";
+import { cancelledError } from "./request-scope.ts";
 
 /** For smaller chunks, asking and opening cost more than they save. */
 const chunkBytesMin = 1024 * 1024;
 const pieceBytes = 1024 * 1024;
 /** Node.js has four threads for files. A disk that hangs must not get them all. */
 const readsMax = 3;
-/** Nobody waits for reads that are older. */
-const hangingMs = 1000;
+/** A read that gets no bytes for so long, also while it waits for its turn, is left to the node. */
+const stallMs = 1000;
 /** How long it is remembered whether a node's files can be read here. */
 const rememberMs = 60_000;
 
@@ -24,6 +25,7 @@ export interface OwnMachine {
 export interface LocalCopiesOptions {
   readonly network: Network;
   readonly clock: Clock;
+  readonly timers: Timers;
   readonly machine: OwnMachine;
 }
 
@@ -36,12 +38,19 @@ export interface WantedCopy {
   readonly lengthBytes: number;
 }
 
+interface ChunkFile {
+  readonly path: string;
+  /** Of the data, with which the file begins. */
+  readonly lengthBytes: number;
+}
+
+type ReadCall = CallOptions & { readonly signal: AbortSignal };
+
 /** Reads the copies of nodes on the same machine straight from their files (ADR 28). */
 export class LocalCopies {
   readonly #options: LocalCopiesOptions;
   readonly #byAddress = new Map<string, { readonly isLocal: Promise<boolean>; readonly untilMs: number }>();
-  /** Files that are being read, with the times when they began. */
-  readonly #reads = new Map<Promise<unknown>, number>();
+  readonly #reads = new Semaphore(readsMax);
 
   constructor(options: LocalCopiesOptions) {
     this.#options = options;
@@ -49,21 +58,59 @@ export class LocalCopies {
 
   /**
    * Returns the bytes unverified, or undefined if they have to be asked from the node. `onLocated` is called when the
-   * node has answered. Errors: dataLoss, if the node found its copy damaged.
+   * node has answered. Errors: those of `LocateChunk`, cancelled.
    */
-  async tryRead(wanted: WantedCopy, call: CallOptions, onLocated: () => void): Promise<Uint8Array[] | undefined> {
-    const { address, clusterId, chunkId, generation, lengthBytes } = wanted;
+  async tryRead(wanted: WantedCopy, call: ReadCall, onLocated: () => void): Promise<Uint8Array[] | undefined> {
+    const { address, lengthBytes } = wanted;
     if (lengthBytes < chunkBytesMin || !(await this.#isLocal(address))) return undefined;
+    const path = await this.#locate(wanted, call);
+    if (path !== undefined) onLocated();
+    const pieces = path === undefined ? undefined : await this.#read({ path, lengthBytes }, call.signal);
+    if (call.signal.aborted) throw cancelledError();
+    if (pieces === undefined) void this.#remember(address, Promise.resolve(false));
+    return pieces;
+  }
+
+  /** Returns undefined if the node is of a release that does not know the call. */
+  async #locate({ address, clusterId, chunkId, generation }: WantedCopy, call: ReadCall): Promise<string | undefined> {
+    const request = create(LocateChunkRequestSchema, { clusterId, chunkId, generation });
     try {
-      const request = create(LocateChunkRequestSchema, { clusterId, chunkId, generation });
-      const { path } = await this.#options.network.client(ChunkFileService, address).locateChunk(request, call);
-      onLocated();
-      return await this.#inTurn(() => readStart(this.#options.machine.disk, path, lengthBytes));
+      return (await this.#options.network.client(ChunkFileService, address).locateChunk(request, call)).path;
     } catch (error) {
-      if (!isHoldfastError(error) || error.kind === "dataLoss") throw error;
-      // The node may be of an earlier release, run as another user, or have files of its own in a container.
-      if (call.signal?.aborted !== true) void this.#remember(address, Promise.resolve(false));
-      return undefined;
+      if (isHoldfastError(error, "precondition")) return undefined;
+      throw error;
+    }
+  }
+
+  /** Returns undefined if the read is cancelled, stalls or fails, as it does for the files of another user. */
+  async #read(file: ChunkFile, signal: AbortSignal): Promise<Uint8Array[] | undefined> {
+    const { machine, timers } = this.#options;
+    if (signal.aborted) return undefined;
+    const stop = linkAbort(signal);
+    const stopped = new Promise<undefined>((resolve) =>
+      stop.signal.addEventListener("abort", () => resolve(undefined)),
+    );
+    let stall = timers.after(stallMs, stop.abort);
+    const pieces: Uint8Array[] = [];
+    // A call to the disk can't be interrupted, so it keeps its turn after the caller has gone on without it.
+    const reading = this.#reads.run(async () => {
+      if (stop.signal.aborted) return undefined;
+      for await (const piece of piecesOf(machine.disk, file)) {
+        if (stop.signal.aborted) return undefined;
+        pieces.push(piece);
+        stall.cancel();
+        stall = timers.after(stallMs, stop.abort);
+      }
+      return pieces;
+    });
+    try {
+      return await Promise.race([reading, stopped]);
+    } catch (error) {
+      if (isHoldfastError(error)) return undefined;
+      throw error;
+    } finally {
+      stall.cancel();
+      stop.release();
     }
   }
 
@@ -78,29 +125,13 @@ export class LocalCopies {
     this.#byAddress.set(address, { isLocal, untilMs: this.#options.clock.monotonicMs() + rememberMs });
     return isLocal;
   }
-
-  /** Returns undefined if all reads ahead hang. */
-  async #inTurn<T>(read: () => Promise<T>): Promise<T | undefined> {
-    const { clock } = this.#options;
-    while (this.#reads.size >= readsMax) {
-      if (clock.monotonicMs() - Math.max(...this.#reads.values()) > hangingMs) return undefined;
-      await Promise.race(this.#reads.keys()).catch(toldToItsReader);
-    }
-    const reading = read().finally(() => this.#reads.delete(reading));
-    this.#reads.set(reading, clock.monotonicMs());
-    return reading;
-  }
 }
 
-const toldToItsReader = (_error: unknown): void => undefined;
-
-async function readStart(disk: OwnMachine["disk"], path: string, lengthBytes: number): Promise<Uint8Array[]> {
+async function* piecesOf(disk: OwnMachine["disk"], { path, lengthBytes }: ChunkFile): AsyncGenerator<Uint8Array> {
   const file = await disk.open(path, "read");
   try {
-    const pieces: Uint8Array[] = [];
     for (let offset = 0; offset < lengthBytes; offset += pieceBytes)
-      pieces.push(await file.read(offset, Math.min(pieceBytes, lengthBytes - offset)));
-    return pieces;
+      yield await file.read(offset, Math.min(pieceBytes, lengthBytes - offset));
   } finally {
     await file.close();
   }

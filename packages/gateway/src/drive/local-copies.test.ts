@@ -30,11 +30,15 @@ async function start(through: (open: OwnMachine["disk"]["open"]) => OwnMachine["
   cluster.onApplied((batch) => void events.push(...batch.events.map(({ kind }) => kind)));
   const file = { parentId: 0n, name: "film", conflict: ConflictPolicy.FAIL, source: once(content) };
   const { entryId } = await settle(gateway.drive.writeFile(caller, file, scope()));
-  /** Reads the file often enough to ask every node, and expects the right bytes. */
-  const readOften = async (range = { offsetBytes: 0, lengthBytes: content.length }): Promise<void> => {
+  /** Reads the file several times at once, so that every node is asked, and expects the right bytes. */
+  const readOften = async (
+    range = { offsetBytes: 0, lengthBytes: content.length },
+    count = 3,
+    signal?: AbortSignal,
+  ): Promise<void> => {
     const opened = await settle(gateway.drive.openFile(caller, { entryId, versionId: 0n }, scope()));
     const wanted = content.subarray(range.offsetBytes, range.offsetBytes + range.lengthBytes);
-    const reads = await Promise.all([1, 2, 3].map(() => readAll(opened.read(range, scope()))));
+    const reads = await Promise.all(Array.from({ length: count }, () => readAll(opened.read(range, scope(signal)))));
     for (const read of reads) expect(Buffer.compare(read, wanted)).toBe(0);
   };
   return { machine, openedPaths, readOften, events, disk, settle, world };
@@ -71,9 +75,33 @@ test("files that the gateway may not open come over the network, and are left al
 });
 
 test("a disk that hangs fails no read, and gets only three threads", async () => {
-  const { readOften, openedPaths, machine } = await start(() => () => new Promise(() => undefined));
+  const { readOften, openedPaths, machine, world } = await start(() => () => new Promise(() => undefined));
   machine.hasAddress = async () => true;
   await readOften();
+  await world.runFor(61_000);
   await readOften();
+  expect(openedPaths).toHaveLength(3);
+});
+
+test("a read is not left hanging when every copy is on a disk that hangs", async () => {
+  const { readOften, machine } = await start(() => () => new Promise(() => undefined));
+  machine.hasAddress = async () => true;
+  await readOften(undefined, 1);
+});
+
+test("reads that are cancelled while they wait for their turn open nothing", async () => {
+  const gate = Promise.withResolvers<void>();
+  const { readOften, openedPaths, machine, world } = await start(
+    (open) => (path, mode) => gate.promise.then(() => open(path, mode)),
+  );
+  machine.hasAddress = async () => true;
+  const leaving = new AbortController();
+  world
+    .machine("timer")
+    .startProcess()
+    .timers.after(500, () => leaving.abort());
+  await expect(readOften(undefined, 9, leaving.signal)).rejects.toMatchObject({ kind: "cancelled" });
+  gate.resolve();
+  await world.runFor(500);
   expect(openedPaths).toHaveLength(3);
 });
