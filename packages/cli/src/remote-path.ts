@@ -55,11 +55,11 @@ export function isFolder(entry: Entry): boolean {
 }
 
 /** Yields all children of a folder in order. */
-export async function* childrenOf(session: Session, folderId: bigint): AsyncIterable<Entry> {
+export async function* childrenOf(session: Session, folderId: bigint, signal?: AbortSignal): AsyncIterable<Entry> {
   let cursor: Uint8Array = new Uint8Array();
   do {
-    const from = cursor;
-    const page = await withRetries(() => session.drive.listFolder({ folderId, limit: 1_000, cursor: from }));
+    const request = { folderId, limit: 1_000, cursor };
+    const page = await withRetries(() => session.drive.listFolder(request, signal && { signal }), signal);
     yield* page.entries;
     cursor = page.cursor;
   } while (cursor.length > 0);

@@ -145,7 +145,7 @@ async function putMany(
   const { folder, name } = splitPath(place.remote);
   const intoPath = place.isInto ? place.remote : folder;
   if (intoPath !== "/") await makeFolder(session, intoPath, true);
-  const into = remoteFolder(session, await entryAt(session, intoPath), intoPath);
+  const into = remoteFolder({ session, signal: context.signal }, await entryAt(session, intoPath), intoPath);
   const found = (): ReturnType<typeof findAll> => findAll(what, place.isInto ? undefined : name);
   const report = new TransferReport(context);
   const { signal } = context;

@@ -62,7 +62,7 @@ async function* filesBelow(
     return download.report.failed(wanted, thrown);
   }
   try {
-    for await (const child of childrenOf(download.session, entry.entryId)) {
+    for await (const child of childrenOf(download.session, entry.entryId, download.signal)) {
       const childPath = joinPath(path, child.name);
       const found = { entry: child, path: childPath, localPath: joinLocal(localPath, localName(child.name)) };
       if (isFolder(child)) yield* filesBelow(download, found, folder);

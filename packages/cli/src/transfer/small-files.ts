@@ -67,8 +67,8 @@ export class SmallFiles {
   }
 
   /** Returns the folder, or undefined if it was not created. */
-  async tryCreateFolder(request: FolderRequest): Promise<Entry | undefined> {
-    if (this.#isRefused) return undefined;
+  async tryCreateFolder(request: FolderRequest, signal: AbortSignal): Promise<Entry | undefined> {
+    if (this.#isRefused || signal.aborted) return undefined;
     const { folders, answer } = this.#withRoomFor(0);
     const position = folders.length;
     folders.push(request);

@@ -110,16 +110,21 @@ async function makeRemote(
     modifiedAtMs: BigInt(modifiedAtMs),
   };
   const entry =
-    (await smallFiles.tryCreateFolder(request)) ??
-    (await limitFolders(() => withRetries(() => session.drive.createFolder(request)), signal)).entry;
-  return remoteFolder(session, must(entry, "the answer has the new folder"), joinPath(above.path, name));
+    (await smallFiles.tryCreateFolder(request, signal)) ??
+    (await limitFolders(() => withRetries(() => session.drive.createFolder(request, { signal }), signal), signal))
+      .entry;
+  return remoteFolder({ session, signal }, must(entry, "the answer has the new folder"), joinPath(above.path, name));
 }
 
 /** Wraps an existing folder. */
-export function remoteFolder(session: Session, entry: Entry, path: string): RemoteFolder {
+export function remoteFolder(
+  { session, signal }: Pick<TreeUpload, "session" | "signal">,
+  entry: Entry,
+  path: string,
+): RemoteFolder {
   const list = async (): Promise<ReadonlyMap<string, Entry>> => {
     const children = new Map<string, Entry>();
-    for await (const child of childrenOf(session, entry.entryId)) children.set(child.name, child);
+    for await (const child of childrenOf(session, entry.entryId, signal)) children.set(child.name, child);
     return children;
   };
   let listing: ReturnType<typeof list> | undefined;
