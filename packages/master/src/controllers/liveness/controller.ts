@@ -25,7 +25,7 @@ export interface LivenessControllerOptions {
 /** Commits NodeDown and NodeUp when a node's observed liveness differs from the committed state. */
 export function createLivenessController(options: LivenessControllerOptions): Controller {
   const { store, submitter, observer, clock, logger } = options;
-  let lastLookMs: number | undefined;
+  let lastLook: { readonly atMs: number; readonly isStillLeading: () => boolean } | undefined;
   let cautioned: ReadonlySet<number> = new Set();
   const noteCautions = (rows: readonly NodeRow[]): void => {
     const now = new Set<number>();
@@ -41,13 +41,13 @@ export function createLivenessController(options: LivenessControllerOptions): Co
   return {
     name: "liveness",
     intervalMs: lookIntervalMs,
-    step: async () => {
+    step: async (isLeading) => {
       const nowMs = clock.monotonicMs();
-      if (lastLookMs !== undefined && nowMs - lastLookMs > lateLookMs) {
-        logger.warn("liveness.late_look", { lateMs: Math.round(nowMs - lastLookMs - lookIntervalMs) });
+      if (lastLook?.isStillLeading() === true && nowMs - lastLook.atMs > lateLookMs) {
+        logger.warn("liveness.late_look", { lateMs: Math.round(nowMs - lastLook.atMs - lookIntervalMs) });
         observer.forgive();
       }
-      lastLookMs = nowMs;
+      lastLook = { atMs: nowMs, isStillLeading: isLeading };
       const tables = readerOf(store);
       const rows = listNodes(tables);
       observer.judge(tables, rows, Math.max(Math.floor(clock.wallMs()), readProgress(tables).atMs));
