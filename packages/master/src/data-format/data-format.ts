@@ -6,6 +6,9 @@ import { featureLevels, hasLevel } from "../domain/feature-level.ts";
 import type { TableReader } from "../domain/tables.ts";
 import { formatOneFields, formatOneTags } from "./format-one.ts";
 
+/** The data format with which each feature level begins. */
+const formatsOfLevels: Readonly<Record<keyof typeof featureLevels, number>> = { sharedContent: 4 };
+
 /** Version of the tables and events. A release that adds to either increases it. */
 export const dataFormat = 4;
 
@@ -14,7 +17,11 @@ export const levelZeroFormat = 3;
 
 /** The lowest format that knows the feature level of these tables. */
 export function formatOfLevel(tables: TableReader): number {
-  return hasLevel(tables, featureLevels.sharedContent) ? dataFormat : 1;
+  const names = Object.keys(featureLevels) as (keyof typeof featureLevels)[];
+  return Math.max(
+    1,
+    ...names.filter((name) => hasLevel(tables, featureLevels[name])).map((name) => formatsOfLevels[name]),
+  );
 }
 
 /** The lowest format that can read a log entry of level 0. The entry must have been decoded successfully before. */
