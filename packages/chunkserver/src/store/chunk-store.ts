@@ -9,7 +9,6 @@ export interface HeldChunk extends ChunkKey {
   readonly lengthBytes: number;
 }
 
-/** A copy with the path of its file. */
 export interface LocatedChunk extends HeldChunk {
   readonly path: string;
 }

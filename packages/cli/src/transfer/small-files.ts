@@ -30,8 +30,8 @@ interface Gathered {
 }
 
 /**
- * Sends the small files and folders that are found within a moment in one request. What fails here is for a request of
- * its own with the same request id: that one retries, suits proxies and older gateways, and says what is wrong.
+ * Sends the small files and folders that are found within a moment in one request. The caller sends an item that failed
+ * again by itself, with the same request id: that way has retries, suits proxies and older gateways, and gives the error.
  */
 export class SmallFiles {
   readonly #session: Session;

@@ -59,9 +59,9 @@ export async function uploadTree(upload: TreeUpload, found: AsyncIterable<Found 
   const remotes = new WeakMap<LocalFolder, Promise<RemoteFolder | undefined>>();
   const senders: Senders = {
     smallFiles: new SmallFiles(session, upload.signal),
-    limitFiles: createLimit(smallFilesInFlightMax),
-    limitUploads: createLimit(filesInFlightMax),
-    limitFolders: createLimit(filesInFlightMax),
+    limitReadFiles: createLimit(smallFilesInFlightMax),
+    limitFileRequests: createLimit(filesInFlightMax),
+    limitFolderRequests: createLimit(filesInFlightMax),
   };
   const options = { concurrencyMax: foundAheadMax, signal: upload.signal };
   await forEachConcurrently(found, options, async (one, signal) => {
@@ -83,20 +83,21 @@ export async function uploadTree(upload: TreeUpload, found: AsyncIterable<Found 
     }
     const folder = await parent;
     if (folder !== undefined)
-      await senders.limitFiles(() => putFile({ ...upload, ...senders, signal }, one, folder), signal);
+      await senders.limitReadFiles(() => putFile({ ...upload, ...senders, signal }, one, folder), signal);
   });
 }
 
 interface Senders {
   readonly smallFiles: SmallFiles;
-  readonly limitFiles: Limit;
+  /** For files whose content may be in memory. */
+  readonly limitReadFiles: Limit;
   /** For files and folders that need a request of their own. */
-  readonly limitUploads: Limit;
-  readonly limitFolders: Limit;
+  readonly limitFileRequests: Limit;
+  readonly limitFolderRequests: Limit;
 }
 
 async function makeRemote(
-  { session, smallFiles, limitFolders, signal }: TreeUpload & Senders,
+  { session, smallFiles, limitFolderRequests, signal }: TreeUpload & Senders,
   { name, modifiedAtMs }: LocalFolder,
   above: RemoteFolder | undefined,
 ): Promise<RemoteFolder | undefined> {
@@ -111,8 +112,12 @@ async function makeRemote(
   };
   const entry =
     (await smallFiles.tryCreateFolder(request, signal)) ??
-    (await limitFolders(() => withRetries(() => session.drive.createFolder(request, { signal }), signal), signal))
-      .entry;
+    (
+      await limitFolderRequests(
+        () => withRetries(() => session.drive.createFolder(request, { signal }), signal),
+        signal,
+      )
+    ).entry;
   return remoteFolder({ session, signal }, must(entry, "the answer has the new folder"), joinPath(above.path, name));
 }
 
@@ -156,7 +161,7 @@ async function putFile(
       progress.add(size);
       progress.done();
     } else
-      await upload.limitUploads(async () => {
+      await upload.limitFileRequests(async () => {
         progress = report.file(subject.path, size);
         // The lost attempt may have stored the file as it was then, and its id would be answered with that success.
         const now = await locally(path, "read", () => stat(path));

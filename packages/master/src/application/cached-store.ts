@@ -151,7 +151,7 @@ export class CachedStore implements KeyValueStore, LayeredView {
     }
   }
 
-  /** A new row is not cached before it is read. Most are never read again, and the garbage collector would copy them. */
+  /** A new row is not cached before it is read. Most are never read again, and keeping them slows V8's collector. */
   private refresh(text: string, value: Uint8Array | undefined): void {
     if (this.young.get(text) !== undefined) return this.remember(text, value);
     this.young.delete(text);

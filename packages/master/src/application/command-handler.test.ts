@@ -138,7 +138,7 @@ describe("groups", () => {
     );
 
   it.each([false, true])(
-    "leave the leader with a follower's tables; their index is taken: %s",
+    "leave the leader with the same tables as a follower (another entry gets ahead: %s)",
     async (isIndexTaken) => {
       await master.handler.submit({
         actor: "test",

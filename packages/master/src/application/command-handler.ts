@@ -28,7 +28,7 @@ export interface CommandHandlerOptions {
   readonly raft: RaftNode;
   /** The applied state. Only the state machine writes to it. */
   readonly store: KeyValueStore;
-  readonly stateMachine: Pick<ProjectionsStateMachine, "isVoid" | "expect">;
+  readonly stateMachine: Pick<ProjectionsStateMachine, "isVoid" | "keepFoldedAhead">;
   readonly clock: Clock;
   /** The correct date, if `clock` may be ahead of it. */
   readonly dateMs?: () => number;
@@ -207,6 +207,7 @@ export class CommandHandler implements Submitter {
    * After most clocks were ahead, leader time may stay ahead for days. The dates that people see must be right at once.
    */
   private dateBehind(atMs: number): Pick<EventBatch, "datedAtMs"> {
+    // A group becomes one batch, with the date of its first member.
     const [first] = this.group?.batches ?? [];
     if (first !== undefined) return first.datedAtMs === undefined ? {} : { datedAtMs: first.datedAtMs };
     const dateMs = Math.max(1, Math.floor(this.options.dateMs?.() ?? atMs));
@@ -264,9 +265,9 @@ export class CommandHandler implements Submitter {
     rows.flush();
     const data = encodeBatch(batch);
     const afterIndex = raft.status().lastIndex;
-    // Batches in flight may get other indexes than they expected, and rows contain indexes.
+    // The changes are exact only if nothing was in flight: the rows of such batches contain guessed indexes.
     if (this.inFlight === 0 && readProgress(readerOf(store)).appliedIndex === afterIndex)
-      stateMachine.expect(data, { afterIndex, batch, changes });
+      stateMachine.keepFoldedAhead(data, { afterIndex, batch, changes });
     return this.send(batch, data, changes);
   }
 

@@ -49,16 +49,17 @@ export interface FoldedAhead {
  */
 export function foldEntry(view: MutableByteView, entry: CommittedEntry, ahead?: FoldedAhead): FoldedEntry {
   const before = readProgress(readerOf(view));
-  const isKnown = ahead?.afterIndex === before.appliedIndex && entry.index === before.appliedIndex + 1;
-  const batch = isKnown ? ahead.batch : decodeBatch(entry.data);
+  const isFoldedAhead = ahead?.afterIndex === before.appliedIndex && entry.index === before.appliedIndex + 1;
+  const batch = isFoldedAhead ? ahead.batch : decodeBatch(entry.data);
   const expected = before.leadTerm === entry.term ? before.leadSequence + 1 : 1;
   const isVoid = batch.sequence !== expected;
   const buffer = new WriteBuffer(view);
   const rows = new DecodedRows(tablesOf(buffer));
   if (!isVoid) {
-    if (isKnown) ahead.changes.copyTo(buffer);
+    if (isFoldedAhead) ahead.changes.copyTo(buffer);
     const context = { index: entry.index, atMs: batch.atMs, actor: batch.actor };
-    evolveBatch(rows, isKnown ? { ...batch, events: [] } : batch, context);
+    // If the events were folded ahead, only the outcomes are left to store.
+    evolveBatch(rows, isFoldedAhead ? { ...batch, events: [] } : batch, context);
   }
   rows.flush();
   const compared = buffer.changes().filter(({ key }) => !isDerivedKey(key));

@@ -60,7 +60,7 @@ export class ProjectionsStateMachine implements StateMachine {
   readonly snapshots?: SnapshotSupport;
   private applied: LogIndex;
   private rowsSincePause = 0;
-  private expected: { readonly data: Uint8Array; readonly folded: FoldedAhead } | undefined;
+  private ahead: { readonly data: Uint8Array; readonly folded: FoldedAhead } | undefined;
 
   constructor(options: ProjectionsOptions) {
     this.options = options;
@@ -94,9 +94,9 @@ export class ProjectionsStateMachine implements StateMachine {
     return this.voids.has(index);
   }
 
-  /** Spares folding the entry with this data a second time. See `foldEntry`. */
-  expect(data: Uint8Array, folded: FoldedAhead): void {
-    this.expected = { data, folded };
+  /** Keeps the leader's result for the entry that will carry this very array, so that it is not folded again. */
+  keepFoldedAhead(data: Uint8Array, folded: FoldedAhead): void {
+    this.ahead = { data, folded };
   }
 
   /** Calls back for every applied batch. Returns a function that ends this. */
@@ -159,7 +159,7 @@ export class ProjectionsStateMachine implements StateMachine {
   }
 
   private foldOne(buffer: WriteBuffer, entry: CommittedEntry): void {
-    const ahead = this.expected?.data === entry.data ? this.expected.folded : undefined;
+    const ahead = this.ahead?.data === entry.data ? this.ahead.folded : undefined;
     const { batch, before, isVoid, tables } = foldEntry(buffer, entry, ahead);
     this.options.hashes?.note(before, entry.index);
     if (isVoid) {

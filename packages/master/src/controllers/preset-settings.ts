@@ -23,7 +23,7 @@ export const presetSettings = {
   deadAfterMs: number("ms", dayMs, "A node that is silent for so long is dead."),
   garbageIntervalMs: number("ms", dayMs, "Pause between two looks for chunks that nobody needs."),
   expiryIntervalMs: number("ms", dayMs, "Pause between two looks for uploads and sessions that are over."),
-  purgeIntervalMs: number("ms", dayMs, "Pause between two steps of purging folders."),
+  purgeIntervalMs: number("ms", dayMs, "Pause between two steps of purging, copying folders, or thinning versions."),
   repairIntervalMs: number("ms", dayMs, "Pause between two looks at the copies."),
   repairDelayMs: number(
     "ms",

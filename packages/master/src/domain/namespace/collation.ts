@@ -1,7 +1,6 @@
 import { ByteWriter } from "@holdfast/base";
 import { entryKind } from "./state.ts";
 
-// One buffer for all sort keys.
 const writer = new ByteWriter(1024);
 
 /**

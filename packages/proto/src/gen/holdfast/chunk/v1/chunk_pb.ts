@@ -502,8 +502,8 @@ export const ChunkControlService: GenService<{
  */
 export const ChunkFileService: GenService<{
   /**
-   * Names the file of a copy. It begins with the data, which the reader has to verify. Counts as a read of the whole
-   * copy. Errors: those of ReadChunk.
+   * Names the file of a copy. The chunk's data is at the start of the file, and the reader has to verify it. Counts as
+   * a read of the whole copy. Errors: those of ReadChunk.
    *
    * @generated from rpc holdfast.chunk.v1.ChunkFileService.LocateChunk
    */

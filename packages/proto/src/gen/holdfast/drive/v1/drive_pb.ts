@@ -2959,7 +2959,7 @@ export const PutFilesResponseSchema: GenMessage<PutFilesResponse> = /*@__PURE__*
  */
 export type PutFolderResult = Message<"holdfast.drive.v1.PutFolderResult"> & {
   /**
-   * If set, the entry is not.
+   * Set instead of `entry` if the folder was refused.
    *
    * @generated from field: holdfast.errors.v1.ErrorDetail error = 1;
    */
