@@ -37,7 +37,7 @@ export function entryToWire(tables: TableReader, entryId: number, entry: EntryRe
     treeFileCount: BigInt(below.fileCount),
     treeBytes: BigInt(below.bytes),
     tag: tagOf(tables, entryId, entry),
-    clientChecksums: entry.clientChecksums ?? "",
+    clientChecksums: entry.clientChecksums,
   };
 }
 
