@@ -41,6 +41,7 @@ test("versions are listed, kept, restored, deleted and downloaded", async () => 
   await run(versionsRestore, "/a.txt", "1");
   await run(versionsRm, "/a.txt", "1");
   await expect(run(versionsRm, "/a.txt", "3")).rejects.toMatchObject({ kind: "precondition" });
+  await expect(run(versionsRm, "/a.txt", "2")).rejects.toThrow("Version 2 is kept");
   expect(await run(versionsLs, "/a.txt")).toMatchObject({
     versions: [
       { versionId: "3", sizeBytes: 9000, by: ada.email, isCurrent: true, name: "" },

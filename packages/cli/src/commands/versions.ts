@@ -117,7 +117,11 @@ export const versionsRm: Command = {
   summary: "delete an older version for ever",
   async run(words, { output }) {
     const parsed = parseWords(words, {}, { min: 2, max: 2, usage: versionsRm.usage });
-    const { session, remote, id, request } = await namedVersion(parsed);
+    const { session, remote, id, version, request } = await namedVersion(parsed);
+    if (version.isKept && !version.isCurrent) {
+      const advice = `"holdfast versions keep PATH ${id} --off" stops keeping it`;
+      throw new HoldfastError("precondition", `Version ${id} is kept. Nothing was deleted; ${advice}.`);
+    }
     await withRetries(() => session.drive.purgeVersion(request));
     output.document({ path: remote, versionId: id });
     output.line(`Version ${id} is deleted for ever.`);
