@@ -129,15 +129,14 @@ export async function startSeaweed(
     cleanup.defer(async () => void (child.kill("SIGKILL") && (await once(child, "exit"))));
   }
   const headers = { "Content-Type": "application/octet-stream" };
-  await waitFor(
-    "SeaweedFS",
-    () =>
-      send("PUT", `${origin}/ready`, headers, [new Uint8Array(16_384)]).then(
-        () => true,
-        () => false,
-      ),
-    120_000,
-  );
+  // A filer that has just started was seen to take one write and then fail several at once.
+  const takesWrites = async (): Promise<boolean> => {
+    const writes = Array.from({ length: 64 }, (_, number) =>
+      send("PUT", `${origin}/ready-${number}`, headers, [new Uint8Array(16_384)]),
+    );
+    return (await Promise.allSettled(writes)).every(({ status }) => status === "fulfilled");
+  };
+  await waitFor("SeaweedFS", takesWrites, 120_000);
   return ["", "?fsync=true"].map((query) => ({
     name: `SeaweedFS${query}`,
     async put(file, bytes, count = 1) {
