@@ -12,6 +12,9 @@ const flushBytesMin = 256 * 1024;
 /** How much of one write may wait for the disk before its sender has to wait. */
 const windowBytesMax = 2 * 1024 * 1024;
 
+/** Chunks from this size on are written past the page cache (docs/adr/0029-large-chunks-bypass-the-page-cache.md). */
+const uncachedBytesMin = 1024 * 1024;
+
 export interface ChunkWriteHost {
   readonly disk: Disk;
   readonly health: DiskHealth;
@@ -143,7 +146,8 @@ export class FileChunkWrite implements ChunkWrite {
 
   async #writeQueued(): Promise<void> {
     try {
-      this.#file ??= await this.#host.disk.open(this.#host.temporaryPath, "create");
+      const mode = this.#chunk.lengthBytes >= uncachedBytesMin ? "createUncached" : "create";
+      this.#file ??= await this.#host.disk.open(this.#host.temporaryPath, mode);
       while (this.#queued.length > 0) await this.#writeParts(this.#file);
     } catch (error) {
       this.#failure = { error: this.#host.health.noteFailure(error, "write") };

@@ -87,6 +87,24 @@ export function diskContract(name: string, start: () => Promise<DiskHarness>): v
       expect(text(await disk.readFile(at("b")))).toBe(`Helly!${parts.map(text).join("")}`);
     });
 
+    test.each([
+      ["whole blocks", [[4096, 8192], [4096]]],
+      ["parts that end inside a block", [[5000, 100, 9000], [3], [20_000]]],
+      ["more than any buffer", [[3_000_000, 2_000_001]]],
+    ])("an uncached file keeps %s", async (_name, writes) => {
+      const file = await disk.open(at("a"), "createUncached");
+      let content = "";
+      for (const lengths of writes) {
+        const parts = lengths.map((length) => `${length}+${content.length},`.repeat(length / 2).slice(0, length));
+        await file.writeParts(parts.map(bytes), content.length);
+        content += parts.join("");
+      }
+      await file.syncData();
+      await file.close();
+      expect(text(await disk.readFile(at("a"))) === content).toBe(true);
+      expect(await kindOf(disk.open(at("a"), "createUncached"))).toBe("precondition");
+    });
+
     test("a gap reads as zeros; truncate cuts and extends", async () => {
       const file = await disk.open(at("a"), "create");
       await file.write(bytes("ab"), 3);

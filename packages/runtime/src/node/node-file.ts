@@ -2,9 +2,10 @@ import { constants } from "node:fs";
 import { open, type FileHandle } from "node:fs/promises";
 import { HoldfastError, plainBytes } from "@holdfast/base";
 import type { Disk, DiskFile } from "../ports/disk.ts";
+import { DirectWriter } from "./direct-writer.ts";
 import { diskCall } from "./disk-errors.ts";
 
-const flagsByMode = { read: "r", readWrite: "r+", create: "wx+" } as const;
+const flagsByMode = { read: "r", readWrite: "r+", create: "wx+", createUncached: "wx+" } as const;
 /** Maximum number of buffers in one `writev` on Linux (IOV_MAX). */
 const partsPerCallMax = 1024;
 /** On Linux, a write to a file opened with O_DSYNC is durable when it returns. Other systems may promise less. */
@@ -15,7 +16,7 @@ export async function openNodeFile(path: string, mode: Parameters<Disk["open"]>[
   const handle = await diskCall(`open ${path}`, () =>
     mode === "openOrCreate" ? openOrCreate(path) : open(path, flagsByMode[mode]),
   );
-  return new NodeFile(path, handle);
+  return new NodeFile(path, handle, mode === "createUncached" ? new DirectWriter(handle) : undefined);
 }
 
 async function openOrCreate(path: string): Promise<FileHandle> {
@@ -41,12 +42,14 @@ function hasCode(error: unknown, code: string): boolean {
 class NodeFile implements DiskFile {
   readonly #path: string;
   readonly #handle: FileHandle;
+  readonly #direct: DirectWriter | undefined;
   /** A second handle for the same file, opened with O_DSYNC. */
   #durable: Promise<FileHandle> | undefined;
   #closing: Promise<void> | undefined;
 
-  constructor(path: string, handle: FileHandle) {
+  constructor(path: string, handle: FileHandle, direct: DirectWriter | undefined) {
     this.#path = path;
+    this.#direct = direct;
     this.#handle = handle;
   }
 
@@ -60,7 +63,7 @@ class NodeFile implements DiskFile {
   }
 
   writeParts(parts: readonly Uint8Array[], positionBytes: number): Promise<void> {
-    return this.#call("write", () => writeAll(this.#handle, parts, positionBytes));
+    return this.#call("write", () => writeAll(this.#handle, parts, positionBytes, this.#direct));
   }
 
   writePartsDurably(parts: readonly Uint8Array[], positionBytes: number): Promise<void> {
@@ -111,6 +114,7 @@ class NodeFile implements DiskFile {
   async #close(): Promise<void> {
     const durable = await this.#durable?.catch(() => undefined);
     await durable?.close();
+    await this.#direct?.close();
     await this.#handle.close();
   }
 
@@ -122,11 +126,17 @@ class NodeFile implements DiskFile {
   }
 }
 
-async function writeAll(handle: FileHandle, parts: readonly Uint8Array[], positionBytes: number): Promise<void> {
+async function writeAll(
+  handle: FileHandle,
+  parts: readonly Uint8Array[],
+  positionBytes: number,
+  direct?: DirectWriter,
+): Promise<void> {
   let position = positionBytes;
   let rest: Uint8Array[] = parts.filter((part) => part.length > 0);
   while (rest.length > 0) {
-    const { bytesWritten } = await handle.writev(rest.slice(0, partsPerCallMax), position);
+    let bytesWritten = direct === undefined ? 0 : await direct.writeBlocks(rest, position);
+    if (bytesWritten === 0) ({ bytesWritten } = await handle.writev(rest.slice(0, partsPerCallMax), position));
     position += bytesWritten;
     rest = skipBytes(rest, bytesWritten);
   }

@@ -1,10 +1,11 @@
-import { mkdtemp, rm } from "node:fs/promises";
+import { mkdtemp, mkdtempDisposable, open, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { clockTimersContract } from "../contract/clock-timers.contract.ts";
 import { diskContract } from "../contract/disk.contract.ts";
 import { keyValueStoreContract } from "../contract/key-value-store.contract.ts";
+import { DirectWriter } from "./direct-writer.ts";
 import { openLevelStore } from "./level-store.ts";
 import { createNodeClock } from "./node-clock.ts";
 import { createNodeDisk } from "./node-disk.ts";
@@ -15,6 +16,16 @@ const temporaryFolder = (): Promise<string> => mkdtemp(join(tmpdir(), "holdfast-
 diskContract("node", async () => {
   const folder = await temporaryFolder();
   return { disk: createNodeDisk(), folder, stop: () => rm(folder, { recursive: true }) };
+});
+
+// The contract also holds if every direct write falls back to the page cache.
+test.runIf(process.platform === "linux")("direct writes take whole blocks at aligned positions", async () => {
+  await using folder = await mkdtempDisposable(join(tmpdir(), "holdfast-runtime-"));
+  await using file = await open(join(folder.path, "a"), "wx");
+  const writer = new DirectWriter(file);
+  expect(await writer.writeBlocks([new Uint8Array(5000), new Uint8Array(4000)], 0)).toBe(8192);
+  expect(await writer.writeBlocks([new Uint8Array(4096)], 8193)).toBe(0);
+  await writer.close();
 });
 
 keyValueStoreContract("LevelDB", async () => {

@@ -7,8 +7,11 @@
  * (cause: the system's error). After a failed sync nothing may be retried: the data may be gone.
  */
 export interface Disk {
-  /** Opens a file. `create` fails with `precondition` if it exists; `openOrCreate` does not. */
-  open(path: string, mode: "read" | "readWrite" | "create" | "openOrCreate"): Promise<DiskFile>;
+  /**
+   * Opens a file. `create` fails with `precondition` if it exists; `openOrCreate` does not. `createUncached` is `create`
+   * for a large file that is written in order by `writeParts` and need not stay in the system's cache.
+   */
+  open(path: string, mode: "read" | "readWrite" | "create" | "createUncached" | "openOrCreate"): Promise<DiskFile>;
   /** Reads a whole, small file. */
   readFile(path: string): Promise<Uint8Array>;
   /** Renames a file atomically. An existing target is replaced. */

@@ -207,7 +207,8 @@ export function createSimDiskView(disk: SimDisk, user: DiskUser): Disk {
   return {
     open: (path, mode) =>
       run(`open ${path}`, () => {
-        const isNew = mode === "create" || (mode === "openOrCreate" && data.stat(path) === undefined);
+        const isNew =
+          mode === "create" || mode === "createUncached" || (mode === "openOrCreate" && data.stat(path) === undefined);
         return new SimFile(disk, user, path, isNew ? data.create(path) : data.file(path));
       }),
     readFile: (path) =>
