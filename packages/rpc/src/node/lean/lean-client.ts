@@ -115,7 +115,7 @@ class LeanClientCall implements ClientByteCall {
 
   constructor(stream: ClientHttp2Stream, open: OpenCall, timers: Timers) {
     this.#stream = stream;
-    this.#channel = new MessageChannel(stream, (error) => this.cancel(error));
+    this.#channel = new MessageChannel(stream, { timers, onBroken: (error) => this.cancel(error) });
     let status: HoldfastError | "ok" | undefined;
     stream.on("response", (headers) => {
       status = readStatus(headers);
@@ -150,7 +150,9 @@ class LeanClientCall implements ClientByteCall {
   }
 
   finish(): void {
-    if (!this.#isOver) this.#stream.end();
+    if (this.#isOver) return;
+    this.#channel.flush();
+    this.#stream.end();
   }
 
   async receive(): Promise<Uint8Array | undefined> {

@@ -166,7 +166,13 @@ class LeanServerCall implements ServerByteCall {
     this.#timers = given.timers;
     const socket = stream.session?.socket;
     this.peer = socket === undefined ? "" : `${socket.remoteAddress}:${socket.remotePort}`;
-    this.#channel = new MessageChannel(stream, (error) => this.end(error));
+    this.#channel = new MessageChannel(stream, {
+      timers: given.timers,
+      onBroken: (error) => this.end(error),
+      beforeWrite: () => {
+        if (!stream.headersSent) stream.respond(responseHeaders, { waitForTrailers: true });
+      },
+    });
     stream.on("wantTrailers", () => stream.sendTrailers(this.#trailers));
     // The close event follows and is handled below.
     stream.on("error", () => undefined);
@@ -197,7 +203,6 @@ class LeanServerCall implements ServerByteCall {
 
   async send(message: EncodedMessage): Promise<void> {
     if (this.#isOver()) throw gone();
-    if (!this.#stream.headersSent) this.#stream.respond(responseHeaders, { waitForTrailers: true });
     await this.#channel.send(message);
     if (this.#isOver()) throw gone();
   }
@@ -208,6 +213,7 @@ class LeanServerCall implements ServerByteCall {
     this.#deadline?.cancel();
     if (this.#stream.destroyed || this.#stream.closed) return;
     if (error !== undefined) this.#trailers = trailersOf(error, this.requestId);
+    this.#channel.flush();
     if (this.#stream.headersSent) {
       this.#stream.end();
     } else {

@@ -1,6 +1,7 @@
 import type { Http2Stream } from "node:http2";
 import type { HoldfastError } from "@holdfast/base";
-import type { EncodedMessage } from "../../binding/byte-call.ts";
+import type { Timer, Timers } from "@holdfast/runtime";
+import { sizeOf, type EncodedMessage } from "../../binding/byte-call.ts";
 import { frameMessage, MessageParser } from "./message-frames.ts";
 
 /** If more data than this waits to be sent, `send` waits. */
@@ -8,11 +9,25 @@ const unsentBytesMax = 1024 * 1024;
 /** If more received data than this is unread, the stream is paused and HTTP/2 flow control stops the sender. */
 const untakenBytesMax = 1024 * 1024;
 
-/** Sends and receives gRPC messages on an HTTP/2 stream, with back-pressure. */
+export interface MessageChannelOptions {
+  readonly timers: Timers;
+  /** Called if the received data is malformed. */
+  readonly onBroken: (error: HoldfastError) => void;
+  readonly beforeWrite?: () => void;
+}
+
+/**
+ * Sends and receives gRPC messages on an HTTP/2 stream, with back-pressure. The messages of one turn of the event loop
+ * leave in one packet; the stream alone would send the first one and wake the peer again for the others.
+ */
 export class MessageChannel {
   readonly #stream: Http2Stream;
+  readonly #timers: Timers;
+  readonly #beforeWrite: (() => void) | undefined;
   readonly #parser = new MessageParser();
   #messages: Buffer[] = [];
+  readonly #gathered: Uint8Array[] = [];
+  #flushing: Timer | undefined;
   #untakenBytes = 0;
   #unsentBytes = 0;
   #wakeReceiver: (() => void) | undefined;
@@ -20,9 +35,10 @@ export class MessageChannel {
   #isEnded = false;
   #isClosed = false;
 
-  /** `onBroken` is called if the received data is malformed. */
-  constructor(stream: Http2Stream, onBroken: (error: HoldfastError) => void) {
+  constructor(stream: Http2Stream, { timers, onBroken, beforeWrite }: MessageChannelOptions) {
     this.#stream = stream;
+    this.#timers = timers;
+    this.#beforeWrite = beforeWrite;
     stream.on("data", (chunk: Buffer) => this.#take(chunk, onBroken));
     stream.on("end", () => this.#finish());
     stream.on("close", () => this.close());
@@ -31,19 +47,33 @@ export class MessageChannel {
   /** Settles when more can be sent or the stream is closed. */
   async send(message: EncodedMessage): Promise<void> {
     if (this.#isClosed) return;
-    const pieces = frameMessage(message);
-    // For a single piece, corking costs more than it saves.
-    if (pieces.length > 1) this.#stream.cork();
-    for (const piece of pieces) {
+    for (const piece of frameMessage(message)) {
+      this.#gathered.push(piece);
       this.#unsentBytes += piece.length;
-      this.#stream.write(piece, () => this.#sent(piece.length));
     }
-    if (pieces.length > 1) this.#stream.uncork();
+    if (this.#unsentBytes > unsentBytesMax) this.flush();
+    else this.#flushing ??= this.#timers.after(0, () => this.flush());
     while (this.#unsentBytes > unsentBytesMax && !this.#isClosed) {
       await new Promise<void>((resolve) => {
         this.#wakeSender = resolve;
       });
     }
+  }
+
+  /** Hands the gathered messages to the stream. Call it before the stream is ended. */
+  flush(): void {
+    this.#flushing?.cancel();
+    this.#flushing = undefined;
+    const pieces = this.#gathered.splice(0);
+    const last = pieces.pop();
+    if (last === undefined || this.#isClosed || this.#stream.destroyed || this.#stream.closed) return;
+    this.#beforeWrite?.();
+    const sizeBytes = sizeOf(pieces) + last.length;
+    // For a single piece, corking costs more than it saves.
+    if (pieces.length > 0) this.#stream.cork();
+    for (const piece of pieces) this.#stream.write(piece);
+    this.#stream.write(last, () => this.#sent(sizeBytes));
+    if (pieces.length > 0) this.#stream.uncork();
   }
 
   /** Returns the next message, or undefined if no more will come. */
