@@ -54,7 +54,7 @@ export const chunkserverDefaults = {
     spaceCheckIntervalMs: 5 * secondMs,
     trashRetentionMs: 10 * minuteMs,
   },
-  forward: { backlogBytesMax: 4 * mebibyte, stallMs: 2 * secondMs, ackTimeoutMs: 15 * secondMs },
+  forward: { backlogBytesMax: 4 * mebibyte, stallMs: 2 * secondMs, ackTimeoutMs: 15 * secondMs, ackDelayMs: 10 },
   reporter: {
     reportIntervalMs: secondMs,
     changeDelayMs: 100,

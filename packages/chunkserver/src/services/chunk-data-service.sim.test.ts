@@ -51,6 +51,18 @@ describe("ChunkDataService", () => {
       }
     }));
 
+  it("sends the acknowledgements of a chain together", () =>
+    inFleet(
+      3,
+      async ({ client, world }, nodes) => {
+        world.machine("node-3").disk.slowness = 100;
+        const arrivalsMs: number[] = [];
+        await sendChunk(client, { chunkId: 1, bytes: sampleBytes(10), nodes }, () => arrivalsMs.push(world.nowMs()));
+        expect(Math.max(...arrivalsMs) - Math.min(...arrivalsMs)).toBeLessThan(1);
+      },
+      { forward: { ...chunkserverDefaults.forward, ackDelayMs: 1000 } },
+    ));
+
   it("refuses another cluster, for writes, reads and questions", () =>
     inFleet(1, async ({ client }, nodes) => {
       const address = nodes[0]?.address ?? "";
@@ -127,7 +139,7 @@ describe("ChunkDataService", () => {
         expect(acks[1]).toMatch(/^2 \d+$/);
         expect(ownAckMs).toBeLessThan(1000);
       },
-      { forward: { backlogBytesMax: mebibyte, stallMs: 300, ackTimeoutMs: 1000 } },
+      { forward: { backlogBytesMax: mebibyte, stallMs: 300, ackTimeoutMs: 1000, ackDelayMs: 10 } },
     ));
 
   it("forwards the chunk even if its own disk fails", () =>

@@ -14,6 +14,8 @@ export interface ForwardLimits {
   readonly stallMs: number;
   /** From the trailer to the last acknowledgement. */
   readonly ackTimeoutMs: number;
+  /** How long an acknowledgement waits for the others, so that they travel in one packet. */
+  readonly ackDelayMs: number;
 }
 
 export interface ChunkForwarderOptions {

@@ -6,7 +6,7 @@ import { WriteChunkResponseSchema } from "@holdfast/proto/chunk/v1/chunk";
 import type { WriteChunkRequest, WriteChunkResponse, WriteHeader } from "@holdfast/proto/chunk/v1/chunk";
 import { errorKindToWire } from "@holdfast/rpc";
 import type { CallContext, Network } from "@holdfast/rpc";
-import type { Timers } from "@holdfast/runtime";
+import type { Timer, Timers } from "@holdfast/runtime";
 import type { NodeFacts } from "../identity/node-identity.ts";
 import type { ChunkStore, ChunkWrite, HeldChunk } from "../store/chunk-store.ts";
 import { toHoldfastError } from "../wire/to-holdfast-error.ts";
@@ -37,6 +37,8 @@ export interface ChunkReceiverOptions {
 export class ChunkReceiver {
   readonly #options: ChunkReceiverOptions;
   readonly #acks: AsyncQueue<WriteChunkResponse>;
+  readonly #gathered: WriteChunkResponse[] = [];
+  #ackTimer: Timer | undefined;
   #forwarder: ChunkForwarder | undefined;
   #write: ChunkWrite | undefined;
   #localError: HoldfastError | undefined;
@@ -56,6 +58,7 @@ export class ChunkReceiver {
       this.#forwarder?.abort();
       throw error;
     } finally {
+      this.#sendAcks();
       await this.#write?.abort();
     }
   }
@@ -88,7 +91,7 @@ export class ChunkReceiver {
     checkCluster(node().clusterId, header.clusterId);
     const targets = header.forward.filter(({ nodeId }) => nodeId !== node().nodeId);
     if (targets.length > 0) {
-      const onAck = (ack: WriteChunkResponse): void => void this.#acks.push(ack);
+      const onAck = (ack: WriteChunkResponse): void => this.#gather(ack);
       this.#forwarder = new ChunkForwarder({
         network,
         timers,
@@ -124,7 +127,7 @@ export class ChunkReceiver {
     };
     if (this.#localError === undefined) await this.#locally(commit);
     const error = this.#localError;
-    this.#acks.push(
+    this.#gather(
       create(WriteChunkResponseSchema, {
         nodeId: this.#options.node().nodeId,
         isDurable: error === undefined,
@@ -133,6 +136,18 @@ export class ChunkReceiver {
         ...(checksum === undefined ? {} : { crc32: checksum }),
       }),
     );
+  }
+
+  #gather(ack: WriteChunkResponse): void {
+    const { timers, forwardLimits } = this.#options;
+    this.#gathered.push(ack);
+    this.#ackTimer ??= timers.after(forwardLimits.ackDelayMs, () => this.#sendAcks());
+  }
+
+  #sendAcks(): void {
+    this.#ackTimer?.cancel();
+    this.#ackTimer = undefined;
+    for (const ack of this.#gathered.splice(0)) this.#acks.push(ack);
   }
 
   /** Runs a step of the local write. Its error fails the whole write only if there are no nodes behind this one. */
