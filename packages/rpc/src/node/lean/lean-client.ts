@@ -17,6 +17,7 @@ import { MessageChannel } from "./message-channel.ts";
 import { http2Settings, sessionMemoryMb, configureSession } from "./session-settings.ts";
 import { formatTimeout } from "./timeout-header.ts";
 import { flawOfChain, flawOfServer } from "./tls-peer.ts";
+import { wholeAnswerHeader } from "./whole-answer.ts";
 
 /** Without this limit, connecting to a machine that is switched off takes minutes. */
 const connectMsMax = 5_000;
@@ -45,6 +46,7 @@ export class LeanConnection {
       "content-type": "application/grpc+proto",
       te: "trailers",
       [requestIdHeader]: open.requestId,
+      [wholeAnswerHeader]: "1",
       ...(open.timeoutMs === undefined ? {} : { "grpc-timeout": formatTimeout(open.timeoutMs) }),
     });
     const call = new LeanClientCall(stream, open, this.#timers);
@@ -117,8 +119,10 @@ class LeanClientCall implements ClientByteCall {
     this.#stream = stream;
     this.#channel = new MessageChannel(stream, { timers, onBroken: (error) => this.cancel(error) });
     let status: HoldfastError | "ok" | undefined;
+    let wholeBytes: number | undefined;
     stream.on("response", (headers) => {
       status = readStatus(headers);
+      if (wholeAnswerHeader in headers) wholeBytes = Number(headers[wholeAnswerHeader]);
       // This is not a gRPC server, so do not parse its response as messages.
       if (headers[":status"] !== 200) this.cancel(fromWireError(grpcStatus.unavailable, "no gRPC server", undefined));
     });
@@ -136,6 +140,7 @@ class LeanClientCall implements ClientByteCall {
     });
     this.#closed = new Promise((resolve) => {
       stream.on("close", () => {
+        if (wholeBytes === this.#channel.receivedBytes) status ??= "ok";
         if (status !== "ok") this.#error ??= status ?? fromWireError(grpcStatus.unavailable, reason, undefined);
         this.#end();
         resolve();

@@ -24,6 +24,7 @@ import type { NetworkSecurity } from "../network-security.ts";
 import { http2Settings, sessionMemoryMb, configureSession } from "./session-settings.ts";
 import { parseTimeout } from "./timeout-header.ts";
 import { readPeer, refusalFor, type TlsPeer } from "./tls-peer.ts";
+import { wholeAnswerHeader } from "./whole-answer.ts";
 
 /** How long to wait until the last answers are sent after `close`. */
 const lastAnswersMs = 200;
@@ -156,6 +157,7 @@ class LeanServerCall implements ServerByteCall {
   readonly #controller = new AbortController();
   readonly #deadline: { cancel(): void } | undefined;
   readonly #timers: Timers;
+  readonly #takesWholeAnswer: boolean;
   #isEnded = false;
   #trailers: Record<string, string> = { "grpc-status": "0" };
 
@@ -164,6 +166,7 @@ class LeanServerCall implements ServerByteCall {
     this.caller = given.caller;
     this.requestId = given.requestId;
     this.#timers = given.timers;
+    this.#takesWholeAnswer = wholeAnswerHeader in headers;
     const socket = stream.session?.socket;
     this.peer = socket === undefined ? "" : `${socket.remoteAddress}:${socket.remotePort}`;
     this.#channel = new MessageChannel(stream, {
@@ -213,6 +216,8 @@ class LeanServerCall implements ServerByteCall {
     this.#deadline?.cancel();
     if (this.#stream.destroyed || this.#stream.closed) return;
     if (error !== undefined) this.#trailers = trailersOf(error, this.requestId);
+    else if (this.#takesWholeAnswer && !this.#stream.headersSent)
+      this.#stream.respond({ ...responseHeaders, [wholeAnswerHeader]: String(this.#channel.gatheredBytes) });
     this.#channel.flush();
     if (this.#stream.headersSent) {
       this.#stream.end();
