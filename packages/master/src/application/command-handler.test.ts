@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from "vitest";
 import { eventsToReach, newestFeatureLevel } from "../domain/feature-level.ts";
-import { childTable } from "../domain/namespace/state.ts";
+import { childNamed } from "../domain/namespace/children.ts";
 import { createFolder, TestMaster } from "../testing/test-master.ts";
 import { readProgress } from "./fold-entry.ts";
 
@@ -14,7 +14,7 @@ beforeEach(async () => {
 });
 
 function folderNamed(name: string): number | undefined {
-  return master.tables.get(childTable, [rootId, name])?.entryId;
+  return childNamed(master.tables, rootId, name)?.entryId;
 }
 
 describe("command handler", () => {

@@ -31,7 +31,7 @@ import { decideExpireUploads } from "./uploads/decide.ts";
 import { uploadTable } from "./uploads/state.ts";
 import { usedBytes } from "./usage/quota.ts";
 
-const names = ["a", "b", "b (2)", "ü", "file 1.txt", "file 10.txt"];
+const names = ["a", "A", "á", "b", "b (2)", "ü", "file 1.txt", "file 10.txt"];
 const uploads = ["a".repeat(32), "b".repeat(32)];
 
 /**

@@ -133,6 +133,30 @@ export function orderedHas(tables: TableReader, set: OrderedSet, key: Uint8Array
   return node !== undefined && isKeyAt(node, lowerBound(node, key), key);
 }
 
+/** The first key that begins with these bytes. */
+export function orderedFirstWithPrefix(
+  tables: TableReader,
+  set: OrderedSet,
+  prefix: Uint8Array,
+): Uint8Array | undefined {
+  const key = firstFrom(tables, set, rootNumber, prefix);
+  return key !== undefined && prefix.every((byte, at) => key[at] === byte) ? key.slice() : undefined;
+}
+
+function firstFrom(tables: TableReader, set: OrderedSet, number: number, from: Uint8Array): Uint8Array | undefined {
+  const node = readNode(tables, set, number);
+  if (node === undefined) return undefined;
+  if (isLeaf(node)) {
+    const position = lowerBound(node, from);
+    return position < itemCount(node) ? leafKey(node, position) : undefined;
+  }
+  for (let position = childFor(node, from); position < itemCount(node); position++) {
+    const key = firstFrom(tables, set, childAt(node, position).node, from);
+    if (key !== undefined) return key;
+  }
+  return undefined;
+}
+
 /** Number of keys that sort before this one. */
 export function orderedRank(tables: TableReader, set: OrderedSet, key: Uint8Array): number {
   let node = readNode(tables, set, rootNumber);

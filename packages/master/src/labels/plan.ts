@@ -6,7 +6,7 @@ import { chunkTable, isHeld } from "../domain/chunks/tables.ts";
 import type { DomainEvent } from "../domain/events.ts";
 import { chooseName } from "../domain/namespace/decide.ts";
 import { keepBothName } from "../domain/namespace/keep-both.ts";
-import { childNamed } from "../domain/namespace/lookup.ts";
+import { childNamed } from "../domain/namespace/children.ts";
 import { entryKind, versionTable } from "../domain/namespace/state.ts";
 import { nextIds } from "../domain/state.ts";
 import type { TableReader } from "../domain/tables.ts";

@@ -3,6 +3,7 @@ import { holdersOf, isSparse } from "../domain/content/holders.ts";
 import { sparsePacksSet } from "../domain/content/state.ts";
 import type { DomainWorld } from "./domain-world.ts";
 import { chunkTable, garbageTable, isHeld } from "../domain/chunks/tables.ts";
+import { childNamed } from "../domain/namespace/children.ts";
 import { childSortKey } from "../domain/namespace/collation.ts";
 import {
   childrenSet,
@@ -48,10 +49,12 @@ function checkFolders(world: DomainWorld, entries: ReadonlyMap<number, EntryReco
     const order = orderedPage(world.tables, childrenSet(folderId), { offset: 0, limit: 1000 });
     expect(order).toEqual(keys.sort((left, right) => Buffer.compare(left, right)));
     for (const [entryId, entry] of children)
-      expect(world.tables.get(childTable, [folderId, entry.name])).toEqual({ entryId });
+      expect(childNamed(world.tables, folderId, entry.name)?.entryId).toBe(entryId);
   }
-  const attached = [...entries.values()].filter((entry) => entry.parentId !== 0).length;
-  expect(world.view.rowsOf(childTable.tag)).toHaveLength(attached);
+  for (const key of rows(world, childTable.tag)) {
+    const [parentId, name] = parseTableKey(childTable, key);
+    expect(entries.get(world.tables.get(childTable, [parentId, name])?.entryId ?? 0)).toMatchObject({ parentId, name });
+  }
 }
 
 function checkPaths(world: DomainWorld, entries: ReadonlyMap<number, EntryRecord>): void {

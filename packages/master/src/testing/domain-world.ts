@@ -26,10 +26,10 @@ export class DomainWorld {
   private tokens = 0;
 
   /** A cluster with three nodes and no account. */
-  constructor() {
+  constructor(level = newestFeatureLevel) {
     this.fold([
       { kind: "clusterInitialised", clusterId: "c".repeat(32), chunkSizeBytes: testChunkSizeBytes, replication: 3 },
-      { kind: "featureLevelRaised", level: newestFeatureLevel },
+      { kind: "featureLevelRaised", level },
     ]);
     for (const nodeId of [1, 2, 3]) this.fold([joined(nodeId)]);
   }

@@ -19,7 +19,8 @@ import {
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { findAliveFolder, findEntry } from "../../domain/access/find-entry.ts";
 import { usersTable } from "../../domain/accounts/state.ts";
-import { childNamed, isGone } from "../../domain/namespace/lookup.ts";
+import { childNamed } from "../../domain/namespace/children.ts";
+import { isGone } from "../../domain/namespace/lookup.ts";
 import { childrenSet, entryKind, entryTable, trashSet, type EntryRecord } from "../../domain/namespace/state.ts";
 import { orderedPage, orderedPageAfter, type OrderedSet } from "../../domain/ordered-index.ts";
 import type { TableReader } from "../../domain/tables.ts";

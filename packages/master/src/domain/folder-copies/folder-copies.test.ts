@@ -5,7 +5,7 @@ import { commitFile, DomainWorld, moveEntry } from "../../testing/domain-world.t
 import { usersTable } from "../accounts/state.ts";
 import { garbageTable } from "../chunks/tables.ts";
 import { decideContinuePurge } from "../namespace/decide-purge.ts";
-import { childNamed } from "../namespace/lookup.ts";
+import { childNamed } from "../namespace/children.ts";
 import { childrenSet, entryTable, versionTable } from "../namespace/state.ts";
 import { orderedPage } from "../ordered-index.ts";
 import { idAtEnd } from "../time-key.ts";

@@ -14,12 +14,23 @@ export function childSortKey(child: {
   readonly name: string;
   readonly entryId: number;
 }): Uint8Array {
-  writer.restart();
-  writer.byte(child.kind === entryKind.folder ? 0 : 1);
-  writeName(child.name);
-  writer.byte(0);
+  writePrefix(child);
   writer.bigEndian(child.entryId, 8);
   return writer.take();
+}
+
+/** The sort keys of a folder and of a file with this name, without their ids. */
+export function childSortPrefixes(name: string): readonly Uint8Array[] {
+  writePrefix({ kind: entryKind.folder, name });
+  const ofFolder = writer.take();
+  return [ofFolder, ofFolder.with(0, 1)];
+}
+
+function writePrefix({ kind, name }: { readonly kind: number; readonly name: string }): void {
+  writer.restart();
+  writer.byte(kind === entryKind.folder ? 0 : 1);
+  writeName(name);
+  writer.byte(0);
 }
 
 /** Sort key of a name. Contains no zero byte. */

@@ -15,7 +15,8 @@ import { checksumOf, clientChecksumsFault } from "./checksums.ts";
 import { changedMeanwhile, chooseName } from "./decide.ts";
 import { versionPurged } from "./decide-purge.ts";
 import { quotaFault } from "../usage/quota.ts";
-import { childNamed, depthFault, invalid } from "./lookup.ts";
+import { childNamed } from "./children.ts";
+import { depthFault, invalid } from "./lookup.ts";
 import { entryKind, type EntryRecord } from "./state.ts";
 import { versionsOf } from "./versions.ts";
 

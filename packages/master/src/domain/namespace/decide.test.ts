@@ -8,7 +8,8 @@ import { commitFile, DomainWorld, moveEntry, startUpload, testChunkSizeBytes } f
 import { depthMax } from "./lookup.ts";
 import { versionsMax } from "./decide-commit.ts";
 import { decideContinuePurge } from "./decide-purge.ts";
-import { childrenSet, childTable, entryTable, purgingSet, trashSet, versionTable } from "./state.ts";
+import { childNamed } from "./children.ts";
+import { childrenSet, entryTable, purgingSet, trashSet, versionTable } from "./state.ts";
 
 let world: DomainWorld;
 let userId: number;
@@ -22,7 +23,7 @@ beforeEach(() => {
 });
 
 function idNamed(parentId: number, name: string): number | undefined {
-  return world.tables.get(childTable, [parentId, name])?.entryId;
+  return childNamed(world.tables, parentId, name)?.entryId;
 }
 
 function namesIn(folderId: number): readonly (string | undefined)[] {

@@ -7,8 +7,9 @@ import { nextIds } from "../state.ts";
 import type { TableReader } from "../tables.ts";
 import { nameFault } from "./check-name.ts";
 import { keepBothName } from "./keep-both.ts";
-import { childNamed, depthFault, invalid, nameTaken } from "./lookup.ts";
-import { childTable, entryKind } from "./state.ts";
+import { childNamed } from "./children.ts";
+import { depthFault, invalid, nameTaken } from "./lookup.ts";
+import { entryKind } from "./state.ts";
 
 /** A folder in a folder of the user's. */
 export function decideCreateFolder(tables: TableReader, command: CommandOf<"createFolder">): DecideResult {
@@ -89,7 +90,7 @@ export function chooseName(
   tables: TableReader,
   wanted: { readonly parentId: number; readonly name: string; readonly conflict: number; readonly isFolder: boolean },
 ): Result<string, Refusal> {
-  const isTaken = (name: string): boolean => tables.get(childTable, [wanted.parentId, name]) !== undefined;
+  const isTaken = (name: string): boolean => childNamed(tables, wanted.parentId, name) !== undefined;
   if (!isTaken(wanted.name)) return ok(wanted.name);
   if (wanted.conflict !== ConflictPolicy.KEEP_BOTH) return nameTaken(wanted.name);
   const name = keepBothName(wanted.name, { isFolder: wanted.isFolder, isTaken });

@@ -9,7 +9,8 @@ import type { Tables } from "../tables.ts";
 import { idAtEnd, idKey, newestFirstKey } from "../time-key.ts";
 import { trashSumsTable, folderSumsTable } from "../usage/state.ts";
 import { addToFolders, addToTrash, noteFileSize, sumsOf } from "../usage/sums.ts";
-import { detach, entryOf } from "./evolve.ts";
+import { detach } from "./children.ts";
+import { entryOf } from "./evolve.ts";
 import { isGone } from "./lookup.ts";
 import {
   emptiedSet,

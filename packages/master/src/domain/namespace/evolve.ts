@@ -3,13 +3,13 @@ import { assert, must } from "@holdfast/base";
 import type { EventOf } from "../events.ts";
 import { dateOf, type EvolveContext } from "../evolve-context.ts";
 import { orderedInsert, orderedRemove } from "../ordered-index.ts";
-import { addToUsage, noteId } from "../state.ts";
+import { addToUsage, noteId, readCounter } from "../state.ts";
 import type { Tables } from "../tables.ts";
 import { newestFirstKey } from "../time-key.ts";
 import { addToFolders, addToTrash, noSums, noteFileSize, sumsOf } from "../usage/sums.ts";
-import { childSortKey } from "./collation.ts";
+import { attach, detach } from "./children.ts";
 import { ownerOf } from "./heirs.ts";
-import { childrenSet, childTable, emptiedTable, entryKind, entryTable, trashSet, type EntryRecord } from "./state.ts";
+import { emptiedTable, entryKind, entryTable, trashSet, type EntryRecord } from "./state.ts";
 import { touchFolders } from "./tags.ts";
 
 const noBytes = new Uint8Array(0);
@@ -60,8 +60,10 @@ type Created = Omit<EventOf<"folderCreated">, "kind"> & { readonly entryKind: nu
 
 function create(tables: Tables, created: Created, context: EvolveContext): void {
   const { entryId, parentId, name, ownerId, modifiedAtMs } = created;
+  // Looking for a row that is not there goes down to the disk.
+  const isNewId = entryId > readCounter(tables, "id:entry");
+  assert(isNewId || tables.get(entryTable, [entryId]) === undefined, "an entry id is used once");
   noteId(tables, "entry", entryId);
-  assert(tables.get(entryTable, [entryId]) === undefined, "an entry id is used once");
   const entry = { ...newRecord({ parentId, name, kind: created.entryKind, ownerId }, context), modifiedAtMs };
   tables.set(entryTable, [entryId], entry);
   attach(tables, entryId, entry);
@@ -125,27 +127,6 @@ export function evolveEntryRestored(tables: Tables, event: EventOf<"entryRestore
   const sums = sumsOf(tables, event.entryId, entry);
   addToTrash(tables, entry.ownerId, sums, -1);
   addToFolders(tables, event.targetParentId, sums);
-}
-
-/** Puts an entry among the children of its parent. */
-export function attach(tables: Tables, entryId: number, entry: EntryRecord): void {
-  assert(tables.get(childTable, [entry.parentId, entry.name]) === undefined, "a name is in a folder once");
-  tables.set(childTable, [entry.parentId, entry.name], { entryId });
-  orderedInsert(tables, childrenSet(entry.parentId), childSortKey({ ...entry, entryId }));
-  countChildren(tables, entry.parentId, 1);
-}
-
-/** Takes an entry out of the children of its parent. */
-export function detach(tables: Tables, entryId: number, entry: EntryRecord): void {
-  tables.delete(childTable, [entry.parentId, entry.name]);
-  const wasThere = orderedRemove(tables, childrenSet(entry.parentId), childSortKey({ ...entry, entryId }));
-  assert(wasThere, "a child is in the order of its folder");
-  countChildren(tables, entry.parentId, -1);
-}
-
-function countChildren(tables: Tables, folderId: number, change: number): void {
-  const folder = entryOf(tables, folderId);
-  tables.set(entryTable, [folderId], { ...folder, childCount: folder.childCount + change });
 }
 
 /**

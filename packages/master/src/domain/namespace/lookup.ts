@@ -1,7 +1,7 @@
 import { refused, type AccessTarget } from "@holdfast/base";
 import type { Refusal } from "../decision.ts";
 import type { TableReader } from "../tables.ts";
-import { childTable, emptiedTable, entryTable, type EntryRecord } from "./state.ts";
+import { emptiedTable, type EntryRecord } from "./state.ts";
 
 /** Maximum number of folders above a new or moved entry, including the root. */
 export const depthMax = 256;
@@ -26,17 +26,6 @@ export function isGone(tables: TableReader, entry: EntryRecord): boolean {
 export function depthFault(folder: AccessTarget): { readonly ok: false; readonly error: Refusal } | undefined {
   if (folder.ancestorIds.length + 1 < depthMax) return undefined;
   return invalid(`Folders can be nested at most ${depthMax} deep`);
-}
-
-/** The child with this name, if any. */
-export function childNamed(
-  tables: TableReader,
-  parentId: number,
-  name: string,
-): { readonly entryId: number; readonly entry: EntryRecord } | undefined {
-  const child = tables.get(childTable, [parentId, name]);
-  const entry = child === undefined ? undefined : tables.get(entryTable, [child.entryId]);
-  return child === undefined || entry === undefined ? undefined : { entryId: child.entryId, entry };
 }
 
 /** The refusal when a name is in use. */

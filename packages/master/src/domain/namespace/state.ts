@@ -71,7 +71,10 @@ export const entryTable = defineTable({
 /** Decodes only the first fields of a row of `entryTable`. */
 export const entryPlaceCodec = record<EntryPlace>(placeFields);
 
-/** Entry ids; key: parent, name. */
+/**
+ * Entry ids; key: parent, name. From feature level 2 a child gets a row only if it sorts like another one. The others are
+ * found in `childrenSet`.
+ */
 export const childTable = defineTable({
   name: "child",
   tag: 0x08,

@@ -2,7 +2,8 @@ import { beforeEach, describe, expect, it } from "vitest";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { DomainCommand, WrittenChunk } from "../commands.ts";
 import { chunkTable, garbageTable } from "../chunks/tables.ts";
-import { childTable, entryTable, versionTable } from "../namespace/state.ts";
+import { childNamed } from "../namespace/children.ts";
+import { entryTable, versionTable } from "../namespace/state.ts";
 import { orderedCount } from "../ordered-index.ts";
 import { usageTable } from "../state.ts";
 import { commitFile, DomainWorld, startUpload, testChunkSizeBytes } from "../../testing/domain-world.ts";
@@ -57,7 +58,7 @@ describe("upload in parts", () => {
     const first = world.written(partSizeBytes);
     world.must(part(1, last));
     world.must(part(0, first));
-    expect(world.tables.get(childTable, [rootId, "f"])).toBeUndefined();
+    expect(childNamed(world.tables, rootId, "f")).toBeUndefined();
     const { entryId, versionId } = world.must(commit(partSizeBytes + 10));
     const version = world.tables.get(versionTable, [versionId]);
     expect(version?.chunkIds).toEqual([...first, ...last].map((chunk) => chunk.chunkId));

@@ -16,7 +16,8 @@ import {
   plannedQuotaFault,
 } from "../namespace/decide-commit.ts";
 import { freedAtOnceMax } from "../namespace/decide-purge.ts";
-import { childNamed, invalid, nameTaken, notFound } from "../namespace/lookup.ts";
+import { childNamed } from "../namespace/children.ts";
+import { invalid, nameTaken, notFound } from "../namespace/lookup.ts";
 import { orderedCount, orderedPage } from "../ordered-index.ts";
 import { clusterTable } from "../state.ts";
 import type { TableReader } from "../tables.ts";
