@@ -14,7 +14,7 @@ export async function* tableRange<K extends readonly unknown[], V>(
   store: KeyValueStore,
   table: Table<K, V>,
   range: TableRange<K> = {},
-): AsyncGenerator<readonly [key: K, value: V], void, undefined> {
+): AsyncGenerator<readonly [key: K, value: V], undefined, undefined> {
   const start = tableKey(table, range.prefix ?? ([] as unknown as Partial<K>));
   const { limit } = range;
   for await (const [key, value] of store.range({

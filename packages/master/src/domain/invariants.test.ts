@@ -25,6 +25,7 @@ import { decideContinueCopy } from "./folder-copies/decide.ts";
 import { decideContinuePurge } from "./namespace/decide-purge.ts";
 import { ownerOf } from "./namespace/heirs.ts";
 import { entryKind, entryTable, versionTable } from "./namespace/state.ts";
+import { readVersion } from "./namespace/versions.ts";
 import { readCounter, usageTable } from "./state.ts";
 import { parseTableKey, readerOf, tablesOf, type TableReader } from "./tables.ts";
 import { decideExpireUploads } from "./uploads/decide.ts";
@@ -155,7 +156,7 @@ function commandOf(
 
 function versionCommandOf({ tables, written }: Stage, { what, pick, name, conflict }: Wish): DomainCommand | undefined {
   const versionId = 1 + (pick % Math.max(1, readCounter(tables, "id:version")));
-  const entryId = tables.get(versionTable, [versionId])?.entryId ?? 0;
+  const entryId = readVersion(tables, versionId)?.entryId ?? 0;
   const entry = tables.get(entryTable, [entryId]);
   if (entry === undefined) return undefined;
   const userId = ownerOf(tables, entry);

@@ -2,7 +2,7 @@ import { create } from "@bufbuild/protobuf";
 import { must } from "@holdfast/base";
 import { LabelledChunkSchema, LabelSchema, type Label, type LabelledChunk } from "@holdfast/proto/machines/v1/machines";
 import type { KeyValueStore } from "@holdfast/runtime";
-import { tableRange } from "../application/table-range.ts";
+import { tableRange, type TableRange } from "../application/table-range.ts";
 import { findAlive } from "../domain/access/find-entry.ts";
 import { usersTable } from "../domain/accounts/state.ts";
 import { chunkTable, type ChunkRow } from "../domain/chunks/tables.ts";
@@ -10,6 +10,7 @@ import { holdersOf } from "../domain/content/holders.ts";
 import { compactedTable } from "../domain/content/state.ts";
 import { ownerOf } from "../domain/namespace/heirs.ts";
 import { entryTable, versionTable, type VersionRecord } from "../domain/namespace/state.ts";
+import { readVersion, versionWithin } from "../domain/namespace/versions.ts";
 import { readerOf, type TableReader } from "../domain/tables.ts";
 
 /** After this many versions or chunks, the leader's other work gets a turn. */
@@ -30,10 +31,10 @@ export async function* listLabels(
   let rowCount = 0;
   const paths: FolderPaths = new Map();
   const ids = { prefix: [range.afterId + 1], through: [range.throughId] } as const;
-  for await (const [[versionId], version] of tableRange(store, versionTable, ids)) {
-    const label = await labelOf({ tables, paths }, versionId, version, pause);
+  for await (const [versionId, version] of versionsIn(store, ids)) {
+    const label = version && (await labelOf({ tables, paths }, versionId, version, pause));
     if (label !== undefined) labels.push(label);
-    rowCount += 1 + version.chunkIds.length;
+    rowCount += 1 + (version?.chunkIds.length ?? 0);
     if (rowCount < stepRowsMax) continue;
     rowCount = 0;
     paths.clear();
@@ -47,6 +48,29 @@ export async function* listLabels(
   }
 }
 
+/**
+ * Yields versions by ascending id, and undefined for an entry without one, which counts as work too. The entries' snapshot
+ * is taken first: a version can move from its entry to a row of its own, but never back.
+ */
+async function* versionsIn(
+  store: KeyValueStore,
+  ids: TableRange<readonly [number]>,
+): AsyncGenerator<readonly [versionId: number, version: VersionRecord | undefined]> {
+  await using entries = tableRange(store, entryTable, ids);
+  await using rows = tableRange(store, versionTable, ids);
+  let entry = (await entries.next()).value;
+  let row = (await rows.next()).value;
+  while (entry !== undefined || row !== undefined) {
+    if (entry !== undefined && (row === undefined || entry[0][0] < row[0][0])) {
+      yield [entry[0][0], versionWithin(entry[1])];
+      entry = (await entries.next()).value;
+    } else if (row !== undefined) {
+      yield [row[0][0], row[1]];
+      row = (await rows.next()).value;
+    }
+  }
+}
+
 /** Older versions and the trash are included, because a backup has them in a pack that is gone. */
 function movesInto(tables: TableReader, chunkId: number, compactionId: number): Label[] {
   const row = tables.get(chunkTable, [chunkId]);
@@ -56,7 +80,7 @@ function movesInto(tables: TableReader, chunkId: number, compactionId: number): 
       compactionId: BigInt(compactionId),
       versionId: BigInt(versionId),
       chunks: [labelledChunk(chunkId, row)],
-      offsetBytes: tables.get(versionTable, [versionId])?.offsetBytes,
+      offsetBytes: readVersion(tables, versionId)?.offsetBytes,
     }),
   );
 }

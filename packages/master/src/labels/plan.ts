@@ -7,7 +7,8 @@ import type { DomainEvent } from "../domain/events.ts";
 import { chooseName } from "../domain/namespace/decide.ts";
 import { keepBothName } from "../domain/namespace/keep-both.ts";
 import { childNamed } from "../domain/namespace/children.ts";
-import { entryKind, versionTable } from "../domain/namespace/state.ts";
+import { entryKind } from "../domain/namespace/state.ts";
+import { nextFileIds, readVersion } from "../domain/namespace/versions.ts";
 import { nextIds } from "../domain/state.ts";
 import type { TableReader } from "../domain/tables.ts";
 
@@ -24,7 +25,7 @@ export function* planRecovered(tables: TableReader, label: Label): Generator<rea
     if (!isHeld(known) || !equalBytes(known.sha256, sha256)) return;
     if (known.holderUploadId !== "") uploadIds.add(known.holderUploadId);
   }
-  const nextId = (kind: "entry" | "version" | "user"): number => nextIds(tables, kind)[0] ?? 1;
+  const nextId = (kind: "entry" | "user"): number => nextIds(tables, kind)[0] ?? 1;
 
   const ownerId = tables.get(userByEmailTable, [label.ownerEmail])?.userId ?? nextId("user");
   if (tables.get(usersTable, [ownerId]) === undefined) {
@@ -54,7 +55,7 @@ export function* planRecovered(tables: TableReader, label: Label): Generator<rea
     parentId = entryId;
   }
 
-  const entryId = nextId("entry");
+  const { entryId, versionId } = nextFileIds(tables);
   const name = chooseName(tables, { parentId, name: label.name, conflict: ConflictPolicy.KEEP_BOTH, isFolder: false });
   const { sha256, inlineContent, crc32 } = label;
   yield [
@@ -63,7 +64,7 @@ export function* planRecovered(tables: TableReader, label: Label): Generator<rea
     {
       kind: "versionCommitted",
       entryId,
-      versionId: nextId("version"),
+      versionId,
       sizeBytes: Number(label.sizeBytes),
       sha256,
       chunkIds,
@@ -86,7 +87,7 @@ export function planMoved(tables: TableReader, moves: readonly Label[]): readonl
   const pack = moves[0]?.chunks[0];
   const extents = moves
     .map(({ versionId, offsetBytes = 0 }) => ({ versionId: Number(versionId), offsetBytes }))
-    .filter(({ versionId }) => tables.get(versionTable, [versionId]) !== undefined);
+    .filter(({ versionId }) => readVersion(tables, versionId) !== undefined);
   if (pack === undefined || extents.length === 0) return [];
   const [compactionId = 0] = nextIds(tables, "version");
   return [placedEvent(pack), { kind: "extentsMoved", chunkId: Number(pack.chunkId), extents, compactionId }];

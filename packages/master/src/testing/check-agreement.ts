@@ -16,6 +16,7 @@ import {
 } from "../domain/namespace/state.ts";
 import { ownerOf } from "../domain/namespace/heirs.ts";
 import { isGone } from "../domain/namespace/lookup.ts";
+import { readVersion } from "../domain/namespace/versions.ts";
 import { orderedCount, orderedHas, orderedPage } from "../domain/ordered-index.ts";
 import { usageTable } from "../domain/state.ts";
 import { parseTableKey } from "../domain/tables.ts";
@@ -79,13 +80,13 @@ function checkPaths(world: DomainWorld, entries: ReadonlyMap<number, EntryRecord
 }
 
 function checkUsage(world: DomainWorld, entries: ReadonlyMap<number, EntryRecord>): void {
-  const versions = rows(world, versionTable.tag).map((key) => parseTableKey(versionTable, key)[0]);
+  const versions = versionIdsOf(world);
   for (const owner of [1, 2]) {
     const files = [...entries].filter(([, entry]) => entry.ownerId === owner && entry.kind === entryKind.file);
     const ids = new Set(files.map(([entryId]) => entryId));
     let bytes = 0;
     for (const versionId of versions) {
-      const version = world.tables.get(versionTable, [versionId]);
+      const version = readVersion(world.tables, versionId);
       if (version !== undefined && ids.has(version.entryId)) bytes += version.sizeBytes;
     }
     const usage = world.tables.get(usageTable, [owner]) ?? { fileCount: 0, bytes: 0 };
@@ -139,9 +140,8 @@ export function checkChunks(world: DomainWorld): void {
   const note = (chunkIds: readonly number[], holder: number | string, packedBytes = 0): void => {
     for (const chunkId of chunkIds) named.set(chunkId, [...(named.get(chunkId) ?? []), { holder, packedBytes }]);
   };
-  for (const key of rows(world, versionTable.tag)) {
-    const [versionId] = parseTableKey(versionTable, key);
-    const version = tables.get(versionTable, [versionId]);
+  for (const versionId of versionIdsOf(world)) {
+    const version = readVersion(tables, versionId);
     note(version?.chunkIds ?? [], versionId, version?.offsetBytes === undefined ? 0 : version.sizeBytes);
   }
   for (const key of rows(world, uploadPartTable.tag)) {
@@ -160,6 +160,16 @@ export function checkChunks(world: DomainWorld): void {
     expect(orderedHas(tables, sparsePacksSet, idKey(chunkId))).toBe(isSparse(row));
     expect(tables.get(garbageTable, [chunkId]) !== undefined).toBe(!isHeld(row));
   }
+}
+
+/** The ids of all versions in ascending order. None may be both in its entry and in a row of its own. */
+export function versionIdsOf(world: DomainWorld): readonly number[] {
+  const inRows = rows(world, versionTable.tag).map((key) => parseTableKey(versionTable, key)[0]);
+  const inEntries = rows(world, entryTable.tag)
+    .map((key) => parseTableKey(entryTable, key)[0])
+    .filter((entryId) => world.tables.get(entryTable, [entryId])?.onlyVersion !== undefined);
+  expect(inEntries.filter((id) => inRows.includes(id))).toEqual([]);
+  return [...inRows, ...inEntries].sort((left, right) => left - right);
 }
 
 /** Keys of a table, in order. */

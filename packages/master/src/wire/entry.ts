@@ -1,8 +1,9 @@
 import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
 import { ownerOf } from "../domain/namespace/heirs.ts";
-import { entryKind, entryTable, versionTable, type EntryRecord } from "../domain/namespace/state.ts";
+import { entryKind, entryTable, type EntryRecord } from "../domain/namespace/state.ts";
 import { isGone } from "../domain/namespace/lookup.ts";
 import { tagOf } from "../domain/namespace/tags.ts";
+import { readVersion } from "../domain/namespace/versions.ts";
 import { noSums, sumsOf } from "../domain/usage/sums.ts";
 import type { TableReader } from "../domain/tables.ts";
 
@@ -44,5 +45,5 @@ export function entryToWire(tables: TableReader, entryId: number, entry: EntryRe
 function arrivalOf(tables: TableReader, entry: EntryRecord): number {
   // Shortcut that saves reading the version: the entry never changed.
   if (entry.versionId === 0 || entry.changedAtMs === entry.createdAtMs) return entry.createdAtMs;
-  return tables.get(versionTable, [entry.versionId])?.createdAtMs ?? entry.createdAtMs;
+  return readVersion(tables, entry.versionId)?.createdAtMs ?? entry.createdAtMs;
 }

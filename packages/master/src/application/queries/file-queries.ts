@@ -20,8 +20,8 @@ import {
 import { findEntry } from "../../domain/access/find-entry.ts";
 import { planCompaction } from "../../domain/content/compaction.ts";
 import { extentsOf, type Extent } from "../../domain/content/content.ts";
-import { entryKind, versionTable } from "../../domain/namespace/state.ts";
-import { modificationTimeOf } from "../../domain/namespace/versions.ts";
+import { entryKind } from "../../domain/namespace/state.ts";
+import { modificationTimeOf, readVersion } from "../../domain/namespace/versions.ts";
 import { clusterTable } from "../../domain/state.ts";
 import type { PlainOf } from "../../plain/plain.ts";
 import type { TableReader } from "../../domain/tables.ts";
@@ -43,7 +43,7 @@ export function getFileLayout(
   if (entry.kind !== entryKind.file) throw absent("The file");
   const wanted = requestInteger(request.versionId, "version_id");
   const versionId = wanted === 0 ? entry.versionId : wanted;
-  const version = tables.get(versionTable, [versionId]);
+  const version = readVersion(tables, versionId);
   if (version === undefined || version.entryId !== entryId) throw absent("The version");
   if (version.offsetBytes !== undefined && !request.readsExtents)
     throw new HoldfastError(

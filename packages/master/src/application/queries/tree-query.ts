@@ -9,7 +9,8 @@ import {
 } from "@holdfast/proto/master/v1/master";
 import { EntryKind } from "@holdfast/proto/model/v1/model";
 import { findAlive } from "../../domain/access/find-entry.ts";
-import { childrenSet, entryKind, entryTable, versionTable } from "../../domain/namespace/state.ts";
+import { childrenSet, entryKind, entryTable } from "../../domain/namespace/state.ts";
+import { readVersion } from "../../domain/namespace/versions.ts";
 import { orderedPage } from "../../domain/ordered-index.ts";
 import type { TableReader } from "../../domain/tables.ts";
 import { idAtEnd } from "../../domain/time-key.ts";
@@ -51,7 +52,7 @@ function* walk(view: TableReader, entryId: number, depth: number): Generator<Tre
   const entry = view.get(entryTable, [entryId]);
   if (entry === undefined) return;
   const isFolder = entry.kind === entryKind.folder;
-  const version = isFolder ? undefined : view.get(versionTable, [entry.versionId]);
+  const version = isFolder ? undefined : readVersion(view, entry.versionId);
   const modifiedAtMs = entry.modifiedAtMs === 0 ? (version?.createdAtMs ?? entry.createdAtMs) : entry.modifiedAtMs;
   yield create(TreeEntrySchema, {
     entryId: BigInt(entryId),

@@ -8,7 +8,8 @@ import type { EventOf } from "../events.ts";
 import type { EvolveContext } from "../evolve-context.ts";
 import { standingsIn } from "../fleet/standing.ts";
 import { invalid } from "../namespace/lookup.ts";
-import { versionTable, type VersionRecord } from "../namespace/state.ts";
+import { type VersionRecord } from "../namespace/state.ts";
+import { readVersion, writeVersion } from "../namespace/versions.ts";
 import { orderedPageAfter } from "../ordered-index.ts";
 import { clusterTable, nextIds, noteId } from "../state.ts";
 import type { TableReader, Tables } from "../tables.ts";
@@ -87,7 +88,7 @@ export function evolveExtentsMoved(
   for (const { versionId, offsetBytes } of extents) {
     const before = versionOf(tables, versionId);
     const after = { ...before, chunkIds: [chunkId], offsetBytes };
-    tables.set(versionTable, [versionId], after);
+    writeVersion(tables, versionId, after);
     releaseForVersions(tables, [{ ...before, versionId }], context);
     holdForVersion(tables, { ...after, versionId });
   }
@@ -97,5 +98,5 @@ export function evolveExtentsMoved(
 }
 
 function versionOf(tables: TableReader, versionId: number): VersionRecord {
-  return must(tables.get(versionTable, [versionId]), "the holder of a chunk exists");
+  return must(readVersion(tables, versionId), "the holder of a chunk exists");
 }

@@ -2,12 +2,12 @@ import { must } from "@holdfast/base";
 import { changeChunk } from "../chunks/copies.ts";
 import { chunkTable, garbageTable, isHeld, type ChunkRow } from "../chunks/tables.ts";
 import type { EvolveContext } from "../evolve-context.ts";
-import { versionTable } from "../namespace/state.ts";
 import { orderedInsert, orderedPage, orderedRemove } from "../ordered-index.ts";
 import type { TableReader, Tables } from "../tables.ts";
 import { idAtEnd, idKey } from "../time-key.ts";
 import type { VersionContent } from "./content.ts";
 import { compactedTable, furtherHoldersSet, sparsePacksSet } from "./state.ts";
+import { readVersion } from "../namespace/versions.ts";
 
 /** A version and chunks that it needs. */
 export interface Holding extends Pick<VersionContent, "chunkIds" | "offsetBytes" | "sizeBytes"> {
@@ -65,7 +65,7 @@ function removeHolder(
   if (next === undefined) return noHolder;
   orderedRemove(tables, further, next);
   const holderVersionId = idAtEnd(next);
-  return { holderVersionId, holderEntryId: tables.get(versionTable, [holderVersionId])?.entryId ?? 0 };
+  return { holderVersionId, holderEntryId: readVersion(tables, holderVersionId)?.entryId ?? 0 };
 }
 
 function packedBytesAfter(row: ChunkRow, holding: Holding, sign: 1 | -1): number | undefined {

@@ -6,7 +6,8 @@ import { usersTable } from "../accounts/state.ts";
 import { garbageTable } from "../chunks/tables.ts";
 import { decideContinuePurge } from "../namespace/decide-purge.ts";
 import { childNamed } from "../namespace/children.ts";
-import { childrenSet, entryTable, versionTable } from "../namespace/state.ts";
+import { childrenSet, entryTable } from "../namespace/state.ts";
+import { readVersion } from "../namespace/versions.ts";
 import { orderedPage } from "../ordered-index.ts";
 import { idAtEnd } from "../time-key.ts";
 import { usedBytes } from "../usage/quota.ts";
@@ -52,7 +53,7 @@ function purge(entryId: number): void {
 function treeOf(folderId: number): unknown[] {
   return orderedPage(world.tables, childrenSet(folderId), { offset: 0, limit: Infinity }).map((key) => {
     const { name, versionId } = must(world.tables.get(entryTable, [idAtEnd(key)]), "a child");
-    const version = world.tables.get(versionTable, [versionId]);
+    const version = readVersion(world.tables, versionId);
     return [name, version?.chunkIds, version?.inlineContent, treeOf(idAtEnd(key))];
   });
 }

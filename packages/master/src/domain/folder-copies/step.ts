@@ -5,8 +5,8 @@ import { contentOf } from "../content/content.ts";
 import type { DecideResult, Refusal } from "../decision.ts";
 import { decideContent } from "../namespace/decide-commit.ts";
 import { chooseName, decideCreateFolder } from "../namespace/decide.ts";
-import { childrenSet, entryKind, entryTable, versionTable, type EntryRecord } from "../namespace/state.ts";
-import { modificationTimeOf } from "../namespace/versions.ts";
+import { childrenSet, entryKind, entryTable, type EntryRecord } from "../namespace/state.ts";
+import { modificationTimeOf, readVersion } from "../namespace/versions.ts";
 import { orderedPageAfter } from "../ordered-index.ts";
 import type { TableReader } from "../tables.ts";
 import { idAtEnd } from "../time-key.ts";
@@ -28,7 +28,7 @@ interface Target {
 /** Copies a file, or a folder without its children, by the same rules as if it were uploaded. */
 export function decideCopyOne(tables: TableReader, source: EntryRecord, target: Target): DecideResult {
   if (source.kind === entryKind.file) {
-    const version = must(tables.get(versionTable, [source.versionId]), "a file has a version");
+    const version = must(readVersion(tables, source.versionId), "a file has a version");
     const modifiedAtMs = modificationTimeOf(version);
     return decideContent(tables, { ...target, ...contentOf(version), modifiedAtMs });
   }

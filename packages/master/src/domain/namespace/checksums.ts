@@ -5,7 +5,7 @@ import type { DomainEvent, EventOf } from "../events.ts";
 import { featureLevels, hasLevel } from "../feature-level.ts";
 import type { TableReader, Tables } from "../tables.ts";
 import { invalid } from "./lookup.ts";
-import { versionTable } from "./state.ts";
+import { readVersion, writeVersion } from "./versions.ts";
 
 const versionsMax = 1000;
 
@@ -22,7 +22,7 @@ export function decideKeepChecksums(tables: TableReader, { versions }: CommandOf
   if (versions.length > versionsMax) return invalid(`At most ${versionsMax} checksums can be kept at once`);
   const events: DomainEvent[] = [];
   for (const { versionId, crc32 } of versions) {
-    const version = tables.get(versionTable, [versionId]);
+    const version = readVersion(tables, versionId);
     if (version === undefined || version.crc32 !== undefined) continue;
     events.push({ kind: "versionChecksummed", versionId, crc32 });
   }
@@ -31,8 +31,8 @@ export function decideKeepChecksums(tables: TableReader, { versions }: CommandOf
 
 /** The version is what it was; its checksum is known from now on. */
 export function evolveVersionChecksummed(tables: Tables, event: EventOf<"versionChecksummed">): void {
-  const version = tables.get(versionTable, [event.versionId]);
-  if (version !== undefined) tables.set(versionTable, [event.versionId], { ...version, crc32: event.crc32 });
+  const version = readVersion(tables, event.versionId);
+  if (version !== undefined) writeVersion(tables, event.versionId, { ...version, crc32: event.crc32 });
 }
 
 /** The refusal of checksums that can't be kept; otherwise undefined. The form is that of ownCloud's `OC-Checksum`. */

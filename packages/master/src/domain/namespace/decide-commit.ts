@@ -18,7 +18,7 @@ import { quotaFault } from "../usage/quota.ts";
 import { childNamed } from "./children.ts";
 import { depthFault, invalid } from "./lookup.ts";
 import { entryKind, type EntryRecord } from "./state.ts";
-import { versionsOf } from "./versions.ts";
+import { nextFileIds, versionsOf } from "./versions.ts";
 
 /** Bytes of a file that may travel inside its event. */
 export const inlineContentBytesMax = 4096;
@@ -72,20 +72,20 @@ export function decideContent(tables: TableReader, content: Content): Result<Dec
   if (!parent.ok) return parent;
   const unmet = conditionFault(tables, content) ?? clientChecksumsFault(tables, content.clientChecksums);
   if (unmet !== undefined) return unmet;
-  const [versionId = 0] = nextIds(tables, "version");
   const { sizeBytes, modifiedAtMs, parentId, userId } = content;
   const { ownerId } = parent.value;
   const author = hasLevel(tables, featureLevels.sharedContent) ? { authorId: userId } : {};
-  const version = { kind: "versionCommitted", versionId, modifiedAtMs, ...author, ...contentOf(content) } as const;
+  const version = { kind: "versionCommitted", modifiedAtMs, ...author, ...contentOf(content) } as const;
   const present = replacedBy(tables, content);
   if (present !== undefined) {
     const { entryId } = present;
+    const [versionId = 0] = nextIds(tables, "version");
     const givenUp = oldestBeyond(tables, present.entry);
     const tooMuch = quotaFault(tables, ownerId, sizeBytes - givenUp.sizeBytes);
     if (tooMuch !== undefined) return tooMuch;
     return ok({
       // In this order, because the new version may share the chunks of the one that is given up.
-      events: [{ ...version, entryId }, ...givenUp.events],
+      events: [{ ...version, entryId, versionId }, ...givenUp.events],
       outcome: { entryId, versionId, name: content.name },
     });
   }
@@ -95,11 +95,11 @@ export function decideContent(tables: TableReader, content: Content): Result<Dec
   if (!name.ok) return name;
   const tooMuch = quotaFault(tables, ownerId, sizeBytes);
   if (tooMuch !== undefined) return tooMuch;
-  const [entryId = 0] = nextIds(tables, "entry");
+  const { entryId, versionId } = nextFileIds(tables);
   return ok({
     events: [
       { kind: "fileCreated", entryId, parentId, name: name.value, ownerId },
-      { ...version, entryId },
+      { ...version, entryId, versionId },
     ],
     outcome: { entryId, versionId, name: name.value },
   });

@@ -9,7 +9,8 @@ import { depthMax } from "./lookup.ts";
 import { versionsMax } from "./decide-commit.ts";
 import { decideContinuePurge } from "./decide-purge.ts";
 import { childNamed } from "./children.ts";
-import { childrenSet, entryTable, purgingSet, trashSet, versionTable } from "./state.ts";
+import { childrenSet, entryTable, purgingSet, trashSet } from "./state.ts";
+import { readVersion } from "./versions.ts";
 
 let world: DomainWorld;
 let userId: number;
@@ -208,7 +209,7 @@ describe("commitFile", () => {
     const full = new Uint8Array(4096).fill(7);
     const file = world.file(userId, rootId, "f", full);
     const versionId = world.tables.get(entryTable, [file])?.versionId ?? 0;
-    expect(world.tables.get(versionTable, [versionId])?.inlineContent).toEqual(full);
+    expect(readVersion(world.tables, versionId)?.inlineContent).toEqual(full);
     const larger = { inlineContent: new Uint8Array(4097), sizeBytes: 4097 };
     expect(world.run(commitFile({ userId, parentId: rootId, name: "g", ...larger }))).toBe("invalidArgument");
   });

@@ -3,6 +3,7 @@ import type { Holding } from "../content/holders.ts";
 import { forgetCopy } from "../folder-copies/state.ts";
 import type { EventOf } from "../events.ts";
 import { dateOf, type EvolveContext } from "../evolve-context.ts";
+import { featureLevels, hasLevel } from "../feature-level.ts";
 import { orderedCount, orderedInsert, orderedPage, orderedRank, orderedRemove } from "../ordered-index.ts";
 import { addToUsage, noteId } from "../state.ts";
 import type { Tables } from "../tables.ts";
@@ -25,7 +26,7 @@ import {
   type VersionRecord,
 } from "./state.ts";
 import { touchFolders } from "./tags.ts";
-import { versionsOf } from "./versions.ts";
+import { onlyVersionOf, readVersion, versionsOf, writeVersion } from "./versions.ts";
 
 /** Adds a version to a file. The previous one is kept. */
 export function evolveVersionCommitted(
@@ -37,7 +38,7 @@ export function evolveVersionCommitted(
   const entry = entryOf(tables, entryId);
   assert(entry.kind === entryKind.file, "only a file has versions");
   noteId(tables, "version", versionId);
-  tables.set(versionTable, [versionId], {
+  const version = {
     entryId,
     sizeBytes,
     sha256,
@@ -52,9 +53,12 @@ export function evolveVersionCommitted(
     authorId: event.authorId,
     isKept: false,
     name: "",
-  });
-  const former = entry.versionId === 0 ? undefined : tables.get(versionTable, [entry.versionId]);
-  if (former !== undefined) tables.set(versionTable, [entry.versionId], { ...former, newerVersionId: versionId });
+  };
+  const isWithFile = entry.versionCount === 0 && versionId === entryId && version.createdAtMs === entry.createdAtMs;
+  const onlyVersion = isWithFile && hasLevel(tables, featureLevels.compactRows) ? onlyVersionOf(version) : undefined;
+  if (onlyVersion === undefined) tables.set(versionTable, [versionId], version);
+  const former = entry.versionId === 0 ? undefined : readVersion(tables, entry.versionId);
+  if (former !== undefined) writeVersion(tables, entry.versionId, { ...former, newerVersionId: versionId });
   tables.set(entryTable, [entryId], {
     ...entry,
     sizeBytes,
@@ -66,6 +70,7 @@ export function evolveVersionCommitted(
     revision: context.index,
     versionCount: entry.versionCount + 1,
     oldestVersionId: entry.versionCount === 0 ? versionId : entry.oldestVersionId,
+    onlyVersion,
   });
   addToUsage(tables, entry.ownerId, { files: 0, bytes: sizeBytes });
   addToFolders(tables, entry.parentId, { fileCount: 0, bytes: sizeBytes - entry.sizeBytes, oldBytes: entry.sizeBytes });
@@ -75,8 +80,8 @@ export function evolveVersionCommitted(
 
 /** Stores whether a version is kept, and its name. */
 export function evolveVersionKept(tables: Tables, { versionId, isKept, name }: EventOf<"versionKept">): void {
-  const version = must(tables.get(versionTable, [versionId]), "an event keeps a version that is there");
-  tables.set(versionTable, [versionId], { ...version, isKept, name });
+  const version = must(readVersion(tables, versionId), "an event keeps a version that is there");
+  writeVersion(tables, versionId, { ...version, isKept, name });
 }
 
 /** Deletes an older version of a file. Returns the chunks to release. */
@@ -176,7 +181,7 @@ function forgetFile(
   let bytes = 0;
   let versionId = entry.oldestVersionId;
   for (let count = 0; count < entry.versionCount; count++) {
-    const version = must(tables.get(versionTable, [versionId]), "a file's versions form a chain");
+    const version = must(readVersion(tables, versionId), "a file's versions form a chain");
     released.push(...forgetVersion(tables, { versionId, version, isFreedLater }));
     bytes += version.sizeBytes;
     versionId = version.newerVersionId;

@@ -3,7 +3,8 @@ import { beforeEach, describe, expect, it } from "vitest";
 import { commitFile, DomainWorld, moveEntry, startUpload } from "../../testing/domain-world.ts";
 import { readWireEntry } from "../../wire/entry.ts";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
-import { entryTable, versionTable } from "./state.ts";
+import { entryTable } from "./state.ts";
+import { readVersion } from "./versions.ts";
 
 let world: DomainWorld;
 let userId: number;
@@ -33,7 +34,7 @@ describe("when a file was modified", () => {
     world.must({ kind: "trashEntry", entryId: first.entryId, userId, onlyIfEmpty: false });
     world.must({ kind: "restoreEntry", entryId: first.entryId, userId, targetParentId: 0 });
     expect(timesOf(first.entryId)).toEqual([55, arrivedAtMs]);
-    const kept = [first, second].map(({ versionId }) => world.tables.get(versionTable, [versionId])?.modifiedAtMs);
+    const kept = [first, second].map(({ versionId }) => readVersion(world.tables, versionId)?.modifiedAtMs);
     expect(kept).toEqual([77, 55]);
   });
 

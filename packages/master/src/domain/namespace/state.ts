@@ -2,9 +2,9 @@ import { idPart, textPart } from "../codec/key-codec.ts";
 import { blob, flag, later, listOf, optionalText, optionalUint, record, text, uint } from "../codec/value-codec.ts";
 import { orderedFamily, type OrderedSet } from "../ordered-index.ts";
 import { defineTable } from "../tables.ts";
+import { entryCodec, entryKind } from "./entry-codec.ts";
 
-/** The numbers of `holdfast.model.v1.EntryKind`. */
-export const entryKind = { folder: 1, file: 2 } as const;
+export { entryKind };
 
 /** A file or folder, also in the trash. See `holdfast.model.v1.Entry`. */
 export interface EntryRecord {
@@ -36,40 +36,18 @@ export interface EntryRecord {
   /** For a folder: log index of the last change below it, from feature level 1. */
   readonly treeRevision?: number | undefined;
   readonly clientChecksums?: string | undefined;
+  /** Set while the file's only version has no row of its own. `readVersion` reads both kinds. */
+  readonly onlyVersion?: OnlyVersion | undefined;
 }
 
-const placeFields = { parentId: uint, name: text, kind: uint, ownerId: uint };
-
-/** Where an entry is, and whose. */
-export type EntryPlace = Pick<EntryRecord, keyof typeof placeFields>;
+/** The fields of a version that its file's entry does not have anyway. */
+export interface OnlyVersion extends Pick<VersionRecord, "crc32" | "offsetBytes" | "authorId"> {
+  /** 0 for an empty file. */
+  readonly chunkId: number;
+}
 
 /** Files and folders; key: entry id. */
-export const entryTable = defineTable({
-  name: "entry",
-  tag: 0x07,
-  keyParts: [idPart],
-  value: record<EntryRecord>({
-    ...placeFields,
-    createdAtMs: uint,
-    changedAtMs: uint,
-    sizeBytes: uint,
-    sha256: blob,
-    versionId: uint,
-    revision: uint,
-    childCount: uint,
-    trashedAtMs: uint,
-    originParentId: uint,
-    versionCount: uint,
-    oldestVersionId: uint,
-    isPurged: flag,
-    modifiedAtMs: later(uint),
-    treeRevision: later(optionalUint),
-    clientChecksums: later(optionalText),
-  }),
-});
-
-/** Decodes only the first fields of a row of `entryTable`. */
-export const entryPlaceCodec = record<EntryPlace>(placeFields);
+export const entryTable = defineTable({ name: "entry", tag: 0x07, keyParts: [idPart], value: entryCodec });
 
 /**
  * Entry ids; key: parent, name. From feature level 2 a child gets a row only if it sorts like another one. The others are
@@ -107,7 +85,7 @@ export interface VersionRecord {
   readonly clientChecksums?: string | undefined;
 }
 
-/** Versions of files; key: version id. */
+/** Versions of files, except those within their entries; key: version id. Use `readVersion` and `writeVersion`. */
 export const versionTable = defineTable({
   name: "version",
   tag: 0x09,

@@ -3,7 +3,8 @@ import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { DomainCommand, WrittenChunk } from "../commands.ts";
 import { chunkTable, garbageTable } from "../chunks/tables.ts";
 import { childNamed } from "../namespace/children.ts";
-import { entryTable, versionTable } from "../namespace/state.ts";
+import { entryTable } from "../namespace/state.ts";
+import { readVersion } from "../namespace/versions.ts";
 import { orderedCount } from "../ordered-index.ts";
 import { usageTable } from "../state.ts";
 import { commitFile, DomainWorld, startUpload, testChunkSizeBytes } from "../../testing/domain-world.ts";
@@ -60,7 +61,7 @@ describe("upload in parts", () => {
     world.must(part(0, first));
     expect(childNamed(world.tables, rootId, "f")).toBeUndefined();
     const { entryId, versionId } = world.must(commit(partSizeBytes + 10));
-    const version = world.tables.get(versionTable, [versionId]);
+    const version = readVersion(world.tables, versionId);
     expect(version?.chunkIds).toEqual([...first, ...last].map((chunk) => chunk.chunkId));
     expect(world.tables.get(entryTable, [entryId])?.sizeBytes).toBe(partSizeBytes + 10);
     for (const { chunkId } of first)

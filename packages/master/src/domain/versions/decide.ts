@@ -8,8 +8,8 @@ import { featureLevels, levelFault } from "../feature-level.ts";
 import { decideContent } from "../namespace/decide-commit.ts";
 import { versionPurged } from "../namespace/decide-purge.ts";
 import { invalid, notFound } from "../namespace/lookup.ts";
-import { versionTable, type EntryRecord } from "../namespace/state.ts";
-import { versionsOf, type Version } from "../namespace/versions.ts";
+import { type EntryRecord } from "../namespace/state.ts";
+import { versionsOf, type Version, readVersion } from "../namespace/versions.ts";
 import type { TableReader } from "../tables.ts";
 
 /** Well below `versionsMax`, so that recent versions always have room. */
@@ -23,7 +23,7 @@ function findVersion(
   const found =
     levelFault(tables, featureLevels.sharedContent) ?? findAlive(tables, entryId, asAccount(userId), "change");
   if (!found.ok) return found;
-  const version = tables.get(versionTable, [versionId]);
+  const version = readVersion(tables, versionId);
   if (version?.entryId !== entryId) return notFound("The version");
   return ok({ entry: found.value.entry, version: { ...version, versionId } });
 }

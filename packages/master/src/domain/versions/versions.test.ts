@@ -2,11 +2,11 @@ import { must } from "@holdfast/base";
 import fc from "fast-check";
 import { beforeEach, expect, test } from "vitest";
 import { checkAgreement } from "../../testing/check-agreement.ts";
-import { commitFile, DomainWorld } from "../../testing/domain-world.ts";
+import { commitFile, DomainWorld, moveEntry } from "../../testing/domain-world.ts";
 import { garbageTable } from "../chunks/tables.ts";
 import { versionsMax } from "../namespace/decide-commit.ts";
-import { entryTable } from "../namespace/state.ts";
-import { versionsOf } from "../namespace/versions.ts";
+import { entryTable, versionTable } from "../namespace/state.ts";
+import { readVersion, versionsOf } from "../namespace/versions.ts";
 import { keptVersionsMax } from "./decide.ts";
 import { decideThinVersions, thinnedOut } from "./thinning.ts";
 
@@ -26,12 +26,13 @@ function store(count: number): void {
 }
 const versions = () => [...versionsOf(world.tables, must(world.tables.get(entryTable, [file.entryId]), "the file"))];
 const sizes = () => versions().map(({ sizeBytes }) => sizeBytes);
+const idOf = (number: number) => must(versions()[number - 1], "the version").versionId;
 const keep = (versionId: number) => world.run({ kind: "keepVersion", ...file, versionId, isKept: true });
 
 test("at the limit the oldest version that is not kept goes, even if it is the one being restored", () => {
   store(versionsMax);
-  keep(1);
-  world.must({ kind: "restoreVersion", ...file, versionId: 2 });
+  keep(idOf(1));
+  world.must({ kind: "restoreVersion", ...file, versionId: idOf(2) });
   expect([sizes().slice(0, 2), sizes().at(-1), sizes().length]).toEqual([[1, 3], 2, versionsMax]);
   expect(world.view.rowsOf(garbageTable.tag)).toEqual([]);
   checkAgreement(world);
@@ -39,8 +40,8 @@ test("at the limit the oldest version that is not kept goes, even if it is the o
 
 test("only so many versions can be kept", () => {
   store(versionsMax);
-  for (let versionId = 1; versionId <= keptVersionsMax; versionId++) expect(keep(versionId)).toEqual({ entryId: 2 });
-  expect([keep(keptVersionsMax + 1), keep(1)]).toEqual(["precondition", { entryId: 2 }]);
+  for (let number = 1; number <= keptVersionsMax; number++) expect(keep(idOf(number))).toEqual({ entryId: 2 });
+  expect([keep(idOf(keptVersionsMax + 1)), keep(idOf(1))]).toEqual(["precondition", { entryId: 2 }]);
 });
 
 test("somebody else's version can't be reached, not through one's own file either", () => {
@@ -48,7 +49,27 @@ test("somebody else's version can't be reached, not through one's own file eithe
   const { userId, rootId } = world.user("bob@example.org");
   for (const entryId of [file.entryId, world.file(userId, rootId, "own")])
     for (const kind of ["restoreVersion", "purgeVersion"] as const)
-      expect(world.run({ kind, userId, entryId, versionId: 1 })).toBe("notFound");
+      expect(world.run({ kind, userId, entryId, versionId: idOf(1) })).toBe("notFound");
+});
+
+test("a file's only version lives in its entry until it is kept or replaced, and reads the same", () => {
+  const rowCount = () => world.view.rowsOf(versionTable.tag).length;
+  const content = { userId: 1, parentId: 1, sizeBytes: 5, modifiedAtMs: 7, clientChecksums: "MD5:ab" };
+  const kept = world.must(commitFile({ ...content, name: "kept", chunks: world.written(5) }));
+  const replaced = world.must(commitFile({ ...content, name: "replaced", chunks: world.written(5) }));
+  const read = () => [kept, replaced].map(({ versionId }) => readVersion(world.tables, versionId));
+  const [keptBefore, replacedBefore] = read();
+  expect(keptBefore).toMatchObject({ sizeBytes: 5, modifiedAtMs: 7, clientChecksums: "MD5:ab", authorId: 1 });
+  world.must(moveEntry({ userId: 1, entryId: kept.entryId, targetParentId: 1, targetName: "renamed" }));
+  expect([rowCount(), read()]).toEqual([0, [keptBefore, replacedBefore]]);
+  world.must({ kind: "keepVersion", userId: 1, entryId: kept.entryId, versionId: kept.versionId, isKept: true });
+  const { versionId } = world.must(commitFile({ userId: 1, parentId: 1, name: "replaced", conflict: 2 }));
+  expect(read()).toEqual([
+    { ...keptBefore, isKept: true },
+    { ...replacedBefore, newerVersionId: versionId },
+  ]);
+  expect(rowCount()).toBe(3);
+  checkAgreement(world);
 });
 
 test("nothing new is written before the upgrade; after it, only newer versions are thinned out", () => {

@@ -3,7 +3,8 @@ import type { CountedSet } from "../../domain/chunks/counted-set.ts";
 import { copySetChunkTable } from "../../domain/chunks/tables.ts";
 import { holdersOf } from "../../domain/content/holders.ts";
 import { isGone } from "../../domain/namespace/lookup.ts";
-import { entryTable, versionTable } from "../../domain/namespace/state.ts";
+import { entryTable } from "../../domain/namespace/state.ts";
+import { readVersion } from "../../domain/namespace/versions.ts";
 import type { TableReader } from "../../domain/tables.ts";
 import { tableRange } from "../../application/table-range.ts";
 
@@ -40,7 +41,7 @@ export async function countFiles(
       const versionIds = holdersOf(tables, chunkId, filesMax - entryIds.size);
       left -= Math.max(1, versionIds.length);
       for (const versionId of versionIds) {
-        const entryId = tables.get(versionTable, [versionId])?.entryId ?? 0;
+        const entryId = readVersion(tables, versionId)?.entryId ?? 0;
         if (entryId !== 0) entryIds.add(entryId);
       }
       if (left <= 0 || entryIds.size >= filesMax) break;
