@@ -1,5 +1,5 @@
 import { idPart, textPart, uint32Part, uint8Part } from "../codec/key-codec.ts";
-import { blob, later, listOf, optionalUint, record, text, uint } from "../codec/value-codec.ts";
+import { blob, later, listOf, optionalIds, optionalUint, record, text, uint } from "../codec/value-codec.ts";
 import { defineTable } from "../tables.ts";
 
 /**
@@ -28,6 +28,8 @@ export interface ChunkRow {
   readonly packedBytes?: number | undefined;
   /** Only for a pack that was made by compaction: its key in `compactedTable`. */
   readonly compactionId?: number | undefined;
+  /** More versions that need it, from feature level 2. Never empty. */
+  readonly moreHolderIds?: readonly number[] | undefined;
 }
 
 /** Whether an upload or file needs the chunk. Otherwise it is garbage. */
@@ -53,6 +55,7 @@ export const chunkTable = defineTable({
     crc32: later(optionalUint),
     packedBytes: later(optionalUint),
     compactionId: later(optionalUint),
+    moreHolderIds: later(optionalIds),
   }),
 });
 

@@ -69,7 +69,7 @@ export const flag: Field<boolean> = {
  * A field that was added in a later version. Trailing fields without a value are not written, so old and new versions
  * write the same bytes for the same events. Masters compare these bytes.
  */
-export function later<T extends number | string | boolean | undefined>(field: Field<T>): Field<T> {
+export function later<T extends number | string | boolean | readonly number[] | undefined>(field: Field<T>): Field<T> {
   return { ...field, isLater: true };
 }
 
@@ -89,6 +89,18 @@ export function listOf<T>(item: Field<T>): Field<readonly T[]> {
     absent: [],
   };
 }
+
+/** A list of ids that is undefined instead of empty. */
+export const optionalIds: Field<readonly number[] | undefined> = {
+  write: (ids, writer) => idList.write(ids ?? [], writer),
+  read: (reader) => {
+    const ids = idList.read(reader);
+    return ids.length === 0 ? undefined : ids;
+  },
+  absent: undefined,
+};
+
+const idList = listOf(uint);
 
 // One buffer for all records.
 const recordWriter = new ByteWriter(4096);

@@ -1,9 +1,15 @@
+import { must } from "@holdfast/base";
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { checkChunks } from "../../testing/check-agreement.ts";
-import { DomainWorld } from "../../testing/domain-world.ts";
+import { commitFile, DomainWorld } from "../../testing/domain-world.ts";
 import { commitPacked, compactInto, packedFileBytes } from "../../testing/pack-commands.ts";
+import { garbageTable } from "../chunks/tables.ts";
+import { decideContent } from "../namespace/decide-commit.ts";
+import { readVersion } from "../namespace/versions.ts";
 import { planCompaction } from "./compaction.ts";
+import { contentOf } from "./content.ts";
+import { holdersOf } from "./holders.ts";
 
 /** A pack with room for eight files, of which the first ones are committed. */
 function packed(fileCount: number) {
@@ -47,4 +53,30 @@ it("refuses a late file whose pack has become garbage", () => {
   const { world, commands, purge } = packed(1);
   purge(0);
   expect(commands.slice(1, 2).map((command) => world.run(command))).toEqual(["precondition"]);
+});
+
+it("keeps a chunk until the last of more holders than its row takes has let go", () => {
+  const world = new DomainWorld();
+  const { userId, rootId: parentId } = world.user();
+  const chunks = world.written(5);
+  const first = world.must(commitFile({ userId, parentId, sizeBytes: 5, chunks }));
+  const content = contentOf(must(readVersion(world.tables, first.versionId), "the version"));
+  const entryIds = [first.entryId];
+  for (let number = 0; number < 140; number++) {
+    const copy = decideContent(world.tables, {
+      ...content,
+      userId,
+      parentId,
+      name: `${number}`,
+      conflict: 1,
+      modifiedAtMs: 0,
+    });
+    if (copy.ok && world.apply(copy.value) > 0) entryIds.push(copy.value.outcome.entryId ?? 0);
+  }
+  expect(holdersOf(world.tables, chunks[0]?.chunkId ?? 0)).toHaveLength(141);
+  for (let step = 0; step < entryIds.length; step++) {
+    world.must({ kind: "purgeEntry", userId, entryId: entryIds[(step * 50) % entryIds.length] ?? 0 });
+    checkChunks(world);
+  }
+  expect(world.view.rowsOf(garbageTable.tag)).toHaveLength(1);
 });

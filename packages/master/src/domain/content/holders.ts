@@ -7,6 +7,7 @@ import type { TableReader, Tables } from "../tables.ts";
 import { idAtEnd, idKey } from "../time-key.ts";
 import type { VersionContent } from "./content.ts";
 import { compactedTable, furtherHoldersSet, sparsePacksSet } from "./state.ts";
+import { featureLevels, hasLevel } from "../feature-level.ts";
 import { readVersion } from "../namespace/versions.ts";
 
 /** A version and chunks that it needs. */
@@ -14,26 +15,42 @@ export interface Holding extends Pick<VersionContent, "chunkIds" | "offsetBytes"
   readonly versionId: number;
 }
 
+/** Enough for the files of a pack. Further holders go into `furtherHoldersSet`, so that the row stays small. */
+const moreHoldersMax = 127;
+
 const noHolder = { holderUploadId: "", holderEntryId: 0, holderVersionId: 0 } as const;
 
 /** The ids of the versions that hold a chunk, at most `limit`. */
 export function holdersOf(tables: TableReader, chunkId: number, limit = Infinity): readonly number[] {
-  const first = tables.get(chunkTable, [chunkId])?.holderVersionId ?? 0;
-  if (first === 0) return [];
-  return [first, ...orderedPage(tables, furtherHoldersSet(chunkId), { offset: 0, limit: limit - 1 }).map(idAtEnd)];
+  const row = tables.get(chunkTable, [chunkId]);
+  if (row === undefined || row.holderVersionId === 0) return [];
+  const inRow = [row.holderVersionId, ...(row.moreHolderIds ?? [])].slice(0, limit);
+  const further = orderedPage(tables, furtherHoldersSet(chunkId), { offset: 0, limit: limit - inRow.length });
+  return [...inRow, ...further.map(idAtEnd)];
 }
 
 /** Adds a version to the holders of its chunks. It takes them over from an upload. */
 export function holdForVersion(tables: Tables, holding: Holding & { readonly entryId: number }): void {
-  const { entryId, versionId } = holding;
   for (const chunkId of holding.chunkIds) {
     const row = must(tables.get(chunkTable, [chunkId]), "a chunk is placed before it is held");
-    const isFirst = row.holderVersionId === 0;
-    if (!isFirst) orderedInsert(tables, furtherHoldersSet(chunkId), idKey(versionId));
-    const holder = isFirst ? { holderUploadId: "", holderEntryId: entryId, holderVersionId: versionId } : {};
+    const holder = addHolder(tables, { chunkId, row }, holding);
     changeHolders(tables, chunkId, row, { ...holder, packedBytes: packedBytesAfter(row, holding, 1) });
-    if (isFirst) tables.delete(garbageTable, [chunkId]);
+    if (row.holderVersionId === 0) tables.delete(garbageTable, [chunkId]);
   }
+}
+
+/** Returns the change of the row. */
+function addHolder(
+  tables: Tables,
+  { chunkId, row }: { readonly chunkId: number; readonly row: ChunkRow },
+  { entryId, versionId }: { readonly entryId: number; readonly versionId: number },
+): Partial<ChunkRow> {
+  if (row.holderVersionId === 0) return { holderUploadId: "", holderEntryId: entryId, holderVersionId: versionId };
+  const { moreHolderIds = [] } = row;
+  if (moreHolderIds.length < moreHoldersMax && hasLevel(tables, featureLevels.compactRows))
+    return { moreHolderIds: [...moreHolderIds, versionId] };
+  orderedInsert(tables, furtherHoldersSet(chunkId), idKey(versionId));
+  return {};
 }
 
 /** Removes versions from the holders of their chunks. A chunk that loses its last holder becomes garbage. */
@@ -50,22 +67,21 @@ export function releaseForVersions(tables: Tables, holdings: readonly Holding[],
     }
 }
 
-/** Returns the change of the row: if the version stood there, one of the further holders takes its place. */
+/** Returns the change of the row: if the version was its first holder, the next one takes its place. */
 function removeHolder(
   tables: Tables,
   { chunkId, row }: { readonly chunkId: number; readonly row: ChunkRow },
   versionId: number,
 ): Partial<ChunkRow> {
-  const further = furtherHoldersSet(chunkId);
-  if (row.holderVersionId !== versionId) {
-    orderedRemove(tables, further, idKey(versionId));
-    return {};
-  }
-  const [next] = orderedPage(tables, further, { offset: 0, limit: 1 });
-  if (next === undefined) return noHolder;
-  orderedRemove(tables, further, next);
-  const holderVersionId = idAtEnd(next);
-  return { holderVersionId, holderEntryId: readVersion(tables, holderVersionId)?.entryId ?? 0 };
+  const isFirst = row.holderVersionId === versionId;
+  const goneId = isFirst ? holdersOf(tables, chunkId, 2)[1] : versionId;
+  if (goneId === undefined) return noHolder;
+  const left = row.moreHolderIds?.filter((id) => id !== goneId) ?? [];
+  if (left.length === (row.moreHolderIds?.length ?? 0))
+    orderedRemove(tables, furtherHoldersSet(chunkId), idKey(goneId));
+  const moreHolderIds = left.length === 0 ? undefined : left;
+  if (!isFirst) return { moreHolderIds };
+  return { moreHolderIds, holderVersionId: goneId, holderEntryId: readVersion(tables, goneId)?.entryId ?? 0 };
 }
 
 function packedBytesAfter(row: ChunkRow, holding: Holding, sign: 1 | -1): number | undefined {

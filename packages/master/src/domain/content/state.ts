@@ -3,7 +3,7 @@ import { record, uint } from "../codec/value-codec.ts";
 import { orderedFamily, type OrderedSet } from "../ordered-index.ts";
 import { defineTable } from "../tables.ts";
 
-/** The versions that hold a chunk besides the one in its row; keys by `idKey`. */
+/** The versions that hold a chunk besides those in its row; keys by `idKey`. */
 export function furtherHoldersSet(chunkId: number): OrderedSet {
   return { family: orderedFamily.furtherHolders, group: chunkId };
 }
