@@ -113,8 +113,10 @@ describe("disk trouble", () => {
     expect(lastIndex - firstIndex).toBeGreaterThan(15);
     cluster.crash(follower);
     const { disk } = cluster.world.machine(nameOf(follower));
-    const last = [...disk.data.files()].filter(([path]) => path.includes("/log-")).at(-1);
-    disk.corrupt(last?.[0] ?? "", (last?.[1].sizeBytes ?? 0) - 1000);
+    for (const [path, file] of [...disk.data.files()].filter(([name]) => name.includes("/log-"))) {
+      const position = Buffer.from(file.read(0, file.sizeBytes)).indexOf("entry 92");
+      if (position >= 0) disk.corrupt(path, position);
+    }
     await proposeAll(cluster, leader, texts(200, 100));
     const isCut = (): boolean => leader.node.status().firstIndex > lastIndex;
     expect(await cluster.world.runUntil(isCut, 5000)).toBe(true);
