@@ -118,6 +118,16 @@ describe("MasterClient", () => {
       }
     }));
 
+  it("ends a watch when another master turns out to lead", () =>
+    withMasters(async ({ client }) => {
+      const seen: bigint[] = [];
+      for await (const { index } of client.watch(4n, scope.signal)) {
+        seen.push(index);
+        await client.execute(command, scope);
+      }
+      expect(seen).toEqual([5n]);
+    }));
+
   it("gives up at its deadline with the last error", () =>
     withMasters(async ({ client, leader }) => {
       leader.name = "m9";

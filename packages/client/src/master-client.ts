@@ -54,7 +54,10 @@ export interface MasterClient {
   /** Questions of administrators about nodes. */
   readonly fleet: ServiceClient<typeof FleetQueryService>;
   readonly overview: ServiceClient<typeof OverviewService>;
-  /** Streams changes after `fromIndex`. Throws when the connection breaks; the next call asks another master. */
+  /**
+   * Streams changes after `fromIndex`. Ends when another master is known to lead, and throws when the connection breaks;
+   * the next call asks another master.
+   */
   watch(fromIndex: bigint, signal: AbortSignal): AsyncIterable<WatchResponse>;
   /** Streams an encrypted backup from the master that answered last. Errors: those of `BackupService`; it is not repeated. */
   backup(recipient: string, signal: AbortSignal): AsyncIterable<Uint8Array>;
@@ -158,7 +161,12 @@ interface WatchParts {
 async function* watchFrom({ caller, network, fromIndex, signal }: WatchParts): AsyncGenerator<WatchResponse> {
   const address = caller.leaderAddress();
   try {
-    yield* network.client(WatchService, address).watch(create(WatchRequestSchema, { fromIndex }), { signal });
+    const request = create(WatchRequestSchema, { fromIndex });
+    for await (const message of network.client(WatchService, address).watch(request, { signal })) {
+      yield message;
+      // A follower learns of changes later, so the caller should watch the new leader.
+      if (caller.leaderAddress() !== address) return;
+    }
   } catch (error) {
     if (!signal.aborted && caller.leaderAddress() === address) caller.learn(undefined);
     throw error;
