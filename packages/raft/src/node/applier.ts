@@ -1,12 +1,20 @@
 import { must } from "@holdfast/base";
+import type { Random, Timer, Timers } from "@holdfast/runtime";
 import type { CommittedEntry, StateMachine } from "../api.ts";
 import { entryBytes, type Entry } from "../core/entries.ts";
 import type { Post } from "./node-input.ts";
+
+/** More would keep a follower from answering for too long when it applies them. */
+const delayedBytesMax = 32 * 1024;
 
 export interface ApplierOptions {
   readonly stateMachine: StateMachine;
   readonly batchEntriesMax: number;
   readonly batchBytesMax: number;
+  /** See `pushLater`. */
+  readonly delayMsMax: number;
+  readonly timers: Timers;
+  readonly random: Random;
   /** Receives `applied` after every batch, or `failed`, after which nothing more is applied. */
   readonly post: Post;
 }
@@ -16,29 +24,58 @@ export class Applier {
   readonly #options: ApplierOptions;
   #queue: Entry[] = [];
   #running: Promise<void> | undefined;
+  #delay: Timer | undefined;
+  #delayedBytes = 0;
   #isStopped = false;
 
   constructor(options: ApplierOptions) {
     this.#options = options;
   }
 
-  /** Queues the next committed entries. */
+  /** Queues the next committed entries, and starts to apply all that are queued. */
   push(entries: readonly Entry[]): void {
-    if (this.#isStopped || entries.length === 0) return;
+    if (this.#isStopped) return;
     for (const entry of entries) this.#queue.push(entry);
+    if (this.#queue.length === 0) return;
+    this.#cancelDelay();
     this.#running ??= this.#run();
+  }
+
+  /**
+   * As `push`, but a few entries of the application wait for more, which makes each one cheaper. Use it where nobody
+   * waits for them. The delay is random, so that a leader's followers are not all busy at the same moment.
+   */
+  pushLater(entries: readonly Entry[]): void {
+    if (this.#isStopped || entries.length === 0) return;
+    const { delayMsMax, timers, random } = this.#options;
+    for (const entry of entries) this.#delayedBytes += entryBytes(entry);
+    const isOfApplication = entries.every(({ payload }) => payload.kind === "application");
+    if (!isOfApplication || this.#delayedBytes > delayedBytesMax) return this.push(entries);
+    for (const entry of entries) this.#queue.push(entry);
+    this.#delay ??= timers.after((delayMsMax * (1 + random.fraction())) / 2, () => {
+      this.#cancelDelay();
+      this.push([]);
+    });
   }
 
   /** Drops the queue and waits for the current batch. */
   async quiesce(): Promise<void> {
     this.#queue = [];
+    this.#cancelDelay();
     await this.#running;
   }
 
   /** Stops after the current batch. */
   async stop(): Promise<void> {
     this.#isStopped = true;
+    this.#cancelDelay();
     await this.#running;
+  }
+
+  #cancelDelay(): void {
+    this.#delay?.cancel();
+    this.#delay = undefined;
+    this.#delayedBytes = 0;
   }
 
   async #run(): Promise<void> {

@@ -1,4 +1,5 @@
 import { HoldfastError } from "@holdfast/base";
+import { createSimWorld, type SimWorld } from "@holdfast/runtime/sim";
 import { describe, expect, it } from "vitest";
 import type { CommittedEntry, StateMachine } from "../api.ts";
 import type { Entry } from "../core/entries.ts";
@@ -50,12 +51,44 @@ class SlowStateMachine implements StateMachine {
   }
 }
 
+function delayOf(world: SimWorld) {
+  const { timers, random } = world.machine("master").startProcess();
+  return { delayMsMax: 100, timers, random };
+}
+
 describe("Applier", () => {
+  it("gathers entries that may wait, until time is up or somebody needs them", async () => {
+    const world = createSimWorld(1);
+    const stateMachine = new SlowStateMachine();
+    const limits = { batchEntriesMax: 100, batchBytesMax: 1e6 };
+    const applier = new Applier({ stateMachine, ...limits, post: () => undefined, ...delayOf(world) });
+    const throughIndexes = async (afterMs: number) => {
+      await world.runFor(afterMs);
+      await stateMachine.finishAll();
+      return stateMachine.batches.map(({ throughIndex }) => throughIndex);
+    };
+    applier.pushLater(makeEntries(1, 2, 1));
+    expect(await throughIndexes(40)).toEqual([]);
+    applier.pushLater(makeEntries(3, 3, 1));
+    expect(await throughIndexes(60)).toEqual([3]);
+    applier.pushLater(makeEntries(4, 4, 1));
+    applier.push([]);
+    expect(await throughIndexes(0)).toEqual([3, 4]);
+    applier.pushLater([{ index: index(5), term: 1 as Term, payload: { kind: "empty" } }]);
+    expect(await throughIndexes(0)).toEqual([3, 4, 5]);
+  });
+
   it("applies limited batches one at a time, with application entries only", async () => {
     const stateMachine = new SlowStateMachine();
     const posted: NodeInput[] = [];
     const post = (input: NodeInput): void => void posted.push(input);
-    const applier = new Applier({ stateMachine, batchEntriesMax: 4, batchBytesMax: 1e6, post });
+    const applier = new Applier({
+      stateMachine,
+      batchEntriesMax: 4,
+      batchBytesMax: 1e6,
+      post,
+      ...delayOf(createSimWorld(1)),
+    });
     const empty: Entry = { index: index(1), term: 1 as Term, payload: { kind: "empty" } };
     applier.push([empty, ...makeEntries(2, 3, 1)]);
     applier.push(makeEntries(4, 9, 1));
@@ -73,7 +106,13 @@ describe("Applier", () => {
     stateMachine.fails = true;
     const posted: NodeInput[] = [];
     const post = (input: NodeInput): void => void posted.push(input);
-    const applier = new Applier({ stateMachine, batchEntriesMax: 1, batchBytesMax: 1, post });
+    const applier = new Applier({
+      stateMachine,
+      batchEntriesMax: 1,
+      batchBytesMax: 1,
+      post,
+      ...delayOf(createSimWorld(1)),
+    });
     applier.push(makeEntries(1, 3, 1));
     await stateMachine.finishAll();
     applier.push(makeEntries(4, 5, 1));

@@ -56,6 +56,9 @@ export function createNodeParts(opened: OpenedNode, post: Post, core: () => Raft
     stateMachine,
     batchEntriesMax: settings.applyBatchEntriesMax,
     batchBytesMax: settings.applyBatchBytesMax,
+    delayMsMax: settings.followerApplyDelayMsMax,
+    timers: ports.timers,
+    random: ports.random,
     post,
   });
   const members = new Members({

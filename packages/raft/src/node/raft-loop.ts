@@ -92,7 +92,8 @@ export class RaftLoop {
 
     // 5. Apply, in the background, in batches that never overlap. `members` follows the membership changes among them.
     members.applying(ready.apply);
-    applier.push(ready.apply);
+    if (this.view().role === "follower") applier.pushLater(ready.apply);
+    else applier.push(ready.apply);
 
     // 6. Read entries for lagging members from the log, and compact it.
     for (const order of ready.fetch) this.#fetch(order);

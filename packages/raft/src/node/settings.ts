@@ -73,6 +73,12 @@ export const raftSettings = {
     maximum: 1 << 30,
     help: "Bytes of entries handed to the state machine in one call.",
   },
+  followerApplyDelayMsMax: {
+    defaultValue: 120,
+    minimum: 0,
+    maximum: 10_000,
+    help: "A follower gathers committed entries for at most so long before it applies them.",
+  },
   segmentBytesMax: {
     defaultValue: 64 << 20,
     minimum: 4096,
