@@ -8,6 +8,7 @@ export function createDrillDisk(disk: Disk, timers: Timers, delayMs: () => numbe
   };
   return {
     open: (path, mode) => later(async () => slowFile(await disk.open(path, mode), later)),
+    createDurably: (path, bytes) => later(() => disk.createDurably(path, bytes)),
     readFile: (path) => later(() => disk.readFile(path)),
     rename: (source, target) => later(() => disk.rename(source, target)),
     remove: (path) => later(() => disk.remove(path)),

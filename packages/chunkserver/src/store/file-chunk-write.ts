@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { crc32 } from "node:zlib";
-import { assert, equalBytes, HoldfastError, must } from "@holdfast/base";
+import { assert, concatBytes, equalBytes, HoldfastError, must } from "@holdfast/base";
 import type { Disk, DiskFile, Semaphore } from "@holdfast/runtime";
 import { BlockChecksums, crc32OfTable } from "./block-checksums.ts";
 import { chunkFileSizeBytes, encodeFooter } from "./chunk-file.ts";
@@ -8,7 +8,7 @@ import type { ChunkFacts, ChunkWrite, HeldChunk } from "./chunk-store.ts";
 import type { DiskHealth } from "./disk-health.ts";
 
 /** Data is collected up to this size before each write to disk, to save system calls. */
-const flushBytesMin = 256 * 1024;
+const flushBytesMin = 480 * 1024;
 /** How much of one write may wait for the disk before its sender has to wait. */
 const windowBytesMax = 2 * 1024 * 1024;
 
@@ -35,6 +35,7 @@ export class FileChunkWrite implements ChunkWrite {
   readonly #host: ChunkWriteHost;
   readonly #sha256 = createHash("sha256");
   readonly #checksums = new BlockChecksums();
+  #isFileBegun = false;
   #file: DiskFile | undefined;
   #queued: Uint8Array[] = [];
   #queuedBytes = 0;
@@ -97,6 +98,28 @@ export class FileChunkWrite implements ChunkWrite {
     const table = this.#checksums.table();
     this.#enqueue(table);
     this.#enqueue(encodeFooter({ ...facts, clusterId: this.#host.clusterId, tableCrc: crc32(table) }));
+    if (this.#isFileBegun) await this.#finishFile(facts);
+    else await this.#createFile(facts);
+    return crc32OfTable(table, this.#chunk.lengthBytes);
+  }
+
+  /** A small chunk has not reached the disk yet, and is written in one step. */
+  async #createFile(facts: ChunkFacts): Promise<void> {
+    const { disk, health, syncs, temporaryPath } = this.#host;
+    const bytes = concatBytes(this.#queued);
+    assert(bytes.length === chunkFileSizeBytes(this.#chunk.lengthBytes), "the whole file is written at once");
+    this.#isFileBegun = true;
+    try {
+      health.assertWorking();
+      await syncs.run(() => health.runWrite(bytes.length, () => disk.createDurably(temporaryPath, bytes)));
+    } catch (error) {
+      throw health.noteFailure(error, "write");
+    }
+    this.#dropQueued();
+    await this.#host.publish(facts, temporaryPath);
+  }
+
+  async #finishFile(facts: ChunkFacts): Promise<void> {
     await this.#flush();
     if (this.#failure !== undefined) throw this.#failure.error;
     assert(
@@ -105,13 +128,12 @@ export class FileChunkWrite implements ChunkWrite {
     );
     const file = await this.#sync();
     await Promise.all([this.#host.publish(facts, this.#host.temporaryPath), file.close()]);
-    return crc32OfTable(table, this.#chunk.lengthBytes);
   }
 
   async #removeTemporary(): Promise<void> {
-    if (this.#file === undefined) return;
+    if (!this.#isFileBegun) return;
     try {
-      await this.#file.close();
+      await this.#file?.close();
       await this.#host.disk.remove(this.#host.temporaryPath);
     } catch {
       // The error was already reported. The next start deletes the temporary file.
@@ -140,6 +162,7 @@ export class FileChunkWrite implements ChunkWrite {
   #flush(): Promise<void> {
     if (this.#flushing !== undefined) return this.#flushing;
     if (this.#queued.length === 0) return Promise.resolve();
+    this.#isFileBegun = true;
     this.#flushing = this.#writeQueued();
     return this.#flushing;
   }

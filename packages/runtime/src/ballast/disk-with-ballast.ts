@@ -30,6 +30,7 @@ export function diskWithBallast(disk: Disk, ballast: Pick<Ballast, "give">): Dis
     open: async (path, mode) => withRoomInFile(await withRoom(() => disk.open(path, mode))),
     makeDirectory: (path) => withRoom(() => disk.makeDirectory(path)),
     rename: (source, target) => withRoom(() => disk.rename(source, target)),
+    createDurably: (path, bytes) => disk.createDurably(path, bytes),
     readFile: (path) => disk.readFile(path),
     remove: (path) => disk.remove(path),
     list: (path) => disk.list(path),

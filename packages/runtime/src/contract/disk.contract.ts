@@ -105,6 +105,13 @@ export function diskContract(name: string, start: () => Promise<DiskHarness>): v
       expect(await kindOf(disk.open(at("a"), "createUncached"))).toBe("precondition");
     });
 
+    test("a file is created durably once, and only in a folder that exists", async () => {
+      await disk.createDurably(at("a"), bytes("hello"));
+      expect(await kindOf(disk.createDurably(at("a"), bytes("other")))).toBe("precondition");
+      expect(await kindOf(disk.createDurably(at("no/a"), bytes("other")))).toBe("notFound");
+      expect(text(await disk.readFile(at("a")))).toBe("hello");
+    });
+
     test("a gap reads as zeros; truncate cuts and extends", async () => {
       const file = await disk.open(at("a"), "create");
       await file.write(bytes("ab"), 3);

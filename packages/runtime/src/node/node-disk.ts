@@ -1,17 +1,23 @@
-import { mkdir, open, readdir, readFile, rename, stat, statfs, unlink } from "node:fs/promises";
+import { closeSync, fsync, open } from "node:fs";
+import { mkdir, readdir, readFile, rename, stat, statfs, unlink } from "node:fs/promises";
 import { dirname } from "node:path";
+import { promisify } from "node:util";
 import { isHoldfastError, plainBytes } from "@holdfast/base";
 import type { Disk } from "../ports/disk.ts";
 import { lockNodeDirectory } from "./directory-lock.ts";
 import { diskCall } from "./disk-errors.ts";
 import { findFileSystemId } from "./file-system-id.ts";
-import { openNodeFile } from "./node-file.ts";
+import { createFileDurably, openNodeFile } from "./node-file.ts";
+
+const openDescriptor = promisify(open);
+const syncDescriptor = promisify(fsync);
 
 /** The `Disk` port for the local file system. */
 export function createNodeDisk(): Disk {
   const fileSystemIds = new Map<string, string>();
   return {
     open: openNodeFile,
+    createDurably: createFileDurably,
     readFile: (path) => diskCall(`read ${path}`, async () => plainBytes(await readFile(path))),
     rename: (source, target) => diskCall(`rename ${source} to ${target}`, () => rename(source, target)),
     remove: (path) => diskCall(`remove ${path}`, () => unlink(path)),
@@ -44,11 +50,12 @@ async function statOrUndefined(path: string): ReturnType<Disk["stat"]> {
 
 async function syncDirectory(path: string): Promise<void> {
   await diskCall(`sync folder ${path}`, async () => {
-    const handle = await open(path, "r");
+    const descriptor = await openDescriptor(path, "r");
     try {
-      await handle.sync();
+      await syncDescriptor(descriptor);
     } finally {
-      await handle.close();
+      // Closing a folder writes nothing, so it need not go through the thread pool.
+      closeSync(descriptor);
     }
   });
 }

@@ -1,5 +1,5 @@
 import { constants } from "node:fs";
-import { open, type FileHandle } from "node:fs/promises";
+import { open, writeFile, type FileHandle } from "node:fs/promises";
 import { HoldfastError, plainBytes } from "@holdfast/base";
 import type { Disk, DiskFile } from "../ports/disk.ts";
 import { DirectWriter } from "./direct-writer.ts";
@@ -17,6 +17,14 @@ export async function openNodeFile(path: string, mode: Parameters<Disk["open"]>[
     mode === "openOrCreate" ? openOrCreate(path) : open(path, flagsByMode[mode]),
   );
   return new NodeFile(path, handle, mode === "createUncached" ? new DirectWriter(handle) : undefined);
+}
+
+/** See `Disk.createDurably`. Without `flush`, Node opens, writes and closes in one job of its thread pool. */
+export function createFileDurably(path: string, bytes: Uint8Array): Promise<void> {
+  const flag = constants.O_WRONLY | constants.O_CREAT | constants.O_EXCL | constants.O_DSYNC;
+  return diskCall(`create ${path}`, () =>
+    writeFile(path, bytes, isWriteSyncKnown ? { flag } : { flag: "wx", flush: true }),
+  );
 }
 
 async function openOrCreate(path: string): Promise<FileHandle> {

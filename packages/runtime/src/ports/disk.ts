@@ -12,6 +12,11 @@ export interface Disk {
    * for a large file that is written in order by `writeParts` and need not stay in the system's cache.
    */
   open(path: string, mode: "read" | "readWrite" | "create" | "createUncached" | "openOrCreate"): Promise<DiskFile>;
+  /**
+   * Creates a small file as `open` with `create`, `write`, `syncData` and `close` do, in one step if possible. After an
+   * error the file may exist.
+   */
+  createDurably(path: string, bytes: Uint8Array): Promise<void>;
   /** Reads a whole, small file. */
   readFile(path: string): Promise<Uint8Array>;
   /** Renames a file atomically. An existing target is replaced. */

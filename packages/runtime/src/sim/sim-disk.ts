@@ -211,6 +211,10 @@ export function createSimDiskView(disk: SimDisk, user: DiskUser): Disk {
           mode === "create" || mode === "createUncached" || (mode === "openOrCreate" && data.stat(path) === undefined);
         return new SimFile(disk, user, path, isNew ? data.create(path) : data.file(path));
       }),
+    createDurably: async (path, bytes) => {
+      const file = await run(`open ${path}`, () => new SimFile(disk, user, path, data.create(path)));
+      await file.writePartsDurably([bytes], 0);
+    },
     readFile: (path) =>
       run(`read ${path}`, () => {
         const inode = data.file(path);

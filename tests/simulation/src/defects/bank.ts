@@ -19,7 +19,14 @@ export const defectBank: readonly PlantedDefect[] = [
   {
     name: "ackBeforeFsync",
     what: "a chunkserver acknowledges a copy whose bytes are not synced",
-    patches: [inStore("file-chunk-write.ts", "this.#host.syncs.run(() => file.syncData())", "undefined")],
+    patches: [
+      inStore("file-chunk-write.ts", "this.#host.syncs.run(() => file.syncData())", "undefined"),
+      inStore(
+        "file-chunk-write.ts",
+        "disk.createDurably(temporaryPath, bytes)",
+        'disk.open(temporaryPath, "create").then((file) => file.write(bytes, 0))',
+      ),
+    ],
   },
   {
     name: "ackBeforeNameIsDurable",
