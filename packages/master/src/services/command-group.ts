@@ -28,9 +28,16 @@ export function requestsOfGroup({ requests, pack }: ExecuteGroupRequest): readon
   return requests;
 }
 
-function isSmall(request: ExecuteRequest): boolean {
+/** Whether a command that comes alone makes a folder, or a file of at most one chunk. */
+export function isOneSmallChange(request: ExecuteRequest): boolean {
+  return isSmall(request, 1);
+}
+
+function isSmall(request: ExecuteRequest, chunksMax = 0): boolean {
   const command = request.command?.command;
-  return command?.case === "createFolder" || (command?.case === "commitFile" && command.value.chunks.length === 0);
+  return (
+    command?.case === "createFolder" || (command?.case === "commitFile" && command.value.chunks.length <= chunksMax)
+  );
 }
 
 /** Collects answers and refusals. Throws any other error, after which the caller repeats the whole group. */

@@ -23,7 +23,7 @@ import { readerOf, type TableReader } from "../domain/tables.ts";
 import { commandFromWire, outcomeToWire } from "../wire/command.ts";
 import { entryToWire } from "../wire/entry.ts";
 import { requestInteger } from "../wire/request.ts";
-import { answerOfGroup, requestsOfGroup } from "./command-group.ts";
+import { answerOfGroup, isOneSmallChange, requestsOfGroup } from "./command-group.ts";
 import { prepareFleetCommand } from "./prepare-fleet-command.ts";
 
 const actorLengthMax = 128;
@@ -95,7 +95,8 @@ export function createCommandService(options: CommandServiceOptions): ServedServ
   return serve(CommandService, {
     async execute(request, { caller }: Pick<CallContext, "caller">) {
       if (caller?.role === "node") requireOwnReport(request, ownNodeId(readerOf(store), caller.id));
-      return execute(request);
+      // As a group of one, it is folded once instead of twice.
+      return isOneSmallChange(request) ? submitter.inOneEntry(() => execute(request)) : execute(request);
     },
     async executeGroup(group, { caller }: Pick<CallContext, "caller">) {
       if (caller?.role === "node")
