@@ -1,11 +1,20 @@
 import { describe, expect, it } from "vitest";
 import { MemoryView } from "../testing/memory-view.ts";
-import { dedupAgeMsMax, dedupOutcomesMax, dedupOutcomesMin, dedupTable, evolveDedup, findOutcome } from "./dedup.ts";
+import {
+  dedupAgeMsMax,
+  dedupOutcomesMax,
+  dedupOutcomesMin,
+  dedupRingTable,
+  dedupTable,
+  evolveDedup,
+  findOutcome,
+} from "./dedup.ts";
+import { featureLevels } from "./feature-level.ts";
 import { counterTable } from "./state.ts";
 import { tablesOf } from "./tables.ts";
 
 function world(): {
-  readonly keep: (requestId: string, atMs: number) => void;
+  readonly keep: (requestId: string, atMs: number, furtherIds?: readonly string[]) => void;
   readonly knows: (requestId: string) => boolean;
   readonly view: MemoryView;
 } {
@@ -14,7 +23,7 @@ function world(): {
   let index = 0;
   return {
     view,
-    keep: (requestId, atMs) => {
+    keep: (requestId, atMs, furtherIds = []) => {
       index += 1;
       const batch = {
         requestId,
@@ -23,6 +32,7 @@ function world(): {
         events: [],
         outcome: Uint8Array.of(index % 256),
         sequence: index,
+        furtherOutcomes: furtherIds.map((id) => ({ requestId: id, outcome: Uint8Array.of(0) })),
       };
       evolveDedup(tables, batch, { index, atMs, actor: "test" });
     },
@@ -58,6 +68,19 @@ describe("stored outcomes", () => {
     keep("before", 1000);
     for (let number = 0; number < 20; number++) keep(`after${number}`, 1000 + 30 * dedupAgeMsMax);
     expect(knows("before")).toBe(true);
+  });
+
+  it("of one batch share a row of the ring, and are deleted when the last of them is too many", () => {
+    const { keep, knows, view } = world();
+    tablesOf(view).set(counterTable, ["featureLevel"], { value: featureLevels.compactRows });
+    keep("a", 1, ["b", "c"]);
+    keep("d", 1);
+    expect(view.rowsOf(dedupRingTable.tag)).toHaveLength(2);
+    tablesOf(view).set(counterTable, ["dedup:next"], { value: dedupOutcomesMax + 1 });
+    keep("full", 1);
+    expect(["a", "b", "c", "d"].map(knows)).toEqual([true, true, true, true]);
+    keep("one more", 1);
+    expect(["a", "b", "c", "d"].map(knows)).toEqual([false, false, false, true]);
   });
 
   it("are deleted when there are too many", () => {

@@ -1,11 +1,12 @@
 import { idPart, textPart } from "./codec/key-codec.ts";
-import { blob, record, text, uint } from "./codec/value-codec.ts";
+import { blob, later, optionalText, record, text, uint } from "./codec/value-codec.ts";
 import type { EventBatch } from "./events.ts";
 import type { EvolveContext } from "./evolve-context.ts";
+import { featureLevels, hasLevel } from "./feature-level.ts";
 import { addToCounter, readCounter } from "./state.ts";
 import { defineTable, type TableReader, type Tables } from "./tables.ts";
 
-/** Maximum number of stored outcomes. */
+/** Maximum number of stored outcomes, give or take those of one batch. */
 export const dedupOutcomesMax = 100_000;
 /**
  * While there are fewer, outcomes are kept at least this long, so that a retry within this time gets the first answer.
@@ -35,12 +36,19 @@ export const dedupTable = defineTable({
   value: record<DedupRecord>({ index: uint, atMs: uint, outcome: blob }),
 });
 
+interface RingRecord {
+  readonly requestId: string;
+  readonly atMs: number;
+  /** From feature level 2: the other requests of the batch, separated by spaces. They take the next numbers. */
+  readonly furtherIds?: string | undefined;
+}
+
 /** Request ids in the order of their arrival; key: a running number. */
 export const dedupRingTable = defineTable({
   name: "dedupRing",
   tag: 0x11,
   keyParts: [idPart],
-  value: record<{ readonly requestId: string; readonly atMs: number }>({ requestId: text, atMs: uint }),
+  value: record<RingRecord>({ requestId: text, atMs: uint, furtherIds: later(optionalText) }),
 });
 
 /** The stored outcome of a request, if it was not deleted yet. */
@@ -53,13 +61,21 @@ export function evolveDedup(tables: Tables, batch: EventBatch, context: EvolveCo
   if (batch.requestId === "") return;
   const { atMs } = batch;
   const kept = [batch, ...(batch.furtherOutcomes ?? [])];
-  let next = readCounter(tables, "dedup:next");
-  for (const { requestId, outcome } of kept) {
+  const start = readCounter(tables, "dedup:next");
+  const isOneRow = kept.length > 1 && hasLevel(tables, featureLevels.compactRows);
+  for (const [position, { requestId, outcome }] of kept.entries()) {
     tables.set(dedupTable, [requestId], { index: context.index, atMs, outcome });
-    tables.set(dedupRingTable, [next++], { requestId, atMs });
+    if (!isOneRow) tables.set(dedupRingTable, [start + position], { requestId, atMs });
+  }
+  if (isOneRow) {
+    const furtherIds = kept
+      .slice(1)
+      .map(({ requestId }) => requestId)
+      .join(" ");
+    tables.set(dedupRingTable, [start], { requestId: batch.requestId, atMs, furtherIds });
   }
   addToCounter(tables, "dedup:next", kept.length);
-  prune(tables, next, atMs, prunedMax * kept.length);
+  prune(tables, start + kept.length, atMs, prunedMax * kept.length);
 }
 
 function prune(tables: Tables, next: number, atMs: number, countMax: number): void {
@@ -67,11 +83,15 @@ function prune(tables: Tables, next: number, atMs: number, countMax: number): vo
   let at = first;
   while (at < next && at - first < countMax) {
     const oldest = tables.get(dedupRingTable, [at]);
-    const isOld = oldest !== undefined && next - at > dedupOutcomesMin && oldest.atMs + dedupAgeMsMax < atMs;
-    if (oldest !== undefined && !isOld && next - at <= dedupOutcomesMax) break;
+    const furtherIds = oldest?.furtherIds?.split(" ") ?? [];
+    // Counted from the last request of the row, because all of them go together.
+    const keptCount = next - at - furtherIds.length;
+    const isOld = oldest !== undefined && keptCount > dedupOutcomesMin && oldest.atMs + dedupAgeMsMax < atMs;
+    if (oldest !== undefined && !isOld && keptCount <= dedupOutcomesMax) break;
     if (oldest !== undefined) tables.delete(dedupTable, [oldest.requestId]);
+    for (const requestId of furtherIds) tables.delete(dedupTable, [requestId]);
     tables.delete(dedupRingTable, [at]);
-    at += 1;
+    at += 1 + furtherIds.length;
   }
   if (at > first) addToCounter(tables, "dedup:first", at - first);
 }
