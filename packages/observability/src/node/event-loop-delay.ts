@@ -3,7 +3,11 @@ import { durationHistogram } from "../duration-histogram.ts";
 import type { Metrics } from "../metrics.ts";
 
 const intervalMs = 1000;
-const resolutionMs = 10;
+/**
+ * Each sample wakes the process, and a delay can look shorter by this much. `samplePerIteration` needs no timer, but
+ * Node 26.10 then misses what blocks in a callback of I/O.
+ */
+const resolutionMs = 50;
 
 /**
  * Measures the longest delay of the event loop in each second, which shows whether something blocks the process.
@@ -12,7 +16,7 @@ const resolutionMs = 10;
 export function measureEventLoopDelay(metrics: Metrics): () => void {
   const delays = durationHistogram(metrics, {
     name: "holdfast_process_event_loop_delay_seconds",
-    help: "Longest delay of the event loop in each second",
+    help: "Longest delay of the event loop in each second, too low by up to 50 ms",
   });
   const monitor = monitorEventLoopDelay({ resolution: resolutionMs });
   monitor.enable();
