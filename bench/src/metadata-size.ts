@@ -1,16 +1,17 @@
 import { randomBytes } from "node:crypto";
-import { mkdtempDisposable } from "node:fs/promises";
+import { mkdtempDisposable, readdir, stat } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import type { KeyValueChange } from "@holdfast/runtime";
 import { openLevelStore } from "@holdfast/runtime/node";
 import type { Measurement } from "./measurement.ts";
 import { concurrently } from "./small-files.ts";
 import { buildsOf, startHoldfast } from "./versus-stores.ts";
 
-/** The outcomes of requests and the event log stop growing (docs/formats/projections.md). */
-const boundedTags = [0x10, 0x11, 0x60];
+/** Outcomes of requests, digests of nodes, event log and ledgers stop growing (docs/formats/projections.md). */
+const boundedTags = [0x10, 0x11, 0x25, 0x60, 0x62, 0x64];
 
-/** Rows, and their bytes before compression, that a master keeps for each file of 16 KiB from 16 clients. */
+/** Rows, and their bytes on disk, that a master keeps for each file of 16 KiB from 16 clients. */
 export async function measureMetadataSize(
   against: readonly string[],
   fileCount: number,
@@ -26,17 +27,28 @@ export async function measureMetadataSize(
     );
     await running.disposeAsync();
     const store = await openLevelStore(path.join(folder.path, "data/master-1/projections"));
-    const rowSizes: number[] = [];
-    for await (const [key, value] of store.range({}))
-      if (!boundedTags.includes(key[0] ?? 0)) rowSizes.push(key.length + value.length);
+    const rows: KeyValueChange[] = [];
+    for await (const [key, value] of store.range({})) if (!boundedTags.includes(key[0] ?? 0)) rows.push({ key, value });
     await store.close();
-    const bytes = rowSizes.reduce((sum, sizeBytes) => sum + sizeBytes, 0);
+    const plainBytes = rows.reduce((sum, { key, value }) => sum + key.length + (value?.length ?? 0), 0);
     measurements.push({
       what: `metadata of a file: ${name}`,
-      value: Math.round(bytes / fileCount),
+      value: Math.round((await bytesOnDisk(rows, path.join(folder.path, "rows"))) / fileCount),
       unit: "bytes",
-      detail: `${(rowSizes.length / fileCount).toFixed(2)} rows`,
+      detail: `${(rows.length / fileCount).toFixed(2)} rows; ${Math.round(plainBytes / fileCount)} bytes before compression`,
     });
   }
   return measurements;
+}
+
+/** The size of LevelDB's tables with just these rows, as after a full compaction. */
+async function bytesOnDisk(rows: readonly KeyValueChange[], folder: string): Promise<number> {
+  const store = await openLevelStore(folder);
+  await store.write(rows, { isDurable: true });
+  await store.close();
+  // Opening turns LevelDB's own log into tables.
+  await (await openLevelStore(folder)).close();
+  const tables = (await readdir(folder)).filter((file) => file.endsWith(".ldb"));
+  const found = await Promise.all(tables.map((file) => stat(path.join(folder, file))));
+  return found.reduce((sum, { size }) => sum + size, 0);
 }
