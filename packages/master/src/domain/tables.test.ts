@@ -13,7 +13,7 @@ import * as namespace from "./namespace/state.ts";
 import { orderedCursorTable, orderedNodeTable } from "./ordered-index.ts";
 import { clusterTable, counterTable, progressTable, usageTable } from "./state.ts";
 import { defineTable, parseTableKey, readerOf, tableKey, tablesOf } from "./tables.ts";
-import { uploadPartTable, uploadTable } from "./uploads/state.ts";
+import { unfinishedTable, uploadPartTable, uploadTable } from "./uploads/state.ts";
 
 const everything: readonly unknown[] = [
   ...Object.values(accounts),
@@ -21,7 +21,7 @@ const everything: readonly unknown[] = [
   ...Object.values(fleet),
   ...Object.values(namespace),
   ...[orderedCursorTable, orderedNodeTable, clusterTable, counterTable, progressTable, usageTable],
-  ...[dedupRingTable, dedupTable, uploadPartTable, uploadTable, eventLogCursorTable, eventLogTable],
+  ...[dedupRingTable, dedupTable, unfinishedTable, uploadPartTable, uploadTable, eventLogCursorTable, eventLogTable],
 ];
 
 function isTable(value: unknown): value is { readonly tag: number; readonly name: string } {

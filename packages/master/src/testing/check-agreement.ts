@@ -23,7 +23,7 @@ import { parseTableKey } from "../domain/tables.ts";
 import { idKey, newestFirstKey } from "../domain/time-key.ts";
 import { trashSumsTable, type SumsRecord } from "../domain/usage/state.ts";
 import { addSums, noSums, sumsOf } from "../domain/usage/sums.ts";
-import { uploadPartTable, uploadTable } from "../domain/uploads/state.ts";
+import { unfinishedTable, uploadPartTable, uploadTable } from "../domain/uploads/state.ts";
 
 /** Checks that all tables about files are consistent: folders, paths, sums, uploads and chunks. */
 export function checkAgreement(world: DomainWorld): void {
@@ -95,13 +95,17 @@ function checkUsage(world: DomainWorld, entries: ReadonlyMap<number, EntryRecord
 }
 
 function checkUploads(world: DomainWorld): void {
+  const unfinished = new Map<number, number>();
   for (const key of rows(world, uploadTable.tag)) {
     const [uploadId] = parseTableKey(uploadTable, key);
     const upload = world.tables.get(uploadTable, [uploadId]);
     const parts = [0, 1].flatMap((part) => world.tables.get(uploadPartTable, [uploadId, part]) ?? []);
     const storedBytes = parts.reduce((sum, part) => sum + part.lengthBytes, 0);
     expect(upload).toMatchObject({ partCount: parts.length, storedBytes });
+    if (upload?.isCounted === true) unfinished.set(upload.ownerId, (unfinished.get(upload.ownerId) ?? 0) + storedBytes);
   }
+  for (const owner of [1, 2])
+    expect(world.tables.get(unfinishedTable, [owner])?.bytes ?? 0).toBe(unfinished.get(owner) ?? 0);
 }
 
 /** Checks that the totals of folders, trashes and accounts equal the sums of their files. */

@@ -52,6 +52,17 @@ function isGarbage(chunks: readonly WrittenChunk[]): boolean {
   return chunks.every((chunk) => world.tables.get(garbageTable, [chunk.chunkId]) !== undefined);
 }
 
+it("unfinished uploads hold at most twice the quota, and one that was abandoned blocks no other", () => {
+  world.must({ kind: "changeUser", userId, quotaBytes: 2 * partSizeBytes });
+  const [first = "", second = "", third = "", fourth = ""] = ["a", "b", "c", "d"].map((digit) => digit.repeat(32));
+  const store = (id: string, number: number) => world.run(part(number, world.written(partSizeBytes), { uploadId: id }));
+  for (const id of [first, second, third]) world.must(start({ uploadId: id }));
+  expect([store(first, 0), store(first, 1), store(second, 0), store(second, 1)]).toEqual([{}, {}, {}, {}]);
+  expect([store(third, 0), world.run(start({ uploadId: fourth }))]).toEqual(["quotaExceeded", "quotaExceeded"]);
+  world.must({ kind: "abortUpload", uploadId: first, userId });
+  expect(store(third, 0)).toEqual({});
+});
+
 describe("upload in parts", () => {
   it("shows the file at the commit, with the chunks in the order of the parts", () => {
     world.must(start());

@@ -22,6 +22,7 @@ import { orderedCount, orderedPage } from "../ordered-index.ts";
 import { clusterTable } from "../state.ts";
 import type { TableReader } from "../tables.ts";
 import { restOfTimeKey } from "../time-key.ts";
+import { unfinishedFault } from "../usage/quota.ts";
 import { uploadExpirySet, uploadPartTable, uploadTable, type UploadPartRecord, type UploadRecord } from "./state.ts";
 
 /** Parts of one upload. */
@@ -57,7 +58,7 @@ export function decideStartUpload(
     const unmet = levelFault(tables, featureLevels.sharedContent) ?? conditionFault(tables, command);
     if (unmet !== undefined) return unmet;
   } else if (isFail && childNamed(tables, parentId, name) !== undefined) return nameTaken(name);
-  const tooMuch = plannedQuotaFault(tables, parent.value.ownerId, command);
+  const tooMuch = plannedQuotaFault(tables, parent.value.ownerId, command) ?? unfinishedFault(tables, userId, 0);
   if (tooMuch !== undefined) return tooMuch;
   if (orderedCount(tables, uploadExpirySet) >= uploadsMax) {
     return refused({ kind: "tooBusy", message: "Too many uploads are in progress. Nothing was changed; retry later." });
@@ -128,10 +129,10 @@ export function decideStoreUploadPart(
     return ok({ events: [], outcome: {} });
   }
   const storedBytes = found.value.storedBytes - (former?.lengthBytes ?? 0);
-  const tooMuch = plannedQuotaFault(tables, found.value.ownerId, {
-    ...found.value,
-    sizeBytes: storedBytes + lengthBytes,
-  });
+  const { ownerId, isCounted } = found.value;
+  const tooMuch =
+    plannedQuotaFault(tables, ownerId, { ...found.value, sizeBytes: storedBytes + lengthBytes }) ??
+    unfinishedFault(tables, ownerId, isCounted ? found.value.storedBytes : 0);
   if (tooMuch !== undefined) return tooMuch;
   const written = decideChunksWritten(tables, chunks, context);
   if (!written.ok) return written;

@@ -1,13 +1,22 @@
 import { must } from "@holdfast/base";
 import type { EventOf } from "../events.ts";
+import { featureLevels, hasLevel } from "../feature-level.ts";
 import { orderedInsert, orderedRemove } from "../ordered-index.ts";
 import type { Tables } from "../tables.ts";
-import { uploadExpiryKey, uploadExpirySet, uploadPartTable, uploadTable } from "./state.ts";
+import {
+  unfinishedTable,
+  uploadExpiryKey,
+  uploadExpirySet,
+  uploadPartTable,
+  uploadTable,
+  type UploadRecord,
+} from "./state.ts";
 
 /** Adds an upload without parts. */
 export function evolveUploadStarted(tables: Tables, event: EventOf<"uploadStarted">): void {
   const { kind: _kind, uploadId, ...facts } = event;
-  tables.set(uploadTable, [uploadId], { ...facts, partCount: 0, partLimit: 0, storedBytes: 0 });
+  const isCounted = hasLevel(tables, featureLevels.compactRows);
+  tables.set(uploadTable, [uploadId], { ...facts, partCount: 0, partLimit: 0, storedBytes: 0, isCounted });
   orderedInsert(tables, uploadExpirySet, uploadExpiryKey(event.expiresAtMs, uploadId));
 }
 
@@ -23,6 +32,7 @@ export function evolveUploadPartStored(tables: Tables, event: EventOf<"uploadPar
     partLimit: Math.max(upload.partLimit, part + 1),
     storedBytes: upload.storedBytes + lengthBytes - (former?.lengthBytes ?? 0),
   });
+  countUnfinished(tables, upload, lengthBytes - (former?.lengthBytes ?? 0));
   const kept = new Set(chunkIds);
   return (former?.chunkIds ?? []).filter((chunkId) => !kept.has(chunkId));
 }
@@ -47,6 +57,7 @@ export function evolveUploadPartDropped(tables: Tables, event: EventOf<"uploadPa
     partLimit: part,
     storedBytes: upload.storedBytes - (stored?.lengthBytes ?? 0),
   });
+  countUnfinished(tables, upload, -(stored?.lengthBytes ?? 0));
   return stored?.chunkIds ?? [];
 }
 
@@ -63,5 +74,13 @@ export function evolveUploadEnded(tables: Tables, event: EventOf<"uploadEnded">)
   }
   tables.delete(uploadTable, [uploadId]);
   orderedRemove(tables, uploadExpirySet, uploadExpiryKey(upload.expiresAtMs, uploadId));
+  countUnfinished(tables, upload, -upload.storedBytes);
   return chunkIds;
+}
+
+function countUnfinished(tables: Tables, { ownerId, isCounted }: UploadRecord, changeBytes: number): void {
+  if (!isCounted || changeBytes === 0) return;
+  const bytes = (tables.get(unfinishedTable, [ownerId])?.bytes ?? 0) + changeBytes;
+  if (bytes === 0) tables.delete(unfinishedTable, [ownerId]);
+  else tables.set(unfinishedTable, [ownerId], { bytes });
 }

@@ -1,6 +1,6 @@
 import { fromHex, must } from "@holdfast/base";
-import { textPart, uint32Part } from "../codec/key-codec.ts";
-import { blob, later, listOf, optionalUint, record, text, uint } from "../codec/value-codec.ts";
+import { idPart, textPart, uint32Part } from "../codec/key-codec.ts";
+import { blob, flag, later, listOf, optionalUint, record, text, uint } from "../codec/value-codec.ts";
 import { orderedFamily, type OrderedSet } from "../ordered-index.ts";
 import { defineTable } from "../tables.ts";
 import { oldestFirstKey } from "../time-key.ts";
@@ -25,6 +25,8 @@ export interface UploadRecord {
   readonly modifiedAtMs: number;
   /** See `StartUpload`. */
   readonly ifVersionId?: number | undefined;
+  /** Its bytes are in `unfinishedTable`: it began at feature level 2 or later. */
+  readonly isCounted: boolean;
 }
 
 /** Uploads; key: upload id, 32 hex digits. */
@@ -45,7 +47,16 @@ export const uploadTable = defineTable({
     storedBytes: uint,
     modifiedAtMs: later(uint),
     ifVersionId: later(optionalUint),
+    isCounted: later(flag),
   }),
+});
+
+/** The bytes in an account's unfinished uploads; key: owner. There is no row for 0. */
+export const unfinishedTable = defineTable({
+  name: "unfinished",
+  tag: 0x1d,
+  keyParts: [idPart],
+  value: record<{ readonly bytes: number }>({ bytes: uint }),
 });
 
 /** A stored part. */

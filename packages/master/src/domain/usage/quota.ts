@@ -3,6 +3,7 @@ import { usersTable } from "../accounts/state.ts";
 import type { Refusal } from "../decision.ts";
 import { entryTable } from "../namespace/state.ts";
 import type { TableReader } from "../tables.ts";
+import { unfinishedTable } from "../uploads/state.ts";
 import { trashSumsTable } from "./state.ts";
 import { noSums, sumsOf } from "./sums.ts";
 
@@ -28,5 +29,23 @@ export function quotaFault(
   return refused({
     kind: "quotaExceeded",
     message: `This needs ${formatBytes(moreBytes)}, and ${formatBytes(leftBytes)} of this account's ${formatBytes(quotaBytes)} are left. It was not stored. Delete files or older versions and empty the trash, or ask an administrator for more.`,
+  });
+}
+
+/**
+ * The refusal when an account's unfinished uploads, besides `exceptBytes` of the one that asks, hold more than its quota;
+ * otherwise undefined. They don't count as used, so that an abandoned attempt does not block the next one.
+ */
+export function unfinishedFault(
+  tables: TableReader,
+  userId: number,
+  exceptBytes: number,
+): { readonly ok: false; readonly error: Refusal } | undefined {
+  const quotaBytes = tables.get(usersTable, [userId])?.quotaBytes ?? 0;
+  const heldBytes = (tables.get(unfinishedTable, [userId])?.bytes ?? 0) - exceptBytes;
+  if (quotaBytes === 0 || heldBytes <= quotaBytes) return undefined;
+  return refused({
+    kind: "quotaExceeded",
+    message: `Other unfinished uploads hold ${formatBytes(heldBytes)}, more than this account's ${formatBytes(quotaBytes)}. This one was not stored. Cancel them, or ask an administrator for more; they are dropped a week after they began.`,
   });
 }
