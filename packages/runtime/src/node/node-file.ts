@@ -120,10 +120,13 @@ class NodeFile implements DiskFile {
   }
 
   async #close(): Promise<void> {
-    const durable = await this.#durable?.catch(() => undefined);
-    await durable?.close();
-    await this.#direct?.close();
-    await this.#handle.close();
+    try {
+      const durable = await this.#durable?.catch(() => undefined);
+      await durable?.close();
+      await this.#direct?.close();
+    } finally {
+      await this.#handle.close();
+    }
   }
 
   #call<T>(verb: string, call: () => Promise<T>): Promise<T> {
