@@ -71,6 +71,19 @@ describe.skipIf(mustSkipBrowser("files"))("files on the page", () => {
     await expect.poll(() => field.inputValue()).toBe("");
   });
 
+  test("the menu of a search result downloads it, and leads to its folder", async () => {
+    const { page } = visitor;
+    await page.getByRole("searchbox").fill("server.ts");
+    const results = page.getByRole("list", { name: "Results" });
+    await results.getByRole("link").click({ button: "right" });
+    const downloading = page.waitForEvent("download");
+    await page.getByRole("menuitem", { name: "Download" }).click();
+    expect((await downloading).suggestedFilename()).toBe("server.ts");
+    await results.getByRole("button", { name: "Actions on server.ts" }).click();
+    await page.getByRole("menuitem", { name: "Go to its folder" }).click();
+    await rowOf(page, "server.ts").waitFor();
+  });
+
   test("an existing folder name is reported in the dialog", async () => {
     const { page } = visitor;
     await page.getByRole("navigation", { name: "Places" }).getByRole("button", { name: "New" }).click();

@@ -1,13 +1,17 @@
 import { formatBytes, must } from "@holdfast/base";
 import type { FoundEntry } from "@holdfast/proto/master/v1/master";
-import { Link, useSearch } from "@tanstack/react-router";
-import type { KeyboardEvent, ReactNode } from "react";
+import { Link, useNavigate, useSearch } from "@tanstack/react-router";
+import { Download, Ellipsis, Eye, FolderOpen, FolderSearch } from "lucide-react";
+import type { KeyboardEvent, MouseEvent, ReactNode } from "react";
+import { contentUrl } from "../../lib/addresses.ts";
 import { formatContents, formatFolderPath, formatItems, formatWhen } from "../../lib/format.ts";
 import { nowMs } from "../../lib/time.ts";
-import { Button } from "../../ui/button.tsx";
+import { Button, IconButton } from "../../ui/button.tsx";
 import { EmptyNote } from "../../ui/empty-note.tsx";
+import { openMenu } from "../../ui/overlay-store.ts";
 import { Sheet, SheetTitle } from "../../ui/sheet.tsx";
 import { SmallThumbnail } from "../../ui/thumbnail.tsx";
+import { downloadEntries, save } from "../files/download.ts";
 import { entryFromWire } from "../files/model/entry.ts";
 import styles from "./search-page.module.css";
 import { useFound } from "./use-found.ts";
@@ -56,14 +60,30 @@ export function SearchPage(): ReactNode {
 function Result({ found }: { readonly found: FoundEntry }): ReactNode {
   const entry = entryFromWire(must(found.entry, "a match has its entry"));
   const isFile = entry.kind === "file";
+  const navigate = useNavigate();
+  const target = {
+    to: "/f/$folderId",
+    params: { folderId: String(isFile ? entry.parentId : entry.id) },
+    search: isFile ? { preview: entry.id } : {},
+  } as const;
+  const openFolder = () => void navigate({ to: "/f/$folderId", params: { folderId: String(entry.parentId) } });
+  const label = `Actions on ${entry.name}`;
+  const items = [
+    { label: "Open", icon: isFile ? Eye : FolderOpen, onSelect: () => void navigate(target) },
+    { label: "Go to its folder", icon: FolderSearch, onSelect: openFolder },
+    {
+      label: "Download",
+      icon: Download,
+      onSelect: () => (isFile ? save(contentUrl(entry)) : void downloadEntries([entry.id])),
+    },
+  ];
+  const onContextMenu = (event: MouseEvent<HTMLElement>) => {
+    event.preventDefault();
+    openMenu({ label, items, anchor: { x: event.clientX, y: event.clientY }, returnTo: event.currentTarget });
+  };
   return (
     <li>
-      <Link
-        to="/f/$folderId"
-        params={{ folderId: String(isFile ? entry.parentId : entry.id) }}
-        search={isFile ? { preview: entry.id } : {}}
-        onKeyDown={moveFocus}
-      >
+      <Link {...target} onKeyDown={moveFocus} onContextMenu={onContextMenu}>
         <SmallThumbnail entry={entry} className={styles["thumbnail"]} />
         <span className={styles["name"]}>
           {entry.name}
@@ -74,6 +94,13 @@ function Result({ found }: { readonly found: FoundEntry }): ReactNode {
           {isFile ? formatBytes(entry.sizeBytes) : formatContents(entry.childCount)}
         </span>
       </Link>
+      <IconButton
+        label={label}
+        aria-haspopup="menu"
+        onClick={(event) => openMenu({ label, items, anchor: event.currentTarget, align: "end" })}
+      >
+        <Ellipsis size={18} />
+      </IconButton>
     </li>
   );
 }
