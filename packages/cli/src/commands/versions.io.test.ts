@@ -36,22 +36,28 @@ async function run(command: Command, ...words: string[]): Promise<unknown> {
 test("versions are listed, kept, restored, deleted and downloaded", async () => {
   const first = Buffer.alloc(9000, "first");
   for (const content of [first, Buffer.from("second")]) await cluster.put("a.txt", content, { conflict: "replace" });
-  await run(versionsKeep, "/a.txt", "2", "--name", "As signed");
-  await run(versionsKeep, "/a.txt", "2");
-  await run(versionsRestore, "/a.txt", "1");
-  await run(versionsRm, "/a.txt", "1");
-  await expect(run(versionsRm, "/a.txt", "3")).rejects.toMatchObject({ kind: "precondition" });
-  await expect(run(versionsRm, "/a.txt", "2")).rejects.toThrow("Version 2 is kept");
+  const ids = async () => {
+    const { versions } = (await run(versionsLs, "/a.txt")) as { versions: { versionId: string }[] };
+    return versions.map(({ versionId }) => versionId);
+  };
+  const [kept = "", oldest = ""] = await ids();
+  await run(versionsKeep, "/a.txt", kept, "--name", "As signed");
+  await run(versionsKeep, "/a.txt", kept);
+  await run(versionsRestore, "/a.txt", oldest);
+  const [restored = ""] = await ids();
+  await run(versionsRm, "/a.txt", oldest);
+  await expect(run(versionsRm, "/a.txt", restored)).rejects.toMatchObject({ kind: "precondition" });
+  await expect(run(versionsRm, "/a.txt", kept)).rejects.toThrow(`Version ${kept} is kept`);
   expect(await run(versionsLs, "/a.txt")).toMatchObject({
     versions: [
-      { versionId: "3", sizeBytes: 9000, by: ada.email, isCurrent: true, name: "" },
-      { versionId: "2", sizeBytes: 6, isCurrent: false, isKept: true, name: "As signed" },
+      { versionId: restored, sizeBytes: 9000, by: ada.email, isCurrent: true, name: "" },
+      { versionId: kept, sizeBytes: 6, isCurrent: false, isKept: true, name: "As signed" },
     ],
     olderBytes: 6,
   });
   for (const [id, content] of [
-    ["2", "second"],
-    ["3", String(first)],
+    [kept, "second"],
+    [restored, String(first)],
   ] as const) {
     await run(versionsGet, "/a.txt", id, directory);
     expect(await readFile(path.join(directory, "a.txt"), "utf8")).toBe(content);
