@@ -7,7 +7,10 @@ import { chunkFileSizeBytes, encodeFooter } from "./chunk-file.ts";
 import type { ChunkFacts, ChunkWrite, HeldChunk } from "./chunk-store.ts";
 import type { DiskHealth } from "./disk-health.ts";
 
-/** Data is collected up to this size before each write to disk, to save system calls. */
+/**
+ * Data is collected up to this size before each write to disk. With its footer, a smaller chunk stays below the 512 KiB
+ * that Node writes in one step.
+ */
 const flushBytesMin = 480 * 1024;
 /** How much of one write may wait for the disk before its sender has to wait. */
 const windowBytesMax = 2 * 1024 * 1024;

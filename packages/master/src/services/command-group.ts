@@ -10,7 +10,7 @@ import {
 } from "@holdfast/proto/master/v1/master";
 import { errorKindToWire, retryClassOf } from "@holdfast/rpc";
 
-/** With about six rows for each file, a group stays below a thousand. */
+/** With at most about six rows for each file, a group stays below a thousand. */
 const requestsMax = 128;
 
 /** Checks a group, and gives its pack to the files that lie in it. Errors: invalidArgument. */

@@ -13,6 +13,7 @@ export interface MessageChannelOptions {
   readonly timers: Timers;
   /** Called if the received data is malformed. */
   readonly onBroken: (error: HoldfastError) => void;
+  /** Called before messages are handed to the stream. A server sends its headers then. */
   readonly beforeWrite?: () => void;
 }
 
