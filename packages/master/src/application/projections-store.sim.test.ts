@@ -70,12 +70,12 @@ describe("the projections' store", () => {
       1000,
     );
     expect(first.store.format).toBe(2);
-    await world.settle(first.store.raiseFormat(6), 1000);
+    await world.settle(first.store.raiseFormat(7), 1000);
     await world.settle(first.store.close(), 1000);
     first.process.crash();
     await expect(open(world)).rejects.toMatchObject({
       kind: "invalidArgument",
-      message: expect.stringContaining("data format 6; this one knows 5"),
+      message: expect.stringContaining("data format 7; this one knows 6"),
     });
   });
 

@@ -7,10 +7,14 @@ import type { TableReader } from "../domain/tables.ts";
 import { formatOneFields, formatOneTags } from "./format-one.ts";
 
 /** The data format with which each feature level begins. */
-const formatsOfLevels: Readonly<Record<keyof typeof featureLevels, number>> = { sharedContent: 4, compactRows: 5 };
+const formatsOfLevels: Readonly<Record<keyof typeof featureLevels, number>> = {
+  sharedContent: 4,
+  compactRows: 5,
+  integrity: 6,
+};
 
 /** Version of the tables and events. A release that adds to either increases it. */
-export const dataFormat = 5;
+export const dataFormat = 6;
 
 /** The format of the last version without feature levels. It can open the data until the level is raised. */
 export const levelZeroFormat = 3;
