@@ -28,7 +28,7 @@ export interface DataDirectory {
 
 const identityName = "holdfast.json";
 /** See `dataFormat` in packages/master. */
-const formatNewest = 5;
+const formatNewest = 6;
 
 /**
  * Creates or opens the data directory and locks it for this process. Errors (`precondition`): not writable, files of
