@@ -6,15 +6,16 @@ const setupFiles = ["tools/test-setup.ts"];
 /** Node itself loads the code, as it does in the product. Through Vite every call between two modules costs a lookup. */
 const experimental = { viteModuleRunner: false, nodeLoader: false };
 
-/**
- * Only ends a test that hangs. `npm test` gives pure tests the time that others leave, so how long they take says nothing
- * about them.
- */
-const spareTimeoutMs = 1_200_000;
+/** Set by `npm run soak`. */
+const soakSeed = process.env["SOAK_SEED"];
+
+/** Only ends a test that hangs: how long a pure test takes depends on what else the machine does. */
+const pureTimeoutMs = 1_200_000;
 
 /** Projects by suffix: what a test may touch is in its name (CONTRIBUTING.md, "Tests"). */
 export default defineConfig({
   test: {
+    provide: { isSoak: soakSeed !== undefined, seed: Number(soakSeed ?? 1) },
     projects: [
       {
         test: {
@@ -25,8 +26,8 @@ export default defineConfig({
           setupFiles,
           include: ["{packages,tests,tools,bench}/**/*.test.ts"],
           exclude: [...exclude, "**/*.{io,sim,defect,process,browser}.test.ts"],
-          testTimeout: spareTimeoutMs,
-          hookTimeout: spareTimeoutMs,
+          testTimeout: pureTimeoutMs,
+          hookTimeout: pureTimeoutMs,
         },
       },
       {
@@ -48,7 +49,7 @@ export default defineConfig({
           setupFiles,
           include: ["{packages,tests}/**/*.sim.test.ts"],
           exclude,
-          testTimeout: spareTimeoutMs,
+          testTimeout: pureTimeoutMs,
         },
       },
       {
@@ -58,7 +59,7 @@ export default defineConfig({
           setupFiles,
           include: ["{packages,tests}/**/*.defect.test.ts"],
           exclude,
-          testTimeout: spareTimeoutMs,
+          testTimeout: pureTimeoutMs,
           execArgv: ["--import", import.meta.resolve("./tests/defects/src/load.ts")],
         },
       },

@@ -18,6 +18,7 @@ const commands = {
   start: ["packages/supervisor/src/main.ts"],
   build: ["tools/build.ts"],
   test: ["tools/test.ts"],
+  soak: ["tools/soak.ts"],
   check: ["tools/check.ts"],
   sim: ["tests/simulation/src/main.ts"],
   bench: ["bench/src/main.ts"],
@@ -93,7 +94,7 @@ const fingerprint = installFingerprint();
 if (!isInstalled(fingerprint)) install(fingerprint);
 
 // Without bundles, for example in a checkout that can't be written, everything runs from its sources.
-const startsPrograms = ["start", "build", "test", "chaos"].includes(name) || parameters[0] === "join";
+const startsPrograms = ["start", "build", "test", "soak", "chaos"].includes(name) || parameters[0] === "join";
 if (startsPrograms && programs.some((program) => freshBundle(program) === undefined))
   spawnSync(nodeBinary, [path.join(root, "tools/make-bundles.mjs")], {
     stdio: name === "build" ? "inherit" : "ignore",

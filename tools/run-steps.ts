@@ -1,6 +1,4 @@
 import { spawn } from "node:child_process";
-import { existsSync, writeFileSync } from "node:fs";
-import { constants, setPriority } from "node:os";
 import path from "node:path";
 
 /** Root of the repository. */
@@ -11,50 +9,33 @@ export interface Step {
   readonly name: string;
   readonly command: string;
   readonly parameters: readonly string[];
-}
-
-/** Runs a command with its output passed through; resolves with its exit code. */
-export function runStep(step: Step): Promise<number> {
-  return new Promise((resolve) => {
-    const child = spawn(step.command, step.parameters, { cwd: root, stdio: "inherit" });
-    child.once("error", (error) => {
-      console.error(`${step.name}: ${error.message}`);
-      resolve(1);
-    });
-    child.once("exit", (code) => resolve(code ?? 1));
-  });
+  /** Added to the environment of this process. */
+  readonly environment?: Readonly<Record<string, string>>;
 }
 
 /**
- * Runs a command at the lowest priority, and prints its output once it has ended. It has a session of its own, because
- * Linux compares priorities within a session only and then sessions with each other.
+ * Runs a command and resolves with its exit code. Its output is passed through, or with `output: "atEnd"` printed once
+ * it has ended, so that it does not mix with that of another command.
  */
-export function runStepInSpareTime(step: Step): Promise<number> {
+export function runStep(step: Step, output: "live" | "atEnd" = "live"): Promise<number> {
   return new Promise((resolve) => {
     const child = spawn(step.command, step.parameters, {
       cwd: root,
-      stdio: ["ignore", "pipe", "pipe"],
-      detached: true,
+      env: { ...process.env, ...step.environment },
+      stdio: output === "live" ? "inherit" : ["ignore", "pipe", "pipe"],
     });
-    const output: Buffer[] = [];
-    const { pid } = child;
+    const held: Buffer[] = [];
     const stop = (): void => {
-      if (pid !== undefined) process.kill(-pid, "SIGTERM");
-      process.exit(1);
+      child.kill("SIGTERM");
     };
     const end = (code: number): void => {
-      for (const signal of stopSignals) process.off(signal, stop);
-      process.stdout.write(Buffer.concat(output));
+      process.off("exit", stop);
+      process.stdout.write(Buffer.concat(held));
       resolve(code);
     };
-    if (pid !== undefined) {
-      setPriority(pid, constants.priority.PRIORITY_LOW);
-      const sessionPriority = `/proc/${pid}/autogroup`;
-      if (existsSync(sessionPriority)) writeFileSync(sessionPriority, `${constants.priority.PRIORITY_LOW}`);
-    }
-    for (const signal of stopSignals) process.once(signal, stop);
-    child.stdout.on("data", (chunk: Buffer) => output.push(chunk));
-    child.stderr.on("data", (chunk: Buffer) => output.push(chunk));
+    process.once("exit", stop);
+    child.stdout?.on("data", (chunk: Buffer) => held.push(chunk));
+    child.stderr?.on("data", (chunk: Buffer) => held.push(chunk));
     child.once("error", (error) => {
       console.error(`${step.name}: ${error.message}`);
       end(1);
@@ -63,7 +44,10 @@ export function runStepInSpareTime(step: Step): Promise<number> {
   });
 }
 
-const stopSignals = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
+/** Makes a signal end this process through `exit`, which stops the commands that still run. */
+export function exitOnSignals(): void {
+  for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) process.once(signal, () => process.exit(130));
+}
 
 /** Runs all steps, also after one failed, and sums up. Resolves with the names of those that failed. */
 export async function runSteps(steps: readonly Step[]): Promise<readonly string[]> {

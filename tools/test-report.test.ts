@@ -1,7 +1,7 @@
 import path from "node:path";
 import { describe, expect, it } from "vitest";
 import { root } from "./run-steps.ts";
-import { addTallies, describeSlowest, describeTally, tallyReport, type TestReport } from "./test-report.ts";
+import { addTallies, describeCosts, describeTally, tallyReport, type TestReport } from "./test-report.ts";
 
 const empty: TestReport = {
   numPassedTests: 0,
@@ -10,8 +10,6 @@ const empty: TestReport = {
   numTodoTests: 0,
   testResults: [],
 };
-
-const times = { startTime: 1_000, endTime: 3_500 };
 
 describe("what npm test says last", () => {
   it("names each failed test with its file and the first of its words, without the runner's own frames", () => {
@@ -24,7 +22,6 @@ describe("what npm test says last", () => {
           name: path.join(root, "packages/raft/src/a.test.ts"),
           status: "failed",
           message: "",
-          ...times,
           assertionResults: [
             { fullName: "a works", status: "passed" },
             {
@@ -44,7 +41,7 @@ describe("what npm test says last", () => {
   });
 
   it("counts a file that cannot be loaded", () => {
-    const file = { name: path.join(root, "b.test.ts"), status: "failed", message: "no such module", ...times };
+    const file = { name: path.join(root, "b.test.ts"), status: "failed", message: "no such module" };
     const tally = tallyReport({ ...empty, testResults: [{ ...file, assertionResults: [] }] }, 1);
     expect(tally.failed).toBe(1);
     expect(tally.failures[0]).toContain("no such module");
@@ -55,18 +52,25 @@ describe("what npm test says last", () => {
     expect(tallyReport(empty, 0).failed).toBe(0);
     const failureMessages = [Array.from({ length: 40 }, (_, line) => `line ${line}`).join("\n")];
     const assertionResults = [{ fullName: "c", status: "failed", failureMessages }];
-    const testResults = [{ name: "c.test.ts", status: "failed", message: "", ...times, assertionResults }];
+    const testResults = [{ name: "c.test.ts", status: "failed", message: "", assertionResults }];
     const tally = tallyReport({ ...empty, numFailedTests: 1, testResults }, 1);
     expect(tally.failures[0]).toContain("line 11\n    ... 28 more lines above");
   });
 
   it("adds up projects, failures in order", () => {
-    const quick = { name: "quick.test.ts", tookMs: 12 };
-    const slow = { name: "slow.test.ts", tookMs: 3_210 };
-    const one = { passed: 1, failed: 1, skipped: 0, failures: ["a"], files: [quick] };
-    const two = { passed: 2, failed: 1, skipped: 3, failures: ["b"], files: [slow] };
-    const files = [quick, slow];
-    expect(addTallies([one, two])).toEqual({ passed: 3, failed: 2, skipped: 3, failures: ["a", "b"], files });
-    expect(describeSlowest(files, 1)).toBe("    3.2 s  slow.test.ts");
+    const one = { passed: 1, failed: 1, skipped: 0, failures: ["a"] };
+    const two = { passed: 2, failed: 1, skipped: 3, failures: ["b"] };
+    expect(addTallies([one, two])).toEqual({ passed: 3, failed: 2, skipped: 3, failures: ["a", "b"] });
+  });
+
+  it("lists what every file cost, by processor time", () => {
+    const busy = { name: "busy.test.ts", processorMs: 3_210, tookMs: 2_000 };
+    const waiting = { name: "waiting.test.ts", processorMs: 120, tookMs: 9_000 };
+    expect(describeCosts([busy, waiting]).split("\n")).toEqual([
+      "processor  elapsed",
+      "    0.1 s    9.0 s  waiting.test.ts",
+      "    3.2 s    2.0 s  busy.test.ts",
+      "    3.3 s   11.0 s  all 2 files",
+    ]);
   });
 });

@@ -8,13 +8,14 @@ export interface TestTally {
   readonly skipped: number;
   /** One text per failure: file, name, and the first lines of what was said. */
   readonly failures: readonly string[];
-  /** How long each file took, from its first test to its last. */
-  readonly files: readonly TestFile[];
 }
 
-/** A file of tests, relative to the root, and how long it ran. */
-export interface TestFile {
+/** What a file of tests cost, from before its imports until after its last hook. */
+export interface FileCost {
+  /** Relative to the root. */
   readonly name: string;
+  /** With the processes that it started. */
+  readonly processorMs: number;
   readonly tookMs: number;
 }
 
@@ -28,8 +29,6 @@ export interface TestReport {
     readonly name: string;
     readonly status: string;
     readonly message: string;
-    readonly startTime: number;
-    readonly endTime: number;
     readonly assertionResults: readonly {
       readonly fullName: string;
       readonly status: string;
@@ -55,20 +54,22 @@ export function tallyReport(report: TestReport, exitCode: number): TestTally {
     failed: Math.max(failures.length, report.numFailedTests),
     skipped: report.numPendingTests + report.numTodoTests,
     failures,
-    files: report.testResults.map(({ name, startTime, endTime }) => ({
-      name: path.relative(root, name),
-      tookMs: endTime - startTime,
-    })),
   };
 }
 
-/** The files that took longest, one a line. */
-export function describeSlowest(files: readonly TestFile[], count: number): string {
-  return [...files]
-    .sort((a, b) => b.tookMs - a.tookMs)
-    .slice(0, count)
-    .map(({ name, tookMs }) => `${(tookMs / 1_000).toFixed(1).padStart(7)} s  ${name}`)
-    .join("\n");
+/** A table of all files, the most expensive last, and their sum. */
+export function describeCosts(files: readonly FileCost[]): string {
+  const sum: FileCost = {
+    name: `all ${files.length} files`,
+    processorMs: files.reduce((total, file) => total + file.processorMs, 0),
+    tookMs: files.reduce((total, file) => total + file.tookMs, 0),
+  };
+  const seconds = (ms: number): string => `${(ms / 1_000).toFixed(1)} s`.padStart(9);
+  const rows = [...files.toSorted((a, b) => a.processorMs - b.processorMs), sum];
+  return [
+    "processor  elapsed",
+    ...rows.map(({ name, processorMs, tookMs }) => `${seconds(processorMs)}${seconds(tookMs)}  ${name}`),
+  ].join("\n");
 }
 
 /** Adds up. */
@@ -79,9 +80,8 @@ export function addTallies(tallies: readonly TestTally[]): TestTally {
       failed: sum.failed + tally.failed,
       skipped: sum.skipped + tally.skipped,
       failures: [...sum.failures, ...tally.failures],
-      files: [...sum.files, ...tally.files],
     }),
-    { passed: 0, failed: 0, skipped: 0, failures: [], files: [] },
+    { passed: 0, failed: 0, skipped: 0, failures: [] },
   );
 }
 

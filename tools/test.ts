@@ -3,12 +3,13 @@ import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { ensurePageBuilt } from "../packages/supervisor/src/page-build.ts";
-import { root, runStep, runStepInSpareTime } from "./run-steps.ts";
+import { exitOnSignals, root, runStep } from "./run-steps.ts";
 import {
   addTallies,
-  describeSlowest,
+  describeCosts,
   describeTally,
   tallyReport,
+  type FileCost,
   type TestReport,
   type TestTally,
 } from "./test-report.ts";
@@ -16,18 +17,18 @@ import {
 /** Tests on real disks, sockets, processes and browsers. They wait a lot, and fail when they have to wait too long. */
 const realProjects = ["io", "process", "browser"];
 
-/** Tests that need nothing but a processor: they run beside the others, in the time that those leave. */
+/** Tests that need nothing but a processor: they run beside the others. */
 const pureProjects = ["unit", "sim", "defect"];
-
-const slowestFilesMax = 10;
 
 /** Runs one project of vitest.config.ts; words after the command name narrow it down as vitest does. */
 async function runProject(project: string, run: TestRun): Promise<TestTally> {
   const startedAtMs = performance.now();
   const report = path.join(run.folder, `${project}.json`);
+  const costsFile = path.join(run.folder, `${project}-costs.jsonl`);
   const step = {
     name: project,
     command: "vitest",
+    environment: { TEST_COSTS_FILE: costsFile },
     parameters: [
       "run",
       "--project",
@@ -42,9 +43,10 @@ async function runProject(project: string, run: TestRun): Promise<TestTally> {
       ...run.filters,
     ],
   };
-  const code = await (run.isAlone || realProjects.includes(project) ? runStep(step) : runStepInSpareTime(step));
+  const code = await runStep(step, run.isAlone || realProjects.includes(project) ? "live" : "atEnd");
   const tally = await readTally(project, report, code);
   const seconds = ((performance.now() - startedAtMs) / 1_000).toFixed(0);
+  if (existsSync(costsFile)) console.log(describeCosts(await readCosts(costsFile)));
   console.log(`${project}: ${describeTally(tally)} in ${seconds} s`);
   return tally;
 }
@@ -62,7 +64,12 @@ async function readTally(project: string, report: string, code: number): Promise
   // No report and exit code 0: no test matched the filters.
   const failures =
     code === 0 ? [] : [`FAILED ${project}: vitest ended with exit code ${code} and no report, see above`];
-  return { passed: 0, failed: failures.length, skipped: 0, failures, files: [] };
+  return { passed: 0, failed: failures.length, skipped: 0, failures };
+}
+
+async function readCosts(file: string): Promise<readonly FileCost[]> {
+  const lines = (await readFile(file, "utf8")).trim().split("\n");
+  return lines.map((line) => JSON.parse(line) as FileCost);
 }
 
 async function runInOrder(projects: readonly string[], run: TestRun): Promise<TestTally> {
@@ -90,11 +97,11 @@ async function main(): Promise<number> {
   } finally {
     await rm(folder, { recursive: true, force: true });
   }
-  console.log(`The slowest files:\n${describeSlowest(total.files, slowestFilesMax)}`);
   // Said again at the end: of a long output people and CI keep the last lines.
   for (const failure of total.failures) console.log(failure);
   console.log(describeTally(total));
   return total.failed === 0 && total.passed > 0 ? 0 : 1;
 }
 
+exitOnSignals();
 process.exitCode = await main();

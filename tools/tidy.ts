@@ -86,6 +86,7 @@ const mayTouchMachine = (file: string): boolean =>
   /^packages\/(cli|supervisor|web)\//.test(file) ||
   /\/(node|http)\//.test(file.replace("packages/raft/src/node/", "packages/raft/src/shell/")) ||
   file.endsWith("/main.ts") ||
+  file === "vitest.config.ts" ||
   /\.(io|process|sim|browser)\.test\.ts$/.test(file);
 
 interface BannedText {
