@@ -50,6 +50,7 @@ import {
   usersTable,
   type UserRecord,
 } from "../../domain/accounts/state.ts";
+import { isInUse } from "../../domain/accounts/decide-people.ts";
 import { appPasswordsOf } from "../../domain/app-passwords/decide.ts";
 import { appPasswordTable } from "../../domain/app-passwords/state.ts";
 import { keptMessageIds, keptMessagesTable } from "../../domain/messages/outbox.ts";
@@ -117,7 +118,8 @@ export function* listUsers(
     const userId = idAtEnd(key);
     const user = tables.get(usersTable, [userId]);
     if (user === undefined) continue;
-    users.push(withAuthenticatorFlag(tables, userToWire(userId, user, { withHash: false })));
+    const listed = withAuthenticatorFlag(tables, userToWire(userId, user, { withHash: false }));
+    users.push({ ...listed, isInvited: !isInUse(tables, userId, user) });
     if (request.withActivity) activities.push(activityOf(tables, userId, user));
     if (users.length % sliceUsers === 0) yield;
   }

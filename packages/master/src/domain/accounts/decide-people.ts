@@ -7,6 +7,8 @@ import { orderedCount, orderedPage } from "../ordered-index.ts";
 import { clusterTable, nextIds } from "../state.ts";
 import type { TableReader } from "../tables.ts";
 import { notInitialised } from "../namespace/decide-commit.ts";
+import { trashCount } from "../namespace/decide-purge.ts";
+import { entryTable } from "../namespace/state.ts";
 import { idAtEnd } from "../time-key.ts";
 import { emailFault, normaliseEmail, personNameFault } from "./checks.ts";
 import { endSessions } from "./decide-sessions.ts";
@@ -26,9 +28,7 @@ export function decideInviteUser(
   if (fault !== undefined) return invalid(`The person can't be invited: ${fault}`);
   const present = tables.get(userByEmailTable, [email]);
   const user = present === undefined ? undefined : tables.get(usersTable, [present.userId]);
-  // An account that signs in with a provider has no password, but may have files.
-  const isInUse = user !== undefined && (user.passwordHash !== "" || user.lastSignInAtMs > 0);
-  if (isInUse) {
+  if (present !== undefined && user !== undefined && isInUse(tables, present.userId, user)) {
     return refused({
       kind: "nameTaken",
       message: "There is already an account with this e-mail address. Nothing was changed.",
@@ -46,6 +46,19 @@ export function decideInviteUser(
     ],
     outcome: { userId },
   });
+}
+
+/**
+ * Whether an account is more than an invitation. It may have no password all the same: it signs in with a provider, it
+ * was restored without a backup, or it got the files of a removed account.
+ */
+export function isInUse(tables: TableReader, userId: number, user: UserRecord): boolean {
+  return user.passwordHash !== "" || user.lastSignInAtMs > 0 || hasFiles(tables, userId, user);
+}
+
+/** Whether anything lies in an account's root folder or in its trash. */
+export function hasFiles(tables: TableReader, userId: number, user: UserRecord): boolean {
+  return tables.get(entryTable, [user.rootEntryId])?.childCount !== 0 || trashCount(tables, userId) > 0;
 }
 
 function withoutPassword(

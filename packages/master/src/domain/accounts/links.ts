@@ -56,7 +56,10 @@ export function userOfLink(
   if (tokenFault(link.tokenSha256) !== undefined) return undefined;
   const found = tables.get(accountLinkTable, [link.tokenSha256]);
   if (found === undefined || found.expiresAtMs <= link.atMs) return undefined;
-  return tables.get(usersTable, [found.userId])?.isDisabled === false ? found.userId : undefined;
+  const user = tables.get(usersTable, [found.userId]);
+  if (user === undefined || user.isDisabled) return undefined;
+  // The person came in by a provider instead. Whoever invited them has seen the link.
+  return found.linkKind === "invitation" && user.lastSignInAtMs > 0 ? undefined : found.userId;
 }
 
 /** Describes what is wrong with a new link. */

@@ -39,6 +39,22 @@ function startSession(userId: number): CommandOutcome | string {
   return world.run({ kind: "startSession", ...session, successfulAttempts: [] });
 }
 
+describe("an invitation", () => {
+  it("is refused for an account without a password that has files, if only in its trash", () => {
+    const { userId } = world.must(invite());
+    const entryId = world.file(userId, world.tables.get(usersTable, [userId])?.rootEntryId ?? 0, "recovered");
+    expect(world.run(invite())).toBe("nameTaken");
+    world.must({ kind: "trashEntry", entryId, userId, onlyIfEmpty: false });
+    expect(world.run(invite())).toBe("nameTaken");
+  });
+
+  it("opens nothing once the person has signed in by another way", () => {
+    const tokenSha256 = world.token();
+    startSession(world.must(invite({ tokenSha256 })).userId);
+    expect(accept(tokenSha256)).toBe("denied");
+  });
+});
+
 describe("a link", () => {
   it("gives an invited person a password, once", () => {
     const tokenSha256 = world.token();

@@ -19,7 +19,7 @@ import type { TableReader, Tables } from "../tables.ts";
 import { idAtEnd, idKey, newestFirstKey } from "../time-key.ts";
 import { addToFolders, addToTrash, sumsOf } from "../usage/sums.ts";
 import { cutText } from "./checks.ts";
-import { lastAdministratorFault } from "./decide-people.ts";
+import { hasFiles, lastAdministratorFault } from "./decide-people.ts";
 import { removePasskeys } from "../sign-in/passkeys.ts";
 import { disconnectIdentities } from "./identities.ts";
 import { endSessions } from "./decide-sessions.ts";
@@ -53,8 +53,7 @@ export function decideRemoveUser(tables: TableReader, { userId, heirId }: Comman
 }
 
 function withoutFiles(tables: TableReader, userId: number, user: UserRecord): Result<string, Refusal> {
-  const isEmpty = tables.get(entryTable, [user.rootEntryId])?.childCount === 0 && trashCount(tables, userId) === 0;
-  if (isEmpty) return ok("");
+  if (!hasFiles(tables, userId, user)) return ok("");
   return refused({
     kind: "precondition",
     message: "This account has files. Nothing was changed; say who gets them.",

@@ -873,7 +873,7 @@ export const ChangePasswordSchema: GenMessage<ChangePassword> = /*@__PURE__*/
 /**
  * Creates an account without a password, and a link with which its owner chooses one. Somebody who has not done so yet
  * can be invited again; the earlier link is invalid then. Errors: invalidArgument, nameTaken (the account has a
- * password). Outcome: user_id.
+ * password or files, or somebody has signed in to it). Outcome: user_id.
  *
  * @generated from message holdfast.master.v1.InviteUser
  */
@@ -4017,7 +4017,7 @@ export type User = Message<"holdfast.master.v1.User"> & {
   quotaBytes: bigint;
 
   /**
-   * The person was invited and has not chosen a password yet.
+   * The account has no password yet. In ListUsers also: it has no files, and nobody has signed in to it.
    *
    * @generated from field: bool is_invited = 12;
    */
