@@ -59,6 +59,7 @@ export function callerOfApp(user: User, appPassword: AppPassword): Caller {
     isAdmin: false,
     rootEntryId: folderId === 0n ? user.rootEntryId : folderId,
     access: { isApp: true, isReadOnly, folderId },
+    appPasswordCreatedAtMs: Number(appPassword.createdAtMs),
     confirmedAtMs: 0,
     lastUse: { atMs: Number(appPassword.lastUsedAtMs), address: appPassword.lastAddress },
     tokenSha256,

@@ -1,29 +1,28 @@
 import { create } from "@bufbuild/protobuf";
-import { isHoldfastError } from "@holdfast/base";
-import {
-  ChangeSchema,
-  GetEntryRequestSchema,
-  type Change,
-  type EntryChanged,
-  type EntryGone,
-} from "@holdfast/proto/master/v1/master";
-import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
+import { isHoldfastError, must } from "@holdfast/base";
+import { ChangeSchema, GetEntryRequestSchema, type Change, type WatchResponse } from "@holdfast/proto/master/v1/master";
+import { EntryKind } from "@holdfast/proto/model/v1/model";
 import { seenBy } from "./actor.ts";
 import type { Caller, Masters, RequestScope } from "./ports.ts";
 
 const knownMax = 10_000;
 
+type FeedMessage = Pick<WatchResponse, "index" | "isReset" | "changes">;
+
 /**
  * Shows an account's changes to a caller who is limited to one folder: only what is in the folder, and what leaves it as
- * gone. One object serves one watch, and must get all of the account's changes in order.
+ * gone. One object serves one watch, and must get all of the account's messages in order.
+ *
+ * The masters only know where a folder is now, and a change may be old. So a change is shown only if its folder has not
+ * been moved since.
  */
 export class ChangesWithin {
   readonly #masters: Masters;
   readonly #caller: Caller;
   readonly #scope: RequestScope;
   readonly #folderId: bigint;
-  /** Whether folders are in the caller's folder. Asked again after any folder was moved. */
-  readonly #known = new Map<bigint, boolean>();
+  /** The results of `#insideSince`. Asked again after any folder was moved. */
+  readonly #known = new Map<bigint, bigint | undefined>();
 
   constructor(masters: Masters, caller: Caller, scope: RequestScope) {
     this.#masters = masters;
@@ -32,52 +31,69 @@ export class ChangesWithin {
     this.#folderId = caller.access.folderId;
   }
 
-  /** Errors: unavailable, cancelled. */
-  async visible(changes: readonly Change[]): Promise<Change[]> {
-    const visible: Change[] = [];
-    for (const { change } of changes) {
-      const shown =
-        change.case === "entry" && change.value.entry !== undefined
-          ? await this.#entryChange(change.value.entry, change.value.sourceParentId)
-          : change.case === "entryGone" && (await this.#isInside(change.value.parentId))
-            ? change
-            : undefined;
-      if (shown !== undefined) visible.push(create(ChangeSchema, { change: shown }));
+  /**
+   * The part of a message that the caller may see; a reset if it is unknown where a change happened. Errors: unavailable,
+   * cancelled.
+   */
+  async visible({ index, isReset, changes }: FeedMessage): Promise<FeedMessage> {
+    if (isReset || changes.some(movesFolder)) this.#known.clear();
+    const insideIds = new Set<bigint>();
+    for (const folderId of changes.flatMap(foldersOf)) {
+      const sinceIndex = await this.#insideSince(folderId, index);
+      if (sinceIndex === undefined) continue;
+      if (sinceIndex > index) return { index, isReset: true, changes: [] };
+      insideIds.add(folderId);
     }
-    return visible;
+    return { index, isReset, changes: changes.flatMap((change) => this.#shown(change, insideIds) ?? []) };
   }
 
-  async #entryChange(
-    entry: Entry,
-    sourceParentId: bigint,
-  ): Promise<{ case: "entry"; value: EntryChanged } | { case: "entryGone"; value: EntryGone } | undefined> {
+  #shown(whole: Change, insideIds: ReadonlySet<bigint>): Change | undefined {
+    const { change } = whole;
+    if (change.case === "entryGone") return insideIds.has(change.value.parentId) ? whole : undefined;
+    if (change.case !== "entry" || change.value.entry === undefined) return undefined;
+    const { entry, sourceParentId } = change.value;
     const { entryId, ownerId, parentId, trashedAtMs } = entry;
-    if (entry.kind === EntryKind.FOLDER && sourceParentId !== parentId) this.#known.clear();
     const isTop = entryId === this.#folderId;
-    const wasInside = await this.#isInside(sourceParentId);
-    if (trashedAtMs === 0n && (isTop || (await this.#isInside(parentId)))) {
+    const wasInside = insideIds.has(sourceParentId);
+    if (trashedAtMs === 0n && (isTop || insideIds.has(parentId))) {
       const shown = isTop ? { ...entry, parentId: 0n } : entry;
       const value = { entry: shown, sourceParentId: wasInside ? sourceParentId : 0n };
-      return { case: "entry", value: value as EntryChanged };
+      return create(ChangeSchema, { change: { case: "entry", value } });
     }
     if (!wasInside && !isTop) return undefined;
-    return { case: "entryGone", value: { entryId, ownerId, parentId: isTop ? 0n : sourceParentId } as EntryGone };
+    const value = { entryId, ownerId, parentId: isTop ? 0n : sourceParentId };
+    return create(ChangeSchema, { change: { case: "entryGone", value } });
   }
 
-  async #isInside(folderId: bigint): Promise<boolean> {
-    if (folderId === 0n) return false;
-    const known = this.#known.get(folderId);
-    if (known !== undefined) return known;
-    const request = create(GetEntryRequestSchema, { ...seenBy(this.#caller), entryId: folderId });
-    const isInside = await this.#masters.queries.getEntry(request, this.#scope).then(
-      () => true,
+  /** A log index since which a folder has been in the caller's folder; undefined if it is not there. */
+  async #insideSince(folderId: bigint, atLeastIndex: bigint): Promise<bigint | undefined> {
+    if (folderId === 0n) return undefined;
+    if (this.#known.has(folderId)) return this.#known.get(folderId);
+    const request = create(GetEntryRequestSchema, { ...seenBy(this.#caller), entryId: folderId, atLeastIndex });
+    const sinceIndex = await this.#masters.queries.getEntry(request, this.#scope).then(
+      ({ entry, ancestors }) =>
+        [...ancestors, must(entry, "a found entry is in the answer")]
+          .filter(({ entryId }) => entryId !== this.#folderId)
+          .reduce((latest, { revision }) => (revision > latest ? revision : latest), 0n),
       (thrown: unknown) => {
-        if (isHoldfastError(thrown, "notFound")) return false;
+        if (isHoldfastError(thrown, "notFound")) return undefined;
         throw thrown;
       },
     );
     if (this.#known.size >= knownMax) this.#known.clear();
-    this.#known.set(folderId, isInside);
-    return isInside;
+    this.#known.set(folderId, sinceIndex);
+    return sinceIndex;
   }
+}
+
+function movesFolder({ change }: Change): boolean {
+  if (change.case !== "entry") return false;
+  const { entry, sourceParentId } = change.value;
+  return entry?.kind === EntryKind.FOLDER && entry.parentId !== sourceParentId;
+}
+
+/** The folders in which a change happened; 0 = none. */
+function foldersOf({ change }: Change): readonly bigint[] {
+  if (change.case === "entry") return [change.value.sourceParentId, change.value.entry?.parentId ?? 0n];
+  return change.case === "entryGone" ? [change.value.parentId] : [];
 }

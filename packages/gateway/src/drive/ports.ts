@@ -27,6 +27,8 @@ export interface Caller {
   /** The user's root folder, or the folder to which the access is limited. */
   readonly rootEntryId: bigint;
   readonly access: Access;
+  /** By the leader's clock; absent for a session. */
+  readonly appPasswordCreatedAtMs?: number;
   /** When the user last gave the password in this session, by this machine's clock; 0 for an app password. */
   readonly confirmedAtMs: number;
   /** The last use that the masters have recorded. The address is empty if it is unknown. */

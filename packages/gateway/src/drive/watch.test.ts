@@ -1,5 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import type { WatchResponse } from "@holdfast/proto/drive/v1/drive";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { FleetCommandSchema } from "@holdfast/proto/fleet/v1/fleet";
 import { describe, expect, test } from "vitest";
 import { startSimulatedGateway, type SimulatedGateway } from "../testing/simulated-gateway.ts";
@@ -105,6 +106,29 @@ describe("watching", () => {
     const late = open(indexes[0] ?? 0n);
     await late.next();
     expect(await late.next()).toEqual({ index: indexes[5], isReset: true, names: [] });
+  });
+
+  test("from an old index, an app password gets no name from before it was made or could reach a folder", async () => {
+    const simulated = await startSimulatedGateway();
+    const { gateway, settle, scope, world } = simulated;
+    const { caller } = await simulated.signIn();
+    const add = (parentId: bigint, name: string) =>
+      settle(gateway.drive.createFolder(caller, { parentId, name, keepExisting: false }, scope()));
+    const addAndDelete = async (parentId: bigint, name: string) =>
+      settle(gateway.drive.purgeEntry(caller, (await add(parentId, name)).entryId, scope()));
+    const [reach, outside] = [await add(0n, "reach"), await add(0n, "outside")];
+    const deep = await add(outside.entryId, "deep");
+    await addAndDelete(reach.entryId, "before the password");
+    await world.runFor(10);
+    const wish = { name: "Frame", isReadOnly: true, folderId: reach.entryId, lifetimeMs: 0n };
+    const password = await settle(gateway.appPasswords.create(caller, wish, scope()));
+    await addAndDelete(deep.entryId, "before the move");
+    const move = { entryId: outside.entryId, targetParentId: reach.entryId, targetName: "", ifRevision: 0n };
+    await settle(gateway.drive.moveEntry(caller, { ...move, conflict: ConflictPolicy.FAIL }, scope()));
+    await add(deep.entryId, "after the move");
+    const app = await settle(gateway.sessions.authenticate(password, scope()));
+    const watching = new Watching(simulated, app, deep.revision);
+    expect([await watching.nextNames(), await watching.nextNames()]).toEqual([["outside"], ["after the move"]]);
   });
 
   test("a slow watcher gets a reset and does not delay others; too many are refused", async () => {

@@ -51,10 +51,8 @@ export function createWatchChanges({ masters, feed, timers }: WatchParts): Watch
       yield create(DriveWatchResponseSchema, { index: beginIndex });
       const within = caller.access.folderId === 0n ? undefined : new ChangesWithin(masters, caller, scope);
       for await (const message of mailbox) {
-        const { index, isReset } = message;
-        const own = changesFor(caller, message);
-        const changes = within === undefined ? own : await within.visible(own);
-        yield create(DriveWatchResponseSchema, { index, isReset, changes });
+        const own = ownPartOf(message, caller);
+        yield create(DriveWatchResponseSchema, within === undefined ? own : await within.visible(own));
       }
     } finally {
       beat.cancel();
@@ -62,6 +60,14 @@ export function createWatchChanges({ masters, feed, timers }: WatchParts): Watch
       leave();
     }
   };
+}
+
+/** An app password is not told what happened before it was made: those files may be deleted by now. */
+function ownPartOf(message: WatchResponse, caller: Caller): Pick<WatchResponse, "index" | "isReset" | "changes"> {
+  const { index, isReset, atMs } = message;
+  const changes = changesFor(caller, message);
+  const isTooOld = changes.length > 0 && atMs < (caller.appPasswordCreatedAtMs ?? 0);
+  return isTooOld ? { index, isReset: true, changes: [] } : { index, isReset, changes };
 }
 
 /** Returns the changes that concern the caller's entries. */
