@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { ada, startHttpGateway, type HttpGateway } from "../../../gateway/src/testing/http-gateway.ts";
 import { recordedContext } from "../testing/recorded-context.ts";
-import { appPasswordCreate } from "./app-password.ts";
+import { appPasswordCreate, appPasswordLs } from "./app-password.ts";
 
 let cluster: HttpGateway;
 beforeAll(async () => {
@@ -32,4 +32,11 @@ test("11 minutes after the sign-in, a new app password says how to go on, and th
   await cluster.gateway.sessions.confirm(cluster.caller, ada.password, cluster.scope());
   await appPasswordCreate.run(["Backup"], context);
   expect(context.lines).toEqual([expect.stringMatching(/^hf(-[a-z2-7]{4}){8}$/)]);
+});
+
+test("the permission to delete permanently is given by a flag, and shown in the list", async () => {
+  const context = recordedContext();
+  await appPasswordCreate.run(["Cleaner", "--allow-permanent-delete"], context);
+  await appPasswordLs.run([], context);
+  expect(context.lines.at(-1)).toMatch(/Cleaner +all files, may delete permanently/);
 });

@@ -2,29 +2,35 @@ import type { AppPasswordInfo } from "@holdfast/proto/drive/v1/drive";
 import { HoldfastError } from "@holdfast/base";
 import { parseDurationMs, parseWords } from "../arguments.ts";
 import type { Command } from "../command.ts";
+import { UsageError } from "../exit-code.ts";
 import { formatTable, formatTime } from "../output.ts";
 import { folderAt, remotePath } from "../remote-path.ts";
 import { openSession } from "../session.ts";
 import { withRetries } from "../transfer/retry.ts";
 
 export const appPasswordCreate: Command = {
-  usage: "app-password create NAME [--read-only] [--folder PATH] [--expires 90d]",
+  usage: "app-password create NAME [--read-only | --allow-permanent-delete] [--folder PATH] [--expires 90d]",
   summary: "a password for one program, printed once; it gives access to files only",
   async run(words, { output }) {
     const rules = {
       "read-only": { type: "boolean" },
+      "allow-permanent-delete": { type: "boolean" },
       folder: { type: "string" },
       expires: { type: "string" },
     } as const;
     const parsed = parseWords(words, rules, { min: 1, max: 1, usage: appPasswordCreate.usage });
     const [name = ""] = parsed.positionals;
+    const isReadOnly = parsed.flag("read-only");
+    const mayDeletePermanently = parsed.flag("allow-permanent-delete");
+    if (isReadOnly && mayDeletePermanently)
+      throw new UsageError("A password that only reads can't delete: use --read-only or --allow-permanent-delete.");
     const expires = parsed.text("expires");
     const lifetimeMs = expires === undefined ? 0n : BigInt(Math.round(parseDurationMs(expires)));
     const path = remotePath(parsed.text("folder") ?? "/");
     const session = await openSession();
     const folderId = path === "/" ? 0n : (await folderAt(session, path)).entryId;
-    const isReadOnly = parsed.flag("read-only");
-    const { password } = await session.security.createAppPassword({ name, isReadOnly, folderId, lifetimeMs });
+    const request = { name, isReadOnly, mayDeletePermanently, folderId, lifetimeMs };
+    const { password } = await session.security.createAppPassword(request);
     output.document({ name, password });
     output.line(password);
     if (!output.isJson) output.note("It is not shown again. Programs take it as the password, with any user name.");
@@ -65,6 +71,7 @@ function documentOf(appPassword: AppPasswordInfo): object {
   return {
     name,
     isReadOnly,
+    mayDeletePermanently: appPassword.mayDeletePermanently,
     folder: folderId === 0n ? "/" : folderPath,
     createdAtMs,
     expiresAtMs: expiresAtMs === 0n ? undefined : expiresAtMs,
@@ -79,7 +86,9 @@ function rowOf(appPassword: AppPasswordInfo): string[] {
   const used = lastUsedAtMs === 0n ? "never" : formatTime(Number(lastUsedAtMs));
   return [
     name,
-    isReadOnly ? `${where}, read only` : where,
+    [where, isReadOnly && "read only", appPassword.mayDeletePermanently && "may delete permanently"]
+      .filter(Boolean)
+      .join(", "),
     expiresAtMs === 0n ? "never" : formatTime(Number(expiresAtMs)),
     lastAddress === "" ? used : `${used} from ${lastAddress}`,
   ];

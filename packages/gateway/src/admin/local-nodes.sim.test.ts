@@ -24,7 +24,7 @@ const admin: Caller = {
   tokenSha256: new Uint8Array(32),
   expiresAtMs: 0,
   idleMs: 0,
-  access: { isApp: false, isReadOnly: false, folderId: 0n },
+  access: { isApp: false, isReadOnly: false, mayDeletePermanently: true, folderId: 0n },
   confirmedAtMs: 0,
   lastUse: { atMs: 0, address: "" },
 };

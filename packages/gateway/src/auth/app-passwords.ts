@@ -16,6 +16,8 @@ import { newAppPassword, plainAppPassword, tokenSha256 } from "./token.ts";
 export interface AppPasswordWish {
   readonly name: string;
   readonly isReadOnly: boolean;
+  /** Default false. */
+  readonly mayDeletePermanently?: boolean;
   /** The only folder that it gives access to; 0 = all files. */
   readonly folderId: bigint;
   /** 0 = no limit. */

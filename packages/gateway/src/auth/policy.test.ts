@@ -41,8 +41,8 @@ test("valid passwords and addresses", () => {
 
 describe("accessFault", () => {
   const nowMs = 100 * hourMs;
-  const session = { isApp: false, isReadOnly: false, folderId: 0n };
-  const app = { ...session, isApp: true };
+  const session = { isApp: false, isReadOnly: false, mayDeletePermanently: true, folderId: 0n };
+  const app = { ...session, isApp: true, mayDeletePermanently: false };
   const callers = {
     person: { isAdmin: false, confirmedAtMs: nowMs - 600_000, access: session },
     latePerson: { isAdmin: false, confirmedAtMs: nowMs - 600_001, access: session },
@@ -59,6 +59,8 @@ describe("accessFault", () => {
     ["nobody", [yes, yes, yes, yes, yes, yes, yes]],
     ["read", [yes, yes, yes, yes, yes, yes, yes]],
     ["write", [yes, yes, yes, yes, yes, no, yes]],
+    ["purge", [yes, yes, yes, yes, no, no, no]],
+    ["purgeAll", [yes, yes, yes, yes, no, no, no]],
     ["readAll", [yes, yes, yes, yes, yes, yes, no]],
     ["writeAll", [yes, yes, yes, yes, yes, no, no]],
     ["person", [yes, yes, yes, yes, no, no, no]],
@@ -67,5 +69,11 @@ describe("accessFault", () => {
     ["confirmedAdministrator", [no, no, yes, late, no, no, no]],
   ])("%s", (need, expected) => {
     expect(Object.values(callers).map((caller) => accessFault(need, caller, nowMs)?.kind)).toEqual(expected);
+  });
+
+  test("the permission to delete permanently does not widen a folder's reach", () => {
+    const permitted = { ...callers.folder, access: { ...callers.folder.access, mayDeletePermanently: true } };
+    const needs = ["purge", "purgeAll"] as const;
+    expect(needs.map((need) => accessFault(need, permitted, nowMs)?.kind)).toEqual([yes, no]);
   });
 });

@@ -79,15 +79,18 @@ function hasControlCharacter(text: string): boolean {
 
 /**
  * What a request needs of whoever sends it. `read` and `write`: files, also for programs with an app password.
- * `readAll` and `writeAll`: the same, but not for programs that are limited to a folder. `person`: no program.
+ * `purge`: destroying data, for programs only if they were given that permission. `readAll`, `writeAll` and `purgeAll`:
+ * the same, but not for programs that are limited to a folder. `person`: no program.
  * `confirmedPerson`: a person who gave the password a short time ago, for changes that a thief would make first.
  */
 export type Need =
   | "nobody"
   | "read"
   | "write"
+  | "purge"
   | "readAll"
   | "writeAll"
+  | "purgeAll"
   | "person"
   | "confirmedPerson"
   | "administrator"
@@ -96,7 +99,12 @@ export type Need =
 /** The caller's properties that decide what is allowed. */
 export interface Permitted {
   readonly isAdmin: boolean;
-  readonly access: { readonly isApp: boolean; readonly isReadOnly: boolean; readonly folderId: bigint };
+  readonly access: {
+    readonly isApp: boolean;
+    readonly isReadOnly: boolean;
+    readonly mayDeletePermanently: boolean;
+    readonly folderId: bigint;
+  };
   /** When the password was last given. */
   readonly confirmedAtMs: number;
 }
@@ -110,12 +118,18 @@ export function accessFault(
   nowMs: number,
 ): { readonly kind: "denied" | "passwordNeeded"; readonly message: string } | undefined {
   const denied = (message: string) => ({ kind: "denied", message: `${message} Nothing was changed.` }) as const;
-  const { isApp, isReadOnly, folderId } = caller.access;
-  const isWrite = need === "write" || need === "writeAll";
+  const { isApp, isReadOnly, mayDeletePermanently, folderId } = caller.access;
+  const isPurge = need === "purge" || need === "purgeAll";
+  const isWrite = need === "write" || need === "writeAll" || isPurge;
   if (need === "nobody" || need === "read") return undefined;
   if (isWrite && isReadOnly) return denied("This app password can only read.");
-  if (need === "write") return undefined;
-  if (need === "readAll" || need === "writeAll")
+  if (isPurge && !mayDeletePermanently) {
+    return denied(
+      "This app password may not delete permanently, empty the trash, or delete or unpin versions. Sign in with your own password for this, or make an app password with that permission.",
+    );
+  }
+  if (need === "write" || need === "purge") return undefined;
+  if (need === "readAll" || need === "writeAll" || need === "purgeAll")
     return folderId === 0n ? undefined : denied("This app password is limited to one folder and can't do this.");
   if (isApp) return denied("App passwords are only for files. Sign in with your own password for this.");
   const isForAdmin = need === "administrator" || need === "confirmedAdministrator";

@@ -22,7 +22,7 @@ export interface SessionsParts {
   readonly random: Random;
 }
 
-const fullAccess: Access = { isApp: false, isReadOnly: false, folderId: 0n };
+const fullAccess: Access = { isApp: false, isReadOnly: false, mayDeletePermanently: true, folderId: 0n };
 
 /** Combines an account and a session to a `Caller`. */
 export function callerOf(
@@ -52,13 +52,13 @@ export function callerOf(
 
 /** Combines an account and an app password to a `Caller`, who is never an administrator. */
 export function callerOfApp(user: User, appPassword: AppPassword): Caller {
-  const { tokenSha256, isReadOnly, folderId, expiresAtMs } = appPassword;
+  const { tokenSha256, isReadOnly, mayDeletePermanently, folderId, expiresAtMs } = appPassword;
   return {
     userId: user.userId,
     email: user.email,
     isAdmin: false,
     rootEntryId: folderId === 0n ? user.rootEntryId : folderId,
-    access: { isApp: true, isReadOnly, folderId },
+    access: { isApp: true, isReadOnly, mayDeletePermanently, folderId },
     appPasswordCreatedAtMs: Number(appPassword.createdAtMs),
     confirmedAtMs: 0,
     lastUse: { atMs: Number(appPassword.lastUsedAtMs), address: appPassword.lastAddress },

@@ -15,6 +15,8 @@ export interface Access {
   /** A program with an app password: it can only use files. */
   readonly isApp: boolean;
   readonly isReadOnly: boolean;
+  /** Also: empty the trash, and delete or unpin versions. */
+  readonly mayDeletePermanently: boolean;
   /** The only folder that can be used; 0 = all files. */
   readonly folderId: bigint;
 }

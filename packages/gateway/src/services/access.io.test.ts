@@ -2,7 +2,7 @@ import { ConnectError, createClient, type Client, type ConnectRouter } from "@co
 import { createConnectTransport } from "@connectrpc/connect-node";
 import { create, type DescService } from "@bufbuild/protobuf";
 import { errorKinds, must } from "@holdfast/base";
-import { AdminService, DriveService } from "@holdfast/proto/drive/v1/drive";
+import { AdminService, DriveService, SecurityService } from "@holdfast/proto/drive/v1/drive";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { ErrorDetailSchema, ErrorKind } from "@holdfast/proto/errors/v1/errors";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -64,8 +64,8 @@ describe("every method that is served", () => {
     const guest = { email: "guest@example.org", password: "correct horse" };
     const account = { ...guest, isAdmin: false, phone: "", channels: [], isForced: false };
     await edge.gateway.admin.createUser(edge.caller, account, edge.scope());
-    const person = { isApp: false, isReadOnly: false, folderId: 0n };
-    const app = { ...person, isApp: true };
+    const person = { isApp: false, isReadOnly: false, mayDeletePermanently: true, folderId: 0n };
+    const app = { ...person, isApp: true, mayDeletePermanently: false };
     const folder = await edge.gateway.drive.createFolder(
       edge.caller,
       { parentId: 0n, name: "limit", keepExisting: false },
@@ -104,7 +104,7 @@ describe("every method that is served", () => {
   });
 
   test("is closed to app passwords, except for files and the question whose they are", () => {
-    const isOpen = (path: string): boolean => /^(read|write)/.test(needOfMethod(path, undefined) ?? "");
+    const isOpen = (path: string): boolean => /^(read|write|purge)/.test(needOfMethod(path, undefined) ?? "");
     const others = [...methodPaths].filter((path) => isOpen(path) && !path.includes("DriveService"));
     expect(others).toEqual(["/holdfast.drive.v1.SessionService/WhoAmI"]);
   });
@@ -140,6 +140,31 @@ test("codes and links in the outbox are only read with the password", async () =
   expect([await textsOf(false), await textsOf(true)]).toEqual([[false], [true]]);
   const request = create(AdminService.method.listOutbox.input, { withTexts: true });
   expect(needOfMethod("/holdfast.drive.v1.AdminService/ListOutbox", request)).toBe("confirmedAdministrator");
+});
+
+test("an app password destroys nothing unless it was given that permission", async () => {
+  const security = clientOf(SecurityService, edge.bearer.Authorization.slice(7));
+  const outcomesWith = async (mayDeletePermanently: boolean): Promise<readonly string[]> => {
+    const name = `deletes: ${mayDeletePermanently}`;
+    const { password } = await security.createAppPassword({ name, mayDeletePermanently });
+    expect((await security.listAppPasswords({})).appPasswords[0]).toMatchObject({ name, mayDeletePermanently });
+    const version = (await (await edge.put(name, Buffer.from("one"))).json()) as Record<string, string>;
+    await edge.put(name, Buffer.from("two"), { conflict: "replace" });
+    const which = { entryId: BigInt(version["entryId"] ?? 0), versionId: BigInt(version["versionId"] ?? 0) };
+    const client = clientOf(DriveService, password);
+    return [
+      await outcomeOf(client, "keepVersion", { ...which, isKept: true }),
+      await outcomeOf(client, "keepVersion", { ...which, isKept: false }),
+      await outcomeOf(client, "purgeVersion", which),
+      await outcomeOf(client, "trashEntry", { entryId: which.entryId }),
+      await outcomeOf(client, "purgeEntry", { entryId: which.entryId }),
+      await outcomeOf(client, "emptyTrash"),
+    ];
+  };
+  expect(await outcomesWith(false)).toEqual(["done", "denied", "denied", "done", "denied", "denied"]);
+  expect(await outcomesWith(true)).toEqual(["done", "done", "done", "done", "done", "done"]);
+  const both = { name: "both", isReadOnly: true, mayDeletePermanently: true };
+  expect(await outcomeOf(security, "createAppPassword", both)).toBe("invalidArgument");
 });
 
 /** What is inside and outside the folder of an app password. */
@@ -224,7 +249,7 @@ describe("an app password for one folder", () => {
     const [version] = await edge.gateway.drive.listVersions(edge.caller, outsideFileId, edge.scope());
     const outsideVersionId = version?.versionId ?? 0n;
     places = { outsideVersionId, limitId, insideId, outsideFolderId, outsideFileId, outsideUploadId };
-    app = await makeAppPassword({ folderId: limitId });
+    app = await makeAppPassword({ folderId: limitId, mayDeletePermanently: true });
   });
 
   /** Everything that the account has, with revisions. */

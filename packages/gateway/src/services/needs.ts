@@ -60,10 +60,11 @@ const driveNeeds: NeedsOf<typeof DriveService> = {
   getCopy: "read",
   listVersions: "read",
   restoreVersion: "write",
-  keepVersion: "write",
-  purgeVersion: "write",
+  // A version that is not pinned can be pushed out.
+  keepVersion: ({ isKept }) => (isKept ? "write" : "purge"),
+  purgeVersion: "purge",
   trashEntry: "write",
-  purgeEntry: "write",
+  purgeEntry: "purge",
   startUpload: "write",
   putFiles: "write",
   getUpload: "write",
@@ -72,7 +73,7 @@ const driveNeeds: NeedsOf<typeof DriveService> = {
   listLargest: "readAll",
   listTrash: "readAll",
   restoreEntry: "writeAll",
-  emptyTrash: "writeAll",
+  emptyTrash: "purgeAll",
 };
 
 const adminNeeds: NeedsOf<typeof AdminService> = {

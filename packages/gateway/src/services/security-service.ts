@@ -31,8 +31,8 @@ export function createSecurityService(gateway: Gateway): ServiceImpl<typeof Secu
       return create(RevokeOtherSessionsResponseSchema, { count });
     },
 
-    async createAppPassword({ name, isReadOnly, folderId, lifetimeMs }, context) {
-      const wish = { name, isReadOnly, folderId, lifetimeMs };
+    async createAppPassword({ name, isReadOnly, mayDeletePermanently, folderId, lifetimeMs }, context) {
+      const wish = { name, isReadOnly, mayDeletePermanently, folderId, lifetimeMs };
       const password = await appPasswords.create(callerOf(context), wish, scopeOf(context));
       return create(CreateAppPasswordResponseSchema, { password });
     },

@@ -31,6 +31,7 @@ describe("an app password", () => {
       userId,
       name: "Photo frame",
       isReadOnly: true,
+      mayDeletePermanently: false,
       folderId,
       createdAtMs,
       expiresAtMs: createdAtMs - 1 + hourMs,

@@ -5,6 +5,7 @@ import { usersTable } from "../accounts/state.ts";
 import type { CommandOf } from "../commands.ts";
 import type { DecideContext, DecideResult, Deciders } from "../decision.ts";
 import type { EventOf } from "../events.ts";
+import { featureLevels, levelFault } from "../feature-level.ts";
 import { invalid, notFound } from "../namespace/lookup.ts";
 import { orderedPage } from "../ordered-index.ts";
 import type { TableReader } from "../tables.ts";
@@ -26,6 +27,13 @@ export function decideCreateAppPassword(
   const fault = tokenFault(tokenSha256) ?? nameFault(name);
   if (fault !== undefined) return invalid(`The app password can't be made: ${fault}`);
   if (lifetimeMs > lifetimeMsMax) return invalid("An app password lasts at most 10 years, or without a limit");
+  // Absent unless it is given, because masters below the feature level don't know the field.
+  const permission = command.mayDeletePermanently === true ? { mayDeletePermanently: true } : undefined;
+  if (permission !== undefined) {
+    if (isReadOnly) return invalid("An app password that can only read can't delete permanently");
+    const tooEarly = levelFault(tables, featureLevels.integrity);
+    if (tooEarly !== undefined) return tooEarly;
+  }
   const user = tables.get(usersTable, [userId]);
   if (user === undefined) return notFound("The account");
   if (user.isDisabled) return refused({ kind: "denied", message: "This account is disabled. Ask an administrator." });
@@ -49,7 +57,9 @@ export function decideCreateAppPassword(
   const folderId = command.folderId === user.rootEntryId ? 0 : command.folderId;
   const expiresAtMs = lifetimeMs === 0 ? 0 : context.atMs + lifetimeMs;
   return ok({
-    events: [{ kind: "appPasswordCreated", tokenSha256, userId, name, isReadOnly, folderId, expiresAtMs }],
+    events: [
+      { kind: "appPasswordCreated", tokenSha256, userId, name, isReadOnly, folderId, expiresAtMs, ...permission },
+    ],
     outcome: {},
   });
 }

@@ -6,9 +6,15 @@ import { appPasswordsSet, appPasswordTable } from "./state.ts";
 /** Applies the events of app passwords to the tables. */
 export const appPasswordEvolvers = {
   appPasswordCreated(tables, event, context) {
-    const { kind: _kind, tokenSha256, ...facts } = event;
+    const { kind: _kind, tokenSha256, mayDeletePermanently = false, ...facts } = event;
     const createdAtMs = dateOf(context);
-    tables.set(appPasswordTable, [tokenSha256], { ...facts, createdAtMs, lastUsedAtMs: 0, lastAddress: "" });
+    tables.set(appPasswordTable, [tokenSha256], {
+      ...facts,
+      mayDeletePermanently,
+      createdAtMs,
+      lastUsedAtMs: 0,
+      lastAddress: "",
+    });
     orderedInsert(tables, appPasswordsSet(event.userId), newestFirstKey(createdAtMs, tokenSha256));
   },
 

@@ -1,5 +1,5 @@
 import { blobPart } from "../codec/key-codec.ts";
-import { flag, record, text, uint } from "../codec/value-codec.ts";
+import { flag, later, record, text, uint } from "../codec/value-codec.ts";
 import { orderedFamily, type OrderedSet } from "../ordered-index.ts";
 import { defineTable } from "../tables.ts";
 
@@ -14,6 +14,7 @@ export interface AppPasswordRecord {
   readonly expiresAtMs: number;
   readonly lastUsedAtMs: number;
   readonly lastAddress: string;
+  readonly mayDeletePermanently: boolean;
 }
 
 /** App passwords, also expired ones; key: SHA-256 of the password. */
@@ -30,6 +31,7 @@ export const appPasswordTable = defineTable({
     expiresAtMs: uint,
     lastUsedAtMs: uint,
     lastAddress: text,
+    mayDeletePermanently: later(flag),
   }),
 });
 

@@ -62,13 +62,20 @@ export function AppPasswords({ changes, onChange }: SecurityChanges): ReactNode 
   );
 }
 
-function tagsOf({ folderId, folderPath, isReadOnly, expiresAtMs }: AppPasswordInfo): readonly string[] {
+function tagsOf({
+  folderId,
+  folderPath,
+  isReadOnly,
+  mayDeletePermanently,
+  expiresAtMs,
+}: AppPasswordInfo): readonly string[] {
   const folderName = folderPath.slice(folderPath.lastIndexOf("/") + 1);
   const place = folderId === 0n ? "All files" : folderPath === "" ? "A deleted folder" : `Only ${folderName}`;
   const end = Number(expiresAtMs);
   return [
     place,
     ...(isReadOnly ? ["Read only"] : []),
+    ...(mayDeletePermanently ? ["Can delete permanently"] : []),
     ...(end === 0 ? [] : [end <= nowMs() ? "Expired" : `Ends ${formatWhen(end, nowMs())}`]),
   ];
 }

@@ -29,6 +29,8 @@ export function NewAppPasswordDialog({ onMade, onClose }: NewAppPasswordDialogPr
   const [name, setName] = useState("");
   const [folderId, setFolderId] = useState(rootId);
   const [isReadOnly, setReadOnly] = useState(false);
+  const [isDeleteChosen, setDeleteChosen] = useState(false);
+  const mayDeletePermanently = isDeleteChosen && !isReadOnly;
   const [lifetimeMs, setLifetimeMs] = useState(0);
   const [problem, setProblem] = useState("");
   const [isBusy, setBusy] = useState(false);
@@ -38,7 +40,13 @@ export function NewAppPasswordDialog({ onMade, onClose }: NewAppPasswordDialogPr
     setBusy(true);
     setProblem("");
     try {
-      const wish = { name: name.trim(), isReadOnly, folderId: BigInt(folderId), lifetimeMs: BigInt(lifetimeMs) };
+      const wish = {
+        name: name.trim(),
+        isReadOnly,
+        mayDeletePermanently,
+        folderId: BigInt(folderId),
+        lifetimeMs: BigInt(lifetimeMs),
+      };
       setPassword((await security.createAppPassword(wish)).password);
       onMade();
     } catch (thrown) {
@@ -92,10 +100,13 @@ export function NewAppPasswordDialog({ onMade, onClose }: NewAppPasswordDialogPr
           <div className={styles["tree"]}>
             <FolderTree rootId={rootId} currentId={folderId} onChoose={setFolderId} />
           </div>
-          <label className={styles["choice"]}>
-            <input type="checkbox" checked={isReadOnly} onChange={(event) => setReadOnly(event.target.checked)} />
-            Can only read
-          </label>
+          <Choice label="Can only read" isChecked={isReadOnly} onChange={setReadOnly} />
+          <Choice
+            label="Can delete files and versions permanently"
+            isChecked={mayDeletePermanently}
+            isDisabled={isReadOnly}
+            onChange={setDeleteChosen}
+          />
         </fieldset>
         <Field label="Works for">
           <select value={lifetimeMs} onChange={(event) => setLifetimeMs(Number(event.target.value))}>
@@ -108,5 +119,26 @@ export function NewAppPasswordDialog({ onMade, onClose }: NewAppPasswordDialogPr
         </Field>
       </form>
     </Modal>
+  );
+}
+
+interface ChoiceProps {
+  readonly label: string;
+  readonly isChecked: boolean;
+  readonly isDisabled?: boolean;
+  readonly onChange: (isChecked: boolean) => void;
+}
+
+function Choice({ label, isChecked, isDisabled = false, onChange }: ChoiceProps): ReactNode {
+  return (
+    <label className={styles["choice"]}>
+      <input
+        type="checkbox"
+        checked={isChecked}
+        disabled={isDisabled}
+        onChange={(event) => onChange(event.target.checked)}
+      />
+      {label}
+    </label>
   );
 }
