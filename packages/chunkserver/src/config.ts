@@ -88,7 +88,7 @@ export const chunkserverDefaults = {
 } as const satisfies Partial<ChunkserverConfig>;
 
 /** Ms a deleted copy stays in the trash. The demo deletes soon, so that people can watch it. */
-export const trashRetentionMsByPreset = { demo: 10 * minuteMs, production: dayMs } as const;
+export const trashRetentionMsByPreset = { demo: 10 * minuteMs, production: dayMs, test: 10 * minuteMs } as const;
 
 /** Settings for a scrubber that reads every copy once in `periodMs`. */
 export function scrubPolicyFor(periodMs: number): ScrubPolicy {

@@ -98,9 +98,9 @@ const settings = defineSettings({
   rack: { type: "text", default: "", isEmptyAllowed: true, help: "Failure domain inside the zone." },
   preset: {
     type: "choice",
-    choices: ["demo", "production"],
+    choices: ["demo", "production", "test"],
     default: "demo",
-    help: "demo keeps trimmed copies 10 minutes, production a day.",
+    help: "demo and test keep trimmed copies 10 minutes, production a day.",
   },
   capacityBytes: {
     type: "integer",

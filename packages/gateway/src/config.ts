@@ -42,7 +42,7 @@ export const gatewaySettings = defineSettings({
   },
   preset: {
     type: "choice",
-    choices: ["demo", "production"],
+    choices: ["demo", "production", "test"],
     default: "demo",
     help: "Accepted like by the other processes; nothing depends on it here yet.",
   },

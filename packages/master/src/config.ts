@@ -51,7 +51,7 @@ export const masterSettings = {
   },
   preset: {
     type: "choice",
-    choices: ["demo", "production"],
+    choices: ["demo", "production", "test"],
     default: "production",
     help: "Times and rates of the cluster's housekeeping.",
   },

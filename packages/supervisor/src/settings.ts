@@ -160,7 +160,7 @@ export const clusterSettings = defineSettings({
     help: "bytes of a full chunk; fixed by the first start",
   },
   ...gatewaySettings,
-  preset: { type: "choice", choices: ["demo", "production"], default: "demo", help: "times and rates" },
+  preset: { type: "choice", choices: ["demo", "production", "test"], default: "demo", help: "times and rates" },
   restore: {
     type: "text",
     default: "",

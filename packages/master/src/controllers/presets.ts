@@ -44,35 +44,38 @@ const cautionLimits = {
   breakHoldMs: 30_000,
 } as const;
 
-/** `demo` shows things happen; `production` prefers quiet. */
-export const presets = {
-  demo: {
-    liveness: { suspectAfterMs: 3000, deadAfterMs: 10_000 },
-    caution: cautionLimits,
-    garbageIntervalMs: 1000,
-    expiryIntervalMs: 5000,
-    purgeIntervalMs: 500,
-    repair: {
-      ...repairThrottle,
-      intervalMs: 250,
-      delayMs: 5000,
-      extraGraceMs: 20_000,
-      resendAfterMs: 3000,
-      giveUpAfterMs: 30_000,
-      vanishedWindowMs: 30_000,
-      bytesPerSecondMax: 36 * mebibyte,
-    },
-    balance: {
-      intervalMs: 500,
-      toleranceOfCapacity: 0,
-      toleranceOfFairShare: 0.1,
-      movesMax: 16,
-      inPerTargetMax: 8,
-      outPerSourceMax: 4,
-      bytesPerSecondMax: 32 * mebibyte,
-    },
-    yield: { slowdownMax: 2, bearableTenthMs: 100, shareMin: 0.4, shareStep: 0.1 },
+const demo = {
+  liveness: { suspectAfterMs: 3000, deadAfterMs: 10_000 },
+  caution: cautionLimits,
+  garbageIntervalMs: 1000,
+  expiryIntervalMs: 5000,
+  purgeIntervalMs: 500,
+  repair: {
+    ...repairThrottle,
+    intervalMs: 250,
+    delayMs: 5000,
+    extraGraceMs: 20_000,
+    resendAfterMs: 3000,
+    giveUpAfterMs: 30_000,
+    vanishedWindowMs: 30_000,
+    bytesPerSecondMax: 36 * mebibyte,
   },
+  balance: {
+    intervalMs: 500,
+    toleranceOfCapacity: 0,
+    toleranceOfFairShare: 0.1,
+    movesMax: 16,
+    inPerTargetMax: 8,
+    outPerSourceMax: 4,
+    bytesPerSecondMax: 32 * mebibyte,
+  },
+  yield: { slowdownMax: 2, bearableTenthMs: 100, shareMin: 0.4, shareStep: 0.1 },
+} as const satisfies Preset;
+
+/** `demo` shows things happen; `production` prefers quiet; `test` does not wait before it repairs or trims. */
+export const presets = {
+  demo,
+  test: { ...demo, repair: { ...demo.repair, delayMs: 0, extraGraceMs: 0 } },
   production: {
     liveness: { suspectAfterMs: 3000, deadAfterMs: 10_000 },
     caution: cautionLimits,
