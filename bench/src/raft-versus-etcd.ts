@@ -3,11 +3,11 @@
 // Needs Debian's etcd-server and etcd-client. node bench/src/raft-versus-etcd.ts [--load xl] [--seconds 20] [--bytes 256]
 import { execFile, spawn, type ChildProcess } from "node:child_process";
 import { mkdtemp, rm } from "node:fs/promises";
-import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
+import { freePorts } from "@holdfast/tests-conformance";
 import { ProcessCluster } from "../../packages/raft/test/process-cluster.ts";
 
 /** Number of clients for each load of `check perf`, as its help says. */
@@ -99,20 +99,4 @@ async function etcdctl(endpoints: string, parameters: readonly string[]): Promis
       (_error, stdout, stderr) => resolve(stdout + stderr),
     );
   });
-}
-
-async function freePorts(count: number): Promise<readonly number[]> {
-  const servers = await Promise.all(
-    Array.from({ length: count }, async () => {
-      const server = createServer();
-      await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
-      return server;
-    }),
-  );
-  const ports = servers.map((server) => {
-    const address = server.address();
-    return typeof address === "object" && address !== null ? address.port : 0;
-  });
-  await Promise.all(servers.map((server) => new Promise((resolve) => server.close(resolve))));
-  return ports;
 }

@@ -2,9 +2,9 @@ import { type ChildProcess, fork } from "node:child_process";
 import { once } from "node:events";
 import { createWriteStream } from "node:fs";
 import { readFile } from "node:fs/promises";
-import { createServer, type AddressInfo } from "node:net";
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
+import { freePorts } from "@holdfast/tests-conformance";
 import type { ProbeAnswer, ProbeQuestion } from "./scale-probe.ts";
 
 const mainPath = path.resolve(import.meta.dirname, "../../packages/master/src/main.ts");
@@ -41,7 +41,7 @@ export class ScaleMaster {
   }
 
   static async start({ data, settings }: ScaleMasterOptions): Promise<ScaleMaster> {
-    const [port, healthPort] = await freePorts();
+    const [port = 0, healthPort = 0] = await freePorts(2);
     const address = `127.0.0.1:${port}`;
     const flags = {
       "--id": "1",
@@ -108,13 +108,4 @@ export class ScaleMaster {
   #ask(question: ProbeQuestion): void {
     this.#child.send(question);
   }
-}
-
-async function freePorts(): Promise<readonly [number, number]> {
-  const servers = [createServer(), createServer()] as const;
-  await Promise.all(servers.map((server) => once(server.listen(0, "127.0.0.1"), "listening")));
-  // True for every TCP server that listens.
-  const [first, second] = servers.map((server) => (server.address() as AddressInfo).port);
-  await Promise.all(servers.map((server) => new Promise((resolve) => server.close(resolve))));
-  return [first ?? 0, second ?? 0];
 }

@@ -1,14 +1,20 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { mkdtemp, readFile, rm } from "node:fs/promises";
-import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import { clusterBasePort, freePort } from "./free-port.ts";
 import { waitFor } from "./wait-for.ts";
 
 const root = path.resolve(import.meta.dirname, "../../..");
 
 /** The account that is created by `DFS_DEFAULT_USER_*`. */
 export const testUser = { email: "ada@example.org", password: "correct horse battery" } as const;
+
+/** Flags for three processes instead of eight: for tests in which neither Raft nor replicas are the subject. */
+export const smallestCluster = ["--masters", "1", "--chunkservers", "1", "--replication", "1"] as const;
+
+/** Flags for tests that wait for a repair or a trim. */
+export const withoutWaits = ["--preset", "test"] as const;
 
 export interface LocalClusterOptions {
   /** An existing data directory; default: a new temporary one. */
@@ -44,7 +50,8 @@ export interface LocalCluster {
 export async function startLocalCluster(options: LocalClusterOptions = {}): Promise<LocalCluster> {
   const dataPath = options.dataPath ?? (await mkdtemp(path.join(tmpdir(), "holdfast-cluster-")));
   const port = options.port ?? (await freePort());
-  const started = runSupervisor({ ...options, dataPath, port });
+  const environment = { HOLDFAST_BASE_PORT: String(await clusterBasePort()), ...options.environment };
+  const started = runSupervisor({ ...options, dataPath, port, environment });
   const origin = `http://127.0.0.1:${port}`;
   const { child } = started;
   try {
@@ -128,18 +135,4 @@ export function runSupervisor(
   child.stderr.on("data", collect);
   const exited = new Promise<number>((resolve) => child.once("exit", (code) => resolve(code ?? -1)));
   return { child, exited, output: () => output };
-}
-
-/** Returns a free TCP port. */
-export async function freePort(): Promise<number> {
-  return new Promise((resolve, reject) => {
-    const server = createServer();
-    server.once("error", reject);
-    server.listen(0, "127.0.0.1", () => {
-      const address = server.address();
-      server.close(() =>
-        address !== null && typeof address === "object" ? resolve(address.port) : reject(new Error("no port")),
-      );
-    });
-  });
 }

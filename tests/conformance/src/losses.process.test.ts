@@ -5,7 +5,8 @@ import path from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { CommandLine } from "./command-line.ts";
 import { signIn, type EdgeClient } from "./edge-client.ts";
-import { freePort, runSupervisor, startLocalCluster } from "./local-cluster.ts";
+import { freePort } from "./free-port.ts";
+import { runSupervisor, startLocalCluster } from "./local-cluster.ts";
 import { waitFor } from "./wait-for.ts";
 
 const shape = ["--chunkservers", "2", "--replication", "2"];

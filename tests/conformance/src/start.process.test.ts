@@ -4,7 +4,8 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterEach, describe, expect, it } from "vitest";
 import { signIn } from "./edge-client.ts";
-import { freePort, type LocalCluster, runSupervisor, startLocalCluster } from "./local-cluster.ts";
+import { freePort } from "./free-port.ts";
+import { type LocalCluster, runSupervisor, startLocalCluster } from "./local-cluster.ts";
 import { waitFor } from "./wait-for.ts";
 
 const cleanups: (() => Promise<unknown>)[] = [];

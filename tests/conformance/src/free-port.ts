@@ -1,0 +1,54 @@
+import { randomInt } from "node:crypto";
+import { createServer } from "node:net";
+import { choosePorts } from "../../../packages/supervisor/src/ports.ts";
+
+/**
+ * A port is free for a moment only: an outgoing connection or another test may take it before its server listens. So
+ * each process of tests has a block of ports for itself, below those of `npm start` and of outgoing connections. It
+ * holds the block by listening on its first port.
+ */
+const firstPort = 10_000;
+const blockCount = 25;
+const blockPorts = 400;
+/** The part of a block, after its first port, for the inner ports of clusters. */
+const clusterPorts = 100;
+
+let block: Promise<number> | undefined;
+const given: number[] = [];
+
+async function holdBlock(): Promise<number> {
+  const start = randomInt(blockCount);
+  for (let step = 0; step < blockCount; step++) {
+    const port = firstPort + ((start + step) % blockCount) * blockPorts;
+    const server = createServer().unref();
+    const isHeld = await new Promise<boolean>((resolve) => {
+      server.once("error", () => resolve(false)).listen(port, "127.0.0.1", () => resolve(true));
+    });
+    if (isHeld) return port;
+  }
+  throw new Error(`all ${blockCount} blocks of ports from ${firstPort} on are held by other tests`);
+}
+
+/** For `--base-port`: no other process of tests uses the ports from here on. */
+export async function clusterBasePort(): Promise<number> {
+  return (await (block ??= holdBlock())) + 1;
+}
+
+/** A TCP port on loopback that is free, and that no other call and no other process of tests gets. */
+export async function freePort(): Promise<number> {
+  const basePort = (await clusterBasePort()) + clusterPorts;
+  for (;;) {
+    const { port = 0 } = await choosePorts(["port"], { previous: {}, basePort, taken: given });
+    // Another call may have got it meanwhile.
+    if (given.includes(port)) continue;
+    given.push(port);
+    return port;
+  }
+}
+
+/** So many ports of `freePort`. */
+export async function freePorts(count: number): Promise<readonly number[]> {
+  const ports: number[] = [];
+  while (ports.length < count) ports.push(await freePort());
+  return ports;
+}
