@@ -53,7 +53,7 @@ export async function commitFile(
   return storedFileOf(commit, done);
 }
 
-/** Builds the result from a commit and its outcome. */
+/** Builds the result from a commit and its outcome. The masters give an earlier outcome only to the same file. */
 export function storedFileOf(commit: CommitFile, done: ExecuteResponse): StoredFile {
   const outcome = must(done.outcome, "a committed file has an outcome");
   return {

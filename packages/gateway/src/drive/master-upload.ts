@@ -19,7 +19,10 @@ export type UploadPlan = Pick<
 >;
 
 /** What is only known when all parts were sent. */
-export type WholeUpload = Pick<CommitUpload, "sizeBytes" | "sha256" | "clientChecksums">;
+export interface WholeUpload extends Pick<CommitUpload, "sizeBytes" | "sha256" | "clientChecksums"> {
+  /** See `CommitUpload`. */
+  readonly partSha256s?: Uint8Array[];
+}
 
 /** Commands for one upload in parts. Each is idempotent by its scope's request id. */
 export class MasterUpload {
@@ -33,10 +36,11 @@ export class MasterUpload {
     this.#uploadId = uploadId;
   }
 
-  /** Errors: notFound, nameTaken, invalidArgument. */
-  async start(plan: UploadPlan, scope: RequestScope): Promise<void> {
+  /** Returns the size of the parts, which an earlier attempt may have set. Errors: notFound, nameTaken, invalidArgument. */
+  async start(plan: UploadPlan, scope: RequestScope): Promise<number> {
     const value = create(StartUploadSchema, { ...plan, ...this.#key() });
-    await this.#masters.execute({ case: "startUpload", value }, onBehalfOf(this.#caller, scope));
+    const { outcome } = await this.#masters.execute({ case: "startUpload", value }, onBehalfOf(this.#caller, scope));
+    return outcome?.partSizeBytes ?? plan.partSizeBytes;
   }
 
   /**
@@ -48,9 +52,12 @@ export class MasterUpload {
     await placing(this.#masters.execute({ case: "storeUploadPart", value }, onBehalfOf(this.#caller, scope)));
   }
 
-  /** Makes the file visible. Errors: notFound, precondition (parts missing), nameTaken, invalidArgument. */
-  async commit({ sizeBytes, sha256, clientChecksums }: WholeUpload, scope: RequestScope): Promise<ExecuteResponse> {
-    const value = create(CommitUploadSchema, { sizeBytes, sha256, clientChecksums, ...this.#key() });
+  /** Makes the file visible. Errors: notFound, precondition (parts missing), checksumMismatch, nameTaken, invalidArgument. */
+  async commit(
+    whole: WholeUpload & Pick<CommitUpload, "wholeFile" | "isSha256Verified">,
+    scope: RequestScope,
+  ): Promise<ExecuteResponse> {
+    const value = create(CommitUploadSchema, { ...whole, ...this.#key() });
     return this.#masters.execute({ case: "commitUpload", value }, onBehalfOf(this.#caller, scope));
   }
 

@@ -69,7 +69,8 @@ export function createOpenFile(masters: Masters, options: ReadFileOptions): Open
  */
 const leanPieceBytes = 1024 * 1024;
 
-async function* boundedRead(
+/** Reads a range of chunks within the gateway's memory limit. Errors: dataLoss, unavailable, cancelled. */
+export async function* boundedRead(
   options: ReadFileOptions,
   { file, range }: { readonly file: LocatedFile; readonly range: ByteRange },
   scope: RequestScope,

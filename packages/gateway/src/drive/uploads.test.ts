@@ -1,6 +1,8 @@
+import { concatBytes, toHex } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { beforeAll, expect, test } from "vitest";
 import { startSimulatedGateway, type SimulatedGateway } from "../testing/simulated-gateway.ts";
+import { sha256Of } from "./incoming-bytes.ts";
 import type { Caller } from "./ports.ts";
 import type { Uploads } from "./uploads.ts";
 
@@ -122,4 +124,32 @@ test("nothing is committed for a client that has disconnected", async () => {
   });
   const which = { entryId: 0n, path: "/left" };
   await expect(settle(gateway.drive.getEntry(caller, which, scope()))).rejects.toMatchObject({ kind: "notFound" });
+});
+
+test("a repeated start answers with the part size of the first one", async () => {
+  const { settle, scope } = simulated;
+  const upload = uploadOf("d".repeat(32));
+  await settle(uploads.start(caller, upload, scope()));
+  expect(await settle(uploads.start(caller, { ...upload, bodyBytesMax: 99_999 }, scope()))).toBe(partSizeBytes);
+});
+
+test("checksums that are stated at the commit are compared with the stored parts", async () => {
+  const { settle, scope } = simulated;
+  const uploadId = "e".repeat(32);
+  const parts = [new Uint8Array(partSizeBytes).fill(1), new Uint8Array(50_000).fill(2)];
+  await settle(uploads.start(caller, uploadOf(uploadId), scope()));
+  for (const [part, bytes] of parts.entries())
+    await settle(uploads.storePart(caller, { uploadId, part, source: once(bytes) }, scope()));
+  const commit = (sha256: Uint8Array, partSha256s: Uint8Array[] = []) =>
+    settle(uploads.commit(caller, { uploadId, sizeBytes: BigInt(sizeBytes), sha256, partSha256s }, scope()));
+  const whole = sha256Of(concatBytes(parts));
+  const swapped = parts.map((bytes) => sha256Of(bytes)).reverse();
+  await expect(commit(new Uint8Array(32))).rejects.toMatchObject({ kind: "checksumMismatch" });
+  await expect(commit(new Uint8Array(0), swapped)).rejects.toMatchObject({ kind: "checksumMismatch" });
+  await expect(commit(whole, swapped)).rejects.toMatchObject({ kind: "checksumMismatch" });
+  const entry = await commit(whole);
+  expect(toHex(entry.sha256)).toBe(toHex(whole));
+  expect(await commit(whole)).toEqual(entry);
+  await expect(commit(new Uint8Array(32))).rejects.toMatchObject({ kind: "invalidArgument" });
+  await expect(commit(whole, swapped)).rejects.toMatchObject({ kind: "invalidArgument" });
 });

@@ -12,6 +12,8 @@ import { atMost, requireCaller, requireSha256 } from "./incoming-bytes.ts";
 import { MasterUpload, type WholeUpload } from "./master-upload.ts";
 import { requireName } from "./name.ts";
 import type { Caller, Masters, RequestScope, WrittenBytes } from "./ports.ts";
+import type { ReadFileOptions } from "./read-file.ts";
+import { verifyUpload } from "./verify-upload.ts";
 
 export interface IncomingPart {
   readonly uploadId: string;
@@ -54,13 +56,13 @@ export interface Uploads {
   get(caller: Caller, uploadId: string, scope: RequestScope): Promise<GetUploadResponse>;
   /** Stores a part, or replaces it. Errors: notFound, tooLarge, checksumMismatch, tooBusy, cancelled, unavailable. */
   storePart(caller: Caller, part: IncomingPart, scope: RequestScope): Promise<StoredUploadPart>;
-  /** Idempotent. Errors: notFound, precondition (parts missing), nameTaken, invalidArgument. */
+  /** Idempotent. Errors: notFound, precondition (parts missing), checksumMismatch, nameTaken, invalidArgument. */
   commit(caller: Caller, upload: WholeUpload & { readonly uploadId: string }, scope: RequestScope): Promise<Entry>;
   /** Deletes an upload; does nothing if it does not exist. */
   abort(caller: Caller, uploadId: string, scope: RequestScope): Promise<void>;
 }
 
-export interface UploadsOptions extends WriteGuard {
+export interface UploadsOptions extends WriteGuard, ReadFileOptions {
   /** Largest size of a part; a multiple of the chunk size. */
   readonly partSizeBytes: number;
 }
@@ -95,11 +97,10 @@ export function createUploads(masters: Masters, options: UploadsOptions): Upload
       const parentId = file.parentId === 0n ? caller.rootEntryId : file.parentId;
       const upload = uploadOf(caller, uploadId);
       const partSizeBytes = partSizeFor(options.partSizeBytes, bodyBytesMax);
-      await upload.start(
+      return upload.start(
         { ...file, parentId, conflict: guardedConflict(file), partSizeBytes },
         { ...scope, requestId: uploadId },
       );
-      return partSizeBytes;
     },
 
     async storePart(caller, { uploadId, part, source, lengthBytes, sha256 }, scope) {
@@ -120,7 +121,8 @@ export function createUploads(masters: Masters, options: UploadsOptions): Upload
 
     async commit(caller, { uploadId, ...whole }, scope) {
       const upload = uploadOf(caller, uploadId);
-      const done = await upload.commit(whole, { ...scope, requestId: commitRequestId(uploadId) });
+      const verified = await verifyUpload({ masters, options, caller }, { uploadId, ...whole }, scope);
+      const done = await upload.commit({ ...whole, ...verified }, { ...scope, requestId: commitRequestId(uploadId) });
       return entryAfter(masters, { caller, entryId: done.outcome?.entryId ?? 0n, done }, scope);
     },
 

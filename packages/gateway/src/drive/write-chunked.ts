@@ -135,7 +135,9 @@ class LongUpload {
   /** Makes the file visible. */
   async commit(): Promise<StoredFile> {
     const { commit } = this.#file;
-    return storedFileOf(commit, await this.#upload.commit(commit, this.#scope));
+    const { sizeBytes, sha256, clientChecksums } = commit;
+    const whole = { sizeBytes, sha256, clientChecksums, wholeFile: commit, isSha256Verified: true };
+    return storedFileOf(commit, await this.#upload.commit(whole, this.#scope));
   }
 
   /** Deletes the stored parts without waiting. If that fails, the upload expires by itself. */

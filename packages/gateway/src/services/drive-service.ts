@@ -151,9 +151,10 @@ function createUploadMethods(
       return create(GetUploadResponseSchema, { upload: await uploads.get(caller, uploadId, scopeOf(context)) });
     },
 
-    async commitUpload({ uploadId, sizeBytes, sha256, clientChecksums }, context) {
+    async commitUpload({ uploadId, sizeBytes, sha256, partSha256s, clientChecksums }, context) {
       const caller = callerOf(context);
-      const entry = await uploads.commit(caller, { uploadId, sizeBytes, sha256, clientChecksums }, scopeOf(context));
+      const whole = { uploadId, sizeBytes, sha256, partSha256s, clientChecksums };
+      const entry = await uploads.commit(caller, whole, scopeOf(context));
       return create(CommitUploadResponseSchema, { entry });
     },
 

@@ -14,6 +14,7 @@ import { decodeOutcome, encodeOutcome } from "../wire/command.ts";
 import { readProgress } from "./fold-entry.ts";
 import { handlerMetrics, type HandlerMetrics } from "./handler-metrics.ts";
 import { Overlay } from "./overlay.ts";
+import { isSameRequest, type RequestFingerprint } from "./request-fingerprint.ts";
 import type { ProjectionsStateMachine } from "./state-machine.ts";
 import type { Submission, SubmitResult, Submitter } from "./submission.ts";
 import { WriteBuffer } from "./write-buffer.ts";
@@ -47,6 +48,11 @@ interface InFlight {
   readonly done: Promise<number>;
 }
 
+interface RunningRequest {
+  readonly fingerprint: RequestFingerprint | undefined;
+  readonly answer: Promise<SubmitResult>;
+}
+
 /** Decisions that will share a log entry. */
 interface Group {
   readonly batches: EventBatch[];
@@ -66,7 +72,7 @@ interface Group {
 export class CommandHandler implements Submitter {
   private readonly options: CommandHandlerOptions;
   private readonly overlay: Overlay;
-  private readonly requests = new Map<string, Promise<SubmitResult>>();
+  private readonly requests = new Map<string, RunningRequest>();
   private readonly counts: HandlerMetrics;
   private inFlight = 0;
   private inFlightBytes = 0;
@@ -94,9 +100,12 @@ export class CommandHandler implements Submitter {
       );
     }
     const running = this.requests.get(requestId);
-    if (running !== undefined) return { ...(await running), events: [] };
+    if (running !== undefined) {
+      requireSameRequest(submission, running.fingerprint);
+      return { ...(await running.answer), events: [] };
+    }
     const answer = this.answerOrRun(submission, requestId);
-    this.requests.set(requestId, answer);
+    this.requests.set(requestId, { fingerprint: submission.fingerprint, answer });
     try {
       return await answer;
     } finally {
@@ -137,8 +146,10 @@ export class CommandHandler implements Submitter {
     this.enterTerm();
     const known = findOutcome(readerOf(this.options.store), requestId);
     if (known === undefined) return this.decideAndPropose(submission);
+    const { requestFingerprint, ...outcome } = decodeOutcome(known.outcome);
+    requireSameRequest(submission, requestFingerprint);
     this.counts.repeated.add();
-    return { index: known.index, outcome: decodeOutcome(known.outcome), events: [] };
+    return { index: known.index, outcome, events: [] };
   }
 
   /** Runs synchronously up to the proposal, so that decisions never interleave. */
@@ -149,13 +160,14 @@ export class CommandHandler implements Submitter {
     const decided = submission.decide(this.group?.rows ?? readerOf(this.overlay), context);
     if (!decided.ok || decided.value.events.length === 0) return this.settleWithoutEvents(decided);
     const { events, outcome } = decided.value;
+    const stored = { ...outcome, requestFingerprint: submission.fingerprint ?? [] };
     const batch: EventBatch = {
       requestId: submission.requestId ?? "",
       actor: submission.actor,
       atMs: context.atMs,
       ...this.dateBehind(context.atMs),
       events,
-      outcome: submission.requestId === undefined ? noBytes : encodeOutcome(outcome),
+      outcome: submission.requestId === undefined ? noBytes : encodeOutcome(stored),
       sequence: this.nextSequence,
     };
     const index = await this.propose(batch);
@@ -336,6 +348,14 @@ export class CommandHandler implements Submitter {
 }
 
 const noBytes = new Uint8Array(0);
+
+function requireSameRequest({ fingerprint = [] }: Submission, first: RequestFingerprint = []): void {
+  if (isSameRequest(fingerprint, first)) return;
+  throw new HoldfastError(
+    "invalidArgument",
+    "This request id (Idempotency-Key) was already used for another request. Nothing was changed; send it with a new id.",
+  );
+}
 
 function notLeader(raft: RaftNode): HoldfastError {
   const { leader, id } = raft.status();

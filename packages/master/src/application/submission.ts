@@ -2,11 +2,14 @@ import type { CommandOutcome } from "../domain/commands.ts";
 import type { DecideContext, DecideResult } from "../domain/decision.ts";
 import type { DomainEvent } from "../domain/events.ts";
 import type { TableReader } from "../domain/tables.ts";
+import type { RequestFingerprint } from "./request-fingerprint.ts";
 
 /** A request to change something, from a caller's command or a controller. */
 export interface Submission {
   /** 1 to 64 of [0-9A-Za-z_-]; the same for every retry. Controllers have none, because they don't retry. */
   readonly requestId?: string | undefined;
+  /** Stored with the outcome. The same request id with another fingerprint is refused. */
+  readonly fingerprint?: RequestFingerprint;
   /** See `EventBatch.actor`. */
   readonly actor: string;
   /** Pure and synchronous. Runs once, at the leader, against the applied state plus the batches in flight. */
@@ -25,7 +28,7 @@ export interface Submitter {
   /**
    * Resolves when the events are committed and applied here. Errors: the kind of the refusal; `notLeader` with the
    * leader's address; `unavailable` (it may have happened: retry with the same request id); `tooBusy` (nothing
-   * happened); `invalidArgument` for a malformed request id.
+   * happened); `invalidArgument` for a request id that is malformed or belongs to another request.
    */
   submit(submission: Submission): Promise<SubmitResult>;
 }

@@ -143,7 +143,7 @@ function commandOf(
     }
     case "commit": {
       const sizeBytes = tables.get(uploadTable, [uploadId])?.storedBytes ?? 0;
-      return { kind: "commitUpload", uploadId, userId, sizeBytes, sha256: new Uint8Array(0) };
+      return { kind: "commitUpload", partSha256s: [], uploadId, userId, sizeBytes, sha256: new Uint8Array(0) };
     }
     case "abort":
       return { kind: "abortUpload", uploadId, userId };

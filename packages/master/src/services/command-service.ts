@@ -11,6 +11,7 @@ import { serve, type CallContext, type ServedService } from "@holdfast/rpc";
 import type { KeyValueStore } from "@holdfast/runtime";
 import type { CommandHandler } from "../application/command-handler.ts";
 import type { FreedSpace } from "../application/freed-space.ts";
+import { fingerprintOf } from "../application/request-fingerprint.ts";
 import type { Submission, Submitter, SubmitResult } from "../application/submission.ts";
 import { findEntry } from "../domain/access/find-entry.ts";
 import type { DomainCommand } from "../domain/commands.ts";
@@ -82,6 +83,7 @@ export function createCommandService(options: CommandServiceOptions): ServedServ
     const command = plain.kind === "fleet" ? await prepareFleetCommand(store, plain) : plain;
     const result = await submit(command, {
       requestId,
+      fingerprint: fingerprintOf(command),
       actor,
       decide: (tables, context) => outsideFault(tables, command, withinFolderId) ?? decide(tables, command, context),
     });

@@ -114,7 +114,8 @@ export function createQueryService(options: QueryServiceOptions): ServedService 
       read(request, context, ({ index }) => getFileLayout(tables, request, { index, rankPlaces: options.rankPlaces })),
     listSparsePacks: (request, context) =>
       read({ atLeastIndex: 0n }, context, () => listSparsePacks(tables, request, options.rankPlaces)),
-    getUpload: (request, context) => read(request, context, (now) => getUpload(tables, request, now)),
+    getUpload: (request, context) =>
+      read(request, context, (now) => getUpload(tables, request, { ...now, rankPlaces: options.rankPlaces })),
     getUser: (request, context) => read(request, context, (now) => getUser(tables, request, now)),
     listUsers: (request, context) => readInSlices(request, context, (now) => listUsers(tables, request, now)),
     getSession: (request, context) => read(request, context, (now) => getSession(tables, request, now)),

@@ -19,7 +19,7 @@ import {
 } from "@holdfast/proto/master/v1/master";
 import { findEntry } from "../../domain/access/find-entry.ts";
 import { planCompaction } from "../../domain/content/compaction.ts";
-import { extentsOf, type Extent } from "../../domain/content/content.ts";
+import { extentsOf, wholeChunk, type Extent } from "../../domain/content/content.ts";
 import { entryKind } from "../../domain/namespace/state.ts";
 import { modificationTimeOf, readVersion } from "../../domain/namespace/versions.ts";
 import { clusterTable } from "../../domain/state.ts";
@@ -82,7 +82,7 @@ function extentLayout(tables: TableReader, { chunkId, chunk, ...extent }: Extent
 export function getUpload(
   tables: TableReader,
   request: GetUploadRequest,
-  options: { readonly index: bigint; readonly nowMs: number },
+  options: { readonly index: bigint; readonly nowMs: number; readonly rankPlaces: RankPlaces },
 ): GetUploadResponse {
   const { uploadId } = request;
   const upload = /^[0-9a-f]{32}$/.test(uploadId) ? tables.get(uploadTable, [uploadId]) : undefined;
@@ -91,11 +91,17 @@ export function getUpload(
   const isInReach = request.withinFolderId === 0n || findEntry(tables, upload.parentId, principalOf(request), "add").ok;
   if (!mayUseOwn(userId, "read", upload.ownerId) || !isInReach) throw absent("The upload");
   const parts: StoredPart[] = [];
+  const chunkIds: number[] = [];
   for (let part = 0; part < upload.partLimit; part++) {
     const stored = tables.get(uploadPartTable, [uploadId, part]);
     if (stored === undefined) continue;
     parts.push(create(StoredPartSchema, { part, lengthBytes: stored.lengthBytes, sha256: stored.sha256 }));
+    if (request.withLayout === true) chunkIds.push(...stored.chunkIds);
   }
+  const layout = create(GetFileLayoutResponseSchema, {
+    chunks: chunkIds.map((chunkId) => extentLayout(tables, wholeChunk(tables, chunkId), options.rankPlaces)),
+    clusterId: tables.get(clusterTable, [])?.clusterId ?? "",
+  });
   return create(GetUploadResponseSchema, {
     parentId: BigInt(upload.parentId),
     name: upload.name,
@@ -104,5 +110,6 @@ export function getUpload(
     parts,
     expiresAtMs: BigInt(upload.expiresAtMs),
     index: options.index,
+    layout: request.withLayout === true ? layout : undefined,
   });
 }

@@ -210,7 +210,7 @@ function sendParts(file: Pick<CommandOf<"startUpload">, "userId" | "parentId" | 
   const upload = { uploadId: start.uploadId, userId: file.userId, sha256: new Uint8Array(32) };
   world.must(start);
   world.must({ kind: "storeUploadPart", ...upload, part: 0, chunks: world.written(1024), lengthBytes: 1024 });
-  return { kind: "commitUpload", ...upload, sizeBytes: 1024 };
+  return { kind: "commitUpload", partSha256s: [], ...upload, sizeBytes: 1024 };
 }
 
 describe("a removed account", () => {

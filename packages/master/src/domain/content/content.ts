@@ -29,8 +29,13 @@ export interface Extent {
 export function extentsOf(tables: TableReader, content: VersionContent): readonly Extent[] {
   const { offsetBytes, sizeBytes, sha256, crc32 } = content;
   return content.chunkIds.map((chunkId) => {
-    const chunk = must(tables.get(chunkTable, [chunkId]), "a version's chunks are placed");
-    if (offsetBytes !== undefined) return { chunkId, chunk, offsetBytes, lengthBytes: sizeBytes, sha256, crc32 };
-    return { chunkId, chunk, offsetBytes: 0, lengthBytes: chunk.lengthBytes, sha256: chunk.sha256, crc32: chunk.crc32 };
+    const whole = wholeChunk(tables, chunkId);
+    return offsetBytes === undefined ? whole : { ...whole, offsetBytes, lengthBytes: sizeBytes, sha256, crc32 };
   });
+}
+
+/** The extent that covers a chunk of a version or of an upload. */
+export function wholeChunk(tables: TableReader, chunkId: number): Extent {
+  const chunk = must(tables.get(chunkTable, [chunkId]), "a version's chunks are placed");
+  return { chunkId, chunk, offsetBytes: 0, lengthBytes: chunk.lengthBytes, sha256: chunk.sha256, crc32: chunk.crc32 };
 }

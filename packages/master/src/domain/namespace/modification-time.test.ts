@@ -55,7 +55,14 @@ describe("when a file was modified", () => {
     const [chunk] = world.written(10);
     const part = { uploadId, userId, part: 0, lengthBytes: 10, sha256: new Uint8Array(32) };
     world.must({ kind: "storeUploadPart", ...part, chunks: chunk === undefined ? [] : [chunk] });
-    const done = world.must({ kind: "commitUpload", uploadId, userId, sizeBytes: 10, sha256: new Uint8Array(0) });
+    const done = world.must({
+      kind: "commitUpload",
+      partSha256s: [],
+      uploadId,
+      userId,
+      sizeBytes: 10,
+      sha256: new Uint8Array(0),
+    });
     expect(timesOf(done.entryId)).toEqual([44, world.atMs]);
   });
 

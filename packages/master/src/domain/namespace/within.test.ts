@@ -79,7 +79,7 @@ describe("outsideFault", () => {
   it("allows parts, commit and end of an upload only if its folder is inside", () => {
     const commands = (uploadId: string): readonly DomainCommand[] => [
       { kind: "storeUploadPart", userId, uploadId, part: 0, chunks: [], lengthBytes: 1, sha256: new Uint8Array(32) },
-      { kind: "commitUpload", userId, uploadId, sizeBytes: 0, sha256: new Uint8Array(0) },
+      { kind: "commitUpload", partSha256s: [], userId, uploadId, sizeBytes: 0, sha256: new Uint8Array(0) },
       { kind: "abortUpload", userId, uploadId },
     ];
     expect(commands(insideUpload).map((command) => kindOf(command))).toEqual([undefined, undefined, undefined]);

@@ -45,7 +45,7 @@ function part(
 }
 
 function commit(sizeBytes: number): DomainCommand {
-  return { kind: "commitUpload", uploadId, userId, sizeBytes, sha256: new Uint8Array(0) };
+  return { kind: "commitUpload", partSha256s: [], uploadId, userId, sizeBytes, sha256: new Uint8Array(0) };
 }
 
 function isGarbage(chunks: readonly WrittenChunk[]): boolean {
@@ -168,7 +168,9 @@ describe("refusals", () => {
   it("of a start with more chunks than a file can have", () => {
     const sizeBytes = fileChunksMax * testChunkSizeBytes;
     expect(world.run(start({ sizeBytes: sizeBytes + 1, partSizeBytes: 64 * testChunkSizeBytes }))).toBe("tooLarge");
-    expect(world.run(start({ sizeBytes, partSizeBytes: 64 * testChunkSizeBytes }))).toEqual({});
+    expect(world.run(start({ sizeBytes, partSizeBytes: 64 * testChunkSizeBytes }))).toEqual({
+      partSizeBytes: 64 * testChunkSizeBytes,
+    });
   });
 
   it("of a start elsewhere, twice, or under a taken name", () => {

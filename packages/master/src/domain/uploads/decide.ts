@@ -77,7 +77,7 @@ export function decideStartUpload(
     modifiedAtMs,
     ifVersionId,
   } as const;
-  return ok({ events: [started], outcome: {} });
+  return ok({ events: [started], outcome: { partSizeBytes } });
 }
 
 function startFault(
@@ -168,6 +168,8 @@ export function decideCommitUpload(
   if (!parts.ok) return parts;
   if (upload.storedBytes !== sizeBytes) return invalid("The size is not the sum of the parts");
   if (upload.sizeBytes !== 0 && upload.sizeBytes !== sizeBytes) return invalid("The size is not the announced one");
+  const otherParts = checkParts(parts.value, command.partSha256s);
+  if (otherParts !== undefined) return otherParts;
   const chunkIds = parts.value.flatMap((part) => part.chunkIds);
   if (chunkIds.length > fileChunksMax) return tooLarge();
   const { parentId, name, conflict, modifiedAtMs } = upload;
@@ -177,7 +179,7 @@ export function decideCommitUpload(
     userId,
     conflict,
     sizeBytes,
-    sha256,
+    sha256: command.isSha256Verified === true ? sha256 : noBytes,
     chunkIds,
     inlineContent: noBytes,
     modifiedAtMs,
@@ -188,6 +190,18 @@ export function decideCommitUpload(
   if (!committed.ok) return committed;
   const ended: DomainEvent = { kind: "uploadEnded", uploadId, isCommitted: true };
   return ok({ ...committed.value, events: [...committed.value.events, ended] });
+}
+
+/** The refusal if the client names its parts and others are stored; otherwise undefined. */
+function checkParts(parts: readonly UploadPartRecord[], stated: readonly Uint8Array[]): DecideResult | undefined {
+  if (stated.length === 0) return undefined;
+  if (stated.length !== parts.length) return invalid(`The upload has ${parts.length} parts, not ${stated.length}`);
+  const other = parts.findIndex((part, number) => !equalBytes(part.sha256, stated[number] ?? noBytes));
+  if (other < 0) return undefined;
+  return refused({
+    kind: "checksumMismatch",
+    message: `Part ${other} of the upload has another SHA-256 than was stated. No file was stored; send the part again.`,
+  });
 }
 
 /** Parts may have any length. A short one is only named as the fault when bytes are missing. */

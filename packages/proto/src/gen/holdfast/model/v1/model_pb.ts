@@ -76,7 +76,7 @@ export type Entry = Message<"holdfast.model.v1.Entry"> & {
   sizeBytes: bigint;
 
   /**
-   * SHA-256 of the current version. Empty for a folder, or if the client did not send it.
+   * SHA-256 of the current version. Empty for a folder, and for an upload in parts whose SHA-256 was not verified.
    *
    * @generated from field: bytes sha256 = 9;
    */
