@@ -1,5 +1,6 @@
 import { writeFile } from "node:fs/promises";
 import { parseArgs } from "node:util";
+import { describeResult, isFailure, runSweep, sweepTable } from "./bit-rot/run-sweep.ts";
 import { type FigureReport, figureTable } from "./figures/figure.ts";
 import { measureLeaderKills } from "./figures/leader-kills.ts";
 import { measureRepair } from "./figures/repair.ts";
@@ -15,6 +16,8 @@ Starts a cluster of real processes, hurts it under load for so long, and checks 
 Exit code 1 when something was lost, wrong, resurrected, or out of order.
 
 npm run chaos -- --month                 an administrator's month on five machines, by the lines of docs/operations
+npm run chaos -- --bit-rot [--cases PATTERN] [--seed N]
+               every kind of file with a flipped bit, cut short, and missing; a case is named like leveldb-journal/flip/3
 npm run chaos -- --leader-kills 50       time without writes when the leader is killed under load
 npm run chaos -- --rolling-restarts 3    every process restarted in turn under load, so many times
 npm run chaos -- --upgrade-from COMMIT [--leader-last]
@@ -42,6 +45,8 @@ async function main(): Promise<number> {
       repair: { type: "string" },
       declared: { type: "boolean", default: false },
       month: { type: "boolean", default: false },
+      "bit-rot": { type: "boolean", default: false },
+      cases: { type: "string", default: "" },
       help: { type: "boolean", default: false },
     },
   });
@@ -51,6 +56,7 @@ async function main(): Promise<number> {
     return 0;
   }
   if (values.month) return runMonth("whole", report).then(() => 0);
+  if (values["bit-rot"]) return sweep(new RegExp(values.cases), seed);
   if (values["leader-kills"] !== undefined)
     return finish(await measureLeaderKills({ kills: Number(values["leader-kills"]), clients: 6, report }));
   if (values["rolling-restarts"] !== undefined)
@@ -76,6 +82,15 @@ async function main(): Promise<number> {
   await writeFile(values.json, `${JSON.stringify(result, undefined, 2)}\n`);
   console.log(tableOf(result));
   return result.violations.length === 0 ? 0 : 1;
+}
+
+async function sweep(filter: RegExp, seed: number): Promise<number> {
+  report(`seed ${seed}`);
+  const results = await runSweep({ filter, seed, report });
+  const failures = results.filter(isFailure);
+  console.log([sweepTable(results), ...failures.map(describeResult)].join("\n"));
+  if (failures.length > 0) console.log(`To repeat one: npm run chaos -- --bit-rot --seed ${seed} --cases NAME`);
+  return failures.length === 0 ? 0 : 1;
 }
 
 function finish(result: FigureReport): number {

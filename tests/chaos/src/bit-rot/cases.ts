@@ -1,0 +1,38 @@
+import { damages, fileKinds, type Damage, type FileKind, type RestoreSource } from "./file-kinds.ts";
+
+/** The data folder that a case begins with. It has as many nodes as masters. */
+export interface Shape {
+  readonly masterCount: 1 | 3;
+  /** The masters were restored from a backup once, so their state came as a snapshot. */
+  readonly isAfterSnapshot: boolean;
+}
+
+/** One file with one damage. */
+export interface SweepCase {
+  /** Such as "leveldb-journal/flip/3", "raft-log/cut/1/snapshot" or "backup/flip/1/restore". */
+  readonly name: string;
+  readonly kind: FileKind;
+  readonly damage: Damage;
+  readonly shape: Shape;
+  /** All masters are lost too, and the cluster is restored from this. */
+  readonly restoreSource?: RestoreSource;
+}
+
+/** All cases whose name matches. */
+export function listCases(filter: RegExp): readonly SweepCase[] {
+  const cases: SweepCase[] = [];
+  for (const kind of fileKinds) {
+    for (const damage of kind.damages ?? damages) {
+      for (const masterCount of [1, 3] as const) {
+        const name = `${kind.name}/${damage}/${masterCount}`;
+        const plain = { name, kind, damage, shape: { masterCount, isAfterSnapshot: false } };
+        cases.push(plain);
+        if (kind.isSweptAfterSnapshot === true)
+          cases.push({ ...plain, name: `${name}/snapshot`, shape: { masterCount, isAfterSnapshot: true } });
+        if (kind.restoreSource !== undefined)
+          cases.push({ ...plain, name: `${name}/restore`, restoreSource: kind.restoreSource });
+      }
+    }
+  }
+  return cases.filter(({ name }) => filter.test(name));
+}

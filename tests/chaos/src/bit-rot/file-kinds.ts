@@ -1,0 +1,115 @@
+/** The three ways in which the sweep damages a file. */
+export const damages = ["flip", "cut", "missing"] as const;
+export type Damage = (typeof damages)[number];
+
+/** What a `--restore` reads: the newest backup with the recovery records, or the recovery records alone. */
+export type RestoreSource = "backup" | "records";
+
+/** A kind of file in a data folder, and how the sweep treats it. */
+export interface FileKind {
+  readonly name: string;
+  /** Matches paths in the data folder. Of several files, the largest of master-1 or node-1 is damaged. */
+  readonly pattern: RegExp;
+  /**
+   * Where the bit is flipped: in the first group of a pattern, or in a stored file's content or name. Default: in any
+   * byte that is not padding.
+   */
+  readonly aim?: RegExp | "content" | "name";
+  /** Default: all three. */
+  readonly damages?: readonly Damage[];
+  /** Nothing depends on these files, so one case damages all of them. */
+  readonly isDisposable?: boolean;
+  /** It only counts as healed when it has its old bytes again. A new key in place of a lost one must not pass. */
+  readonly isIrreplaceable?: boolean;
+  /** With a single node there is no other replica, so the best outcome is a loss that is reported. */
+  readonly isReplica?: boolean;
+  /** Also swept on a master whose state came as a snapshot, so that its log does not reach back to the beginning. */
+  readonly isSweptAfterSnapshot?: boolean;
+  /** Also swept with all masters lost, in a restore from this source. */
+  readonly restoreSource?: RestoreSource;
+  /** Only read by a start with `--https private`. */
+  readonly needsHttps?: boolean;
+}
+
+const tables = String.raw`^master-\d+/projections(-b)?/`;
+const lock = String.raw`^(master-\d+/raft|node-\d+)/lock/`;
+const hexDigits = /([0-9a-f]{64})/;
+const pemBody = /\n([A-Za-z0-9+/]{64})(?=\n)/;
+
+/** Every kind of file that Holdfast keeps (docs/formats/data-directory.md). A file of no kind fails the sweep. */
+export const fileKinds: readonly FileKind[] = [
+  { name: "raft-log", pattern: /^master-\d+\/raft\/log-[0-9a-f]{16}$/, isSweptAfterSnapshot: true },
+  { name: "raft-identity", pattern: /^master-\d+\/raft\/identity$/ },
+  { name: "raft-lock", pattern: /^master-\d+\/raft\/lock\/(CURRENT|MANIFEST-\d+)$/ },
+  { name: "leveldb-journal", pattern: new RegExp(String.raw`${tables}\d+\.log$`), isSweptAfterSnapshot: true },
+  {
+    name: "leveldb-table",
+    pattern: new RegExp(String.raw`${tables}\d+\.ldb$`),
+    aim: "content",
+    isSweptAfterSnapshot: true,
+  },
+  { name: "leveldb-table-name", pattern: new RegExp(String.raw`${tables}\d+\.ldb$`), aim: "name", damages: ["flip"] },
+  { name: "leveldb-manifest", pattern: new RegExp(String.raw`${tables}MANIFEST-\d+$`) },
+  { name: "leveldb-current", pattern: new RegExp(`${tables}CURRENT$`) },
+  { name: "projections-current", pattern: /^master-\d+\/projections\.current$/, isSweptAfterSnapshot: true },
+
+  // The test data has one chunk of a large file, which is the largest, and packs. `chooseFiles` tells them apart.
+  { name: "chunk", pattern: /^node-\d+\/chunks\//, isIrreplaceable: true, isReplica: true },
+  { name: "pack", pattern: /^node-\d+\/chunks\//, isIrreplaceable: true, isReplica: true },
+  { name: "node-identity", pattern: /^node-\d+\/node\.json$/, aim: /"(?:nodeUuid|clusterId)": "(\w+)"/ },
+  { name: "node-term", pattern: /^node-\d+\/term\.json$/, aim: /"term":(\d)/ },
+  { name: "node-scrub", pattern: /^node-\d+\/scrub\.json$/ },
+  { name: "node-certificate", pattern: /^node-\d+\/certificate\.pem$/, aim: pemBody },
+  { name: "node-lock", pattern: /^node-\d+\/lock\/(CURRENT|MANIFEST-\d+)$/ },
+
+  { name: "records", pattern: /^node-1\/labels\/files$/, restoreSource: "backup" },
+  { name: "records-position", pattern: /^node-1\/labels\/position\.json$/, aim: /":(\d+)/, restoreSource: "backup" },
+  { name: "records-keys", pattern: /^node-1\/labels\/keys\.age$/, restoreSource: "records" },
+  { name: "backup", pattern: /^backups\/[^/]+\/metadata\.age$/, restoreSource: "backup" },
+  // A missing key is no damage: administrators are told to take it away.
+  {
+    name: "backup-key",
+    pattern: /^backup\.key$/,
+    aim: /KEY-1(\w+)/,
+    damages: ["flip", "cut"],
+    isIrreplaceable: true,
+    restoreSource: "backup",
+  },
+
+  { name: "authority-key", pattern: /^authority\.pem$/, aim: pemBody, isIrreplaceable: true },
+  { name: "authority-certificate", pattern: /^authority\.crt$/, aim: pemBody, isIrreplaceable: true },
+  { name: "join-secret", pattern: /^join\.secret$/, aim: hexDigits, isIrreplaceable: true },
+  { name: "sealing-keys", pattern: /^sealing\.keys$/, aim: hexDigits, isIrreplaceable: true },
+  {
+    name: "site-authority",
+    pattern: /^tls\/[^/]+\/site-authority\.pem$/,
+    aim: pemBody,
+    isIrreplaceable: true,
+    needsHttps: true,
+  },
+  { name: "cluster-identity", pattern: /^holdfast\.json$/, aim: /": "?(\w+)/, isIrreplaceable: true },
+  { name: "machine", pattern: /^machine\.json$/, aim: /(?:": "?|\n {4})(\w+)/, isIrreplaceable: true },
+  { name: "addresses", pattern: /^addresses\.json$/, aim: /(\d+)/ },
+  { name: "local-nodes", pattern: /^local-nodes\.json$/, isIrreplaceable: true },
+  { name: "ports", pattern: /^run\/ports\.json$/, aim: /: (\d+)/ },
+  { name: "thumbnail", pattern: /^cache\/thumbnails-\d+\// },
+  { name: "spare-copies", pattern: /\.spare$/, isDisposable: true },
+  {
+    name: "disposable",
+    pattern: new RegExp(
+      [
+        String.raw`^run/([\w-]+\.log|supervisor\.secret)$`,
+        String.raw`/holdfast\.ballast$`,
+        String.raw`^node-1/labels-before-`,
+        String.raw`${tables}(LOCK|LOG|LOG\.old)$`,
+        String.raw`${lock}(LOCK|LOG|LOG\.old|\d+\.log)$`,
+      ].join("|"),
+    ),
+    isDisposable: true,
+  },
+];
+
+/** The paths that belong to no kind. */
+export function unknownFiles(paths: readonly string[]): readonly string[] {
+  return paths.filter((file) => !fileKinds.some(({ pattern }) => pattern.test(file)));
+}

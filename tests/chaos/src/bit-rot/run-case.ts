@@ -1,0 +1,130 @@
+import { cp, rm } from "node:fs/promises";
+import path from "node:path";
+import { SeededChance } from "../workload/seeded-chance.ts";
+import type { SweepCase } from "./cases.ts";
+import { chooseFiles, damageFile } from "./damage.ts";
+import { examine, examineStart, type Finding } from "./examine.ts";
+import { listBackups, removeMasters, type Fixture } from "./fixture.ts";
+import { httpsFlags, RunningCluster } from "./running-cluster.ts";
+
+/**
+ * How a case ended. The first three are right:
+ * - `healed`: everything is as before, and nobody had to do anything.
+ * - `wayOut`: a message named a way out. The sweep followed it, and then everything was as before.
+ * - `reportedLoss`: the only copy of something was damaged, and Holdfast says so.
+ */
+export type Outcome = "healed" | "wayOut" | "reportedLoss" | "wrongBytes" | "silentLoss" | "deadEnd";
+
+export interface CaseResult {
+  readonly sweepCase: SweepCase;
+  readonly outcome: Outcome;
+  /** The damage, and what Holdfast said or did. */
+  readonly detail: string;
+}
+
+/** A damaged copy of a fixture. */
+interface Scene {
+  readonly sweepCase: SweepCase;
+  readonly fixture: Fixture;
+  readonly dataPath: string;
+  /** Relative to `dataPath`. */
+  readonly damagedPaths: readonly string[];
+}
+
+/** Damages a copy of the fixture in the new folder `dataPath`, starts it, and judges what happens. */
+export async function runCase(
+  sweepCase: SweepCase,
+  fixture: Fixture,
+  { dataPath, seed }: { readonly dataPath: string; readonly seed: number },
+): Promise<CaseResult> {
+  await cp(fixture.dataPath, dataPath, { recursive: true, preserveTimestamps: true });
+  const damagedPaths = await chooseFiles(sweepCase.kind, fixture);
+  const chance = new SeededChance(seed, sweepCase.name);
+  const done: string[] = [];
+  for (const file of damagedPaths)
+    done.push(`${file}: ${await damageFile(path.join(dataPath, file), sweepCase, fixture.files, chance)}`);
+  // A replica that nobody reads is found by the scrub, which begins at once when it has no record of its last round.
+  if (sweepCase.kind.isReplica === true) await rm(path.join(dataPath, "node-1/scrub.json"));
+  const { outcome, text } = await judge({ sweepCase, fixture, dataPath, damagedPaths });
+  const damage = done.length === 1 ? done[0] : `${done.length} files`;
+  return { sweepCase, outcome, detail: [damage, text].filter((part) => part !== "").join("; ") };
+}
+
+async function judge(scene: Scene): Promise<{ readonly outcome: Outcome; readonly text: string }> {
+  const { sweepCase, dataPath, damagedPaths } = scene;
+  const { kind, shape, restoreSource } = sweepCase;
+  const source = restoreSource === "records" ? path.join(dataPath, "node-1") : (await listBackups(dataPath)).at(-1);
+  const flags = restoreSource === undefined ? [] : await restoreFlags(dataPath, source);
+  const first = await startAndExamine(scene, flags, kind.isIrreplaceable === true ? damagedPaths : []);
+  if (first.kind === "sound") return { outcome: "healed", text: "" };
+
+  const isOnlyReplica = kind.isReplica === true && shape.masterCount === 1;
+  if (isOnlyReplica && first.kind === "complaint" && first.text.includes("admin fsck"))
+    return { outcome: "reportedLoss", text: first.text };
+  const [warning] = /^.*files.* (may be|are) lacking.*$/m.exec(first.output) ?? [];
+  if (kind.name === "records" && restoreSource !== undefined && first.kind === "absent" && warning !== undefined)
+    return { outcome: "reportedLoss", text: `${first.text}; ${warning}` };
+  if (first.kind !== "complaint") return { outcome: failureOf(first), text: first.text };
+
+  const nextFlags = await followWayOut(first.text, scene, flags);
+  if (nextFlags === undefined) return { outcome: "deadEnd", text: `no way out in: ${first.text}` };
+  const second = await startAndExamine(scene, nextFlags, []);
+  if (second.kind === "sound") return { outcome: "wayOut", text: first.text };
+  return { outcome: failureOf(second), text: `${first.text} After that: ${second.text}` };
+}
+
+function failureOf({ kind }: Finding): Outcome {
+  if (kind === "wrongBytes") return "wrongBytes";
+  return kind === "absent" ? "silentLoss" : "deadEnd";
+}
+
+async function startAndExamine(
+  { sweepCase: { kind, shape }, fixture, dataPath, damagedPaths }: Scene,
+  flags: readonly string[],
+  irreplaceable: readonly string[],
+): Promise<Finding & { readonly output: string }> {
+  if (kind.needsHttps === true) {
+    await using cluster = await RunningCluster.start(dataPath, shape, ["--small", ...httpsFlags]);
+    const finding = await examineStart(cluster);
+    if (finding.kind !== "sound") return { ...finding, output: cluster.output };
+  }
+  const isFirstMasterLeading = shape.masterCount > 1 && damagedPaths.every((file) => file.startsWith("master-1/"));
+  // One process starts faster than seven, but its masters can't be paused one by one.
+  await using cluster = await RunningCluster.start(dataPath, shape, [
+    ...(isFirstMasterLeading ? [] : ["--small"]),
+    ...flags,
+  ]);
+  cluster.token = fixture.token;
+  const isRestored = flags.includes("--restore");
+  const finding = await examine(cluster, fixture, { isFirstMasterLeading, isRestored, irreplaceable });
+  return { ...finding, output: cluster.output };
+}
+
+/** Does what a message asks of the administrator. Returns the flags of the next start; undefined if it asks for nothing. */
+async function followWayOut(
+  message: string,
+  { fixture, dataPath, damagedPaths: [damagedPath = ""] }: Scene,
+  flags: readonly string[],
+): Promise<readonly string[] | undefined> {
+  const damagedFile = path.join(dataPath, damagedPath);
+  const backups = await listBackups(dataPath);
+  if (damagedPath === "backup.key" && message.includes(damagedFile)) {
+    // The fixture's key stands for the one in the administrator's password manager.
+    if (message.includes("--restore-key-file"))
+      return [...flags, "--restore-key-file", path.join(fixture.dataPath, damagedPath)];
+    await rm(damagedFile);
+    return message.includes("--new-backup-key") ? ["--new-backup-key"] : undefined;
+  }
+  if (message.includes(damagedFile) && message.includes("delete it")) {
+    await rm(damagedFile);
+    return flags;
+  }
+  if (message.includes("another backup"))
+    return restoreFlags(dataPath, backups.at(damagedPath.startsWith("backups/") ? -2 : -1));
+  return message.includes("--restore") ? restoreFlags(dataPath, backups.at(-1)) : undefined;
+}
+
+async function restoreFlags(dataPath: string, source = ""): Promise<readonly string[]> {
+  await removeMasters(dataPath);
+  return ["--restore", source];
+}

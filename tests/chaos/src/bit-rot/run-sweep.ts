@@ -1,0 +1,95 @@
+import { mkdtemp, rm } from "node:fs/promises";
+import { availableParallelism, tmpdir } from "node:os";
+import path from "node:path";
+import { listCases, type SweepCase } from "./cases.ts";
+import { unknownFiles } from "./file-kinds.ts";
+import { prepareFixture } from "./fixture.ts";
+import { runCase, type CaseResult, type Outcome } from "./run-case.ts";
+
+export interface SweepOptions {
+  /** Selects cases by name. */
+  readonly filter: RegExp;
+  /** Decides the contents of files and the places of damage. Keys and ids are new in every run. */
+  readonly seed: number;
+  /** Called with a line for every case. */
+  readonly report: (line: string) => void;
+}
+
+const columns: Readonly<Record<Outcome, string>> = {
+  wrongBytes: "wrong bytes",
+  silentLoss: "silent losses",
+  deadEnd: "dead ends",
+  healed: "healed by itself",
+  wayOut: "stopped with a way out",
+  reportedLoss: "only copy lost, and reported",
+};
+/** Copies of one fixture have the same ports and certificates, so they can't run side by side. Longer lists get several. */
+const casesPerFixtureMax = 30;
+/** A case waits for elections and heartbeats about as long as it computes. */
+const laneCount = Math.min(8, availableParallelism() + 1);
+
+/** Runs the cases, several at a time. The data folder of a failed case is kept. Throws if it meets an unknown kind of file. */
+export async function runSweep(options: SweepOptions): Promise<readonly CaseResult[]> {
+  const cases = listCases(options.filter);
+  if (cases.length === 0) throw new Error(`No case matches ${options.filter}. A name is like leveldb-journal/flip/3.`);
+  const byShape = Map.groupBy(cases, ({ shape }) => `${shape.masterCount} ${shape.isAfterSnapshot}`);
+  const waiting = [...byShape.values()].flatMap((list) => {
+    const count = Math.ceil(list.length / casesPerFixtureMax);
+    return [...Map.groupBy(list, (_, position) => position % count).values()];
+  });
+  const results: CaseResult[] = [];
+  const runLane = async (): Promise<void> => {
+    for (let list = waiting.pop(); list !== undefined; list = waiting.pop())
+      results.push(...(await runOnOneFixture(list, options)));
+  };
+  const lanes = await Promise.allSettled(Array.from({ length: laneCount }, runLane));
+  for (const lane of lanes) if (lane.status === "rejected") throw lane.reason;
+  return results.sort((left, right) => cases.indexOf(left.sweepCase) - cases.indexOf(right.sweepCase));
+}
+
+async function runOnOneFixture(cases: readonly SweepCase[], { seed, report }: SweepOptions): Promise<CaseResult[]> {
+  const [first] = cases;
+  if (first === undefined) return [];
+  const folder = await mkdtemp(path.join(tmpdir(), "holdfast-bit-rot-"));
+  const fixture = await prepareFixture(path.join(folder, "fixture"), first.shape, seed);
+  const unknown = unknownFiles(fixture.paths);
+  if (unknown.length > 0) throw new Error(`Add these files to file-kinds.ts: ${unknown.join(", ")}`);
+  const results: CaseResult[] = [];
+  for (const sweepCase of cases) {
+    const dataPath = path.join(folder, sweepCase.name.replaceAll("/", "_"));
+    const result = await runCase(sweepCase, fixture, { dataPath, seed });
+    results.push(result);
+    report(`${describeResult(result)}${isFailure(result) ? ` (kept: ${dataPath})` : ""}`);
+    if (!isFailure(result)) await rm(dataPath, { recursive: true });
+  }
+  if (!results.some(isFailure)) await rm(folder, { recursive: true });
+  return results;
+}
+
+/** Whether a case broke the promise. */
+export function isFailure({ outcome }: CaseResult): boolean {
+  return outcome === "wrongBytes" || outcome === "silentLoss" || outcome === "deadEnd";
+}
+
+/** One line about a case. */
+export function describeResult(result: CaseResult): string {
+  return `${isFailure(result) ? "FAILED " : ""}${result.sweepCase.name}: ${result.outcome} (${result.detail})`;
+}
+
+/** Counts the outcomes for each kind of file, as a Markdown table. */
+export function sweepTable(results: readonly CaseResult[]): string {
+  const row = (cells: readonly (string | number)[]): string => `| ${cells.join(" | ")} |`;
+  const counts = (label: string, list: readonly CaseResult[]): string =>
+    row([
+      label,
+      list.length,
+      ...Object.keys(columns).map((key) => list.filter(({ outcome }) => outcome === key).length),
+    ]);
+  const headings = ["file", "cases", ...Object.values(columns)];
+  return [
+    row(headings),
+    `|${"---|".repeat(headings.length)}`,
+    ...[...Map.groupBy(results, ({ sweepCase }) => sweepCase.kind.name)].map(([name, list]) => counts(name, list)),
+    counts("**all**", results),
+  ].join("\n");
+}

@@ -1,0 +1,124 @@
+import { readFile } from "node:fs/promises";
+import path from "node:path";
+import { type Client, createClient } from "@connectrpc/connect";
+import { createConnectTransport } from "@connectrpc/connect-node";
+import { AdminService, DriveService } from "@holdfast/proto/drive/v1/drive";
+import { OverviewService } from "@holdfast/proto/machines/v1/machines";
+import { freePort, readMetric, runSupervisor, type StartedSupervisor } from "@holdfast/tests-conformance";
+import type { Shape } from "./cases.ts";
+
+/** Flags for a start that uses the site authority. */
+export const httpsFlags = ["--https", "private", "--public-url", "https://files.lan"];
+
+const requestTimeoutMs = 20_000;
+
+/** A cluster that was started like `npm start`. It may be ready, or still starting, or have refused to start. */
+export class RunningCluster {
+  readonly dataPath: string;
+  readonly shape: Shape;
+  readonly origin: string;
+  readonly drive: Client<typeof DriveService>;
+  readonly admin: Client<typeof AdminService>;
+  readonly overview: Client<typeof OverviewService>;
+  /** Of the administrator's session. */
+  token = "";
+  readonly #supervisor: StartedSupervisor;
+
+  private constructor(dataPath: string, shape: Shape, port: number, flags: readonly string[]) {
+    this.dataPath = dataPath;
+    this.shape = shape;
+    this.origin = `http://127.0.0.1:${port}`;
+    const count = String(shape.masterCount);
+    this.#supervisor = runSupervisor({
+      dataPath,
+      port,
+      flags: ["--masters", count, "--chunkservers", count, ...flags],
+    });
+    const transport = createConnectTransport({
+      baseUrl: this.origin,
+      httpVersion: "1.1",
+      defaultTimeoutMs: requestTimeoutMs,
+      interceptors: [
+        (next) => (request) => {
+          request.header.set("Authorization", `Bearer ${this.token}`);
+          return next(request);
+        },
+      ],
+    });
+    this.drive = createClient(DriveService, transport);
+    this.admin = createClient(AdminService, transport);
+    this.overview = createClient(OverviewService, transport);
+  }
+
+  static async start(dataPath: string, shape: Shape, flags: readonly string[]): Promise<RunningCluster> {
+    return new RunningCluster(dataPath, shape, await freePort(), flags);
+  }
+
+  /** What the supervisor has printed. */
+  get output(): string {
+    return this.#supervisor.output();
+  }
+
+  get isReady(): boolean {
+    return /^Holdfast is ready: /m.test(this.output);
+  }
+
+  /** Whether the supervisor has ended, and all of its output is here. */
+  get hasEnded(): boolean {
+    const { exitCode, signalCode, stderr } = this.#supervisor.child;
+    return (exitCode !== null || signalCode !== null) && stderr?.readableEnded === true;
+  }
+
+  /** A plain HTTP request to the gateway, as the administrator. */
+  fetch(address: string, request: RequestInit = {}): Promise<Response> {
+    return fetch(`${this.origin}${address}`, {
+      ...request,
+      headers: { Authorization: `Bearer ${this.token}` },
+      signal: AbortSignal.timeout(requestTimeoutMs),
+    });
+  }
+
+  /** Names of the masters and nodes that don't say that they are ready. */
+  async unreadyNames(): Promise<readonly string[]> {
+    const unready: string[] = [];
+    for (const name of [...this.#namesOf("master"), ...this.#namesOf("node")]) {
+      const signal = AbortSignal.timeout(requestTimeoutMs);
+      const answer = await fetch(`${await this.#healthOrigin(name)}/readyz`, { signal }).catch(() => undefined);
+      if (answer?.ok !== true) unready.push(name);
+    }
+    return unready;
+  }
+
+  /** A gauge of a master's Raft node, such as "is_leader"; 0 if the master does not answer. */
+  async raftGauge(master: string, gauge: string): Promise<number> {
+    return readMetric(`${await this.#healthOrigin(master)}/metrics`, `holdfast_raft_${gauge}`);
+  }
+
+  /** The first master that says that it leads, apart from `ignored`. */
+  async leader(ignored = ""): Promise<string | undefined> {
+    for (const name of this.#namesOf("master"))
+      if (name !== ignored && (await this.raftGauge(name, "is_leader")) === 1) return name;
+    return undefined;
+  }
+
+  /** Only with a process for every role. Throws if the process does not run. */
+  async pidOf(name: string): Promise<number> {
+    const pid = Number(await readFile(path.join(this.dataPath, "run", `${name}.pid`), "utf8"));
+    if (pid > 1) return pid;
+    throw new Error(`${name} has no process id yet`);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#supervisor.child.kill("SIGTERM");
+    await this.#supervisor.exited;
+  }
+
+  #namesOf(role: "master" | "node"): readonly string[] {
+    return Array.from({ length: this.shape.masterCount }, (_, position) => `${role}-${position + 1}`);
+  }
+
+  async #healthOrigin(name: string): Promise<string> {
+    const ports = JSON.parse(await readFile(path.join(this.dataPath, "run/ports.json"), "utf8"));
+    return `http://127.0.0.1:${ports[`${name}-health`]}`;
+  }
+}
