@@ -65,4 +65,4 @@ export function isHoldfastError(thrown: unknown, ...kinds: readonly ErrorKind[])
 
 /** Ends every error message about a full cluster. */
 export const howToMakeRoom =
-  "Emptying the trash or deleting files for ever makes room at once; an administrator can add a node.";
+  "Emptying the trash or deleting files permanently makes room; an administrator can free disk space or add a node.";

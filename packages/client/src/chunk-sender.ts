@@ -29,6 +29,8 @@ export interface ChunkToSend {
   readonly generation: number;
   readonly bytes: Uint8Array;
   readonly sha256: Uint8Array;
+  /** See `WriteHeader`. */
+  readonly reserveReplicaCount?: number;
 }
 
 export interface ChunkSenderOptions {
@@ -116,10 +118,13 @@ class SendOnce {
   }
 
   *#frameValues(): Generator<WriteChunkRequest["frame"]> {
-    const { clusterId, chunkId, generation, bytes, sha256 } = this.#chunk;
+    const { clusterId, chunkId, generation, bytes, sha256, reserveReplicaCount = 0 } = this.#chunk;
     const forward = this.#destination.places.slice(1).map(({ nodeId, address }) => ({ nodeId, address }));
     const { frame } = create(WriteChunkRequestSchema, {
-      frame: { case: "header", value: { clusterId, chunkId, generation, lengthBytes: bytes.length, forward } },
+      frame: {
+        case: "header",
+        value: { clusterId, chunkId, generation, lengthBytes: bytes.length, forward, reserveReplicaCount },
+      },
     });
     yield frame;
     for (let offset = 0; offset < bytes.length; offset += frameBytes) {

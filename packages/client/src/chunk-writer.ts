@@ -84,6 +84,32 @@ export class ChunkWriter {
     }
   }
 
+  /**
+   * Writes a pack to all nodes of the larger one that it replaces. It may use their reserve. There is one attempt,
+   * because no other nodes will do. Errors: as for `write`.
+   */
+  async writeInPlaceOf(
+    packId: bigint,
+    content: ChunkContent,
+    { clusterId }: ClusterFacts,
+    scope: RequestScope,
+  ): Promise<WrittenChunk> {
+    const granted = await this.#options.grants.takeInPlaceOf(packId, scope.signal);
+    const { chunkId, places } = granted;
+    const attempt = new GrantAttempt({ ...granted, copiesMin: places.length }, places.length);
+    const chunk = { ...content, clusterId, chunkId, generation: firstGeneration, reserveReplicaCount: places.length };
+    try {
+      const failed = attempt.note(
+        await sendChunk(this.#options, chunk, { places, writeCopiesMin: places.length }, scope),
+      );
+      if (!attempt.isDone) throw tooFewCopies(failed?.error);
+      return attempt.writtenChunk(content);
+    } catch (error) {
+      this.release([granted]);
+      throw error;
+    }
+  }
+
   /** See `GrantPool.release`. */
   release(chunks: readonly { readonly chunkId: bigint }[]): void {
     this.#options.grants.release(chunks.map(({ chunkId }) => chunkId));

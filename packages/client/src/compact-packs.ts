@@ -27,23 +27,40 @@ interface Copy {
 }
 
 /**
- * Copies what is still held in mostly dead packs into new ones, after which the masters trim the old ones. If two
- * gateways copy the same pack, the later one is refused and stops. Errors: those of writing and of `CompactPacks`.
+ * Copies what is still held in packs into new ones, after which the masters trim the old ones. Mostly dead packs are
+ * merged. On nodes that are low on space every pack with dead bytes is rewritten in place, one at a time (ADR 35). If
+ * two gateways copy the same pack, the later one is refused and stops.
+ *
+ * Returns whether to call it again soon, because a node is low on space. Errors: those of writing and of
+ * `CompactPacks`.
  */
-export async function compactPacks(options: CompactionOptions, signal: AbortSignal): Promise<void> {
+export async function compactPacks(options: CompactionOptions, signal: AbortSignal): Promise<boolean> {
+  const skippedPackIds: bigint[] = [];
+  let hasFreedSpace = false;
   for (let afterChunkId = 0n; ;) {
     const scope = { requestId: toHex(options.random.bytes(16)), signal };
-    const { extents } = await options.masters.queries.listSparsePacks(
-      create(ListSparsePacksRequestSchema, { afterChunkId }),
+    const { extents, isInPlace, isLowOnSpace } = await options.masters.queries.listSparsePacks(
+      create(ListSparsePacksRequestSchema, { afterChunkId, canUseReserve: true, skippedPackIds }),
       scope,
     );
-    const last = extents.at(-1);
-    if (last === undefined) return;
-    afterChunkId = last.chunkId;
+    const lastPackId = extents.at(-1)?.chunkId;
+    if (lastPackId === undefined) return isLowOnSpace;
     const copies: Copy[] = [];
     for (const pack of Map.groupBy(extents, ({ chunkId }) => chunkId).values())
       copies.push(...(await readPack(options, pack, scope)));
-    if (copies.length > 0) await writePack(options, copies, scope);
+    if (!isInPlace) afterChunkId = lastPackId;
+    if (copies.length === 0) {
+      if (isInPlace) skippedPackIds.push(lastPackId);
+      continue;
+    }
+    try {
+      await writePack(options, { copies, replacedPackId: isInPlace ? lastPackId : undefined }, scope);
+      hasFreedSpace = true;
+    } catch (error) {
+      // The reserve is in use until the nodes have deleted the packs that were just replaced.
+      if (hasFreedSpace && isHoldfastError(error, "noSpace")) return true;
+      throw error;
+    }
   }
 }
 
@@ -70,10 +87,14 @@ async function readPack(
 
 async function writePack(
   { writer, facts, masters, owner }: CompactionOptions,
-  copies: readonly Copy[],
+  { copies, replacedPackId }: { readonly copies: readonly Copy[]; readonly replacedPackId: bigint | undefined },
   scope: RequestScope,
 ): Promise<void> {
-  const pack = await writer.write(chunkContentOf(copies.map(({ bytes }) => bytes)), await facts.get(), scope);
+  const content = chunkContentOf(copies.map(({ bytes }) => bytes));
+  const pack =
+    replacedPackId === undefined
+      ? await writer.write(content, await facts.get(), scope)
+      : await writer.writeInPlaceOf(replacedPackId, content, await facts.get(), scope);
   const extents = [];
   let offsetBytes = 0;
   for (const { layout, bytes } of copies) {

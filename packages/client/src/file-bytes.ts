@@ -52,7 +52,7 @@ export interface FileBytes {
   /** For small files and folders. */
   readonly groups: GroupWriter;
   /** See `compactPacks`. */
-  compact(signal: AbortSignal): Promise<void>;
+  compact(signal: AbortSignal): Promise<boolean>;
   /** Frees the space of chunks that will not be committed. Does not wait. */
   release(chunks: readonly WrittenChunk[]): void;
   /** Call it when nodes or the number of copies have changed: grants from before may have too few places, or all on one machine. */

@@ -1,7 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { isHoldfastError, must, toHex } from "@holdfast/base";
 import { GrantChunksSchema, ReleaseChunksSchema } from "@holdfast/proto/master/v1/master";
-import type { ChunkPlace } from "@holdfast/proto/master/v1/master";
+import type { ChunkPlace, GrantChunks } from "@holdfast/proto/master/v1/master";
 import type { Clock, Random } from "@holdfast/runtime";
 import type { CommandOptions, MasterClient } from "./master-client.ts";
 import { cancelledError } from "./request-scope.ts";
@@ -76,6 +76,12 @@ export class GrantPool {
     });
   }
 
+  /** Requests a chunk on the nodes of a pack that it replaces. Errors: those of `GrantChunks`. */
+  async takeInPlaceOf(replacedPackId: bigint, signal: AbortSignal): Promise<GrantedChunk> {
+    const [chunk] = await this.#ask({ count: 1, replacedPackId }, signal);
+    return must(chunk, "a grant has a chunk");
+  }
+
   /**
    * Tells the masters that these chunks will not be committed, so that their data is deleted. Does not wait; if the
    * call fails, they are deleted when their grant expires.
@@ -148,30 +154,33 @@ export class GrantPool {
   async #grant(count: number): Promise<GrantedChunk[]> {
     const avoidNodeIds = [...this.#avoidUntilMs.keys()].filter((nodeId) => this.isAvoided(nodeId));
     try {
-      return await this.#ask(count, avoidNodeIds);
+      return await this.#ask({ count, avoidNodeIds });
     } catch (error) {
       // Without the avoided nodes there are too few. A node that failed once is better than none.
       if (avoidNodeIds.length === 0 || !isHoldfastError(error, "unavailable", "noSpace")) throw error;
-      return this.#ask(count, []);
+      return this.#ask({ count });
     }
   }
 
-  async #ask(count: number, avoidNodeIds: number[]): Promise<GrantedChunk[]> {
+  async #ask(
+    request: Pick<GrantChunks, "count"> & Partial<Pick<GrantChunks, "avoidNodeIds" | "replacedPackId">>,
+    signal?: AbortSignal,
+  ): Promise<GrantedChunk[]> {
     const { masters, clock, owner } = this.#options;
-    const value = create(GrantChunksSchema, { gateway: owner, count, avoidNodeIds });
+    const value = create(GrantChunksSchema, { ...request, gateway: owner });
     const askedAtMs = clock.monotonicMs();
-    const { outcome } = await masters.execute({ case: "grantChunks", value }, this.#scope());
+    const { outcome } = await masters.execute({ case: "grantChunks", value }, this.#scope(signal));
     const grant = must(outcome?.grant, "a grant's outcome holds the grant");
     const usableUntilMs = askedAtMs + Number(grant.lifetimeMs) * usableLifeShare;
     return grant.chunks.map(({ chunkId, places }) => ({ chunkId, places, usableUntilMs, copiesMin: grant.copiesMin }));
   }
 
   /** For commands that do not belong to a user's request. */
-  #scope(): CommandOptions {
+  #scope(signal = new AbortController().signal): CommandOptions {
     const { random, owner } = this.#options;
     return {
       requestId: toHex(random.bytes(16)),
-      signal: new AbortController().signal,
+      signal,
       actor: `gateway:${owner}`,
     };
   }

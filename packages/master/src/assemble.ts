@@ -9,6 +9,7 @@ import { readProgress } from "./application/fold-entry.ts";
 import { LogClock } from "./application/log-clock.ts";
 import { ReadGate } from "./application/read-gate.ts";
 import type { NodeDigests } from "./application/node-digests.ts";
+import type { PackIndex } from "./application/pack-index.ts";
 import type { StateHashes } from "./application/state-hashes.ts";
 import type { ProjectionsStateMachine } from "./application/state-machine.ts";
 import { StateAuditor } from "./audit/state-auditor.ts";
@@ -20,6 +21,7 @@ import { createControllers } from "./controllers/create-controllers.ts";
 import { FleetProgress } from "./controllers/fleet-progress.ts";
 import { presets, type Preset } from "./controllers/presets.ts";
 import { RepairProgress } from "./controllers/repair/progress.ts";
+import { planInPlace, type InPlacePlan } from "./domain/content/in-place.ts";
 import { readerOf } from "./domain/tables.ts";
 import { feedApplied } from "./feed-applied.ts";
 import { DiskGuard } from "./disk-guard.ts";
@@ -51,6 +53,7 @@ export interface Core {
   readonly store: KeyValueStore;
   readonly copySets: CopySetIndex;
   readonly digests: NodeDigests;
+  readonly packs: PackIndex;
   readonly hashes: StateHashes;
   readonly names: NameIndex;
   readonly stateMachine: ProjectionsStateMachine;
@@ -118,7 +121,7 @@ export function assemble(core: Core): Parts {
     clock: clusterClock,
   };
   const services = [
-    createCommandService({ store, submitter, guarded: guard.guard(submitter), freedSpace }),
+    createCommandService({ ...common, store, guarded: guard.guard(submitter), freedSpace }),
     ...createQueryServices(core, { ...common, ...views, clocks, progress, fleetProgress, history, guard }),
     createWatchService(feed),
     createBackupService(backups),
@@ -153,9 +156,11 @@ export interface Common {
   readonly writeCopiesMin: number;
   readonly submitter: CommandHandler;
   readonly gate: ReadGate;
+  /** What compaction can do now for nodes that are low on space, without the packs to skip. */
+  readonly planInPlace: (skippedPackIds?: readonly number[]) => InPlacePlan;
 }
 
-function createCommon({ config, ports, store, stateMachine, raft }: Core): Common {
+function createCommon({ config, ports, store, packs, stateMachine, raft }: Core): Common {
   const tables = readerOf(store);
   const clusterClock = new ClusterClock(ports.clock);
   const clock = new LogClock(clusterClock, readProgress(tables).atMs);
@@ -185,6 +190,13 @@ function createCommon({ config, ports, store, stateMachine, raft }: Core): Commo
     writeCopiesMin,
     submitter,
     gate: new ReadGate(raft),
+    planInPlace: (skippedPackIds = []) =>
+      planInPlace(tables, {
+        packs: packs.packs() ?? [],
+        skippedPackIds,
+        nodes: observer.observedNodes(),
+        writeCopiesMin,
+      }),
   };
 }
 

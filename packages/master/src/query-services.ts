@@ -65,6 +65,7 @@ function queryService(
     names: core.names,
     machine: ports.clock,
     self,
+    planInPlace: parts.planInPlace,
     rankPlaces: createPlaceRanker(() => observer.observedNodes()),
     freeBytes: (tables) => {
       const nodes = placementNodes(tables, { nodes: observer.observedNodes() });

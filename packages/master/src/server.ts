@@ -3,6 +3,7 @@ import type { Listener } from "@holdfast/rpc";
 import type { KeyValueStore } from "@holdfast/runtime";
 import { CopySetIndex } from "./application/copy-set-index.ts";
 import { CachedStore } from "./application/cached-store.ts";
+import { PackIndex } from "./application/pack-index.ts";
 import { ProjectionsStore } from "./application/projections-store.ts";
 import type { AppliedListener } from "./application/submission.ts";
 import { NodeDigests } from "./application/node-digests.ts";
@@ -72,9 +73,11 @@ export async function buildMaster(config: MasterConfig, ports: MasterPorts): Pro
       copySets.note(batch);
       digests.note(batch);
       names.note(batch);
+      packs.note(batch);
     },
   });
   const digests = new NodeDigests(store);
+  const packs = new PackIndex(store);
   const pause = () => ports.timers.sleep(0);
   const names = new NameIndex({ store, logger, pause });
   names.refill();
@@ -86,6 +89,7 @@ export async function buildMaster(config: MasterConfig, ports: MasterPorts): Pro
       store.forget();
       copySets.forget();
       digests.forget();
+      packs.forget();
       hashes.forget();
       names.refill();
     },
@@ -100,7 +104,11 @@ export async function buildMaster(config: MasterConfig, ports: MasterPorts): Pro
     projections: allProjections,
   });
   try {
-    return await startMaster(config, { ...ports, logger }, { store, copySets, digests, hashes, names, stateMachine });
+    return await startMaster(
+      config,
+      { ...ports, logger },
+      { store, copySets, digests, packs, hashes, names, stateMachine },
+    );
   } catch (error) {
     await names.stop();
     await store.close();
@@ -111,7 +119,7 @@ export async function buildMaster(config: MasterConfig, ports: MasterPorts): Pro
 async function startMaster(
   config: MasterConfig,
   ports: MasterPorts,
-  state: Pick<Core, "store" | "copySets" | "digests" | "hashes" | "names" | "stateMachine">,
+  state: Pick<Core, "store" | "copySets" | "digests" | "packs" | "hashes" | "names" | "stateMachine">,
 ): Promise<Master> {
   const { store, stateMachine } = state;
   const raft = await openRaftNode(raftConfigOf(config), ports, stateMachine);
@@ -143,6 +151,7 @@ async function startMaster(
     await listener.close(stopGraceMs);
     await parts.controllers.settled();
     await state.names.stop();
+    state.packs.forget();
     await store.close();
   };
   return {

@@ -69,6 +69,7 @@ export function reportToWire(facts: ReportFacts): HeartbeatRequest {
     freeBytes: BigInt(status.freeBytes),
     chunkCount: BigInt(status.chunkCount),
     diskState: status.diskState,
+    isLowOnSpace: status.isLowOnSpace,
     activeWriteCount: status.activeWriteCount,
     activeReadCount: status.activeReadCount,
     bucketDigests: facts.digests.length === 0 ? new Uint8Array() : encodeBucketDigests(facts.digests),

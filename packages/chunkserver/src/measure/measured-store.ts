@@ -6,6 +6,7 @@ import type {
   ChunkStore,
   ChunkWrite,
   HeldChunk,
+  NewChunk,
   LocatedChunk,
   StoreStatus,
 } from "../store/chunk-store.ts";
@@ -36,7 +37,7 @@ export class MeasuredStore implements ChunkStore {
     this.#isTimed = isTimed;
   }
 
-  async beginWrite(chunk: HeldChunk): Promise<ChunkWrite> {
+  async beginWrite(chunk: NewChunk): Promise<ChunkWrite> {
     const write = await this.#store.beginWrite(chunk);
     const meter = this.#meter;
     const isTimed = this.#isTimed;

@@ -8,7 +8,7 @@ import { errorKindToWire } from "@holdfast/rpc";
 import type { CallContext, Network } from "@holdfast/rpc";
 import type { Timer, Timers } from "@holdfast/runtime";
 import type { NodeFacts } from "../identity/node-identity.ts";
-import type { ChunkStore, ChunkWrite, HeldChunk } from "../store/chunk-store.ts";
+import type { ChunkStore, ChunkWrite, NewChunk } from "../store/chunk-store.ts";
 import { toHoldfastError } from "../wire/to-holdfast-error.ts";
 import { ChunkForwarder } from "./chunk-forwarder.ts";
 import type { ForwardLimits } from "./chunk-forwarder.ts";
@@ -16,7 +16,7 @@ import {
   checkCluster,
   frameBytesMax,
   headerFromWire,
-  heldChunkFromWire,
+  newChunkFromWire,
   invalid,
 } from "../wire/chunk-requests-from-wire.ts";
 
@@ -64,12 +64,12 @@ export class ChunkReceiver {
   }
 
   async #receiveFrames(requests: AsyncIterable<WriteChunkRequest>, context: CallContext): Promise<Uint8Array> {
-    let chunk: HeldChunk | undefined;
+    let chunk: NewChunk | undefined;
     let receivedBytes = 0;
     for await (const request of requests) {
       if (chunk === undefined) {
         const header = headerFromWire(request);
-        chunk = heldChunkFromWire(header);
+        chunk = newChunkFromWire(header);
         await this.#begin(header, chunk, context.requestId);
         continue;
       }
@@ -86,7 +86,7 @@ export class ChunkReceiver {
     throw invalid("the stream ended before its trailer");
   }
 
-  async #begin(header: WriteHeader, chunk: HeldChunk, requestId: string): Promise<void> {
+  async #begin(header: WriteHeader, chunk: NewChunk, requestId: string): Promise<void> {
     const { store, node, network, timers, forwardLimits } = this.#options;
     checkCluster(node().clusterId, header.clusterId);
     const targets = header.forward.filter(({ nodeId }) => nodeId !== node().nodeId);

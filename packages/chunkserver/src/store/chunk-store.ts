@@ -19,6 +19,12 @@ export interface ChunkRange extends ChunkKey {
   readonly lengthBytes: number | undefined;
 }
 
+/** A chunk that is about to be written. */
+export interface NewChunk extends HeldChunk {
+  /** Lets compaction use the disk's reserve: how many replicas it writes. Absent or 0 for all other writes. */
+  readonly reserveReplicaCount?: number;
+}
+
 /** Facts from the footer of a copy's file. */
 export interface ChunkFacts extends HeldChunk {
   readonly sha256: Uint8Array;
@@ -56,6 +62,8 @@ export interface StoreStatus {
   readonly capacityBytes: number;
   readonly freeBytes: number;
   readonly diskState: DiskState;
+  /** Little is free, so that packs with dead bytes are worth compacting. */
+  readonly isLowOnSpace: boolean;
   readonly activeWriteCount: number;
   readonly activeReadCount: number;
   readonly disks: readonly DiskStatus[];
@@ -95,7 +103,7 @@ export interface ChunkStore {
    * Starts a write. Errors: invalidArgument (length 0 or over the maximum), noSpace (95 % full), diskFailed,
    * tooBusy (too many writes).
    */
-  beginWrite(chunk: HeldChunk): Promise<ChunkWrite>;
+  beginWrite(chunk: NewChunk): Promise<ChunkWrite>;
   /**
    * Reads a range in pieces of at most 512 KiB. Every 64 KiB block is verified before its piece is returned.
    * Errors: notFound, invalidArgument (range), dataLoss (the copy is damaged and was moved to quarantine), tooBusy.

@@ -1,9 +1,9 @@
-import { HoldfastError, isHoldfastError } from "@holdfast/base";
+import { fitsInReserve, HoldfastError, isHoldfastError } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import type { Disk, DiskSpace, Timer, Timers } from "@holdfast/runtime";
-import type { DiskState } from "./chunk-store.ts";
+import type { DiskState, NewChunk } from "./chunk-store.ts";
 import type { ChunkTrash } from "./chunk-trash.ts";
-import { reserveBytesOf, trashExcessBytes } from "./disk-room.ts";
+import { isLowOnSpace, reserveBytesOf, trashExcessBytes } from "./disk-room.ts";
 
 /** New chunks are refused above this share of the configured capacity. */
 const fullShare = 0.95;
@@ -69,6 +69,14 @@ export class DiskHealth {
     return this.#wasRefusedRoom || this.#missingBytes(1) > 0 ? "full" : "ok";
   }
 
+  /** By the file system or by the configured capacity. The trash counts as free. */
+  get isLowOnSpace(): boolean {
+    const { capacityBytesMax, usedBytes, trash } = this.#options;
+    if (isLowOnSpace({ ...this.#space, freeBytes: this.#freeOnDiskBytes() + trash.waitingBytes })) return true;
+    if (capacityBytesMax === undefined) return false;
+    return isLowOnSpace({ totalBytes: capacityBytesMax, freeBytes: capacityBytesMax - usedBytes() });
+  }
+
   /** See `DiskSpace`. */
   get fileSystemId(): string {
     return this.#space.fileSystemId;
@@ -105,9 +113,10 @@ export class DiskHealth {
   }
 
   /** Reserves space for a write. Returns a function that releases it (idempotent). Errors: diskFailed, noSpace. */
-  reserve(lengthBytes: number): () => void {
+  reserve({ lengthBytes, reserveReplicaCount: replicaCount = 0 }: NewChunk): () => void {
     this.assertWorking();
-    if (this.#wasRefusedRoom || this.#missingBytes(lengthBytes) > 0) throw noRoom();
+    const fits = !this.#wasRefusedRoom && this.#missingBytes(lengthBytes) === 0;
+    if (!fits && !(replicaCount > 0 && fitsInReserve({ lengthBytes, replicaCount }, this.freeBytes))) throw noRoom();
     this.#reservedBytes += lengthBytes;
     let isHeld = true;
     return () => {
@@ -120,8 +129,12 @@ export class DiskHealth {
    * Runs a part of an admitted write, unless other processes used up the space meanwhile. Errors: noSpace, those of
    * the write.
    */
-  async runWrite(lengthBytes: number, write: () => Promise<void>): Promise<void> {
-    if (this.isTight(0)) {
+  async runWrite(
+    { reserveReplicaCount = 0 }: NewChunk,
+    lengthBytes: number,
+    write: () => Promise<void>,
+  ): Promise<void> {
+    if (reserveReplicaCount === 0 && this.isTight(0)) {
       await this.#look();
       const leftBytes = this.#freeOnDiskBytes() - this.#writingBytes - lengthBytes;
       if (leftBytes < (1 - reserveShareForWrites) * reserveBytesOf(this.#space)) throw noRoom();
@@ -136,7 +149,7 @@ export class DiskHealth {
 
   /** A copy was moved to the trash. It is deleted at once if space is short. */
   noteTrashed(): void {
-    if (trashExcessBytes({ ...this.#space, freeBytes: this.#freeOnDiskBytes() }) > 0) void this.#lookQuietly();
+    if (isLowOnSpace({ ...this.#space, freeBytes: this.#freeOnDiskBytes() })) void this.#lookQuietly();
   }
 
   /** Throws diskFailed after a failed sync. */

@@ -13,10 +13,15 @@ export function reserveBytesOf({ totalBytes }: Pick<FileSystemRoom, "totalBytes"
   return Math.max(0.05 * totalBytes, Math.min(512 * mebibyte, 0.1 * totalBytes));
 }
 
-/** Files in the trash are deleted early to keep this share of the disk free. */
-const freeShareWithTrash = 0.15;
+/** Below this share of free space, the trash is emptied early and packs with any dead bytes are compacted. */
+const lowFreeShare = 0.15;
+
+/** Whether whatever can be freed should be freed now. */
+export function isLowOnSpace(room: FileSystemRoom): boolean {
+  return room.freeBytes < lowFreeShare * room.totalBytes;
+}
 
 /** How many bytes of the trash must be deleted now. */
 export function trashExcessBytes({ totalBytes, freeBytes }: FileSystemRoom): number {
-  return Math.max(0, freeShareWithTrash * totalBytes - freeBytes);
+  return Math.max(0, lowFreeShare * totalBytes - freeBytes);
 }

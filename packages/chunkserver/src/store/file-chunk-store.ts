@@ -14,6 +14,7 @@ import type {
   ChunkWrite,
   HeldChunk,
   LocatedChunk,
+  NewChunk,
   StoreStatus,
 } from "./chunk-store.ts";
 import { ChunkTrash } from "./chunk-trash.ts";
@@ -112,7 +113,7 @@ export class FileChunkStore implements ChunkStore {
     await this.#health.start();
   }
 
-  async beginWrite(chunk: HeldChunk): Promise<ChunkWrite> {
+  async beginWrite(chunk: NewChunk): Promise<ChunkWrite> {
     checkNewChunk(chunk);
     const { limits, clusterId, disk, random } = this.#options;
     this.#health.assertWorking();
@@ -123,7 +124,7 @@ export class FileChunkStore implements ChunkStore {
     if (this.#writes.size >= limits.activeWritesMax) throw tooBusy("writes");
     const heldBytes = this.#index.lengthOf(chunk);
     if (heldBytes !== undefined && heldBytes !== chunk.lengthBytes) throw storedWithOtherBytes(chunk);
-    const release = heldBytes === undefined ? this.#health.reserve(chunk.lengthBytes) : (): void => undefined;
+    const release = heldBytes === undefined ? this.#health.reserve(chunk) : (): void => undefined;
     const endWriting = this.#writing.begin(chunkFileName(chunk));
     const ended = (): void => {
       release();
@@ -287,7 +288,7 @@ export class FileChunkStore implements ChunkStore {
 
   status(): StoreStatus {
     const { usedBytes } = this.#index;
-    const { capacityBytes, freeBytes, state, fileSystemId } = this.#health;
+    const { capacityBytes, freeBytes, state, fileSystemId, isLowOnSpace } = this.#health;
     const { waitingBytes } = this.#trash;
     const path = this.#options.dataDirectory;
     return {
@@ -297,6 +298,7 @@ export class FileChunkStore implements ChunkStore {
       capacityBytes,
       freeBytes,
       diskState: state,
+      isLowOnSpace,
       disks: [{ path, fileSystemId, state, capacityBytes, usedBytes, waitingBytes, freeBytes }],
       activeWriteCount: this.#writes.size,
       activeReadCount: this.#activeReadCount,

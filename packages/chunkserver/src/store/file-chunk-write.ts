@@ -4,7 +4,7 @@ import { assert, concatBytes, equalBytes, HoldfastError, must } from "@holdfast/
 import type { Disk, DiskFile, Semaphore } from "@holdfast/runtime";
 import { BlockChecksums, crc32OfTable } from "./block-checksums.ts";
 import { chunkFileSizeBytes, encodeFooter } from "./chunk-file.ts";
-import type { ChunkFacts, ChunkWrite, HeldChunk } from "./chunk-store.ts";
+import type { ChunkFacts, ChunkWrite, NewChunk } from "./chunk-store.ts";
 import type { DiskHealth } from "./disk-health.ts";
 
 /**
@@ -34,7 +34,7 @@ export interface ChunkWriteHost {
 
 /** Writes one chunk to a file. While data is being written to disk, more can arrive. */
 export class FileChunkWrite implements ChunkWrite {
-  readonly #chunk: HeldChunk;
+  readonly #chunk: NewChunk;
   readonly #host: ChunkWriteHost;
   readonly #sha256 = createHash("sha256");
   readonly #checksums = new BlockChecksums();
@@ -49,7 +49,7 @@ export class FileChunkWrite implements ChunkWrite {
   #failure: { readonly error: unknown } | undefined;
   #state: "open" | "committing" | "committed" | "aborted" = "open";
 
-  constructor(chunk: HeldChunk, host: ChunkWriteHost) {
+  constructor(chunk: NewChunk, host: ChunkWriteHost) {
     this.#chunk = chunk;
     this.#host = host;
   }
@@ -114,7 +114,7 @@ export class FileChunkWrite implements ChunkWrite {
     this.#isFileBegun = true;
     try {
       health.assertWorking();
-      await syncs.run(() => health.runWrite(bytes.length, () => disk.createDurably(temporaryPath, bytes)));
+      await syncs.run(() => health.runWrite(this.#chunk, bytes.length, () => disk.createDurably(temporaryPath, bytes)));
     } catch (error) {
       throw health.noteFailure(error, "write");
     }
@@ -191,7 +191,7 @@ export class FileChunkWrite implements ChunkWrite {
     this.#queuedBytes = 0;
     this.#inFlightBytes = partsBytes;
     try {
-      await this.#host.health.runWrite(partsBytes, () => file.writeParts(parts, this.#writtenBytes));
+      await this.#host.health.runWrite(this.#chunk, partsBytes, () => file.writeParts(parts, this.#writtenBytes));
       this.#writtenBytes += partsBytes;
     } finally {
       this.#inFlightBytes = 0;
@@ -212,19 +212,19 @@ export class FileChunkWrite implements ChunkWrite {
 }
 
 /** Error for a write with more data than announced. */
-export function tooManyBytes(chunk: HeldChunk): HoldfastError {
+export function tooManyBytes(chunk: NewChunk): HoldfastError {
   const message = `Chunk ${chunk.chunkId} was announced with ${chunk.lengthBytes} bytes and more came; nothing was kept.`;
   return new HoldfastError("tooLarge", message);
 }
 
 /** Error for a write with less data than announced. */
-export function tooFewBytes(chunk: HeldChunk, receivedBytes: number): HoldfastError {
+export function tooFewBytes(chunk: NewChunk, receivedBytes: number): HoldfastError {
   const message = `Chunk ${chunk.chunkId} ended after ${receivedBytes} of ${chunk.lengthBytes} bytes; nothing was kept.`;
   return new HoldfastError("invalidArgument", message);
 }
 
 /** Error for data that does not match its SHA-256. */
-export function differentBytes(chunk: HeldChunk): HoldfastError {
+export function differentBytes(chunk: NewChunk): HoldfastError {
   const message = `The bytes of chunk ${chunk.chunkId} do not match their SHA-256; nothing was kept. Send it again.`;
   return new HoldfastError("checksumMismatch", message);
 }

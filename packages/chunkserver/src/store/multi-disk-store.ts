@@ -12,6 +12,7 @@ import type {
   DiskState,
   HeldChunk,
   LocatedChunk,
+  NewChunk,
   InventoryListener,
   StoreStatus,
 } from "./chunk-store.ts";
@@ -96,7 +97,7 @@ export class MultiDiskStore implements ChunkStore {
     evacuation.start();
   }
 
-  async beginWrite(chunk: HeldChunk): Promise<ChunkWrite> {
+  async beginWrite(chunk: NewChunk): Promise<ChunkWrite> {
     const name = chunkFileName(chunk);
     const stores = this.#storesFor(chunk);
     let refusal: unknown = new HoldfastError("diskFailed", "No disk of this node works. Use another node.");
@@ -204,6 +205,7 @@ export class MultiDiskStore implements ChunkStore {
       capacityBytes: sum((status) => status.capacityBytes, working),
       freeBytes: sum((status) => status.freeBytes, working),
       diskState,
+      isLowOnSpace: working.length > 0 && working.every(({ status }) => status?.isLowOnSpace),
       activeWriteCount: sum((status) => status.activeWriteCount),
       activeReadCount: sum((status) => status.activeReadCount),
       disks: disks.map(({ path, status }) => ({

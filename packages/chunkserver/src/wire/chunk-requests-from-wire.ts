@@ -1,6 +1,6 @@
 import { HoldfastError } from "@holdfast/base";
 import type { ReadChunkRequest, WriteChunkRequest, WriteHeader } from "@holdfast/proto/chunk/v1/chunk";
-import type { ChunkKey, ChunkRange, HeldChunk } from "../store/chunk-store.ts";
+import type { ChunkKey, ChunkRange, NewChunk } from "../store/chunk-store.ts";
 
 /** Maximum data in one frame. */
 export const frameBytesMax = 1024 * 1024;
@@ -15,9 +15,10 @@ export function chunkKeyFromWire(wire: { readonly chunkId: bigint; readonly gene
 }
 
 /** Checks the header of a write. Errors: invalidArgument. */
-export function heldChunkFromWire(header: WriteHeader): HeldChunk {
+export function newChunkFromWire(header: WriteHeader): NewChunk {
   if (header.forward.length > forwardTargetsMax) throw invalid(`more than ${forwardTargetsMax} nodes to forward to`);
-  return { ...chunkKeyFromWire(header), lengthBytes: header.lengthBytes };
+  const { lengthBytes, reserveReplicaCount } = header;
+  return { ...chunkKeyFromWire(header), lengthBytes, reserveReplicaCount };
 }
 
 /** Converts a read request; length 0 on the wire means "to the end". Errors: invalidArgument. */

@@ -49,7 +49,10 @@ export function statusDocument(status: GetClusterStatusResponse): Record<string,
       corrupt: Number(chunks?.corrupt ?? 0),
     },
     files: { total: Number(files?.total ?? 0), bytes: Number(files?.bytes ?? 0) },
-    disks: roomOf(status),
+    disks: {
+      ...roomOf(status),
+      deadPackBytes: status.deadPackBytes === undefined ? null : Number(status.deadPackBytes),
+    },
     cautions: status.cautions,
     repair: {
       waitingChunks: Number(status.repair?.waitingChunks ?? 0),
@@ -197,7 +200,13 @@ function roomOf({ nodes }: GetClusterStatusResponse): Record<"usedBytes" | "wait
 export function roomSentence(status: GetClusterStatusResponse): string {
   const { usedBytes, waitingBytes, freeBytes } = roomOf(status);
   const waiting = waitingBytes === 0 ? "" : `, ${formatBytes(waitingBytes)} waiting to be deleted`;
-  return `Disks: ${formatBytes(usedBytes)} of copies${waiting}, ${formatBytes(freeBytes)} free.`;
+  return `Disks: ${formatBytes(usedBytes)} of copies${waiting}, ${formatBytes(freeBytes)} free.${deadPacksSentence(status)}`;
+}
+
+function deadPacksSentence({ deadPackBytes }: GetClusterStatusResponse): string {
+  if (deadPackBytes === undefined) return " Deleted small files in packs are not counted yet.";
+  if (deadPackBytes === 0n) return "";
+  return ` ${formatBytes(Number(deadPackBytes))} of the copies are deleted small files in packs, freed when space runs low.`;
 }
 
 /** Describes the repair in progress; empty if there is none. */

@@ -3,7 +3,10 @@ import type { Logger } from "@holdfast/observability";
 import { RecurringWork, type Timers } from "@holdfast/runtime";
 import type { FileBytes } from "./ports.ts";
 
-/** Rewrites mostly dead packs from time to time. The signal ends a run; `stop` waits for it. */
+/** Pause between two runs while a node is low on space, when somebody may be waiting for what was deleted. */
+const lowOnSpacePauseMs = 1000;
+
+/** Rewrites packs with dead bytes from time to time. The signal ends a run; `stop` waits for it. */
 export function startCompaction(
   { bytes, timers, logger }: { readonly bytes: FileBytes; readonly timers: Timers; readonly logger: Logger },
   intervalMs: number,
@@ -12,7 +15,7 @@ export function startCompaction(
   let lastReason = "";
   const work = new RecurringWork(timers, intervalMs, async () => {
     try {
-      await bytes.compact(signal);
+      while (await bytes.compact(signal)) await timers.sleep(Math.min(intervalMs, lowOnSpacePauseMs), signal);
       lastReason = "";
     } catch (error) {
       if (signal.aborted) return;

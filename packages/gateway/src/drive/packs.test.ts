@@ -1,5 +1,7 @@
+import { create } from "@bufbuild/protobuf";
 import { must } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { GetClusterStatusRequestSchema } from "@holdfast/proto/master/v1/master";
 import { expect, test } from "vitest";
 import { startSimulatedGateway } from "../testing/simulated-gateway.ts";
 import type { StoredFile } from "./file-commit.ts";
@@ -23,6 +25,15 @@ async function start() {
     ...simulated,
     write,
     open,
+    /** Lets other programs fill the disks of these machines. */
+    fillDisks: async (hosts: readonly Pick<(typeof cluster.nodes)[number], "machine">[], leftBytes: number) => {
+      for (const {
+        machine: { disk },
+      } of hosts)
+        disk.foreignBytes = disk.capacityBytes - disk.data.usedBytes() - leftBytes;
+      await simulated.world.runFor(7000);
+    },
+    status: () => settle(simulated.masters.queries.getClusterStatus(create(GetClusterStatusRequestSchema), scope())),
     writeAll: (names: string) => settle(Promise.all(names.split("").map((name) => write(name)))),
     outcomes: (writes: readonly Promise<StoredFile>[]) =>
       settle(
@@ -94,4 +105,48 @@ test("a pack is rewritten once it is mostly dead, and a download from before fin
   expect(perEntry("replicaTrimmed").length).toBeGreaterThanOrEqual(3);
   expect(await readAll(opened.read({ offsetBytes: 0, lengthBytes: sizeBytes }, scope()))).toEqual(contentOf("e"));
   expect((await open(last)).contentKey()).toBe(opened.contentKey());
+});
+
+test("a pack that is less than half dead is shown, and rewritten in the reserve once the disks are full", async () => {
+  const { writeAll, purge, read, world, cluster, perEntry, fillDisks, status } = await start();
+  const files = await writeAll("abcdef");
+  await purge(files.slice(1, 2));
+  await world.runFor(15_000);
+  expect([(await status()).deadPackBytes, perEntry("extentsMoved")]).toEqual([BigInt(3 * sizeBytes), []]);
+  // Far below the reserves of nodes and masters.
+  await fillDisks([...cluster.nodes, ...cluster.masters], 1_000_000);
+  await world.runFor(10_000);
+  const { deadPackBytes, nodes } = await status();
+  expect([deadPackBytes, perEntry("extentsMoved")]).toEqual([0n, [1]]);
+  expect(nodes.map(({ usedBytes, waitingBytes }) => Number(usedBytes + waitingBytes))).toEqual(
+    Array(3).fill(5 * sizeBytes),
+  );
+  for (const file of files.slice(2)) expect(await read(file)).toEqual(contentOf(file.name));
+});
+
+test("one full node of three gets its space back too", async () => {
+  const { writeAll, purge, world, cluster, perEntry, fillDisks } = await start();
+  const files = await writeAll("abcdef");
+  await fillDisks(cluster.nodes.slice(0, 1), 1_000_000);
+  await purge(files.slice(1, 5));
+  await world.runFor(12_000);
+  expect(perEntry("extentsMoved")).toEqual([1]);
+});
+
+test("an upload waits for the space of deleted small files, and is told when that can't be freed", async () => {
+  const { writeAll, write, purge, settle, world, cluster, fillDisks, perEntry } = await start();
+  const files = await writeAll("abcdefghijklmn");
+  await fillDisks(cluster.nodes, 20_000);
+  await purge(files.slice(2));
+  await world.runFor(12_000);
+  await expect(settle(write("x"))).rejects.toThrow(
+    /cluster is full.* 180 kB of deleted small files can't be freed yet/,
+  );
+  expect(perEntry("extentsMoved")).toEqual([]);
+  // Just inside the reserve of 10 %.
+  await fillDisks(
+    cluster.nodes,
+    Math.floor(must(cluster.nodes[0], "there are nodes").machine.disk.capacityBytes / 10) - 20_000,
+  );
+  expect((await settle(write("y"))).name).toBe("y");
 });

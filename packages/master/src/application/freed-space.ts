@@ -33,5 +33,5 @@ const freeingReasons: readonly string[] = ["purged", "upload-ended", "grant-expi
 function freesSpace(event: DomainEvent): boolean {
   if (event.kind === "uploadEnded") return !event.isCommitted;
   if (event.kind === "trimOrdered") return freeingReasons.includes(event.reason);
-  return event.kind === "entryPurged" || event.kind === "versionPurged";
+  return event.kind === "extentsMoved" || event.kind === "entryPurged" || event.kind === "versionPurged";
 }

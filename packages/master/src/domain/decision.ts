@@ -47,6 +47,8 @@ export interface ObservedNode {
   readonly diskGroup: number;
   readonly chunkCount: number;
   readonly diskState: "ok" | "full" | "failed";
+  /** The node asks for packs with dead bytes to be compacted. */
+  readonly isLowOnSpace?: boolean;
   readonly activeWriteCount: number;
   readonly activeReadCount: number;
   /** Why it is used only when no other node can be; absent for most. */

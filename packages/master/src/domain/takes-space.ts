@@ -6,6 +6,7 @@ import type { DomainCommand } from "./commands.ts";
  */
 const takingNone: ReadonlySet<DomainCommand["kind"]> = new Set([
   "releaseChunks",
+  "compactPacks",
   // Its parts are stored already; refusing it would keep them for nothing.
   "commitUpload",
   "abortUpload",
@@ -54,6 +55,7 @@ const takingNone: ReadonlySet<DomainCommand["kind"]> = new Set([
 ]);
 
 /** Whether the cluster holds more after such a command. */
-export function takesSpace({ kind }: Pick<DomainCommand, "kind">): boolean {
-  return !takingNone.has(kind);
+export function takesSpace(command: DomainCommand): boolean {
+  if (command.kind === "grantChunks") return command.replacedPackId === undefined;
+  return !takingNone.has(command.kind);
 }

@@ -13,6 +13,7 @@ const load: NodeLoad = {
   waitingBytes: 0,
   chunkCount: 1,
   diskState: "ok",
+  isLowOnSpace: false,
   activeWriteCount: 0,
   activeReadCount: 0,
 };

@@ -37,6 +37,8 @@ export interface NodeLoad {
   readonly waitingBytes: number;
   readonly chunkCount: number;
   readonly diskState: "ok" | "full" | "failed";
+  /** See `HeartbeatRequest`. */
+  readonly isLowOnSpace: boolean;
   readonly activeWriteCount: number;
   readonly activeReadCount: number;
 }
@@ -95,6 +97,7 @@ export function reportFromWire(request: HeartbeatRequest): NodeReport {
       waitingBytes: disks.reduce((sum, { waitingBytes }) => sum + waitingBytes, 0),
       chunkCount: numberOf(request.chunkCount, "chunk count"),
       diskState: diskStateOf(request.diskState),
+      isLowOnSpace: request.isLowOnSpace,
       activeWriteCount: request.activeWriteCount,
       activeReadCount: request.activeReadCount,
     },

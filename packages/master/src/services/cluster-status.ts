@@ -10,6 +10,7 @@ import {
 import type { Clock, KeyValueStore } from "@holdfast/runtime";
 import type { CopySetSource } from "../application/copy-set-index.ts";
 import { readProgress } from "../application/fold-entry.ts";
+import type { PackIndex } from "../application/pack-index.ts";
 import type { ReadGate } from "../application/read-gate.ts";
 import { cached } from "./cached.ts";
 import { cautionsOf } from "./cluster-cautions.ts";
@@ -30,6 +31,7 @@ export interface ClusterStatusOptions {
   readonly leadership: Leadership;
   readonly store: KeyValueStore;
   readonly copySets: CopySetSource;
+  readonly packs: Pick<PackIndex, "deadBytes">;
   readonly observer: FleetObserver;
   readonly clock: Clock;
   readonly masters: MasterList;
@@ -56,6 +58,7 @@ export function createClusterStatus(options: ClusterStatusOptions): ClusterStatu
     const nodes = listNodes(tables)
       .toSorted((left, right) => compareBytes(nameSortKey(left.name), nameSortKey(right.name)))
       .map((row) => nodeToWire(row, tables, options.observer));
+    const deadPackBytes = options.packs.deadBytes();
     return create(GetClusterStatusResponseSchema, {
       masters: [...masters],
       nodes,
@@ -67,6 +70,7 @@ export function createClusterStatus(options: ClusterStatusOptions): ClusterStatu
       index: BigInt(readProgress(tables).appliedIndex),
       repair: repairToWire(options.repair(), readHousekeeping(tables).isRepairPaused),
       writeCopiesMin: Math.min(options.writeCopiesMin, cluster?.replication ?? options.writeCopiesMin),
+      ...(deadPackBytes === undefined ? {} : { deadPackBytes: BigInt(deadPackBytes) }),
       cautions: [...cautionsOf(masters, nodes)],
     });
   };

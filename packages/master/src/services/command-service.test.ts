@@ -15,7 +15,13 @@ beforeEach(async () => {
   ({ userId, rootId } = await master.initialise());
   const { store, handler } = master;
   const freedSpace = { isComing: () => false };
-  commands = createCommandService({ store, submitter: handler, guarded: handler, freedSpace });
+  commands = createCommandService({
+    store,
+    submitter: handler,
+    planInPlace: () => ({ isLowOnSpace: false, packId: undefined, blockedBytes: 0 }),
+    guarded: handler,
+    freedSpace,
+  });
 });
 
 describe("command service", () => {

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { asAccount, HoldfastError, isHoldfastError } from "@holdfast/base";
+import { asAccount, formatBytes, HoldfastError, isHoldfastError } from "@holdfast/base";
 import {
   CommandService,
   ExecuteResponseSchema,
@@ -15,6 +15,7 @@ import { fingerprintOf } from "../application/request-fingerprint.ts";
 import type { Submission, Submitter, SubmitResult } from "../application/submission.ts";
 import { findEntry } from "../domain/access/find-entry.ts";
 import type { DomainCommand } from "../domain/commands.ts";
+import type { InPlacePlan } from "../domain/content/in-place.ts";
 import { decide } from "../domain/decide.ts";
 import { featureLevels, hasLevel } from "../domain/feature-level.ts";
 import { nodeByUuidTable } from "../domain/fleet/tables.ts";
@@ -56,18 +57,30 @@ export interface CommandServiceOptions {
   /** Refuses changes while the master's disk is nearly full. */
   readonly guarded: Submitter;
   readonly freedSpace: Pick<FreedSpace, "isComing">;
+  readonly planInPlace: () => InPlacePlan;
+}
+
+/** Asks the caller to retry while deleted files are about to make room, and says when they can't. */
+function explainNoSpace(refusal: HoldfastError, { freedSpace, planInPlace }: CommandServiceOptions): HoldfastError {
+  const { packId, blockedBytes } = planInPlace();
+  if (packId !== undefined || freedSpace.isComing())
+    return new HoldfastError("tooBusy", "What was deleted is making room. Nothing was changed; retry in a moment.");
+  if (blockedBytes === 0) return refusal;
+  const blocked =
+    `${formatBytes(blockedBytes)} of deleted small files can't be freed yet: ` +
+    "rewriting their packs needs a little free space, and the nodes that hold them.";
+  return new HoldfastError("noSpace", `${refusal.message} ${blocked}`, { cause: refusal });
 }
 
 /** Executes commands at the leader. If a caller cancels, a change in flight continues, and a retry gets its outcome. */
 export function createCommandService(options: CommandServiceOptions): ServedService {
-  const { store, submitter, guarded, freedSpace } = options;
+  const { store, submitter, guarded } = options;
   const submit = async (command: DomainCommand, submission: Submission): Promise<SubmitResult> => {
     if (!takesSpace(command)) return submitter.submit(submission);
     try {
       return await guarded.submit(submission);
     } catch (error) {
-      if (!isHoldfastError(error, "noSpace") || !freedSpace.isComing()) throw error;
-      throw new HoldfastError("tooBusy", "What was deleted is making room. Nothing was changed; retry in a moment.");
+      throw isHoldfastError(error, "noSpace") ? explainNoSpace(error, options) : error;
     }
   };
   // A command that may be in a group is submitted before the first await.

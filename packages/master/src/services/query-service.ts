@@ -38,6 +38,7 @@ import { getTree } from "../application/queries/tree-query.ts";
 import { getArchive, getUsage, listLargest } from "../application/queries/usage-queries.ts";
 import { getCopy, listVersions } from "../application/queries/version-queries.ts";
 import type { ReadGate } from "../application/read-gate.ts";
+import type { InPlacePlan } from "../domain/content/in-place.ts";
 import { clusterTable } from "../domain/state.ts";
 import { readerOf, type TableReader } from "../domain/tables.ts";
 import { messageOf } from "../plain/plain.ts";
@@ -60,6 +61,7 @@ export interface QueryServiceOptions {
   /** The current state of this master. */
   readonly self: () => Master;
   readonly rankPlaces: RankPlaces;
+  readonly planInPlace: (skippedPackIds: readonly number[]) => InPlacePlan;
   /** Bytes of files that the cluster can still store. */
   readonly freeBytes: (tables: TableReader) => number;
   /** Gives other work a turn. */
@@ -113,7 +115,7 @@ export function createQueryService(options: QueryServiceOptions): ServedService 
     getFileLayout: (request, context) =>
       read(request, context, ({ index }) => getFileLayout(tables, request, { index, rankPlaces: options.rankPlaces })),
     listSparsePacks: (request, context) =>
-      read({ atLeastIndex: 0n }, context, () => listSparsePacks(tables, request, options.rankPlaces)),
+      read({ atLeastIndex: 0n }, context, () => listSparsePacks(tables, request, options)),
     getUpload: (request, context) =>
       read(request, context, (now) => getUpload(tables, request, { ...now, rankPlaces: options.rankPlaces })),
     getUser: (request, context) => read(request, context, (now) => getUser(tables, request, now)),

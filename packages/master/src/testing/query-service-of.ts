@@ -20,6 +20,7 @@ export function queryServiceOf(master: TestMaster): ServedService {
     names: new NameIndex({ store, logger: silentLogger, pause: async () => undefined }),
     gate: new ReadGate(raft),
     self: () => create(MasterSchema, { name: "master-1" }),
+    planInPlace: () => ({ isLowOnSpace: false, packId: undefined, blockedBytes: 0 }),
     rankPlaces: (_tables, nodeIds) => nodeIds.map((nodeId) => ({ nodeId, address: `node-${nodeId}:1` })),
     clusterStatus: async () => create(GetClusterStatusResponseSchema),
     freeBytes: () => 1000,

@@ -18,8 +18,9 @@ import {
   type StoredPart,
 } from "@holdfast/proto/master/v1/master";
 import { findEntry } from "../../domain/access/find-entry.ts";
-import { planCompaction } from "../../domain/content/compaction.ts";
+import { heldExtentsOf, planCompaction } from "../../domain/content/compaction.ts";
 import { extentsOf, wholeChunk, type Extent } from "../../domain/content/content.ts";
+import type { InPlacePlan } from "../../domain/content/in-place.ts";
 import { entryKind } from "../../domain/namespace/state.ts";
 import { modificationTimeOf, readVersion } from "../../domain/namespace/versions.ts";
 import { clusterTable } from "../../domain/state.ts";
@@ -65,11 +66,20 @@ export function getFileLayout(
 export function listSparsePacks(
   tables: TableReader,
   request: ListSparsePacksRequest,
-  rankPlaces: RankPlaces,
+  {
+    rankPlaces,
+    planInPlace,
+  }: { readonly rankPlaces: RankPlaces; readonly planInPlace: (skippedPackIds: readonly number[]) => InPlacePlan },
 ): ListSparsePacksResponse {
-  const planned = planCompaction(tables, requestInteger(request.afterChunkId, "after_chunk_id"));
+  const { packId, isLowOnSpace } = planInPlace(request.skippedPackIds.map(Number));
+  const isInPlace = request.canUseReserve && packId !== undefined;
+  const planned = isInPlace
+    ? heldExtentsOf(tables, packId).distinct
+    : planCompaction(tables, requestInteger(request.afterChunkId, "after_chunk_id"));
   return create(ListSparsePacksResponseSchema, {
     extents: planned.map((extent) => extentLayout(tables, extent, rankPlaces)),
+    isInPlace,
+    isLowOnSpace,
   });
 }
 

@@ -1,5 +1,6 @@
 import { must, ok, refused, type Result } from "@holdfast/base";
 import type { CommandOf, WrittenChunk } from "../commands.ts";
+import { deadBytesOf } from "../content/holders.ts";
 import type { DecideContext, DecideResult, Deciders, Refusal } from "../decision.ts";
 import type { DomainEvent, EventOf } from "../events.ts";
 import { featureLevels, hasLevel } from "../feature-level.ts";
@@ -50,7 +51,7 @@ export function decideChunksWritten(
 
 /**
  * Ids and places to write to. Errors: `invalidArgument` (count), `noSpace`, `unavailable` (too few live nodes); both say
- * which nodes stand in the way and why.
+ * which nodes stand in the way and why. `precondition` if the pack to replace can't be compacted.
  */
 export function decideGrantChunks(
   tables: TableReader,
@@ -65,14 +66,17 @@ export function decideGrantChunks(
   const nodes = placementNodes(tables, context);
   const chunkIds = nextIds(tables, "chunk", command.count);
   const copiesMin = copiesNeeded(cluster, context);
-  const planned = planPlacement({
-    nodes,
-    chunkIds,
-    copies: cluster.replication,
-    copiesMin,
-    chunkSizeBytes: cluster.chunkSizeBytes,
-    avoidNodeIds: command.avoidNodeIds,
-  });
+  const planned =
+    command.replacedPackId === undefined
+      ? planPlacement({
+          nodes,
+          chunkIds,
+          copies: cluster.replication,
+          copiesMin,
+          chunkSizeBytes: cluster.chunkSizeBytes,
+          avoidNodeIds: command.avoidNodeIds,
+        })
+      : placesOfPack(tables, command.replacedPackId, { count: command.count, copiesMin });
   if (!planned.ok) return refused(planned.error);
   const addressById = new Map(nodes.map((node) => [node.nodeId, node.address]));
   const [grantId = 1] = nextIds(tables, "grant");
@@ -92,6 +96,20 @@ export function decideGrantChunks(
     events: [{ kind: "chunksGranted", grantId, gateway: command.gateway, chunks, expiresAtMs }],
     outcome: { grant: { grantId, chunks: places, expiresAtMs, lifetimeMs: grantLifetimeMs, copiesMin } },
   });
+}
+
+/** The nodes for a pack that replaces another: the same, so that each gets back more space than it lends. */
+function placesOfPack(
+  tables: TableReader,
+  packId: number,
+  { count, copiesMin }: { readonly count: number; readonly copiesMin: number },
+): Result<readonly (readonly number[])[], Refusal> {
+  if (count !== 1) return refuse("invalidArgument", "One chunk replaces a pack.");
+  const row = tables.get(chunkTable, [packId]);
+  if (row === undefined || deadBytesOf(row) === 0) return refuse("precondition", `Pack ${packId} needs no compaction.`);
+  const nodeIds = row.confirmedNodeIds.filter(standingsIn(tables).counts);
+  if (nodeIds.length < copiesMin) return refuse("precondition", `Pack ${packId} has too few replicas to be compacted.`);
+  return ok([nodeIds]);
 }
 
 /** Frees granted chunks that will not be committed. Errors: `invalidArgument` (too many). */
@@ -131,7 +149,7 @@ export function decideReportBadReplica(
 }
 
 /** Durable copies a write needs; never more than the cluster keeps. */
-function copiesNeeded(cluster: ClusterRecord, context: DecideContext): number {
+export function copiesNeeded(cluster: ClusterRecord, context: Pick<DecideContext, "writeCopiesMin">): number {
   return Math.max(1, Math.min(context.writeCopiesMin, cluster.replication));
 }
 

@@ -15,7 +15,7 @@ import { clusterTable, nextIds, noteId } from "../state.ts";
 import type { TableReader, Tables } from "../tables.ts";
 import { idAtEnd, idKey } from "../time-key.ts";
 import { extentsOf, type Extent } from "./content.ts";
-import { holdersOf, holdForVersion, isSparse, releaseForVersions } from "./holders.ts";
+import { deadBytesOf, holdersOf, holdForVersion, releaseForVersions } from "./holders.ts";
 import { compactedTable, sparsePacksSet } from "./state.ts";
 
 /** Limits of one compaction. A single pack is taken even if it has more holders. */
@@ -28,14 +28,23 @@ export function planCompaction(tables: TableReader, afterChunkId: number): reado
   let leftBytes = tables.get(clusterTable, [])?.chunkSizeBytes ?? 0;
   let leftHolders = holdersMax;
   for (const key of orderedPageAfter(tables, sparsePacksSet, { key: idKey(afterChunkId), limit: packsMax })) {
-    const held = holdersOf(tables, idAtEnd(key)).flatMap((id) => extentsOf(tables, versionOf(tables, id)));
-    const distinct = [...new Map(held.map((extent) => [extent.offsetBytes, extent])).values()];
-    leftHolders -= held.length;
+    const { distinct, holderCount } = heldExtentsOf(tables, idAtEnd(key));
+    leftHolders -= holderCount;
     leftBytes -= distinct.reduce((sum, { lengthBytes }) => sum + lengthBytes, 0);
     if (planned.length > 0 && (leftBytes < 0 || leftHolders < 0)) break;
     planned.push(...distinct);
   }
   return planned;
+}
+
+/** The extents of a pack that versions hold, each once, and the number of these versions. */
+export function heldExtentsOf(
+  tables: TableReader,
+  packId: number,
+): { readonly distinct: readonly Extent[]; readonly holderCount: number } {
+  const held = holdersOf(tables, packId).flatMap((id) => extentsOf(tables, versionOf(tables, id)));
+  const distinct = [...new Map(held.map((extent) => [extent.offsetBytes, extent])).values()];
+  return { distinct, holderCount: held.length };
 }
 
 /** Goes by the holders of this moment: files may have been copied or deleted while the bytes were on their way. */
@@ -52,7 +61,7 @@ export function decideCompactPacks(
   const extents = [];
   for (const sourceId of sourceIds) {
     const source = tables.get(chunkTable, [sourceId]);
-    if (source === undefined || !isSparse(source)) continue;
+    if (source === undefined || deadBytesOf(source) === 0) continue;
     if (copyCount(tables, pack) < copyCount(tables, source))
       return refused({ kind: "precondition", message: "The new pack has fewer copies than a former one." });
     for (const versionId of holdersOf(tables, sourceId)) {

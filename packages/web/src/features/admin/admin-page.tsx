@@ -133,7 +133,8 @@ function Capacity({ cluster }: { readonly cluster: Cluster }): ReactNode {
   const waitingBytes = cluster.nodes.reduce((sum, node) => sum + node.waitingBytes, 0);
   if (capacityBytes === 0) return null;
   const dataBytes = Math.min(cluster.files.bytes, usedBytes);
-  const copiesBytes = usedBytes - dataBytes;
+  const deadPackBytes = Math.min(cluster.deadPackBytes ?? 0, usedBytes - dataBytes);
+  const copiesBytes = usedBytes - dataBytes - deadPackBytes;
   const [fullest] = [...cluster.nodes]
     .filter((node) => node.capacityBytes > 0)
     .sort((left, right) => right.usedBytes / right.capacityBytes - left.usedBytes / left.capacityBytes);
@@ -167,6 +168,11 @@ function Capacity({ cluster }: { readonly cluster: Cluster }): ReactNode {
         <li>
           <i className={styles["free"]} /> Free {formatBytes(Math.max(0, capacityBytes - usedBytes - waitingBytes))}
         </li>
+        {deadPackBytes > 0 && (
+          <li data-tip="Small files share packs. Their space is freed when a pack is mostly deleted, or space runs low.">
+            Deleted small files in packs {formatBytes(deadPackBytes)}
+          </li>
+        )}
         {waitingBytes > 0 && <li>Waiting to be deleted {formatBytes(waitingBytes)}</li>}
         {fullest !== undefined && (
           <li className={styles["fullest"]}>

@@ -144,7 +144,11 @@ function weightOf(node: PlacementNode): number {
   return Math.max(1, node.freeBytes) / (1 + node.activeWriteCount / 8);
 }
 
-function isNearlyFull(node: PlacementNode, chunkSizeBytes: number): boolean {
+/** Whether a node is too full for new copies. */
+export function isNearlyFull(
+  node: Pick<PlacementNode, "freeBytes" | "capacityBytes">,
+  chunkSizeBytes: number,
+): boolean {
   if (node.freeBytes < chunkSizeBytes) return true;
   return node.capacityBytes > 0 && node.capacityBytes - node.freeBytes > node.capacityBytes * placementFillMax;
 }

@@ -64,6 +64,8 @@ export interface Cluster {
     readonly corrupt: number;
   };
   readonly files: { readonly total: number; readonly bytes: number };
+  /** Of deleted small files that packs still contain, over all replicas; undefined = not counted yet. */
+  readonly deadPackBytes?: number | undefined;
   readonly replication: number;
   readonly index: number;
   readonly repair: Repair;
@@ -138,6 +140,7 @@ export function clusterFromWire(wire: GetClusterStatusResponse): Cluster {
       corrupt: count(chunks?.corrupt),
     },
     files: { total: count(files?.total), bytes: count(files?.bytes) },
+    deadPackBytes: wire.deadPackBytes === undefined ? undefined : count(wire.deadPackBytes),
     replication: wire.replication,
     index: count(wire.index),
     repair: {
