@@ -25,6 +25,7 @@ export { decodeJoinToken, encodeJoinToken, joinTokenPrefix, isOnLoopback } from 
 export type { JoinToken } from "./join-token.ts";
 export { listWords } from "./list-words.ts";
 export { keptModifiedAtMs, modifiedAtFault } from "./modification-time.ts";
+export { nameCollisionKey, portableName } from "./portable-name.ts";
 export { ok, refused } from "./result.ts";
 export type { Result } from "./result.ts";
 export { errorKindOfStatusCode } from "./status-code.ts";

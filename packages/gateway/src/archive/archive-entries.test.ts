@@ -39,3 +39,51 @@ it("puts the content of a root folder at the top level", () => {
   const tree = [item(0, "", true), item(1, "docs", true), item(2, "a"), item(1, "b")];
   expect(archiveEntries(tree).map(({ path }) => path)).toEqual(["docs/", "docs/a", "b"]);
 });
+
+it.each([
+  [
+    ["PICT0008.JPG", "pict0008.jpg", "Pict0008 (2).jpg"],
+    ["PICT0008.JPG", "pict0008 (2).jpg", "Pict0008 (2) (2).jpg"],
+  ],
+  [
+    ["Straße", "STRASSE", "STRAẞE", "ΟΔΟΣ", "οδοσ"],
+    ["Straße", "STRASSE (2)", "STRAẞE (3)", "ΟΔΟΣ", "οδοσ (2)"],
+  ],
+  [
+    ["é", "e\u0301", "a\u200cb", "ab"],
+    ["é", "e\u0301 (2)", "a\u200cb", "ab (2)"],
+  ],
+  [
+    ["what?.txt", "what*.txt", '<"|>'],
+    ["what_.txt", "what_ (2).txt", "____"],
+  ],
+  [
+    ["end", "end.", "end ", "..."],
+    ["end", "end_", "end_ (2)", ".._"],
+  ],
+  [
+    ["NUL", "con.tar.gz", "COM1 .txt", "console"],
+    ["NUL_", "con_.tar.gz", "COM1_ .txt", "console"],
+  ],
+  [
+    ["IMG~1.JPG", "Program Files", "PROGRA~1"],
+    ["IMG~1.JPG", "Program Files", "PROGRA~1 (2)"],
+  ],
+  [
+    [`${"x".repeat(251)}.txt`, `${"X".repeat(251)}.txt`],
+    [`${"x".repeat(251)}.txt`, `${"X".repeat(247)} (2).txt`],
+  ],
+])("keeps %j apart on Windows and macOS", (names, paths) => {
+  expect(archiveEntries(names.map((name) => item(0, name))).map(({ path }) => path)).toEqual(paths);
+});
+
+it("keeps a folder and a file apart whose names differ in case", () => {
+  const tree = [item(0, "Docs", true), item(1, "a"), item(0, "docs", true), item(1, "a"), item(0, "DOCS")];
+  expect(archiveEntries(tree).map(({ path }) => path)).toEqual([
+    "Docs/",
+    "Docs/a",
+    "docs (2)/",
+    "docs (2)/a",
+    "DOCS (3)",
+  ]);
+});

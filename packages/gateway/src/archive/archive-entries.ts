@@ -1,20 +1,26 @@
 import { create } from "@bufbuild/protobuf";
-import { must } from "@holdfast/base";
+import { must, nameCollisionKey, portableName, utf8Length } from "@holdfast/base";
 import { ArchiveEntrySchema, type ArchiveEntry } from "@holdfast/proto/drive/v1/drive";
 import type { TreeEntry } from "@holdfast/proto/master/v1/master";
 import { EntryKind } from "@holdfast/proto/model/v1/model";
 
+const nameBytesMax = 255;
+const extensionBytesMax = 32;
+/** The form of the second name that Windows gives to files: "PROGRA~1" for "Program Files". */
+const shortAlias = /^(?=[^.]{3,8}(?:\.|$))[^.]+~\d+(?:\.[^.]{1,3})?$/;
+
 interface OpenFolder {
   readonly path: string;
-  readonly taken: Set<string>;
+  readonly names: FolderNames;
 }
 
 /**
- * Converts a tree to the entries of a zip. Names that some programs refuse or treat as paths are changed, and equal
- * names in a folder get a number, because some programs would overwrite one file with the other.
+ * Converts a tree to the entries of a zip that can be unpacked on Windows and macOS too. Names that they refuse are
+ * changed. A name that they would take for an earlier one of its folder gets a number, or one file would overwrite the
+ * other.
  */
 export function archiveEntries(tree: readonly TreeEntry[]): ArchiveEntry[] {
-  const folders: OpenFolder[] = [{ path: "", taken: new Set() }];
+  const folders: OpenFolder[] = [{ path: "", names: new FolderNames() }];
   const entries: ArchiveEntry[] = [];
   for (const item of tree) {
     folders.length = item.depth + 1;
@@ -25,8 +31,8 @@ export function archiveEntries(tree: readonly TreeEntry[]): ArchiveEntry[] {
       folders.push(folder);
       continue;
     }
-    const path = folder.path + freeName(folder.taken, safeName(item.name), isFolder) + (isFolder ? "/" : "");
-    if (isFolder) folders.push({ path, taken: new Set() });
+    const path = folder.path + folder.names.take(portableName(item.name), isFolder) + (isFolder ? "/" : "");
+    if (isFolder) folders.push({ path, names: new FolderNames() });
     const modifiedAtS = item.modifiedAtMs / 1000n;
     entries.push(
       isFolder
@@ -44,16 +50,33 @@ export function archiveEntries(tree: readonly TreeEntry[]): ArchiveEntry[] {
   return entries;
 }
 
-/** bsdtar strips "a:" from "a:b", and other programs refuse a zip with such names or with backslashes. */
-function safeName(name: string): string {
-  return name.replaceAll(/[\\:]/g, "_");
+/** Hands out the names of one folder's files and subfolders. */
+class FolderNames {
+  /** By collision key: the last number that was tried for this name, so that many equal names stay cheap. */
+  readonly #lastNumbers = new Map<string, number>();
+  /** The first characters of the names so far. An alias begins like its file's name. */
+  readonly #initials = new Set<string>();
+
+  take(name: string, isFolder: boolean): string {
+    const key = nameCollisionKey(name);
+    const mayBeAlias = shortAlias.test(key) && this.#initials.has(key.charAt(0));
+    this.#initials.add(key.replace(/^[. ]+/, "").charAt(0));
+    let number = this.#lastNumbers.get(key) ?? (mayBeAlias ? 1 : 0);
+    let free: string;
+    do free = numbered(name, ++number, isFolder);
+    while (this.#lastNumbers.has(nameCollisionKey(free)));
+    this.#lastNumbers.set(nameCollisionKey(free), 1).set(key, number);
+    return free;
+  }
 }
 
-function freeName(taken: Set<string>, name: string, isFolder: boolean): string {
+/** "a (2).txt"; number 1 is not shown. The name is shortened if it would be too long for a disk. */
+function numbered(name: string, number: number, isFolder: boolean): string {
+  if (number === 1 && utf8Length(name) <= nameBytesMax) return name;
   const dot = isFolder ? -1 : name.lastIndexOf(".");
-  const [stem, extension] = dot > 0 ? [name.slice(0, dot), name.slice(dot)] : [name, ""];
-  let free = name;
-  for (let number = 2; taken.has(free); number++) free = `${stem} (${number})${extension}`;
-  taken.add(free);
-  return free;
+  const extension = dot > 0 && utf8Length(name.slice(dot)) <= extensionBytesMax ? name.slice(dot) : "";
+  const end = ` (${number})${extension}`;
+  const stem = Array.from(name.slice(0, name.length - extension.length));
+  while (utf8Length(stem.join("") + end) > nameBytesMax) stem.pop();
+  return stem.join("") + end;
 }
