@@ -44,6 +44,10 @@ export class NameBlock {
     for (const bit of filterBitsOf(name)) this.#filter[bit >> 3] = (this.#filter[bit >> 3] ?? 0) | (1 << (bit & 7));
   }
 
+  nameAt(slot: number): string {
+    return this.#text.slice(this.#startOf(slot), this.#startOf(slot + 1));
+  }
+
   mayContain(bits: readonly number[]): boolean {
     return bits.every((bit) => ((this.#filter[bit >> 3] ?? 0) & (1 << (bit & 7))) !== 0);
   }

@@ -70,6 +70,33 @@ test.each([
   expect((await open([folder(3, name), folder(4, "other")])).paths(text)).toEqual([`/${name}`]);
 });
 
+test.each([
+  ["*.docx", ["report.docx", "Old Report 2.DOCX"]],
+  ["rep*.docx", ["report.docx", "Old Report 2.DOCX"]],
+  ["port*", []],
+  ["report.???x", ["report.docx"]],
+  ['"meeting minutes"', ["Meeting_Minutes.odt", "meeting - minutes (1)"]],
+  ["„meeting min", ["Meeting_Minutes.odt", "meeting - minutes (1)"]],
+  ['"meeting minutes" *.odt', ["Meeting_Minutes.odt"]],
+  ["minutes_of", ["minutes of a meeting"]],
+  ["(*)", ["meeting - minutes (1)"]],
+  ["what?", ["what?.txt"]],
+  ['""', []],
+])("%s finds %j", async (text, found) => {
+  const names = [
+    "report.docx",
+    "Old Report 2.DOCX",
+    "report.docx.bak",
+    "Meeting_Minutes.odt",
+    "meeting - minutes (1)",
+    "minutes of a meeting",
+    "what?.txt",
+  ];
+  const { paths } = await open(names.map((name, at) => folder(at + 3, name)));
+  expect(paths(text).reverse()).toEqual(found.map((name) => `/${name}`));
+  expect(paths("*")).toHaveLength(names.length);
+});
+
 test("other accounts' entries, the trash and what is outside the caller's folder are not found", async () => {
   const { paths, apply } = await open([
     folder(3, "a1"),

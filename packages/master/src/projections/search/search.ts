@@ -16,10 +16,10 @@ import { entryToWire } from "../../wire/entry.ts";
 import { pageLimit, requestInteger } from "../../wire/request.ts";
 import { filterBitsOf } from "./name-block.ts";
 import type { NameIndex } from "./name-index.ts";
-import { searchWords } from "./search-form.ts";
+import { parseSearch } from "./search-form.ts";
 
 const textLengthMax = 255;
-/** Blocks that are read and folders that are looked up before other work gets a turn: a few milliseconds. */
+/** Blocks that are read, folders that are looked up and names that miss a wildcard before other work gets a turn: a few milliseconds. */
 const sliceReadsMax = 1024;
 
 /** A page of the entries whose names match. The index only suggests them; the tables say who may see them. */
@@ -30,7 +30,8 @@ export function* search(
 ): Generator<undefined, SearchResponse, undefined> {
   if (request.text.length > textLengthMax)
     throw new HoldfastError("invalidArgument", `A search has at most ${textLengthMax} characters.`);
-  const words = searchWords(request.text);
+  const query = parseSearch(request.text);
+  const { words } = query;
   const bits = words.flatMap((word) => filterBitsOf(word)).reverse();
   const limit = pageLimit(request.limit, { whenZero: 50, max: 200 });
   const beforeId = requestInteger(request.cursor, "cursor") || Infinity;
@@ -46,6 +47,10 @@ export function* search(
     if (firstId >= beforeId || !block.mayContain(bits) || !block.ownerIds.some(seesOwner)) continue;
     for (const slot of block.find(words)) {
       if (firstId + slot >= beforeId || !seesFolder(block.parentIds[slot] ?? 0)) continue;
+      if (!query.fits(block.nameAt(slot))) {
+        reads++;
+        continue;
+      }
       const found = view.describe(firstId + slot);
       if (found === undefined) continue;
       if (answer.entries.length === limit) return { ...answer, cursor: BigInt(firstId + slot + 1) };

@@ -2461,7 +2461,8 @@ export const GetUsageResponseSchema: GenMessage<GetUsageResponse> = /*@__PURE__*
  */
 export type SearchRequest = Message<"holdfast.drive.v1.SearchRequest"> & {
   /**
-   * Up to 255 characters. A name matches if it contains every word, whatever its case and accents.
+   * Up to 255 characters. A name matches if it contains every word, whatever its case and accents. Words can
+   * have the wildcards * and ?, and words in quotes must follow each other.
    *
    * @generated from field: string text = 1;
    */
