@@ -12,3 +12,11 @@ export interface ReserveWrite {
 export function fitsInReserve({ lengthBytes, replicaCount }: ReserveWrite, freeBytes: number): boolean {
   return 2 * lengthBytes * replicaCount <= freeBytes;
 }
+
+/** The default of `reserveBytesMax` in `masterReserveBytes`. */
+export const masterReserveBytesDefault = 256 << 20;
+
+/** The free space that only the masters' logs and whatever frees space may use: 5 % of the disk, up to a limit. */
+export function masterReserveBytes(totalBytes: number, reserveBytesMax = masterReserveBytesDefault): number {
+  return Math.min(reserveBytesMax, 0.05 * totalBytes);
+}

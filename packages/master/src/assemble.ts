@@ -1,3 +1,4 @@
+import { masterReserveBytesDefault } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { type RaftNode } from "@holdfast/raft";
 import type { Network } from "@holdfast/rpc";
@@ -42,9 +43,6 @@ import { createWatchService } from "./services/watch-service.ts";
 import { createQueryServices, viewMasters } from "./query-services.ts";
 import type { MasterPorts } from "./server.ts";
 import { listMembers, masterNames } from "./master-names.ts";
-
-/** When the data folder's disk has less free space than this, callers' changes are refused. */
-const diskReserveBytesDefault = 256 << 20;
 
 /** The opened log and tables of a master, before it serves anything. */
 export interface Core {
@@ -93,7 +91,7 @@ export function assemble(core: Core): Parts {
   const progress = new RepairProgress();
   const fleetProgress = new FleetProgress();
   const clocks = compareClocks(core, clusterClock);
-  const reserveBytes = config.diskReserveBytes ?? diskReserveBytesDefault;
+  const reserveBytes = config.diskReserveBytes ?? masterReserveBytesDefault;
   const guard = new DiskGuard({ disk: ports.disk, timers, logger, path: config.data, reserveBytes });
   const views = viewMasters(core, { clock, clocks, guard });
   const controllers = createControllers({

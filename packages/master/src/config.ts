@@ -1,4 +1,4 @@
-import { HoldfastError } from "@holdfast/base";
+import { HoldfastError, masterReserveBytesDefault } from "@holdfast/base";
 import type { RaftSettings } from "@holdfast/raft";
 import type { SettingsOf } from "@holdfast/runtime/node";
 import { changePreset, faultsOfPreset, presetSettings } from "./controllers/preset-settings.ts";
@@ -61,7 +61,7 @@ export const masterSettings = {
     unit: "bytes",
     min: 0,
     max: 1 << 30,
-    default: 256 << 20,
+    default: masterReserveBytesDefault,
     help: "Changes are refused while less is free on the data folder's disk (or less than 5 % of a small disk).",
   },
   ballastBytes: {
@@ -69,7 +69,7 @@ export const masterSettings = {
     unit: "bytes",
     min: 0,
     max: 1 << 30,
-    default: 4 << 20,
+    default: 12 << 20,
     help: "Held back on the data folder's disk (at most 2 % of it) and given away when the disk is full, so that the master goes on.",
   },
   joinSecretFile: {

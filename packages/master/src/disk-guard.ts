@@ -1,12 +1,10 @@
-import { howToMakeRoom, isHoldfastError, refused } from "@holdfast/base";
+import { howToMakeRoom, isHoldfastError, masterReserveBytes, refused } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import type { Disk, Timer, Timers } from "@holdfast/runtime";
 import type { Submission, Submitter, SubmitResult } from "./application/submission.ts";
 import type { Refusal } from "./domain/decision.ts";
 
 const lookIntervalMs = 5000;
-/** On a small disk the reserve is this share, if it is smaller than the configured one. */
-const reserveShareMax = 0.05;
 
 const nearlyFull: Refusal = {
   kind: "noSpace",
@@ -85,7 +83,7 @@ export class DiskGuard {
     try {
       const { freeBytes, totalBytes, fileSystemId } = await disk.space(path);
       this.#fileSystemId = fileSystemId;
-      const isLow = freeBytes < Math.min(reserveBytes, totalBytes * reserveShareMax);
+      const isLow = freeBytes < masterReserveBytes(totalBytes, reserveBytes);
       if (isLow !== this.#isLow)
         logger[isLow ? "error" : "info"]("master.disk_space", { isLow, freeBytes, totalBytes });
       this.#isLow = isLow;

@@ -3,7 +3,7 @@ import { resolve } from "node:path";
 import { HoldfastError, isHoldfastError } from "@holdfast/base";
 import { createJsonLogger, createMetrics, startHealthServer } from "@holdfast/observability/node";
 import { createGrpcNetwork } from "@holdfast/rpc/node";
-import { keepBallast } from "@holdfast/runtime";
+import { keepBallast, type KeptBallast, type KeyValueStore } from "@holdfast/runtime";
 import {
   createNodeClock,
   createNodeDisk,
@@ -53,6 +53,15 @@ function backupPortsOf(
   secrets: Pick<BackupPorts["cluster"], "authority" | "joinSecret" | "sealingKeys">,
 ): BackupPorts {
   return { cluster: { clusterId, chunkSizeBytes, ...secrets }, encrypt: encryptBackup };
+}
+
+/**
+ * When LevelDB opens, it rewrites its journal as a table. On a full disk the ballast is all the space there is, so the
+ * journal is limited to two thirds of it.
+ */
+async function openStoreWithin(ballast: KeptBallast, path: string): Promise<KeyValueStore> {
+  const writeBufferSizeBytes = Math.floor(((await ballast.sizeBytes()) * 2) / 3);
+  return openLevelStore(path, writeBufferSizeBytes === 0 ? {} : { writeBufferSizeBytes });
 }
 
 /** After a failed sync, memory and disk may differ. The master ends, and its next start reads what is really on the disk. */
@@ -108,7 +117,7 @@ export const program = defineProgram({
       network,
       logger,
       metrics,
-      openStore: openLevelStore,
+      openStore: (path: string) => openStoreWithin(ballast, path),
       sealingKeys: deriveSealingKeys({ added, authority, joinSecret }),
       backup: backupPortsOf(config, { authority, joinSecret, sealingKeys: added }),
       ...(certificates === undefined ? {} : { certificates }),

@@ -1,4 +1,5 @@
-export { keepBallast } from "./ballast/keep-ballast.ts";
+export { ballastFileName } from "./ballast/ballast.ts";
+export { keepBallast, type KeptBallast } from "./ballast/keep-ballast.ts";
 export { linkAbort } from "./linked-abort.ts";
 export type { LinkedAbort } from "./linked-abort.ts";
 export type { Clock } from "./ports/clock.ts";

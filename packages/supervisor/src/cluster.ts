@@ -3,7 +3,8 @@ import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { HoldfastError } from "@holdfast/base";
 import { closeToOthers } from "@holdfast/runtime/node";
-import { claimDataDirectory, type DataDirectory, isOurProcess, refuseRunning } from "./data-directory.ts";
+import { claimDataDirectory, type DataDirectory, hasIdentity, isOurProcess, refuseRunning } from "./data-directory.ts";
+import { makeRoomToStart } from "./full-disk.ts";
 import { keepLogsShort } from "./log-files.ts";
 import { gatewayUrls } from "./machine/condition.ts";
 import { joinCluster, tokenOf } from "./machine/join.ts";
@@ -80,6 +81,7 @@ async function openData(
   if (settings.httpPort !== 0 || settings.https === "acme")
     await requirePort(settings.httpPort || 80, settings.host, "--http-port");
   await requireOwnAddress(settings.advertiseHost);
+  if (hasIdentity(dataPath)) await makeRoomToStart(dataPath, report);
   const masters = Number(settings.masters);
   const data = await claimDataDirectory(dataPath, { masters, chunkSizeBytes: settings.chunkSizeBytes }, async () => {
     if (token !== undefined) await joinCluster(dataPath, token, { ...asked, values: settings }, signal);

@@ -4,6 +4,7 @@ import { access, mkdir, open, readdir, readFile, rm, writeFile } from "node:fs/p
 import path from "node:path";
 import { HoldfastError } from "@holdfast/base";
 import { writeFileDurably } from "@holdfast/runtime/node";
+import { explainFullDisk } from "./full-disk.ts";
 
 /** Content of `<data>/holdfast.json`. */
 export interface ClusterIdentity {
@@ -60,6 +61,11 @@ export async function claimDataDirectory(
   }
 }
 
+/** Whether Holdfast has used this directory before. */
+export function hasIdentity(dataPath: string): boolean {
+  return existsSync(path.join(dataPath, identityName));
+}
+
 /** Gives a directory the identity of the cluster that it has joined. Versions that can't join refuse it. */
 export function writeJoinedIdentity(
   dataPath: string,
@@ -78,6 +84,7 @@ async function ensureWritable(dataPath: string): Promise<void> {
     await writeFile(probe, "");
     await rm(probe);
   } catch (cause) {
+    if (explainFullDisk(cause, dataPath) !== undefined) throw cause;
     const reason = cause instanceof Error ? cause.message : String(cause);
     throw new HoldfastError(
       "precondition",

@@ -1,5 +1,6 @@
 import { copyFile, readdir, rm, stat, truncate } from "node:fs/promises";
 import path from "node:path";
+import { requireSpareRoom } from "./full-disk.ts";
 
 /** Maximum size of a log file. One older file of the same size is kept. */
 export const logSizeMaxBytes = 16 * 1024 * 1024;
@@ -23,7 +24,9 @@ export async function shortenLogs(runPath: string): Promise<void> {
     const logPath = path.join(runPath, name);
     const size = (await stat(logPath).catch(() => undefined))?.size ?? 0;
     if (size <= logSizeMaxBytes) continue;
-    await copyFile(logPath, `${logPath}.1`).catch(() => rm(`${logPath}.1`, { force: true }).catch(() => undefined));
+    await requireSpareRoom(runPath, size)
+      .then(() => copyFile(logPath, `${logPath}.1`))
+      .catch(() => rm(`${logPath}.1`, { force: true }).catch(() => undefined));
     await truncate(logPath).catch(() => undefined);
   }
 }

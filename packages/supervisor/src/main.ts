@@ -1,7 +1,7 @@
 import { X509Certificate } from "node:crypto";
 import { once } from "node:events";
 import path from "node:path";
-import { isHoldfastError } from "@holdfast/base";
+import { HoldfastError, isHoldfastError } from "@holdfast/base";
 import { openLogOutput } from "@holdfast/observability/node";
 import {
   type EnvironmentSettings,
@@ -12,6 +12,7 @@ import {
   takeSettings,
 } from "@holdfast/runtime/node";
 import { type LocalCluster, removedMessage, startCluster } from "./cluster.ts";
+import { explainFullDisk } from "./full-disk.ts";
 import { clusterSettings, missingTransports, type ClusterSettings } from "./settings.ts";
 
 const root = path.resolve(import.meta.dirname, "../../..");
@@ -61,6 +62,14 @@ function givenOf(values: ClusterSettings, environment: EnvironmentSettings): Par
   return Object.fromEntries(given.map(([key]) => [key, values[key as keyof ClusterSettings]]));
 }
 
+/** Puts a failed start into words. Errors that come from neither Holdfast nor the system are bugs, and are thrown again. */
+function explainFailure(thrown: unknown, dataPath: string): HoldfastError {
+  if (isHoldfastError(thrown)) return thrown;
+  if (!(thrown instanceof Error && "syscall" in thrown)) throw thrown;
+  const advice = `Data that was there is safe. Check that this user may read and write all of ${dataPath}, and that its disk works.`;
+  return explainFullDisk(thrown, dataPath) ?? new HoldfastError("precondition", `${thrown.message}. ${advice}`);
+}
+
 /** Runs the cluster until it is stopped. Returns the exit code. */
 async function main(): Promise<number> {
   const environment = takeSettings();
@@ -75,12 +84,12 @@ async function main(): Promise<number> {
   }
   const stopWanted = watchForStop(environment);
   let cluster: LocalCluster;
+  const callerDirectory = environment["HOLDFAST_CALLER_DIRECTORY"] ?? process.cwd();
   try {
-    const callerDirectory = environment["HOLDFAST_CALLER_DIRECTORY"] ?? process.cwd();
     const asked = { values: parsed.values, given: givenOf(parsed.values, environment) };
     cluster = await startCluster(asked, { root, callerDirectory, environment, report, signal: stopWanted });
-  } catch (error) {
-    if (!isHoldfastError(error)) throw error;
+  } catch (thrown) {
+    const error = explainFailure(thrown, path.resolve(callerDirectory, parsed.values.data));
     if (error.kind === "cancelled") return 0;
     report(`Holdfast cannot start. ${error.message}`);
     return error.kind === "wrongCluster" ? 2 : 1;

@@ -13,7 +13,8 @@ export interface BallastOptions {
   readonly onChanged: (state: "held" | "given") => void;
 }
 
-const fileName = "holdfast.ballast";
+/** The name of the ballast in a master's or node's folder. */
+export const ballastFileName = "holdfast.ballast";
 
 /** The ballast takes at most this share of the disk. */
 const shareMax = 0.02;
@@ -37,7 +38,7 @@ export class Ballast {
 
   constructor(options: BallastOptions) {
     this.#options = options;
-    this.#path = `${options.folder}/${fileName}`;
+    this.#path = `${options.folder}/${ballastFileName}`;
   }
 
   get isHeld(): boolean {
@@ -53,7 +54,7 @@ export class Ballast {
       const { disk, folder } = this.#options;
       this.#heldBytes = (await disk.stat(this.#path))?.sizeBytes ?? 0;
       const { freeBytes } = await disk.space(folder);
-      if (freeBytes < (await this.#sizeBytes())) await this.#give();
+      if (freeBytes < (await this.sizeBytes())) await this.#give();
     });
   }
 
@@ -66,7 +67,7 @@ export class Ballast {
   hold(): Promise<void> {
     return this.#inTurn(async () => {
       const { disk, folder, onChanged } = this.#options;
-      const sizeBytes = await this.#sizeBytes();
+      const sizeBytes = await this.sizeBytes();
       if (this.#heldBytes === sizeBytes) return;
       const { freeBytes } = await disk.space(folder);
       if (freeBytes < roomFactor * sizeBytes) return;
@@ -89,7 +90,8 @@ export class Ballast {
     this.#options.onChanged("given");
   }
 
-  async #sizeBytes(): Promise<number> {
+  /** The size that it has on this disk while it is held. Errors: those of `Disk.space`. */
+  async sizeBytes(): Promise<number> {
     const { totalBytes } = await this.#options.disk.space(this.#options.folder);
     return Math.floor(Math.min(this.#options.sizeBytes, totalBytes * shareMax));
   }

@@ -11,6 +11,8 @@ export interface KeptBallast {
    */
   readonly start: () => void;
   readonly stop: () => void;
+  /** See `Ballast.sizeBytes`. */
+  readonly sizeBytes: () => Promise<number>;
 }
 
 const lookIntervalMs = 5000;
@@ -31,5 +33,6 @@ export async function keepBallast(options: BallastOptions & { readonly timers: T
       void ballast.hold();
     },
     stop: () => timer?.cancel(),
+    sizeBytes: () => ballast.sizeBytes(),
   };
 }

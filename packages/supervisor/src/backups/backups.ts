@@ -2,6 +2,7 @@ import { existsSync } from "node:fs";
 import { mkdir, readdir, rename, rm, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { keepFile, syncFolder } from "@holdfast/runtime/node";
+import { whileSpareRoom } from "../full-disk.ts";
 import { backupName, backupTimeMs, planPruning } from "./plan.ts";
 
 /** The time before the first attempt, and between attempts that fail. */
@@ -84,7 +85,9 @@ export class Backups {
     const name = backupName(Date.now());
     try {
       await mkdir(unfinished, { recursive: true });
-      await writeFile(path.join(unfinished, "metadata.age"), this.#options.fetch(signal), { flush: true });
+      await writeFile(path.join(unfinished, "metadata.age"), whileSpareRoom(unfinished, this.#options.fetch(signal)), {
+        flush: true,
+      });
       await syncFolder(unfinished);
       await rename(unfinished, path.join(this.#folder, name));
       await syncFolder(this.#folder);

@@ -1,0 +1,82 @@
+import { randomBytes } from "node:crypto";
+import { readdir, rm, statfs, writeFile } from "node:fs/promises";
+import path from "node:path";
+import { formatBytes, HoldfastError, masterReserveBytes } from "@holdfast/base";
+import { ballastFileName } from "@holdfast/runtime";
+import { toDiskError } from "@holdfast/runtime/node";
+
+/** More than the supervisor writes at a start: its lock, pid files, ports, a secret and a certificate. */
+const startBytes = 256 << 10;
+
+/**
+ * If the disk is too full for a start, deletes what a data directory can do without: first the ballast of its masters
+ * and nodes, thumbnails and older logs, then the newest logs too. Call it only while nothing runs on the directory.
+ * Errors: those of the file system.
+ */
+export async function makeRoomToStart(dataPath: string, report: (line: string) => void): Promise<void> {
+  if (await hasRoomToStart(dataPath)) return;
+  const inFolder = async (folder: string, pattern: RegExp): Promise<readonly string[]> =>
+    (await readdir(folder).catch(() => [])).filter((name) => pattern.test(name)).map((name) => path.join(folder, name));
+  const runPath = path.join(dataPath, "run");
+  await removeAll([
+    ...(await inFolder(dataPath, /^(master|node)-\d+$/)).map((folder) => path.join(folder, ballastFileName)),
+    ...(await inFolder(path.join(dataPath, "cache"), /^thumbnails-\d+$/)),
+    ...(await inFolder(runPath, /\.log\.1$/)),
+  ]);
+  if (!(await hasRoomToStart(dataPath))) await removeAll(await inFolder(runPath, /\.log$/));
+  report(
+    `The disk of ${dataPath} is full. Holdfast gives up the space that it held back. ` +
+      "Files can be read and deleted; uploads are refused until there is room.",
+  );
+}
+
+/** Tries a write, because only that tells of disk quotas and of inodes that are used up. */
+async function hasRoomToStart(dataPath: string): Promise<boolean> {
+  const probe = path.join(dataPath, ".probe-space");
+  try {
+    await writeFile(probe, randomBytes(startBytes));
+    return true;
+  } catch (error) {
+    // Other errors are reported by the first write that matters.
+    return toDiskError("write", error).kind !== "noSpace";
+  } finally {
+    await removeAll([probe]);
+  }
+}
+
+/** What can't be removed is left; the start then says that the disk is full. */
+async function removeAll(paths: readonly string[]): Promise<void> {
+  await Promise.allSettled(paths.map((each) => rm(each, { recursive: true, force: true })));
+}
+
+/** The error for a start that failed because the disk is full; undefined for any other cause. */
+export function explainFullDisk(cause: unknown, dataPath: string): HoldfastError | undefined {
+  if (toDiskError("start", cause).kind !== "noSpace") return undefined;
+  return new HoldfastError(
+    "noSpace",
+    `The disk of ${dataPath} is full, and Holdfast has nothing more to give up. Its data is safe. ` +
+      "Free 50 MB there (an old folder in its backups may go), and start again.",
+    { cause },
+  );
+}
+
+/**
+ * Checks that a write which can wait leaves the masters' reserve alone. Without it they would fail, and nobody could
+ * delete anything. Errors: `noSpace`, those of the file system.
+ */
+export async function requireSpareRoom(folder: string, lengthBytes: number): Promise<void> {
+  const { blocks, bavail, bsize } = await statfs(folder);
+  if (bavail * bsize - lengthBytes >= masterReserveBytes(blocks * bsize)) return;
+  throw new HoldfastError(
+    "noSpace",
+    `The disk is nearly full; its last ${formatBytes(bavail * bsize)} are kept for the masters.`,
+  );
+}
+
+/** Passes on the pieces of such a write into `folder` for as long as there is room. Errors: as `requireSpareRoom`. */
+export async function* whileSpareRoom(folder: string, pieces: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  for await (const piece of pieces) {
+    await requireSpareRoom(folder, piece.length);
+    yield piece;
+  }
+}
