@@ -13,6 +13,7 @@ export { combineCrc32, crc32OfSmall } from "./crc32.ts";
 export type { ChecksummedLength } from "./crc32.ts";
 export { isContactChannel, isPhoneNumber } from "./contact.ts";
 export type { ContactChannel } from "./contact.ts";
+export { describeOneDisk, describeOpenKeyFiles, type Advice } from "./advice.ts";
 export { fitsInReserve, masterReserveBytes, masterReserveBytesDefault } from "./disk-reserve.ts";
 export { errorKinds, HoldfastError, howToMakeRoom, isHoldfastError } from "./errors.ts";
 export type { ErrorKind, HoldfastErrorDetail } from "./errors.ts";

@@ -57,9 +57,11 @@ export class Readiness {
 /** Derives the readiness from the cluster's status. */
 export function readinessOf(status: GetClusterStatusResponse): ReadinessAnswer {
   const writable = status.nodes.filter((node) => node.liveness === Liveness.LIVE && node.intent === Intent.ACTIVE);
-  const isReady = writable.length >= Math.max(1, status.writeCopiesMin);
-  const reason = isReady
-    ? "ready"
-    : `${writable.length} chunkservers are live, ${Math.max(1, status.writeCopiesMin)} are needed for a write`;
-  return { isReady, reason };
+  const neededCount = Math.max(1, status.writeCopiesMin);
+  if (writable.length >= neededCount) return { isReady: true, reason: "ready" };
+  const fewer = writable.length === 0 ? "" : ", or keep one copy for now: holdfast admin replication 1";
+  const reason =
+    `Uploads need ${neededCount === 1 ? "a running node" : `${neededCount} running nodes`}, and the cluster has ${writable.length}. ` +
+    `Signing in works, and so does reading what those nodes hold. Start the missing nodes, or add a machine${fewer}`;
+  return { isReady: false, reason };
 }

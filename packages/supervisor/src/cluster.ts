@@ -1,16 +1,18 @@
 import { readdir, readFile, rm } from "node:fs/promises";
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { HoldfastError } from "@holdfast/base";
+import { describeOneDisk, describeOpenKeyFiles, HoldfastError, type Advice } from "@holdfast/base";
 import { closeToOthers } from "@holdfast/runtime/node";
 import { claimDataDirectory, type DataDirectory, hasIdentity, isOurProcess, refuseRunning } from "./data-directory.ts";
 import { makeRoomToStart } from "./full-disk.ts";
+import { findOpenKeyFiles } from "./key-files.ts";
 import { keepLogsShort } from "./log-files.ts";
 import { gatewayUrls } from "./machine/condition.ts";
 import { joinCluster, tokenOf } from "./machine/join.ts";
 import { readMachineState } from "./machine/machine-file.ts";
 import { resolveSettings, type GivenSettings } from "./machine/resolve-settings.ts";
-import { startMachine, type ClusterOptions } from "./machine/start-machine.ts";
+import { startMachine, type ClusterOptions, type RunningMachine } from "./machine/start-machine.ts";
+import { explainNotReady } from "./not-ready.ts";
 import { requireOwnAddress, requirePort } from "./ports.ts";
 import { probeGateway } from "./probe-gateway.ts";
 import { refuseLostMasters, restoreBackup } from "./restore.ts";
@@ -36,6 +38,8 @@ export const removedMessage =
   "An administrator removed this machine from the cluster. Delete its data folder; it can join again with a new token.";
 
 const readyTimeoutMs = 80_000;
+/** Time before a start first says why it is not ready, and the least time between two reasons. */
+const notReadyPauseMs = 15_000;
 
 /**
  * Starts all processes and waits until users can sign in and upload. If it fails, everything is stopped. Errors:
@@ -50,15 +54,21 @@ export async function startCluster(asked: GivenSettings, options: ClusterOptions
   if (openReason !== undefined) options.report(openReason);
   await endLeftovers(data, options.report);
   for (const link of ["setup-url", "recovery-url"]) await rm(path.join(data.runPath, link), { force: true });
+  const isFirstStart = (await readMachineState(data.path)) === undefined && data.settings.restore === "";
   const machine = await startMachine(data.settings, data, options, cleanup);
+  const openKeyFiles = await findOpenKeyFiles(data.path);
+  if (openKeyFiles.length > 0) options.report(`Warning: ${sentencesOf(describeOpenKeyFiles(openKeyFiles))}`);
   const urls = gatewayUrls(data.settings);
-  await waitUntilReady(machine, { origin: urls.own, runPath: data.runPath, signal: options.signal });
-  const siteAuthority = data.settings.https === "private" ? await probeGateway(`${urls.own}/holdfast.crt`) : undefined;
+  await waitUntilReady(machine, { origin: urls.own, runPath: data.runPath, ...options });
+  const trust = data.settings.https === "private" ? await probeGateway(`${urls.own}/holdfast.crt`) : undefined;
+  const { moreData, replication, chunkservers } = data.settings;
+  if (isFirstStart && moreData.length === 0)
+    options.report(sentencesOf(describeOneDisk(Math.min(replication, chunkservers))));
   const running = cleanup.move();
   return {
     origin: machine.roles.gateway === undefined ? undefined : urls.shown,
     removed: machine.reporter.removed.promise,
-    siteAuthority,
+    siteAuthority: trust?.isOk === true ? trust.text : undefined,
     setupLink: () => readText(path.join(data.runPath, "setup-url")),
     recoveryLink: () => readText(path.join(data.runPath, "recovery-url")),
     stop: () => running.disposeAsync(),
@@ -107,26 +117,43 @@ async function endLeftovers(data: DataDirectory, report: (line: string) => void)
   }
 }
 
-/** A machine that depends on others waits for ever: after a power cut they may start much later. */
+/**
+ * Says from time to time what it waits for. A machine that depends on others waits for ever: after a power cut they may
+ * start much later.
+ */
 async function waitUntilReady(
-  { roles, reporter }: Awaited<ReturnType<typeof startMachine>>,
-  { origin, runPath, signal }: { readonly origin: string; readonly runPath: string; readonly signal: AbortSignal },
+  { roles, reporter, processes }: RunningMachine,
+  { origin, runPath, signal, report }: Pick<ClusterOptions, "signal" | "report"> & Record<"origin" | "runPath", string>,
 ): Promise<void> {
   const untilMs = performance.now() + readyTimeoutMs;
-  while (performance.now() < untilMs || !roles.isAlone || roles.state.host !== "127.0.0.1") {
+  let told = { reason: "", atMs: performance.now() };
+  for (;;) {
     if (signal.aborted)
       throw new HoldfastError("cancelled", "Stopped before it was ready. Data that was there is safe.");
     if (roles.refusal !== "") throw new HoldfastError("precondition", roles.refusal);
-    const isServing =
-      roles.gateway === undefined ? reporter.isSettled : (await probeGateway(`${origin}/readyz`)) !== undefined;
+    const gateway = roles.gateway && { origin, answer: await probeGateway(`${origin}/readyz`) };
+    const isServing = gateway === undefined ? reporter.isSettled : gateway.answer?.isOk === true;
     if (isServing && (roles.isAlone || reporter.isSettled)) return;
+    const ended = processes()
+      .map(({ plan, refusal, deaths }) => ({ name: plan.name, reason: refusal || deaths.last }))
+      .filter(({ reason }) => reason !== "");
+    const reason = explainNotReady({ runPath, ended, leaderTrouble: reporter.trouble, gateway });
+    if (performance.now() > untilMs && roles.isAlone && roles.state.host === "127.0.0.1")
+      throw new HoldfastError(
+        "unavailable",
+        `The cluster was not ready within ${readyTimeoutMs / 1_000} s and was stopped. Data that was there is safe. ${reason} If folders were lost, see docs/operations/losses.md.`,
+      );
+    if (reason !== told.reason && performance.now() - told.atMs > notReadyPauseMs) {
+      told = { reason, atMs: performance.now() };
+      report(`Holdfast is not ready yet. ${reason}`);
+    }
     if (await Promise.race([reporter.removed.promise.then(() => true), delay(100, false)]))
       throw new HoldfastError("wrongCluster", removedMessage);
   }
-  throw new HoldfastError(
-    "unavailable",
-    `The cluster was not ready within ${readyTimeoutMs / 1_000} s and was stopped. Data that was there is safe. The logs in ${runPath} say why; if folders were lost, see docs/operations/losses.md.`,
-  );
+}
+
+function sentencesOf({ title, cause, action }: Advice): string {
+  return `${title}. ${cause} ${action}`;
 }
 
 async function readText(file: string): Promise<string | undefined> {

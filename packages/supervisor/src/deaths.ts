@@ -18,6 +18,11 @@ export class Deaths {
     return Math.min(restartDelayMaxMs, restartDelayMs * Math.max(1, this.#quickCount - 3));
   }
 
+  /** How it ended last; empty if it has not ended recently. */
+  get last(): string {
+    return this.#recent().length === 0 ? "" : this.#description;
+  }
+
   /** A sentence if the process dies again and again; otherwise empty. */
   get trouble(): string {
     const { length } = this.#recent();

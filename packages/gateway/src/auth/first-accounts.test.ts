@@ -108,7 +108,7 @@ describe("accounts at the start", () => {
     await world.runFor(6000);
     expect(await settle(gateway.readiness.check())).toEqual({
       isReady: false,
-      reason: "1 chunkservers are live, 2 are needed for a write",
+      reason: expect.stringMatching(/^Uploads need 2 running nodes, and the cluster has 1\..*admin replication 1$/),
     });
   });
 });

@@ -3,6 +3,7 @@ import { joinAddress, newestFeatureLevel } from "@holdfast/base";
 import { readVersion, shownHost } from "@holdfast/runtime/node";
 import type { Backups } from "../backups/backups.ts";
 import { readJoinedNode } from "../join-files.ts";
+import { findOpenKeyFiles } from "../key-files.ts";
 import type { LocalNodes } from "../local-nodes.ts";
 import { probeCertificateEndMs } from "../probe-gateway.ts";
 import { gatewayFeatures, type ClusterSettings } from "../settings.ts";
@@ -32,17 +33,17 @@ export function describeMachine(
     readonly dataPath: string;
     readonly roles: Roles;
     readonly nodes: LocalNodes;
-    readonly nodeProcesses: ReadonlyMap<string, Supervised>;
+    readonly processes: () => readonly Supervised[];
     readonly backups: Backups;
   },
 ): () => Promise<MachineReport> {
-  const { dataPath, roles, nodes, nodeProcesses, backups } = parts;
+  const { dataPath, roles, nodes, processes, backups } = parts;
   // Read once: after `git pull` the old version still runs.
   const version = readVersion();
   const urls = gatewayUrls(settings);
   let certificate = { endsAtMs: 0, seenAtMs: 0 };
   return async () => {
-    const { gateway, masters } = roles;
+    const { gateway } = roles;
     const isLookDue = certificate.endsAtMs === 0 || performance.now() - certificate.seenAtMs > certificateLookMs;
     if (urls.own.startsWith("https:") && isLookDue)
       certificate = {
@@ -51,7 +52,7 @@ export function describeMachine(
       };
     const { blocks, bfree, bavail, bsize } = await statfs(dataPath, { bigint: true });
     const joined = await Promise.all(nodes.list().map(({ name }) => readJoinedNode(dataPath, name)));
-    const failing = [...masters.values(), ...nodeProcesses.values(), ...(gateway === undefined ? [] : [gateway])]
+    const failing = processes()
       .map(({ plan, refusal, deaths }) => ({ name: plan.name, reason: refusal || deaths.trouble }))
       .filter(({ reason }) => reason !== "");
     return {
@@ -68,6 +69,7 @@ export function describeMachine(
         gatewayFeatures: gateway === undefined ? [] : gatewayFeatures(settings),
         certificateEndsAtMs: BigInt(certificate.endsAtMs),
         failing,
+        openKeyFiles: await findOpenKeyFiles(dataPath),
       },
     };
   };

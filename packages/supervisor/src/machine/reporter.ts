@@ -43,6 +43,11 @@ export class Reporter {
     this.#running = this.#run();
   }
 
+  /** Why the last exchange with the leader failed; otherwise empty. */
+  get trouble(): string {
+    return this.#trouble;
+  }
+
   async stop(): Promise<void> {
     this.#stopping.abort();
     await this.#running;

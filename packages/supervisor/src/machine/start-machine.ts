@@ -13,6 +13,7 @@ import { openPortRegistry } from "../port-registry.ts";
 import { createProcessMaker } from "../process-maker.ts";
 import { keepSecretFile, newSecret } from "../secret-file.ts";
 import { gatewayFlags, type ClusterSettings } from "../settings.ts";
+import type { Supervised } from "../supervised-process.ts";
 import { describeMachine } from "./condition.ts";
 import { tokenOf } from "./join.ts";
 import { openLeaderLink } from "../leader-link.ts";
@@ -34,6 +35,13 @@ export interface ClusterOptions {
   readonly signal: AbortSignal;
 }
 
+export interface RunningMachine {
+  readonly roles: Roles;
+  readonly reporter: Reporter;
+  /** Its masters, nodes and gateway at this moment. */
+  readonly processes: () => readonly Supervised[];
+}
+
 const smallUploadsHeldBytes = 64 << 20;
 
 /** Starts what this machine ran last, and follows the leader from then on. `cleanup` stops it, the gateway first. */
@@ -42,7 +50,7 @@ export async function startMachine(
   data: DataDirectory,
   options: ClusterOptions,
   cleanup: AsyncDisposableStack,
-): Promise<{ readonly roles: Roles; readonly reporter: Reporter }> {
+): Promise<RunningMachine> {
   const { root, report, callerDirectory } = options;
   const dataPath = data.path;
   const pagePath = await ensurePageBuilt(root, process.execPath, report);
@@ -94,9 +102,15 @@ export async function startMachine(
   report(state.isFirst ? "Starting the cluster ..." : `Starting ${state.name} at ${state.host} ...`);
   await roles.apply(state, known);
   await nodes.startAll();
+  const processes = () => [
+    ...roles.masters.values(),
+    ...nodeProcesses.values(),
+    ...(roles.gateway ? [roles.gateway] : []),
+  ];
   return {
     roles,
-    reporter: await followLeader(settings, { dataPath, roles, nodes, nodeProcesses, report }, cleanup),
+    processes,
+    reporter: await followLeader(settings, { dataPath, roles, nodes, processes, report }, cleanup),
   };
 }
 

@@ -99,7 +99,24 @@ it.each([
   ["The certificate of attic ends in 12 days", { condition: { certificateEndsAtMs: nowMs + 12n * dayMs } }],
   ["The last backup on attic is 3 days old", { condition: { backupAtMs: nowMs - 3n * dayMs } }],
   ["node-1 on attic keeps failing", { condition: { failing: [{ name: "node-1", reason: "It ended 5 times." }] } }],
+  ["Other users can read keys of the cluster", { condition: { openKeyFiles: ["/data/authority.pem"] } }],
   ["The gateway of cellar lacks SMS", { condition: { gatewayFeatures: ["SMS"] } }],
 ])("warns of this and nothing else: %s", (title, attic) => {
   expect(findProblems(viewWith(attic))).toMatchObject([{ title, severity: "warning" }]);
+});
+
+it("says when one disk holds everything, and what that costs", () => {
+  const withNodesOn = (...fileSystemIds: string[]) => {
+    const view = viewWith({});
+    const status = create(GetClusterStatusResponseSchema, {
+      replication: 3,
+      masters: [{ role: "leader", fileSystemId: "a" }],
+      nodes: fileSystemIds.map((fileSystemId) => ({ disks: [{ fileSystemId }] })),
+    });
+    return findProblems({ ...view, status, machines: view.machines.slice(0, 1) });
+  };
+  expect(withNodesOn("a", "a", "a", "a")).toMatchObject([
+    { kind: "one_disk", severity: "notice", cause: expect.stringContaining("3 times their size") },
+  ]);
+  expect(withNodesOn("a", "b")).toEqual([]);
 });

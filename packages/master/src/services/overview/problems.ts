@@ -1,8 +1,9 @@
 import { create } from "@bufbuild/protobuf";
-import { formatBytes, listWords } from "@holdfast/base";
+import { describeOneDisk, describeOpenKeyFiles, formatBytes, listWords } from "@holdfast/base";
 import { ProblemSchema, type Machine, type MachineCondition, type Problem } from "@holdfast/proto/machines/v1/machines";
 import { Intent, Liveness, type Master } from "@holdfast/proto/model/v1/model";
 import { clockCaution, spanText } from "../../clocks/plan.ts";
+import { diskOfMasters } from "../cluster-cautions.ts";
 import type { ClusterView } from "./machines.ts";
 
 const severities = ["critical", "warning", "notice"] as const;
@@ -17,7 +18,7 @@ type Found = Generator<
 
 /** Everything that needs an administrator, the most urgent first. docs/operations/health.md lists the kinds. */
 export function findProblems(view: ClusterView): Problem[] {
-  const found = [...ofCopies(view), ...ofBackups(view)];
+  const found = [...ofCopies(view), ...ofOneDisk(view), ...ofBackups(view)];
   for (const machine of view.machines) {
     const { name, host, liveness, condition, masterIds, hasGateway } = machine;
     if (liveness === "away")
@@ -171,6 +172,8 @@ function* ofCondition({ nowMs }: ClusterView, subject: string, condition: Machin
       cause: reason,
       action: `Read run/${name}.log in its data folder.`,
     };
+  if (condition.openKeyFiles.length > 0)
+    yield { kind: "keys_readable", severity: "warning", subject, ...describeOpenKeyFiles(condition.openKeyFiles) };
   const leftMs = Number(condition.certificateEndsAtMs) - nowMs;
   if (condition.certificateEndsAtMs > 0n && leftMs < certificateWarningMs)
     yield {
@@ -201,6 +204,16 @@ function* ofCondition({ nowMs }: ClusterView, subject: string, condition: Machin
       cause: `It would be lost with ${subject}, and no backup opens without it.`,
       action: `Copy ${condition.backupKeyFile} into your password manager, then delete the file.`,
     };
+}
+
+/** Backups lie beside the masters. A node that has not reported may be on another disk. */
+function* ofOneDisk({ status: { masters, nodes, replication }, machines }: ClusterView): Found {
+  const disk = diskOfMasters(masters);
+  const isOnIt = nodes.every(
+    ({ disks }) => disks.length > 0 && disks.every(({ fileSystemId }) => fileSystemId === disk),
+  );
+  if (disk === undefined || machines.length > 1 || nodes.length === 0 || !isOnIt) return;
+  yield { kind: "one_disk", severity: "notice", subject: "", ...describeOneDisk(Math.min(replication, nodes.length)) };
 }
 
 function* ofBackups({ machines }: ClusterView): Found {

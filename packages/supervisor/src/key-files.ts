@@ -1,0 +1,25 @@
+import { glob, stat } from "node:fs/promises";
+import path from "node:path";
+
+/** The keys and secrets that stay in a data directory (docs/formats/data-directory.md). */
+const keyFilePatterns = [
+  "{authority.pem,join.secret,sealing.keys,backup.key,machine.json}",
+  "node-*.join",
+  "node-*/certificate.pem",
+  "tls/*/**/*.pem",
+];
+
+/**
+ * The paths of the key files whose mode lets other users read them, sorted. Holdfast creates them with mode 0600, but
+ * some file systems keep no modes, and copying can change them. Empty on Windows, where modes mean nothing.
+ */
+export async function findOpenKeyFiles(dataPath: string): Promise<string[]> {
+  if (process.platform === "win32") return [];
+  const open: string[] = [];
+  for await (const name of glob(keyFilePatterns, { cwd: dataPath })) {
+    const file = path.join(dataPath, name);
+    const { mode = 0 } = (await stat(file).catch(() => undefined)) ?? {};
+    if ((mode & 0o044) !== 0) open.push(file);
+  }
+  return open.sort();
+}
