@@ -14,6 +14,14 @@ export type { ChecksummedLength } from "./crc32.ts";
 export { isContactChannel, isPhoneNumber } from "./contact.ts";
 export type { ContactChannel } from "./contact.ts";
 export { describeOneDisk, describeOpenKeyFiles, type Advice } from "./advice.ts";
+export {
+  presetChoices,
+  presetNames,
+  trashRetentionMsByPreset,
+  type PresetChoice,
+  type PresetName,
+} from "./preset-names.ts";
+export { spanText } from "./span-text.ts";
 export { fitsInReserve, masterReserveBytes, masterReserveBytesDefault } from "./disk-reserve.ts";
 export { errorKinds, HoldfastError, howToMakeRoom, isHoldfastError } from "./errors.ts";
 export type { ErrorKind, HoldfastErrorDetail } from "./errors.ts";

@@ -29,6 +29,8 @@ export interface ChunkserverConfig {
   /** Name of a failure domain inside the zone. */
   readonly rack: string;
   readonly store: ChunkStoreLimits;
+  /** Once the leader has said how long to keep trimmed copies, that counts instead of `store.trashRetentionMs`. */
+  readonly followsLeaderPreset?: boolean;
   readonly forward: ForwardLimits;
   readonly reporter: ReporterIntervals;
   readonly scrub: ScrubPolicy;
@@ -86,9 +88,6 @@ export const chunkserverDefaults = {
   expectedClusterId: "",
   stopGraceMs: 3 * secondMs,
 } as const satisfies Partial<ChunkserverConfig>;
-
-/** Ms a deleted copy stays in the trash. The demo deletes soon, so that people can watch it. */
-export const trashRetentionMsByPreset = { demo: 10 * minuteMs, production: dayMs, test: 10 * minuteMs } as const;
 
 /** Settings for a scrubber that reads every copy once in `periodMs`. */
 export function scrubPolicyFor(periodMs: number): ScrubPolicy {

@@ -1,4 +1,4 @@
-export { chunkserverDefaults, trashRetentionMsByPreset } from "./config.ts";
+export { chunkserverDefaults } from "./config.ts";
 export type { ChunkserverConfig } from "./config.ts";
 export type { ChunkserverPorts, HostIdentity } from "./ports.ts";
 export { buildChunkserver } from "./server.ts";

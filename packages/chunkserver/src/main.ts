@@ -1,7 +1,14 @@
 import { readFile } from "node:fs/promises";
 import { networkInterfaces } from "node:os";
 import { resolve } from "node:path";
-import { decodeJoinToken, HoldfastError, isHoldfastError, type JoinToken } from "@holdfast/base";
+import {
+  decodeJoinToken,
+  HoldfastError,
+  isHoldfastError,
+  type JoinToken,
+  presetChoices,
+  trashRetentionMsByPreset,
+} from "@holdfast/base";
 import { createJsonLogger, createMetrics, startHealthServer } from "@holdfast/observability/node";
 import { createGrpcNetwork } from "@holdfast/rpc/node";
 import {
@@ -15,7 +22,7 @@ import {
 } from "@holdfast/runtime/node";
 import { keepBallast } from "@holdfast/runtime";
 import type { SettingsOf } from "@holdfast/runtime/node";
-import { chunkserverDefaults, scrubPolicyFor, trashRetentionMsByPreset } from "./config.ts";
+import { chunkserverDefaults, scrubPolicyFor } from "./config.ts";
 import type { ChunkserverConfig } from "./config.ts";
 import { hostIdentityFrom } from "./host-identity.ts";
 import { openEnrolment } from "./node/enrolment.ts";
@@ -98,9 +105,9 @@ const settings = defineSettings({
   rack: { type: "text", default: "", isEmptyAllowed: true, help: "Failure domain inside the zone." },
   preset: {
     type: "choice",
-    choices: ["demo", "production", "test"],
-    default: "demo",
-    help: "demo and test keep trimmed copies 10 minutes, production a day.",
+    choices: presetChoices,
+    default: "auto",
+    help: "demo and test keep trimmed copies 10 minutes, production a day; auto = as the leader says.",
   },
   capacityBytes: {
     type: "integer",
@@ -207,8 +214,9 @@ function configOf(values: SettingsOf<typeof settings.table>, joining: Omit<Joini
     store: {
       ...chunkserverDefaults.store,
       capacityBytesMax: values.capacityBytes === 0 ? undefined : values.capacityBytes,
-      trashRetentionMs: trashRetentionMsByPreset[values.preset],
+      trashRetentionMs: trashRetentionMsByPreset[values.preset === "auto" ? "production" : values.preset],
     },
+    followsLeaderPreset: values.preset === "auto",
     scrub: scrubPolicyFor(values.scrubPeriodSeconds * 1000),
   };
 }

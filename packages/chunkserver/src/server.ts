@@ -77,7 +77,12 @@ async function start(
   const masterAddresses = mastersOf(config, identity);
   await ports.enrol?.({ nodeUuid: node().nodeUuid, masterAddresses });
   const deltas = new DeltaLog();
-  const store = await openStore(config, ports, { deltas, node });
+  let orderedTrashRetentionMs: number | undefined;
+  const store = await openStore(config, ports, {
+    deltas,
+    node,
+    orderedTrashRetentionMs: () => orderedTrashRetentionMs,
+  });
   onStop(() => store.close());
   const meter = new LatencyMeter(clock);
   const measured = new MeasuredStore(store, { meter, clock });
@@ -105,6 +110,7 @@ async function start(
     meter,
     sender: senderOf(config, ports, { listener, identity }),
     intervals: config.reporter,
+    onTrashRetention: (retentionMs) => (orderedTrashRetentionMs = retentionMs),
     onRefused: (error) => ports.onRefused?.(error),
     onNodesRefused: (nodeUuids) => ports.onNodesRefused?.(nodeUuids),
   });
@@ -133,13 +139,27 @@ async function start(
 function openStore(
   config: ChunkserverConfig,
   ports: ChunkserverPorts,
-  { deltas, node }: { readonly deltas: DeltaLog; readonly node: () => NodeFacts },
+  {
+    deltas,
+    node,
+    orderedTrashRetentionMs,
+  }: {
+    readonly deltas: DeltaLog;
+    readonly node: () => NodeFacts;
+    readonly orderedTrashRetentionMs: () => number | undefined;
+  },
 ): Promise<ChunkStore> {
   const dataDirectories = dataDirectoriesOf(config);
   const { capacityBytesMax } = config.store;
   const share = capacityBytesMax === undefined ? undefined : Math.floor(capacityBytesMax / dataDirectories.length);
   const limits = { ...config.store, capacityBytesMax: share };
-  const options = { ...ports, clusterId: () => node().clusterId, listener: deltas, limits };
+  const options = {
+    ...ports,
+    clusterId: () => node().clusterId,
+    listener: deltas,
+    limits,
+    ...(config.followsLeaderPreset === true ? { orderedTrashRetentionMs } : {}),
+  };
   // With a single disk there is nowhere to copy its chunks to if it fails.
   if (dataDirectories.length === 1) return openFileChunkStore({ ...options, dataDirectory: config.dataDirectory });
   return openMultiDiskStore({ ...options, dataDirectories });

@@ -1,3 +1,4 @@
+import { presetChoices } from "@holdfast/base";
 import { defineSettings, type SettingsOf } from "@holdfast/runtime/node";
 import { defaultGatewayConfig } from "./gateway-config.ts";
 import { defaultHttpConfig } from "./http/http-config.ts";
@@ -42,8 +43,8 @@ export const gatewaySettings = defineSettings({
   },
   preset: {
     type: "choice",
-    choices: ["demo", "production", "test"],
-    default: "demo",
+    choices: presetChoices,
+    default: "auto",
     help: "Accepted like by the other processes; nothing depends on it here yet.",
   },
   authority: {

@@ -20,10 +20,10 @@ import type { MasterConfig } from "./config.ts";
 import { ControllerRunner } from "./controllers/controller.ts";
 import { createControllers } from "./controllers/create-controllers.ts";
 import { FleetProgress } from "./controllers/fleet-progress.ts";
-import { presets, type Preset } from "./controllers/presets.ts";
+import { presetInForce, type PresetInForce } from "./controllers/preset-in-force.ts";
 import { RepairProgress } from "./controllers/repair/progress.ts";
 import { planInPlace, type InPlacePlan } from "./domain/content/in-place.ts";
-import { readerOf } from "./domain/tables.ts";
+import { readerOf, type TableReader } from "./domain/tables.ts";
 import { feedApplied } from "./feed-applied.ts";
 import { DiskGuard } from "./disk-guard.ts";
 import { ChangeFeed } from "./projections/change-feed.ts";
@@ -123,7 +123,7 @@ export function assemble(core: Core): Parts {
     ...createQueryServices(core, { ...common, ...views, clocks, progress, fleetProgress, history, guard }),
     createWatchService(feed),
     createBackupService(backups),
-    createMachineService({ ...ports, ...common, ...backups, store, joinGate, presetName: config.preset }),
+    createMachineService({ ...ports, ...common, ...backups, store, joinGate }),
     fleet.service,
     createJoinService({ clusterId: config.clusterId, issuer, store, leadership, joinGate, clock, logger }),
   ];
@@ -147,7 +147,8 @@ export function assemble(core: Core): Parts {
 export interface Common {
   readonly clusterClock: ClusterClock;
   readonly clock: LogClock;
-  readonly preset: Preset;
+  /** By the applied tables, or by those given. */
+  readonly preset: (tables?: TableReader) => PresetInForce;
   readonly leadership: ReturnType<typeof leadershipOf>;
   readonly observer: FleetObserver;
   readonly machines: MachineObserver;
@@ -165,8 +166,8 @@ function createCommon({ config, ports, store, packs, stateMachine, raft }: Core)
   const dateMs = (): number => clusterClock.wallMs();
   stateMachine.onApplied(({ atMs }) => clock.note(atMs));
   stateMachine.onReplaced(() => clock.note(readProgress(tables).atMs));
-  const preset: Preset = { ...presets[config.preset], ...config.presetChanges };
-  const observer = new FleetObserver(clock, preset, dateMs);
+  const preset = (state = tables): PresetInForce => presetInForce(config, state);
+  const observer = new FleetObserver(clock, preset(), dateMs);
   const writeCopiesMin = config.writeCopiesMin ?? 2;
   const submitter = new CommandHandler({
     raft,

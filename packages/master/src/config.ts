@@ -1,8 +1,9 @@
-import { HoldfastError, masterReserveBytesDefault } from "@holdfast/base";
+import { HoldfastError, masterReserveBytesDefault, presetChoices } from "@holdfast/base";
 import type { RaftSettings } from "@holdfast/raft";
 import type { SettingsOf } from "@holdfast/runtime/node";
 import { changePreset, faultsOfPreset, presetSettings } from "./controllers/preset-settings.ts";
-import { presets, type Preset, type PresetName } from "./controllers/presets.ts";
+import type { PresetConfig } from "./controllers/preset-in-force.ts";
+import { presets } from "./controllers/presets.ts";
 
 /** Settings of the master process. Only `main.ts` reads them. */
 export const masterSettings = {
@@ -51,9 +52,9 @@ export const masterSettings = {
   },
   preset: {
     type: "choice",
-    choices: ["demo", "production", "test"],
+    choices: presetChoices,
     default: "production",
-    help: "Times and rates of the cluster's housekeeping.",
+    help: "Times and rates of the cluster's housekeeping; auto = demo while it is one machine, then production.",
   },
   ...presetSettings,
   diskReserveBytes: {
@@ -127,7 +128,7 @@ export interface MasterPeer {
   readonly address: string;
 }
 
-export interface MasterConfig {
+export interface MasterConfig extends PresetConfig {
   readonly id: number;
   readonly name: string;
   /** host:port */
@@ -144,7 +145,6 @@ export interface MasterConfig {
   readonly chunkSizeBytes: number;
   /** Default 2; never more than `replication`. */
   readonly writeCopiesMin?: number;
-  readonly preset: PresetName;
   /** When less is free, callers' changes are refused. Default 256 MiB. */
   readonly diskReserveBytes?: number;
   /**
@@ -152,8 +152,6 @@ export interface MasterConfig {
    * may join: only for tests and the simulator, never in a real process.
    */
   readonly joinSecret?: string;
-  /** Overrides of the preset. */
-  readonly presetChanges?: Partial<Preset>;
   /** Overrides of Raft's default settings. */
   readonly raft?: Partial<RaftSettings>;
 }
@@ -177,8 +175,8 @@ export function configFromSettings(
   if (!isAddress(values.listen)) faults.push("--listen is host:port");
   if (joinSecret !== "" && joinSecret.length < joinSecretLengthMin)
     faults.push(`the join secret has at least ${joinSecretLengthMin} characters`);
-  const presetChanges = changePreset(presets[values.preset], values);
-  faults.push(...faultsOfPreset(presetChanges));
+  // The presets that "auto" chooses from agree in all that is checked against each other.
+  faults.push(...faultsOfPreset(changePreset(presets[values.preset === "auto" ? "demo" : values.preset], values)));
   if (faults.length > 0) throw new HoldfastError("invalidArgument", `Settings are wrong: ${faults.join("; ")}.`);
   const { id, name, listen, clusterId, replication, chunkSizeBytes, writeCopiesMin, preset, diskReserveBytes } = values;
   return {
@@ -193,7 +191,7 @@ export function configFromSettings(
     chunkSizeBytes,
     writeCopiesMin,
     preset,
-    presetChanges,
+    presetValues: values,
     diskReserveBytes,
     joinSecret,
   };

@@ -94,7 +94,7 @@ function queryService(
 }
 
 function fleetQueryService(core: Core, parts: QueryParts & MasterViews): ReturnType<typeof createFleetQueryService> {
-  const { config, ports, store, copySets } = core;
+  const { ports, store, copySets } = core;
   const { gate, clock, leadership, observer, preset, progress, fleetProgress, history, writeCopiesMin } = parts;
   return createFleetQueryService({
     store,
@@ -105,7 +105,6 @@ function fleetQueryService(core: Core, parts: QueryParts & MasterViews): ReturnT
     clock,
     writeCopiesMin,
     preset,
-    presetName: config.preset,
     progress: fleetProgress,
     copyBytesPerSecond: () => progress.copyBytesPerSecond(),
     pause: () => ports.timers.sleep(0),

@@ -1,4 +1,5 @@
 import path from "node:path";
+import { presetChoices } from "@holdfast/base";
 import { defineSettings, flagOf, type SettingsOf, type SettingsTable } from "@holdfast/runtime/node";
 
 /** Passed on to the gateway as they are; it checks them. */
@@ -160,7 +161,12 @@ export const clusterSettings = defineSettings({
     help: "bytes of a full chunk; fixed by the first start",
   },
   ...gatewaySettings,
-  preset: { type: "choice", choices: ["demo", "production", "test"], default: "demo", help: "times and rates" },
+  preset: {
+    type: "choice",
+    choices: presetChoices,
+    default: "auto",
+    help: "times and rates; auto = demo while the cluster is one machine, then production",
+  },
   restore: {
     type: "text",
     default: "",

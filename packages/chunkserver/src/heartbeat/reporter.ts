@@ -45,6 +45,8 @@ export interface ReporterOptions {
   readonly deltas: DeltaLog;
   readonly sender: ReportSender;
   readonly intervals: ReporterIntervals;
+  /** Called with the time for which the leader wants trimmed copies kept. */
+  readonly onTrashRetention: (retentionMs: number) => void;
   /** Called each time a leader refuses this node. */
   readonly onRefused: (error: HoldfastError) => void;
   /** Called with the uuids of all nodes whose certificates are revoked. */
@@ -165,6 +167,9 @@ export class Reporter {
         return undefined;
       case "masters":
         await this.#orders.masters(order.value.addresses);
+        return undefined;
+      case "trashRetention":
+        this.#options.onTrashRetention(Number(order.value.retentionMs));
         return undefined;
       case "refusedNodes":
         this.#options.onNodesRefused(order.value.nodeUuids);

@@ -26,6 +26,22 @@ describe("copies in the trash", () => {
     expect(store.status().waitingBytes).toBe(0);
   });
 
+  it("stay as long as the leader says, also those that are there already", async () => {
+    const world = createSimWorld("ordered");
+    let retentionMs: number | undefined;
+    const { store } = await openStoreInWorld(
+      world,
+      { trashRetentionMs: 60_000 },
+      { orderedTrashRetentionMs: () => retentionMs },
+    );
+    await world.settle(store.trim(await world.settle(writeChunk(store, 1, sampleBytes(10)), 1000), 7), 1000);
+    retentionMs = 200_000;
+    await world.runFor(190_000);
+    expect(store.status().waitingBytes).toBeGreaterThan(0);
+    await world.runFor(20_000);
+    expect(store.status().waitingBytes).toBe(0);
+  });
+
   it("are deleted early, oldest first, when new copies need the space", () =>
     inWorld(
       async ({ store, process }) => {

@@ -9,19 +9,20 @@ export interface ChunkTrashOptions {
   readonly timers: Timers;
   readonly logger: Logger;
   readonly folder: string;
-  /** Time from the trim to the deletion, unless the disk needs the space earlier. Continues over restarts. */
-  readonly retentionMs: number;
+  /** Time from the trim to the deletion, unless the disk needs the space earlier. Continues over restarts, and may change. */
+  readonly retentionMs: () => number;
 }
 
 interface TrashedCopy {
   readonly name: string;
   readonly sizeBytes: number;
-  /** Monotonic ms at which the file is deleted. */
-  readonly dueAtMs: number;
+  /** Monotonic ms. */
+  readonly trashedAtMs: number;
 }
 
 /** Files whose sizes are read at the same time during start. */
 const statsMax = 64;
+const sweepIntervalMsMax = 60_000;
 
 /**
  * Copies that a master ordered to delete. They are kept for a while in case the order was a mistake. When the disk
@@ -51,8 +52,11 @@ export class ChunkTrash {
       const stats = await Promise.all(some.map((name) => disk.stat(`${folder}/${name}`)));
       for (const [position, name] of some.entries()) this.add(name, stats[position]?.sizeBytes ?? 0);
     }
-    this.#copies.sort((left, right) => left.dueAtMs - right.dueAtMs);
-    this.#timer = timers.every(Math.max(1000, retentionMs / 10), () => void this.sweep());
+    this.#copies.sort((left, right) => left.trashedAtMs - right.trashedAtMs);
+    this.#timer = timers.every(
+      Math.min(sweepIntervalMsMax, Math.max(1000, retentionMs() / 10)),
+      () => void this.sweep(),
+    );
   }
 
   stop(): void {
@@ -61,11 +65,11 @@ export class ChunkTrash {
 
   /** Registers a file that was moved to the trash folder. */
   add(name: string, sizeBytes: number): void {
-    const { clock, retentionMs } = this.#options;
+    const { clock } = this.#options;
     const trashedAtMs = parseTrashName(name)?.trashedAtMs;
-    // The clock may have been changed since; keep the age within 0 and `retentionMs`.
-    const ageMs = trashedAtMs === undefined ? 0 : Math.min(retentionMs, Math.max(0, clock.wallMs() - trashedAtMs));
-    this.#copies.push({ name, sizeBytes, dueAtMs: clock.monotonicMs() + retentionMs - ageMs });
+    // The clock may have been changed since; the age is never negative.
+    const ageMs = trashedAtMs === undefined ? 0 : Math.max(0, clock.wallMs() - trashedAtMs);
+    this.#copies.push({ name, sizeBytes, trashedAtMs: clock.monotonicMs() - ageMs });
     this.#waitingBytes += sizeBytes;
   }
 
@@ -74,8 +78,8 @@ export class ChunkTrash {
    * next start.
    */
   async sweep(): Promise<void> {
-    const { clock } = this.#options;
-    await this.#unlinkWhile((oldest) => oldest.dueAtMs <= clock.monotonicMs());
+    const { clock, retentionMs } = this.#options;
+    await this.#unlinkWhile((oldest) => oldest.trashedAtMs + retentionMs() <= clock.monotonicMs());
   }
 
   /** Deletes the oldest copies until `bytes` are free. Returns the size of the deleted files. Never rejects. */

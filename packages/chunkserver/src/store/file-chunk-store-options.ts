@@ -13,6 +13,8 @@ export interface FileChunkStoreOptions {
   readonly clusterId: () => string;
   readonly listener: InventoryListener;
   readonly limits: ChunkStoreLimits;
+  /** Replaces `limits.trashRetentionMs` while it returns a number. */
+  readonly orderedTrashRetentionMs?: () => number | undefined;
   /** Called once, when the disk fails. */
   readonly onFailed?: () => void;
 }

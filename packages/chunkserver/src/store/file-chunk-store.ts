@@ -69,7 +69,7 @@ export class FileChunkStore implements ChunkStore {
       timers,
       logger,
       folder: this.#paths.trash,
-      retentionMs: limits.trashRetentionMs,
+      retentionMs: () => options.orderedTrashRetentionMs?.() ?? limits.trashRetentionMs,
     });
     this.#health = new DiskHealth({
       disk,

@@ -31,7 +31,11 @@ export interface StoreInWorld {
 export async function openStoreInWorld(
   world: SimWorld,
   limits: Partial<ChunkStoreLimits> = {},
-  diskOptions?: SimDiskOptions & { readonly wrap?: (disk: Disk) => Disk; readonly dataDirectory?: string },
+  diskOptions?: SimDiskOptions & {
+    readonly orderedTrashRetentionMs?: () => number | undefined;
+    readonly wrap?: (disk: Disk) => Disk;
+    readonly dataDirectory?: string;
+  },
 ): Promise<StoreInWorld> {
   const machine = world.machine("node", diskOptions);
   const process = machine.startProcess();
@@ -45,6 +49,7 @@ export async function openStoreInWorld(
     dataDirectory: diskOptions?.dataDirectory ?? "/data",
     clusterId: () => "c1",
     listener: inventory,
+    orderedTrashRetentionMs: () => diskOptions?.orderedTrashRetentionMs?.(),
     limits: { ...testLimits, ...limits },
   });
   return { world, machine, process, inventory, store: await world.settle(opened, 60_000) };

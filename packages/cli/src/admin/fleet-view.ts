@@ -1,3 +1,4 @@
+import { spanText } from "@holdfast/base";
 import type { GetFleetResponse } from "@holdfast/proto/fleet/v1/fleet";
 import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/master";
 import { formatTime } from "../output.ts";
@@ -9,6 +10,9 @@ import { drillWord } from "./words.ts";
 export function fleetDocument(fleet: GetFleetResponse, status: GetClusterStatusResponse): Record<string, unknown> {
   return {
     preset: fleet.preset,
+    isPresetChosen: fleet.isPresetChosen,
+    repairDelayMs: Number(fleet.repairDelayMs),
+    trashRetentionMs: Number(fleet.trashRetentionMs),
     isRepairPaused: fleet.isRepairPaused,
     isBalancePaused: fleet.balance?.isPaused ?? false,
     tasks: fleet.tasks.map((task) => ({ node: nodeName(status, task.nodeId), ...taskDocument(task) })),
@@ -21,9 +25,10 @@ export function fleetDocument(fleet: GetFleetResponse, status: GetClusterStatusR
   };
 }
 
-/** The same as text: one line for each task, drill or pause. */
+/** The same as text: the times in force, and one line for each task, drill or pause. */
 export function fleetSentences(fleet: GetFleetResponse, status: GetClusterStatusResponse): readonly string[] {
   return [
+    timesSentence(fleet),
     ...fleet.tasks.map((task) => `${nodeName(status, task.nodeId)}: ${taskSentence(task)}`),
     ...fleet.drills.map(
       (drill) =>
@@ -32,4 +37,14 @@ export function fleetSentences(fleet: GetFleetResponse, status: GetClusterStatus
     fleet.isRepairPaused ? "Repair is paused." : "",
     fleet.balance?.isPaused === true ? "Balancing is paused." : "",
   ];
+}
+
+function timesSentence({ preset, isPresetChosen, repairDelayMs, trashRetentionMs }: GetFleetResponse): string {
+  // A leader of an earlier version names only its preset.
+  if (trashRetentionMs === 0n) return `Times: ${preset}.`;
+  const byMachines = preset === "demo" ? "while the cluster is one machine" : "since the cluster has several machines";
+  return (
+    `Times: ${preset}, ${isPresetChosen ? "set by --preset" : byMachines}. ` +
+    `Repair waits ${spanText(Number(repairDelayMs))} for a dead node; deleted copies are kept ${spanText(Number(trashRetentionMs))}.`
+  );
 }

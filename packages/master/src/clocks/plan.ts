@@ -1,3 +1,5 @@
+import { spanText } from "@holdfast/base";
+
 /** Clocks that differ by less count as equal, because the duration of the call makes the comparison inexact. */
 export const clockToleranceMs = 2000;
 
@@ -22,18 +24,4 @@ export function clockCaution(aheadMs: number): string {
   const offMs = Math.abs(aheadMs);
   if (offMs < tellingMs) return "";
   return `its clock is ${spanText(offMs)} ${aheadMs > 0 ? "ahead" : "behind"}`;
-}
-
-const spans = [
-  ["day", 86_400_000],
-  ["hour", 3_600_000],
-  ["minute", 60_000],
-  ["second", 1000],
-] as const;
-
-/** A duration in its largest unit, such as "3 days". */
-export function spanText(ms: number): string {
-  const [unit, unitMs] = spans.find(([, each]) => ms >= 0.95 * each) ?? ["second", 1000];
-  const count = Math.round(ms / unitMs);
-  return `${count} ${unit}${count === 1 ? "" : "s"}`;
 }

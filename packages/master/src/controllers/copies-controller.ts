@@ -12,6 +12,7 @@ import { OrderSender, type OrderRound, type OrderSenderOptions } from "./copies/
 import { ReaderPace } from "./copies/reader-pace.ts";
 import { Drainer } from "./drain/drainer.ts";
 import type { FleetProgress } from "./fleet-progress.ts";
+import type { PresetInForce } from "./preset-in-force.ts";
 import type { Preset } from "./presets.ts";
 import type { RepairProgress } from "./repair/progress.ts";
 import { Repairer } from "./repair/repairer.ts";
@@ -22,7 +23,7 @@ const idleLookMs = 1000;
 
 export interface CopiesControllerOptions
   extends Omit<LookSources, "tables">, Pick<OrderSenderOptions, "sendOrder" | "submitter"> {
-  readonly preset: Pick<Preset, "repair" | "balance" | "yield">;
+  readonly preset: () => PresetInForce;
   readonly leadership: Leadership;
   readonly logger: Logger;
   readonly progress: RepairProgress;
@@ -31,13 +32,29 @@ export interface CopiesControllerOptions
 
 /** Gives every chunk its copies, on nodes that stay and evenly spread, and takes away what is too many. */
 export function createCopiesController(options: CopiesControllerOptions): Controller {
-  const copies = new Copies(options);
-  return { name: "copies", intervalMs: options.preset.repair.intervalMs, step: (isLeading) => copies.step(isLeading) };
+  let preset = options.preset();
+  let copies = new Copies({ ...options, preset });
+  return {
+    name: "copies",
+    get intervalMs() {
+      return preset.repair.intervalMs;
+    },
+    step: (isLeading) => {
+      // With another preset it begins as a new leader does: from the tables.
+      if (options.preset().name !== preset.name) {
+        preset = options.preset();
+        copies = new Copies({ ...options, preset });
+      }
+      return copies.step(isLeading);
+    },
+  };
 }
+
+type CopiesOptions = Omit<CopiesControllerOptions, "preset"> & { readonly preset: Preset };
 
 /** One look, then each duty in turn: what they order loads the same disks and lines. */
 class Copies {
-  readonly #options: CopiesControllerOptions;
+  readonly #options: CopiesOptions;
   readonly #tables: TableReader;
   readonly #sender: OrderSender;
   readonly #repairer: Repairer;
@@ -51,7 +68,7 @@ class Copies {
   #term = 0;
   #idleUntilMs = 0;
 
-  constructor(options: CopiesControllerOptions) {
+  constructor(options: CopiesOptions) {
     this.#options = options;
     this.#tables = readerOf(options.store);
     this.#pace = new ReaderPace(options.preset.yield);

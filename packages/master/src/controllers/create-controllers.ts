@@ -23,7 +23,7 @@ import { createLivenessController } from "./liveness/controller.ts";
 import { createMastersController, type MastersControllerOptions } from "./masters/controller.ts";
 import { createRemovedController } from "./removed/controller.ts";
 import { createCopiesController, type CopiesControllerOptions } from "./copies-controller.ts";
-import type { Preset } from "./presets.ts";
+import type { PresetInForce } from "./preset-in-force.ts";
 import { createRestingSubmitter } from "./resting-submitter.ts";
 import { createStepController } from "./step-controller.ts";
 import { createThinningController } from "./thinning-controller.ts";
@@ -46,7 +46,7 @@ export interface ControllersOptions
     Pick<FeatureLevelControllerOptions, "masters">,
     Pick<CopiesControllerOptions, "copySets" | "leadership" | "progress" | "sendOrder"> {
   readonly config: ClusterRecord;
-  readonly preset: Preset;
+  readonly preset: () => PresetInForce;
   readonly store: KeyValueStore;
   readonly submitter: Submitter;
   readonly observer: FleetObserver;
@@ -62,13 +62,15 @@ export interface ControllersOptions
 
 /** Everything that the leader does on its own. */
 export function createControllers(options: ControllersOptions): readonly Controller[] {
-  const { preset, store, copySets, submitter, observer, clock, timers, logger, metrics } = options;
+  // The pauses of the step controllers stay as they are at the start; they only say how soon work is noticed.
+  const preset = options.preset();
+  const { store, copySets, submitter, observer, clock, timers, logger, metrics } = options;
   const steps = { store, submitter: createRestingSubmitter({ submitter, clock, timers }), clock };
   return [
     createInitialiser(options),
     createGauges({ store, copySets, observer, metrics }),
     createLivenessController({ store, submitter, observer, clock, logger }),
-    createCopiesController({ ...options, preset }),
+    createCopiesController(options),
     createMastersController(options),
     createFeatureLevelController(options),
     createGarbageController({ ...steps, intervalMs: preset.garbageIntervalMs }),

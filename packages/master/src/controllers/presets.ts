@@ -1,3 +1,4 @@
+import type { PresetName } from "@holdfast/base";
 import type { BalancePace } from "./balance/balancer.ts";
 import type { BalanceLimits } from "./balance/plan.ts";
 import type { CautionLimits } from "../observed/liveness/cautions.ts";
@@ -103,7 +104,4 @@ export const presets = {
     },
     yield: { slowdownMax: 2, bearableTenthMs: 50, shareMin: 0.25, shareStep: 0.05 },
   },
-} as const satisfies Record<string, Preset>;
-
-/** The name of a preset. */
-export type PresetName = keyof typeof presets;
+} as const satisfies Record<PresetName, Preset>;

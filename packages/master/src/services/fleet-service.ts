@@ -63,6 +63,9 @@ export function createFleet(given: Omit<SessionOptions, "listings">): Fleet {
         onFleetFact(event, batch, byNode);
         if (event.kind === "nodeRemoved") for (const session of sessions.all()) session.onNodesRefused(batch.tables);
       }
+      if (!batch.events.some(mayChangePreset)) return;
+      const { trashRetentionMs } = options.preset(batch.tables);
+      for (const session of sessions.all()) session.onTrashRetention(trashRetentionMs);
     },
     order: (nodeId, order) => byNode(nodeId).some((session) => session.order(order)),
     onMastersChanged: () => {
@@ -123,6 +126,11 @@ function pollDrills({ leadership, store }: SessionOptions, { nodeUuid }: PollDri
   if (known === undefined) throw new HoldfastError("notFound", "This cluster does not know the node.");
   const drillIds = drillsOf(tables, known.nodeId).map(({ drillId }) => BigInt(drillId));
   return create(PollDrillsResponseSchema, { drillIds });
+}
+
+/** The preset may follow from the number of machines. */
+function mayChangePreset({ kind }: DomainEvent): boolean {
+  return kind === "machineChanged" || kind === "nodeJoined" || kind === "nodeRemoved";
 }
 
 function onFleetFact(

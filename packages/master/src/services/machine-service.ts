@@ -32,7 +32,7 @@ export interface MachineServiceOptions extends BackupSources {
   readonly machines: MachineObserver;
   readonly timers: Timers;
   readonly random: Random;
-  readonly presetName: string;
+  readonly preset: () => { readonly name: string; readonly isChosen: boolean };
 }
 
 const pieceBytes = 256 << 10;
@@ -97,7 +97,7 @@ export function createMachineService(options: MachineServiceOptions): ServedServ
 function answerTo(
   row: MachineRow,
   needsKeys: boolean,
-  { store, members, backup, presetName }: MachineServiceOptions,
+  { store, members, backup, preset }: MachineServiceOptions,
 ): ReportResponse {
   const { name, hasGateway } = row;
   if (row.isRemoved && row.masters.length === 0) return create(ReportResponseSchema, { name, isRemoved: true });
@@ -114,7 +114,8 @@ function answerTo(
     masters: [...addressById].map(([id, address]) => ({ id, address })),
     gatewayUrls: [...new Set(machines.map(({ gatewayUrl }) => gatewayUrl).filter(isReachableUrl))],
     chunkSizeBytes: tables.get(clusterTable, [])?.chunkSizeBytes ?? 0,
-    preset: presetName,
+    preset: preset().name,
+    isPresetChosen: preset().isChosen,
     idFloor: BigInt(readCounter(tables, idFloorCounter)),
     index: BigInt(readProgress(tables).appliedIndex),
     backupRecipient: tables.get(backupKeyTable, [])?.recipient ?? "",

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { readFile, rm } from "node:fs/promises";
 import path from "node:path";
-import { decodeJoinToken, HoldfastError, isOnLoopback, type JoinToken } from "@holdfast/base";
+import { decodeJoinToken, HoldfastError, isOnLoopback, presetNames, type JoinToken } from "@holdfast/base";
 import { writeFileDurably } from "@holdfast/runtime/node";
 import { fetchAuthority } from "@holdfast/trust/node";
 import { writeJoinedIdentity } from "../data-directory.ts";
@@ -9,7 +9,7 @@ import { choosePorts, requireOwnAddress } from "../ports.ts";
 import { keepSecretFile } from "../secret-file.ts";
 import type { ClusterSettings } from "../settings.ts";
 import { openLeaderLink } from "../leader-link.ts";
-import { writeAddresses, writeMachineState } from "./machine-file.ts";
+import { withPreset, writeAddresses, writeMachineState } from "./machine-file.ts";
 import { addressTowards, smallShape, type GivenSettings } from "./resolve-settings.ts";
 
 /** The first inner port of a machine that joins, so that one rule in a firewall fits all. */
@@ -67,7 +67,9 @@ export async function joinCluster(
     basePort: values.port,
     hosts: ["127.0.0.1", host],
   });
-  const preset = answer.preset === "production" ? "production" : "demo";
+  // A leader of an earlier version does not say whether its preset was chosen, but production always was.
+  const isChosen = answer.isPresetChosen ?? answer.preset === "production";
+  const preset = presetNames.find((name) => isChosen && name === answer.preset) ?? "auto";
   await writeFileDurably(inData("authority.crt"), authority);
   await writeAddresses(dataPath, { masters: answer.masters, gateways: answer.gatewayUrls });
   await writeMachineState(dataPath, {
@@ -79,7 +81,7 @@ export async function joinCluster(
     masterIds: [],
     hasGateway: false,
     isGatewayOpen: given.host === undefined && answer.gatewayUrls.some((url) => url.startsWith("http:")),
-    defaults: { ...smallShape, preset, port, basePort: given.basePort ?? (isOnLoopback(token) ? 0 : basePort) },
+    ...withPreset({ ...smallShape, port, basePort: given.basePort ?? (isOnLoopback(token) ? 0 : basePort) }, preset),
   });
   await writeJoinedIdentity(dataPath, { clusterId: token.clusterId, chunkSizeBytes: answer.chunkSizeBytes });
   await rm(inData("run/joining.secret"));

@@ -17,10 +17,20 @@ export interface MachineState {
   readonly hasGateway: boolean;
   /** Without `--host`, its gateway listens on `host`, because another one served plain HTTP to the network when it joined. */
   readonly isGatewayOpen: boolean;
+  /** `defaults.preset` was asked for. Earlier versions also stored their default there. */
+  readonly isPresetChosen?: boolean;
   /** From earlier starts; flags override them. */
   readonly defaults: Partial<
     Pick<ClusterSettings, "masters" | "chunkservers" | "preset" | "port" | "basePort" | "moreData">
   >;
+}
+
+/** The part of a machine's state that remembers a preset. "auto" is stored as earlier versions stored their default. */
+export function withPreset(
+  defaults: MachineState["defaults"],
+  preset: ClusterSettings["preset"],
+): Pick<MachineState, "defaults" | "isPresetChosen"> {
+  return { isPresetChosen: preset !== "auto", defaults: { ...defaults, preset: preset === "auto" ? "demo" : preset } };
 }
 
 /** Undefined before the first start. Errors: `precondition` (the file is damaged). */

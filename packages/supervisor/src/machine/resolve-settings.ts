@@ -31,6 +31,7 @@ export async function resolveSettings({ values, given }: GivenSettings, dataPath
     ...values,
     ...(small && isNew ? smallShape : {}),
     ...state?.defaults,
+    ...(state?.defaults.preset === "demo" && state.isPresetChosen !== true ? { preset: values.preset } : {}),
     ...(state?.isGatewayOpen === true ? { host: advertiseHost } : {}),
     ...given,
     small,

@@ -17,7 +17,7 @@ import type { Supervised } from "../supervised-process.ts";
 import { describeMachine } from "./condition.ts";
 import { tokenOf } from "./join.ts";
 import { openLeaderLink } from "../leader-link.ts";
-import { readKnownAddresses, readMachineState, type MachineState } from "./machine-file.ts";
+import { readKnownAddresses, readMachineState, withPreset, type MachineState } from "./machine-file.ts";
 import { openNodes, serveLocalNodes } from "./nodes.ts";
 import { Reporter } from "./reporter.ts";
 import { Roles, type FixedShape } from "./roles.ts";
@@ -169,7 +169,8 @@ async function stateOf(settings: ClusterSettings, dataPath: string, callerDirect
     defaults: {},
   };
   const moreData = settings.moreData.map((folder) => path.resolve(callerDirectory, folder));
-  return { ...state, host, defaults: { ...state.defaults, masters, chunkservers, basePort, preset, moreData } };
+  const defaults = { ...state.defaults, masters, chunkservers, basePort, moreData };
+  return { ...state, host, ...withPreset(defaults, preset) };
 }
 
 function shapeOf(

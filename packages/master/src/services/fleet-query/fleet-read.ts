@@ -1,7 +1,6 @@
 import type { Clock, KeyValueStore } from "@holdfast/runtime";
 import type { CopySetSource } from "../../application/copy-set-index.ts";
-import type { PresetName } from "../../controllers/presets.ts";
-import type { Preset } from "../../controllers/presets.ts";
+import type { PresetInForce } from "../../controllers/preset-in-force.ts";
 import type { RecentHistory } from "../../history/recent-history.ts";
 import type { TableReader } from "../../domain/tables.ts";
 import type { MasterList } from "../master-list.ts";
@@ -12,8 +11,7 @@ export interface FleetQueryOptions {
   readonly copySets: CopySetSource;
   readonly observer: FleetObserver;
   readonly clock: Clock;
-  readonly presetName: PresetName;
-  readonly preset: Preset;
+  readonly preset: () => PresetInForce;
   /** See `DecideContext`. */
   readonly writeCopiesMin: number;
   /** Total copy rate; 0 = nothing was copied lately. */

@@ -21,10 +21,11 @@ import { nodeTasks } from "./node-tasks.ts";
 const dayMs = 24 * 3_600_000;
 
 /** Tasks of nodes, balancing, drills and join tokens. */
-export function getFleet({ tables, index, nowMs, presetName }: FleetRead, progress: FleetProgress): GetFleetResponse {
+export function getFleet({ tables, index, nowMs, preset }: FleetRead, progress: FleetProgress): GetFleetResponse {
   const { isBalancePaused, isRepairPaused } = readHousekeeping(tables);
   const isShown = (token: JoinTokenRow): boolean =>
     token.state === joinTokenState.out || (token.state === joinTokenState.used && nowMs - token.endedAtMs < dayMs);
+  const { name, isChosen, repair, trashRetentionMs } = preset();
   return create(GetFleetResponseSchema, {
     tasks: [...nodeTasks(tables, progress)],
     balance: create(BalanceStatusSchema, { ...progress.balance(), isPaused: isBalancePaused }),
@@ -33,7 +34,10 @@ export function getFleet({ tables, index, nowMs, presetName }: FleetRead, progre
       .filter((token) => isShown(token))
       .map((token) => tokenToWire(token, tables)),
     isRepairPaused,
-    preset: presetName,
+    preset: name,
+    isPresetChosen: isChosen,
+    repairDelayMs: BigInt(repair.delayMs),
+    trashRetentionMs: BigInt(trashRetentionMs),
     index: BigInt(index),
   });
 }

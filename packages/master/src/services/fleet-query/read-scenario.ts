@@ -14,6 +14,6 @@ export async function readScenario(read: FleetRead): Promise<Scenario> {
     replication: tables.get(clusterTable, [])?.replication ?? 1,
     writeCopiesMin,
     measuredBytesPerSecond: copyBytesPerSecond(),
-    bytesPerSecondMax: preset.repair.bytesPerSecondMax,
+    bytesPerSecondMax: preset().repair.bytesPerSecondMax,
   };
 }

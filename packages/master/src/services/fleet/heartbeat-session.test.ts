@@ -47,6 +47,7 @@ async function leaderOf(): Promise<{
     caution: presets.demo.caution,
   });
   const options = {
+    preset: () => ({ trashRetentionMs: 1000 }),
     store,
     clock,
     timers,
@@ -70,7 +71,7 @@ async function leaderOf(): Promise<{
     const orders: string[] = [];
     for await (const { order } of session.orders)
       orders.push(order.case === "refused" ? `refused: ${order.value.reason}` : (order.case ?? "none"));
-    return orders.filter((order) => order !== "drills" && order !== "refusedNodes");
+    return orders.filter((order) => !["drills", "refusedNodes", "trashRetention"].includes(order));
   };
   return { master, read };
 }

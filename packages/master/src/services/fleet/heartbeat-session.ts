@@ -46,6 +46,7 @@ export interface SessionOptions {
   readonly leadership: Leadership;
   readonly joinGate: JoinGate;
   readonly masterAddresses: () => readonly string[];
+  readonly preset: (tables: TableReader) => { readonly trashRetentionMs: number };
   readonly clock: Clock;
   readonly timers: Timers;
   readonly logger: Logger;
@@ -159,6 +160,11 @@ export class HeartbeatSession {
     if (row !== undefined) this.#refuse("precondition", `${explainRemoval(tables, row)} Its copies are not needed.`);
   }
 
+  /** Tells the node how long to keep trimmed copies. */
+  onTrashRetention(retentionMs: number): void {
+    this.#push({ case: "trashRetention", value: { retentionMs: BigInt(retentionMs) } });
+  }
+
   /** Tells the node which nodes were removed, so that it refuses their certificates. Not needed without TLS. */
   onNodesRefused(tables: TableReader): void {
     if (this.#caller === undefined) return;
@@ -205,6 +211,7 @@ export class HeartbeatSession {
       value: { nodeId, clusterId, term: BigInt(this.#term), name: called, masterAddresses },
     });
     this.onNodesRefused(tables);
+    this.onTrashRetention(this.#options.preset(tables).trashRetentionMs);
     logger.info("fleet.node_connected", { nodeId, name, address, term: this.#term });
     return this.#start({ nodeId, nodeUuid, streamNumber: opened.value });
   }

@@ -1,8 +1,8 @@
 import { create } from "@bufbuild/protobuf";
-import { describeOneDisk, describeOpenKeyFiles, formatBytes, listWords } from "@holdfast/base";
+import { describeOneDisk, describeOpenKeyFiles, formatBytes, listWords, spanText } from "@holdfast/base";
 import { ProblemSchema, type Machine, type MachineCondition, type Problem } from "@holdfast/proto/machines/v1/machines";
 import { Intent, Liveness, type Master } from "@holdfast/proto/model/v1/model";
-import { clockCaution, spanText } from "../../clocks/plan.ts";
+import { clockCaution } from "../../clocks/plan.ts";
 import { diskOfMasters } from "../cluster-cautions.ts";
 import type { ClusterView } from "./machines.ts";
 

@@ -1,0 +1,46 @@
+import { splitAddress, trashRetentionMsByPreset, type PresetChoice, type PresetName } from "@holdfast/base";
+import { listNodes } from "../domain/fleet/tables.ts";
+import { listMachines, machineOfNode } from "../domain/machines/state.ts";
+import type { TableReader } from "../domain/tables.ts";
+import { changePreset, type PresetValues } from "./preset-settings.ts";
+import { presets, type Preset } from "./presets.ts";
+
+/** What a master's settings say about times and rates. */
+export interface PresetConfig {
+  readonly preset: PresetChoice;
+  /** The settings that override single numbers of whichever preset is in force. */
+  readonly presetValues?: PresetValues;
+  /** Overrides of whole parts, for simulations. */
+  readonly presetChanges?: Partial<Preset>;
+}
+
+/** The times and rates that count now. */
+export interface PresetInForce extends Preset {
+  readonly name: PresetName;
+  /** Otherwise it follows from the number of machines. */
+  readonly isChosen: boolean;
+  readonly trashRetentionMs: number;
+}
+
+/**
+ * The preset that an administrator chose. Without one, the quick times of `demo` last only while the cluster is one
+ * machine: with several, every reboot would start copying.
+ */
+export function presetInForce(config: PresetConfig, tables: TableReader): PresetInForce {
+  const { preset: choice, presetValues, presetChanges } = config;
+  const name = choice === "auto" ? presetForMachines(tables) : choice;
+  return {
+    ...(presetValues === undefined ? presets[name] : changePreset(presets[name], presetValues)),
+    ...presetChanges,
+    name,
+    isChosen: choice !== "auto",
+    trashRetentionMs: trashRetentionMsByPreset[name],
+  };
+}
+
+/** The host of a node that was started by hand counts as a machine. */
+function presetForMachines(tables: TableReader): PresetName {
+  const machines = listMachines(tables);
+  const owners = listNodes(tables).map((node) => machineOfNode(machines, node) ?? splitAddress(node.address).host);
+  return new Set([...machines, ...owners]).size > 1 ? "production" : "demo";
+}
