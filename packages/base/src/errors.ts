@@ -66,3 +66,6 @@ export function isHoldfastError(thrown: unknown, ...kinds: readonly ErrorKind[])
 /** Ends every error message about a full cluster. */
 export const howToMakeRoom =
   "Emptying the trash or deleting files permanently makes room; an administrator can free disk space or add a node.";
+
+/** The message of `tooBusy` for a caller that lacks space which is being freed. */
+export const makingRoomMessage = "What was deleted is making room. Nothing was changed; retry in a moment.";

@@ -23,7 +23,7 @@ export {
 } from "./preset-names.ts";
 export { spanText } from "./span-text.ts";
 export { fitsInReserve, masterReserveBytes, masterReserveBytesDefault } from "./disk-reserve.ts";
-export { errorKinds, HoldfastError, howToMakeRoom, isHoldfastError } from "./errors.ts";
+export { errorKinds, HoldfastError, howToMakeRoom, isHoldfastError, makingRoomMessage } from "./errors.ts";
 export type { ErrorKind, HoldfastErrorDetail } from "./errors.ts";
 export { formatBytes } from "./format-bytes.ts";
 export { errorFromHttp } from "./http-error.ts";

@@ -1,6 +1,13 @@
 import { createHash } from "node:crypto";
 import { create } from "@bufbuild/protobuf";
-import { backOffMs, concatBytes, HoldfastError, howToMakeRoom } from "@holdfast/base";
+import {
+  backOffMs,
+  concatBytes,
+  HoldfastError,
+  howToMakeRoom,
+  isHoldfastError,
+  makingRoomMessage,
+} from "@holdfast/base";
 import type { ErrorKind } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { WrittenChunkSchema } from "@holdfast/proto/master/v1/master";
@@ -16,6 +23,8 @@ import type { RequestScope } from "./request-scope.ts";
 const triesMax = 6;
 /** Used from the second failure on. After the first one, other nodes are tried at once. */
 const retryPauses = { minMs: 100, maxMs: 1000 };
+/** How often, and with which pause, a write starts over while compaction makes room. */
+const roomWait = { roundsMax: 10, pauseMs: 1000 };
 /** Rewriting a chunk under the same id would increase it. */
 const firstGeneration = 1;
 /** After these failures the same node may be used for other chunks. */
@@ -28,6 +37,8 @@ export interface ChunkWriterOptions extends ChunkSenderOptions {
   readonly random: Random;
   readonly logger: Logger;
   readonly grants: GrantPool;
+  /** Whether compaction is about to free space, so that a write on full nodes should wait. Absent = never. */
+  readonly isRoomComing?: (scope: RequestScope) => Promise<boolean>;
 }
 
 export interface ChunkContent {
@@ -53,9 +64,23 @@ export class ChunkWriter {
   /**
    * Writes a chunk and waits for the minimum of durable copies on different nodes. If the first node fails or hangs,
    * the remaining nodes of the grant are tried in another order; existing copies stay valid. After that a new grant is
-   * used. Errors: cancelled, unavailable, noSpace, tooBusy, or those of requesting a grant.
+   * used. Full nodes are tried again while compaction makes room on them. Errors: cancelled, unavailable, noSpace,
+   * tooBusy, or those of requesting a grant.
    */
   async write(content: ChunkContent, facts: ClusterFacts, scope: RequestScope): Promise<WrittenChunk> {
+    const { isRoomComing, timers } = this.#options;
+    for (let round = 1; ; round++) {
+      try {
+        return await this.#tryGrants(content, facts, scope);
+      } catch (error) {
+        if (!isHoldfastError(error, "noSpace") || (await isRoomComing?.(scope)) !== true) throw error;
+        if (round === roomWait.roundsMax) throw new HoldfastError("tooBusy", makingRoomMessage, { cause: error });
+        await timers.sleep(roomWait.pauseMs, scope.signal);
+      }
+    }
+  }
+
+  async #tryGrants(content: ChunkContent, facts: ClusterFacts, scope: RequestScope): Promise<WrittenChunk> {
     const { grants, random, timers } = this.#options;
     let attempt: GrantAttempt | undefined;
     let lastError: HoldfastError | undefined;

@@ -64,6 +64,17 @@ export async function compactPacks(options: CompactionOptions, signal: AbortSign
   }
 }
 
+/** Whether a pack on a node that is low on space waits to be compacted; false if the masters don't say. */
+export async function isCompactionPending(masters: MasterClient, scope: RequestScope): Promise<boolean> {
+  try {
+    const request = create(ListSparsePacksRequestSchema, { canUseReserve: true });
+    return (await masters.queries.listSparsePacks(request, scope)).isInPlace;
+  } catch (error) {
+    if (!isHoldfastError(error) || error.kind === "cancelled") throw error;
+    return false;
+  }
+}
+
 /** Returns nothing for a pack that can't be read now, so that it does not hold up the others. */
 async function readPack(
   { reader, facts, logger }: CompactionOptions,

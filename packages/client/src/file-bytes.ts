@@ -8,7 +8,7 @@ import type { ReadLimits } from "./chunk-reader.ts";
 import type { SendLimits } from "./chunk-sender.ts";
 import { ChunkWriter } from "./chunk-writer.ts";
 import { ClusterFactsSource } from "./cluster-facts.ts";
-import { compactPacks } from "./compact-packs.ts";
+import { compactPacks, isCompactionPending } from "./compact-packs.ts";
 import { checksumOfFile } from "./file-checksum.ts";
 import { readBytes, type LocatedFile } from "./file-reader.ts";
 import { writeBytes, type FileWriterOptions } from "./file-writer.ts";
@@ -77,7 +77,8 @@ export function createFileBytes(options: FileBytesOptions): FileBytes {
   const limits = { ...defaultLimits, ...options.limits };
   const facts = new ClusterFactsSource(masters);
   const grants = new GrantPool({ masters, clock, random, owner });
-  const chunks = new ChunkWriter({ network, timers, random, logger, grants, limits });
+  const isRoomComing = (scope: RequestScope) => isCompactionPending(masters, scope);
+  const chunks = new ChunkWriter({ network, timers, random, logger, grants, limits, isRoomComing });
   const toAllCopies = new ChunkWriter({ ...options, grants, limits: { ...limits, graceMs: limits.stallMs } });
   const writer = { facts, chunks };
   const replicas = new ReplicaChoice(clock);

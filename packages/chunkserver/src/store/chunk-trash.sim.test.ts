@@ -28,7 +28,7 @@ describe("copies in the trash", () => {
 
   it("stay as long as the leader says, also those that are there already", async () => {
     const world = createSimWorld("ordered");
-    let retentionMs: number | undefined;
+    let retentionMs = 60_000;
     const { store } = await openStoreInWorld(
       world,
       { trashRetentionMs: 60_000 },

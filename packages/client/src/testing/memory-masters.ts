@@ -6,6 +6,7 @@ import {
   ExecuteResponseSchema,
   GetClusterStatusResponseSchema,
   GetFileLayoutResponseSchema,
+  ListSparsePacksResponseSchema,
 } from "@holdfast/proto/master/v1/master";
 import type {
   ExecuteResponse,
@@ -41,6 +42,7 @@ export class MemoryMasters implements Pick<MasterClient, "execute" | "queries"> 
     this.#copies = facts.copies;
     this.queries = {
       getClusterStatus: async () => create(GetClusterStatusResponseSchema, { ...facts, clusterId: "c1" }),
+      listSparsePacks: async () => create(ListSparsePacksResponseSchema),
       getFileLayout: async (request: GetFileLayoutRequest) => {
         this.layoutQueries.push(request);
         const layout = this.layouts.get(request.versionId === 0n ? this.#currentVersionId() : request.versionId);

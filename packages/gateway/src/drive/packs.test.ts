@@ -10,8 +10,8 @@ import { once } from "./incoming-bytes.ts";
 const sizeBytes = 5000;
 const contentOf = (name: string) => Uint8Array.from({ length: sizeBytes }, (_, at) => at * name.charCodeAt(0));
 
-async function start() {
-  const simulated = await startSimulatedGateway();
+async function start(config: Parameters<typeof startSimulatedGateway>[0] = {}) {
+  const simulated = await startSimulatedGateway(config);
   const { gateway, settle, scope, cluster } = simulated;
   const { caller } = await simulated.signIn();
   const batches: string[][] = [];
@@ -149,4 +149,20 @@ test("an upload waits for the space of deleted small files, and is told when tha
     Math.floor(must(cluster.nodes[0], "there are nodes").machine.disk.capacityBytes / 10) - 20_000,
   );
   expect((await settle(write("y"))).name).toBe("y");
+});
+
+test("an upload that only the nodes refuse waits for compaction too", async () => {
+  const { writeAll, purge, cluster, fillDisks, perEntry, status } = await start({
+    compactionIntervalMs: 20_000,
+  });
+  const files = await writeAll("abcdefghijklmn");
+  await purge(files.slice(1, 7));
+  // The nodes are not full yet, so the masters grant chunks. But the next pack does not fit.
+  await fillDisks(
+    cluster.nodes,
+    Math.floor(must(cluster.nodes[0], "there are nodes").machine.disk.capacityBytes / 10) + 40_000,
+  );
+  expect(perEntry("extentsMoved")).toEqual([]);
+  expect((await status()).nodes.map(({ diskState }) => diskState)).toEqual(["ok", "ok", "ok"]);
+  expect(await writeAll("opqrstuvwxyz")).toHaveLength(12);
 });

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { asAccount, formatBytes, HoldfastError, isHoldfastError } from "@holdfast/base";
+import { asAccount, formatBytes, HoldfastError, isHoldfastError, makingRoomMessage } from "@holdfast/base";
 import {
   CommandService,
   ExecuteResponseSchema,
@@ -63,8 +63,7 @@ export interface CommandServiceOptions {
 /** Asks the caller to retry while deleted files are about to make room, and says when they can't. */
 function explainNoSpace(refusal: HoldfastError, { freedSpace, planInPlace }: CommandServiceOptions): HoldfastError {
   const { packId, blockedBytes } = planInPlace();
-  if (packId !== undefined || freedSpace.isComing())
-    return new HoldfastError("tooBusy", "What was deleted is making room. Nothing was changed; retry in a moment.");
+  if (packId !== undefined || freedSpace.isComing()) return new HoldfastError("tooBusy", makingRoomMessage);
   if (blockedBytes === 0) return refusal;
   const blocked =
     `${formatBytes(blockedBytes)} of deleted small files can't be freed yet: ` +
