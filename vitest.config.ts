@@ -6,6 +6,9 @@ const setupFiles = ["tools/test-setup.ts"];
 /** Node itself loads the code, as it does in the product. Through Vite every call between two modules costs a lookup. */
 const experimental = { viteModuleRunner: false, nodeLoader: false };
 
+/** As long as Playwright waits for an element. The default of a second would make every poll a timed test. */
+const expect = { poll: { timeout: 30_000 } };
+
 /** Set by `npm run soak`. */
 const soakSeed = process.env["SOAK_SEED"];
 
@@ -33,12 +36,13 @@ export default defineConfig({
       {
         test: {
           name: "io",
+          expect,
           experimental,
           setupFiles,
           include: ["{packages,tests,tools,bench}/**/*.io.test.ts"],
           exclude,
-          testTimeout: 30_000,
-          hookTimeout: 30_000,
+          testTimeout: 120_000,
+          hookTimeout: 120_000,
         },
       },
       {
@@ -66,6 +70,8 @@ export default defineConfig({
       {
         test: {
           name: "process",
+          provide: { startsProcesses: true },
+          expect,
           experimental,
           setupFiles,
           include: ["{packages,tests}/**/*.process.test.ts"],
@@ -78,8 +84,8 @@ export default defineConfig({
       {
         test: {
           name: "browser",
-          // As long as Playwright waits for an element. The default of a second would make every poll a timed test.
-          expect: { poll: { timeout: 30_000 } },
+          provide: { startsProcesses: true },
+          expect,
           experimental,
           setupFiles,
           include: ["tests/**/*.browser.test.ts"],

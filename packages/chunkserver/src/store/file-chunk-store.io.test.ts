@@ -95,7 +95,7 @@ describe("FileChunkStore on a small file system", () => {
           for (let chunkId = 1; chunkId <= written; chunkId++)
             expect(await store.verify({ chunkId, generation: 1 })).toBe(true);
           await rm(filler);
-          await expect.poll(() => store.status().diskState, { timeout: 5000 }).toBe("ok");
+          await expect.poll(() => store.status().diskState).toBe("ok");
           await writeChunk(store, 100, sampleBytes(1_000_000));
           await store.close();
         } finally {

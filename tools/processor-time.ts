@@ -1,0 +1,61 @@
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+
+/** Linux counts in ticks of this length for programs, whatever its own are. */
+const tickMs = 10;
+const sampleIntervalMs = 300;
+
+interface ProcessTimes {
+  readonly pid: number;
+  readonly parentPid: number;
+  readonly ownMs: number;
+  /** Of the children that it has waited for, and of theirs. */
+  readonly childrenMs: number;
+}
+
+/** Undefined if the process has ended, or this is not Linux. */
+function timesOf(pid: number): ProcessTimes | undefined {
+  let text: string;
+  try {
+    text = readFileSync(`/proc/${pid}/stat`, "utf8");
+  } catch {
+    return undefined;
+  }
+  // proc_pid_stat(5): the fields from 3 on follow the name, which may hold spaces.
+  const fields = text.slice(text.lastIndexOf(")") + 2).split(" ");
+  const field = (number: number): number => Number(fields[number - 3]);
+  return {
+    pid,
+    parentPid: field(4),
+    ownMs: (field(14) + field(15)) * tickMs,
+    childrenMs: (field(16) + field(17)) * tickMs,
+  };
+}
+
+/**
+ * Measures the processor time of this process and, on Linux, of its descendants. Returns a function that ends the
+ * measurement and gives the time in ms.
+ *
+ * The kernel adds up only descendants that their parents waited for, which leaves out Chromium's renderers and the
+ * children of a killed supervisor. With `isSampled` the descendants are also looked at regularly, which misses the last
+ * moments of each. The larger of both sums counts. Containers are no descendants.
+ */
+export function measureProcessorTime({ isSampled }: { readonly isSampled: boolean }): () => number {
+  const ownAtStart = process.cpuUsage();
+  const awaitedMs = (): number => timesOf(process.pid)?.childrenMs ?? 0;
+  const awaitedAtStartMs = awaitedMs();
+  const sampledMsByPid = new Map<number, number>();
+  const sample = (): void => {
+    const pids = readdirSync("/proc").map(Number).filter(Number.isInteger);
+    for (const { pid, parentPid, ownMs } of pids.flatMap((one) => timesOf(one) ?? [])) {
+      if (parentPid === process.pid || sampledMsByPid.has(parentPid) || sampledMsByPid.has(pid))
+        sampledMsByPid.set(pid, ownMs);
+    }
+  };
+  const timer = isSampled && existsSync("/proc/self") ? setInterval(sample, sampleIntervalMs).unref() : undefined;
+  return () => {
+    clearInterval(timer);
+    const { user, system } = process.cpuUsage(ownAtStart);
+    const sampledMs = [...sampledMsByPid.values()].reduce((sum, ms) => sum + ms, 0);
+    return (user + system) / 1_000 + Math.max(awaitedMs() - awaitedAtStartMs, sampledMs);
+  };
+}
