@@ -9,6 +9,7 @@ import {
   type ExecuteResponse,
 } from "@holdfast/proto/master/v1/master";
 import { afterEach, expect, test } from "vitest";
+import { waitFor } from "../../../tests/conformance/src/wait-for.ts";
 import { ProcessMasters } from "../test/process-masters.ts";
 
 let masters: ProcessMasters | undefined;
@@ -79,7 +80,7 @@ test("a large folder and a large trash are deleted in small batches, and a new l
   const leader = await cluster.leader();
   await cluster.end(leader, "SIGKILL");
   cluster.start(leader);
-  while ((await fileCount(cluster)) > 0);
+  await waitFor("all files to be deleted", async () => (await fileCount(cluster)) === 0);
 
   expect((await cluster.agreed()).size).toBe(1);
   for (const id of cluster.ids) {

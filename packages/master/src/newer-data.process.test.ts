@@ -15,6 +15,7 @@ import { openRaftNode, type LogIndex, type PeerId, type StateMachine } from "@ho
 import { withNewerRecord } from "@holdfast/raft/testing";
 import { createNodeClock, createNodeDisk, createNodeRandom, createNodeTimers } from "@holdfast/runtime/node";
 import { afterEach, expect, test } from "vitest";
+import { waitFor } from "../../../tests/conformance/src/wait-for.ts";
 import { ProcessMasters, testClusterId } from "../test/process-masters.ts";
 
 let masters: ProcessMasters | undefined;
@@ -117,7 +118,7 @@ test("a master with an unusable log keeps it while there is no leader, and can b
   expect(await cluster.end(1, "SIGTERM")).toBe(0);
   expect(await readFile(identity)).toEqual(Buffer.from(whole.toReversed()));
   cluster.startAll();
-  while ((await cluster.status(1))?.master?.role !== "follower");
+  await waitFor("master-1 to follow", async () => (await cluster.status(1))?.master?.role === "follower");
   expect((await cluster.agreed()).size).toBe(1);
   const names = await readdir(join(cluster.dataOf(1), "raft"));
   expect(names).toContain("identity.set-aside");

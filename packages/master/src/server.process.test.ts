@@ -11,6 +11,7 @@ import {
   type ExecuteResponse,
 } from "@holdfast/proto/master/v1/master";
 import { afterEach, expect, test } from "vitest";
+import { waitFor } from "../../../tests/conformance/src/wait-for.ts";
 import { ProcessMasters } from "../test/process-masters.ts";
 
 let masters: ProcessMasters | undefined;
@@ -97,7 +98,7 @@ test("a master recovers by itself after its data folder was deleted, while stopp
   await cluster.end(killed, "SIGKILL");
   await rm(cluster.dataOf(killed), { recursive: true });
   cluster.start(killed);
-  while (!(await isBack(killed)));
+  await waitFor("the follower to be back", () => isBack(killed));
 
   // Restarts the process when it exits, as a supervisor does.
   const leader = await cluster.leader();
@@ -105,11 +106,11 @@ test("a master recovers by itself after its data folder was deleted, while stopp
   await rm(cluster.dataOf(leader), { recursive: true });
   expect(await ended).toEqual([1, null]);
   cluster.start(leader);
-  while (!(await isBack(leader)));
+  await waitFor("the leader to be back", () => isBack(leader));
 
+  await waitFor("more than 20 folders", () => work.folders > 20);
   work.isOver = true;
   await working;
-  expect(work.folders).toBeGreaterThan(20);
   expect((await cluster.agreed()).size).toBe(1);
   for (const id of cluster.ids) expect(await cluster.end(id, "SIGTERM")).toBe(0);
 });

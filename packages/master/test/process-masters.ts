@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
 import { create } from "@bufbuild/protobuf";
 import { isHoldfastError, must } from "@holdfast/base";
 import { createMetrics, silentLogger } from "@holdfast/observability";
@@ -17,6 +18,7 @@ import { createNodeClock, createNodeRandom, createNodeTimers } from "@holdfast/r
 import { freePorts } from "../../../tests/conformance/src/free-port.ts";
 
 const mainPath = new URL("../src/main.ts", import.meta.url).pathname;
+const pollMs = 25;
 
 export const testClusterId = "0123456789abcdef0123456789abcdef";
 
@@ -129,14 +131,14 @@ export class ProcessMasters {
 
   /** Waits for a leader that is ready. */
   async leader(): Promise<number> {
-    for (;;) {
+    for (; ; await delay(pollMs)) {
       for (const id of this.ids) if ((await this.status(id))?.isReadyLeader === true) return id;
     }
   }
 
   /** Waits until all masters have applied the same entries. Returns their state hashes. */
   async agreed(): Promise<ReadonlySet<string>> {
-    for (;;) {
+    for (; ; await delay(pollMs)) {
       const all = await Promise.all(this.ids.map((id) => this.status(id)));
       if (new Set(all.map((status) => status?.master?.appliedIndex)).size !== 1 || all.includes(undefined)) continue;
       return new Set(all.map((status) => Buffer.from(status?.stateHash ?? []).toString("hex")));

@@ -1,77 +1,63 @@
 import { createHash, randomBytes } from "node:crypto";
-import { type EdgeClient, type LocalCluster, signIn, startLocalCluster, waitFor } from "@holdfast/tests-conformance";
-import { afterEach, expect, it } from "vitest";
+import { Liveness } from "@holdfast/proto/model/v1/model";
+import { type EdgeClient, signIn, startLocalCluster, waitFor, withoutWaits } from "@holdfast/tests-conformance";
+import { expect, inject, it, onTestFinished } from "vitest";
 import { type Acknowledged, findLosses } from "./uploading-client.ts";
 
-let cluster: LocalCluster | undefined;
-afterEach(async () => {
-  await cluster?.destroy();
-  cluster = undefined;
-});
-
 const fileBytes = 12 * 1024 * 1024 + 345;
-/** Each of four nodes gets about 200 MiB. */
-const fileCount = 22;
+/** In the long form each of four nodes gets about 200 MiB. */
+const fileCount = inject("isSoak") ? 22 : 3;
+const flags = ["--no-restart", ...(inject("isSoak") ? [] : withoutWaits)];
 
-/** Number of chunks by state, as the leader counts them. */
-async function health(client: EdgeClient): Promise<{ total: number; under: number; missing: number; over: number }> {
-  const chunks = (await client.admin.getStatus({})).status?.chunks;
-  const number = (count: bigint | undefined): number => Number(count ?? 0n);
-  return {
-    total: number(chunks?.total),
-    under: number(chunks?.under),
-    missing: number(chunks?.missing),
-    over: number(chunks?.over),
+async function upload(client: EdgeClient, name: string): Promise<Acknowledged> {
+  const bytes = randomBytes(fileBytes);
+  expect((await client.put(name, bytes)).ok).toBe(true);
+  return { name, sizeBytes: bytes.length, sha256: createHash("sha256").update(bytes).digest("hex") };
+}
+
+async function nodesOf(client: EdgeClient) {
+  return (await client.admin.getStatus({})).status?.nodes ?? [];
+}
+
+async function untilFullyReplicated(client: EdgeClient): Promise<void> {
+  const isFull = async (): Promise<boolean> => {
+    const { chunks, nodes = [] } = (await client.admin.getStatus({})).status ?? {};
+    const live = nodes.filter(({ liveness }) => liveness === Liveness.LIVE);
+    const replicaCount = live.reduce((sum, { chunkCount }) => sum + chunkCount, 0n);
+    return (
+      chunks !== undefined &&
+      chunks.total > 0n &&
+      chunks.under + chunks.missing === 0n &&
+      replicaCount >= 3n * chunks.total
+    );
   };
+  await waitFor("three replicas of every chunk on live nodes", isFull);
 }
 
-async function upload(client: EdgeClient): Promise<readonly Acknowledged[]> {
-  const acknowledged: Acknowledged[] = [];
-  for (let count = 0; count < fileCount; count++) {
-    const bytes = randomBytes(fileBytes);
-    const name = `file-${count}.bin`;
-    const response = await client.put(name, bytes);
-    expect(response.ok).toBe(true);
-    const sha256 = createHash("sha256").update(bytes).digest("hex");
-    acknowledged.push({ name, sizeBytes: bytes.length, sha256, tookMs: 0, atMs: 0 });
-  }
-  return acknowledged;
+async function untilEvent(client: EdgeClient, type: string): Promise<void> {
+  const events = async () => (await client.admin.listEvents({ limit: 500 })).events;
+  await waitFor(type, async () => (await events()).some((event) => event.type === type));
 }
 
-async function isFull(client: EdgeClient): Promise<boolean> {
-  const { total, under, missing } = await health(client);
-  return total > 0 && under === 0 && missing === 0;
-}
-
-it("after a chunkserver is killed for good, every chunk gets all its copies again", async () => {
-  cluster = await startLocalCluster({ flags: ["--no-restart"] });
+it("a chunkserver that stays away is reported as down, its chunks are repaired, and later it is reported as up", async () => {
+  const cluster = await startLocalCluster({ flags });
+  onTestFinished(() => cluster.destroy());
   const client = await signIn(cluster.origin);
-  const acknowledged = await upload(client);
-  await waitFor("full copies after the uploads", () => isFull(client), 60_000);
-  const nodeBefore = (await client.admin.getStatus({})).status?.nodes.find((node) => node.name === "node-2");
-  const lostBytes = Number(nodeBefore?.usedBytes ?? 0n);
-  expect(lostBytes).toBeGreaterThan(0);
+  const victim = async () => (await nodesOf(client)).find(({ name }) => name === "node-2");
+  const acknowledged: Acknowledged[] = [];
+  for (let count = 0; count < fileCount; count++) acknowledged.push(await upload(client, `file-${count}.bin`));
+  await untilFullyReplicated(client);
+  expect((await victim())?.usedBytes).toBeGreaterThan(0);
 
-  const killedAtMs = performance.now();
   await cluster.kill("node-2");
-  await waitFor("chunks that are short", async () => (await health(client)).under > 0, 30_000);
-  const { under: shortCount } = await health(client);
-  // The count is up to a second old, so the copying may have started slightly earlier.
-  let copyingAtMs = 0;
-  const noteCopying = async (): Promise<boolean> => {
-    const { under } = await health(client);
-    if (under < shortCount && copyingAtMs === 0) copyingAtMs = performance.now();
-    return under === 0;
-  };
-  await waitFor("full copies without the node", noteCopying, 60_000);
-  const fullAtMs = performance.now();
-  const seconds = (ms: number): string => (ms / 1000).toFixed(1);
-  console.log(
-    `repair of ${(lostBytes / 2 ** 20).toFixed(0)} MiB: ${seconds(fullAtMs - killedAtMs)} s from the kill to full copies, ` +
-      `${seconds(fullAtMs - copyingAtMs)} s of them after the count of short chunks (${shortCount}) began to fall`,
-  );
-
-  const status = (await client.admin.getStatus({})).status;
-  expect(status?.nodes.find((node) => node.name === "node-2")?.liveness).toBe(3);
+  await untilEvent(client, "NodeDown");
+  expect((await victim())?.liveness).toBe(Liveness.DEAD);
+  await untilFullyReplicated(client);
+  acknowledged.push(await upload(client, "while-away.bin"));
   expect(await findLosses(client, acknowledged)).toEqual([]);
+
+  await cluster.stop();
+  const again = await startLocalCluster({ dataPath: cluster.dataPath, flags });
+  onTestFinished(() => again.destroy());
+  await untilEvent(await signIn(again.origin), "NodeUp");
 });

@@ -7,10 +7,6 @@ export interface Acknowledged {
   readonly name: string;
   readonly sizeBytes: number;
   readonly sha256: string;
-  /** Duration of the last, successful attempt. */
-  readonly tookMs: number;
-  /** `performance.now()` at the response. */
-  readonly atMs: number;
 }
 
 export interface UploadingOptions {
@@ -18,47 +14,45 @@ export interface UploadingOptions {
   readonly label: string;
   readonly sizesBytes: readonly number[];
   readonly signal: AbortSignal;
+  /** Every file is added when it is acknowledged. */
+  readonly acknowledged: Acknowledged[];
 }
 
 const attemptTimeoutMs = 30_000;
 
 /**
- * Uploads files of the given sizes until aborted, retrying each with the same request id. Returns all acknowledged
- * files. Throws after an error that a retry would not change.
+ * Uploads files of the given sizes until aborted, retrying each with the same request id. Throws after an error
+ * that a retry would not change.
  */
-export async function uploadUntil(options: UploadingOptions): Promise<readonly Acknowledged[]> {
-  const { client, label, sizesBytes, signal } = options;
-  const acknowledged: Acknowledged[] = [];
+export async function uploadUntil(options: UploadingOptions): Promise<void> {
+  const { client, label, sizesBytes, signal, acknowledged } = options;
   for (let count = 0; !signal.aborted; count++) {
     const bytes = randomBytes(sizesBytes[count % sizesBytes.length] ?? 0);
     const name = `${label}-${count}.bin`;
     const requestId = randomBytes(16).toString("hex");
     const isDone = await putWithRetries(client, { name, bytes, requestId }, signal);
-    if (isDone === undefined) break;
+    if (!isDone) break;
     acknowledged.push({
       name,
       sizeBytes: bytes.length,
       sha256: createHash("sha256").update(bytes).digest("hex"),
-      ...isDone,
     });
   }
-  return acknowledged;
 }
 
 async function putWithRetries(
   client: EdgeClient,
   file: { readonly name: string; readonly bytes: Buffer; readonly requestId: string },
   signal: AbortSignal,
-): Promise<{ readonly tookMs: number; readonly atMs: number } | undefined> {
+): Promise<boolean> {
   while (!signal.aborted) {
-    const startedAtMs = performance.now();
     try {
       const response = await client.put(file.name, file.bytes, {
         requestId: file.requestId,
         signal: AbortSignal.timeout(attemptTimeoutMs),
       });
       const body = await response.text();
-      if (response.ok) return { tookMs: performance.now() - startedAtMs, atMs: performance.now() };
+      if (response.ok) return true;
       if (response.status < 500 && response.status !== 429)
         throw new Refused(`${file.name}: HTTP ${response.status} ${body}`);
     } catch (error) {
@@ -66,7 +60,7 @@ async function putWithRetries(
     }
     await delay(50);
   }
-  return undefined;
+  return false;
 }
 
 class Refused extends Error {}

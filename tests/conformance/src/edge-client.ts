@@ -75,3 +75,10 @@ export async function signIn(
     },
   };
 }
+
+/** Makes an empty account and signs in, so that tests can share a cluster without seeing each other's files. */
+export async function signInAsNewUser(admin: EdgeClient): Promise<EdgeClient> {
+  const user = { email: `${randomBytes(6).toString("hex")}@example.org`, password: testUser.password };
+  await admin.admin.createUser(user);
+  return signIn(admin.origin, user);
+}

@@ -4,12 +4,12 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { promisify } from "node:util";
 import { expect, it } from "vitest";
-import { startLocalCluster } from "./local-cluster.ts";
+import { smallestCluster, startLocalCluster } from "./local-cluster.ts";
 
 const root = path.join(import.meta.dirname, "../../..");
 
 it("an ordinary gRPC client is answered, with the commands of docs/grpc.md", async () => {
-  const cluster = await startLocalCluster({ flags: ["--masters", "1", "--chunkservers", "1", "--replication", "1"] });
+  const cluster = await startLocalCluster({ flags: smallestCluster });
   const folder = await mkdtemp(path.join(tmpdir(), "holdfast-grpc-"));
   try {
     await symlink(cluster.dataPath, path.join(folder, "data"));

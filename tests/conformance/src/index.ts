@@ -1,6 +1,6 @@
 export { CommandLine } from "./command-line.ts";
 export type { CommandResult } from "./command-line.ts";
-export { signIn } from "./edge-client.ts";
+export { signIn, signInAsNewUser } from "./edge-client.ts";
 export type { EdgeClient, PutOptions } from "./edge-client.ts";
 export { freePort, freePorts } from "./free-port.ts";
 export { runSupervisor, smallestCluster, startLocalCluster, testUser, withoutWaits } from "./local-cluster.ts";

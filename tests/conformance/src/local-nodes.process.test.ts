@@ -3,7 +3,7 @@ import { cp, mkdtemp, readFile, rm, stat } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { Liveness } from "@holdfast/proto/model/v1/model";
-import { afterEach, describe, expect, it } from "vitest";
+import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { type EdgeClient, signIn } from "./edge-client.ts";
 import { type LocalCluster, startLocalCluster } from "./local-cluster.ts";
 import { NodeStart } from "./node-start.ts";
@@ -14,6 +14,14 @@ const cleanups: (() => Promise<unknown>)[] = [];
 afterEach(async () => {
   for (const cleanup of cleanups.splice(0).reverse()) await cleanup();
 });
+
+/** For the tests that neither stop it nor count its nodes. */
+let shared: { readonly cluster: LocalCluster; readonly client: EdgeClient };
+beforeAll(async () => {
+  const cluster = await startLocalCluster({ flags: small });
+  shared = { cluster, client: await signIn(cluster.origin) };
+});
+afterAll(() => shared.cluster.destroy());
 
 async function started(dataPath?: string): Promise<{ cluster: LocalCluster; client: EdgeClient }> {
   const cluster = await startLocalCluster({ flags: small, ...(dataPath === undefined ? {} : { dataPath }) });
@@ -68,7 +76,7 @@ describe("the chunkservers of npm start", () => {
   });
 
   it("have no secrets in flags or logs", async () => {
-    const { cluster } = await started();
+    const { cluster } = shared;
     const secrets = await Promise.all(
       ["join.secret", "run/supervisor.secret"].map((name) => readFile(path.join(cluster.dataPath, name), "utf8")),
     );
@@ -82,7 +90,7 @@ describe("the chunkservers of npm start", () => {
 
 describe("holdfast node start", () => {
   it("joins with a token once, restarts without it, and is refused with a reason by other clusters", async () => {
-    const { client } = await started();
+    const { client } = shared;
     const folder = await mkdtemp(path.join(tmpdir(), "holdfast-node-"));
     cleanups.push(() => rm(folder, { recursive: true, force: true }));
     const data = (name: string): string => path.join(folder, name);
@@ -137,12 +145,12 @@ describe("holdfast node start", () => {
   });
 
   it("is refused with the token of another cluster and in the directory of one", async () => {
-    const [one, other] = [await started(), await started()];
+    const [one, other] = [shared, await started()];
     const folder = await mkdtemp(path.join(tmpdir(), "holdfast-node-"));
     cleanups.push(() => rm(folder, { recursive: true, force: true }));
     const tokenOf = async ({ client }: { readonly client: EdgeClient }): Promise<string> =>
       (await client.admin.createJoinToken({})).joinToken;
-    const node = nodeStart(["--join", await tokenOf(one), "--data", folder, "--name", "far"]);
+    const node = nodeStart(["--join", await tokenOf(one), "--data", folder, "--name", "wanderer"]);
     await node.isIn();
     expect(await node.stop()).toBe(0);
     const foreign = nodeStart(["--join", await tokenOf(other), "--data", folder]);

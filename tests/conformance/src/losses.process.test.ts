@@ -6,10 +6,10 @@ import { expect, it, onTestFinished } from "vitest";
 import { CommandLine } from "./command-line.ts";
 import { signIn, type EdgeClient } from "./edge-client.ts";
 import { freePort } from "./free-port.ts";
-import { runSupervisor, startLocalCluster } from "./local-cluster.ts";
+import { runSupervisor, startLocalCluster, withoutWaits } from "./local-cluster.ts";
 import { waitFor } from "./wait-for.ts";
 
-const shape = ["--chunkservers", "2", "--replication", "2"];
+const shape = [...withoutWaits, "--chunkservers", "2", "--replication", "2"];
 
 interface Stored {
   readonly entryId: bigint;
@@ -123,7 +123,7 @@ it("a restore keeps a last copy that the backup orders away, and a node that joi
   const folder = await mkdtemp(path.join(tmpdir(), "holdfast-losses-"));
   onTestFinished(() => rm(folder, { recursive: true }));
   const [dataPath, backup] = [path.join(folder, "data"), path.join(folder, "backup")];
-  const flags = ["--masters", "1", "--chunkservers", "2", "--replication", "2"];
+  const flags = [...withoutWaits, "--masters", "1", "--chunkservers", "2", "--replication", "2"];
   const cluster = await startLocalCluster({ dataPath, flags });
   onTestFinished(() => cluster.destroy());
   const client = await signIn(cluster.origin);

@@ -6,7 +6,7 @@ import path from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { startMailServer, type MailServer } from "../../../packages/gateway/src/testing/mail-server.ts";
 import { CommandLine } from "./command-line.ts";
-import { startLocalCluster, testUser, type LocalCluster } from "./local-cluster.ts";
+import { type LocalCluster, smallestCluster, startLocalCluster, testUser } from "./local-cluster.ts";
 import { waitFor } from "./wait-for.ts";
 
 const texts: { readonly headers: IncomingHttpHeaders; readonly body: string }[] = [];
@@ -31,7 +31,7 @@ beforeAll(async () => {
   const smsUrl = `http://127.0.0.1:${(smsProvider.address() as AddressInfo).port}/`;
   cluster = await startLocalCluster({
     flags: [
-      ...["--masters", "1", "--chunkservers", "1", "--replication", "1"],
+      ...smallestCluster,
       ...["--smtp-host", "127.0.0.1", "--smtp-port", String(mail.port), "--mail-from", "Files <files@example.org>"],
       ...["--sms-url", smsUrl, "--sms-headers-file", headers, "--sms-body", '{"number":"{to}","message":"{text}"}'],
     ],
@@ -60,7 +60,7 @@ it("codes are sent as the settings of npm start say", async () => {
   await admin.ok(["user", "create", email, ...account]);
   const kim = new CommandLine(path.join(folder, "kim"));
   expect((await kim.run([...at, email], { input })).code).toBe(5);
-  await waitFor("the SMS", () => texts.length > 0, 10_000);
+  await waitFor("the SMS", () => texts.length > 0);
   expect(texts[0]?.headers.authorization).toBe("Bearer secret");
   const { number, message } = JSON.parse(texts[0]?.body ?? "") as { number: string; message: string };
   expect(number).toBe("+4915112345678");

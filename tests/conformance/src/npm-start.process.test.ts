@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterEach, describe, expect, it } from "vitest";
 import { freePort } from "./free-port.ts";
+import { smallestCluster } from "./local-cluster.ts";
 import { waitFor } from "./wait-for.ts";
 
 const root = path.resolve(import.meta.dirname, "../../..");
@@ -27,8 +28,7 @@ class NpmStart {
   /** Waits until the cluster is ready. `command` can replace the command line of `npm start`. */
   static async create(command = (words: readonly string[]): readonly string[] => words): Promise<NpmStart> {
     const dataPath = await mkdtemp(path.join(tmpdir(), "holdfast-npm-"));
-    const shape = ["--masters", "1", "--chunkservers", "1", "--replication", "1"];
-    const words = ["npm", "start", "--", "--port", String(await freePort()), "--data", dataPath, ...shape];
+    const words = ["npm", "start", "--", "--port", String(await freePort()), "--data", dataPath, ...smallestCluster];
     const [program = "", ...parameters] = command(words);
     const child = spawn(program, parameters, {
       cwd: root,

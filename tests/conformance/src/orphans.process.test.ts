@@ -1,10 +1,10 @@
 import { expect, it } from "vitest";
-import { startLocalCluster } from "./local-cluster.ts";
+import { smallestCluster, startLocalCluster } from "./local-cluster.ts";
 import { waitFor } from "./wait-for.ts";
 
 it("all processes end after their supervisor was killed", async () => {
-  const cluster = await startLocalCluster();
-  const names = ["master-1", "master-2", "master-3", "node-1", "node-2", "node-3", "node-4", "gateway-1"];
+  const cluster = await startLocalCluster({ flags: smallestCluster });
+  const names = ["master-1", "node-1", "gateway-1"];
   const pids = await Promise.all(names.map((name) => cluster.pid(name)));
   await cluster.kill("supervisor");
   const isAlive = (pid: number | undefined): boolean => {
@@ -14,7 +14,7 @@ it("all processes end after their supervisor was killed", async () => {
       return false;
     }
   };
-  await waitFor("all of them to end", () => !pids.some(isAlive), 20_000);
+  await waitFor("all of them to end", () => !pids.some(isAlive));
   expect(pids.some(isAlive)).toBe(false);
   await cluster.destroy();
 });

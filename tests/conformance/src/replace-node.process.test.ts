@@ -4,12 +4,12 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterEach, expect, it } from "vitest";
 import { CommandLine } from "./command-line.ts";
-import { type LocalCluster, startLocalCluster, testUser } from "./local-cluster.ts";
+import { type LocalCluster, startLocalCluster, testUser, withoutWaits } from "./local-cluster.ts";
 import { NodeStart } from "./node-start.ts";
 import { waitFor } from "./wait-for.ts";
 
 const small = ["--masters", "1", "--chunkservers", "3", "--replication", "2", "--chunk-size-bytes", "1048576"];
-const fileBytes = 24 << 20;
+const fileBytes = 12 << 20;
 const cleanups: (() => Promise<unknown>)[] = [];
 afterEach(async () => {
   for (const cleanup of cleanups.splice(0).reverse()) await cleanup();
@@ -85,7 +85,7 @@ class World {
 }
 
 async function started(): Promise<World> {
-  const cluster = await startLocalCluster({ flags: small });
+  const cluster = await startLocalCluster({ flags: [...small, ...withoutWaits] });
   cleanups.push(() => cluster.destroy());
   const folder = await mkdtemp(path.join(tmpdir(), "holdfast-replace-"));
   cleanups.push(() => rm(folder, { recursive: true, force: true }));

@@ -5,7 +5,7 @@ import path from "node:path";
 import { afterEach, describe, expect, it } from "vitest";
 import { signIn } from "./edge-client.ts";
 import { freePort } from "./free-port.ts";
-import { type LocalCluster, runSupervisor, startLocalCluster } from "./local-cluster.ts";
+import { type LocalCluster, runSupervisor, smallestCluster, startLocalCluster } from "./local-cluster.ts";
 import { waitFor } from "./wait-for.ts";
 
 const cleanups: (() => Promise<unknown>)[] = [];
@@ -66,7 +66,7 @@ describe("npm start refuses with a reason", () => {
   });
 
   it("data that its master refuses, with the master's message and without endless restarts", async () => {
-    const flags = ["--masters", "1", "--chunkservers", "1", "--replication", "1"];
+    const flags = smallestCluster;
     const cluster = await started({ flags });
     await cluster.stop();
     await writeFile(path.join(cluster.dataPath, "master-1", "projections.current"), "damaged");
@@ -136,12 +136,12 @@ describe("npm start", () => {
   });
 
   it("restarts a process a second after it died", async () => {
-    const cluster = await started();
-    const killed = await cluster.kill("node-2");
-    await waitFor("node-2 to be back", async () => {
-      const pid = await cluster.pid("node-2");
+    const cluster = await started({ flags: smallestCluster });
+    const killed = await cluster.kill("node-1");
+    await waitFor("node-1 to be back", async () => {
+      const pid = await cluster.pid("node-1");
       return pid !== undefined && pid !== killed;
     });
-    expect(cluster.output()).toContain("node-2 ended (signal SIGKILL); starting it again in 1 s");
+    expect(cluster.output()).toContain("node-1 ended (signal SIGKILL); starting it again in 1 s");
   });
 });

@@ -3,7 +3,7 @@ import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type EdgeClient, signIn } from "./edge-client.ts";
-import { type LocalCluster, startLocalCluster } from "./local-cluster.ts";
+import { type LocalCluster, smallestCluster, startLocalCluster } from "./local-cluster.ts";
 import { waitFor } from "./wait-for.ts";
 
 const testdata = path.resolve(import.meta.dirname, "../../../packages/thumbnails/testdata");
@@ -12,7 +12,7 @@ let cluster: LocalCluster;
 let ada: EdgeClient;
 let picture: Buffer;
 beforeAll(async () => {
-  cluster = await startLocalCluster();
+  cluster = await startLocalCluster({ flags: smallestCluster });
   ada = await signIn(cluster.origin);
   picture = await readFile(path.join(testdata, "layers.psd"));
 });
@@ -43,7 +43,7 @@ async function askUntilShown(file: Stored): Promise<string> {
   }
 }
 
-test("plain npm start shows thumbnails, to users who may read the file", async () => {
+test("npm start shows thumbnails, to users who may read the file", async () => {
   const file = await store("a.psd");
   expect(await askUntilShown(file)).toBe("WEBP");
   const stranger = { email: "bob@example.org", password: "another long one" };

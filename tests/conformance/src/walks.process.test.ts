@@ -19,7 +19,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { CommandLine, type CommandResult } from "./command-line.ts";
-import { type LocalCluster, startLocalCluster, testUser } from "./local-cluster.ts";
+import { type LocalCluster, smallestCluster, startLocalCluster, testUser } from "./local-cluster.ts";
 import { readMetric } from "./read-metric.ts";
 import { waitFor } from "./wait-for.ts";
 
@@ -29,7 +29,7 @@ let holdfast: CommandLine;
 
 beforeAll(async () => {
   folder = await mkdtemp(path.join(tmpdir(), "holdfast-walk-"));
-  cluster = await startLocalCluster();
+  cluster = await startLocalCluster({ flags: smallestCluster });
   holdfast = new CommandLine(path.join(folder, "profile"));
   await holdfast.ok(["login", "--server", cluster.origin, "--email", testUser.email, "--password-stdin"], {
     input: testUser.password,

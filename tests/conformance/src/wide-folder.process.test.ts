@@ -10,6 +10,7 @@ import { waitFor } from "./wait-for.ts";
 type Ports = Readonly<Record<string, number>>;
 
 const masters = ["master-1", "master-2", "master-3"];
+const flags = ["--chunkservers", "1", "--replication", "1"];
 
 async function fill(client: EdgeClient, first: number, end: number): Promise<void> {
   const numbers = Array.from({ length: end - first }, (_, index) => first + index);
@@ -36,7 +37,7 @@ async function listAll(client: EdgeClient): Promise<readonly string[]> {
 }
 
 it("a folder of hundreds is listed whole by masters that were killed and read its order from their disks, and their tables agree", async () => {
-  const cluster = await startLocalCluster();
+  const cluster = await startLocalCluster({ flags });
   try {
     const client = await signIn(cluster.origin);
     await fill(client, 0, 300);
@@ -44,7 +45,7 @@ it("a folder of hundreds is listed whole by masters that were killed and read it
   } finally {
     await cluster.stop();
   }
-  const again = await startLocalCluster({ dataPath: cluster.dataPath, port: cluster.port });
+  const again = await startLocalCluster({ dataPath: cluster.dataPath, port: cluster.port, flags });
   try {
     const client = await signIn(again.origin);
     await fill(client, 300, 500);

@@ -7,14 +7,18 @@ import { SecurityService, SessionService } from "@holdfast/proto/drive/v1/drive"
 import { TOTP } from "otpauth";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { CommandLine } from "../../../../tests/conformance/src/command-line.ts";
-import { startLocalCluster, testUser, type LocalCluster } from "../../../../tests/conformance/src/local-cluster.ts";
+import {
+  type LocalCluster,
+  smallestCluster,
+  startLocalCluster,
+  testUser,
+} from "../../../../tests/conformance/src/local-cluster.ts";
 
 let dataPath: string;
 let cluster: LocalCluster;
 /** The authenticator app of the only administrator. */
 let app: TOTP;
 
-const small = ["--masters", "1", "--chunkservers", "1", "--replication", "1"];
 const transport = () => createConnectTransport({ baseUrl: cluster.origin, httpVersion: "1.1" });
 const sessions = () => createClient(SessionService, transport());
 const signIn = (password: string = testUser.password) =>
@@ -22,12 +26,15 @@ const signIn = (password: string = testUser.password) =>
 
 async function restart(...flags: string[]): Promise<void> {
   await cluster.stop();
-  cluster = await startLocalCluster({ dataPath, flags: [...small, ...flags] });
+  cluster = await startLocalCluster({ dataPath, flags: [...smallestCluster, ...flags] });
 }
 
 beforeAll(async () => {
   dataPath = await mkdtemp(path.join(tmpdir(), "holdfast-restarts-"));
-  cluster = await startLocalCluster({ dataPath, flags: [...small, "--recover-account", "nobody@example.org"] });
+  cluster = await startLocalCluster({
+    dataPath,
+    flags: [...smallestCluster, "--recover-account", "nobody@example.org"],
+  });
   const options = { headers: { Authorization: `Bearer ${(await signIn()).token}` } };
   const security = createClient(SecurityService, transport());
   const { secret } = await security.prepareAuthenticator({}, options);

@@ -9,7 +9,11 @@ import { openLevelStore } from "@holdfast/runtime/node";
 import { TOTP } from "otpauth";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { CommandLine } from "../../../../tests/conformance/src/command-line.ts";
-import { startLocalCluster, type LocalCluster } from "../../../../tests/conformance/src/local-cluster.ts";
+import {
+  type LocalCluster,
+  smallestCluster,
+  startLocalCluster,
+} from "../../../../tests/conformance/src/local-cluster.ts";
 import { waitFor } from "../../../../tests/conformance/src/wait-for.ts";
 import { startMailServer, type MailServer } from "../testing/mail-server.ts";
 import { certificateFor } from "../testing/self-signed.ts";
@@ -53,8 +57,7 @@ beforeAll(async () => {
   const mail = ["--smtp-host", "localhost", "--smtp-port", String(mailServer.port), "--smtp-user", "files@example.org"];
   const mailFiles = ["--smtp-password-file", "mail.password", "--smtp-authority-file", "mail.crt"];
   const paths = mailFiles.map((word) => (word.startsWith("--") ? word : path.join(folder, word)));
-  const small = ["--masters", "1", "--chunkservers", "1", "--replication", "1"];
-  cluster = await startLocalCluster({ flags: [...small, ...mail, ...paths], isWithoutUser: true });
+  cluster = await startLocalCluster({ flags: [...smallestCluster, ...mail, ...paths], isWithoutUser: true });
 });
 afterAll(async () => {
   await cluster.destroy();

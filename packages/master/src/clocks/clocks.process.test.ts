@@ -13,6 +13,7 @@ import {
 } from "@holdfast/proto/master/v1/master";
 import type { MessageInitShape } from "@bufbuild/protobuf";
 import { afterEach, expect, test } from "vitest";
+import { waitFor } from "../../../../tests/conformance/src/wait-for.ts";
 import { ProcessMasters } from "../../test/process-masters.ts";
 
 const dayMs = 86_400_000;
@@ -71,14 +72,14 @@ test.skipIf(!canSetClocks)(
 
     await set([leader], "+1d");
     const named = cluster.ids.map((id) => (id === leader ? "its clock is 1 day ahead" : ""));
-    while ((await cautions()).join() !== named.join());
+    await waitFor("the wrong clock to be named", async () => (await cautions()).join() === named.join());
     expect(Math.abs(await dateAheadMs())).toBeLessThan(dayMs / 2);
 
     await set(cluster.ids, "+1d");
-    while ((await dateAheadMs()) < dayMs / 2);
+    await waitFor("wrong dates", async () => (await dateAheadMs()) >= dayMs / 2);
     await set(cluster.ids, "+0");
-    while ((await dateAheadMs()) > dayMs / 2);
+    await waitFor("right dates", async () => (await dateAheadMs()) <= dayMs / 2);
     // Each master reads its file again every second.
-    while ((await cautions()).join("") !== "");
+    await waitFor("no clock to be named", async () => (await cautions()).join("") === "");
   },
 );
