@@ -29,6 +29,13 @@ describe("tidy: each rule bites", () => {
     expect(messages("packages/web/src/features/a.ts", text)[0]).toContain("only over HTTPS");
     expect(messages("packages/web/src/lib/a.ts", text)).toEqual([]);
   });
+  it("refuses assertions that look at a page once", () => {
+    const file = "tests/e2e/a.browser.test.ts";
+    expect(messages(file, 'expect(await page.getByRole("row").count()).toBe(2);')[0]).toContain(
+      "use await expect.poll",
+    );
+    expect(messages(file, 'await expect.poll(() => page.getByRole("row").count()).toBe(2);')).toEqual([]);
+  });
   it("refuses waiting in a decision", () => {
     expect(messages("packages/master/src/domain/a.ts", "await x;")).toEqual(["decisions are synchronous"]);
     expect(messages("packages/master/src/observed/liveness/plan.ts", "async () => 1;")).toEqual([

@@ -134,6 +134,12 @@ const bannedTexts: readonly BannedText[] = [
     isForComments: true,
   },
   { pattern: /\b(it|test|describe)\.(only|todo)\(/, message: "no test is left out", appliesTo: isTest },
+  {
+    pattern:
+      /\bexpect\(\[?await .*\.(count|is(Visible|Hidden|Enabled|Disabled|Checked)|getAttribute|inputValue|innerText|textContent|all\w+|title|evaluate\w*)\(/,
+    message: "this looks at the page once; use await expect.poll(() => ...), which looks until it is so",
+    appliesTo: (file) => file.endsWith(".browser.test.ts"),
+  },
   { pattern: /@ts-(ignore|nocheck)/, message: "mend the type", appliesTo: (file) => !isTool(file) },
   {
     pattern: /catch\s*(\([^)]*\))?\s*\{\s*\}/,

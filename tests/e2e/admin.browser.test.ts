@@ -1,28 +1,33 @@
 import { create } from "@bufbuild/protobuf";
 import { GetFileLayoutRequestSchema } from "@holdfast/proto/master/v1/master";
 import { decodeJoinToken } from "@holdfast/base";
-import type { Page } from "playwright-core";
-import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import type { Browser, Page } from "playwright-core";
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { axeFindings } from "./src/accessibility.ts";
-import { mustSkipBrowser, signIn, untilFocused, type Visitor } from "./src/browser.ts";
+import { launchBrowser, mustSkipBrowser, untilFocused, type Visitor } from "./src/browser.ts";
 import { chooseAction } from "./src/choose-action.ts";
 import { guest as guestAccount, startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
 
 const newNode = { name: "", joinSecret: "" };
 
 describe.skipIf(mustSkipBrowser("admin"))("the actions of the admin page", () => {
+  let browser: Browser;
   let shown: ClusterPage;
   let visitor: Visitor;
   let page: Page;
 
+  beforeAll(async () => {
+    browser = await launchBrowser();
+  });
+  afterAll(() => browser.close());
+
   // Every test has a cluster of its own, because where copies lie depends on all that was done before.
   beforeEach(async () => {
-    shown = await startClusterPage();
+    shown = await startClusterPage({ browser });
     for (const name of ["node-3", "node-4"]) await label(name);
-    visitor = await shown.enter();
+    visitor = await shown.enter({ path: "/admin" });
     page = visitor.page;
     page.setDefaultTimeout(60_000);
-    await page.getByRole("link", { name: "Admin" }).click();
     await page.locator("[data-node='node-1']").waitFor();
   });
   afterEach(async () => {
@@ -57,7 +62,7 @@ describe.skipIf(mustSkipBrowser("admin"))("the actions of the admin page", () =>
     await choose("node-2", "Drain…");
     const button = dialog().getByRole("button", { name: "Drain node-2" });
     await dialog().getByText("Computing…").waitFor();
-    expect(await button.isDisabled()).toBe(true);
+    await expect.poll(() => button.isDisabled()).toBe(true);
     letGo();
     await dialog().getByText("every chunk keeps a copy").waitFor();
     await dialog().getByLabel(/^Why/).fill("old disks");
@@ -85,7 +90,7 @@ describe.skipIf(mustSkipBrowser("admin"))("the actions of the admin page", () =>
       .getByRole("alert")
       .getByText(/node-4 .*holds/)
       .waitFor();
-    expect(await dialog().getByRole("button", { name: "Remove for ever" }).isDisabled()).toBe(true);
+    await expect.poll(() => dialog().getByRole("button", { name: "Remove for ever" }).isDisabled()).toBe(true);
     await page.keyboard.press("Escape");
     await dialog().waitFor({ state: "detached" });
     await row(await startNode()).waitFor();
@@ -95,7 +100,7 @@ describe.skipIf(mustSkipBrowser("admin"))("the actions of the admin page", () =>
     const remove = dialog().getByRole("button", { name: "Remove for ever" });
     const word = dialog().getByLabel("Type node-4 to go on");
     await word.fill("node-3");
-    expect(await remove.isDisabled()).toBe(true);
+    await expect.poll(() => remove.isDisabled()).toBe(true);
     await word.fill("node-4");
     await remove.click();
     await row("node-4").waitFor({ state: "detached" });
@@ -277,11 +282,9 @@ describe.skipIf(mustSkipBrowser("admin"))("the actions of the admin page", () =>
   });
 
   test("other users than administrators see none of it", async () => {
-    const guest = await shown.visit();
-    await signIn(guest.page, guestAccount);
-    await guest.page.goto("/admin");
+    const guest = await shown.enter({ account: guestAccount, path: "/admin" });
     await guest.page.getByText("Only administrators can see this page").waitFor();
-    expect(await guest.page.getByRole("button", { name: "Add a node" }).count()).toBe(0);
+    await expect.poll(() => guest.page.getByRole("button", { name: "Add a node" }).count()).toBe(0);
     await guest.context.close();
   });
 
@@ -290,8 +293,7 @@ describe.skipIf(mustSkipBrowser("admin"))("the actions of the admin page", () =>
       await shown.fillDisks();
       const nodeId = await shown.nodeId("node-2");
       await shown.order({ case: "drainNode", value: { nodeId, reason: "axe" } });
-      const other = await shown.enter({ theme });
-      await other.page.goto("/admin");
+      const other = await shown.enter({ theme, path: "/admin" });
       await other.page.getByText("Bytes copied").waitFor();
       await other.page.getByRole("progressbar").waitFor();
       expect(await axeFindings(other.page)).toEqual([]);
@@ -312,8 +314,7 @@ describe.skipIf(mustSkipBrowser("admin"))("the actions of the admin page", () =>
   }
 
   test("at 360 px the page, its menus and its dialogs fit", async () => {
-    const phone = await shown.enter({ width: 360, height: 740, isTouch: true });
-    await phone.page.goto("/admin");
+    const phone = await shown.enter({ width: 360, height: 740, isTouch: true, path: "/admin" });
     await phone.page.getByText("Bytes copied").waitFor();
     const overflow = () => phone.page.evaluate(() => document.documentElement.scrollWidth - innerWidth);
     const clipped = () =>
@@ -326,11 +327,11 @@ describe.skipIf(mustSkipBrowser("admin"))("the actions of the admin page", () =>
           )
           .map((element) => element.textContent),
       );
-    expect([await overflow(), await clipped()]).toEqual([0, []]);
+    await expect.poll(() => Promise.all([overflow(), clipped()])).toEqual([0, []]);
     await phone.page.getByRole("button", { name: "Actions on node-3" }).tap();
     await phone.page.getByRole("menuitem", { name: "Failure drill…" }).tap();
     await phone.page.getByText("All copies can be had again").waitFor();
-    expect([await overflow(), await clipped()]).toEqual([0, []]);
+    await expect.poll(() => Promise.all([overflow(), clipped()])).toEqual([0, []]);
     const box = await phone.page.getByRole("button", { name: "Start the drill" }).boundingBox();
     expect((box?.y ?? 0) + (box?.height ?? 0)).toBeLessThanOrEqual(740);
     expect(phone.problems).toEqual([]);

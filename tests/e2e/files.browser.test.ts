@@ -42,7 +42,7 @@ describe.skipIf(mustSkipBrowser("files"))("files on the page", () => {
     await rowOf(page, "Garden plans").dblclick();
     await page.getByText("Nothing here yet").waitFor();
     expect(new URL(page.url()).pathname).toMatch(/^\/f\/\d+$/);
-    expect(await page.title()).toBe("Garden plans · Drive");
+    await expect.poll(() => page.title()).toBe("Garden plans · Drive");
     await page.getByRole("navigation", { name: "Breadcrumb" }).getByRole("link", { name: "My files" }).click();
     await rowOf(page, "Garden plans").waitFor();
   });
@@ -164,7 +164,7 @@ describe.skipIf(mustSkipBrowser("files"))("files on the page", () => {
     await page.reload();
     await page.getByRole("heading", { name: "Trash" }).waitFor();
     await page.getByText("Old drafts").waitFor();
-    expect(await page.getByText("IMG_2232.jpg", { exact: true }).count()).toBe(0);
+    await expect.poll(() => page.getByText("IMG_2232.jpg", { exact: true }).count()).toBe(0);
   });
 
   test("a row is moved by dragging it onto a folder, and by the dialog", async () => {
@@ -217,7 +217,7 @@ describe.skipIf(mustSkipBrowser("files"))("files on the page", () => {
       const url = shown.cluster.origin.replace("127.0.0.1", "drive.lan");
       const { page, problems } = await openVisitor(browser, { url });
       await signIn(page, seedAccount);
-      expect(await page.evaluate(() => isSecureContext)).toBe(false);
+      await expect.poll(() => page.evaluate(() => isSecureContext)).toBe(false);
       await rowOf(page, "sealed.txt").click();
       await page.getByRole("button", { name: "Show details" }).click();
       await page.getByRole("button", { name: "Copy the checksum" }).click();
@@ -227,7 +227,7 @@ describe.skipIf(mustSkipBrowser("files"))("files on the page", () => {
       await page.keyboard.press("Control+a");
       await page.keyboard.press("Control+v");
       const field = page.getByRole("textbox", { name: "New name for sealed.txt" });
-      expect(await field.inputValue()).toBe(createHash("sha256").update(bytes).digest("hex"));
+      await expect.poll(() => field.inputValue()).toBe(createHash("sha256").update(bytes).digest("hex"));
       expect(problems).toEqual([]);
     } finally {
       await browser.close();
@@ -290,13 +290,13 @@ describe.skipIf(mustSkipBrowser("files"))("files on the page", () => {
     await expect
       .poll(() => page.evaluate(() => document.activeElement?.getAttribute("data-name")))
       .toBe("photo 2000.jpg");
-    expect(await page.getByRole("grid").getAttribute("aria-rowcount")).toBe("2001");
+    await expect.poll(() => page.getByRole("grid").getAttribute("aria-rowcount")).toBe("2001");
     const scroller = page.getByTestId("rows");
-    expect(await scroller.evaluate((element) => element.scrollHeight)).toBeGreaterThan(79_000);
+    await expect.poll(() => scroller.evaluate((element) => element.scrollHeight)).toBeGreaterThan(79_000);
     for (let step = 0; step < 20; step++)
       await scroller.evaluate((element, top) => element.scrollTo(0, top), step * 4000);
     await expect.poll(() => page.locator("[data-row]:not([aria-busy])").count()).toBeGreaterThan(15);
-    expect(await page.locator("[data-row]").count()).toBeLessThanOrEqual(60);
+    await expect.poll(() => page.locator("[data-row]").count()).toBeLessThanOrEqual(60);
     expect(callCount).toBeLessThan(60);
     await page.keyboard.press("Control+a");
     await page.getByText("2\u202f000 selected").first().waitFor();

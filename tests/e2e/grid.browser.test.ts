@@ -42,7 +42,9 @@ describe.skipIf(mustSkipBrowser("grid"))("sorting and the grid of pictures", () 
     await expect.poll(async () => (await shownNames())[6], limits).toBe("interview take 10.mp4");
     await page.locator('[data-name="Design"]').dblclick();
     await page.getByRole("heading", { name: "Design" }).waitFor();
-    expect(await page.getByRole("columnheader", { name: "Name" }).getAttribute("aria-sort")).toBe("ascending");
+    await expect
+      .poll(() => page.getByRole("columnheader", { name: "Name" }).getAttribute("aria-sort"))
+      .toBe("ascending");
   });
 
   test("arrows go through the pictures in both directions, and Shift selects a range", async () => {
@@ -74,6 +76,6 @@ describe.skipIf(mustSkipBrowser("grid"))("sorting and the grid of pictures", () 
     await cellOf("photo 1.jpg").click();
     await page.keyboard.press("End");
     await cellOf("photo 600.jpg").waitFor();
-    expect(await page.locator("[data-row]").count()).toBeLessThan(80);
+    await expect.poll(() => page.locator("[data-row]").count()).toBeLessThan(80);
   });
 });

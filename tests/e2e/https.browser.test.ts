@@ -4,7 +4,7 @@ import { existsSync } from "node:fs";
 import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { CommandLine, freePort, startLocalCluster, testUser } from "@holdfast/tests-conformance";
+import { CommandLine, freePort, smallestCluster, startLocalCluster, testUser } from "@holdfast/tests-conformance";
 import { beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { createSiteAuthority, issueSiteCertificate } from "../../packages/trust/src/index.ts";
 import { axeFindings } from "./src/accessibility.ts";
@@ -27,8 +27,11 @@ describe.skipIf(mustSkipBrowser("HTTPS") || !existsSync(certutil))("npm start wi
   });
 
   const start = async (...flags: readonly string[]) => {
-    const small = ["--masters", "1", "--chunkservers", "1", "--replication", "1"];
-    const cluster = await startLocalCluster({ dataPath: path.join(home, "data"), port, flags: [...small, ...flags] });
+    const cluster = await startLocalCluster({
+      dataPath: path.join(home, "data"),
+      port,
+      flags: [...smallestCluster, ...flags],
+    });
     onTestFinished(() => cluster.destroy());
     return cluster;
   };

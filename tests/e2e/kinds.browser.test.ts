@@ -1,10 +1,16 @@
 import { readFile } from "node:fs/promises";
 import path from "node:path";
-import { type EdgeClient, type LocalCluster, signIn, startLocalCluster, testUser } from "@holdfast/tests-conformance";
+import { type EdgeClient, signIn } from "@holdfast/tests-conformance";
 import type { Browser, Locator, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import {
+  openThumbnailsForTest,
+  type ThumbnailsForTest,
+} from "../../packages/thumbnails/src/testing/thumbnails-for-test.ts";
+import { guest, startPageCluster } from "../../packages/web/dev/cluster.ts";
 import { axeFindings } from "./src/accessibility.ts";
-import { launchBrowser, mustSkipBrowser, openVisitor, signIn as signInOnPage } from "./src/browser.ts";
+import { launchBrowser, mustSkipBrowser, openVisitor, signInByCookie } from "./src/browser.ts";
+import { ensureBuiltPage } from "./src/built-page.ts";
 
 const limits = { timeout: 60_000 };
 /** The test picture: quarters from left to right and from top to bottom. */
@@ -32,23 +38,28 @@ const pictures = [
   "layers.psd",
 ];
 
-/** One file of each kind, shown over the list by a real cluster. Texts, tables and Markdown are in preview.browser.test.ts. */
+/** One file of each kind, shown over the list with real thumbnails. Texts, tables and Markdown are in preview.browser.test.ts. */
 describe.skipIf(mustSkipBrowser("kinds"))("each kind of file is shown", () => {
-  let cluster: LocalCluster;
+  let cluster: Awaited<ReturnType<typeof startPageCluster>>;
+  let thumbnails: ThumbnailsForTest;
   let browser: Browser;
   let client: EdgeClient;
   let page: Page;
 
   beforeAll(async () => {
-    cluster = await startLocalCluster({ flags: ["--masters", "1", "--chunkservers", "3"] });
+    await ensureBuiltPage();
+    thumbnails = await openThumbnailsForTest();
+    cluster = await startPageCluster({ thumbnails });
     browser = await launchBrowser();
-    client = await signIn(cluster.origin);
-    ({ page } = await openVisitor(browser, { url: cluster.origin }));
-    await signInOnPage(page, testUser);
+    client = await signIn(cluster.origin, guest);
+    const visitor = await openVisitor(browser, { url: cluster.origin });
+    await signInByCookie(visitor, guest);
+    ({ page } = visitor);
   });
   afterAll(async () => {
     await browser.close();
-    await cluster.destroy();
+    await cluster.stop();
+    await thumbnails.stop();
   });
 
   async function bytesOf(name: string): Promise<Uint8Array> {

@@ -6,6 +6,7 @@ import {
   signIn as signInByApi,
   startLocalCluster,
   testUser,
+  withoutWaits,
   type LocalCluster,
 } from "@holdfast/tests-conformance";
 import { expect, onTestFinished, test } from "vitest";
@@ -25,7 +26,7 @@ async function start(
   const url = `http://${name}.test:${port}`;
   const machine = await startLocalCluster({
     port,
-    flags: ["--small", "--name", name, "--public-url", url, ...flags],
+    flags: [...withoutWaits, "--small", "--name", name, "--public-url", url, ...flags],
     environment: { HOLDFAST_JOIN: token },
   });
   onTestFinished(() => machine.destroy());

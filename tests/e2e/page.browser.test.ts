@@ -101,9 +101,8 @@ describe.skipIf(mustSkipBrowser("page"))("the page as a whole", () => {
     await node.getByText("live").waitFor();
     expect(problems).toEqual([]);
     await context.close();
-    const guest = await shown.visit();
-    await signIn(guest.page, guestAccount);
-    expect(await guest.page.getByRole("link", { name: "Admin" }).count()).toBe(0);
+    const guest = await shown.enter({ account: guestAccount });
+    await expect.poll(() => guest.page.getByRole("link", { name: "Admin" }).count()).toBe(0);
     await guest.page.goto("/admin");
     await guest.page.getByText("Only administrators can see this page").waitFor();
     await guest.context.close();
@@ -121,7 +120,7 @@ describe.skipIf(mustSkipBrowser("page"))("the page as a whole", () => {
     await page.getByRole("grid").waitFor();
     const focusedName = () => page.evaluate(() => document.activeElement?.getAttribute("data-name") ?? "");
     for (let presses = 0; presses < 30 && (await focusedName()) === ""; presses++) await page.keyboard.press("Tab");
-    expect(await focusedName()).toBe("Contracts");
+    await expect.poll(focusedName).toBe("Contracts");
     await page.keyboard.press("Home");
     await page.keyboard.type("desi");
     await expect.poll(focusedName).toBe("Design");
@@ -186,17 +185,17 @@ describe.skipIf(mustSkipBrowser("page"))("the page as a whole", () => {
   test("at 360 px nothing is cut off sideways, the sidebar is a drawer, and a tap opens a folder", async () => {
     const { page, context, problems } = await shown.enter({ width: 360, height: 740, isTouch: true });
     const overflow = () => page.evaluate(() => document.documentElement.scrollWidth - innerWidth);
-    expect(await overflow()).toBeLessThanOrEqual(0);
-    expect(await rowOf(page, "notes.md").evaluate((row) => row.getBoundingClientRect().height)).toBe(60);
+    await expect.poll(overflow).toBeLessThanOrEqual(0);
+    await expect.poll(() => rowOf(page, "notes.md").evaluate((row) => row.getBoundingClientRect().height)).toBe(60);
     await rowOf(page, "Design").tap();
     await page.getByRole("heading", { name: "Design" }).waitFor();
     await page.getByRole("button", { name: "Open the menu" }).tap();
     await page.getByRole("navigation", { name: "Places" }).getByRole("link", { name: "Trash" }).tap();
     await page.getByRole("heading", { name: "Trash" }).waitFor();
-    expect(await overflow()).toBeLessThanOrEqual(0);
+    await expect.poll(overflow).toBeLessThanOrEqual(0);
     await page.goto("/admin");
     await page.getByText("Bytes copied").waitFor();
-    expect(await overflow()).toBeLessThanOrEqual(0);
+    await expect.poll(overflow).toBeLessThanOrEqual(0);
     expect(problems).toEqual([]);
     await context.close();
   });
@@ -210,7 +209,9 @@ describe.skipIf(mustSkipBrowser("page"))("the page as a whole", () => {
       .toBe("rgb(20, 21, 23)");
     await page.route("**/assets/*.js", (route) => route.abort());
     await page.reload();
-    expect(await page.evaluate(() => getComputedStyle(document.body).backgroundColor)).toBe("rgb(20, 21, 23)");
+    await expect
+      .poll(() => page.evaluate(() => getComputedStyle(document.body).backgroundColor))
+      .toBe("rgb(20, 21, 23)");
     await context.close();
   });
 

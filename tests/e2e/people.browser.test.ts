@@ -8,6 +8,7 @@ import {
   openVisitor,
   rowOf,
   signIn,
+  signInByCookie,
   untilFocused,
   type Visitor,
 } from "./src/browser.ts";
@@ -29,7 +30,8 @@ describe.skipIf(mustSkipBrowser("people"))("people", () => {
     browser = await launchBrowser();
     admin = await openVisitor(browser, { url: cluster.origin });
     invited = await openVisitor(browser, { url: cluster.origin, ...phone });
-    await signIn(admin.page, seedAccount);
+    await signInByCookie(admin, seedAccount);
+    await admin.page.goto("/");
     await admin.page.getByRole("link", { name: "People" }).click();
     await personOf(admin.page, seedAccount.email).waitFor();
   });

@@ -1,10 +1,12 @@
 import { randomBytes } from "node:crypto";
 import { readFile } from "node:fs/promises";
-import { signIn as signInToEdge, startLocalCluster, testUser, type LocalCluster } from "@holdfast/tests-conformance";
+import { signIn as signInToEdge } from "@holdfast/tests-conformance";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
+import { guest, startPageCluster } from "../../packages/web/dev/cluster.ts";
 import { axeFindings } from "./src/accessibility.ts";
-import { launchBrowser, mustSkipBrowser, openVisitor, rowOf, signIn, type Visitor } from "./src/browser.ts";
+import { launchBrowser, mustSkipBrowser, openVisitor, rowOf, signInByCookie, type Visitor } from "./src/browser.ts";
+import { ensureBuiltPage } from "./src/built-page.ts";
 
 const steal = "document.documentElement.dataset.stolen='yes'";
 const svg = `<svg xmlns="http://www.w3.org/2000/svg" width="40" height="30" onload="${steal}"><script>${steal}</script><rect width="40" height="30" fill="red"/></svg>`;
@@ -25,14 +27,15 @@ const hostile = {
 const loose = Array.from({ length: 15 }, (_, number) => `loose ${number + 1}.txt`);
 
 describe.skipIf(mustSkipBrowser("preview"))("files shown over the list", () => {
-  let cluster: LocalCluster;
+  let cluster: Awaited<ReturnType<typeof startPageCluster>>;
   let browser: Browser;
   let visitor: Visitor;
 
   beforeAll(async () => {
-    cluster = await startLocalCluster();
+    await ensureBuiltPage();
+    cluster = await startPageCluster();
     browser = await launchBrowser({ isWhole: true });
-    const edge = await signInToEdge(cluster.origin);
+    const edge = await signInToEdge(cluster.origin, guest);
     const requestId = randomBytes(16).toString("hex");
     const { entry } = await edge.drive.createFolder({ requestId, name: "To look at" });
     const keep = async (name: string, text: string) => {
@@ -50,16 +53,17 @@ describe.skipIf(mustSkipBrowser("preview"))("files shown over the list", () => {
   });
   afterAll(async () => {
     await browser.close();
-    await cluster.destroy();
+    await cluster.stop();
   });
   beforeEach(async () => {
     visitor = await openVisitor(browser, { url: cluster.origin });
-    await signIn(visitor.page, testUser);
+    await signInByCookie(visitor, guest);
+    await visitor.page.goto("/");
     await rowOf(visitor.page, "To look at").dblclick();
     await rowOf(visitor.page, "readme.md").waitFor();
   });
   afterEach(async () => {
-    expect(await visitor.page.evaluate(() => document.documentElement.dataset["stolen"])).toBeUndefined();
+    await expect.poll(() => visitor.page.evaluate(() => document.documentElement.dataset["stolen"])).toBeUndefined();
     await visitor.context.close();
   });
 
@@ -90,8 +94,8 @@ describe.skipIf(mustSkipBrowser("preview"))("files shown over the list", () => {
     const readme = await open(page, "readme.md");
     await readme.getByRole("heading", { name: "Title" }).waitFor();
     await readme.locator("pre").getByText("draft: yes").waitFor();
-    expect(await readme.getByRole("checkbox").isChecked()).toBe(true);
-    expect(await readme.locator("script, style, [onerror], [href^='javascript']").count()).toBe(0);
+    await expect.poll(() => readme.getByRole("checkbox").isChecked()).toBe(true);
+    await expect.poll(() => readme.locator("script, style, [onerror], [href^='javascript']").count()).toBe(0);
     expect(await axeFindings(page)).toEqual([]);
   });
 
@@ -105,7 +109,7 @@ describe.skipIf(mustSkipBrowser("preview"))("files shown over the list", () => {
     expect(address).toMatch(/\?preview=\d+$/);
     await page.goBack();
     await page.getByRole("dialog").waitFor({ state: "detached" });
-    expect(await page.evaluate(() => document.activeElement?.getAttribute("data-name"))).toBe("drawing.svg");
+    await expect.poll(() => page.evaluate(() => document.activeElement?.getAttribute("data-name"))).toBe("drawing.svg");
     await page.goto(address);
     await page.getByRole("dialog", { name: "drawing.svg" }).waitFor();
     await page.getByRole("button", { name: "Back to the list" }).click();
@@ -132,14 +136,14 @@ describe.skipIf(mustSkipBrowser("preview"))("files shown over the list", () => {
     const { page } = visitor;
     const table = (await open(page, "prices.csv")).getByRole("table");
     await table.getByRole("cell", { name: "Lamp 0" }).waitFor();
-    expect(await table.getAttribute("aria-rowcount")).toBe("5001");
+    await expect.poll(() => table.getAttribute("aria-rowcount")).toBe("5001");
     await table.evaluate((element) => element.scrollTo(0, element.scrollHeight));
     await table.getByRole("cell", { name: "Lamp 4999" }).waitFor();
     await page.keyboard.press("Escape");
     const text = (await open(page, "long.txt")).getByRole("region", { name: "long.txt" });
     const length = () => text.evaluate((element) => element.textContent.length);
     await expect.poll(length, { timeout: 30_000 }).toBeGreaterThan(1_000_000);
-    expect(await length()).toBeLessThan(1_100_000);
+    await expect.poll(length).toBeLessThan(1_100_000);
     await text.getByRole("button", { name: "Show more" }).click();
     await expect.poll(length, { timeout: 30_000 }).toBe(1_600_000);
   });

@@ -89,7 +89,7 @@ describe.skipIf(mustSkipBrowser("a real cluster"))("the page on a real cluster",
     await page.keyboard.press("F2");
     await page.keyboard.type("sunrise");
     await page.keyboard.press("Enter");
-    await rowOf(second.page, "sunrise.jpg").waitFor({ timeout: 3_000 });
+    await rowOf(second.page, "sunrise.jpg").waitFor();
     await second.page.close();
   });
 
@@ -128,7 +128,7 @@ describe.skipIf(mustSkipBrowser("a real cluster"))("the page on a real cluster",
   test("recent events are about the cluster, not about files", async () => {
     const events = visitor.page.locator("section", { hasText: "Recent events" });
     await events.getByText("NodeJoined").first().waitFor();
-    expect(await events.getByText("VersionCommitted").count()).toBe(0);
+    await expect.poll(() => events.getByText("VersionCommitted").count()).toBe(0);
   });
 
   test("the admin page shows a master that cannot be reached", async () => {

@@ -2,10 +2,10 @@ import { createHash, randomBytes } from "node:crypto";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { CommandLine, startLocalCluster, testUser, type LocalCluster } from "@holdfast/tests-conformance";
+import { CommandLine, startLocalCluster, testUser, withoutWaits, type LocalCluster } from "@holdfast/tests-conformance";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { launchBrowser, mustSkipBrowser, openVisitor, signIn, type Visitor } from "./src/browser.ts";
+import { launchBrowser, mustSkipBrowser, openVisitor, signInByCookie, type Visitor } from "./src/browser.ts";
 
 const sha256 = (bytes: Buffer): string => createHash("sha256").update(bytes).digest("hex");
 
@@ -17,11 +17,11 @@ describe.skipIf(mustSkipBrowser("a real fleet"))("the admin page on a real clust
   let page: Page;
   let holdfast: CommandLine;
   let folder: string;
-  const content = randomBytes(60_000_000);
+  const content = randomBytes(15_000_000);
 
   beforeAll(async () => {
     folder = await mkdtemp(path.join(tmpdir(), "holdfast-fleet-"));
-    cluster = await startLocalCluster();
+    cluster = await startLocalCluster({ flags: [...withoutWaits, "--masters", "1", "--chunk-size-bytes", "1048576"] });
     holdfast = new CommandLine(path.join(folder, "profile"));
     const login = ["login", "--server", cluster.origin, "--email", testUser.email, "--password-stdin"];
     await holdfast.ok(login, { input: testUser.password });
@@ -31,7 +31,7 @@ describe.skipIf(mustSkipBrowser("a real fleet"))("the admin page on a real clust
     visitor = await openVisitor(browser, { url: cluster.origin });
     page = visitor.page;
     page.setDefaultTimeout(60_000);
-    await signIn(page, testUser);
+    await signInByCookie(visitor, testUser);
     await page.goto("/admin");
   });
   afterAll(async () => {

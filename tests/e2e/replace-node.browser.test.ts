@@ -1,22 +1,27 @@
-import type { Page } from "playwright-core";
-import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import type { Browser, Page } from "playwright-core";
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { axeFindings } from "./src/accessibility.ts";
-import { mustSkipBrowser, untilFocused, type Visitor } from "./src/browser.ts";
+import { launchBrowser, mustSkipBrowser, untilFocused, type Visitor } from "./src/browser.ts";
 import { chooseAction } from "./src/choose-action.ts";
 import { startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
 
 describe.skipIf(mustSkipBrowser("replacing a node"))("replacing a node on the admin page", () => {
+  let browser: Browser;
   let shown: ClusterPage;
   let visitor: Visitor;
   let page: Page;
 
+  beforeAll(async () => {
+    browser = await launchBrowser();
+  });
+  afterAll(() => browser.close());
+
   // Every test has a cluster of its own, because where copies lie depends on all that was done before.
   beforeEach(async () => {
-    shown = await startClusterPage();
-    visitor = await shown.enter();
+    shown = await startClusterPage({ browser });
+    visitor = await shown.enter({ path: "/admin" });
     page = visitor.page;
     page.setDefaultTimeout(30_000);
-    await page.goto("/admin");
     await page.locator("[data-node='node-1']").waitFor();
   });
   afterEach(async () => {
@@ -52,7 +57,7 @@ describe.skipIf(mustSkipBrowser("replacing a node"))("replacing a node on the ad
     await dialog().getByLabel("On another machine").focus();
     await page.keyboard.press("ArrowDown");
     await dialog().getByText("every chunk keeps a copy").waitFor();
-    expect(await dialog().getByLabel("Works for").count()).toBe(0);
+    await expect.poll(() => dialog().getByLabel("Works for").count()).toBe(0);
     const focused = () => page.evaluate(() => document.activeElement?.textContent ?? "");
     for (let presses = 0; presses < 10 && (await focused()) !== "Start replacement here"; presses++)
       await page.keyboard.press("Tab");
@@ -63,7 +68,7 @@ describe.skipIf(mustSkipBrowser("replacing a node"))("replacing a node on the ad
     await page.keyboard.press("Escape");
     const retired = page.locator("[data-task='node-4.old']");
     await retired.getByText(/^0 % · \d+ of \d+ copies left/).waitFor();
-    expect(await retired.getByRole("button").count()).toBe(0);
+    await expect.poll(() => retired.getByRole("button").count()).toBe(0);
     await choose("node-4", "Stop its process…");
     await dialog().getByRole("button", { name: "Stop node-4" }).click();
     await page.getByText("its process node-5 on this machine is stopped").waitFor();
@@ -103,21 +108,19 @@ describe.skipIf(mustSkipBrowser("replacing a node"))("replacing a node on the ad
   ] as const) {
     test(`axe finds nothing in ${theme}, and nothing is beyond 360 px, before and after the start`, async () => {
       await shown.fillDisks();
-      const phone = await shown.enter({ theme, width: 360, height: 740, isTouch: true });
+      const phone = await shown.enter({ theme, width: 360, height: 740, isTouch: true, path: "/admin" });
       const { page: small } = phone;
-      await small.goto("/admin");
       const successor = `node-${(await processes()).length + 1}`;
       const fits = async () => {
         expect(await axeFindings(small, "[role=dialog]")).toEqual([]);
-        const beyond = await small.evaluate(() =>
-          [...document.querySelectorAll("[role=dialog], [role=dialog] *")]
-            .filter((element) => element.getBoundingClientRect().right > innerWidth + 1)
-            .map((element) => element.textContent),
-        );
-        expect([await small.evaluate(() => document.documentElement.scrollWidth - innerWidth), beyond]).toEqual([
-          0,
-          [],
-        ]);
+        const beyond = () =>
+          small.evaluate(() =>
+            [...document.querySelectorAll("[role=dialog], [role=dialog] *")]
+              .filter((element) => element.getBoundingClientRect().right > innerWidth + 1)
+              .map((element) => element.textContent),
+          );
+        await expect.poll(beyond).toEqual([]);
+        await expect.poll(() => small.evaluate(() => document.documentElement.scrollWidth - innerWidth)).toBe(0);
       };
       await chooseAction(small, node, "Replace…");
       await small.getByLabel("On this machine").tap();

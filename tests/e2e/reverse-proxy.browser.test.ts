@@ -2,7 +2,13 @@ import { createHash, randomBytes } from "node:crypto";
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { CommandLine, type LocalCluster, startLocalCluster, testUser } from "@holdfast/tests-conformance";
+import {
+  CommandLine,
+  type LocalCluster,
+  smallestCluster,
+  startLocalCluster,
+  testUser,
+} from "@holdfast/tests-conformance";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { dropPaths, launchBrowser, mustSkipBrowser, openVisitor, rowOf, signIn } from "./src/browser.ts";
@@ -16,7 +22,6 @@ import {
 } from "./src/reverse-proxy.ts";
 
 const host = "drive.example.org";
-const small = ["--masters", "1", "--chunkservers", "3"] as const;
 const sha256 = (bytes: Buffer): string => createHash("sha256").update(bytes).digest("hex");
 const sessionCookie = async (page: Page) => (await page.context().cookies()).find(({ name }) => name.endsWith("sid"));
 const isMissing = new Map(proxyKinds.map((kind) => [kind, mustSkipProxy(kind)]));
@@ -31,7 +36,7 @@ describe.skipIf(mustSkipBrowser("reverse proxies"))("behind a reverse proxy", ()
 
   beforeAll(async () => {
     folder = await mkdtemp(path.join(tmpdir(), "holdfast-proxies-"));
-    cluster = await startLocalCluster({ dataPath: path.join(folder, "data"), flags: small });
+    cluster = await startLocalCluster({ dataPath: path.join(folder, "data"), flags: smallestCluster });
     browser = await launchBrowser({ localNames: [host] });
     commandLine = new CommandLine(folder);
     await logIn(cluster.origin);
@@ -58,7 +63,7 @@ describe.skipIf(mustSkipBrowser("reverse proxies"))("behind a reverse proxy", ()
     await dropPaths(page, [path.join(folder, name)]);
     await rowOf(page, name).waitFor({ timeout: 60_000 });
     await commandLine.ok(["mkdir", `/live ${name}`]);
-    await rowOf(page, `live ${name}`).waitFor({ timeout: 10_000 });
+    await rowOf(page, `live ${name}`).waitFor();
     await rowOf(page, name).click({ button: "right" });
     const arriving = page.waitForEvent("download");
     await page.getByRole("menuitem", { name: "Download" }).click();
@@ -82,7 +87,7 @@ describe.skipIf(mustSkipBrowser("reverse proxies"))("behind a reverse proxy", ()
       const proxy = await startProxy(kind, leastConfigurations[kind], cluster.port);
       await through(proxy, async () => {
         const page = await useDrive(`http://${host}:${proxy.port}`, `least-${kind}`);
-        expect(await page.evaluate(() => isSecureContext)).toBe(false);
+        await expect.poll(() => page.evaluate(() => isSecureContext)).toBe(false);
         expect(await sessionCookie(page)).toMatchObject({ name: "holdfast-sid", secure: false });
       });
     });
@@ -105,16 +110,16 @@ describe.skipIf(mustSkipBrowser("reverse proxies"))("behind a reverse proxy", ()
     });
     await signIn(first.page, testUser);
     await commandLine.ok(["mkdir", "/seen by one"]);
-    await rowOf(first.page, "seen by one").waitFor({ timeout: 10_000 });
+    await rowOf(first.page, "seen by one").waitFor();
     const second = await openVisitor(browser, { url, context: first.context });
     await second.page.goto("/");
     await rowOf(second.page, "seen by one").waitFor();
     await commandLine.ok(["mkdir", "/seen by both"]);
-    for (const { page } of [first, second]) await rowOf(page, "seen by both").waitFor({ timeout: 10_000 });
+    for (const { page } of [first, second]) await rowOf(page, "seen by both").waitFor();
     expect(streams).toEqual([first.page]);
     await first.page.close({ runBeforeUnload: true });
     await commandLine.ok(["mkdir", "/seen by the other"]);
-    await rowOf(second.page, "seen by the other").waitFor({ timeout: 20_000 });
+    await rowOf(second.page, "seen by the other").waitFor();
     expect(streams).toEqual([first.page, second.page]);
     await first.context.close();
   });
@@ -141,7 +146,7 @@ describe.skipIf(mustSkipBrowser("reverse proxies"))("behind a reverse proxy", ()
     const taken = left.replace("proxy_pass http://127.0.0.1:8080;", "proxy_pass http://127.0.0.1:8080/;");
     const { dataPath, port } = cluster;
     await cluster.stop();
-    const flags = [...small, "--public-url", `https://${host}/drive/`, "--trusted-proxies", "127.0.0.1"];
+    const flags = [...smallestCluster, "--public-url", `https://${host}/drive/`, "--trusted-proxies", "127.0.0.1"];
     cluster = await startLocalCluster({ dataPath, port, flags });
     expect(cluster.output()).toContain(`Holdfast is ready: https://${host}/drive\n`);
     for (const [name, site] of Object.entries({ left, taken })) {

@@ -2,7 +2,15 @@ import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { seedAccount, startPageCluster } from "../../packages/web/dev/cluster.ts";
 import { axeFindings } from "./src/accessibility.ts";
-import { launchBrowser, mustSkipBrowser, openVisitor, signIn, untilFocused, type Visitor } from "./src/browser.ts";
+import {
+  launchBrowser,
+  mustSkipBrowser,
+  openVisitor,
+  signIn,
+  signInByCookie,
+  untilFocused,
+  type Visitor,
+} from "./src/browser.ts";
 import { ensureBuiltPage } from "./src/built-page.ts";
 
 type PageCluster = Awaited<ReturnType<typeof startPageCluster>>;
@@ -82,7 +90,7 @@ describe.skipIf(mustSkipBrowser("security"))("the security page", () => {
     await page.getByRole("status").getByText("Copied").waitFor();
     await page.getByRole("button", { name: "Done" }).press("Enter");
     await item("Photo frame").getByText("Only Holidays 2026").waitFor();
-    expect(await page.getByTestId("secret").count()).toBe(0);
+    await expect.poll(() => page.getByTestId("secret").count()).toBe(0);
     const put = (): Promise<Response> =>
       fetch(`${cluster.origin}/api/v1/files?name=x`, {
         method: "PUT",
@@ -103,12 +111,12 @@ describe.skipIf(mustSkipBrowser("security"))("the security page", () => {
   test("has no findings of axe, in both themes and on a phone", async () => {
     for (const options of [{ theme: "light" }, { theme: "dark" }, { width: 390, height: 844 }] as const) {
       const other = await openVisitor(browser, { url: cluster.origin, ...options });
-      await signIn(other.page, seedAccount);
+      await signInByCookie(other, seedAccount);
       await other.page.goto("/security");
       await other.page.getByText("This device").waitFor();
       expect(await axeFindings(other.page)).toEqual([]);
-      const width = await other.page.evaluate(() => document.documentElement.scrollWidth - innerWidth);
-      expect(width).toBeLessThanOrEqual(0);
+      const overflow = () => other.page.evaluate(() => document.documentElement.scrollWidth - innerWidth);
+      await expect.poll(overflow).toBeLessThanOrEqual(0);
       await other.context.close();
     }
     await page.getByRole("button", { name: "New app password" }).click();
@@ -121,7 +129,7 @@ describe.skipIf(mustSkipBrowser("security"))("the security page", () => {
     await page.reload();
     await page.getByRole("button", { name: /^Sign out the other/ }).click();
     await page.getByRole("button", { name: /^Sign out the other/ }).waitFor({ state: "detached" });
-    expect(await page.getByText("This device").count()).toBe(1);
+    await expect.poll(() => page.getByText("This device").count()).toBe(1);
     const change = async (oldPassword: string, newPassword: string): Promise<void> => {
       await page.getByLabel("Current password").fill(oldPassword);
       await page.getByLabel("New password").fill(newPassword);

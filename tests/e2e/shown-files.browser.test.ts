@@ -1,9 +1,11 @@
 import { readFile } from "node:fs/promises";
 import path from "node:path";
-import { type EdgeClient, type LocalCluster, signIn, startLocalCluster, testUser } from "@holdfast/tests-conformance";
+import { type EdgeClient, signIn } from "@holdfast/tests-conformance";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { launchBrowser, mustSkipBrowser, openVisitor } from "./src/browser.ts";
+import { guest, startPageCluster } from "../../packages/web/dev/cluster.ts";
+import { launchBrowser, mustSkipBrowser, openVisitor, signInByCookie } from "./src/browser.ts";
+import { ensureBuiltPage } from "./src/built-page.ts";
 
 /** A script that would change the Drive if an uploaded file could run it. */
 const attack = `document.title = "ran"; fetch("/holdfast.drive.v1.DriveService/CreateFolder", {
@@ -18,27 +20,23 @@ trailer << /Root 1 0 R >>
 
 /** Opens files directly by their URL (`inline=1`) in the browser of a signed-in user. */
 describe.skipIf(mustSkipBrowser("shown files"))("a file opened by its address", () => {
-  let cluster: LocalCluster;
+  let cluster: Awaited<ReturnType<typeof startPageCluster>>;
   let browser: Browser;
   let client: EdgeClient;
   let page: Page;
 
   beforeAll(async () => {
-    cluster = await startLocalCluster({ flags: ["--masters", "1", "--chunkservers", "3"] });
+    await ensureBuiltPage();
+    cluster = await startPageCluster();
     browser = await launchBrowser({ isWhole: true });
-    client = await signIn(cluster.origin);
-    ({ page } = await openVisitor(browser, { url: cluster.origin }));
-    await page.goto("/signin");
-    const status = await page.evaluate(async (user) => {
-      const headers = { "Content-Type": "application/json" };
-      const request = { method: "POST", headers, body: JSON.stringify(user) };
-      return (await fetch("/holdfast.drive.v1.SessionService/SignIn", request)).status;
-    }, testUser);
-    expect(status).toBe(200);
+    client = await signIn(cluster.origin, guest);
+    const visitor = await openVisitor(browser, { url: cluster.origin });
+    await signInByCookie(visitor, guest);
+    ({ page } = visitor);
   });
   afterAll(async () => {
     await browser.close();
-    await cluster.destroy();
+    await cluster.stop();
   });
 
   async function open(name: string, bytes: Uint8Array): Promise<void> {
@@ -70,7 +68,7 @@ describe.skipIf(mustSkipBrowser("shown files"))("a file opened by its address", 
     page.on("request", (request) => requests.push(request.url()));
     await open(name, Buffer.from(text));
     expect(requests.filter((url) => url.includes("CreateFolder"))).toEqual([]);
-    expect(await page.title()).not.toBe("ran");
+    await expect.poll(() => page.title()).not.toBe("ran");
     await expect(client.drive.getEntry({ path: "/owned" })).rejects.toMatchObject({ code: 5 });
   });
 });

@@ -3,7 +3,14 @@ import type { Browser } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { seedAccount, startPageCluster } from "../../packages/web/dev/cluster.ts";
 import { axeFindings } from "./src/accessibility.ts";
-import { launchBrowser, mustSkipBrowser, openVisitor, signIn, untilFocused, type Visitor } from "./src/browser.ts";
+import {
+  launchBrowser,
+  mustSkipBrowser,
+  openVisitor,
+  signInByCookie,
+  untilFocused,
+  type Visitor,
+} from "./src/browser.ts";
 import { ensureBuiltPage } from "./src/built-page.ts";
 
 type Cluster = Awaited<ReturnType<typeof startPageCluster>>;
@@ -65,7 +72,7 @@ describe.skipIf(mustSkipBrowser("signing in with a code"))("signing in with a co
   test("is possible with the help of an administrator where nothing can be sent", async () => {
     const { page } = await passwordGiven("joost@example.org");
     const admin = await openVisitor(browser, { url: cluster.origin });
-    await signIn(admin.page, seedAccount);
+    await signInByCookie(admin, seedAccount);
     await admin.page.goto("/admin");
     const message = admin.page.getByRole("region", { name: "Outbox" }).getByRole("listitem").first();
     await message.getByText("joost@example.org").waitFor();
@@ -85,7 +92,7 @@ describe.skipIf(mustSkipBrowser("signing in with a code"))("signing in with a co
     });
     await page.getByText(/You can ask for another code in \d+ s/).waitFor();
     expect(await axeFindings(page)).toEqual([]);
-    expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(390);
+    await expect.poll(() => page.evaluate(() => document.documentElement.scrollWidth)).toBe(390);
     await page.getByRole("button", { name: "Send a code to +49•••78" }).tap();
     await page.getByText("We sent six digits to +49•••78").waitFor();
     await page.getByRole("button", { name: "Sign in as somebody else" }).tap();

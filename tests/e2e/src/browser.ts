@@ -138,6 +138,15 @@ export async function signIn(
   await page.getByRole("grid").waitFor();
 }
 
+/** Gives a visitor the cookie of a new session, for tests in which signing in is not the subject. */
+export async function signInByCookie(
+  { context }: Pick<Visitor, "context">,
+  account: { readonly email: string; readonly password: string },
+): Promise<void> {
+  const response = await context.request.post("/holdfast.drive.v1.SessionService/SignIn", { data: account });
+  if (!response.ok()) throw new Error(`${account.email} cannot sign in: ${await response.text()}`);
+}
+
 /** The row of an entry in the current folder. */
 export function rowOf(page: Page, name: string) {
   return page.locator(`[role=row][data-name=${JSON.stringify(name)}]`);

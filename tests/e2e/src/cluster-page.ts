@@ -6,13 +6,15 @@ import { Liveness, type Entry } from "@holdfast/proto/model/v1/model";
 import { waitFor } from "@holdfast/tests-conformance";
 import type { Browser, Page } from "playwright-core";
 import { seedAccount, startPageCluster } from "../../../packages/web/dev/cluster.ts";
-import { launchBrowser, openVisitor, signIn, type Visitor } from "./browser.ts";
+import { launchBrowser, openVisitor, signInByCookie, type Visitor } from "./browser.ts";
 import { ensureBuiltPage } from "./built-page.ts";
 
 export { guest, seedAccount } from "../../../packages/web/dev/cluster.ts";
 
 /** What a new node needs on its disk in order to join. */
 const startBytes = 65_536;
+
+type VisitorOptions = Partial<Parameters<typeof openVisitor>[1]>;
 
 type PageCluster = Awaited<ReturnType<typeof startPageCluster>>;
 
@@ -39,20 +41,20 @@ export interface ClusterPage {
   fleet(): Promise<GetFleetResponse>;
   /** Ends every session but the one that tests look with. */
   endOtherSessions(): Promise<void>;
-  /** A new visitor who is signed in and sees the list. */
-  enter(options?: Partial<Parameters<typeof openVisitor>[1]>): Promise<Visitor>;
+  /** A new visitor who is signed in, by default as `seedAccount`, and sees the list or has gone to `path`. */
+  enter(options?: VisitorOptions & { readonly path?: string; readonly account?: typeof seedAccount }): Promise<Visitor>;
   /** A visitor who is not. */
-  visit(options?: Partial<Parameters<typeof openVisitor>[1]>): Promise<Visitor>;
+  visit(options?: VisitorOptions): Promise<Visitor>;
   stop(): Promise<void>;
 }
 
-/** Builds what is missing and starts both. */
-export async function startClusterPage(): Promise<ClusterPage> {
+/** Builds what is missing and starts both. A `browser` that is given is used, and at the end only its visitors leave. */
+export async function startClusterPage({ browser: given }: { readonly browser?: Browser } = {}): Promise<ClusterPage> {
   await ensureBuiltPage();
   const cluster = await startPageCluster();
   const { caller, scope } = cluster;
   const { drive } = cluster.gateway;
-  const browser = await launchBrowser();
+  const browser = given ?? (await launchBrowser());
   const visit: ClusterPage["visit"] = (options = {}) => openVisitor(browser, { url: cluster.origin, ...options });
   const find: ClusterPage["find"] = async (path) => {
     try {
@@ -99,13 +101,15 @@ export async function startClusterPage(): Promise<ClusterPage> {
         if (!isCurrent) await sessions.revoke(caller, sessionId, scope());
     },
     visit,
-    enter: async (options) => {
+    enter: async ({ path, account = seedAccount, ...options } = {}) => {
       const visitor = await visit(options);
-      await signIn(visitor.page, seedAccount);
+      await signInByCookie(visitor, account);
+      await visitor.page.goto(path ?? "/");
+      if (path === undefined) await visitor.page.getByRole("grid").waitFor();
       return visitor;
     },
     stop: async () => {
-      await browser.close();
+      await Promise.all((given === undefined ? [browser] : browser.contexts()).map((one) => one.close()));
       await cluster.stop();
     },
   };
