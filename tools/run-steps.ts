@@ -50,11 +50,11 @@ export function exitOnSignals(): void {
 }
 
 /** Runs all steps, also after one failed, and sums up. Resolves with the names of those that failed. */
-export async function runSteps(steps: readonly Step[]): Promise<readonly string[]> {
+export async function runSteps(steps: readonly Step[], output: "live" | "atEnd" = "live"): Promise<readonly string[]> {
   const failed: string[] = [];
   for (const step of steps) {
     const startedAtMs = performance.now();
-    const code = await runStep(step);
+    const code = await runStep(step, output);
     if (code !== 0) failed.push(step.name);
     console.log(
       `${code === 0 ? "ok    " : "FAILED"} ${step.name} (${((performance.now() - startedAtMs) / 1_000).toFixed(1)} s)`,

@@ -1,5 +1,5 @@
 import { randomInt } from "node:crypto";
-import { tmpdir } from "node:os";
+import { availableParallelism, tmpdir } from "node:os";
 import path from "node:path";
 import { parseArgs } from "node:util";
 import { exitOnSignals, runSteps, type Step } from "./run-steps.ts";
@@ -9,6 +9,7 @@ const { values, positionals } = parseArgs({
   options: { seed: { type: "string", default: String(randomInt(1, 1_000_000)) } },
 });
 const { seed } = values;
+const isWhole = positionals.length === 0;
 
 /** A part that runs a script of this repository. */
 function script(name: string, file: string, ...words: readonly string[]): Step {
@@ -20,40 +21,46 @@ function tests(name: string, ...words: readonly string[]): Step {
   return { ...script(name, "tools/test.ts", ...words), environment: { SOAK_SEED: seed } };
 }
 
-function chaos(name: string, driver: string): Step {
-  const report = path.join(tmpdir(), `holdfast-${name}-${seed}.json`);
-  return script(
-    name,
-    "tests/chaos/src/main.ts",
-    "--driver",
-    driver,
-    "--minutes",
-    "2",
-    "--seed",
-    seed,
-    "--json",
-    report,
-  );
+function simulation(name: string, ...words: readonly string[]): Step {
+  // One core is left to the real processes that run beside it.
+  const workers = Math.max(1, availableParallelism() - (isWhole ? 1 : 0));
+  return script(name, "tests/simulation/src/main.ts", ...words, "--workers", String(workers));
 }
 
-const parts: readonly Step[] = [
+function chaos(name: string, driver: string): Step {
+  const report = path.join(tmpdir(), `holdfast-${name}-${seed}.json`);
+  const words = ["--driver", driver, "--minutes", "2", "--seed", seed, "--json", report];
+  return script(name, "tests/chaos/src/main.ts", ...words);
+}
+
+/** These need nothing but a processor, and run beside the others. */
+const simulatedParts: readonly Step[] = [
   tests("properties", "--unit"),
-  script("seeds", "tests/simulation/src/main.ts", "--seeds", "1000"),
-  script("defects", "tests/simulation/src/main.ts", "--defects"),
+  tests("port-properties", "--sim", "--io", "file-reader", "node-ports", "sim-ports"),
+  simulation("seeds", "--seeds", "1000"),
+  simulation("defects", "--defects"),
+];
+
+const parts: readonly Step[] = [
+  tests("sizes", "--process", "repair.process"),
   chaos("chaos", "process"),
   chaos("containers", "container"),
   script("month", "tests/chaos/src/main.ts", "--month"),
+  script("small-month", "tests/chaos/src/main.ts", "--month", "--short"),
 ];
 
 async function main(): Promise<number> {
-  const names = parts.map(({ name }) => name);
+  const names = [...simulatedParts, ...parts].map(({ name }) => name);
   const unknown = positionals.filter((name) => !names.includes(name));
   if (unknown.length > 0 || !/^\d+$/.test(seed)) {
     console.error(`Usage: npm run soak -- [PART...] [--seed NUMBER]\nThe parts are: ${names.join(", ")}.`);
     return 2;
   }
   console.log(`Soak with seed ${seed}`);
-  const failed = await runSteps(parts.filter(({ name }) => positionals.length === 0 || positionals.includes(name)));
+  const chosen = (steps: readonly Step[]) => steps.filter(({ name }) => isWhole || positionals.includes(name));
+  const failed = (
+    await Promise.all([runSteps(chosen(simulatedParts), isWhole ? "atEnd" : "live"), runSteps(chosen(parts))])
+  ).flat();
   console.log(
     failed.length === 0 ? "All parts passed." : `FAILED. To repeat: npm run soak -- ${failed.join(" ")} --seed ${seed}`,
   );

@@ -14,11 +14,8 @@ import {
   type TestTally,
 } from "./test-report.ts";
 
-/** Tests on real disks, sockets, processes and browsers. They wait a lot, and fail when they have to wait too long. */
-const realProjects = ["io", "process", "browser"];
-
-/** Tests that need nothing but a processor: they run beside the others. */
-const pureProjects = ["unit", "sim", "defect"];
+/** The projects of vitest.config.ts, the longest first, so that short ones fill the end. */
+const projects = ["process", "browser", "io", "sim", "unit", "defect"];
 
 /** Runs one project of vitest.config.ts; words after the command name narrow it down as vitest does. */
 async function runProject(project: string, run: TestRun): Promise<TestTally> {
@@ -43,7 +40,8 @@ async function runProject(project: string, run: TestRun): Promise<TestTally> {
       ...run.filters,
     ],
   };
-  const code = await runStep(step, run.isAlone || realProjects.includes(project) ? "live" : "atEnd");
+  if (!run.isAlone) console.log(`${project}: started; its output follows at its end`);
+  const code = await runStep(step, run.isAlone ? "live" : "atEnd");
   const tally = await readTally(project, report, code);
   const seconds = ((performance.now() - startedAtMs) / 1_000).toFixed(0);
   if (existsSync(costsFile)) console.log(describeCosts(await readCosts(costsFile)));
@@ -55,7 +53,7 @@ interface TestRun {
   /** Where reports are written. */
   readonly folder: string;
   readonly filters: readonly string[];
-  /** Nothing runs beside it: it may show its output as it comes, and take the whole machine. */
+  /** Nothing runs beside it: it may show its output as it comes. */
   readonly isAlone: boolean;
 }
 
@@ -72,28 +70,28 @@ async function readCosts(file: string): Promise<readonly FileCost[]> {
   return lines.map((line) => JSON.parse(line) as FileCost);
 }
 
-async function runInOrder(projects: readonly string[], run: TestRun): Promise<TestTally> {
-  const tallies: TestTally[] = [];
-  for (const project of projects) tallies.push(await runProject(project, run));
-  return addTallies(tallies);
-}
-
 async function main(): Promise<number> {
   const words = process.argv.slice(2);
-  const named = [...pureProjects, ...realProjects].filter((project) => words.includes(`--${project}`));
-  const isChosen = (project: string): boolean => named.length === 0 || named.includes(project);
-  const pure = pureProjects.filter(isChosen);
-  const real = realProjects.filter(isChosen);
+  const named = projects.filter((project) => words.includes(`--${project}`));
+  const chosen = named.length === 0 ? projects : named;
   const folder = await mkdtemp(path.join(tmpdir(), "holdfast-test-"));
   const run: TestRun = {
     folder,
     filters: words.filter((word) => !word.startsWith("--")),
-    isAlone: pure.length === 0 || real.length === 0,
+    isAlone: chosen.length === 1,
   };
   let total: TestTally;
   try {
     await ensurePageBuilt(root, process.execPath, console.log);
-    total = addTallies(await Promise.all([runInOrder(pure, run), runInOrder(real, run)]));
+    // Two at a time: one alone waits too much for its processes, and with more of them they wait for the processor.
+    const waiting = [...chosen];
+    const tallies: TestTally[] = [];
+    const work = async (): Promise<void> => {
+      for (let project = waiting.shift(); project !== undefined; project = waiting.shift())
+        tallies.push(await runProject(project, run));
+    };
+    await Promise.all([work(), work()]);
+    total = addTallies(tallies);
   } finally {
     await rm(folder, { recursive: true, force: true });
   }

@@ -12,7 +12,8 @@ it.skipIf(missing !== undefined)("the same with every process in a container of 
   const report = await runChaos({
     driver: "container",
     seed: 7,
-    durationMs: 25_000,
+    durationMs: 12_000,
+    faultsMin: 5,
     // Already tested with plain processes, and slow.
     without: ["rollingRestart"],
     report: (line) => process.stdout.write(`${line}\n`),

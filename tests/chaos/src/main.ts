@@ -18,6 +18,7 @@ Exit code 1 when something was lost, wrong, resurrected, or out of order.
 npm run chaos -- --month                 an administrator's month on five machines, by the lines of docs/operations
 npm run chaos -- --bit-rot [--cases PATTERN] [--seed N]
                every kind of file with a flipped bit, cut short, and missing; a case is named like leveldb-journal/flip/3
+npm run chaos -- --month --short         four of its days, on machines with --small
 npm run chaos -- --leader-kills 50       time without writes when the leader is killed under load
 npm run chaos -- --rolling-restarts 3    every process restarted in turn under load, so many times
 npm run chaos -- --upgrade-from COMMIT [--leader-last]
@@ -44,6 +45,7 @@ async function main(): Promise<number> {
       "leader-last": { type: "boolean", default: false },
       repair: { type: "string" },
       declared: { type: "boolean", default: false },
+      short: { type: "boolean", default: false },
       month: { type: "boolean", default: false },
       "bit-rot": { type: "boolean", default: false },
       cases: { type: "string", default: "" },
@@ -55,7 +57,7 @@ async function main(): Promise<number> {
     console.log(help);
     return 0;
   }
-  if (values.month) return runMonth("whole", report).then(() => 0);
+  if (values.month) return runMonth(values.short ? "short" : "whole", report).then(() => 0);
   if (values["bit-rot"]) return sweep(new RegExp(values.cases), seed);
   if (values["leader-kills"] !== undefined)
     return finish(await measureLeaderKills({ kills: Number(values["leader-kills"]), clients: 6, report }));

@@ -18,7 +18,8 @@ it(
     const result = await runChaos({
       driver: "process",
       seed: 1,
-      durationMs: 40_000,
+      durationMs: 15_000,
+      faultsMin: 6,
       // Covered by the next test.
       without: ["rollingRestart"],
       report,

@@ -14,6 +14,8 @@ export interface ChaosRunOptions {
   readonly seed: number;
   /** Duration of the faults, without start and final checks. */
   readonly durationMs: number;
+  /** The faults go on until there were so many, so that a slow machine does not see fewer. */
+  readonly faultsMin?: number;
   readonly report: (line: string) => void;
   /** Defects to plant into every process, to check that the suite finds them. */
   readonly planted?: readonly string[];
@@ -126,7 +128,7 @@ async function hurt(
   });
   try {
     await delay(2_000);
-    while (elapsedMs() < options.durationMs) {
+    while (elapsedMs() < options.durationMs || nemesis.injected.length < (options.faultsMin ?? 0)) {
       const { faults, quietMs } = plan.next().value;
       await Promise.all(faults.map((fault) => nemesis.inject(fault)));
       await delay(quietMs);

@@ -3,7 +3,8 @@ import { runSeed } from "./run-seed.ts";
 import { runSeedPool } from "./seed-pool.ts";
 import { TotalsCounter } from "./totals.ts";
 
-const seedCount = 200;
+/** `npm run soak` runs 1,000. */
+const seedCount = 20;
 
 describe("the whole cluster, simulated", () => {
   it(`keeps all guarantees over ${seedCount} seeds`, async () => {
@@ -11,7 +12,8 @@ describe("the whole cluster, simulated", () => {
     const broken: string[] = [];
     let next = 1;
     await runSeedPool({
-      workers: 2,
+      // Each process needs some seeds until its code is compiled.
+      workers: 1,
       next: () => (next <= seedCount ? { seed: next++ } : undefined),
       onAnswer: ({ seed, report }) => {
         counter.add(report);
