@@ -11,3 +11,12 @@ export function formatBytes(sizeBytes: number): string {
   const digits = unit > 0 && value < 9.95 ? 1 : 0;
   return `${value.toFixed(digits)} ${units[unit] ?? "B"}`;
 }
+
+/** Formats the sizes of one message as `formatBytes` does, but to the byte where rounding would make two different ones look the same. */
+export function distinctBytesFormat(allBytes: readonly number[]): (sizeBytes: number) => string {
+  return (sizeBytes) => {
+    const rounded = formatBytes(sizeBytes);
+    const isAmbiguous = allBytes.some((other) => other !== sizeBytes && formatBytes(other) === rounded);
+    return isAmbiguous ? `${String(sizeBytes).replaceAll(/\B(?=(\d{3})+$)/g, ",")} bytes` : rounded;
+  };
+}

@@ -32,6 +32,8 @@ export interface CommandOptions extends RequestScope {
   readonly actor: string;
   /** If set, the command may only touch what is in this folder. */
   readonly withinFolderId?: bigint;
+  /** See `ExecuteRequest`. */
+  readonly appPasswordId?: bigint | undefined;
 }
 
 /**
@@ -119,8 +121,9 @@ export function createMasterClient(options: MasterClientOptions): MasterClient {
   };
 }
 
-function requestOf(command: CommandCase, { requestId, actor, withinFolderId = 0n }: CommandOptions): ExecuteRequest {
-  return create(ExecuteRequestSchema, { requestId, actor, withinFolderId, command: { command } });
+function requestOf(command: CommandCase, options: CommandOptions): ExecuteRequest {
+  const { requestId, actor, withinFolderId = 0n, appPasswordId } = options;
+  return create(ExecuteRequestSchema, { requestId, actor, withinFolderId, appPasswordId, command: { command } });
 }
 
 function resultOf({ answer }: GroupedAnswer): ExecuteResponse | HoldfastError {

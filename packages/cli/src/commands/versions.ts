@@ -38,7 +38,10 @@ export const versionsLs: Command = {
   summary: "the versions of a file, newest first",
   async run(words, { output }) {
     const { versions } = await namedFile(parseWords(words, {}, { min: 1, max: 1, usage: versionsLs.usage }));
-    const olderBytes = versions.reduce((sum, one) => sum + (one.isCurrent ? 0 : Number(one.sizeBytes)), 0);
+    const olderBytes = versions.reduce(
+      (sum, one) => sum + (one.isCurrent || one.isShared ? 0 : Number(one.sizeBytes)),
+      0,
+    );
     output.document({
       versions: versions.map((version) => ({
         versionId: String(version.versionId),

@@ -5,7 +5,19 @@ import type { Caller, CommandOptions, RequestScope } from "./ports.ts";
 export function onBehalfOf(caller: Caller, scope: RequestScope): CommandOptions {
   const { folderId } = caller.access;
   const requestId = ownRequestId(caller, scope.requestId);
-  return { ...scope, requestId, actor: `user:${caller.userId}`, withinFolderId: folderId };
+  return {
+    ...scope,
+    requestId,
+    actor: `user:${caller.userId}`,
+    withinFolderId: folderId,
+    appPasswordId: restrictedId(caller),
+  };
+}
+
+/** Identifies an app password that may not delete permanently, by the first six bytes of its hash. Never 0. */
+function restrictedId({ access, tokenSha256 }: Caller): bigint | undefined {
+  if (access.mayDeletePermanently) return undefined;
+  return BigInt(tokenSha256.subarray(0, 6).reduce((id, byte) => id * 0x100 + byte, 0) + 1);
 }
 
 /**

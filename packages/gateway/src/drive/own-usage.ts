@@ -37,7 +37,13 @@ export async function requireQuota(
   { caller, plannedFile }: { readonly caller: Caller; readonly plannedFile: CommitFile },
   scope: RequestScope,
 ): Promise<void> {
-  const plannedRequestId = onBehalfOf(caller, scope).requestId;
-  const request = create(GetUsageRequestSchema, { userId: caller.userId, plannedFile, plannedRequestId });
+  const { requestId, withinFolderId = 0n, appPasswordId } = onBehalfOf(caller, scope);
+  const request = create(GetUsageRequestSchema, {
+    userId: caller.userId,
+    plannedFile,
+    plannedRequestId: requestId,
+    plannedWithinFolderId: withinFolderId,
+    plannedAppPasswordId: appPasswordId,
+  });
   await masters.queries.getUsage(request, scope);
 }

@@ -26,8 +26,8 @@ async function* zeros(lengthBytes: number): AsyncGenerator<Uint8Array> {
   isSent = true;
 }
 
-function write(lengthBytes: number, { caller = owner, scope = simulated.scope() } = {}) {
-  const file = { parentId: 0n, name: "a", conflict: ConflictPolicy.REPLACE, lengthBytes, source: zeros(lengthBytes) };
+function write(lengthBytes: number, { caller = owner, scope = simulated.scope(), name = "a" } = {}) {
+  const file = { parentId: 0n, name, conflict: ConflictPolicy.REPLACE, lengthBytes, source: zeros(lengthBytes) };
   return simulated.settle(simulated.gateway.drive.writeFile(caller, file, scope));
 }
 
@@ -35,13 +35,16 @@ test("the retry of a file that used up the quota gets the first answer", async (
   const scope = simulated.scope();
   const first = await write(largeBytes, { scope });
   expect(await write(largeBytes, { scope })).toEqual(first);
-  await expect(write(largeBytes)).rejects.toMatchObject({ kind: "quotaExceeded" });
+  await expect(write(largeBytes, { name: "b" })).rejects.toMatchObject({ kind: "quotaExceeded" });
 });
 
-test("the oldest of 32 versions makes room for the next", async () => {
+test("an older version gives way to an upload, but not to that of a restricted app password", async () => {
   await write(largeBytes);
-  for (let count = 1; count < 32; count++) await write(1);
-  expect(await write(largeBytes)).toMatchObject({ sizeBytes: largeBytes });
+  await write(1);
+  const caller = { ...owner, access: { ...owner.access, mayDeletePermanently: false } };
+  for (const sizeBytes of [100, largeBytes])
+    await expect(write(sizeBytes, { caller, name: "b" })).rejects.toMatchObject({ kind: "quotaExceeded" });
+  expect(await write(largeBytes, { name: "b" })).toMatchObject({ sizeBytes: largeBytes });
 });
 
 test("a caller who is limited to a folder is refused before all is sent", async () => {

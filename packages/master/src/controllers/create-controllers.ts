@@ -12,6 +12,7 @@ import { decideContinuePurge } from "../domain/namespace/decide-purge.ts";
 import { clusterTable, type ClusterRecord } from "../domain/state.ts";
 import { readerOf } from "../domain/tables.ts";
 import { decideExpireUploads } from "../domain/uploads/decide.ts";
+import { decideContinueEviction } from "../domain/versions/eviction.ts";
 import type { FleetObserver } from "../observed/fleet-observer.ts";
 import type { Controller } from "./controller.ts";
 import type { FleetProgress } from "./fleet-progress.ts";
@@ -25,7 +26,7 @@ import { createRemovedController } from "./removed/controller.ts";
 import { createCopiesController, type CopiesControllerOptions } from "./copies-controller.ts";
 import type { PresetInForce } from "./preset-in-force.ts";
 import { createRestingSubmitter } from "./resting-submitter.ts";
-import { createStepController } from "./step-controller.ts";
+import { createStepController, type StepControllerOptions } from "./step-controller.ts";
 import { createThinningController } from "./thinning-controller.ts";
 
 /** Events, and chunks that become garbage by them, of one batch of housekeeping. */
@@ -101,6 +102,22 @@ export function createControllers(options: ControllersOptions): readonly Control
       intervalMs: preset.purgeIntervalMs,
       decide: (tables) => decideAdoptTrash(tables, adoptedAtOnceMax),
     }),
+    createStepController({
+      ...steps,
+      name: "eviction",
+      intervalMs: preset.purgeIntervalMs,
+      decide: decideContinueEviction,
+    }),
+    ...createExpiryControllers(steps, preset),
+  ];
+}
+
+/** They end what has had its time. */
+function createExpiryControllers(
+  steps: Pick<StepControllerOptions, "store" | "submitter" | "clock">,
+  preset: Preset,
+): readonly Controller[] {
+  return [
     createStepController({
       ...steps,
       name: "upload-expiry",

@@ -6,7 +6,7 @@ import { decideCopyReport, decideTrimGarbage } from "../domain/chunks/decide-rep
 import { chunkTable, garbageTable, trimTable } from "../domain/chunks/tables.ts";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { parseTableKey } from "../domain/tables.ts";
-import { versionsMax } from "../domain/namespace/decide-commit.ts";
+import { recentVersionsMax } from "../domain/versions/retention.ts";
 import { decideContinuePurge, freedAtOnceMax, trashCount } from "../domain/namespace/decide-purge.ts";
 import { entryTable, versionTable } from "../domain/namespace/state.ts";
 
@@ -84,14 +84,14 @@ describe("a large file", () => {
   it("is not slower to replace when its oldest version has to go", () => {
     const entryId = chunkedFile(rootId, "film", 10 * freedAtOnceMax);
     const oldest = world.tables.get(entryTable, [entryId])?.versionId ?? 0;
-    for (let version = 1; version < versionsMax; version++) chunkedFile(rootId, "film", 1);
+    for (let version = 1; version < recentVersionsMax; version++) chunkedFile(rootId, "film", 1);
     world.largestBatchRows = 0;
     chunkedFile(rootId, "film", 1);
     expect(world.largestBatchRows).toBeLessThan(40);
     expect(world.tables.get(versionTable, [oldest])).toMatchObject({ entryId: 0 });
     freeAll();
     expect(world.tables.get(versionTable, [oldest])).toBeUndefined();
-    expect(world.view.rowsOf(chunkTable.tag)).toHaveLength(versionsMax);
+    expect(world.view.rowsOf(chunkTable.tag)).toHaveLength(recentVersionsMax);
   });
 });
 

@@ -1,25 +1,34 @@
-import { ok } from "@holdfast/base";
 import { tableRange } from "../application/table-range.ts";
+import type { Decision } from "../domain/decision.ts";
+import { readLevel } from "../domain/feature-level.ts";
 import { entryTable } from "../domain/namespace/state.ts";
-import { readerOf } from "../domain/tables.ts";
+import { readerOf, type TableReader } from "../domain/tables.ts";
+import { decideIndexVersions } from "../domain/versions/eviction-index.ts";
 import { decideThinVersions } from "../domain/versions/thinning.ts";
 import type { Controller } from "./controller.ts";
-import type { StepControllerOptions } from "./step-controller.ts";
+import { createStepController, type StepControllerOptions } from "./step-controller.ts";
 
 /** Entries and versions that one step reads. */
 const stepRowsMax = 500;
 /** Pause between two passes over all entries. */
 const restMs = 3_600_000;
 
-/** Thins out old versions. It reads all entries slowly, so it needs no index, and finds files of earlier releases too. */
+/**
+ * Thins out old versions, and indexes those of earlier releases for a full quota. It reads all entries slowly, so it needs
+ * no index itself.
+ */
 export function createThinningController(options: Omit<StepControllerOptions, "name" | "decide">): Controller {
-  const { intervalMs, store, submitter, clock } = options;
+  const { intervalMs, store, clock } = options;
   let afterId = 0;
   let restsUntilMs = 0;
+  let levelOfPass = 0;
   return {
     name: "thinning",
     intervalMs,
     step: async (isLeading) => {
+      const level = readLevel(readerOf(store));
+      // A new level brings new work for entries that were passed already.
+      if (level !== levelOfPass) [afterId, restsUntilMs, levelOfPass] = [0, 0, level];
       if (clock.monotonicMs() < restsUntilMs) return;
       const range = { prefix: [afterId + 1], through: [Number.MAX_SAFE_INTEGER], limit: stepRowsMax } as const;
       const entryIds: number[] = [];
@@ -32,12 +41,11 @@ export function createThinningController(options: Omit<StepControllerOptions, "n
       }
       if (rowCount < stepRowsMax) [afterId, restsUntilMs] = [0, clock.monotonicMs() + restMs];
       for (const entryId of entryIds) {
-        if (!isLeading()) return;
-        if (decideThinVersions(readerOf(store), entryId, clock.wallMs()).events.length === 0) continue;
-        await submitter.submit({
-          actor: "controller:thinning",
-          decide: (tables, { atMs }) => ok(decideThinVersions(tables, entryId, atMs)),
-        });
+        const decide = (tables: TableReader, atMs: number): Decision => {
+          const indexed = decideIndexVersions(tables, entryId);
+          return indexed.events.length > 0 ? indexed : decideThinVersions(tables, entryId, atMs);
+        };
+        await createStepController({ ...options, name: "thinning", decide }).step(isLeading);
       }
     },
   };

@@ -15,6 +15,14 @@ export interface Decision {
   readonly outcome: CommandOutcome;
 }
 
+/** The limits of whoever stores something. They decide which older versions may give way to it. */
+export interface Writer {
+  /** The only folder that they reach; 0 = all of the account's files. */
+  readonly folderId: number;
+  /** Set for a restricted app password, one that may not delete permanently. */
+  readonly appPasswordId?: number | undefined;
+}
+
 /** What a decision may know besides the tables; the same context and tables give the same decision. */
 export interface DecideContext {
   /** Leader time of the batch; never less than that of any earlier one. */
@@ -23,6 +31,8 @@ export interface DecideContext {
   readonly term: number;
   /** See EventBatch.actor. */
   readonly actor: string;
+  /** Absent: there are no limits. */
+  readonly writer?: Writer;
   /** Copies that must be durable before a write counts. */
   readonly writeCopiesMin: number;
   /** What the leader observes of the nodes now, by node id; nodes it has not heard of in its term are absent. */

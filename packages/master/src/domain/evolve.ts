@@ -34,6 +34,8 @@ import {
   evolveUploadPartStored,
   evolveUploadStarted,
 } from "./uploads/evolve.ts";
+import { evolveVersionsIndexed } from "./versions/eviction-index.ts";
+import { evictionEvolvers } from "./versions/eviction.ts";
 
 /** Events after which chunks have other holders. */
 const contentEvolvers = {
@@ -72,6 +74,8 @@ const evolvers: Evolvers = {
   ...fleetEvolvers,
   ...machineEvolvers,
   ...folderCopyEvolvers,
+  ...evictionEvolvers,
+  versionsIndexed: evolveVersionsIndexed,
   versionKept: evolveVersionKept,
   versionChecksummed: evolveVersionChecksummed,
   trashEmptied: evolveTrashEmptied,

@@ -62,6 +62,9 @@ export const orderedFamily = {
   furtherHolders: 0x20,
   sparsePacks: 0x21,
   runningCopies: 0x28,
+  evictable: 44,
+  evictableByApp: 45,
+  evicting: 46,
   largeFiles: firstDerivedTag,
 } as const;
 

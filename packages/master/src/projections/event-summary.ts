@@ -24,6 +24,12 @@ export function summarise(event: DomainEvent, tables: TableReader): string {
       return `${entryName(tables, event.entryId)} has new content of ${event.sizeBytes} bytes`;
     case "versionPurged":
       return `An old version of ${entryName(tables, event.entryId)} given up`;
+    case "versionsIndexed":
+      return `Older versions of ${entryName(tables, event.entryId)} indexed`;
+    case "evictionStarted":
+      return `Many older versions of ${userName(tables, event.ownerId)} give way to an upload`;
+    case "evictionEnded":
+      return `Older versions of ${userName(tables, event.ownerId)} have given way`;
     case "versionKept":
       return `A version of ${entryName(tables, event.entryId)} is ${event.isKept ? "kept" : "no longer kept"}`;
     case "copyAdvanced":

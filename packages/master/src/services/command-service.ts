@@ -22,9 +22,8 @@ import { nodeByUuidTable } from "../domain/fleet/tables.ts";
 import { outsideFault } from "../domain/namespace/within.ts";
 import { takesSpace } from "../domain/takes-space.ts";
 import { readerOf, type TableReader } from "../domain/tables.ts";
-import { commandFromWire, outcomeToWire } from "../wire/command.ts";
+import { commandFromWire, outcomeToWire, writerFromWire } from "../wire/command.ts";
 import { entryToWire } from "../wire/entry.ts";
-import { requestInteger } from "../wire/request.ts";
 import { answerOfGroup, isOneSmallChange, requestsOfGroup } from "./command-group.ts";
 import { prepareFleetCommand } from "./prepare-fleet-command.ts";
 
@@ -90,14 +89,16 @@ export function createCommandService(options: CommandServiceOptions): ServedServ
     if (!/^[\x21-\x7e]+$/.test(actor) || actor.length > actorLengthMax) {
       throw new HoldfastError("invalidArgument", 'A command needs an actor such as "user:7". Nothing was changed.');
     }
-    const withinFolderId = requestInteger(request.withinFolderId, "within_folder_id");
+    const writer = writerFromWire(request.withinFolderId, request.appPasswordId);
+    const withinFolderId = writer.folderId;
     const plain = commandFromWire(request.command);
     const command = plain.kind === "fleet" ? await prepareFleetCommand(store, plain) : plain;
     const result = await submit(command, {
       requestId,
       fingerprint: fingerprintOf(command),
       actor,
-      decide: (tables, context) => outsideFault(tables, command, withinFolderId) ?? decide(tables, command, context),
+      decide: (tables, context) =>
+        outsideFault(tables, command, withinFolderId) ?? decide(tables, command, { ...context, writer }),
     });
     return create(ExecuteResponseSchema, {
       entry: changedEntry(readerOf(store), command, { entryId: result.outcome.entryId ?? 0, withinFolderId }),

@@ -107,7 +107,7 @@ export function createQueryService(options: QueryServiceOptions): ServedService 
     },
     getArchive: (request, context) => read(request, context, ({ nowMs }) => getArchive(tables, request, nowMs)),
     getUsage: (request, context) =>
-      read(request, context, ({ index }) => getUsage(tables, request, { index, freeBytes: options.freeBytes(tables) })),
+      read(request, context, (now) => getUsage(tables, request, { ...now, freeBytes: options.freeBytes(tables) })),
     listLargest: (request, context) => read(request, context, ({ index }) => listLargest(tables, request, index)),
     listVersions: (request, context) => read(request, context, () => listVersions(tables, request)),
     getCopy: (request, context) => read(request, context, () => getCopy(tables, request)),

@@ -3,6 +3,7 @@ import { holdersOf, isSparse } from "../domain/content/holders.ts";
 import { sparsePacksSet } from "../domain/content/state.ts";
 import type { DomainWorld } from "./domain-world.ts";
 import { chunkTable, garbageTable, isHeld } from "../domain/chunks/tables.ts";
+import { featureLevels, hasLevel } from "../domain/feature-level.ts";
 import { childNamed } from "../domain/namespace/children.ts";
 import { childSortKey } from "../domain/namespace/collation.ts";
 import {
@@ -24,6 +25,7 @@ import { idKey, newestFirstKey } from "../domain/time-key.ts";
 import { trashSumsTable, type SumsRecord } from "../domain/usage/state.ts";
 import { addSums, noSums, sumsOf } from "../domain/usage/sums.ts";
 import { unfinishedTable, uploadPartTable, uploadTable } from "../domain/uploads/state.ts";
+import { decideIndexVersions, evictableSet, olderVersionsOf } from "../domain/versions/eviction-index.ts";
 
 /** Checks that all tables about files are consistent: folders, paths, sums, uploads and chunks. */
 export function checkAgreement(world: DomainWorld): void {
@@ -37,6 +39,7 @@ export function checkAgreement(world: DomainWorld): void {
   checkPaths(world, entries);
   checkUsage(world, entries);
   checkSums(world, entries);
+  checkEvictionIndex(world, entries);
   checkUploads(world);
   checkChunks(world);
 }
@@ -91,6 +94,17 @@ function checkUsage(world: DomainWorld, entries: ReadonlyMap<number, EntryRecord
     }
     const usage = world.tables.get(usageTable, [owner]) ?? { fileCount: 0, bytes: 0 };
     expect(usage).toEqual({ fileCount: files.length, bytes });
+  }
+}
+
+/** Checks that the index has every older version that is not pinned, and no other. */
+function checkEvictionIndex({ tables }: DomainWorld, entries: ReadonlyMap<number, EntryRecord>): void {
+  if (!hasLevel(tables, featureLevels.integrity)) return;
+  for (const entryId of entries.keys()) expect(decideIndexVersions(tables, entryId).events).toEqual([]);
+  const older = [...entries.values()].flatMap((entry) => olderVersionsOf(tables, entry));
+  for (const owner of [1, 2]) {
+    const evictable = older.filter(({ ownerId, version }) => ownerId === owner && !version.isKept);
+    expect(orderedCount(tables, evictableSet(owner))).toBe(evictable.length);
   }
 }
 

@@ -1,7 +1,7 @@
 import { must } from "@holdfast/base";
 import { decide } from "../domain/decide.ts";
 import type { CommandOutcome, DomainCommand, WrittenChunk } from "../domain/commands.ts";
-import type { DecideContext, DecideResult, Decision, ObservedNode } from "../domain/decision.ts";
+import type { DecideContext, DecideResult, Decision, ObservedNode, Writer } from "../domain/decision.ts";
 import type { DomainEvent } from "../domain/events.ts";
 import { DecodedRows } from "../domain/decoded-rows.ts";
 import { evolveBatch } from "../domain/evolve.ts";
@@ -22,6 +22,8 @@ export class DomainWorld {
   /** Number of rows changed by the largest batch. Tests reset it to 0. */
   largestBatchRows = 0;
   atMs = 1_000;
+  /** Who sends the commands. */
+  writer: Writer = { folderId: 0 };
   private index = 0;
   private tokens = 0;
 
@@ -39,6 +41,7 @@ export class DomainWorld {
       atMs: this.atMs,
       term: 1,
       actor: "test",
+      writer: this.writer,
       writeCopiesMin: 2,
       nodes: new Map([1, 2, 3].map((nodeId) => [nodeId, observed(nodeId)])),
     };

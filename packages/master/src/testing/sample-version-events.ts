@@ -11,3 +11,24 @@ export const versionSampleEvents: readonly DomainEvent[] = [
   },
   { kind: "copyEnded", entryId: 2200, failure: "it was deleted meanwhile" },
 ];
+
+const version = {
+  kind: "versionCommitted",
+  entryId: 2400,
+  sizeBytes: 1,
+  sha256: new Uint8Array(32).fill(5),
+  chunkIds: [],
+  modifiedAtMs: 0,
+  authorId: 1,
+} as const;
+
+/** A restored version, and versions that give way at a full quota. */
+export const evictionSampleEvents: readonly DomainEvent[] = [
+  { kind: "fileCreated", entryId: 2400, parentId: 1, name: "restored.txt", ownerId: 1 },
+  { ...version, versionId: 2400, inlineContent: Uint8Array.of(1) },
+  { ...version, versionId: 2401, inlineContent: Uint8Array.of(2), appPasswordId: 2 ** 48 },
+  { ...version, versionId: 2402, inlineContent: Uint8Array.of(1), restoredVersionId: 2400 },
+  { kind: "versionsIndexed", entryId: 2400 },
+  { kind: "evictionStarted", ownerId: 1, folderId: 2, appPasswordId: 2 ** 48 },
+  { kind: "evictionEnded", ownerId: 1, folderId: 2, appPasswordId: 2 ** 48 },
+];

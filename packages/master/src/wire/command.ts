@@ -8,8 +8,10 @@ import {
   type CommandOutcome as WireOutcome,
 } from "@holdfast/proto/master/v1/master";
 import type { CommandOutcome, DomainCommand } from "../domain/commands.ts";
+import type { Writer } from "../domain/decision.ts";
 import type { FleetCommand } from "../domain/fleet/orders.ts";
 import { caseToPlain, messageOf, plainOf } from "../plain/plain.ts";
+import { requestInteger } from "./request.ts";
 
 /** The plain form of a command. Errors: `invalidArgument` when it is empty, unknown or has numbers out of range. */
 export function commandFromWire(wire: Command | undefined): DomainCommand {
@@ -31,6 +33,14 @@ export function fleetFromWire(wire: WireFleetCommand): FleetCommand {
       "The request holds no order that this master knows. Nothing was changed.",
     );
   return { kind: "fleet", order, candidateChunkIds: [] };
+}
+
+/** The limits that a request names. Errors: `invalidArgument` for numbers out of range. */
+export function writerFromWire(withinFolderId: bigint, appPasswordId: bigint | undefined): Writer {
+  return {
+    folderId: requestInteger(withinFolderId, "within_folder_id"),
+    appPasswordId: appPasswordId === undefined ? undefined : requestInteger(appPasswordId, "app_password_id"),
+  };
 }
 
 /** The wire form of an outcome. */

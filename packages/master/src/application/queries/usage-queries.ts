@@ -20,7 +20,7 @@ import { usersTable, type UserRecord } from "../../domain/accounts/state.ts";
 import { archiveTable } from "../../domain/archives/state.ts";
 import { findOutcome } from "../../domain/dedup.ts";
 import { plannedQuotaFault } from "../../domain/namespace/decide-commit.ts";
-import { inheritedSet } from "../../domain/namespace/heirs.ts";
+import { ownersOf } from "../../domain/namespace/heirs.ts";
 import { childrenSet, entryKind, entryTable, type EntryRecord } from "../../domain/namespace/state.ts";
 import { orderedPage } from "../../domain/ordered-index.ts";
 import type { TableReader } from "../../domain/tables.ts";
@@ -28,6 +28,7 @@ import { idAtEnd } from "../../domain/time-key.ts";
 import { largeFilesSet, trashSumsTable } from "../../domain/usage/state.ts";
 import { noSums, sumsOf } from "../../domain/usage/sums.ts";
 import { plainOf } from "../../plain/plain.ts";
+import { writerFromWire } from "../../wire/command.ts";
 import { entryToWire } from "../../wire/entry.ts";
 import { pageLimit, requestInteger } from "../../wire/request.ts";
 import { absent } from "./entry-queries.ts";
@@ -40,11 +41,11 @@ const looksMax = 5000;
 export function getUsage(
   tables: TableReader,
   request: GetUsageRequest,
-  cluster: { readonly index: bigint; readonly freeBytes: number },
+  cluster: { readonly index: bigint; readonly nowMs: number; readonly freeBytes: number },
 ): GetUsageResponse {
   const userId = requestInteger(request.userId, "user_id");
   const { rootEntryId: rootId, quotaBytes } = userOf(tables, userId);
-  requireQuota(tables, request);
+  requireQuota(tables, request, cluster.nowMs);
   const root = tables.get(entryTable, [rootId]);
   const files = root === undefined ? noSums : sumsOf(tables, rootId, root);
   const trash = tables.get(trashSumsTable, [userId]) ?? noSums;
@@ -58,11 +59,13 @@ export function getUsage(
   });
 }
 
-function requireQuota(tables: TableReader, { plannedFile, plannedRequestId }: GetUsageRequest): void {
+function requireQuota(tables: TableReader, request: GetUsageRequest, atMs: number): void {
+  const { plannedFile, plannedRequestId } = request;
   if (plannedFile === undefined || findOutcome(tables, plannedRequestId) !== undefined) return;
   const file = plainOf(CommitFileSchema, plannedFile);
   const parent = findAliveFolder(tables, file.parentId, file.userId);
-  const fault = parent.ok ? plannedQuotaFault(tables, parent.value.ownerId, file) : undefined;
+  const writer = writerFromWire(request.plannedWithinFolderId, request.plannedAppPasswordId);
+  const fault = parent.ok ? plannedQuotaFault(tables, parent.value.ownerId, file, { atMs, writer }) : undefined;
   if (fault !== undefined) throw new HoldfastError(fault.error.kind, fault.error.message);
 }
 
@@ -106,13 +109,6 @@ function* largestFiles(tables: TableReader, userId: number): Generator<number, v
     const entryId = idAtEnd(key);
     if (findAlive(tables, entryId, asAccount(userId), "read").ok) yield entryId;
   }
-}
-
-/** The account, and the removed ones whose files it has. */
-function* ownersOf(tables: TableReader, userId: number): Generator<number, void, undefined> {
-  yield userId;
-  for (const key of orderedPage(tables, inheritedSet(userId), { offset: 0, limit: looksMax }))
-    yield* ownersOf(tables, idAtEnd(key));
 }
 
 /** Searches from the root: no folder is larger than its parent. */

@@ -10,7 +10,7 @@ import {
 import { usersTable } from "../../domain/accounts/state.ts";
 import { folderCopyTable } from "../../domain/folder-copies/state.ts";
 import { entryKind } from "../../domain/namespace/state.ts";
-import { modificationTimeOf, versionsOf } from "../../domain/namespace/versions.ts";
+import { countedOlder, modificationTimeOf, versionsOf } from "../../domain/namespace/versions.ts";
 import type { TableReader } from "../../domain/tables.ts";
 import { sumsOf } from "../../domain/usage/sums.ts";
 import { messageOf } from "../../plain/plain.ts";
@@ -21,13 +21,16 @@ export function listVersions(tables: TableReader, request: ListVersionsRequest):
   const { entry } = readEntry(tables, request);
   if (entry.kind !== entryKind.file)
     throw new HoldfastError("invalidArgument", "A folder has no versions; its files do.");
-  const versions = [...versionsOf(tables, entry)].toReversed().map((version) => ({
+  const all = [...versionsOf(tables, entry)];
+  const counted = new Set(countedOlder(all));
+  const versions = all.toReversed().map((version) => ({
     ...version,
     modifiedAtMs: modificationTimeOf(version),
     arrivedAtMs: version.createdAtMs,
     // In earlier releases only the owner could store a version.
     authorEmail: tables.get(usersTable, [version.authorId ?? entry.ownerId])?.email ?? "",
     isCurrent: version.versionId === entry.versionId,
+    isShared: version.versionId !== entry.versionId && !counted.has(version),
   }));
   return messageOf(ListVersionsResponseSchema, { versions });
 }

@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from "vitest";
 import { commitFile, createUser, DomainWorld, moveEntry, startUpload } from "../../testing/domain-world.ts";
 import type { CommandOf, CommandOutcome, DomainCommand } from "../commands.ts";
-import { versionsMax } from "../namespace/decide-commit.ts";
+import { recentVersionsMax } from "../versions/retention.ts";
 import { entryTable } from "../namespace/state.ts";
 import { orderedCount } from "../ordered-index.ts";
 import { usedBytes } from "../usage/quota.ts";
@@ -160,6 +160,8 @@ describe("a quota", () => {
     };
     world.must({ kind: "changeUser", userId, quotaBytes: 1000 });
     store("a", 600);
+    // The last version of a day does not give way.
+    world.atMs += 24 * hourMs;
     expect(store("a", 401)).toBe("quotaExceeded");
     expect(store("a", 400)).toMatchObject({ name: "a" });
     expect(store("b", 1)).toBe("quotaExceeded");
@@ -196,9 +198,11 @@ describe("a quota", () => {
   it("credits an upload from its start with the version that it will push out", () => {
     const { userId, rootId: parentId } = world.user();
     const file = { userId, parentId, name: "a", conflict: 2 };
-    world.must({ kind: "changeUser", userId, quotaBytes: versionsMax * 1024 });
-    for (let count = 0; count < versionsMax; count++)
-      world.must(commitFile({ ...file, inlineContent: new Uint8Array(1024), sizeBytes: 1024 }));
+    world.must({ kind: "changeUser", userId, quotaBytes: recentVersionsMax * 1024 });
+    for (let count = 0; count < recentVersionsMax; count++)
+      world.must(commitFile({ ...file, inlineContent: new Uint8Array(1024).fill(count), sizeBytes: 1024 }));
+    // Below this level no version gives way to a new file.
+    world.fold([{ kind: "featureLevelRaised", level: 2 }]);
     expect(world.run(startUpload({ ...file, conflict: 3, sizeBytes: 1024 }))).toBe("quotaExceeded");
     expect(world.run(sendParts(file))).toMatchObject({ name: "a" });
   });

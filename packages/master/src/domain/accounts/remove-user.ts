@@ -75,16 +75,21 @@ function folderFor(tables: TableReader, user: UserRecord, heirId: number): Resul
 
 /**
  * The next step of moving what lay in the trash of removed accounts to the trash of their heirs. No events: nothing is left.
- * For a controller.
+ * Cost, which `costMax` bounds: one for each entry and older version. For a controller.
  */
-export function decideAdoptTrash(tables: TableReader, eventsMax: number): Decision {
+export function decideAdoptTrash(tables: TableReader, costMax: number): Decision {
   const events: DomainEvent[] = [];
-  for (const ownerKey of orderedPage(tables, adoptingSet, { offset: 0, limit: eventsMax })) {
+  let left = costMax;
+  for (const ownerKey of orderedPage(tables, adoptingSet, { offset: 0, limit: costMax })) {
     const removedId = idAtEnd(ownerKey);
     const ownerId = ownerOf(tables, { ownerId: removedId });
-    const limit = Math.min(eventsMax - events.length, trashCount(tables, removedId));
-    for (const key of orderedPage(tables, trashSet(removedId), { offset: 0, limit }))
-      events.push({ kind: "entryAdopted", entryId: idAtEnd(key), ownerId });
+    const limit = Math.min(left, trashCount(tables, removedId));
+    for (const key of orderedPage(tables, trashSet(removedId), { offset: 0, limit })) {
+      const entryId = idAtEnd(key);
+      events.push({ kind: "entryAdopted", entryId, ownerId });
+      left -= Math.max(1, tables.get(entryTable, [entryId])?.versionCount ?? 0);
+      if (left <= 0) return { events, outcome: {} };
+    }
   }
   return { events, outcome: {} };
 }

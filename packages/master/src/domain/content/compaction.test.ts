@@ -63,14 +63,18 @@ it("keeps a chunk until the last of more holders than its row takes has let go",
   const content = contentOf(must(readVersion(world.tables, first.versionId), "the version"));
   const entryIds = [first.entryId];
   for (let number = 0; number < 140; number++) {
-    const copy = decideContent(world.tables, {
-      ...content,
-      userId,
-      parentId,
-      name: `${number}`,
-      conflict: 1,
-      modifiedAtMs: 0,
-    });
+    const copy = decideContent(
+      world.tables,
+      {
+        ...content,
+        userId,
+        parentId,
+        name: `${number}`,
+        conflict: 1,
+        modifiedAtMs: 0,
+      },
+      undefined,
+    );
     if (copy.ok && world.apply(copy.value) > 0) entryIds.push(copy.value.outcome.entryId ?? 0);
   }
   expect(holdersOf(world.tables, chunks[0]?.chunkId ?? 0)).toHaveLength(141);

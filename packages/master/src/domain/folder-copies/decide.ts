@@ -1,12 +1,12 @@
 import { asAccount, must, ok, refused } from "@holdfast/base";
 import { findAlive, findAliveFolder, type LocatedEntry } from "../access/find-entry.ts";
 import type { CommandOf } from "../commands.ts";
-import type { DecideResult, Decision, Refusal } from "../decision.ts";
+import type { DecideContext, DecideResult, Decision, Refusal } from "../decision.ts";
 import { featureLevels, levelFault } from "../feature-level.ts";
 import { invalid } from "../namespace/lookup.ts";
 import { entryKind } from "../namespace/state.ts";
 import type { TableReader } from "../tables.ts";
-import { quotaFault } from "../usage/quota.ts";
+import { fitsQuota, quotaRefusal } from "../usage/quota.ts";
 import { sumsOf } from "../usage/sums.ts";
 import { createDraft } from "./draft.ts";
 import { runningCopies } from "./state.ts";
@@ -16,7 +16,11 @@ import { copyStep, decideCopyOne, firstCursor, predates } from "./step.ts";
 const runningCopiesMax = 16;
 
 /** Copies a file or a small folder at once. The rest of a large folder follows in steps of `decideContinueCopy`. */
-export function decideCopyEntry(tables: TableReader, command: CommandOf<"copyEntry">): DecideResult {
+export function decideCopyEntry(
+  tables: TableReader,
+  command: CommandOf<"copyEntry">,
+  context: DecideContext,
+): DecideResult {
   const { userId, conflict } = command;
   const source =
     levelFault(tables, featureLevels.sharedContent) ?? findAlive(tables, command.entryId, asAccount(userId), "read");
@@ -31,7 +35,7 @@ export function decideCopyEntry(tables: TableReader, command: CommandOf<"copyEnt
     return refused({ kind: "wouldCycle", message });
   }
   const name = command.targetName === "" ? entry.name : command.targetName;
-  const top = decideCopyOne(tables, entry, { userId, parentId, name, conflict });
+  const top = decideCopyOne(tables, entry, { userId, parentId, name, conflict }, context);
   if (!top.ok) return top;
   if (top.value.outcome.entryId === command.entryId) return invalid("A file can't be copied onto itself");
   if (entry.kind === entryKind.file) return top;
@@ -44,7 +48,8 @@ function folderFault(tables: TableReader, { entryId, entry }: LocatedEntry, user
     return notYet(`A copy is still filling "${entry.name}"`);
   if (running.filter((copy) => copy.userId === userId).length >= runningCopiesMax)
     return notYet(`${runningCopiesMax} folders of this account are being copied`);
-  return quotaFault(tables, userId, sumsOf(tables, entryId, entry).bytes);
+  const moreBytes = sumsOf(tables, entryId, entry).bytes;
+  return fitsQuota(tables, userId, moreBytes) ? undefined : quotaRefusal(tables, { ownerId: userId, moreBytes });
 }
 
 function decideFirstStep(tables: TableReader, command: CommandOf<"copyEntry">, top: Decision): DecideResult {

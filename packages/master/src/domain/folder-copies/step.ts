@@ -3,7 +3,7 @@ import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { findAlive } from "../access/find-entry.ts";
 import { contentOf } from "../content/content.ts";
 import type { DecideResult, Refusal } from "../decision.ts";
-import { decideContent } from "../namespace/decide-commit.ts";
+import { decideContent, type SaveContext } from "../namespace/decide-commit.ts";
 import { chooseName, decideCreateFolder } from "../namespace/decide.ts";
 import { childrenSet, entryKind, entryTable, type EntryRecord } from "../namespace/state.ts";
 import { modificationTimeOf, readVersion } from "../namespace/versions.ts";
@@ -25,12 +25,17 @@ interface Target {
   readonly conflict: number;
 }
 
-/** Copies a file, or a folder without its children, by the same rules as if it were uploaded. */
-export function decideCopyOne(tables: TableReader, source: EntryRecord, target: Target): DecideResult {
+/** Copies a file, or a folder without its children, by the same rules as if it were uploaded. `context`: see `decideContent`. */
+export function decideCopyOne(
+  tables: TableReader,
+  source: EntryRecord,
+  target: Target,
+  context?: SaveContext,
+): DecideResult {
   if (source.kind === entryKind.file) {
     const version = must(readVersion(tables, source.versionId), "a file has a version");
     const modifiedAtMs = modificationTimeOf(version);
-    return decideContent(tables, { ...target, ...contentOf(version), modifiedAtMs });
+    return decideContent(tables, { ...target, ...contentOf(version), modifiedAtMs }, context);
   }
   const name = chooseName(tables, { ...target, isFolder: true });
   if (!name.ok) return name;

@@ -1,31 +1,31 @@
-import { crc32OfSmall, modifiedAtFault, ok, refused, type Result } from "@holdfast/base";
+import { crc32OfSmall, modifiedAtFault, must, ok, refused, type Result } from "@holdfast/base";
 import { findAliveFolder } from "../access/find-entry.ts";
 import { decideChunksWritten } from "../chunks/decide.ts";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { CommandOf, WrittenChunk } from "../commands.ts";
 import { contentOf, type VersionContent } from "../content/content.ts";
 import { decidePacked } from "../content/decide-packed.ts";
-import type { DecideContext, DecideResult, Decision, Refusal } from "../decision.ts";
-import type { DomainEvent } from "../events.ts";
+import type { DecideContext, DecideResult, Decision, Refusal, Writer } from "../decision.ts";
+import type { DomainEvent, EventOf } from "../events.ts";
 import { featureLevels, hasLevel } from "../feature-level.ts";
 import { clusterTable, nextIds } from "../state.ts";
 import type { TableReader } from "../tables.ts";
 import { nameFault } from "./check-name.ts";
 import { checksumOf, clientChecksumsFault } from "./checksums.ts";
 import { changedMeanwhile, chooseName } from "./decide.ts";
-import { versionPurged } from "./decide-purge.ts";
-import { quotaFault } from "../usage/quota.ts";
+import { purgesOfOneBatch } from "./decide-purge.ts";
+import { fitsQuota, olderVersionBytes, quotaRefusal } from "../usage/quota.ts";
+import { decideRoom } from "../versions/eviction.ts";
+import { pushedOut, recentVersionsMax } from "../versions/retention.ts";
 import { childNamed } from "./children.ts";
 import { depthFault, invalid } from "./lookup.ts";
 import { entryKind, type EntryRecord } from "./state.ts";
-import { nextFileIds, versionsOf } from "./versions.ts";
+import { nextFileIds, olderBytesOf, versionsOf } from "./versions.ts";
 
 /** Bytes of a file that may travel inside its event. */
 export const inlineContentBytesMax = 4096;
 /** Chunks that one command may bring; larger files are uploaded in parts. */
 export const commandChunksMax = 4096;
-/** Versions that a file can have; one more gives up the oldest that is not kept. */
-export const versionsMax = 32;
 
 /** A whole file in one command. */
 export function decideCommitFile(
@@ -41,12 +41,16 @@ export function decideCommitFile(
       ? decideChunksWritten(tables, command.chunks, context)
       : decidePacked(tables, command, context);
   if (!written.ok) return written;
-  const committed = decideContent(tables, {
-    ...command,
-    crc32: command.chunks.length === 0 ? crc32OfSmall(command.inlineContent) : checksumOf(command.chunks),
-    chunkIds: command.chunks.map((chunk) => chunk.chunkId),
-    ...extent,
-  });
+  const committed = decideContent(
+    tables,
+    {
+      ...command,
+      crc32: command.chunks.length === 0 ? crc32OfSmall(command.inlineContent) : checksumOf(command.chunks),
+      chunkIds: command.chunks.map((chunk) => chunk.chunkId),
+      ...extent,
+    },
+    context,
+  );
   if (!committed.ok) return committed;
   return ok({ ...committed.value, events: [...written.value, ...committed.value.events] });
 }
@@ -62,10 +66,22 @@ export interface Content extends VersionContent {
   readonly ifVersionId?: number | undefined;
   /** As its owner says; 0 = not said. */
   readonly modifiedAtMs: number;
+  /** Set if it is the content of an older version of the file that it replaces. */
+  readonly restoredVersionId?: number;
 }
 
-/** A new file, or a new version of the one that has the name. */
-export function decideContent(tables: TableReader, content: Content): Result<Decision, Refusal> {
+/** When and by whom something is stored. */
+export type SaveContext = Pick<DecideContext, "atMs" | "writer">;
+
+/**
+ * A new file, or a new version of the one that has the name. At a full quota older versions give way. `context` is
+ * undefined for the files of a folder copy, which are all new, and to which no version gives way.
+ */
+export function decideContent(
+  tables: TableReader,
+  content: Content,
+  context: SaveContext | undefined,
+): Result<Decision, Refusal> {
   const fault = nameFault(content.name);
   if (fault !== undefined) return invalid(`The file can't be stored: ${fault}`);
   const parent = findAliveFolder(tables, content.parentId, content.userId);
@@ -74,18 +90,21 @@ export function decideContent(tables: TableReader, content: Content): Result<Dec
   if (unmet !== undefined) return unmet;
   const { sizeBytes, modifiedAtMs, parentId, userId } = content;
   const { ownerId } = parent.value;
-  const author = hasLevel(tables, featureLevels.sharedContent) ? { authorId: userId } : {};
+  const author = authorOf(tables, userId, context?.writer);
   const version = { kind: "versionCommitted", modifiedAtMs, ...author, ...contentOf(content) } as const;
   const present = replacedBy(tables, content);
   if (present !== undefined) {
     const { entryId } = present;
+    const { restoredVersionId } = content;
     const [versionId = 0] = nextIds(tables, "version");
-    const givenUp = oldestBeyond(tables, present.entry);
-    const tooMuch = quotaFault(tables, ownerId, sizeBytes - givenUp.sizeBytes);
-    if (tooMuch !== undefined) return tooMuch;
+    const save = { ownerId, entry: present.entry, sizeBytes, isRestore: restoredVersionId !== undefined };
+    const purges = decideRoomForVersion(tables, save, must(context, "a folder copy replaces no file"));
+    if (!purges.ok) return purges;
+    const restored =
+      restoredVersionId !== undefined && hasLevel(tables, featureLevels.integrity) ? { restoredVersionId } : {};
     return ok({
-      // In this order, because the new version may share the chunks of the one that is given up.
-      events: [{ ...version, entryId, versionId }, ...givenUp.events],
+      // In this order, because the new version may share the chunks of one that is given up.
+      events: [{ ...version, ...restored, entryId, versionId }, ...purges.value],
       outcome: { entryId, versionId, name: content.name },
     });
   }
@@ -93,16 +112,72 @@ export function decideContent(tables: TableReader, content: Content): Result<Dec
   if (tooDeep !== undefined) return tooDeep;
   const name = chooseName(tables, { parentId, name: content.name, conflict: content.conflict, isFolder: false });
   if (!name.ok) return name;
-  const tooMuch = quotaFault(tables, ownerId, sizeBytes);
-  if (tooMuch !== undefined) return tooMuch;
+  const purges = decideRoomForFile(tables, ownerId, sizeBytes, context);
+  if (!purges.ok) return purges;
   const { entryId, versionId } = nextFileIds(tables);
   return ok({
     events: [
       { kind: "fileCreated", entryId, parentId, name: name.value, ownerId },
       { ...version, entryId, versionId },
+      ...purges.value,
     ],
     outcome: { entryId, versionId, name: name.value },
   });
+}
+
+/** The fields of a version that say who stored it, as far as the feature level has them. */
+function authorOf(
+  tables: TableReader,
+  authorId: number,
+  writer: Writer | undefined,
+): Pick<EventOf<"versionCommitted">, "authorId" | "appPasswordId"> {
+  const appPasswordId = writer?.appPasswordId;
+  if (appPasswordId !== undefined && hasLevel(tables, featureLevels.integrity)) return { authorId, appPasswordId };
+  return hasLevel(tables, featureLevels.sharedContent) ? { authorId } : {};
+}
+
+const withoutLimits: Writer = { folderId: 0 };
+
+function decideRoomForFile(
+  tables: TableReader,
+  ownerId: number,
+  moreBytes: number,
+  context: SaveContext | undefined,
+): Result<readonly DomainEvent[], Refusal> {
+  if (context === undefined)
+    return fitsQuota(tables, ownerId, moreBytes) ? ok([]) : quotaRefusal(tables, { ownerId, moreBytes });
+  return decideRoom(tables, { ownerId, writer: context.writer ?? withoutLimits, atMs: context.atMs }, moreBytes);
+}
+
+interface NewVersion {
+  readonly ownerId: number;
+  /** The file before the save. */
+  readonly entry: EntryRecord;
+  readonly sizeBytes: number;
+  readonly isRestore: boolean;
+}
+
+/** Deletes the versions that a save pushes out, and those that give way to it. A restore needs no room. */
+function decideRoomForVersion(
+  tables: TableReader,
+  { ownerId, entry, sizeBytes, isRestore }: NewVersion,
+  { atMs, writer = withoutLimits }: SaveContext,
+): Result<readonly DomainEvent[], Refusal> {
+  if (entry.versionCount < recentVersionsMax && (isRestore || fitsQuota(tables, ownerId, sizeBytes))) return ok([]);
+  const before = [...versionsOf(tables, entry)];
+  const current = must(before.at(-1), "a file has a version");
+  const { appPasswordId } = authorOf(tables, ownerId, writer);
+  const saved = { ...current, versionId: 0, sizeBytes, createdAtMs: atMs, appPasswordId, contentId: undefined };
+  const all = [...before, saved];
+  // Masters below feature level 1 can only delete the oldest version.
+  const allowed = pushedOut(all).filter((one) => one === all[0] || hasLevel(tables, featureLevels.sharedContent));
+  const purges = purgesOfOneBatch(allowed);
+  if (isRestore) return ok(purges);
+  const gone = new Set(allowed.slice(0, purges.length));
+  const versions = all.filter((one) => !gone.has(one));
+  const moreBytes = sizeBytes - (olderBytesOf(all) - olderBytesOf(versions));
+  const room = decideRoom(tables, { ownerId, writer, atMs, save: { entryId: current.entryId, versions } }, moreBytes);
+  return room.ok ? ok([...purges, ...room.value]) : room;
 }
 
 /** The refusal if the file of this name does not have the version that the writer expects; otherwise undefined. */
@@ -117,15 +192,38 @@ export function conditionFault(
 
 type Destination = Pick<Content, "parentId" | "name" | "conflict" | "ifVersionId">;
 
-/** The refusal that the quota would give if a file of this size were committed now; otherwise undefined. */
+/**
+ * The refusal that the quota would give if a file of this size were committed now; otherwise undefined. Versions that
+ * would give way stay until the commit.
+ */
 export function plannedQuotaFault(
   tables: TableReader,
   ownerId: number,
   file: Destination & Pick<Content, "sizeBytes">,
+  context: SaveContext,
 ): { readonly ok: false; readonly error: Refusal } | undefined {
-  const present = replacedBy(tables, file);
-  const freedBytes = present === undefined ? 0 : oldestBeyond(tables, present.entry).sizeBytes;
-  return quotaFault(tables, ownerId, file.sizeBytes - freedBytes);
+  const { sizeBytes } = file;
+  const entry = replacedBy(tables, file)?.entry;
+  const room =
+    entry === undefined
+      ? decideRoomForFile(tables, ownerId, sizeBytes, context)
+      : decideRoomForVersion(tables, { ownerId, entry, sizeBytes, isRestore: false }, context);
+  return room.ok ? undefined : room;
+}
+
+/**
+ * The refusal of the first `sizeBytes` of an upload if they would not fit even in place of all older versions; otherwise
+ * undefined. It is asked for every part, so it does not look at single versions.
+ */
+export function checkPartialUpload(
+  tables: TableReader,
+  ownerId: number,
+  file: Destination & Pick<Content, "sizeBytes">,
+  { writer = withoutLimits }: SaveContext,
+): { readonly ok: false; readonly error: Refusal } | undefined {
+  const freedBytesMax = olderVersionBytes(tables, ownerId) + (replacedBy(tables, file)?.entry.sizeBytes ?? 0);
+  if (fitsQuota(tables, ownerId, file.sizeBytes - freedBytesMax)) return undefined;
+  return quotaRefusal(tables, { ownerId, moreBytes: file.sizeBytes, writer });
 }
 
 /** The file that gets a new version, if there is one. */
@@ -133,16 +231,6 @@ function replacedBy(tables: TableReader, file: Destination): ReturnType<typeof c
   if (file.conflict !== ConflictPolicy.REPLACE && file.ifVersionId === undefined) return undefined;
   const present = childNamed(tables, file.parentId, file.name);
   return present?.entry.kind === entryKind.file ? present : undefined;
-}
-
-function oldestBeyond(
-  tables: TableReader,
-  entry: EntryRecord,
-): { readonly events: readonly DomainEvent[]; readonly sizeBytes: number } {
-  if (entry.versionCount >= versionsMax)
-    for (const version of versionsOf(tables, entry))
-      if (!version.isKept) return { events: [versionPurged(version)], sizeBytes: version.sizeBytes };
-  return { events: [], sizeBytes: 0 };
 }
 
 function contentFault(

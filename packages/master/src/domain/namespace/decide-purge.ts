@@ -22,6 +22,8 @@ import { versionsOf, type Version } from "./versions.ts";
 
 /** Chunks that one event may turn into garbage; those of larger files follow in steps. */
 export const freedAtOnceMax = 16;
+/** Older versions, and chunks that become garbage with them, that one command or step deletes. */
+export const purgeBatchCostMax = 64;
 
 /** For ever. What is below a folder follows in steps of `decideContinuePurge`. */
 export function decidePurgeEntry(tables: TableReader, command: CommandOf<"purgeEntry">): DecideResult {
@@ -67,7 +69,7 @@ function weighVersions(versions: Iterable<Version>): { readonly isFreedLater: bo
 
 /**
  * The next step of freeing what nobody can reach any more: chunks of large versions, what is below purged folders, what lay
- * in emptied trashes. Cost, which `costMax` bounds: one for each event and for each chunk that becomes garbage. No events:
+ * in emptied trashes. Cost, which `costMax` bounds: one for each event, older version and chunk that becomes garbage. No events:
  * nothing is left. For a controller; each step is a decision of its own so that other commands go on between them.
  */
 export function decideContinuePurge(tables: TableReader, costMax: number): Decision {
@@ -84,7 +86,7 @@ export function decideContinuePurge(tables: TableReader, costMax: number): Decis
   for (const entryId of unreachableEntries(tables, left)) {
     const entry = must(tables.get(entryTable, [entryId]), "what lies in a folder or in the trash is there");
     const { isFreedLater, chunkCount } = weighVersions(versionsOf(tables, entry));
-    left -= isFreedLater ? 1 : 1 + chunkCount;
+    left -= Math.max(1, entry.versionCount) + (isFreedLater ? 0 : chunkCount);
     if (left < 0 && events.length > 0) break;
     events.push({ kind: "entryPurged", entryId, ownerId: 0, isFreedLater });
   }
@@ -109,6 +111,19 @@ function* unreachableEntries(tables: TableReader, limit: number): Generator<numb
 export function versionPurged(version: Version): DomainEvent {
   const { entryId, versionId } = version;
   return { kind: "versionPurged", entryId, versionId, isFreedLater: weighVersions([version]).isFreedLater };
+}
+
+/** The events that delete the first of these older versions, as many as `purgeBatchCostMax` allows. */
+export function purgesOfOneBatch(versions: readonly Version[]): readonly DomainEvent[] {
+  const events: DomainEvent[] = [];
+  let left = purgeBatchCostMax;
+  for (const version of versions) {
+    const { isFreedLater, chunkCount } = weighVersions([version]);
+    left -= isFreedLater ? 1 : 1 + chunkCount;
+    if (left < 0) break;
+    events.push(versionPurged(version));
+  }
+  return events;
 }
 
 /** Commands that delete for ever. */

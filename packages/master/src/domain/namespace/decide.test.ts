@@ -6,7 +6,7 @@ import { idAtEnd } from "../time-key.ts";
 import { chunkTable, garbageTable } from "../chunks/tables.ts";
 import { commitFile, DomainWorld, moveEntry, startUpload, testChunkSizeBytes } from "../../testing/domain-world.ts";
 import { depthMax } from "./lookup.ts";
-import { versionsMax } from "./decide-commit.ts";
+import { recentVersionsMax } from "../versions/retention.ts";
 import { decideContinuePurge } from "./decide-purge.ts";
 import { childNamed } from "./children.ts";
 import { childrenSet, entryTable, purgingSet, trashSet } from "./state.ts";
@@ -276,13 +276,13 @@ describe("commitFile", () => {
   it("gives up the oldest version beyond the limit and frees its chunks", () => {
     const chunks = world.written(5);
     const { entryId } = world.must(commitFile({ userId, parentId: rootId, name: "f", sizeBytes: 5, chunks }));
-    for (let count = 1; count < versionsMax; count++) {
+    for (let count = 1; count < recentVersionsMax; count++) {
       world.must(commitFile({ userId, parentId: rootId, name: "f", conflict: ConflictPolicy.REPLACE }));
     }
     const chunkId = chunks[0]?.chunkId ?? 0;
     expect(world.tables.get(garbageTable, [chunkId])).toBeUndefined();
     world.must(commitFile({ userId, parentId: rootId, name: "f", conflict: ConflictPolicy.REPLACE }));
-    expect(world.tables.get(entryTable, [entryId])?.versionCount).toBe(versionsMax);
+    expect(world.tables.get(entryTable, [entryId])?.versionCount).toBe(recentVersionsMax);
     expect(world.tables.get(garbageTable, [chunkId])).toMatchObject({ reason: "purged" });
     expect(world.tables.get(usageTable, [userId])).toEqual({ fileCount: 1, bytes: 0 });
   });

@@ -68,6 +68,7 @@ const fileWithVersionCodec = record<FileWithVersion>({
   trashedAtMs: later(uint),
   originParentId: later(uint),
   clientChecksums: later(optionalText),
+  appPasswordId: later(optionalUint),
 });
 
 /** Encodes the rows of `entryTable`. A file with `onlyVersion` has a shorter layout (docs/formats/projections.md). */
@@ -110,6 +111,12 @@ function entryOfFile(file: FileWithVersion): EntryRecord {
     isPurged: false,
     modifiedAtMs: file.modifiedAtMs,
     clientChecksums: file.clientChecksums,
-    onlyVersion: { chunkId: file.chunkId, crc32: file.crc32, offsetBytes: file.offsetBytes, authorId: file.authorId },
+    onlyVersion: {
+      chunkId: file.chunkId,
+      crc32: file.crc32,
+      offsetBytes: file.offsetBytes,
+      authorId: file.authorId,
+      appPasswordId: file.appPasswordId,
+    },
   };
 }

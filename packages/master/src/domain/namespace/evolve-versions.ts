@@ -9,7 +9,8 @@ import { addToUsage, noteId } from "../state.ts";
 import type { Tables } from "../tables.ts";
 import { idAtEnd, idKey, newestFirstKey } from "../time-key.ts";
 import { trashSumsTable, folderSumsTable } from "../usage/state.ts";
-import { addToFolders, addToTrash, noteFileSize, sumsOf } from "../usage/sums.ts";
+import { addAboveFile, addToFolders, addToTrash, noteFileSize, sumsOf } from "../usage/sums.ts";
+import { indexVersion, olderVersionsOf, unindexVersion } from "../versions/eviction-index.ts";
 import { detach } from "./children.ts";
 import { entryOf } from "./evolve.ts";
 import { isGone } from "./lookup.ts";
@@ -26,7 +27,7 @@ import {
   type VersionRecord,
 } from "./state.ts";
 import { touchFolders } from "./tags.ts";
-import { onlyVersionOf, readVersion, versionsOf, writeVersion } from "./versions.ts";
+import { olderBytesOf, onlyVersionOf, readVersion, versionsOf, writeVersion } from "./versions.ts";
 
 /** Adds a version to a file. The previous one is kept. */
 export function evolveVersionCommitted(
@@ -53,12 +54,17 @@ export function evolveVersionCommitted(
     authorId: event.authorId,
     isKept: false,
     name: "",
+    appPasswordId: event.appPasswordId,
+    contentId: event.restoredVersionId === undefined ? undefined : shareContent(tables, event.restoredVersionId),
   };
   const isWithFile = entry.versionCount === 0 && versionId === entryId && version.createdAtMs === entry.createdAtMs;
   const onlyVersion = isWithFile && hasLevel(tables, featureLevels.compactRows) ? onlyVersionOf(version) : undefined;
   if (onlyVersion === undefined) tables.set(versionTable, [versionId], version);
   const former = entry.versionId === 0 ? undefined : readVersion(tables, entry.versionId);
-  if (former !== undefined) writeVersion(tables, entry.versionId, { ...former, newerVersionId: versionId });
+  if (former !== undefined) {
+    writeVersion(tables, entry.versionId, { ...former, newerVersionId: versionId });
+    indexVersion(tables, { ownerId: entry.ownerId, version: { ...former, versionId: entry.versionId }, next: version });
+  }
   tables.set(entryTable, [entryId], {
     ...entry,
     sizeBytes,
@@ -73,34 +79,52 @@ export function evolveVersionCommitted(
     onlyVersion,
   });
   addToUsage(tables, entry.ownerId, { files: 0, bytes: sizeBytes });
-  addToFolders(tables, entry.parentId, { fileCount: 0, bytes: sizeBytes - entry.sizeBytes, oldBytes: entry.sizeBytes });
+  // Restored content counted among the older versions until now.
+  const oldBytes = entry.sizeBytes - (version.contentId === undefined ? 0 : sizeBytes);
+  addToFolders(tables, entry.parentId, { fileCount: 0, bytes: sizeBytes - entry.sizeBytes, oldBytes });
   noteFileSize(tables, entryId, entry, sizeBytes);
   touchFolders(tables, entry.parentId, context);
 }
 
+/** Gives a version that is being restored a `contentId`, and returns it. */
+function shareContent(tables: Tables, versionId: number): number {
+  const version = must(tables.get(versionTable, [versionId]), "an event restores an older version that is there");
+  const { contentId = versionId } = version;
+  tables.set(versionTable, [versionId], { ...version, contentId });
+  return contentId;
+}
+
 /** Stores whether a version is kept, and its name. */
-export function evolveVersionKept(tables: Tables, { versionId, isKept, name }: EventOf<"versionKept">): void {
+export function evolveVersionKept(tables: Tables, { entryId, versionId, isKept, name }: EventOf<"versionKept">): void {
   const version = must(readVersion(tables, versionId), "an event keeps a version that is there");
   writeVersion(tables, versionId, { ...version, isKept, name });
+  const next = tables.get(versionTable, [version.newerVersionId]);
+  if (next === undefined) return;
+  const older = { ownerId: entryOf(tables, entryId).ownerId, version: { ...version, versionId, isKept: false }, next };
+  (isKept ? unindexVersion : indexVersion)(tables, older);
 }
 
 /** Deletes an older version of a file. Returns the chunks to release. */
 export function evolveVersionPurged(tables: Tables, event: EventOf<"versionPurged">): readonly Holding[] {
   const { entryId, versionId } = event;
   const entry = entryOf(tables, entryId);
-  assert(entry.versionId !== versionId, "the current version stays");
-  const version = must(tables.get(versionTable, [versionId]), "an event purges a version that is there");
-  const { newerVersionId } = version;
-  const isOldest = entry.oldestVersionId === versionId;
-  if (!isOldest) {
-    const older = [...versionsOf(tables, entry)].find((one) => one.newerVersionId === versionId);
-    assert(older !== undefined, "a purged version belongs to its file");
-    tables.set(versionTable, [older.versionId], { ...older, newerVersionId });
+  const { ownerId } = entry;
+  const versions = [...versionsOf(tables, entry)];
+  const position = versions.findIndex((one) => one.versionId === versionId);
+  const version = must(versions[position], "a purged version belongs to its file");
+  const next = must(versions[position + 1], "the current version stays");
+  const previous = versions[position - 1];
+  unindexVersion(tables, { ownerId, version, next });
+  if (previous !== undefined) {
+    tables.set(versionTable, [previous.versionId], { ...previous, newerVersionId: next.versionId });
+    unindexVersion(tables, { ownerId, version: previous, next: version });
+    indexVersion(tables, { ownerId, version: previous, next });
   }
-  const oldestVersionId = isOldest ? newerVersionId : entry.oldestVersionId;
+  const oldestVersionId = previous === undefined ? next.versionId : entry.oldestVersionId;
   tables.set(entryTable, [entryId], { ...entry, versionCount: entry.versionCount - 1, oldestVersionId });
-  addToUsage(tables, entry.ownerId, { files: 0, bytes: -version.sizeBytes });
-  addToFolders(tables, entry.parentId, { fileCount: 0, bytes: 0, oldBytes: version.sizeBytes }, -1);
+  addToUsage(tables, ownerId, { files: 0, bytes: -version.sizeBytes });
+  const oldBytes = olderBytesOf(versions) - olderBytesOf(versions.toSpliced(position, 1));
+  addAboveFile(tables, entry, { fileCount: 0, bytes: 0, oldBytes }, -1);
   return forgetVersion(tables, { versionId, version, isFreedLater: event.isFreedLater });
 }
 
@@ -177,6 +201,7 @@ function forgetFile(
   { entryId, isFreedLater }: EventOf<"entryPurged">,
   entry: EntryRecord,
 ): readonly Holding[] {
+  for (const older of olderVersionsOf(tables, entry)) unindexVersion(tables, older);
   const released: Holding[] = [];
   let bytes = 0;
   let versionId = entry.oldestVersionId;

@@ -7,10 +7,12 @@ import { addToUsage, noteId, readCounter } from "../state.ts";
 import type { Tables } from "../tables.ts";
 import { newestFirstKey } from "../time-key.ts";
 import { addToFolders, addToTrash, noSums, noteFileSize, sumsOf } from "../usage/sums.ts";
+import { indexVersion, olderVersionsOf, unindexVersion } from "../versions/eviction-index.ts";
 import { attach, detach } from "./children.ts";
 import { ownerOf } from "./heirs.ts";
 import { emptiedTable, entryKind, entryTable, trashSet, type EntryRecord } from "./state.ts";
 import { touchFolders } from "./tags.ts";
+import { versionsOf } from "./versions.ts";
 
 const noBytes = new Uint8Array(0);
 
@@ -137,9 +139,13 @@ export function changeOwner(tables: Tables, entryId: number, entry: EntryRecord,
   if (entry.ownerId === ownerId) return entry;
   const owned = { ...entry, ownerId };
   if (entry.kind === entryKind.folder) return owned;
-  const { bytes, oldBytes } = sumsOf(tables, entryId, entry);
-  addToUsage(tables, entry.ownerId, { files: -1, bytes: -bytes - oldBytes });
-  addToUsage(tables, ownerId, { files: 1, bytes: bytes + oldBytes });
+  const bytes = [...versionsOf(tables, entry)].reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
+  addToUsage(tables, entry.ownerId, { files: -1, bytes: -bytes });
+  addToUsage(tables, ownerId, { files: 1, bytes });
+  for (const older of olderVersionsOf(tables, entry)) {
+    unindexVersion(tables, older);
+    indexVersion(tables, { ...older, ownerId });
+  }
   noteFileSize(tables, entryId, entry, 0);
   noteFileSize(tables, entryId, { ...owned, sizeBytes: 0 }, entry.sizeBytes);
   return owned;

@@ -1,7 +1,8 @@
 import { idPart } from "../codec/key-codec.ts";
 import { record, uint } from "../codec/value-codec.ts";
-import { orderedFamily, type OrderedSet } from "../ordered-index.ts";
+import { orderedFamily, orderedPage, type OrderedSet } from "../ordered-index.ts";
 import { defineTable, type TableReader } from "../tables.ts";
+import { idAtEnd } from "../time-key.ts";
 import type { EntryRecord } from "./state.ts";
 
 /**
@@ -28,4 +29,11 @@ export function ownerOf(tables: TableReader, { ownerId }: Pick<EntryRecord, "own
   let id = ownerId;
   for (let heir = tables.get(heirTable, [id]); heir !== undefined; heir = tables.get(heirTable, [id])) id = heir.heirId;
   return id;
+}
+
+/** An account, and the removed ones whose files it has: each `ownerId` that its entries can have. */
+export function* ownersOf(tables: TableReader, userId: number): Generator<number, void, undefined> {
+  yield userId;
+  for (const key of orderedPage(tables, inheritedSet(userId), { offset: 0, limit: Infinity }))
+    yield* ownersOf(tables, idAtEnd(key));
 }

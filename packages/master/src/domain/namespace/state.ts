@@ -41,7 +41,7 @@ export interface EntryRecord {
 }
 
 /** The fields of a version that its file's entry does not have anyway. */
-export interface OnlyVersion extends Pick<VersionRecord, "crc32" | "offsetBytes" | "authorId"> {
+export interface OnlyVersion extends Pick<VersionRecord, "crc32" | "offsetBytes" | "authorId" | "appPasswordId"> {
   /** 0 for an empty file. */
   readonly chunkId: number;
 }
@@ -83,6 +83,10 @@ export interface VersionRecord {
   /** Of a kept version; empty = none. */
   readonly name: string;
   readonly clientChecksums?: string | undefined;
+  /** Set if a restricted app password stored it; see `Writer`. */
+  readonly appPasswordId?: number | undefined;
+  /** The same in versions of a file that were restored from each other. The quota counts them once. */
+  readonly contentId?: number | undefined;
 }
 
 /** Versions of files, except those within their entries; key: version id. Use `readVersion` and `writeVersion`. */
@@ -105,6 +109,8 @@ export const versionTable = defineTable({
     isKept: later(flag),
     name: later(text),
     clientChecksums: later(optionalText),
+    appPasswordId: later(optionalUint),
+    contentId: later(optionalUint),
   }),
 });
 

@@ -37,17 +37,17 @@ export function writeVersion(tables: Tables, versionId: number, version: Version
 
 /** What an entry keeps of its version; undefined if the version needs a row of its own. */
 export function onlyVersionOf(version: VersionRecord): OnlyVersion | undefined {
-  const { chunkIds, crc32, offsetBytes, authorId } = version;
+  const { chunkIds, crc32, offsetBytes, authorId, appPasswordId } = version;
   // Listing a folder reads entries, so they stay small.
   const isSmall = chunkIds.length <= 1 && version.inlineContent.length === 0;
   const isPlain = version.newerVersionId === 0 && !version.isKept && version.name === "";
-  return isSmall && isPlain ? { chunkId: chunkIds[0] ?? 0, crc32, offsetBytes, authorId } : undefined;
+  return isSmall && isPlain ? { chunkId: chunkIds[0] ?? 0, crc32, offsetBytes, authorId, appPasswordId } : undefined;
 }
 
 /** The version that an entry keeps, if any. */
 export function versionWithin(entry: EntryRecord): VersionRecord | undefined {
   if (entry.onlyVersion === undefined) return undefined;
-  const { chunkId, crc32, offsetBytes, authorId } = entry.onlyVersion;
+  const { chunkId, crc32, offsetBytes, authorId, appPasswordId } = entry.onlyVersion;
   return {
     entryId: entry.versionId,
     sizeBytes: entry.sizeBytes,
@@ -60,6 +60,7 @@ export function versionWithin(entry: EntryRecord): VersionRecord | undefined {
     crc32,
     offsetBytes,
     authorId,
+    appPasswordId,
     isKept: false,
     name: "",
     clientChecksums: entry.clientChecksums,
@@ -74,6 +75,22 @@ export function* versionsOf(tables: TableReader, entry: EntryRecord): Generator<
     yield { ...version, versionId };
     versionId = version.newerVersionId;
   }
+}
+
+/**
+ * The older versions that count towards the quota, given all of a file, oldest first. Of versions that were restored from
+ * each other only the newest counts.
+ */
+export function countedOlder<V extends Pick<VersionRecord, "contentId">>(versions: readonly V[]): V[] {
+  const newestOfContent = new Map(versions.map((version) => [version.contentId, version]));
+  return versions
+    .slice(0, -1)
+    .filter((one) => one.contentId === undefined || newestOfContent.get(one.contentId) === one);
+}
+
+/** The size of `countedOlder`. */
+export function olderBytesOf(versions: readonly Pick<VersionRecord, "contentId" | "sizeBytes">[]): number {
+  return countedOlder(versions).reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
 }
 
 /** The modification time that was given with a version, or else when it was stored. */

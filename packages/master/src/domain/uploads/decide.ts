@@ -9,6 +9,7 @@ import { featureLevels, levelFault } from "../feature-level.ts";
 import { nameFault } from "../namespace/check-name.ts";
 import { checksumOf } from "../namespace/checksums.ts";
 import {
+  checkPartialUpload,
   chunksFault,
   conditionFault,
   decideContent,
@@ -58,7 +59,8 @@ export function decideStartUpload(
     const unmet = levelFault(tables, featureLevels.sharedContent) ?? conditionFault(tables, command);
     if (unmet !== undefined) return unmet;
   } else if (isFail && childNamed(tables, parentId, name) !== undefined) return nameTaken(name);
-  const tooMuch = plannedQuotaFault(tables, parent.value.ownerId, command) ?? unfinishedFault(tables, userId, 0);
+  const tooMuch =
+    plannedQuotaFault(tables, parent.value.ownerId, command, context) ?? unfinishedFault(tables, userId, 0);
   if (tooMuch !== undefined) return tooMuch;
   if (orderedCount(tables, uploadExpirySet) >= uploadsMax) {
     return refused({ kind: "tooBusy", message: "Too many uploads are in progress. Nothing was changed; retry later." });
@@ -131,7 +133,7 @@ export function decideStoreUploadPart(
   const storedBytes = found.value.storedBytes - (former?.lengthBytes ?? 0);
   const { ownerId, isCounted } = found.value;
   const tooMuch =
-    plannedQuotaFault(tables, ownerId, { ...found.value, sizeBytes: storedBytes + lengthBytes }) ??
+    checkPartialUpload(tables, ownerId, { ...found.value, sizeBytes: storedBytes + lengthBytes }, context) ??
     unfinishedFault(tables, ownerId, isCounted ? found.value.storedBytes : 0);
   if (tooMuch !== undefined) return tooMuch;
   const written = decideChunksWritten(tables, chunks, context);
@@ -173,20 +175,24 @@ export function decideCommitUpload(
   const chunkIds = parts.value.flatMap((part) => part.chunkIds);
   if (chunkIds.length > fileChunksMax) return tooLarge();
   const { parentId, name, conflict, modifiedAtMs } = upload;
-  const committed = decideContent(tables, {
-    parentId,
-    name,
-    userId,
-    conflict,
-    sizeBytes,
-    sha256: command.isSha256Verified === true ? sha256 : noBytes,
-    chunkIds,
-    inlineContent: noBytes,
-    modifiedAtMs,
-    crc32: checksumOf(parts.value),
-    ifVersionId: upload.ifVersionId,
-    clientChecksums: command.clientChecksums,
-  });
+  const committed = decideContent(
+    tables,
+    {
+      parentId,
+      name,
+      userId,
+      conflict,
+      sizeBytes,
+      sha256: command.isSha256Verified === true ? sha256 : noBytes,
+      chunkIds,
+      inlineContent: noBytes,
+      modifiedAtMs,
+      crc32: checksumOf(parts.value),
+      ifVersionId: upload.ifVersionId,
+      clientChecksums: command.clientChecksums,
+    },
+    context,
+  );
   if (!committed.ok) return committed;
   const ended: DomainEvent = { kind: "uploadEnded", uploadId, isCommitted: true };
   return ok({ ...committed.value, events: [...committed.value.events, ended] });

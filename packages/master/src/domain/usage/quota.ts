@@ -1,35 +1,85 @@
-import { formatBytes, refused } from "@holdfast/base";
+import { distinctBytesFormat, refused } from "@holdfast/base";
 import { usersTable } from "../accounts/state.ts";
-import type { Refusal } from "../decision.ts";
-import { entryTable } from "../namespace/state.ts";
+import type { Refusal, Writer } from "../decision.ts";
 import type { TableReader } from "../tables.ts";
 import { unfinishedTable } from "../uploads/state.ts";
-import { trashSumsTable } from "./state.ts";
-import { noSums, sumsOf } from "./sums.ts";
+import { folderSumsTable, trashSumsTable, type SumsRecord } from "./state.ts";
+import { addSums, noSums } from "./sums.ts";
 
 /** What an account stores: its files, their older versions, and its trash. Costs a few reads, however many they are. */
 export function usedBytes(tables: TableReader, userId: number): number {
-  const rootId = tables.get(usersTable, [userId])?.rootEntryId ?? 0;
-  const root = tables.get(entryTable, [rootId]);
-  const files = root === undefined ? noSums : sumsOf(tables, rootId, root);
-  const trash = tables.get(trashSumsTable, [userId]) ?? noSums;
-  return files.bytes + files.oldBytes + trash.bytes + trash.oldBytes;
+  const { bytes, oldBytes } = accountSums(tables, userId);
+  return bytes + oldBytes;
 }
 
-/** The refusal when an account would exceed its quota with more bytes; otherwise undefined. */
-export function quotaFault(
-  tables: TableReader,
-  userId: number,
-  moreBytes: number,
-): { readonly ok: false; readonly error: Refusal } | undefined {
+/** The part of `usedBytes` that older versions hold, also those in the trash. */
+export function olderVersionBytes(tables: TableReader, userId: number): number {
+  return accountSums(tables, userId).oldBytes;
+}
+
+function accountSums(tables: TableReader, userId: number): SumsRecord {
+  const rootId = tables.get(usersTable, [userId])?.rootEntryId ?? 0;
+  return addSums(tables.get(folderSumsTable, [rootId]) ?? noSums, tables.get(trashSumsTable, [userId]) ?? noSums);
+}
+
+/** How much more an account stores than it may. Negative while there is room, and -Infinity without a quota. */
+export function bytesOverQuota(tables: TableReader, userId: number): number {
   const quotaBytes = tables.get(usersTable, [userId])?.quotaBytes ?? 0;
-  if (quotaBytes === 0 || moreBytes <= 0) return undefined;
-  const leftBytes = Math.max(0, quotaBytes - usedBytes(tables, userId));
-  if (moreBytes <= leftBytes) return undefined;
+  return quotaBytes === 0 ? -Infinity : usedBytes(tables, userId) - quotaBytes;
+}
+
+/** Whether an account has room for more bytes as it is. What adds nothing always fits. */
+export function fitsQuota(tables: TableReader, userId: number, moreBytes: number): boolean {
+  return moreBytes <= 0 || bytesOverQuota(tables, userId) + moreBytes <= 0;
+}
+
+/** Bytes for which an account has no room. */
+export interface Shortage {
+  readonly ownerId: number;
+  readonly moreBytes: number;
+  /** Absent for the copy of a folder, to which no version gives way. */
+  readonly writer?: Writer | undefined;
+}
+
+/** The refusal of a shortage. No two numbers in it are equal, because they would read like a mistake. */
+export function quotaRefusal(
+  tables: TableReader,
+  { ownerId, moreBytes, writer }: Shortage,
+): { readonly ok: false; readonly error: Refusal } {
+  const quotaBytes = tables.get(usersTable, [ownerId])?.quotaBytes ?? 0;
+  const leftBytes = Math.max(0, -bytesOverQuota(tables, ownerId));
+  const folderId = writer?.folderId ?? 0;
+  const heldBytes =
+    folderId === 0 ? olderVersionBytes(tables, ownerId) : (tables.get(folderSumsTable, [folderId])?.oldBytes ?? 0);
+  const format = distinctBytesFormat([moreBytes, leftBytes, quotaBytes, heldBytes]);
+  const needed = moreBytes === quotaBytes ? "the whole quota" : format(moreBytes);
+  const quota = `this account's ${format(quotaBytes)}`;
+  const leftInWords = new Map([
+    [0, `nothing of ${quota} is left`],
+    [quotaBytes, `that is more than ${quota}`],
+  ]);
+  const left = leftInWords.get(leftBytes) ?? `${format(leftBytes)} of ${quota} are left`;
+  const heldInWords = new Map([
+    [moreBytes, "as much as this needs"],
+    [leftBytes, "as much as is left"],
+    [quotaBytes, "the whole quota"],
+  ]);
+  const held = heldInWords.get(heldBytes) ?? format(heldBytes);
+  const advice =
+    heldBytes === 0
+      ? "Delete files and empty the trash"
+      : `Older versions hold ${held}${whyVersionsStay(writer)}. Delete versions or files and empty the trash`;
   return refused({
     kind: "quotaExceeded",
-    message: `This needs ${formatBytes(moreBytes)}, and ${formatBytes(leftBytes)} of this account's ${formatBytes(quotaBytes)} are left. It was not stored. Delete files or older versions and empty the trash, or ask an administrator for more.`,
+    message: `This needs ${needed}, and ${left}. It was not stored. ${advice}, or ask an administrator for more.`,
   });
+}
+
+function whyVersionsStay(writer: Writer | undefined): string {
+  if (writer === undefined) return "";
+  return writer.appPasswordId === undefined
+    ? ", and not enough of that can give way: pinned versions stay, and for a month the last of each day"
+    : ", and this app password may not remove enough of them";
 }
 
 /**
@@ -44,8 +94,9 @@ export function unfinishedFault(
   const quotaBytes = tables.get(usersTable, [userId])?.quotaBytes ?? 0;
   const heldBytes = (tables.get(unfinishedTable, [userId])?.bytes ?? 0) - exceptBytes;
   if (quotaBytes === 0 || heldBytes <= quotaBytes) return undefined;
+  const format = distinctBytesFormat([heldBytes, quotaBytes]);
   return refused({
     kind: "quotaExceeded",
-    message: `Other unfinished uploads hold ${formatBytes(heldBytes)}, more than this account's ${formatBytes(quotaBytes)}. This one was not stored. Cancel them, or ask an administrator for more; they are dropped a week after they began.`,
+    message: `Other unfinished uploads hold ${format(heldBytes)}, more than this account's ${format(quotaBytes)}. This one was not stored. Cancel them, or ask an administrator for more; they are dropped a week after they began.`,
   });
 }

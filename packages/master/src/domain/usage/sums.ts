@@ -1,5 +1,6 @@
 import { must } from "@holdfast/base";
-import { entryKind, entryTable, versionTable, type EntryRecord } from "../namespace/state.ts";
+import { entryKind, entryTable, type EntryRecord } from "../namespace/state.ts";
+import { olderBytesOf, versionsOf } from "../namespace/versions.ts";
 import { orderedInsert, orderedRemove } from "../ordered-index.ts";
 import type { TableReader, Tables } from "../tables.ts";
 import { newestFirstKey } from "../time-key.ts";
@@ -21,13 +22,7 @@ export function addSums(one: SumsRecord, other: SumsRecord, sign: 1 | -1 = 1): S
 /** Totals of an entry: a file with its versions, or a folder with everything below it. */
 export function sumsOf(tables: TableReader, entryId: number, entry: EntryRecord): SumsRecord {
   if (entry.kind === entryKind.folder) return tables.get(folderSumsTable, [entryId]) ?? noSums;
-  let oldBytes = 0;
-  let versionId = entry.oldestVersionId;
-  for (let left = entry.versionCount - 1; left > 0; left--) {
-    const version = must(tables.get(versionTable, [versionId]), "a file's versions form a chain");
-    oldBytes += version.sizeBytes;
-    versionId = version.newerVersionId;
-  }
+  const oldBytes = entry.versionCount < 2 ? 0 : olderBytesOf([...versionsOf(tables, entry)]);
   return { fileCount: 1, bytes: entry.sizeBytes, oldBytes };
 }
 
@@ -41,6 +36,14 @@ export function addToFolders(tables: Tables, folderId: number, change: SumsRecor
 /** Changes the totals of a user's trash. */
 export function addToTrash(tables: Tables, ownerId: number, change: SumsRecord, sign: 1 | -1 = 1): void {
   setSums(tables, trashSumsTable, ownerId, addSums(tables.get(trashSumsTable, [ownerId]) ?? noSums, change, sign));
+}
+
+/** Changes the totals that include a file: those of its folders, and of the trash if it lies there. */
+export function addAboveFile(tables: Tables, file: EntryRecord, change: SumsRecord, sign: 1 | -1): void {
+  addToFolders(tables, file.parentId, change, sign);
+  let top = file;
+  while (top.parentId !== 0) top = must(tables.get(entryTable, [top.parentId]), "a child's folder is there");
+  if (top.trashedAtMs > 0) addToTrash(tables, top.ownerId, change, sign);
 }
 
 /** Stores totals. If they are zero, removes the row. */

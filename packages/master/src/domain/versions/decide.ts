@@ -3,7 +3,7 @@ import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { findAlive } from "../access/find-entry.ts";
 import type { CommandOf } from "../commands.ts";
 import { contentOf } from "../content/content.ts";
-import type { DecideResult, Deciders, Refusal } from "../decision.ts";
+import type { DecideContext, DecideResult, Deciders, Refusal } from "../decision.ts";
 import { featureLevels, levelFault } from "../feature-level.ts";
 import { decideContent } from "../namespace/decide-commit.ts";
 import { versionPurged } from "../namespace/decide-purge.ts";
@@ -12,7 +12,7 @@ import { type EntryRecord } from "../namespace/state.ts";
 import { versionsOf, type Version, readVersion } from "../namespace/versions.ts";
 import type { TableReader } from "../tables.ts";
 
-/** Well below `versionsMax`, so that recent versions always have room. */
+/** Well below `recentVersionsMax`, so that recent versions always have room. */
 export const keptVersionsMax = 20;
 const nameLengthMax = 100;
 
@@ -29,14 +29,22 @@ function findVersion(
 }
 
 /** The new version is modified now: programs that compare times must not take it for outdated. */
-function decideRestoreVersion(tables: TableReader, command: CommandOf<"restoreVersion">): DecideResult {
+function decideRestoreVersion(
+  tables: TableReader,
+  command: CommandOf<"restoreVersion">,
+  context: DecideContext,
+): DecideResult {
   const found = findVersion(tables, command);
   if (!found.ok) return found;
   const { parentId, name, versionId } = found.value.entry;
   if (versionId === command.versionId)
     return ok({ events: [], outcome: { entryId: command.entryId, versionId, name } });
   const file = { parentId, name, userId: command.userId, conflict: ConflictPolicy.REPLACE, modifiedAtMs: 0 };
-  return decideContent(tables, { ...file, ...contentOf(found.value.version) });
+  return decideContent(
+    tables,
+    { ...file, ...contentOf(found.value.version), restoredVersionId: command.versionId },
+    context,
+  );
 }
 
 function decideKeepVersion(tables: TableReader, command: CommandOf<"keepVersion">): DecideResult {

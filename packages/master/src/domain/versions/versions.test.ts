@@ -4,11 +4,11 @@ import { beforeEach, expect, test } from "vitest";
 import { checkAgreement } from "../../testing/check-agreement.ts";
 import { commitFile, DomainWorld, moveEntry } from "../../testing/domain-world.ts";
 import { garbageTable } from "../chunks/tables.ts";
-import { versionsMax } from "../namespace/decide-commit.ts";
 import { entryTable, versionTable } from "../namespace/state.ts";
 import { readVersion, versionsOf } from "../namespace/versions.ts";
 import { keptVersionsMax } from "./decide.ts";
-import { decideThinVersions, thinnedOut } from "./thinning.ts";
+import { recentVersionsMax, thinnedOut } from "./retention.ts";
+import { decideThinVersions } from "./thinning.ts";
 
 const dayMs = 86_400_000;
 const file = { userId: 1, entryId: 2 };
@@ -30,16 +30,16 @@ const idOf = (number: number) => must(versions()[number - 1], "the version").ver
 const keep = (versionId: number) => world.run({ kind: "keepVersion", ...file, versionId, isKept: true });
 
 test("at the limit the oldest version that is not kept goes, even if it is the one being restored", () => {
-  store(versionsMax);
+  store(recentVersionsMax);
   keep(idOf(1));
   world.must({ kind: "restoreVersion", ...file, versionId: idOf(2) });
-  expect([sizes().slice(0, 2), sizes().at(-1), sizes().length]).toEqual([[1, 3], 2, versionsMax]);
+  expect([sizes().slice(0, 2), sizes().at(-1), sizes().length]).toEqual([[1, 3], 2, recentVersionsMax]);
   expect(world.view.rowsOf(garbageTable.tag)).toEqual([]);
   checkAgreement(world);
 });
 
 test("only so many versions can be kept", () => {
-  store(versionsMax);
+  store(recentVersionsMax);
   for (let number = 1; number <= keptVersionsMax; number++) expect(keep(idOf(number))).toEqual({ entryId: 2 });
   expect([keep(idOf(keptVersionsMax + 1)), keep(idOf(1))]).toEqual(["precondition", { entryId: 2 }]);
 });

@@ -1,4 +1,4 @@
-import { formatBytes, safeInteger } from "@holdfast/base";
+import { distinctBytesFormat, safeInteger } from "@holdfast/base";
 import { drive } from "../../lib/rpc.ts";
 import { showToast } from "../../ui/toast-store.ts";
 import { isFinished, type UploadItem } from "./model/upload-item.ts";
@@ -12,8 +12,13 @@ export async function tellShortRoom(items: Iterable<UploadItem>): Promise<void> 
   for (const item of items) if (!isFinished(item)) neededBytes += item.sizeBytes;
   const freeBytes = safeInteger(usage.freeBytes);
   if (neededBytes <= freeBytes) return;
-  showToast(`These files need ${formatBytes(neededBytes)}, and ${formatBytes(freeBytes)} are left`, {
-    detail: "What fits is stored. Empty the trash, or ask an administrator for more space.",
-    isError: true,
+  // Versions give way to the quota, not to a full cluster.
+  const isQuotaShort = usage.quotaBytes > 0n && usage.usedBytes + BigInt(neededBytes) > usage.quotaBytes;
+  const olderBytes = isQuotaShort ? safeInteger(usage.oldVersions?.bytes ?? 0n) : 0;
+  const format = distinctBytesFormat([neededBytes, freeBytes]);
+  const first = olderBytes > 0 ? "Older versions give way where they may. " : "";
+  showToast(`These files need ${format(neededBytes)}, and ${format(freeBytes)} are left`, {
+    detail: `${first}What fits is stored. Empty the trash, or ask an administrator for more space.`,
+    isError: neededBytes > freeBytes + olderBytes,
   });
 }

@@ -4465,7 +4465,7 @@ export const DriveService: GenService<{
     output: typeof CopyEntryResponseSchema;
   },
   /**
-   * Stores the content of an older version as a new version. Errors: notFound, quotaExceeded.
+   * Stores the content of an older version as a new version, which takes nothing of the quota. Errors: notFound.
    *
    * @generated from rpc holdfast.drive.v1.DriveService.RestoreVersion
    */
