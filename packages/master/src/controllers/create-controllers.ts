@@ -115,7 +115,7 @@ export function createControllers(options: ControllersOptions): readonly Control
 /** They end what has had its time. */
 function createExpiryControllers(
   steps: Pick<StepControllerOptions, "store" | "submitter" | "clock">,
-  preset: Preset,
+  preset: PresetInForce,
 ): readonly Controller[] {
   return [
     createStepController({
