@@ -15,12 +15,18 @@ import { clusterOfAuthority, ClusterTrust } from "@holdfast/trust";
 
 export type MachineReport = Omit<MessageInitShape<typeof ReportRequestSchema>, "secret" | "$typeName">;
 
+/** Up to where labels are current; see `FetchLabelsRequest`. */
+export interface LabelsPosition {
+  readonly versionId: number;
+  readonly changeNumber?: number | undefined;
+}
+
 /** A supervisor's calls to the leading master. Errors: those of `MachineService`, `unavailable`, `cancelled`. */
 export interface LeaderLink {
   report(report: MachineReport, signal: AbortSignal): Promise<ReportResponse>;
   /** These two ask the master that answered last. */
   fetchBackup(signal: AbortSignal, isWithoutRows?: boolean): AsyncIterable<Uint8Array>;
-  fetchLabels(afterVersionId: number, signal: AbortSignal): AsyncIterable<FetchLabelsResponse>;
+  fetchLabels(after: LabelsPosition, signal: AbortSignal): AsyncIterable<FetchLabelsResponse>;
   close(): Promise<void>;
 }
 
@@ -42,10 +48,14 @@ export function openLeaderLink(authority: string, secret: string, addresses: () 
       }))
         yield data;
     },
-    fetchLabels: (afterId, signal) =>
-      network
-        .client(MachineService, caller.leaderAddress())
-        .fetchLabels(create(FetchLabelsRequestSchema, { secret, afterVersionId: BigInt(afterId) }), { signal }),
+    fetchLabels({ versionId, changeNumber }, signal) {
+      const request = create(FetchLabelsRequestSchema, {
+        secret,
+        afterVersionId: BigInt(versionId),
+        afterChangeNumber: changeNumber === undefined ? undefined : BigInt(changeNumber),
+      });
+      return network.client(MachineService, caller.leaderAddress()).fetchLabels(request, { signal });
+    },
     close: () => network.close(),
   };
 }

@@ -11,7 +11,8 @@ import { addressesFileOf, readKnownAddresses, readMachineState, writeMachineStat
 const script = path.resolve(import.meta.dirname, "../../master/src/recovery/main.ts");
 
 /** See `restoreMaster` in packages/master. */
-type Restored = BackupHeader & { readonly fileCount: number; readonly damagedCount: number };
+type Restored = BackupHeader &
+  Readonly<Record<"fileCount" | "replacedCount" | "movedCount" | "deletedCount" | "damagedCount", number>>;
 
 export interface RestoreOptions {
   /** The folder of a backup, its file, or the folder of a node with labels. */
@@ -86,7 +87,7 @@ export async function restoreBackup(
     report(describe(header));
     if (labels.length === 0)
       report(
-        "This machine has no file labels, so files from after the backup are lacking. Other machines may have them (docs/operations/losses.md).",
+        "This machine has no file labels, so new files, moves and deletions from after the backup are lacking. Other machines may have them (docs/operations/losses.md).",
       );
     if ((await joinedNodesIn(dataPath)).length === 0)
       report(
@@ -111,7 +112,8 @@ export async function refuseLostMasters(dataPath: string): Promise<void> {
   );
 }
 
-function describe({ index, madeAtMs, fileCount, damagedCount }: Restored): string {
+function describe(restored: Restored): string {
+  const { index, madeAtMs, fileCount, replacedCount, movedCount, deletedCount, damagedCount } = restored;
   return [
     index > 0n
       ? `Restored the backup of ${new Date(Number(madeAtMs)).toISOString()}.`
@@ -119,9 +121,16 @@ function describe({ index, madeAtMs, fileCount, damagedCount }: Restored): strin
     ...(fileCount === 0
       ? []
       : [`Files found on the nodes: ${fileCount}. They are in their owners' folders "Recovered".`]),
+    ...(replacedCount + movedCount + deletedCount === 0
+      ? []
+      : [
+          `Changes since the backup were repeated: ${replacedCount} replaced, ${movedCount} moved, ${deletedCount} deleted.`,
+        ]),
     ...(damagedCount === 0
       ? []
-      : ["Some labels on this machine are damaged, so files may be lacking; other machines have their own."]),
+      : [
+          "Some labels on this machine are damaged, so files may be lacking, and deleted ones are in the trash; other machines have their own.",
+        ]),
     "Leave --restore out from now on.",
   ].join(" ");
 }

@@ -11,7 +11,7 @@ export interface TableRange<K extends readonly unknown[]> {
 
 /** Rows of a table in key order, from a consistent snapshot of the applied state. */
 export async function* tableRange<K extends readonly unknown[], V>(
-  store: KeyValueStore,
+  store: Pick<KeyValueStore, "range">,
   table: Table<K, V>,
   range: TableRange<K> = {},
 ): AsyncGenerator<readonly [key: K, value: V], undefined, undefined> {

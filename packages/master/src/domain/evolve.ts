@@ -12,6 +12,7 @@ import { evolveFeatureLevelRaised } from "./feature-level.ts";
 import { fleetEvolvers } from "./fleet/evolve.ts";
 import { folderCopyEvolvers } from "./folder-copies/state.ts";
 import { machineEvolvers } from "./machines/state.ts";
+import { journalChange } from "./namespace/change-journal.ts";
 import { evolveVersionChecksummed } from "./namespace/checksums.ts";
 import {
   evolveChunksFreed,
@@ -99,4 +100,5 @@ export function evolve(tables: Tables, event: DomainEvent, context: EvolveContex
   // The function that is found by a kind takes exactly that kind, which TypeScript cannot see.
   const evolveKind = evolvers[event.kind] as (...parameters: Parameters<typeof evolve>) => void;
   evolveKind(tables, event, context);
+  journalChange(tables, event, context);
 }

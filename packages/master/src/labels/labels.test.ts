@@ -1,6 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { concatBytes } from "@holdfast/base";
 import { LabelSchema, type Label } from "@holdfast/proto/machines/v1/machines";
+import type { KeyValueStore } from "@holdfast/runtime";
 import { createSimWorld } from "@holdfast/runtime/sim";
 import { expect, it } from "vitest";
 import type { DomainCommand } from "../domain/commands.ts";
@@ -23,6 +24,12 @@ async function all<T>(items: AsyncIterable<T>): Promise<T[]> {
   return found;
 }
 
+async function labelsAfter(store: KeyValueStore, versionId: number): Promise<Label[]> {
+  return (await all(listLabels(store, { versionId, changeNumber: undefined }, async () => undefined))).flat();
+}
+
+const isFile = ({ name, isFolder }: Label): boolean => name !== "" && !isFolder;
+
 /** A master with an account and one file, as at the time of a backup. */
 async function backedUp() {
   const master = new TestMaster();
@@ -31,13 +38,12 @@ async function backedUp() {
   const file = (parentId: number, name: string) =>
     run(commitFile({ userId, parentId, name, inlineContent: Uint8Array.of(7), sizeBytes: 1 }));
   await file(rootId, "old");
-  const labels = async () =>
-    (await all(listLabels(master.store, { afterId: 0, throughId: 2 ** 50 }, async () => undefined))).flat();
+  const labels = () => labelsAfter(master.store, 0);
   const recover = async (found: readonly Label[]) => {
     await recoverFiles({ store: master.store, machine: master.stateMachine }, () => each(found), Date.UTC(2027, 0));
-    return (await labels()).map(
-      ({ folders, name, inlineContent }) => `${[...folders, name].join("/")}=${inlineContent.join()}`,
-    );
+    return (await labels())
+      .filter(isFile)
+      .map(({ folders, name, inlineContent }) => `${[...folders, name].join("/")}=${inlineContent.join()}`);
   };
   return { userId, rootId, run, file, labels, recover };
 }
@@ -96,16 +102,14 @@ it.each([
   const stateOf = async (events: readonly DomainEvent[]) => {
     const { store, stateMachine: machine } = new TestMaster();
     await applyWithoutLog({ store, machine }, events, 1);
-    const labels = async (afterId: number) =>
-      (await all(listLabels(store, { afterId, throughId: 2 ** 50 }, async () => undefined))).flat();
-    return { store, machine, labels };
+    return { store, machine, labels: (versionId: number) => labelsAfter(store, versionId) };
   };
   const backup = await stateOf(world.history.slice(0, setUpCount + eventsMax));
   const found = await (await stateOf(world.history)).labels(0);
   world.must(compactInto(world.tables, world.written(2 * packedFileBytes)));
   found.push(...(await (await stateOf(world.history)).labels(2)));
   await recoverFiles(backup, () => each(found), Date.UTC(2027, 0));
-  const files = (await backup.labels(0)).filter(({ name }) => name !== "");
+  const files = (await backup.labels(0)).filter(isFile);
   expect(files.map(({ name, chunks, offsetBytes }) => [name, chunks[0]?.chunkId, offsetBytes])).toEqual([
     ["6", 2n, 0],
     ["7", 2n, packedFileBytes],

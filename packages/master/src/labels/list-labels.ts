@@ -1,143 +1,218 @@
-import { create } from "@bufbuild/protobuf";
+import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import { must } from "@holdfast/base";
 import { LabelledChunkSchema, LabelSchema, type Label, type LabelledChunk } from "@holdfast/proto/machines/v1/machines";
-import type { KeyValueStore } from "@holdfast/runtime";
+import type { KeyValueSnapshot } from "@holdfast/runtime";
+import { readProgress } from "../application/fold-entry.ts";
 import { tableRange, type TableRange } from "../application/table-range.ts";
-import { findAlive } from "../domain/access/find-entry.ts";
 import { usersTable } from "../domain/accounts/state.ts";
-import { chunkTable, type ChunkRow } from "../domain/chunks/tables.ts";
+import { chunkTable } from "../domain/chunks/tables.ts";
 import { holdersOf } from "../domain/content/holders.ts";
 import { compactedTable } from "../domain/content/state.ts";
+import { featureLevels, hasLevel } from "../domain/feature-level.ts";
+import { changeJournalTable, journalRowsMax, lastChangeNumber } from "../domain/namespace/change-journal.ts";
 import { ownerOf } from "../domain/namespace/heirs.ts";
-import { entryTable, versionTable, type VersionRecord } from "../domain/namespace/state.ts";
-import { readVersion, versionWithin } from "../domain/namespace/versions.ts";
+import { isGone, lineageOf, type NumberedEntry } from "../domain/namespace/lookup.ts";
+import { entryKind, entryTable, versionTable, type EntryRecord } from "../domain/namespace/state.ts";
+import { modificationTimeOf, readVersion, versionsOf } from "../domain/namespace/versions.ts";
+import { idFloorCounter, readCounter } from "../domain/state.ts";
 import { readerOf, type TableReader } from "../domain/tables.ts";
 
-/** After this many versions or chunks, the leader's other work gets a turn. */
+/** After this many rows, the leader's other work gets a turn. */
 const stepRowsMax = 200;
 
+/** Up to where a machine's labels are current. Version 0 without a change number stands for no labels at all. */
+export interface LabelsPosition {
+  readonly versionId: number;
+  /** The last row of the change journal that they cover; undefined if they don't follow it. */
+  readonly changeNumber: number | undefined;
+}
+
+type Snapshot = Pick<KeyValueSnapshot, "get" | "range">;
+type LabelFields = MessageInitShape<typeof LabelSchema>;
+
+/** Where `listLabels` leads from a position, and whether that position is too old to follow the journal. */
+export function positionAfter(
+  tables: TableReader,
+  from: LabelsPosition,
+): LabelsPosition & { readonly needsFullListing: boolean } {
+  const hasJournal = hasLevel(tables, featureLevels.integrity);
+  const last = lastChangeNumber(tables);
+  const isCovered = from.changeNumber === undefined ? isEmpty(from) : from.changeNumber >= last - journalRowsMax;
+  return {
+    versionId: readCounter(tables, "id:version"),
+    changeNumber: hasJournal && isCovered ? last : undefined,
+    needsFullListing: hasJournal && !isCovered,
+  };
+}
+
+function isEmpty({ versionId, changeNumber }: LabelsPosition): boolean {
+  return versionId === 0 && changeNumber === undefined;
+}
+
 /**
- * Yields, in groups, the labels of files outside the trash whose present version lies in a range of ids, and then those of
- * the compactions in that range.
+ * Yields, in groups, the labels that bring a position up to the state of a snapshot; nothing if it is there already. Unless
+ * the position is empty, the cost follows the number of changes and not the number of files.
  */
 export async function* listLabels(
-  store: KeyValueStore,
-  range: { readonly afterId: number; readonly throughId: number },
+  snapshot: Snapshot,
+  from: LabelsPosition,
   pause: () => Promise<void>,
 ): AsyncGenerator<Label[]> {
-  if (range.afterId >= range.throughId) return;
-  const tables = readerOf(store);
-  const labels: Label[] = [];
+  const group: Label[] = [];
   let rowCount = 0;
-  const paths: FolderPaths = new Map();
-  const ids = { prefix: [range.afterId + 1], through: [range.throughId] } as const;
-  for await (const [versionId, version] of versionsIn(store, ids)) {
-    const label = version && (await labelOf({ tables, paths }, versionId, version, pause));
-    if (label !== undefined) labels.push(label);
-    rowCount += 1 + (version?.chunkIds.length ?? 0);
-    if (rowCount < stepRowsMax) continue;
+  for await (const fields of labelsAfter(snapshot, from)) {
+    if (fields !== undefined) group.push(create(LabelSchema, fields));
+    if (++rowCount < stepRowsMax) continue;
     rowCount = 0;
-    paths.clear();
-    if (labels.length > 0) yield labels.splice(0);
+    if (group.length > 0) yield group.splice(0);
     await pause();
   }
-  if (labels.length > 0) yield labels;
-  for await (const [[compactionId], { chunkId }] of tableRange(store, compactedTable, ids)) {
-    yield movesInto(tables, chunkId, compactionId);
-    await pause();
-  }
+  if (group.length > 0) yield group;
 }
 
-/**
- * Yields versions by ascending id, and undefined for an entry without one, which counts as work too. The entries' snapshot
- * is taken first: a version can move from its entry to a row of its own, but never back.
- */
-async function* versionsIn(
-  store: KeyValueStore,
+/** Yields undefined for a row that was read and gives no label, so that it counts as work. */
+async function* labelsAfter(snapshot: Snapshot, from: LabelsPosition): AsyncGenerator<LabelFields | undefined> {
+  const tables = readerOf(snapshot);
+  const to = positionAfter(tables, from);
+  const isFull = isEmpty(from);
+  const hasChanges = !isFull && to.changeNumber !== undefined && to.changeNumber !== from.changeNumber;
+  if (!isFull && !hasChanges && from.versionId >= to.versionId) return;
+  const labeller = new EntryLabeller(tables);
+  const ids = { prefix: [from.versionId + 1], through: [Math.max(from.versionId + 1, to.versionId)] } as const;
+  if (isFull)
+    for await (const [[entryId], entry] of tableRange(snapshot, entryTable)) yield* labeller.label(entryId, entry);
+  else yield* newVersions(snapshot, labeller, ids);
+  for await (const [[compactionId], { chunkId }] of tableRange(snapshot, compactedTable, ids))
+    yield* movesInto(tables, chunkId, compactionId);
+  if (hasChanges) yield* changesAfter(snapshot, labeller, from.changeNumber ?? 0);
+  yield {
+    listingEnd: {
+      idFloor: BigInt(readCounter(tables, idFloorCounter)),
+      throughVersionId: BigInt(to.versionId),
+      completeThroughEntryId: BigInt(isFull ? readCounter(tables, "id:entry") : 0),
+    },
+  };
+}
+
+/** Labels the files whose current version is in a range. A version is within its entry or has a row of its own. */
+async function* newVersions(
+  snapshot: Snapshot,
+  labeller: EntryLabeller,
   ids: TableRange<readonly [number]>,
-): AsyncGenerator<readonly [versionId: number, version: VersionRecord | undefined]> {
-  await using entries = tableRange(store, entryTable, ids);
-  await using rows = tableRange(store, versionTable, ids);
-  let entry = (await entries.next()).value;
-  let row = (await rows.next()).value;
-  while (entry !== undefined || row !== undefined) {
-    if (entry !== undefined && (row === undefined || entry[0][0] < row[0][0])) {
-      yield [entry[0][0], versionWithin(entry[1])];
-      entry = (await entries.next()).value;
-    } else if (row !== undefined) {
-      yield [row[0][0], row[1]];
-      row = (await rows.next()).value;
-    }
+): AsyncGenerator<LabelFields | undefined> {
+  for await (const [[entryId], entry] of tableRange(snapshot, entryTable, ids))
+    yield* entry.onlyVersion === undefined ? [undefined] : labeller.label(entryId, entry);
+  for await (const [[versionId], { entryId }] of tableRange(snapshot, versionTable, ids)) {
+    const entry = readerOf(snapshot).get(entryTable, [entryId]);
+    yield* entry?.versionId === versionId ? labeller.label(entryId, entry) : [undefined];
   }
 }
 
-/** Older versions and the trash are included, because a backup has them in a pack that is gone. */
-function movesInto(tables: TableReader, chunkId: number, compactionId: number): Label[] {
-  const row = tables.get(chunkTable, [chunkId]);
-  if (row === undefined) return [];
-  return holdersOf(tables, chunkId).map((versionId) =>
-    create(LabelSchema, {
+/** Deletions come last: if the stream breaks, a deleted folder must not take along what was moved out of it before. */
+async function* changesAfter(
+  snapshot: Snapshot,
+  labeller: EntryLabeller,
+  changeNumber: number,
+): AsyncGenerator<LabelFields | undefined> {
+  const tables = readerOf(snapshot);
+  const revision = BigInt(readProgress(tables).appliedIndex);
+  const range = { prefix: [changeNumber + 1], through: [Number.MAX_SAFE_INTEGER] } as const;
+  const seenIds = new Set<number>();
+  const deletions: LabelFields[] = [];
+  for await (const [, { entryId, emptiedOwnerId, index }] of tableRange(snapshot, changeJournalTable, range)) {
+    yield undefined;
+    if (emptiedOwnerId !== 0)
+      deletions.push({ isTrashEmptied: true, ownerId: BigInt(emptiedOwnerId), revision: BigInt(index) });
+    if (entryId === 0 || seenIds.has(entryId)) continue;
+    seenIds.add(entryId);
+    const [entry] = lineageOf(tables, entryId);
+    if (entry === undefined) deletions.push({ isDeleted: true, entryId: BigInt(entryId), revision });
+    else yield* labeller.label(entryId, entry);
+  }
+  yield* deletions;
+}
+
+/** Older versions are included, because a backup has them in a pack that is gone. */
+function* movesInto(tables: TableReader, chunkId: number, compactionId: number): Generator<LabelFields> {
+  const chunks = [labelledChunk(tables, chunkId)];
+  for (const versionId of holdersOf(tables, chunkId))
+    yield {
       compactionId: BigInt(compactionId),
       versionId: BigInt(versionId),
-      chunks: [labelledChunk(chunkId, row)],
+      chunks,
       offsetBytes: readVersion(tables, versionId)?.offsetBytes,
-    }),
-  );
+    };
 }
 
-function labelledChunk(chunkId: number, { generation, lengthBytes, sha256 }: ChunkRow): LabelledChunk {
+function labelledChunk(tables: TableReader, chunkId: number): LabelledChunk {
+  const { generation, lengthBytes, sha256 } = must(tables.get(chunkTable, [chunkId]), "a held chunk is placed");
   return create(LabelledChunkSchema, { chunkId: BigInt(chunkId), generation, lengthBytes, sha256 });
 }
 
-/** The results of `pathOf` during one step, by folder. */
-type FolderPaths = Map<number, string[] | undefined>;
+/** Makes the labels of entries. Remembers the latest folders, because files with neighbouring ids tend to share them. */
+class EntryLabeller {
+  readonly #tables: TableReader;
+  readonly #lineages = new Map<number, readonly NumberedEntry[]>();
 
-/** The names from below the root down to a folder; undefined if it is in the trash or gone. */
-function pathOf(tables: TableReader, folderId: number): string[] | undefined {
-  const found = findAlive(tables, folderId, { kind: "cluster" }, "read");
-  if (!found.ok) return undefined;
-  return [folderId, ...found.value.ancestorIds]
-    .slice(0, -1)
-    .map((id) => must(tables.get(entryTable, [id]), "an ancestor exists").name)
-    .reverse();
-}
-
-async function labelOf(
-  { tables, paths }: { readonly tables: TableReader; readonly paths: FolderPaths },
-  versionId: number,
-  version: VersionRecord,
-  pause: () => Promise<void>,
-): Promise<Label | undefined> {
-  const { entryId, sha256, inlineContent, crc32 } = version;
-  const entry = tables.get(entryTable, [entryId]);
-  if (entry?.versionId !== versionId) return undefined;
-  const ownerId = ownerOf(tables, entry);
-  const owner = tables.get(usersTable, [ownerId]);
-  const folders = paths.get(entry.parentId) ?? pathOf(tables, entry.parentId);
-  paths.set(entry.parentId, folders);
-  if (owner === undefined || folders === undefined) return undefined;
-  const chunks = [];
-  for (const chunkId of version.chunkIds) {
-    const row = tables.get(chunkTable, [chunkId]);
-    // The file was deleted during a pause.
-    if (row === undefined) return undefined;
-    chunks.push(labelledChunk(chunkId, row));
-    if (chunks.length % stepRowsMax === 0) await pause();
+  constructor(tables: TableReader) {
+    this.#tables = tables;
   }
-  return create(LabelSchema, {
-    entryId: BigInt(entryId),
-    versionId: BigInt(versionId),
-    ownerEmail: owner.email,
-    isOwnerAdmin: owner.isAdmin,
-    isOwnerDisabled: owner.isDisabled,
-    folders,
-    name: entry.name,
-    sizeBytes: BigInt(version.sizeBytes),
-    sha256,
-    inlineContent,
-    modifiedAtMs: BigInt(version.modifiedAtMs || version.createdAtMs),
-    crc32,
-    offsetBytes: version.offsetBytes,
-    chunks,
-  });
+
+  /** Yields undefined for each row that it reads, and then the label, unless the entry was deleted. */
+  *label(entryId: number, entry: EntryRecord): Generator<LabelFields | undefined> {
+    const tables = this.#tables;
+    const above = this.#lineageOf(entry.parentId);
+    if (isGone(tables, entry) || (entry.parentId !== 0 && above.length === 0)) return yield undefined;
+    const ownerId = ownerOf(tables, entry);
+    const owner = tables.get(usersTable, [ownerId]);
+    const isTrashed = entry.trashedAtMs > 0;
+    const place = {
+      entryId: BigInt(entryId),
+      revision: BigInt(entry.revision),
+      parentId: BigInt(isTrashed ? entry.originParentId : entry.parentId),
+      name: entry.name,
+      isTrashed,
+      ownerId: BigInt(ownerId),
+      ownerEmail: owner?.email ?? "",
+      isOwnerAdmin: owner?.isAdmin ?? false,
+      isOwnerDisabled: owner?.isDisabled ?? false,
+    };
+    if (entry.kind === entryKind.folder)
+      return yield { ...place, isFolder: true, modifiedAtMs: BigInt(entry.modifiedAtMs) };
+    const olderVersionIds: bigint[] = [];
+    for (const { versionId } of entry.versionCount > 1 ? versionsOf(tables, entry) : []) {
+      if (versionId !== entry.versionId) olderVersionIds.push(BigInt(versionId));
+      yield undefined;
+    }
+    const version = must(readVersion(tables, entry.versionId), "a file has a version");
+    const chunks: LabelledChunk[] = [];
+    for (const chunkId of version.chunkIds) {
+      chunks.push(labelledChunk(tables, chunkId));
+      yield undefined;
+    }
+    yield {
+      ...place,
+      folders: above
+        .slice(0, -1)
+        .map(({ name }) => name)
+        .reverse(),
+      isInTrash: (above.at(-1) ?? entry).trashedAtMs > 0,
+      versionId: BigInt(entry.versionId),
+      olderVersionIds,
+      sizeBytes: BigInt(version.sizeBytes),
+      sha256: version.sha256,
+      inlineContent: version.inlineContent,
+      modifiedAtMs: BigInt(modificationTimeOf(version)),
+      crc32: version.crc32,
+      offsetBytes: version.offsetBytes,
+      chunks,
+    };
+  }
+
+  #lineageOf(folderId: number): readonly NumberedEntry[] {
+    if (this.#lineages.size > stepRowsMax) this.#lineages.clear();
+    const lineage = this.#lineages.get(folderId) ?? lineageOf(this.#tables, folderId);
+    this.#lineages.set(folderId, lineage);
+    return lineage;
+  }
 }

@@ -12,21 +12,16 @@ import { nextFileIds, readVersion } from "../domain/namespace/versions.ts";
 import { nextIds } from "../domain/state.ts";
 import type { TableReader } from "../domain/tables.ts";
 
-/**
- * Yields the events that put a labelled file into its owner's folder "Recovered", whatever the quota. Each step must be
- * applied to `tables` before the next is asked for. Yields nothing if its chunks are being deleted or have other bytes.
- */
-export function* planRecovered(tables: TableReader, label: Label): Generator<readonly DomainEvent[], void> {
-  const chunkIds = label.chunks.map(({ chunkId }) => Number(chunkId));
-  const uploadIds = new Set<string>();
-  for (const { chunkId, sha256 } of label.chunks) {
-    const known = tables.get(chunkTable, [Number(chunkId)]);
-    if (known === undefined) continue;
-    if (!isHeld(known) || !equalBytes(known.sha256, sha256)) return;
-    if (known.holderUploadId !== "") uploadIds.add(known.holderUploadId);
-  }
-  const nextId = (kind: "entry" | "user"): number => nextIds(tables, kind)[0] ?? 1;
+/** Batches of events. Each must be applied to the tables before the next is asked for. */
+export type Steps<T> = Generator<readonly DomainEvent[], T>;
 
+/**
+ * Yields the events that put a labelled file into its owner's folder "Recovered", whatever the quota. Yields nothing if its
+ * chunks are being deleted or have other bytes.
+ */
+export function* planRecovered(tables: TableReader, label: Label): Steps<void> {
+  if (!areChunksUsable(tables, label)) return;
+  const nextId = (kind: "entry" | "user"): number => nextIds(tables, kind)[0] ?? 1;
   const ownerId = tables.get(userByEmailTable, [label.ownerEmail])?.userId ?? nextId("user");
   if (tables.get(usersTable, [ownerId]) === undefined) {
     yield [
@@ -43,42 +38,81 @@ export function* planRecovered(tables: TableReader, label: Label): Generator<rea
     ];
     if (label.isOwnerDisabled) yield [{ kind: "userDisabled", userId: ownerId }];
   }
+  const { rootEntryId } = must(tables.get(usersTable, [ownerId]), "the owner exists by now");
+  const parentId = yield* planRecoveredFolder(tables, { ownerId, rootEntryId, folders: label.folders });
+  const { entryId, versionId } = nextFileIds(tables);
+  const name = freeName(tables, { parentId, entryId, name: label.name, isFolder: false });
+  yield [
+    { kind: "fileCreated", entryId, parentId, name, ownerId },
+    ...contentEvents(tables, label, { entryId, versionId }),
+  ];
+}
 
-  let parentId = must(tables.get(usersTable, [ownerId]), "the owner exists by now").rootEntryId;
-  for (const wanted of label.folders[0] === "Recovered" ? label.folders : ["Recovered", ...label.folders]) {
+/** The events that give a file of the backup the newer content of its label. The former content becomes an older version. */
+export function planReplaced(tables: TableReader, label: Label): readonly DomainEvent[] {
+  if (!areChunksUsable(tables, label)) return [];
+  const [versionId = 0] = nextIds(tables, "version");
+  return contentEvents(tables, label, { entryId: Number(label.entryId), versionId });
+}
+
+/** Yields the events that make a path below an account's folder "Recovered". Returns the id of its last folder. */
+export function* planRecoveredFolder(
+  tables: TableReader,
+  path: { readonly ownerId: number; readonly rootEntryId: number; readonly folders: readonly string[] },
+): Steps<number> {
+  const { ownerId, folders } = path;
+  let parentId = path.rootEntryId;
+  for (const wanted of folders[0] === "Recovered" ? folders : ["Recovered", ...folders]) {
     const isTaken = (name: string): boolean => childNamed(tables, parentId, name)?.entry.kind === entryKind.file;
     const name = isTaken(wanted) ? keepBothName(wanted, { isFolder: true, isTaken }) : wanted;
     if (name === undefined) break;
     const present = childNamed(tables, parentId, name);
-    const entryId = present?.entryId ?? nextId("entry");
+    const entryId = present?.entryId ?? nextIds(tables, "entry")[0] ?? 1;
     if (present === undefined) yield [{ kind: "folderCreated", entryId, parentId, name, ownerId, modifiedAtMs: 0 }];
     parentId = entryId;
   }
+  return parentId;
+}
 
-  const { entryId, versionId } = nextFileIds(tables);
-  const name = chooseName(tables, { parentId, name: label.name, conflict: ConflictPolicy.KEEP_BOTH, isFolder: false });
-  const { sha256, inlineContent, crc32 } = label;
-  yield [
+/** The wanted name, with a number if it is taken. */
+export function freeName(
+  tables: TableReader,
+  wanted: { readonly parentId: number; readonly entryId: number; readonly name: string; readonly isFolder: boolean },
+): string {
+  const name = chooseName(tables, { ...wanted, conflict: ConflictPolicy.KEEP_BOTH });
+  return name.ok ? name.value : String(wanted.entryId);
+}
+
+function areChunksUsable(tables: TableReader, { chunks }: Label): boolean {
+  return chunks.every(({ chunkId, sha256 }) => {
+    const known = tables.get(chunkTable, [Number(chunkId)]);
+    return known === undefined || (isHeld(known) && equalBytes(known.sha256, sha256));
+  });
+}
+
+function contentEvents(
+  tables: TableReader,
+  label: Label,
+  { entryId, versionId }: { readonly entryId: number; readonly versionId: number },
+): readonly DomainEvent[] {
+  const chunkIds = label.chunks.map(({ chunkId }) => Number(chunkId));
+  const uploadIds = new Set(chunkIds.flatMap((chunkId) => tables.get(chunkTable, [chunkId])?.holderUploadId || []));
+  return [
     ...label.chunks.map(placedEvent),
-    { kind: "fileCreated", entryId, parentId, name: name.ok ? name.value : String(entryId), ownerId },
     {
       kind: "versionCommitted",
       entryId,
       versionId,
       sizeBytes: Number(label.sizeBytes),
-      sha256,
+      sha256: label.sha256,
       chunkIds,
-      inlineContent,
+      inlineContent: label.inlineContent,
       modifiedAtMs: Number(label.modifiedAtMs),
-      crc32,
+      crc32: label.crc32,
       offsetBytes: label.offsetBytes,
     },
     // The backup knows this file as an unfinished upload, which must not be finished a second time.
-    ...[...uploadIds].map((uploadId): DomainEvent => ({
-      kind: "uploadEnded",
-      uploadId,
-      isCommitted: true,
-    })),
+    ...[...uploadIds].map((uploadId): DomainEvent => ({ kind: "uploadEnded", uploadId, isCommitted: true })),
   ];
 }
 

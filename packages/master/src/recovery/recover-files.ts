@@ -3,21 +3,31 @@ import type { LogIndex, Term } from "@holdfast/raft";
 import type { KeyValueStore } from "@holdfast/runtime";
 import { readProgress } from "../application/fold-entry.ts";
 import type { ProjectionsStateMachine } from "../application/state-machine.ts";
+import { tableRange } from "../application/table-range.ts";
 import type { DomainEvent } from "../domain/events.ts";
 import { eventsToReach, newestFeatureLevel } from "../domain/feature-level.ts";
+import { lineageOf } from "../domain/namespace/lookup.ts";
+import { entryTable } from "../domain/namespace/state.ts";
 import { recoveryPosition } from "../domain/recovery.ts";
-import { readCounter, usageTable } from "../domain/state.ts";
+import { usageTable } from "../domain/state.ts";
 import { readerOf } from "../domain/tables.ts";
 import { encodeBatch } from "../event-codec/event-codec.ts";
-import { planMoved, planRecovered } from "../labels/plan.ts";
+import { LabelledTree } from "../labels/labelled-tree.ts";
+import { planMoved, planRecovered, planReplaced, type Steps } from "../labels/plan.ts";
+import { findDeleted, replayDeletions, replayMoves } from "../labels/replay-changes.ts";
 
 interface State {
   readonly store: KeyValueStore;
   readonly machine: ProjectionsStateMachine;
 }
 
+/** What the labels added to a backup. A folder that was moved or deleted may count as one. */
 export interface RecoveredFiles {
+  /** Files that the backup lacked. */
   readonly fileCount: number;
+  readonly replacedCount: number;
+  readonly movedCount: number;
+  readonly deletedCount: number;
   /** Records of labels that could not be read. */
   readonly damagedCount: number;
 }
@@ -43,8 +53,8 @@ export function applyWithoutLog(
 }
 
 /**
- * Repeats the compactions since the restored state, and adds the newest version of every labelled file that is newer than
- * it. The labels are read twice.
+ * Repeats in the restored state what the labels know of the time after it: compactions, moves, new content and deletions.
+ * The labels are read twice.
  */
 export async function recoverFiles(
   state: State,
@@ -52,30 +62,68 @@ export async function recoverFiles(
   nowMs: number,
 ): Promise<RecoveredFiles> {
   const tables = readerOf(state.store);
-  const countFiles = (): number => tables.get(usageTable, [0])?.fileCount ?? 0;
-  const before = { fileCount: countFiles(), versionId: readCounter(tables, "id:version") };
-  const newestByEntry = new Map<bigint, bigint>();
-  const moveByVersion = new Map<bigint, Label>();
-  let damagedCount = 0;
-  for await (const label of labels()) {
-    if (label === undefined) damagedCount++;
-    else if (label.compactionId > before.versionId) moveByVersion.set(label.versionId, label);
-    else if (label.compactionId === 0n && label.versionId > before.versionId)
-      newestByEntry.set(label.entryId, label.versionId);
-  }
-  if (newestByEntry.size + moveByVersion.size === 0) return { fileCount: 0, damagedCount };
+  const tree = new LabelledTree(tables);
+  for await (const label of labels()) tree.add(label);
+  const absentIds: number[] = [];
+  for await (const [[entryId]] of tableRange(state.store, entryTable))
+    if (tree.isAbsent(entryId)) absentIds.push(entryId);
+  const deletedIds = findDeleted(tables, tree, absentIds);
+
   const idFloor = recoveryPosition({ term: 0, index: state.machine.appliedIndex() }, nowMs).index;
   // The backup may be from before an upgrade, and the labels from after it.
-  const raised = eventsToReach(tables, newestFeatureLevel);
-  await applyWithoutLog(state, [...raised, { kind: "clusterRecovered", idFloor, grantedChunkIds: [] }], nowMs);
-  for (const moves of Map.groupBy(moveByVersion.values(), ({ compactionId }) => compactionId).values())
-    await applyWithoutLog(state, planMoved(tables, moves), nowMs);
-  for await (const label of labels()) {
-    if (label === undefined || newestByEntry.get(label.entryId) !== label.versionId) continue;
-    newestByEntry.delete(label.entryId);
-    const { chunks, offsetBytes } = moveByVersion.get(label.versionId) ?? label;
-    for (const events of planRecovered(tables, { ...label, chunks, offsetBytes }))
-      await applyWithoutLog(state, events, nowMs);
+  const opening: DomainEvent[] = [
+    ...eventsToReach(tables, newestFeatureLevel),
+    { kind: "clusterRecovered", idFloor, grantedChunkIds: [] },
+  ];
+  const open = async (): Promise<void> => {
+    if (opening.length > 0) await applyWithoutLog(state, opening.splice(0), nowMs);
+  };
+  const apply = async (events: readonly DomainEvent[]): Promise<void> => {
+    await open();
+    if (events.length > 0) await applyWithoutLog(state, events, nowMs);
+  };
+  const applyAll = async <T>(steps: Steps<T>): Promise<T> => {
+    for (let step = steps.next(); ; step = steps.next()) {
+      if (step.done === true) return step.value;
+      await apply(step.value);
+    }
+  };
+
+  // New ids are drawn before their events are applied, so they have to be above the floor by then.
+  if (tree.compactions.size + tree.newestLabelPositions.size + tree.changedIds.size > 0) await open();
+  for (const moves of Map.groupBy(tree.compactions.values(), ({ compactionId }) => compactionId).values())
+    await apply(planMoved(tables, moves));
+  const movedCount = await applyAll(replayMoves(tables, tree, deletedIds));
+  const countFiles = (): number => tables.get(usageTable, [0])?.fileCount ?? 0;
+  const fileCountBefore = countFiles();
+  let replacedCount = 0;
+  for await (const label of newestLabels(labels(), tree)) {
+    const { state: fate, folders, owner } = tree.locateFile(label);
+    const isInBackup = lineageOf(tables, Number(label.entryId)).length > 0;
+    if (fate === "deleted") continue;
+    if (isInBackup) {
+      await apply(planReplaced(tables, label));
+      replacedCount++;
+    } else if (fate === "alive") {
+      const { ownerEmail, isOwnerAdmin, isOwnerDisabled } = owner;
+      await applyAll(
+        planRecovered(tables, { ...label, folders: [...folders], ownerEmail, isOwnerAdmin, isOwnerDisabled }),
+      );
+    }
   }
-  return { fileCount: countFiles() - before.fileCount, damagedCount };
+  const fileCount = countFiles() - fileCountBefore;
+  const deletedCount = await applyAll(replayDeletions(tables, tree, deletedIds));
+  return { fileCount, replacedCount, movedCount, deletedCount, damagedCount: tree.damagedCount };
+}
+
+/** The last label of each file that has newer content than the backup, with the place where compaction left that. */
+async function* newestLabels(labels: AsyncIterable<Label | undefined>, tree: LabelledTree): AsyncGenerator<Label> {
+  let position = 0;
+  for await (const label of labels) {
+    if (label !== undefined && tree.newestLabelPositions.get(label.entryId) === position) {
+      const { chunks, offsetBytes } = tree.compactions.get(label.versionId) ?? label;
+      yield { ...label, chunks, offsetBytes };
+    }
+    position++;
+  }
 }

@@ -7,6 +7,8 @@ import {
   MachineService,
   ReportRequestSchema,
   ReportResponseSchema,
+  type FetchLabelsRequest,
+  type FetchLabelsResponse,
   type ReportResponse,
 } from "@holdfast/proto/machines/v1/machines";
 import { serve, type ServedService } from "@holdfast/rpc";
@@ -18,9 +20,11 @@ import { backupKeyTable, isReachableUrl, listAllMachines, type MachineRow } from
 import { clusterTable, idFloorCounter, readCounter } from "../domain/state.ts";
 import { readerOf, type TableReader } from "../domain/tables.ts";
 import { sealLabels } from "../labels/label-records.ts";
-import { listLabels } from "../labels/list-labels.ts";
+import { listLabels, positionAfter } from "../labels/list-labels.ts";
 import { notLeader, type Leadership } from "../observed/leadership.ts";
 import type { MachineObserver } from "../observed/machine-observer.ts";
+import { messageOf } from "../plain/plain.ts";
+import { requestInteger } from "../wire/request.ts";
 import { streamBackup, type BackupSources } from "./backup-service.ts";
 import type { JoinGate } from "./fleet/join-gate.ts";
 
@@ -36,8 +40,8 @@ export interface MachineServiceOptions extends BackupSources {
 }
 
 const pieceBytes = 256 << 10;
-/** A supervisor needs two; the others are for streams that broke unnoticed. */
-const streamsPerMachineMax = 4;
+/** A supervisor needs three; the others are for streams that broke unnoticed. */
+const streamsPerMachineMax = 5;
 const reportBytesMax = 64 << 10;
 
 /** Serves the supervisors of all machines. */
@@ -66,20 +70,9 @@ export function createMachineService(options: MachineServiceOptions): ServedServ
       return answerTo(row, report.needsKeys, options);
     },
 
-    async *fetchLabels({ secret, afterVersionId }, { signal }) {
-      using _stream = openStream(tables, secret, streamCounts);
-      const joinSecret = options.backup?.cluster.joinSecret ?? "";
-      if (joinSecret === "")
-        throw new HoldfastError("precondition", "The cluster has no secret to encrypt labels with.");
-      await gate.pass({ atLeastIndex: 0, signal });
-      const range = { afterId: Number(afterVersionId), throughId: readCounter(tables, "id:version") };
-      const throughVersionId = BigInt(range.throughId);
-      yield create(FetchLabelsResponseSchema, { throughVersionId });
-      for await (const labels of listLabels(store, range, () => options.timers.sleep(0, signal))) {
-        const record = sealLabels(labels, joinSecret, options.random);
-        for (let at = 0; at < record.length; at += pieceBytes)
-          yield create(FetchLabelsResponseSchema, { throughVersionId, data: record.subarray(at, at + pieceBytes) });
-      }
+    async *fetchLabels(request, { signal }) {
+      using _stream = openStream(tables, request.secret, streamCounts);
+      yield* streamLabels(options, request, signal);
     },
 
     async *fetchBackup({ secret, isWithoutRows }, { signal }) {
@@ -92,6 +85,38 @@ export function createMachineService(options: MachineServiceOptions): ServedServ
         yield create(FetchBackupResponseSchema, { data });
     },
   });
+}
+
+async function* streamLabels(
+  { backup, gate, store, timers, random }: MachineServiceOptions,
+  { afterVersionId, afterChangeNumber }: FetchLabelsRequest,
+  signal: AbortSignal,
+): AsyncGenerator<FetchLabelsResponse> {
+  const joinSecret = backup?.cluster.joinSecret ?? "";
+  if (joinSecret === "") throw new HoldfastError("precondition", "The cluster has no secret to encrypt labels with.");
+  const from = {
+    versionId: requestInteger(afterVersionId, "after_version_id"),
+    changeNumber:
+      afterChangeNumber === undefined ? undefined : requestInteger(afterChangeNumber, "after_change_number"),
+  };
+  await gate.pass({ atLeastIndex: 0, signal });
+  const snapshot = await store.snapshot();
+  try {
+    const { versionId, changeNumber, needsFullListing } = positionAfter(readerOf(snapshot), from);
+    const reached = messageOf(FetchLabelsResponseSchema, {
+      throughVersionId: versionId,
+      throughChangeNumber: changeNumber,
+      needsFullListing,
+    });
+    yield reached;
+    for await (const labels of listLabels(snapshot, from, () => timers.sleep(0, signal))) {
+      const record = sealLabels(labels, joinSecret, random);
+      for (let at = 0; at < record.length; at += pieceBytes)
+        yield { ...reached, data: record.subarray(at, at + pieceBytes) };
+    }
+  } finally {
+    await snapshot.close();
+  }
 }
 
 function answerTo(

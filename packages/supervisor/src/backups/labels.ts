@@ -2,21 +2,24 @@ import { existsSync } from "node:fs";
 import { mkdir, open, readFile, rename, rm, stat, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { type ErrorKind, isHoldfastError, parseObject } from "@holdfast/base";
+import { Semaphore } from "@holdfast/runtime";
 import { writeFileDurably } from "@holdfast/runtime/node";
-import type { LeaderLink } from "../leader-link.ts";
+import type { LabelsPosition, LeaderLink } from "../leader-link.ts";
 import { backupName } from "./plan.ts";
 
-/** Renames and deletions only reach the labels by a rewrite, which may take one part in 200 of the time. */
+/** A rewrite drops the labels that are out of date. It may take one part in 200 of the time. */
 const rewriting = { restFactor: 200, restMsMin: 30_000, restMsMax: 86_400_000 };
 
 /** These errors accompany every change of leader, so they are not reported. */
 const transientKinds: readonly ErrorKind[] = ["notLeader", "unavailable", "deadline", "cancelled", "tooBusy"];
 
-/** Content of `position.json`. */
-interface Position {
-  /** The first `sizeBytes` of the file cover all versions up to this one. */
-  readonly versionId: number;
+/** What the first `sizeBytes` of a file of labels cover. */
+interface Written extends LabelsPosition {
   readonly sizeBytes: number;
+}
+
+/** Content of `position.json`. */
+interface Position extends Written {
   /** Since 1970. */
   readonly rewriteAtMs: number;
   /** The backup key for which the cluster's keys are encrypted. */
@@ -25,18 +28,26 @@ interface Position {
   readonly idFloor: number;
 }
 
-/** Keeps the labels of all files beside the chunks of this machine's first node (docs/formats/labels.md). */
+type LabelsSource = Pick<LeaderLink, "fetchLabels" | "fetchBackup">;
+
+/**
+ * Keeps the labels of all files beside the chunks of this machine's first node (docs/formats/labels.md). New labels are
+ * appended also while a rewrite fills a second file, which can take long.
+ */
 export class Labels {
   readonly #node: string;
-  readonly #link: LeaderLink;
+  readonly #link: LabelsSource;
   readonly #report: (line: string) => void;
   #latest = { index: 0n, recipient: "", idFloor: 0 };
   #appendedIndex = 0n;
   #rewrittenIndex = 0n;
   #notBeforeMs = 0;
   #updating: Promise<void> | undefined;
+  #rewriting: Promise<void> | undefined;
+  /** For `files` and `position.json`. */
+  readonly #lock = new Semaphore(1);
 
-  constructor(dataPath: string, link: LeaderLink, report: (line: string) => void) {
+  constructor(dataPath: string, link: LabelsSource, report: (line: string) => void) {
     this.#node = path.join(dataPath, "node-1");
     this.#link = link;
     this.#report = report;
@@ -49,75 +60,102 @@ export class Labels {
     this.#updating ??= this.#tryUpdate(signal, false).finally(() => (this.#updating = undefined));
   }
 
-  /** Fetches the labels of the last uploads, if the leader answers at once. */
+  /** Fetches the last changes, if the leader answers at once. Abort the signal of `onAnswer` first. */
   async stop(): Promise<void> {
     await this.#updating;
+    await this.#rewriting;
     if (this.#latest.index > 0n) await this.#tryUpdate(AbortSignal.timeout(2000), true);
+    await this.#rewriting;
   }
 
   async #tryUpdate(signal: AbortSignal, isLast: boolean): Promise<void> {
+    if (!existsSync(path.join(this.#node, "node.json"))) return;
     try {
-      if (existsSync(path.join(this.#node, "node.json"))) await this.#update(signal, isLast);
-      this.#notBeforeMs = 0;
+      if (!(await this.#lock.run(() => this.#update(signal, isLast)))) return;
+      this.#rewriting ??= this.#rewrite(signal)
+        .catch(async (error: unknown) => {
+          await rm(this.#at("files.new"), { force: true }).catch(() => undefined);
+          this.#noteFailure(error, signal);
+        })
+        .finally(() => (this.#rewriting = undefined));
     } catch (error) {
-      await rm(this.#at("files.new"), { force: true }).catch(() => undefined);
-      if (signal.aborted || (isHoldfastError(error) && transientKinds.includes(error.kind))) return;
-      if (this.#notBeforeMs === 0)
-        this.#report(`The labels of new files can't be kept on this machine: ${String(error)}`);
-      // Only a failing local disk is given a rest; the leader is asked again at its next answer.
-      this.#notBeforeMs = performance.now() + (isHoldfastError(error) ? 0 : rewriting.restMsMin);
+      this.#noteFailure(error, signal);
     }
   }
 
-  async #update(signal: AbortSignal, isLast: boolean): Promise<void> {
+  #noteFailure(error: unknown, signal: AbortSignal): void {
+    if (signal.aborted || (isHoldfastError(error) && transientKinds.includes(error.kind))) return;
+    if (this.#notBeforeMs === 0)
+      this.#report(`The labels of new files can't be kept on this machine: ${String(error)}`);
+    // Only a failing local disk is given a rest; the leader is asked again at its next answer.
+    this.#notBeforeMs = performance.now() + (isHoldfastError(error) ? 0 : rewriting.restMsMin);
+  }
+
+  /** Appends what is new. Returns whether a rewrite is due. */
+  async #update(signal: AbortSignal, isLast: boolean): Promise<boolean> {
     const { index, recipient, idFloor } = this.#latest;
     let position = await this.#readPosition();
-    if (position !== undefined && position.idFloor !== idFloor) {
+    if (position === undefined) return true;
+    if (position.idFloor !== idFloor) {
       // These labels may know files that the restored masters lack.
       await rename(this.#at(""), `${this.#at("")}-before-${backupName(Date.now())}`);
-      position = undefined;
+      return true;
     }
-    if (position?.recipient !== recipient || (Date.now() >= position.rewriteAtMs && !isLast)) {
-      await this.#rewrite({ recipient, idFloor }, signal);
-      this.#rewrittenIndex = index;
-    } else if (index !== this.#appendedIndex || isLast) {
-      const reached = await this.#append("files", position, signal);
-      if (reached.versionId !== position.versionId) await this.#writePosition({ ...position, ...reached });
+    if (index !== this.#appendedIndex || isLast) {
+      const { needsFullListing, ...reached } = await this.#append("files", position, signal);
+      const next = { ...position, ...reached, rewriteAtMs: needsFullListing ? 0 : position.rewriteAtMs };
+      if (JSON.stringify(next) !== JSON.stringify(position)) await this.#writePosition(next);
+      position = next;
+      this.#appendedIndex = index;
     }
-    this.#appendedIndex = index;
+    const isDue = position.recipient !== recipient || (Date.now() >= position.rewriteAtMs && !isLast);
+    if (!isDue) this.#notBeforeMs = 0;
+    return isDue;
   }
 
-  async #rewrite({ recipient, idFloor }: Pick<Position, "recipient" | "idFloor">, signal: AbortSignal): Promise<void> {
+  async #rewrite(signal: AbortSignal): Promise<void> {
+    const { index, recipient, idFloor } = this.#latest;
     const startedAtMs = performance.now();
     await mkdir(this.#at(""), { recursive: true });
-    const reached = await this.#append("files.new", { versionId: 0, sizeBytes: 0 }, signal);
+    const listed = await this.#append("files.new", { versionId: 0, sizeBytes: 0 }, signal);
     const restMs = (performance.now() - startedAtMs) * rewriting.restFactor;
     if (recipient !== "") {
       await writeFile(this.#at("keys.new"), this.#link.fetchBackup(signal, true), { flush: true });
       await rename(this.#at("keys.new"), this.#at("keys.age"));
     }
-    // The old position would cut the new file short after a crash.
-    await rm(this.#at("position.json"), { force: true });
-    await rename(this.#at("files.new"), this.#at("files"));
-    const rewriteAtMs = Date.now() + Math.min(rewriting.restMsMax, Math.max(rewriting.restMsMin, Math.round(restMs)));
-    await this.#writePosition({ ...reached, rewriteAtMs, recipient, idFloor });
+    // The new file catches up twice: with what happened during the listing, and under the lock with the little since.
+    const nearly = await this.#append("files.new", listed, signal);
+    await this.#lock.run(async () => {
+      const { needsFullListing, ...reached } = await this.#append("files.new", nearly, signal);
+      if (this.#latest.idFloor !== idFloor) return;
+      // The old position would cut the new file short after a crash.
+      await rm(this.#at("position.json"), { force: true });
+      await rename(this.#at("files.new"), this.#at("files"));
+      const dueAtMs = Date.now() + Math.min(rewriting.restMsMax, Math.max(rewriting.restMsMin, Math.round(restMs)));
+      await this.#writePosition({ ...reached, rewriteAtMs: needsFullListing ? 0 : dueAtMs, recipient, idFloor });
+      this.#rewrittenIndex = index;
+      this.#notBeforeMs = 0;
+    });
   }
 
   async #append(
     name: string,
-    from: Pick<Position, "versionId" | "sizeBytes">,
+    from: Written,
     signal: AbortSignal,
-  ): Promise<typeof from> {
-    let { versionId, sizeBytes } = from;
+  ): Promise<Written & { readonly needsFullListing: boolean }> {
+    let { versionId, changeNumber, sizeBytes } = from;
+    let needsFullListing = false;
     await using file = await open(this.#at(name), "a");
     await file.truncate(sizeBytes);
-    for await (const { data, throughVersionId } of this.#link.fetchLabels(from.versionId, signal)) {
-      await file.appendFile(data);
-      sizeBytes += data.length;
-      versionId = Number(throughVersionId);
+    for await (const response of this.#link.fetchLabels(from, signal)) {
+      await file.appendFile(response.data);
+      sizeBytes += response.data.length;
+      versionId = Number(response.throughVersionId);
+      changeNumber = response.throughChangeNumber === undefined ? undefined : Number(response.throughChangeNumber);
+      needsFullListing = response.needsFullListing;
     }
     if (sizeBytes > from.sizeBytes) await file.datasync();
-    return { versionId, sizeBytes };
+    return { versionId, changeNumber, sizeBytes, needsFullListing };
   }
 
   /** Undefined unless it fits the file. */

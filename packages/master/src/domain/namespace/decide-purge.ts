@@ -17,6 +17,7 @@ import {
   purgingSet,
   trashSet,
   versionTable,
+  type EntryRecord,
 } from "./state.ts";
 import { versionsOf, type Version } from "./versions.ts";
 
@@ -30,16 +31,17 @@ export function decidePurgeEntry(tables: TableReader, command: CommandOf<"purgeE
   const { entryId, userId } = command;
   const found = findEntry(tables, entryId, asAccount(userId), "change");
   if (!found.ok) return found;
-  const { entry, ownerId, isInTrash } = found.value;
+  const { entry, isInTrash } = found.value;
+  if (isInTrash && entry.trashedAtMs === 0) return notFound("The file or folder");
+  if (!isInTrash && entry.parentId === 0) return invalid("A user's root folder can't be deleted");
+  return ok({ events: purgeEvents(tables, entryId, entry), outcome: { entryId } });
+}
+
+/** The events that permanently delete an entry other than a root folder. */
+export function purgeEvents(tables: TableReader, entryId: number, entry: EntryRecord): readonly DomainEvent[] {
   const { isFreedLater } = weighVersions(versionsOf(tables, entry));
-  const purged: DomainEvent = { kind: "entryPurged", entryId, ownerId, isFreedLater };
-  if (entry.trashedAtMs > 0) return ok({ events: [purged], outcome: { entryId } });
-  if (isInTrash) return notFound("The file or folder");
-  if (entry.parentId === 0) return invalid("A user's root folder can't be deleted");
-  return ok({
-    events: [{ kind: "entryTrashed", entryId, sourceParentId: entry.parentId }, purged],
-    outcome: { entryId },
-  });
+  const purged: DomainEvent = { kind: "entryPurged", entryId, ownerId: ownerOf(tables, entry), isFreedLater };
+  return entry.trashedAtMs > 0 ? [purged] : [{ kind: "entryTrashed", entryId, sourceParentId: entry.parentId }, purged];
 }
 
 /** All that lies in the trash, for ever. Its entries follow in steps of `decideContinuePurge`. */

@@ -9,7 +9,7 @@ import { addToUsage, noteId } from "../state.ts";
 import type { Tables } from "../tables.ts";
 import { idAtEnd, idKey, newestFirstKey } from "../time-key.ts";
 import { trashSumsTable, folderSumsTable } from "../usage/state.ts";
-import { addAboveFile, addToFolders, addToTrash, noteFileSize, sumsOf } from "../usage/sums.ts";
+import { addAboveFile, addToTrash, noteFileSize, sumsOf } from "../usage/sums.ts";
 import { indexVersion, olderVersionsOf, unindexVersion } from "../versions/eviction-index.ts";
 import { detach } from "./children.ts";
 import { entryOf } from "./evolve.ts";
@@ -81,7 +81,7 @@ export function evolveVersionCommitted(
   addToUsage(tables, entry.ownerId, { files: 0, bytes: sizeBytes });
   // Restored content counted among the older versions until now.
   const oldBytes = entry.sizeBytes - (version.contentId === undefined ? 0 : sizeBytes);
-  addToFolders(tables, entry.parentId, { fileCount: 0, bytes: sizeBytes - entry.sizeBytes, oldBytes });
+  addAboveFile(tables, entry, { fileCount: 0, bytes: sizeBytes - entry.sizeBytes, oldBytes });
   noteFileSize(tables, entryId, entry, sizeBytes);
   touchFolders(tables, entry.parentId, context);
 }

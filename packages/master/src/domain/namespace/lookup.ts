@@ -1,7 +1,7 @@
 import { refused, type AccessTarget } from "@holdfast/base";
 import type { Refusal } from "../decision.ts";
 import type { TableReader } from "../tables.ts";
-import { emptiedTable, type EntryRecord } from "./state.ts";
+import { emptiedTable, entryTable, type EntryRecord } from "./state.ts";
 
 /** Maximum number of folders above a new or moved entry, including the root. */
 export const depthMax = 256;
@@ -20,6 +20,26 @@ export function invalid(message: string): { readonly ok: false; readonly error: 
 export function isGone(tables: TableReader, entry: EntryRecord): boolean {
   if (entry.isPurged || entry.trashedAtMs === 0) return entry.isPurged;
   return entry.trashedAtMs <= (tables.get(emptiedTable, [entry.ownerId])?.throughMs ?? 0);
+}
+
+/** An entry with its id. */
+export interface NumberedEntry extends EntryRecord {
+  readonly entryId: number;
+}
+
+/**
+ * An entry and the folders above it, up to a root folder or to what was put into the trash, whoever may see them. Empty if
+ * the entry was deleted permanently.
+ */
+export function lineageOf(tables: TableReader, entryId: number): readonly NumberedEntry[] {
+  const lineage: NumberedEntry[] = [];
+  for (let id = entryId; id !== 0;) {
+    const entry = tables.get(entryTable, [id]);
+    if (entry === undefined || isGone(tables, entry)) return [];
+    lineage.push({ ...entry, entryId: id });
+    id = entry.parentId;
+  }
+  return lineage;
 }
 
 /** The refusal when a new folder here would be nested too deeply; otherwise undefined. */

@@ -1,4 +1,4 @@
-import { must } from "@holdfast/base";
+import { isGone } from "../namespace/lookup.ts";
 import { entryKind, entryTable, type EntryRecord } from "../namespace/state.ts";
 import { olderBytesOf, versionsOf } from "../namespace/versions.ts";
 import { orderedInsert, orderedRemove } from "../ordered-index.ts";
@@ -26,24 +26,27 @@ export function sumsOf(tables: TableReader, entryId: number, entry: EntryRecord)
   return { fileCount: 1, bytes: entry.sizeBytes, oldBytes };
 }
 
-/** Changes the totals of a folder and of all folders above it. */
+/** Changes the totals of a folder, of all folders above it, and of the trash if they are in it. */
 export function addToFolders(tables: Tables, folderId: number, change: SumsRecord, sign: 1 | -1 = 1): void {
   if (isNothing(change)) return;
-  for (let id = folderId; id !== 0; id = tables.get(entryTable, [id])?.parentId ?? 0)
+  let folder: EntryRecord | undefined;
+  for (let id = folderId; id !== 0; id = folder?.parentId ?? 0) {
     setSums(tables, folderSumsTable, id, addSums(tables.get(folderSumsTable, [id]) ?? noSums, change, sign));
+    folder = tables.get(entryTable, [id]);
+  }
+  if (folder !== undefined && folder.trashedAtMs > 0 && !isGone(tables, folder))
+    addToTrash(tables, folder.ownerId, change, sign);
+}
+
+/** Changes all totals that include a file. */
+export function addAboveFile(tables: Tables, file: EntryRecord, change: SumsRecord, sign: 1 | -1 = 1): void {
+  if (file.trashedAtMs > 0) addToTrash(tables, file.ownerId, change, sign);
+  else addToFolders(tables, file.parentId, change, sign);
 }
 
 /** Changes the totals of a user's trash. */
 export function addToTrash(tables: Tables, ownerId: number, change: SumsRecord, sign: 1 | -1 = 1): void {
   setSums(tables, trashSumsTable, ownerId, addSums(tables.get(trashSumsTable, [ownerId]) ?? noSums, change, sign));
-}
-
-/** Changes the totals that include a file: those of its folders, and of the trash if it lies there. */
-export function addAboveFile(tables: Tables, file: EntryRecord, change: SumsRecord, sign: 1 | -1): void {
-  addToFolders(tables, file.parentId, change, sign);
-  let top = file;
-  while (top.parentId !== 0) top = must(tables.get(entryTable, [top.parentId]), "a child's folder is there");
-  if (top.trashedAtMs > 0) addToTrash(tables, top.ownerId, change, sign);
 }
 
 /** Stores totals. If they are zero, removes the row. */

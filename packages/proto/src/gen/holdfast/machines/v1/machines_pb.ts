@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/machines/v1/machines.proto.
  */
 export const file_holdfast_machines_v1_machines: GenFile = /*@__PURE__*/
-  fileDesc("CiNob2xkZmFzdC9tYWNoaW5lcy92MS9tYWNoaW5lcy5wcm90bxIUaG9sZGZhc3QubWFjaGluZXMudjEiiwMKDVJlcG9ydFJlcXVlc3QSDgoGc2VjcmV0GAEgASgJEhIKCmNyZWRlbnRpYWwYAiABKAkSDAoEbmFtZRgDIAEoCRIZCgx3YW50c19tYXN0ZXIYBCABKAhIAIgBARIaCg13YW50c19nYXRld2F5GAUgASgISAGIAQESDAoEaG9zdBgGIAEoCRI0CgdtYXN0ZXJzGAcgAygLMiMuaG9sZGZhc3QubWFjaGluZXMudjEuTWFzdGVyQWRkcmVzcxISCgpub2RlX3V1aWRzGAggAygJEhMKC2dhdGV3YXlfdXJsGAkgASgJEhgKEHJlcGxpY2F0aW9uX2dvYWwYCiABKA0SGAoQYmFja3VwX3JlY2lwaWVudBgLIAEoCRI5Cgljb25kaXRpb24YDCABKAsyJi5ob2xkZmFzdC5tYWNoaW5lcy52MS5NYWNoaW5lQ29uZGl0aW9uEhIKCm5lZWRzX2tleXMYDSABKAhCDwoNX3dhbnRzX21hc3RlckIQCg5fd2FudHNfZ2F0ZXdheSIsCg1NYXN0ZXJBZGRyZXNzEgoKAmlkGAEgASgNEg8KB2FkZHJlc3MYAiABKAki9QIKEE1hY2hpbmVDb25kaXRpb24SDwoHdmVyc2lvbhgBIAEoCRIXCg9kaXNrX3VzZWRfYnl0ZXMYAiABKAQSFwoPZGlza19mcmVlX2J5dGVzGAMgASgEEhoKEmlzX2dhdGV3YXlfcnVubmluZxgEIAEoCBIYChBnYXRld2F5X2ZlYXR1cmVzGAUgAygJEh4KFmNlcnRpZmljYXRlX2VuZHNfYXRfbXMYBiABKAQSFAoMYmFja3VwX2F0X21zGAcgASgEEhoKEmJhY2t1cF9pbnRlcnZhbF9tcxgIIAEoBBIWCg5iYWNrdXBfZmFpbHVyZRgJIAEoCRIXCg9iYWNrdXBfa2V5X2ZpbGUYCiABKAkSNQoHZmFpbGluZxgLIAMoCzIkLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkZhaWxpbmdQcm9jZXNzEhUKDWZlYXR1cmVfbGV2ZWwYDCABKA0SFwoOb3Blbl9rZXlfZmlsZXMYhAIgAygJIi4KDkZhaWxpbmdQcm9jZXNzEgwKBG5hbWUYASABKAkSDgoGcmVhc29uGAIgASgJIv8CCg5SZXBvcnRSZXNwb25zZRIMCgRuYW1lGAEgASgJEhIKCmlzX3JlbW92ZWQYAiABKAgSEgoKbWFzdGVyX2lkcxgDIAMoDRITCgtoYXNfZ2F0ZXdheRgEIAEoCBI0CgdtYXN0ZXJzGAUgAygLMiMuaG9sZGZhc3QubWFjaGluZXMudjEuTWFzdGVyQWRkcmVzcxIUCgxnYXRld2F5X3VybHMYBiADKAkSGAoQY2h1bmtfc2l6ZV9ieXRlcxgHIAEoDRIOCgZwcmVzZXQYCCABKAkSHgoQaXNfcHJlc2V0X2Nob3NlbhiEAiABKAhIAIgBARIYChBiYWNrdXBfcmVjaXBpZW50GAkgASgJEhMKC2pvaW5fc2VjcmV0GAogASgJEhEKCWF1dGhvcml0eRgLIAEoCRIUCgxzZWFsaW5nX2tleXMYDCABKAkSDQoFaW5kZXgYDSABKAQSEAoIaWRfZmxvb3IYDiABKARCEwoRX2lzX3ByZXNldF9jaG9zZW4iPQoSRmV0Y2hCYWNrdXBSZXF1ZXN0Eg4KBnNlY3JldBgBIAEoCRIXCg9pc193aXRob3V0X3Jvd3MYAiABKAgiIwoTRmV0Y2hCYWNrdXBSZXNwb25zZRIMCgRkYXRhGAEgASgMIj4KEkZldGNoTGFiZWxzUmVxdWVzdBIOCgZzZWNyZXQYASABKAkSGAoQYWZ0ZXJfdmVyc2lvbl9pZBgCIAEoBCI/ChNGZXRjaExhYmVsc1Jlc3BvbnNlEgwKBGRhdGEYASABKAwSGgoSdGhyb3VnaF92ZXJzaW9uX2lkGAIgASgEIjUKBkxhYmVscxIrCgZsYWJlbHMYASADKAsyGy5ob2xkZmFzdC5tYWNoaW5lcy52MS5MYWJlbCL+AgoFTGFiZWwSEAoIZW50cnlfaWQYASABKAQSEgoKdmVyc2lvbl9pZBgCIAEoBBITCgtvd25lcl9lbWFpbBgDIAEoCRIWCg5pc19vd25lcl9hZG1pbhgEIAEoCBIZChFpc19vd25lcl9kaXNhYmxlZBgFIAEoCBIPCgdmb2xkZXJzGAYgAygJEgwKBG5hbWUYByABKAkSEgoKc2l6ZV9ieXRlcxgIIAEoBBIOCgZzaGEyNTYYCSABKAwSFgoOaW5saW5lX2NvbnRlbnQYCiABKAwSFgoObW9kaWZpZWRfYXRfbXMYCyABKAQSEgoFY3JjMzIYDCABKAdIAIgBARIzCgZjaHVua3MYDSADKAsyIy5ob2xkZmFzdC5tYWNoaW5lcy52MS5MYWJlbGxlZENodW5rEhkKDG9mZnNldF9ieXRlcxgOIAEoDUgBiAEBEhUKDWNvbXBhY3Rpb25faWQYDyABKARCCAoGX2NyYzMyQg8KDV9vZmZzZXRfYnl0ZXMiWwoNTGFiZWxsZWRDaHVuaxIQCghjaHVua19pZBgBIAEoBBISCgpnZW5lcmF0aW9uGAIgASgNEhQKDGxlbmd0aF9ieXRlcxgDIAEoDRIOCgZzaGEyNTYYBCABKAwiFAoSR2V0T3ZlcnZpZXdSZXF1ZXN0IuYBChNHZXRPdmVydmlld1Jlc3BvbnNlEi8KCG1hY2hpbmVzGAEgAygLMh0uaG9sZGZhc3QubWFjaGluZXMudjEuTWFjaGluZRIyCgl0b2xlcmFuY2UYAiABKAsyHy5ob2xkZmFzdC5tYWNoaW5lcy52MS5Ub2xlcmFuY2USLwoIcHJvYmxlbXMYAyADKAsyHS5ob2xkZmFzdC5tYWNoaW5lcy52MS5Qcm9ibGVtEjkKDWZlYXR1cmVfbGV2ZWwYBCABKAsyIi5ob2xkZmFzdC5tYWNoaW5lcy52MS5GZWF0dXJlTGV2ZWwiWgoMRmVhdHVyZUxldmVsEg0KBWxldmVsGAEgASgNEhQKDG5ld2VzdF9sZXZlbBgCIAEoDRITCgt3YWl0aW5nX2ZvchgDIAMoCRIQCghzZW50ZW5jZRgEIAEoCSLAAgoHTWFjaGluZRISCgptYWNoaW5lX2lkGAEgASgNEgwKBG5hbWUYAiABKAkSDAoEaG9zdBgDIAEoCRIQCghsaXZlbmVzcxgEIAEoCRIMCgR6b25lGAUgASgJEhAKCG5vZGVfaWRzGAYgAygNEhIKCm1hc3Rlcl9pZHMYByADKA0SEwoLbWFzdGVyX3JvbGUYCCABKAkSFAoMd2FudHNfbWFzdGVyGAkgASgIEhMKC2hhc19nYXRld2F5GAogASgIEhMKC2dhdGV3YXlfdXJsGAsgASgJEjkKCWNvbmRpdGlvbhgMIAEoCzImLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLk1hY2hpbmVDb25kaXRpb24SGAoQbXVzdF9zdGF5X3JlYXNvbhgNIAEoCRIVCg1qb2luX3Rva2VuX2lkGA4gASgNImoKCVRvbGVyYW5jZRIUCgxjYW5fbG9zZV9hbnkYASABKAgSEAoIc2VudGVuY2UYAiABKAkSEQoJbmV4dF9zdGVwGAMgASgJEg4KBmFjdGlvbhgEIAEoCRISCgptYWNoaW5lX2lkGAUgASgNImgKB1Byb2JsZW0SDAoEa2luZBgBIAEoCRIQCghzZXZlcml0eRgCIAEoCRIPCgdzdWJqZWN0GAMgASgJEg0KBXRpdGxlGAQgASgJEg0KBWNhdXNlGAUgASgJEg4KBmFjdGlvbhgGIAEoCTKxAgoOTWFjaGluZVNlcnZpY2USUwoGUmVwb3J0EiMuaG9sZGZhc3QubWFjaGluZXMudjEuUmVwb3J0UmVxdWVzdBokLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLlJlcG9ydFJlc3BvbnNlEmQKC0ZldGNoQmFja3VwEiguaG9sZGZhc3QubWFjaGluZXMudjEuRmV0Y2hCYWNrdXBSZXF1ZXN0GikuaG9sZGZhc3QubWFjaGluZXMudjEuRmV0Y2hCYWNrdXBSZXNwb25zZTABEmQKC0ZldGNoTGFiZWxzEiguaG9sZGZhc3QubWFjaGluZXMudjEuRmV0Y2hMYWJlbHNSZXF1ZXN0GikuaG9sZGZhc3QubWFjaGluZXMudjEuRmV0Y2hMYWJlbHNSZXNwb25zZTABMnUKD092ZXJ2aWV3U2VydmljZRJiCgtHZXRPdmVydmlldxIoLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkdldE92ZXJ2aWV3UmVxdWVzdBopLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkdldE92ZXJ2aWV3UmVzcG9uc2ViBnByb3RvMw");
+  fileDesc("CiNob2xkZmFzdC9tYWNoaW5lcy92MS9tYWNoaW5lcy5wcm90bxIUaG9sZGZhc3QubWFjaGluZXMudjEiiwMKDVJlcG9ydFJlcXVlc3QSDgoGc2VjcmV0GAEgASgJEhIKCmNyZWRlbnRpYWwYAiABKAkSDAoEbmFtZRgDIAEoCRIZCgx3YW50c19tYXN0ZXIYBCABKAhIAIgBARIaCg13YW50c19nYXRld2F5GAUgASgISAGIAQESDAoEaG9zdBgGIAEoCRI0CgdtYXN0ZXJzGAcgAygLMiMuaG9sZGZhc3QubWFjaGluZXMudjEuTWFzdGVyQWRkcmVzcxISCgpub2RlX3V1aWRzGAggAygJEhMKC2dhdGV3YXlfdXJsGAkgASgJEhgKEHJlcGxpY2F0aW9uX2dvYWwYCiABKA0SGAoQYmFja3VwX3JlY2lwaWVudBgLIAEoCRI5Cgljb25kaXRpb24YDCABKAsyJi5ob2xkZmFzdC5tYWNoaW5lcy52MS5NYWNoaW5lQ29uZGl0aW9uEhIKCm5lZWRzX2tleXMYDSABKAhCDwoNX3dhbnRzX21hc3RlckIQCg5fd2FudHNfZ2F0ZXdheSIsCg1NYXN0ZXJBZGRyZXNzEgoKAmlkGAEgASgNEg8KB2FkZHJlc3MYAiABKAki9QIKEE1hY2hpbmVDb25kaXRpb24SDwoHdmVyc2lvbhgBIAEoCRIXCg9kaXNrX3VzZWRfYnl0ZXMYAiABKAQSFwoPZGlza19mcmVlX2J5dGVzGAMgASgEEhoKEmlzX2dhdGV3YXlfcnVubmluZxgEIAEoCBIYChBnYXRld2F5X2ZlYXR1cmVzGAUgAygJEh4KFmNlcnRpZmljYXRlX2VuZHNfYXRfbXMYBiABKAQSFAoMYmFja3VwX2F0X21zGAcgASgEEhoKEmJhY2t1cF9pbnRlcnZhbF9tcxgIIAEoBBIWCg5iYWNrdXBfZmFpbHVyZRgJIAEoCRIXCg9iYWNrdXBfa2V5X2ZpbGUYCiABKAkSNQoHZmFpbGluZxgLIAMoCzIkLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkZhaWxpbmdQcm9jZXNzEhUKDWZlYXR1cmVfbGV2ZWwYDCABKA0SFwoOb3Blbl9rZXlfZmlsZXMYhAIgAygJIi4KDkZhaWxpbmdQcm9jZXNzEgwKBG5hbWUYASABKAkSDgoGcmVhc29uGAIgASgJIv8CCg5SZXBvcnRSZXNwb25zZRIMCgRuYW1lGAEgASgJEhIKCmlzX3JlbW92ZWQYAiABKAgSEgoKbWFzdGVyX2lkcxgDIAMoDRITCgtoYXNfZ2F0ZXdheRgEIAEoCBI0CgdtYXN0ZXJzGAUgAygLMiMuaG9sZGZhc3QubWFjaGluZXMudjEuTWFzdGVyQWRkcmVzcxIUCgxnYXRld2F5X3VybHMYBiADKAkSGAoQY2h1bmtfc2l6ZV9ieXRlcxgHIAEoDRIOCgZwcmVzZXQYCCABKAkSHgoQaXNfcHJlc2V0X2Nob3NlbhiEAiABKAhIAIgBARIYChBiYWNrdXBfcmVjaXBpZW50GAkgASgJEhMKC2pvaW5fc2VjcmV0GAogASgJEhEKCWF1dGhvcml0eRgLIAEoCRIUCgxzZWFsaW5nX2tleXMYDCABKAkSDQoFaW5kZXgYDSABKAQSEAoIaWRfZmxvb3IYDiABKARCEwoRX2lzX3ByZXNldF9jaG9zZW4iPQoSRmV0Y2hCYWNrdXBSZXF1ZXN0Eg4KBnNlY3JldBgBIAEoCRIXCg9pc193aXRob3V0X3Jvd3MYAiABKAgiIwoTRmV0Y2hCYWNrdXBSZXNwb25zZRIMCgRkYXRhGAEgASgMIngKEkZldGNoTGFiZWxzUmVxdWVzdBIOCgZzZWNyZXQYASABKAkSGAoQYWZ0ZXJfdmVyc2lvbl9pZBgCIAEoBBIgChNhZnRlcl9jaGFuZ2VfbnVtYmVyGAMgASgESACIAQFCFgoUX2FmdGVyX2NoYW5nZV9udW1iZXIimQEKE0ZldGNoTGFiZWxzUmVzcG9uc2USDAoEZGF0YRgBIAEoDBIaChJ0aHJvdWdoX3ZlcnNpb25faWQYAiABKAQSIgoVdGhyb3VnaF9jaGFuZ2VfbnVtYmVyGAMgASgESACIAQESGgoSbmVlZHNfZnVsbF9saXN0aW5nGAQgASgIQhgKFl90aHJvdWdoX2NoYW5nZV9udW1iZXIiNQoGTGFiZWxzEisKBmxhYmVscxgBIAMoCzIbLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkxhYmVsIvEECgVMYWJlbBIQCghlbnRyeV9pZBgBIAEoBBISCgp2ZXJzaW9uX2lkGAIgASgEEhMKC293bmVyX2VtYWlsGAMgASgJEhYKDmlzX293bmVyX2FkbWluGAQgASgIEhkKEWlzX293bmVyX2Rpc2FibGVkGAUgASgIEg8KB2ZvbGRlcnMYBiADKAkSDAoEbmFtZRgHIAEoCRISCgpzaXplX2J5dGVzGAggASgEEg4KBnNoYTI1NhgJIAEoDBIWCg5pbmxpbmVfY29udGVudBgKIAEoDBIWCg5tb2RpZmllZF9hdF9tcxgLIAEoBBISCgVjcmMzMhgMIAEoB0gAiAEBEjMKBmNodW5rcxgNIAMoCzIjLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkxhYmVsbGVkQ2h1bmsSGQoMb2Zmc2V0X2J5dGVzGA4gASgNSAGIAQESFQoNY29tcGFjdGlvbl9pZBgPIAEoBBIQCghyZXZpc2lvbhgQIAEoBBIRCglwYXJlbnRfaWQYESABKAQSEAoIb3duZXJfaWQYEiABKAQSEQoJaXNfZm9sZGVyGBMgASgIEhIKCmlzX3RyYXNoZWQYFCABKAgSEwoLaXNfaW5fdHJhc2gYFSABKAgSGQoRb2xkZXJfdmVyc2lvbl9pZHMYFiADKAQSEgoKaXNfZGVsZXRlZBgXIAEoCBIYChBpc190cmFzaF9lbXB0aWVkGBggASgIEjUKC2xpc3RpbmdfZW5kGBkgASgLMiAuaG9sZGZhc3QubWFjaGluZXMudjEuTGlzdGluZ0VuZEIICgZfY3JjMzJCDwoNX29mZnNldF9ieXRlcyJdCgpMaXN0aW5nRW5kEhAKCGlkX2Zsb29yGAEgASgEEhoKEnRocm91Z2hfdmVyc2lvbl9pZBgCIAEoBBIhChljb21wbGV0ZV90aHJvdWdoX2VudHJ5X2lkGAMgASgEIlsKDUxhYmVsbGVkQ2h1bmsSEAoIY2h1bmtfaWQYASABKAQSEgoKZ2VuZXJhdGlvbhgCIAEoDRIUCgxsZW5ndGhfYnl0ZXMYAyABKA0SDgoGc2hhMjU2GAQgASgMIhQKEkdldE92ZXJ2aWV3UmVxdWVzdCLmAQoTR2V0T3ZlcnZpZXdSZXNwb25zZRIvCghtYWNoaW5lcxgBIAMoCzIdLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLk1hY2hpbmUSMgoJdG9sZXJhbmNlGAIgASgLMh8uaG9sZGZhc3QubWFjaGluZXMudjEuVG9sZXJhbmNlEi8KCHByb2JsZW1zGAMgAygLMh0uaG9sZGZhc3QubWFjaGluZXMudjEuUHJvYmxlbRI5Cg1mZWF0dXJlX2xldmVsGAQgASgLMiIuaG9sZGZhc3QubWFjaGluZXMudjEuRmVhdHVyZUxldmVsIloKDEZlYXR1cmVMZXZlbBINCgVsZXZlbBgBIAEoDRIUCgxuZXdlc3RfbGV2ZWwYAiABKA0SEwoLd2FpdGluZ19mb3IYAyADKAkSEAoIc2VudGVuY2UYBCABKAkiwAIKB01hY2hpbmUSEgoKbWFjaGluZV9pZBgBIAEoDRIMCgRuYW1lGAIgASgJEgwKBGhvc3QYAyABKAkSEAoIbGl2ZW5lc3MYBCABKAkSDAoEem9uZRgFIAEoCRIQCghub2RlX2lkcxgGIAMoDRISCgptYXN0ZXJfaWRzGAcgAygNEhMKC21hc3Rlcl9yb2xlGAggASgJEhQKDHdhbnRzX21hc3RlchgJIAEoCBITCgtoYXNfZ2F0ZXdheRgKIAEoCBITCgtnYXRld2F5X3VybBgLIAEoCRI5Cgljb25kaXRpb24YDCABKAsyJi5ob2xkZmFzdC5tYWNoaW5lcy52MS5NYWNoaW5lQ29uZGl0aW9uEhgKEG11c3Rfc3RheV9yZWFzb24YDSABKAkSFQoNam9pbl90b2tlbl9pZBgOIAEoDSJqCglUb2xlcmFuY2USFAoMY2FuX2xvc2VfYW55GAEgASgIEhAKCHNlbnRlbmNlGAIgASgJEhEKCW5leHRfc3RlcBgDIAEoCRIOCgZhY3Rpb24YBCABKAkSEgoKbWFjaGluZV9pZBgFIAEoDSJoCgdQcm9ibGVtEgwKBGtpbmQYASABKAkSEAoIc2V2ZXJpdHkYAiABKAkSDwoHc3ViamVjdBgDIAEoCRINCgV0aXRsZRgEIAEoCRINCgVjYXVzZRgFIAEoCRIOCgZhY3Rpb24YBiABKAkysQIKDk1hY2hpbmVTZXJ2aWNlElMKBlJlcG9ydBIjLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLlJlcG9ydFJlcXVlc3QaJC5ob2xkZmFzdC5tYWNoaW5lcy52MS5SZXBvcnRSZXNwb25zZRJkCgtGZXRjaEJhY2t1cBIoLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkZldGNoQmFja3VwUmVxdWVzdBopLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkZldGNoQmFja3VwUmVzcG9uc2UwARJkCgtGZXRjaExhYmVscxIoLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkZldGNoTGFiZWxzUmVxdWVzdBopLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkZldGNoTGFiZWxzUmVzcG9uc2UwATJ1Cg9PdmVydmlld1NlcnZpY2USYgoLR2V0T3ZlcnZpZXcSKC5ob2xkZmFzdC5tYWNoaW5lcy52MS5HZXRPdmVydmlld1JlcXVlc3QaKS5ob2xkZmFzdC5tYWNoaW5lcy52MS5HZXRPdmVydmlld1Jlc3BvbnNlYgZwcm90bzM");
 
 /**
  * @generated from message holdfast.machines.v1.ReportRequest
@@ -425,11 +425,18 @@ export type FetchLabelsRequest = Message<"holdfast.machines.v1.FetchLabelsReques
   secret: string;
 
   /**
-   * Only files whose content is newer than this version; 0 = all.
+   * Only files whose content is newer than this version. 0 without after_change_number = a full listing.
    *
    * @generated from field: uint64 after_version_id = 2;
    */
   afterVersionId: bigint;
+
+  /**
+   * Also what was moved or deleted after this row of the change journal.
+   *
+   * @generated from field: optional uint64 after_change_number = 3;
+   */
+  afterChangeNumber?: bigint | undefined;
 };
 
 /**
@@ -456,6 +463,21 @@ export type FetchLabelsResponse = Message<"holdfast.machines.v1.FetchLabelsRespo
    * @generated from field: uint64 through_version_id = 2;
    */
   throughVersionId: bigint;
+
+  /**
+   * The last row of the change journal that the whole stream covers. Absent if it has no moves and deletions: below
+   * feature level 3, or with needs_full_listing.
+   *
+   * @generated from field: optional uint64 through_change_number = 3;
+   */
+  throughChangeNumber?: bigint | undefined;
+
+  /**
+   * The journal does not reach back to the request.
+   *
+   * @generated from field: bool needs_full_listing = 4;
+   */
+  needsFullListing: boolean;
 };
 
 /**
@@ -485,7 +507,7 @@ export const LabelsSchema: GenMessage<Labels> = /*@__PURE__*/
   messageDesc(file_holdfast_machines_v1_machines, 9);
 
 /**
- * All that is needed to make a file of chunks again.
+ * All that is needed to make a file of chunks again, or one of the other facts in docs/formats/labels.md.
  *
  * @generated from message holdfast.machines.v1.Label
  */
@@ -572,6 +594,73 @@ export type Label = Message<"holdfast.machines.v1.Label"> & {
    * @generated from field: uint64 compaction_id = 15;
    */
   compactionId: bigint;
+
+  /**
+   * Log index of the entry's last change; for a deletion, an index at or after it. 0 in labels of earlier releases,
+   * which have none of the fields below.
+   *
+   * @generated from field: uint64 revision = 16;
+   */
+  revision: bigint;
+
+  /**
+   * The entry's folder; with is_trashed, its former folder. 0 for a root folder.
+   *
+   * @generated from field: uint64 parent_id = 17;
+   */
+  parentId: bigint;
+
+  /**
+   * @generated from field: uint64 owner_id = 18;
+   */
+  ownerId: bigint;
+
+  /**
+   * @generated from field: bool is_folder = 19;
+   */
+  isFolder: boolean;
+
+  /**
+   * The entry itself was put into the trash.
+   *
+   * @generated from field: bool is_trashed = 20;
+   */
+  isTrashed: boolean;
+
+  /**
+   * The file or a folder above it is in the trash.
+   *
+   * @generated from field: bool is_in_trash = 21;
+   */
+  isInTrash: boolean;
+
+  /**
+   * The older versions that the file still has.
+   *
+   * @generated from field: repeated uint64 older_version_ids = 22;
+   */
+  olderVersionIds: bigint[];
+
+  /**
+   * The label only says that the entry was deleted permanently, with everything below it.
+   *
+   * @generated from field: bool is_deleted = 23;
+   */
+  isDeleted: boolean;
+
+  /**
+   * The label only says that the trash of owner_id was emptied at revision.
+   *
+   * @generated from field: bool is_trash_emptied = 24;
+   */
+  isTrashEmptied: boolean;
+
+  /**
+   * Set if the label only marks the end of a listing.
+   *
+   * @generated from field: holdfast.machines.v1.ListingEnd listing_end = 25;
+   */
+  listingEnd?: ListingEnd | undefined;
 };
 
 /**
@@ -580,6 +669,41 @@ export type Label = Message<"holdfast.machines.v1.Label"> & {
  */
 export const LabelSchema: GenMessage<Label> = /*@__PURE__*/
   messageDesc(file_holdfast_machines_v1_machines, 10);
+
+/**
+ * What a listing of labels covers.
+ *
+ * @generated from message holdfast.machines.v1.ListingEnd
+ */
+export type ListingEnd = Message<"holdfast.machines.v1.ListingEnd"> & {
+  /**
+   * See ReportResponse. Labels and a backup with the same value come from the same log.
+   *
+   * @generated from field: uint64 id_floor = 1;
+   */
+  idFloor: bigint;
+
+  /**
+   * The newest version at that time.
+   *
+   * @generated from field: uint64 through_version_id = 2;
+   */
+  throughVersionId: bigint;
+
+  /**
+   * For a full listing: entries up to this id that it lacks were deleted. Otherwise 0.
+   *
+   * @generated from field: uint64 complete_through_entry_id = 3;
+   */
+  completeThroughEntryId: bigint;
+};
+
+/**
+ * Describes the message holdfast.machines.v1.ListingEnd.
+ * Use `create(ListingEndSchema)` to create a new message.
+ */
+export const ListingEndSchema: GenMessage<ListingEnd> = /*@__PURE__*/
+  messageDesc(file_holdfast_machines_v1_machines, 11);
 
 /**
  * @generated from message holdfast.machines.v1.LabelledChunk
@@ -611,7 +735,7 @@ export type LabelledChunk = Message<"holdfast.machines.v1.LabelledChunk"> & {
  * Use `create(LabelledChunkSchema)` to create a new message.
  */
 export const LabelledChunkSchema: GenMessage<LabelledChunk> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 11);
+  messageDesc(file_holdfast_machines_v1_machines, 12);
 
 /**
  * @generated from message holdfast.machines.v1.GetOverviewRequest
@@ -624,7 +748,7 @@ export type GetOverviewRequest = Message<"holdfast.machines.v1.GetOverviewReques
  * Use `create(GetOverviewRequestSchema)` to create a new message.
  */
 export const GetOverviewRequestSchema: GenMessage<GetOverviewRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 12);
+  messageDesc(file_holdfast_machines_v1_machines, 13);
 
 /**
  * @generated from message holdfast.machines.v1.GetOverviewResponse
@@ -658,7 +782,7 @@ export type GetOverviewResponse = Message<"holdfast.machines.v1.GetOverviewRespo
  * Use `create(GetOverviewResponseSchema)` to create a new message.
  */
 export const GetOverviewResponseSchema: GenMessage<GetOverviewResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 13);
+  messageDesc(file_holdfast_machines_v1_machines, 14);
 
 /**
  * Which kinds of events the cluster writes (ADR 26).
@@ -698,7 +822,7 @@ export type FeatureLevel = Message<"holdfast.machines.v1.FeatureLevel"> & {
  * Use `create(FeatureLevelSchema)` to create a new message.
  */
 export const FeatureLevelSchema: GenMessage<FeatureLevel> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 14);
+  messageDesc(file_holdfast_machines_v1_machines, 15);
 
 /**
  * @generated from message holdfast.machines.v1.Machine
@@ -798,7 +922,7 @@ export type Machine = Message<"holdfast.machines.v1.Machine"> & {
  * Use `create(MachineSchema)` to create a new message.
  */
 export const MachineSchema: GenMessage<Machine> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 15);
+  messageDesc(file_holdfast_machines_v1_machines, 16);
 
 /**
  * @generated from message holdfast.machines.v1.Tolerance
@@ -845,7 +969,7 @@ export type Tolerance = Message<"holdfast.machines.v1.Tolerance"> & {
  * Use `create(ToleranceSchema)` to create a new message.
  */
 export const ToleranceSchema: GenMessage<Tolerance> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 16);
+  messageDesc(file_holdfast_machines_v1_machines, 17);
 
 /**
  * @generated from message holdfast.machines.v1.Problem
@@ -899,7 +1023,7 @@ export type Problem = Message<"holdfast.machines.v1.Problem"> & {
  * Use `create(ProblemSchema)` to create a new message.
  */
 export const ProblemSchema: GenMessage<Problem> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 17);
+  messageDesc(file_holdfast_machines_v1_machines, 18);
 
 /**
  * For supervisors. They check the master's certificate, and prove who they are with a secret; without one the

@@ -1,0 +1,180 @@
+import type { Label } from "@holdfast/proto/machines/v1/machines";
+import { readProgress } from "../application/fold-entry.ts";
+import { entryTable } from "../domain/namespace/state.ts";
+import { versionsOf } from "../domain/namespace/versions.ts";
+import { idFloorCounter, readCounter } from "../domain/state.ts";
+import type { TableReader } from "../domain/tables.ts";
+
+/** The account in a label. */
+export type LabelledOwner = Pick<Label, "ownerEmail" | "isOwnerAdmin" | "isOwnerDisabled">;
+
+/** Where an entry was according to its last label. */
+export interface Place extends LabelledOwner {
+  /** With `isTrashed`, the former folder. 0 for a root folder. */
+  readonly parentId: number;
+  readonly name: string;
+  readonly ownerId: number;
+  readonly isTrashed: boolean;
+  readonly revision: number;
+  readonly modifiedAtMs: number;
+}
+
+/** Where an entry was at the time of the last label. */
+export interface Location {
+  readonly state: "alive" | "trashed" | "deleted";
+  /** The folders below the owner's root. Only if it is alive. */
+  readonly folders: readonly string[];
+  readonly owner: LabelledOwner;
+}
+
+/**
+ * What a file of labels says about the time after a backup. Give it all labels in order with `add` before anything is asked
+ * or the tables change. It holds all folders and the files that changed, but of other files only one bit.
+ */
+export class LabelledTree {
+  /** Records of labels that could not be read. */
+  damagedCount = 0;
+  /** By version, the last compaction since the backup. */
+  readonly compactions = new Map<bigint, Label>();
+  /** For files with newer content than in the backup: the position of their last label in the file, from 0. */
+  readonly newestLabelPositions = new Map<bigint, number>();
+  /** Entries of the backup that have a label from after it. */
+  readonly changedIds = new Set<number>();
+  readonly deletedIds = new Set<number>();
+  /** By account, the log index at which it last emptied its trash. */
+  readonly emptiedAt = new Map<number, number>();
+
+  readonly #backup: TableReader;
+  readonly #backupIndex: number;
+  readonly #backupVersionId: number;
+  readonly #backupEntryId: number;
+  readonly #places = new Map<number, Place>();
+  readonly #labelledIds = new IdSet();
+  readonly #deletedVersionIds = new Set<number>();
+  #completeThroughEntryId = 0;
+  #isSameLog = false;
+  #labelCount = 0;
+
+  constructor(backup: TableReader) {
+    this.#backup = backup;
+    this.#backupIndex = readProgress(backup).appliedIndex;
+    this.#backupVersionId = readCounter(backup, "id:version");
+    this.#backupEntryId = readCounter(backup, "id:entry");
+  }
+
+  /** Takes the next label; undefined stands for a damaged record. */
+  add(label: Label | undefined): void {
+    const position = this.#labelCount++;
+    if (label === undefined) return void this.damagedCount++;
+    const isNewer = label.revision > this.#backupIndex;
+    if (label.listingEnd !== undefined) {
+      const { idFloor, completeThroughEntryId } = label.listingEnd;
+      this.#isSameLog = Number(idFloor) === readCounter(this.#backup, idFloorCounter);
+      this.#completeThroughEntryId ||= Number(completeThroughEntryId);
+    } else if (label.compactionId > 0n) {
+      if (label.compactionId > this.#backupVersionId) this.compactions.set(label.versionId, label);
+    } else if (label.isTrashEmptied) {
+      if (isNewer) this.emptiedAt.set(Number(label.ownerId), Number(label.revision));
+    } else if (label.isDeleted) {
+      if (isNewer) this.deletedIds.add(Number(label.entryId));
+    } else {
+      if (label.versionId > this.#backupVersionId) this.newestLabelPositions.set(label.entryId, position);
+      // Labels of earlier releases know only the content and the path.
+      if (label.revision > 0n) this.#addEntry(label, isNewer);
+    }
+  }
+
+  #addEntry(label: Label, isNewer: boolean): void {
+    const entryId = Number(label.entryId);
+    const known = entryId > this.#backupEntryId ? undefined : this.#backup.get(entryTable, [entryId]);
+    if (label.isFolder || (known !== undefined && isNewer)) this.#places.set(entryId, placeOf(label));
+    if (known === undefined) return;
+    this.#labelledIds.add(entryId);
+    if (isNewer) this.changedIds.add(entryId);
+    if (known.versionCount === 1 && known.versionId === Number(label.versionId)) return;
+    for (const { versionId } of versionsOf(this.#backup, known))
+      if (versionId < label.versionId && !label.olderVersionIds.includes(BigInt(versionId)))
+        this.#deletedVersionIds.add(versionId);
+  }
+
+  /**
+   * Versions of the backup that their files had lost. Labels from another log prove nothing by what they lack: that log may
+   * have begun with an older backup.
+   */
+  deletedVersionIds(): Iterable<number> {
+    return this.#isSameLog ? this.#deletedVersionIds : [];
+  }
+
+  /** Whether an entry of the backup is lacking in a full listing that is known to be whole, and so was deleted before it. */
+  isAbsent(entryId: number): boolean {
+    if (!this.#isSameLog || this.damagedCount > 0) return false;
+    return entryId <= this.#completeThroughEntryId && !this.#labelledIds.has(entryId);
+  }
+
+  /** The place of a folder, or of an entry in `changedIds`. */
+  placeOf(entryId: number): Place | undefined {
+    return this.#places.get(entryId);
+  }
+
+  /** Follows the folders' own labels upwards. Undefined if one of them is lacking. */
+  locate(entryId: number, place: Place): Location | undefined {
+    const folders: string[] = [];
+    const passedIds = new Set<number>();
+    for (let [id, current]: [number, Place | undefined] = [entryId, place]; !passedIds.has(id);) {
+      if (this.deletedIds.has(id)) return { state: "deleted", folders: [], owner: place };
+      if (current === undefined) return undefined;
+      if (current.isTrashed) {
+        // What was trashed and deleted within one log entry is in `deletedIds`.
+        const isEmptied = current.revision < (this.emptiedAt.get(current.ownerId) ?? 0);
+        return { state: isEmptied ? "deleted" : "trashed", folders: [], owner: current };
+      }
+      if (current.parentId === 0) return { state: "alive", folders, owner: current };
+      if (id !== entryId) folders.unshift(current.name);
+      passedIds.add(id);
+      id = current.parentId;
+      current = this.#places.get(id);
+    }
+    return undefined;
+  }
+
+  /** Where a file was. If the label of a folder is lacking, the path in the file's own label counts, which may be older. */
+  locateFile(label: Label): Location {
+    const located = label.revision === 0n ? undefined : this.locate(Number(label.entryId), placeOf(label));
+    if (located !== undefined) return located;
+    const state = this.deletedIds.has(Number(label.entryId)) ? "deleted" : label.isInTrash ? "trashed" : "alive";
+    return { state, folders: label.folders, owner: label };
+  }
+}
+
+function placeOf(label: Label): Place {
+  return {
+    parentId: Number(label.parentId),
+    name: label.name,
+    isTrashed: label.isTrashed,
+    revision: Number(label.revision),
+    modifiedAtMs: Number(label.modifiedAtMs),
+    ownerId: Number(label.ownerId),
+    ownerEmail: label.ownerEmail,
+    isOwnerAdmin: label.isOwnerAdmin,
+    isOwnerDisabled: label.isOwnerDisabled,
+  };
+}
+
+/** A set of ids as bitmaps, because a `Set` holds at most 2^24 values. */
+class IdSet {
+  static readonly #pageBits = 1 << 16;
+  readonly #pages = new Map<number, Uint8Array>();
+
+  add(id: number): void {
+    const number = Math.floor(id / IdSet.#pageBits);
+    const page = this.#pages.get(number) ?? new Uint8Array(IdSet.#pageBits / 8);
+    const bit = id % IdSet.#pageBits;
+    page[bit >> 3] = (page[bit >> 3] ?? 0) | (1 << (bit & 7));
+    this.#pages.set(number, page);
+  }
+
+  has(id: number): boolean {
+    const bit = id % IdSet.#pageBits;
+    return ((this.#pages.get(Math.floor(id / IdSet.#pageBits))?.[bit >> 3] ?? 0) & (1 << (bit & 7))) !== 0;
+  }
+}

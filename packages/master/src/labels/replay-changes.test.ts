@@ -1,0 +1,191 @@
+import { must } from "@holdfast/base";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import type { Label } from "@holdfast/proto/machines/v1/machines";
+import fc from "fast-check";
+import { expect, it } from "vitest";
+import { tableRange } from "../application/table-range.ts";
+import type { DomainEvent } from "../domain/events.ts";
+import { journalRowsMax } from "../domain/namespace/change-journal.ts";
+import { decideContinuePurge } from "../domain/namespace/decide-purge.ts";
+import { lineageOf } from "../domain/namespace/lookup.ts";
+import { entryKind, entryTable } from "../domain/namespace/state.ts";
+import { versionsOf } from "../domain/namespace/versions.ts";
+import { counterTable } from "../domain/state.ts";
+import { trashSumsTable } from "../domain/usage/state.ts";
+import { applyWithoutLog, recoverFiles } from "../recovery/recover-files.ts";
+import { commitFile, DomainWorld, moveEntry } from "../testing/domain-world.ts";
+import { TestMaster } from "../testing/test-master.ts";
+import { listLabels, positionAfter, type LabelsPosition } from "./list-labels.ts";
+
+const nothing: LabelsPosition = { versionId: 0, changeNumber: undefined };
+
+/** A cluster, and a machine that follows its labels. */
+class History {
+  readonly world = new DomainWorld();
+  readonly account = this.world.user();
+  labels: (Label | undefined)[] = [];
+  readonly #leader = new TestMaster();
+  readonly #batches: (readonly DomainEvent[])[] = [];
+  #position = nothing;
+  #contentCount = 0;
+
+  /** Stores a file whose one byte no other has. */
+  save(parentId: number, name: string) {
+    const inlineContent = Uint8Array.of(++this.#contentCount);
+    const { userId } = this.account;
+    return this.world.run(
+      commitFile({ userId, parentId, name, inlineContent, sizeBytes: 1, conflict: ConflictPolicy.REPLACE }),
+    );
+  }
+
+  async leader(): Promise<TestMaster> {
+    const events = this.world.history.splice(0);
+    this.#batches.push(events);
+    await applyWithoutLog({ store: this.#leader.store, machine: this.#leader.stateMachine }, events, 1);
+    return this.#leader;
+  }
+
+  async fetch({ isRewrite = false } = {}): Promise<void> {
+    const { store, tables } = await this.leader();
+    if (isRewrite) [this.labels, this.#position] = [[], nothing];
+    for await (const group of listLabels(store, this.#position, async () => undefined)) this.labels.push(...group);
+    this.#position = positionAfter(tables, this.#position);
+  }
+
+  async backUp(): Promise<TestMaster> {
+    await this.leader();
+    const backup = new TestMaster();
+    for (const events of this.#batches)
+      await applyWithoutLog({ store: backup.store, machine: backup.stateMachine }, events, 1);
+    return backup;
+  }
+
+  async restore(backup: TestMaster): Promise<string[]> {
+    const { labels } = this;
+    const read = async function* () {
+      yield* labels;
+    };
+    await recoverFiles({ store: backup.store, machine: backup.stateMachine }, read, Date.UTC(2027, 0));
+    return (await filesOf(backup)).map(({ path, contents }) => `${path}=${contents.join()}`).toSorted();
+  }
+}
+
+async function filesOf({ store, tables }: TestMaster) {
+  const files = [];
+  for await (const [[entryId], entry] of tableRange(store, entryTable)) {
+    const lineage = lineageOf(tables, entryId).toReversed();
+    if (entry.kind !== entryKind.file || lineage.length === 0) continue;
+    const isInTrash = lineage[0]?.trashedAtMs !== 0;
+    const path = (isInTrash ? "trash:" : "") + lineage.map(({ name }) => name).join("/");
+    const contents = [...versionsOf(tables, entry)].map(({ inlineContent }) => inlineContent[0]);
+    files.push({ entryId, path, isInTrash, contents });
+  }
+  return files;
+}
+
+const actions = [
+  ...["save", "save", "folder", "move", "move", "trash", "restore", "purge", "empty", "purgeVersion"],
+  ...["free", "fetch", "rewrite"],
+];
+const steps = fc.array(fc.tuple(fc.constantFrom(...actions), fc.nat(), fc.nat(), fc.constantFrom("a", "b", "c")), {
+  minLength: 15,
+  maxLength: 40,
+});
+
+/** Many steps are refused, which is as good as any other. */
+async function act(history: History, [action, one, other, name]: readonly [string, number, number, string]) {
+  const { world } = history;
+  const { userId, rootId } = history.account;
+  const entries = Array.from({ length: 80 }, (_, at) => lineageOf(world.tables, at + 1)[0] ?? []).flat();
+  const entry = must(entries[one % entries.length], "there is a root");
+  const { entryId } = entry;
+  const folders = entries.filter(({ kind }) => kind === entryKind.folder);
+  const parentId = folders[other % folders.length]?.entryId ?? rootId;
+  if (action === "save") history.save(parentId, name);
+  if (action === "folder")
+    world.run({ kind: "createFolder", userId, parentId, name, keepExisting: false, modifiedAtMs: 0 });
+  if (action === "move") world.run(moveEntry({ userId, entryId, targetParentId: parentId, targetName: name }));
+  if (action === "trash") world.run({ kind: "trashEntry", userId, entryId, onlyIfEmpty: false });
+  if (action === "restore") world.run({ kind: "restoreEntry", userId, entryId, targetParentId: 0 });
+  if (action === "purge") world.run({ kind: "purgeEntry", userId, entryId });
+  if (action === "empty") world.run({ kind: "emptyTrash", userId });
+  if (action === "purgeVersion") world.run({ kind: "purgeVersion", userId, entryId, versionId: entry.oldestVersionId });
+  if (action === "free") world.apply(decideContinuePurge(world.tables, 3));
+  if (action === "fetch" || action === "rewrite") await history.fetch({ isRewrite: action === "rewrite" });
+}
+
+it("after any history, a restore has every file where it was last, with or without a backup", async () => {
+  await fc.assert(
+    fc.asyncProperty(steps, steps, fc.boolean(), async (before, after, hasBackup) => {
+      const history = new History();
+      const empty = await history.backUp();
+      for (const step of before) await act(history, step);
+      const backup = hasBackup ? await history.backUp() : empty;
+      const backedUp = new Map((await filesOf(backup)).map(({ entryId, contents }) => [entryId, contents]));
+      for (const step of after) await act(history, step);
+      await history.fetch();
+      const expected = (await filesOf(await history.leader())).flatMap(({ entryId, path, isInTrash, contents }) => {
+        const known = backedUp.get(entryId);
+        if (known === undefined) return isInTrash ? [] : [`/Recovered${path}=${contents.at(-1)}`];
+        return [`${path}=${contents.filter((one) => known.includes(one) || one === contents.at(-1)).join()}`];
+      });
+      // In the trash a name may have got a number, when its former folder has another entry of that name.
+      const plain = (lines: string[]) => lines.map((line) => line.replace(/^(trash:.)( \(\d+\))+/, "$1")).toSorted();
+      const restored = await history.restore(backup);
+      expect(plain(restored)).toEqual(plain(expected));
+      const trashedCount = restored.filter((line) => line.startsWith("trash:")).length;
+      expect(backup.tables.get(trashSumsTable, [history.account.userId])?.fileCount ?? 0).toBe(trashedCount);
+    }),
+    { numRuns: 100 },
+  );
+});
+
+/** A backup with /folder/file, which is then deleted with its folder. */
+async function deletedAfterBackup() {
+  const history = new History();
+  const { userId, rootId } = history.account;
+  const entryId = history.world.folder(userId, rootId, "folder");
+  history.save(entryId, "file");
+  await history.fetch();
+  const backup = await history.backUp();
+  history.world.must({ kind: "purgeEntry", userId, entryId });
+  return { history, backup };
+}
+
+it("deletes nothing permanently when a record is damaged", async () => {
+  const { history, backup } = await deletedAfterBackup();
+  await history.fetch();
+  history.labels.push(undefined);
+  expect(await history.restore(backup)).toEqual(["trash:folder/file=1"]);
+});
+
+it.each(["damaged", "cut short", "of another log"])("concludes nothing from a listing that is %s", async (flaw) => {
+  const { history, backup } = await deletedAfterBackup();
+  if (flaw === "of another log") history.world.fold([{ kind: "clusterRecovered", idFloor: 1000, grantedChunkIds: [] }]);
+  await history.fetch({ isRewrite: true });
+  if (flaw === "damaged") history.labels.unshift(undefined);
+  if (flaw === "cut short") history.labels.pop();
+  expect(await history.restore(backup)).toEqual(["/folder/file=1"]);
+});
+
+it("keeps a file that the new owner took out of a removed account's folder before deleting that", async () => {
+  const history = new History();
+  const { world, account } = history;
+  const heir = world.user("heir@example.org");
+  const folderId = world.folder(account.userId, account.rootId, "folder");
+  const entryId = world.file(account.userId, folderId, "file");
+  await history.fetch();
+  const backup = await history.backUp();
+  world.must({ kind: "removeUser", userId: account.userId, heirId: heir.userId });
+  world.must(moveEntry({ userId: heir.userId, entryId, targetParentId: heir.rootId, targetName: "mine" }));
+  world.must({ kind: "purgeEntry", userId: heir.userId, entryId: folderId });
+  await history.fetch();
+  expect(await history.restore(backup)).toEqual(["/Recovered/mine=1"]);
+});
+
+it("asks for a full listing when the journal does not reach back to a machine's position", () => {
+  const { tables } = new DomainWorld();
+  tables.set(counterTable, ["journal:last"], { value: journalRowsMax + 5 });
+  const needsFull = (changeNumber?: number) => positionAfter(tables, { versionId: 1, changeNumber }).needsFullListing;
+  expect([needsFull(undefined), needsFull(4), needsFull(5)]).toEqual([true, true, false]);
+});

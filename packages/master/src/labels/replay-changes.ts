@@ -1,0 +1,169 @@
+import { must } from "@holdfast/base";
+import { usersTable } from "../domain/accounts/state.ts";
+import type { DomainEvent } from "../domain/events.ts";
+import { runningCopies } from "../domain/folder-copies/state.ts";
+import { purgeEvents, trashCount, versionPurged } from "../domain/namespace/decide-purge.ts";
+import { ownerOf } from "../domain/namespace/heirs.ts";
+import { lineageOf, type NumberedEntry } from "../domain/namespace/lookup.ts";
+import { entryKind, entryTable, trashSet } from "../domain/namespace/state.ts";
+import { readVersion } from "../domain/namespace/versions.ts";
+import { orderedPage } from "../domain/ordered-index.ts";
+import type { TableReader } from "../domain/tables.ts";
+import { idAtEnd } from "../domain/time-key.ts";
+import type { LabelledTree, Place } from "./labelled-tree.ts";
+import { freeName, planRecoveredFolder, type Steps } from "./plan.ts";
+
+interface Replay {
+  readonly tables: TableReader;
+  readonly tree: LabelledTree;
+  readonly deletedIds: ReadonlySet<number>;
+}
+
+/** An entry of the backup that was somewhere else in the end. */
+interface Move {
+  readonly entryId: number;
+  readonly place: Place;
+}
+
+/**
+ * Yields the events that repeat, in the tables of a backup, the moves since it was made. What was deleted goes to the trash
+ * for now. Returns the number of moved entries.
+ *
+ * Labels know where entries ended up, not in which order they got there. So all that moved is first taken out of the tree,
+ * by way of the trash; then no name is in the way, and a deleted folder has only what was deleted with it.
+ */
+export function* replayMoves(tables: TableReader, tree: LabelledTree, deletedIds: ReadonlySet<number>): Steps<number> {
+  const moves: Move[] = [];
+  for (const entryId of tree.changedIds) {
+    const place = must(tree.placeOf(entryId), "a changed entry has a place");
+    const [entry] = lineageOf(tables, entryId);
+    if (entry === undefined || isRoot(entry) || deletedIds.has(entryId)) continue;
+    if (!isAt(entry, place)) moves.push({ entryId, place });
+  }
+  // A running copy relies on its source staying as it is.
+  if (moves.length + deletedIds.size > 0)
+    for (const { entryId } of runningCopies(tables))
+      yield [{ kind: "copyEnded", entryId, failure: "the cluster was restored from a backup meanwhile" }];
+  for (const { entryId } of moves) yield* trash(tables, entryId);
+  for (const entryId of deletedIds)
+    if (!lineageOf(tables, entryId).some((above) => above.entryId !== entryId && deletedIds.has(above.entryId)))
+      yield* trash(tables, entryId);
+  // What ends in the trash goes first, because its name may be that of another entry in the end.
+  for (const move of moves.toSorted((one, other) => Number(other.place.isTrashed) - Number(one.place.isTrashed)))
+    yield* putBack({ tables, tree, deletedIds }, move);
+  return moves.length;
+}
+
+/** The entries of a backup that were deleted permanently since, given those for which `LabelledTree.isAbsent` holds. */
+export function findDeleted(tables: TableReader, tree: LabelledTree, absentIds: readonly number[]): Set<number> {
+  const movedIntoDeletedIds = [...tree.changedIds].filter((entryId) => {
+    const place = must(tree.placeOf(entryId), "a changed entry has a place");
+    return tree.locate(entryId, place)?.state === "deleted";
+  });
+  const entryIds = [...tree.deletedIds, ...absentIds, ...emptiedIds(tables, tree), ...movedIntoDeletedIds];
+  return new Set(
+    entryIds.filter((entryId) => {
+      const [entry] = lineageOf(tables, entryId);
+      return entry !== undefined && !isRoot(entry);
+    }),
+  );
+}
+
+/**
+ * Yields the events that permanently delete entries and older versions, after `replayMoves`. Returns the number of entries.
+ * It comes after the new files, because a copy may share the chunks of a deleted original.
+ */
+export function* replayDeletions(
+  tables: TableReader,
+  tree: LabelledTree,
+  deletedIds: ReadonlySet<number>,
+): Steps<number> {
+  let deletedCount = 0;
+  // They stay in the trash if a damaged record may have said that something was taken out of them first.
+  for (const entryId of tree.damagedCount > 0 ? [] : deletedIds) {
+    const [entry] = lineageOf(tables, entryId);
+    if (entry === undefined || entry.trashedAtMs === 0) continue;
+    yield purgeEvents(tables, entryId, entry);
+    deletedCount++;
+  }
+  for (const versionId of tree.deletedVersionIds()) {
+    const version = readVersion(tables, versionId);
+    if (version === undefined || version.newerVersionId === 0) continue;
+    if (lineageOf(tables, version.entryId).length > 0) yield [versionPurged({ ...version, versionId })];
+  }
+  return deletedCount;
+}
+
+/** What the backup has in a trash that was emptied later, and that was not taken out before. */
+function emptiedIds(tables: TableReader, tree: LabelledTree): readonly number[] {
+  return [...tree.emptiedAt.keys()]
+    .flatMap((ownerId) => orderedPage(tables, trashSet(ownerId), { offset: 0, limit: trashCount(tables, ownerId) }))
+    .map(idAtEnd)
+    .filter((entryId) => !tree.changedIds.has(entryId));
+}
+
+function isRoot({ parentId, trashedAtMs }: NumberedEntry): boolean {
+  return parentId === 0 && trashedAtMs === 0;
+}
+
+function isAt(entry: NumberedEntry, { parentId, name, isTrashed }: Place): boolean {
+  if (entry.name !== name || entry.trashedAtMs > 0 !== isTrashed) return false;
+  return parentId === (isTrashed ? entry.originParentId : entry.parentId);
+}
+
+function* trash(tables: TableReader, entryId: number): Steps<void> {
+  const { parentId } = must(tables.get(entryTable, [entryId]), "an entry that is trashed is there");
+  if (parentId !== 0) yield [{ kind: "entryTrashed", entryId, sourceParentId: parentId }];
+}
+
+/** Takes an entry out of the trash to its place. If its folder can't be had, it goes to "Recovered", or stays in the trash. */
+function* putBack(replay: Replay, { entryId, place }: Move): Steps<void> {
+  const { tables, tree } = replay;
+  const entry = must(tables.get(entryTable, [entryId]), "a moved entry waits in the trash");
+  const ownerId = ownerOf(tables, entry);
+  let parentId = yield* provideFolder(replay, { folderId: place.parentId, ownerId, belowIds: [entryId] });
+  if (parentId === undefined) {
+    if (place.isTrashed) return;
+    const { rootEntryId } = must(tables.get(usersTable, [ownerId]), "an entry has an owner");
+    const folders = tree.locate(entryId, place)?.folders ?? [];
+    parentId = yield* planRecoveredFolder(tables, { ownerId, rootEntryId, folders });
+  }
+  const targetName = freeName(tables, {
+    parentId,
+    entryId,
+    name: place.name,
+    isFolder: entry.kind === entryKind.folder,
+  });
+  const restored: DomainEvent = { kind: "entryRestored", entryId, targetParentId: parentId, targetName };
+  yield place.isTrashed ? [restored, { kind: "entryTrashed", entryId, sourceParentId: parentId }] : [restored];
+}
+
+/**
+ * Returns the id of a folder, which is made from its label if the backup lacks it. Undefined if it was deleted, has no label,
+ * is another account's (as after the removal of an account), or lies in one of `belowIds`, which are to go into it.
+ */
+function* provideFolder(
+  replay: Replay,
+  wanted: { readonly folderId: number; readonly ownerId: number; readonly belowIds: readonly number[] },
+): Steps<number | undefined> {
+  const { tables, tree, deletedIds } = replay;
+  const { folderId, ownerId, belowIds } = wanted;
+  if (tables.get(entryTable, [folderId]) !== undefined) {
+    const lineage = lineageOf(tables, folderId);
+    const top = lineage.at(-1);
+    const isUsable = top !== undefined && ownerOf(tables, top) === ownerId && !deletedIds.has(top.entryId);
+    return isUsable && !lineage.some(({ entryId }) => belowIds.includes(entryId)) ? folderId : undefined;
+  }
+  const place = tree.placeOf(folderId);
+  if (place === undefined || belowIds.includes(folderId) || tree.locate(folderId, place)?.state === "deleted")
+    return undefined;
+  const above = { folderId: place.parentId, ownerId, belowIds: [...belowIds, folderId] };
+  const parentId =
+    (yield* provideFolder(replay, above)) ??
+    (place.isTrashed ? tables.get(usersTable, [ownerId])?.rootEntryId : undefined);
+  if (parentId === undefined) return undefined;
+  const name = freeName(tables, { parentId, entryId: folderId, name: place.name, isFolder: true });
+  yield [{ kind: "folderCreated", entryId: folderId, parentId, name, ownerId, modifiedAtMs: place.modifiedAtMs }];
+  if (place.isTrashed) yield* trash(tables, folderId);
+  return folderId;
+}
