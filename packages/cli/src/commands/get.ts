@@ -16,10 +16,14 @@ import { downloadZip } from "../transfer/download-zip.ts";
 import { TransferReport } from "../transfer/transfer-report.ts";
 
 export const get: Command = {
-  usage: "get [-r] REMOTE... LOCAL | get --zip REMOTE... FILE.zip",
+  usage: "get [-r] [--checksum] REMOTE... LOCAL | get --zip REMOTE... FILE.zip",
   summary: "download files or folders (- is standard output)",
   async run(words, context) {
-    const rules = { recursive: { type: "boolean", short: "r" }, zip: { type: "boolean" } } as const;
+    const rules = {
+      recursive: { type: "boolean", short: "r" },
+      checksum: { type: "boolean" },
+      zip: { type: "boolean" },
+    } as const;
     const parsed = parseWords(words, rules, { min: 2, max: 100_000, usage: get.usage });
     const local = parsed.positionals.at(-1) ?? "";
     const sources = parsed.positionals.slice(0, -1);
@@ -53,7 +57,8 @@ export const get: Command = {
       });
       report.done(only, Number(only.entry.sizeBytes));
     } else {
-      await downloadTree({ session, report, signal: context.signal }, wanted).catch((thrown: unknown) => {
+      const download = { session, report, signal: context.signal, comparesContent: parsed.flag("checksum") };
+      await downloadTree(download, wanted).catch((thrown: unknown) => {
         const again = words.map((word) => (!isInto && word === sources[0] ? `${remotePath(word)}/.` : word));
         throw report.broken(thrown, ["get", ...again]);
       });

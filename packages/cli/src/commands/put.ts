@@ -22,11 +22,12 @@ import { makeFolder } from "./change.ts";
 const rules = {
   recursive: { type: "boolean", short: "r" },
   "no-clobber": { type: "boolean" },
+  checksum: { type: "boolean" },
   links: { type: "string" },
 } as const;
 
 export const put: Command = {
-  usage: "put [-r] [--links follow|skip] [--no-clobber] LOCAL... REMOTE",
+  usage: "put [-r] [--checksum] [--links follow|skip] [--no-clobber] LOCAL... REMOTE",
   summary: "upload files or folders (- is standard input)",
   async run(words, context) {
     const parsed = parseWords(words, rules, { min: 2, max: 100_000, usage: put.usage });
@@ -52,7 +53,7 @@ export const put: Command = {
       if (!info.isDirectory()) return putOne(session, { source: only, info, words }, place, context);
     }
     if (!parsed.flag("recursive")) await requireNoFolders(sources);
-    await putMany(session, { sources, links, words }, place, context);
+    await putMany(session, { sources, links, words, comparesContent: parsed.flag("checksum") }, place, context);
   },
 };
 
@@ -138,7 +139,12 @@ async function putStream(session: Session, source: Readable, place: Place, conte
 
 async function putMany(
   session: Session,
-  what: { readonly sources: readonly string[]; readonly links: LinkPolicy; readonly words: readonly string[] },
+  what: {
+    readonly sources: readonly string[];
+    readonly links: LinkPolicy;
+    readonly words: readonly string[];
+    readonly comparesContent: boolean;
+  },
   place: Place,
   context: CommandContext,
 ): Promise<void> {
@@ -152,7 +158,8 @@ async function putMany(
   // The totals are only needed for the percentage on a terminal, so do not wait for them.
   if (process.stderr.isTTY) countAll(found(), report, signal).catch(() => undefined);
   try {
-    await uploadTree({ session, report, signal, isClobbering: place.isClobbering, into }, found());
+    const { comparesContent } = what;
+    await uploadTree({ session, report, signal, isClobbering: place.isClobbering, comparesContent, into }, found());
   } catch (thrown) {
     // The folder exists now, so repeating the same command would create another one inside it.
     const nextWords = [

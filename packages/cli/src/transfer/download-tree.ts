@@ -10,6 +10,7 @@ import { childrenOf, isFolder, joinPath } from "../remote-path.ts";
 import type { Session } from "../session.ts";
 import { forEachConcurrently } from "./concurrency.ts";
 import { contentOf, downloadFile } from "./download-file.ts";
+import { hasSameContent } from "./same-content.ts";
 import type { TransferReport } from "./transfer-report.ts";
 import { filesInFlightMax, timesOf } from "./upload-tree.ts";
 
@@ -17,6 +18,8 @@ export interface TreeDownload {
   readonly session: Session;
   readonly report: TransferReport;
   readonly signal: AbortSignal;
+  /** Compare files by their bytes instead of by size and time. */
+  readonly comparesContent: boolean;
 }
 
 export interface Wanted {
@@ -26,7 +29,7 @@ export interface Wanted {
 }
 
 /**
- * Downloads files and folders. Files that exist with the same size and time are skipped. Errors of single files are
+ * Downloads files and folders. Files that exist unchanged are skipped. Errors of single files are
  * reported and the rest continues; see `TransferReport.failed` for those that end the command.
  */
 export async function downloadTree(download: TreeDownload, wanted: readonly Wanted[]): Promise<void> {
@@ -101,7 +104,11 @@ async function getFile(download: TreeDownload, wanted: Wanted): Promise<void> {
     const there = await locally(localPath, "written", () => stat(localPath)).catch(() => undefined);
     const here =
       there?.isFile() === true ? { sizeBytes: there.size, modifiedAtMs: keptModifiedAtMs(there.mtimeMs) } : undefined;
-    if (isUnchanged(timesOf(entry), here)) return report.unchanged(wanted, sizeBytes);
+    const isSame =
+      download.comparesContent && here !== undefined
+        ? await hasSameContent(download, localPath, entry)
+        : isUnchanged(timesOf(entry), here);
+    if (isSame) return report.unchanged(wanted, sizeBytes);
     progress = report.file(path, sizeBytes);
     await downloadFile(session, contentOf(entry), { localPath, progress, signal });
     report.done(wanted, sizeBytes);

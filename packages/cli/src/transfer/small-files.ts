@@ -6,7 +6,7 @@ import type { CreateFolderRequestSchema, PutFilesResponse, SmallFileSchema } fro
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import type { Session } from "../session.ts";
-import type { UploadTarget } from "./upload-parts.ts";
+import { requestIdFor, type UploadTarget } from "./upload-parts.ts";
 
 /** The gateway packs files up to this size. */
 const smallFileBytesMax = 128 * 1024;
@@ -54,14 +54,15 @@ export class SmallFiles {
     if (content === undefined) return false;
     const { files, answer } = this.#withRoomFor(content.length);
     const position = files.length;
+    const sha256 = hash("sha256", content, "buffer");
     files.push({
-      requestId: target.requestId ?? "",
+      requestId: requestIdFor(target, sha256),
       parentId: target.parentId,
       name: target.name,
       conflict: target.conflict === "replace" ? ConflictPolicy.REPLACE : ConflictPolicy.FAIL,
       modifiedAtMs: BigInt(keptModifiedAtMs(found.mtimeMs)),
       content,
-      sha256: hash("sha256", content, "buffer"),
+      sha256,
     });
     return ((await answer.promise)?.results[position]?.entryId ?? 0n) !== 0n;
   }
@@ -114,7 +115,7 @@ function readUnchanged(path: Buffer, found: Stats): Uint8Array | undefined {
   try {
     descriptor = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
     const buffer = Buffer.allocUnsafe(found.size + 1);
-    const isSame = readSync(descriptor, buffer) === found.size && fstatSync(descriptor).mtimeMs === found.mtimeMs;
+    const isSame = readSync(descriptor, buffer) === found.size && fstatSync(descriptor).ctimeMs === found.ctimeMs;
     return isSame ? buffer.subarray(0, found.size) : undefined;
   } catch {
     return undefined;

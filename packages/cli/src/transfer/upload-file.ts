@@ -1,8 +1,7 @@
-import { createHash, randomBytes } from "node:crypto";
 import { constants } from "node:fs";
 import { open } from "node:fs/promises";
 import type { Readable } from "node:stream";
-import { HoldfastError, keptModifiedAtMs } from "@holdfast/base";
+import { HoldfastError, keptModifiedAtMs, toHex } from "@holdfast/base";
 import { displayPath } from "../local/escaped-name.ts";
 import { locally } from "../local/local-failure.ts";
 import type { FileProgress } from "../progress.ts";
@@ -10,8 +9,9 @@ import type { Session } from "../session.ts";
 import { type ByteReader, readerOfFile, readerOfStream } from "./byte-reader.ts";
 import { BodyRefusedError, readAll, sendBytes } from "./http-bytes.ts";
 import { withRetries } from "./retry.ts";
+import { beginsWith, hashedRange, type HashedRange } from "./same-content.ts";
 import { openUploadMemory } from "./upload-memory.ts";
-import { putInParts, type Upload, type UploadTarget } from "./upload-parts.ts";
+import { putInParts, requestIdFor, type Upload, type UploadTarget } from "./upload-parts.ts";
 
 /** Smaller files are uploaded in a single request. */
 const singleRequestMaxBytes = 8 * 1024 * 1024;
@@ -19,7 +19,8 @@ const singleRequestMaxBytes = 8 * 1024 * 1024;
 /**
  * Uploads a local file: small ones in one request, others in parts, which survive the loss of a gateway or master.
  * If an upload in parts was interrupted (`isInterruption`), the next call for the same file sends only the missing parts.
- * Errors: those of the server, and `precondition` if the file was changed while it was read.
+ * Errors: those of the server, and `precondition` if the file was changed while it was read. It is then stored
+ * only if it still begins with the bytes that were read, as a growing log does.
  */
 export async function uploadFile(
   session: Session,
@@ -44,11 +45,16 @@ export async function uploadFile(
       sizeBytes: before.size,
       modifiedAtMs,
     });
-    await upload({ session, target, onStored, modifiedAtMs, memory }, source);
+    const what = `${displayPath(localPath)} was written to while it was read.`;
+    const requireUnchanged = async (ranges: readonly HashedRange[]): Promise<void> => {
+      // Programs can set the modification time back, but not this one.
+      if ((await file.stat()).ctimeMs === before.ctimeMs || (await here(() => beginsWith(file, ranges)))) return;
+      throw new HoldfastError("precondition", `${what} Nothing of it was stored; upload it again when it rests.`);
+    };
+    await upload({ session, target, onStored, modifiedAtMs, memory, requireUnchanged }, source);
     target.progress.done();
     const after = await file.stat();
     if (before.size === after.size && before.mtimeMs === after.mtimeMs) return;
-    const what = `${displayPath(localPath)} was written to while it was read.`;
     throw new HoldfastError("precondition", `${what} It is stored as it was read; upload it again when it rests.`);
   } finally {
     await file.close();
@@ -83,11 +89,14 @@ async function readWhole(source: ByteReader, bytesMax: number): Promise<Uint8Arr
   return undefined;
 }
 
-async function putWhole({ session, target, onStored, modifiedAtMs }: Upload, bytes: Uint8Array): Promise<void> {
+async function putWhole(work: Upload, bytes: Uint8Array): Promise<void> {
+  const { session, target, onStored, modifiedAtMs } = work;
+  const range = hashedRange(bytes);
+  await work.requireUnchanged?.([range]);
   const query = new URLSearchParams({ parent: String(target.parentId), name: target.name, conflict: target.conflict });
   const headers = {
-    "X-Content-SHA256": createHash("sha256").update(bytes).digest("hex"),
-    "Idempotency-Key": target.requestId ?? randomBytes(16).toString("hex"),
+    "X-Content-SHA256": toHex(range.sha256),
+    "Idempotency-Key": requestIdFor(target, range.sha256),
     ...(modifiedAtMs === undefined ? {} : { "X-Modified-At-Ms": String(modifiedAtMs) }),
   };
   const path = `/api/v1/files?${query}`;

@@ -1,17 +1,20 @@
-import { createHash, randomBytes } from "node:crypto";
-import { isHoldfastError } from "@holdfast/base";
+import { randomBytes } from "node:crypto";
+import { isHoldfastError, toHex } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { Session } from "../session.ts";
 import type { ByteReader } from "./byte-reader.ts";
 import { forEachConcurrently } from "./concurrency.ts";
 import { readAll, sendBytes } from "./http-bytes.ts";
 import { withRetries } from "./retry.ts";
+import { hashedRange, type HashedRange } from "./same-content.ts";
 import type { UploadMemory } from "./upload-memory.ts";
 
 const partsInFlightMax = 4;
+/** What the hash of a part takes in the commit request at most, with its share of the rest. */
+const listedPartBytes = 64;
 
 export interface UploadTarget {
-  /** Of an earlier attempt that may have stored the file. */
+  /** Of an earlier attempt that may have stored the file; see `requestIdFor`. */
   readonly requestId?: string;
   readonly parentId: bigint;
   readonly name: string;
@@ -28,6 +31,13 @@ export interface Upload {
   readonly modifiedAtMs?: number;
   /** Undefined for a stream, which cannot be read a second time. */
   readonly memory?: UploadMemory;
+  /** Called with what was read before it becomes the file. Throws if the source has changed since. */
+  readonly requireUnchanged?: (ranges: readonly HashedRange[]) => Promise<void>;
+}
+
+/** The request id for a file with this content. If the file has changed since an earlier attempt, it is another request. */
+export function requestIdFor({ requestId }: UploadTarget, sha256: Uint8Array): string {
+  return (requestId ?? randomBytes(16).toString("hex")).slice(0, 20) + toHex(sha256.subarray(0, 6));
 }
 
 /** Whether an upload failed only for now, so that the same command can continue it later. */
@@ -80,8 +90,11 @@ export async function putInParts(work: Upload, source: ByteReader): Promise<void
   const { session, target, onStored, memory } = work;
   const { uploadId, partSizeBytes, storedSha256 } = (await recall(work)) ?? (await start(work, source));
   let sizeBytes = 0;
+  const ranges: HashedRange[] = [];
   const putPart = async ({ part, bytes }: Part, signal: AbortSignal): Promise<void> => {
-    const sha256 = createHash("sha256").update(bytes).digest("hex");
+    const range = hashedRange(bytes);
+    ranges[part] = range;
+    const sha256 = toHex(range.sha256);
     const path = `/api/v1/uploads/${uploadId}/parts/${part}`;
     const request = { method: "PUT", path, headers: { "X-Content-SHA256": sha256 }, body: bytes, signal } as const;
     if (storedSha256.get(part) !== sha256)
@@ -98,7 +111,12 @@ export async function putInParts(work: Upload, source: ByteReader): Promise<void
       throw error;
     });
     await forEachConcurrently(partsAfterFirst(source, partSizeBytes), options, putPart);
-    await withRetries(() => session.drive.commitUpload({ uploadId, sizeBytes: BigInt(sizeBytes) }), target.signal);
+    await work.requireUnchanged?.(ranges);
+    // Another run of the same command may have continued this upload with other bytes.
+    const passesProxy = ranges.length * listedPartBytes <= session.bodyLimit.bytesMax;
+    const partSha256s = passesProxy ? ranges.map(({ sha256 }) => sha256) : [];
+    const whole = { uploadId, sizeBytes: BigInt(sizeBytes), partSha256s };
+    await withRetries(() => session.drive.commitUpload(whole), target.signal);
     await memory?.forget();
   } catch (error) {
     if (memory !== undefined && isInterruption(error)) throw error;

@@ -9,6 +9,7 @@ import { childrenOf, joinPath } from "../remote-path.ts";
 import type { Session } from "../session.ts";
 import { createLimit, forEachConcurrently, type Limit } from "./concurrency.ts";
 import { newRequestId, withRetries } from "./retry.ts";
+import { hasSameContent } from "./same-content.ts";
 import { SmallFiles } from "./small-files.ts";
 import type { TransferReport } from "./transfer-report.ts";
 import { uploadFile } from "./upload-file.ts";
@@ -37,6 +38,8 @@ export interface TreeUpload {
   readonly report: TransferReport;
   readonly signal: AbortSignal;
   readonly isClobbering: boolean;
+  /** Compare files by their bytes instead of by size and time. */
+  readonly comparesContent: boolean;
   /** The target for everything named on the command line. */
   readonly into: RemoteFolder;
 }
@@ -49,7 +52,7 @@ export interface NamedFile {
 }
 
 /**
- * Uploads files and folders while they are being found. Files that exist with the same size and time are skipped.
+ * Uploads files and folders while they are being found. Files that exist unchanged are skipped.
  * Errors of single files are reported and the rest continues; see `TransferReport.failed` for those that end the
  * command.
  */
@@ -153,7 +156,12 @@ async function putFile(
     const { size, mtimeMs } = found;
     const here = { sizeBytes: size, modifiedAtMs: keptModifiedAtMs(mtimeMs) };
     const there = await folder.childNamed(name);
-    if (there?.kind === EntryKind.FILE && isUnchanged(here, timesOf(there))) return report.unchanged(subject, size);
+    if (there?.kind === EntryKind.FILE) {
+      const isSame = upload.comparesContent
+        ? await upload.limitFileRequests(() => hasSameContent(upload, path, there), signal)
+        : isUnchanged(here, timesOf(there));
+      if (isSame) return report.unchanged(subject, size);
+    }
     const conflict = upload.isClobbering ? "replace" : "fail";
     const target = { parentId: folder.id, name, conflict, signal, requestId: newRequestId() } as const;
     if (await upload.smallFiles.tryPut(path, found, target)) {
@@ -163,10 +171,7 @@ async function putFile(
     } else
       await upload.limitFileRequests(async () => {
         progress = report.file(subject.path, size);
-        // The lost attempt may have stored the file as it was then, and its id would be answered with that success.
-        const now = await locally(path, "read", () => stat(path));
-        const requestId = now.size === size && now.mtimeMs === mtimeMs ? target.requestId : newRequestId();
-        await uploadFile(session, path, { ...target, requestId, progress });
+        await uploadFile(session, path, { ...target, progress });
       }, signal);
     report.done(subject, size);
   } catch (thrown) {

@@ -19,6 +19,8 @@ export interface OpenFile {
    * otherwise response times would reveal what files others have. Hex digits.
    */
   contentKey(): string;
+  /** The SHA-256 of each chunk, or of the whole content if it has none. */
+  hashedRanges(): { readonly lengthBytes: number; readonly sha256: Uint8Array }[];
   /** The range must be within the file. Errors (while iterating): dataLoss, unavailable, cancelled. */
   read(range: ByteRange, scope: RequestScope): AsyncIterable<Uint8Array>;
 }
@@ -52,6 +54,10 @@ export function createOpenFile(masters: Masters, options: ReadFileOptions): Open
       sizeBytes,
       modifiedAtMs: Number(layout.modifiedAtMs),
       contentKey: () => contentKeyOf(entry.ownerId, layout),
+      hashedRanges: () =>
+        layout.chunks.length === 0
+          ? [{ lengthBytes: sizeBytes, sha256: createHash("sha256").update(layout.inlineContent).digest() }]
+          : layout.chunks.map(({ lengthBytes, sha256 }) => ({ lengthBytes, sha256 })),
       read(range, readScope) {
         assert(range.offsetBytes >= 0 && range.lengthBytes >= 0, "a range is not negative");
         assert(range.offsetBytes + range.lengthBytes <= sizeBytes, "a range ends within its file");

@@ -207,6 +207,7 @@ const reachingOut: {
   copyEntry: (places) => reachingOut.moveEntry(places),
   getCopy: ({ outsideFolderId }) => [{ entryId: outsideFolderId }],
   listVersions: ({ outsideFileId }) => [{ entryId: outsideFileId }],
+  getFileHashes: ({ outsideFileId }) => [{ entryId: outsideFileId }],
   restoreVersion: ({ outsideFileId, outsideVersionId }) => [{ entryId: outsideFileId, versionId: outsideVersionId }],
   keepVersion: ({ outsideFileId, outsideVersionId }) => [{ entryId: outsideFileId, versionId: outsideVersionId }],
   purgeVersion: ({ outsideFileId, outsideVersionId }) => [{ entryId: outsideFileId, versionId: outsideVersionId }],

@@ -57,6 +57,11 @@ export function createDriveService(gateway: Gateway): ServiceImpl<typeof DriveSe
 
     getCopy: ({ entryId }, context) => drive.getCopy(callerOf(context), entryId, scopeOf(context)),
 
+    async getFileHashes({ entryId, versionId }, context) {
+      const file = await drive.openFile(callerOf(context), { entryId, versionId }, scopeOf(context));
+      return { ranges: file.hashedRanges() };
+    },
+
     async getUsage(_request, context) {
       const caller = callerOf(context);
       return create(GetUsageResponseSchema, await drive.getUsage(caller, scopeOf(context)));

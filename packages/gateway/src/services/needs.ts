@@ -58,6 +58,7 @@ const driveNeeds: NeedsOf<typeof DriveService> = {
   moveEntry: "write",
   copyEntry: "write",
   getCopy: "read",
+  getFileHashes: "read",
   listVersions: "read",
   restoreVersion: "write",
   // A version that is not pinned can be pushed out.

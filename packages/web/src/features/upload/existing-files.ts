@@ -3,7 +3,7 @@ import type { Entry } from "@holdfast/proto/model/v1/model";
 import { drive } from "../../lib/rpc.ts";
 import type { Pictured } from "../../ui/thumbnail.tsx";
 import type { UploadItem } from "./model/upload-item.ts";
-import { sha256Of } from "../../lib/sha256.ts";
+import { hashRanges } from "./range-hashes.ts";
 
 export interface ExistingFile extends Pictured {
   readonly modifiedAtMs: number;
@@ -38,8 +38,15 @@ export async function findExisting(
 async function hasSameBytes(entry: Entry, file: File): Promise<boolean> {
   if (Number(entry.sizeBytes) !== file.size) return false;
   if (file.size === 0) return true;
-  if (entry.sha256.length === 0 || file.size > comparedBytesMax) return false;
-  return (await sha256Of(file)) === toHex(entry.sha256);
+  if (file.size > comparedBytesMax) return false;
+  const { ranges } = await drive.getFileHashes({ entryId: entry.entryId, versionId: entry.versionId });
+  let endBytes = 0;
+  const placed = ranges.map(({ lengthBytes }) => ({
+    offsetBytes: (endBytes += lengthBytes) - lengthBytes,
+    lengthBytes,
+  }));
+  const hashes = await hashRanges(file, placed);
+  return ranges.every(({ sha256 }, position) => toHex(sha256) === hashes[position]);
 }
 
 /** Returns a folder's path without leading and trailing slashes. Cached. */

@@ -1,12 +1,16 @@
-import { HoldfastError, isHoldfastError, keptModifiedAtMs } from "@holdfast/base";
+import { fromHex, HoldfastError, isHoldfastError, keptModifiedAtMs, must, toHex } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { gatewayUrl } from "../../lib/base-path.ts";
 import { explainFailure, isRetryable } from "../../lib/failure.ts";
 import { drive } from "../../lib/rpc.ts";
-import { sha256Of } from "../../lib/sha256.ts";
 import type { UploadEffect, UploadItem } from "./model/upload-item.ts";
+import { partRange } from "./model/upload-parts.ts";
 import type { UploadFailure } from "./model/upload-queue.ts";
 import { putBytes } from "./put-bytes.ts";
+import { hashRange, hashRanges, type FileRange } from "./range-hashes.ts";
+
+/** What the hash of a part takes in the commit request at most, with its share of the rest. */
+const listedPartBytes = 64;
 
 export type ItemEffect = Exclude<UploadEffect, { kind: "makeFolder" | "abort" | "stop" }>;
 
@@ -38,12 +42,12 @@ export async function sendRequest(effect: ItemEffect, context: RequestContext): 
         "Idempotency-Key": item.uploadId,
         "X-Modified-At-Ms": String(keptModifiedAtMs(context.file.lastModified)),
       };
-      await putBody(gatewayUrl(`api/v1/files?${query.toString()}`), context.file, { ...context, headers });
+      const whole = { offsetBytes: 0, lengthBytes: item.sizeBytes };
+      await putRange(gatewayUrl(`api/v1/files?${query.toString()}`), whole, { ...context, headers });
       return { kind: "completed" };
     }
     case "putPart": {
-      const body = context.file.slice(effect.offsetBytes, effect.offsetBytes + effect.lengthBytes);
-      await putBody(gatewayUrl(`api/v1/uploads/${item.uploadId}/parts/${effect.part}`), body, context);
+      await putRange(gatewayUrl(`api/v1/uploads/${item.uploadId}/parts/${effect.part}`), effect, context);
       return { kind: "partStored", part: effect.part };
     }
     case "start": {
@@ -60,18 +64,39 @@ export async function sendRequest(effect: ItemEffect, context: RequestContext): 
       const { partSizeBytes } = await drive.startUpload(upload, { signal });
       return { kind: "started", partSizeBytes, storedParts: [] };
     }
-    case "look": {
-      const { upload } = await drive.getUpload({ uploadId: item.uploadId }, { signal });
-      if (upload === undefined) throw new HoldfastError("notFound", "This upload is not known any more.");
-      const { partSizeBytes, parts } = upload;
-      return { kind: "started", partSizeBytes, storedParts: parts.map((part) => part.part) };
-    }
-    case "commit": {
-      const { uploadId, sizeBytes } = item;
-      await drive.commitUpload({ uploadId, sizeBytes: BigInt(sizeBytes) }, { signal, timeoutMs: 60_000 });
+    case "look":
+      return { kind: "started", ...(await findEqualParts(item, context)) };
+    case "commit":
+      await commit(item, context);
       return { kind: "completed" };
-    }
   }
+}
+
+/** Finds the stored parts that have the file's bytes. A file can change and keep its name, size and date. */
+async function findEqualParts(
+  item: UploadItem,
+  { file, signal }: RequestContext,
+): Promise<{ readonly partSizeBytes: number; readonly storedParts: readonly number[] }> {
+  const { upload } = await drive.getUpload({ uploadId: item.uploadId }, { signal });
+  if (upload === undefined) throw new HoldfastError("notFound", "This upload is not known any more.");
+  const { partSizeBytes, parts } = upload;
+  const ranges = parts.map(({ part }) => partRange(item, upload, part));
+  const hashes = await hashRanges(file, ranges, signal);
+  const equal = parts.filter(({ sha256 }, position) => toHex(sha256) === hashes[position]);
+  return { partSizeBytes, storedParts: equal.map(({ part }) => part) };
+}
+
+/** Reads the file once more, and commits only if the stored parts are what it holds now. Errors: checksumMismatch. */
+async function commit(item: UploadItem, context: RequestContext): Promise<void> {
+  const { file, signal, bodyBytesMax } = context;
+  const parts = must(item.parts, "an upload is started before it is committed");
+  const passesProxy = bodyBytesMax === 0 || parts.count * listedPartBytes <= bodyBytesMax;
+  if (!passesProxy && (await findEqualParts(item, context)).storedParts.length < parts.count)
+    throw new HoldfastError("checksumMismatch", "The stored parts differ from the file.");
+  const ranges = passesProxy ? Array.from({ length: parts.count }, (_, part) => partRange(item, parts, part)) : [];
+  const partSha256s = (await hashRanges(file, ranges, signal)).map((hex) => must(fromHex(hex), "a hash is hex"));
+  const whole = { uploadId: item.uploadId, sizeBytes: BigInt(item.sizeBytes), partSha256s };
+  await drive.commitUpload(whole, { signal, timeoutMs: 60_000 });
 }
 
 /** Decides how the queue treats a failed request. */
@@ -79,6 +104,8 @@ export function classifyFailure(effect: ItemEffect, error: HoldfastError): Uploa
   const { title, advice } = explainFailure(error);
   const message = `${title.replace(/\.$/, "")}. ${advice}`;
   if (error.kind === "nameTaken") return { kind: "nameTaken", message };
+  if (effect.kind === "commit" && error.kind === "checksumMismatch")
+    return { kind: "changed", message: "The file keeps changing, so it was not stored. Try again when it is closed." };
   const hasBody = effect.kind === "putWhole" || effect.kind === "putPart";
   if (hasBody && error.kind === "tooLarge") return { kind: "tooLarge", message };
   const isInUpload = effect.kind === "look" || effect.kind === "putPart" || effect.kind === "commit";
@@ -86,12 +113,13 @@ export function classifyFailure(effect: ItemEffect, error: HoldfastError): Uploa
   return { kind: isRetryable(error) ? "retryable" : "fatal", message };
 }
 
-async function putBody(
+async function putRange(
   url: string,
-  body: Blob,
+  range: FileRange,
   context: RequestContext & { readonly headers?: Readonly<Record<string, string>> },
 ): Promise<void> {
-  const sha256 = await sha256Of(body);
+  const sha256 = await hashRange(context.file, range);
+  const body = context.file.slice(range.offsetBytes, range.offsetBytes + range.lengthBytes);
   const headers = {
     "Content-Type": "application/octet-stream",
     ...context.headers,
@@ -101,7 +129,8 @@ async function putBody(
 }
 
 function conflictOf(item: UploadItem): "keepBoth" | "replace" | "fail" {
-  return item.choice === "keepBoth" || item.choice === "replace" ? item.choice : "fail";
+  const choice = item.sent?.choice;
+  return choice === "keepBoth" || choice === "replace" ? choice : "fail";
 }
 
 const policies = {

@@ -27,8 +27,12 @@ export interface UploadItem {
   readonly sizeBytes: number;
   /** 32 hex digits: the request id of a small file, or the upload id of a large one. */
   uploadId: string;
-  /** The upload was started by an earlier page, so the server must be asked which parts it has. */
+  /** An earlier page started the upload, or the file has changed: the stored parts must be compared with it. */
   isResumed: boolean;
+  /** How the upload was begun under `uploadId`. The server refuses that id for any other request. */
+  sent: { readonly isInParts: boolean; readonly choice: ConflictChoice } | undefined;
+  /** The file has changed once while it was sent. */
+  hasChanged: boolean;
   status: UploadStatus;
   choice: ConflictChoice;
   /** Number of failures since the last progress. */
@@ -75,6 +79,8 @@ export function makeItem(
     sizeBytes: upload.sizeBytes,
     uploadId: upload.uploadId,
     isResumed: upload.resumedUploadId !== undefined,
+    sent: undefined,
+    hasChanged: false,
     status: "waiting",
     choice: upload.choice,
     attempt: 0,

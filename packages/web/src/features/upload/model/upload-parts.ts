@@ -13,14 +13,19 @@ export function cutIntoParts(
   return { partSizeBytes, count, stored, next: 0, again: [] };
 }
 
-/** The last part can be shorter. */
-export function partLength(item: UploadItem, parts: UploadParts, part: number): number {
-  return Math.min(parts.partSizeBytes, item.sizeBytes - part * parts.partSizeBytes);
+/** Where a part lies in the file. The last one can be shorter. */
+export function partRange(
+  item: UploadItem,
+  { partSizeBytes }: Pick<UploadParts, "partSizeBytes">,
+  part: number,
+): { readonly offsetBytes: number; readonly lengthBytes: number } {
+  const offsetBytes = part * partSizeBytes;
+  return { offsetBytes, lengthBytes: Math.min(partSizeBytes, item.sizeBytes - offsetBytes) };
 }
 
 export function storedLength(item: UploadItem, parts: UploadParts): number {
   let bytes = 0;
-  for (const part of parts.stored) bytes += partLength(item, parts, part);
+  for (const part of parts.stored) bytes += partRange(item, parts, part).lengthBytes;
   return bytes;
 }
 

@@ -64,6 +64,34 @@ describe("upload queue", () => {
     expect(sentBytes(item)).toBe(450);
   });
 
+  test("a file that has changed by its commit is compared again, and fails if it keeps changing", () => {
+    const item = add("big", 150);
+    drain();
+    const changeBeforeCommit = (storedParts: readonly number[]) => {
+      queue.started(item.id, { partSizeBytes: 100, storedParts });
+      expect(drain()).toEqual(["putPart big 0"]);
+      queue.partStored(item.id, 0);
+      expect(drain()).toEqual(["commit big"]);
+      queue.failed(item.id, { kind: "changed", message: "It changes." }, at(0));
+    };
+    changeBeforeCommit([1]);
+    expect(drain()).toEqual(["look big"]);
+    changeBeforeCommit([1]);
+    expect([drain(), item.status, item.problem]).toEqual([[], "failed", "It changes."]);
+    queue.resume(item.id);
+    expect(drain()).toEqual(["look big"]);
+  });
+
+  test("a choice for the rest does not change a request that was sent under its id", () => {
+    const [taken, lost] = [add("taken", 1), add("lost", 1)];
+    drain();
+    queue.failed(lost.id, retryable, at(0));
+    queue.failed(taken.id, { kind: "nameTaken", message: "" }, at(0));
+    queue.choose([taken.id], "replace", true);
+    expect(drain(10_000).sort()).toEqual(["putWhole lost", "putWhole taken"]);
+    expect([lost.sent?.choice, taken.sent?.choice]).toEqual(["ask", "replace"]);
+  });
+
   test("after a proxy refuses a request as too large, this and later files use smaller parts", () => {
     const mebibyte = 2 ** 20;
     queue = new UploadQueue({ ...limits, partSizeBytes: 8 * mebibyte }, () => `id ${++idCount}`);

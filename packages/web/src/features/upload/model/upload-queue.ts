@@ -18,7 +18,7 @@ import {
   type UploadItem,
   type UploadStatus,
 } from "./upload-item.ts";
-import { cutIntoParts, partLength, storedLength, takeNextPart } from "./upload-parts.ts";
+import { cutIntoParts, partRange, storedLength, takeNextPart } from "./upload-parts.ts";
 
 export interface UploadLimits {
   /** Larger files are uploaded in parts; the server determines their size. */
@@ -29,8 +29,11 @@ export interface UploadLimits {
 }
 
 export interface UploadFailure {
-  /** `lost`: the upload does not exist on the server any more. `tooLarge`: a proxy refuses requests of this size. */
-  readonly kind: "retryable" | "nameTaken" | "lost" | "tooLarge" | "fatal";
+  /**
+   * `lost`: the upload does not exist on the server any more. `changed`: the stored parts differ from the file.
+   * `tooLarge`: a proxy refuses requests of this size.
+   */
+  readonly kind: "retryable" | "nameTaken" | "lost" | "changed" | "tooLarge" | "fatal";
   readonly message: string;
 }
 
@@ -170,6 +173,7 @@ export class UploadQueue {
     if (at.part !== undefined && item.parts?.stored.has(at.part) === false) item.parts.again.push(at.part);
     if (failure.kind === "nameTaken") return this.#leave(item, item.choice === "skip" ? "skipped" : "asking");
     if (failure.kind === "tooLarge") return this.#sendSmaller(item, failure.message);
+    if (failure.kind === "changed") return this.#compareAgain(item, failure.message);
     if (failure.kind === "lost") this.#restart(item);
     if (item.status === "retrying" && failure.kind === "retryable") return;
     if (failure.kind === "fatal" || item.attempt >= retriesMax) return this.#fail(item, failure.message);
@@ -255,8 +259,9 @@ export class UploadQueue {
     const parentId = must(folder, "a queued item's folder is ready").entryId;
     this.#requests += 1;
     item.inFlight.set(0, 0);
-    if (item.isResumed && item.parts === undefined) this.#effects.push({ kind: "look", item });
-    else if (!this.isInParts(item)) this.#effects.push({ kind: "putWhole", item, parentId });
+    item.sent ??= { isInParts: this.isInParts(item), choice: item.choice };
+    if (item.isResumed) this.#effects.push({ kind: "look", item });
+    else if (!item.sent.isInParts) this.#effects.push({ kind: "putWhole", item, parentId });
     else this.#effects.push({ kind: "start", item, parentId });
     return true;
   }
@@ -269,13 +274,7 @@ export class UploadQueue {
     if (part !== undefined) {
       this.#requests += 1;
       item.inFlight.set(part, 0);
-      this.#effects.push({
-        kind: "putPart",
-        item,
-        part,
-        offsetBytes: part * parts.partSizeBytes,
-        lengthBytes: partLength(item, parts, part),
-      });
+      this.#effects.push({ kind: "putPart", item, part, ...partRange(item, parts, part) });
       return true;
     }
     if (item.inFlight.size > 0 || parts.stored.size < parts.count) return false;
@@ -306,11 +305,22 @@ export class UploadQueue {
     this.#enqueue(item, "first");
   }
 
+  /** Sends the parts again that differ from the file. After a second change the user has to ask for that. */
+  #compareAgain(item: UploadItem, message: string): void {
+    item.isResumed = true;
+    item.parts = undefined;
+    if (item.hasChanged) return this.#fail(item, message);
+    item.hasChanged = true;
+    this.#leave(item, "waiting");
+    this.#enqueue(item, "first");
+  }
+
   /** Restarts the upload with a new id. */
   #restart(item: UploadItem): void {
     this.#interrupt(item);
     item.uploadId = this.#freshId();
     item.isResumed = false;
+    item.sent = undefined;
     item.parts = undefined;
     item.storedBytes = 0;
   }

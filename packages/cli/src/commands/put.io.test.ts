@@ -1,0 +1,91 @@
+import { randomBytes } from "node:crypto";
+import { appendFileSync, utimesSync, writeFileSync } from "node:fs";
+import { mkdir, mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { startHttpGateway, type HttpGateway } from "../../../gateway/src/testing/http-gateway.ts";
+import type { Command } from "../command.ts";
+import { entryAt, findEntry } from "../remote-path.ts";
+import { openSession } from "../session.ts";
+import { recordedContext } from "../testing/recorded-context.ts";
+import { uploadFile } from "../transfer/upload-file.ts";
+import { get } from "./get.ts";
+import { put } from "./put.ts";
+
+const partSizeBytes = 2 * 65_536;
+
+let cluster: HttpGateway;
+let directory: string;
+beforeAll(async () => {
+  cluster = await startHttpGateway({ gateway: { partSizeBytes } });
+  directory = await mkdtemp(path.join(tmpdir(), "holdfast-put-"));
+  vi.stubEnv("HOLDFAST_SERVER", cluster.origin);
+  vi.stubEnv("HOLDFAST_TOKEN", cluster.bearer.Authorization.slice("Bearer ".length));
+  vi.stubEnv("XDG_CONFIG_HOME", directory);
+});
+afterAll(async () => {
+  vi.unstubAllEnvs();
+  await cluster.stop();
+  await rm(directory, { recursive: true });
+});
+
+/** Writes a file with always the same date. */
+function writeDated(name: string, bytes: Uint8Array): string {
+  const file = path.join(directory, name);
+  writeFileSync(file, bytes);
+  utimesSync(file, 1_577_836_800, 1_577_836_800);
+  return file;
+}
+
+/** Returns the paths that were transferred. */
+async function run(command: Command, ...words: string[]): Promise<readonly string[]> {
+  const context = recordedContext();
+  await command.run(words, context);
+  const records = context.documents as { messageType?: string; path: string }[];
+  return records.flatMap((record) => (record.messageType === "file" ? [record.path] : [])).sort();
+}
+
+async function stored(remote: string): Promise<Buffer> {
+  const { entryId } = await entryAt(await openSession(), remote);
+  return Buffer.from(await (await cluster.get(String(entryId))).arrayBuffer());
+}
+
+/** Uploads in parts, and calls `onFirstPart` when the first one is stored. */
+async function putInParts(file: string, name: string, onFirstPart: () => void): Promise<void> {
+  const session = await openSession();
+  session.bodyLimit.lower(2 * partSizeBytes);
+  const callbacks = [onFirstPart];
+  const progress = { add: () => callbacks.pop()?.(), done: () => undefined, failed: () => undefined };
+  const { signal } = new AbortController();
+  await uploadFile(session, Buffer.from(file), { parentId: 0n, name, conflict: "fail", signal, progress });
+}
+
+test("--checksum transfers the files that changed and kept their size and date", async () => {
+  await mkdir(path.join(directory, "tree"));
+  const sizes = { empty: 0, inline: 10, packed: 5000, parts: 3 * partSizeBytes };
+  for (const [name, sizeBytes] of Object.entries(sizes)) writeDated(`tree/${name}`, Buffer.alloc(sizeBytes));
+  const tree = `${directory}/tree/.`;
+  await run(put, "-r", tree, "/tree/");
+  expect(await run(put, "-r", "--checksum", tree, "/tree/")).toEqual([]);
+  const changed = (sizeBytes: number) => Buffer.alloc(sizeBytes).fill(1, Math.max(0, sizeBytes - 1));
+  for (const [name, sizeBytes] of Object.entries(sizes)) writeDated(`tree/${name}`, changed(sizeBytes));
+  expect(await run(put, "-r", tree, "/tree/")).toEqual([]);
+  expect(await run(put, "-r", "--checksum", tree, "/tree/")).toEqual(["/tree/inline", "/tree/packed", "/tree/parts"]);
+  expect((await stored("/tree/parts")).equals(changed(sizes.parts))).toBe(true);
+  writeDated("tree/packed", Buffer.alloc(sizes.packed));
+  expect(await run(get, "-r", "--checksum", "/tree/.", tree)).toEqual(["/tree/packed"]);
+});
+
+test("a file that is rewritten while it is sent is not stored, even if it keeps its size and date", async () => {
+  const write = () => writeDated("rewritten", randomBytes(4 * partSizeBytes));
+  await expect(putInParts(write(), "rewritten", write)).rejects.toThrow("Nothing of it was stored");
+  expect(await findEntry(await openSession(), "/rewritten")).toBeUndefined();
+});
+
+test("a file that grows while it is sent is stored as far as it was read", async () => {
+  const bytes = randomBytes(4 * partSizeBytes);
+  const file = writeDated("log", bytes);
+  await expect(putInParts(file, "log", () => appendFileSync(file, "more"))).rejects.toThrow("stored as it was read");
+  expect((await stored("/log")).equals(bytes)).toBe(true);
+});

@@ -1,0 +1,45 @@
+import { hash } from "node:crypto";
+import { constants } from "node:fs";
+import { open, type FileHandle } from "node:fs/promises";
+import { equalBytes } from "@holdfast/base";
+import type { Entry } from "@holdfast/proto/model/v1/model";
+import { locally } from "../local/local-failure.ts";
+import type { Session } from "../session.ts";
+import { readerOfFile } from "./byte-reader.ts";
+import { withRetries } from "./retry.ts";
+
+/** A run of a file's bytes. In a list, each follows the one before. */
+export interface HashedRange {
+  readonly lengthBytes: number;
+  readonly sha256: Uint8Array;
+}
+
+/** Describes bytes as a range. */
+export function hashedRange(bytes: Uint8Array): HashedRange {
+  return { lengthBytes: bytes.length, sha256: hash("sha256", bytes, "buffer") };
+}
+
+/** Whether a file begins with these ranges. Errors: those of the disk; precondition if it gets shorter meanwhile. */
+export async function beginsWith(file: FileHandle, ranges: readonly HashedRange[]): Promise<boolean> {
+  const reader = readerOfFile(file, (await file.stat()).size);
+  for (const { lengthBytes, sha256 } of ranges)
+    if (!equalBytes(hashedRange(await reader.read(lengthBytes)).sha256, sha256)) return false;
+  return true;
+}
+
+/** Whether a local file has the bytes of a file on the server, which is not downloaded for this. Errors: those of both. */
+export async function hasSameContent(
+  { session, signal }: { readonly session: Session; readonly signal: AbortSignal },
+  localPath: Buffer,
+  { entryId, versionId, sizeBytes }: Entry,
+): Promise<boolean> {
+  // O_NONBLOCK, because opening a pipe would wait for its writer.
+  const file = await locally(localPath, "read", () => open(localPath, constants.O_RDONLY | constants.O_NONBLOCK));
+  try {
+    if ((await file.stat()).size !== Number(sizeBytes)) return false;
+    const { ranges } = await withRetries(() => session.drive.getFileHashes({ entryId, versionId }, { signal }), signal);
+    return await locally(localPath, "read", () => beginsWith(file, ranges));
+  } finally {
+    await file.close();
+  }
+}

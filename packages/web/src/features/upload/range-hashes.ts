@@ -1,0 +1,58 @@
+import { HoldfastError } from "@holdfast/base";
+import { sha256Of } from "../../lib/sha256.ts";
+
+export interface FileRange {
+  readonly offsetBytes: number;
+  readonly lengthBytes: number;
+}
+
+/** Browsers hash in other threads, so several ranges at once are faster. */
+const lanes = 4;
+
+/** By range: its last SHA-256, with the quick sum of the bytes that had it. */
+const knownHashes = new WeakMap<File, Map<string, { readonly sum: number; readonly sha256: string }>>();
+
+/**
+ * The SHA-256 in hex of a range, as it is on the disk now. Errors: precondition if the browser no longer reads the file.
+ */
+export async function hashRange(file: File, { offsetBytes, lengthBytes }: FileRange): Promise<string> {
+  const body = file.slice(offsetBytes, offsetBytes + lengthBytes);
+  try {
+    if (isSecureContext || body.size === file.size) return await sha256Of(body);
+    // Over plain HTTP hashing is slow, so that of a part is only repeated if its bytes have changed.
+    const known = knownHashes.get(file) ?? new Map<string, { sum: number; sha256: string }>();
+    knownHashes.set(file, known);
+    const key = `${offsetBytes}+${lengthBytes}`;
+    const sum = quickSum(await body.arrayBuffer());
+    const last = known.get(key);
+    const sha256 = last?.sum === sum ? last.sha256 : await sha256Of(body);
+    known.set(key, { sum, sha256 });
+    return sha256;
+  } catch (cause) {
+    if (!(cause instanceof DOMException)) throw cause;
+    const message = "The file was changed or removed after you chose it. Nothing of it was stored; choose it again.";
+    throw new HoldfastError("precondition", message, { cause });
+  }
+}
+
+/** As `hashRange`, for each of the ranges. Errors: those of `hashRange`, cancelled. */
+export async function hashRanges(file: File, ranges: readonly FileRange[], signal?: AbortSignal): Promise<string[]> {
+  const hashes: string[] = [];
+  for (let first = 0; first < ranges.length; first += lanes) {
+    if (signal?.aborted === true) throw new HoldfastError("cancelled", "Stopped.");
+    hashes.push(...(await Promise.all(ranges.slice(first, first + lanes).map((range) => hashRange(file, range)))));
+  }
+  return hashes;
+}
+
+/** 32 bits that notice a change of the bytes, several times faster than SHA-256. */
+function quickSum(buffer: ArrayBuffer): number {
+  const words = new Int32Array(buffer, 0, Math.floor(buffer.byteLength / 4));
+  let sum = buffer.byteLength;
+  for (const values of [words, Int32Array.from(new Uint8Array(buffer, words.byteLength))])
+    for (let at = 0; at < values.length; at++) {
+      sum = Math.imul(sum ^ (values[at] ?? 0), 0x9e3779b1);
+      sum ^= sum >>> 15;
+    }
+  return sum;
+}
