@@ -80,7 +80,7 @@ export class GroupWriter {
     let chunk: WrittenChunk | undefined;
     try {
       if (first.sizeBytes > 0) chunk = await this.#write(group, scope);
-      if (group.length === 1) first.answer.resolve(await this.#options.masters.execute(first.command, first.options));
+      if (group.length === 1) await this.#commitAlone(first, chunk);
       else await this.#commit(stillWanted(group), chunk, scope);
     } catch (error) {
       // The masters ignore the release of a chunk that was committed after all.
@@ -98,11 +98,19 @@ export class GroupWriter {
     let offsetBytes = 0;
     for (const { command, content } of group) {
       if (command.case !== "commitFile") continue;
-      if (group.length === 1) command.value.chunks = [chunk];
-      else command.value.extent = create(PackedExtentSchema, { offsetBytes, crc32: crc32(content) });
+      // A command that is sent again still has the fields of its earlier group.
+      const isAlone = group.length === 1;
+      command.value.chunks = isAlone ? [chunk] : [];
+      command.value.extent = isAlone ? undefined : create(PackedExtentSchema, { offsetBytes, crc32: crc32(content) });
       offsetBytes += content.length;
     }
     return chunk;
+  }
+
+  async #commitAlone({ command, options, answer }: Member, chunk: WrittenChunk | undefined): Promise<void> {
+    const result = await this.#options.masters.execute(command, options);
+    answer.resolve(result);
+    if (chunk !== undefined && !usesChunk(result)) this.#options.chunks.release([chunk]);
   }
 
   async #commit(group: readonly Member[], pack: WrittenChunk | undefined, scope: RequestScope): Promise<void> {
@@ -113,8 +121,7 @@ export class GroupWriter {
       if (result instanceof HoldfastError) answer.reject(result);
       else answer.resolve(result);
     }
-    if (pack !== undefined && results.every((result) => result instanceof HoldfastError))
-      this.#options.chunks.release([pack]);
+    if (pack !== undefined && !results.some(usesChunk)) this.#options.chunks.release([pack]);
   }
 }
 
@@ -122,4 +129,9 @@ export class GroupWriter {
 function stillWanted(members: readonly Member[]): readonly Member[] {
   for (const { options, answer } of members) if (options.signal.aborted) answer.reject(cancelledError());
   return members.filter(({ options }) => !options.signal.aborted);
+}
+
+function usesChunk(result: ExecuteResponse | HoldfastError): boolean {
+  if (result instanceof HoldfastError) return false;
+  return result.outcome?.isUnchanged !== true && result.outcome?.comparison === undefined;
 }

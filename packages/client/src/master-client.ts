@@ -15,6 +15,7 @@ import {
 } from "@holdfast/proto/master/v1/master";
 import type {
   Command,
+  ContentComparison,
   ExecuteRequest,
   ExecuteResponse,
   GroupedAnswer,
@@ -34,6 +35,8 @@ export interface CommandOptions extends RequestScope {
   readonly withinFolderId?: bigint;
   /** See `ExecuteRequest`. */
   readonly appPasswordId?: bigint | undefined;
+  /** See `ExecuteRequest`. */
+  readonly comparison?: ContentComparison;
 }
 
 /**
@@ -122,8 +125,15 @@ export function createMasterClient(options: MasterClientOptions): MasterClient {
 }
 
 function requestOf(command: CommandCase, options: CommandOptions): ExecuteRequest {
-  const { requestId, actor, withinFolderId = 0n, appPasswordId } = options;
-  return create(ExecuteRequestSchema, { requestId, actor, withinFolderId, appPasswordId, command: { command } });
+  const { requestId, actor, withinFolderId = 0n, appPasswordId, comparison } = options;
+  return create(ExecuteRequestSchema, {
+    requestId,
+    actor,
+    withinFolderId,
+    appPasswordId,
+    comparison,
+    command: { command },
+  });
 }
 
 function resultOf({ answer }: GroupedAnswer): ExecuteResponse | HoldfastError {

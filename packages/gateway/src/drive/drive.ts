@@ -5,6 +5,7 @@ import type { ChangeFeed } from "./change-feed.ts";
 import { createCopy, type Copy } from "./copy.ts";
 import { createOpenFile, type OpenFileForReading, type ReadFileOptions } from "./read-file.ts";
 import type { FileBytes, Masters } from "./ports.ts";
+import { createSaveContent } from "./save-content.ts";
 import { createUploads, type Uploads, type UploadsOptions } from "./uploads.ts";
 import { createVersions, type Versions } from "./versions.ts";
 import { createWatchChanges, type WatchChanges } from "./watch.ts";
@@ -24,19 +25,21 @@ export interface DriveParts {
   readonly bytes: FileBytes;
   readonly feed: ChangeFeed;
   readonly timers: Timers;
-  readonly options: Omit<WriteFileOptions & UploadsOptions & ReadFileOptions, "bytes">;
+  readonly options: Omit<WriteFileOptions & UploadsOptions & ReadFileOptions, "bytes" | "saveContent">;
 }
 
 /** Creates all operations. */
 export function createDrive({ masters, bytes, feed, timers, options }: DriveParts): Drive {
+  const openFile = createOpenFile(masters, { ...options, bytes });
+  const saveContent = createSaveContent(openFile, timers);
   return {
     ...createBrowse(masters),
-    ...createCopy(masters),
-    ...createVersions(masters),
+    ...createCopy(masters, saveContent),
+    ...createVersions(masters, saveContent),
     ...createChange(masters, bytes),
-    writeFile: createWriteFile(masters, { ...options, bytes }),
-    openFile: createOpenFile(masters, { ...options, bytes }),
-    uploads: createUploads(masters, { ...options, bytes }),
+    writeFile: createWriteFile(masters, { ...options, bytes, saveContent }),
+    openFile,
+    uploads: createUploads(masters, { ...options, bytes, saveContent }),
     watch: createWatchChanges({ masters, feed, timers }),
   };
 }

@@ -1,9 +1,9 @@
 import { must } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { CommitFile, ExecuteResponse } from "@holdfast/proto/master/v1/master";
-import { onBehalfOf } from "./actor.ts";
 import { placing } from "./placing.ts";
 import type { Caller, Masters, RequestScope } from "./ports.ts";
+import type { SaveContent } from "./save-content.ts";
 
 /** A whole file from a client. */
 export interface IncomingFile {
@@ -45,11 +45,13 @@ export function guardedConflict({
 
 /** Makes a written file visible. */
 export async function commitFile(
-  masters: Masters,
+  { masters, saveContent }: { readonly masters: Masters; readonly saveContent: SaveContent },
   { caller, commit }: { readonly caller: Caller; readonly commit: CommitFile },
   scope: RequestScope,
 ): Promise<StoredFile> {
-  const done = await placing(masters.execute({ case: "commitFile", value: commit }, onBehalfOf(caller, scope)));
+  const done = await placing(
+    saveContent(caller, (options) => masters.execute({ case: "commitFile", value: commit }, options), scope),
+  );
   return storedFileOf(commit, done);
 }
 

@@ -11,6 +11,7 @@ import {
 import { onBehalfOf } from "./actor.ts";
 import { placing } from "./placing.ts";
 import type { Caller, Masters, RequestScope, WrittenBytes } from "./ports.ts";
+import type { SaveContent } from "./save-content.ts";
 
 /** The future file and the size of its parts. */
 export type UploadPlan = Pick<
@@ -55,10 +56,15 @@ export class MasterUpload {
   /** Makes the file visible. Errors: notFound, precondition (parts missing), checksumMismatch, nameTaken, invalidArgument. */
   async commit(
     whole: WholeUpload & Pick<CommitUpload, "wholeFile" | "isSha256Verified">,
+    saveContent: SaveContent,
     scope: RequestScope,
   ): Promise<ExecuteResponse> {
     const value = create(CommitUploadSchema, { ...whole, ...this.#key() });
-    return this.#masters.execute({ case: "commitUpload", value }, onBehalfOf(this.#caller, scope));
+    return saveContent(
+      this.#caller,
+      (options) => this.#masters.execute({ case: "commitUpload", value }, options),
+      scope,
+    );
   }
 
   /** Deletes the upload; does nothing if it does not exist. */

@@ -12,6 +12,7 @@ import { atMost, requireCaller, requireSha256 } from "./incoming-bytes.ts";
 import { MasterUpload, type WholeUpload } from "./master-upload.ts";
 import { requireName } from "./name.ts";
 import type { Caller, Masters, RequestScope, WrittenBytes } from "./ports.ts";
+import type { SaveContent } from "./save-content.ts";
 import type { ReadFileOptions } from "./read-file.ts";
 import { verifyUpload } from "./verify-upload.ts";
 
@@ -63,6 +64,7 @@ export interface Uploads {
 }
 
 export interface UploadsOptions extends WriteGuard, ReadFileOptions {
+  readonly saveContent: SaveContent;
   /** Largest size of a part; a multiple of the chunk size. */
   readonly partSizeBytes: number;
 }
@@ -122,7 +124,10 @@ export function createUploads(masters: Masters, options: UploadsOptions): Upload
     async commit(caller, { uploadId, ...whole }, scope) {
       const upload = uploadOf(caller, uploadId);
       const verified = await verifyUpload({ masters, options, caller }, { uploadId, ...whole }, scope);
-      const done = await upload.commit({ ...whole, ...verified }, { ...scope, requestId: commitRequestId(uploadId) });
+      const done = await upload.commit({ ...whole, ...verified }, options.saveContent, {
+        ...scope,
+        requestId: commitRequestId(uploadId),
+      });
       return entryAfter(masters, { caller, entryId: done.outcome?.entryId ?? 0n, done }, scope);
     },
 

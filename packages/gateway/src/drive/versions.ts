@@ -9,6 +9,7 @@ import type { Entry, Version } from "@holdfast/proto/model/v1/model";
 import { onBehalfOf, seenBy } from "./actor.ts";
 import { entryAfter } from "./entry-after.ts";
 import type { Caller, Masters, RequestScope } from "./ports.ts";
+import type { SaveContent } from "./save-content.ts";
 
 interface WhichVersion {
   readonly entryId: bigint;
@@ -33,7 +34,7 @@ export interface Versions {
 }
 
 /** Implements `Versions`. */
-export function createVersions(masters: Masters): Versions {
+export function createVersions(masters: Masters, saveContent: SaveContent): Versions {
   return {
     async listVersions(caller, entryId, scope) {
       const request = create(ListVersionsRequestSchema, { ...seenBy(caller), entryId });
@@ -42,7 +43,11 @@ export function createVersions(masters: Masters): Versions {
 
     async restoreVersion(caller, which, scope) {
       const value = create(RestoreVersionSchema, { ...which, userId: caller.userId });
-      const done = await masters.execute({ case: "restoreVersion", value }, onBehalfOf(caller, scope));
+      const done = await saveContent(
+        caller,
+        (options) => masters.execute({ case: "restoreVersion", value }, options),
+        scope,
+      );
       return entryAfter(masters, { caller, entryId: which.entryId, done }, scope);
     },
 

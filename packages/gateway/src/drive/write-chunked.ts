@@ -10,6 +10,7 @@ import { requireCaller, requireSha256 } from "./incoming-bytes.ts";
 import { MasterUpload } from "./master-upload.ts";
 import { requireQuota } from "./own-usage.ts";
 import type { Caller, Masters, RequestScope, WrittenBytes } from "./ports.ts";
+import type { SaveContent } from "./save-content.ts";
 import { SegmentedSource } from "./segmented-source.ts";
 import { writeSegments, type OnSegment } from "./write-segments.ts";
 
@@ -21,6 +22,7 @@ export interface WriteFileOptions extends WriteGuard {
    * hours. A multiple of the chunk size.
    */
   readonly segmentBytes: number;
+  readonly saveContent: SaveContent;
   readonly random: Random;
   readonly logger: Logger;
 }
@@ -83,7 +85,9 @@ export async function writeChunked(world: World, incoming: ChunkedFile, scope: R
     commit.sha256 = source.sha256() ?? commit.sha256;
     requireSha256(file.sha256, commit.sha256);
     requireCaller(scope.signal);
-    return await (long.isBegun ? long.commit() : commitFile(masters, { caller, commit }, scope));
+    return await (long.isBegun
+      ? long.commit()
+      : commitFile({ masters, saveContent: options.saveContent }, { caller, commit }, scope));
   } catch (thrown) {
     if (isHoldfastError(thrown, ...refusalKinds)) options.bytes.release(commit.chunks);
     throw thrown;
@@ -137,7 +141,7 @@ class LongUpload {
     const { commit } = this.#file;
     const { sizeBytes, sha256, clientChecksums } = commit;
     const whole = { sizeBytes, sha256, clientChecksums, wholeFile: commit, isSha256Verified: true };
-    return storedFileOf(commit, await this.#upload.commit(whole, this.#scope));
+    return storedFileOf(commit, await this.#upload.commit(whole, this.#world.options.saveContent, this.#scope));
   }
 
   /** Deletes the stored parts without waiting. If that fails, the upload expires by itself. */

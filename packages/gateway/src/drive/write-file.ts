@@ -1,11 +1,10 @@
 import { create } from "@bufbuild/protobuf";
 import { CommitFileSchema } from "@holdfast/proto/master/v1/master";
-import { onBehalfOf } from "./actor.ts";
 import { guardedConflict, storedFileOf, type IncomingFile, type StoredFile } from "./file-commit.ts";
 import { peekBytes, requireSha256, sha256Of } from "./incoming-bytes.ts";
 import { requireName } from "./name.ts";
 import { placing } from "./placing.ts";
-import type { Caller, Masters, RequestScope } from "./ports.ts";
+import type { Caller, CommandOptions, Masters, RequestScope } from "./ports.ts";
 import { writeChunked, type WriteFileOptions } from "./write-chunked.ts";
 
 /**
@@ -37,10 +36,8 @@ export function createWriteFile(masters: Masters, options: WriteFileOptions): Wr
       commit.sha256 = sha256Of(whole);
       requireSha256(file.sha256, commit.sha256);
       const command = { case: "commitFile", value: commit } as const;
-      return storedFileOf(
-        commit,
-        await placing(groups.execute(command, onBehalfOf(caller, scope), isInline ? undefined : whole)),
-      );
+      const send = (sent: CommandOptions) => groups.execute(command, sent, isInline ? undefined : whole);
+      return storedFileOf(commit, await placing(options.saveContent(caller, send, scope)));
     };
     const { lengthBytes = 0 } = file;
     const isPacked = lengthBytes > options.inlineBytesMax && (await groups.isSmall(lengthBytes));

@@ -9,11 +9,13 @@ beforeAll(async () => {
 });
 afterAll(() => edge.stop());
 
-const put = (query: string, headers: Record<string, string> = {}, sizeBytes = 1) =>
+let putCount = 0;
+/** Equal content would make no version, so each call sends other bytes unless it names them. */
+const put = (query: string, headers: Record<string, string> = {}, sizeBytes = 1, byte = ++putCount) =>
   fetch(`${edge.origin}/api/v1/files?conflict=replace&${query}`, {
     method: "PUT",
     headers: { ...edge.bearer, ...headers },
-    body: new Uint8Array(sizeBytes),
+    body: new Uint8Array(sizeBytes).fill(byte),
   });
 const at = async (path: string) =>
   (await edge.gateway.drive.getEntry(edge.caller, { entryId: 0n, path }, edge.scope())).entry;
@@ -33,7 +35,7 @@ test.each([1, 5000, 3 * segmentBytes])("of writers of %i bytes with the same con
 
 test("a long file that was stored does not stand in the way of its own retry", async () => {
   const send = (digit: string) =>
-    put("name=retried", { "If-None-Match": "*", "Idempotency-Key": digit.repeat(32) }, 3 * segmentBytes);
+    put("name=retried", { "If-None-Match": "*", "Idempotency-Key": digit.repeat(32) }, 3 * segmentBytes, 0);
   const first: unknown = await (await send("a")).json();
   expect(await (await send("a")).json()).toEqual(first);
   expect((await send("b")).status).toBe(412);

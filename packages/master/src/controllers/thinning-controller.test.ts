@@ -3,14 +3,26 @@ import { createMemoryStore } from "@holdfast/runtime/sim";
 import { expect, test } from "vitest";
 import type { Submitter } from "../application/submission.ts";
 import { versionTable } from "../domain/namespace/state.ts";
+import { orderedCount } from "../domain/ordered-index.ts";
+import { counterTable } from "../domain/state.ts";
+import { evictableSet } from "../domain/versions/eviction-index.ts";
 import { commitFile, DomainWorld } from "../testing/domain-world.ts";
 import { createThinningController } from "./thinning-controller.ts";
 
-test("reaches every file in limited steps, and again after its rest", async () => {
-  const world = new DomainWorld();
+test("reaches every file in limited steps, and again at a new feature level and after its rest", async () => {
+  const world = new DomainWorld(2);
   const { userId, rootId: parentId } = world.user();
   for (let number = 0; number < 600; number++)
-    world.must(commitFile({ userId, parentId, name: String(number % 300), conflict: 2 }));
+    world.must(
+      commitFile({
+        userId,
+        parentId,
+        name: String(number % 300),
+        conflict: 2,
+        sizeBytes: 1,
+        inlineContent: Uint8Array.of(number),
+      }),
+    );
   const store = createMemoryStore();
   for (let tag = 1; tag <= versionTable.tag; tag++)
     await store.write(world.view.rowsOf(tag).map(([key, value]) => ({ key, value })));
@@ -29,6 +41,10 @@ test("reaches every file in limited steps, and again after its rest", async () =
     return world.view.rowsOf(versionTable.tag).length;
   };
   expect([await leftAfterStep(), await leftAfterStep()]).toEqual([600, 600]);
+  world.fold([{ kind: "featureLevelRaised", level: 3 }]);
+  await store.write(world.view.rowsOf(counterTable.tag).map(([key, value]) => ({ key, value })));
+  expect([await leftAfterStep(), await leftAfterStep()]).toEqual([600, 600]);
+  expect(orderedCount(world.tables, evictableSet(userId))).toBe(300);
   world.atMs += 31 * 86_400_000;
   expect([await leftAfterStep(), await leftAfterStep()]).toEqual([350, 300]);
 });

@@ -33,6 +33,8 @@ export interface DecideContext {
   readonly actor: string;
   /** Absent: there are no limits. */
   readonly writer?: Writer;
+  /** See `ExecuteRequest.comparison`. */
+  readonly comparison?: CommandOutcome["comparison"];
   /** Copies that must be durable before a write counts. */
   readonly writeCopiesMin: number;
   /** What the leader observes of the nodes now, by node id; nodes it has not heard of in its term are absent. */

@@ -21,6 +21,7 @@ import {
   evolveVersionCommitted,
   evolveVersionKept,
   evolveVersionPurged,
+  evolveVersionResaved,
 } from "./namespace/evolve-versions.ts";
 import { entryEvolvers } from "./namespace/evolve.ts";
 import { evolveMessageKept } from "./messages/outbox.ts";
@@ -78,6 +79,7 @@ const evolvers: Evolvers = {
   ...evictionEvolvers,
   versionsIndexed: evolveVersionsIndexed,
   versionKept: evolveVersionKept,
+  versionResaved: evolveVersionResaved,
   versionChecksummed: evolveVersionChecksummed,
   trashEmptied: evolveTrashEmptied,
   uploadStarted: evolveUploadStarted,

@@ -77,6 +77,7 @@ class Collected {
         this.entries.set(event.entryId, 0);
         return;
       case "versionCommitted":
+      case "versionResaved":
       case "versionKept":
       case "versionPurged":
         this.#noteEntry(event.entryId, undefined);

@@ -24,6 +24,8 @@ export function summarise(event: DomainEvent, tables: TableReader): string {
       return `${entryName(tables, event.entryId)} has new content of ${event.sizeBytes} bytes`;
     case "versionPurged":
       return `An old version of ${entryName(tables, event.entryId)} given up`;
+    case "versionResaved":
+      return `${entryName(tables, event.entryId)} saved again with the same content`;
     case "versionsIndexed":
       return `Older versions of ${entryName(tables, event.entryId)} indexed`;
     case "evictionStarted":

@@ -2,6 +2,7 @@ import { create } from "@bufbuild/protobuf";
 import { asAccount, formatBytes, HoldfastError, isHoldfastError, makingRoomMessage } from "@holdfast/base";
 import {
   CommandService,
+  ContentComparisonSchema,
   ExecuteResponseSchema,
   type ExecuteRequest,
   type ExecuteResponse,
@@ -22,6 +23,7 @@ import { nodeByUuidTable } from "../domain/fleet/tables.ts";
 import { outsideFault } from "../domain/namespace/within.ts";
 import { takesSpace } from "../domain/takes-space.ts";
 import { readerOf, type TableReader } from "../domain/tables.ts";
+import { plainOf } from "../plain/plain.ts";
 import { commandFromWire, outcomeToWire, writerFromWire } from "../wire/command.ts";
 import { entryToWire } from "../wire/entry.ts";
 import { answerOfGroup, isOneSmallChange, requestsOfGroup } from "./command-group.ts";
@@ -91,6 +93,7 @@ export function createCommandService(options: CommandServiceOptions): ServedServ
     }
     const writer = writerFromWire(request.withinFolderId, request.appPasswordId);
     const withinFolderId = writer.folderId;
+    const comparison = request.comparison && plainOf(ContentComparisonSchema, request.comparison);
     const plain = commandFromWire(request.command);
     const command = plain.kind === "fleet" ? await prepareFleetCommand(store, plain) : plain;
     const result = await submit(command, {
@@ -98,7 +101,7 @@ export function createCommandService(options: CommandServiceOptions): ServedServ
       fingerprint: fingerprintOf(command),
       actor,
       decide: (tables, context) =>
-        outsideFault(tables, command, withinFolderId) ?? decide(tables, command, { ...context, writer }),
+        outsideFault(tables, command, withinFolderId) ?? decide(tables, command, { ...context, writer, comparison }),
     });
     return create(ExecuteResponseSchema, {
       entry: changedEntry(readerOf(store), command, { entryId: result.outcome.entryId ?? 0, withinFolderId }),

@@ -4,7 +4,7 @@ import { packSampleEvents } from "./sample-pack-events.ts";
 import { peopleSampleEvents } from "./sample-people-events.ts";
 import { purgeSampleEvents } from "./sample-purge-events.ts";
 import { codeWaySampleEvents, signInSampleEvents } from "./sample-sign-in-events.ts";
-import { evictionSampleEvents, versionSampleEvents } from "./sample-version-events.ts";
+import { evictionSampleEvents, resaveSampleEvents, versionSampleEvents } from "./sample-version-events.ts";
 
 const sha256 = Uint8Array.from({ length: 32 }, (_, index) => index * 7);
 const tokenSha256 = Uint8Array.from({ length: 32 }, (_, index) => 255 - index);
@@ -266,6 +266,7 @@ export const sampleEvents: readonly DomainEvent[] = [
   ...packSampleEvents,
   ...versionSampleEvents,
   ...evictionSampleEvents,
+  ...resaveSampleEvents,
 ];
 
 /** Name of the file with the encoded event. */

@@ -32,3 +32,8 @@ export const evictionSampleEvents: readonly DomainEvent[] = [
   { kind: "evictionStarted", ownerId: 1, folderId: 2, appPasswordId: 2 ** 48 },
   { kind: "evictionEnded", ownerId: 1, folderId: 2, appPasswordId: 2 ** 48 },
 ];
+
+/** A file that is saved again with its content. */
+export const resaveSampleEvents: readonly DomainEvent[] = [
+  { kind: "versionResaved", entryId: 2400, modifiedAtMs: 1_600_000_000_000, clientChecksums: "MD5:ab" },
+];

@@ -3,7 +3,7 @@ import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { findAlive } from "../access/find-entry.ts";
 import { contentOf } from "../content/content.ts";
 import type { DecideResult, Refusal } from "../decision.ts";
-import { decideContent, type SaveContext } from "../namespace/decide-commit.ts";
+import { decideContent, type ContentContext } from "../namespace/decide-commit.ts";
 import { chooseName, decideCreateFolder } from "../namespace/decide.ts";
 import { childrenSet, entryKind, entryTable, type EntryRecord } from "../namespace/state.ts";
 import { modificationTimeOf, readVersion } from "../namespace/versions.ts";
@@ -30,7 +30,7 @@ export function decideCopyOne(
   tables: TableReader,
   source: EntryRecord,
   target: Target,
-  context?: SaveContext,
+  context?: ContentContext,
 ): DecideResult {
   if (source.kind === entryKind.file) {
     const version = must(readVersion(tables, source.versionId), "a file has a version");

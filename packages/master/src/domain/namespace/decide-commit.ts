@@ -1,10 +1,12 @@
-import { crc32OfSmall, modifiedAtFault, must, ok, refused, type Result } from "@holdfast/base";
+import { assert, crc32OfSmall, modifiedAtFault, must, ok, refused, type Result } from "@holdfast/base";
 import { findAliveFolder } from "../access/find-entry.ts";
+import { trimGranted } from "../chunks/decide-replicas.ts";
 import { decideChunksWritten } from "../chunks/decide.ts";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { CommandOf, WrittenChunk } from "../commands.ts";
-import { contentOf, type VersionContent } from "../content/content.ts";
+import { contentOf } from "../content/content.ts";
 import { decidePacked } from "../content/decide-packed.ts";
+import { compareContent, type IncomingContent } from "../content/same-content.ts";
 import type { DecideContext, DecideResult, Decision, Refusal, Writer } from "../decision.ts";
 import type { DomainEvent, EventOf } from "../events.ts";
 import { featureLevels, hasLevel } from "../feature-level.ts";
@@ -20,7 +22,7 @@ import { pushedOut, recentVersionsMax } from "../versions/retention.ts";
 import { childNamed } from "./children.ts";
 import { depthFault, invalid } from "./lookup.ts";
 import { entryKind, type EntryRecord } from "./state.ts";
-import { nextFileIds, olderBytesOf, versionsOf } from "./versions.ts";
+import { nextFileIds, olderBytesOf, readVersion, versionsOf } from "./versions.ts";
 
 /** Bytes of a file that may travel inside its event. */
 export const inlineContentBytesMax = 4096;
@@ -52,11 +54,17 @@ export function decideCommitFile(
     context,
   );
   if (!committed.ok) return committed;
-  return ok({ ...committed.value, events: [...written.value, ...committed.value.events] });
+  const { events, outcome } = committed.value;
+  if (outcome.comparison !== undefined) return committed;
+  if (outcome.isUnchanged !== true) return ok({ events: [...written.value, ...events], outcome });
+  // Other files may still need a pack, so the gateway releases that.
+  const unused = extent === undefined ? command.chunks : [];
+  const released = unused.flatMap(({ chunkId }) => trimGranted(tables, { chunkId, reason: "grant-released" }, context));
+  return ok({ events: [...events, ...released], outcome });
 }
 
 /** What is to become the content of a file; its chunks are durable already. */
-export interface Content extends VersionContent {
+export interface Content extends IncomingContent {
   readonly parentId: number;
   readonly name: string;
   /** Who writes. The file belongs to the owner of its folder. */
@@ -73,14 +81,18 @@ export interface Content extends VersionContent {
 /** When and by whom something is stored. */
 export type SaveContext = Pick<DecideContext, "atMs" | "writer">;
 
+/** What `decideContent` needs to replace a file. */
+export type ContentContext = SaveContext & Pick<DecideContext, "comparison" | "writeCopiesMin">;
+
 /**
- * A new file, or a new version of the one that has the name. At a full quota older versions give way. `context` is
- * undefined for the files of a folder copy, which are all new, and to which no version gives way.
+ * A new file, or a new version of the one that has the name. At a full quota older versions give way. If the outcome has
+ * `isUnchanged` or `comparison`, no version takes the content's chunks. `context` is undefined for the files of a folder
+ * copy, which are all new, and to which no version gives way.
  */
 export function decideContent(
   tables: TableReader,
   content: Content,
-  context: SaveContext | undefined,
+  context: ContentContext | undefined,
 ): Result<Decision, Refusal> {
   const fault = nameFault(content.name);
   if (fault !== undefined) return invalid(`The file can't be stored: ${fault}`);
@@ -94,11 +106,14 @@ export function decideContent(
   const version = { kind: "versionCommitted", modifiedAtMs, ...author, ...contentOf(content) } as const;
   const present = replacedBy(tables, content);
   if (present !== undefined) {
+    assert(context !== undefined, "a folder copy replaces no file");
+    const resaved = decideResave(tables, present.entry, content, context);
+    if (resaved !== undefined) return ok(resaved);
     const { entryId } = present;
     const { restoredVersionId } = content;
     const [versionId = 0] = nextIds(tables, "version");
     const save = { ownerId, entry: present.entry, sizeBytes, isRestore: restoredVersionId !== undefined };
-    const purges = decideRoomForVersion(tables, save, must(context, "a folder copy replaces no file"));
+    const purges = decideRoomForVersion(tables, save, context);
     if (!purges.ok) return purges;
     const restored =
       restoredVersionId !== undefined && hasLevel(tables, featureLevels.integrity) ? { restoredVersionId } : {};
@@ -123,6 +138,32 @@ export function decideContent(
     ],
     outcome: { entryId, versionId, name: name.value },
   });
+}
+
+/** The decision if the content is, or may be, that of the file's current version; undefined if it is new. */
+function decideResave(
+  tables: TableReader,
+  entry: EntryRecord,
+  incoming: Content,
+  context: ContentContext,
+): Decision | undefined {
+  if (!mayBeResave(tables, entry, incoming.sizeBytes)) return undefined;
+  const { versionId, name } = entry;
+  const current = { ...must(readVersion(tables, versionId), "a file has a version"), versionId };
+  const verdict = compareContent(tables, { incoming, current }, context);
+  if (verdict === "different") return undefined;
+  if (verdict !== "same") return { events: [], outcome: { comparison: verdict } };
+  const { entryId } = current;
+  const { modifiedAtMs, clientChecksums } = incoming;
+  return {
+    // Also if the date stays: without an event no outcome is stored, and a late retry could undo a newer save.
+    events: [{ kind: "versionResaved", entryId, modifiedAtMs, clientChecksums }],
+    outcome: { entryId, versionId, name, isUnchanged: true },
+  };
+}
+
+function mayBeResave(tables: TableReader, entry: EntryRecord, sizeBytes: number): boolean {
+  return entry.sizeBytes === sizeBytes && hasLevel(tables, featureLevels.integrity);
 }
 
 /** The fields of a version that say who stored it, as far as the feature level has them. */
@@ -194,7 +235,7 @@ type Destination = Pick<Content, "parentId" | "name" | "conflict" | "ifVersionId
 
 /**
  * The refusal that the quota would give if a file of this size were committed now; otherwise undefined. Versions that
- * would give way stay until the commit.
+ * would give way stay until the commit. What may turn out to be the current content again is let through.
  */
 export function plannedQuotaFault(
   tables: TableReader,
@@ -204,6 +245,7 @@ export function plannedQuotaFault(
 ): { readonly ok: false; readonly error: Refusal } | undefined {
   const { sizeBytes } = file;
   const entry = replacedBy(tables, file)?.entry;
+  if (entry !== undefined && mayBeResave(tables, entry, sizeBytes)) return undefined;
   const room =
     entry === undefined
       ? decideRoomForFile(tables, ownerId, sizeBytes, context)

@@ -262,7 +262,7 @@ describe("commitFile", () => {
 
   it("follows the conflict policy", () => {
     const first = world.must(commitFile({ userId, parentId: rootId, name: "a.tar.gz" }));
-    const again = { userId, parentId: rootId, name: "a.tar.gz" };
+    const again = { userId, parentId: rootId, name: "a.tar.gz", sizeBytes: 1, inlineContent: Uint8Array.of(1) };
     expect(world.run(commitFile({ ...again, conflict: ConflictPolicy.FAIL }))).toBe("nameTaken");
     expect(world.run(commitFile({ ...again, conflict: ConflictPolicy.UNSPECIFIED }))).toBe("nameTaken");
     const replaced = world.must(commitFile({ ...again, conflict: ConflictPolicy.REPLACE }));
@@ -276,15 +276,16 @@ describe("commitFile", () => {
   it("gives up the oldest version beyond the limit and frees its chunks", () => {
     const chunks = world.written(5);
     const { entryId } = world.must(commitFile({ userId, parentId: rootId, name: "f", sizeBytes: 5, chunks }));
-    for (let count = 1; count < recentVersionsMax; count++) {
-      world.must(commitFile({ userId, parentId: rootId, name: "f", conflict: ConflictPolicy.REPLACE }));
-    }
+    const file = { userId, parentId: rootId, name: "f", conflict: ConflictPolicy.REPLACE };
+    const save = (byte: number) =>
+      world.must(commitFile({ ...file, sizeBytes: 1, inlineContent: Uint8Array.of(byte) }));
+    for (let count = 1; count < recentVersionsMax; count++) save(count);
     const chunkId = chunks[0]?.chunkId ?? 0;
     expect(world.tables.get(garbageTable, [chunkId])).toBeUndefined();
-    world.must(commitFile({ userId, parentId: rootId, name: "f", conflict: ConflictPolicy.REPLACE }));
+    save(0);
     expect(world.tables.get(entryTable, [entryId])?.versionCount).toBe(recentVersionsMax);
     expect(world.tables.get(garbageTable, [chunkId])).toMatchObject({ reason: "purged" });
-    expect(world.tables.get(usageTable, [userId])).toEqual({ fileCount: 1, bytes: 0 });
+    expect(world.tables.get(usageTable, [userId])).toEqual({ fileCount: 1, bytes: recentVersionsMax });
   });
 });
 

@@ -12,7 +12,7 @@ import { trashSumsTable, folderSumsTable } from "../usage/state.ts";
 import { addAboveFile, addToTrash, noteFileSize, sumsOf } from "../usage/sums.ts";
 import { indexVersion, olderVersionsOf, unindexVersion } from "../versions/eviction-index.ts";
 import { detach } from "./children.ts";
-import { entryOf } from "./evolve.ts";
+import { entryOf, stamp } from "./evolve.ts";
 import { isGone } from "./lookup.ts";
 import {
   emptiedSet,
@@ -84,6 +84,19 @@ export function evolveVersionCommitted(
   addAboveFile(tables, entry, { fileCount: 0, bytes: sizeBytes - entry.sizeBytes, oldBytes });
   noteFileSize(tables, entryId, entry, sizeBytes);
   touchFolders(tables, entry.parentId, context);
+}
+
+/** Gives a file and its current version a new modification time. */
+export function evolveVersionResaved(tables: Tables, event: EventOf<"versionResaved">, context: EvolveContext): void {
+  const { versionId, parentId } = entryOf(tables, event.entryId);
+  const version = must(readVersion(tables, versionId), "a file has a version");
+  const change = {
+    modifiedAtMs: event.modifiedAtMs === 0 ? dateOf(context) : event.modifiedAtMs,
+    clientChecksums: event.clientChecksums ?? version.clientChecksums,
+  };
+  writeVersion(tables, versionId, { ...version, ...change });
+  tables.set(entryTable, [event.entryId], { ...entryOf(tables, event.entryId), ...change, ...stamp(context) });
+  touchFolders(tables, parentId, context);
 }
 
 /** Gives a version that is being restored a `contentId`, and returns it. */

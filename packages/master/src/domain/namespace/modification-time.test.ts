@@ -15,8 +15,10 @@ beforeEach(() => {
   ({ userId, rootId } = world.user());
 });
 
-const store = (change: { readonly modifiedAtMs: number; readonly name?: string }) =>
-  world.must(commitFile({ userId, parentId: rootId, conflict: ConflictPolicy.REPLACE, ...change }));
+const store = (change: { readonly modifiedAtMs: number; readonly name?: string }) => {
+  const content = { sizeBytes: 1, inlineContent: Uint8Array.of(world.atMs) };
+  return world.must(commitFile({ userId, parentId: rootId, conflict: ConflictPolicy.REPLACE, ...content, ...change }));
+};
 
 /** What people see: [modified, arrived]. */
 const timesOf = (entryId: number): readonly number[] => {

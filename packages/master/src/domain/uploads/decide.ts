@@ -194,8 +194,13 @@ export function decideCommitUpload(
     context,
   );
   if (!committed.ok) return committed;
-  const ended: DomainEvent = { kind: "uploadEnded", uploadId, isCommitted: true };
-  return ok({ ...committed.value, events: [...committed.value.events, ended] });
+  const { events, outcome } = committed.value;
+  if (outcome.comparison !== undefined) return committed;
+  const ended: DomainEvent =
+    outcome.isUnchanged === true
+      ? discarded(tables, uploadId, upload)
+      : { kind: "uploadEnded", uploadId, isCommitted: true };
+  return ok({ events: [...events, ended], outcome });
 }
 
 /** The refusal if the client names its parts and others are stored; otherwise undefined. */
@@ -240,11 +245,13 @@ export function decideAbortUpload(tables: TableReader, command: CommandOf<"abort
   const found = findUpload(tables, uploadId, command.userId);
   // An upload that was aborted before may still be being freed; there is nothing more to do.
   if (!found.ok || found.value.expiresAtMs === 0) return ok({ events: [], outcome: {} });
-  const isLarge = chunkCountMax(found.value, chunkSizeOf(tables)) > freedAtOnceMax;
-  const event: DomainEvent = isLarge
-    ? { kind: "uploadGivenUp", uploadId }
-    : { kind: "uploadEnded", uploadId, isCommitted: false };
-  return ok({ events: [event], outcome: {} });
+  return ok({ events: [discarded(tables, uploadId, found.value)], outcome: {} });
+}
+
+/** The end of an upload whose chunks no file takes. */
+function discarded(tables: TableReader, uploadId: string, upload: UploadRecord): DomainEvent {
+  const isLarge = chunkCountMax(upload, chunkSizeOf(tables)) > freedAtOnceMax;
+  return isLarge ? { kind: "uploadGivenUp", uploadId } : { kind: "uploadEnded", uploadId, isCommitted: false };
 }
 
 /**

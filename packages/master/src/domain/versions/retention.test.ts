@@ -192,6 +192,17 @@ describe("a full quota", () => {
     expect(account.sizes("outside")).toEqual([400, 100]);
   });
 
+  test("lets a restricted program remove only what it stored itself and replaced within the hour", () => {
+    const account = new Account(1000);
+    account.save("owner's", [200, 100]);
+    account.writer = program;
+    account.save("own", [201]);
+    account.atMs += hourMs;
+    account.save("own", [202, 297]);
+    expect([account.save("b", [202]), account.save("c", [1])]).toEqual([undefined, "quotaExceeded"]);
+    expect([account.sizes("owner's"), account.sizes("own")].flat()).toEqual([200, 100, 201, 297]);
+  });
+
   test("does not cost what a program has overwritten, whoever uploads next", () => {
     const account = new Account(1000);
     account.save("a", [300]);
@@ -202,13 +213,15 @@ describe("a full quota", () => {
     expect(account.save("b", [200])).toBe("quotaExceeded");
   });
 
-  const step = fc.record({
-    what: fc.constantFrom("save", "save", "save", "save", "pin", "restore", "delete"),
-    name: fc.constantFrom("a", "b", "c"),
-    number: fc.integer({ min: 1, max: 300 }),
-    pauseMs: fc.constantFrom(0, 0, 0, hourMs, dayMs, 20 * dayMs),
-    writer: fc.constantFrom(person, person, program),
-  });
+  const step = fc.noBias(
+    fc.record({
+      what: fc.constantFrom("save", "save", "save", "save", "pin", "restore", "delete"),
+      name: fc.constantFrom("a", "b", "c"),
+      number: fc.integer({ min: 1, max: 300 }),
+      pauseMs: fc.constantFrom(0, 0, 0, 0, 0, hourMs, hourMs, dayMs, 20 * dayMs),
+      writer: fc.constantFrom(person, person, program),
+    }),
+  );
 
   test("holds whatever happens, and only what may give way does", () => {
     fc.assert(

@@ -38,6 +38,25 @@ test("at the limit the oldest version that is not kept goes, even if it is the o
   checkAgreement(world);
 });
 
+test("restoring content that is current makes no version", () => {
+  store(2);
+  for (let count = 0; count < 3; count++) world.must({ kind: "restoreVersion", ...file, versionId: idOf(1) });
+  expect(sizes()).toEqual([1, 2, 1]);
+});
+
+test("content is equal by the hashes of its chunks, and only while the current version has its replicas", () => {
+  const save = (hashByte: number) => {
+    const chunks = world.written(5).map((chunk) => ({ ...chunk, sha256: new Uint8Array(32).fill(hashByte) }));
+    world.must(commitFile({ userId: 1, parentId: 1, conflict: 2, sizeBytes: 5, sha256: new Uint8Array(32), chunks }));
+    return versions().length;
+  };
+  expect([save(1), save(1), save(2)]).toEqual([1, 1, 2]);
+  const { chunkIds } = must(versions().at(-1), "the current version");
+  for (const nodeId of [1, 2]) world.fold([{ kind: "replicaLost", chunkIds, nodeId, reason: "corrupt", drillId: 0 }]);
+  expect(save(2)).toBe(3);
+  checkAgreement(world);
+});
+
 test("only so many versions can be kept", () => {
   store(recentVersionsMax);
   for (let number = 1; number <= keptVersionsMax; number++) expect(keep(idOf(number))).toEqual({ entryId: 2 });
