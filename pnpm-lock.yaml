@@ -72,6 +72,9 @@ catalogs:
     '@types/react-dom':
       specifier: ^19.0.0
       version: 19.3.0
+    '@types/snappyjs':
+      specifier: 0.7.1
+      version: 0.7.1
     '@vitejs/plugin-react':
       specifier: 6.3.0
       version: 6.3.0
@@ -171,6 +174,9 @@ catalogs:
     smtp-server:
       specifier: 3.21.7
       version: 3.21.7
+    snappyjs:
+      specifier: 0.7.0
+      version: 0.7.0
     testcontainers:
       specifier: 12.2.0
       version: 12.2.0
@@ -510,10 +516,19 @@ importers:
       '@holdfast/base':
         specifier: workspace:*
         version: link:../base
+      '@node-rs/crc32':
+        specifier: 'catalog:'
+        version: 1.10.8
       level:
         specifier: 'catalog:'
         version: 10.0.0
+      snappyjs:
+        specifier: 'catalog:'
+        version: 0.7.0
     devDependencies:
+      '@types/snappyjs':
+        specifier: 'catalog:'
+        version: 0.7.1
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
@@ -2033,6 +2048,9 @@ packages:
   '@types/serve-static@2.2.0':
     resolution: {integrity: sha512-8mam4H1NHLtu7nmtalF7eyBH14QyOASmcxHhSfEoRyr0nP/YdoesEtU+uSRvMe96TW/HPTtkoKqQLl53N7UXMQ==}
 
+  '@types/snappyjs@0.7.1':
+    resolution: {integrity: sha512-OxjzJ6cQZstysMh6PEwZWmK9qlKZyezHJKOkcUkZDooSFuog2votUEKkxMaTq51UQF3cJkXKQ+XGlj4FSl8JQQ==}
+
   '@types/ssh2-streams@0.1.13':
     resolution: {integrity: sha512-faHyY3brO9oLEA0QlcO8N2wT7R0+1sHWZvQ+y3rMLwdY1ZyS1z0W3t65j9PqT4HmQ6ALzNe7RZlNuCNE0wBSWA==}
 
@@ -3382,6 +3400,9 @@ packages:
   smtp-server@3.21.7:
     resolution: {integrity: sha512-HZtF8LivEuPtcVuoCYHa60GTHohwPpwz90GHUwm88Xg2tI4ZJCHWTzuS08uufMkme4qvReqD7vEQSdyRGbRQ2Q==}
     engines: {node: '>=20.0.0'}
+
+  snappyjs@0.7.0:
+    resolution: {integrity: sha512-u5iEEXkMe2EInQio6Wv9LWHOQYRDbD2O9hzS27GpT/lwfIQhTCnHCTqedqHIHe9ZcvQo+9au6vngQayipz1NYw==}
 
   source-map-js@1.2.4:
     resolution: {integrity: sha512-J7ZjMvHd9O1fcT/5V09QWaaSl2BbWx3F6O08spde82Namf9UB0GxRVIPiNbVsdKkoizHiSpTodo3vp2bAy91MA==}
@@ -4752,6 +4773,8 @@ snapshots:
       '@types/http-errors': 2.0.5
       '@types/node': 26.6.6
 
+  '@types/snappyjs@0.7.1': {}
+
   '@types/ssh2-streams@0.1.13':
     dependencies:
       '@types/node': 26.6.6
@@ -6055,6 +6078,8 @@ snapshots:
     dependencies:
       nodemailer: 10.6.1
       punycode.js: 2.3.1
+
+  snappyjs@0.7.0: {}
 
   source-map-js@1.2.4: {}
 

@@ -35,6 +35,7 @@ catalog:
   "@types/papaparse": 5.5.3
   "@types/qrcode": 1.5.6
   "@types/react": 19.3.0
+  "@types/snappyjs": 0.7.1
   "@types/react-dom": ^19.0.0
   "@vitejs/plugin-react": 6.3.0
   acme-client: 5.4.0
@@ -68,6 +69,7 @@ catalog:
   recharts: 3.10.1
   sharp: 0.35.6
   "@node-rs/crc32": 1.10.8
+  snappyjs: 0.7.0
   smtp-server: 3.21.7
   testcontainers: 12.2.0
   typescript: 7.0.2

@@ -1,7 +1,8 @@
-import { stat } from "node:fs/promises";
+import { readdir, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { HoldfastError, isHoldfastError } from "@holdfast/base";
 import type { DirectoryLock } from "../ports/disk.ts";
+import type { KeyValueStore } from "../ports/key-value-store.ts";
 import { diskCall } from "./disk-errors.ts";
 import { openLevelStore } from "./level-store.ts";
 
@@ -12,11 +13,22 @@ import { openLevelStore } from "./level-store.ts";
 export async function lockNodeDirectory(path: string): Promise<DirectoryLock> {
   await diskCall(`lock ${path}`, () => stat(path));
   try {
-    const store = await openLevelStore(join(path, "lock"));
+    const store = await openLockStore(join(path, "lock"));
     return { release: () => store.close() };
   } catch (cause) {
     if (!isHoldfastError(cause, "precondition")) throw cause;
     const message = `${path} is in use by another process. Nothing was changed. Stop that one first, or choose another folder.`;
     throw new HoldfastError("precondition", message, { cause });
+  }
+}
+
+/** The store holds nothing, so damaged files are thrown away. `LOCK` stays: another process may hold it. */
+async function openLockStore(folder: string): Promise<KeyValueStore> {
+  try {
+    return await openLevelStore(folder);
+  } catch (error) {
+    if (!isHoldfastError(error, "dataLoss")) throw error;
+    for (const name of await readdir(folder)) if (name !== "LOCK") await rm(join(folder, name), { force: true });
+    return openLevelStore(folder);
   }
 }

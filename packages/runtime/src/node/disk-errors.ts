@@ -16,23 +16,35 @@ const sentenceByKind: Readonly<Partial<Record<ErrorKind, string>>> = {
   notFound: "there is no such file or folder",
   precondition: "the name is already taken or the folder is not empty",
   noSpace: "the disk is full; free some space",
+  dataLoss: "a file is damaged or missing",
+  invalidArgument:
+    "LevelDB needs a file system that can map files into memory (mmap). Choose another disk; with mergerfs, mount with cache.files=partial",
   tooBusy: "too many files are open; raise the limit of open files",
 };
 
-/** Converts an error of the operating system. Unknown errors count as `diskFailed`. */
+/** LevelDB's errors tell their reason only in words, which are the system's where the system refused. */
+const kindByWordsOfLevel: readonly (readonly [RegExp, ErrorKind])[] = [
+  [/No space left on device|Disk quota exceeded/, "noSpace"],
+  [/^IO error: .*: No such device$/, "invalidArgument"],
+  [/^Corruption: /, "dataLoss"],
+  // A file that another one names is missing, or shorter than that one says.
+  [/^IO error: .*((?<!LOCK): No such file or directory|\.ldb: Invalid argument)$/s, "dataLoss"],
+];
+
+/** Converts an error of the operating system or of LevelDB. Unknown errors count as `diskFailed`. */
 export function toDiskError(action: string, cause: unknown): HoldfastError {
   if (cause instanceof HoldfastError) return cause;
   const code = cause instanceof Error && "code" in cause ? String(cause.code) : "unknown";
-  const kind = kindByCode[code] ?? (tellsOfNoSpace(cause) ? "noSpace" : "diskFailed");
+  const words = innermostMessage(cause);
+  const kind = kindByCode[code] ?? kindByWordsOfLevel.find(([pattern]) => pattern.test(words))?.[1] ?? "diskFailed";
   const sentence = sentenceByKind[kind] ?? "the disk failed; what was not synced before may be gone";
-  return new HoldfastError(kind, `cannot ${action}: ${sentence} (${code})`, { cause });
+  const reason = code.startsWith("LEVEL_") ? words : code;
+  return new HoldfastError(kind, `cannot ${action}: ${sentence} (${reason})`, { cause });
 }
 
-/** LevelDB's errors have no code, only the system's message in one of their causes. */
-function tellsOfNoSpace(cause: unknown): boolean {
-  for (let error = cause; error instanceof Error; error = error.cause)
-    if (/No space left on device|Disk quota exceeded/.test(error.message)) return true;
-  return false;
+function innermostMessage(error: unknown): string {
+  if (!(error instanceof Error)) return "";
+  return error.cause instanceof Error ? innermostMessage(error.cause) : error.message;
 }
 
 /** Runs a file system operation and converts its error. */

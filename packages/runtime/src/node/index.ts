@@ -3,7 +3,7 @@ export { createNodeDisk } from "./node-disk.ts";
 export { toDiskError } from "./disk-errors.ts";
 export { createNodeRandom } from "./node-random.ts";
 export { createNodeTimers } from "./node-timers.ts";
-export { openLevelStore } from "./level-store.ts";
+export { openLevelStore, probeLevelStore, removeLevelStore } from "./level-store.ts";
 export type { LevelStoreOptions } from "./level-store.ts";
 export { spawnWithSettings, takeSettings } from "./process-settings.ts";
 export type { EnvironmentSettings, ProcessToSpawn } from "./process-settings.ts";

@@ -1,7 +1,9 @@
+import { rm } from "node:fs/promises";
 import { HoldfastError, must, plainBytes } from "@holdfast/base";
 import { Level } from "level";
 import type { KeyValueChange, KeyValueRange, KeyValueSnapshot, KeyValueStore } from "../ports/key-value-store.ts";
-import { toDiskError } from "./disk-errors.ts";
+import { diskCall, toDiskError } from "./disk-errors.ts";
+import { verifyLevelFiles } from "./level-files.ts";
 
 export interface LevelStoreOptions {
   /** Cache for uncompressed blocks. Default 32 MiB. */
@@ -11,10 +13,11 @@ export interface LevelStoreOptions {
 }
 
 /**
- * Opens or creates a LevelDB in the folder `path`. Errors: `precondition` if another process has opened it,
- * `diskFailed`.
+ * Opens or creates a LevelDB in the folder `path`, after verifying the checksums in its files. Errors: `precondition` if
+ * another process has opened it, `dataLoss` if a file is damaged or missing, `noSpace`, `diskFailed`.
  */
 export async function openLevelStore(path: string, options: LevelStoreOptions = {}): Promise<KeyValueStore> {
+  await diskCall(`verify the store ${path}`, () => verifyLevelFiles(path));
   const level = new Level<Buffer, Buffer>(path, {
     keyEncoding: "buffer",
     valueEncoding: "buffer",
@@ -32,6 +35,28 @@ export async function openLevelStore(path: string, options: LevelStoreOptions = 
     throw toDiskError(`open the store ${path}`, error);
   }
   return new LevelStore(path, level);
+}
+
+/** Deletes a LevelDB that is not open, however damaged it is. Does nothing if there is none. */
+export function removeLevelStore(path: string): Promise<void> {
+  return diskCall(`remove the store ${path}`, () => rm(path, { recursive: true, force: true }));
+}
+
+/**
+ * Tries whether LevelDB works on the file system, in a store at `path` that is removed again. LevelDB maps a file into
+ * memory only when it has written its first table, so it would otherwise fail after the first users' data has arrived.
+ * Errors: `invalidArgument` if it does not work, and those of `openLevelStore`.
+ */
+export async function probeLevelStore(path: string): Promise<void> {
+  await removeLevelStore(path);
+  try {
+    const store = await openLevelStore(path);
+    await store.write([{ key: Uint8Array.of(1), value: Uint8Array.of(1) }]).finally(() => store.close());
+    // Opening turns the journal into a table.
+    await (await openLevelStore(path)).close();
+  } finally {
+    await removeLevelStore(path);
+  }
 }
 
 function isLocked(error: unknown): boolean {
@@ -86,9 +111,9 @@ class LevelStore implements KeyValueStore {
 
   write(batch: readonly KeyValueChange[], options: { readonly isDurable?: boolean } = {}): Promise<void> {
     this.#mustBeOpen();
-    if (this.#failure !== undefined) return Promise.reject(this.#failure);
     const sequence = ++this.#sequence;
     for (const { key, value } of batch) this.#pending.set(asBuffer(key).toString("latin1"), { sequence, value });
+    if (this.#failure !== undefined) return Promise.reject(this.#failure);
     const written = new Promise<void>((resolve, reject) => {
       this.#queue.push({
         sequence,
