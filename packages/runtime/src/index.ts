@@ -9,3 +9,4 @@ export type { Random } from "./ports/random.ts";
 export type { Timer, Timers } from "./ports/timers.ts";
 export { RecurringWork } from "./recurring-work.ts";
 export { Semaphore } from "./semaphore.ts";
+export { replaceFile } from "./replace-file.ts";

@@ -1,6 +1,6 @@
 import { HoldfastError, isHoldfastError } from "@holdfast/base";
-import type { Disk } from "@holdfast/runtime";
-import { overwrite, writeAtomically } from "./write-atomically.ts";
+import { replaceFile, type Disk } from "@holdfast/runtime";
+import { overwrite } from "./overwrite.ts";
 
 /** Names that a chunkserver creates in a data directory, and `lost+found`, which a new file system contains. */
 const ownNames = new Set([
@@ -59,7 +59,7 @@ export class DataDirectories {
 
   /** Replaces a small file in every directory that can be written. Errors: those of the disk if none can. */
   async write(name: string, content: string): Promise<void> {
-    await this.#writeAll(name, (path) => writeAtomically(this.#disk, path, content));
+    await this.#writeAll(name, (path) => replaceFile(this.#disk, path, new TextEncoder().encode(content)));
   }
 
   /**
@@ -69,7 +69,7 @@ export class DataDirectories {
   async replaceOrOverwrite(name: string, content: string): Promise<void> {
     await this.#writeAll(name, async (path) => {
       try {
-        await writeAtomically(this.#disk, path, content);
+        await replaceFile(this.#disk, path, new TextEncoder().encode(content));
       } catch (error) {
         if (!isHoldfastError(error, "noSpace") || !(await overwrite(this.#disk, path, content))) throw error;
       }

@@ -1,0 +1,18 @@
+import type { Disk } from "@holdfast/runtime";
+
+/**
+ * Overwrites a small file in place, durably, which needs no free space. Does nothing and returns false unless the
+ * old file has the same length. Errors: those of the disk.
+ */
+export async function overwrite(disk: Disk, path: string, content: string): Promise<boolean> {
+  const bytes = new TextEncoder().encode(content);
+  if ((await disk.stat(path))?.sizeBytes !== bytes.length) return false;
+  const file = await disk.open(path, "readWrite");
+  try {
+    await file.write(bytes, 0);
+    await file.syncData();
+  } finally {
+    await file.close();
+  }
+  return true;
+}

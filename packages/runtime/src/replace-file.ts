@@ -1,0 +1,15 @@
+import type { Disk } from "./ports/disk.ts";
+
+/** Creates or replaces a small file durably; after a crash it has the old or the new content. Errors: the disk's. */
+export async function replaceFile(disk: Disk, path: string, bytes: Uint8Array): Promise<void> {
+  const file = await disk.open(`${path}.new`, "openOrCreate");
+  try {
+    await file.truncate(0);
+    await file.write(bytes, 0);
+    await file.syncData();
+  } finally {
+    await file.close();
+  }
+  await disk.rename(`${path}.new`, path);
+  await disk.syncDirectory(path.slice(0, path.lastIndexOf("/")));
+}
