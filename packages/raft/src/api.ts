@@ -60,6 +60,8 @@ export interface StateMachine {
   apply(entries: readonly CommittedEntry[], throughIndex: LogIndex): Promise<void>;
   /** Makes all applied entries durable. Afterwards the log up to `appliedIndex()` may be deleted. */
   flush(): Promise<void>;
+  /** If it returns an index, the entries after it stay in the log although they are applied. */
+  neededAfterIndex?(): LogIndex | undefined;
   /**
    * Copies the state to a member whose missing entries were already deleted from the log. Without it, the log is kept
    * until every member has it, and a member that lost its folder can't come back after entries were deleted.

@@ -18,8 +18,8 @@ export type {
 } from "./api.ts";
 export type { LogIndex, PeerId, Term } from "./core/types.ts";
 export { openRaftNode } from "./node/open-raft-node.ts";
-export { raftSettings } from "./node/settings.ts";
+export { raftSettings, resolveSettings } from "./node/settings.ts";
 export type { RaftSettings, Setting } from "./node/settings.ts";
-export { findIdentity } from "./log-store/identity.ts";
+export { findIdentity, restoreIdentity } from "./log-store/identity.ts";
 export { openSurvivor } from "./node/membership/survivor.ts";
 export type { Survivor } from "./node/membership/survivor.ts";

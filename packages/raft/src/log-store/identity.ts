@@ -1,7 +1,8 @@
-import { HoldfastError } from "@holdfast/base";
-import type { Disk, Random } from "@holdfast/runtime";
+import { HoldfastError, isHoldfastError } from "@holdfast/base";
+import { replaceFile, type Disk, type Random } from "@holdfast/runtime";
 import { writtenByNewerVersion } from "./newer-version.ts";
 import { chainBytes } from "./record.ts";
+import { listSegments, segmentPath } from "./segment-files.ts";
 import {
   decodeSegmentHeader,
   encodeSegmentHeader,
@@ -30,10 +31,7 @@ export async function findIdentity(disk: Disk, directory: string): Promise<LogId
   if (isNewerSegmentHeader(bytes)) throw writtenByNewerVersion(path, "an identity of a later format");
   const header = decodeSegmentHeader(bytes);
   if (header?.sequence !== 0) {
-    throw new HoldfastError(
-      "dataLoss",
-      `${path} is damaged, so nobody knows whose log this is; nothing was changed. Restore it, or remove the whole folder and let the node join anew`,
-    );
+    throw new HoldfastError("dataLoss", `${path} is damaged, so nobody knows whose log this is`);
   }
   return header.identity;
 }
@@ -53,6 +51,24 @@ export async function readIdentity(disk: Disk, place: LogPlace): Promise<LogIden
   return identity;
 }
 
+/**
+ * Writes a missing or damaged identity file again from the header of a segment, for a log that no other member can
+ * replace. Returns whether it did. Errors: those of the disk, `invalidArgument` when a newer version wrote the file.
+ */
+export async function restoreIdentity(disk: Disk, directory: string): Promise<boolean> {
+  const found = await findIdentity(disk, directory).catch((error: unknown) => {
+    if (!isHoldfastError(error, "dataLoss")) throw error;
+  });
+  if (found !== undefined || (await disk.stat(directory)) === undefined) return false;
+  for (const sequence of await listSegments(disk, directory)) {
+    const header = decodeSegmentHeader(await disk.readFile(segmentPath(directory, sequence)));
+    if (header === undefined) continue;
+    await writeIdentity(disk, directory, header.identity);
+    return true;
+  }
+  return false;
+}
+
 /** Creates a new identity in memory. */
 export function drawIdentity(place: LogPlace, random: Random): LogIdentity {
   return { clusterId: place.clusterId, peer: place.peer, incarnation: random.bytes(incarnationBytes) };
@@ -63,18 +79,11 @@ export function drawIdentity(place: LogPlace, random: Random): LogIdentity {
  * a first segment.
  */
 export async function writeIdentity(disk: Disk, directory: string, identity: LogIdentity): Promise<void> {
-  const path = `${directory}/${identityName}`;
-  const file = await disk.open(`${path}.new`, "openOrCreate");
-  try {
-    await file.truncate(0);
-    await file.write(
-      encodeSegmentHeader({ identity, sequence: 0, nextIndex: 0, previousChain: new Uint8Array(chainBytes) }),
-      0,
-    );
-    await file.syncData();
-  } finally {
-    await file.close();
-  }
-  await disk.rename(`${path}.new`, path);
-  await disk.syncDirectory(directory);
+  const header = encodeSegmentHeader({
+    identity,
+    sequence: 0,
+    nextIndex: 0,
+    previousChain: new Uint8Array(chainBytes),
+  });
+  await replaceFile(disk, `${directory}/${identityName}`, header);
 }

@@ -88,10 +88,7 @@ async function removeUnfinishedLog(options: FileLogStoreOptions): Promise<void> 
     const path = segmentPath(directory, sequence);
     const size = (await disk.stat(path))?.sizeBytes ?? 0;
     if (sequence > 1 || size > segmentHeaderBytes) {
-      throw new HoldfastError(
-        "dataLoss",
-        `${directory} holds a log whose identity file is gone; nothing was changed. Restore the file, or move the folder away and let the node join anew`,
-      );
+      throw new HoldfastError("dataLoss", `${directory} holds a log whose identity file is gone`);
     }
     await disk.remove(path);
   }

@@ -211,8 +211,5 @@ async function listFinishedSegments(options: RecoveryOptions): Promise<readonly 
 }
 
 function damaged(where: string, what: string): HoldfastError {
-  return new HoldfastError(
-    "dataLoss",
-    `the log is damaged: ${where}: ${what}. Nothing was changed; the other masters hold the same log. Move this folder away and let the node join anew`,
-  );
+  return new HoldfastError("dataLoss", `the log is damaged: ${where}: ${what}`);
 }

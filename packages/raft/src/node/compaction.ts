@@ -18,6 +18,8 @@ export interface CompactionSituation {
   readonly hasSnapshots: boolean;
   /** Index of the oldest snapshot that is being sent. Its receiver will need the log after it. */
   readonly sendingIndex: LogIndex | undefined;
+  /** See `StateMachine.neededAfterIndex`. */
+  readonly neededAfterIndex?: LogIndex | undefined;
 }
 
 /**
@@ -27,7 +29,11 @@ export interface CompactionSituation {
 export function compactableIndex(situation: CompactionSituation): LogIndex | undefined {
   const { view, settings } = situation;
   const retained = settings.retainedEntriesMin;
-  const throughIndex = Math.min(view.appliedIndex - retained, lastUnneeded(situation));
+  const throughIndex = Math.min(
+    view.appliedIndex - retained,
+    lastUnneeded(situation),
+    situation.neededAfterIndex ?? Infinity,
+  );
   if (throughIndex - view.firstIndex + 1 < Math.max(1, retained / 2)) return undefined;
   return throughIndex as LogIndex;
 }

@@ -52,7 +52,7 @@ async function openSound(options: OpenOrRenewOptions): Promise<ReadyLog> {
     const joinState = joinStateOf(opened);
     const misfit = joinState === "joining" ? undefined : options.findMisfit(store);
     if (misfit === undefined) return { store, incarnation, joinState };
-    throw new HoldfastError("dataLoss", `${misfit}. Nothing was changed; restore both together`);
+    throw new HoldfastError("dataLoss", misfit);
   } catch (error) {
     await opened.store.close();
     throw error;

@@ -175,6 +175,7 @@ export class LocalRaftNode implements RaftNode {
       everyoneHasIndex: listener.everyoneHasIndex,
       hasSnapshots: stateMachine.snapshots !== undefined,
       sendingIndex: sender.lowestIndex,
+      neededAfterIndex: stateMachine.neededAfterIndex?.(),
     });
     if (throughIndex !== undefined && this.#compacting === undefined) {
       this.#compacting = this.#compact(throughIndex).finally(() => (this.#compacting = undefined));

@@ -1,12 +1,12 @@
-import { assert, HoldfastError, must } from "@holdfast/base";
+import { assert, HoldfastError, isHoldfastError, must } from "@holdfast/base";
 import type { CommittedEntry, RaftPorts, StateMachine } from "../../api.ts";
 import { emptyMembership, type SnapshotMeta } from "../../core/entries.ts";
 import type { RaftView } from "../../core/raft-core.ts";
 import { nobody, type LogIndex, type PeerId, type Term } from "../../core/types.ts";
 import type { LogPlace } from "../../log-store/identity.ts";
 import type { LogBoot, LogStore } from "../../log-store/log-store.ts";
-import { openFileLogStore } from "../../log-store/open-file-log-store.ts";
-import { endRenewal, isRenewalOrdered } from "../../log-store/set-aside.ts";
+import { openFileLogStore, type FileLogStoreOptions } from "../../log-store/open-file-log-store.ts";
+import { endRenewal, isRenewalOrdered, setLogAside } from "../../log-store/set-aside.ts";
 import { toCommitted } from "../applier.ts";
 import { resolveSettings } from "../settings.ts";
 import { joiningStart } from "./bootstrap.ts";
@@ -19,15 +19,18 @@ import { encodeFacts } from "./member-facts.ts";
 export interface Survivor {
   readonly term: Term;
   readonly lastTerm: Term;
+  /** The last entry that can be applied: in a damaged log, the one before the first gap that the state does not cover. */
   readonly lastIndex: LogIndex;
-  /** All members according to this log, ascending; none if the log is new. */
+  /** Set if the log is damaged. `isLossless`: the state contains every entry that can't be read. */
+  readonly damage: { readonly reason: string; readonly isLossless: boolean } | undefined;
+  /** All members according to this log, ascending; none if the log is new or can't be read. */
   readonly members: readonly PeerId[];
   /** Applies every entry of the log, because any of them may have been acknowledged. */
   applyAll(): Promise<void>;
   /**
    * After `applyAll`: applies `first`, and begins the log anew behind it with this member as the only voter. The other
    * `members` get a snapshot and their vote when they come. Index and term of `first` must be above all that the group ever
-   * reached, so that a lost member that does come back gives up its log. Can be repeated after a crash.
+   * reached, so that a lost member that does come back gives up its log. A damaged log is set aside. Can be repeated after a crash.
    */
   leadAlone(first: CommittedEntry, members: readonly PeerId[]): Promise<void>;
   close(): Promise<void>;
@@ -35,7 +38,7 @@ export interface Survivor {
 
 /**
  * Opens a log for recovery, or creates one for a state from a backup. Errors: `precondition` when the member runs, `dataLoss`
- * when the log is damaged or begins after the state, and the others of `openRaftNode`.
+ * when the log begins after the state, and the others of `openRaftNode`.
  */
 export async function openSurvivor(
   place: LogPlace,
@@ -43,31 +46,41 @@ export async function openSurvivor(
   stateMachine: StateMachine,
 ): Promise<Survivor> {
   const { segmentBytesMax, applyBatchBytesMax } = resolveSettings(undefined);
-  const { store } = await openFileLogStore({
-    ...ports,
-    ...place,
-    founding: joiningStart,
-    segmentBytesMax,
-    windowBytesMax: 0,
-  });
-  const { boot } = store;
-  if (stateMachine.appliedIndex() < boot.logStart.index) {
-    await store.close();
-    const gap = `entries ${stateMachine.appliedIndex() + 1} to ${boot.logStart.index}`;
-    throw new HoldfastError("dataLoss", `Neither the state nor ${place.directory} has ${gap}. Nothing was changed`);
+  const options = { ...ports, ...place, founding: joiningStart, segmentBytesMax, windowBytesMax: 0 };
+  const opened = await openReadable(options);
+  const { reason } = opened;
+  let { store } = opened;
+  const boot = store?.boot;
+  const appliedIndex = stateMachine.appliedIndex();
+  if (boot !== undefined && appliedIndex < boot.logStart.index) {
+    await store?.close();
+    const gap = `entries ${appliedIndex + 1} to ${boot.logStart.index}`;
+    throw new HoldfastError("dataLoss", `Neither the state nor ${place.directory} has ${gap}`);
   }
+  const gap = boot?.missing?.ranges.find(({ to }) => to > appliedIndex);
+  const lastIndex = (gap === undefined ? (boot?.lastIndex ?? 0) : gap.from - 1) as LogIndex;
+  const lastVotedTerm = (boot?.hardState.term ?? 0) as Term;
   return {
-    term: boot.hardState.term,
-    lastTerm: (boot.termRuns.at(-1) ?? boot.logStart).term,
-    lastIndex: boot.lastIndex,
-    members: membersAtEnd(boot),
-    applyAll: () => applyAll(store, stateMachine, applyBatchBytesMax),
+    term: lastVotedTerm,
+    lastTerm: ((boot?.termRuns.at(-1) ?? boot?.logStart)?.term ?? 0) as Term,
+    lastIndex,
+    damage: reason === undefined ? undefined : { reason, isLossless: boot !== undefined && gap === undefined },
+    members: boot === undefined ? [] : membersAtEnd(boot),
+    async applyAll() {
+      if (store !== undefined)
+        await applyAll(store, stateMachine, { toIndex: lastIndex, bytesMax: applyBatchBytesMax });
+    },
     async leadAlone(first, members) {
       const { index, term } = first;
-      assert(stateMachine.appliedIndex() >= boot.lastIndex, "the whole log was applied");
-      assert(index > stateMachine.appliedIndex() && term > boot.hardState.term, "the new log begins after the old one");
+      assert(stateMachine.appliedIndex() >= lastIndex, "the whole log was applied");
+      assert(index > stateMachine.appliedIndex() && term > lastVotedTerm, "the new log begins after the old one");
+      if (store === undefined || reason !== undefined) {
+        await stateMachine.flush();
+        await store?.close();
+        store = await replaceLog(options);
+      }
       const start = startOf(first, place.peer as PeerId, members);
-      const hardState = { ...boot.hardState, term, vote: nobody };
+      const hardState = { ...store.boot.hardState, term, vote: nobody };
       // The same steps as for a snapshot from a leader, so that a start after a crash finishes them.
       await store.append({ hardState, append: [], mustSync: true });
       await store.intend(start);
@@ -76,8 +89,29 @@ export async function openSurvivor(
       await store.append({ snapshot: start, hardState: { ...hardState, commit: index }, append: [], mustSync: true });
       if (await isRenewalOrdered(ports.disk, place.directory)) await endRenewal(ports.disk, place.directory);
     },
-    close: () => store.close(),
+    close: async () => store?.close(),
   };
+}
+
+/** Opens as much of a log as can be read. `reason` says what is damaged; without `store`, nothing is known of it. */
+async function openReadable(options: FileLogStoreOptions): Promise<{ store?: LogStore; reason?: string }> {
+  const found: { store?: LogStore; reason?: string } = {};
+  for (const isRepairable of [false, true]) {
+    try {
+      return { ...found, store: (await openFileLogStore({ ...options, isRepairable })).store };
+    } catch (error) {
+      if (!isHoldfastError(error, "dataLoss")) throw error;
+      found.reason ??= error.message;
+    }
+  }
+  return found;
+}
+
+async function replaceLog(options: FileLogStoreOptions): Promise<LogStore> {
+  const { disk, directory, logger } = options;
+  const lock = await disk.lockDirectory(directory);
+  await setLogAside(disk, directory, logger).finally(() => lock.release());
+  return (await openFileLogStore(options)).store;
 }
 
 /** With pre-vote, no group holds this many elections without appending an entry. A recovery skips far more terms. */
@@ -91,8 +125,11 @@ export function isSuperseded({ id, role, term, lastTerm, membership }: RaftView)
   return role === "follower" && term - lastTerm >= skippedTermsMin && membership.voters.includes(id);
 }
 
-async function applyAll(store: LogStore, stateMachine: StateMachine, bytesMax: number): Promise<void> {
-  const toIndex = store.boot.lastIndex;
+async function applyAll(
+  store: LogStore,
+  stateMachine: StateMachine,
+  { toIndex, bytesMax }: { readonly toIndex: LogIndex; readonly bytesMax: number },
+): Promise<void> {
   while (stateMachine.appliedIndex() < toIndex) {
     const entries = await store.read({ fromIndex: (stateMachine.appliedIndex() + 1) as LogIndex, toIndex, bytesMax });
     assert(entries !== "compacted", "the log begins before the state ends");
