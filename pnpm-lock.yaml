@@ -446,6 +446,10 @@ importers:
       age-encryption:
         specifier: 'catalog:'
         version: 0.3.1
+    devDependencies:
+      '@holdfast/tests-defects':
+        specifier: workspace:*
+        version: link:../../tests/defects
 
   packages/observability:
     dependencies:

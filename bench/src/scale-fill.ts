@@ -1,5 +1,4 @@
-import { fillStore, type ScaleSize } from "@holdfast/master/testing/scale";
-import { openLevelStore } from "@holdfast/runtime/node";
+import { fillStore, openForFilling, type ScaleSize } from "@holdfast/master/testing/scale";
 
 export interface FillOrder {
   readonly projections: string;
@@ -13,7 +12,7 @@ process.once("message", (order: FillOrder) => {
 });
 
 async function fill({ projections, size }: FillOrder): ReturnType<typeof fillStore> {
-  const store = await openLevelStore(projections, { writeBufferSizeBytes: 64 << 20 });
+  const store = await openForFilling(projections, { writeBufferSizeBytes: 64 << 20 });
   const filled = await fillStore(store, size);
   await store.close();
   return filled;

@@ -1,7 +1,6 @@
 import { hash } from "node:crypto";
 import path from "node:path";
-import { fillNames } from "@holdfast/master/testing/scale";
-import { openLevelStore } from "@holdfast/runtime/node";
+import { fillNames, openForFilling } from "@holdfast/master/testing/scale";
 import { percentile, signIn, spread, startLocalCluster, waitFor, type LocalCluster } from "@holdfast/tests-conformance";
 import { measureMemory, type Measurement } from "./measurement.ts";
 
@@ -71,7 +70,7 @@ async function stopAndFill(cluster: LocalCluster, entryCount: number): Promise<v
   const { entry } = await drive.getEntry({ entryId: rootId });
   await cluster.stop();
   const stores = await Promise.all(
-    [1, 2, 3].map((id) => openLevelStore(path.join(cluster.dataPath, `master-${id}`, "projections"))),
+    [1, 2, 3].map((id) => openForFilling(path.join(cluster.dataPath, `master-${id}`, "projections"))),
   );
   const names = Array.from({ length: entryCount }, (_, position) => nameOf(position));
   await fillNames(stores, { ownerId: Number(entry?.ownerId), rootId: Number(rootId) }, names);

@@ -1,6 +1,6 @@
 import { masterReserveBytesDefault } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
-import { type RaftNode } from "@holdfast/raft";
+import { resolveSettings, type RaftNode } from "@holdfast/raft";
 import type { Network } from "@holdfast/rpc";
 import type { KeyValueStore } from "@holdfast/runtime";
 import type { CopySetIndex } from "./application/copy-set-index.ts";
@@ -13,7 +13,9 @@ import type { NodeDigests } from "./application/node-digests.ts";
 import type { PackIndex } from "./application/pack-index.ts";
 import type { StateHashes } from "./application/state-hashes.ts";
 import type { ProjectionsStateMachine } from "./application/state-machine.ts";
+import { noteRepair, type StoredTables } from "./application/stored-tables.ts";
 import { StateAuditor } from "./audit/state-auditor.ts";
+import { TableUpkeep } from "./audit/table-upkeep.ts";
 import { ClockComparison } from "./clocks/clock-comparison.ts";
 import { ClusterClock } from "./clocks/cluster-clock.ts";
 import type { MasterConfig } from "./config.ts";
@@ -48,6 +50,8 @@ import { listMembers, masterNames } from "./master-names.ts";
 export interface Core {
   readonly config: MasterConfig;
   readonly ports: MasterPorts;
+  readonly tables: StoredTables;
+  /** The tables behind their cache; all reads and writes go through it. */
   readonly store: KeyValueStore;
   readonly copySets: CopySetIndex;
   readonly digests: NodeDigests;
@@ -69,15 +73,16 @@ export interface Parts {
   readonly guard: DiskGuard;
   readonly history: RecentHistory;
   readonly auditor: StateAuditor;
+  readonly upkeep: TableUpkeep;
   readonly clocks: ClockComparison;
-  /** Set when this node left the Raft group, because its disk failed or its tables were wrong. */
-  readonly health: { diskFailure?: string };
+  /** See `Master.failed`. */
+  readonly health: { failure?: string };
   readonly logger: Logger;
 }
 
 /** Creates the components and connects them. Starts nothing. */
 export function assemble(core: Core): Parts {
-  const { config, ports, store, copySets, digests, hashes, stateMachine, raft } = core;
+  const { config, ports, store, copySets, digests, stateMachine, raft } = core;
   const { timers, logger, metrics } = ports;
   const common = createCommon(core);
   const { clusterClock, clock, leadership, observer, submitter } = common;
@@ -93,7 +98,8 @@ export function assemble(core: Core): Parts {
   const clocks = compareClocks(core, clusterClock);
   const reserveBytes = config.diskReserveBytes ?? masterReserveBytesDefault;
   const guard = new DiskGuard({ disk: ports.disk, timers, logger, path: config.data, reserveBytes });
-  const views = viewMasters(core, { clock, clocks, guard });
+  const { auditor, upkeep } = checkTables(core, guard);
+  const views = viewMasters(core, { clock, clocks, guard, auditor });
   const controllers = createControllers({
     ...ports,
     ...common,
@@ -136,7 +142,8 @@ export function assemble(core: Core): Parts {
     machines: common.machines,
     guard,
     history,
-    auditor: new StateAuditor({ hashes, raft, network: ports.network, clock: ports.clock, timers, logger, metrics }),
+    auditor,
+    upkeep,
     clocks,
     health: {},
     logger,
@@ -196,6 +203,23 @@ function createCommon({ config, ports, store, packs, stateMachine, raft }: Core)
         nodes: observer.observedNodes(),
         writeCopiesMin,
       }),
+  };
+}
+
+function checkTables({ config, ports, tables, hashes, stateMachine, raft }: Core, guard: DiskGuard) {
+  const raftSettings = resolveSettings(config.raft);
+  const place = { ...ports, data: config.data };
+  return {
+    auditor: new StateAuditor({ ...ports, hashes, raft, noteRepair: (reason) => noteRepair(place, reason) }),
+    upkeep: new TableUpkeep({
+      ...ports,
+      tables,
+      stateMachine,
+      raft,
+      raftSettings,
+      scrubIntervalMsMin: config.tableScrubIntervalMsMin,
+      isDiskLow: () => guard.isLow(),
+    }),
   };
 }
 

@@ -152,6 +152,8 @@ export interface MasterConfig extends PresetConfig {
    * may join: only for tests and the simulator, never in a real process.
    */
   readonly joinSecret?: string;
+  /** The shortest time between two scrubs of the tables. Default one minute. */
+  readonly tableScrubIntervalMsMin?: number;
   /** Overrides of Raft's default settings. */
   readonly raft?: Partial<RaftSettings>;
 }

@@ -1,6 +1,6 @@
 import { readFile } from "node:fs/promises";
 import { resolve } from "node:path";
-import { HoldfastError, isHoldfastError } from "@holdfast/base";
+import { HoldfastError } from "@holdfast/base";
 import { createJsonLogger, createMetrics, startHealthServer } from "@holdfast/observability/node";
 import { createGrpcNetwork } from "@holdfast/rpc/node";
 import { keepBallast, type KeptBallast, type KeyValueStore } from "@holdfast/runtime";
@@ -12,6 +12,8 @@ import {
   defineSettings,
   followAddresses,
   openLevelStore,
+  probeLevelStore,
+  removeLevelStore,
   defineProgram,
   runMain,
   type SettingsOf,
@@ -20,7 +22,7 @@ import { deriveSealingKeys } from "@holdfast/trust";
 import { configFromSettings, masterSettings, type MasterConfig } from "./config.ts";
 import { encryptBackup } from "./node/backup-encryption.ts";
 import { openCertificates } from "./node/certificates.ts";
-import { buildMaster, type Master } from "./server.ts";
+import { buildMaster } from "./server.ts";
 import type { BackupPorts } from "./services/backup-service.ts";
 
 const clock = createNodeClock();
@@ -64,19 +66,6 @@ async function openStoreWithin(ballast: KeptBallast, path: string): Promise<KeyV
   return openLevelStore(path, writeBufferSizeBytes === 0 ? {} : { writeBufferSizeBytes });
 }
 
-/** After a failed sync, memory and disk may differ. The master ends, and its next start reads what is really on the disk. */
-function untilFailed(master: Master): Promise<never> {
-  return new Promise<never>((_, reject) => {
-    master.raft.subscribe((event) => {
-      if (event.kind !== "diskFailed") return;
-      const { message, cause } = event;
-      // After `invalidArgument` (data of a newer version) a restart does not help. After damage it does.
-      const kind = isHoldfastError(cause, "invalidArgument") ? cause.kind : "internal";
-      reject(new HoldfastError(kind, message, { cause }));
-    });
-  });
-}
-
 /** The master. On small machines the supervisor runs it in its own process. */
 export const program = defineProgram({
   name: "holdfast-master",
@@ -118,14 +107,16 @@ export const program = defineProgram({
       logger,
       metrics,
       openStore: (path: string) => openStoreWithin(ballast, path),
+      removeStore: removeLevelStore,
       sealingKeys: deriveSealingKeys({ added, authority, joinSecret }),
       backup: backupPortsOf(config, { authority, joinSecret, sealingKeys: added }),
       ...(certificates === undefined ? {} : { certificates }),
     };
+    if ((await ports.disk.stat(`${config.data}/raft`)) === undefined) await probeLevelStore(`${config.data}/probe`);
     const master = await buildMaster(config, ports);
     ballast.start();
     const stopFollowing = followAddresses(values.addressesFile, ({ masters }) => master.setAddresses(masters));
-    const failed = untilFailed(master);
+    const failed = master.failed.then((error) => Promise.reject(error));
     const address = `${values.healthHost}:${values.healthPort}`;
     const health = await startHealthServer({ address, metrics, logger, readiness: () => master.readiness() });
     logger.info("master.listening", { id: config.id, address: master.address, health: health.address });

@@ -36,14 +36,20 @@ interface MasterViews {
 
 /** Creates the views that queries and controllers share. */
 export function viewMasters(
-  { config, ports, store, raft }: Core,
-  { clock, clocks, guard }: Pick<QueryParts, "clock" | "clocks" | "guard">,
+  { config, ports, store, raft, tables: { repaired } }: Core,
+  { clock, clocks, guard, auditor }: Pick<QueryParts, "clock" | "clocks" | "guard"> & Pick<Parts, "auditor">,
 ): MasterViews {
   const { self: own, peers } = masterNames(config, raft);
   const tables = readerOf(store);
   const self: MasterViews["self"] = () => {
     const { appliedIndex } = readProgress(tables);
-    return masterToWire(raft.status(), { ...own, appliedIndex, fileSystemId: guard.fileSystemId });
+    return masterToWire(raft.status(), {
+      ...own,
+      appliedIndex,
+      fileSystemId: guard.fileSystemId,
+      repaired,
+      isStateDisputed: auditor.isDisputed,
+    });
   };
   const clockAheadMs = (masterId: number): number => clocks.aheadMs(masterId);
   return { self, masters: createMasterList({ network: ports.network, clock, self, peers, clockAheadMs }) };

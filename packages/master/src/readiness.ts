@@ -11,8 +11,8 @@ const applyLagMax = 10_000;
 
 /** Whether a master can work, and if not, why. */
 export function readinessOf(raft: RaftNode, store: KeyValueStore, { guard, health }: Parts): MasterReadiness {
-  if (health.diskFailure !== undefined)
-    return { isReady: false, reason: `this master takes part no more: ${health.diskFailure}` };
+  if (health.failure !== undefined)
+    return { isReady: false, reason: `this master takes part no more: ${health.failure}` };
   if (guard.isLow()) return { isReady: false, reason: "the disk is nearly full; changes are refused" };
   const status = raft.status();
   if (status.leader === undefined) return { isReady: false, reason: "no leader is known" };

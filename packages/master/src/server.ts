@@ -1,10 +1,11 @@
+import { HoldfastError, isHoldfastError } from "@holdfast/base";
 import { openRaftNode, type RaftNode, type RaftPorts } from "@holdfast/raft";
 import type { Listener } from "@holdfast/rpc";
-import type { KeyValueStore } from "@holdfast/runtime";
 import { CopySetIndex } from "./application/copy-set-index.ts";
 import { CachedStore } from "./application/cached-store.ts";
 import { PackIndex } from "./application/pack-index.ts";
-import { ProjectionsStore } from "./application/projections-store.ts";
+import type { ProjectionsPlace } from "./application/projections-store.ts";
+import { openStoredTables } from "./application/stored-tables.ts";
 import type { AppliedListener } from "./application/submission.ts";
 import { NodeDigests } from "./application/node-digests.ts";
 import { StateHashes } from "./application/state-hashes.ts";
@@ -15,14 +16,10 @@ import { NameIndex } from "./projections/search/name-index.ts";
 import type { BackupPorts } from "./services/backup-service.ts";
 import { type CertificateIssuer } from "./services/join-service.ts";
 import { assemble, type Core, type Parts } from "./assemble.ts";
+import { repairLoneMaster } from "./recovery/recover.ts";
 import { readinessOf } from "./readiness.ts";
 
-export interface MasterPorts extends RaftPorts {
-  /**
-   * Opens an ordered store in a folder, or creates it. Errors: `precondition` when another process uses it,
-   * `diskFailed`.
-   */
-  readonly openStore: (path: string) => Promise<KeyValueStore>;
+export interface MasterPorts extends RaftPorts, Pick<ProjectionsPlace, "openStore" | "removeStore"> {
   /** Issues certificates, and receives the removed nodes. Absent when the cluster does not use TLS. */
   readonly certificates?: {
     readonly issuer: CertificateIssuer;
@@ -45,6 +42,11 @@ export interface Master {
   readonly address: string;
   /** Ready when there is a leader, nearly all committed entries are applied, and the cluster was initialised. */
   readiness(): MasterReadiness;
+  /**
+   * Resolves with the reason when this master can't go on, because its disk failed or its tables are wrong. It must be
+   * stopped then; what it knew is recovered at its next start.
+   */
+  readonly failed: Promise<HoldfastError>;
   /** The Raft node, for checks and metrics only. */
   readonly raft: Pick<RaftNode, "status" | "subscribe">;
   /** The state hash and its index, for comparing masters. */
@@ -58,14 +60,27 @@ export interface Master {
 }
 
 /**
- * Starts a master: opens its log and projections, serves requests, and takes part in Raft. Errors: `wrongCluster`,
- * `precondition` (the data folder or the port is in use), `dataLoss`, `diskFailed`, `noSpace`.
+ * Starts a master: opens its log and projections, repairs them if they are damaged, serves requests, and takes part in
+ * Raft. Errors: `wrongCluster`, `precondition` (the data folder or the port is in use), `dataLoss` (with the command
+ * that helps), `diskFailed`, `noSpace`.
  */
-export async function buildMaster(config: MasterConfig, ports: MasterPorts): Promise<Master> {
-  const logger = ports.logger.child({ master: config.name });
+export async function buildMaster(config: MasterConfig, givenPorts: MasterPorts): Promise<Master> {
+  const ports = { ...givenPorts, logger: givenPorts.logger.child({ master: config.name }) };
   await ports.disk.makeDirectory(config.data);
-  const { disk, openStore } = ports;
-  const projections = await ProjectionsStore.open({ disk, openStore, data: config.data });
+  try {
+    return await openMaster(config, ports);
+  } catch (failure) {
+    if (!isHoldfastError(failure, "dataLoss") || config.peers.length > 1) throw failure;
+    ports.logger.error("master.log_damaged", { message: failure.message });
+    await repairLoneMaster({ ...ports, data: config.data }, { clusterId: config.clusterId, peer: config.id, failure });
+    return openMaster(config, ports);
+  }
+}
+
+async function openMaster(config: MasterConfig, ports: MasterPorts): Promise<Master> {
+  const { logger } = ports;
+  const tables = await openStoredTables({ ...ports, data: config.data });
+  const { projections } = tables;
   const copySets = new CopySetIndex();
   const store: CachedStore = new CachedStore(projections, {
     timers: ports.timers,
@@ -82,7 +97,10 @@ export async function buildMaster(config: MasterConfig, ports: MasterPorts): Pro
   const names = new NameIndex({ store, logger, pause });
   names.refill();
   copySets.readFrom(store);
-  const hashes = new StateHashes();
+  const hashes = new StateHashes(() => {
+    store.passDelayed();
+    return { index: stateMachine.appliedIndex(), stateHash: projections.digest.sharedBytes() };
+  });
   const replacing = {
     begin: () => projections.replace(),
     forget: () => {
@@ -94,7 +112,7 @@ export async function buildMaster(config: MasterConfig, ports: MasterPorts): Pro
       names.refill();
     },
   };
-  const stateMachine = new ProjectionsStateMachine({
+  const stateMachine: ProjectionsStateMachine = new ProjectionsStateMachine({
     store,
     logger,
     replacing,
@@ -104,11 +122,7 @@ export async function buildMaster(config: MasterConfig, ports: MasterPorts): Pro
     projections: allProjections,
   });
   try {
-    return await startMaster(
-      config,
-      { ...ports, logger },
-      { store, copySets, digests, packs, hashes, names, stateMachine },
-    );
+    return await startMaster(config, ports, { tables, store, copySets, digests, packs, hashes, names, stateMachine });
   } catch (error) {
     await names.stop();
     await store.close();
@@ -119,23 +133,28 @@ export async function buildMaster(config: MasterConfig, ports: MasterPorts): Pro
 async function startMaster(
   config: MasterConfig,
   ports: MasterPorts,
-  state: Pick<Core, "store" | "copySets" | "digests" | "packs" | "hashes" | "names" | "stateMachine">,
+  state: Omit<Core, "config" | "ports" | "raft">,
 ): Promise<Master> {
-  const { store, stateMachine } = state;
+  const { tables, store, stateMachine } = state;
+  await refuseEmptyLoneMaster(config, ports, state);
   const raft = await openRaftNode(raftConfigOf(config), ports, stateMachine);
   const parts = assemble({ config, ports, ...state, raft });
   let listener: Listener;
   try {
+    // The log fits the tables, or the other masters have a leader: damaged rows are of no further use.
+    await tables.projections.removeInactive();
     listener = await ports.network.listen(config.listen, [...raft.services, ...parts.services]);
   } catch (error) {
     await raft.stop();
     throw error;
   }
   const unsubscribe = followLeadership(raft, parts);
+  const failed = untilFailed(raft, tables, parts);
   await parts.guard.start();
   raft.start();
   parts.history.start();
   parts.auditor.start();
+  parts.upkeep.start();
   parts.clocks.start();
   let stopping: Promise<void> | undefined;
   const stop = async (): Promise<void> => {
@@ -146,6 +165,7 @@ async function startMaster(
     parts.guard.stop();
     await parts.history.stop();
     await parts.auditor.stop();
+    await parts.upkeep.stop();
     await parts.clocks.stop();
     await raft.stop();
     await listener.close(stopGraceMs);
@@ -153,9 +173,11 @@ async function startMaster(
     await state.names.stop();
     state.packs.forget();
     await store.close();
+    await tables.settled();
   };
   return {
     address: listener.address,
+    failed,
     raft,
     foldedState: () => stateMachine.foldedState(),
     onApplied: (listener) => stateMachine.onApplied(listener),
@@ -166,6 +188,37 @@ async function startMaster(
     readiness: () => readinessOf(raft, store, parts),
     stop: () => (stopping ??= stop()),
   };
+}
+
+/** Without this, a master that lost both its tables and its log would found a new, empty cluster. */
+async function refuseEmptyLoneMaster(
+  { data, peers }: MasterConfig,
+  { disk }: MasterPorts,
+  { tables, stateMachine }: Pick<Core, "tables" | "stateMachine">,
+): Promise<void> {
+  if (peers.length > 1 || tables.repaired === undefined || stateMachine.appliedIndex() > 0) return;
+  if ((await disk.stat(`${data}/raft/identity`)) !== undefined) return;
+  throw new HoldfastError("dataLoss", `${tables.repaired.reason}, and the log in ${data}/raft is missing`);
+}
+
+/** See `Master.failed`. */
+function untilFailed(raft: RaftNode, tables: Core["tables"], { health, logger }: Parts): Promise<HoldfastError> {
+  return new Promise((resolve) => {
+    const fail = (error: HoldfastError): void => {
+      health.failure ??= error.message;
+      resolve(error);
+    };
+    void tables.damaged.then(({ reason }) =>
+      fail(new HoldfastError("internal", `its tables are damaged, and are rebuilt at its next start: ${reason}`)),
+    );
+    raft.subscribe((event) => {
+      if (event.kind !== "diskFailed") return;
+      const { message, cause } = event;
+      logger.error("master.disk_failed", { message });
+      // After `invalidArgument` (data of a newer version) a restart does not help. After damage it does.
+      fail(new HoldfastError(isHoldfastError(cause, "invalidArgument") ? cause.kind : "internal", message, { cause }));
+    });
+  });
 }
 
 /** When the master stops, running calls may take this long. */
@@ -185,16 +238,9 @@ function raftConfigOf(config: MasterConfig): Parameters<typeof openRaftNode>[0] 
 }
 
 /** Starts and stops the work that only the leader does. */
-function followLeadership(
-  raft: RaftNode,
-  { controllers, fleet, observer, machines, health, logger }: Parts,
-): () => void {
+function followLeadership(raft: RaftNode, { controllers, fleet, observer, machines, logger }: Parts): () => void {
   let isLeading = false;
   return raft.subscribe((event) => {
-    if (event.kind === "diskFailed") {
-      health.diskFailure = event.message;
-      logger.error("master.disk_failed", { message: event.message });
-    }
     if (event.kind === "membershipChanged") fleet.onMastersChanged();
     if (event.kind === "readyToLead") {
       logger.info("master.leading", { term: event.term });

@@ -72,6 +72,7 @@ export class SimMasters {
       logger: this.log,
       metrics: createMetrics(),
       openStore,
+      removeStore: (path: string) => process.removeStore(path),
       sealingKeys: [new Uint8Array(32).fill(7)],
     };
     const config: MasterConfig = {

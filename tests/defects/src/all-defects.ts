@@ -1,3 +1,4 @@
+import { tableDefects } from "../../../packages/master/test/table-defects.ts";
 import { canary, plantedBugs } from "../../../packages/raft/test/bug-bank/bugs.ts";
 import { furtherBugs } from "../../../packages/raft/test/bug-bank/further-bugs.ts";
 import { chaosDefects } from "../../chaos/src/cluster/chaos-defects.ts";
@@ -5,4 +6,11 @@ import { defectBank } from "../../simulation/src/defects/bank.ts";
 import type { Defect } from "./patch.ts";
 
 /** All defects that can be planted. Each list is next to the tests that look for its defects. */
-export const allDefects: readonly Defect[] = [...plantedBugs, canary, ...furtherBugs, ...defectBank, ...chaosDefects];
+export const allDefects: readonly Defect[] = [
+  ...plantedBugs,
+  canary,
+  ...furtherBugs,
+  ...defectBank,
+  ...chaosDefects,
+  ...tableDefects,
+];

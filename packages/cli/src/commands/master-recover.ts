@@ -18,11 +18,12 @@ interface Knowledge {
   readonly lastTerm: number;
   readonly lastIndex: number;
   readonly unappliedCount: number;
+  readonly logDamage: string;
 }
 
 export const masterRecover: Command = {
   usage: "master recover --data DIR [--dry-run] [--yes]",
-  summary: "after most masters were lost for good: let the stopped one in DIR lead alone",
+  summary: "after most masters, or the log of the only one, were lost for good: let the stopped one in DIR lead alone",
   async run(words, { output, terminal }) {
     const parsed = parseWords(words, rules, { min: 0, max: 0, usage: masterRecover.usage });
     const folder = parsed.text("data");
@@ -45,9 +46,8 @@ export const masterRecover: Command = {
     }
     const recovered = (await askScript(script, ["recover", data])) as Knowledge;
     output.document({ ...recovered, isRecovered: true });
-    output.line(
-      `master-${known.id} can lead alone now. Start the cluster as before; the others join it with empty folders.`,
-    );
+    const others = known.otherIds.length === 0 ? "" : "; the others join it with empty folders";
+    output.line(`master-${known.id} can lead alone now. Start the cluster as before${others}.`);
   },
 };
 
@@ -59,13 +59,19 @@ function describe({
   lastTerm,
   lastIndex,
   unappliedCount,
+  logDamage,
 }: Knowledge): readonly string[] {
-  const others = new Intl.ListFormat("en").format(otherIds.map((other) => `master-${other}`)) || "other masters";
+  const others = new Intl.ListFormat("en").format(otherIds.map((other) => `master-${other}`));
   return [
     `master-${id} knows what happened up to ${formatTime(lastChangeAtMs)} (term ${lastTerm}, entry ${lastIndex}). Files: ${fileCount}.`,
     ...(unappliedCount === 0 ? [] : [`Later entries in its log, which are kept too: ${unappliedCount}.`]),
-    `Whatever only ${others} knew is lost, even if their folders turn up again:`,
-    "later uploads, renames, deletions, new passwords and ended sessions.",
-    "Go on only if they are lost for good. Of several survivors, recover the one with the highest term, then entry.",
+    ...(logDamage === "" ? [] : [`Anything later is lost: ${logDamage}.`]),
+    ...(others === ""
+      ? ["It knows of no other master. Go on unless there is one, or a backup that is newer."]
+      : [
+          `Whatever only ${others} knew is lost, even if their folders turn up again:`,
+          "later uploads, renames, deletions, new passwords and ended sessions.",
+          "Go on only if they are lost for good. Of several survivors, recover the one with the highest term, then entry.",
+        ]),
   ];
 }

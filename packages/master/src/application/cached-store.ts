@@ -83,9 +83,13 @@ export class CachedStore implements KeyValueStore, LayeredView {
   }
 
   range(range: KeyValueRange): AsyncIterable<readonly [key: Uint8Array, value: Uint8Array]> {
-    // An error is thrown by the next write. The reader gets the rows that the store has.
-    if (this.gathered.size > 0) this.pass(false).catch(toldByNextWrite);
+    this.passDelayed();
     return this.store.range(range);
+  }
+
+  /** Hands the delayed writes to the store now. An error is thrown by the next write. */
+  passDelayed(): void {
+    if (this.gathered.size > 0) this.pass(false).catch(toldByNextWrite);
   }
 
   async snapshot(): Promise<KeyValueSnapshot> {

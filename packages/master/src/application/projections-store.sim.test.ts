@@ -1,22 +1,25 @@
 import { createSimWorld, type SimProcess, type SimWorld } from "@holdfast/runtime/sim";
 import { describe, expect, it } from "vitest";
 import { ProjectionsStore } from "./projections-store.ts";
+import { digestKey } from "./table-digest.ts";
 
 const bytes = (...numbers: number[]): Uint8Array => Uint8Array.from(numbers);
 
 async function open(world: SimWorld): Promise<{ store: ProjectionsStore; process: SimProcess }> {
   const process = world.machine("m").startProcess();
-  const { disk } = process;
+  const { disk, random } = process;
+  const openStore = (path: string) => process.openStore(path);
+  const removeStore = (path: string) => process.removeStore(path);
   const opened = disk
     .makeDirectory("/data")
-    .then(() => ProjectionsStore.open({ disk, data: "/data", openStore: (path) => process.openStore(path) }));
+    .then(() => ProjectionsStore.open({ disk, random, data: "/data", openStore, removeStore }, expect.unreachable));
   return { store: await world.settle(opened, 1000), process };
 }
 
 async function all(world: SimWorld, store: ProjectionsStore): Promise<number[][]> {
   const gather = async (): Promise<number[][]> => {
     const rows: number[][] = [];
-    for await (const [key, value] of store.range({})) rows.push([...key, ...value]);
+    for await (const [key, value] of store.range({ end: digestKey })) rows.push([...key, ...value]);
     return rows;
   };
   return world.settle(gather(), 1000);
@@ -107,6 +110,24 @@ describe("the projections' store", () => {
       1000,
     );
     expect([swaps, await all(world, store)]).toEqual([2, [[3, 3]]]);
+  });
+
+  it.each(["missing", "damaged"])("finds the active folder when the file that names it is %s", async (loss) => {
+    const world = createSimWorld(3);
+    const { store, process } = await open(world);
+    const replacement = await world.settle(store.replace(), 1000);
+    await world.settle(replacement.write([{ key: bytes(9), value: bytes(9) }]), 1000);
+    await world.settle(
+      replacement.activate(() => undefined),
+      1000,
+    );
+    await world.settle(store.close(), 1000);
+    // Stores are not on the simulated disk.
+    await world.settle(process.disk.makeDirectory("/data/projections-b"), 1000);
+    if (loss === "missing") await world.settle(process.disk.remove("/data/projections.current"), 1000);
+    else world.machine("m").disk.corrupt("/data/projections.current", 12);
+    process.crash();
+    expect(await all(world, (await open(world)).store)).toEqual([[9, 9]]);
   });
 
   it("discards an incomplete replacement", async () => {

@@ -1,10 +1,22 @@
 import { crc32 } from "node:zlib";
 import { HoldfastError, isHoldfastError, must } from "@holdfast/base";
-import { dataFormat } from "../data-format/data-format.ts";
+import {
+  replaceFile,
+  type Disk,
+  type KeyValueChange,
+  type KeyValueRange,
+  type KeyValueSnapshot,
+  type KeyValueStore,
+  type Random,
+} from "@holdfast/runtime";
+import { dataFormat, digestFormat } from "../data-format/data-format.ts";
 import { record, uint } from "../domain/codec/value-codec.ts";
 import { defineTable, readerOf, tablesOf } from "../domain/tables.ts";
+import { CheckedStore } from "./checked-store.ts";
+import { readProgress } from "./fold-entry.ts";
+import { rowsIn } from "./snapshot-rows.ts";
+import { digestKey } from "./table-digest.ts";
 import { WriteBuffer } from "./write-buffer.ts";
-import type { Disk, KeyValueChange, KeyValueRange, KeyValueSnapshot, KeyValueStore } from "@holdfast/runtime";
 
 /**
  * The lowest data format that may open the projections. It is stored among them, so that a copied state contains it.
@@ -20,13 +32,22 @@ const formatTable = defineTable({
 export interface ProjectionsPlace {
   readonly disk: Disk;
   readonly data: string;
+  readonly random: Random;
+  /**
+   * Opens an ordered store in a folder, or creates it. Errors: `precondition` when another process uses it, `dataLoss`,
+   * `diskFailed`.
+   */
   readonly openStore: (path: string) => Promise<KeyValueStore>;
+  /** Deletes a store that is not open, if there is one. */
+  readonly removeStore: (path: string) => Promise<void>;
 }
 
 const slots = ["projections", "projections-b"] as const;
 type Slot = (typeof slots)[number];
 const pointerName = "projections.current";
 const clearRowsMax = 1000;
+
+type OnDamage = (reason: string) => void;
 
 /** A new state that is being written to the inactive folder. It is cancelled when a newer replacement begins. */
 export interface Replacement {
@@ -35,7 +56,7 @@ export interface Replacement {
   get(key: Uint8Array): Uint8Array | undefined;
   /**
    * Makes the added rows the active state, durably and atomically. `onSwap` runs in the moment in which readers see
-   * them. Errors: `precondition` when it was cancelled.
+   * them. Errors: `precondition` when it was cancelled, `dataLoss` when the rows do not match their digest.
    */
   activate(onSwap: () => void): Promise<void>;
   /** Deletes the added rows. Does nothing when it was cancelled or activated. */
@@ -44,37 +65,73 @@ export interface Replacement {
 
 /**
  * The store of the projections, whose whole content can be replaced. The new state is written to the inactive folder,
- * and renaming one file makes it active. After a crash the old or the new state is there, complete.
+ * and renaming one file makes it active. After a crash the old or the new state is there, complete. All reads
+ * are checked; see `CheckedStore`.
  */
 export class ProjectionsStore implements KeyValueStore {
   readonly #place: ProjectionsPlace;
+  readonly #onDamage: OnDamage;
   #slot: Slot;
   #format: number;
-  #current: KeyValueStore;
+  #current: CheckedStore;
   #other: KeyValueStore | undefined;
   #clearing: Promise<void> = Promise.resolve();
   /** Serialises access to the inactive folder. Tasks of a cancelled replacement are skipped. */
   #turn: Promise<unknown> = Promise.resolve();
   #newest: symbol | undefined;
 
-  private constructor(place: ProjectionsPlace, { slot, format }: Pointer, current: KeyValueStore) {
+  private constructor(place: ProjectionsPlace, { slot, format }: Pointer, current: CheckedStore, onDamage: OnDamage) {
     this.#place = place;
+    this.#onDamage = onDamage;
     this.#slot = slot;
     this.#format = format;
     this.#current = current;
   }
 
   /**
-   * Opens the active folder. Errors: `dataLoss` when the file that names it is damaged, `invalidArgument` when it names
-   * a newer data format, and those of `openStore`.
+   * Opens the active folder; `onDamage` hears of damage that is found later. Errors: `dataLoss` when the rows are
+   * damaged, `invalidArgument` when they have a newer data format, and those of `openStore`.
    */
-  static async open(place: ProjectionsPlace): Promise<ProjectionsStore> {
-    const pointer = await readPointer(place);
-    const store = await place.openStore(`${place.data}/${pointer.slot}`);
-    // An older version copied the state of a newer master without recording its format in the file.
-    const format = Math.max(pointer.format, formatOf(store));
-    if (format > pointer.format) await writePointer(place, { ...pointer, format });
-    return new ProjectionsStore(place, { ...pointer, format }, store);
+  static async open(place: ProjectionsPlace, onDamage: OnDamage): Promise<ProjectionsStore> {
+    const written = await readPointer(place);
+    const slot = written?.slot ?? (await findActiveSlot(place));
+    const store = await openChecked(place, slot, { format: written?.format, onDamage });
+    try {
+      // An older version copied the state of a newer master without recording its format in the file.
+      const pointer = { slot, format: Math.max(written?.format ?? 1, formatOf(store)) };
+      if (pointer.format > (written?.format ?? 1)) await writePointer(place, pointer);
+      requireKnownFormat(place, pointer.format);
+      return new ProjectionsStore(place, pointer, store, onDamage);
+    } catch (error) {
+      await store.close();
+      throw error;
+    }
+  }
+
+  /**
+   * Makes the rows in the pieces of a snapshot the active state, without opening the present one, which stays in its
+   * folder. Errors: `dataLoss` when the pieces are damaged or incomplete, and those of `open`.
+   */
+  static async rebuild(place: ProjectionsPlace, pieces: AsyncIterable<Uint8Array>): Promise<void> {
+    const slot = otherSlot((await readPointer(place))?.slot ?? (await findActiveSlot(place)));
+    const store = await openEmpty(place, slot);
+    try {
+      for await (const piece of pieces) await store.write(rowsIn(piece));
+      const { checked } = await activate(place, { slot, store }, ignore);
+      await checked.release();
+    } finally {
+      await store.close();
+    }
+  }
+
+  /** Describes the rows as of the last `write`. */
+  get digest(): CheckedStore["digest"] {
+    return this.#current.digest;
+  }
+
+  /** Deletes the inactive folder, which holds the damaged rows after `rebuild`. Call it before any replacement. */
+  removeInactive(): Promise<void> {
+    return this.#place.removeStore(pathOf(this.#place, otherSlot(this.#slot)));
   }
 
   /** The lowest data format that may open this state. */
@@ -125,11 +182,11 @@ export class ProjectionsStore implements KeyValueStore {
     const mine = Symbol("replacement");
     this.#newest = mine;
     return this.#inTurn(mine, async () => {
-      const slot = this.#slot === slots[0] ? slots[1] : slots[0];
+      const slot = otherSlot(this.#slot);
       await this.#clearing;
-      this.#other ??= await this.#place.openStore(`${this.#place.data}/${slot}`);
-      const other = this.#other;
-      await clear(other);
+      await this.#other?.close();
+      const other = await openEmpty(this.#place, slot);
+      this.#other = other;
       return {
         write: (changes) => this.#inTurn(mine, () => other.write(changes)),
         get: (key) => (this.#newest === mine ? other.get(key) : undefined),
@@ -141,16 +198,15 @@ export class ProjectionsStore implements KeyValueStore {
 
   async #activate(slot: Slot, onSwapped: () => void): Promise<void> {
     const other = must(this.#other, "what is activated was opened");
-    await other.write([], { isDurable: true });
-    const format = formatOf(other);
-    await writePointer(this.#place, { slot, format });
+    const { checked, format } = await activate(this.#place, { slot, store: other }, this.#onDamage);
+    const former = this.#current.release();
     this.#format = format;
-    this.#other = this.#current;
-    this.#current = other;
+    this.#current = checked;
     this.#slot = slot;
     onSwapped();
     // Readers of the old state have their own snapshot.
-    this.#clearing = clear(this.#other).catch(toldByNextUse);
+    this.#other = await former;
+    this.#clearing = clear(this.#other).catch(ignore);
   }
 
   /** The formerly active folder is used by the next replacement. */
@@ -177,8 +233,63 @@ export class ProjectionsStore implements KeyValueStore {
   }
 }
 
-/** The next replacement meets the same error and reports it. */
-const toldByNextUse = (_thrown: unknown): void => undefined;
+/** For trouble with a folder that is deleted, or checked again, before its next use. */
+const ignore = (_trouble: unknown): void => undefined;
+
+const otherSlot = (slot: Slot): Slot => (slot === slots[0] ? slots[1] : slots[0]);
+const pathOf = ({ data }: ProjectionsPlace, slot: Slot): string => `${data}/${slot}`;
+
+/** Without a `format`, because the file that states it is lost, a digest is required if there is one. */
+async function openChecked(
+  place: ProjectionsPlace,
+  slot: Slot,
+  { format, onDamage }: { readonly format: number | undefined; readonly onDamage: OnDamage },
+): Promise<CheckedStore> {
+  const store = await place.openStore(pathOf(place, slot));
+  try {
+    const isDigestRequired = format === undefined ? store.get(digestKey) !== undefined : format >= digestFormat;
+    return await CheckedStore.open(store, { random: place.random, isDigestRequired, onDamage });
+  } catch (error) {
+    await store.close();
+    throw error;
+  }
+}
+
+async function openEmpty(place: ProjectionsPlace, slot: Slot): Promise<KeyValueStore> {
+  await place.removeStore(pathOf(place, slot));
+  return place.openStore(pathOf(place, slot));
+}
+
+/** Checks a complete state and names its folder as the active one. */
+async function activate(
+  place: ProjectionsPlace,
+  { slot, store }: { readonly slot: Slot; readonly store: KeyValueStore },
+  onDamage: OnDamage,
+): Promise<{ readonly checked: CheckedStore; readonly format: number }> {
+  await store.write([], { isDurable: true });
+  const format = formatOf(store);
+  const isDigestRequired = format >= digestFormat;
+  const checked = await CheckedStore.open(store, { random: place.random, isDigestRequired, onDamage });
+  await writePointer(place, { slot, format });
+  return { checked, format };
+}
+
+/** Without the file that names the active folder, it is the one with the newest complete state. */
+async function findActiveSlot(place: ProjectionsPlace): Promise<Slot> {
+  if ((await place.disk.stat(pathOf(place, slots[1]))) === undefined) return slots[0];
+  const appliedIndexIn = async (slot: Slot): Promise<number> => {
+    try {
+      const store = await openChecked(place, slot, { format: digestFormat, onDamage: ignore });
+      const { appliedIndex } = readProgress(readerOf(store));
+      await store.close();
+      return appliedIndex;
+    } catch (error) {
+      if (isHoldfastError(error, "dataLoss")) return -1;
+      throw error;
+    }
+  };
+  return (await appliedIndexIn(slots[1])) > (await appliedIndexIn(slots[0])) ? slots[1] : slots[0];
+}
 
 async function clear(store: KeyValueStore): Promise<void> {
   let removals: KeyValueChange[] = [];
@@ -200,37 +311,28 @@ interface Pointer {
   readonly format: number;
 }
 
-async function readPointer({ disk, data }: ProjectionsPlace): Promise<Pointer> {
-  const path = `${data}/${pointerName}`;
-  if ((await disk.stat(path)) === undefined) return { slot: slots[0], format: 1 };
-  const text = new TextDecoder().decode(await disk.readFile(path));
+/** Undefined if the file is missing or damaged. */
+async function readPointer(place: ProjectionsPlace): Promise<Pointer | undefined> {
+  const path = `${place.data}/${pointerName}`;
+  if ((await place.disk.stat(path)) === undefined) return undefined;
+  const text = new TextDecoder().decode(await place.disk.readFile(path));
   const [, name, format = "1"] = /^(\S+)(?: format (\d{1,6}))? [0-9a-f]{8}\n$/.exec(text) ?? [];
   const slot = slots.find((each) => each === name);
-  if (slot === undefined || text !== pointerText({ slot, format: Number(format) })) {
-    throw new HoldfastError(
-      "dataLoss",
-      `${path} is damaged, so nobody knows which state is the present one. Nothing was changed. Move the whole data folder away; the master then joins the others anew`,
-    );
-  }
-  if (Number(format) <= dataFormat) return { slot, format: Number(format) };
+  if (slot === undefined || text !== pointerText({ slot, format: Number(format) })) return undefined;
+  requireKnownFormat(place, Number(format));
+  return { slot, format: Number(format) };
+}
+
+function requireKnownFormat({ data }: ProjectionsPlace, format: number): void {
+  if (format <= dataFormat) return;
   throw new HoldfastError(
     "invalidArgument",
     `${data} was written by a newer version of Holdfast (data format ${format}; this one knows ${dataFormat}). Nothing was changed; start the newer version again`,
   );
 }
 
-async function writePointer({ disk, data }: ProjectionsPlace, pointer: Pointer): Promise<void> {
-  const path = `${data}/${pointerName}`;
-  const file = await disk.open(`${path}.new`, "openOrCreate");
-  try {
-    await file.truncate(0);
-    await file.write(new TextEncoder().encode(pointerText(pointer)), 0);
-    await file.syncData();
-  } finally {
-    await file.close();
-  }
-  await disk.rename(`${path}.new`, path);
-  await disk.syncDirectory(data);
+function writePointer({ disk, data }: ProjectionsPlace, pointer: Pointer): Promise<void> {
+  return replaceFile(disk, `${data}/${pointerName}`, new TextEncoder().encode(pointerText(pointer)));
 }
 
 /** The first release knows only the form without a format. It refuses the other before it changes anything. */

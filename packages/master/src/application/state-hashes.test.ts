@@ -4,7 +4,7 @@ import { StateHashes } from "./state-hashes.ts";
 const hash = (value: number): Uint8Array => new Uint8Array(32).fill(value);
 
 test("records the same indexes however entries were batched, and only indexes that were passed", () => {
-  const hashes = new StateHashes();
+  const hashes = new StateHashes(() => ({ index: 0, stateHash: new Uint8Array() }));
   // The node starts at 30, so the hash at 0 is unknown.
   for (let index = 30; index < 64; index++) hashes.note({ appliedIndex: index, stateHash: hash(index) }, index + 1);
   expect(hashes.list()).toEqual([]);
@@ -22,7 +22,7 @@ test("records the same indexes however entries were batched, and only indexes th
 });
 
 test("keeps a limited number, the newest", () => {
-  const hashes = new StateHashes();
+  const hashes = new StateHashes(() => ({ index: 0, stateHash: new Uint8Array() }));
   for (let index = 0; index < 10_000; index++) hashes.note({ appliedIndex: index, stateHash: hash(1) }, index + 1);
   expect(hashes.list()).toHaveLength(64);
   expect(hashes.list().at(-1)?.index).toBe(9984);

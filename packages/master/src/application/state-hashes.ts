@@ -1,6 +1,9 @@
 /** Masters compare their state hashes at multiples of this index. */
 const comparedIndexes = 64;
 const hashesMax = 64;
+/** And the digests of their stored rows at multiples of this one, for which delayed writes are handed to the store. */
+const comparedDigestIndexes = 1024;
+const digestsMax = 8;
 
 /** The state hash at an index; see `nextStateHash`. */
 export interface StateHashAt {
@@ -9,18 +12,25 @@ export interface StateHashAt {
 }
 
 /**
- * State hashes at the newest indexes that all masters compare. Kept in memory only; after a restart the list starts
+ * State hashes, and digests of the stored rows, at the newest indexes that all masters compare. Kept in memory only; after a restart the list starts
  * empty.
  */
 export class StateHashes {
   #hashes: StateHashAt[] = [];
+  #digests: StateHashAt[] = [];
+  readonly #readDigest: () => StateHashAt;
+
+  /** `readDigest` returns the applied index, and the digest of the stored rows that all masters share. */
+  constructor(readDigest: () => StateHashAt) {
+    this.#readDigest = readDigest;
+  }
 
   /**
    * Call it between two steps, when everything up to `appliedIndex` is applied and no application entry lies between
    * that and `nextIndex`.
    */
   note(folded: { readonly appliedIndex: number; readonly stateHash: Uint8Array }, nextIndex: number): void {
-    const index = nextIndex - 1 - ((nextIndex - 1) % comparedIndexes);
+    const index = lastMultipleBefore(nextIndex, comparedIndexes);
     if (index === 0 || index < folded.appliedIndex || index <= (this.#hashes.at(-1)?.index ?? 0)) return;
     this.#hashes.push({ index, stateHash: folded.stateHash });
     if (this.#hashes.length > hashesMax) this.#hashes.shift();
@@ -31,8 +41,29 @@ export class StateHashes {
     return this.#hashes;
   }
 
+  /** Whether the digest is compared at an index from `appliedIndex` on, before the next application entry. */
+  isDigestDue(appliedIndex: number, nextIndex: number): boolean {
+    return lastMultipleBefore(nextIndex, comparedDigestIndexes) >= Math.max(1, appliedIndex);
+  }
+
+  /** Call it when `isDigestDue`, and all changes before `nextIndex` are written. */
+  noteDigest(nextIndex: number): void {
+    const index = lastMultipleBefore(nextIndex, comparedDigestIndexes);
+    this.#digests = [...this.#digests, { ...this.#readDigest(), index }].slice(-digestsMax);
+  }
+
+  /** In ascending order. The last one is that of now, which is what masters at rest have in common. */
+  listDigests(): readonly StateHashAt[] {
+    return [...this.#digests, this.#readDigest()];
+  }
+
   /** Call it when the state was replaced. */
   forget(): void {
     this.#hashes = [];
+    this.#digests = [];
   }
+}
+
+function lastMultipleBefore(index: number, step: number): number {
+  return index - 1 - ((index - 1) % step);
 }

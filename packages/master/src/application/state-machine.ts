@@ -1,6 +1,6 @@
-import { assert } from "@holdfast/base";
+import { assert, must } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
-import type { CommittedEntry, LogIndex, SnapshotSupport, StateMachine } from "@holdfast/raft";
+import type { CommittedEntry, LogIndex, SnapshotSupport, StateMachine, StateSnapshot } from "@holdfast/raft";
 import type { KeyValueStore } from "@holdfast/runtime";
 import { dataFormat, formatOfEntry, formatOfLevel, formatOfRows, levelZeroFormat } from "../data-format/data-format.ts";
 import { progressTable } from "../domain/state.ts";
@@ -59,6 +59,7 @@ export class ProjectionsStateMachine implements StateMachine {
   private readonly voids = new Set<number>();
   readonly snapshots?: SnapshotSupport;
   private applied: LogIndex;
+  private logNeededAfter: LogIndex | undefined;
   private rowsSincePause = 0;
   private ahead: { readonly data: Uint8Array; readonly folded: FoldedAhead } | undefined;
 
@@ -135,6 +136,27 @@ export class ProjectionsStateMachine implements StateMachine {
     await this.options.store.write([], { isDurable: true });
   }
 
+  /** A snapshot of a state that the store has durably. */
+  async openDurableSnapshot(): Promise<StateSnapshot> {
+    const snapshot = await must(this.snapshots, "the state can be copied").open();
+    try {
+      await this.flush();
+      return snapshot;
+    } catch (error) {
+      await snapshot.close();
+      throw error;
+    }
+  }
+
+  /** Keeps Raft from deleting the entries after this index; undefined = none are needed. */
+  keepLogAfter(index: number | undefined): void {
+    this.logNeededAfter = index as LogIndex | undefined;
+  }
+
+  neededAfterIndex(): LogIndex | undefined {
+    return this.logNeededAfter;
+  }
+
   /** An older version would not update the sums, so it must not open these tables any more. */
   private async fillSums(): Promise<void> {
     await this.options.formats?.raiseFormat(levelZeroFormat);
@@ -152,6 +174,11 @@ export class ProjectionsStateMachine implements StateMachine {
       const entry = entries[end];
       assert(entry !== undefined, "a position inside the entries");
       assert(entry.index > this.applied, "an entry is folded once");
+      const appliedIndex = end === start ? this.applied : (entries[end - 1]?.index ?? 0);
+      if (this.options.hashes?.isDigestDue(appliedIndex, entry.index) === true) {
+        if (end > start) break;
+        this.options.hashes.noteDigest(entry.index);
+      }
       this.foldOne(buffer, entry);
       end += 1;
     }

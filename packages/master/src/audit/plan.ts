@@ -34,3 +34,39 @@ export function judge(
   }
   return disputedIndex > 0 ? { kind: "disputed", index: disputedIndex } : { kind: "equal", index: agreedIndex };
 }
+
+/** The input of `isSnapshotDue`. */
+export interface SnapshotSituation {
+  /** Of the snapshot file; 0 = there is none, which stands for the empty state. */
+  readonly fileIndex: number;
+  /** Entries up to here are no longer in the log. */
+  readonly logStartIndex: number;
+  readonly appliedIndex: number;
+  readonly rowCount: number;
+  /** Raft's settings: the least and the most entries that its log keeps. */
+  readonly settings: { readonly retainedEntriesMin: number; readonly laggingEntriesMax: number };
+}
+
+/** Larger tables are written less often, so that a log entry pays for about this many rows. */
+const snapshotRowsPerEntry = 16;
+
+/** Whether to write the snapshot file: when the log does not reach back to it, or has grown long since. */
+export function isSnapshotDue({
+  fileIndex,
+  logStartIndex,
+  appliedIndex,
+  rowCount,
+  settings,
+}: SnapshotSituation): boolean {
+  if (appliedIndex < logStartIndex) return false;
+  const entriesMax = Math.max(
+    settings.retainedEntriesMin,
+    Math.min(rowCount / snapshotRowsPerEntry, settings.laggingEntriesMax),
+  );
+  return fileIndex < logStartIndex || appliedIndex - fileIndex >= entriesMax;
+}
+
+/** The time between two scrubs: 5 ms a row, a thousand times what reading it takes; at most a day. */
+export function scrubIntervalMs(rowCount: number, intervalMsMin = 60_000): number {
+  return Math.min(Math.max(5 * rowCount, intervalMsMin), 86_400_000);
+}

@@ -2,22 +2,9 @@ import { create } from "@bufbuild/protobuf";
 import { must } from "@holdfast/base";
 import { CreateFolderSchema } from "@holdfast/proto/master/v1/master";
 import { describe, expect, test } from "vitest";
+import { falsify } from "../../test/falsify.ts";
 import { clusterOf, userOf } from "../../test/sim-files.ts";
 import type { SimMasters } from "../../test/sim-masters.ts";
-import { entryTable } from "../domain/namespace/state.ts";
-import { tablesOf } from "../domain/tables.ts";
-
-/** Simulates a bug or a memory error: changes a folder's number of children on this master only. */
-function falsify(cluster: SimMasters, id: number, folderId: number): void {
-  const { map } = cluster.world.machine(`master-${id}`).store("/data/projections");
-  const tables = tablesOf({
-    get: (key) => map.get(key),
-    set: (key, value) => void map.set(key, value),
-    delete: (key) => void map.set(key, undefined),
-  });
-  const folder = must(tables.get(entryTable, [folderId]), "the folder is there");
-  tables.set(entryTable, [folderId], { ...folder, childCount: folder.childCount + 1 });
-}
 
 async function makeFolders(cluster: SimMasters, parentId: bigint, userId: bigint, names: readonly string[]) {
   for (const name of names) {
@@ -46,7 +33,7 @@ describe("a master whose tables differ from the others", () => {
       await cluster.settled();
       await cluster.world.runFor(500);
       cluster.crash(wrong);
-      falsify(cluster, wrong, Number(parentId));
+      await falsify(cluster, wrong, Number(parentId));
       const { master } = await cluster.start(wrong);
       for (
         let leader = await cluster.leader();
@@ -87,7 +74,7 @@ describe("a master whose tables differ from the others", () => {
     await cluster.settled();
     await cluster.world.runFor(500);
     for (const id of [1, 2]) cluster.crash(id);
-    falsify(cluster, 1, Number(parentId));
+    await falsify(cluster, 1, Number(parentId));
     for (const id of [1, 2]) await cluster.start(id);
     await cluster.leader();
     cluster.crash(3);

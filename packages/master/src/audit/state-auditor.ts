@@ -1,7 +1,12 @@
 import { create } from "@bufbuild/protobuf";
 import { isHoldfastError } from "@holdfast/base";
 import type { Gauge, Logger, Metrics } from "@holdfast/observability";
-import { GetStateHashesRequestSchema, QueryService } from "@holdfast/proto/master/v1/master";
+import {
+  GetStateHashesRequestSchema,
+  QueryService,
+  type GetStateHashesResponse,
+  type StateHash,
+} from "@holdfast/proto/master/v1/master";
 import type { RaftNode } from "@holdfast/raft";
 import type { Network } from "@holdfast/rpc";
 import { RecurringWork, type Clock, type Timers } from "@holdfast/runtime";
@@ -17,6 +22,8 @@ const disputeLoggedMs = 60_000;
 export interface StateAuditorOptions {
   readonly hashes: StateHashes;
   readonly raft: Pick<RaftNode, "status" | "addressOf" | "transferLeadership" | "setAside">;
+  /** Notes durably why this master's state is replaced. */
+  readonly noteRepair: (reason: string) => Promise<void>;
   readonly network: Network;
   readonly clock: Clock;
   readonly timers: Timers;
@@ -25,14 +32,15 @@ export interface StateAuditorOptions {
 }
 
 /**
- * Compares this master's tables with those of the other masters from time to time. Raft keeps the logs equal, but a bug
- * or a memory error could make the tables differ. A master that a majority contradicts hands leadership over and exits;
- * after the restart it gets a snapshot from the others. Without a majority the difference is only logged.
+ * Compares this master's tables with those of the other masters from time to time. Raft keeps the logs equal, but a bug,
+ * a memory error or damage from before the tables had a digest could make the tables differ. A master that a majority contradicts hands leadership over and exits;
+ * after the restart it gets a snapshot from the others. Without a majority the difference is only reported.
  */
 export class StateAuditor {
   readonly #options: StateAuditorOptions;
   readonly #comparisons: RecurringWork;
   readonly #agreedIndex: Gauge;
+  #isDisputed = false;
   #disputeLoggedAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: StateAuditorOptions) {
@@ -42,6 +50,11 @@ export class StateAuditor {
       name: "holdfast_master_agreed_index",
       help: "Newest log index at which a majority of masters, this one included, was seen to have the same tables",
     });
+  }
+
+  /** Whether the last comparison found a difference that no majority decides. */
+  get isDisputed(): boolean {
+    return this.#isDisputed;
   }
 
   start(): void {
@@ -57,23 +70,33 @@ export class StateAuditor {
     const { raft, hashes } = this.#options;
     const { id, voters } = raft.status();
     // Learners are compared when they have become voters.
-    if (!voters.includes(id) || voters.length === 1 || hashes.list().length === 0) return;
+    if (!voters.includes(id) || voters.length === 1) {
+      this.#isDisputed = false;
+      return;
+    }
     const addresses = voters.filter((voter) => voter !== id).map((voter) => raft.addressOf(voter));
     const others = await Promise.all(addresses.map((address) => this.#ask(address)));
-    await this.#act(judge(hashes.list(), others, voters.length));
+    const ofChanges = judge(
+      hashes.list(),
+      others.map((answer) => fromWire(answer?.hashes)),
+      voters.length,
+    );
+    const ofRows = judge(
+      hashes.listDigests(),
+      others.map((answer) => fromWire(answer?.digests)),
+      voters.length,
+    );
+    await this.#act(ofChanges.kind === "diverged" || ofRows.kind === "equal" ? ofChanges : ofRows);
   }
 
-  async #ask(address: string | undefined): Promise<readonly StateHashAt[]> {
-    if (address === undefined) return [];
+  async #ask(address: string | undefined): Promise<GetStateHashesResponse | undefined> {
+    if (address === undefined) return undefined;
     try {
       const client = this.#options.network.client(QueryService, address);
-      const request = create(GetStateHashesRequestSchema);
-      const answer = await client.getStateHashes(request, { timeoutMs: answerTimeoutMs });
-      // An index that is out of range equals none of ours.
-      return answer.hashes.map(({ index, stateHash }) => ({ index: Number(index), stateHash }));
+      return await client.getStateHashes(create(GetStateHashesRequestSchema), { timeoutMs: answerTimeoutMs });
     } catch (error) {
       // The master is down, or its version does not know this request. It is asked again later.
-      if (isHoldfastError(error)) return [];
+      if (isHoldfastError(error)) return undefined;
       throw error;
     }
   }
@@ -81,6 +104,7 @@ export class StateAuditor {
   async #act(verdict: Verdict): Promise<void> {
     const { logger, raft, clock } = this.#options;
     const { index } = verdict;
+    this.#isDisputed = verdict.kind === "disputed";
     if (verdict.kind === "equal") {
       this.#agreedIndex.set(index);
       return;
@@ -96,12 +120,19 @@ export class StateAuditor {
     }
     const message = "A majority of masters came to other tables from the same log: this one's are set aside.";
     logger.error("master.state_diverged", { index, message });
+    const reason = `the tables differ from the other masters' at index ${index}`;
     try {
+      await this.#options.noteRepair(reason);
       if (raft.status().role === "leader") await raft.transferLeadership();
     } catch (error) {
-      // If the transfer fails, the others elect a leader after this master has left.
+      // This master leaves all the same, and the others elect a leader then.
       if (!isHoldfastError(error)) throw error;
     }
-    await raft.setAside(`the tables differ from the other masters' at index ${index}`);
+    await raft.setAside(reason);
   }
+}
+
+/** An index that is out of range equals none of ours. */
+function fromWire(hashes: readonly StateHash[] = []): readonly StateHashAt[] {
+  return hashes.map(({ index, stateHash }) => ({ index: Number(index), stateHash }));
 }

@@ -16,6 +16,9 @@ const formatsOfLevels: Readonly<Record<keyof typeof featureLevels, number>> = {
 /** Version of the tables and events. A release that adds to either increases it. */
 export const dataFormat = 6;
 
+/** From this format on, every version that may open the tables keeps their digest up to date. */
+export const digestFormat = formatsOfLevels.integrity;
+
 /** The format of the last version without feature levels. It can open the data until the level is raised. */
 export const levelZeroFormat = 3;
 

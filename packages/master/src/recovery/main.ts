@@ -7,6 +7,7 @@ import {
   createNodeRandom,
   makeFilesPrivate,
   openLevelStore,
+  removeLevelStore,
 } from "@holdfast/runtime/node";
 import { decryptBackup } from "../node/backup-encryption.ts";
 import { recoverMaster, restoreMaster } from "./recover.ts";
@@ -20,6 +21,7 @@ const options = {
   random: createNodeRandom(),
   logger: silentLogger,
   openStore: openLevelStore,
+  removeStore: removeLevelStore,
 };
 
 async function* labels(): AsyncGenerator<Uint8Array> {

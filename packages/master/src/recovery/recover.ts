@@ -1,9 +1,10 @@
 import { sizeDelimitedDecodeStream } from "@bufbuild/protobuf/wire";
-import { HoldfastError, must } from "@holdfast/base";
+import { HoldfastError, isHoldfastError, must } from "@holdfast/base";
 import { BackupRecordSchema, type BackupHeader } from "@holdfast/proto/master/v1/master";
 import {
   findIdentity,
   openSurvivor,
+  restoreIdentity,
   type LogIndex,
   type PeerId,
   type RaftPorts,
@@ -11,8 +12,9 @@ import {
   type Term,
 } from "@holdfast/raft";
 import { readProgress } from "../application/fold-entry.ts";
-import { ProjectionsStore, type ProjectionsPlace } from "../application/projections-store.ts";
+import type { ProjectionsPlace, ProjectionsStore } from "../application/projections-store.ts";
 import { ProjectionsStateMachine } from "../application/state-machine.ts";
+import { noteRepair, openStoredTables } from "../application/stored-tables.ts";
 import { tableRange } from "../application/table-range.ts";
 import { dataFormat } from "../data-format/data-format.ts";
 import { chunkTable, grantedTable, isHeld, trimTable } from "../domain/chunks/tables.ts";
@@ -43,6 +45,8 @@ export interface MasterKnowledge {
   readonly lastIndex: number;
   /** Entries in its log that `fileCount` and `lastChangeAtMs` don't count yet. */
   readonly unappliedCount: number;
+  /** What is damaged in its log, if entries that were acknowledged may be lost with it; otherwise empty. */
+  readonly logDamage: string;
 }
 
 interface State {
@@ -62,6 +66,7 @@ export async function recoverMaster(
   { isDryRun }: { readonly isDryRun: boolean },
 ): Promise<MasterKnowledge> {
   const directory = `${options.data}/raft`;
+  await restoreIdentity(options.disk, directory);
   const identity = await findIdentity(options.disk, directory);
   if (identity === undefined)
     throw new HoldfastError(
@@ -70,13 +75,16 @@ export async function recoverMaster(
     );
   await using cleanup = new AsyncDisposableStack();
   const state = await openState(options, cleanup);
-  const survivor = await openSurvivor({ ...identity, directory }, options, state.machine);
+  const survivor = await openSurvivor({ ...identity, directory }, options, state.machine).catch((error: unknown) => {
+    throw isHoldfastError(error, "dataLoss") ? onlyRestoreHelps(options, error) : error;
+  });
   cleanup.defer(() => survivor.close());
-  if (survivor.members.length === 0 || survivor.lastIndex === 0)
+  if (knowsNothing(state, survivor))
     throw new HoldfastError(
       "precondition",
       `${options.data} is new and knows nothing. Nothing was changed. Name the master that survived.`,
     );
+  const logDamage = describeLoss(state, survivor);
   if (!isDryRun) await leadAlone(options, state, survivor, { members: survivor.members, events: [] });
   return {
     id: identity.peer,
@@ -86,7 +94,56 @@ export async function recoverMaster(
     lastTerm: survivor.lastTerm,
     lastIndex: survivor.lastIndex,
     unappliedCount: Math.max(0, survivor.lastIndex - state.machine.appliedIndex()),
+    logDamage,
   };
+}
+
+/**
+ * Makes the only master of a cluster able to start after `failure` of its log, if nothing is lost by that. Errors:
+ * `dataLoss` with the command that helps, and those of `recoverMaster`.
+ */
+export async function repairLoneMaster(
+  options: RecoveryOptions,
+  { clusterId, peer, failure }: { readonly clusterId: string; readonly peer: number; readonly failure: Error },
+): Promise<void> {
+  const directory = `${options.data}/raft`;
+  if (await restoreIdentity(options.disk, directory)) return noteRepair(options, failure.message);
+  await using cleanup = new AsyncDisposableStack();
+  const state = await openState(options, cleanup);
+  if (state.machine.appliedIndex() === 0 && (await findIdentity(options.disk, directory)) === undefined)
+    throw onlyRestoreHelps(options, failure);
+  const survivor = await openSurvivor({ clusterId, peer, directory }, options, state.machine).catch(
+    (error: unknown) => {
+      throw isHoldfastError(error, "dataLoss") ? onlyRestoreHelps(options, failure) : error;
+    },
+  );
+  cleanup.defer(() => survivor.close());
+  if (knowsNothing(state, survivor)) throw onlyRestoreHelps(options, failure);
+  if (survivor.damage?.isLossless !== true || survivor.members.some((id) => id !== peer))
+    throw new HoldfastError(
+      "dataLoss",
+      `${failure.message}. Nothing was changed. This is the only master, and its newest changes may be lost. See up to when it knows what happened, and go on from there, with: npx holdfast master recover --data ${options.data}. If a backup is newer than that: ${restoreSteps(options)}`,
+    );
+  await noteRepair(options, failure.message);
+  await leadAlone(options, state, survivor, { members: survivor.members, events: [] });
+}
+
+function restoreSteps({ data }: RecoveryOptions): string {
+  return `move ${data} away, and start with --restore BACKUP, the newest folder in backups (docs/operations/losses.md).`;
+}
+
+function onlyRestoreHelps(options: RecoveryOptions, cause: Error): HoldfastError {
+  const message = `${cause.message}. This master can't rebuild its tables. Nothing was deleted. If no other master is left, ${restoreSteps(options)}`;
+  return new HoldfastError("dataLoss", message, { cause });
+}
+
+function knowsNothing({ machine }: State, { lastIndex }: Survivor): boolean {
+  return lastIndex === 0 && machine.appliedIndex() === 0;
+}
+
+function describeLoss({ machine }: State, { damage, lastIndex }: Survivor): string {
+  if (damage !== undefined) return damage.isLossless ? "" : damage.reason;
+  return lastIndex < machine.appliedIndex() ? "its log ends before its tables do" : "";
 }
 
 /**
@@ -142,7 +199,7 @@ export async function restoreMaster(
 }
 
 async function openState(options: RecoveryOptions, cleanup: AsyncDisposableStack): Promise<State> {
-  const store = await ProjectionsStore.open(options);
+  const store = (await openStoredTables(options)).projections;
   cleanup.defer(() => store.close());
   const machine = new ProjectionsStateMachine({
     store,

@@ -56,7 +56,7 @@ export interface QueryServiceOptions {
   readonly clock: Clock;
   /** This machine's clock, uncorrected, for comparison by other masters. */
   readonly machine: Pick<Clock, "wallMs">;
-  readonly hashes: Pick<StateHashes, "list">;
+  readonly hashes: Pick<StateHashes, "list" | "listDigests">;
   readonly names: NameIndex;
   /** The current state of this master. */
   readonly self: () => Master;
@@ -149,6 +149,7 @@ export function createQueryService(options: QueryServiceOptions): ServedService 
     getStateHashes: async () =>
       create(GetStateHashesResponseSchema, {
         hashes: options.hashes.list().map(({ index, stateHash }) => ({ index: BigInt(index), stateHash })),
+        digests: options.hashes.listDigests().map(({ index, stateHash }) => ({ index: BigInt(index), stateHash })),
       }),
   });
 }

@@ -16,7 +16,7 @@ export function queryServiceOf(master: TestMaster): ServedService {
     store,
     clock,
     machine: clock,
-    hashes: { list: () => [{ index: 64, stateHash: new Uint8Array(32).fill(7) }] },
+    hashes: { list: () => [{ index: 64, stateHash: new Uint8Array(32).fill(7) }], listDigests: () => [] },
     names: new NameIndex({ store, logger: silentLogger, pause: async () => undefined }),
     gate: new ReadGate(raft),
     self: () => create(MasterSchema, { name: "master-1" }),

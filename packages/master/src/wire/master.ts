@@ -10,6 +10,9 @@ export interface MasterFacts {
   readonly appliedIndex: number;
   /** See `model.Master`. */
   readonly fileSystemId: string;
+  /** The last damage that it repaired. */
+  readonly repaired?: { readonly atMs: number; readonly reason: string } | undefined;
+  readonly isStateDisputed?: boolean;
 }
 
 /** How a master describes itself. */
@@ -32,5 +35,8 @@ export function masterToWire(status: RaftStatus, self: MasterFacts): Master {
     standing: status.joinState,
     fileSystemId: self.fileSystemId,
     featureLevel: newestFeatureLevel,
+    repairedAtMs: BigInt(self.repaired?.atMs ?? 0),
+    repairedDamage: self.repaired?.reason ?? "",
+    isStateDisputed: self.isStateDisputed ?? false,
   });
 }

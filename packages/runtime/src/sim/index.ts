@@ -11,3 +11,4 @@ export { createSimWorld } from "./sim-world.ts";
 export type { SimWorld } from "./sim-world.ts";
 export type { SimMachine } from "./sim-machine.ts";
 export type { SimProcess } from "./sim-process.ts";
+export type { RowDamage } from "./memory-store.ts";

@@ -5,6 +5,14 @@ import { SortedMap, type SortedSnapshot } from "./sorted-map.ts";
 /** Waits until a batch counts as written. The simulator adds latency; by default there is none. */
 export type WriteDelay = (isDurable: boolean) => Promise<void>;
 
+/** What a store can do to a row. */
+export type RowDamage = "drop" | "changeKey" | "changeValue";
+
+function withFlippedBit(bytes: Uint8Array): Uint8Array {
+  const middle = bytes.length >> 1;
+  return bytes.length === 0 ? Uint8Array.of(1) : bytes.with(middle, (bytes[middle] ?? 0) ^ 4);
+}
+
 /** The previous values of a batch's keys, to undo it at a power cut. */
 type UndoBatch = readonly { readonly key: Uint8Array; readonly value: Uint8Array | undefined }[];
 
@@ -42,6 +50,21 @@ export class MemoryStoreData {
     }
     this.#firstUndo += this.#undo.length;
     this.#undo = [];
+  }
+
+  /**
+   * Damages up to `count` neighbouring rows without the store noticing, as a flipped bit in one of LevelDB's files does.
+   * `position`, from 0 to 1, chooses the first. Returns whether there was a row.
+   */
+  damage(kind: RowDamage, position: number, count = 1): boolean {
+    const rows = [...this.#map.snapshot().upwards(undefined, undefined)];
+    const first = Math.floor(position * rows.length);
+    for (const { key, value } of rows.slice(first, first + count)) {
+      if (kind !== "changeValue") this.#map.set(key, undefined);
+      if (kind === "changeKey") this.#map.set(withFlippedBit(key), value);
+      if (kind === "changeValue") this.#map.set(key, withFlippedBit(value));
+    }
+    return rows.length > 0;
   }
 
   get map(): SortedMap {

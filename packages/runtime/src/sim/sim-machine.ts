@@ -52,6 +52,11 @@ export class SimMachine {
     return store;
   }
 
+  /** Deletes the store at a path, if there is one. */
+  removeStore(path: string): void {
+    this.#stores.delete(path);
+  }
+
   /** Pauses all processes, like SIGSTOP. */
   pause(): void {
     for (const process of this.#processes) process.pause();

@@ -94,6 +94,11 @@ export class SimProcess {
     return store;
   }
 
+  /** Deletes the store at a path on this machine, if there is one. */
+  async removeStore(path: string): Promise<void> {
+    this.machine.removeStore(path);
+  }
+
   /** Registers a callback for the end of the process. */
   onEnd(callback: () => void): void {
     this.#onEnd.push(callback);

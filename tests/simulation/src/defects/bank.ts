@@ -12,6 +12,7 @@ const inFolder =
   (file, find, replace) => ({ file: `${folder}/${file}`, find, replace });
 const inDomain = inFolder("packages/master/src/domain");
 const inStore = inFolder("packages/chunkserver/src/store");
+const inMaster = inFolder("packages/master/src");
 const inAuth = inFolder("packages/gateway/src/auth");
 
 /** All defects outside Raft's own list, and a few from that list that are dangerous only in a whole cluster. */
@@ -152,6 +153,21 @@ export const defectBank: readonly PlantedDefect[] = [
         "true",
       ),
     ],
+  },
+  {
+    name: "digestUnchecked",
+    what: "a master does not compare its rows with their digest",
+    patches: [inMaster("application/checked-store.ts", "equalBytes(found.encode(), stored)", "true")],
+  },
+  {
+    name: "rowUnchecked",
+    what: "a master uses a row without comparing its checksum",
+    patches: [inMaster("application/checked-store.ts", "checksum === expected", "true")],
+  },
+  {
+    name: "tablesUnscrubbed",
+    what: "a master never reads the rows that nobody asks for",
+    patches: [inMaster("audit/table-upkeep.ts", "clock.monotonicMs() - this.#scrubbedAtMs >= intervalMs", "false")],
   },
   // The patch is in Raft's own list.
   { name: "earlierTermCounts", what: "masters take messages of a lower term", patches: [] },

@@ -77,10 +77,19 @@ export function masterOf(id: number, shape: WorldShape, ports: HostPorts): [Mast
       },
     },
     diskReserveBytes: 1 << 20,
+    tableScrubIntervalMsMin: 4_000,
     ...(shape.joinSecret !== undefined && { joinSecret: shape.joinSecret }),
   };
   const sealingKeys = [new Uint8Array(32).fill(7)];
-  return [config, { ...quietPorts(ports), sealingKeys, openStore: (path) => ports.process.openStore(path) }];
+  return [
+    config,
+    {
+      ...quietPorts(ports),
+      sealingKeys,
+      openStore: (path) => ports.process.openStore(path),
+      removeStore: (path) => ports.process.removeStore(path),
+    },
+  ];
 }
 
 /** Scrubbing covers all chunks every second, so that damage is found during the run. */

@@ -41,9 +41,7 @@ export class SimulatedCluster {
           this.#appliedListeners.forEach((listener) => listener(batch, name));
         });
         // The master's `main.ts` does the same.
-        master.raft.subscribe((event) => {
-          if (event.kind === "diskFailed") ports.exit();
-        });
+        void master.failed.then(ports.exit);
         return master;
       };
       return host<Master>({ name, build });

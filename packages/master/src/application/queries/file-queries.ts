@@ -55,6 +55,7 @@ export function getFileLayout(
     entry: entryToWire(tables, entryId, entry),
     chunks: extentsOf(tables, version).map((extent) => extentLayout(tables, extent, options.rankPlaces)),
     inlineContent: version.inlineContent,
+    inlineSha256: version.chunkIds.length === 0 ? version.sha256 : new Uint8Array(),
     index: options.index,
     clusterId: tables.get(clusterTable, [])?.clusterId ?? "",
     modifiedAtMs: BigInt(modificationTimeOf(version)),

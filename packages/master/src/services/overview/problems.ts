@@ -7,6 +7,7 @@ import { diskOfMasters } from "../cluster-cautions.ts";
 import type { ClusterView } from "./machines.ts";
 
 const severities = ["critical", "warning", "notice"] as const;
+const repairShownMs = 7 * 86_400_000;
 const diskShareMax = 0.85;
 const certificateWarningMs = 14 * 86_400_000;
 /** What other masters say of themselves is up to a second old, so a busy leader is always somewhat ahead. */
@@ -30,7 +31,13 @@ export function findProblems(view: ClusterView): Problem[] {
         cause: `Nothing answers at ${host}.`,
         action: "Start it again. If it is lost for good, remove it.",
       });
-    else found.push(...ofMasters(view, machine), ...ofNodes(view, machine), ...ofClock(view, machine));
+    else
+      found.push(
+        ...ofMasters(view, machine),
+        ...ofTables(view, machine),
+        ...ofNodes(view, machine),
+        ...ofClock(view, machine),
+      );
     if (liveness === "live" && condition !== undefined) found.push(...ofCondition(view, name, condition));
   }
   return [...found, ...ofDifferences(view)]
@@ -93,6 +100,31 @@ function* ofMasters({ status }: ClusterView, machine: Machine): Found {
         title: `${name} is behind`,
         cause: "It is still fetching what the other masters know.",
         action: `If this lasts, check the disk and the network of ${machine.name}.`,
+      };
+  }
+}
+
+function* ofTables({ status, nowMs }: ClusterView, machine: Machine): Found {
+  for (const { masterId, name, repairedAtMs, repairedDamage, isStateDisputed } of status.masters) {
+    if (!machine.masterIds.includes(masterId)) continue;
+    if (isStateDisputed)
+      yield {
+        kind: "tables_differ",
+        severity: "critical",
+        subject: name,
+        title: `The tables of ${name} differ from another master's`,
+        cause: "No majority shows which are right, so some answers may be wrong.",
+        action: "Start all masters. If this stays, see docs/operations/losses.md.",
+      };
+    const ageMs = nowMs - Number(repairedAtMs);
+    if (repairedAtMs > 0n && ageMs < repairShownMs)
+      yield {
+        kind: "master_repaired",
+        severity: "notice",
+        subject: name,
+        title: `${name} found damage and rebuilt itself ${spanText(Math.max(0, ageMs))} ago`,
+        cause: `What it found: ${repairedDamage}.`,
+        action: `Check the disk and the memory of ${machine.name}, unless its power was cut then.`,
       };
   }
 }

@@ -3,3 +3,4 @@ export { fillStore, type FilledStore } from "./fill-store.ts";
 export { ScaleCopies, type ScaleInventories } from "./scale-copies.ts";
 export { scaleCapacityBytes, scaleChunkBytes, scaleNodeUuid, scaleZone, type ScaleSize } from "./scale-size.ts";
 export { fillNames } from "./fill-names.ts";
+export { openForFilling } from "./open-for-filling.ts";

@@ -1,0 +1,233 @@
+import { equalBytes, HoldfastError, isHoldfastError } from "@holdfast/base";
+import type { KeyValueChange, KeyValueRange, KeyValueSnapshot, KeyValueStore, Random } from "@holdfast/runtime";
+import { checksumOfRow, RowChecksums } from "./row-checksums.ts";
+import { digestKey, isDigestKey, TableDigest } from "./table-digest.ts";
+import { keyText } from "./write-buffer.ts";
+
+type Row = readonly [key: Uint8Array, value: Uint8Array];
+
+export interface CheckedStoreOptions {
+  readonly random: Random;
+  /** False if an earlier version may have written rows without updating the digest. They are then taken as they are. */
+  readonly isDigestRequired: boolean;
+  /** Called for damage that is found after opening. */
+  readonly onDamage: (reason: string) => void;
+  /** Opening waits until so many rows were read; the rest is read in the background. Default 500,000. */
+  readonly awaitedRowsMax?: number;
+}
+
+/**
+ * A store that never returns a row other than it was written, and never denies one that exists (ADR 32). It knows the
+ * checksum of every row, and writes the digest of all rows with every batch. Damage is reported, and the read fails
+ * with `unavailable`, so that callers ask another master.
+ */
+export class CheckedStore implements KeyValueStore {
+  readonly #store: KeyValueStore;
+  readonly #checksums: RowChecksums;
+  #onDamage: CheckedStoreOptions["onDamage"] | undefined;
+  #digest = new TableDigest();
+  /** While the checksums are loaded: the keys that were written meanwhile. */
+  #writtenWhileLoading: Set<string> | undefined = new Set();
+  #loading: Promise<void> = Promise.resolve();
+  /** For each open range and snapshot: the checksums that rows have had since it was opened. */
+  readonly #views = new Set<Set<number>>();
+  /** After a failed write the rows differ from their checksums, although nothing is damaged. */
+  #writeFailure: { readonly thrown: unknown } | undefined;
+  #isClosed = false;
+
+  private constructor(store: KeyValueStore, random: Random) {
+    this.#store = store;
+    this.#checksums = new RowChecksums(random);
+  }
+
+  /** Reads the rows and compares them with their digest. Errors: `dataLoss`, those of the store. It stays open then. */
+  static async open(store: KeyValueStore, options: CheckedStoreOptions): Promise<CheckedStore> {
+    const checked = new CheckedStore(store, options.random);
+    const stored = store.get(digestKey);
+    if (options.isDigestRequired) {
+      if (stored === undefined) throw new HoldfastError("dataLoss", "the digest of the rows is missing");
+      checked.#digest = TableDigest.decode(stored);
+      await checked.#loadInBackground(await store.snapshot(), options);
+    } else await checked.#adopt(stored);
+    checked.#onDamage = options.onDamage;
+    return checked;
+  }
+
+  /** Describes the rows as of the last `write`. */
+  get digest(): Pick<Readonly<TableDigest>, "rowCount" | "sharedBytes"> {
+    return this.#digest;
+  }
+
+  get(key: Uint8Array): Uint8Array | undefined {
+    return this.#get(this.#store, key, undefined);
+  }
+
+  write(batch: readonly KeyValueChange[], options?: { readonly isDurable?: boolean }): Promise<void> {
+    for (const { key, value } of batch) this.#noteWrite(key, value);
+    const changes = batch.length === 0 ? batch : [...batch, { key: digestKey, value: this.#digest.encode() }];
+    return this.#store.write(changes, options).catch((thrown: unknown) => {
+      this.#writeFailure ??= { thrown: this.#translate(thrown) };
+      throw this.#writeFailure.thrown;
+    });
+  }
+
+  /** A range without limits includes the digest, and fails at its end if a row is missing. */
+  async *range(range: KeyValueRange): AsyncGenerator<Row> {
+    const former = this.#openView();
+    try {
+      yield* this.#rows(this.#store, range, former);
+    } finally {
+      this.#views.delete(former);
+    }
+  }
+
+  async snapshot(): Promise<KeyValueSnapshot> {
+    const former = this.#openView();
+    const view = await this.#store.snapshot();
+    return {
+      get: (key) => this.#get(view, key, former),
+      range: (range) => this.#rows(view, range, former),
+      sizeBytesEstimate: () => view.sizeBytesEstimate(),
+      close: () => {
+        this.#views.delete(former);
+        return view.close();
+      },
+    };
+  }
+
+  /** Stops reading in the background, and returns the store below, which stays open. */
+  async release(): Promise<KeyValueStore> {
+    this.#isClosed = true;
+    await this.#loading;
+    return this.#store;
+  }
+
+  async close(): Promise<void> {
+    await (await this.release()).close();
+  }
+
+  async #adopt(stored: Uint8Array | undefined): Promise<void> {
+    for await (const [key, value] of this.#store.range({})) {
+      if (isDigestKey(key)) continue;
+      const checksum = checksumOfRow(key, value);
+      this.#checksums.set(key, checksum);
+      this.#digest.change(key, undefined, checksum);
+    }
+    this.#writtenWhileLoading = undefined;
+    const value = this.#digest.encode();
+    if (stored === undefined || !equalBytes(stored, value))
+      await this.#store.write([{ key: digestKey, value }], { isDurable: true });
+  }
+
+  #loadInBackground(
+    view: KeyValueSnapshot,
+    { onDamage, awaitedRowsMax = 500_000 }: CheckedStoreOptions,
+  ): Promise<void> {
+    const { promise, resolve, reject } = Promise.withResolvers<void>();
+    const load = async (): Promise<void> => {
+      let rowCount = 0;
+      for await (const [key, value] of this.#rows(view, {}, undefined)) {
+        if (this.#isClosed) return;
+        if (++rowCount === awaitedRowsMax) {
+          this.#onDamage = onDamage;
+          resolve();
+        }
+        const written = this.#writtenWhileLoading;
+        const isOutdated = written !== undefined && written.size > 0 && written.has(keyText(key));
+        if (!isOutdated && !isDigestKey(key)) this.#checksums.set(key, checksumOfRow(key, value));
+      }
+      this.#writtenWhileLoading = undefined;
+    };
+    // If this fails after the opening, `onDamage` has been told or the next read fails in the same way.
+    this.#loading = load()
+      .finally(() => view.close())
+      .then(resolve, reject);
+    return promise;
+  }
+
+  #noteWrite(key: Uint8Array, value: Uint8Array | undefined): void {
+    const after = value === undefined ? undefined : checksumOfRow(key, value);
+    const stored = this.#writtenWhileLoading === undefined ? undefined : this.#readBeforeFirstWrite(key);
+    const before = this.#checksums.set(key, after) ?? stored;
+    this.#digest.change(key, before, after);
+    for (const former of this.#views) former.add(before ?? checksumOfRow(key, undefined));
+  }
+
+  /** The checksum of a row that loading may not have reached yet. */
+  #readBeforeFirstWrite(key: Uint8Array): number | undefined {
+    if (this.#writtenWhileLoading?.has(keyText(key)) !== false) return undefined;
+    this.#writtenWhileLoading.add(keyText(key));
+    const value = this.get(key);
+    return value === undefined ? undefined : checksumOfRow(key, value);
+  }
+
+  #openView(): Set<number> {
+    const former = new Set<number>();
+    this.#views.add(former);
+    return former;
+  }
+
+  #get(source: Pick<KeyValueStore, "get">, key: Uint8Array, former: Set<number> | undefined): Uint8Array | undefined {
+    try {
+      const value = source.get(key);
+      this.#verify(key, value, former);
+      return value;
+    } catch (error) {
+      throw this.#translate(error);
+    }
+  }
+
+  async *#rows(
+    source: Pick<KeyValueStore, "range">,
+    range: KeyValueRange,
+    former: Set<number> | undefined,
+  ): AsyncGenerator<Row> {
+    const isWhole = range.start === undefined && range.end === undefined && range.limit === undefined;
+    const found = new TableDigest();
+    let stored: Uint8Array | undefined;
+    try {
+      for await (const row of source.range(range)) {
+        const [key, value] = row;
+        if (isDigestKey(key)) stored = value;
+        else {
+          this.#verify(key, value, former);
+          if (isWhole) found.change(key, undefined, checksumOfRow(key, value));
+        }
+        yield row;
+      }
+      if (isWhole) requireDigest(found, stored);
+    } catch (error) {
+      throw this.#translate(error);
+    }
+  }
+
+  #verify(key: Uint8Array, value: Uint8Array | undefined, former: Set<number> | undefined): void {
+    if (this.#writtenWhileLoading !== undefined) return;
+    const expected = this.#checksums.get(key);
+    if (value === undefined && expected === undefined) return;
+    const checksum = checksumOfRow(key, value);
+    if (checksum === expected || former?.has(checksum) === true) return;
+    const table = (key[0] ?? 0).toString(16).padStart(2, "0");
+    const what = value === undefined ? "is missing" : "is not as it was written";
+    throw new HoldfastError("dataLoss", `a row of table ${table} ${what}`);
+  }
+
+  /** Reports damage, and returns the error for the caller. */
+  #translate(error: unknown): unknown {
+    if (!isHoldfastError(error, "dataLoss") || this.#onDamage === undefined) return error;
+    if (this.#writeFailure !== undefined) return this.#writeFailure.thrown;
+    // The rows of a state that was replaced no longer matter.
+    if (!this.#isClosed) this.#onDamage(error.message);
+    const message = "This master found its tables damaged and rebuilds them. Nothing was lost; try again in a moment.";
+    return new HoldfastError("unavailable", message, { cause: error });
+  }
+}
+
+function requireDigest(found: TableDigest, stored: Uint8Array | undefined): void {
+  if (stored !== undefined && equalBytes(found.encode(), stored)) return;
+  const written = stored === undefined ? "an unknown number" : TableDigest.decode(stored).rowCount;
+  throw new HoldfastError(
+    "dataLoss",
+    `the rows do not match their digest (${found.rowCount} are stored, ${written} were written)`,
+  );
+}

@@ -1,0 +1,127 @@
+import { crc32 } from "node:zlib";
+import { crc32OfSmall } from "@holdfast/base";
+import type { Random } from "@holdfast/runtime";
+
+/** Up to this size, calling zlib costs more than it saves. */
+const smallValueBytesMax = 64;
+
+/**
+ * The checksum of a row, or with an undefined value that of its absence: 32 bits, never 0, the same on every master.
+ * CRCs are linear, so they are mixed; otherwise equal damage to two rows could cancel out in a sum.
+ */
+export function checksumOfRow(key: Uint8Array, value: Uint8Array | undefined): number {
+  const ofKey = mix(crc32OfSmall(key));
+  if (value === undefined) return mix(~ofKey) || 1;
+  return mix(ofKey ^ (value.length <= smallValueBytesMax ? crc32OfSmall(value) : crc32(value))) || 1;
+}
+
+/** Lets every bit of the result depend on every bit of the input. Source of the constants: MurmurHash3's finaliser. */
+function mix(input: number): number {
+  const first = Math.imul(input ^ (input >>> 16), 0x85ebca6b);
+  const second = Math.imul(first ^ (first >>> 13), 0xc2b2ae35);
+  return (second ^ (second >>> 16)) >>> 0;
+}
+
+/** Shards grow one by one, so that no step of growth holds up the event loop. */
+const shardCount = 1024;
+/** A slot: the two halves of the key's hash, and the row's checksum, which is 0 in a free slot. */
+const slotWords = 3;
+/** Shared by all empty shards: it grows before anything is written to it. */
+const noSlots = new Uint32Array(slotWords);
+const loadMax = 0.85;
+const growth = 1.25;
+
+/**
+ * The checksums of all rows by key, in about 15 bytes a row: hash tables with linear probing, in which 64 bits of hash
+ * stand for the key. People choose parts of keys, so the hash is drawn at random from a universal family (the sum of
+ * each byte times a random factor); nobody can choose two keys that collide.
+ */
+export class RowChecksums {
+  readonly #seed: DataView;
+  /** Two for each byte of the longest key so far. */
+  #factors = new Uint32Array();
+  readonly #shards = Array.from({ length: shardCount }, (): Uint32Array => noSlots);
+  readonly #counts = new Uint32Array(shardCount);
+  /** The hash of the key that was last looked up. */
+  #high = 0;
+  #low = 0;
+
+  constructor(random: Random) {
+    this.#seed = new DataView(random.bytes(8).slice().buffer);
+  }
+
+  /** Undefined if there is no such row. */
+  get(key: Uint8Array): number | undefined {
+    const slots = this.#hash(key);
+    return slots[find(slots, this.#high, this.#low) + 2] || undefined;
+  }
+
+  /** Sets a row's checksum, or with undefined removes the row. Returns the checksum that it had. */
+  set(key: Uint8Array, checksum: number | undefined): number | undefined {
+    let slots = this.#hash(key);
+    const shard = this.#high % shardCount;
+    const count = this.#counts[shard] ?? 0;
+    if ((count + 1) * slotWords > loadMax * slots.length) slots = this.#shards[shard] = grown(slots);
+    const at = find(slots, this.#high, this.#low);
+    const before = slots[at + 2] || undefined;
+    if (checksum !== undefined) slots.set([this.#high, this.#low, checksum], at);
+    else if (before !== undefined) free(slots, at);
+    this.#counts[shard] = count + Number(checksum !== undefined) - Number(before !== undefined);
+    return before;
+  }
+
+  /** Returns the key's shard. */
+  #hash(key: Uint8Array): Uint32Array {
+    if (this.#factors.length < 2 * key.length) {
+      const seed = this.#seed;
+      this.#factors = new Uint32Array(4 * key.length).map((_, at) =>
+        mix(mix(seed.getUint32(0) + at) ^ seed.getUint32(4)),
+      );
+    }
+    const factors = this.#factors;
+    let high = 0;
+    let low = 0;
+    for (let at = 0; at < key.length; at++) {
+      const byte = (key[at] ?? 0) + 1;
+      high = (high + Math.imul(factors[2 * at] ?? 0, byte)) | 0;
+      low = (low + Math.imul(factors[2 * at + 1] ?? 0, byte)) | 0;
+    }
+    this.#high = mix(high);
+    this.#low = mix(low);
+    return this.#shards[this.#high % shardCount] as Uint32Array;
+  }
+}
+
+function homeOf(slots: Uint32Array, low: number): number {
+  return (low % (slots.length / slotWords)) * slotWords;
+}
+
+/** The position of the slot with this hash, or of the free one in which it belongs. */
+function find(slots: Uint32Array, high: number, low: number): number {
+  let at = homeOf(slots, low);
+  while (slots[at + 2] !== 0 && (slots[at] !== high || slots[at + 1] !== low)) at = (at + slotWords) % slots.length;
+  return at;
+}
+
+/** Moves later slots into the gap if their search would otherwise end at it. */
+function free(slots: Uint32Array, position: number): void {
+  const distance = (from: number, to: number): number => (to - from + slots.length) % slots.length;
+  let gap = position;
+  for (let at = (gap + slotWords) % slots.length; slots[at + 2] !== 0; at = (at + slotWords) % slots.length) {
+    if (distance(homeOf(slots, slots[at + 1] ?? 0), at) < distance(gap, at)) continue;
+    slots.copyWithin(gap, at, at + slotWords);
+    gap = at;
+  }
+  slots[gap + 2] = 0;
+}
+
+function grown(slots: Uint32Array): Uint32Array {
+  const larger = new Uint32Array((Math.ceil((growth * slots.length) / slotWords) + 4) * slotWords);
+  for (let at = 0; at < slots.length; at += slotWords) {
+    const high = slots[at] ?? 0;
+    const low = slots[at + 1] ?? 0;
+    const checksum = slots[at + 2] ?? 0;
+    if (checksum !== 0) larger.set([high, low, checksum], find(larger, high, low));
+  }
+  return larger;
+}

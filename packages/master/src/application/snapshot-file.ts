@@ -1,0 +1,126 @@
+import { gunzipSync, gzipSync } from "node:zlib";
+import { HoldfastError, isHoldfastError } from "@holdfast/base";
+import type { StateSnapshot } from "@holdfast/raft";
+import type { Disk, DiskFile } from "@holdfast/runtime";
+
+const lengthBytes = 4;
+/** More than any piece takes; a larger length is damage. */
+const recordBytesMax = 64 << 20;
+
+/**
+ * The file `snapshot` in a master's folder: all rows at one log index, from which damaged tables are rebuilt. Format:
+ * docs/formats/raft-snapshot.md.
+ */
+export class SnapshotFile {
+  readonly #disk: Disk;
+  readonly #folder: string;
+  readonly #path: string;
+  #index = 0;
+
+  private constructor(disk: Disk, folder: string) {
+    this.#disk = disk;
+    this.#folder = folder;
+    this.#path = `${folder}/snapshot`;
+  }
+
+  /** A file that is missing, or whose beginning is damaged, counts as the empty state. Errors: those of the disk. */
+  static async open(disk: Disk, folder: string): Promise<SnapshotFile> {
+    const file = new SnapshotFile(disk, folder);
+    try {
+      for await (const header of file.#records()) {
+        file.#index = Number(new TextDecoder().decode(header));
+        break;
+      }
+    } catch (error) {
+      if (!isHoldfastError(error, "dataLoss")) throw error;
+    }
+    return file;
+  }
+
+  /** The last log entry that it contains; 0 = there is no file. */
+  get index(): number {
+    return this.#index;
+  }
+
+  /** The data of the snapshot's pieces. Errors: `dataLoss`, those of the disk. */
+  async *pieces(): AsyncGenerator<Uint8Array> {
+    if (this.#index === 0) return;
+    let isHeader = true;
+    for await (const record of this.#records()) {
+      if (!isHeader) yield record;
+      isHeader = false;
+    }
+  }
+
+  /**
+   * Replaces the file durably. `pause` is awaited before each step and may throw to cancel. After an error the earlier
+   * file is still there. Errors: those of `snapshot`, `pause` and the disk.
+   */
+  async write(snapshot: StateSnapshot, pause: () => Promise<void>): Promise<void> {
+    const unfinished = `${this.#path}.new`;
+    const file = await this.#disk.open(unfinished, "openOrCreate");
+    try {
+      await writeRecords(file, snapshot, pause).finally(() => file.close());
+      await pause();
+    } catch (error) {
+      await this.#disk.remove(unfinished);
+      throw error;
+    }
+    await this.#disk.rename(unfinished, this.#path);
+    await this.#disk.syncDirectory(this.#folder);
+    this.#index = snapshot.index;
+  }
+
+  /** Does nothing if there is no file. Errors: those of the disk. */
+  async remove(): Promise<void> {
+    this.#index = 0;
+    if ((await this.#disk.stat(this.#path)) !== undefined) await this.#disk.remove(this.#path);
+  }
+
+  async *#records(): AsyncGenerator<Uint8Array> {
+    if ((await this.#disk.stat(this.#path)) === undefined)
+      throw new HoldfastError("dataLoss", `${this.#path} is missing`);
+    const file = await this.#disk.open(this.#path, "read");
+    try {
+      for (let at = 0; ;) {
+        const damaged = (cause?: unknown) =>
+          new HoldfastError("dataLoss", `${this.#path} is damaged at byte ${at}`, { cause });
+        const prefix = await file.read(at, lengthBytes);
+        const length = prefix.length < lengthBytes ? Infinity : Buffer.from(prefix).readUInt32LE();
+        if (length === 0 && at + lengthBytes === (await file.size())) return;
+        if (length === 0 || length > recordBytesMax) throw damaged();
+        yield inflate(await file.read(at + lengthBytes, length), damaged);
+        at += lengthBytes + length;
+      }
+    } finally {
+      await file.close();
+    }
+  }
+}
+
+/** gzip ends with a CRC-32 and the length of its content, and compares both. */
+function inflate(bytes: Uint8Array, damaged: (cause: unknown) => Error): Uint8Array {
+  try {
+    return new Uint8Array(gunzipSync(bytes));
+  } catch (cause) {
+    throw damaged(cause);
+  }
+}
+
+async function writeRecords(file: DiskFile, snapshot: StateSnapshot, pause: () => Promise<void>): Promise<void> {
+  let at = 0;
+  const append = async (record: Uint8Array): Promise<void> => {
+    const prefix = Buffer.alloc(lengthBytes);
+    prefix.writeUInt32LE(record.length);
+    await file.write(Buffer.concat([prefix, record]), at);
+    at += lengthBytes + record.length;
+  };
+  await file.truncate(0);
+  await append(gzipSync(String(snapshot.index)));
+  for await (const { data } of snapshot.pieces(new Uint8Array())) {
+    await pause();
+    await append(gzipSync(data, { level: 1 }));
+  }
+  await append(new Uint8Array());
+  await file.syncData();
+}

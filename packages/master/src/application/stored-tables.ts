@@ -1,0 +1,129 @@
+import { HoldfastError, isHoldfastError } from "@holdfast/base";
+import type { Logger } from "@holdfast/observability";
+import { replaceFile, type Clock } from "@holdfast/runtime";
+import { readerOf } from "../domain/tables.ts";
+import { readProgress } from "./fold-entry.ts";
+import { ProjectionsStore, type ProjectionsPlace } from "./projections-store.ts";
+import { SnapshotFile } from "./snapshot-file.ts";
+
+export type StoredTablesOptions = ProjectionsPlace & { readonly clock: Clock; readonly logger: Logger };
+
+/** Damage that a master found in its own folder. */
+export interface Damage {
+  /** Since 1970. */
+  readonly atMs: number;
+  readonly reason: string;
+}
+
+/** A master's tables on its disk. */
+export interface StoredTables {
+  readonly projections: ProjectionsStore;
+  readonly snapshotFile: SnapshotFile;
+  /** The last damage that was repaired, also by an earlier process. */
+  readonly repaired: Damage | undefined;
+  /** Resolves when damage was found in the open tables. The master must stop then; its next start rebuilds them. */
+  readonly damaged: Promise<Damage>;
+  /** Resolves when damage that was found is noted on the disk. */
+  settled(): Promise<void>;
+}
+
+/** Files in the master's folder, each with a time and a reason. The first one makes the next start rebuild the tables. */
+const damagedName = "damage.found";
+const repairedName = "damage.repaired";
+
+/**
+ * Opens and checks the tables. Damaged ones are replaced by the content of the snapshot file, or by empty ones, and
+ * Raft then applies its log to these. The damaged rows stay on the disk until `ProjectionsStore.removeInactive`.
+ * Errors: those of `ProjectionsStore.open` other than `dataLoss`.
+ */
+export async function openStoredTables(options: StoredTablesOptions): Promise<StoredTables> {
+  const snapshotFile = await SnapshotFile.open(options.disk, options.data);
+  const { promise: damaged, resolve } = Promise.withResolvers<Damage>();
+  let noting: Promise<void> | undefined;
+  const onDamage = (reason: string): void => {
+    noting ??= orderRebuild(options, reason).then(resolve);
+  };
+  let projections: ProjectionsStore | undefined;
+  let damage = await readDamage(options, damagedName);
+  if (damage === undefined) {
+    try {
+      projections = await openSound(options, snapshotFile, onDamage);
+    } catch (error) {
+      if (!isHoldfastError(error, "dataLoss")) throw error;
+      damage = await orderRebuild(options, error.message);
+    }
+  }
+  if (damage !== undefined) await rebuild(options, snapshotFile, damage);
+  projections ??= await ProjectionsStore.open(options, onDamage);
+  const repaired = await readDamage(options, repairedName);
+  return { projections, snapshotFile, repaired, damaged, settled: async () => noting };
+}
+
+/** Notes damage that is repaired in another way than by rebuilding, so that health tells of it. Errors: the disk's. */
+export function noteRepair(
+  options: Pick<StoredTablesOptions, "disk" | "data" | "clock">,
+  reason: string,
+): Promise<void> {
+  return writeDamage(options, repairedName, { atMs: options.clock.wallMs(), reason });
+}
+
+async function openSound(
+  options: StoredTablesOptions,
+  snapshotFile: SnapshotFile,
+  onDamage: (reason: string) => void,
+): Promise<ProjectionsStore> {
+  const projections = await ProjectionsStore.open(options, onDamage);
+  const { appliedIndex } = readProgress(readerOf(projections));
+  // The tables were durable up to the snapshot's index before it was written.
+  if (appliedIndex >= snapshotFile.index) return projections;
+  await projections.close();
+  throw new HoldfastError("dataLoss", `the tables end at entry ${appliedIndex}, and had reached ${snapshotFile.index}`);
+}
+
+/** Never rejects. If the order can't be written, the next start has to find the damage again. */
+async function orderRebuild(options: StoredTablesOptions, reason: string): Promise<Damage> {
+  const damage = { atMs: options.clock.wallMs(), reason };
+  options.logger.error("master.tables_damaged", { reason });
+  try {
+    await writeDamage(options, damagedName, damage);
+  } catch (error) {
+    options.logger.error("master.damage_not_noted", { message: String(error) });
+  }
+  return damage;
+}
+
+async function rebuild(options: StoredTablesOptions, snapshotFile: SnapshotFile, damage: Damage): Promise<void> {
+  const { disk, data, logger } = options;
+  // Damaged tables may not have been opened, so their own lock has not shown that no other process uses the folder.
+  await disk.makeDirectory(`${data}/raft`);
+  const lock = await disk.lockDirectory(`${data}/raft`);
+  try {
+    await ProjectionsStore.rebuild(options, snapshotFile.pieces()).catch(async (error: unknown) => {
+      if (!isHoldfastError(error, "dataLoss")) throw error;
+      logger.error("master.snapshot_damaged", { reason: error.message });
+      await snapshotFile.remove();
+      await ProjectionsStore.rebuild(options, snapshotFile.pieces());
+    });
+    await writeDamage(options, repairedName, damage);
+    if ((await disk.stat(`${data}/${damagedName}`)) !== undefined) await disk.remove(`${data}/${damagedName}`);
+    await disk.syncDirectory(data);
+    logger.warn("master.tables_rebuilt", { snapshotIndex: snapshotFile.index });
+  } finally {
+    await lock.release();
+  }
+}
+
+function writeDamage(
+  { disk, data }: Pick<StoredTablesOptions, "disk" | "data">,
+  name: string,
+  { atMs, reason }: Damage,
+): Promise<void> {
+  return replaceFile(disk, `${data}/${name}`, new TextEncoder().encode(`${Math.floor(atMs)} ${reason}\n`));
+}
+
+async function readDamage({ disk, data }: StoredTablesOptions, name: string): Promise<Damage | undefined> {
+  if ((await disk.stat(`${data}/${name}`)) === undefined) return undefined;
+  const text = new TextDecoder().decode(await disk.readFile(`${data}/${name}`));
+  const [, atMs = "0", reason = "unknown"] = /^(\d{1,15}) (.*)\n$/s.exec(text) ?? [];
+  return { atMs: Number(atMs), reason };
+}

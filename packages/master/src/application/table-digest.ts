@@ -1,0 +1,55 @@
+import { ByteReader, ByteWriter } from "@holdfast/base";
+import { progressTable } from "../domain/state.ts";
+import { isDerivedKey } from "../domain/tables.ts";
+
+/** The key of the row that holds the digest of all others. It sorts last. */
+export const digestKey = Uint8Array.of(0x7f);
+
+/** Whether this is `digestKey`. */
+export function isDigestKey(key: Uint8Array): boolean {
+  return key.length === 1 && key[0] === digestKey[0];
+}
+
+const sumModulus = 2 ** 48;
+/** Tables from here on belong to projections, and may differ between masters. */
+const firstProjectionTag = 0x60;
+
+/** The number of rows and the sums of their checksums, which do not depend on the order of writes. */
+export class TableDigest {
+  rowCount = 0;
+  #sharedSum = 0;
+  #otherSum = 0;
+
+  /** Malformed bytes give a digest that fits no rows. */
+  static decode(bytes: Uint8Array): TableDigest {
+    const reader = new ByteReader(bytes);
+    const digest = new TableDigest();
+    digest.rowCount = reader.varint();
+    digest.#sharedSum = reader.varint();
+    digest.#otherSum = reader.varint();
+    return digest;
+  }
+
+  /** Notes that a row's checksum changed; undefined = there is no such row. */
+  change(key: Uint8Array, before: number | undefined, after: number | undefined): void {
+    this.rowCount += Number(after !== undefined) - Number(before !== undefined);
+    const difference = sumModulus + (after ?? 0) - (before ?? 0);
+    const tag = key[0] ?? 0;
+    if (tag < firstProjectionTag && tag !== progressTable.tag && !isDerivedKey(key))
+      this.#sharedSum = (this.#sharedSum + difference) % sumModulus;
+    else this.#otherSum = (this.#otherSum + difference) % sumModulus;
+  }
+
+  /** The sum for the rows that the state hash covers, which is equal on all masters at one log index; 6 bytes. */
+  sharedBytes(): Uint8Array {
+    const bytes = Buffer.alloc(6);
+    bytes.writeUIntBE(this.#sharedSum, 0, bytes.length);
+    return new Uint8Array(bytes);
+  }
+
+  encode(): Uint8Array {
+    const writer = new ByteWriter(24);
+    for (const number of [this.rowCount, this.#sharedSum, this.#otherSum]) writer.varint(number);
+    return writer.take();
+  }
+}

@@ -1,0 +1,131 @@
+import { HoldfastError, isHoldfastError } from "@holdfast/base";
+import type { Counter, Logger, Metrics } from "@holdfast/observability";
+import type { RaftNode, RaftSettings } from "@holdfast/raft";
+import { RecurringWork, type Clock, type Timers } from "@holdfast/runtime";
+import type { ProjectionsStateMachine } from "../application/state-machine.ts";
+import type { StoredTables } from "../application/stored-tables.ts";
+import { isSnapshotDue, scrubIntervalMs } from "./plan.ts";
+
+/** The pause after each step of some milliseconds, which leaves most of the time to requests. */
+const pauseMs = 20;
+const scrubStepRows = 2048;
+const snapshotRetryMs = 60_000;
+
+export interface TableUpkeepOptions {
+  readonly tables: StoredTables;
+  readonly stateMachine: ProjectionsStateMachine;
+  readonly raft: Pick<RaftNode, "status">;
+  readonly raftSettings: RaftSettings;
+  /** See `scrubIntervalMs`. */
+  readonly scrubIntervalMsMin: number | undefined;
+  readonly isDiskLow: () => boolean;
+  readonly clock: Clock;
+  readonly timers: Timers;
+  readonly logger: Logger;
+  readonly metrics: Metrics;
+}
+
+/**
+ * Background work of every master: scrubs the tables and the snapshot file, and renews that file as the log grows, so
+ * that the two together can always rebuild the tables. Damaged rows are reported by the store that is read.
+ */
+export class TableUpkeep {
+  readonly #options: TableUpkeepOptions;
+  readonly #work: RecurringWork;
+  readonly #scrubs: Counter;
+  #scrubbedAtMs: number;
+  #snapshotFailedAtMs = Number.NEGATIVE_INFINITY;
+  /** The file is damaged, or of a state that another master's has replaced. */
+  #isSnapshotUseless = false;
+  #isStopped = false;
+
+  constructor(options: TableUpkeepOptions) {
+    this.#options = options;
+    this.#work = new RecurringWork(options.timers, options.raftSettings.compactionCheckMs, () => this.#step());
+    // Opening the tables has read all rows.
+    this.#scrubbedAtMs = options.clock.monotonicMs();
+    this.#scrubs = options.metrics.counter({
+      name: "holdfast_master_table_scrubs_total",
+      help: "Times that all rows of the tables were read and found sound",
+    });
+    options.stateMachine.keepLogAfter(options.tables.snapshotFile.index);
+    options.stateMachine.onReplaced(() => (this.#isSnapshotUseless = true));
+  }
+
+  start(): void {
+    this.#work.start();
+  }
+
+  /** Cancels the work in progress and waits for its end. */
+  stop(): Promise<void> {
+    this.#isStopped = true;
+    return this.#work.stop();
+  }
+
+  async #step(): Promise<void> {
+    const { tables, clock, logger, scrubIntervalMsMin } = this.#options;
+    const intervalMs = scrubIntervalMs(tables.projections.digest.rowCount, scrubIntervalMsMin);
+    try {
+      if (clock.monotonicMs() - this.#scrubbedAtMs >= intervalMs) await this.#scrub();
+      await this.#renewSnapshot();
+    } catch (error) {
+      if (!isHoldfastError(error)) throw error;
+      if (!this.#isStopped) logger.warn("master.table_upkeep_failed", { kind: error.kind, message: error.message });
+    }
+  }
+
+  async #scrub(): Promise<void> {
+    const { tables, clock, logger } = this.#options;
+    this.#scrubbedAtMs = clock.monotonicMs();
+    let rowCount = 0;
+    for await (const _row of tables.projections.range({})) if (++rowCount % scrubStepRows === 0) await this.#pause();
+    this.#scrubs.add();
+    try {
+      for await (const _piece of tables.snapshotFile.pieces()) await this.#pause();
+    } catch (error) {
+      if (!isHoldfastError(error, "dataLoss")) throw error;
+      logger.error("master.snapshot_damaged", { reason: error.message });
+      this.#isSnapshotUseless = true;
+    }
+  }
+
+  async #renewSnapshot(): Promise<void> {
+    const { tables, stateMachine, raft, raftSettings, clock, isDiskLow } = this.#options;
+    const { snapshotFile, projections } = tables;
+    if (this.#isSnapshotUseless) {
+      this.#isSnapshotUseless = false;
+      await snapshotFile.remove();
+    }
+    const isDue = isSnapshotDue({
+      fileIndex: snapshotFile.index,
+      logStartIndex: raft.status().snapshotIndex,
+      appliedIndex: stateMachine.appliedIndex(),
+      rowCount: projections.digest.rowCount,
+      settings: raftSettings,
+    });
+    if (!isDue || clock.monotonicMs() - this.#snapshotFailedAtMs < snapshotRetryMs) return;
+    try {
+      if (isDiskLow()) throw new HoldfastError("noSpace", "there is no room for a snapshot of the tables");
+      await this.#writeSnapshot();
+    } catch (error) {
+      // A log that can't be shortened would fill the disk. The other masters and the backups are still there.
+      stateMachine.keepLogAfter(undefined);
+      this.#snapshotFailedAtMs = clock.monotonicMs();
+      throw error;
+    }
+  }
+
+  async #writeSnapshot(): Promise<void> {
+    const { tables, stateMachine, logger } = this.#options;
+    stateMachine.keepLogAfter(tables.snapshotFile.index);
+    const snapshot = await stateMachine.openDurableSnapshot();
+    await tables.snapshotFile.write(snapshot, () => this.#pause()).finally(() => snapshot.close());
+    stateMachine.keepLogAfter(snapshot.index);
+    logger.info("master.snapshot_written", { index: snapshot.index });
+  }
+
+  async #pause(): Promise<void> {
+    await this.#options.timers.sleep(pauseMs);
+    if (this.#isStopped) throw new HoldfastError("cancelled", "the master stops");
+  }
+}

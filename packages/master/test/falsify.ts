@@ -1,0 +1,24 @@
+import { must } from "@holdfast/base";
+import { CheckedStore } from "../src/application/checked-store.ts";
+import { WriteBuffer } from "../src/application/write-buffer.ts";
+import { entryTable } from "../src/domain/namespace/state.ts";
+import { tablesOf } from "../src/domain/tables.ts";
+import type { SimMasters } from "./sim-masters.ts";
+
+/**
+ * Changes a folder's number of children on one stopped master so that its own checks see nothing, as a bug does, or
+ * damage from before the tables had a digest.
+ */
+export async function falsify(cluster: SimMasters, id: number, folderId: number): Promise<void> {
+  const raw = cluster.world.machine(`master-${id}`).store("/data/projections").open();
+  const store = await CheckedStore.open(raw, {
+    random: cluster.world.random,
+    isDigestRequired: true,
+    onDamage: () => undefined,
+  });
+  const buffer = new WriteBuffer(store);
+  const folder = must(tablesOf(buffer).get(entryTable, [folderId]), "the folder is there");
+  tablesOf(buffer).set(entryTable, [folderId], { ...folder, childCount: folder.childCount + 1 });
+  await store.write(buffer.changes(), { isDurable: true });
+  await store.close();
+}
