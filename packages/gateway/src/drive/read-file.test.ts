@@ -73,3 +73,19 @@ test("a reader keeps its version when the file is replaced meanwhile", async () 
   const after = await open();
   expect([after.sizeBytes, after.versionId > before.versionId]).toEqual([3, true]);
 });
+
+test("a file that comes with the master's answer is not sent if it differs from what was uploaded", async () => {
+  await store(content.subarray(0, 3000));
+  const { masters } = simulated;
+  const { queries } = masters;
+  masters.queries = {
+    ...queries,
+    async getFileLayout(request, scope) {
+      const layout = await queries.getFileLayout(request, scope);
+      return { ...layout, inlineContent: layout.inlineContent.with(1500, 0xaa) };
+    },
+  };
+  await expect(open()).rejects.toMatchObject({ kind: "dataLoss" });
+  masters.queries = queries;
+  expect((await open()).sizeBytes).toBe(3000);
+});

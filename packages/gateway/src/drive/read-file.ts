@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { create } from "@bufbuild/protobuf";
-import { assert, HoldfastError, must } from "@holdfast/base";
+import { assert, equalBytes, HoldfastError, must } from "@holdfast/base";
 import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
 import { GetFileLayoutRequestSchema, type GetFileLayoutResponse } from "@holdfast/proto/master/v1/master";
 import { seenBy } from "./actor.ts";
@@ -25,7 +25,7 @@ export interface OpenFile {
   read(range: ByteRange, scope: RequestScope): AsyncIterable<Uint8Array>;
 }
 
-/** Opens a version; 0 = the current one. Errors: notFound, invalidArgument (a folder). */
+/** Opens a version; 0 = the current one. Errors: notFound, invalidArgument (a folder), dataLoss. */
 export type OpenFileForReading = (
   caller: Caller,
   which: { readonly entryId: bigint; readonly versionId: bigint },
@@ -47,6 +47,7 @@ export function createOpenFile(masters: Masters, options: ReadFileOptions): Open
     const entry = must(layout.entry, "a layout names its file");
     if (entry.kind !== EntryKind.FILE)
       throw new HoldfastError("invalidArgument", "A folder has no content of its own. Open one of its files.");
+    verifyInlineContent(layout);
     const sizeBytes = layoutSizeBytes(layout);
     return {
       entry,
@@ -93,6 +94,16 @@ export async function* boundedRead(
     }
     offsetBytes += lengthBytes;
   }
+}
+
+/** Chunks are verified by whoever reads them. A very small file has none, and comes with the master's answer. */
+function verifyInlineContent({ inlineContent, inlineSha256 }: GetFileLayoutResponse): void {
+  if (inlineSha256.length === 0 || equalBytes(createHash("sha256").update(inlineContent).digest(), inlineSha256))
+    return;
+  throw new HoldfastError(
+    "dataLoss",
+    "This file is damaged, so it is not sent. Restore an earlier version or upload it again, and tell your administrator.",
+  );
 }
 
 function contentKeyOf(ownerId: bigint, { chunks, inlineContent }: GetFileLayoutResponse): string {
