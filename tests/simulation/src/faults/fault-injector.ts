@@ -1,6 +1,7 @@
 import { exhaustive } from "@holdfast/base";
 import type { SimNetwork } from "@holdfast/rpc/sim";
 import type { SimWorld } from "@holdfast/runtime/sim";
+import { activeTables } from "../checkers/stored-rows.ts";
 import type { Running, SimulatedHost } from "../world/simulated-host.ts";
 import { describeFault, type Fault, type FaultKind, type PlannedFault } from "./fault-plan.ts";
 
@@ -43,7 +44,7 @@ export class FaultInjector {
   readonly #options: FaultInjectorOptions;
   readonly #hosts: ReadonlyMap<string, SimulatedHost<Running>>;
   readonly #undo = new Set<() => void>();
-  /** The master whose log was damaged. Only one may be, because with two the majority could lose data. */
+  /** The master whose log or tables were damaged. Only one may be, because with two the majority could lose data. */
   #rottenMaster: string | undefined;
 
   constructor(options: FaultInjectorOptions) {
@@ -114,6 +115,8 @@ export class FaultInjector {
         return () => steering.removeOrActivate(fault.machine, () => this.#renew(fault.machine));
       case "rotLog":
         return this.#rotLog(fault.machine, fault.position);
+      case "rotTables":
+        return this.#rotTables(fault);
       case "stallDisk":
       case "stallSync":
       case "slowDisk":
@@ -248,6 +251,17 @@ export class FaultInjector {
     this.#rottenMaster = machine;
     host.kill();
     disk.corrupt(path, Math.floor(((position * 7_919) % 1) * inode.sizeBytes));
+    return () => host.start();
+  }
+
+  #rotTables(fault: Extract<Fault, { kind: "rotTables" }>): (() => void) | undefined {
+    const { machine, damage, position, rowCount, isStopped } = fault;
+    const host = this.#host(machine);
+    if (host === undefined || (this.#rottenMaster ?? machine) !== machine) return undefined;
+    if (!activeTables(host.machine).damage(damage, position, rowCount)) return undefined;
+    this.#rottenMaster = machine;
+    if (!isStopped) return nothing;
+    host.kill();
     return () => host.start();
   }
 

@@ -1,4 +1,4 @@
-import type { SeededRandom } from "@holdfast/runtime/sim";
+import type { RowDamage, SeededRandom } from "@holdfast/runtime/sim";
 
 /** A fault. Machines are identified by name. */
 export type Fault =
@@ -39,7 +39,16 @@ export type Fault =
   /** An administrator drains and removes a node; its machine then joins as a new node. */
   | { readonly kind: "removeNode"; readonly machine: string }
   /** Flips a bit in a master's log while its process is stopped. */
-  | { readonly kind: "rotLog"; readonly machine: string; readonly position: number };
+  | { readonly kind: "rotLog"; readonly machine: string; readonly position: number }
+  /** Damages neighbouring rows of a master's tables, while it runs or while its process is stopped. */
+  | {
+      readonly kind: "rotTables";
+      readonly machine: string;
+      readonly damage: RowDamage;
+      readonly position: number;
+      readonly rowCount: number;
+      readonly isStopped: boolean;
+    };
 
 export type FaultKind = Fault["kind"];
 
@@ -78,6 +87,7 @@ const kinds = [
   "drain",
   "removeNode",
   "rotLog",
+  "rotTables",
 ] as const satisfies readonly FaultKind[];
 
 /** Weights of faults that cannot be undone; they must be rare. */
@@ -87,6 +97,7 @@ const rarity: Partial<Record<FaultKind, number>> = {
   drain: 0.4,
   removeNode: 0.7,
   rotLog: 0.4,
+  rotTables: 0.7,
   failSync: 0.5,
   rot: 2,
 };
@@ -154,6 +165,8 @@ function drawFault(random: SeededRandom, targets: FaultTargets, kind: FaultKind)
       return { kind, machine: pick(nodes), position: random.fraction() };
     case "rotLog":
       return { kind, machine: pick(masters), position: random.fraction() };
+    case "rotTables":
+      return drawRotTables(random, pick(masters));
     case "clockJump":
       return { kind, machine: pick(all), byMs: random.between(-3_600_000, 3_600_000) };
     case "addNode":
@@ -163,6 +176,17 @@ function drawFault(random: SeededRandom, targets: FaultTargets, kind: FaultKind)
     case "removeNode":
       return { kind, machine: pick(nodes) };
   }
+}
+
+function drawRotTables(random: SeededRandom, machine: string): Fault {
+  return {
+    kind: "rotTables",
+    machine,
+    damage: (["drop", "changeKey", "changeValue"] as const)[random.integer(3)] ?? "drop",
+    position: random.fraction(),
+    rowCount: random.chance(0.5) ? 1 : 1 + random.integer(40),
+    isStopped: random.chance(0.5),
+  };
 }
 
 /** Describes a fault for people. */
@@ -180,6 +204,8 @@ export function describeFault(fault: Fault): string {
       return `slowNetwork ${fault.machine} ${Math.round(fault.delayMs)} ms`;
     case "stallSync":
       return `stallSync ${fault.machine} ${Math.round(fault.byMs)} ms`;
+    case "rotTables":
+      return `rotTables ${fault.machine} ${fault.damage} of ${fault.rowCount} rows${fault.isStopped ? ", stopped" : ""}`;
     case "slowDisk":
       return `slowDisk ${fault.machine} x${Math.round(fault.factor)}`;
     case "clockJump":

@@ -3,6 +3,7 @@ import type { Caller } from "@holdfast/gateway";
 import { CopyChecker } from "../checkers/copy-checker.ts";
 import { awaitFullCopies } from "../checkers/full-copies.ts";
 import { RaftChecker } from "../checkers/raft-checker.ts";
+import { awaitEqualRows } from "../checkers/stored-rows.ts";
 import { FaultInjector } from "../faults/fault-injector.ts";
 import { type PlannedFault, planFaults } from "../faults/fault-plan.ts";
 import { loseNode } from "../faults/lost-node.ts";
@@ -157,6 +158,8 @@ class SeedRun {
     }
     if (!(await world.runUntil(() => this.#areMastersEqual(), calmLimitMs)))
       this.report("the masters did not reach the same index and state");
+    const masters = this.#cluster.masters.map(({ machine }) => machine);
+    if (!(await awaitEqualRows(world, masters, calmLimitMs))) this.report("the masters' stored rows stay different");
     await this.#settle("asking for ended sessions", probe.verifyAll());
   }
 
