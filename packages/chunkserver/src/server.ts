@@ -11,7 +11,7 @@ import { Reporter } from "./heartbeat/reporter.ts";
 import { DataDirectories } from "./identity/data-directories.ts";
 import { openHighestTerm } from "./identity/highest-term.ts";
 import type { HighestTerm } from "./identity/highest-term.ts";
-import { openNodeIdentity } from "./identity/node-identity.ts";
+import { openNodeIdentity, repairNodeIdentity } from "./identity/node-identity.ts";
 import type { NodeFacts, NodeIdentity } from "./identity/node-identity.ts";
 import { LatencyMeter } from "./measure/latency-meter.ts";
 import { MeasuredStore } from "./measure/measured-store.ts";
@@ -180,6 +180,8 @@ async function claimDirectories(
   for (const directory of directories.paths) {
     try {
       await disk.makeDirectory(directory);
+      if (await repairNodeIdentity(directories, directory))
+        ports.logger.warn("chunkserver.identity_repaired", { directory });
       await directories.assertOwn(directory);
       const lock = await disk.lockDirectory(directory);
       onStop(() => lock.release());

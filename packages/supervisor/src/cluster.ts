@@ -15,6 +15,7 @@ import { startMachine, type ClusterOptions, type RunningMachine } from "./machin
 import { explainNotReady } from "./not-ready.ts";
 import { requireOwnAddress, requirePort } from "./ports.ts";
 import { probeGateway } from "./probe-gateway.ts";
+import { repairFiles } from "./protected-files.ts";
 import { refuseLostMasters, restoreBackup } from "./restore.ts";
 import type { ClusterSettings } from "./settings.ts";
 
@@ -82,6 +83,8 @@ async function openData(
 ): Promise<DataDirectory & { readonly settings: ClusterSettings }> {
   const dataPath = path.resolve(callerDirectory, asked.values.data);
   await refuseRunning(dataPath);
+  if (hasIdentity(dataPath)) await makeRoomToStart(dataPath, report);
+  await repairFiles(dataPath, report);
   const settings = await resolveSettings(asked, dataPath);
   const token = tokenOf(settings);
   if (!/^[A-Za-z0-9][\w.-]{0,62}$/.test(settings.name))
@@ -91,7 +94,6 @@ async function openData(
   if (settings.httpPort !== 0 || settings.https === "acme")
     await requirePort(settings.httpPort || 80, settings.host, "--http-port");
   await requireOwnAddress(settings.advertiseHost);
-  if (hasIdentity(dataPath)) await makeRoomToStart(dataPath, report);
   const masters = Number(settings.masters);
   const data = await claimDataDirectory(dataPath, { masters, chunkSizeBytes: settings.chunkSizeBytes }, async () => {
     if (token !== undefined) await joinCluster(dataPath, token, { ...asked, values: settings }, signal);

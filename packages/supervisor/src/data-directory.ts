@@ -2,8 +2,8 @@ import { randomBytes } from "node:crypto";
 import { constants, existsSync } from "node:fs";
 import { access, mkdir, open, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { HoldfastError } from "@holdfast/base";
-import { writeFileDurably } from "@holdfast/runtime/node";
+import { HoldfastError, parseObject } from "@holdfast/base";
+import { spareCopies } from "@holdfast/runtime/node";
 import { explainFullDisk } from "./full-disk.ts";
 
 /** Content of `<data>/holdfast.json`. */
@@ -72,7 +72,7 @@ export function writeJoinedIdentity(
   cluster: Pick<ClusterIdentity, "clusterId" | "chunkSizeBytes">,
 ): Promise<void> {
   const identity: ClusterIdentity = { format: formatNewest, masters: 0, ...cluster };
-  return writeFileDurably(path.join(dataPath, identityName), `${JSON.stringify(identity, undefined, 2)}\n`);
+  return spareCopies.write(path.join(dataPath, identityName), `${JSON.stringify(identity, undefined, 2)}\n`);
 }
 
 async function ensureWritable(dataPath: string): Promise<void> {
@@ -116,11 +116,12 @@ async function refuseForeign(dataPath: string): Promise<void> {
   // `run` can exist without an identity after an interrupted start; nodes are moved here for a restore.
   const foreign = names.filter(
     (name) =>
-      !/^(run|tls|backups|lost\+found|authority\.crt|machine\.json|addresses\.json|user_store\.json|local-nodes\.json|node-\d+)$/.test(
+      !/^(run|tls|backups|lost\+found|authority\.crt|machine\.json|addresses\.json|user_store\.json|local-nodes\.json|node-\d+)(\.spare)?$/.test(
         name,
       ),
   );
   if (foreign.length === 0) return;
+  if (foreign.includes("join.secret")) throw lostIdentity(path.join(dataPath, identityName), "missing");
   throw new HoldfastError(
     "precondition",
     `The directory ${dataPath} holds something that is not Holdfast's (${foreign.slice(0, 3).join(", ")}). Nothing was changed. Choose an empty one with --data.`,
@@ -183,7 +184,7 @@ async function readOrCreateIdentity(
   });
   if (text !== undefined) return checkedIdentity(file, text, wanted.masters);
   const identity: ClusterIdentity = { format: 1, clusterId: randomBytes(16).toString("hex"), ...wanted };
-  await writeFileDurably(file, `${JSON.stringify(identity, undefined, 2)}\n`);
+  await spareCopies.write(file, `${JSON.stringify(identity, undefined, 2)}\n`);
   return identity;
 }
 
@@ -201,32 +202,41 @@ async function keepFormat(dataPath: string, identity: ClusterIdentity): Promise<
   const format = Math.max(identity.format, ...formats);
   if (format === identity.format) return identity;
   const raised = { ...identity, format };
-  await writeFileDurably(path.join(dataPath, identityName), `${JSON.stringify(raised, undefined, 2)}\n`);
+  await spareCopies.write(path.join(dataPath, identityName), `${JSON.stringify(raised, undefined, 2)}\n`);
   return raised;
 }
 
+/** What a damaged identity should hold. That of a newer version is never overwritten. Errors: `precondition`. */
+export function reconcileIdentity(file: string, found: string, spare: string): string {
+  refuseNewer(file, found, ` If none ran here, ${file} is damaged: delete it, and its spare copy takes its place.`);
+  return spare;
+}
+
+function refuseNewer(file: string, text: string, advice = ""): void {
+  const { format } = parseObject(text) ?? {};
+  if (typeof format !== "number" || format <= formatNewest) return;
+  throw new HoldfastError(
+    "precondition",
+    `The data in ${path.dirname(file)} was written by a newer version of Holdfast (data format ${format}; this one knows ${formatNewest}). Nothing was changed; start the newer version again.${advice}`,
+  );
+}
+
+function lostIdentity(file: string, state: "damaged" | "missing"): HoldfastError {
+  return new HoldfastError(
+    "precondition",
+    `${file} is ${state}, and has no sound spare copy. Nothing was changed. Write it anew, as docs/formats/data-directory.md says.`,
+  );
+}
+
 function checkedIdentity(file: string, text: string, masters: number): ClusterIdentity {
-  let found: Partial<ClusterIdentity>;
-  try {
-    found = JSON.parse(text) as Partial<ClusterIdentity>;
-  } catch (cause) {
-    throw new HoldfastError("precondition", `${file} is damaged. Nothing was changed. Restore it from a backup.`, {
-      cause,
-    });
-  }
-  if (typeof found.format === "number" && found.format > formatNewest) {
-    const formats = `data format ${found.format}; this one knows ${formatNewest}`;
-    throw new HoldfastError(
-      "precondition",
-      `The data in ${path.dirname(file)} was written by a newer version of Holdfast (${formats}). Nothing was changed; start the newer version again.`,
-    );
-  }
+  refuseNewer(file, text);
+  const found: Partial<ClusterIdentity> = parseObject(text) ?? {};
   if (
     typeof found.format !== "number" ||
     typeof found.clusterId !== "string" ||
     !/^[0-9a-f]{32}$/.test(found.clusterId)
   )
-    throw new HoldfastError("precondition", `${file} is damaged. Nothing was changed. Restore it from a backup.`);
+    throw lostIdentity(file, "damaged");
   if (found.masters !== 0 && found.masters !== masters) {
     throw new HoldfastError(
       "precondition",

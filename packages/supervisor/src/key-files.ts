@@ -3,10 +3,10 @@ import path from "node:path";
 
 /** The keys and secrets that stay in a data directory (docs/formats/data-directory.md). */
 const keyFilePatterns = [
-  "{authority.pem,join.secret,sealing.keys,backup.key,machine.json}",
+  "{authority.pem,join.secret,sealing.keys,backup.key,machine.json}{,.spare}",
   "node-*.join",
-  "node-*/certificate.pem",
-  "tls/*/**/*.pem",
+  "node-*/certificate.pem{,.spare}",
+  "tls/*/**/*.pem{,.spare}",
 ];
 
 /**

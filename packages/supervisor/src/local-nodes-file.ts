@@ -1,6 +1,6 @@
 import { readFile } from "node:fs/promises";
 import { HoldfastError, parseObject } from "@holdfast/base";
-import { writeFileDurably } from "@holdfast/runtime/node";
+import { spareCopies } from "@holdfast/runtime/node";
 
 /** Changes to this machine's chunkservers since the first start; names are sorted. */
 export interface LocalNodesContent {
@@ -27,12 +27,12 @@ export async function openLocalNodesFile(file: string): Promise<LocalNodesFile> 
   if (content === undefined) {
     throw new HoldfastError(
       "precondition",
-      `${file} is damaged or was written by another version of Holdfast. Nothing was changed. Restore it from a backup, or remove it to run the nodes of --chunkservers.`,
+      `${file} is damaged or was written by another version of Holdfast. Nothing was changed. Remove it to run the nodes of --chunkservers.`,
     );
   }
   return {
     content,
-    write: (changed) => writeFileDurably(file, `${JSON.stringify({ format: 1, ...changed }, undefined, 2)}\n`),
+    write: (changed) => spareCopies.write(file, `${JSON.stringify({ format: 1, ...changed }, undefined, 2)}\n`),
   };
 }
 

@@ -3,6 +3,7 @@ import { readdir, readFile, rename, rm } from "node:fs/promises";
 import path from "node:path";
 import { HoldfastError, splitAddress } from "@holdfast/base";
 import type { BackupHeader } from "@holdfast/proto/master/v1/master";
+import { sparePathOf } from "@holdfast/runtime";
 import { askScript, syncFolder, writeFileDurably } from "@holdfast/runtime/node";
 import type { ClusterIdentity } from "./data-directory.ts";
 import { readNodeId } from "./join-files.ts";
@@ -45,7 +46,9 @@ export async function restoreBackup(
       `${dataPath} has a ${master}. Start without --restore, or move the masters' folders away; a start without --restore makes an empty one.`,
     );
   if (!existsSync(file))
-    refuse(`${backupPath} is no backup: it has no metadata.age. Of scheduled backups, name one folder.`);
+    refuse(
+      `${backupPath} is no backup: it has no metadata.age. Of scheduled backups, name one folder; if its file is lost, restore another backup.`,
+    );
   if (!existsSync(keyFile)) refuse(`The backup's key is not in ${keyFile}. Name its file with --restore-key-file.`);
   const unfinished = path.join(dataPath, "run", "restore");
   await rm(unfinished, { recursive: true, force: true });
@@ -77,10 +80,14 @@ export async function restoreBackup(
     // Keys that are still here may be newer, and the first one counts.
     const presentKeys = await readFile(path.join(dataPath, "sealing.keys"), "utf8").catch(() => "");
     const sealingKeys = [...new Set(`${presentKeys}\n${header.sealingKeys}`.match(/[0-9a-f]{64}/g))].join("\n");
-    for (const [name, text] of Object.entries(filesOf({ ...header, sealingKeys }, masters, oldPorts)))
-      if (text !== "") await writeFileDurably(path.join(dataPath, name), text);
+    for (const [name, text] of Object.entries(filesOf({ ...header, sealingKeys }, masters, oldPorts))) {
+      if (text === "") continue;
+      await rm(sparePathOf(path.join(dataPath, name)), { force: true });
+      await writeFileDurably(path.join(dataPath, name), text);
+    }
     const masterIds = Array.from({ length: masters }, (_, position) => position + 1);
     if (state !== undefined) await writeMachineState(dataPath, { ...state, masterIds, hasGateway: true });
+    await rm(sparePathOf(addressesFileOf(dataPath)), { force: true });
     await rm(addressesFileOf(dataPath), { force: true });
     await rename(unfinished, path.join(dataPath, "master-1"));
     await syncFolder(dataPath);

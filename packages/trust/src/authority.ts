@@ -3,6 +3,8 @@ import {
   createPublicKey,
   generateKeyPairSync,
   randomBytes,
+  sign,
+  verify,
   X509Certificate,
   type KeyObject,
 } from "node:crypto";
@@ -63,6 +65,29 @@ export function clusterOfAuthority(certificate: string): string {
   return /^CN=Holdfast cluster ([0-9a-f]{32})$/.exec(new X509Certificate(certificate).subject)?.[1] ?? "";
 }
 
+/** Whether the first certificate in a text (PEM) is an authority's, and its own signature proves it undamaged. */
+export function isSoundAuthorityCertificate(text: string): boolean {
+  try {
+    const certificate = new X509Certificate(text);
+    return certificate.ca && certificate.verify(certificate.publicKey);
+  } catch {
+    return false;
+  }
+}
+
+/**
+ * Whether a private key belongs to a certificate (both PEM). It tries a signature: the file of a key holds its public half
+ * too, so comparing the public halves would miss damage to the private one.
+ */
+export function isKeyOf(certificate: string, privateKey: string): boolean {
+  try {
+    const message = randomBytes(16);
+    return verify("sha256", message, new X509Certificate(certificate).publicKey, sign("sha256", message, privateKey));
+  } catch {
+    return false;
+  }
+}
+
 /** Reads an authority from the content of its file. Errors: precondition (malformed). */
 export function openAuthority(text: string): CertificateAuthority {
   const certificate = pemBlock(text, "CERTIFICATE");
@@ -72,7 +97,8 @@ export function openAuthority(text: string): CertificateAuthority {
     const key = createPrivateKey(keyPem);
     const own = new X509Certificate(certificate);
     const [, issuer] = /^CN=([^\n]+)$/.exec(own.subject) ?? [];
-    if (issuer === undefined || !own.checkPrivateKey(key) || !own.ca) throw noAuthority();
+    if (issuer === undefined || !isKeyOf(certificate, keyPem) || !isSoundAuthorityCertificate(certificate))
+      throw noAuthority();
     return { certificate, issue: (request, identity, nowMs) => issue({ key, issuer }, { request, identity, nowMs }) };
   } catch (cause) {
     throw noAuthority(cause);

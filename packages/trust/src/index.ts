@@ -1,4 +1,10 @@
-export { clusterOfAuthority, createAuthority, openAuthority } from "./authority.ts";
+export {
+  clusterOfAuthority,
+  createAuthority,
+  isKeyOf,
+  isSoundAuthorityCertificate,
+  openAuthority,
+} from "./authority.ts";
 export type { CertificateAuthority } from "./authority.ts";
 export { fingerprintOf } from "./fingerprint.ts";
 export { ClusterTrust } from "./cluster-trust.ts";

@@ -165,8 +165,10 @@ it.skipIf(missing !== undefined)(
     const identityFile = world.path("thief", "node.json");
     const own = await readFile(identityFile, "utf8");
     const { nodeUuid } = JSON.parse(await readFile(world.path("far", "node.json"), "utf8")) as { nodeUuid: string };
+    await rm(`${identityFile}.spare`);
     await writeFile(identityFile, own.replace(/"nodeUuid": "[0-9a-f]+"/, `"nodeUuid": "${nodeUuid}"`));
     expect(await world.refused("thief")).toContain("far is in the cluster and has a certificate of its own");
+    await rm(`${identityFile}.spare`);
     await writeFile(identityFile, own);
     await world.holdfast(["admin", "node", "remove", "thief", "--force", "--yes"]);
     expect(await world.refused("thief")).toContain("thief was removed from this cluster");

@@ -176,9 +176,9 @@ describe("Reporter", () => {
   it("will not serve chunks whose identity is lost", () =>
     inFleet(1, async (fleet, nodes) => {
       await sendChunk(fleet.client, { chunkId: 1, bytes: sampleBytes(10), nodes });
-      await nodes[0]?.process.disk.remove("/data/node.json");
+      for (const name of ["node.json", "node.json.spare"]) await nodes[0]?.process.disk.remove(`/data/${name}`);
       await nodes[0]?.chunkserver.stop();
-      await expect(fleet.startNode("node-1")).rejects.toMatchObject({ kind: "precondition" });
+      await expect(fleet.startNode("node-1")).rejects.toMatchObject({ kind: "dataLoss" });
     }));
 
   it("stops in the middle of everything", () =>

@@ -1,24 +1,29 @@
 import { HoldfastError, isHoldfastError } from "@holdfast/base";
-import { replaceFile, type Disk } from "@holdfast/runtime";
+import { replaceFile, SpareCopies, type Disk, type Reconcile } from "@holdfast/runtime";
 import { overwrite } from "./overwrite.ts";
 
 /** Names that a chunkserver creates in a data directory, and `lost+found`, which a new file system contains. */
 const ownNames = new Set([
-  ...[
-    "node.json",
-    "term.json",
-    "scrub.json",
-    "lock",
-    "chunks",
-    "tmp",
-    "trash",
-    "quarantine",
-    "labels",
-    "log",
-    "lost+found",
-  ],
-  ...["node.json.new", "term.json.new", "scrub.json.new", "certificate.pem", "certificate.pem.new", "holdfast.ballast"],
+  "node.json",
+  "term.json",
+  "scrub.json",
+  "certificate.pem",
+  "holdfast.ballast",
+  "lock",
+  "chunks",
+  "tmp",
+  "trash",
+  "quarantine",
+  "labels",
+  "log",
+  "lost+found",
 ]);
+/** Of spare copies, and of files that were being written. */
+const ownSuffixes = /(\.spare)?(\.new|\.tmp)?$/;
+
+/** What to do when `node.json` and its spare copy are both lost. */
+export const lostIdentityAdvice =
+  "Copy node.json from another disk of this node, or write it anew (docs/formats/node-files.md). If other nodes hold every chunk, replace the node instead.";
 
 export interface FoundFile {
   readonly directory: string;
@@ -32,9 +37,11 @@ export interface FoundFile {
 export class DataDirectories {
   readonly paths: readonly string[];
   readonly #disk: Disk;
+  readonly #spareCopies: SpareCopies;
 
   constructor(disk: Disk, paths: readonly string[]) {
     this.#disk = disk;
+    this.#spareCopies = spareCopiesOn(disk);
     this.paths = paths;
   }
 
@@ -60,6 +67,21 @@ export class DataDirectories {
   /** Replaces a small file in every directory that can be written. Errors: those of the disk if none can. */
   async write(name: string, content: string): Promise<void> {
     await this.#writeAll(name, (path) => replaceFile(this.#disk, path, new TextEncoder().encode(content)));
+  }
+
+  /** As `write`, with a spare copy beside each file. */
+  async writeWithSpare(name: string, content: string): Promise<void> {
+    await this.#writeAll(name, (path) => this.#spareCopies.write(path, content));
+  }
+
+  /** Gives a valid file a spare copy wherever it lacks one. Errors: those of the disk if no directory can be read. */
+  async protect(name: string): Promise<void> {
+    await this.#writeAll(name, (path) => this.#spareCopies.protect(path));
+  }
+
+  /** Repairs a file in one directory from its spare copy; see `SpareCopies.repair`. */
+  repair(directory: string, name: string, reconcile: Reconcile): Promise<boolean> {
+    return this.#spareCopies.repair(`${directory}/${name}`, reconcile);
   }
 
   /**
@@ -89,13 +111,13 @@ export class DataDirectories {
   }
 
   /**
-   * Refuses a directory with files of somebody else. Errors: precondition. A directory that cannot be read passes;
-   * opening it will fail later.
+   * Refuses a directory with files of somebody else. Errors: precondition, dataLoss (chunks without an identity). A
+   * directory that cannot be read passes; opening it will fail later.
    */
   async assertOwn(directory: string): Promise<void> {
     const names = await this.#list(directory);
     if (names.includes("node.json")) return;
-    const foreign = names.filter((name) => !ownNames.has(name));
+    const foreign = names.filter((name) => !ownNames.has(name.replace(ownSuffixes, "")));
     if (foreign.length > 0) {
       throw new HoldfastError(
         "precondition",
@@ -104,8 +126,8 @@ export class DataDirectories {
     }
     if (names.includes("chunks") && (await this.#list(`${directory}/chunks`)).length > 0) {
       throw new HoldfastError(
-        "precondition",
-        `${directory} holds chunks but has no node.json, so it cannot be told whose they are. Nothing was changed. Restore node.json, or choose an empty directory.`,
+        "dataLoss",
+        `${directory} holds chunks but has no node.json, so it cannot be told whose they are. Nothing was changed. ${lostIdentityAdvice}`,
       );
     }
   }
@@ -118,4 +140,17 @@ export class DataDirectories {
       throw error;
     }
   }
+}
+
+function spareCopiesOn(disk: Disk): SpareCopies {
+  const exists = async (path: string): Promise<boolean> => (await disk.stat(path)) !== undefined;
+  return new SpareCopies({
+    read: async (path) => ((await exists(path)) ? new TextDecoder().decode(await disk.readFile(path)) : undefined),
+    write: (path, text) => replaceFile(disk, path, new TextEncoder().encode(text)),
+    async remove(path) {
+      if (!(await exists(path))) return;
+      await disk.remove(path);
+      await disk.syncDirectory(path.slice(0, path.lastIndexOf("/")));
+    },
+  });
 }

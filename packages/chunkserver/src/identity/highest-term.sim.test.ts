@@ -56,3 +56,17 @@ test("a term that a full disk refused is written at the next attempt, and obeyed
   expect(await node.world.settle(node.term.observe(5), 1000)).toBe(true);
   expect((await startAnew(node)).term.term).toBe(5);
 });
+
+test.each([
+  ["a digit of the term", '"term":2', '"term":6'],
+  ["its format", '"formatVersion":1', '"formatVersion":3'],
+  ["a brace", "{", "["],
+])("a file with damage in %s shuts no leader out", async (_, sound, damaged) => {
+  const node = await start(createSimWorld(4));
+  await node.world.settle(node.term.observe(2), 1000);
+  const directories = new DataDirectories(node.machine.startProcess().disk, ["/data"]);
+  const [found] = await node.world.settle(directories.read("term.json"), 1000);
+  await node.world.settle(directories.write("term.json", found?.text.replace(sound, damaged) ?? ""), 1000);
+  const later = await startAnew(node);
+  expect(await later.world.settle(later.term.observe(3), 1000)).toBe(true);
+});

@@ -1,3 +1,5 @@
+import { crc32 } from "node:zlib";
+import { parseObject } from "@holdfast/base";
 import type { DataDirectories } from "./data-directories.ts";
 import { refuseNewer } from "./refuse-newer.ts";
 
@@ -41,15 +43,17 @@ export class HighestTerm {
   async #save(): Promise<void> {
     const term = this.#term;
     if (this.#durableTerm >= term) return;
-    const content = JSON.stringify({ formatVersion: 1, term });
+    const fields = { formatVersion: 1, term };
+    const content = JSON.stringify({ ...fields, crc32: crc32(JSON.stringify(fields)) });
     await this.#directories.replaceOrOverwrite(fileName, `${content.padEnd(fileBytes - 1)}\n`);
     this.#durableTerm = term;
   }
 }
 
 /**
- * Reads the highest term of all directories; 0 if there is none. Errors: those of the disk, `invalidArgument`
- * (written by a newer version), SyntaxError.
+ * Reads the highest term of all directories; 0 if there is none. A damaged file counts as missing: the next heartbeat
+ * brings the term back, whereas one that is too high would shut out every leader. Errors: those of the disk,
+ * `invalidArgument` (written by a newer version).
  */
 export async function openHighestTerm(directories: DataDirectories): Promise<HighestTerm> {
   const terms = (await directories.read(fileName)).map(({ text }) => termFrom(text));
@@ -57,9 +61,10 @@ export async function openHighestTerm(directories: DataDirectories): Promise<Hig
 }
 
 function termFrom(text: string): number {
-  const value: unknown = JSON.parse(text);
-  refuseNewer("term.json", value);
-  const term = typeof value === "object" && value !== null && "term" in value ? Number(value.term) : Number.NaN;
-  if (!Number.isSafeInteger(term) || term < 0) throw new SyntaxError("term.json holds no term");
-  return term;
+  const { crc32: checksum, ...content } = parseObject(text) ?? {};
+  // Earlier versions wrote no checksum.
+  if (checksum !== undefined && checksum !== crc32(JSON.stringify(content))) return 0;
+  refuseNewer(fileName, content);
+  const { term } = content;
+  return typeof term === "number" && Number.isSafeInteger(term) && term >= 0 ? term : 0;
 }

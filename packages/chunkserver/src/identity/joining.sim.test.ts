@@ -108,6 +108,17 @@ describe("joining", () => {
     }),
   );
 
+  it("repairs a damaged identity from its spare copy", () =>
+    inWorld(async (fleet) => {
+      const first = await fleet.startNode("node-1");
+      await ready(fleet, first);
+      first.process.crash();
+      const sound = await read(fleet, "/data/node.json");
+      await put(fleet, "/data/node.json", sound.replace(/"nodeUuid": "../, '"nodeUuid": "ff'));
+      expect((await fleet.startNode("node-1")).chunkserver.node()).toEqual(first.chunkserver.node());
+      expect(await read(fleet, "/data/node.json")).toBe(sound);
+    }));
+
   it("accepts an empty second directory, and refuses one of another node", () =>
     inWorld(async (fleet) => {
       const first = await fleet.startNode("node-1");
@@ -118,6 +129,7 @@ describe("joining", () => {
       await ready(fleet, second);
       expect(await read(fleet, "/more/node.json")).toBe(await read(fleet, "/data/node.json"));
       second.process.crash();
+      await put(fleet, "/more/node.json.spare", "no spare copy");
       await put(
         fleet,
         "/more/node.json",

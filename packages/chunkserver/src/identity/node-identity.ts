@@ -1,6 +1,6 @@
 import { HoldfastError, parseObject, toHex } from "@holdfast/base";
 import type { Random } from "@holdfast/runtime";
-import type { DataDirectories } from "./data-directories.ts";
+import { lostIdentityAdvice, type DataDirectories } from "./data-directories.ts";
 import { refuseNewer } from "./refuse-newer.ts";
 
 export interface NodeFacts {
@@ -70,15 +70,28 @@ export class NodeIdentity {
     assertCluster(this.#options.expectedClusterId, welcome.clusterId);
     const { nodeId, clusterId, name, masterAddresses } = welcome;
     const joined = { facts: { nodeUuid: facts.nodeUuid, clusterId, nodeId }, name, masterAddresses };
-    if (textOf(joined) !== textOf(this.#saved)) await this.#options.directories.write(fileName, textOf(joined));
+    if (textOf(joined) !== textOf(this.#saved))
+      await this.#options.directories.writeWithSpare(fileName, textOf(joined));
     this.#saved = joined;
   }
 }
 
 /**
+ * Repairs the identity in one directory from its spare copy. Returns whether it had to. Errors: invalidArgument (written
+ * by a newer version), those of the disk.
+ */
+export function repairNodeIdentity(directories: DataDirectories, directory: string): Promise<boolean> {
+  return directories.repair(directory, fileName, (found, spare) => {
+    const advice = ` If none ran here, ${directory}/${fileName} is damaged: delete it, and its spare copy takes its place.`;
+    refuseNewer(fileName, parseObject(found), advice);
+    return spare;
+  });
+}
+
+/**
  * Reads the identity from a node's data directories and copies it to empty ones. Creates an identity if all are
- * empty. Errors: wrongCluster, invalidArgument (written by a newer version), precondition (unreadable, of different
- * nodes, or files of somebody else), those of the disk.
+ * empty. Errors: wrongCluster, invalidArgument (written by a newer version), dataLoss (unreadable), precondition (of
+ * different nodes, or files of somebody else), those of the disk.
  */
 export async function openNodeIdentity(options: NodeIdentityOptions): Promise<NodeIdentity> {
   const { directories, random, expectedClusterId } = options;
@@ -105,7 +118,7 @@ export async function openNodeIdentity(options: NodeIdentityOptions): Promise<No
   const saved = newest ?? made;
   const isEverywhere =
     found.length === directories.paths.length && found.every((each) => textOf(each.saved) === textOf(saved));
-  if (!isEverywhere) await directories.write(fileName, textOf(saved));
+  await (isEverywhere ? directories.protect(fileName) : directories.writeWithSpare(fileName, textOf(saved)));
   return new NodeIdentity(options, saved, newest === undefined);
 }
 
@@ -117,8 +130,8 @@ function parse(text: string, directory: string): SavedIdentity {
   const saved = savedFrom(text);
   if (saved !== undefined) return saved;
   throw new HoldfastError(
-    "precondition",
-    `node.json in ${directory} cannot be read. Nothing was changed. Restore it from a backup, or start with an empty directory.`,
+    "dataLoss",
+    `node.json in ${directory} cannot be read. Nothing was changed. ${lostIdentityAdvice}`,
   );
 }
 

@@ -3,12 +3,12 @@ import { HoldfastError } from "@holdfast/base";
 /** The newest format of a node's files, including chunk files, that this version can read. */
 const formatVersion = 1;
 
-/** Throws `invalidArgument` if a newer version of Holdfast has written the file. */
-export function refuseNewer(fileName: string, content: unknown): void {
+/** Throws `invalidArgument` if a newer version of Holdfast has written the file. `advice` ends the message. */
+export function refuseNewer(fileName: string, content: unknown, advice = ""): void {
   const found = typeof content === "object" && content !== null && "formatVersion" in content && content.formatVersion;
   if (typeof found !== "number" || found <= formatVersion) return;
   throw new HoldfastError(
     "invalidArgument",
-    `${fileName} was written by a newer version of Holdfast (layout ${found}; this one knows ${formatVersion}). Nothing was changed; start the newer version again.`,
+    `${fileName} was written by a newer version of Holdfast (layout ${found}; this one knows ${formatVersion}). Nothing was changed; start the newer version again.${advice}`,
   );
 }

@@ -19,7 +19,7 @@ export const join: Command = {
       options: { data: { type: "string" } },
       strict: false,
     }).values;
-    if (token === "" && !existsSync(path.join(String(data), "holdfast.json")))
+    if (token === "" && !["holdfast.json", "machine.json"].some((name) => existsSync(path.join(String(data), name))))
       throw new UsageError(
         `${path.resolve(String(data))} has not joined a cluster. Name its folder with --data, or get a token with "Add a machine" on the admin page.\nusage: holdfast ${join.usage}`,
       );

@@ -58,6 +58,7 @@ test("an authenticator app works on after the sealing key was changed, and the o
     await expect.poll(async () => (await log()).match(/"resealedCount":1/g), { timeout: 20_000 }).toHaveLength(count);
   }
   const file = path.join(dataPath, "sealing.keys");
+  await rm(`${file}.spare`);
   await writeFile(file, (await readFile(file, "utf8")).split("\n")[0] ?? "");
   await restart();
   const ticket = (await signIn()).secondStep?.ticket ?? "";

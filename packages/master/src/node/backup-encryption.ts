@@ -5,6 +5,8 @@ import { HoldfastError } from "@holdfast/base";
 /** Loaded at the first use, so that masters start faster. */
 const age = () => import("age-encryption");
 
+const otherBackups = "another backup: every machine keeps several in the folder backups of its data.";
+
 const streamOf = (source: AsyncIterable<Uint8Array>) => NodeStream.from(source) as ReadableStream<Uint8Array>;
 
 /** Implements `BackupPorts.encrypt` in the format of age (age-encryption.org/v1). */
@@ -25,17 +27,23 @@ export async function* encryptBackup(
 export async function* decryptBackup(file: string, keyFile: string): AsyncGenerator<Uint8Array> {
   const decrypter = new (await age()).Decrypter();
   const [key = ""] = /^AGE-SECRET-KEY-\S+/m.exec(await readFile(keyFile, "utf8")) ?? [];
+  try {
+    decrypter.addIdentity(key);
+  } catch (cause) {
+    const message = `${keyFile} is not the key of a backup, or is damaged. Name a copy of the key with --restore-key-file.`;
+    throw new HoldfastError("denied", message, { cause });
+  }
   const source = streamOf((await open(file)).createReadStream());
   let content: ReadableStream<Uint8Array>;
   try {
-    decrypter.addIdentity(key);
     content = await decrypter.decrypt(source);
   } catch (cause) {
-    throw new HoldfastError("denied", `${keyFile} is not the key of ${file}, or one of them is damaged.`, { cause });
+    const message = `${keyFile} is not the key of ${file}, or that file is damaged. Name its key with --restore-key-file, or restore ${otherBackups}`;
+    throw new HoldfastError("denied", message, { cause });
   }
   try {
     yield* content;
   } catch (cause) {
-    throw new HoldfastError("dataLoss", `${file} is damaged or incomplete.`, { cause });
+    throw new HoldfastError("dataLoss", `${file} is damaged or incomplete. Restore ${otherBackups}`, { cause });
   }
 }

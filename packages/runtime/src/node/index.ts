@@ -16,6 +16,7 @@ export type { MainLogger, MainProgram, RunningProcess } from "./run-main.ts";
 export { defineSettings, environmentOf, flagOf } from "./settings.ts";
 export type { ParsedSettings, Settings, SettingSpec, SettingsOf, SettingsSource, SettingsTable } from "./settings.ts";
 export { answerParent, askScript } from "./ask-script.ts";
+export { spareCopies } from "./node-spare-copies.ts";
 export { keepFile } from "./keep-file.ts";
 export { followAddresses, readAddresses } from "./addresses-file.ts";
 export type { ClusterAddresses } from "./addresses-file.ts";

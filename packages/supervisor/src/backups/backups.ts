@@ -1,8 +1,10 @@
 import { existsSync } from "node:fs";
-import { mkdir, readdir, rename, rm, writeFile } from "node:fs/promises";
+import { mkdir, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import path from "node:path";
+import { HoldfastError } from "@holdfast/base";
 import { keepFile, syncFolder } from "@holdfast/runtime/node";
 import { whileSpareRoom } from "../full-disk.ts";
+import { isBackupDamaged, writeBackupChecksum } from "./backup-checksum.ts";
 import { backupName, backupTimeMs, planPruning } from "./plan.ts";
 
 /** The time before the first attempt, and between attempts that fail. */
@@ -27,9 +29,12 @@ export class Backups {
   readonly #keyFile: string;
   #isKeyNew: boolean;
   #recipient = "";
-  #isKeyChanged = false;
+  /** The newest backup is of no use: it is damaged, or for an earlier key. */
+  #isNewestUseless = false;
+  #checkedKey = { text: "", isDamaged: true };
   #triedAtMs = performance.now();
-  #fetching: Promise<void> | undefined;
+  /** The check of the newest backup at the start, or the making of a new one. */
+  #working: Promise<void> | undefined;
   #failure = "";
 
   constructor(options: BackupsOptions) {
@@ -37,6 +42,7 @@ export class Backups {
     this.#folder = path.join(options.dataPath, "backups");
     this.#keyFile = path.join(options.dataPath, "backup.key");
     this.#isKeyNew = options.isKeyNew;
+    this.#working = this.#checkNewest().finally(() => (this.#working = undefined));
   }
 
   /** Its part of `MachineCondition`. */
@@ -46,6 +52,7 @@ export class Backups {
       backupIntervalMs: BigInt(this.#options.intervalMs),
       backupFailure: this.#failure,
       backupKeyFile: existsSync(this.#keyFile) ? this.#keyFile : "",
+      isBackupKeyDamaged: await this.#isKeyDamaged(),
     };
   }
 
@@ -56,24 +63,43 @@ export class Backups {
   ): Promise<void> {
     const { intervalMs } = this.#options;
     if (recipient === this.newRecipient) this.newRecipient = "";
-    this.#isKeyChanged ||= this.#recipient !== "" && recipient !== this.#recipient;
+    this.#isNewestUseless ||= this.#recipient !== "" && recipient !== this.#recipient;
     this.#recipient = recipient;
-    if (intervalMs === 0 || this.newRecipient !== "" || this.#fetching !== undefined) return;
+    if (intervalMs === 0 || this.newRecipient !== "" || this.#working !== undefined) return;
     if (mayMakeKey && (recipient === "" || this.#isKeyNew)) return this.#makeKey();
     if (performance.now() - this.#triedAtMs < Math.min(pauseMs, intervalMs)) return;
-    if (!this.#isKeyChanged && Date.now() - (await this.#newestMs()) < intervalMs) return;
-    this.#fetching = this.#fetch(signal).finally(() => (this.#fetching = undefined));
+    if (!this.#isNewestUseless && Date.now() - (await this.#newestMs()) < intervalMs) return;
+    this.#working = this.#fetch(signal).finally(() => (this.#working = undefined));
   }
 
   /** Resolves when no backup is under way. */
   async settled(): Promise<void> {
-    await this.#fetching;
+    await this.#working;
+  }
+
+  async #checkNewest(): Promise<void> {
+    const newestMs = await this.#newestMs();
+    const folder = path.join(this.#folder, backupName(newestMs));
+    if (this.#options.intervalMs === 0 || newestMs === 0 || !(await isBackupDamaged(folder))) return;
+    this.#options.report(`The backup ${folder} is damaged. A new one is made. Check this disk.`);
+    this.#isNewestUseless = true;
+    this.#triedAtMs = -Infinity;
+  }
+
+  /** An administrator who takes a damaged key away would have nothing that opens the backups. */
+  async #isKeyDamaged(): Promise<boolean> {
+    const text = await readFile(this.#keyFile, "utf8").catch(() => undefined);
+    if (text === undefined) return false;
+    if (text !== this.#checkedKey.text) this.#checkedKey = { text, isDamaged: (await recipientOf(text)) === "" };
+    return this.#checkedKey.isDamaged;
   }
 
   async #makeKey(): Promise<void> {
     const age = await import("age-encryption");
     const text = await keepFile(this.#keyFile, async () => `${await age.generateIdentity()}\n`);
-    this.newRecipient = await age.identityToRecipient(/^AGE-SECRET-KEY-\S+/m.exec(text)?.[0] ?? "");
+    this.newRecipient = await recipientOf(text);
+    if (this.newRecipient === "")
+      throw new HoldfastError("dataLoss", `${this.#keyFile} is damaged. Delete it, and a new key is made.`);
     this.#isKeyNew = false;
     if (this.newRecipient === this.#recipient)
       return this.#options.report(`${this.#keyFile} is the present key already. Move it away to get a new one.`);
@@ -88,13 +114,14 @@ export class Backups {
       await writeFile(path.join(unfinished, "metadata.age"), whileSpareRoom(unfinished, this.#options.fetch(signal)), {
         flush: true,
       });
+      await writeBackupChecksum(unfinished);
       await syncFolder(unfinished);
       await rename(unfinished, path.join(this.#folder, name));
       await syncFolder(this.#folder);
       for (const atMs of planPruning(await this.#timesMs()))
         await rm(path.join(this.#folder, backupName(atMs)), { recursive: true });
       this.#failure = "";
-      this.#isKeyChanged = false;
+      this.#isNewestUseless = false;
     } catch (error) {
       this.#failure = `The last attempt failed: ${error instanceof Error ? error.message : String(error)}`;
       await rm(unfinished, { recursive: true, force: true }).catch(() => undefined);
@@ -111,4 +138,10 @@ export class Backups {
     const names = await readdir(this.#folder).catch(() => []);
     return names.flatMap((name) => backupTimeMs(name) ?? []).filter((atMs) => atMs <= Date.now());
   }
+}
+
+/** The public key for the content of a key file; empty if that is damaged. Keys of age have a checksum. */
+async function recipientOf(keyText: string): Promise<string> {
+  const age = await import("age-encryption");
+  return age.identityToRecipient(/^AGE-SECRET-KEY-\S+/m.exec(keyText)?.[0] ?? "").catch(() => "");
 }

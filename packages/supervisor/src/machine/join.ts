@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { readFile, rm } from "node:fs/promises";
 import path from "node:path";
 import { decodeJoinToken, HoldfastError, isOnLoopback, presetNames, type JoinToken } from "@holdfast/base";
-import { writeFileDurably } from "@holdfast/runtime/node";
+import { spareCopies } from "@holdfast/runtime/node";
 import { fetchAuthority } from "@holdfast/trust/node";
 import { writeJoinedIdentity } from "../data-directory.ts";
 import { choosePorts, requireOwnAddress } from "../ports.ts";
@@ -70,7 +70,7 @@ export async function joinCluster(
   // A leader of an earlier version does not say whether its preset was chosen, but production always was.
   const isChosen = answer.isPresetChosen ?? answer.preset === "production";
   const preset = presetNames.find((name) => isChosen && name === answer.preset) ?? "auto";
-  await writeFileDurably(inData("authority.crt"), authority);
+  await spareCopies.write(inData("authority.crt"), authority);
   await writeAddresses(dataPath, { masters: answer.masters, gateways: answer.gatewayUrls });
   await writeMachineState(dataPath, {
     secret,

@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { HoldfastError, joinAddress, parseObject, splitAddress } from "@holdfast/base";
-import { readAddresses, writeFileDurably, type ClusterAddresses } from "@holdfast/runtime/node";
+import { readAddresses, spareCopies, type ClusterAddresses } from "@holdfast/runtime/node";
 import type { ClusterSettings } from "../settings.ts";
 
 /** Content of `machine.json`: what this machine needs in order to start while no leader answers. */
@@ -44,7 +44,10 @@ export async function readMachineState(dataPath: string): Promise<MachineState |
   const state = parseObject(text);
   if (typeof state?.["secret"] === "string" && Array.isArray(state["masterIds"]))
     return state as unknown as MachineState;
-  throw new HoldfastError("precondition", `${file} is damaged. Nothing was changed. Restore it from a backup.`);
+  throw new HoldfastError(
+    "precondition",
+    `${file} is damaged, and has no sound spare copy. Nothing was changed. On the machine that began the cluster, delete it and start with the flags of the first start. Any other machine has to be removed from the cluster, and join with an empty folder.`,
+  );
 }
 
 /** Durable when it settles. */
@@ -83,5 +86,5 @@ export async function readKnownAddresses(dataPath: string, moved: readonly strin
 /** Most calls change nothing, and must then work on a full disk. */
 async function writeIfChanged(file: string, value: object): Promise<void> {
   const text = `${JSON.stringify(value, undefined, 2)}\n`;
-  if ((await readFile(file, "utf8").catch(() => "")) !== text) await writeFileDurably(file, text);
+  if ((await readFile(file, "utf8").catch(() => "")) !== text) await spareCopies.write(file, text);
 }

@@ -4,13 +4,15 @@ import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { isHoldfastError } from "@holdfast/base";
 import type { ReportResponse } from "@holdfast/proto/machines/v1/machines";
-import { writeFileDurably } from "@holdfast/runtime/node";
+import { spareCopies } from "@holdfast/runtime/node";
 import type { Backups } from "../backups/backups.ts";
 import type { Labels } from "../backups/labels.ts";
 import type { LeaderLink, MachineReport } from "../leader-link.ts";
+import { repairKeys } from "../protected-files.ts";
 import type { Roles } from "./roles.ts";
 
 const intervalMs = 1000;
+const keyCheckIntervalMs = 60_000;
 
 export interface ReporterOptions {
   readonly dataPath: string;
@@ -37,6 +39,7 @@ export class Reporter {
   readonly #stopping = new AbortController();
   readonly #running: Promise<void>;
   #trouble = "";
+  #keysCheckedAtMs = performance.now();
 
   constructor(options: ReporterOptions) {
     this.#options = options;
@@ -57,6 +60,7 @@ export class Reporter {
     const { signal } = this.#stopping;
     while (!signal.aborted) {
       try {
+        await this.#checkKeys();
         await this.#exchange(signal);
         this.#tell("");
       } catch (error) {
@@ -64,6 +68,13 @@ export class Reporter {
       }
       await delay(intervalMs, undefined, { signal }).catch(() => undefined);
     }
+  }
+
+  /** It runs in turn with the exchanges, because these write keys too. */
+  async #checkKeys(): Promise<void> {
+    if (performance.now() - this.#keysCheckedAtMs < keyCheckIntervalMs) return;
+    this.#keysCheckedAtMs = performance.now();
+    await repairKeys(this.#options.dataPath, this.#options.report);
   }
 
   async #exchange(signal: AbortSignal): Promise<void> {
@@ -126,5 +137,5 @@ async function keepKeys(dataPath: string, { joinSecret, sealingKeys, authority }
     "sealing.keys": sealingKeys,
     "authority.pem": authority,
   }))
-    if (text !== "" && !existsSync(path.join(dataPath, name))) await writeFileDurably(path.join(dataPath, name), text);
+    if (text !== "" && !existsSync(path.join(dataPath, name))) await spareCopies.write(path.join(dataPath, name), text);
 }

@@ -1,7 +1,8 @@
+import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { HoldfastError, splitAddress } from "@holdfast/base";
-import { makeFilesPrivate, writeFileDurably, type EnvironmentSettings } from "@holdfast/runtime/node";
+import { makeFilesPrivate, spareCopies, type EnvironmentSettings } from "@holdfast/runtime/node";
 import { openAuthority, type CertificateAuthority } from "@holdfast/trust";
 import { keepAuthorityFile } from "@holdfast/trust/node";
 import { Backups } from "../backups/backups.ts";
@@ -11,6 +12,7 @@ import { ensurePageBuilt } from "../page-build.ts";
 import { portNamesOf } from "../plan.ts";
 import { openPortRegistry } from "../port-registry.ts";
 import { createProcessMaker } from "../process-maker.ts";
+import { protectFiles, requireSoundKeys } from "../protected-files.ts";
 import { keepSecretFile, newSecret } from "../secret-file.ts";
 import { gatewayFlags, type ClusterSettings } from "../settings.ts";
 import type { Supervised } from "../supervised-process.ts";
@@ -62,6 +64,7 @@ export async function startMachine(
       "precondition",
       `${dataPath} has lost its machine.json. Remove this machine from the cluster, and join with an empty folder.`,
     );
+  await requireSoundKeys(dataPath, await keysOfEarlierStarts(dataPath));
   const known = await readKnownAddresses(dataPath, settings.moved);
   const own = known.masters.filter(({ id }) => state.masterIds.includes(id));
   const portRegistry = await openPortRegistry(path.join(data.runPath, "ports.json"), {
@@ -71,12 +74,12 @@ export async function startMachine(
     reserved: [settings.port, settings.httpPort],
     published: Object.fromEntries(own.map(({ id, address }) => [`master-${id}`, splitAddress(address).port])),
   });
-  const authority = state.isFirst ? await keepAuthority(data) : undefined;
+  const hasAuthority = state.isFirst || existsSync(path.join(dataPath, "authority.pem"));
+  const authority = hasAuthority ? await keepAuthority(data) : undefined;
   if (state.isFirst) await keepSecretFile(path.join(dataPath, "join.secret"));
   // The masters come first, so that master-1 has the base port.
   await portRegistry.take(state.masterIds.flatMap((id) => portNamesOf(`master-${id}`)));
-  const supervisorAddress =
-    authority === undefined ? "" : `127.0.0.1:${(await portRegistry.take(["supervisor"]))["supervisor"]}`;
+  const supervisorAddress = state.isFirst ? `127.0.0.1:${(await portRegistry.take(["supervisor"]))["supervisor"]}` : "";
   const fixed = { ...shapeOf(settings, data, state, callerDirectory), pagePath, supervisorAddress };
   const make = createProcessMaker({
     root,
@@ -95,9 +98,10 @@ export async function startMachine(
     make,
     portRegistry,
   });
+  await protectFiles(dataPath);
   cleanup.defer(() => roles.stopMasters());
   cleanup.defer(() => nodes.stopAll());
-  if (authority !== undefined) cleanup.defer(await serveLocalNodes(nodes, authority, fixed));
+  if (state.isFirst && authority !== undefined) cleanup.defer(await serveLocalNodes(nodes, authority, fixed));
   cleanup.defer(() => roles.stopGateway());
   report(state.isFirst ? "Starting the cluster ..." : `Starting ${state.name} at ${state.host} ...`);
   await roles.apply(state, known);
@@ -153,6 +157,14 @@ async function followLeader(
   cleanup.defer(() => labels.stop());
   cleanup.defer(() => reporter.stop());
   return reporter;
+}
+
+/** The keys that this machine has had, and that the leader would not send again. Its state is stored after them. */
+async function keysOfEarlierStarts(dataPath: string): Promise<readonly string[]> {
+  const state = await readMachineState(dataPath);
+  if (state === undefined) return [];
+  if (state.isFirst) return ["authority.pem", "join.secret"];
+  return existsSync(path.join(dataPath, "authority.pem")) ? [] : ["authority.crt"];
 }
 
 /** A machine without a stored state founds a cluster, or did so before machines could join. */
@@ -214,6 +226,6 @@ async function keepAuthority(data: DataDirectory): Promise<CertificateAuthority>
   const authority = openAuthority(
     await keepAuthorityFile(path.join(data.path, "authority.pem"), data.identity.clusterId),
   );
-  await writeFileDurably(path.join(data.path, "authority.crt"), authority.certificate);
+  await spareCopies.write(path.join(data.path, "authority.crt"), authority.certificate);
   return authority;
 }

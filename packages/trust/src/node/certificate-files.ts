@@ -1,29 +1,42 @@
+import { X509Certificate } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import path from "node:path";
 import type { TlsCredentials } from "@holdfast/rpc/node";
-import { writeFileDurably } from "@holdfast/runtime/node";
+import { spareCopies } from "@holdfast/runtime/node";
+import { isKeyOf, isSoundAuthorityCertificate } from "../authority.ts";
 import { pemBlock } from "../pem.ts";
 
 const fileName = "certificate.pem";
 
 /**
  * Reads a node's certificate, its key and the authority's certificate from its data directories
- * (docs/formats/node-files.md). Undefined if no directory has a complete file.
+ * (docs/formats/node-files.md). Repairs a damaged file from its spare copy. Undefined if no directory has a sound one.
  */
 export async function readCertificateFiles(directories: readonly string[]): Promise<TlsCredentials | undefined> {
   for (const directory of directories) {
-    const text = await readFile(path.join(directory, fileName), "utf8").catch((error: NodeJS.ErrnoException) => {
-      // With several directories, one on a dead disk is ignored, because the others have the same file.
-      if (error.code === "ENOENT" || directories.length > 1) return "";
-      throw error;
-    });
-    const certificate = pemBlock(text, "CERTIFICATE");
-    const privateKey = pemBlock(text, "PRIVATE KEY");
-    const authority = pemBlock(text.slice(certificate?.length ?? 0), "CERTIFICATE");
-    if (certificate !== undefined && privateKey !== undefined && authority !== undefined)
-      return { authority, own: { certificate, privateKey } };
+    const file = path.join(directory, fileName);
+    const text = await spareCopies
+      .repair(file, (found, spare) => (credentialsIn(found) === undefined ? spare : found))
+      .then(() => readFile(file, "utf8"))
+      .catch((error: NodeJS.ErrnoException) => {
+        // With several directories, one on a dead disk is ignored, because the others have the same file.
+        if (error.code === "ENOENT" || directories.length > 1) return "";
+        throw error;
+      });
+    const credentials = credentialsIn(text);
+    if (credentials !== undefined) return credentials;
   }
   return undefined;
+}
+
+/** Undefined unless the three parts are there and prove each other. */
+function credentialsIn(text: string): TlsCredentials | undefined {
+  const certificate = pemBlock(text, "CERTIFICATE") ?? "";
+  const privateKey = pemBlock(text, "PRIVATE KEY") ?? "";
+  const authority = pemBlock(text.slice(certificate.length), "CERTIFICATE") ?? "";
+  if (!isSoundAuthorityCertificate(authority) || !isKeyOf(certificate, privateKey)) return undefined;
+  const isIssued = new X509Certificate(certificate).verify(new X509Certificate(authority).publicKey);
+  return isIssued ? { authority, own: { certificate, privateKey } } : undefined;
 }
 
 /**
@@ -38,7 +51,7 @@ export async function writeCertificateFiles(
   const failures: unknown[] = [];
   for (const directory of directories) {
     try {
-      await writeFileDurably(path.join(directory, fileName), text);
+      await spareCopies.write(path.join(directory, fileName), text);
     } catch (error) {
       failures.push(error);
     }

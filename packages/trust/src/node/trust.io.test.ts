@@ -1,6 +1,6 @@
 import { generateKeyPairSync } from "node:crypto";
 import { connect } from "node:http2";
-import { mkdtemp, rm, stat } from "node:fs/promises";
+import { mkdtemp, rm, stat, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { create } from "@bufbuild/protobuf";
@@ -271,5 +271,14 @@ describe("joining", () => {
     expect(await readCertificateFiles([path.join(folder, "gone"), folder])).toEqual(credentials);
     for (const name of ["authority.pem", "certificate.pem"])
       expect((await stat(path.join(folder, name))).mode & 0o777).toBe(0o600);
+
+    const stored = path.join(folder, "certificate.pem");
+    const otherKey = (await world.credentials("node", nodeUuid)).own.privateKey;
+    const damaged = credentials.own.certificate + otherKey + credentials.authority;
+    await writeFile(stored, damaged);
+    expect(await readCertificateFiles([folder])).toEqual(credentials);
+    await writeFile(stored, damaged);
+    await rm(`${stored}.spare`);
+    expect(await readCertificateFiles([folder])).toBeUndefined();
   });
 });

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { HoldfastError } from "@holdfast/base";
-import { keepFile, writeFileDurably } from "@holdfast/runtime/node";
+import { keepFile, spareCopies, writeFileDurably } from "@holdfast/runtime/node";
 import acme from "acme-client";
 import {
   certificateFault,
@@ -61,7 +61,9 @@ function pairOf(text: string): ServerCertificate {
 
 async function order({ url, hosts, directory, challenges }: AcmeOptions): Promise<string> {
   const createKey = async (): Promise<string> => String(await acme.crypto.createPrivateEcdsaKey());
-  const accountKey = await keepFile(join(directory, "account.pem"), createKey);
+  const accountFile = join(directory, "account.pem");
+  await spareCopies.repair(accountFile);
+  const accountKey = await keepFile(accountFile, createKey);
   const key = await createKey();
   const pathOf = ({ token }: { readonly token: string }): string => `/.well-known/acme-challenge/${token}`;
   try {
@@ -81,6 +83,7 @@ async function order({ url, hosts, directory, challenges }: AcmeOptions): Promis
       challengeCreateFn: async (_authorization, challenge, answer) => challenges.set(pathOf(challenge), answer),
       challengeRemoveFn: async (_authorization, challenge) => challenges.delete(pathOf(challenge)),
     });
+    await spareCopies.protect(accountFile);
     return key + chain;
   } catch (cause) {
     const message = `No certificate for ${hosts.join(" and ")} could be had from ${url}. ${await explain(cause, url)}`;

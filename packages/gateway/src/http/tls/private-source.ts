@@ -2,14 +2,9 @@ import { X509Certificate } from "node:crypto";
 import { join } from "node:path";
 import { HoldfastError } from "@holdfast/base";
 import type { Clock } from "@holdfast/runtime";
-import { createSiteAuthority, issueSiteCertificate } from "@holdfast/trust";
-import { keepFile } from "@holdfast/runtime/node";
-import {
-  certificateFault,
-  isRenewalDue,
-  type CertificateSource,
-  type ServerCertificate,
-} from "./served-certificate.ts";
+import { createSiteAuthority, isKeyOf, isSoundAuthorityCertificate, issueSiteCertificate } from "@holdfast/trust";
+import { keepFile, spareCopies } from "@holdfast/runtime/node";
+import { isRenewalDue, type CertificateSource, type ServerCertificate } from "./served-certificate.ts";
 
 /**
  * Issues certificates with a site authority that is kept in `directory`. `authority` is its certificate in PEM. Errors:
@@ -20,12 +15,15 @@ export async function openPrivateSource(
   clock: Clock,
 ): Promise<CertificateSource & { readonly authority: string }> {
   const file = join(directory, "site-authority.pem");
+  const isSound = (text: string): boolean => isSoundAuthorityCertificate(text) && isKeyOf(text, text);
+  await spareCopies.repair(file, (found, spare) => (isSound(found) ? found : spare));
   const text = await keepFile(file, () => createSiteAuthority(hosts, clock.wallMs()));
-  if (certificateFault({ certificate: text, key: text }) !== undefined)
+  if (!isSound(text))
     throw new HoldfastError(
       "invalidArgument",
       `${file} is damaged. Restore it, or remove it and let every device trust the new one.`,
     );
+  await spareCopies.protect(file);
   const authority = new X509Certificate(text).toString();
   const isGood = (current: ServerCertificate, nowMs: number): boolean =>
     new X509Certificate(current.certificate).validFromDate.getTime() <= nowMs && !isRenewalDue(current, nowMs);

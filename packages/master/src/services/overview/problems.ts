@@ -227,7 +227,16 @@ function* ofCondition({ nowMs }: ClusterView, subject: string, condition: Machin
       cause: condition.backupFailure || "The machine was off when one was due.",
       action: "It tries again every minute. Check the room in its folder backups.",
     };
-  if (condition.backupKeyFile !== "")
+  if (condition.isBackupKeyDamaged)
+    yield {
+      kind: "backup_key_damaged",
+      severity: "warning",
+      subject,
+      title: "The key of the backups is damaged",
+      cause: `${condition.backupKeyFile} on ${subject} opens no backup.`,
+      action: "Delete the file. Unless you have a copy from before, start that machine once with --new-backup-key.",
+    };
+  else if (condition.backupKeyFile !== "")
     yield {
       kind: "backup_key",
       severity: "notice",

@@ -1,0 +1,74 @@
+import { crc32 } from "node:zlib";
+
+/** Whole text files, on a real disk or a simulated one. Writes and removals are atomic and durable. */
+export interface TextFiles {
+  /** Undefined if there is no such file. */
+  read(path: string): Promise<string | undefined>;
+  write(path: string, text: string): Promise<void>;
+  /** Does nothing if there is no such file. */
+  remove(path: string): Promise<void>;
+}
+
+/** Decides what a file should hold when it differs from its spare copy. `found` is empty if the file is missing. */
+export type Reconcile = (found: string, spare: string) => string;
+
+/** The path of a file's spare copy. */
+export function sparePathOf(path: string): string {
+  return `${path}.spare`;
+}
+
+/**
+ * Protects small files that have no checksum of their own and can't be made again: keys, and identities (ADR 37). Beside
+ * each lies a spare copy with a checksum, so it is always clear which of the two is damaged. Errors: those of `files`.
+ */
+export class SpareCopies {
+  readonly #files: TextFiles;
+
+  constructor(files: TextFiles) {
+    this.#files = files;
+  }
+
+  /** Replaces a file and its spare copy. The old spare goes first, so that a crash can't leave it beside a newer file. */
+  async write(path: string, text: string): Promise<void> {
+    await this.#files.remove(sparePathOf(path));
+    await this.#files.write(path, text);
+    await this.#writeSpare(path, text);
+  }
+
+  /** Makes a spare copy of a file that has no sound one. Call it only when the file has been found valid. */
+  async protect(path: string): Promise<void> {
+    if ((await this.#readSpare(path)) !== undefined) return;
+    const text = await this.#files.read(path);
+    if (text !== undefined) await this.#writeSpare(path, text);
+  }
+
+  /**
+   * Repairs a file that is missing or differs from its spare copy. Returns whether it had to. Without a sound spare it
+   * does nothing. Must not overlap with a `write` of the same file.
+   */
+  async repair(path: string, reconcile: Reconcile = (_found, spare) => spare): Promise<boolean> {
+    const spare = await this.#readSpare(path);
+    if (spare === undefined) return false;
+    const found = (await this.#files.read(path)) ?? "";
+    if (found === spare) return false;
+    const wanted = reconcile(found, spare);
+    if (wanted !== found) await this.#files.write(path, wanted);
+    if (wanted !== spare) await this.write(path, wanted);
+    return wanted !== found;
+  }
+
+  async #readSpare(path: string): Promise<string | undefined> {
+    const content = (await this.#files.read(sparePathOf(path)).catch(() => undefined)) ?? "";
+    const text = content.slice(content.indexOf("\n") + 1);
+    return content === withChecksum(text) ? text : undefined;
+  }
+
+  /** A full disk must not stop anything for want of a spare. The next `protect` makes it. */
+  async #writeSpare(path: string, text: string): Promise<void> {
+    await this.#files.write(sparePathOf(path), withChecksum(text)).catch(() => undefined);
+  }
+}
+
+function withChecksum(text: string): string {
+  return `crc32 ${crc32(text).toString(16).padStart(8, "0")}\n${text}`;
+}

@@ -1,0 +1,30 @@
+import { createHash } from "node:crypto";
+import { createReadStream, existsSync } from "node:fs";
+import { readFile, writeFile } from "node:fs/promises";
+import path from "node:path";
+
+// The key of the backups is not on the machine, so only a checksum can show damage before a restore needs them.
+const backupFile = "metadata.age";
+const checksumFile = "SHA256SUMS";
+
+/** Writes the checksum into the folder of a backup, in the format of `sha256sum`. Errors: those of the file system. */
+export async function writeBackupChecksum(folder: string): Promise<void> {
+  await writeFile(path.join(folder, checksumFile), await checksumLineOf(folder), { flush: true });
+}
+
+/** Whether the backup in a folder is missing, unreadable or changed. Earlier versions wrote no checksum. */
+export async function isBackupDamaged(folder: string): Promise<boolean> {
+  try {
+    const line = await checksumLineOf(folder);
+    const file = path.join(folder, checksumFile);
+    return existsSync(file) && (await readFile(file, "utf8")) !== line;
+  } catch {
+    return true;
+  }
+}
+
+async function checksumLineOf(folder: string): Promise<string> {
+  const hash = createHash("sha256");
+  for await (const piece of createReadStream(path.join(folder, backupFile))) hash.update(piece as Buffer);
+  return `${hash.digest("hex")}  ${backupFile}\n`;
+}

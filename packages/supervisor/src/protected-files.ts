@@ -1,0 +1,88 @@
+import { existsSync } from "node:fs";
+import { readFile } from "node:fs/promises";
+import path from "node:path";
+import { HoldfastError } from "@holdfast/base";
+import { sparePathOf, type Reconcile } from "@holdfast/runtime";
+import { spareCopies } from "@holdfast/runtime/node";
+import { isKeyOf, isSoundAuthorityCertificate } from "@holdfast/trust";
+import { reconcileIdentity } from "./data-directory.ts";
+
+/** Files that the supervisor rewrites while it runs. Whoever reads one checks it. */
+const stateFiles = ["holdfast.json", "machine.json", "addresses.json", "local-nodes.json"];
+
+/** The cluster's keys, each with a check of its content. */
+const keyFiles: Readonly<Record<string, (text: string) => boolean>> = {
+  "authority.pem": (text) => isSoundAuthorityCertificate(text) && isKeyOf(text, text),
+  "authority.crt": isSoundAuthorityCertificate,
+  "join.secret": (text) => /^[0-9a-f]{64}$/.test(text.trim()),
+  "sealing.keys": areSealingKeys,
+};
+
+type Report = (line: string) => void;
+
+/**
+ * Repairs the small files of a data directory from their spare copies (ADR 37), before anything reads them. Errors:
+ * `precondition` (the data is of a newer version), those of the file system.
+ */
+export function repairFiles(dataPath: string, report: Report): Promise<void> {
+  return repair(dataPath, [...stateFiles, ...Object.keys(keyFiles)], report);
+}
+
+/** The same for the keys alone, while the cluster runs: a process that is started again reads them again. */
+export function repairKeys(dataPath: string, report: Report): Promise<void> {
+  return repair(dataPath, Object.keys(keyFiles), report);
+}
+
+async function repair(dataPath: string, names: readonly string[], report: Report): Promise<void> {
+  for (const name of names) {
+    const file = path.join(dataPath, name);
+    const special: Readonly<Record<string, Reconcile>> = {
+      "holdfast.json": (found, spare) => reconcileIdentity(file, found, spare),
+      "sealing.keys": reconcileSealingKeys,
+    };
+    if (await spareCopies.repair(file, special[name]))
+      report(
+        `${file} was damaged or missing, and was repaired from its spare copy. Check this disk. (To change the file by hand, delete ${sparePathOf(name)} first.)`,
+      );
+  }
+}
+
+/**
+ * Refuses a key that is damaged, or `required` and missing. A new one in its place would shut out the other machines, and
+ * make the recovery records and all that is sealed unreadable. Errors: `dataLoss`.
+ */
+export async function requireSoundKeys(dataPath: string, required: readonly string[]): Promise<void> {
+  for (const [name, isSound] of Object.entries(keyFiles)) {
+    const file = path.join(dataPath, name);
+    const isThere = existsSync(file);
+    // A machine that has authority.pem writes the certificate anew.
+    if (name === "authority.crt" && !required.includes(name)) continue;
+    if (isThere ? isSound(await readFile(file, "utf8")) : !required.includes(name)) continue;
+    throw new HoldfastError(
+      "dataLoss",
+      `${file} is ${isThere ? "damaged" : "missing"}, and has no sound spare copy. Nothing was changed. Copy it from another machine with a master. If there is none, move it and the masters' folders away, and start with --restore BACKUP: backups hold the keys (docs/operations/losses.md).`,
+    );
+  }
+}
+
+/** Makes the spare copies that are lacking. Call it when every file has been checked, and before any is rewritten. */
+export async function protectFiles(dataPath: string): Promise<void> {
+  for (const name of [...stateFiles, ...Object.keys(keyFiles)]) await spareCopies.protect(path.join(dataPath, name));
+}
+
+/**
+ * Administrators add sealing keys, and copy the file between machines. So new keys stay, and lost ones come back. A key
+ * that shares half of its digits with a known one is a damaged copy of it, and no new key.
+ */
+export function reconcileSealingKeys(found: string, spare: string): string {
+  const keysIn = (text: string): readonly string[] => text.match(/^[0-9a-f]{64}(?=\s*$)/gm) ?? [];
+  const known = keysIn(spare);
+  if (areSealingKeys(found) && known.every((key) => found.includes(key))) return found;
+  const isNew = (key: string): boolean =>
+    !known.some((other) => other.startsWith(key.slice(0, 32)) || other.endsWith(key.slice(32)));
+  return [...keysIn(found).filter(isNew), spare].join("\n");
+}
+
+function areSealingKeys(text: string): boolean {
+  return /^([0-9a-f]{64}\s+)+$/.test(`${text}\n`);
+}
