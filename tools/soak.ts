@@ -45,6 +45,7 @@ const parts: readonly Step[] = [
   tests("sizes", "--process", "repair.process"),
   chaos("chaos", "process"),
   chaos("containers", "container"),
+  script("bit-rot", "tests/chaos/src/main.ts", "--bit-rot", "--seed", seed),
   script("month", "tests/chaos/src/main.ts", "--month"),
   script("small-month", "tests/chaos/src/main.ts", "--month", "--short"),
 ];

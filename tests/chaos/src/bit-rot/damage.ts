@@ -10,7 +10,7 @@ export async function chooseFiles(kind: FileKind, fixture: Fixture): Promise<rea
   const matching = fixture.paths.filter((file) => kind.pattern.test(file));
   if (matching.length === 0) throw new Error(`the data folder has no file of the kind ${kind.name}`);
   if (kind.isDisposable === true) return matching;
-  if (kind.name === "backup") return matching.slice(-1);
+  if (matching.every((file) => file.startsWith("backups/"))) return matching.slice(-1);
   // Of a master's two folders of tables, only one is in use.
   const unused = fixture.tablesFolder.endsWith("-b") ? "/projections/" : "/projections-b/";
   const candidates = await Promise.all(

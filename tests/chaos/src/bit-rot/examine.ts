@@ -1,5 +1,3 @@
-import { readFile } from "node:fs/promises";
-import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { Code, ConnectError } from "@connectrpc/connect";
 import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
@@ -25,8 +23,8 @@ export interface Expectation {
   readonly isFirstMasterLeading: boolean;
   /** After a restore, files from after the backup are in "Recovered". */
   readonly isRestored: boolean;
-  /** Paths in the data folder that must have the bytes of the fixture again. */
-  readonly irreplaceable: readonly string[];
+  /** Throws while the damage is still on the disk. */
+  readonly requireRepaired: () => Promise<void>;
 }
 
 /** Only ends a case that would never heal. */
@@ -36,7 +34,7 @@ const writtenLater = "written after the damage";
 /** Problems that say something about the machine of the test. */
 const foreignProblems = ["disk_filling"];
 /** Problems that don't go away by themselves. */
-const lastingProblems = ["file_damaged"];
+const lastingProblems = ["backup_key_damaged"];
 
 class Verdict extends Error {
   readonly kind: Finding["kind"];
@@ -57,7 +55,7 @@ export async function examine(cluster: RunningCluster, fixture: Fixture, expecte
       if (expected.isFirstMasterLeading) await checkWithFirstMasterLeading(cluster, fixture, expected);
       await storeFile(cluster, 0n, writtenLater, makeContent(writtenLater, 10_000).bytes);
       await requireHealthy(cluster);
-      await requireOldBytes(cluster, fixture, expected.irreplaceable);
+      await expected.requireRepaired();
       requireRunning(cluster);
       return { kind: "sound", text: "" };
     } catch (error) {
@@ -181,13 +179,5 @@ async function requireHealthy(cluster: RunningCluster): Promise<void> {
     const text = `${title}. ${cause} ${action}`;
     if (lastingProblems.includes(kind)) throw new Verdict("complaint", text);
     if (severity !== "notice" && !foreignProblems.includes(kind)) throw new Error(text);
-  }
-}
-
-async function requireOldBytes(cluster: RunningCluster, fixture: Fixture, paths: readonly string[]): Promise<void> {
-  for (const file of paths) {
-    const present = await readFile(path.join(cluster.dataPath, file));
-    if (!present.equals(await readFile(path.join(fixture.dataPath, file))))
-      throw new Error(`health is green, and ${file} is not what it was`);
   }
 }

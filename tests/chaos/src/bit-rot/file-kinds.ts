@@ -21,6 +21,8 @@ export interface FileKind {
   readonly isDisposable?: boolean;
   /** It only counts as healed when it has its old bytes again. A new key in place of a lost one must not pass. */
   readonly isIrreplaceable?: boolean;
+  /** It only counts as healed when a file that matches this has been written since the damage. */
+  readonly replacement?: RegExp;
   /** With a single node there is no other replica, so the best outcome is a loss that is reported. */
   readonly isReplica?: boolean;
   /** Also swept on a master whose state came as a snapshot, so that its log does not reach back to the beginning. */
@@ -33,6 +35,7 @@ export interface FileKind {
 
 const tables = String.raw`^master-\d+/projections(-b)?/`;
 const lock = String.raw`^(master-\d+/raft|node-\d+)/lock/`;
+const backupFile = /^backups\/\d[^/]+\/metadata\.age$/;
 const hexDigits = /([0-9a-f]{64})/;
 const pemBody = /\n([A-Za-z0-9+/]{64})(?=\n)/;
 
@@ -65,7 +68,14 @@ export const fileKinds: readonly FileKind[] = [
   { name: "records", pattern: /^node-1\/labels\/files$/, restoreSource: "backup" },
   { name: "records-position", pattern: /^node-1\/labels\/position\.json$/, aim: /":(\d+)/, restoreSource: "backup" },
   { name: "records-keys", pattern: /^node-1\/labels\/keys\.age$/, restoreSource: "records" },
-  { name: "backup", pattern: /^backups\/[^/]+\/metadata\.age$/, restoreSource: "backup" },
+  { name: "backup", pattern: backupFile, replacement: backupFile, restoreSource: "backup" },
+  // Earlier versions wrote no checksum, so a missing one is no damage.
+  {
+    name: "backup-checksum",
+    pattern: /^backups\/[^/]+\/SHA256SUMS$/,
+    replacement: backupFile,
+    damages: ["flip", "cut"],
+  },
   // A missing key is no damage: administrators are told to take it away.
   {
     name: "backup-key",

@@ -72,20 +72,24 @@ export async function prepareFixture(dataPath: string, shape: Shape, seed: numbe
     return files;
   });
 
-  const entries = await readdir(dataPath, { recursive: true, withFileTypes: true });
   const pointer = await readFile(path.join(dataPath, "master-1/projections.current"), "utf8");
   return {
     dataPath,
     shape,
-    paths: entries
-      .filter((entry) => entry.isFile())
-      .map(({ parentPath, name }) => path.relative(dataPath, path.join(parentPath, name)))
-      .sort(),
+    paths: await listPaths(dataPath),
     tablesFolder: pointer.split(" ")[0] ?? "",
     token,
     files: [...early.files, ...late],
     thumbnail: early.thumbnail,
   };
+}
+
+/** The paths of all files in a data folder, relative to it and sorted. */
+export async function listPaths(dataPath: string): Promise<readonly string[]> {
+  return (await readdir(dataPath, { recursive: true, withFileTypes: true }))
+    .filter((entry) => entry.isFile())
+    .map(({ parentPath, name }) => path.relative(dataPath, path.join(parentPath, name)))
+    .sort();
 }
 
 /** Paths of the scheduled backups, the oldest first. */

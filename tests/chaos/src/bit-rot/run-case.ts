@@ -1,10 +1,10 @@
-import { cp, rm } from "node:fs/promises";
+import { cp, readFile, rm, stat } from "node:fs/promises";
 import path from "node:path";
 import { SeededChance } from "../workload/seeded-chance.ts";
 import type { SweepCase } from "./cases.ts";
 import { chooseFiles, damageFile } from "./damage.ts";
 import { examine, examineStart, type Finding } from "./examine.ts";
-import { listBackups, removeMasters, type Fixture } from "./fixture.ts";
+import { listBackups, listPaths, removeMasters, type Fixture } from "./fixture.ts";
 import { httpsFlags, RunningCluster } from "./running-cluster.ts";
 
 /**
@@ -29,6 +29,8 @@ interface Scene {
   readonly dataPath: string;
   /** Relative to `dataPath`. */
   readonly damagedPaths: readonly string[];
+  /** Since 1970. */
+  readonly damagedAtMs: number;
 }
 
 /** Damages a copy of the fixture in the new folder `dataPath`, starts it, and judges what happens. */
@@ -45,17 +47,17 @@ export async function runCase(
     done.push(`${file}: ${await damageFile(path.join(dataPath, file), sweepCase, fixture.files, chance)}`);
   // A replica that nobody reads is found by the scrub, which begins at once when it has no record of its last round.
   if (sweepCase.kind.isReplica === true) await rm(path.join(dataPath, "node-1/scrub.json"));
-  const { outcome, text } = await judge({ sweepCase, fixture, dataPath, damagedPaths });
+  const { outcome, text } = await judge({ sweepCase, fixture, dataPath, damagedPaths, damagedAtMs: Date.now() });
   const damage = done.length === 1 ? done[0] : `${done.length} files`;
   return { sweepCase, outcome, detail: [damage, text].filter((part) => part !== "").join("; ") };
 }
 
 async function judge(scene: Scene): Promise<{ readonly outcome: Outcome; readonly text: string }> {
-  const { sweepCase, dataPath, damagedPaths } = scene;
+  const { sweepCase, dataPath } = scene;
   const { kind, shape, restoreSource } = sweepCase;
   const source = restoreSource === "records" ? path.join(dataPath, "node-1") : (await listBackups(dataPath)).at(-1);
   const flags = restoreSource === undefined ? [] : await restoreFlags(dataPath, source);
-  const first = await startAndExamine(scene, flags, kind.isIrreplaceable === true ? damagedPaths : []);
+  const first = await startAndExamine(scene, flags, () => requireRepaired(scene));
   if (first.kind === "sound") return { outcome: "healed", text: "" };
 
   const isOnlyReplica = kind.isReplica === true && shape.masterCount === 1;
@@ -68,9 +70,22 @@ async function judge(scene: Scene): Promise<{ readonly outcome: Outcome; readonl
 
   const nextFlags = await followWayOut(first.text, scene, flags);
   if (nextFlags === undefined) return { outcome: "deadEnd", text: `no way out in: ${first.text}` };
-  const second = await startAndExamine(scene, nextFlags, []);
+  const second = await startAndExamine(scene, nextFlags, async () => undefined);
   if (second.kind === "sound") return { outcome: "wayOut", text: first.text };
   return { outcome: failureOf(second), text: `${first.text} After that: ${second.text}` };
+}
+
+async function requireRepaired({ sweepCase: { kind }, fixture, dataPath, damagedPaths, damagedAtMs }: Scene) {
+  for (const file of kind.isIrreplaceable === true ? damagedPaths : []) {
+    const present = await readFile(path.join(dataPath, file));
+    if (!present.equals(await readFile(path.join(fixture.dataPath, file))))
+      throw new Error(`health is green, and ${file} is not what it was`);
+  }
+  const { replacement } = kind;
+  if (replacement === undefined) return;
+  for (const file of (await listPaths(dataPath)).filter((each) => replacement.test(each)))
+    if ((await stat(path.join(dataPath, file))).mtimeMs > damagedAtMs) return;
+  throw new Error(`health is green, and nothing has replaced ${damagedPaths.join(", ")}`);
 }
 
 function failureOf({ kind }: Finding): Outcome {
@@ -81,7 +96,7 @@ function failureOf({ kind }: Finding): Outcome {
 async function startAndExamine(
   { sweepCase: { kind, shape }, fixture, dataPath, damagedPaths }: Scene,
   flags: readonly string[],
-  irreplaceable: readonly string[],
+  requireRepaired: () => Promise<void>,
 ): Promise<Finding & { readonly output: string }> {
   if (kind.needsHttps === true) {
     await using cluster = await RunningCluster.start(dataPath, shape, ["--small", ...httpsFlags]);
@@ -96,7 +111,7 @@ async function startAndExamine(
   ]);
   cluster.token = fixture.token;
   const isRestored = flags.includes("--restore");
-  const finding = await examine(cluster, fixture, { isFirstMasterLeading, isRestored, irreplaceable });
+  const finding = await examine(cluster, fixture, { isFirstMasterLeading, isRestored, requireRepaired });
   return { ...finding, output: cluster.output };
 }
 
