@@ -5,6 +5,7 @@ import { HoldfastError, splitAddress } from "@holdfast/base";
 import type { BackupHeader } from "@holdfast/proto/master/v1/master";
 import { sparePathOf } from "@holdfast/runtime";
 import { askScript, syncFolder, writeFileDurably } from "@holdfast/runtime/node";
+import { isCutShort } from "./backups/labels.ts";
 import type { ClusterIdentity } from "./data-directory.ts";
 import { readNodeId } from "./join-files.ts";
 import { addressesFileOf, readKnownAddresses, readMachineState, writeMachineState } from "./machine/machine-file.ts";
@@ -57,7 +58,7 @@ export async function restoreBackup(
       .map((node) => path.join(dataPath, node, "labels", "files"))
       .filter(existsSync)
       .sort((left, right) => statSync(right).mtimeMs - statSync(left).mtimeMs);
-    if (keysOfNode !== undefined) labels.unshift(path.join(backupPath, "labels", "files"));
+    if (keysOfNode !== undefined) labels.unshift(...[path.join(backupPath, "labels", "files")].filter(existsSync));
     const header = (await askScript(script, [
       "restore",
       unfinished,
@@ -91,7 +92,8 @@ export async function restoreBackup(
     await rm(addressesFileOf(dataPath), { force: true });
     await rename(unfinished, path.join(dataPath, "master-1"));
     await syncFolder(dataPath);
-    report(describe(header));
+    const isCut = labels[0] !== undefined && (await isCutShort(labels[0]));
+    report(describe({ ...header, damagedCount: header.damagedCount + Number(isCut) }));
     if (labels.length === 0)
       report(
         "This machine has no file labels, so new files, moves and deletions from after the backup are lacking. Other machines may have them (docs/operations/losses.md).",

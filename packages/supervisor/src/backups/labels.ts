@@ -108,7 +108,9 @@ export class Labels {
       position = next;
       this.#appendedIndex = index;
     }
-    const isDue = position.recipient !== recipient || (Date.now() >= position.rewriteAtMs && !isLast);
+    // Nothing reads these files before a restore, so every start writes them anew: that ends any damage.
+    const isTime = this.#rewrittenIndex === 0n || Date.now() >= position.rewriteAtMs;
+    const isDue = position.recipient !== recipient || (isTime && !isLast);
     if (!isDue) this.#notBeforeMs = 0;
     return isDue;
   }
@@ -174,4 +176,10 @@ export class Labels {
   #at(name: string): string {
     return path.join(this.#node, "labels", name);
   }
+}
+
+/** Whether a file of labels is shorter than its `position.json` says. A cut between two records shows in no other way. */
+export async function isCutShort(file: string): Promise<boolean> {
+  const text = await readFile(path.join(path.dirname(file), "position.json"), "utf8").catch(() => "");
+  return (await stat(file)).size < Number(parseObject(text)?.["sizeBytes"] ?? 0);
 }
