@@ -36,6 +36,7 @@ export interface FileKind {
 const tables = String.raw`^master-\d+/projections(-b)?/`;
 const lock = String.raw`^(master-\d+/raft|node-\d+)/lock/`;
 const backupFile = /^backups\/\d[^/]+\/metadata\.age$/;
+const recordKeysFile = /^node-1\/labels\/keys\.age$/;
 const hexDigits = /([0-9a-f]{64})/;
 const pemBody = /\n([A-Za-z0-9+/]{64})(?=\n)/;
 
@@ -65,9 +66,16 @@ export const fileKinds: readonly FileKind[] = [
   { name: "node-certificate", pattern: /^node-\d+\/certificate\.pem$/, aim: pemBody },
   { name: "node-lock", pattern: /^node-\d+\/lock\/(CURRENT|MANIFEST-\d+)$/ },
 
-  { name: "records", pattern: /^node-1\/labels\/files$/, restoreSource: "backup" },
-  { name: "records-position", pattern: /^node-1\/labels\/position\.json$/, aim: /":(\d+)/, restoreSource: "backup" },
-  { name: "records-keys", pattern: /^node-1\/labels\/keys\.age$/, restoreSource: "records" },
+  // The recovery records and their keys are written anew together.
+  { name: "records", pattern: /^node-1\/labels\/files$/, replacement: recordKeysFile, restoreSource: "backup" },
+  {
+    name: "records-position",
+    pattern: /^node-1\/labels\/position\.json$/,
+    aim: /":(\d+)/,
+    replacement: recordKeysFile,
+    restoreSource: "backup",
+  },
+  { name: "records-keys", pattern: recordKeysFile, replacement: recordKeysFile, restoreSource: "records" },
   { name: "backup", pattern: backupFile, replacement: backupFile, restoreSource: "backup" },
   // Earlier versions wrote no checksum, so a missing one is no damage.
   {

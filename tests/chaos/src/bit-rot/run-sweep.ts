@@ -24,7 +24,7 @@ const columns: Readonly<Record<Outcome, string>> = {
   reportedLoss: "only copy lost, and reported",
 };
 /** Copies of one fixture have the same ports and certificates, so they can't run side by side. Longer lists get several. */
-const casesPerFixtureMax = 30;
+const casesPerFixtureMax = 60;
 /** A case waits for elections and heartbeats about as long as it computes. */
 const laneCount = Math.min(8, availableParallelism() + 1);
 
@@ -37,6 +37,8 @@ export async function runSweep(options: SweepOptions): Promise<readonly CaseResu
     const count = Math.ceil(list.length / casesPerFixtureMax);
     return [...Map.groupBy(list, (_, position) => position % count).values()];
   });
+  // The longest lists come last, and so are taken first.
+  waiting.sort((left, right) => left.length - right.length);
   const results: CaseResult[] = [];
   const runLane = async (): Promise<void> => {
     for (let list = waiting.pop(); list !== undefined; list = waiting.pop())
