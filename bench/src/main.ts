@@ -15,7 +15,8 @@ import { measureVersus } from "./versus.ts";
 
 /** Each benchmark runs on a new cluster, so that one does not fill the caches for another. */
 const benches: Readonly<Record<string, (options: BenchOptions) => Promise<readonly Measurement[]>>> = {
-  versus: (options) => measureVersus({ ...options, against: values.against, weed: values.weed }),
+  versus: (options) =>
+    measureVersus({ ...options, against: values.against, weed: values.weed, pattern: new RegExp(values.workloads) }),
   "metadata-size": ({ files }) => measureMetadataSize(values.against, files),
   transfer: (options) => withCluster((cluster) => measureTransfer(cluster, options.gibibytes)),
   "small-files": (options) => withCluster((cluster) => measureSmallFiles(cluster, options.files)),
@@ -73,6 +74,7 @@ Whole-system figures, each on a cluster of its own. Without a name all but "scal
 Benches: ${Object.keys(benches).join(", ")}
   --against PATH      another checkout, installed, that "versus" and "metadata-size" compare with this one; may be repeated
   --weed PATH         the program of SeaweedFS, for "versus"
+  --workloads REGEX   only these workloads of "versus", such as "16 KiB|listings"
   --gib N             size of the file of "transfer" (1)
   --files N           files of each kind of "small-files" (3000)
   --entries N         entries of "search" (1000000)
@@ -119,6 +121,7 @@ function parseWords() {
       "advertise-host": { type: "string" },
       "no-large": { type: "boolean", default: false },
       against: { type: "string", multiple: true, default: [] },
+      workloads: { type: "string", default: "" },
       weed: { type: "string" },
       gib: { type: "string", default: "1" },
       files: { type: "string", default: "3000" },

@@ -15,6 +15,8 @@ export interface Store {
   /** Stores a file of `count` times these bytes. Returns a function that downloads it and gives its size. */
   put(name: string, bytes: Uint8Array, count?: number): Promise<() => Promise<number>>;
   readonly createFolder?: (name: string) => Promise<unknown>;
+  /** Lists 200 entries of the root folder. Returns how many it has. */
+  readonly listPage?: (offset: number) => Promise<number>;
   readonly putTree?: (localPath: string, name: string) => Promise<unknown>;
   /** Of all its servers so far. */
   cpuSeconds(): Promise<number>;
@@ -81,6 +83,13 @@ export async function startHoldfast(
   await holdfast.ok(["login", "--server", origin, "--email", testUser.email, "--password-stdin"], {
     input: testUser.password,
   });
+  const call = (method: string, message: object) =>
+    send(
+      "POST",
+      `${origin}/holdfast.drive.v1.DriveService/${method}`,
+      { ...headers, "Content-Type": "application/json" },
+      [Buffer.from(JSON.stringify(message))],
+    );
   return {
     name,
     async put(file, bytes, count = 1) {
@@ -94,13 +103,8 @@ export async function startHoldfast(
       return async () =>
         download(`${origin}/api/v1/files/${entryId}/content`, "--header", `Authorization: ${headers.Authorization}`);
     },
-    createFolder: (folderName) =>
-      send(
-        "POST",
-        `${origin}/holdfast.drive.v1.DriveService/CreateFolder`,
-        { ...headers, "Content-Type": "application/json" },
-        [Buffer.from(JSON.stringify({ name: folderName }))],
-      ),
+    createFolder: (folderName) => call("CreateFolder", { name: folderName }),
+    listPage: async (offset) => (JSON.parse(await call("ListFolder", { offset })) as { totalCount: number }).totalCount,
     putTree: (localPath, target) => holdfast.ok(["put", "-r", `${localPath}/.`, `/${target}`]),
     cpuSeconds: () => cpuSeconds(cluster),
   };

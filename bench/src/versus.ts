@@ -13,13 +13,15 @@ export interface VersusOptions {
   readonly against: readonly string[];
   /** The program of SeaweedFS. */
   readonly weed: string | undefined;
+  /** Only the workloads whose names match. */
+  readonly pattern: RegExp;
   readonly treeFiles: number;
   readonly gibibytes: number;
 }
 
 interface Workload {
   readonly what: string;
-  readonly unit: "files" | "folders" | "MB";
+  readonly unit: "files" | "folders" | "pages" | "MB";
   readonly roundCount: number;
   /** Each client repeats its operation for so long in a round; 0 = once. */
   readonly roundMs: number;
@@ -42,7 +44,7 @@ export async function measureVersus(options: VersusOptions): Promise<readonly Me
   if (options.weed !== undefined) stores.push(...(await startSeaweed(options.weed, `${folder}/weed`, cleanup)));
   const measurements: Measurement[] = [];
   for (const workload of await workloads(options, `${folder}/tree`))
-    measurements.push(...(await byTurns(workload, stores)));
+    if (options.pattern.test(workload.what)) measurements.push(...(await byTurns(workload, stores)));
   return measurements;
 }
 
@@ -65,6 +67,7 @@ async function workloads({ treeFiles, gibibytes }: VersusOptions, tree: string):
     { ...many, what: "16 KiB files, 1 client", operation: put(16_384), clientCount: 1 },
     { ...many, what: "empty files, 16 clients", operation: put(0) },
     { ...many, what: "folders, 16 clients", unit: "folders", operation: (store) => store.createFolder },
+    { ...many, what: "listings of all these, 4 clients", unit: "pages", clientCount: 4, operation: listAnyPage },
     {
       ...large,
       what: "put -r of real files up to 128 KiB",
@@ -87,6 +90,15 @@ async function workloads({ treeFiles, gibibytes }: VersusOptions, tree: string):
       },
     },
   ];
+}
+
+/** Pages all over the folder that the workloads before have filled, so that many rows are read for the first time. */
+function listAnyPage({ listPage }: Store): (() => Promise<void>) | undefined {
+  let entryCount = 0;
+  if (listPage === undefined) return undefined;
+  return async () => {
+    entryCount = await listPage(Math.floor(Math.random() * Math.max(0, entryCount - 200)));
+  };
 }
 
 async function byTurns(workload: Workload, stores: readonly Store[]): Promise<readonly Measurement[]> {
