@@ -11,6 +11,7 @@ import type { Supervised } from "../supervised-process.ts";
 import type { MachineReport } from "../leader-link.ts";
 import type { Roles } from "./roles.ts";
 
+const keyFilesCheckMs = 10_000;
 const certificateLookMs = 10_000;
 
 /** The gateway's URL for this machine's supervisor (`own`), and for people (`shown`). */
@@ -42,6 +43,7 @@ export function describeMachine(
   const version = readVersion();
   const urls = gatewayUrls(settings);
   let certificate = { endsAtMs: 0, seenAtMs: 0 };
+  let keyFiles = { open: [] as string[], checkedAtMs: -Infinity };
   return async () => {
     const { gateway } = roles;
     const isLookDue = certificate.endsAtMs === 0 || performance.now() - certificate.seenAtMs > certificateLookMs;
@@ -50,6 +52,8 @@ export function describeMachine(
         endsAtMs: await probeCertificateEndMs(settings.host, settings.port),
         seenAtMs: performance.now(),
       };
+    if (performance.now() - keyFiles.checkedAtMs > keyFilesCheckMs)
+      keyFiles = { open: await findOpenKeyFiles(dataPath), checkedAtMs: performance.now() };
     const { blocks, bfree, bavail, bsize } = await statfs(dataPath, { bigint: true });
     const joined = await Promise.all(nodes.list().map(({ name }) => readJoinedNode(dataPath, name)));
     const failing = processes()
@@ -69,7 +73,7 @@ export function describeMachine(
         gatewayFeatures: gateway === undefined ? [] : gatewayFeatures(settings),
         certificateEndsAtMs: BigInt(certificate.endsAtMs),
         failing,
-        openKeyFiles: await findOpenKeyFiles(dataPath),
+        openKeyFiles: keyFiles.open,
       },
     };
   };
