@@ -33,6 +33,7 @@ import { serviceInstall } from "./commands/service.ts";
 import { trashLs, trashPurge, trashRestore } from "./commands/trash.ts";
 import { versionsGet, versionsKeep, versionsLs, versionsRestore, versionsRm } from "./commands/versions.ts";
 import { search } from "./commands/search.ts";
+import { uploadsCancel, uploadsLs } from "./commands/uploads.ts";
 import { df, du } from "./commands/usage.ts";
 import {
   userCodes,
@@ -70,6 +71,8 @@ const commands: Readonly<Record<string, Command>> = {
   "trash ls": trashLs,
   "trash restore": trashRestore,
   "trash purge": trashPurge,
+  "uploads ls": uploadsLs,
+  "uploads cancel": uploadsCancel,
   "versions ls": versionsLs,
   "versions get": versionsGet,
   "versions restore": versionsRestore,

@@ -4,7 +4,7 @@ import { mkdir, mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import { startHttpGateway, type HttpGateway } from "../../../gateway/src/testing/http-gateway.ts";
+import { ada, startHttpGateway, type HttpGateway } from "../../../gateway/src/testing/http-gateway.ts";
 import type { Command } from "../command.ts";
 import { entryAt, findEntry } from "../remote-path.ts";
 import { openSession } from "../session.ts";
@@ -12,6 +12,8 @@ import { recordedContext } from "../testing/recorded-context.ts";
 import { uploadFile } from "../transfer/upload-file.ts";
 import { get } from "./get.ts";
 import { put } from "./put.ts";
+import { uploadsCancel, uploadsLs } from "./uploads.ts";
+import { userSet } from "./user.ts";
 
 const partSizeBytes = 2 * 65_536;
 
@@ -88,4 +90,23 @@ test("a file that grows while it is sent is stored as far as it was read", async
   const file = writeDated("log", bytes);
   await expect(putInParts(file, "log", () => appendFileSync(file, "more"))).rejects.toThrow("stored as it was read");
   expect((await stored("/log")).equals(bytes)).toBe(true);
+});
+
+test("unfinished uploads are listed and cancelled, and the refusal at the limit says how", async () => {
+  const { drive } = await openSession();
+  const start = (name: string) => drive.startUpload({ uploadId: name.repeat(32), name });
+  const listed = async () => {
+    const context = recordedContext();
+    await uploadsLs.run([], context);
+    return (context.documents[0] as { uploads: { path: string }[] }).uploads.map((upload) => upload.path);
+  };
+  await run(userSet, ada.email, "--max-uploads", "3");
+  for (const name of ["a", "b", "c"]) await start(name);
+  await expect(start("d")).rejects.toThrow("holdfast uploads cancel");
+  await expect(run(uploadsCancel, "/a", "/x")).rejects.toMatchObject({ kind: "notFound" });
+  await expect(run(uploadsCancel)).rejects.toThrow("usage");
+  await run(uploadsCancel, "/b", "c".repeat(32));
+  expect(await listed()).toEqual(["/a"]);
+  await run(uploadsCancel, "--all");
+  expect(await listed()).toEqual([]);
 });

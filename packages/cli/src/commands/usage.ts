@@ -1,3 +1,4 @@
+import type { AccountLimits } from "@holdfast/proto/master/v1/master";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { formatBytes } from "@holdfast/base";
 import { parseWords } from "../arguments.ts";
@@ -56,7 +57,9 @@ export const df: Command = {
       oldVersionsBytes: Number(usage.oldVersions?.bytes ?? 0n),
       trashBytes: Number(usage.trash?.bytes ?? 0n),
     };
-    output.document({ usedBytes, freeBytes, quotaBytes, ...parts, fileCount: Number(usage.files?.fileCount ?? 0n) });
+    const limits = limitsOf(usage.limits);
+    const fileCount = Number(usage.files?.fileCount ?? 0n);
+    output.document({ usedBytes, freeBytes, quotaBytes, ...parts, fileCount, ...limits });
     output.line(
       formatTable(
         ["SIZE", "WHAT"],
@@ -69,5 +72,21 @@ export const df: Command = {
         ],
       ),
     );
+    if (limits === undefined) return;
+    const { entryCount, entriesMax, uploadCount, uploadsMax } = limits;
+    output.line(`${entryCount} of ${entriesMax} files and folders, ${uploadCount} of ${uploadsMax} unfinished uploads`);
   },
 };
+
+/** As `--json` prints them. Undefined if the server does not tell. */
+export function limitsOf(
+  limits: AccountLimits | undefined,
+): Record<"entryCount" | "entriesMax" | "uploadCount" | "uploadsMax", number> | undefined {
+  if (limits === undefined) return undefined;
+  return {
+    entryCount: Number(limits.entryCount),
+    entriesMax: Number(limits.entriesMax),
+    uploadCount: Number(limits.uploadCount),
+    uploadsMax: Number(limits.uploadsMax),
+  };
+}

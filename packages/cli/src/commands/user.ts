@@ -6,6 +6,7 @@ import { exitCodes, ExitSignal, UsageError } from "../exit-code.ts";
 import { formatTable, formatTime } from "../output.ts";
 import { openSession, type Session } from "../session.ts";
 import { withRetries } from "../transfer/retry.ts";
+import { limitsOf } from "./usage.ts";
 
 export const userLs: Command = {
   usage: "user ls",
@@ -28,15 +29,28 @@ export const userLs: Command = {
         sessionCount: activity?.sessionCount ?? 0,
         usedBytes: activity?.usedBytes ?? 0n,
         quotaBytes: user.quotaBytes,
+        ...limitsOf(activity?.limits),
       };
     });
     output.document(accounts);
     const rows = users.map((user, position) => {
-      const { lastSignInAtMs = 0n, usedBytes = 0n } = activities[position] ?? {};
+      const { lastSignInAtMs = 0n, usedBytes = 0n, limits } = activities[position] ?? {};
       const seen = lastSignInAtMs === 0n ? "-" : formatTime(Number(lastSignInAtMs));
-      return [user.email, user.name, standingOf(user), formatBytes(Number(usedBytes)), quotaText(user), seen];
+      const counts =
+        limits === undefined
+          ? ["?", "?"]
+          : [`${limits.entryCount}/${limits.entriesMax}`, `${limits.uploadCount}/${limits.uploadsMax}`];
+      return [
+        user.email,
+        user.name,
+        standingOf(user),
+        formatBytes(Number(usedBytes)),
+        quotaText(user),
+        ...counts,
+        seen,
+      ];
     });
-    output.line(formatTable(["E-MAIL", "NAME", "ROLE", "USED", "OF", "LAST SIGN-IN"], rows));
+    output.line(formatTable(["E-MAIL", "NAME", "ROLE", "USED", "OF", "ENTRIES", "UPLOADS", "LAST SIGN-IN"], rows));
   },
 };
 
@@ -77,7 +91,8 @@ export const userInvite: Command = {
 };
 
 export const userSet: Command = {
-  usage: "user set EMAIL [--name NAME] [--quota 50GB|none] [--admin|--no-admin]",
+  usage:
+    "user set EMAIL [--name NAME] [--quota 50GB|none] [--max-entries N|default] [--max-uploads N|default] [--admin|--no-admin]",
   summary: "change an account; another role signs it out",
   async run(words, context) {
     const rules = {
@@ -85,24 +100,37 @@ export const userSet: Command = {
       quota: { type: "string" },
       admin: { type: "boolean" },
       "no-admin": { type: "boolean" },
+      "max-entries": { type: "string" },
+      "max-uploads": { type: "string" },
     } as const;
     const parsed = parseWords(words, rules, { min: 1, max: 1, usage: userSet.usage });
     const [name, quotaBytes] = [parsed.text("name"), quotaOf(parsed.text("quota"))];
+    const [entriesMax, uploadsMax] = [limitOf(parsed.text("max-entries")), limitOf(parsed.text("max-uploads"))];
     const isAdmin = parsed.flag("admin");
     const hasRole = isAdmin || parsed.flag("no-admin");
     if (isAdmin && parsed.flag("no-admin")) throw new UsageError(`usage: holdfast ${userSet.usage}`);
-    if (name === undefined && quotaBytes === undefined && !hasRole)
+    if ([name, quotaBytes, entriesMax, uploadsMax].every((value) => value === undefined) && !hasRole)
       throw new UsageError(`There is nothing to change.\nusage: holdfast ${userSet.usage}`);
     const change = {
       ...(name === undefined ? {} : { name }),
       ...(quotaBytes === undefined ? {} : { quotaBytes: BigInt(quotaBytes) }),
       ...(hasRole ? { isAdmin } : {}),
+      entriesMax,
+      uploadsMax,
     };
     await withUser(parsed.positionals[0], context, "was changed", (session, { userId }) =>
       session.admin.changeUser({ userId, ...change }),
     );
   },
 };
+
+/** 0 = the default. */
+function limitOf(text: string | undefined): bigint | undefined {
+  if (text === undefined) return undefined;
+  if (text === "default") return 0n;
+  if (/^[1-9][0-9]{0,11}$/.test(text)) return BigInt(text);
+  throw new UsageError(`A limit is a whole number from 1, or "default", not "${text}".`);
+}
 
 export const userCodes: Command = {
   usage: "user codes EMAIL [--channels email,sms|none] [--phone N] [--lost-app]",

@@ -18,13 +18,13 @@ export type OwnUsage = Omit<GetUsageResponse, "$typeName" | "$unknown" | "index"
  */
 export async function readOwnUsage(masters: Masters, caller: Caller, scope: RequestScope): Promise<OwnUsage> {
   const usage = await masters.queries.getUsage(create(GetUsageRequestSchema, { userId: caller.userId }), scope);
-  const { files, oldVersions, trash, quotaBytes } = usage;
+  const { files, oldVersions, trash, quotaBytes, limits } = usage;
   const usedBytes = [files, oldVersions, trash].reduce((sum, part) => sum + (part?.bytes ?? 0n), 0n);
   const leftBytes = quotaBytes > usedBytes ? quotaBytes - usedBytes : 0n;
   const isLimited = quotaBytes > 0n && leftBytes < usage.freeBytes;
   const freeBytes = isLimited ? leftBytes : usage.freeBytes;
   const { folderId } = caller.access;
-  if (folderId === 0n) return { files, oldVersions, trash, quotaBytes, usedBytes, freeBytes };
+  if (folderId === 0n) return { files, oldVersions, trash, quotaBytes, usedBytes, freeBytes, limits };
   const request = create(GetEntryRequestSchema, { entryId: folderId, ...seenBy(caller) });
   const { treeFileCount = 0n, treeBytes = 0n } = (await masters.queries.getEntry(request, scope)).entry ?? {};
   const inFolder = create(UsageSchema, { fileCount: treeFileCount, bytes: treeBytes });

@@ -3,7 +3,13 @@ import { create } from "@bufbuild/protobuf";
 import { HoldfastError } from "@holdfast/base";
 import type { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { Entry } from "@holdfast/proto/model/v1/model";
-import { GetUploadRequestSchema, type GetUploadResponse } from "@holdfast/proto/master/v1/master";
+import {
+  GetUploadRequestSchema,
+  ListUploadsRequestSchema,
+  type GetUploadResponse,
+  type ListUploadsRequest,
+  type ListUploadsResponse,
+} from "@holdfast/proto/master/v1/master";
 import { seenBy } from "./actor.ts";
 import { entryAfter } from "./entry-after.ts";
 import { guardedConflict } from "./file-commit.ts";
@@ -55,6 +61,12 @@ export interface Uploads {
   start(caller: Caller, upload: UploadStart, scope: RequestScope): Promise<number>;
   /** Returns the parts that are stored. Errors: notFound. */
   get(caller: Caller, uploadId: string, scope: RequestScope): Promise<GetUploadResponse>;
+  /** Returns a page of the caller's uploads, oldest first. */
+  list(
+    caller: Caller,
+    page: Pick<ListUploadsRequest, "limit" | "cursor">,
+    scope: RequestScope,
+  ): Promise<ListUploadsResponse>;
   /** Stores a part, or replaces it. Errors: notFound, tooLarge, checksumMismatch, tooBusy, cancelled, unavailable. */
   storePart(caller: Caller, part: IncomingPart, scope: RequestScope): Promise<StoredUploadPart>;
   /** Idempotent. Errors: notFound, precondition (parts missing), checksumMismatch, nameTaken, invalidArgument. */
@@ -93,6 +105,9 @@ export function createUploads(masters: Masters, options: UploadsOptions): Upload
 
   return {
     get,
+
+    list: (caller, page, scope) =>
+      masters.queries.listUploads(create(ListUploadsRequestSchema, { ...seenBy(caller), ...page }), scope),
 
     async start(caller, { uploadId, bodyBytesMax = 0, ...file }, scope) {
       requireName(file.name);

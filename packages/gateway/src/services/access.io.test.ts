@@ -191,6 +191,7 @@ const reachingOut: {
   listFolder: ({ outsideFolderId }) => [{ folderId: outsideFolderId }, { folderId: edge.caller.rootEntryId }],
   getUsage: () => [],
   search: () => [],
+  listUploads: () => [],
   watch: () => [],
   // Its refusals are inside the answer; it has a test of its own.
   putFiles: () => [],

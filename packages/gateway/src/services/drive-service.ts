@@ -135,7 +135,10 @@ function createTrashMethods(
 /** Methods for uploads in parts. */
 function createUploadMethods(
   gateway: Gateway,
-): Pick<ServiceImpl<typeof DriveService>, "startUpload" | "getUpload" | "commitUpload" | "abortUpload"> {
+): Pick<
+  ServiceImpl<typeof DriveService>,
+  "startUpload" | "getUpload" | "listUploads" | "commitUpload" | "abortUpload"
+> {
   const { uploads } = gateway.drive;
   return {
     async startUpload(
@@ -154,6 +157,11 @@ function createUploadMethods(
     async getUpload({ uploadId }, context) {
       const caller = callerOf(context);
       return create(GetUploadResponseSchema, { upload: await uploads.get(caller, uploadId, scopeOf(context)) });
+    },
+
+    async listUploads({ limit, cursor }, context) {
+      const page = await uploads.list(callerOf(context), { limit, cursor }, scopeOf(context));
+      return { uploads: page.uploads, cursor: page.cursor };
     },
 
     async commitUpload({ uploadId, sizeBytes, sha256, partSha256s, clientChecksums }, context) {

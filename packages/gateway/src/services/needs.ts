@@ -69,6 +69,7 @@ const driveNeeds: NeedsOf<typeof DriveService> = {
   startUpload: "write",
   putFiles: "write",
   getUpload: "write",
+  listUploads: "write",
   commitUpload: "write",
   abortUpload: "write",
   listLargest: "readAll",

@@ -4,8 +4,9 @@ import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { decideContinuePurge } from "../domain/namespace/decide-purge.ts";
 import { orderedPage } from "../domain/ordered-index.ts";
 import { isDerivedKey, readerOf } from "../domain/tables.ts";
+import { uploadsOfUserSet } from "../domain/uploads/state.ts";
 import { folderSumsTable, largeFileBytesMin, largeFilesSet, trashSumsTable } from "../domain/usage/state.ts";
-import { commitFile, DomainWorld, moveEntry } from "../testing/domain-world.ts";
+import { commitFile, DomainWorld, moveEntry, startUpload } from "../testing/domain-world.ts";
 import { fillSums } from "./fill-sums.ts";
 
 /** The sums of a world as its events left them, and as they are worked out from its entries alone. */
@@ -18,6 +19,7 @@ async function sumsBothWays(world: DomainWorld): Promise<readonly [kept: unknown
   const [kept, filled] = [world.tables, readerOf(store)].map((tables) => ({
     folders: entryIds.map((entryId) => tables.get(folderSumsTable, [entryId])),
     trashes: [1, 2].map((owner) => tables.get(trashSumsTable, [owner])),
+    uploads: orderedPage(tables, uploadsOfUserSet(1), { offset: 0, limit: 100 }),
     large: [1, 2].map((owner) => orderedPage(tables, largeFilesSet(owner), { offset: 0, limit: 100 })),
   }));
   return [kept, filled];
@@ -40,18 +42,25 @@ describe("sums of used space", () => {
     file(inner, "large", 2 * largeFileBytesMin);
     file(folder, "small", 10);
     const sums = (folderId: number): unknown => world.tables.get(folderSumsTable, [folderId]);
-    const both = { fileCount: 2, bytes: 2 * largeFileBytesMin + 10, oldBytes: largeFileBytesMin + 1000 };
-    expect([sums(rootId), sums(folder)]).toEqual([both, both]);
+    const both = {
+      fileCount: 2,
+      bytes: 2 * largeFileBytesMin + 10,
+      oldBytes: largeFileBytesMin + 1000,
+      folderCount: 3,
+    };
+    expect([sums(rootId), sums(folder)]).toEqual([both, { ...both, folderCount: 1 }]);
+    world.must(startUpload({ userId, parentId: rootId, name: "u", uploadId: "a".repeat(32), partSizeBytes: 1024 }));
 
     world.must(moveEntry({ userId, entryId: inner, targetParentId: other }));
-    const moved = { fileCount: 1, bytes: 2 * largeFileBytesMin, oldBytes: largeFileBytesMin + 1000 };
-    expect([sums(rootId), sums(folder), sums(other)]).toEqual([both, { fileCount: 1, bytes: 10, oldBytes: 0 }, moved]);
+    const moved = { fileCount: 1, bytes: 2 * largeFileBytesMin, oldBytes: largeFileBytesMin + 1000, folderCount: 1 };
+    const left = { fileCount: 1, bytes: 10, oldBytes: 0, folderCount: 0 };
+    expect([sums(rootId), sums(folder), sums(other)]).toEqual([both, left, moved]);
     let [kept, filled] = await sumsBothWays(world);
     expect(kept).toEqual(filled);
 
     world.must({ kind: "trashEntry", entryId: other, userId, onlyIfEmpty: false });
-    expect(world.tables.get(trashSumsTable, [userId])).toEqual(moved);
-    expect(sums(rootId)).toEqual({ fileCount: 1, bytes: 10, oldBytes: 0 });
+    expect(world.tables.get(trashSumsTable, [userId])).toEqual({ ...moved, folderCount: 2 });
+    expect(sums(rootId)).toEqual({ ...left, folderCount: 1 });
     [kept, filled] = await sumsBothWays(world);
     expect(kept).toEqual(filled);
 

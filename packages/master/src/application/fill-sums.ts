@@ -1,7 +1,9 @@
 import type { KeyValueStore } from "@holdfast/runtime";
 import { isGone } from "../domain/namespace/lookup.ts";
 import { entryKind, entryTable, type EntryRecord } from "../domain/namespace/state.ts";
+import { orderedInsert } from "../domain/ordered-index.ts";
 import { readerOf, tablesOf, type TableReader } from "../domain/tables.ts";
+import { uploadExpiryKey, uploadsOfUserSet, uploadTable } from "../domain/uploads/state.ts";
 import { folderSumsTable, sumsFilledTable, trashSumsTable, type SumsRecord } from "../domain/usage/state.ts";
 import { addSums, noSums, noteFileSize, setSums, sumsOf } from "../domain/usage/sums.ts";
 import { tableRange } from "./table-range.ts";
@@ -9,13 +11,14 @@ import { WriteBuffer } from "./write-buffer.ts";
 
 const batchRowsMax = 1024;
 
-/** Whether the tables contain the sums of `domain/usage`. Tables written by the first release have none. */
+/** Whether the tables contain the sums of `domain/usage`. Tables of earlier releases lack some or all. */
 export function areSumsFilled(tables: TableReader): boolean {
-  return tables.get(sumsFilledTable, []) !== undefined;
+  return tables.get(sumsFilledTable, [])?.hasCounts === true;
 }
 
 /**
- * Computes the sums of all entries, once, for tables that have none. Nothing else may write during this; later events
+ * Computes the sums of all entries and each account's list of uploads, once, for tables that lack them.
+ * Nothing else may write during this; later events
  * keep the sums up to date. A crash restarts the computation, because only the last batch marks it as complete.
  */
 export async function fillSums(store: KeyValueStore): Promise<void> {
@@ -27,6 +30,8 @@ export async function fillSums(store: KeyValueStore): Promise<void> {
   for await (const [[entryId], entry] of tableRange(store, entryTable)) {
     if (entry.kind === entryKind.folder) {
       folders.set(entryId, entry);
+      if (entry.parentId !== 0) add(direct, entry.parentId, { folderCount: 1 });
+      else if (entry.trashedAtMs > 0 && !isGone(reader, entry)) add(trashes, entry.ownerId, { folderCount: 1 });
       continue;
     }
     noteFileSize(output.tables, entryId, { ...entry, sizeBytes: 0 }, entry.sizeBytes);
@@ -43,11 +48,16 @@ export async function fillSums(store: KeyValueStore): Promise<void> {
     await output.passOn();
   }
   for (const [ownerId, sums] of trashes) setSums(output.tables, trashSumsTable, ownerId, sums);
-  output.tables.set(sumsFilledTable, [], {});
+  for await (const [[uploadId], { ownerId, expiresAtMs }] of tableRange(store, uploadTable)) {
+    if (expiresAtMs > 0)
+      orderedInsert(output.tables, uploadsOfUserSet(ownerId), uploadExpiryKey(expiresAtMs, uploadId));
+    await output.passOn();
+  }
+  output.tables.set(sumsFilledTable, [], { hasCounts: true });
   await output.finish();
 }
 
-function add(sums: Map<number, SumsRecord>, id: number, change: SumsRecord): void {
+function add(sums: Map<number, SumsRecord>, id: number, change: Partial<SumsRecord>): void {
   sums.set(id, addSums(sums.get(id) ?? noSums, change));
 }
 

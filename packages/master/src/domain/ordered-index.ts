@@ -66,6 +66,7 @@ export const orderedFamily = {
   evictableByApp: 45,
   evicting: 46,
   largeFiles: firstDerivedTag,
+  uploadsOfUser: firstDerivedTag + 1,
 } as const;
 
 const rootNumber = 0;

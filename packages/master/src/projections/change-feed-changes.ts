@@ -118,6 +118,7 @@ class Collected {
         return;
       case "userReplaced":
       case "userChanged":
+      case "userLimitsChanged":
       case "userDisabled":
         this.accounts.add(event.userId);
         return;

@@ -139,6 +139,8 @@ function summarisePeople(event: DomainEvent, tables: TableReader): string | unde
   switch (event.kind) {
     case "userChanged":
       return `Account ${userName(tables, event.userId)} changed${event.isDisabled ? " (disabled)" : ""}`;
+    case "userLimitsChanged":
+      return `Limits of account ${userName(tables, event.userId)} changed`;
     case "userRemoved":
       return event.heirId === 0
         ? "Account without files removed"

@@ -33,7 +33,13 @@ import {
   type AccountRead,
 } from "../application/queries/account-queries.ts";
 import { getEntry, listFolder, listTrash, resolvePath } from "../application/queries/entry-queries.ts";
-import { getFileLayout, getUpload, listSparsePacks, type RankPlaces } from "../application/queries/file-queries.ts";
+import {
+  getFileLayout,
+  getUpload,
+  listSparsePacks,
+  listUploads,
+  type RankPlaces,
+} from "../application/queries/file-queries.ts";
 import { getTree } from "../application/queries/tree-query.ts";
 import { getArchive, getUsage, listLargest } from "../application/queries/usage-queries.ts";
 import { getCopy, listVersions } from "../application/queries/version-queries.ts";
@@ -118,6 +124,7 @@ export function createQueryService(options: QueryServiceOptions): ServedService 
       read({ atLeastIndex: 0n }, context, () => listSparsePacks(tables, request, options)),
     getUpload: (request, context) =>
       read(request, context, (now) => getUpload(tables, request, { ...now, rankPlaces: options.rankPlaces })),
+    listUploads: (request, context) => read(request, context, ({ nowMs }) => listUploads(tables, request, nowMs)),
     getUser: (request, context) => read(request, context, (now) => getUser(tables, request, now)),
     listUsers: (request, context) => readInSlices(request, context, (now) => listUsers(tables, request, now)),
     getSession: (request, context) => read(request, context, (now) => getSession(tables, request, now)),

@@ -122,13 +122,14 @@ function checkUploads(world: DomainWorld): void {
     expect(world.tables.get(unfinishedTable, [owner])?.bytes ?? 0).toBe(unfinished.get(owner) ?? 0);
 }
 
-/** Checks that the totals of folders, trashes and accounts equal the sums of their files. */
+/** Checks that the totals of folders, trashes and accounts equal the sums of their files and folders. */
 function checkSums(world: DomainWorld, entries: ReadonlyMap<number, EntryRecord>): void {
   const expected = new Map<number, SumsRecord>();
   const trashes = new Map<number, SumsRecord>();
   for (const [entryId, entry] of entries) {
-    if (entry.kind === entryKind.folder) continue;
-    const sums = sumsOf(world.tables, entryId, entry);
+    const isFolder = entry.kind === entryKind.folder;
+    const sums = isFolder ? { folderCount: 1 } : sumsOf(world.tables, entryId, entry);
+    if (isFolder) expected.set(entryId, addSums(expected.get(entryId) ?? noSums, sums));
     let top = entry;
     for (let id = entry.parentId; id !== 0; id = top.parentId) {
       expected.set(id, addSums(expected.get(id) ?? noSums, sums));

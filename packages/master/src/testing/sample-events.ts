@@ -267,6 +267,7 @@ export const sampleEvents: readonly DomainEvent[] = [
   ...versionSampleEvents,
   ...evictionSampleEvents,
   ...resaveSampleEvents,
+  { kind: "userLimitsChanged", userId: 1, entriesMax: 20_000_000, uploadsMax: 50 },
 ];
 
 /** Name of the file with the encoded event. */

@@ -25,6 +25,8 @@ export function userToWire(userId: number, user: UserRecord, options: { readonly
     createdAtMs: BigInt(user.createdAtMs),
     name: user.name,
     quotaBytes: BigInt(user.quotaBytes),
+    entriesMax: BigInt(user.entriesMax),
+    uploadsMax: BigInt(user.uploadsMax),
     isInvited: user.passwordHash === "",
   });
 }

@@ -1,5 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import {
+  AccountLimitsSchema,
   GetAppPasswordResponseSchema,
   GetAuthenticatorResponseSchema,
   GetSessionResponseSchema,
@@ -63,6 +64,7 @@ import type { TableReader } from "../../domain/tables.ts";
 import { idAtEnd, restOfTimeKey } from "../../domain/time-key.ts";
 import { appPasswordToWire, sessionToWire, userToWire } from "../../wire/account.ts";
 import { linkOfUser, userOfLink } from "../../domain/accounts/links.ts";
+import { limitsOf } from "../../domain/usage/limits.ts";
 import { usedBytes } from "../../domain/usage/quota.ts";
 import { requestInteger } from "../../wire/request.ts";
 import { absent, formerPath } from "./entry-queries.ts";
@@ -131,6 +133,7 @@ export function* listUsers(
 function activityOf(tables: TableReader, userId: number, user: UserRecord): UserActivity {
   return create(UserActivitySchema, {
     usedBytes: BigInt(usedBytes(tables, userId)),
+    limits: messageOf(AccountLimitsSchema, limitsOf(tables, userId, user)),
     lastSignInAtMs: BigInt(user.lastSignInAtMs),
     sessionCount: orderedCount(tables, sessionsSet(userId)),
     invitationExpiresAtMs: BigInt(linkOfUser(tables, userId, "invitation")?.expiresAtMs ?? 0),

@@ -1,11 +1,12 @@
 import { create } from "@bufbuild/protobuf";
-import { HoldfastError, mayUseOwn } from "@holdfast/base";
+import { HoldfastError, mayUseOwn, toHex } from "@holdfast/base";
 import {
   ChunkLayoutSchema,
   ChunkPlaceSchema,
   GetFileLayoutResponseSchema,
   GetUploadResponseSchema,
   ListSparsePacksResponseSchema,
+  ListUploadsResponseSchema,
   StoredPartSchema,
   type ChunkLayout,
   type ChunkPlace,
@@ -15,6 +16,8 @@ import {
   type GetUploadResponse,
   type ListSparsePacksRequest,
   type ListSparsePacksResponse,
+  type ListUploadsRequest,
+  type ListUploadsResponse,
   type StoredPart,
 } from "@holdfast/proto/master/v1/master";
 import { findEntry } from "../../domain/access/find-entry.ts";
@@ -23,13 +26,16 @@ import { extentsOf, wholeChunk, type Extent } from "../../domain/content/content
 import type { InPlacePlan } from "../../domain/content/in-place.ts";
 import { entryKind } from "../../domain/namespace/state.ts";
 import { modificationTimeOf, readVersion } from "../../domain/namespace/versions.ts";
+import { orderedPageAfter } from "../../domain/ordered-index.ts";
 import { clusterTable } from "../../domain/state.ts";
-import type { PlainOf } from "../../plain/plain.ts";
+import { messageOf, type PlainOf } from "../../plain/plain.ts";
 import type { TableReader } from "../../domain/tables.ts";
-import { uploadPartTable, uploadTable } from "../../domain/uploads/state.ts";
+import { restOfTimeKey } from "../../domain/time-key.ts";
+import { uploadLifetimeMs } from "../../domain/uploads/decide.ts";
+import { uploadPartTable, uploadsOfUserSet, uploadTable, type UploadRecord } from "../../domain/uploads/state.ts";
 import { entryToWire } from "../../wire/entry.ts";
-import { requestInteger } from "../../wire/request.ts";
-import { absent, principalOf, readEntry } from "./entry-queries.ts";
+import { pageLimit, requestInteger } from "../../wire/request.ts";
+import { absent, formerPath, principalOf, readEntry } from "./entry-queries.ts";
 
 /** Live nodes among these, best first, with their addresses. */
 export type RankPlaces = (tables: TableReader, nodeIds: readonly number[]) => readonly PlainOf<ChunkPlace>[];
@@ -97,10 +103,7 @@ export function getUpload(
 ): GetUploadResponse {
   const { uploadId } = request;
   const upload = /^[0-9a-f]{32}$/.test(uploadId) ? tables.get(uploadTable, [uploadId]) : undefined;
-  const userId = requestInteger(request.userId, "user_id");
-  if (upload === undefined || upload.expiresAtMs <= options.nowMs) throw absent("The upload");
-  const isInReach = request.withinFolderId === 0n || findEntry(tables, upload.parentId, principalOf(request), "add").ok;
-  if (!mayUseOwn(userId, "read", upload.ownerId) || !isInReach) throw absent("The upload");
+  if (upload === undefined || !isVisible(tables, upload, request, options.nowMs)) throw absent("The upload");
   const parts: StoredPart[] = [];
   const chunkIds: number[] = [];
   for (let part = 0; part < upload.partLimit; part++) {
@@ -123,4 +126,33 @@ export function getUpload(
     index: options.index,
     layout: request.withLayout === true ? layout : undefined,
   });
+}
+
+/** A page of an account's unfinished uploads. */
+export function listUploads(tables: TableReader, request: ListUploadsRequest, nowMs: number): ListUploadsResponse {
+  const limit = pageLimit(request.limit, { whenZero: 200, max: 1000 });
+  const set = uploadsOfUserSet(requestInteger(request.userId, "user_id"));
+  const keys = orderedPageAfter(tables, set, { key: request.cursor, limit });
+  const topId = requestInteger(request.withinFolderId, "within_folder_id");
+  const topPath = topId === 0 ? "/" : formerPath(tables, topId);
+  const uploads = keys.flatMap((key) => {
+    const uploadId = toHex(restOfTimeKey(key));
+    const upload = tables.get(uploadTable, [uploadId]);
+    if (upload === undefined || !isVisible(tables, upload, request, nowMs)) return [];
+    const path = formerPath(tables, upload.parentId);
+    const folderPath = topPath === "/" ? path : path.slice(topPath.length) || "/";
+    return [{ ...upload, uploadId, folderPath, startedAtMs: upload.expiresAtMs - uploadLifetimeMs }];
+  });
+  return messageOf(ListUploadsResponseSchema, { uploads, cursor: keys.length === limit ? keys.at(-1) : undefined });
+}
+
+function isVisible(
+  tables: TableReader,
+  upload: UploadRecord,
+  request: GetUploadRequest | ListUploadsRequest,
+  nowMs: number,
+): boolean {
+  const isOwn = mayUseOwn(requestInteger(request.userId, "user_id"), "read", upload.ownerId);
+  if (!isOwn || upload.expiresAtMs <= nowMs) return false;
+  return request.withinFolderId === 0n || findEntry(tables, upload.parentId, principalOf(request), "add").ok;
 }

@@ -1,6 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { asAccount, compareBytes, HoldfastError, mayUseOwn } from "@holdfast/base";
 import {
+  AccountLimitsSchema,
   CommitFileSchema,
   GetArchiveResponseSchema,
   GetUsageResponseSchema,
@@ -25,9 +26,10 @@ import { childrenSet, entryKind, entryTable, type EntryRecord } from "../../doma
 import { orderedPage } from "../../domain/ordered-index.ts";
 import type { TableReader } from "../../domain/tables.ts";
 import { idAtEnd } from "../../domain/time-key.ts";
+import { limitsOf } from "../../domain/usage/limits.ts";
 import { largeFilesSet, trashSumsTable } from "../../domain/usage/state.ts";
 import { noSums, sumsOf } from "../../domain/usage/sums.ts";
-import { plainOf } from "../../plain/plain.ts";
+import { messageOf, plainOf } from "../../plain/plain.ts";
 import { writerFromWire } from "../../wire/command.ts";
 import { entryToWire } from "../../wire/entry.ts";
 import { pageLimit, requestInteger } from "../../wire/request.ts";
@@ -44,7 +46,8 @@ export function getUsage(
   cluster: { readonly index: bigint; readonly nowMs: number; readonly freeBytes: number },
 ): GetUsageResponse {
   const userId = requestInteger(request.userId, "user_id");
-  const { rootEntryId: rootId, quotaBytes } = userOf(tables, userId);
+  const user = userOf(tables, userId);
+  const { rootEntryId: rootId, quotaBytes } = user;
   requireQuota(tables, request, cluster.nowMs);
   const root = tables.get(entryTable, [rootId]);
   const files = root === undefined ? noSums : sumsOf(tables, rootId, root);
@@ -55,6 +58,7 @@ export function getUsage(
     trash: { fileCount: BigInt(trash.fileCount), bytes: BigInt(trash.bytes + trash.oldBytes) },
     freeBytes: BigInt(cluster.freeBytes),
     quotaBytes: BigInt(quotaBytes),
+    limits: messageOf(AccountLimitsSchema, limitsOf(tables, userId, user)),
     index: cluster.index,
   });
 }

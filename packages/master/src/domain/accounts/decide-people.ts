@@ -2,6 +2,7 @@ import { ok, refused } from "@holdfast/base";
 import type { CommandOf } from "../commands.ts";
 import type { DecideContext, DecideResult, Deciders, Refusal } from "../decision.ts";
 import type { DomainEvent, EventOf } from "../events.ts";
+import { featureLevels, levelFault } from "../feature-level.ts";
 import { invalid, notFound } from "../namespace/lookup.ts";
 import { orderedCount, orderedPage } from "../ordered-index.ts";
 import { clusterTable, nextIds } from "../state.ts";
@@ -69,7 +70,7 @@ function withoutPassword(
   return { kind: "userCreated", ...account, passwordHash: "", rootEntryId, phone: "", channels: [] };
 }
 
-/** Another name, role, state or quota. */
+/** Another name, role, state or quota, or other limits. */
 export function decideChangeUser(tables: TableReader, command: CommandOf<"changeUser">): DecideResult {
   const { userId } = command;
   const user = tables.get(usersTable, [userId]);
@@ -81,10 +82,17 @@ export function decideChangeUser(tables: TableReader, command: CommandOf<"change
   const lastOne = lastAdministratorFault(tables, userId, { isAdmin, isDisabled });
   if (lastOne !== undefined) return lastOne;
   const hasOtherRights = isAdmin !== user.isAdmin || isDisabled !== user.isDisabled;
-  if (!hasOtherRights && name === user.name && quotaBytes === user.quotaBytes)
-    return ok({ events: [], outcome: { userId } });
-  const changed = { kind: "userChanged", userId, name, isAdmin, isDisabled, quotaBytes } as const;
-  return ok({ events: [changed, ...(hasOtherRights ? endSessions(tables, userId) : [])], outcome: { userId } });
+  const events: DomainEvent[] = [];
+  const { entriesMax = user.entriesMax, uploadsMax = user.uploadsMax } = command;
+  if (entriesMax !== user.entriesMax || uploadsMax !== user.uploadsMax) {
+    const tooEarly = levelFault(tables, featureLevels.integrity);
+    if (tooEarly !== undefined) return tooEarly;
+    events.push({ kind: "userLimitsChanged", userId, entriesMax, uploadsMax });
+  }
+  if (hasOtherRights || name !== user.name || quotaBytes !== user.quotaBytes)
+    events.push({ kind: "userChanged", userId, name, isAdmin, isDisabled, quotaBytes });
+  if (hasOtherRights) events.push(...endSessions(tables, userId));
+  return ok({ events, outcome: { userId } });
 }
 
 /** No more signing in; all sessions end. */

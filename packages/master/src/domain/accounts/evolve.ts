@@ -30,7 +30,7 @@ export function evolveUserCreated(tables: Tables, event: EventOf<"userCreated">,
   const { kind: _kind, userId, ...facts } = event;
   noteId(tables, "user", userId);
   noteId(tables, "entry", event.rootEntryId);
-  const settings = { isDisabled: false, name: "", quotaBytes: 0, lastSignInAtMs: 0 };
+  const settings = { isDisabled: false, name: "", quotaBytes: 0, lastSignInAtMs: 0, entriesMax: 0, uploadsMax: 0 };
   tables.set(usersTable, [userId], { ...facts, ...settings, createdAtMs: dateOf(context) });
   tables.set(userByEmailTable, [event.email], { userId });
   orderedInsert(tables, usersSet, userKey(event.email, userId));
@@ -50,8 +50,8 @@ export function evolveUserPasswordChanged(tables: Tables, event: EventOf<"userPa
   changeUser(tables, event.userId, { passwordHash: event.passwordHash });
 }
 
-/** Another name, role, state or quota. */
-export function evolveUserChanged(tables: Tables, event: EventOf<"userChanged">): void {
+/** Another name, role, state or quota, or other limits. */
+export function evolveUserChanged(tables: Tables, event: EventOf<"userChanged" | "userLimitsChanged">): void {
   const { kind: _kind, userId, ...settings } = event;
   changeUser(tables, userId, settings);
 }
@@ -127,6 +127,7 @@ export const accountEvolvers = {
   userReplaced: evolveUserReplaced,
   userPasswordChanged: evolveUserPasswordChanged,
   userChanged: evolveUserChanged,
+  userLimitsChanged: evolveUserChanged,
   userDisabled: evolveUserDisabled,
   setupTokenIssued: evolveSetupTokenIssued,
   sessionStarted: evolveSessionStarted,

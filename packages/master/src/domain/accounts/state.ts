@@ -23,6 +23,9 @@ export interface UserRecord {
   readonly quotaBytes: number;
   /** 0 = never. */
   readonly lastSignInAtMs: number;
+  /** See `limitsOf`; 0 = the default. */
+  readonly entriesMax: number;
+  readonly uploadsMax: number;
 }
 
 /** Accounts; key: user id. */
@@ -42,6 +45,8 @@ export const usersTable = defineTable({
     name: later(text),
     quotaBytes: later(uint),
     lastSignInAtMs: later(uint),
+    entriesMax: later(uint),
+    uploadsMax: later(uint),
   }),
 });
 

@@ -6,6 +6,7 @@ import { featureLevels, levelFault } from "../feature-level.ts";
 import { invalid } from "../namespace/lookup.ts";
 import { entryKind } from "../namespace/state.ts";
 import type { TableReader } from "../tables.ts";
+import { checkEntryLimit } from "../usage/limits.ts";
 import { fitsQuota, quotaRefusal } from "../usage/quota.ts";
 import { sumsOf } from "../usage/sums.ts";
 import { createDraft } from "./draft.ts";
@@ -48,8 +49,9 @@ function folderFault(tables: TableReader, { entryId, entry }: LocatedEntry, user
     return notYet(`A copy is still filling "${entry.name}"`);
   if (running.filter((copy) => copy.userId === userId).length >= runningCopiesMax)
     return notYet(`${runningCopiesMax} folders of this account are being copied`);
-  const moreBytes = sumsOf(tables, entryId, entry).bytes;
-  return fitsQuota(tables, userId, moreBytes) ? undefined : quotaRefusal(tables, { ownerId: userId, moreBytes });
+  const { bytes: moreBytes, fileCount, folderCount } = sumsOf(tables, entryId, entry);
+  if (!fitsQuota(tables, userId, moreBytes)) return quotaRefusal(tables, { ownerId: userId, moreBytes });
+  return checkEntryLimit(tables, userId, fileCount + folderCount);
 }
 
 function decideFirstStep(tables: TableReader, command: CommandOf<"copyEntry">, top: Decision): DecideResult {
@@ -86,7 +88,7 @@ export function decideContinueCopy(tables: TableReader, { isDiskLow = false } = 
 
 /** A refusal's own message says that nothing was changed, which is not true of a copy that has begun. */
 function failureOf({ kind }: Refusal): string {
-  if (kind === "quotaExceeded") return "the account's quota is used up";
+  if (kind === "quotaExceeded") return "the account's quota is used up, or its limit of files and folders";
   return kind === "notFound" ? "it was deleted meanwhile" : "its folders would be nested too deeply";
 }
 

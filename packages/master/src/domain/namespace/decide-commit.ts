@@ -16,6 +16,7 @@ import { nameFault } from "./check-name.ts";
 import { checksumOf, clientChecksumsFault } from "./checksums.ts";
 import { changedMeanwhile, chooseName } from "./decide.ts";
 import { purgesOfOneBatch } from "./decide-purge.ts";
+import { checkEntryLimit } from "../usage/limits.ts";
 import { fitsQuota, olderVersionBytes, quotaRefusal } from "../usage/quota.ts";
 import { decideRoom } from "../versions/eviction.ts";
 import { pushedOut, recentVersionsMax } from "../versions/retention.ts";
@@ -185,6 +186,8 @@ function decideRoomForFile(
   moreBytes: number,
   context: SaveContext | undefined,
 ): Result<readonly DomainEvent[], Refusal> {
+  const tooMany = checkEntryLimit(tables, ownerId, 1);
+  if (tooMany !== undefined) return tooMany;
   if (context === undefined)
     return fitsQuota(tables, ownerId, moreBytes) ? ok([]) : quotaRefusal(tables, { ownerId, moreBytes });
   return decideRoom(tables, { ownerId, writer: context.writer ?? withoutLimits, atMs: context.atMs }, moreBytes);

@@ -5,6 +5,7 @@ import type { CommandOf } from "../commands.ts";
 import type { DecideResult, Deciders, Refusal } from "../decision.ts";
 import { nextIds } from "../state.ts";
 import type { TableReader } from "../tables.ts";
+import { checkEntryLimit } from "../usage/limits.ts";
 import { nameFault } from "./check-name.ts";
 import { keepBothName } from "./keep-both.ts";
 import { childNamed } from "./children.ts";
@@ -25,8 +26,8 @@ export function decideCreateFolder(tables: TableReader, command: CommandOf<"crea
     if (!command.keepExisting || !isFolder) return nameTaken(command.name);
     return ok({ events: [], outcome: { entryId: present.entryId, name: command.name } });
   }
-  const tooDeep = depthFault(parent.value);
-  if (tooDeep !== undefined) return tooDeep;
+  const beyond = depthFault(parent.value) ?? checkEntryLimit(tables, parent.value.ownerId, 1);
+  if (beyond !== undefined) return beyond;
   const [entryId = 0] = nextIds(tables, "entry");
   const { parentId, name, modifiedAtMs } = command;
   return ok({

@@ -47,6 +47,7 @@ export function entryOf(tables: Tables, entryId: number): EntryRecord {
 /** A folder. */
 export function evolveFolderCreated(tables: Tables, event: EventOf<"folderCreated">, context: EvolveContext): void {
   create(tables, { ...event, entryKind: entryKind.folder }, context);
+  addToFolders(tables, event.parentId, { folderCount: 1 });
   touchFolders(tables, event.parentId, context);
 }
 
@@ -55,7 +56,7 @@ export function evolveFileCreated(tables: Tables, event: EventOf<"fileCreated">,
   // Its time comes with its first version.
   create(tables, { ...event, entryKind: entryKind.file, modifiedAtMs: 0 }, context);
   addToUsage(tables, event.ownerId, { files: 1, bytes: 0 });
-  addToFolders(tables, event.parentId, { fileCount: 1, bytes: 0, oldBytes: 0 });
+  addToFolders(tables, event.parentId, { fileCount: 1 });
 }
 
 type Created = Omit<EventOf<"folderCreated">, "kind"> & { readonly entryKind: number };

@@ -5,8 +5,10 @@ import { chunkTable, garbageTable } from "../chunks/tables.ts";
 import { childNamed } from "../namespace/children.ts";
 import { entryTable } from "../namespace/state.ts";
 import { readVersion } from "../namespace/versions.ts";
-import { orderedCount } from "../ordered-index.ts";
+import { orderedCount, orderedInsert } from "../ordered-index.ts";
 import { usageTable } from "../state.ts";
+import { idKey } from "../time-key.ts";
+import { clusterUploadsMax } from "../usage/limits.ts";
 import { commitFile, DomainWorld, startUpload, testChunkSizeBytes } from "../../testing/domain-world.ts";
 import { decideExpireUploads, fileChunksMax, uploadLifetimeMs, uploadPartsMax } from "./decide.ts";
 import { uploadExpirySet, uploadPartTable, uploadTable } from "./state.ts";
@@ -51,6 +53,19 @@ function commit(sizeBytes: number): DomainCommand {
 function isGarbage(chunks: readonly WrittenChunk[]): boolean {
   return chunks.every((chunk) => world.tables.get(garbageTable, [chunk.chunkId]) !== undefined);
 }
+
+it("an account can begin a few uploads even if others have filled the cluster with theirs", () => {
+  for (let count = 0; count < clusterUploadsMax; count++) orderedInsert(world.tables, uploadExpirySet, idKey(count));
+  const begin = (number: number) => world.run(start({ uploadId: String(number).padStart(32, "0") }));
+  for (let number = 0; number < 16; number++) expect(begin(number)).toEqual({ partSizeBytes });
+  expect(begin(16)).toBe("quotaExceeded");
+});
+
+it("an upload has only a hundred tiny parts", () => {
+  world.must(start());
+  for (let number = 0; number < 100; number++) world.must(part(number, world.written(1)));
+  expect(world.run(part(100, world.written(1)))).toBe("invalidArgument");
+});
 
 it("unfinished uploads hold at most twice the quota, and one that was abandoned blocks no other", () => {
   world.must({ kind: "changeUser", userId, quotaBytes: 2 * partSizeBytes });

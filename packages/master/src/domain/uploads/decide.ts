@@ -19,10 +19,11 @@ import {
 import { freedAtOnceMax } from "../namespace/decide-purge.ts";
 import { childNamed } from "../namespace/children.ts";
 import { invalid, nameTaken, notFound } from "../namespace/lookup.ts";
-import { orderedCount, orderedPage } from "../ordered-index.ts";
+import { orderedPage } from "../ordered-index.ts";
 import { clusterTable } from "../state.ts";
 import type { TableReader } from "../tables.ts";
 import { restOfTimeKey } from "../time-key.ts";
+import { checkUploadLimit } from "../usage/limits.ts";
 import { unfinishedFault } from "../usage/quota.ts";
 import { uploadExpirySet, uploadPartTable, uploadTable, type UploadPartRecord, type UploadRecord } from "./state.ts";
 
@@ -30,8 +31,9 @@ import { uploadExpirySet, uploadPartTable, uploadTable, type UploadPartRecord, t
 export const uploadPartsMax = 10_000;
 /** Bytes of a part. */
 const partSizeBytesMax = 2 ** 30;
-/** Uploads in progress in the cluster. */
-export const uploadsMax = 100_000;
+/** Each part is a chunk that masters and nodes keep track of, so only this many parts of an upload may be tiny. */
+const tinyPartsMax = 100;
+const tinyPartBytes = 4096;
 /** Life of an upload from its start. */
 export const uploadLifetimeMs = 7 * 24 * 3_600_000;
 /** Chunks of one file, 128 GiB of 4 MiB chunks: a commit or a purge changes the row of each in one entry of the log. */
@@ -60,11 +62,10 @@ export function decideStartUpload(
     if (unmet !== undefined) return unmet;
   } else if (isFail && childNamed(tables, parentId, name) !== undefined) return nameTaken(name);
   const tooMuch =
-    plannedQuotaFault(tables, parent.value.ownerId, command, context) ?? unfinishedFault(tables, userId, 0);
+    plannedQuotaFault(tables, parent.value.ownerId, command, context) ??
+    unfinishedFault(tables, userId, 0) ??
+    checkUploadLimit(tables, userId);
   if (tooMuch !== undefined) return tooMuch;
-  if (orderedCount(tables, uploadExpirySet) >= uploadsMax) {
-    return refused({ kind: "tooBusy", message: "Too many uploads are in progress. Nothing was changed; retry later." });
-  }
   const expiresAtMs = context.atMs + uploadLifetimeMs;
   const started = {
     kind: "uploadStarted",
@@ -131,6 +132,10 @@ export function decideStoreUploadPart(
     return ok({ events: [], outcome: {} });
   }
   const storedBytes = found.value.storedBytes - (former?.lengthBytes ?? 0);
+  const { partCount, partSizeBytes } = found.value;
+  const averageBytesMin = Math.min(tinyPartBytes, partSizeBytes / 2);
+  if (partCount >= tinyPartsMax && storedBytes + lengthBytes < partCount * averageBytesMin)
+    return invalid(`An upload of more than ${tinyPartsMax} parts needs ${averageBytesMin} bytes a part on average`);
   const { ownerId, isCounted } = found.value;
   const tooMuch =
     checkPartialUpload(tables, ownerId, { ...found.value, sizeBytes: storedBytes + lengthBytes }, context) ??

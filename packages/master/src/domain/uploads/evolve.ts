@@ -8,6 +8,7 @@ import {
   uploadExpiryKey,
   uploadExpirySet,
   uploadPartTable,
+  uploadsOfUserSet,
   uploadTable,
   type UploadRecord,
 } from "./state.ts";
@@ -18,6 +19,7 @@ export function evolveUploadStarted(tables: Tables, event: EventOf<"uploadStarte
   const isCounted = hasLevel(tables, featureLevels.compactRows);
   tables.set(uploadTable, [uploadId], { ...facts, partCount: 0, partLimit: 0, storedBytes: 0, isCounted });
   orderedInsert(tables, uploadExpirySet, uploadExpiryKey(event.expiresAtMs, uploadId));
+  orderedInsert(tables, uploadsOfUserSet(event.ownerId), uploadExpiryKey(event.expiresAtMs, uploadId));
 }
 
 /** Adds a part or replaces it. Returns the chunks of the replaced part, which are not needed any more. */
@@ -41,6 +43,7 @@ export function evolveUploadPartStored(tables: Tables, event: EventOf<"uploadPar
 export function evolveUploadGivenUp(tables: Tables, { uploadId }: EventOf<"uploadGivenUp">): void {
   const upload = must(tables.get(uploadTable, [uploadId]), "an upload that is given up is there");
   orderedRemove(tables, uploadExpirySet, uploadExpiryKey(upload.expiresAtMs, uploadId));
+  orderedRemove(tables, uploadsOfUserSet(upload.ownerId), uploadExpiryKey(upload.expiresAtMs, uploadId));
   orderedInsert(tables, uploadExpirySet, uploadExpiryKey(0, uploadId));
   tables.set(uploadTable, [uploadId], { ...upload, expiresAtMs: 0 });
 }
@@ -74,6 +77,7 @@ export function evolveUploadEnded(tables: Tables, event: EventOf<"uploadEnded">)
   }
   tables.delete(uploadTable, [uploadId]);
   orderedRemove(tables, uploadExpirySet, uploadExpiryKey(upload.expiresAtMs, uploadId));
+  orderedRemove(tables, uploadsOfUserSet(upload.ownerId), uploadExpiryKey(upload.expiresAtMs, uploadId));
   countUnfinished(tables, upload, -upload.storedBytes);
   return chunkIds;
 }

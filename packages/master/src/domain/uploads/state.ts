@@ -84,6 +84,11 @@ export const uploadPartTable = defineTable({
 /** All uploads by expiry time; keys by `uploadExpiryKey`. */
 export const uploadExpirySet: OrderedSet = { family: orderedFamily.uploadExpiry, group: 0 };
 
+/** An account's uploads, without those that were aborted; keys by `uploadExpiryKey`. Derived from `uploadTable`. */
+export function uploadsOfUserSet(ownerId: number): OrderedSet {
+  return { family: orderedFamily.uploadsOfUser, group: ownerId };
+}
+
 /** The expiry time, then the 16 bytes of the id. */
 export function uploadExpiryKey(expiresAtMs: number, uploadId: string): Uint8Array {
   return oldestFirstKey(expiresAtMs, must(fromHex(uploadId), "an upload id is hex"));

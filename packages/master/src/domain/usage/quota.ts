@@ -3,6 +3,7 @@ import { usersTable } from "../accounts/state.ts";
 import type { Refusal, Writer } from "../decision.ts";
 import type { TableReader } from "../tables.ts";
 import { unfinishedTable } from "../uploads/state.ts";
+import { whereUploadsAre } from "./limits.ts";
 import { folderSumsTable, trashSumsTable, type SumsRecord } from "./state.ts";
 import { addSums, noSums } from "./sums.ts";
 
@@ -97,6 +98,6 @@ export function unfinishedFault(
   const format = distinctBytesFormat([heldBytes, quotaBytes]);
   return refused({
     kind: "quotaExceeded",
-    message: `Other unfinished uploads hold ${format(heldBytes)}, more than this account's ${format(quotaBytes)}. This one was not stored. Cancel them, or ask an administrator for more; they are dropped a week after they began.`,
+    message: `Other unfinished uploads hold ${format(heldBytes)}, more than this account's ${format(quotaBytes)}. This one was not stored. Cancel them ${whereUploadsAre}, or ask an administrator for more; they are dropped a week after they began.`,
   });
 }

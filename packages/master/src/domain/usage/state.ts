@@ -1,5 +1,5 @@
 import { idPart } from "../codec/key-codec.ts";
-import { record, uint } from "../codec/value-codec.ts";
+import { flag, later, record, uint } from "../codec/value-codec.ts";
 import { orderedFamily, type OrderedSet } from "../ordered-index.ts";
 import { defineTable, firstDerivedTag } from "../tables.ts";
 
@@ -13,11 +13,12 @@ export interface SumsRecord {
   readonly bytes: number;
   /** Size of the older versions. */
   readonly oldBytes: number;
+  readonly folderCount: number;
 }
 
-const sums = record<SumsRecord>({ fileCount: uint, bytes: uint, oldBytes: uint });
+const sums = record<SumsRecord>({ fileCount: uint, bytes: uint, oldBytes: uint, folderCount: later(uint) });
 
-/** Totals of everything below a folder; key: folder. Folders without files have no row. */
+/** Totals of everything below a folder; key: folder. Empty folders have no row. */
 export const folderSumsTable = defineTable({
   name: "folderSums",
   tag: firstDerivedTag,
@@ -33,12 +34,12 @@ export const trashSumsTable = defineTable({
   value: sums,
 });
 
-/** One row, which exists when all totals were computed. */
+/** One row, which exists when all totals were computed. Earlier releases counted neither folders nor uploads. */
 export const sumsFilledTable = defineTable({
   name: "sumsFilled",
   tag: firstDerivedTag + 2,
   keyParts: [],
-  value: record<object>({}),
+  value: record<{ readonly hasCounts: boolean }>({ hasCounts: later(flag) }),
 });
 
 /** Smaller files are not indexed by size, because that would cost more than it is worth. */

@@ -7,27 +7,30 @@ import { newestFirstKey } from "../time-key.ts";
 import { folderSumsTable, largeFileBytesMin, largeFilesSet, trashSumsTable, type SumsRecord } from "./state.ts";
 
 /** Totals of nothing. */
-export const noSums: SumsRecord = { fileCount: 0, bytes: 0, oldBytes: 0 };
+export const noSums: SumsRecord = { fileCount: 0, bytes: 0, oldBytes: 0, folderCount: 0 };
 
 /** Adds one total to another, or subtracts it. */
-export function addSums(one: SumsRecord, other: SumsRecord, sign: 1 | -1 = 1): SumsRecord {
+export function addSums(one: SumsRecord, other: Partial<SumsRecord>, sign: 1 | -1 = 1): SumsRecord {
+  const { fileCount = 0, bytes = 0, oldBytes = 0, folderCount = 0 } = other;
   // Before all sums were computed, more may be subtracted than was added.
   return {
-    fileCount: Math.max(0, one.fileCount + sign * other.fileCount),
-    bytes: Math.max(0, one.bytes + sign * other.bytes),
-    oldBytes: Math.max(0, one.oldBytes + sign * other.oldBytes),
+    fileCount: Math.max(0, one.fileCount + sign * fileCount),
+    bytes: Math.max(0, one.bytes + sign * bytes),
+    oldBytes: Math.max(0, one.oldBytes + sign * oldBytes),
+    folderCount: Math.max(0, one.folderCount + sign * folderCount),
   };
 }
 
 /** Totals of an entry: a file with its versions, or a folder with everything below it. */
 export function sumsOf(tables: TableReader, entryId: number, entry: EntryRecord): SumsRecord {
-  if (entry.kind === entryKind.folder) return tables.get(folderSumsTable, [entryId]) ?? noSums;
+  if (entry.kind === entryKind.folder)
+    return addSums(tables.get(folderSumsTable, [entryId]) ?? noSums, { folderCount: 1 });
   const oldBytes = entry.versionCount < 2 ? 0 : olderBytesOf([...versionsOf(tables, entry)]);
-  return { fileCount: 1, bytes: entry.sizeBytes, oldBytes };
+  return { fileCount: 1, bytes: entry.sizeBytes, oldBytes, folderCount: 0 };
 }
 
 /** Changes the totals of a folder, of all folders above it, and of the trash if they are in it. */
-export function addToFolders(tables: Tables, folderId: number, change: SumsRecord, sign: 1 | -1 = 1): void {
+export function addToFolders(tables: Tables, folderId: number, change: Partial<SumsRecord>, sign: 1 | -1 = 1): void {
   if (isNothing(change)) return;
   let folder: EntryRecord | undefined;
   for (let id = folderId; id !== 0; id = folder?.parentId ?? 0) {
@@ -39,13 +42,13 @@ export function addToFolders(tables: Tables, folderId: number, change: SumsRecor
 }
 
 /** Changes all totals that include a file. */
-export function addAboveFile(tables: Tables, file: EntryRecord, change: SumsRecord, sign: 1 | -1 = 1): void {
+export function addAboveFile(tables: Tables, file: EntryRecord, change: Partial<SumsRecord>, sign: 1 | -1 = 1): void {
   if (file.trashedAtMs > 0) addToTrash(tables, file.ownerId, change, sign);
   else addToFolders(tables, file.parentId, change, sign);
 }
 
 /** Changes the totals of a user's trash. */
-export function addToTrash(tables: Tables, ownerId: number, change: SumsRecord, sign: 1 | -1 = 1): void {
+export function addToTrash(tables: Tables, ownerId: number, change: Partial<SumsRecord>, sign: 1 | -1 = 1): void {
   setSums(tables, trashSumsTable, ownerId, addSums(tables.get(trashSumsTable, [ownerId]) ?? noSums, change, sign));
 }
 
@@ -55,8 +58,8 @@ export function setSums(tables: Tables, table: typeof folderSumsTable, id: numbe
   else tables.set(table, [id], sums);
 }
 
-function isNothing({ fileCount, bytes, oldBytes }: SumsRecord): boolean {
-  return fileCount === 0 && bytes === 0 && oldBytes === 0;
+function isNothing({ fileCount = 0, bytes = 0, oldBytes = 0, folderCount = 0 }: Partial<SumsRecord>): boolean {
+  return fileCount === 0 && bytes === 0 && oldBytes === 0 && folderCount === 0;
 }
 
 /** Updates the index of large files after a change of size; 0 = the file was deleted. */

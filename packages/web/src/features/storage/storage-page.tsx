@@ -5,13 +5,14 @@ import { History, Trash2 } from "lucide-react";
 import { useEffect, useState, type CSSProperties, type ReactNode } from "react";
 import { explainFailure, type Failure } from "../../lib/failure.ts";
 import { kindOf } from "../../lib/file-kind.ts";
-import { formatFolderPath, formatItems } from "../../lib/format.ts";
+import { formatCount, formatFolderPath, formatItems } from "../../lib/format.ts";
 import { drive } from "../../lib/rpc.ts";
 import { Sheet, SheetTitle } from "../../ui/sheet.tsx";
 import { Switch } from "../../ui/switch.tsx";
 import { SmallThumbnail, type Pictured } from "../../ui/thumbnail.tsx";
 import { kindColour } from "../../ui/type-tile.tsx";
 import styles from "./storage-page.module.css";
+import { UnfinishedUploads } from "./unfinished-uploads.tsx";
 import { useUsage, type Usage } from "./usage.ts";
 
 /** `/storage`: what uses the space, and the largest files and folders. */
@@ -21,6 +22,7 @@ export function StoragePage(): ReactNode {
     <Sheet title="Storage · Drive" lead={<SheetTitle>Storage</SheetTitle>}>
       <div className={styles["page"]} tabIndex={0} role="region" aria-label="Storage">
         {usage !== undefined && <Sum usage={usage} />}
+        <UnfinishedUploads />
         <div className={styles["columns"]}>
           <Largest />
           {usage !== undefined && <ComesBack usage={usage} />}
@@ -59,6 +61,11 @@ function Sum({ usage }: { readonly usage: Usage }): ReactNode {
             {name} <span>{formatBytes(bytes)}</span>
           </li>
         ))}
+        {usage.entries !== undefined && (
+          <li className={styles["free"]}>
+            <span>{`${formatCount(usage.entries.count)} of ${formatCount(usage.entries.max)} files and folders`}</span>
+          </li>
+        )}
       </ul>
     </>
   );

@@ -15,6 +15,8 @@ export interface Usage {
   readonly oldVersionsBytes: number;
   readonly trashBytes: number;
   readonly trashCount: number;
+  /** Files and folders with the trash, and their limit. Undefined if the server does not tell. */
+  readonly entries: { readonly count: number; readonly max: number } | undefined;
 }
 
 const useUsageStore = create<{ readonly usage: Usage | undefined }>(() => ({ usage: undefined }));
@@ -47,5 +49,6 @@ function usageFromWire(wire: GetUsageResponse): Usage {
     oldVersionsBytes: safeInteger(wire.oldVersions?.bytes ?? 0n),
     trashBytes: safeInteger(wire.trash?.bytes ?? 0n),
     trashCount: safeInteger(wire.trash?.fileCount ?? 0n),
+    entries: wire.limits && { count: safeInteger(wire.limits.entryCount), max: safeInteger(wire.limits.entriesMax) },
   };
 }

@@ -2,7 +2,7 @@ import { Check, Copy } from "lucide-react";
 import { useId, useRef, useState, type FormEvent, type ReactNode } from "react";
 import { copyText } from "../../../lib/copy-text.ts";
 import { formText } from "../../../lib/form-text.ts";
-import { formatDate } from "../../../lib/format.ts";
+import { formatCount, formatDate } from "../../../lib/format.ts";
 import { after } from "../../../lib/time.ts";
 import { Button } from "../../../ui/button.tsx";
 import { useChrome } from "../../../ui/chrome-store.ts";
@@ -41,8 +41,15 @@ function InviteDialog(): ReactNode {
 }
 
 function ChangeDialog({ person }: { readonly person: Person }): ReactNode {
-  const save = async ({ name, isAdmin, quotaBytes }: PersonSettings) => {
-    await admin.changeUser({ userId: BigInt(person.userId), name, isAdmin, quotaBytes: BigInt(quotaBytes) });
+  const save = async ({ name, isAdmin, quotaBytes, entriesMax, uploadsMax }: PersonSettings) => {
+    await admin.changeUser({
+      userId: BigInt(person.userId),
+      name,
+      isAdmin,
+      quotaBytes: BigInt(quotaBytes),
+      entriesMax: BigInt(entriesMax),
+      uploadsMax: BigInt(uploadsMax),
+    });
     closePeopleDialog();
     showToast(`${shownName({ ...person, name })} was changed`);
     await loadPeople();
@@ -50,7 +57,7 @@ function ChangeDialog({ person }: { readonly person: Person }): ReactNode {
   return <PersonForm title={shownName(person)} person={person} verb="Save" onSave={save} />;
 }
 
-type PersonSettings = Pick<Person, "email" | "name" | "isAdmin" | "quotaBytes">;
+type PersonSettings = Pick<Person, "email" | "name" | "isAdmin" | "quotaBytes" | "entriesMax" | "uploadsMax">;
 
 interface PersonFormProps {
   readonly title: string;
@@ -59,6 +66,32 @@ interface PersonFormProps {
   /** Undefined for somebody new. */
   readonly person?: Person;
   readonly onSave: (settings: PersonSettings) => Promise<void>;
+}
+
+function LimitFields({ person }: { readonly person: Person }): ReactNode {
+  const { limits } = person;
+  const fields = [
+    { name: "entriesMax", label: "Most files and folders", count: limits?.entryCount, max: limits?.entriesMax },
+    { name: "uploadsMax", label: "Most unfinished uploads", count: limits?.uploadCount, max: limits?.uploadsMax },
+  ] as const;
+  return fields.map(({ name, label, count, max }) => (
+    <label key={name} className={styles["field"]}>
+      {label}
+      <input
+        className={styles["input"]}
+        name={name}
+        type="number"
+        min={1}
+        max={1e12}
+        placeholder="Default"
+        defaultValue={person[name] === 0 ? "" : person[name]}
+        autoComplete="off"
+      />
+      {count !== undefined && max !== undefined && (
+        <span className={styles["muted"]}>{`Now ${formatCount(Number(count))} of ${formatCount(Number(max))}.`}</span>
+      )}
+    </label>
+  ));
 }
 
 function PersonForm({ title, text, verb, person, onSave }: PersonFormProps): ReactNode {
@@ -75,7 +108,9 @@ function PersonForm({ title, text, verb, person, onSave }: PersonFormProps): Rea
     if (quotaBytes === undefined) return;
     const email = person?.email ?? formText(form, "email");
     const isAdmin = isSelf || formText(form, "admin") === "on";
-    run(() => onSave({ email, name: formText(form, "name").trim(), isAdmin, quotaBytes }));
+    const entriesMax = Number(formText(form, "entriesMax"));
+    const uploadsMax = Number(formText(form, "uploadsMax"));
+    run(() => onSave({ email, name: formText(form, "name").trim(), isAdmin, quotaBytes, entriesMax, uploadsMax }));
   };
   return (
     <Modal
@@ -126,6 +161,7 @@ function PersonForm({ title, text, verb, person, onSave }: PersonFormProps): Rea
             {quotaProblem === "" ? "For files, their older versions and the trash." : quotaProblem}
           </span>
         </label>
+        {person !== undefined && <LimitFields person={person} />}
         {!isSelf && (
           <label className={styles["check"]}>
             <input type="checkbox" name="admin" defaultChecked={person?.isAdmin ?? false} />

@@ -1,5 +1,6 @@
 import { safeInteger } from "@holdfast/base";
 import type { ListUsersResponse } from "@holdfast/proto/drive/v1/drive";
+import type { AccountLimits } from "@holdfast/proto/master/v1/master";
 
 /** An account as administrators see it. */
 export interface Person {
@@ -12,6 +13,11 @@ export interface Person {
   readonly usedBytes: number;
   /** 0 = no limit. */
   readonly quotaBytes: number;
+  /** As an administrator has set them; 0 = the default. */
+  readonly entriesMax: number;
+  readonly uploadsMax: number;
+  /** What the account has, and the limits in force. Undefined if the server does not tell. */
+  readonly limits: AccountLimits | undefined;
   /** 0 = never. */
   readonly lastSignInAtMs: number;
   readonly sessionCount: number;
@@ -36,6 +42,9 @@ export function peopleFromWire({ users, activities }: Pick<ListUsersResponse, "u
       standing: user.isDisabled ? "disabled" : user.isInvited ? "invited" : "active",
       usedBytes: safeInteger(activity?.usedBytes ?? 0n),
       quotaBytes: safeInteger(user.quotaBytes),
+      entriesMax: safeInteger(user.entriesMax),
+      uploadsMax: safeInteger(user.uploadsMax),
+      limits: activity?.limits,
       lastSignInAtMs: safeInteger(activity?.lastSignInAtMs ?? 0n),
       sessionCount: activity?.sessionCount ?? 0,
       channels: user.channels,

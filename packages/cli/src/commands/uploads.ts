@@ -1,0 +1,84 @@
+import { formatBytes, HoldfastError } from "@holdfast/base";
+import type { UnfinishedUpload } from "@holdfast/proto/master/v1/master";
+import { parseWords } from "../arguments.ts";
+import type { Command } from "../command.ts";
+import { UsageError } from "../exit-code.ts";
+import { formatTable, formatTime } from "../output.ts";
+import { joinPath } from "../remote-path.ts";
+import { openSession, type Session } from "../session.ts";
+import { forEachConcurrently } from "../transfer/concurrency.ts";
+import { withRetries } from "../transfer/retry.ts";
+
+const cancelsInFlightMax = 16;
+
+async function unfinished(session: Session): Promise<readonly UnfinishedUpload[]> {
+  const all: UnfinishedUpload[] = [];
+  let cursor: Uint8Array = new Uint8Array();
+  do {
+    const from = cursor;
+    const page = await withRetries(() => session.drive.listUploads({ limit: 1000, cursor: from }));
+    all.push(...page.uploads);
+    cursor = page.cursor;
+  } while (cursor.length > 0);
+  return all;
+}
+
+/** Only the name if its folder does not exist any more. */
+function pathOf({ folderPath, name }: UnfinishedUpload): string {
+  return folderPath === "" ? name : joinPath(folderPath, name);
+}
+
+export const uploadsLs: Command = {
+  usage: "uploads ls",
+  summary: "your unfinished uploads, the oldest first",
+  async run(words, { output }) {
+    parseWords(words, {}, { min: 0, max: 0, usage: uploadsLs.usage });
+    const all = await unfinished(await openSession());
+    output.document({
+      uploads: all.map((upload) => ({
+        uploadId: upload.uploadId,
+        path: pathOf(upload),
+        sizeBytes: upload.sizeBytes === 0n ? undefined : Number(upload.sizeBytes),
+        storedBytes: Number(upload.storedBytes),
+        startedAt: new Date(Number(upload.startedAtMs)).toISOString(),
+        expiresAt: new Date(Number(upload.expiresAtMs)).toISOString(),
+      })),
+    });
+    const rows = all.map((upload) => [
+      upload.uploadId,
+      formatBytes(Number(upload.storedBytes)),
+      upload.sizeBytes === 0n ? "?" : formatBytes(Number(upload.sizeBytes)),
+      formatTime(Number(upload.startedAtMs)),
+      pathOf(upload),
+    ]);
+    output.line(
+      all.length === 0 ? "No upload is unfinished." : formatTable(["ID", "STORED", "OF", "STARTED", "PATH"], rows),
+    );
+  },
+};
+
+export const uploadsCancel: Command = {
+  usage: "uploads cancel ID-OR-PATH... | uploads cancel --all",
+  summary: "delete the stored parts of unfinished uploads",
+  async run(words, { output, signal }) {
+    const parsed = parseWords(words, { all: { type: "boolean" } }, { min: 0, max: 10_000, usage: uploadsCancel.usage });
+    const named = parsed.positionals;
+    if (parsed.flag("all") === named.length > 0) throw new UsageError(`usage: holdfast ${uploadsCancel.usage}`);
+    const session = await openSession();
+    const all = await unfinished(session);
+    const chosen = named.length === 0 ? all : [...new Set(named.flatMap((word) => uploadsNamed(all, word)))];
+    await forEachConcurrently(chosen, { concurrencyMax: cancelsInFlightMax, signal }, async (upload) => {
+      const { uploadId } = upload;
+      await withRetries(() => session.drive.abortUpload({ uploadId }), signal);
+      output.record({ uploadId, path: pathOf(upload) });
+    });
+    output.line(`${chosen.length} cancelled.`);
+  },
+};
+
+/** Several uploads can have one path. Errors: notFound. */
+function uploadsNamed(all: readonly UnfinishedUpload[], word: string): readonly UnfinishedUpload[] {
+  const matches = all.filter((upload) => upload.uploadId === word || pathOf(upload) === word);
+  if (matches.length > 0) return matches;
+  throw new HoldfastError("notFound", `No unfinished upload has the id or path "${word}". Nothing was cancelled.`);
+}

@@ -1,0 +1,91 @@
+import { formatBytes, safeInteger } from "@holdfast/base";
+import type { UnfinishedUpload } from "@holdfast/proto/master/v1/master";
+import { useEffect, useState, type ReactNode } from "react";
+import { explainFailure, type Failure } from "../../lib/failure.ts";
+import { formatExactDate, formatFolderPath, formatItems } from "../../lib/format.ts";
+import { drive } from "../../lib/rpc.ts";
+import { Button } from "../../ui/button.tsx";
+import styles from "./storage-page.module.css";
+
+const cancelsAtOnce = 4;
+
+/** The account's uploads in parts that are not finished, from any device, with buttons to cancel them. Hidden if none is. */
+export function UnfinishedUploads(): ReactNode {
+  const [uploads, setUploads] = useState<readonly UnfinishedUpload[]>([]);
+  const [failure, setFailure] = useState<Failure>();
+  const [isBusy, setIsBusy] = useState(false);
+  useEffect(() => {
+    loadUploads().then(setUploads, (thrown: unknown) => setFailure(explainFailure(thrown)));
+  }, []);
+  const cancel = async (chosen: readonly UnfinishedUpload[]): Promise<void> => {
+    setIsBusy(true);
+    setFailure(undefined);
+    try {
+      for (let first = 0; first < chosen.length; first += cancelsAtOnce) {
+        const some = chosen.slice(first, first + cancelsAtOnce);
+        await Promise.all(some.map(({ uploadId }) => drive.abortUpload({ uploadId })));
+        setUploads((known) => known.filter((upload) => !some.includes(upload)));
+      }
+    } catch (thrown) {
+      setFailure(explainFailure(thrown));
+    }
+    setIsBusy(false);
+  };
+  if (uploads.length === 0 && failure === undefined) return null;
+  return (
+    <section className={styles["uploads"]} aria-label="Unfinished uploads">
+      <header className={styles["head"]}>
+        <h2>{uploads.length === 0 ? "Unfinished uploads" : formatItems(uploads.length, "unfinished upload")}</h2>
+        {uploads.length > 1 && (
+          <Button disabled={isBusy} onClick={() => void cancel(uploads)}>
+            Cancel all
+          </Button>
+        )}
+      </header>
+      <p className={styles["quiet"]}>
+        Some may still be running. To continue one, upload the same file again from the same device. They are deleted a
+        week after they began.
+      </p>
+      {failure !== undefined && <p role="alert">{`${failure.title}. ${failure.advice}`}</p>}
+      <ul>
+        {uploads.map((upload) => (
+          <li key={upload.uploadId}>
+            <span className={styles["name"]}>
+              {upload.name}
+              <small>{describe(upload)}</small>
+            </span>
+            <Button
+              look="quiet"
+              aria-label={`Cancel ${upload.name}`}
+              disabled={isBusy}
+              onClick={() => void cancel([upload])}
+            >
+              Cancel
+            </Button>
+          </li>
+        ))}
+      </ul>
+    </section>
+  );
+}
+
+async function loadUploads(): Promise<readonly UnfinishedUpload[]> {
+  const all: UnfinishedUpload[] = [];
+  let cursor: Uint8Array = new Uint8Array();
+  do {
+    const page = await drive.listUploads({ limit: 1000, cursor });
+    all.push(...page.uploads);
+    cursor = page.cursor;
+  } while (cursor.length > 0);
+  return all;
+}
+
+function describe({ storedBytes, sizeBytes, startedAtMs, folderPath }: UnfinishedUpload): string {
+  const stored = formatBytes(safeInteger(storedBytes));
+  const started = formatExactDate(safeInteger(startedAtMs));
+  return [
+    sizeBytes === 0n ? `${stored} so far` : `${stored} of ${formatBytes(safeInteger(sizeBytes))}`,
+    `began ${started}`,
+    folderPath === "" ? "its folder is gone" : formatFolderPath(folderPath),
+  ].join(" · ");
+}
