@@ -4,6 +4,7 @@ import path from "node:path";
 import { type ErrorKind, isHoldfastError, parseObject } from "@holdfast/base";
 import { Semaphore } from "@holdfast/runtime";
 import { writeFileDurably } from "@holdfast/runtime/node";
+import { requireSpareRoom } from "../full-disk.ts";
 import type { LabelsPosition, LeaderLink } from "../leader-link.ts";
 import { backupName } from "./plan.ts";
 
@@ -42,6 +43,8 @@ export class Labels {
   #appendedIndex = 0n;
   #rewrittenIndex = 0n;
   #notBeforeMs = 0;
+  /** How long the last rewrite became, finished or not. The next one waits for that much room. */
+  #rewrittenBytes = 0;
   #updating: Promise<void> | undefined;
   #rewriting: Promise<void> | undefined;
   /** For `files` and `position.json`. */
@@ -86,7 +89,11 @@ export class Labels {
   #noteFailure(error: unknown, signal: AbortSignal): void {
     if (signal.aborted || (isHoldfastError(error) && transientKinds.includes(error.kind))) return;
     if (this.#notBeforeMs === 0)
-      this.#report(`The labels of new files can't be kept on this machine: ${String(error)}`);
+      this.#report(
+        isHoldfastError(error, "noSpace")
+          ? `The labels on this machine are written anew once there is room. ${error.message}`
+          : `The labels of new files can't be kept on this machine: ${String(error)}`,
+      );
     // Only a failing local disk is given a rest; the leader is asked again at its next answer.
     this.#notBeforeMs = performance.now() + (isHoldfastError(error) ? 0 : rewriting.restMsMin);
   }
@@ -117,6 +124,7 @@ export class Labels {
 
   async #rewrite(signal: AbortSignal): Promise<void> {
     const { index, recipient, idFloor } = this.#latest;
+    await requireSpareRoom(this.#node, this.#rewrittenBytes);
     const startedAtMs = performance.now();
     await mkdir(this.#at(""), { recursive: true });
     const listed = await this.#append("files.new", { versionId: 0, sizeBytes: 0 }, signal);
@@ -150,6 +158,11 @@ export class Labels {
     await using file = await open(this.#at(name), "a");
     await file.truncate(sizeBytes);
     for await (const response of this.#link.fetchLabels(from, signal)) {
+      // Deletions and compactions are appended also on a full disk; a second file can wait.
+      if (name === "files.new") {
+        this.#rewrittenBytes = sizeBytes + response.data.length;
+        await requireSpareRoom(this.#node, response.data.length);
+      }
       await file.appendFile(response.data);
       sizeBytes += response.data.length;
       versionId = Number(response.throughVersionId);
