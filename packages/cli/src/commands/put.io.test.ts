@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { appendFileSync, utimesSync, writeFileSync } from "node:fs";
-import { mkdir, mkdtemp, rm } from "node:fs/promises";
+import { mkdir, mkdtemp, readdir, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
@@ -77,6 +77,19 @@ test("--checksum transfers the files that changed and kept their size and date",
   expect((await stored("/tree/parts")).equals(changed(sizes.parts))).toBe(true);
   writeDated("tree/packed", Buffer.alloc(sizes.packed));
   expect(await run(get, "-r", "--checksum", "/tree/.", tree)).toEqual(["/tree/packed"]);
+});
+
+test("a download does not write one file over another, and keeps names apart that the disk does", async () => {
+  const { entry } = await (await openSession()).drive.createFolder({ name: "other" });
+  await cluster.put("same", Buffer.from("first"));
+  await cluster.put("SAME", Buffer.from("upper"));
+  await (
+    await openSession()
+  ).drive.putFiles({ files: [{ parentId: entry?.entryId ?? 0n, name: "same", content: Buffer.from("second") }] });
+  const into = path.join(directory, "into");
+  await expect(run(get, "/same", "/other/same", "/SAME", into)).rejects.toThrow("1 problem");
+  expect(await readFile(path.join(into, "same"), "utf8")).toBe("first");
+  expect((await readdir(into)).sort()).toEqual(["SAME", "same"]);
 });
 
 test("a file that is rewritten while it is sent is not stored, even if it keeps its size and date", async () => {

@@ -5,6 +5,7 @@ import { unescapeName } from "../local/escaped-name.ts";
 import { fileTime } from "../local/file-time.ts";
 import { locally, localFailure } from "../local/local-failure.ts";
 import { isUnchanged } from "../local/plan.ts";
+import { SiblingNames } from "../local/sibling-names.ts";
 import { joinLocal } from "../local/walk-local.ts";
 import { childrenOf, isFolder, joinPath } from "../remote-path.ts";
 import type { Session } from "../session.ts";
@@ -46,9 +47,22 @@ interface FoundFile {
 }
 
 async function* filesOf(download: TreeDownload, wanted: Iterable<Wanted>): AsyncGenerator<FoundFile, void, undefined> {
+  const names = new SiblingNames();
   for (const one of wanted) {
+    if (!(await claimName(download, names, one))) continue;
     if (isFolder(one.entry)) yield* filesBelow(download, one, undefined);
     else yield { file: one, folder: undefined };
+  }
+}
+
+/** Returns false, and reports it, if writing this would replace something else that is downloaded. */
+async function claimName({ report }: TreeDownload, names: SiblingNames, wanted: Wanted): Promise<boolean> {
+  try {
+    await names.claim({ localPath: wanted.localPath, isFolder: isFolder(wanted.entry) });
+    return true;
+  } catch (thrown) {
+    report.failed(wanted, thrown);
+    return false;
   }
 }
 
@@ -64,10 +78,12 @@ async function* filesBelow(
   } catch (thrown) {
     return download.report.failed(wanted, thrown);
   }
+  const names = new SiblingNames();
   try {
     for await (const child of childrenOf(download.session, entry.entryId, download.signal)) {
       const childPath = joinPath(path, child.name);
       const found = { entry: child, path: childPath, localPath: joinLocal(localPath, localName(child.name)) };
+      if (!(await claimName(download, names, found))) continue;
       if (isFolder(child)) yield* filesBelow(download, found, folder);
       else yield { file: found, folder: folder.hold() };
     }

@@ -1,0 +1,58 @@
+import { randomBytes } from "node:crypto";
+import { mkdir, rm } from "node:fs/promises";
+import { HoldfastError, nameCollisionKey } from "@holdfast/base";
+import { displayPath } from "./escaped-name.ts";
+import { isLocalFault, locally } from "./local-failure.ts";
+import { joinLocal } from "./walk-local.ts";
+
+interface Claim {
+  readonly localPath: Buffer;
+  readonly isFolder: boolean;
+}
+
+/**
+ * The names that one download writes into one local folder. Many disks take "a.jpg" and "A.JPG" for the same name, and the
+ * second file would replace the first.
+ */
+export class SiblingNames {
+  /** By collision key. */
+  readonly #claims = new Map<string, readonly Claim[]>();
+
+  /** Reserves a name. Errors: nameTaken if the disk takes it for an earlier one; those of the disk. */
+  async claim(claim: Claim): Promise<void> {
+    const { localPath } = claim;
+    const key = nameCollisionKey(nameOf(localPath).toString());
+    const similar = this.#claims.get(key) ?? [];
+    for (const earlier of similar) {
+      // Two folders that the user sends to one place are merged, as by `cp`.
+      if (claim.isFolder && earlier.isFolder && earlier.localPath.equals(localPath)) return;
+      if (!(await locally(localPath, "written", () => areOneName(earlier.localPath, localPath)))) continue;
+      throw new HoldfastError(
+        "nameTaken",
+        `${displayPath(localPath)} would replace ${displayPath(earlier.localPath)}, which is downloaded too: on this disk they are one name. Download it under another name, or use --zip.`,
+      );
+    }
+    this.#claims.set(key, [...similar, claim]);
+  }
+}
+
+function nameOf(localPath: Buffer): Buffer {
+  return localPath.subarray(localPath.lastIndexOf("/") + 1);
+}
+
+/** Tries both names in a temporary folder beside them, because each folder can have rules of its own. */
+async function areOneName(one: Buffer, other: Buffer): Promise<boolean> {
+  if (one.equals(other)) return true;
+  const probeName = Buffer.from(`.holdfast-${randomBytes(6).toString("hex")}`);
+  const probe = Buffer.concat([one.subarray(0, one.lastIndexOf("/") + 1), probeName]);
+  await mkdir(probe);
+  try {
+    for (const localPath of [one, other]) await mkdir(joinLocal(probe, nameOf(localPath)));
+    return false;
+  } catch (thrown) {
+    if (isLocalFault(thrown) && thrown.code === "EEXIST") return true;
+    throw thrown;
+  } finally {
+    await rm(probe, { recursive: true });
+  }
+}
