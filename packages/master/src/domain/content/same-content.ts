@@ -32,6 +32,9 @@ export function compareContent(
   if (incoming.sizeBytes !== current.sizeBytes) return "different";
   if (incoming.crc32 !== undefined && current.crc32 !== undefined && incoming.crc32 !== current.crc32)
     return "different";
+  // This proves nothing, but a false SHA-256 of the current version must not outlive a right one.
+  if (incoming.sha256.length > 0 && current.sha256.length > 0 && !equalBytes(incoming.sha256, current.sha256))
+    return "different";
   if (incoming.chunkIds.length === 0 && current.chunkIds.length === 0)
     return equalBytes(incoming.inlineContent, current.inlineContent) ? "same" : "different";
   if (isSamePlace(incoming, current)) return "same";

@@ -57,6 +57,15 @@ test("content is equal by the hashes of its chunks, and only while the current v
   checkAgreement(world);
 });
 
+test("storing a file again mends a false SHA-256 that an earlier release took from a client", () => {
+  for (const statedByte of [9, 1]) {
+    const chunks = world.written(5).map((chunk) => ({ ...chunk, sha256: new Uint8Array(32).fill(1) }));
+    const sha256 = new Uint8Array(32).fill(statedByte);
+    world.must(commitFile({ userId: 1, parentId: 1, conflict: 2, sizeBytes: 5, sha256, chunks }));
+  }
+  expect(versions().at(-1)?.sha256[0]).toBe(1);
+});
+
 test("only so many versions can be kept", () => {
   store(recentVersionsMax);
   for (let number = 1; number <= keptVersionsMax; number++) expect(keep(idOf(number))).toEqual({ entryId: 2 });
