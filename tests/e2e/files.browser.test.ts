@@ -364,12 +364,30 @@ describe.skipIf(mustSkipBrowser("files"))("files on the page", () => {
     ]);
     expect(await readFile(await download.path(), "utf8")).toBe("first");
     await second.getByRole("button", { name: "Restore" }).click();
-    await dialog.getByText(/2.older versions, using 11/).waitFor();
+    await dialog.getByText(/2.older versions, using 6/).waitFor();
     expect(String(await shown.read("/Drafts/offer.txt"))).toBe("first");
     await second.getByRole("button", { name: "Delete" }).click();
     expect(await axeFindings(page, "[role=dialog]")).toEqual([]);
     await second.getByRole("button", { name: "Delete for ever" }).click();
-    await dialog.getByText(/1.older version, using 5/).waitFor();
+    await dialog.getByText(/1.older version, using 0/).waitFor();
+  });
+
+  test("of many versions the newest are shown first, and the rest on request", async () => {
+    const { page } = visitor;
+    const { cluster } = shown;
+    const wish = { name: "Logger", isReadOnly: false, folderId: 0n, lifetimeMs: 0n };
+    const password = await cluster.gateway.appPasswords.create(cluster.caller, wish, cluster.scope());
+    // The owner and a program each have a limit of their own.
+    for (let count = 0; count < 60; count++) {
+      const headers = count < 30 ? {} : { Authorization: `Bearer ${password}` };
+      await cluster.put("log.txt", Buffer.from(String(count)), { conflict: "replace", headers });
+    }
+    await rowOf(page, "log.txt").click({ button: "right" });
+    await page.getByRole("menuitem", { name: "Versions…" }).click();
+    const rows = page.getByRole("dialog").getByRole("listitem");
+    await expect.poll(() => rows.count()).toBe(50);
+    await page.getByRole("button", { name: "Show 10 more" }).click();
+    await expect.poll(() => rows.count()).toBe(60);
   });
 
   test("a folder that is gone says so", async () => {
