@@ -72,7 +72,9 @@ describe.skipIf(mustSkipBrowser("security"))("the security page", () => {
     await untilFocused(page.getByRole("dialog").getByRole("textbox"));
     await page.keyboard.type("Photo frame");
     await page.getByRole("dialog").getByRole("treeitem", { name: "Holidays 2026" }).click();
+    await page.getByLabel("Can delete files and versions permanently").press("Space");
     await page.getByLabel("Can only read").press("Space");
+    await expect.poll(() => page.getByLabel("Can delete files and versions permanently").isChecked()).toBe(false);
     await page.getByLabel("Works for").selectOption("90 days");
     await page.getByRole("button", { name: "Make the password" }).press("Enter");
     await untilFocused(page.getByRole("dialog", { name: "Is it you?" }).locator("input[type=password]"));
