@@ -27,6 +27,13 @@ export { errorKinds, HoldfastError, howToMakeRoom, isHoldfastError, makingRoomMe
 export type { ErrorKind, HoldfastErrorDetail } from "./errors.ts";
 export { distinctBytesFormat, formatBytes } from "./format-bytes.ts";
 export { errorFromHttp } from "./http-error.ts";
+export {
+  decodePackIndex,
+  encodePackIndex,
+  endsLikePackIndex,
+  packIndexBytes,
+  packIndexFooterBytes,
+} from "./pack-index.ts";
 export { safeInteger } from "./ids.ts";
 export type { Brand, ChunkId, EntryId, GrantId, NodeId, UserId, VersionId } from "./ids.ts";
 export { parseObject } from "./json-object.ts";

@@ -1,6 +1,11 @@
 import { HoldfastError, isHoldfastError, toHex } from "@holdfast/base";
 import type { Gauge, Metrics } from "@holdfast/observability";
-import { ChunkControlService, ChunkDataService, ChunkFileService } from "@holdfast/proto/chunk/v1/chunk";
+import {
+  ChunkControlService,
+  ChunkDataService,
+  ChunkFileService,
+  ChunkRecoveryService,
+} from "@holdfast/proto/chunk/v1/chunk";
 import { serve } from "@holdfast/rpc";
 import type { Listener } from "@holdfast/rpc";
 import type { ChunkserverConfig } from "./config.ts";
@@ -23,6 +28,7 @@ import { CopyThrottle } from "./replicate/copy-throttle.ts";
 import { Scrubber } from "./scrub/scrubber.ts";
 import { createChunkControlService } from "./services/chunk-control-service.ts";
 import { createChunkDataService } from "./services/chunk-data-service.ts";
+import { createChunkRecoveryService } from "./services/chunk-recovery-service.ts";
 import { createChunkFileService } from "./services/chunk-file-service.ts";
 import type { ChunkStore, StoreStatus } from "./store/chunk-store.ts";
 import { openFileChunkStore } from "./store/file-chunk-store.ts";
@@ -278,6 +284,7 @@ function listen(
     serve(ChunkDataService, data),
     serve(ChunkControlService, createChunkControlService(parts)),
     serve(ChunkFileService, createChunkFileService(parts)),
+    serve(ChunkRecoveryService, createChunkRecoveryService(parts)),
   ]);
 }
 

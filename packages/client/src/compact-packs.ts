@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { create } from "@bufbuild/protobuf";
-import { concatBytes, isHoldfastError, toHex } from "@holdfast/base";
+import { concatBytes, encodePackIndex, isHoldfastError, toHex } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { CompactPacksSchema, ListSparsePacksRequestSchema, type ChunkLayout } from "@holdfast/proto/master/v1/master";
 import type { Random } from "@holdfast/runtime";
@@ -101,7 +101,9 @@ async function writePack(
   { copies, replacedPackId }: { readonly copies: readonly Copy[]; readonly replacedPackId: bigint | undefined },
   scope: RequestScope,
 ): Promise<void> {
-  const content = chunkContentOf(copies.map(({ bytes }) => bytes));
+  const entries = copies.map(({ layout, bytes }) => ({ versionId: layout.oldestVersionId, lengthBytes: bytes.length }));
+  const index = entries.every(({ versionId }) => versionId > 0n) ? [encodePackIndex(entries)] : [];
+  const content = chunkContentOf([...copies.map(({ bytes }) => bytes), ...index]);
   const pack =
     replacedPackId === undefined
       ? await writer.write(content, await facts.get(), scope)
@@ -114,7 +116,7 @@ async function writePack(
     offsetBytes += bytes.length;
   }
   try {
-    const value = create(CompactPacksSchema, { pack, extents });
+    const value = create(CompactPacksSchema, { pack, extents, indexBytes: pack.lengthBytes - offsetBytes });
     await masters.execute({ case: "compactPacks", value }, { ...scope, actor: `gateway:${owner}` });
   } catch (error) {
     writer.release([pack]);

@@ -23,6 +23,7 @@ import { ControllerRunner } from "./controllers/controller.ts";
 import { createControllers } from "./controllers/create-controllers.ts";
 import { FleetProgress } from "./controllers/fleet-progress.ts";
 import { presetInForce, type PresetInForce } from "./controllers/preset-in-force.ts";
+import { ReplicaSearch } from "./controllers/replica-search/replica-search.ts";
 import { RepairProgress } from "./controllers/repair/progress.ts";
 import { planInPlace, type InPlacePlan } from "./domain/content/in-place.ts";
 import { readerOf, type TableReader } from "./domain/tables.ts";
@@ -113,6 +114,7 @@ export function assemble(core: Core): Parts {
     isDiskLow: () => guard.isLow(),
     sendOrder: (nodeId, order) => fleet.order(nodeId, order),
   });
+  const search = new ReplicaSearch({ ...ports, ...common, store, copySets });
   const history = keepHistory({ ...ports, store, copySets, stateMachine, leadership, observer, progress });
   const freedSpace = new FreedSpace(ports.clock);
   stateMachine.onApplied(({ events }) => freedSpace.note(events));
@@ -135,7 +137,7 @@ export function assemble(core: Core): Parts {
   ];
   return {
     services,
-    controllers: new ControllerRunner({ controllers, timers, logger }),
+    controllers: new ControllerRunner({ controllers: [...controllers, search], timers, logger }),
     fleet,
     feed,
     observer,

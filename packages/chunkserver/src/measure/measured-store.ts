@@ -100,6 +100,14 @@ export class MeasuredStore implements ChunkStore {
     return this.#store.trim(key, term);
   }
 
+  listTrash(): readonly HeldChunk[] {
+    return this.#store.listTrash();
+  }
+
+  restore(key: ChunkKey): Promise<void> {
+    return this.#store.restore(key);
+  }
+
   bucketDigests(): readonly number[] {
     return this.#store.bucketDigests();
   }

@@ -51,10 +51,11 @@ export function trashName(key: ChunkKey, order: { readonly term: number; readonl
   return `${order.trashedAtMs}-${order.term}-${chunkFileName(key)}`;
 }
 
-/** Reads the time from a name in the trash. Undefined for other names, including those of releases before 0.2. */
-export function parseTrashName(name: string): { readonly trashedAtMs: number } | undefined {
-  const [, trashedAtMs] = /^(\d{1,15})-\d+-[0-9a-f]{16}\.\d+$/.exec(name) ?? [];
-  return trashedAtMs === undefined ? undefined : { trashedAtMs: Number(trashedAtMs) };
+/** Inverse of `trashName`. Undefined for other names, including those of releases before 0.2. */
+export function parseTrashName(name: string): { readonly trashedAtMs: number; readonly key: ChunkKey } | undefined {
+  const [, trashedAtMs, fileName = ""] = /^(\d{1,15})-\d+-(.+)$/.exec(name) ?? [];
+  const key = chunkKeyFromFileName(fileName);
+  return key === undefined ? undefined : { trashedAtMs: Number(trashedAtMs), key };
 }
 
 function hexByte(value: number): string {

@@ -125,6 +125,13 @@ export interface ChunkStore {
    * name. Errors: diskFailed.
    */
   trim(key: ChunkKey, term: number): Promise<void>;
+  /** The trimmed copies that are not deleted yet, in any order. */
+  listTrash(): readonly HeldChunk[];
+  /**
+   * Verifies a trimmed copy and puts it back durably. Does nothing if the trash has no intact one; `has` tells. Errors:
+   * those of the disk.
+   */
+  restore(key: ChunkKey): Promise<void>;
   /** Digests of all 256 buckets in order, from memory (docs/formats/chunk-file.md). */
   bucketDigests(): readonly number[];
   /** The copies in a bucket, in any order. */

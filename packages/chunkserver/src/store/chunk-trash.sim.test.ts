@@ -6,6 +6,26 @@ import { sampleBytes, writeChunk } from "./chunk-store.contract.ts";
 const mebibyte = 1024 * 1024;
 
 describe("copies in the trash", () => {
+  it("can be restored after a restart unless they are damaged, and then outlast their time in the trash", async () => {
+    const world = createSimWorld("restore");
+    const settle = <T>(promise: Promise<T>) => world.settle(promise, 1000);
+    const before = await openStoreInWorld(world, { trashRetentionMs: 60_000 });
+    const keys = [1, 2].map((chunkId) => ({ chunkId, generation: 1 }));
+    for (const { chunkId } of keys)
+      await settle(before.store.trim(await settle(writeChunk(before.store, chunkId, sampleBytes(10))), 7));
+    const name = (await settle(before.process.disk.list("/data/trash"))).find((one) => one.endsWith("2.1"));
+    const damaged = await settle(before.process.disk.open(`/data/trash/${name}`, "readWrite"));
+    await settle(damaged.write(new Uint8Array(10), 0));
+    before.process.crash();
+    const { store } = await openStoreInWorld(world, { trashRetentionMs: 60_000 });
+    expect(store.listTrash()).toHaveLength(2);
+    for (const key of keys) await settle(store.restore(key));
+    await world.runFor(100_000);
+    expect(keys.map((key) => store.has(key))).toEqual([true, false]);
+    expect(await settle(store.verify({ chunkId: 1, generation: 1 }))).toBe(true);
+    expect([store.status().waitingBytes, store.listTrash()]).toEqual([0, []]);
+  });
+
   it("keep their age over a restart; copies from an earlier release are deleted too", async () => {
     const world = createSimWorld("age");
     const before = await openStoreInWorld(world, { trashRetentionMs: 60_000 });

@@ -1,7 +1,9 @@
 import { isHoldfastError } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import type { Clock, Disk, Timer, Timers } from "@holdfast/runtime";
-import { parseTrashName } from "./chunk-paths.ts";
+import { chunkLengthFromFileSize } from "./chunk-file.ts";
+import { chunkFileName, parseTrashName } from "./chunk-paths.ts";
+import type { ChunkKey, HeldChunk } from "./chunk-store.ts";
 
 export interface ChunkTrashOptions {
   readonly disk: Disk;
@@ -15,7 +17,10 @@ export interface ChunkTrashOptions {
 
 interface TrashedCopy {
   readonly name: string;
-  readonly sizeBytes: number;
+  /** 0 once it was restored. */
+  sizeBytes: number;
+  /** Undefined if name or size are not those of a chunk. */
+  readonly chunk: HeldChunk | undefined;
   /** Monotonic ms. */
   readonly trashedAtMs: number;
 }
@@ -31,6 +36,8 @@ const sweepIntervalMsMax = 60_000;
 export class ChunkTrash {
   readonly #options: ChunkTrashOptions;
   readonly #copies: TrashedCopy[] = [];
+  /** The copies that can be restored, by `chunkFileName`. */
+  readonly #restorable = new Map<string, TrashedCopy>();
   #waitingBytes = 0;
   #timer: Timer | undefined;
   #unlinking: Promise<void> = Promise.resolve();
@@ -66,11 +73,41 @@ export class ChunkTrash {
   /** Registers a file that was moved to the trash folder. */
   add(name: string, sizeBytes: number): void {
     const { clock } = this.#options;
-    const trashedAtMs = parseTrashName(name)?.trashedAtMs;
+    const { trashedAtMs, key } = parseTrashName(name) ?? {};
     // The clock may have been changed since; the age is never negative.
     const ageMs = trashedAtMs === undefined ? 0 : Math.max(0, clock.wallMs() - trashedAtMs);
-    this.#copies.push({ name, sizeBytes, trashedAtMs: clock.monotonicMs() - ageMs });
+    const lengthBytes = chunkLengthFromFileSize(sizeBytes);
+    const chunk = key === undefined || lengthBytes === undefined ? undefined : { ...key, lengthBytes };
+    const copy = { name, sizeBytes, chunk, trashedAtMs: clock.monotonicMs() - ageMs };
+    this.#copies.push(copy);
+    if (chunk !== undefined) this.#restorable.set(chunkFileName(chunk), copy);
     this.#waitingBytes += sizeBytes;
+  }
+
+  /** The copies that `restore` can try. */
+  list(): readonly HeldChunk[] {
+    return Array.from(this.#restorable.values()).flatMap(({ chunk }) => chunk ?? []);
+  }
+
+  /**
+   * Lets `moveOut` take the file of a copy away; it returns whether it did. Nothing is deleted meanwhile. Errors: those of
+   * `moveOut`.
+   */
+  restore(key: ChunkKey, moveOut: (path: string, chunk: HeldChunk) => Promise<boolean>): Promise<void> {
+    const restoring = this.#unlinking.then(async () => {
+      const copy = this.#restorable.get(chunkFileName(key));
+      if (copy?.chunk === undefined || !(await moveOut(`${this.#options.folder}/${copy.name}`, copy.chunk))) return;
+      this.#forget(copy);
+    });
+    this.#unlinking = restoring.catch(() => undefined);
+    return restoring;
+  }
+
+  #forget(copy: TrashedCopy): void {
+    const fileName = copy.chunk === undefined ? "" : chunkFileName(copy.chunk);
+    if (this.#restorable.get(fileName) === copy) this.#restorable.delete(fileName);
+    this.#waitingBytes -= copy.sizeBytes;
+    copy.sizeBytes = 0;
   }
 
   /**
@@ -105,7 +142,8 @@ export class ChunkTrash {
     return this.#unlinking;
   }
 
-  async #unlink({ name, sizeBytes }: TrashedCopy): Promise<void> {
+  async #unlink(copy: TrashedCopy): Promise<void> {
+    const { name } = copy;
     const { disk, logger, folder } = this.#options;
     try {
       await disk.remove(`${folder}/${name}`);
@@ -113,6 +151,6 @@ export class ChunkTrash {
       if (!isHoldfastError(error, "notFound"))
         logger.warn("chunkserver.unlink_failed", { name, reason: String(error) });
     }
-    this.#waitingBytes -= sizeBytes;
+    this.#forget(copy);
   }
 }

@@ -257,6 +257,18 @@ export class FileChunkStore implements ChunkStore {
     this.#orphanedFiles.delete(chunkFileName(key));
   }
 
+  listTrash(): readonly HeldChunk[] {
+    return this.#trash.list();
+  }
+
+  restore(key: ChunkKey): Promise<void> {
+    return this.#trash.restore(key, async (path, chunk) => {
+      if (!(await this.#copies.isIntact(path, chunk))) return false;
+      await this.#folders.ensure(key.chunkId);
+      return this.#serial.run(chunkFileName(key), () => this.#moveToFinalName(chunk, path));
+    });
+  }
+
   /** All copies. Do not change the inventory while iterating. */
   held(): Iterable<HeldChunk> {
     return this.#index.all();
@@ -328,7 +340,7 @@ export class FileChunkStore implements ChunkStore {
   }
 
   /** Moves the finished file to its final name. Returns false if another write of the same copy was faster. */
-  async #moveToFinalName(facts: ChunkFacts, temporaryPath: string): Promise<boolean> {
+  async #moveToFinalName(facts: HeldChunk, temporaryPath: string): Promise<boolean> {
     if (this.has(facts)) return false;
     if (this.#writing.isTrimmed(chunkFileName(facts))) throw trimmedMeanwhile(facts);
     // If the sync fails, the file may exist although the copy is not in the inventory.

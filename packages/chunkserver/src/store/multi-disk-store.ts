@@ -183,6 +183,14 @@ export class MultiDiskStore implements ChunkStore {
     return this.#stores().some((store) => store.mayReturn(key));
   }
 
+  listTrash(): readonly HeldChunk[] {
+    return this.#working().flatMap((store) => store.listTrash());
+  }
+
+  async restore(key: ChunkKey): Promise<void> {
+    for (const store of this.#working()) if (!this.has(key)) await store.restore(key);
+  }
+
   bucketDigests(): readonly number[] {
     return this.#union.digests();
   }

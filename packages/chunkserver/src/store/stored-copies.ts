@@ -65,6 +65,33 @@ export class StoredCopies {
     }
   }
 
+  /** Verifies a whole file outside the inventory; false also if it is gone. Errors: those of the disk. */
+  async isIntact(path: string, chunk: HeldChunk): Promise<boolean> {
+    const { disk, clusterId, logger } = this.#options;
+    const { chunkId, lengthBytes } = chunk;
+    const reject = (reason: string): false => {
+      logger.warn("chunkserver.trashed_copy_damaged", { chunkId, reason });
+      return false;
+    };
+    if ((await disk.stat(path)) === undefined) return reject("the file is gone");
+    const file = await disk.open(path, "read");
+    try {
+      const tail = await readTail(file, { ...chunk, clusterId: clusterId() });
+      if (!tail.ok) return reject(tail.error);
+      const range = {
+        file,
+        table: tail.value.table,
+        chunkLengthBytes: lengthBytes,
+        startBytes: 0,
+        endBytes: lengthBytes,
+      };
+      for await (const piece of readVerified(range)) if (!piece.ok) return reject(piece.error);
+      return true;
+    } finally {
+      await file.close();
+    }
+  }
+
   /** Removes cached checksums, so that the next read takes them from disk. */
   dropCached(key: ChunkKey): void {
     this.#tails.delete(key);

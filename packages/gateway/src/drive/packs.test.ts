@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { must } from "@holdfast/base";
+import { must, packIndexBytes } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { GetClusterStatusRequestSchema } from "@holdfast/proto/master/v1/master";
 import { expect, test } from "vitest";
@@ -119,7 +119,7 @@ test("a pack that is less than half dead is shown, and rewritten in the reserve 
   const { deadPackBytes, nodes } = await status();
   expect([deadPackBytes, perEntry("extentsMoved")]).toEqual([0n, [1]]);
   expect(nodes.map(({ usedBytes, waitingBytes }) => Number(usedBytes + waitingBytes))).toEqual(
-    Array(3).fill(5 * sizeBytes),
+    Array(3).fill(5 * sizeBytes + packIndexBytes(4)),
   );
   for (const file of files.slice(2)) expect(await read(file)).toEqual(contentOf(file.name));
 });

@@ -2,6 +2,7 @@ import { accountEvolvers } from "./accounts/evolve.ts";
 import { identityEvolvers } from "./accounts/identities.ts";
 import { appPasswordEvolvers } from "./app-passwords/evolve.ts";
 import { archiveEvolvers } from "./archives/evolve.ts";
+import { evolveReplicaSearchEnded } from "./chunks/availability.ts";
 import { chunkEvolvers } from "./chunks/evolve.ts";
 import { evolveExtentsMoved } from "./content/compaction.ts";
 import { holdForUpload, holdForVersion, releaseForUpload, releaseForVersions } from "./content/holders.ts";
@@ -63,6 +64,7 @@ const evolvers: Evolvers = {
   clusterInitialised: (tables, { clusterId, chunkSizeBytes, replication }) =>
     tables.set(clusterTable, [], { clusterId, chunkSizeBytes, replication }),
   clusterRecovered: evolveClusterRecovered,
+  replicaSearchEnded: evolveReplicaSearchEnded,
   featureLevelRaised: evolveFeatureLevelRaised,
   ...accountEvolvers,
   ...identityEvolvers,

@@ -16,6 +16,8 @@ export function summarise(event: DomainEvent, tables: TableReader): string {
       return `Cluster set up: ${event.replication} copies, chunks of ${event.chunkSizeBytes} bytes`;
     case "clusterRecovered":
       return "Cluster recovered from one master or a backup; later changes that only the lost masters knew are gone";
+    case "replicaSearchEnded":
+      return "After the recovery, every node was searched for chunks that files lack";
     case "folderCreated":
       return `Folder "${event.name}" made`;
     case "fileCreated":

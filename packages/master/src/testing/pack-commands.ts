@@ -32,5 +32,5 @@ export function compactInto(tables: TableReader, [pack]: readonly WrittenChunk[]
     offsetBytes: position * packedFileBytes,
     sha256,
   }));
-  return { kind: "compactPacks", pack, extents } as const;
+  return { kind: "compactPacks", pack, extents, indexBytes: 0 } as const;
 }

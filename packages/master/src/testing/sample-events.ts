@@ -268,6 +268,7 @@ export const sampleEvents: readonly DomainEvent[] = [
   ...evictionSampleEvents,
   ...resaveSampleEvents,
   { kind: "userLimitsChanged", userId: 1, entriesMax: 20_000_000, uploadsMax: 50 },
+  { kind: "replicaSearchEnded", idFloor: 3_000_000_000_000 },
 ];
 
 /** Name of the file with the encoded event. */

@@ -86,6 +86,10 @@ export function masterOf(id: number, shape: WorldShape, ports: HostPorts): [Mast
     {
       ...quietPorts(ports),
       sealingKeys,
+      backup: {
+        cluster: { clusterId, chunkSizeBytes: shape.chunkSizeBytes, authority: "", joinSecret: "", sealingKeys: "" },
+        encrypt: (_recipient, content) => content,
+      },
       openStore: (path) => ports.process.openStore(path),
       removeStore: (path) => ports.process.removeStore(path),
     },

@@ -24,6 +24,7 @@ import { findEntry } from "../../domain/access/find-entry.ts";
 import { heldExtentsOf, planCompaction } from "../../domain/content/compaction.ts";
 import { extentsOf, wholeChunk, type Extent } from "../../domain/content/content.ts";
 import type { InPlacePlan } from "../../domain/content/in-place.ts";
+import { featureLevels, hasLevel } from "../../domain/feature-level.ts";
 import { entryKind } from "../../domain/namespace/state.ts";
 import { modificationTimeOf, readVersion } from "../../domain/namespace/versions.ts";
 import { orderedPageAfter } from "../../domain/ordered-index.ts";
@@ -83,8 +84,12 @@ export function listSparsePacks(
   const planned = isInPlace
     ? heldExtentsOf(tables, packId).distinct
     : planCompaction(tables, requestInteger(request.afterChunkId, "after_chunk_id"));
+  const wantsIndex = hasLevel(tables, featureLevels.integrity);
   return create(ListSparsePacksResponseSchema, {
-    extents: planned.map((extent) => extentLayout(tables, extent, rankPlaces)),
+    extents: planned.map(({ oldestVersionId, ...extent }) => ({
+      ...extentLayout(tables, extent, rankPlaces),
+      oldestVersionId: BigInt(wantsIndex ? oldestVersionId : 0),
+    })),
     isInPlace,
     isLowOnSpace,
   });

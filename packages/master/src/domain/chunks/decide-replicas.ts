@@ -181,6 +181,8 @@ function trimEverywhere(
 ): DomainEvent[] {
   const { chunkId, row } = chunk;
   const nodeIds = [...new Set([...row.placedNodeIds, ...row.confirmedNodeIds])].sort((left, right) => left - right);
+  // A chunk from a restore that no node has reported. Node 0 does not exist, so the event only removes the row.
+  if (nodeIds.length === 0) return [{ kind: "replicaTrimmed", chunkId, nodeId: 0 }];
   const reason = row.placedNodeIds.length === 0 ? "extra" : "purged";
   return nodeIds
     .filter((nodeId) => tables.get(trimTable, [nodeId, chunkId]) === undefined)

@@ -24,7 +24,7 @@ export interface ChunkRow {
   /** One of the versions that need it, or 0. `holdersOf` lists all. */
   readonly holderVersionId: number;
   readonly crc32?: number | undefined;
-  /** Only for a pack: the sum of its holders' sizes. */
+  /** Only for a pack: the sum of its holders' sizes, and of its index if it has one. */
   readonly packedBytes?: number | undefined;
   /** Only for a pack that was made by compaction: its key in `compactedTable`. */
   readonly compactionId?: number | undefined;

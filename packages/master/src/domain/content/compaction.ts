@@ -1,11 +1,11 @@
-import { equalBytes, must, ok, refused } from "@holdfast/base";
-import { changeChunk } from "../chunks/copies.ts";
+import { equalBytes, must, ok, packIndexBytes, refused } from "@holdfast/base";
 import { decideChunksWritten } from "../chunks/decide.ts";
 import { chunkTable } from "../chunks/tables.ts";
 import type { CommandOf } from "../commands.ts";
 import type { DecideContext, DecideResult } from "../decision.ts";
 import type { EventOf } from "../events.ts";
 import type { EvolveContext } from "../evolve-context.ts";
+import { featureLevels, hasLevel } from "../feature-level.ts";
 import { standingsIn } from "../fleet/standing.ts";
 import { invalid } from "../namespace/lookup.ts";
 import { type VersionRecord } from "../namespace/state.ts";
@@ -15,23 +15,29 @@ import { clusterTable, nextIds, noteId } from "../state.ts";
 import type { TableReader, Tables } from "../tables.ts";
 import { idAtEnd, idKey } from "../time-key.ts";
 import { extentsOf, type Extent } from "./content.ts";
-import { deadBytesOf, holdersOf, holdForVersion, releaseForVersions } from "./holders.ts";
+import { changeHolders, deadBytesOf, holdersOf, holdForVersion, releaseForVersions } from "./holders.ts";
 import { compactedTable, sparsePacksSet } from "./state.ts";
 
 /** Limits of one compaction. A single pack is taken even if it has more holders. */
 const packsMax = 64;
 const holdersMax = 256;
 
+/** An extent with the oldest version that holds it. */
+export interface HeldExtent extends Extent {
+  readonly oldestVersionId: number;
+}
+
 /** The held extents of the next sparse packs, each once, as many packs as fit into one chunk. */
-export function planCompaction(tables: TableReader, afterChunkId: number): readonly Extent[] {
-  const planned: Extent[] = [];
+export function planCompaction(tables: TableReader, afterChunkId: number): readonly HeldExtent[] {
+  const planned: HeldExtent[] = [];
   let leftBytes = tables.get(clusterTable, [])?.chunkSizeBytes ?? 0;
   let leftHolders = holdersMax;
   for (const key of orderedPageAfter(tables, sparsePacksSet, { key: idKey(afterChunkId), limit: packsMax })) {
     const { distinct, holderCount } = heldExtentsOf(tables, idAtEnd(key));
     leftHolders -= holderCount;
     leftBytes -= distinct.reduce((sum, { lengthBytes }) => sum + lengthBytes, 0);
-    if (planned.length > 0 && (leftBytes < 0 || leftHolders < 0)) break;
+    const hasRoom = leftBytes >= packIndexBytes(planned.length + distinct.length) && leftHolders >= 0;
+    if (planned.length > 0 && !hasRoom) break;
     planned.push(...distinct);
   }
   return planned;
@@ -41,16 +47,20 @@ export function planCompaction(tables: TableReader, afterChunkId: number): reado
 export function heldExtentsOf(
   tables: TableReader,
   packId: number,
-): { readonly distinct: readonly Extent[]; readonly holderCount: number } {
-  const held = holdersOf(tables, packId).flatMap((id) => extentsOf(tables, versionOf(tables, id)));
-  const distinct = [...new Map(held.map((extent) => [extent.offsetBytes, extent])).values()];
-  return { distinct, holderCount: held.length };
+): { readonly distinct: readonly HeldExtent[]; readonly holderCount: number } {
+  const holderIds = holdersOf(tables, packId).toSorted((left, right) => left - right);
+  const byOffset = new Map<number, HeldExtent>();
+  for (const versionId of holderIds)
+    for (const extent of extentsOf(tables, versionOf(tables, versionId)))
+      if (!byOffset.has(extent.offsetBytes))
+        byOffset.set(extent.offsetBytes, { ...extent, oldestVersionId: versionId });
+  return { distinct: [...byOffset.values()], holderCount: holderIds.length };
 }
 
 /** Goes by the holders of this moment: files may have been copied or deleted while the bytes were on their way. */
 export function decideCompactPacks(
   tables: TableReader,
-  { pack, extents: copied }: CommandOf<"compactPacks">,
+  { pack, extents: copied, indexBytes }: CommandOf<"compactPacks">,
   context: DecideContext,
 ): DecideResult {
   const sourceIds = new Set(copied.map(({ sourceChunkId }) => sourceChunkId));
@@ -76,10 +86,9 @@ export function decideCompactPacks(
   if (extents.length === 0)
     return refused({ kind: "precondition", message: "These packs need no compaction any more." });
   const [compactionId = 0] = nextIds(tables, "version");
-  return ok({
-    events: [...placed.value, { kind: "extentsMoved", chunkId: pack.chunkId, extents, compactionId }],
-    outcome: {},
-  });
+  const moved = { kind: "extentsMoved", chunkId: pack.chunkId, extents, compactionId } as const;
+  const hasIndex = indexBytes > 0 && hasLevel(tables, featureLevels.integrity);
+  return ok({ events: [...placed.value, hasIndex ? { ...moved, indexBytes } : moved], outcome: {} });
 }
 
 /** Copies that count, up to the wanted number. */
@@ -91,7 +100,7 @@ function copyCount(tables: TableReader, chunk: { readonly confirmedNodeIds: read
 /** Points the versions to the new pack. Their ids, and so the tags of their files, stay. */
 export function evolveExtentsMoved(
   tables: Tables,
-  { chunkId, extents, compactionId }: EventOf<"extentsMoved">,
+  { chunkId, extents, compactionId, indexBytes = 0 }: EventOf<"extentsMoved">,
   context: EvolveContext,
 ): void {
   for (const { versionId, offsetBytes } of extents) {
@@ -103,7 +112,9 @@ export function evolveExtentsMoved(
   }
   noteId(tables, "version", compactionId);
   tables.set(compactedTable, [compactionId], { chunkId });
-  changeChunk(tables, chunkId, { ...must(tables.get(chunkTable, [chunkId]), "the new pack is placed"), compactionId });
+  const row = must(tables.get(chunkTable, [chunkId]), "the new pack is placed");
+  // The index counts as held. As dead bytes it would make a full node compact the pack again and again.
+  changeHolders(tables, chunkId, row, { compactionId, packedBytes: (row.packedBytes ?? 0) + indexBytes });
 }
 
 function versionOf(tables: TableReader, versionId: number): VersionRecord {

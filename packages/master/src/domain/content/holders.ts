@@ -88,7 +88,8 @@ function packedBytesAfter(row: ChunkRow, holding: Holding, sign: 1 | -1): number
   return holding.offsetBytes === undefined ? row.packedBytes : (row.packedBytes ?? 0) + sign * holding.sizeBytes;
 }
 
-function changeHolders(tables: Tables, chunkId: number, before: ChunkRow, change: Partial<ChunkRow>): void {
+/** Changes who or what is held in a chunk, and keeps the set of sparse packs right. */
+export function changeHolders(tables: Tables, chunkId: number, before: ChunkRow, change: Partial<ChunkRow>): void {
   const after = { ...before, ...change };
   changeChunk(tables, chunkId, after);
   if (isSparse(before) === isSparse(after)) return;

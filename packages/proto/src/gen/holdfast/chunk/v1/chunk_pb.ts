@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/chunk/v1/chunk.proto.
  */
 export const file_holdfast_chunk_v1_chunk: GenFile = /*@__PURE__*/
-  fileDesc("Ch1ob2xkZmFzdC9jaHVuay92MS9jaHVuay5wcm90bxIRaG9sZGZhc3QuY2h1bmsudjEikgEKEVdyaXRlQ2h1bmtSZXF1ZXN0EjAKBmhlYWRlchgBIAEoCzIeLmhvbGRmYXN0LmNodW5rLnYxLldyaXRlSGVhZGVySAASDgoEZGF0YRgCIAEoDEgAEjIKB3RyYWlsZXIYAyABKAsyHy5ob2xkZmFzdC5jaHVuay52MS5Xcml0ZVRyYWlsZXJIAEIHCgVmcmFtZSKwAQoLV3JpdGVIZWFkZXISEgoKY2x1c3Rlcl9pZBgBIAEoCRIQCghjaHVua19pZBgCIAEoBBISCgpnZW5lcmF0aW9uGAMgASgNEhQKDGxlbmd0aF9ieXRlcxgEIAEoDRIxCgdmb3J3YXJkGAUgAygLMiAuaG9sZGZhc3QuY2h1bmsudjEuRm9yd2FyZFRhcmdldBIeChVyZXNlcnZlX3JlcGxpY2FfY291bnQYhAIgASgNIjEKDUZvcndhcmRUYXJnZXQSDwoHbm9kZV9pZBgBIAEoDRIPCgdhZGRyZXNzGAIgASgJIh4KDFdyaXRlVHJhaWxlchIOCgZzaGEyNTYYASABKAwiggEKEldyaXRlQ2h1bmtSZXNwb25zZRIPCgdub2RlX2lkGAEgASgNEhIKCmlzX2R1cmFibGUYAiABKAgSEgoKZXJyb3Jfa2luZBgDIAEoDRIVCg1lcnJvcl9tZXNzYWdlGAQgASgJEhIKBWNyYzMyGAUgASgHSACIAQFCCAoGX2NyYzMyIo8BChBSZWFkQ2h1bmtSZXF1ZXN0EhIKCmNsdXN0ZXJfaWQYASABKAkSEAoIY2h1bmtfaWQYAiABKAQSEgoKZ2VuZXJhdGlvbhgDIAEoDRIUCgxvZmZzZXRfYnl0ZXMYBCABKA0SFAoMbGVuZ3RoX2J5dGVzGAUgASgNEhUKDWlzX2JhY2tncm91bmQYBiABKAgiIQoRUmVhZENodW5rUmVzcG9uc2USDAoEZGF0YRgBIAEoDCJOChJMb2NhdGVDaHVua1JlcXVlc3QSEgoKY2x1c3Rlcl9pZBgBIAEoCRIQCghjaHVua19pZBgCIAEoBBISCgpnZW5lcmF0aW9uGAMgASgNIiMKE0xvY2F0ZUNodW5rUmVzcG9uc2USDAoEcGF0aBgBIAEoCSJMChBTdGF0Q2h1bmtSZXF1ZXN0EhIKCmNsdXN0ZXJfaWQYASABKAkSEAoIY2h1bmtfaWQYAiABKAQSEgoKZ2VuZXJhdGlvbhgDIAEoDSJrChFTdGF0Q2h1bmtSZXNwb25zZRISCgppc19wcmVzZW50GAEgASgIEhQKDGxlbmd0aF9ieXRlcxgCIAEoDRIOCgZzaGEyNTYYAyABKAwSEgoFY3JjMzIYBCABKAdIAIgBAUIICgZfY3JjMzIiFgoUR2V0Tm9kZVN0YXR1c1JlcXVlc3QipAEKFUdldE5vZGVTdGF0dXNSZXNwb25zZRISCgpjbHVzdGVyX2lkGAEgASgJEhEKCW5vZGVfdXVpZBgCIAEoCRIPCgdub2RlX2lkGAMgASgNEhMKC2NodW5rX2NvdW50GAQgASgEEhIKCnVzZWRfYnl0ZXMYBSABKAQSFgoOY2FwYWNpdHlfYnl0ZXMYBiABKAQSEgoKZGlza19zdGF0ZRgHIAEoCTLLAQoQQ2h1bmtEYXRhU2VydmljZRJdCgpXcml0ZUNodW5rEiQuaG9sZGZhc3QuY2h1bmsudjEuV3JpdGVDaHVua1JlcXVlc3QaJS5ob2xkZmFzdC5jaHVuay52MS5Xcml0ZUNodW5rUmVzcG9uc2UoATABElgKCVJlYWRDaHVuaxIjLmhvbGRmYXN0LmNodW5rLnYxLlJlYWRDaHVua1JlcXVlc3QaJC5ob2xkZmFzdC5jaHVuay52MS5SZWFkQ2h1bmtSZXNwb25zZTABMtEBChNDaHVua0NvbnRyb2xTZXJ2aWNlElYKCVN0YXRDaHVuaxIjLmhvbGRmYXN0LmNodW5rLnYxLlN0YXRDaHVua1JlcXVlc3QaJC5ob2xkZmFzdC5jaHVuay52MS5TdGF0Q2h1bmtSZXNwb25zZRJiCg1HZXROb2RlU3RhdHVzEicuaG9sZGZhc3QuY2h1bmsudjEuR2V0Tm9kZVN0YXR1c1JlcXVlc3QaKC5ob2xkZmFzdC5jaHVuay52MS5HZXROb2RlU3RhdHVzUmVzcG9uc2UycAoQQ2h1bmtGaWxlU2VydmljZRJcCgtMb2NhdGVDaHVuaxIlLmhvbGRmYXN0LmNodW5rLnYxLkxvY2F0ZUNodW5rUmVxdWVzdBomLmhvbGRmYXN0LmNodW5rLnYxLkxvY2F0ZUNodW5rUmVzcG9uc2ViBnByb3RvMw");
+  fileDesc("Ch1ob2xkZmFzdC9jaHVuay92MS9jaHVuay5wcm90bxIRaG9sZGZhc3QuY2h1bmsudjEikgEKEVdyaXRlQ2h1bmtSZXF1ZXN0EjAKBmhlYWRlchgBIAEoCzIeLmhvbGRmYXN0LmNodW5rLnYxLldyaXRlSGVhZGVySAASDgoEZGF0YRgCIAEoDEgAEjIKB3RyYWlsZXIYAyABKAsyHy5ob2xkZmFzdC5jaHVuay52MS5Xcml0ZVRyYWlsZXJIAEIHCgVmcmFtZSKwAQoLV3JpdGVIZWFkZXISEgoKY2x1c3Rlcl9pZBgBIAEoCRIQCghjaHVua19pZBgCIAEoBBISCgpnZW5lcmF0aW9uGAMgASgNEhQKDGxlbmd0aF9ieXRlcxgEIAEoDRIxCgdmb3J3YXJkGAUgAygLMiAuaG9sZGZhc3QuY2h1bmsudjEuRm9yd2FyZFRhcmdldBIeChVyZXNlcnZlX3JlcGxpY2FfY291bnQYhAIgASgNIjEKDUZvcndhcmRUYXJnZXQSDwoHbm9kZV9pZBgBIAEoDRIPCgdhZGRyZXNzGAIgASgJIh4KDFdyaXRlVHJhaWxlchIOCgZzaGEyNTYYASABKAwiggEKEldyaXRlQ2h1bmtSZXNwb25zZRIPCgdub2RlX2lkGAEgASgNEhIKCmlzX2R1cmFibGUYAiABKAgSEgoKZXJyb3Jfa2luZBgDIAEoDRIVCg1lcnJvcl9tZXNzYWdlGAQgASgJEhIKBWNyYzMyGAUgASgHSACIAQFCCAoGX2NyYzMyIo8BChBSZWFkQ2h1bmtSZXF1ZXN0EhIKCmNsdXN0ZXJfaWQYASABKAkSEAoIY2h1bmtfaWQYAiABKAQSEgoKZ2VuZXJhdGlvbhgDIAEoDRIUCgxvZmZzZXRfYnl0ZXMYBCABKA0SFAoMbGVuZ3RoX2J5dGVzGAUgASgNEhUKDWlzX2JhY2tncm91bmQYBiABKAgiIQoRUmVhZENodW5rUmVzcG9uc2USDAoEZGF0YRgBIAEoDCJOChJMb2NhdGVDaHVua1JlcXVlc3QSEgoKY2x1c3Rlcl9pZBgBIAEoCRIQCghjaHVua19pZBgCIAEoBBISCgpnZW5lcmF0aW9uGAMgASgNIiMKE0xvY2F0ZUNodW5rUmVzcG9uc2USDAoEcGF0aBgBIAEoCSJMChBTdGF0Q2h1bmtSZXF1ZXN0EhIKCmNsdXN0ZXJfaWQYASABKAkSEAoIY2h1bmtfaWQYAiABKAQSEgoKZ2VuZXJhdGlvbhgDIAEoDSJrChFTdGF0Q2h1bmtSZXNwb25zZRISCgppc19wcmVzZW50GAEgASgIEhQKDGxlbmd0aF9ieXRlcxgCIAEoDRIOCgZzaGEyNTYYAyABKAwSEgoFY3JjMzIYBCABKAdIAIgBAUIICgZfY3JjMzIiFgoUR2V0Tm9kZVN0YXR1c1JlcXVlc3QipAEKFUdldE5vZGVTdGF0dXNSZXNwb25zZRISCgpjbHVzdGVyX2lkGAEgASgJEhEKCW5vZGVfdXVpZBgCIAEoCRIPCgdub2RlX2lkGAMgASgNEhMKC2NodW5rX2NvdW50GAQgASgEEhIKCnVzZWRfYnl0ZXMYBSABKAQSFgoOY2FwYWNpdHlfYnl0ZXMYBiABKAQSEgoKZGlza19zdGF0ZRgHIAEoCSJFCgdSZXBsaWNhEhAKCGNodW5rX2lkGAEgASgEEhIKCmdlbmVyYXRpb24YAiABKA0SFAoMbGVuZ3RoX2J5dGVzGAMgASgNIjkKE0xpc3RSZXBsaWNhc1JlcXVlc3QSEgoKY2x1c3Rlcl9pZBgBIAEoCRIOCgZidWNrZXQYAiABKA0iRAoUTGlzdFJlcGxpY2FzUmVzcG9uc2USLAoIcmVwbGljYXMYASADKAsyGi5ob2xkZmFzdC5jaHVuay52MS5SZXBsaWNhIiYKEExpc3RUcmFzaFJlcXVlc3QSEgoKY2x1c3Rlcl9pZBgBIAEoCSJBChFMaXN0VHJhc2hSZXNwb25zZRIsCghyZXBsaWNhcxgBIAMoCzIaLmhvbGRmYXN0LmNodW5rLnYxLlJlcGxpY2EiUQoVUmVzdG9yZVJlcGxpY2FSZXF1ZXN0EhIKCmNsdXN0ZXJfaWQYASABKAkSEAoIY2h1bmtfaWQYAiABKAQSEgoKZ2VuZXJhdGlvbhgDIAEoDSIsChZSZXN0b3JlUmVwbGljYVJlc3BvbnNlEhIKCmlzX3ByZXNlbnQYASABKAgiUAoUUmVhZFBhY2tJbmRleFJlcXVlc3QSEgoKY2x1c3Rlcl9pZBgBIAEoCRIQCghjaHVua19pZBgCIAEoBBISCgpnZW5lcmF0aW9uGAMgASgNIloKFVJlYWRQYWNrSW5kZXhSZXNwb25zZRIxCgdleHRlbnRzGAEgAygLMiAuaG9sZGZhc3QuY2h1bmsudjEuSW5kZXhlZEV4dGVudBIOCgZzaGEyNTYYAiABKAwiXwoNSW5kZXhlZEV4dGVudBISCgp2ZXJzaW9uX2lkGAEgASgEEhQKDG9mZnNldF9ieXRlcxgCIAEoDRIUCgxsZW5ndGhfYnl0ZXMYAyABKA0SDgoGc2hhMjU2GAQgASgMMssBChBDaHVua0RhdGFTZXJ2aWNlEl0KCldyaXRlQ2h1bmsSJC5ob2xkZmFzdC5jaHVuay52MS5Xcml0ZUNodW5rUmVxdWVzdBolLmhvbGRmYXN0LmNodW5rLnYxLldyaXRlQ2h1bmtSZXNwb25zZSgBMAESWAoJUmVhZENodW5rEiMuaG9sZGZhc3QuY2h1bmsudjEuUmVhZENodW5rUmVxdWVzdBokLmhvbGRmYXN0LmNodW5rLnYxLlJlYWRDaHVua1Jlc3BvbnNlMAEy0QEKE0NodW5rQ29udHJvbFNlcnZpY2USVgoJU3RhdENodW5rEiMuaG9sZGZhc3QuY2h1bmsudjEuU3RhdENodW5rUmVxdWVzdBokLmhvbGRmYXN0LmNodW5rLnYxLlN0YXRDaHVua1Jlc3BvbnNlEmIKDUdldE5vZGVTdGF0dXMSJy5ob2xkZmFzdC5jaHVuay52MS5HZXROb2RlU3RhdHVzUmVxdWVzdBooLmhvbGRmYXN0LmNodW5rLnYxLkdldE5vZGVTdGF0dXNSZXNwb25zZTJwChBDaHVua0ZpbGVTZXJ2aWNlElwKC0xvY2F0ZUNodW5rEiUuaG9sZGZhc3QuY2h1bmsudjEuTG9jYXRlQ2h1bmtSZXF1ZXN0GiYuaG9sZGZhc3QuY2h1bmsudjEuTG9jYXRlQ2h1bmtSZXNwb25zZTKcAwoUQ2h1bmtSZWNvdmVyeVNlcnZpY2USXwoMTGlzdFJlcGxpY2FzEiYuaG9sZGZhc3QuY2h1bmsudjEuTGlzdFJlcGxpY2FzUmVxdWVzdBonLmhvbGRmYXN0LmNodW5rLnYxLkxpc3RSZXBsaWNhc1Jlc3BvbnNlElgKCUxpc3RUcmFzaBIjLmhvbGRmYXN0LmNodW5rLnYxLkxpc3RUcmFzaFJlcXVlc3QaJC5ob2xkZmFzdC5jaHVuay52MS5MaXN0VHJhc2hSZXNwb25zZTABEmUKDlJlc3RvcmVSZXBsaWNhEiguaG9sZGZhc3QuY2h1bmsudjEuUmVzdG9yZVJlcGxpY2FSZXF1ZXN0GikuaG9sZGZhc3QuY2h1bmsudjEuUmVzdG9yZVJlcGxpY2FSZXNwb25zZRJiCg1SZWFkUGFja0luZGV4EicuaG9sZGZhc3QuY2h1bmsudjEuUmVhZFBhY2tJbmRleFJlcXVlc3QaKC5ob2xkZmFzdC5jaHVuay52MS5SZWFkUGFja0luZGV4UmVzcG9uc2ViBnByb3RvMw");
 
 /**
  * @generated from message holdfast.chunk.v1.WriteChunkRequest
@@ -445,6 +445,251 @@ export const GetNodeStatusResponseSchema: GenMessage<GetNodeStatusResponse> = /*
   messageDesc(file_holdfast_chunk_v1_chunk, 12);
 
 /**
+ * @generated from message holdfast.chunk.v1.Replica
+ */
+export type Replica = Message<"holdfast.chunk.v1.Replica"> & {
+  /**
+   * @generated from field: uint64 chunk_id = 1;
+   */
+  chunkId: bigint;
+
+  /**
+   * @generated from field: uint32 generation = 2;
+   */
+  generation: number;
+
+  /**
+   * @generated from field: uint32 length_bytes = 3;
+   */
+  lengthBytes: number;
+};
+
+/**
+ * Describes the message holdfast.chunk.v1.Replica.
+ * Use `create(ReplicaSchema)` to create a new message.
+ */
+export const ReplicaSchema: GenMessage<Replica> = /*@__PURE__*/
+  messageDesc(file_holdfast_chunk_v1_chunk, 13);
+
+/**
+ * @generated from message holdfast.chunk.v1.ListReplicasRequest
+ */
+export type ListReplicasRequest = Message<"holdfast.chunk.v1.ListReplicasRequest"> & {
+  /**
+   * The caller's cluster.
+   *
+   * @generated from field: string cluster_id = 1;
+   */
+  clusterId: string;
+
+  /**
+   * 0 to 255.
+   *
+   * @generated from field: uint32 bucket = 2;
+   */
+  bucket: number;
+};
+
+/**
+ * Describes the message holdfast.chunk.v1.ListReplicasRequest.
+ * Use `create(ListReplicasRequestSchema)` to create a new message.
+ */
+export const ListReplicasRequestSchema: GenMessage<ListReplicasRequest> = /*@__PURE__*/
+  messageDesc(file_holdfast_chunk_v1_chunk, 14);
+
+/**
+ * @generated from message holdfast.chunk.v1.ListReplicasResponse
+ */
+export type ListReplicasResponse = Message<"holdfast.chunk.v1.ListReplicasResponse"> & {
+  /**
+   * @generated from field: repeated holdfast.chunk.v1.Replica replicas = 1;
+   */
+  replicas: Replica[];
+};
+
+/**
+ * Describes the message holdfast.chunk.v1.ListReplicasResponse.
+ * Use `create(ListReplicasResponseSchema)` to create a new message.
+ */
+export const ListReplicasResponseSchema: GenMessage<ListReplicasResponse> = /*@__PURE__*/
+  messageDesc(file_holdfast_chunk_v1_chunk, 15);
+
+/**
+ * @generated from message holdfast.chunk.v1.ListTrashRequest
+ */
+export type ListTrashRequest = Message<"holdfast.chunk.v1.ListTrashRequest"> & {
+  /**
+   * The caller's cluster.
+   *
+   * @generated from field: string cluster_id = 1;
+   */
+  clusterId: string;
+};
+
+/**
+ * Describes the message holdfast.chunk.v1.ListTrashRequest.
+ * Use `create(ListTrashRequestSchema)` to create a new message.
+ */
+export const ListTrashRequestSchema: GenMessage<ListTrashRequest> = /*@__PURE__*/
+  messageDesc(file_holdfast_chunk_v1_chunk, 16);
+
+/**
+ * @generated from message holdfast.chunk.v1.ListTrashResponse
+ */
+export type ListTrashResponse = Message<"holdfast.chunk.v1.ListTrashResponse"> & {
+  /**
+   * @generated from field: repeated holdfast.chunk.v1.Replica replicas = 1;
+   */
+  replicas: Replica[];
+};
+
+/**
+ * Describes the message holdfast.chunk.v1.ListTrashResponse.
+ * Use `create(ListTrashResponseSchema)` to create a new message.
+ */
+export const ListTrashResponseSchema: GenMessage<ListTrashResponse> = /*@__PURE__*/
+  messageDesc(file_holdfast_chunk_v1_chunk, 17);
+
+/**
+ * @generated from message holdfast.chunk.v1.RestoreReplicaRequest
+ */
+export type RestoreReplicaRequest = Message<"holdfast.chunk.v1.RestoreReplicaRequest"> & {
+  /**
+   * The caller's cluster.
+   *
+   * @generated from field: string cluster_id = 1;
+   */
+  clusterId: string;
+
+  /**
+   * @generated from field: uint64 chunk_id = 2;
+   */
+  chunkId: bigint;
+
+  /**
+   * @generated from field: uint32 generation = 3;
+   */
+  generation: number;
+};
+
+/**
+ * Describes the message holdfast.chunk.v1.RestoreReplicaRequest.
+ * Use `create(RestoreReplicaRequestSchema)` to create a new message.
+ */
+export const RestoreReplicaRequestSchema: GenMessage<RestoreReplicaRequest> = /*@__PURE__*/
+  messageDesc(file_holdfast_chunk_v1_chunk, 18);
+
+/**
+ * @generated from message holdfast.chunk.v1.RestoreReplicaResponse
+ */
+export type RestoreReplicaResponse = Message<"holdfast.chunk.v1.RestoreReplicaResponse"> & {
+  /**
+   * False if the trash has no intact replica.
+   *
+   * @generated from field: bool is_present = 1;
+   */
+  isPresent: boolean;
+};
+
+/**
+ * Describes the message holdfast.chunk.v1.RestoreReplicaResponse.
+ * Use `create(RestoreReplicaResponseSchema)` to create a new message.
+ */
+export const RestoreReplicaResponseSchema: GenMessage<RestoreReplicaResponse> = /*@__PURE__*/
+  messageDesc(file_holdfast_chunk_v1_chunk, 19);
+
+/**
+ * @generated from message holdfast.chunk.v1.ReadPackIndexRequest
+ */
+export type ReadPackIndexRequest = Message<"holdfast.chunk.v1.ReadPackIndexRequest"> & {
+  /**
+   * The caller's cluster.
+   *
+   * @generated from field: string cluster_id = 1;
+   */
+  clusterId: string;
+
+  /**
+   * @generated from field: uint64 chunk_id = 2;
+   */
+  chunkId: bigint;
+
+  /**
+   * @generated from field: uint32 generation = 3;
+   */
+  generation: number;
+};
+
+/**
+ * Describes the message holdfast.chunk.v1.ReadPackIndexRequest.
+ * Use `create(ReadPackIndexRequestSchema)` to create a new message.
+ */
+export const ReadPackIndexRequestSchema: GenMessage<ReadPackIndexRequest> = /*@__PURE__*/
+  messageDesc(file_holdfast_chunk_v1_chunk, 20);
+
+/**
+ * @generated from message holdfast.chunk.v1.ReadPackIndexResponse
+ */
+export type ReadPackIndexResponse = Message<"holdfast.chunk.v1.ReadPackIndexResponse"> & {
+  /**
+   * Empty if the node has no intact replica, or the chunk has no index.
+   *
+   * @generated from field: repeated holdfast.chunk.v1.IndexedExtent extents = 1;
+   */
+  extents: IndexedExtent[];
+
+  /**
+   * Of the whole chunk.
+   *
+   * @generated from field: bytes sha256 = 2;
+   */
+  sha256: Uint8Array;
+};
+
+/**
+ * Describes the message holdfast.chunk.v1.ReadPackIndexResponse.
+ * Use `create(ReadPackIndexResponseSchema)` to create a new message.
+ */
+export const ReadPackIndexResponseSchema: GenMessage<ReadPackIndexResponse> = /*@__PURE__*/
+  messageDesc(file_holdfast_chunk_v1_chunk, 21);
+
+/**
+ * @generated from message holdfast.chunk.v1.IndexedExtent
+ */
+export type IndexedExtent = Message<"holdfast.chunk.v1.IndexedExtent"> & {
+  /**
+   * The oldest version that had these bytes.
+   *
+   * @generated from field: uint64 version_id = 1;
+   */
+  versionId: bigint;
+
+  /**
+   * @generated from field: uint32 offset_bytes = 2;
+   */
+  offsetBytes: number;
+
+  /**
+   * @generated from field: uint32 length_bytes = 3;
+   */
+  lengthBytes: number;
+
+  /**
+   * Computed by the node from the bytes, because anybody can upload a file that looks like a pack.
+   *
+   * @generated from field: bytes sha256 = 4;
+   */
+  sha256: Uint8Array;
+};
+
+/**
+ * Describes the message holdfast.chunk.v1.IndexedExtent.
+ * Use `create(IndexedExtentSchema)` to create a new message.
+ */
+export const IndexedExtentSchema: GenMessage<IndexedExtent> = /*@__PURE__*/
+  messageDesc(file_holdfast_chunk_v1_chunk, 22);
+
+/**
  * Transfers the data of chunks.
  *
  * @generated from service holdfast.chunk.v1.ChunkDataService
@@ -522,4 +767,53 @@ export const ChunkFileService: GenService<{
   },
 }> = /*@__PURE__*/
   serviceDesc(file_holdfast_chunk_v1_chunk, 2);
+
+/**
+ * For the leading master, when files lack chunks, and for `holdfast admin fsck` (ADR 34).
+ *
+ * @generated from service holdfast.chunk.v1.ChunkRecoveryService
+ */
+export const ChunkRecoveryService: GenService<{
+  /**
+   * Lists the replicas in one bucket of the inventory.
+   *
+   * @generated from rpc holdfast.chunk.v1.ChunkRecoveryService.ListReplicas
+   */
+  listReplicas: {
+    methodKind: "unary";
+    input: typeof ListReplicasRequestSchema;
+    output: typeof ListReplicasResponseSchema;
+  },
+  /**
+   * Lists the replicas that were trimmed and are not deleted yet.
+   *
+   * @generated from rpc holdfast.chunk.v1.ChunkRecoveryService.ListTrash
+   */
+  listTrash: {
+    methodKind: "server_streaming";
+    input: typeof ListTrashRequestSchema;
+    output: typeof ListTrashResponseSchema;
+  },
+  /**
+   * Verifies a replica in the trash and puts it back into the inventory. Errors: diskFailed, noSpace.
+   *
+   * @generated from rpc holdfast.chunk.v1.ChunkRecoveryService.RestoreReplica
+   */
+  restoreReplica: {
+    methodKind: "unary";
+    input: typeof RestoreReplicaRequestSchema;
+    output: typeof RestoreReplicaResponseSchema;
+  },
+  /**
+   * Says which versions a pack was made for by compaction (docs/formats/chunk-file.md). Errors: tooBusy, diskFailed.
+   *
+   * @generated from rpc holdfast.chunk.v1.ChunkRecoveryService.ReadPackIndex
+   */
+  readPackIndex: {
+    methodKind: "unary";
+    input: typeof ReadPackIndexRequestSchema;
+    output: typeof ReadPackIndexResponseSchema;
+  },
+}> = /*@__PURE__*/
+  serviceDesc(file_holdfast_chunk_v1_chunk, 3);
 

@@ -1,0 +1,55 @@
+/** The index that compaction puts at the end of a pack, so that a restore finds its files (docs/formats/chunk-file.md). */
+const magic = 0x48_46_50_41_43_4b_49_58n;
+const entryBytes = 12;
+/** Packed files are larger. This bounds the work for a file that only looks like a pack. */
+const contentBytesMin = 1024;
+
+/** The last bytes of a pack, which say how long its index is. */
+export const packIndexFooterBytes = 12;
+
+/** A run of bytes in a pack. The runs follow each other from offset 0. */
+export interface PackIndexEntry {
+  /** The oldest version that has these bytes. */
+  readonly versionId: bigint;
+  readonly lengthBytes: number;
+}
+
+/** Size of the index for a number of entries. */
+export function packIndexBytes(entryCount: number): number {
+  return entryCount * entryBytes + packIndexFooterBytes;
+}
+
+/** The bytes that follow the last entry's content. */
+export function encodePackIndex(entries: readonly PackIndexEntry[]): Uint8Array {
+  const view = new DataView(new ArrayBuffer(packIndexBytes(entries.length)));
+  for (const [position, { versionId, lengthBytes }] of entries.entries()) {
+    view.setBigUint64(position * entryBytes, versionId);
+    view.setUint32(position * entryBytes + 8, lengthBytes);
+  }
+  view.setUint32(entries.length * entryBytes, entries.length);
+  view.setBigUint64(entries.length * entryBytes + 4, magic);
+  return new Uint8Array(view.buffer);
+}
+
+/** Whether bytes end as an index does. The last `packIndexFooterBytes` of a chunk are enough. */
+export function endsLikePackIndex(bytes: Uint8Array): boolean {
+  return bytes.length >= packIndexFooterBytes && viewOf(bytes).getBigUint64(bytes.length - 8) === magic;
+}
+
+/** The entries of a whole chunk's index; none if it has no index that fits its length. */
+export function decodePackIndex(chunk: Uint8Array): readonly PackIndexEntry[] {
+  if (!endsLikePackIndex(chunk)) return [];
+  const view = viewOf(chunk);
+  const count = view.getUint32(chunk.length - packIndexFooterBytes);
+  const contentBytes = chunk.length - packIndexBytes(count);
+  if (contentBytes < count * contentBytesMin) return [];
+  const entries = Array.from({ length: count }, (_, position) => ({
+    versionId: view.getBigUint64(contentBytes + position * entryBytes),
+    lengthBytes: view.getUint32(contentBytes + position * entryBytes + 8),
+  }));
+  return entries.reduce((sum, { lengthBytes }) => sum + lengthBytes, 0) === contentBytes ? entries : [];
+}
+
+function viewOf(bytes: Uint8Array): DataView {
+  return new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+}

@@ -1,0 +1,88 @@
+import { createHash } from "node:crypto";
+import { create } from "@bufbuild/protobuf";
+import {
+  concatBytes,
+  decodePackIndex,
+  endsLikePackIndex,
+  HoldfastError,
+  isHoldfastError,
+  packIndexFooterBytes,
+} from "@holdfast/base";
+import {
+  ListReplicasResponseSchema,
+  ListTrashResponseSchema,
+  ReadPackIndexResponseSchema,
+  RestoreReplicaResponseSchema,
+  type ChunkRecoveryService,
+  type ReadPackIndexResponse,
+} from "@holdfast/proto/chunk/v1/chunk";
+import type { ServiceHandlers } from "@holdfast/rpc";
+import { bucketCount } from "../store/chunk-index.ts";
+import type { ChunkKey, ChunkStore, HeldChunk } from "../store/chunk-store.ts";
+import { checkCluster, chunkKeyFromWire } from "../wire/chunk-requests-from-wire.ts";
+import type { ChunkControlServiceOptions } from "./chunk-control-service.ts";
+
+const replicasPerMessageMax = 500;
+
+/** Handlers of `ChunkRecoveryService`. None of them removes anything. */
+export function createChunkRecoveryService({
+  store,
+  node,
+}: ChunkControlServiceOptions): ServiceHandlers<typeof ChunkRecoveryService> {
+  return {
+    async listReplicas({ clusterId, bucket }) {
+      checkCluster(node().clusterId, clusterId);
+      if (bucket >= bucketCount) throw new HoldfastError("invalidArgument", `There are ${bucketCount} buckets.`);
+      return create(ListReplicasResponseSchema, { replicas: store.listBucket(bucket).map(toWire) });
+    },
+
+    async *listTrash({ clusterId }) {
+      checkCluster(node().clusterId, clusterId);
+      const trashed = store.listTrash();
+      for (let at = 0; at < trashed.length; at += replicasPerMessageMax)
+        yield create(ListTrashResponseSchema, { replicas: trashed.slice(at, at + replicasPerMessageMax).map(toWire) });
+    },
+
+    async restoreReplica(request) {
+      checkCluster(node().clusterId, request.clusterId);
+      const key = chunkKeyFromWire(request);
+      await store.restore(key);
+      return create(RestoreReplicaResponseSchema, { isPresent: store.has(key) });
+    },
+
+    async readPackIndex(request) {
+      checkCluster(node().clusterId, request.clusterId);
+      try {
+        return await readPackIndex(store, chunkKeyFromWire(request));
+      } catch (error) {
+        if (!isHoldfastError(error, "notFound", "dataLoss")) throw error;
+        return create(ReadPackIndexResponseSchema);
+      }
+    },
+  };
+}
+
+function toWire({ chunkId, generation, lengthBytes }: HeldChunk) {
+  return { chunkId: BigInt(chunkId), generation, lengthBytes };
+}
+
+/** Reads only the end of a chunk that has no index. */
+async function readPackIndex(store: ChunkStore, key: ChunkKey): Promise<ReadPackIndexResponse> {
+  const readFrom = async (offsetBytes: number): Promise<Uint8Array> => {
+    const pieces: Uint8Array[] = [];
+    for await (const piece of store.read({ ...key, offsetBytes, lengthBytes: undefined })) pieces.push(piece);
+    return concatBytes(pieces);
+  };
+  const facts = await store.facts(key);
+  if (facts === undefined || !endsLikePackIndex(await readFrom(Math.max(0, facts.lengthBytes - packIndexFooterBytes))))
+    return create(ReadPackIndexResponseSchema);
+  const pack = await readFrom(0);
+  const extents = [];
+  let offsetBytes = 0;
+  for (const { versionId, lengthBytes } of decodePackIndex(pack)) {
+    const sha256 = createHash("sha256").update(pack.subarray(offsetBytes, offsetBytes + lengthBytes));
+    extents.push({ versionId, offsetBytes, lengthBytes, sha256: sha256.digest() });
+    offsetBytes += lengthBytes;
+  }
+  return create(ReadPackIndexResponseSchema, { extents, sha256: facts.sha256 });
+}

@@ -1,0 +1,25 @@
+import { must } from "@holdfast/base";
+import { silentLogger } from "@holdfast/observability";
+import { restoreMaster } from "../../../master/src/recovery/recover.ts";
+import { once } from "../drive/incoming-bytes.ts";
+import type { SimulatedGateway } from "./simulated-gateway.ts";
+
+/**
+ * Makes a backup. The returned function loses the master, restores it from that backup without any labels, and starts it.
+ */
+export async function backUp(simulated: SimulatedGateway): Promise<() => Promise<void>> {
+  const backup = await simulated.readAll(simulated.masters.backup("", new AbortController().signal));
+  return async () => {
+    const master = must(simulated.cluster.masters[0], "a cluster has a master");
+    master.kill();
+    master.machine.wipe();
+    const process = master.machine.startProcess();
+    const { disk, clock, random } = process;
+    const openStore = (path: string) => process.openStore(path);
+    const removeStore = (path: string) => process.removeStore(path);
+    const options = { data: "/data", disk, clock, random, openStore, removeStore, logger: silentLogger };
+    await simulated.settle(restoreMaster(options, once(backup), { masterCount: 1, labels: async function* () {} }));
+    process.crash();
+    master.start();
+  };
+}

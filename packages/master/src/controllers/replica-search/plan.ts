@@ -1,0 +1,67 @@
+import { equalBytes } from "@holdfast/base";
+import { chunkAvailability } from "../../domain/chunks/availability.ts";
+import type { HeldCopy } from "../../domain/chunks/decide-replicas.ts";
+import { chunkTable, isHeld, trimTable } from "../../domain/chunks/tables.ts";
+import { holdersOf } from "../../domain/content/holders.ts";
+import type { DomainEvent } from "../../domain/events.ts";
+import { readVersion } from "../../domain/namespace/versions.ts";
+import { idFloorCounter, nextIds, readCounter } from "../../domain/state.ts";
+import type { TableReader } from "../../domain/tables.ts";
+
+/** A pack that a node has and the log does not know, with what the node found in it. */
+export interface FoundPack extends HeldCopy {
+  readonly nodeId: number;
+  readonly sha256: Uint8Array;
+  readonly extents: readonly {
+    readonly versionId: number;
+    readonly offsetBytes: number;
+    readonly lengthBytes: number;
+    readonly sha256: Uint8Array;
+  }[];
+}
+
+/** Whether a replica in a node's trash is of a chunk that is needed and can't be read. */
+export function isWantedBack(tables: TableReader, nodeId: number, replica: HeldCopy): boolean {
+  const { chunkId, generation, lengthBytes } = replica;
+  const row = tables.get(chunkTable, [chunkId]);
+  if (row === undefined || !isHeld(row) || row.generation !== generation || row.lengthBytes !== lengthBytes)
+    return false;
+  return (
+    tables.get(trimTable, [nodeId, chunkId]) === undefined && chunkAvailability(tables, chunkId, row) !== "readable"
+  );
+}
+
+/** Whether a node's replica is of a chunk that only the masters before the last recovery knew. */
+export function isOrphan(tables: TableReader, nodeId: number, chunkId: number): boolean {
+  if (chunkId > readCounter(tables, idFloorCounter) || tables.get(chunkTable, [chunkId]) !== undefined) return false;
+  return tables.get(trimTable, [nodeId, chunkId]) === undefined;
+}
+
+/**
+ * The events that repeat a compaction which the log missed: versions whose pack can't be read move into the found one, if
+ * that has their very bytes. No events if there is no such version.
+ */
+export function planAdoptPack(tables: TableReader, pack: FoundPack): readonly DomainEvent[] {
+  const { nodeId, chunkId, generation, lengthBytes, sha256 } = pack;
+  if (!isOrphan(tables, nodeId, chunkId)) return [];
+  const offsetByVersion = new Map<number, number>();
+  for (const extent of pack.extents) {
+    const version = readVersion(tables, extent.versionId);
+    const [formerId = 0] = version?.chunkIds ?? [];
+    const former = tables.get(chunkTable, [formerId]);
+    if (version?.offsetBytes === undefined || former === undefined) continue;
+    if (version.sizeBytes !== extent.lengthBytes || !equalBytes(version.sha256, extent.sha256)) continue;
+    if (chunkAvailability(tables, formerId, former) === "readable") continue;
+    // Copies of the file share its bytes.
+    for (const holderId of holdersOf(tables, formerId))
+      if (readVersion(tables, holderId)?.offsetBytes === version.offsetBytes)
+        offsetByVersion.set(holderId, extent.offsetBytes);
+  }
+  if (offsetByVersion.size === 0) return [];
+  const extents = [...offsetByVersion].map(([versionId, offsetBytes]) => ({ versionId, offsetBytes }));
+  const [compactionId = 0] = nextIds(tables, "version");
+  return [
+    { kind: "chunkPlaced", chunkId, generation, lengthBytes, sha256, nodeIds: [nodeId], confirmedNodeIds: [nodeId] },
+    { kind: "extentsMoved", chunkId, extents, compactionId },
+  ];
+}

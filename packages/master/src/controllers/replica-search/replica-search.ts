@@ -1,0 +1,213 @@
+import { create } from "@bufbuild/protobuf";
+import { isHoldfastError, ok } from "@holdfast/base";
+import type { Logger } from "@holdfast/observability";
+import {
+  ChunkRecoveryService,
+  ListReplicasRequestSchema,
+  ListTrashRequestSchema,
+  ReadPackIndexRequestSchema,
+  RestoreReplicaRequestSchema,
+  type Replica,
+} from "@holdfast/proto/chunk/v1/chunk";
+import type { Network } from "@holdfast/rpc";
+import type { KeyValueStore, Timers } from "@holdfast/runtime";
+import type { CopySetSource } from "../../application/copy-set-index.ts";
+import type { Submission, Submitter } from "../../application/submission.ts";
+import { isAway, isSearchPending, unreadableSets } from "../../domain/chunks/availability.ts";
+import { decideCopyReport, type HeldCopy } from "../../domain/chunks/decide-replicas.ts";
+import { inventoryBucketCount } from "../../domain/chunks/tables.ts";
+import type { DomainEvent } from "../../domain/events.ts";
+import { featureLevels, hasLevel } from "../../domain/feature-level.ts";
+import { copiesCount } from "../../domain/fleet/standing.ts";
+import { listNodes, type NodeRow } from "../../domain/fleet/tables.ts";
+import { clusterTable, idFloorCounter, readCounter } from "../../domain/state.ts";
+import { readerOf, type TableReader } from "../../domain/tables.ts";
+import type { FleetObserver } from "../../observed/fleet-observer.ts";
+import type { Controller } from "../controller.ts";
+import { isOrphan, isWantedBack, planAdoptPack } from "./plan.ts";
+
+export interface ReplicaSearchOptions {
+  readonly store: KeyValueStore;
+  readonly copySets: CopySetSource;
+  readonly submitter: Submitter;
+  readonly observer: Pick<FleetObserver, "observedNodes">;
+  readonly network: Network;
+  readonly timers: Timers;
+  readonly logger: Logger;
+}
+
+/** What a search depends on. */
+interface Situation {
+  /** The nodes whose replicas count. */
+  readonly nodes: readonly NodeRow[];
+  /** Of these, the ones whose inventory this leader has not compared yet: more chunks may turn out to be missing. */
+  readonly uncheckedNodes: readonly NodeRow[];
+  /** Number of unreadable chunks by copy set. */
+  readonly unreadableCounts: ReadonlyMap<string, number>;
+}
+
+const callTimeoutMs = 30_000;
+const trashTimeoutMs = 600_000;
+/** After this many replicas, the leader's other work gets a turn. */
+const sliceReplicasMax = 500;
+
+/**
+ * Looks on the nodes for chunks that files need and no node is known to have (ADR 34): in their trash, and after a recovery
+ * in the packs that the lost masters made by compaction. It searches again when more is missing or a node has come.
+ */
+export class ReplicaSearch implements Controller {
+  readonly name = "replica-search";
+  readonly intervalMs = 1000;
+  readonly #options: ReplicaSearchOptions;
+  readonly #tables: TableReader;
+  /** The situation in which the last complete search began. */
+  #searched: Situation | undefined;
+
+  constructor(options: ReplicaSearchOptions) {
+    this.#options = options;
+    this.#tables = readerOf(options.store);
+  }
+
+  async step(isLeading: () => boolean): Promise<void> {
+    const tables = this.#tables;
+    const situation = await this.#observe();
+    if (situation.unreadableCounts.size === 0) this.#searched = undefined;
+    else if (!this.#covers(situation)) {
+      if (!(await this.#search(situation, isLeading))) return;
+      this.#searched = situation;
+    }
+    if (!isSearchPending(tables) || !hasLevel(tables, featureLevels.integrity)) return;
+    // Without any node the restored masters know nothing yet.
+    if (situation.nodes.length === 0 || situation.uncheckedNodes.length > 0 || listNodes(tables).some(isAway)) return;
+    await this.#submit((now) => [{ kind: "replicaSearchEnded", idFloor: readCounter(now, idFloorCounter) }]);
+  }
+
+  /** The names of the running nodes on which a missing chunk may still be found, or a chunk be found missing. */
+  async pendingNodeNames(): Promise<readonly string[]> {
+    const situation = await this.#observe();
+    const isSearched = situation.unreadableCounts.size === 0 || this.#covers(situation);
+    return (isSearched ? situation.uncheckedNodes : situation.nodes).map(({ name }) => name);
+  }
+
+  /** The replicas in a bucket of a node. Other work gets turns in between. Errors: those of the call. */
+  async *listReplicas(node: NodeRow, bucket: number): AsyncGenerator<HeldCopy> {
+    const request = create(ListReplicasRequestSchema, { clusterId: this.#clusterId(), bucket });
+    const { replicas } = await this.#client(node).listReplicas(request, { timeoutMs: callTimeoutMs });
+    for (const [position, replica] of replicas.entries()) {
+      if (position > 0 && position % sliceReplicasMax === 0) await this.#options.timers.sleep(0);
+      yield heldCopyOf(replica);
+    }
+  }
+
+  async #observe(): Promise<Situation> {
+    const sets = unreadableSets(this.#tables, await this.#options.copySets.sets());
+    const observed = this.#options.observer.observedNodes();
+    const nodes = listNodes(this.#tables).filter(copiesCount);
+    return {
+      nodes,
+      uncheckedNodes: nodes.filter(({ nodeId }) => observed.get(nodeId)?.isCompared !== true),
+      unreadableCounts: new Map(sets.map(({ key, heldCount }) => [key, heldCount])),
+    };
+  }
+
+  #covers({ nodes, uncheckedNodes, unreadableCounts }: Situation): boolean {
+    const searched = this.#searched;
+    if (searched === undefined || (searched.uncheckedNodes.length > 0 && uncheckedNodes.length === 0)) return false;
+    const searchedIds = new Set(searched.nodes.map(({ nodeId }) => nodeId));
+    if (!nodes.every(({ nodeId }) => searchedIds.has(nodeId))) return false;
+    return [...unreadableCounts].every(([key, count]) => count <= (searched.unreadableCounts.get(key) ?? 0));
+  }
+
+  /** Returns whether every node was searched. One that fails does not keep the others from it. */
+  async #search({ nodes, uncheckedNodes }: Situation, isLeading: () => boolean): Promise<boolean> {
+    const observed = this.#options.observer.observedNodes();
+    const liveNodes = nodes.filter(({ nodeId }) => observed.get(nodeId)?.liveness === "live");
+    // A pack is adopted for all its files at once, because compaction would drop the rest. So all that is missing must be known.
+    const searchesPacks = readCounter(this.#tables, idFloorCounter) > 0 && uncheckedNodes.length === 0;
+    const adoptedIds = new Set<number>();
+    let isComplete = liveNodes.length === nodes.length;
+    for (const node of liveNodes) {
+      try {
+        await this.#searchTrash(node, isLeading);
+        if (searchesPacks) await this.#searchPacks(node, adoptedIds, isLeading);
+      } catch (error) {
+        if (!isHoldfastError(error)) throw error;
+        this.#options.logger.info("replica_search.postponed", { nodeId: node.nodeId, reason: error.message });
+        isComplete = false;
+      }
+      if (!isLeading()) return false;
+    }
+    return isComplete;
+  }
+
+  async #searchTrash(node: NodeRow, isLeading: () => boolean): Promise<void> {
+    const [client, clusterId] = [this.#client(node), this.#clusterId()];
+    const listing = client.listTrash(create(ListTrashRequestSchema, { clusterId }), { timeoutMs: trashTimeoutMs });
+    for await (const { replicas } of listing) {
+      const restored: HeldCopy[] = [];
+      for (const replica of replicas) {
+        if (!isLeading()) return;
+        if (!isWantedBack(this.#tables, node.nodeId, heldCopyOf(replica))) continue;
+        const { chunkId, generation } = replica;
+        const request = create(RestoreReplicaRequestSchema, { clusterId, chunkId, generation });
+        const { isPresent } = await client.restoreReplica(request, { timeoutMs: callTimeoutMs });
+        if (isPresent) restored.push(heldCopyOf(replica));
+      }
+      if (restored.length === 0) await this.#options.timers.sleep(0);
+      else {
+        this.#options.logger.info("replica_search.restored_from_trash", {
+          nodeId: node.nodeId,
+          count: restored.length,
+        });
+        await this.#confirm(node, restored);
+      }
+    }
+  }
+
+  async #searchPacks(node: NodeRow, adoptedIds: Set<number>, isLeading: () => boolean): Promise<void> {
+    const { nodeId } = node;
+    for (let bucket = 0; bucket < inventoryBucketCount; bucket++)
+      for await (const replica of this.listReplicas(node, bucket)) {
+        const { chunkId, generation } = replica;
+        if (!isLeading()) return;
+        // The node's inventory was compared before the pack was known, and would not be looked at again.
+        if (adoptedIds.has(chunkId)) await this.#confirm(node, [replica]);
+        if (!isOrphan(this.#tables, nodeId, chunkId)) continue;
+        const key = { clusterId: this.#clusterId(), chunkId: BigInt(chunkId), generation };
+        const request = create(ReadPackIndexRequestSchema, key);
+        const index = await this.#client(node).readPackIndex(request, { timeoutMs: callTimeoutMs });
+        const extents = index.extents
+          .map((extent) => ({ ...extent, versionId: Number(extent.versionId) }))
+          .filter(({ versionId }) => Number.isSafeInteger(versionId));
+        const pack = { ...replica, nodeId, sha256: index.sha256, extents };
+        if (planAdoptPack(this.#tables, pack).length === 0) continue;
+        await this.#submit((tables) => planAdoptPack(tables, pack));
+        this.#options.logger.info("replica_search.pack_adopted", { nodeId, chunkId });
+        adoptedIds.add(chunkId);
+      }
+  }
+
+  #confirm({ nodeId }: NodeRow, added: readonly HeldCopy[]): Promise<void> {
+    const report = { nodeId, added, corrupt: [], trimmed: [], listed: [], missingChunkIds: [] };
+    return this.#submit((tables, context) => decideCopyReport(tables, report, context));
+  }
+
+  async #submit(decide: (...parameters: Parameters<Submission["decide"]>) => readonly DomainEvent[]): Promise<void> {
+    await this.#options.submitter.submit({
+      actor: `controller:${this.name}`,
+      decide: (tables, context) => ok({ events: decide(tables, context), outcome: {} }),
+    });
+  }
+
+  #client({ address }: NodeRow) {
+    return this.#options.network.client(ChunkRecoveryService, address);
+  }
+
+  #clusterId(): string {
+    return this.#tables.get(clusterTable, [])?.clusterId ?? "";
+  }
+}
+
+function heldCopyOf({ chunkId, generation, lengthBytes }: Replica): HeldCopy {
+  return { chunkId: Number(chunkId), generation, lengthBytes };
+}
