@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { create } from "@bufbuild/protobuf";
-import { equalBytes, HoldfastError, must, toHex } from "@holdfast/base";
+import { equalBytes, HoldfastError, toHex, unreadableWords } from "@holdfast/base";
 import type { ErrorKind } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { ChunkDataService, ReadChunkRequestSchema } from "@holdfast/proto/chunk/v1/chunk";
@@ -100,7 +100,7 @@ class HedgedRead {
   #tryNext(): void {
     const place = this.#untried.shift();
     if (place === undefined) {
-      if (this.#tries.size === 0) this.#end(() => this.#reject(noCopy(this.#wanted, this.#lastError)));
+      if (this.#tries.size === 0) this.#end(() => this.#reject(noCopy(this.#lastError)));
       return;
     }
     const { replicas, limits } = this.#options;
@@ -219,9 +219,7 @@ function matches(layout: ChunkLayout, frames: ChunkFrames): boolean {
 /** Other errors of a node, such as an unknown chunk, are about that node and not about the file. */
 const passedOnKinds: readonly ErrorKind[] = ["dataLoss", "unavailable", "tooBusy"];
 
-function noCopy(wanted: WantedChunk, lastError: HoldfastError | undefined): HoldfastError {
+function noCopy(lastError: HoldfastError | undefined): HoldfastError {
   if (lastError !== undefined && passedOnKinds.includes(lastError.kind)) return lastError;
-  const places = must(wanted.layout.places, "a layout lists places");
-  const message = `No copy of a chunk of this file can be read now (${places.length} known). The file is kept. Try again when its nodes are back.`;
-  return new HoldfastError("unavailable", message, lastError === undefined ? {} : { cause: lastError });
+  return new HoldfastError("unavailable", unreadableWords.away.message, { cause: lastError });
 }

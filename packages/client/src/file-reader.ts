@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { backOffMs, HoldfastError, isHoldfastError } from "@holdfast/base";
+import { backOffMs, HoldfastError, isHoldfastError, unreadableWords } from "@holdfast/base";
 import { GetFileLayoutRequestSchema } from "@holdfast/proto/master/v1/master";
 import type { ChunkLayout, GetFileLayoutResponse } from "@holdfast/proto/master/v1/master";
 import type { Timers } from "@holdfast/runtime";
@@ -47,6 +47,8 @@ export async function* readBytes(
   const plannedBytes = reads.reduce((total, { lengthBytes }) => total + lengthBytes, 0);
   if (plannedBytes !== range.lengthBytes)
     throw new HoldfastError("invalidArgument", "The range is not within the file.");
+  // Before the first byte, so that a download is refused with the reason instead of breaking off.
+  for (const read of reads) requireNotLost(chunkAt(file.layout, read));
   const stop = new AbortController();
   const onAbort = (): void => stop.abort();
   scope.signal.addEventListener("abort", onAbort, { once: true });
@@ -95,6 +97,7 @@ async function readOne(
       await options.timers.sleep(backOffMs(layoutRetryPauses, retries), scope.signal);
       const known = await findAgain(options, file, { read, scope });
       if (known === undefined) throw error;
+      requireNotLost(known);
       chunk = known;
     }
   }
@@ -115,6 +118,10 @@ async function findAgain(
   });
   const fresh = await options.masters.queries.getFileLayout(request, lost.scope);
   return fresh.chunks[lost.read.chunkIndex];
+}
+
+function requireNotLost({ isLost }: ChunkLayout): void {
+  if (isLost) throw new HoldfastError("dataLoss", unreadableWords.lost.message);
 }
 
 function chunkAt(layout: GetFileLayoutResponse, read: ChunkRead): ChunkLayout {

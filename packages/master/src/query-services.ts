@@ -5,8 +5,10 @@ import type { FleetProgress } from "./controllers/fleet-progress.ts";
 import type { RepairProgress } from "./controllers/repair/progress.ts";
 import { placementNodes } from "./domain/fleet/placement-nodes.ts";
 import { roomForFiles } from "./domain/fleet/room.ts";
+import { unreadableSets } from "./domain/chunks/availability.ts";
 import { clusterTable } from "./domain/state.ts";
 import type { RecentHistory } from "./history/recent-history.ts";
+import { cached } from "./services/cached.ts";
 import { createFleetQueryService } from "./services/fleet-query-service.ts";
 import { createPlaceRanker } from "./services/fleet/rank-places.ts";
 import { createOverviewService } from "./services/overview-service.ts";
@@ -73,6 +75,10 @@ function queryService(
     self,
     planInPlace: parts.planInPlace,
     rankPlaces: createPlaceRanker(() => observer.observedNodes()),
+    hasUnreadableChunks: cached(
+      ports.clock,
+      async () => unreadableSets(readerOf(store), await core.copySets.sets()).length > 0,
+    ),
     freeBytes: (tables) => {
       const nodes = placementNodes(tables, { nodes: observer.observedNodes() });
       // A new leader knows of no free space until the nodes report, or are declared down. Callers try again meanwhile.

@@ -5,6 +5,7 @@ import type { Command } from "../command.ts";
 import { formatTable, formatTime } from "../output.ts";
 import { childrenOf, entryAt, isFolder, remotePath, splitPath, walk } from "../remote-path.ts";
 import { openSession } from "../session.ts";
+import { unreadableField, unreadableLabel, withUnreadableLabel } from "../transfer/unreadable.ts";
 
 /** Formats an entry for `--json`. */
 function entryDocument(entry: Entry, path: string): Record<string, unknown> {
@@ -19,7 +20,7 @@ function entryDocument(entry: Entry, path: string): Record<string, unknown> {
     createdAt: new Date(Number(entry.createdAtMs)).toISOString(),
     ...(isFolder(entry)
       ? { childCount: entry.childCount }
-      : { versionId: String(entry.versionId), sha256: toHex(entry.sha256) }),
+      : { versionId: String(entry.versionId), sha256: toHex(entry.sha256), ...unreadableField(entry) }),
   };
 }
 
@@ -46,11 +47,16 @@ export const ls: Command = {
           rows.map(({ path: name, entry }) => [
             isFolder(entry) ? "-" : formatBytes(Number(entry.sizeBytes)),
             formatTime(Number(entry.modifiedAtMs)),
-            display(entry, name),
+            withUnreadableLabel(display(entry, name), entry),
           ]),
         ),
       );
-    } else for (const row of rows) output.line(display(row.entry, row.path));
+      return;
+    }
+    // Scripts read bare names from standard output.
+    for (const row of rows) output.line(display(row.entry, row.path));
+    for (const row of output.isJson ? [] : rows)
+      if (unreadableLabel(row.entry) !== "") output.note(`can't be read: ${withUnreadableLabel(row.path, row.entry)}`);
   },
 };
 

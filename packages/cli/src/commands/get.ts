@@ -1,9 +1,9 @@
 import { mkdir, stat } from "node:fs/promises";
 import path from "node:path";
-import { HoldfastError } from "@holdfast/base";
+import { HoldfastError, isHoldfastError } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { parseWords } from "../arguments.ts";
-import type { Command } from "../command.ts";
+import type { Command, CommandContext } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
 import { unescapeName } from "../local/escaped-name.ts";
 import { locally } from "../local/local-failure.ts";
@@ -13,7 +13,8 @@ import { openSession, type Session } from "../session.ts";
 import { contentOf, downloadFile, streamFile } from "../transfer/download-file.ts";
 import { downloadTree, type Wanted } from "../transfer/download-tree.ts";
 import { downloadZip } from "../transfer/download-zip.ts";
-import { TransferReport } from "../transfer/transfer-report.ts";
+import { FinalError } from "../transfer/retry.ts";
+import { requireNoProblems, TransferReport } from "../transfer/transfer-report.ts";
 
 export const get: Command = {
   usage: "get [-r] [--checksum] REMOTE... LOCAL | get --zip REMOTE... FILE.zip",
@@ -31,7 +32,7 @@ export const get: Command = {
     const remotes = sources.map((source) => remotePath(source.replace(/\/\.$/, "/")));
     const session = await openSession();
     if (parsed.flag("zip")) return downloadZip(session, { remotes, local }, context);
-    if (local === "-") return streamAll(session, remotes, context.signal);
+    if (local === "-") return streamAll(session, remotes, context);
     const info = await stat(local).catch(() => undefined);
     const isInto = remotes.length > 1 || local.endsWith("/") || info?.isDirectory() === true;
     const wanted: Wanted[] = [];
@@ -54,6 +55,8 @@ export const get: Command = {
         localPath: only.localPath,
         progress,
         signal: context.signal,
+      }).catch((error: unknown) => {
+        throw naming(only.path, error);
       });
       report.done(only, Number(only.entry.sizeBytes));
     } else {
@@ -72,13 +75,32 @@ export const cat: Command = {
   summary: "write files to standard output",
   async run(words, context) {
     const parsed = parseWords(words, {}, { min: 1, max: 10_000, usage: cat.usage });
-    await streamAll(await openSession(), parsed.positionals.map(remotePath), context.signal);
+    await streamAll(await openSession(), parsed.positionals.map(remotePath), context);
   },
 };
 
-async function streamAll(session: Session, remotes: readonly string[], signal: AbortSignal): Promise<void> {
-  for (const remote of remotes)
-    await streamFile(session, contentOf(await fileAt(session, remote)), process.stdout, signal);
+/** Of several files, one that can't be read is named and passed over, as cat(1) does. */
+async function streamAll(session: Session, remotes: readonly string[], context: CommandContext): Promise<void> {
+  let errorCount = 0;
+  for (const remote of remotes) {
+    try {
+      await streamFile(session, contentOf(await fileAt(session, remote)), process.stdout, context.signal);
+    } catch (error) {
+      if (!isUnreadable(error) || remotes.length === 1) throw naming(remote, error);
+      context.output.note(`left out: ${remote}: ${error.message}`);
+      errorCount++;
+    }
+  }
+  requireNoProblems(errorCount);
+}
+
+function isUnreadable(error: unknown): error is HoldfastError {
+  return error instanceof FinalError || isHoldfastError(error, "dataLoss");
+}
+
+/** Puts the path before the message if the error is about that file. */
+function naming(remote: string, error: unknown): unknown {
+  return isUnreadable(error) ? new HoldfastError(error.kind, `${remote}: ${error.message}`, { cause: error }) : error;
 }
 
 async function fileAt(session: Session, remote: string): Promise<Entry> {

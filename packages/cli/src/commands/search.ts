@@ -6,6 +6,7 @@ import type { Command } from "../command.ts";
 import { isFolder, joinPath } from "../remote-path.ts";
 import { openSession, type Session } from "../session.ts";
 import { withRetries } from "../transfer/retry.ts";
+import { unreadableField } from "../transfer/unreadable.ts";
 
 const pageEntries = 200;
 const incompleteMsMax = 60_000;
@@ -26,6 +27,7 @@ export const search: Command = {
         name: entry.name,
         kind,
         sizeBytes: Number(entry.sizeBytes),
+        ...unreadableField(entry),
       });
       output.line(isFolder(entry) ? `${path}/` : path);
     }

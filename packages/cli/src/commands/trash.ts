@@ -6,6 +6,7 @@ import { formatTable, formatTime } from "../output.ts";
 import { isFolder, joinPath, splitPath } from "../remote-path.ts";
 import { openSession, type Session } from "../session.ts";
 import { newRequestId, withRetries } from "../transfer/retry.ts";
+import { unreadableField } from "../transfer/unreadable.ts";
 
 interface Trashed {
   readonly entry: Entry;
@@ -63,6 +64,7 @@ export const trashLs: Command = {
       entries: all.map(({ entry, path, isFolderThere }) => ({
         entryId: String(entry.entryId),
         name: entry.name,
+        ...unreadableField(entry),
         path,
         isFolderThere,
         type: isFolder(entry) ? "folder" : "file",

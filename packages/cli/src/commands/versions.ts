@@ -12,6 +12,7 @@ import { openSession } from "../session.ts";
 import { contentOf, downloadFile, streamFile } from "../transfer/download-file.ts";
 import { newRequestId, withRetries } from "../transfer/retry.ts";
 import { TransferReport } from "../transfer/transfer-report.ts";
+import { unreadableField, unreadableLabel } from "../transfer/unreadable.ts";
 
 /** The file of the argument PATH. */
 async function namedFile({ positionals }: Parsed) {
@@ -52,6 +53,7 @@ export const versionsLs: Command = {
         isCurrent: version.isCurrent,
         isKept: version.isKept,
         name: version.name,
+        ...unreadableField(version),
       })),
       olderBytes,
     });
@@ -60,7 +62,9 @@ export const versionsLs: Command = {
       formatBytes(Number(version.sizeBytes)),
       formatTime(Number(version.arrivedAtMs)),
       version.authorEmail || "a removed account",
-      [version.isCurrent && "current", version.isKept && "kept", version.name].filter(Boolean).join(", "),
+      [version.isCurrent && "current", version.isKept && "kept", unreadableLabel(version), version.name]
+        .filter(Boolean)
+        .join(", "),
     ]);
     output.line(formatTable(["ID", "SIZE", "STORED", "BY", "NOTE"], rows));
     if (versions.length > 1) output.line(`Older versions use ${formatBytes(olderBytes)}.`);
@@ -73,8 +77,8 @@ export const versionsGet: Command = {
   async run(words, context) {
     const parsed = parseWords(words, {}, { min: 3, max: 3, usage: versionsGet.usage });
     const { session, remote, entry, version } = await namedVersion(parsed);
-    const { versionId, sizeBytes, sha256, modifiedAtMs } = version;
-    const content = contentOf({ ...entry, versionId, sizeBytes, sha256, modifiedAtMs });
+    const { versionId, sizeBytes, sha256, modifiedAtMs, unreadable } = version;
+    const content = contentOf({ ...entry, versionId, sizeBytes, sha256, modifiedAtMs, unreadable });
     const local = parsed.positionals[2] ?? "";
     if (local === "-") return streamFile(session, content, process.stdout, context.signal);
     const isInto = local.endsWith("/") || (await stat(local).catch(() => undefined))?.isDirectory() === true;

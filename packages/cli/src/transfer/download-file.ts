@@ -9,6 +9,7 @@ import type { FileProgress } from "../progress.ts";
 import type { Session } from "../session.ts";
 import { sendBytes } from "./http-bytes.ts";
 import { withRetries } from "./retry.ts";
+import { checkAfterFailure, requireWorthTrying, type ListedVersion } from "./unreadable.ts";
 
 /** Content on the server that never changes. */
 export interface RemoteContent {
@@ -20,6 +21,8 @@ export interface RemoteContent {
   /** Empty if unknown. */
   readonly sha256: Uint8Array;
   readonly modifiedAtMs: number;
+  /** Absent for a zip. */
+  readonly file?: ListedVersion;
 }
 
 /** Content of the current version in `entry`. */
@@ -30,6 +33,7 @@ export function contentOf(entry: Entry): RemoteContent {
     sizeBytes: Number(entry.sizeBytes),
     sha256: entry.sha256,
     modifiedAtMs: Number(entry.modifiedAtMs),
+    file: entry,
   };
 }
 
@@ -45,6 +49,7 @@ export interface DownloadTarget {
  */
 export async function downloadFile(session: Session, content: RemoteContent, target: DownloadTarget): Promise<void> {
   const { localPath, progress, signal } = target;
+  if (content.file !== undefined) requireWorthTrying(session, content.file);
   // A short name, because disks limit names to 255 bytes.
   const temporaryName = Buffer.from(`.holdfast-${randomBytes(6).toString("hex")}`);
   const temporary = Buffer.concat([localPath.subarray(0, localPath.lastIndexOf("/") + 1), temporaryName]);
@@ -103,6 +108,9 @@ async function* readContent(
     path: content.address,
     headers: offset === 0 ? {} : { Range: `bytes=${offset}-` },
     ...(signal === undefined ? {} : { signal }),
+  }).catch(async (error: unknown) => {
+    if (content.file !== undefined) await checkAfterFailure(session, content.file, error);
+    throw error;
   });
   if (offset > 0 && response.statusCode !== 206) {
     response.destroy();
@@ -125,6 +133,7 @@ export async function streamFile(
   sink: Writable,
   signal?: AbortSignal,
 ): Promise<void> {
+  if (content.file !== undefined) requireWorthTrying(session, content.file);
   let sent = 0;
   const size = content.sizeBytes;
   await withRetries(async () => {

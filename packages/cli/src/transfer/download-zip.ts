@@ -1,6 +1,6 @@
 import { stat } from "node:fs/promises";
 import path from "node:path";
-import { HoldfastError } from "@holdfast/base";
+import { HoldfastError, type UnreadableReason } from "@holdfast/base";
 import type { CommandContext } from "../command.ts";
 import { Progress } from "../progress.ts";
 import { entryAt } from "../remote-path.ts";
@@ -8,10 +8,17 @@ import type { Session } from "../session.ts";
 import { downloadFile, streamFile, type RemoteContent } from "./download-file.ts";
 import { readAll, sendBytes } from "./http-bytes.ts";
 import { withRetries } from "./retry.ts";
+import { requireNoProblems } from "./transfer-report.ts";
+import { unreadableError } from "./unreadable.ts";
+
+interface Zip extends RemoteContent {
+  /** Files that can't be read. */
+  readonly leftOut: readonly { readonly path: string; readonly reason: UnreadableReason }[];
+}
 
 /**
  * Downloads files and folders as one zip to a file or, for "-", to standard output. Continues after a broken
- * connection.
+ * connection. Files that can't be read are named and left out; then it throws `ExitSignal` (8).
  */
 export async function downloadZip(
   session: Session,
@@ -21,7 +28,15 @@ export async function downloadZip(
   const entryIds: string[] = [];
   for (const remote of remotes) entryIds.push(String((await entryAt(session, remote)).entryId));
   const content = await withRetries(() => makeZip(session, entryIds, signal), signal);
-  if (local === "-") return streamFile(session, content, process.stdout, signal);
+  for (const leftOut of content.leftOut) {
+    const { kind, message } = unreadableError(leftOut.reason);
+    if (output.isJson && local !== "-") output.record({ messageType: "error", path: leftOut.path, kind, message });
+    else output.note(`left out: ${leftOut.path}: ${message}`);
+  }
+  if (local === "-") {
+    await streamFile(session, content, process.stdout, signal);
+    return requireNoProblems(content.leftOut.length);
+  }
   const isFolder = local.endsWith("/") || (await stat(local).catch(() => undefined))?.isDirectory() === true;
   const target = path.resolve(isFolder ? path.join(local, content.name) : local);
   const progress = new Progress(output);
@@ -33,14 +48,15 @@ export async function downloadZip(
     progress.finish();
   }
   output.record({ path: target, sizeBytes: content.sizeBytes });
+  requireNoProblems(content.leftOut.length);
 }
 
-async function makeZip(session: Session, entryIds: readonly string[], signal: AbortSignal): Promise<RemoteContent> {
-  const body = Buffer.from(JSON.stringify({ entryIds }));
+async function makeZip(session: Session, entryIds: readonly string[], signal: AbortSignal): Promise<Zip> {
+  const body = Buffer.from(JSON.stringify({ entryIds, skipUnreadable: true }));
   const response = await sendBytes(session.profile, { method: "POST", path: "/api/v1/archives", body, signal });
-  const made = JSON.parse(await readAll(response)) as Partial<Pick<RemoteContent, "address" | "name" | "sizeBytes">>;
-  const { address, name, sizeBytes } = made;
+  const made = JSON.parse(await readAll(response)) as Partial<Pick<Zip, "address" | "name" | "sizeBytes" | "leftOut">>;
+  const { address, name, sizeBytes, leftOut = [] } = made;
   if (address === undefined || name === undefined || sizeBytes === undefined)
     throw new HoldfastError("internal", "The server did not say where the zip is. Nothing was written.");
-  return { address, name, sizeBytes, sha256: new Uint8Array(0), modifiedAtMs: Date.now() };
+  return { address, name, sizeBytes, leftOut, sha256: new Uint8Array(0), modifiedAtMs: Date.now() };
 }

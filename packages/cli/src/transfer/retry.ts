@@ -9,6 +9,9 @@ const pauses = { minMs: 250, maxMs: 8_000 };
 const silenceMsMax = 2_000;
 let hasToldOfWaiting = false;
 
+/** An error about one item that is not tried again and does not end a transfer of several, whatever its kind. */
+export class FinalError extends HoldfastError {}
+
 /** Random. Use the same id for all attempts of a request, so that it is executed once. */
 export function newRequestId(): string {
   return randomBytes(16).toString("hex");
@@ -21,7 +24,8 @@ export async function withRetries<T>(attempt: () => Promise<T>, signal?: AbortSi
     try {
       return await attempt();
     } catch (error) {
-      const isPassing = isHoldfastError(error, "unavailable", "tooBusy", "notLeader", "deadline");
+      const isPassing =
+        isHoldfastError(error, "unavailable", "tooBusy", "notLeader", "deadline") && !(error instanceof FinalError);
       if (!isPassing || signal?.aborted === true || performance.now() - startedAtMs > retryForMs) throw error;
       if (!hasToldOfWaiting && performance.now() - startedAtMs > silenceMsMax && !isHoldfastError(error, "tooBusy")) {
         hasToldOfWaiting = true;

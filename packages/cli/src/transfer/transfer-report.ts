@@ -4,6 +4,7 @@ import { isLocalFault } from "../local/local-failure.ts";
 import type { CommandContext } from "../command.ts";
 import { exitCodes, ExitSignal, toHoldfastError } from "../exit-code.ts";
 import { Progress, type FileProgress } from "../progress.ts";
+import { FinalError } from "./retry.ts";
 
 /** After these errors every other file would fail too, so the command ends. */
 const endingKinds: readonly ErrorKind[] = [
@@ -60,7 +61,8 @@ export class TransferReport {
     const error = toHoldfastError(thrown);
     const { kind, message } = error;
     const isReadOnly = isLocalFault(error.cause) && error.cause.code === "EROFS";
-    if (signal.aborted || isReadOnly || isHoldfastError(error, ...endingKinds)) throw error;
+    const isEnding = isHoldfastError(error, ...endingKinds) && !(error instanceof FinalError);
+    if (signal.aborted || isReadOnly || isEnding) throw error;
     this.#progress.counts.errorCount++;
     output.record({ messageType: "error", ...shown(subject), kind, message });
     if (output.isJson) return;
@@ -73,12 +75,7 @@ export class TransferReport {
   /** Prints the summary. Throws `ExitSignal` (8) if some files failed. */
   finish(): void {
     this.#progress.finish();
-    const { errorCount } = this.#progress.counts;
-    if (errorCount === 0) return;
-    throw new ExitSignal(
-      exitCodes.partial,
-      `${errorCount} ${errorCount === 1 ? "problem" : "problems"}, told above. Everything else is done.`,
-    );
+    requireNoProblems(this.#progress.counts.errorCount);
   }
 
   /**
@@ -96,6 +93,15 @@ export class TransferReport {
       ...(error.requestId === undefined ? {} : { requestId: error.requestId }),
     });
   }
+}
+
+/** Throws `ExitSignal` (8) if some items failed. */
+export function requireNoProblems(errorCount: number): void {
+  if (errorCount === 0) return;
+  throw new ExitSignal(
+    exitCodes.partial,
+    `${errorCount} ${errorCount === 1 ? "problem" : "problems"}, told above. Everything else is done.`,
+  );
 }
 
 /** Quotes an argument for the shell. */

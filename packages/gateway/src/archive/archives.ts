@@ -2,7 +2,14 @@ import { createHash } from "node:crypto";
 import { promisify } from "node:util";
 import { deflateRaw, inflateRaw } from "node:zlib";
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
-import { HoldfastError, mayUseOwn, toHex } from "@holdfast/base";
+import {
+  HoldfastError,
+  mayUseOwn,
+  toHex,
+  unreadableReason,
+  unreadableWords,
+  type UnreadableReason,
+} from "@holdfast/base";
 import { ArchiveManifestSchema, type ArchiveManifest } from "@holdfast/proto/drive/v1/drive";
 import {
   GetArchiveRequestSchema,
@@ -35,6 +42,20 @@ export interface Archive {
   readonly sizeBytes: number;
 }
 
+export interface Selection {
+  readonly entryIds: readonly bigint[];
+  /** Empty = that of the only entry. */
+  readonly name: string;
+  /** Leave out files that can't be read, instead of refusing. */
+  readonly skipUnreadable?: boolean;
+}
+
+/** A file that is not in a zip, with its path from the selected entry on. */
+export interface LeftOut {
+  readonly path: string;
+  readonly reason: UnreadableReason;
+}
+
 /** A zip whose content never changes. */
 export interface OpenArchive extends Archive {
   /** Changes with any name, time, size or checksum. */
@@ -48,12 +69,12 @@ export interface OpenArchive extends Archive {
  * day, so that every gateway returns the same bytes.
  */
 export interface Archives {
-  /** Errors: notFound, invalidArgument, tooLarge. */
+  /** Errors: notFound, invalidArgument, tooLarge, dataLoss and unavailable (a file can't be read). */
   make(
     caller: Caller,
-    selection: { readonly entryIds: readonly bigint[]; readonly name: string },
+    selection: Selection,
     scope: RequestScope,
-  ): Promise<Archive>;
+  ): Promise<Archive & { readonly leftOut: readonly LeftOut[] }>;
   /** Errors: notFound (it has expired). */
   open(caller: Caller, archiveId: string, scope: RequestScope): Promise<OpenArchive>;
 }
@@ -82,12 +103,15 @@ export function createArchives(masters: Masters, options: ArchivesOptions): Arch
   };
 
   return {
-    async make(caller, { entryIds, name }, scope) {
+    async make(caller, { entryIds, name, skipUnreadable = false }, scope) {
       if (entryIds.length === 0 || entryIds.length > chosenMax)
         throw new HoldfastError("invalidArgument", `Choose 1 to ${chosenMax} files and folders. Nothing was made.`);
       const request = create(GetTreeRequestSchema, { ...seenBy(caller), entryIds: [...entryIds] });
       const tree = await masters.queries.getTree(request, scope);
-      const entries = archiveEntries(await options.fillChecksums(caller, tree.entries, scope));
+      const leftOut = unreadableIn(tree.entries);
+      if (!skipUnreadable) requireNone(leftOut);
+      const readable = tree.entries.filter(({ unreadable }) => unreadableReason(unreadable) === undefined);
+      const entries = archiveEntries(await options.fillChecksums(caller, readable, scope));
       const manifest = create(ArchiveManifestSchema, {
         entries,
         name: name === "" ? nameOf(tree.entries) : name,
@@ -98,7 +122,7 @@ export function createArchives(masters: Masters, options: ArchivesOptions): Arch
       const value = create(KeepArchiveSchema, { archiveId, userId: caller.userId, manifest: await deflate(bytes) });
       await masters.execute({ case: "keepArchive", value }, onBehalfOf(caller, scope));
       const archive = remember(archiveId, new LaidOutArchive(caller.userId, manifest, bytes));
-      return { archiveId, name: manifest.name, sizeBytes: archive.layout.sizeBytes };
+      return { archiveId, name: manifest.name, sizeBytes: archive.layout.sizeBytes, leftOut };
     },
 
     async open(caller, archiveId, scope) {
@@ -144,6 +168,25 @@ class LaidOutArchive {
     );
     this.tag = `"z${createHash("sha256").update(bytes).digest("hex").slice(0, 32)}"`;
   }
+}
+
+function unreadableIn(tree: readonly TreeEntry[]): readonly LeftOut[] {
+  const names: string[] = [];
+  return tree.flatMap(({ depth, name, unreadable }) => {
+    names.splice(depth, Infinity, name);
+    const reason = unreadableReason(unreadable);
+    return reason === undefined ? [] : [{ path: names.filter(Boolean).join("/"), reason }];
+  });
+}
+
+function requireNone(unreadable: readonly LeftOut[]): void {
+  const example = unreadable.find(({ reason }) => reason === "lost") ?? unreadable[0];
+  if (example === undefined) return;
+  const { path, reason } = example;
+  throw new HoldfastError(
+    reason === "lost" ? "dataLoss" : "unavailable",
+    `${unreadable.length} of the files can't be read, such as "${path}" (${unreadableWords[reason].label}). No zip was made; with "skipUnreadable" they are left out.`,
+  );
 }
 
 function nameOf(tree: readonly TreeEntry[]): string {

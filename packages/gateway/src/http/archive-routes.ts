@@ -1,4 +1,5 @@
 import { HoldfastError, parseObject } from "@holdfast/base";
+import type { Selection } from "../archive/archives.ts";
 import type { Gateway } from "../build-gateway.ts";
 import { answerContent } from "./answer-content.ts";
 import { contentDisposition } from "./content-disposition.ts";
@@ -18,6 +19,7 @@ export async function postArchive(gateway: Gateway, exchange: Exchange): Promise
     address: `/api/v1/archives/${archive.archiveId}/${encodeURIComponent(fileName)}`,
     sizeBytes: archive.sizeBytes,
     name: fileName,
+    leftOut: archive.leftOut,
   });
 }
 
@@ -35,9 +37,7 @@ export async function getArchive(
   await answerContent(exchange, { ...archive, userId: caller.userId });
 }
 
-async function readSelection(
-  exchange: Exchange,
-): Promise<{ readonly entryIds: readonly bigint[]; readonly name: string }> {
+async function readSelection(exchange: Exchange): Promise<Selection> {
   const parts: Uint8Array[] = [];
   let bytes = 0;
   for await (const part of bodyOf(exchange)) {
@@ -47,11 +47,12 @@ async function readSelection(
     parts.push(part);
   }
   const selection = parseObject(Buffer.concat(parts).toString("utf8")) ?? {};
-  const { entryIds, name = "" } = selection;
-  if (!Array.isArray(entryIds) || !entryIds.every((id) => typeof id === "string") || typeof name !== "string")
+  const { entryIds, name = "", skipUnreadable = false } = selection;
+  const areIds = Array.isArray(entryIds) && entryIds.every((id) => typeof id === "string");
+  if (!areIds || typeof name !== "string" || typeof skipUnreadable !== "boolean")
     throw new HoldfastError(
       "invalidArgument",
-      'The body is {"entryIds": ["1", "2"], "name"?: "..."}. Nothing was made.',
+      'The body is {"entryIds": ["1", "2"], "name"?: "...", "skipUnreadable"?: true}. Nothing was made.',
     );
-  return { entryIds: entryIds.map(idOf), name };
+  return { entryIds: entryIds.map(idOf), name, skipUnreadable };
 }

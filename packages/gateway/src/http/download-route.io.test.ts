@@ -93,8 +93,8 @@ describe("reading", () => {
     await edge.damage(lost, 0);
     const response = await edge.get(lost);
     expect({ status: response.status, body: await response.json() }).toMatchObject({
-      status: 503,
-      body: { kind: "unavailable", message: expect.stringContaining("The file is kept") },
+      status: 500,
+      body: { kind: "dataLoss", message: expect.stringContaining("is lost") },
     });
   });
 

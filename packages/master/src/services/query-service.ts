@@ -10,12 +10,14 @@ import {
   QueryService,
   type GetClusterStatusResponse,
   type GetMasterStatusResponse,
+  type GetTreeRequest,
+  type GetTreeResponse,
   type ListEventsRequest,
   type ListEventsResponse,
 } from "@holdfast/proto/master/v1/master";
 import type { Master } from "@holdfast/proto/model/v1/model";
 import type { RaftNode } from "@holdfast/raft";
-import { serve, type CallContext, type ServedService } from "@holdfast/rpc";
+import { serve, type CallContext, type ServedService, type ServiceHandlers } from "@holdfast/rpc";
 import type { Clock, KeyValueStore } from "@holdfast/runtime";
 import { readProgress } from "../application/fold-entry.ts";
 import type { StateHashes } from "../application/state-hashes.ts";
@@ -40,6 +42,7 @@ import {
   listUploads,
   type RankPlaces,
 } from "../application/queries/file-queries.ts";
+import { markUnreadable, type Markable } from "../application/queries/mark-unreadable.ts";
 import { getTree } from "../application/queries/tree-query.ts";
 import { getArchive, getUsage, listLargest } from "../application/queries/usage-queries.ts";
 import { getCopy, listVersions } from "../application/queries/version-queries.ts";
@@ -68,6 +71,8 @@ export interface QueryServiceOptions {
   readonly self: () => Master;
   readonly rankPlaces: RankPlaces;
   readonly planInPlace: (skippedPackIds: readonly number[]) => InPlacePlan;
+  /** May be a second old. */
+  readonly hasUnreadableChunks: () => Promise<boolean>;
   /** Bytes of files that the cluster can still store. */
   readonly freeBytes: (tables: TableReader) => number;
   /** Gives other work a turn. */
@@ -87,7 +92,67 @@ function createReads(options: QueryServiceOptions, tables: TableReader) {
   };
   const readInSlices = async <T>(request: Read, context: CallContext, steps: (read: AccountRead) => Steps<T>) =>
     inSlices(await read(request, context, steps), { pause: options.pause, signal: context.signal });
-  return { read, readInSlices };
+  /** Marks the files in an answer that can't be read. That costs nothing while the cluster has none. */
+  const marked = async <T>(
+    answering: Promise<T>,
+    filesOf: (answer: T) => readonly (Markable | undefined)[],
+    { signal }: CallContext,
+  ): Promise<T> => {
+    const answer = await answering;
+    if (await options.hasUnreadableChunks())
+      await inSlices(markUnreadable(tables, filesOf(answer)), { pause: options.pause, signal });
+    return answer;
+  };
+  return { read, readInSlices, marked };
+}
+
+type ListingName = "getEntry" | "resolvePath" | "listFolder" | "listTrash" | "getTree" | "listVersions" | "search";
+
+/** The queries whose answers say which files can't be read. */
+function createListingQueries(
+  options: QueryServiceOptions,
+  tables: TableReader,
+): Pick<ServiceHandlers<typeof QueryService>, ListingName> {
+  const { read, readInSlices, marked } = createReads(options, tables);
+  return {
+    getEntry: (request, context) =>
+      marked(
+        read(request, context, ({ index }) => getEntry(tables, request, index)),
+        ({ entry }) => [entry],
+        context,
+      ),
+    resolvePath: (request, context) =>
+      marked(
+        read(request, context, ({ index }) => resolvePath(tables, request, index)),
+        ({ entry }) => [entry],
+        context,
+      ),
+    listFolder: (request, context) =>
+      marked(
+        read(request, context, ({ index }) => listFolder(tables, request, index)),
+        ({ entries }) => entries,
+        context,
+      ),
+    listTrash: (request, context) =>
+      marked(
+        read(request, context, ({ index }) => listTrash(tables, request, index)),
+        ({ entries }) => entries,
+        context,
+      ),
+    getTree: (request, context) => marked(readTree(options, request, context), ({ entries }) => entries, context),
+    listVersions: (request, context) =>
+      marked(
+        read(request, context, () => listVersions(tables, request)),
+        ({ versions }) => versions,
+        context,
+      ),
+    search: (request, context) =>
+      marked(
+        readInSlices(request, context, () => search(tables, options.names, request)),
+        ({ entries }) => entries.map(({ entry }) => entry),
+        context,
+      ),
+  };
 }
 
 /** Answers queries. An answer that is not computed in slices shows the state at one log index. */
@@ -95,29 +160,12 @@ export function createQueryService(options: QueryServiceOptions): ServedService 
   const tables = readerOf(options.store);
   const { read, readInSlices } = createReads(options, tables);
   return serve(QueryService, {
-    getEntry: (request, context) => read(request, context, ({ index }) => getEntry(tables, request, index)),
-    resolvePath: (request, context) => read(request, context, ({ index }) => resolvePath(tables, request, index)),
-    listFolder: (request, context) => read(request, context, ({ index }) => listFolder(tables, request, index)),
-    listTrash: (request, context) => read(request, context, ({ index }) => listTrash(tables, request, index)),
-    getTree: async (request, context) => {
-      const atLeastIndex = requestInteger(request.atLeastIndex, "at_least_index");
-      await options.gate.pass({ atLeastIndex, signal: context.signal });
-      const view = await options.store.snapshot();
-      try {
-        const frozen = readerOf(view);
-        const index = BigInt(readProgress(frozen).appliedIndex);
-        return await inSlices(getTree(frozen, request, index), { pause: options.pause, signal: context.signal });
-      } finally {
-        await view.close();
-      }
-    },
+    ...createListingQueries(options, tables),
     getArchive: (request, context) => read(request, context, ({ nowMs }) => getArchive(tables, request, nowMs)),
     getUsage: (request, context) =>
       read(request, context, (now) => getUsage(tables, request, { ...now, freeBytes: options.freeBytes(tables) })),
     listLargest: (request, context) => read(request, context, ({ index }) => listLargest(tables, request, index)),
-    listVersions: (request, context) => read(request, context, () => listVersions(tables, request)),
     getCopy: (request, context) => read(request, context, () => getCopy(tables, request)),
-    search: (request, context) => readInSlices(request, context, () => search(tables, options.names, request)),
     getFileLayout: (request, context) =>
       read(request, context, ({ index }) => getFileLayout(tables, request, { index, rankPlaces: options.rankPlaces })),
     listSparsePacks: (request, context) =>
@@ -159,6 +207,21 @@ export function createQueryService(options: QueryServiceOptions): ServedService 
         digests: options.hashes.listDigests().map(({ index, stateHash }) => ({ index: BigInt(index), stateHash })),
       }),
   });
+}
+
+async function readTree(
+  { gate, store, pause }: QueryServiceOptions,
+  request: GetTreeRequest,
+  { signal }: CallContext,
+): Promise<GetTreeResponse> {
+  await gate.pass({ atLeastIndex: requestInteger(request.atLeastIndex, "at_least_index"), signal });
+  const view = await store.snapshot();
+  try {
+    const frozen = readerOf(view);
+    return await inSlices(getTree(frozen, request, BigInt(readProgress(frozen).appliedIndex)), { pause, signal });
+  } finally {
+    await view.close();
+  }
 }
 
 function noSealingKeys(): HoldfastError {

@@ -23,6 +23,7 @@ export function queryServiceOf(master: TestMaster): ServedService {
     planInPlace: () => ({ isLowOnSpace: false, packId: undefined, blockedBytes: 0 }),
     rankPlaces: (_tables, nodeIds) => nodeIds.map((nodeId) => ({ nodeId, address: `node-${nodeId}:1` })),
     clusterStatus: async () => create(GetClusterStatusResponseSchema),
+    hasUnreadableChunks: async () => true,
     freeBytes: () => 1000,
     pause: async () => undefined,
     sealingKeys: [],

@@ -1,4 +1,5 @@
-import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
+import { EntryKind, Unreadable, type Entry } from "@holdfast/proto/model/v1/model";
+import type { Availability } from "../domain/chunks/availability.ts";
 import { ownerOf } from "../domain/namespace/heirs.ts";
 import { entryKind, entryTable, type EntryRecord } from "../domain/namespace/state.ts";
 import { isGone } from "../domain/namespace/lookup.ts";
@@ -39,8 +40,16 @@ export function entryToWire(tables: TableReader, entryId: number, entry: EntryRe
     treeBytes: BigInt(below.bytes),
     tag: tagOf(tables, entryId, entry),
     clientChecksums: entry.clientChecksums,
+    unreadable: Unreadable.UNSPECIFIED,
   };
 }
+
+/** The message's value for an availability. */
+export const unreadableToWire: Readonly<Record<Availability, Unreadable>> = {
+  readable: Unreadable.UNSPECIFIED,
+  away: Unreadable.AWAY,
+  lost: Unreadable.LOST,
+};
 
 function arrivalOf(tables: TableReader, entry: EntryRecord): number {
   // Shortcut that saves reading the version: the entry never changed.

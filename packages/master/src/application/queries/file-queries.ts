@@ -20,6 +20,7 @@ import {
   type ListUploadsResponse,
   type StoredPart,
 } from "@holdfast/proto/master/v1/master";
+import { chunkAvailability } from "../../domain/chunks/availability.ts";
 import { findEntry } from "../../domain/access/find-entry.ts";
 import { heldExtentsOf, planCompaction } from "../../domain/content/compaction.ts";
 import { extentsOf, wholeChunk, type Extent } from "../../domain/content/content.ts";
@@ -97,7 +98,14 @@ export function listSparsePacks(
 
 function extentLayout(tables: TableReader, { chunkId, chunk, ...extent }: Extent, rankPlaces: RankPlaces): ChunkLayout {
   const places = rankPlaces(tables, chunk.confirmedNodeIds).map((place) => create(ChunkPlaceSchema, place));
-  return create(ChunkLayoutSchema, { ...extent, chunkId: BigInt(chunkId), generation: chunk.generation, places });
+  const isLost = chunkAvailability(tables, chunkId, chunk) === "lost";
+  return create(ChunkLayoutSchema, {
+    ...extent,
+    chunkId: BigInt(chunkId),
+    generation: chunk.generation,
+    places,
+    isLost,
+  });
 }
 
 /** An upload in progress with its durable parts. */

@@ -4,7 +4,7 @@ import { counterTable, idFloorCounter, readCounter } from "../state.ts";
 import type { TableReader, Tables } from "../tables.ts";
 import type { EventOf } from "../events.ts";
 import type { CountedSet } from "./counted-set.ts";
-import type { ChunkRow } from "./tables.ts";
+import { chunkTable, type ChunkRow } from "./tables.ts";
 
 /** "away": no node that counts has it, but one that does not may have it. "lost": no node is known or left to have it. */
 export type Availability = "readable" | "away" | "lost";
@@ -21,6 +21,23 @@ export function chunkAvailability(tables: TableReader, chunkId: number, row: Chu
   if (row.confirmedNodeIds.some(mayHaveIt) || row.placedNodeIds.some(mayHaveIt)) return "away";
   // After a recovery the log does not know where the lost masters had put things.
   return isSearchPending(tables) && chunkId <= readCounter(tables, idFloorCounter) ? "away" : "lost";
+}
+
+/** The worst availability among chunks. Yields after each one, so that the caller can pause. */
+export function* worstAvailability(
+  tables: TableReader,
+  chunkIds: readonly number[],
+): Generator<undefined, Availability, undefined> {
+  let worst: Availability = "readable";
+  for (const chunkId of chunkIds) {
+    const row = tables.get(chunkTable, [chunkId]);
+    // A row is gone if its file was deleted during a pause.
+    const availability = row === undefined ? "readable" : chunkAvailability(tables, chunkId, row);
+    if (availability === "lost") return availability;
+    if (availability === "away") worst = availability;
+    yield;
+  }
+  return worst;
 }
 
 /** Whether a node is a member whose replicas don't count: it is down, or declared failed. */

@@ -15,6 +15,7 @@ import { selectedCount } from "./model/selection.ts";
 import { downloadEntries } from "./download.ts";
 import { Picture } from "./picture.tsx";
 import { toggleDetails, useSelection } from "./selection-store.ts";
+import { unreadableTexts } from "../../ui/unreadable-badge.tsx";
 
 /** Details of the selected entry, or of the folder if nothing is selected. */
 export function DetailsPanel({ folderId }: { readonly folderId: number }): ReactNode {
@@ -59,6 +60,8 @@ function ManySelected({ count }: { readonly count: number }): ReactNode {
 
 function EntryDetails({ entry, total }: { readonly entry: DriveEntry; readonly total: number | undefined }): ReactNode {
   const facts: [string, ReactNode][] = [];
+  const unreadable = entry.unreadable && unreadableTexts[entry.unreadable];
+  if (unreadable !== undefined) facts.push([unreadable.label, unreadable.advice]);
   if (entry.kind === "file") facts.push(["Size", `${formatCount(entry.sizeBytes)} bytes`]);
   if (entry.parentId !== 0) facts.push(["In", folderName(entry.parentId)]);
   facts.push(["Modified", formatMoment(entry.modifiedAtMs)], ["Arrived", formatMoment(entry.arrivedAtMs)]);

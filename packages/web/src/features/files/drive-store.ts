@@ -75,7 +75,9 @@ export function applyEntry(
   const { entries } = useDrive.getState();
   const before = entries.get(entry.id);
   if (before !== undefined && before.revision > entry.revision) return;
-  entries.set(entry.id, entry);
+  // The change feed does not say whether content can be read.
+  const isStillUnreadable = before?.unreadable !== undefined && before.versionId === entry.versionId;
+  entries.set(entry.id, isStillUnreadable ? { ...entry, unreadable: before.unreadable } : entry);
   const isInTrash = entry.trashedAtMs > 0;
   const hasMoved =
     before === undefined || before.name !== entry.name || before.parentId !== entry.parentId || isInTrash;

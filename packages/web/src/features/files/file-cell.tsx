@@ -12,6 +12,7 @@ import type { DriveEntry } from "./model/entry.ts";
 import { RenameField } from "./rename-field.tsx";
 import { useSelection } from "./selection-store.ts";
 import { Picture } from "./picture.tsx";
+import { UnreadableBadge } from "../../ui/unreadable-badge.tsx";
 
 /** An entry in the grid view. */
 export const FileCell = memo(function FileCell({
@@ -83,6 +84,7 @@ function Facts({ entry }: { readonly entry: DriveEntry }): ReactNode {
   const nowMs = useNow();
   return (
     <div className={styles["facts"]}>
+      <UnreadableBadge reason={entry.unreadable} />
       {entry.kind === "folder"
         ? formatContents(entry.childCount)
         : `${formatBytes(entry.sizeBytes)} · ${formatWhen(entry.modifiedAtMs, nowMs)}`}

@@ -10,6 +10,7 @@ import type { DriveEntry } from "./model/entry.ts";
 import { RenameField } from "./rename-field.tsx";
 import { useSelection } from "./selection-store.ts";
 import { SmallThumbnail } from "../../ui/thumbnail.tsx";
+import { UnreadableBadge } from "../../ui/unreadable-badge.tsx";
 
 /** An entry in the list or the grid view. The grid handles its events by means of `data-row` and `data-part`. */
 export interface GridItem {
@@ -69,6 +70,7 @@ export const FileRow = memo(function FileRow({
             {entry.name}
           </span>
         )}
+        <UnreadableBadge reason={entry.unreadable} />
       </div>
       <WhenCell entry={entry} />
       <div role="gridcell" className={styles["size"]}>

@@ -17,6 +17,7 @@ import { emptyTrash, purgeEntries, restoreEntries } from "./operations.ts";
 import styles from "./trash-page.module.css";
 import noteStyles from "./state-note.module.css";
 import { SmallThumbnail } from "../../ui/thumbnail.tsx";
+import { UnreadableBadge } from "../../ui/unreadable-badge.tsx";
 
 const pageRows = 200;
 
@@ -92,6 +93,7 @@ function TrashRow({ entry, origin }: TrashRowProps): ReactNode {
       <SmallThumbnail entry={entry} />
       <span className={styles["name"]} title={entry.name}>
         {entry.name}
+        <UnreadableBadge reason={entry.unreadable} />
       </span>
       <span className={styles["fact"]} title={origin?.isThere === false ? `${from}. Goes back to My files.` : from}>
         {from}

@@ -15,6 +15,7 @@ import { downloadEntries, save } from "../files/download.ts";
 import { entryFromWire } from "../files/model/entry.ts";
 import styles from "./search-page.module.css";
 import { useFound } from "./use-found.ts";
+import { UnreadableBadge } from "../../ui/unreadable-badge.tsx";
 
 /** `/search`: files and folders whose names match what is in the search field. */
 export function SearchPage(): ReactNode {
@@ -87,6 +88,7 @@ function Result({ found }: { readonly found: FoundEntry }): ReactNode {
         <SmallThumbnail entry={entry} className={styles["thumbnail"]} />
         <span className={styles["name"]}>
           {entry.name}
+          <UnreadableBadge reason={entry.unreadable} />
           <small>{formatFolderPath(found.folderPath)}</small>
         </span>
         <span className={styles["when"]}>{formatWhen(entry.modifiedAtMs, nowMs())}</span>

@@ -1,4 +1,4 @@
-import { safeInteger, toHex } from "@holdfast/base";
+import { safeInteger, toHex, unreadableReason, type UnreadableReason } from "@holdfast/base";
 import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
 
 /** A file or folder. Immutable; a change creates a new object. */
@@ -26,6 +26,8 @@ export interface DriveEntry {
   readonly versionId: number;
   /** Hex; empty if unknown. */
   readonly sha256: string;
+  /** Set if the content can't be read. */
+  readonly unreadable?: UnreadableReason | undefined;
 }
 
 export function entryFromWire(wire: Entry): DriveEntry {
@@ -44,6 +46,7 @@ export function entryFromWire(wire: Entry): DriveEntry {
     originParentId: safeInteger(wire.originParentId),
     versionId: safeInteger(wire.versionId),
     sha256: toHex(wire.sha256),
+    unreadable: unreadableReason(wire.unreadable),
   };
 }
 

@@ -19,6 +19,7 @@ import { PictureView } from "./picture-view.tsx";
 import styles from "./preview.module.css";
 import { useTags } from "./use-tags.ts";
 import { isMedia, viewerOf, whyNotShown } from "./viewer.ts";
+import { unreadableTexts } from "../../../ui/unreadable-badge.tsx";
 
 const TextView = lazy(() => import("./text-view.tsx").then((module) => ({ default: module.TextView })));
 const MarkdownView = lazy(() => import("./markdown-view.tsx").then((module) => ({ default: module.MarkdownView })));
@@ -87,6 +88,8 @@ function Facts({ entry }: { readonly entry: DriveEntry }): ReactNode {
 function Content({ entry }: { readonly entry: DriveEntry }): ReactNode {
   const viewer = viewerOf(entry);
   if (entry.sizeBytes === 0) return <NotShown entry={entry} reason="It is empty." />;
+  if (entry.unreadable !== undefined)
+    return <NotShown entry={entry} reason={unreadableTexts[entry.unreadable].advice} />;
   switch (viewer) {
     case "picture":
     case "converted":

@@ -1,4 +1,4 @@
-import { formatBytes } from "@holdfast/base";
+import { formatBytes, unreadableReason } from "@holdfast/base";
 import type { Version } from "@holdfast/proto/model/v1/model";
 import { Download, PencilLine, Pin, PinOff, Trash2 } from "lucide-react";
 import { useState, type FormEvent, type ReactNode } from "react";
@@ -9,6 +9,7 @@ import { drive } from "../../../lib/rpc.ts";
 import { Button, IconButton } from "../../../ui/button.tsx";
 import { save } from "../download.ts";
 import styles from "./versions.module.css";
+import { UnreadableBadge } from "../../../ui/unreadable-badge.tsx";
 
 interface VersionRowProps {
   readonly entryId: number;
@@ -90,6 +91,7 @@ function Facts({ version }: { readonly version: Version }): ReactNode {
       <b>{title}</b>
       {version.isCurrent && <span className={styles["badge"]}>Current</span>}
       {version.isKept && <span className={styles["badge"]}>Kept</span>}
+      <UnreadableBadge reason={unreadableReason(version.unreadable)} />
       <p>{facts.join(" · ")}</p>
     </div>
   );

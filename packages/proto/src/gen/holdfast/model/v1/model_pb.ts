@@ -12,7 +12,7 @@ import type { Message, UnknownEnum } from "@bufbuild/protobuf";
  * Describes the file holdfast/model/v1/model.proto.
  */
 export const file_holdfast_model_v1_model: GenFile = /*@__PURE__*/
-  fileDesc("Ch1ob2xkZmFzdC9tb2RlbC92MS9tb2RlbC5wcm90bxIRaG9sZGZhc3QubW9kZWwudjEivAMKBUVudHJ5EhAKCGVudHJ5X2lkGAEgASgEEhEKCXBhcmVudF9pZBgCIAEoBBIMCgRuYW1lGAMgASgJEioKBGtpbmQYBCABKA4yHC5ob2xkZmFzdC5tb2RlbC52MS5FbnRyeUtpbmQSEAoIb3duZXJfaWQYBSABKAQSFQoNY3JlYXRlZF9hdF9tcxgGIAEoBBIWCg5tb2RpZmllZF9hdF9tcxgHIAEoBBISCgpzaXplX2J5dGVzGAggASgEEg4KBnNoYTI1NhgJIAEoDBISCgp2ZXJzaW9uX2lkGAogASgEEhAKCHJldmlzaW9uGAsgASgEEhMKC2NoaWxkX2NvdW50GAwgASgNEhUKDXRyYXNoZWRfYXRfbXMYDSABKAQSGAoQb3JpZ2luX3BhcmVudF9pZBgOIAEoBBIVCg1hcnJpdmVkX2F0X21zGA8gASgEEhcKD3RyZWVfZmlsZV9jb3VudBgRIAEoBBISCgp0cmVlX2J5dGVzGBIgASgEEgsKA3RhZxgjIAEoCRIdChBjbGllbnRfY2hlY2tzdW1zGCQgASgJSACIAQFCEwoRX2NsaWVudF9jaGVja3N1bXMikgEKBERpc2sSDAoEcGF0aBgBIAEoCRINCgVzdGF0ZRgCIAEoCRIWCg5jYXBhY2l0eV9ieXRlcxgDIAEoBBISCgp1c2VkX2J5dGVzGAQgASgEEhUKDXdhaXRpbmdfYnl0ZXMYBSABKAQSEgoKZnJlZV9ieXRlcxgGIAEoBBIWCg5maWxlX3N5c3RlbV9pZBgHIAEoCSLzBAoETm9kZRIPCgdub2RlX2lkGAEgASgNEgwKBG5hbWUYAiABKAkSDwoHYWRkcmVzcxgDIAEoCRItCghsaXZlbmVzcxgEIAEoDjIbLmhvbGRmYXN0Lm1vZGVsLnYxLkxpdmVuZXNzEikKBmludGVudBgFIAEoDjIZLmhvbGRmYXN0Lm1vZGVsLnYxLkludGVudBITCgtjaHVua19jb3VudBgGIAEoBBISCgp1c2VkX2J5dGVzGAcgASgEEhYKDmNhcGFjaXR5X2J5dGVzGAggASgEEhIKCmZyZWVfYnl0ZXMYCSABKAQSCgoCaXAYCiABKAkSCwoDbWFjGAsgASgJEhgKEGhlYXJ0YmVhdF9hZ2VfbXMYDCABKAQSDAoEem9uZRgNIAEoCRITCgtpbmNhcm5hdGlvbhgOIAEoCRIMCgRyYWNrGA8gASgJEiYKBWRpc2tzGBAgAygLMhcuaG9sZGZhc3QubW9kZWwudjEuRGlzaxIPCgdpc19ncmF5GBEgASgIEg8KB2NhdXRpb24YEiABKAkSGgoSd3JpdGVfcDk1X3RlbnRoX21zGBMgASgNEhkKEXJlYWRfcDk1X3RlbnRoX21zGBQgASgNEh4KFndyaXRlX2J5dGVzX3Blcl9zZWNvbmQYFSABKAQSHQoVcmVhZF9ieXRlc19wZXJfc2Vjb25kGBYgASgEEhEKCWRyaWxsX2lkcxgXIAMoBBISCgpkaXNrX3N0YXRlGBggASgJEhUKDXdhaXRpbmdfYnl0ZXMYGSABKAQSEgoKZGlza19ncm91cBgaIAEoDRIWCg5jbG9ja19haGVhZF9tcxgbIAEoEiLSAwoGTWFzdGVyEhEKCW1hc3Rlcl9pZBgBIAEoDRIMCgRuYW1lGAIgASgJEgwKBHJvbGUYAyABKAkSDAoEdGVybRgEIAEoBBIVCg1hcHBsaWVkX2luZGV4GAUgASgEEhQKDGNvbW1pdF9pbmRleBgGIAEoBBIPCgdhZGRyZXNzGAcgASgJEhcKD2ZpcnN0X2xvZ19pbmRleBgIIAEoBBIWCg5zbmFwc2hvdF9pbmRleBgJIAEoBBIYChBzbmFwc2hvdF9wZXJjZW50GAogASgNEh0KFWlzX3JlY2VpdmluZ19zbmFwc2hvdBgLIAEoCBISCgppc19sZWFybmVyGAwgASgIEhAKCHN0YW5kaW5nGA0gASgJEhYKDmxhc3RfbG9nX2luZGV4GA4gASgEEg8KB2NhdXRpb24YDyABKAkSFgoOY2xvY2tfYWhlYWRfbXMYECABKBISFgoOZmlsZV9zeXN0ZW1faWQYESABKAkSFQoNZmVhdHVyZV9sZXZlbBgtIAEoDRIXCg5yZXBhaXJlZF9hdF9tcxiiAiABKAQSGAoPcmVwYWlyZWRfZGFtYWdlGKMCIAEoCRIaChFpc19zdGF0ZV9kaXNwdXRlZBikAiABKAgizAEKB1ZlcnNpb24SEgoKdmVyc2lvbl9pZBgBIAEoBBISCgpzaXplX2J5dGVzGAIgASgEEg4KBnNoYTI1NhgDIAEoDBIWCg5tb2RpZmllZF9hdF9tcxgEIAEoBBIVCg1hcnJpdmVkX2F0X21zGAUgASgEEhQKDGF1dGhvcl9lbWFpbBgGIAEoCRISCgppc19jdXJyZW50GAcgASgIEg8KB2lzX2tlcHQYCCABKAgSDAoEbmFtZRgJIAEoCRIRCglpc19zaGFyZWQYCiABKAgqUwoJRW50cnlLaW5kEhoKFkVOVFJZX0tJTkRfVU5TUEVDSUZJRUQQABIVChFFTlRSWV9LSU5EX0ZPTERFUhABEhMKD0VOVFJZX0tJTkRfRklMRRACKmAKCExpdmVuZXNzEhgKFExJVkVORVNTX1VOU1BFQ0lGSUVEEAASEQoNTElWRU5FU1NfTElWRRABEhQKEExJVkVORVNTX1NVU1BFQ1QQAhIRCg1MSVZFTkVTU19ERUFEEAMqmwEKBkludGVudBIWChJJTlRFTlRfVU5TUEVDSUZJRUQQABIRCg1JTlRFTlRfQUNUSVZFEAESEwoPSU5URU5UX0RSQUlOSU5HEAISEgoOSU5URU5UX0RSQUlORUQQAxIWChJJTlRFTlRfTUFJTlRFTkFOQ0UQBBISCg5JTlRFTlRfUkVNT1ZFRBAFEhEKDUlOVEVOVF9GQUlMRUQQBmIGcHJvdG8z");
+  fileDesc("Ch1ob2xkZmFzdC9tb2RlbC92MS9tb2RlbC5wcm90bxIRaG9sZGZhc3QubW9kZWwudjEi8AMKBUVudHJ5EhAKCGVudHJ5X2lkGAEgASgEEhEKCXBhcmVudF9pZBgCIAEoBBIMCgRuYW1lGAMgASgJEioKBGtpbmQYBCABKA4yHC5ob2xkZmFzdC5tb2RlbC52MS5FbnRyeUtpbmQSEAoIb3duZXJfaWQYBSABKAQSFQoNY3JlYXRlZF9hdF9tcxgGIAEoBBIWCg5tb2RpZmllZF9hdF9tcxgHIAEoBBISCgpzaXplX2J5dGVzGAggASgEEg4KBnNoYTI1NhgJIAEoDBISCgp2ZXJzaW9uX2lkGAogASgEEhAKCHJldmlzaW9uGAsgASgEEhMKC2NoaWxkX2NvdW50GAwgASgNEhUKDXRyYXNoZWRfYXRfbXMYDSABKAQSGAoQb3JpZ2luX3BhcmVudF9pZBgOIAEoBBIVCg1hcnJpdmVkX2F0X21zGA8gASgEEhcKD3RyZWVfZmlsZV9jb3VudBgRIAEoBBISCgp0cmVlX2J5dGVzGBIgASgEEgsKA3RhZxgjIAEoCRIdChBjbGllbnRfY2hlY2tzdW1zGCQgASgJSACIAQESMgoKdW5yZWFkYWJsZRiOAiABKA4yHS5ob2xkZmFzdC5tb2RlbC52MS5VbnJlYWRhYmxlQhMKEV9jbGllbnRfY2hlY2tzdW1zIpIBCgREaXNrEgwKBHBhdGgYASABKAkSDQoFc3RhdGUYAiABKAkSFgoOY2FwYWNpdHlfYnl0ZXMYAyABKAQSEgoKdXNlZF9ieXRlcxgEIAEoBBIVCg13YWl0aW5nX2J5dGVzGAUgASgEEhIKCmZyZWVfYnl0ZXMYBiABKAQSFgoOZmlsZV9zeXN0ZW1faWQYByABKAki8wQKBE5vZGUSDwoHbm9kZV9pZBgBIAEoDRIMCgRuYW1lGAIgASgJEg8KB2FkZHJlc3MYAyABKAkSLQoIbGl2ZW5lc3MYBCABKA4yGy5ob2xkZmFzdC5tb2RlbC52MS5MaXZlbmVzcxIpCgZpbnRlbnQYBSABKA4yGS5ob2xkZmFzdC5tb2RlbC52MS5JbnRlbnQSEwoLY2h1bmtfY291bnQYBiABKAQSEgoKdXNlZF9ieXRlcxgHIAEoBBIWCg5jYXBhY2l0eV9ieXRlcxgIIAEoBBISCgpmcmVlX2J5dGVzGAkgASgEEgoKAmlwGAogASgJEgsKA21hYxgLIAEoCRIYChBoZWFydGJlYXRfYWdlX21zGAwgASgEEgwKBHpvbmUYDSABKAkSEwoLaW5jYXJuYXRpb24YDiABKAkSDAoEcmFjaxgPIAEoCRImCgVkaXNrcxgQIAMoCzIXLmhvbGRmYXN0Lm1vZGVsLnYxLkRpc2sSDwoHaXNfZ3JheRgRIAEoCBIPCgdjYXV0aW9uGBIgASgJEhoKEndyaXRlX3A5NV90ZW50aF9tcxgTIAEoDRIZChFyZWFkX3A5NV90ZW50aF9tcxgUIAEoDRIeChZ3cml0ZV9ieXRlc19wZXJfc2Vjb25kGBUgASgEEh0KFXJlYWRfYnl0ZXNfcGVyX3NlY29uZBgWIAEoBBIRCglkcmlsbF9pZHMYFyADKAQSEgoKZGlza19zdGF0ZRgYIAEoCRIVCg13YWl0aW5nX2J5dGVzGBkgASgEEhIKCmRpc2tfZ3JvdXAYGiABKA0SFgoOY2xvY2tfYWhlYWRfbXMYGyABKBIi0gMKBk1hc3RlchIRCgltYXN0ZXJfaWQYASABKA0SDAoEbmFtZRgCIAEoCRIMCgRyb2xlGAMgASgJEgwKBHRlcm0YBCABKAQSFQoNYXBwbGllZF9pbmRleBgFIAEoBBIUCgxjb21taXRfaW5kZXgYBiABKAQSDwoHYWRkcmVzcxgHIAEoCRIXCg9maXJzdF9sb2dfaW5kZXgYCCABKAQSFgoOc25hcHNob3RfaW5kZXgYCSABKAQSGAoQc25hcHNob3RfcGVyY2VudBgKIAEoDRIdChVpc19yZWNlaXZpbmdfc25hcHNob3QYCyABKAgSEgoKaXNfbGVhcm5lchgMIAEoCBIQCghzdGFuZGluZxgNIAEoCRIWCg5sYXN0X2xvZ19pbmRleBgOIAEoBBIPCgdjYXV0aW9uGA8gASgJEhYKDmNsb2NrX2FoZWFkX21zGBAgASgSEhYKDmZpbGVfc3lzdGVtX2lkGBEgASgJEhUKDWZlYXR1cmVfbGV2ZWwYLSABKA0SFwoOcmVwYWlyZWRfYXRfbXMYogIgASgEEhgKD3JlcGFpcmVkX2RhbWFnZRijAiABKAkSGgoRaXNfc3RhdGVfZGlzcHV0ZWQYpAIgASgIIoACCgdWZXJzaW9uEhIKCnZlcnNpb25faWQYASABKAQSEgoKc2l6ZV9ieXRlcxgCIAEoBBIOCgZzaGEyNTYYAyABKAwSFgoObW9kaWZpZWRfYXRfbXMYBCABKAQSFQoNYXJyaXZlZF9hdF9tcxgFIAEoBBIUCgxhdXRob3JfZW1haWwYBiABKAkSEgoKaXNfY3VycmVudBgHIAEoCBIPCgdpc19rZXB0GAggASgIEgwKBG5hbWUYCSABKAkSEQoJaXNfc2hhcmVkGAogASgIEjIKCnVucmVhZGFibGUYjgIgASgOMh0uaG9sZGZhc3QubW9kZWwudjEuVW5yZWFkYWJsZSpTCglFbnRyeUtpbmQSGgoWRU5UUllfS0lORF9VTlNQRUNJRklFRBAAEhUKEUVOVFJZX0tJTkRfRk9MREVSEAESEwoPRU5UUllfS0lORF9GSUxFEAIqUgoKVW5yZWFkYWJsZRIaChZVTlJFQURBQkxFX1VOU1BFQ0lGSUVEEAASEwoPVU5SRUFEQUJMRV9BV0FZEAESEwoPVU5SRUFEQUJMRV9MT1NUEAIqYAoITGl2ZW5lc3MSGAoUTElWRU5FU1NfVU5TUEVDSUZJRUQQABIRCg1MSVZFTkVTU19MSVZFEAESFAoQTElWRU5FU1NfU1VTUEVDVBACEhEKDUxJVkVORVNTX0RFQUQQAyqbAQoGSW50ZW50EhYKEklOVEVOVF9VTlNQRUNJRklFRBAAEhEKDUlOVEVOVF9BQ1RJVkUQARITCg9JTlRFTlRfRFJBSU5JTkcQAhISCg5JTlRFTlRfRFJBSU5FRBADEhYKEklOVEVOVF9NQUlOVEVOQU5DRRAEEhIKDklOVEVOVF9SRU1PVkVEEAUSEQoNSU5URU5UX0ZBSUxFRBAGYgZwcm90bzM");
 
 /**
  * A file or folder.
@@ -152,6 +152,13 @@ export type Entry = Message<"holdfast.model.v1.Entry"> & {
    * @generated from field: optional string client_checksums = 36;
    */
   clientChecksums?: string | undefined;
+
+  /**
+   * Of the current version, up to a second late. Not set in the change feed.
+   *
+   * @generated from field: holdfast.model.v1.Unreadable unreadable = 270;
+   */
+  unreadable: Unreadable;
 };
 
 /**
@@ -639,6 +646,13 @@ export type Version = Message<"holdfast.model.v1.Version"> & {
    * @generated from field: bool is_shared = 10;
    */
   isShared: boolean;
+
+  /**
+   * Up to a second late.
+   *
+   * @generated from field: holdfast.model.v1.Unreadable unreadable = 270;
+   */
+  unreadable: Unreadable;
 };
 
 /**
@@ -678,6 +692,47 @@ export type EntryKind = (typeof EntryKind)[keyof typeof EntryKind] | UnknownEnum
  */
 export const EntryKindSchema: GenEnum<EntryKind> = /*@__PURE__*/
   enumDesc(file_holdfast_model_v1_model, 0);
+
+/**
+ * Why content can't be read.
+ *
+ * @generated from enum holdfast.model.v1.Unreadable
+ */
+export const Unreadable = {
+  /**
+   * No problem is known.
+   *
+   * @generated from enum value: UNREADABLE_UNSPECIFIED = 0;
+   */
+  UNSPECIFIED: 0,
+
+  /**
+   * A part of it is on no running node, but may be on one that is away or was not searched yet.
+   *
+   * @generated from enum value: UNREADABLE_AWAY = 1;
+   */
+  AWAY: 1,
+
+  /**
+   * No node has an intact replica of some part.
+   *
+   * @generated from enum value: UNREADABLE_LOST = 2;
+   */
+  LOST: 2,
+} as const;
+
+/**
+ * Why content can't be read.
+ *
+ * @generated from enum holdfast.model.v1.Unreadable
+ */
+export type Unreadable = (typeof Unreadable)[keyof typeof Unreadable] | UnknownEnum;
+
+/**
+ * Describes the enum holdfast.model.v1.Unreadable.
+ */
+export const UnreadableSchema: GenEnum<Unreadable> = /*@__PURE__*/
+  enumDesc(file_holdfast_model_v1_model, 1);
 
 /**
  * Whether a node is working, judged by its heartbeats.
@@ -725,7 +780,7 @@ export type Liveness = (typeof Liveness)[keyof typeof Liveness] | UnknownEnum;
  * Describes the enum holdfast.model.v1.Liveness.
  */
 export const LivenessSchema: GenEnum<Liveness> = /*@__PURE__*/
-  enumDesc(file_holdfast_model_v1_model, 1);
+  enumDesc(file_holdfast_model_v1_model, 2);
 
 /**
  * What an administrator wants a node to do.
@@ -792,5 +847,5 @@ export type Intent = (typeof Intent)[keyof typeof Intent] | UnknownEnum;
  * Describes the enum holdfast.model.v1.Intent.
  */
 export const IntentSchema: GenEnum<Intent> = /*@__PURE__*/
-  enumDesc(file_holdfast_model_v1_model, 2);
+  enumDesc(file_holdfast_model_v1_model, 3);
 

@@ -1,0 +1,80 @@
+import { mkdtemp, readdir, readFile, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { startHttpGateway, type HttpGateway } from "../../../gateway/src/testing/http-gateway.ts";
+import type { Command } from "../command.ts";
+import { exitCodeOf } from "../exit-code.ts";
+import { recordedContext } from "../testing/recorded-context.ts";
+import { ls } from "./browse.ts";
+import { cat, get } from "./get.ts";
+
+let cluster: HttpGateway;
+let directory: string;
+let lostId: string;
+
+async function run(command: Command, words: readonly string[], options: { readonly answer?: string } = {}) {
+  const context = recordedContext(options);
+  const { code, message } = await command.run(words, context).then(
+    () => ({ code: 0, message: "" }),
+    (error: Error) => ({ code: exitCodeOf(error), message: error.message }),
+  );
+  return { ...context, code, message };
+}
+
+/** Damages every replica of a file's last chunk, and waits until the file is listed as lost. */
+async function lose(entryId: string, name: string): Promise<void> {
+  await cluster.damage(entryId, -1);
+  await vi.waitFor(async () => {
+    await (await cluster.get(entryId, { Range: "bytes=-9000" })).arrayBuffer();
+    expect((await run(ls, ["/"])).notes).toContain(`can't be read: ${name}  (lost)`);
+  }, 20_000);
+}
+
+beforeAll(async () => {
+  cluster = await startHttpGateway();
+  directory = await mkdtemp(path.join(tmpdir(), "holdfast-unreadable-"));
+  vi.stubEnv("HOLDFAST_SERVER", cluster.origin);
+  vi.stubEnv("HOLDFAST_TOKEN", cluster.bearer.Authorization.slice("Bearer ".length));
+  await cluster.store("good", Buffer.alloc(9000, "good"));
+  await cluster.store("empty", Buffer.alloc(0));
+  lostId = await cluster.store("lost", Buffer.alloc(1_500_000, "lost"));
+  await lose(lostId, "lost");
+});
+afterAll(async () => {
+  vi.unstubAllEnvs();
+  await cluster.stop();
+  await rm(directory, { recursive: true });
+});
+
+test("a lost file is refused before its first byte, and its other parts can be read", async () => {
+  const response = await cluster.get(lostId);
+  expect([response.status, await response.json()]).toMatchObject([
+    500,
+    { kind: "dataLoss", message: expect.stringContaining("is lost") },
+  ]);
+  expect(await (await cluster.get(lostId, { Range: "bytes=0-3" })).text()).toBe("lost");
+  expect(await run(get, ["/lost", path.join(directory, "one")])).toMatchObject({
+    code: 9,
+    message: expect.stringMatching(/^\/lost: /),
+  });
+});
+
+test("get -r, a zip and cat name it, go on and end with 8", async () => {
+  const tree = await run(get, ["-r", "/", path.join(directory, "tree")]);
+  expect(tree.code).toBe(8);
+  expect(tree.documents).toContainEqual(expect.objectContaining({ messageType: "error", path: "/lost" }));
+  expect(await readdir(path.join(directory, "tree"))).toEqual(["empty", "good"]);
+
+  const zip = await run(get, ["--zip", "/", path.join(directory, "all.zip")]);
+  expect(zip).toMatchObject({ code: 8, notes: expect.arrayContaining([expect.stringMatching(/^left out: lost: /)]) });
+  expect(await readFile(path.join(directory, "all.zip"), "latin1")).toContain("goodgood");
+  const body = JSON.stringify({ entryIds: [lostId] });
+  const refused = await fetch(`${cluster.origin}/api/v1/archives`, { method: "POST", headers: cluster.bearer, body });
+  expect(await refused.json()).toMatchObject({ kind: "dataLoss", message: expect.stringContaining('"lost"') });
+
+  expect(await run(cat, ["/lost", "/empty", "/lost"])).toMatchObject({
+    code: 8,
+    message: expect.stringMatching(/^2 /),
+  });
+});

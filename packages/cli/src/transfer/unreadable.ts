@@ -1,0 +1,52 @@
+import { isHoldfastError, unreadableReason, unreadableWords, type UnreadableReason } from "@holdfast/base";
+import type { Entry } from "@holdfast/proto/model/v1/model";
+import type { Session } from "../session.ts";
+import { FinalError } from "./retry.ts";
+
+/** The version of a file that is downloaded, as it was listed. */
+export type ListedVersion = Pick<Entry, "entryId" | "versionId" | "unreadable">;
+
+/** How long a whole command waits for nodes that are away. They may be starting, or being searched after a restore. */
+const patienceMs = 20_000;
+const firstAwayAtMs = new WeakMap<Session, number>();
+
+/** The error for one file that can't be read while the server works. */
+export function unreadableError(reason: UnreadableReason): FinalError {
+  return new FinalError(reason === "lost" ? "dataLoss" : "unavailable", unreadableWords[reason].message);
+}
+
+/** Throws `FinalError` if a file is marked as unreadable and is not worth a try. */
+export function requireWorthTrying(session: Session, { unreadable }: Pick<ListedVersion, "unreadable">): void {
+  const reason = unreadableReason(unreadable);
+  if (reason === undefined) return;
+  const sinceMs = firstAwayAtMs.get(session) ?? performance.now();
+  if (reason === "lost" || performance.now() - sinceMs > patienceMs) throw unreadableError(reason);
+  firstAwayAtMs.set(session, sinceMs);
+}
+
+/** After a failed try, asks whether the file is the problem and not the server. Errors: see `requireWorthTrying`. */
+export async function checkAfterFailure(session: Session, file: ListedVersion, error: unknown): Promise<void> {
+  if (!isHoldfastError(error, "unavailable")) return;
+  // If the server does not answer this either, it is the problem, and the download is tried again.
+  const answer = await session.drive.listVersions({ entryId: file.entryId }).catch(() => undefined);
+  const version = answer?.versions.find(({ versionId }) => versionId === file.versionId);
+  if (version !== undefined) requireWorthTrying(session, version);
+}
+
+/** "lost" or "unavailable"; empty for a file that can be read. */
+export function unreadableLabel({ unreadable }: Pick<ListedVersion, "unreadable">): string {
+  const reason = unreadableReason(unreadable);
+  return reason === undefined ? "" : unreadableWords[reason].label;
+}
+
+/** The field for `--json`, which only a file that can't be read has. */
+export function unreadableField({ unreadable }: Pick<ListedVersion, "unreadable">): { unreadable?: UnreadableReason } {
+  const reason = unreadableReason(unreadable);
+  return reason === undefined ? {} : { unreadable: reason };
+}
+
+/** A name for people, with the label behind it if there is one. */
+export function withUnreadableLabel(name: string, file: Pick<ListedVersion, "unreadable">): string {
+  const label = unreadableLabel(file);
+  return label === "" ? name : `${name}  (${label})`;
+}
