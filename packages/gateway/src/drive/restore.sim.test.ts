@@ -15,6 +15,9 @@ async function start() {
   const simulated = await startSimulatedGateway({}, { wallMs: Date.UTC(2027, 0) });
   const { gateway, settle, scope, cluster } = simulated;
   const { caller } = await simulated.signIn();
+  // A gateway is ready with two nodes. The backup is to know all three.
+  while (cluster.nodes.some(({ running }) => !running?.node().nodeId)) await simulated.world.runFor(100);
+  await simulated.world.runFor(1000);
   const eventKinds: string[] = [];
   cluster.onApplied(({ events }) => void eventKinds.push(...events.map(({ kind }) => kind)));
   const write = (name: string) => {
