@@ -6,6 +6,8 @@ import { runSweep, sweepTable } from "./run-sweep.ts";
 /** One case for each way of finding damage. `npm run soak` has them all. */
 const expected: Readonly<Record<string, Outcome>> = {
   "raft-log/flip/3": "healed",
+  "leveldb-journal/flip/3": "healed",
+  "leveldb-table/flip/1": "healed",
   "pack/flip/3": "healed",
   "node-identity/flip/1": "healed",
   "node-certificate/cut/1": "healed",

@@ -3,7 +3,7 @@ import { damages, fileKinds, type Damage, type FileKind, type RestoreSource } fr
 /** The data folder that a case begins with. It has as many nodes as masters. */
 export interface Shape {
   readonly masterCount: 1 | 3;
-  /** The masters were restored from a backup once, so their state came as a snapshot. */
+  /** The masters were restored from a backup once, so they have a snapshot file and a log that begins there. */
   readonly isAfterSnapshot: boolean;
 }
 
@@ -26,8 +26,8 @@ export function listCases(filter: RegExp): readonly SweepCase[] {
       for (const masterCount of [1, 3] as const) {
         const name = `${kind.name}/${damage}/${masterCount}`;
         const plain = { name, kind, damage, shape: { masterCount, isAfterSnapshot: false } };
-        cases.push(plain);
-        if (kind.isSweptAfterSnapshot === true)
+        if (kind.afterSnapshot !== "only") cases.push(plain);
+        if (kind.afterSnapshot !== undefined)
           cases.push({ ...plain, name: `${name}/snapshot`, shape: { masterCount, isAfterSnapshot: true } });
         if (kind.restoreSource !== undefined)
           cases.push({ ...plain, name: `${name}/restore`, restoreSource: kind.restoreSource });

@@ -11,20 +11,28 @@ export async function chooseFiles(kind: FileKind, fixture: Fixture): Promise<rea
   if (matching.length === 0) throw new Error(`the data folder has no file of the kind ${kind.name}`);
   if (kind.isDisposable === true) return matching;
   if (matching.every((file) => file.startsWith("backups/"))) return matching.slice(-1);
+  const packed = fixture.files.filter(({ storage }) => storage === "pack");
+  const isPack = (bytes: Buffer): boolean => packed.filter((file) => bytes.includes(file.bytes)).length > 1;
+  const patterns = kind.companion === undefined ? [kind.pattern] : [kind.pattern, kind.companion];
+  return Promise.all(
+    patterns.map((pattern) => largestFile(fixture, pattern, kind.name === "pack" ? isPack : undefined)),
+  );
+}
+
+/** The largest file of master-1, node-1 or the machine that matches. */
+async function largestFile(fixture: Fixture, pattern: RegExp, isWanted = (_bytes: Buffer) => true): Promise<string> {
   // Of a master's two folders of tables, only one is in use.
   const unused = fixture.tablesFolder.endsWith("-b") ? "/projections/" : "/projections-b/";
   const candidates = await Promise.all(
-    matching
-      .filter((file) => !/^(master|node)-[2-9]/.test(file) && !file.includes(unused))
+    fixture.paths
+      .filter((file) => pattern.test(file) && !/^(master|node)-[2-9]/.test(file) && !file.includes(unused))
       .map(async (file) => ({ file, bytes: await readFile(path.join(fixture.dataPath, file)) })),
   );
-  const packed = fixture.files.filter(({ storage }) => storage === "pack");
-  const isPack = (bytes: Buffer): boolean => packed.filter((file) => bytes.includes(file.bytes)).length > 1;
   const [largest] = candidates
-    .filter(({ bytes }) => kind.name !== "pack" || isPack(bytes))
+    .filter(({ bytes }) => isWanted(bytes))
     .sort((left, right) => right.bytes.length - left.bytes.length);
-  if (largest === undefined) throw new Error(`master-1 and node-1 have no file of the kind ${kind.name}`);
-  return [largest.file];
+  if (largest === undefined) throw new Error(`master-1 and node-1 have no file like ${pattern}`);
+  return largest.file;
 }
 
 /** Damages a file as the case says. Returns what was done, in words. */

@@ -25,8 +25,10 @@ export interface FileKind {
   readonly replacement?: RegExp;
   /** With a single node there is no other replica, so the best outcome is a loss that is reported. */
   readonly isReplica?: boolean;
-  /** Also swept on a master whose state came as a snapshot, so that its log does not reach back to the beginning. */
-  readonly isSweptAfterSnapshot?: boolean;
+  /** Also, or only, swept on a master that has a snapshot file, and a log that does not reach back to the beginning. */
+  readonly afterSnapshot?: "also" | "only";
+  /** A second file that gets the same damage. */
+  readonly companion?: RegExp;
   /** Also swept with all masters lost, in a restore from this source. */
   readonly restoreSource?: RestoreSource;
   /** Only read by a start with `--https private`. */
@@ -35,6 +37,8 @@ export interface FileKind {
 
 const tables = String.raw`^master-\d+/projections(-b)?/`;
 const lock = String.raw`^(master-\d+/raft|node-\d+)/lock/`;
+const tableFile = new RegExp(String.raw`${tables}\d+\.ldb$`);
+const snapshotFile = /^master-\d+\/snapshot$/;
 const backupFile = /^backups\/\d[^/]+\/metadata\.age$/;
 const recordKeysFile = /^node-1\/labels\/keys\.age$/;
 const hexDigits = /([0-9a-f]{64})/;
@@ -42,20 +46,17 @@ const pemBody = /\n([A-Za-z0-9+/]{64})(?=\n)/;
 
 /** Every kind of file that Holdfast keeps (docs/formats/data-directory.md). A file of no kind fails the sweep. */
 export const fileKinds: readonly FileKind[] = [
-  { name: "raft-log", pattern: /^master-\d+\/raft\/log-[0-9a-f]{16}$/, isSweptAfterSnapshot: true },
+  { name: "raft-log", pattern: /^master-\d+\/raft\/log-[0-9a-f]{16}$/, afterSnapshot: "also" },
   { name: "raft-identity", pattern: /^master-\d+\/raft\/identity$/ },
   { name: "raft-lock", pattern: /^master-\d+\/raft\/lock\/(CURRENT|MANIFEST-\d+)$/ },
-  { name: "leveldb-journal", pattern: new RegExp(String.raw`${tables}\d+\.log$`), isSweptAfterSnapshot: true },
-  {
-    name: "leveldb-table",
-    pattern: new RegExp(String.raw`${tables}\d+\.ldb$`),
-    aim: "content",
-    isSweptAfterSnapshot: true,
-  },
-  { name: "leveldb-table-name", pattern: new RegExp(String.raw`${tables}\d+\.ldb$`), aim: "name", damages: ["flip"] },
+  { name: "leveldb-journal", pattern: new RegExp(String.raw`${tables}\d+\.log$`), afterSnapshot: "also" },
+  { name: "leveldb-table", pattern: tableFile, aim: "content", afterSnapshot: "also" },
+  { name: "leveldb-table-name", pattern: tableFile, aim: "name", damages: ["flip"] },
   { name: "leveldb-manifest", pattern: new RegExp(String.raw`${tables}MANIFEST-\d+$`) },
   { name: "leveldb-current", pattern: new RegExp(`${tables}CURRENT$`) },
-  { name: "projections-current", pattern: /^master-\d+\/projections\.current$/, isSweptAfterSnapshot: true },
+  { name: "projections-current", pattern: /^master-\d+\/projections\.current$/, afterSnapshot: "also" },
+  { name: "snapshot", pattern: snapshotFile, afterSnapshot: "only" },
+  { name: "snapshot-and-table", pattern: snapshotFile, companion: tableFile, afterSnapshot: "only" },
 
   // The test data has one chunk of a large file, which is the largest, and packs. `chooseFiles` tells them apart.
   { name: "chunk", pattern: /^node-\d+\/chunks\//, isIrreplaceable: true, isReplica: true },

@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { readdir, readFile, rm } from "node:fs/promises";
 import path from "node:path";
 import { CommandLine, signIn, waitFor } from "@holdfast/tests-conformance";
@@ -63,6 +64,7 @@ export async function prepareFixture(dataPath: string, shape: Shape, seed: numbe
     await run([...everySecond, "--restore", (await listBackups(dataPath)).at(-1) ?? ""], async (cluster) => {
       await untilSettled(cluster);
       await untilTwoMoreBackups(dataPath);
+      await waitFor("a snapshot file", () => existsSync(path.join(dataPath, "master-1/snapshot")), timeoutMs);
     });
   }
   const late = await run([], async (cluster) => {

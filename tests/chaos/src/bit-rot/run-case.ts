@@ -1,5 +1,6 @@
 import { cp, readFile, rm, stat } from "node:fs/promises";
 import path from "node:path";
+import { CommandLine } from "@holdfast/tests-conformance";
 import { SeededChance } from "../workload/seeded-chance.ts";
 import type { SweepCase } from "./cases.ts";
 import { chooseFiles, damageFile } from "./damage.ts";
@@ -48,7 +49,7 @@ export async function runCase(
   // A replica that nobody reads is found by the scrub, which begins at once when it has no record of its last round.
   if (sweepCase.kind.isReplica === true) await rm(path.join(dataPath, "node-1/scrub.json"));
   const { outcome, text } = await judge({ sweepCase, fixture, dataPath, damagedPaths, damagedAtMs: Date.now() });
-  const damage = done.length === 1 ? done[0] : `${done.length} files`;
+  const damage = done.length <= 2 ? done.join(", ") : `${done.length} files`;
   return { sweepCase, outcome, detail: [damage, text].filter((part) => part !== "").join("; ") };
 }
 
@@ -133,6 +134,11 @@ async function followWayOut(
   if (message.includes(damagedFile) && message.includes("delete it")) {
     await rm(damagedFile);
     return flags;
+  }
+  const [, survivor] = /holdfast master recover --data (\S+?)\.?(?: |$)/.exec(message) ?? [];
+  if (survivor !== undefined) {
+    const { code } = await new CommandLine(dataPath).run(["master", "recover", "--data", survivor, "--yes"]);
+    return code === 0 ? [] : undefined;
   }
   if (message.includes("another backup"))
     return restoreFlags(dataPath, backups.at(damagedPath.startsWith("backups/") ? -2 : -1));

@@ -23,6 +23,7 @@ export class RunningCluster {
   /** Of the administrator's session. */
   token = "";
   readonly #supervisor: StartedSupervisor;
+  readonly #askToStop = (): void => void this.#supervisor.child.kill("SIGTERM");
 
   private constructor(dataPath: string, shape: Shape, port: number, flags: readonly string[]) {
     this.dataPath = dataPath;
@@ -34,6 +35,7 @@ export class RunningCluster {
       port,
       flags: ["--masters", count, "--chunkservers", count, ...flags],
     });
+    process.on("exit", this.#askToStop);
     const transport = createConnectTransport({
       baseUrl: this.origin,
       httpVersion: "1.1",
@@ -109,7 +111,8 @@ export class RunningCluster {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    this.#supervisor.child.kill("SIGTERM");
+    process.off("exit", this.#askToStop);
+    this.#askToStop();
     await this.#supervisor.exited;
   }
 
