@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { createHash, randomBytes, randomUUID } from "node:crypto";
-import { mkdtemp, rm, statfs, writeFile } from "node:fs/promises";
+import { chmod, mkdtemp, rm, statfs, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
@@ -131,6 +131,41 @@ it.skipIf(!isRoot)(
     await cluster.stop();
     cluster = await startLocalCluster({ dataPath });
     await makeRoomAndUseIt(cluster.origin);
+    expect(cluster.output()).not.toMatch(/^\S+ ended/m);
+  },
+);
+
+it.skipIf(!isRoot)(
+  "starts on a disk that is full to the last byte, where deleting small files makes room; the start names its risks",
+  { timeout: 120_000 },
+  async () => {
+    const folder = await smallDisk(32 * 1024 * 1024);
+    const options = { dataPath: path.join(folder, "data"), flags: ["--small"] };
+    let cluster = await startLocalCluster(options);
+    cleanups.push(() => cluster.stop());
+    expect(cluster.output()).toContain("One disk holds every replica and every backup");
+    let client = await signIn(cluster.origin);
+    const bytes = randomBytes(100_000);
+    for (let group = 0; group < 25; group++)
+      await Promise.all(Array.from({ length: 8 }, (_, position) => client.put(`${group}-${position}`, bytes)));
+    await cluster.stop();
+    await chmod(path.join(options.dataPath, "authority.pem"), 0o644);
+    await fill(folder);
+
+    cluster = await startLocalCluster(options);
+    expect(cluster.output()).toMatch(/Other users can read keys .*authority\.pem/);
+    expect(cluster.output()).not.toContain("One disk holds");
+    client = await signIn(cluster.origin);
+    expect((await client.put("refused", bytes)).status).toBe(507);
+    const { entries } = await client.drive.listFolder({ folderId: client.rootId, limit: 200 });
+    // Less than half of each pack.
+    const deleted = entries.filter(({ name }) => /-[567]$/.test(name));
+    expect(deleted).toHaveLength(75);
+    await Promise.all(deleted.map(({ entryId }) => client.drive.purgeEntry({ entryId, requestId: randomUUID() })));
+    expect((await client.put("after", randomBytes(1_000_000))).status).toBe(201);
+    const sha256 = createHash("sha256").update(bytes).digest("hex");
+    for (const { entryId } of entries.filter((entry) => !deleted.includes(entry)))
+      expect(await hashOf(client, entryId)).toBe(sha256);
     expect(cluster.output()).not.toMatch(/^\S+ ended/m);
   },
 );
