@@ -17,6 +17,7 @@ import { adminNodeReplace } from "./commands/admin-node-replace.ts";
 import { adminNewSealingKey } from "./commands/admin-sealing-key.ts";
 import { adminOutbox, adminTestMessage } from "./commands/admin-messages.ts";
 import { adminEvents, adminHealth, adminMetricsToken, adminStatus } from "./commands/admin-status.ts";
+import { adminFsck } from "./commands/admin-fsck.ts";
 import { adminWeakest, adminWhatIf } from "./commands/admin-what-if.ts";
 import { appPasswordCreate, appPasswordEnd, appPasswordLs } from "./commands/app-password.ts";
 import { ls, stat } from "./commands/browse.ts";
@@ -118,6 +119,7 @@ const commands: Readonly<Record<string, Command>> = {
   "admin fault start": adminFaultStart,
   "admin fault stop": adminFaultStop,
   "admin fault ls": adminFaultLs,
+  "admin fsck": adminFsck,
   "admin what-if": adminWhatIf,
   "admin weakest": adminWeakest,
   "admin balance": adminBalance,

@@ -4,6 +4,7 @@ import type { DescService } from "@bufbuild/protobuf";
 import { HoldfastError, isHoldfastError } from "@holdfast/base";
 import { AdminService, DriveService, SecurityService, SessionService } from "@holdfast/proto/drive/v1/drive";
 import { FleetQueryService } from "@holdfast/proto/fleet/v1/fleet";
+import { FsckService } from "@holdfast/proto/fsck/v1/fsck";
 import { OverviewService } from "@holdfast/proto/machines/v1/machines";
 import { toHoldfastError } from "./exit-code.ts";
 import { Failover } from "./failover.ts";
@@ -24,6 +25,7 @@ export interface Session {
   readonly security: Client<typeof SecurityService>;
   readonly admin: Client<typeof AdminService>;
   readonly overview: Client<typeof OverviewService>;
+  readonly fsck: Client<typeof FsckService>;
   readonly fleet: Client<typeof FleetQueryService>;
 }
 
@@ -48,6 +50,7 @@ export async function openSession(): Promise<Session> {
     security: edgeClient(SecurityService, profile),
     admin: edgeClient(AdminService, profile),
     overview: edgeClient(OverviewService, profile),
+    fsck: edgeClient(FsckService, profile),
     fleet: edgeClient(FleetQueryService, profile),
   };
 }

@@ -2,6 +2,7 @@ import { create } from "@bufbuild/protobuf";
 import type { DescMethodUnary, DescService, Message } from "@bufbuild/protobuf";
 import { HoldfastError, must } from "@holdfast/base";
 import { FleetQueryService } from "@holdfast/proto/fleet/v1/fleet";
+import { FsckService } from "@holdfast/proto/fsck/v1/fsck";
 import { OverviewService } from "@holdfast/proto/machines/v1/machines";
 import {
   BackupRequestSchema,
@@ -58,6 +59,7 @@ export interface MasterClient {
   readonly queries: ServiceClient<typeof QueryService>;
   /** Questions of administrators about nodes. */
   readonly fleet: ServiceClient<typeof FleetQueryService>;
+  readonly fsck: ServiceClient<typeof FsckService>;
   readonly overview: ServiceClient<typeof OverviewService>;
   /**
    * Streams changes after `fromIndex`. Ends when another master is known to lead, and throws when the connection breaks;
@@ -115,6 +117,7 @@ export function createMasterClient(options: MasterClientOptions): MasterClient {
     },
     queries: leaderQueries(QueryService, caller, timeoutMs),
     fleet: leaderQueries(FleetQueryService, caller, timeoutMs),
+    fsck: leaderQueries(FsckService, caller, timeoutMs),
     overview: leaderQueries(OverviewService, caller, timeoutMs),
     watch: (fromIndex, signal) => watchFrom({ caller, network: options.network, fromIndex, signal }),
     async *backup(recipient, signal) {

@@ -38,6 +38,7 @@ import { createFleet, type Fleet } from "./services/fleet-service.ts";
 import { FleetObserver } from "./observed/fleet-observer.ts";
 import { createJoinGate } from "./services/fleet/join-gate.ts";
 import { leadershipOf } from "./observed/leadership.ts";
+import { createFsckService } from "./services/fsck-service.ts";
 import { createJoinService } from "./services/join-service.ts";
 import { createBackupService } from "./services/backup-service.ts";
 import { MachineObserver } from "./observed/machine-observer.ts";
@@ -130,6 +131,7 @@ export function assemble(core: Core): Parts {
     createCommandService({ ...common, store, guarded: guard.guard(submitter), freedSpace }),
     ...createQueryServices(core, { ...common, ...views, clocks, progress, fleetProgress, history, guard }),
     createWatchService(feed),
+    createFsckService({ ...ports, ...common, store, copySets, search }),
     createBackupService(backups),
     createMachineService({ ...ports, ...common, ...backups, store, joinGate }),
     fleet.service,

@@ -66,7 +66,8 @@ export const adminMachineSet: Command = {
 
 export const adminMachineRemove: Command = {
   usage: "admin machine remove NAME [--force] [--yes] [--timeout 5m]",
-  summary: "remove a machine for ever; --force if its nodes are not drained (a last copy is never given up)",
+  summary:
+    "remove a machine for ever; --force if its nodes are not drained (last copies are given up only by admin fsck)",
   async run(words, context) {
     const parsed = parseWords(
       words,

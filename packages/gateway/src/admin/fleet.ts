@@ -8,6 +8,7 @@ import {
   type FleetOutcome,
   type FleetQueryService,
 } from "@holdfast/proto/fleet/v1/fleet";
+import type { FsckService } from "@holdfast/proto/fsck/v1/fsck";
 import { GetClusterStatusRequestSchema } from "@holdfast/proto/master/v1/master";
 import type { ServiceClient } from "@holdfast/rpc";
 import type { Clock, Random } from "@holdfast/runtime";
@@ -52,6 +53,8 @@ export interface Fleet {
   ): Promise<IssuedJoinToken>;
   /** Queries that the leading master answers. Errors: denied, those of the query. */
   queries(caller: Caller): ServiceClient<typeof FleetQueryService>;
+  /** The leader's `FsckService`. Errors: denied. */
+  fsck(caller: Caller): ServiceClient<typeof FsckService>;
 }
 
 export interface FleetParts {
@@ -113,6 +116,11 @@ export function createFleet({ masters, masterAddresses, authorityFingerprint, ra
     queries(caller) {
       requireAdmin(caller);
       return masters.fleet;
+    },
+
+    fsck(caller) {
+      requireAdmin(caller);
+      return masters.fsck;
     },
   };
 }

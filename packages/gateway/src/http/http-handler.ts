@@ -83,7 +83,7 @@ export const apiRoutes: readonly Route[] = [
 ];
 
 const healthPaths: readonly string[] = ["/healthz", "/readyz", "/metrics"];
-const rpcPath = /^\/holdfast\.(drive|fleet|machines)\.v1\./;
+const rpcPath = /^\/holdfast\.(drive|fleet|fsck|machines)\.v1\./;
 
 /**
  * Creates the handler for all requests: health, Connect services, file content and the page. Errors: invalidArgument

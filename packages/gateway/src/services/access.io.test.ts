@@ -119,6 +119,13 @@ test("an order that may lose files needs the administrator's password again, oth
   expect([needOf(true), needOf(false)]).toEqual(["confirmedAdministrator", "administrator"]);
 });
 
+test("giving up files and chunks needs the password again", () => {
+  const needs = ["GiveUp", "FreeOrphans"].map((name) =>
+    needOfMethod(`/holdfast.fsck.v1.FsckService/${name}`, undefined),
+  );
+  expect(needs).toEqual(["confirmedAdministrator", "confirmedAdministrator"]);
+});
+
 test("whoever finds an administrator's open session can't make an administrator or take over an account", () => {
   const needOf = (change: { readonly isAdmin?: boolean; readonly isForced?: boolean }) =>
     needOfMethod(

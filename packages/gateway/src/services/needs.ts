@@ -1,6 +1,7 @@
 import type { DescMethod, DescService, Message, MessageShape } from "@bufbuild/protobuf";
 import { AdminService, DriveService, SecurityService, SessionService } from "@holdfast/proto/drive/v1/drive";
 import { FleetQueryService, type FleetCommand } from "@holdfast/proto/fleet/v1/fleet";
+import { FsckService } from "@holdfast/proto/fsck/v1/fsck";
 import { OverviewService } from "@holdfast/proto/machines/v1/machines";
 import type { Need } from "../auth/policy.ts";
 
@@ -122,6 +123,14 @@ const fleetQueryNeeds: NeedsOf<typeof FleetQueryService> = {
   getChunkLedger: "administrator",
 };
 
+const fsckNeeds: NeedsOf<typeof FsckService> = {
+  getFsckStatus: "administrator",
+  listUnreadable: "administrator",
+  listOrphans: "administrator",
+  giveUp: "confirmedAdministrator",
+  freeOrphans: "confirmedAdministrator",
+};
+
 /** The page's own files and `/healthz`, `/readyz` and `/metrics` are for everybody. */
 const routeNeeds = {
   BeginSingleSignOn: "nobody",
@@ -164,6 +173,7 @@ const needByPath: ReadonlyMap<string, AnyNeed> = new Map([
   ...methodsOf(DriveService, driveNeeds),
   ...methodsOf(AdminService, adminNeeds),
   ...methodsOf(FleetQueryService, fleetQueryNeeds),
+  ...methodsOf(FsckService, fsckNeeds),
   ...methodsOf(OverviewService, { getOverview: "administrator" }),
 ]);
 

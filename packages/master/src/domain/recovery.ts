@@ -7,6 +7,9 @@ const epochMs = Date.UTC(2026, 0, 1);
 const entriesPerMs = 100;
 const returnWindowMs = 7 * 24 * 3_600_000;
 
+/** Counter with `ClusterRecovered.knownVersionId` of the last recovery that had one. */
+export const knownVersionCounter = "recovery:knownVersionId";
+
 /**
  * Returns a term and a log index above all that the lost masters can have reached; the index also serves as the floor of
  * ids. Both follow from the time, so that they also lie above those of an earlier recovery that this state knows nothing of.
@@ -32,9 +35,10 @@ export function mayNodesReturn(tables: TableReader, atMs: number): boolean {
 /** Skips the ids that nodes' disks and browsers' caches may still have with another meaning. */
 export function evolveClusterRecovered(
   tables: Tables,
-  { idFloor, grantedChunkIds }: EventOf<"clusterRecovered">,
+  { idFloor, grantedChunkIds, knownVersionId }: EventOf<"clusterRecovered">,
 ): void {
   for (const kind of ["entry", "version", "user", "chunk"] as const) noteId(tables, kind, idFloor);
   tables.set(counterTable, [idFloorCounter], { value: idFloor });
+  if (knownVersionId !== undefined) tables.set(counterTable, [knownVersionCounter], { value: knownVersionId });
   for (const chunkId of grantedChunkIds) endGrant(tables, chunkId);
 }

@@ -54,6 +54,7 @@ export class LabelledTree {
   #completeThroughEntryId = 0;
   #isSameLog = false;
   #labelCount = 0;
+  #throughVersionId = 0;
 
   constructor(backup: TableReader) {
     this.#backup = backup;
@@ -68,7 +69,8 @@ export class LabelledTree {
     if (label === undefined) return void this.damagedCount++;
     const isNewer = label.revision > this.#backupIndex;
     if (label.listingEnd !== undefined) {
-      const { idFloor, completeThroughEntryId } = label.listingEnd;
+      const { idFloor, completeThroughEntryId, throughVersionId } = label.listingEnd;
+      this.#throughVersionId = Number(throughVersionId);
       this.#isSameLog = Number(idFloor) === readCounter(this.#backup, idFloorCounter);
       this.#completeThroughEntryId ||= Number(completeThroughEntryId);
     } else if (label.compactionId > 0n) {
@@ -109,6 +111,12 @@ export class LabelledTree {
   isAbsent(entryId: number): boolean {
     if (!this.#isSameLog || this.damagedCount > 0) return false;
     return entryId <= this.#completeThroughEntryId && !this.#labelledIds.has(entryId);
+  }
+
+  /** Up to which version the backup and the labels lack nothing. Another machine's labels that go further know more. */
+  knownVersionId(): number {
+    const isWhole = this.damagedCount === 0 && this.#completeThroughEntryId > 0;
+    return Math.max(this.#backupVersionId, isWhole ? this.#throughVersionId : 0);
   }
 
   /** The place of a folder, or of an entry in `changedIds`. */

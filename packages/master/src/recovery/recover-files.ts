@@ -30,6 +30,8 @@ export interface RecoveredFiles {
   readonly deletedCount: number;
   /** Records of labels that could not be read. */
   readonly damagedCount: number;
+  /** See `LabelledTree.knownVersionId`. */
+  readonly knownVersionId: number;
 }
 
 /** Applies events to a state that has no log yet. */
@@ -113,7 +115,14 @@ export async function recoverFiles(
   }
   const fileCount = countFiles() - fileCountBefore;
   const deletedCount = await applyAll(replayDeletions(tables, tree, deletedIds));
-  return { fileCount, replacedCount, movedCount, deletedCount, damagedCount: tree.damagedCount };
+  return {
+    fileCount,
+    replacedCount,
+    movedCount,
+    deletedCount,
+    damagedCount: tree.damagedCount,
+    knownVersionId: tree.knownVersionId(),
+  };
 }
 
 /** The last label of each file that has newer content than the backup, with the place where compaction left that. */

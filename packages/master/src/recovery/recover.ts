@@ -19,10 +19,10 @@ import { tableRange } from "../application/table-range.ts";
 import { dataFormat } from "../data-format/data-format.ts";
 import { chunkTable, grantedTable, isHeld, trimTable } from "../domain/chunks/tables.ts";
 import type { DomainEvent } from "../domain/events.ts";
-import { newestFeatureLevel } from "../domain/feature-level.ts";
+import { featureLevels, hasLevel, newestFeatureLevel } from "../domain/feature-level.ts";
 import { listAllMachines, machineChanged } from "../domain/machines/state.ts";
 import { recoveryPosition } from "../domain/recovery.ts";
-import { usageTable } from "../domain/state.ts";
+import { readCounter, usageTable } from "../domain/state.ts";
 import { readerOf } from "../domain/tables.ts";
 import { encodeBatch } from "../event-codec/event-codec.ts";
 import { openLabels } from "../labels/label-records.ts";
@@ -194,7 +194,7 @@ export async function restoreMaster(
   const events = listAllMachines(readerOf(state.store))
     .filter(({ masters }) => masters.length > 0)
     .map((row) => machineChanged({ ...row, masters: [] }, "has no master after the restore"));
-  await leadAlone(options, state, survivor, { members, events });
+  await leadAlone(options, state, survivor, { members, events, knownVersionId: recovered.knownVersionId });
   return { ...header, ...recovered };
 }
 
@@ -227,8 +227,14 @@ async function leadAlone(
   options: RecoveryOptions,
   state: State,
   survivor: Survivor,
-  { members, events }: { readonly members: readonly PeerId[]; readonly events: readonly DomainEvent[] },
+  start: {
+    readonly members: readonly PeerId[];
+    readonly events: readonly DomainEvent[];
+    /** Default: the newest version in the tables. */
+    readonly knownVersionId?: number;
+  },
 ): Promise<void> {
+  const { members, events } = start;
   const nowMs = requireClock(options, lastChangeAtMs(state));
   await survivor.applyAll();
   const { appliedIndex, leadTerm, atMs } = readProgress(readerOf(state.store));
@@ -239,17 +245,24 @@ async function leadAlone(
     // The log's time is left to the masters, which compare their clocks first.
     atMs,
     datedAtMs: nowMs,
-    events: [...(await recoveryEvents(state, index)), ...events],
+    events: [...(await recoveryEvents(state, index, start.knownVersionId)), ...events],
     outcome: new Uint8Array(),
     sequence: 1,
   });
   await survivor.leadAlone({ index: index as LogIndex, term: term as Term, data }, members);
 }
 
-async function recoveryEvents({ store }: State, idFloor: number): Promise<readonly DomainEvent[]> {
+async function recoveryEvents(
+  { store }: State,
+  idFloor: number,
+  knownVersionId = readCounter(readerOf(store), "id:version"),
+): Promise<readonly DomainEvent[]> {
   const grantedChunkIds: number[] = [];
   for await (const [[chunkId]] of tableRange(store, grantedTable, {})) grantedChunkIds.push(chunkId);
-  const events: DomainEvent[] = [{ kind: "clusterRecovered", idFloor, grantedChunkIds }];
+  const recovered = { kind: "clusterRecovered", idFloor, grantedChunkIds } as const;
+  const events: DomainEvent[] = [
+    hasLevel(readerOf(store), featureLevels.integrity) ? { ...recovered, knownVersionId } : recovered,
+  ];
   // A copy that was one too many then may be the last one now. Its order ends unsent; if it is there, its node reports it.
   for await (const [[nodeId, chunkId]] of tableRange(store, trimTable, {})) {
     const row = readerOf(store).get(chunkTable, [chunkId]);

@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { mkdir, open, readFile, rename, rm, stat, writeFile } from "node:fs/promises";
+import { mkdir, open, readdir, readFile, rename, rm, stat, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { type ErrorKind, isHoldfastError, parseObject } from "@holdfast/base";
 import { Semaphore } from "@holdfast/runtime";
@@ -61,6 +61,28 @@ export class Labels {
     this.#latest = latest;
     if (latest.index === this.#rewrittenIndex || performance.now() < this.#notBeforeMs) return;
     this.#updating ??= this.#tryUpdate(signal, false).finally(() => (this.#updating = undefined));
+  }
+
+  /**
+   * The newest version that this machine's labels from before a recovery know of; 0 if it has none. Undefined until the
+   * leader has answered, or if the folder can't be read.
+   */
+  async earlierVersionId(): Promise<number | undefined> {
+    if (this.#latest.index === 0n) return undefined;
+    const names = existsSync(this.#node) ? await readdir(this.#node).catch(() => undefined) : [];
+    if (names === undefined) return undefined;
+    let newest = 0;
+    for (const name of names.filter((one) => one === "labels" || one.startsWith("labels-before-"))) {
+      const text = await readFile(path.join(this.#node, name, "position.json"), "utf8").catch(() => "");
+      const { versionId, idFloor = this.#latest.idFloor } = parseObject(text) ?? {};
+      if (name === "labels" && idFloor === this.#latest.idFloor) continue;
+      // Labels without a position may know anything.
+      newest = Math.max(
+        newest,
+        Number.isSafeInteger(versionId) ? Math.abs(Number(versionId)) : Number.MAX_SAFE_INTEGER,
+      );
+    }
+    return newest;
   }
 
   /** Fetches the last changes, if the leader answers at once. Abort the signal of `onAnswer` first. */

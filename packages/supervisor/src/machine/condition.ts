@@ -2,6 +2,7 @@ import { statfs } from "node:fs/promises";
 import { joinAddress, newestFeatureLevel } from "@holdfast/base";
 import { readVersion, shownHost } from "@holdfast/runtime/node";
 import type { Backups } from "../backups/backups.ts";
+import type { Labels } from "../backups/labels.ts";
 import { readJoinedNode } from "../join-files.ts";
 import { findOpenKeyFiles } from "../key-files.ts";
 import type { LocalNodes } from "../local-nodes.ts";
@@ -36,9 +37,10 @@ export function describeMachine(
     readonly nodes: LocalNodes;
     readonly processes: () => readonly Supervised[];
     readonly backups: Backups;
+    readonly labels: Labels;
   },
 ): () => Promise<MachineReport> {
-  const { dataPath, roles, nodes, processes, backups } = parts;
+  const { dataPath, roles, nodes, processes, backups, labels } = parts;
   // Read once: after `git pull` the old version still runs.
   const version = readVersion();
   const urls = gatewayUrls(settings);
@@ -56,6 +58,7 @@ export function describeMachine(
       keyFiles = { open: await findOpenKeyFiles(dataPath), checkedAtMs: performance.now() };
     const { blocks, bfree, bavail, bsize } = await statfs(dataPath, { bigint: true });
     const joined = await Promise.all(nodes.list().map(({ name }) => readJoinedNode(dataPath, name)));
+    const earlierVersionId = await labels.earlierVersionId();
     const failing = processes()
       .map(({ plan, refusal, deaths }) => ({ name: plan.name, reason: refusal || deaths.trouble }))
       .filter(({ reason }) => reason !== "");
@@ -73,6 +76,7 @@ export function describeMachine(
         gatewayFeatures: gateway === undefined ? [] : gatewayFeatures(settings),
         certificateEndsAtMs: BigInt(certificate.endsAtMs),
         failing,
+        earlierLabelsVersionId: earlierVersionId === undefined ? undefined : BigInt(earlierVersionId),
         openKeyFiles: keyFiles.open,
       },
     };

@@ -139,8 +139,8 @@ async function followLeader(
     fetch: (signal) => link.fetchBackup(signal),
     report,
   });
-  const describe = describeMachine(settings, { ...parts, backups });
   const labels = new Labels(dataPath, link, report);
+  const describe = describeMachine(settings, { ...parts, backups, labels });
   const reporter = new Reporter({
     dataPath,
     link,

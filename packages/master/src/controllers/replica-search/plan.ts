@@ -1,11 +1,12 @@
 import { equalBytes } from "@holdfast/base";
 import { chunkAvailability } from "../../domain/chunks/availability.ts";
 import type { HeldCopy } from "../../domain/chunks/decide-replicas.ts";
+import { isOrphan } from "../../domain/chunks/orphans.ts";
 import { chunkTable, isHeld, trimTable } from "../../domain/chunks/tables.ts";
 import { holdersOf } from "../../domain/content/holders.ts";
 import type { DomainEvent } from "../../domain/events.ts";
 import { readVersion } from "../../domain/namespace/versions.ts";
-import { idFloorCounter, nextIds, readCounter } from "../../domain/state.ts";
+import { nextIds } from "../../domain/state.ts";
 import type { TableReader } from "../../domain/tables.ts";
 
 /** A pack that a node has and the log does not know, with what the node found in it. */
@@ -29,12 +30,6 @@ export function isWantedBack(tables: TableReader, nodeId: number, replica: HeldC
   return (
     tables.get(trimTable, [nodeId, chunkId]) === undefined && chunkAvailability(tables, chunkId, row) !== "readable"
   );
-}
-
-/** Whether a node's replica is of a chunk that only the masters before the last recovery knew. */
-export function isOrphan(tables: TableReader, nodeId: number, chunkId: number): boolean {
-  if (chunkId > readCounter(tables, idFloorCounter) || tables.get(chunkTable, [chunkId]) !== undefined) return false;
-  return tables.get(trimTable, [nodeId, chunkId]) === undefined;
 }
 
 /**

@@ -15,6 +15,7 @@ import type { CopySetSource } from "../../application/copy-set-index.ts";
 import type { Submission, Submitter } from "../../application/submission.ts";
 import { isAway, isSearchPending, unreadableSets } from "../../domain/chunks/availability.ts";
 import { decideCopyReport, type HeldCopy } from "../../domain/chunks/decide-replicas.ts";
+import { isOrphan } from "../../domain/chunks/orphans.ts";
 import { inventoryBucketCount } from "../../domain/chunks/tables.ts";
 import type { DomainEvent } from "../../domain/events.ts";
 import { featureLevels, hasLevel } from "../../domain/feature-level.ts";
@@ -24,7 +25,7 @@ import { clusterTable, idFloorCounter, readCounter } from "../../domain/state.ts
 import { readerOf, type TableReader } from "../../domain/tables.ts";
 import type { FleetObserver } from "../../observed/fleet-observer.ts";
 import type { Controller } from "../controller.ts";
-import { isOrphan, isWantedBack, planAdoptPack } from "./plan.ts";
+import { isWantedBack, planAdoptPack } from "./plan.ts";
 
 export interface ReplicaSearchOptions {
   readonly store: KeyValueStore;

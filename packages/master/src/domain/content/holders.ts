@@ -22,11 +22,21 @@ const noHolder = { holderUploadId: "", holderEntryId: 0, holderVersionId: 0 } as
 
 /** The ids of the versions that hold a chunk, at most `limit`. */
 export function holdersOf(tables: TableReader, chunkId: number, limit = Infinity): readonly number[] {
+  return holdersFrom(tables, chunkId, { offset: 0, limit });
+}
+
+/** A page of `holdersOf`. */
+export function holdersFrom(
+  tables: TableReader,
+  chunkId: number,
+  { offset, limit }: { readonly offset: number; readonly limit: number },
+): readonly number[] {
   const row = tables.get(chunkTable, [chunkId]);
   if (row === undefined || row.holderVersionId === 0) return [];
-  const inRow = [row.holderVersionId, ...(row.moreHolderIds ?? [])].slice(0, limit);
-  const further = orderedPage(tables, furtherHoldersSet(chunkId), { offset: 0, limit: limit - inRow.length });
-  return [...inRow, ...further.map(idAtEnd)];
+  const inRow = [row.holderVersionId, ...(row.moreHolderIds ?? [])];
+  const first = inRow.slice(offset, offset + limit);
+  const page = { offset: Math.max(0, offset - inRow.length), limit: limit - first.length };
+  return [...first, ...orderedPage(tables, furtherHoldersSet(chunkId), page).map(idAtEnd)];
 }
 
 /** Adds a version to the holders of its chunks. It takes them over from an upload. */

@@ -130,9 +130,10 @@ export function decideRemove(tables: TableReader, order: FleetOrderOf<"removeNod
   const losses = countLosses(tables, row.nodeId, { isLeft: standings.stays, wanted: replicationOf(tables) });
   const last = countLosses(tables, row.nodeId, { isLeft: standings.counts, wanted: 1 });
   if (last.lastCopiesCount > 0) {
+    const advice = lastCopiesAdvice(row.name, !copiesCount(row));
     return refuse(
       "precondition",
-      `${explainLast(tables, row, last)} A last copy is never given up: drain ${row.name}, bring those nodes back, or delete the files for good.`,
+      `${explainLast(tables, row, last)} A last copy is never given up by a removal. ${advice}`,
     );
   }
   if (losses.shortCount > 0 && !order.isForced) {
@@ -143,6 +144,13 @@ export function decideRemove(tables: TableReader, order: FleetOrderOf<"removeNod
     );
   }
   return decided({ kind: "nodeRemoved", nodeId: row.nodeId, copiesLeft: losses.copiesCount });
+}
+
+/** What to do about a node or machine that can't be removed because it has the last replicas of some chunks. */
+export function lastCopiesAdvice(name: string, isAway: boolean): string {
+  return isAway
+    ? `Bring ${name} back. If it is lost for good, \`holdfast admin fsck\` lists the files with their owners, and \`holdfast admin fsck --give-up --include-away\` gives them up.`
+    : `Drain ${name} first.`;
 }
 
 /** Ends expired maintenance. Called by a controller. */

@@ -1,7 +1,7 @@
 import { listWords, ok, type Result } from "@holdfast/base";
 import type { DecideResult, Refusal } from "../decision.ts";
 import type { DomainEvent } from "../events.ts";
-import { decideRemove } from "../fleet/decide-intents.ts";
+import { decideRemove, lastCopiesAdvice } from "../fleet/decide-intents.ts";
 import { countLosses } from "../fleet/losses.ts";
 import type { FleetOrderOf } from "../fleet/orders.ts";
 import { refuse, unchanged } from "../fleet/refusals.ts";
@@ -38,7 +38,7 @@ export function decideRemoveMachine(
     if (countLosses(tables, nodeId, { isLeft, wanted: 1 }).lastCopiesCount > 0)
       return refuse(
         "precondition",
-        `${row.name} holds the last copies of some files. Drain its nodes, or delete those files for good.`,
+        `${row.name} holds the last copies of some files. ${lastCopiesAdvice(counts(nodeId) ? "its nodes" : row.name, !counts(nodeId))}`,
       );
     const removal = decideRemove(tables, { nodeId, isForced });
     if (!removal.ok) return removal;

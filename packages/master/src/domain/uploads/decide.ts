@@ -254,7 +254,7 @@ export function decideAbortUpload(tables: TableReader, command: CommandOf<"abort
 }
 
 /** The end of an upload whose chunks no file takes. */
-function discarded(tables: TableReader, uploadId: string, upload: UploadRecord): DomainEvent {
+export function discarded(tables: TableReader, uploadId: string, upload: UploadRecord): DomainEvent {
   const isLarge = chunkCountMax(upload, chunkSizeOf(tables)) > freedAtOnceMax;
   return isLarge ? { kind: "uploadGivenUp", uploadId } : { kind: "uploadEnded", uploadId, isCommitted: false };
 }

@@ -120,3 +120,15 @@ it("says when one disk holds everything, and what that costs", () => {
   ]);
   expect(withNodesOn("a", "b")).toEqual([]);
 });
+
+it("leads to fsck when chunks are missing, and asks only for nodes that are away", () => {
+  const actionWith = (liveness: Liveness) => {
+    const status = create(GetClusterStatusResponseSchema, {
+      chunks: { missing: 1n },
+      nodes: [{ name: "n", liveness }],
+    });
+    return findProblems({ ...viewWith({}), status }).find(({ kind }) => kind === "chunks_missing")?.action;
+  };
+  expect(actionWith(Liveness.LIVE)).toMatch(/^No node is away.*admin fsck/);
+  expect(actionWith(Liveness.DEAD)).toMatch(/^Bring back n\..*admin fsck/);
+});

@@ -48,6 +48,11 @@ export function findProblems(view: ClusterView): Problem[] {
 function* ofCopies({ status: { chunks, repair, nodes, replication } }: ClusterView): Found {
   const counted = (count: bigint): string => (count === 1n ? "1 chunk has" : `${count} chunks have`);
   if (chunks === undefined) return;
+  const awayNames = nodes
+    .filter(
+      ({ liveness, intent }) => intent !== Intent.REMOVED && (liveness === Liveness.DEAD || intent === Intent.FAILED),
+    )
+    .map(({ name }) => name);
   if (chunks.missing > 0n)
     yield {
       kind: "chunks_missing",
@@ -55,7 +60,10 @@ function* ofCopies({ status: { chunks, repair, nodes, replication } }: ClusterVi
       subject: "",
       title: "Some files can't be read",
       cause: `${counted(chunks.missing)} no copy on a running node.`,
-      action: "Bring back the nodes that are away.",
+      action:
+        awayNames.length === 0
+          ? "No node is away. `holdfast admin fsck` lists the files with their owners, and can give them up."
+          : `Bring back ${listWords(awayNames)}. If that is impossible, \`holdfast admin fsck\` lists the files with their owners, and can give them up.`,
     };
   const usable = nodes.filter(({ liveness, intent }) => liveness !== Liveness.DEAD && intent === Intent.ACTIVE);
   if (chunks.under > 0n)

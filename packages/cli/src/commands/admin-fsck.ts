@@ -1,0 +1,171 @@
+import { formatBytes, HoldfastError, listWords } from "@holdfast/base";
+import type { GetFsckStatusResponse } from "@holdfast/proto/fsck/v1/fsck";
+import { awaitStatus, listFindings, type Findings, type FsckRun } from "../admin/fsck-findings.ts";
+import { parseDurationMs, parseWords } from "../arguments.ts";
+import type { Command } from "../command.ts";
+import { exitCodes, ExitSignal, UsageError } from "../exit-code.ts";
+import { openSession } from "../session.ts";
+import { withRetries } from "../transfer/retry.ts";
+
+/** The most that `FsckService` takes at once. */
+const givenUpAtOnce = 32;
+const freedAtOnce = 128;
+/** The chunks of large files that were just given up are released in steps. */
+const releaseWaitMs = 10_000;
+
+const flag = { type: "boolean" } as const;
+
+export const adminFsck: Command = {
+  usage: "admin fsck [--give-up [--include-away] [--yes]] [--timeout 2m]",
+  summary: "list the files that can't be read and the chunks that nothing holds; --give-up deletes them permanently",
+  async run(words, context) {
+    const rules = { "give-up": flag, "include-away": flag, yes: flag, timeout: { type: "string" } } as const;
+    const parsed = parseWords(words, rules, { min: 0, max: 0, usage: adminFsck.usage });
+    const isGivingUp = parsed.flag("give-up");
+    const includeAway = parsed.flag("include-away");
+    if (includeAway && !isGivingUp) throw new UsageError("--include-away goes with --give-up.");
+    const timeoutMs = parseDurationMs(parsed.text("timeout") ?? "2m");
+    const run: FsckRun = { ...context, session: await openSession(), includeAway };
+    const status = await awaitStatus(run, { timeoutMs, isFinal: ({ checkingNodes }) => checkingNodes.length === 0 });
+    const findings = await listFindings(run, status.runningNodes);
+    const sentences = summarise(findings, status);
+    context.output.record({ messageType: "summary", ...summaryDocument(findings, status) });
+    for (const sentence of sentences) context.output.line(sentence);
+    const left = isGivingUp ? await giveUpAfterAsking(run, findings, parsed.flag("yes")) : nextSteps(findings, status);
+    if (left.length > 0) throw new ExitSignal(exitCodes.unhealthy, left.join(" "));
+  },
+};
+
+function countOf({ versionIds, uploadChunkIds }: Findings, reason: "lost" | "away"): number {
+  return versionIds[reason].length + uploadChunkIds[reason].length;
+}
+
+function counted(count: number, noun: string): string {
+  return `${count} ${noun}${count === 1 ? "" : "s"}`;
+}
+
+function summaryDocument(findings: Findings, status: GetFsckStatusResponse): Record<string, unknown> {
+  return {
+    lost: countOf(findings, "lost"),
+    away: countOf(findings, "away"),
+    orphanChunks: findings.orphanChunkCount,
+    orphanBytes: findings.orphanBytes,
+    unexplainedChunks: findings.unexplainedChunkCount,
+    awayNodes: status.awayNodes.map(({ name }) => name),
+    checkingNodes: status.checkingNodes,
+  };
+}
+
+function summarise(findings: Findings, { awayNodes, checkingNodes }: GetFsckStatusResponse): readonly string[] {
+  const { orphanChunkCount, orphanBytes, unexplainedChunkCount } = findings;
+  const [lost, away] = [countOf(findings, "lost"), countOf(findings, "away")];
+  const sentences = [
+    lost + away === 0
+      ? "No file lacks a chunk."
+      : `Lost: ${lost}. Unavailable, because a node may still have them: ${away}.`,
+    orphanChunkCount === 0
+      ? "No chunk is left over."
+      : `Nothing holds ${counted(orphanChunkCount, "chunk")}, whose replicas take ${formatBytes(orphanBytes)}.`,
+  ];
+  if (unexplainedChunkCount > 0)
+    sentences.push(
+      `The masters never issued the ids of ${counted(unexplainedChunkCount, "chunk")}. These stay: the masters' folders may be older than the nodes' (docs/operations/losses.md).`,
+    );
+  if (awayNodes.length > 0)
+    sentences.push(`Away, and so not checked: ${listWords(awayNodes.map(({ name }) => name))}.`);
+  if (checkingNodes.length > 0) sentences.push(`This list is not final: still checking ${listWords(checkingNodes)}.`);
+  return sentences;
+}
+
+/** What the administrator can do; nothing if all is well. */
+function nextSteps(findings: Findings, status: GetFsckStatusResponse): readonly string[] {
+  if (status.checkingNodes.length > 0) return ["Run it again in a moment, or with a longer --timeout."];
+  const steps = countOf(findings, "away") > 0 ? [awayStep(status)] : [];
+  if (countOf(findings, "lost") + findings.orphanChunkCount > 0)
+    steps.push("To delete what is lost or left over: holdfast admin fsck --give-up");
+  return findings.unexplainedChunkCount > 0 ? ["Some chunks are unexplained.", ...steps] : steps;
+}
+
+function awayStep({ awayNodes }: GetFsckStatusResponse): string {
+  if (awayNodes.length === 0) return "Not every node was searched since the restore; an upgrade may be unfinished.";
+  const names = listWords(awayNodes.map(({ name }) => name));
+  return `Bring back ${names}. What is gone for good is given up with \`holdfast admin fsck --give-up --include-away\`.`;
+}
+
+/** Gives up what was listed, and nothing that came since. Returns what is left to do. */
+async function giveUpAfterAsking(run: FsckRun, findings: Findings, isYes: boolean): Promise<readonly string[]> {
+  const { output, includeAway } = run;
+  const chosen = (ids: Findings["versionIds"]) => (includeAway ? [...ids.lost, ...ids.away] : ids.lost);
+  const versionIds = chosen(findings.versionIds);
+  const uploadChunkIds = chosen(findings.uploadChunkIds);
+  const count = versionIds.length + uploadChunkIds.length;
+  const isAwayLeft = !includeAway && countOf(findings, "away") > 0;
+  const orphanCount = isAwayLeft ? 0 : findings.orphanChunkCount;
+  if (count + orphanCount > 0 && !isYes)
+    await ask(run, `permanently delete ${count} of the above that can't be read, and ${counted(orphanCount, "chunk")}`);
+  const given = await giveUp(run, versionIds, uploadChunkIds);
+  const status = await awaitStatus(run, {
+    timeoutMs: orphanCount > 0 && count > 0 ? releaseWaitMs : 0,
+    isFinal: ({ orphansKeptReason }) => orphansKeptReason === "",
+  });
+  const freedReplicaCount = orphanCount > 0 && status.orphansKeptReason === "" ? await free(run, findings) : 0;
+  output.record({ messageType: "givenUp", ...given, freedReplicaCount });
+  const done = [
+    [given.deletedFileCount, "file", "deleted"],
+    [given.revertedFileCount, "file", "put back to an older version"],
+    [given.olderVersionCount, "older version", "deleted"],
+    [given.uploadCount, "upload", "cancelled"],
+    [freedReplicaCount, "replica", "freed"],
+  ] as const;
+  const told = done.filter(([number]) => number > 0).map(([number, noun, verb]) => `${counted(number, noun)} ${verb}`);
+  output.line(told.length === 0 ? "Nothing was given up." : `Given up: ${listWords(told)}.`);
+  if (isAwayLeft) return [awayStep(status)];
+  return orphanCount > 0 && status.orphansKeptReason !== "" ? [`The chunks stay. ${status.orphansKeptReason}`] : [];
+}
+
+async function ask({ terminal }: FsckRun, deed: string): Promise<void> {
+  if (!terminal.isInteractive) throw new UsageError(`Nothing was changed. Add --yes to ${deed}.`);
+  if (!/^y(es)?$/i.test((await terminal.ask(`Really ${deed}? [y/N] `)).trim()))
+    throw new ExitSignal(exitCodes.other, "Nothing was changed.");
+}
+
+async function giveUp(run: FsckRun, versionIds: readonly bigint[], uploadChunkIds: readonly bigint[]) {
+  const { session, signal, includeAway } = run;
+  const total = { deletedFileCount: 0, revertedFileCount: 0, olderVersionCount: 0, uploadCount: 0 };
+  const requests = [
+    ...batchesOf(versionIds, givenUpAtOnce).map((ids) => ({ versionIds: ids, includeAway })),
+    ...batchesOf(uploadChunkIds, givenUpAtOnce).map((ids) => ({ uploadChunkIds: ids, includeAway })),
+  ];
+  for (const [position, request] of requests.entries()) {
+    const done = await withRetries(() => session.fsck.giveUp(request, { signal }), signal).catch((error: unknown) => {
+      throw position === 0 ? error : partly(error);
+    });
+    total.deletedFileCount += done.deletedFileCount;
+    total.revertedFileCount += done.revertedFileCount;
+    total.olderVersionCount += done.olderVersionCount;
+    total.uploadCount += done.uploadCount;
+  }
+  return total;
+}
+
+async function free({ session, signal, includeAway }: FsckRun, { orphans }: Findings): Promise<number> {
+  let freedCount = 0;
+  for (const [nodeId, ofNode] of orphans)
+    for (const batch of batchesOf(ofNode, freedAtOnce)) {
+      const request = { nodeId, orphans: batch, includeAway };
+      freedCount += (await withRetries(() => session.fsck.freeOrphans(request, { signal }), signal)).freedCount;
+    }
+  return freedCount;
+}
+
+/** A refusal says that nothing was changed, which is true only of the last request. */
+function partly(error: unknown): unknown {
+  if (!(error instanceof HoldfastError)) return error;
+  return new HoldfastError(error.kind, `A part was given up, and then: ${error.message} Run it again for the rest.`, {
+    cause: error,
+  });
+}
+
+function batchesOf<T>(items: readonly T[], size: number): T[][] {
+  return Array.from({ length: Math.ceil(items.length / size) }, (_, at) => items.slice(at * size, (at + 1) * size));
+}

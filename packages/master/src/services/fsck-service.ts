@@ -1,0 +1,182 @@
+import { create } from "@bufbuild/protobuf";
+import { HoldfastError, ok } from "@holdfast/base";
+import {
+  FreeOrphansRequestSchema,
+  FreeOrphansResponseSchema,
+  FsckService,
+  GetFsckStatusResponseSchema,
+  GiveUpRequestSchema,
+  GiveUpResponseSchema,
+  ListOrphansResponseSchema,
+  OrphanSchema,
+  type FreeOrphansRequest,
+  type FreeOrphansResponse,
+  type GetFsckStatusResponse,
+  type GiveUpRequest,
+  type GiveUpResponse,
+  type ListOrphansRequest,
+  type ListOrphansResponse,
+} from "@holdfast/proto/fsck/v1/fsck";
+import { serve, type CallContext, type ServedService } from "@holdfast/rpc";
+import type { KeyValueStore, Timers } from "@holdfast/runtime";
+import type { CopySetSource } from "../application/copy-set-index.ts";
+import type { ReadGate } from "../application/read-gate.ts";
+import type { Submitter } from "../application/submission.ts";
+import type { ReplicaSearch } from "../controllers/replica-search/replica-search.ts";
+import { isAway, unreadableSets } from "../domain/chunks/availability.ts";
+import { decideFreeOrphans, isOrphan, isUnexplained } from "../domain/chunks/orphans.ts";
+import { inventoryBucketCount } from "../domain/chunks/tables.ts";
+import { findNode } from "../domain/fleet/refusals.ts";
+import { copiesCount } from "../domain/fleet/standing.ts";
+import { listNodes, type NodeRow } from "../domain/fleet/tables.ts";
+import { copySourceFault } from "../domain/folder-copies/decide.ts";
+import { listMachines } from "../domain/machines/state.ts";
+import { knownVersionCounter } from "../domain/recovery.ts";
+import { readCounter } from "../domain/state.ts";
+import { readerOf } from "../domain/tables.ts";
+import { decideGiveUp } from "../domain/versions/give-up.ts";
+import { notLeader, type Leadership } from "../observed/leadership.ts";
+import type { MachineObserver } from "../observed/machine-observer.ts";
+import { plainOf } from "../plain/plain.ts";
+import { listUnreadable } from "./fsck/list-unreadable.ts";
+import { stillChecking, whyOrphansAreKept } from "./fsck/orphans-kept.ts";
+
+export interface FsckServiceOptions {
+  readonly store: KeyValueStore;
+  readonly copySets: CopySetSource;
+  readonly search: Pick<ReplicaSearch, "pendingNodeNames" | "listReplicas">;
+  readonly machines: MachineObserver;
+  readonly submitter: Submitter;
+  readonly leadership: Leadership;
+  readonly gate: ReadGate;
+  readonly timers: Timers;
+}
+
+/** These keep a batch at about a thousand rows. */
+const givenUpAtOnceMax = 32;
+const freedAtOnceMax = 128;
+/** A page of orphans ends after the bucket with which it has this many buckets or replicas. */
+const pageBucketsMax = 32;
+const pageReplicasMax = 10_000;
+
+/** Serves `holdfast admin fsck`. It keeps nothing between calls, so any leader can go on with a list. */
+export function createFsckService(options: FsckServiceOptions): ServedService {
+  const { leadership, gate, store, timers } = options;
+  const asLeader =
+    <Request, Response>(answer: (request: Request, signal: AbortSignal) => Promise<Response>) =>
+    async (request: Request, { signal }: CallContext): Promise<Response> => {
+      if (!leadership.isReady()) throw notLeader(leadership);
+      await gate.pass({ atLeastIndex: 0, signal });
+      return answer(request, signal);
+    };
+  return serve(FsckService, {
+    getFsckStatus: asLeader(({ includeAway }) => getStatus(options, includeAway)),
+    listUnreadable: asLeader(async ({ cursor }, signal) => {
+      const setKeys = await unreadableSetKeys(options);
+      return listUnreadable({ store, setKeys, pause: () => timers.sleep(0, signal) }, cursor);
+    }),
+    listOrphans: asLeader((request) => listOrphans(options, request)),
+    giveUp: asLeader((request) => giveUp(options, request)),
+    freeOrphans: asLeader((request) => freeOrphans(options, request)),
+  });
+}
+
+async function unreadableSetKeys({ store, copySets }: FsckServiceOptions): Promise<readonly string[]> {
+  return unreadableSets(readerOf(store), await copySets.sets()).map(({ key }) => key);
+}
+
+async function getStatus(options: FsckServiceOptions, includeAway: boolean): Promise<GetFsckStatusResponse> {
+  const tables = readerOf(options.store);
+  const checkingNodeNames = await options.search.pendingNodeNames();
+  const hasUnreadableChunks = (await unreadableSetKeys(options)).length > 0;
+  const nodes = listNodes(tables);
+  const machines = listMachines(tables).map(({ machineId, name }) => {
+    const versionId = options.machines.conditionOf(machineId)?.earlierLabelsVersionId;
+    return {
+      name,
+      isAway: options.machines.livenessOf(machineId) === "away",
+      earlierLabelsVersionId: versionId === undefined ? undefined : Number(versionId),
+    };
+  });
+  const view = {
+    checkingNodeNames,
+    hasUnreadableChunks,
+    awayNodeNames: nodes.filter(isAway).map(({ name }) => name),
+    machines,
+    knownVersionId: readCounter(tables, knownVersionCounter),
+  };
+  const named = ({ nodeId, name }: NodeRow) => ({ nodeId, name });
+  return create(GetFsckStatusResponseSchema, {
+    checkingNodes: [...checkingNodeNames],
+    runningNodes: nodes.filter(copiesCount).map(named),
+    awayNodes: nodes.filter(isAway).map(named),
+    orphansKeptReason: whyOrphansAreKept(view, includeAway),
+  });
+}
+
+async function listOrphans(
+  { store, search }: FsckServiceOptions,
+  { nodeId, firstBucket }: ListOrphansRequest,
+): Promise<ListOrphansResponse> {
+  const tables = readerOf(store);
+  const node = requireNode(store, nodeId);
+  const page = create(ListOrphansResponseSchema);
+  let replicaCount = 0;
+  for (let bucket = firstBucket; bucket < inventoryBucketCount; bucket++) {
+    if (bucket - firstBucket >= pageBucketsMax || replicaCount >= pageReplicasMax)
+      return { ...page, nextBucket: bucket };
+    for await (const { chunkId, generation, lengthBytes } of search.listReplicas(node, bucket)) {
+      replicaCount++;
+      const orphan = {
+        chunkId: BigInt(chunkId),
+        generation,
+        lengthBytes,
+        isUnexplained: isUnexplained(tables, chunkId),
+      };
+      if (orphan.isUnexplained || isOrphan(tables, nodeId, chunkId)) page.orphans.push(create(OrphanSchema, orphan));
+    }
+  }
+  return page;
+}
+
+async function giveUp({ search, submitter }: FsckServiceOptions, request: GiveUpRequest): Promise<GiveUpResponse> {
+  const wanted = plainOf(GiveUpRequestSchema, request);
+  requireAtMost(wanted.versionIds.length + wanted.uploadChunkIds.length, givenUpAtOnceMax);
+  const pending = await search.pendingNodeNames();
+  if (pending.length > 0) throw new HoldfastError("precondition", `${stillChecking(pending)} Nothing was changed.`);
+  let response = create(GiveUpResponseSchema);
+  await submitter.submit({
+    actor: wanted.actor,
+    decide: (tables) => {
+      const { events, ...counts } = decideGiveUp(tables, wanted);
+      response = create(GiveUpResponseSchema, counts);
+      return copySourceFault(tables, { events, outcome: {} }) ?? ok({ events, outcome: {} });
+    },
+  });
+  return response;
+}
+
+async function freeOrphans(options: FsckServiceOptions, request: FreeOrphansRequest): Promise<FreeOrphansResponse> {
+  const wanted = plainOf(FreeOrphansRequestSchema, request);
+  requireAtMost(wanted.orphans.length, freedAtOnceMax);
+  requireNode(options.store, wanted.nodeId);
+  if (wanted.orphans.some(({ chunkId, generation }) => chunkId === 0 || generation === 0 || generation >= 2 ** 26))
+    throw new HoldfastError("invalidArgument", "Name orphans as ListOrphans does. Nothing was changed.");
+  const { orphansKeptReason } = await getStatus(options, wanted.includeAway);
+  if (orphansKeptReason !== "") throw new HoldfastError("precondition", `${orphansKeptReason} Nothing was changed.`);
+  const { events } = await options.submitter.submit({
+    actor: wanted.actor,
+    decide: (tables, context) => ok({ events: decideFreeOrphans(tables, wanted, context), outcome: {} }),
+  });
+  return create(FreeOrphansResponseSchema, { freedCount: events.filter(({ kind }) => kind === "trimOrdered").length });
+}
+
+function requireNode(store: KeyValueStore, nodeId: number): NodeRow {
+  const found = findNode(readerOf(store), nodeId);
+  if (!found.ok) throw new HoldfastError("notFound", found.error.message);
+  return found.value;
+}
+
+function requireAtMost(count: number, max: number): void {
+  if (count > max) throw new HoldfastError("invalidArgument", `Name at most ${max} at once. Nothing was changed.`);
+}

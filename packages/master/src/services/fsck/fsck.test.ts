@@ -1,0 +1,148 @@
+import { must } from "@holdfast/base";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import type { UnreadableCursor } from "@holdfast/proto/fsck/v1/fsck";
+import { expect, it } from "vitest";
+import { decideFreeOrphans } from "../../domain/chunks/orphans.ts";
+import { contentOf } from "../../domain/content/content.ts";
+import { decideContent } from "../../domain/namespace/decide-commit.ts";
+import { entryTable } from "../../domain/namespace/state.ts";
+import { readVersion, versionsOf } from "../../domain/namespace/versions.ts";
+import { uploadTable } from "../../domain/uploads/state.ts";
+import { decideGiveUp } from "../../domain/versions/give-up.ts";
+import { applyWithoutLog } from "../../recovery/recover-files.ts";
+import { checkAgreement } from "../../testing/check-agreement.ts";
+import { commitFile, DomainWorld, startUpload } from "../../testing/domain-world.ts";
+import { TestMaster } from "../../testing/test-master.ts";
+import { listUnreadable } from "./list-unreadable.ts";
+import { whyOrphansAreKept, type OrphansView } from "./orphans-kept.ts";
+
+function cluster() {
+  const world = new DomainWorld();
+  const { userId, rootId } = world.user();
+  const save = (name: string, sizeBytes: number, parentId = rootId) => {
+    const chunks = world.written(sizeBytes);
+    const saved = world.must(
+      commitFile({ userId, parentId, name, sizeBytes, chunks, conflict: ConflictPolicy.REPLACE }),
+    );
+    return { ...saved, chunkIds: chunks.map(({ chunkId }) => chunkId) };
+  };
+  const lose = (chunkIds: readonly number[]) =>
+    world.fold([1, 2, 3].map((nodeId) => ({ kind: "replicaLost", nodeId, chunkIds, reason: "missing", drillId: 0 })));
+  const giveUp = (versionIds: readonly number[], more = {}) => {
+    const { events, ...counts } = decideGiveUp(world.tables, {
+      versionIds,
+      uploadChunkIds: [],
+      includeAway: false,
+      ...more,
+    });
+    world.fold(events);
+    checkAgreement(world);
+    return counts;
+  };
+  const sizesOf = (entryId: number) => {
+    const entry = world.tables.get(entryTable, [entryId]);
+    return entry === undefined ? [] : [...versionsOf(world.tables, entry)].map(({ sizeBytes }) => sizeBytes);
+  };
+  return { world, userId, rootId, save, lose, giveUp, sizesOf };
+}
+
+it("lists every unreadable version once, in short pages, also for a chunk with many holders", async () => {
+  const { world, userId, rootId, save, lose } = cluster();
+  const [large, older, shared] = [save("large", 5000), save("saved", 10), save("shared", 20)];
+  save("saved", 11);
+  const content = contentOf(must(readVersion(world.tables, shared.versionId), "it was saved"));
+  for (let number = 0; number < 600; number++) {
+    const file = { userId, parentId: rootId, name: `copy ${number}`, conflict: ConflictPolicy.FAIL, modifiedAtMs: 0 };
+    const copied = decideContent(world.tables, { ...file, ...content }, world.context);
+    if (copied.ok) world.apply(copied.value);
+  }
+  lose([...large.chunkIds.slice(1), ...older.chunkIds, ...shared.chunkIds]);
+  const { store, stateMachine: machine } = new TestMaster();
+  await applyWithoutLog({ store, machine }, world.history, 1);
+  let pauseCount = 0;
+  const source = { store, setKeys: [""], pause: async () => void pauseCount++ };
+  const pages = [];
+  for (
+    let cursor: UnreadableCursor | undefined;
+    pages.length === 0 || cursor !== undefined;
+    cursor = pages.at(-1)?.next
+  )
+    pages.push(await listUnreadable(source, cursor));
+  const versions = pages.flatMap((page) => page.versions);
+  expect(pages.map((page) => page.versions.length)).toEqual([500, 103]);
+  expect(new Set(versions.map(({ path }) => path)).size).toBe(603);
+  expect(versions.filter(({ isCurrent }) => !isCurrent)).toMatchObject([
+    { path: "/saved", ownerEmail: "ann@example.org" },
+  ]);
+  expect(pauseCount).toBeGreaterThan(1);
+});
+
+it("gives up only what is named and unreadable, and a file keeps its readable versions", () => {
+  const { world, userId, rootId, save, lose, giveUp, sizesOf } = cluster();
+  const folderId = world.folder(userId, rootId, "folder");
+  const [gone, fine, unnamed] = [save("gone", 5, folderId), save("fine", 6), save("unnamed", 7)];
+  const [oldest, , current] = [save("saved", 1, folderId), save("saved", 2, folderId), save("saved", 3, folderId)];
+  world.must({ kind: "trashEntry", userId, entryId: folderId, onlyIfEmpty: false });
+  lose([gone, unnamed, oldest, current].flatMap(({ chunkIds }) => chunkIds));
+  const counts = giveUp([gone, fine, oldest, current].map(({ versionId }) => versionId));
+  expect(counts).toMatchObject({ deletedFileCount: 1, revertedFileCount: 1, olderVersionCount: 1 });
+  expect([gone, fine, unnamed, current].map(({ entryId }) => sizesOf(entryId))).toEqual([[], [6], [7], [2, 2]]);
+});
+
+it("gives up what is on nodes that are away only when told to, and cancels such an upload", () => {
+  const { world, userId, rootId, save, giveUp } = cluster();
+  const { versionId } = save("file", 5);
+  const uploadId = "a".repeat(32);
+  world.must(startUpload({ uploadId, userId, parentId: rootId, name: "upload" }));
+  const chunks = world.written(10);
+  world.must({
+    kind: "storeUploadPart",
+    uploadId,
+    userId,
+    part: 0,
+    chunks,
+    lengthBytes: 10,
+    sha256: new Uint8Array(32),
+  });
+  const uploadChunkIds = chunks.map(({ chunkId }) => chunkId);
+  expect(giveUp([versionId], { uploadChunkIds, includeAway: true })).toMatchObject({
+    deletedFileCount: 0,
+    uploadCount: 0,
+  });
+  world.fold([1, 2, 3].map((nodeId) => ({ kind: "nodeDown", nodeId, reason: "silent", drillId: 0 })));
+  expect(giveUp([versionId], { uploadChunkIds })).toMatchObject({ deletedFileCount: 0, uploadCount: 0 });
+  expect(giveUp([versionId], { uploadChunkIds, includeAway: true })).toMatchObject({
+    deletedFileCount: 1,
+    uploadCount: 1,
+  });
+  expect(world.tables.get(uploadTable, [uploadId])).toBeUndefined();
+});
+
+it("frees no chunk that a file or an upload in flight has, or whose id the log never issued", () => {
+  const { world, save } = cluster();
+  const { chunkIds } = save("file", 5);
+  world.fold([{ kind: "clusterRecovered", idFloor: 1000, grantedChunkIds: [] }]);
+  const inFlight = world.written(5).map(({ chunkId }) => chunkId);
+  const orphans = [...chunkIds, 500, 500, ...inFlight, 9000].map((chunkId) => ({ chunkId, generation: 1 }));
+  expect(decideFreeOrphans(world.tables, { nodeId: 1, orphans }, world.context)).toMatchObject([{ chunkId: 500 }]);
+});
+
+it("keeps orphans while a file may still be recovered from them", () => {
+  const machine = { name: "attic", isAway: false, earlierLabelsVersionId: 70 };
+  const view = {
+    checkingNodeNames: [],
+    hasUnreadableChunks: false,
+    awayNodeNames: [],
+    machines: [machine],
+    knownVersionId: 70,
+  };
+  const why = (change: Partial<OrphansView>, includeAway = true) =>
+    whyOrphansAreKept({ ...view, ...change }, includeAway);
+  expect(why({})).toBe("");
+  expect(why({ checkingNodeNames: ["node-1"] })).toContain("still checking node-1");
+  expect(why({ hasUnreadableChunks: true })).toContain("can't be read");
+  expect(why({ knownVersionId: 69 })).toContain("attic knows files that the restore lacks");
+  expect(why({ machines: [{ ...machine, earlierLabelsVersionId: undefined }] })).toContain("has not said yet");
+  const away = { machines: [{ ...machine, isAway: true, earlierLabelsVersionId: undefined }] };
+  expect([why(away, false), why(away, true)]).toEqual([expect.stringContaining("--include-away"), ""]);
+});

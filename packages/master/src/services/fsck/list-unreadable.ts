@@ -1,0 +1,137 @@
+import { create } from "@bufbuild/protobuf";
+import {
+  ListUnreadableResponseSchema,
+  UnreadableCursorSchema,
+  UnreadableUploadSchema,
+  UnreadableVersionSchema,
+  type ListUnreadableResponse,
+  type UnreadableCursor,
+  type UnreadableUpload,
+  type UnreadableVersion,
+} from "@holdfast/proto/fsck/v1/fsck";
+import type { KeyValueStore } from "@holdfast/runtime";
+import { tableRange } from "../../application/table-range.ts";
+import { usersTable } from "../../domain/accounts/state.ts";
+import { chunkAvailability, worstAvailability } from "../../domain/chunks/availability.ts";
+import { bucketOf } from "../../domain/chunks/inventory-digest.ts";
+import { chunkTable, copySetChunkTable } from "../../domain/chunks/tables.ts";
+import { holdersFrom } from "../../domain/content/holders.ts";
+import { ownerOf } from "../../domain/namespace/heirs.ts";
+import { lineageOf, type NumberedEntry } from "../../domain/namespace/lookup.ts";
+import { readVersion } from "../../domain/namespace/versions.ts";
+import { readerOf, type TableReader } from "../../domain/tables.ts";
+import { uploadTable } from "../../domain/uploads/state.ts";
+import { unreadableToWire } from "../../wire/entry.ts";
+import { requestInteger } from "../../wire/request.ts";
+
+/** A page ends after the item with which it has read this many rows, or holds this many items. */
+const pageRowsMax = 5000;
+const pageItemsMax = 500;
+/** After this many rows, the leader's other work gets a turn. */
+const sliceRowsMax = 200;
+
+export interface UnreadableSource {
+  readonly store: KeyValueStore;
+  /** Keys of the copy sets whose chunks can't be read. */
+  readonly setKeys: readonly string[];
+  readonly pause: () => Promise<void>;
+}
+
+/** A page of `FsckService.ListUnreadable`. It reads only what is unreadable, so it is free in a healthy cluster. */
+export async function listUnreadable(
+  source: UnreadableSource,
+  cursor: UnreadableCursor | undefined,
+): Promise<ListUnreadableResponse> {
+  const tables = readerOf(source.store);
+  const page = create(ListUnreadableResponseSchema);
+  const firstUnreadable = new Map<number, number | undefined>();
+  let rowCount = 0;
+  for await (const { copySet, chunkId, holderOffset, versionId } of holdersAfter(source, cursor)) {
+    if (rowCount >= pageRowsMax || page.versions.length + page.uploads.length >= pageItemsMax)
+      return { ...page, next: create(UnreadableCursorSchema, { copySet, chunkId: BigInt(chunkId), holderOffset }) };
+    if (versionId === 0) page.uploads.push(...describeUpload(tables, chunkId));
+    const steps = describeVersion(tables, { versionId, chunkId }, firstUnreadable);
+    for (let isDone = false; !isDone;) {
+      const step = steps.next();
+      if (step.done === true) page.versions.push(...step.value);
+      isDone = step.done === true;
+      if (++rowCount % sliceRowsMax === 0) await source.pause();
+    }
+  }
+  return page;
+}
+
+/** Yields each holder of each chunk in the sets, from the cursor on; the version 0 for a chunk that no version holds. */
+async function* holdersAfter({ store, setKeys }: UnreadableSource, cursor: UnreadableCursor | undefined) {
+  const firstChunkId = requestInteger(cursor?.chunkId ?? 0n, "chunk_id");
+  for (const copySet of setKeys.filter((key) => key >= (cursor?.copySet ?? "")).toSorted()) {
+    const startId = copySet === cursor?.copySet ? firstChunkId : 0;
+    const range = { prefix: [copySet, bucketOf(startId), startId], through: [copySet] } as const;
+    for await (const [[, , chunkId]] of tableRange(store, copySetChunkTable, range)) {
+      const offset = chunkId === startId ? (cursor?.holderOffset ?? 0) : 0;
+      // More than a page can take, so that the page ends before they do.
+      const versionIds = holdersFrom(readerOf(store), chunkId, { offset, limit: pageRowsMax + 1 });
+      for (const [position, versionId] of (versionIds.length > 0 ? versionIds : [0]).entries())
+        yield { copySet, chunkId, holderOffset: offset + position, versionId };
+    }
+  }
+}
+
+/** A version is listed with the first of its chunks that can't be read, and so only once. Yields for each row that it reads. */
+function* describeVersion(
+  tables: TableReader,
+  { versionId, chunkId }: { readonly versionId: number; readonly chunkId: number },
+  firstUnreadable: Map<number, number | undefined>,
+): Generator<undefined, readonly UnreadableVersion[], undefined> {
+  if (firstUnreadable.has(versionId) && firstUnreadable.get(versionId) !== chunkId) return [];
+  const version = readVersion(tables, versionId);
+  if (version === undefined) return [];
+  firstUnreadable.set(versionId, undefined);
+  for (const candidateId of version.chunkIds) {
+    if ((yield* worstAvailability(tables, [candidateId])) === "readable") continue;
+    firstUnreadable.set(versionId, candidateId);
+    break;
+  }
+  if (firstUnreadable.get(versionId) !== chunkId) return [];
+  const availability = yield* worstAvailability(tables, version.chunkIds);
+  const lineage = lineageOf(tables, version.entryId);
+  const [entry] = lineage;
+  if (entry === undefined || availability === "readable") return [];
+  return [
+    create(UnreadableVersionSchema, {
+      entryId: BigInt(version.entryId),
+      versionId: BigInt(versionId),
+      ownerEmail: emailOf(tables, entry),
+      path: pathOf(lineage),
+      isInTrash: lineage.at(-1)?.trashedAtMs !== 0,
+      isCurrent: entry.versionId === versionId,
+      sizeBytes: BigInt(version.sizeBytes),
+      unreadable: unreadableToWire[availability],
+    }),
+  ];
+}
+
+/** Nothing if no upload holds the chunk, or the upload was cancelled. */
+function describeUpload(tables: TableReader, chunkId: number): readonly UnreadableUpload[] {
+  const row = tables.get(chunkTable, [chunkId]);
+  const upload = row?.holderUploadId ? tables.get(uploadTable, [row.holderUploadId]) : undefined;
+  if (row === undefined || upload === undefined || upload.expiresAtMs === 0) return [];
+  return [
+    create(UnreadableUploadSchema, {
+      uploadId: row.holderUploadId,
+      ownerEmail: emailOf(tables, upload),
+      path: pathOf([upload, ...lineageOf(tables, upload.parentId)]),
+      unreadable: unreadableToWire[chunkAvailability(tables, chunkId, row)],
+      chunkId: BigInt(chunkId),
+    }),
+  ];
+}
+
+function emailOf(tables: TableReader, owned: { readonly ownerId: number }): string {
+  return tables.get(usersTable, [ownerOf(tables, owned)])?.email ?? "";
+}
+
+function pathOf(lineage: readonly Pick<NumberedEntry, "name">[]): string {
+  const names = lineage.map(({ name }) => name).filter((name) => name !== "");
+  return `/${names.toReversed().join("/")}`;
+}
