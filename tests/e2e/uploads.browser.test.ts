@@ -1,12 +1,12 @@
 import { createHash, randomBytes } from "node:crypto";
-import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
+import { mkdir, mkdtemp, rm, utimes, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { axeFindings } from "./src/accessibility.ts";
-import { dropFiles, dropPaths, mustSkipBrowser, rowOf, type Visitor } from "./src/browser.ts";
-import { limitUploads, startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
+import { dropFiles, dropPaths, launchBrowser, mustSkipBrowser, rowOf, signIn, type Visitor } from "./src/browser.ts";
+import { limitUploads, seedAccount, startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
 
 const sha256 = (bytes: Uint8Array | undefined) =>
   createHash("sha256")
@@ -19,11 +19,12 @@ describe.skipIf(mustSkipBrowser("uploads"))("uploads on the page", () => {
   let folder: string;
 
   beforeAll(async () => {
-    shown = await startClusterPage();
+    shown = await startClusterPage({ browser: await launchBrowser({ localNames: ["drive.lan"] }) });
     folder = await mkdtemp(join(tmpdir(), "holdfast-e2e-"));
   });
   afterAll(async () => {
     await shown.stop();
+    await shown.browser.close();
     await rm(folder, { recursive: true });
   });
   beforeEach(async () => {
@@ -137,6 +138,60 @@ describe.skipIf(mustSkipBrowser("uploads"))("uploads on the page", () => {
     await page.getByText("1 file uploaded").waitFor({ timeout: 60_000 });
     expect(sha256(await stored("resumed.bin"))).toBe(sha256(bytes));
     expect(partCount()).toBe(5);
+  });
+
+  test.each([
+    ["before the upload is resumed", "127.0.0.1", true],
+    ["during an upload over plain HTTP", "drive.lan", false],
+  ])("a file that changes %s and keeps its size and date is stored as it is then", async (name, host, isReloaded) => {
+    if (host !== "127.0.0.1") {
+      await visitor.context.close();
+      visitor = await shown.visit({ url: shown.cluster.origin.replace("127.0.0.1", host) });
+      await signIn(visitor.page, seedAccount);
+      await expect.poll(() => visitor.page.evaluate(() => isSecureContext)).toBe(false);
+    }
+    const { page } = visitor;
+    const bytes = randomBytes(9_000_000);
+    const save = async () => {
+      await writeFile(join(folder, name), bytes);
+      await utimes(join(folder, name), 1_577_836_800, 1_577_836_800);
+    };
+    await save();
+    const changed = Promise.withResolvers<void>();
+    await page.route(/\/parts\/1$/, (route) => changed.promise.then(() => route.continue()).catch(() => undefined));
+    const firstPart = page.waitForResponse(/\/parts\/0$/);
+    await choose(page, join(folder, name));
+    await firstPart;
+    bytes.write("changed");
+    await save();
+    if (isReloaded) {
+      page.on("dialog", (dialog) => void dialog.accept().catch(() => undefined));
+      await page.reload();
+      await rowOf(page, "notes.md").waitFor();
+      await choose(page, join(folder, name));
+    }
+    changed.resolve();
+    await page.getByText("1 file uploaded").waitFor({ timeout: 60_000 });
+    expect(sha256(await stored(name))).toBe(sha256(bytes));
+  });
+
+  test("unfinished uploads are listed on the storage page, and can be cancelled there", async () => {
+    const { gateway, caller, scope } = shown.cluster;
+    const { uploads } = gateway.drive;
+    const file = { parentId: 0n, sizeBytes: 50_000_000n, conflict: 0, modifiedAtMs: 0n };
+    for (const digit of ["1", "2", "3"])
+      await uploads.start(caller, { ...file, uploadId: digit.repeat(32), name: `film ${digit}.mp4` }, scope());
+    const left = async () => (await uploads.list(caller, { limit: 0, cursor: new Uint8Array() }, scope())).uploads;
+    const { page } = visitor;
+    await page.goto("/storage");
+    const list = page.getByRole("region", { name: "Unfinished uploads" });
+    await list.getByRole("button", { name: "Cancel film 2.mp4" }).click();
+    await list.getByText("2 unfinished uploads").waitFor();
+    expect(await left()).toMatchObject([{ name: "film 1.mp4" }, { name: "film 3.mp4" }]);
+    expect(await axeFindings(page)).toEqual([]);
+    await list.getByRole("button", { name: "Cancel all" }).click();
+    await list.waitFor({ state: "detached" });
+    expect(await left()).toEqual([]);
   });
 
   test("the user is asked once about existing names; other uploads continue", async () => {
