@@ -2,6 +2,7 @@ import { createHash, randomBytes } from "node:crypto";
 import { mkdir, mkdtemp, rm, utimes, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { axeFindings } from "./src/accessibility.ts";
@@ -178,7 +179,7 @@ describe.skipIf(mustSkipBrowser("uploads"))("uploads on the page", () => {
   test("unfinished uploads are listed on the storage page, and can be cancelled there", async () => {
     const { gateway, caller, scope } = shown.cluster;
     const { uploads } = gateway.drive;
-    const file = { parentId: 0n, sizeBytes: 50_000_000n, conflict: 0, modifiedAtMs: 0n };
+    const file = { parentId: 0n, sizeBytes: 50_000_000n, conflict: ConflictPolicy.FAIL, modifiedAtMs: 0n };
     for (const digit of ["1", "2", "3"])
       await uploads.start(caller, { ...file, uploadId: digit.repeat(32), name: `film ${digit}.mp4` }, scope());
     const left = async () => (await uploads.list(caller, { limit: 0, cursor: new Uint8Array() }, scope())).uploads;
