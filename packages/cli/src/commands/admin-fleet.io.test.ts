@@ -255,6 +255,8 @@ describe("everything else", () => {
 
   test("replace --here starts a replacement, which gets the node's name; after a refusal none is started", async () => {
     const [name = ""] = await storeFile();
+    // Just enough room for a node to join: the old one can't give its chunk away, and is not removed during the test.
+    for (const { machine } of cluster.cluster.nodes) machine.disk.foreignBytes = machine.disk.capacityBytes - 65_536;
     const { lines, notes, documents } = await run(adminNodeReplace, `${name} --here`);
     expect(notes).toEqual([expect.stringContaining("every chunk keeps a copy")]);
     expect(lines).toEqual([expect.stringMatching(`^node-5 was started on .* joins it is ${name}: the old one gives`)]);
