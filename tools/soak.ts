@@ -42,10 +42,11 @@ const simulatedParts: readonly Step[] = [
 ];
 
 const parts: readonly Step[] = [
-  tests("sizes", "--process", "repair.process"),
+  tests("sizes", "--process", "repair.process", "limits.process"),
   chaos("chaos", "process"),
   chaos("containers", "container"),
   script("bit-rot", "tests/chaos/src/main.ts", "--bit-rot", "--seed", seed),
+  script("restarts", "tests/chaos/src/main.ts", "--rolling-restarts", "1", "--seed", seed),
   script("month", "tests/chaos/src/main.ts", "--month"),
   script("small-month", "tests/chaos/src/main.ts", "--month", "--short"),
 ];

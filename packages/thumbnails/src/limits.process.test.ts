@@ -1,7 +1,7 @@
 import { readFile, readdir, rm, stat, writeFile } from "node:fs/promises";
 import path from "node:path";
 import sharp from "sharp";
-import { afterEach, expect, test } from "vitest";
+import { afterEach, expect, inject, test } from "vitest";
 import { quadrants, seen } from "./testing/quadrants.ts";
 import { sourceOf } from "./testing/source-of.ts";
 import { openThumbnailsForTest, type ThumbnailsForTest } from "./testing/thumbnails-for-test.ts";
@@ -159,12 +159,14 @@ async function filesBelow(folder: string): Promise<readonly string[]> {
   return entries.filter((entry) => entry.isFile()).map((entry) => path.join(entry.parentPath, entry.name));
 }
 
-test("2,000 photos asked for at once are all shown, the last ones first", async () => {
+const photoCount = inject("isSoak") ? 2000 : 600;
+
+test(`${photoCount} photos asked for at once are all shown, the last ones first`, async () => {
   const thumbnails = await open({ limits: { waitMsMax: 280_000 } });
   const jpeg = await quadrants(80, 60).jpeg().toBuffer();
   const order: number[] = [];
   const outcomes = await Promise.all(
-    Array.from({ length: 2000 }, async (_, index) => {
+    Array.from({ length: photoCount }, async (_, index) => {
       // Appended bytes make each file different.
       const source = sourceOf("a.jpg", Buffer.concat([jpeg, Buffer.from(String(index))]));
       const outcome = await thumbnails.ask(source);
@@ -173,8 +175,8 @@ test("2,000 photos asked for at once are all shown, the last ones first", async 
     }),
   );
   expect(new Set(outcomes)).toEqual(new Set(["made"]));
-  const half = order.slice(100, 1000);
-  expect(half.filter((index) => index >= 1000).length).toBeGreaterThan(800);
+  const half = order.slice(photoCount / 20, photoCount / 2);
+  expect(half.filter((index) => index >= photoCount / 2).length).toBeGreaterThan(photoCount * 0.4);
 });
 
 test("a request that is aborted in the queue is dropped", async () => {

@@ -14,7 +14,8 @@ it.skipIf(missing !== undefined)("the same with every process in a container of 
     seed: 7,
     durationMs: 12_000,
     faultsMin: 5,
-    // Already tested with plain processes, and slow.
+    clients: 4,
+    // It is slow, and has a part of its own in `npm run soak`.
     without: ["rollingRestart"],
     report: (line) => process.stdout.write(`${line}\n`),
   });

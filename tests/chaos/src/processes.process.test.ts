@@ -1,6 +1,4 @@
 import { expect, it } from "vitest";
-import { figureTable } from "./figures/figure.ts";
-import { measureRollingRestarts } from "./figures/rolling-restarts.ts";
 import { tableOf } from "./report-table.ts";
 import { runChaos } from "./run-chaos.ts";
 
@@ -20,7 +18,8 @@ it(
       seed: 1,
       durationMs: 15_000,
       faultsMin: 6,
-      // Covered by the next test.
+      clients: 4,
+      // It is slow, and has a part of its own in `npm run soak`.
       without: ["rollingRestart"],
       report,
     });
@@ -30,9 +29,3 @@ it(
     expect(result.injected.length).toBeGreaterThan(1);
   },
 );
-
-it("every process is restarted in turn under load, and no operation fails", { timeout }, async () => {
-  const result = await measureRollingRestarts({ rounds: 1, seed: 1, report });
-  report(figureTable(result));
-  expect(result.violations).toEqual([]);
-});

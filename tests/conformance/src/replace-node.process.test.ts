@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterEach, expect, it } from "vitest";
 import { CommandLine } from "./command-line.ts";
+import { type EdgeClient, signIn } from "./edge-client.ts";
 import { type LocalCluster, startLocalCluster, testUser, withoutWaits } from "./local-cluster.ts";
 import { NodeStart } from "./node-start.ts";
 import { waitFor } from "./wait-for.ts";
@@ -27,8 +28,11 @@ class World {
   readonly cluster: LocalCluster;
   readonly #folder: string;
   readonly #holdfast: CommandLine;
+  /** For waiting, which with the command line would start a process for every look. */
+  readonly #client: EdgeClient;
 
-  constructor(cluster: LocalCluster, folder: string) {
+  constructor(cluster: LocalCluster, folder: string, client: EdgeClient) {
+    this.#client = client;
     this.cluster = cluster;
     this.#folder = folder;
     this.#holdfast = new CommandLine(path.join(folder, "profile"));
@@ -80,7 +84,9 @@ class World {
   }
 
   async isOut(name: string): Promise<void> {
-    await waitFor(`${name} to be removed`, async () => !(await this.nodes()).has(name), 60_000);
+    const nodes = async () => (await this.#client.admin.getStatus({})).status?.nodes ?? [];
+    await waitFor(`${name} to be removed`, async () => (await nodes()).every((node) => node.name !== name));
+    expect((await this.nodes()).has(name)).toBe(false);
   }
 }
 
@@ -89,7 +95,7 @@ async function started(): Promise<World> {
   cleanups.push(() => cluster.destroy());
   const folder = await mkdtemp(path.join(tmpdir(), "holdfast-replace-"));
   cleanups.push(() => rm(folder, { recursive: true, force: true }));
-  return new World(cluster, folder);
+  return new World(cluster, folder, await signIn(cluster.origin));
 }
 
 it("a live node, then one whose machine is gone, are replaced; the other nodes keep their copies", async () => {

@@ -9,9 +9,11 @@ export async function waitFor(
   condition: () => boolean | Promise<boolean>,
   timeoutMs = 90_000,
 ): Promise<void> {
-  const untilMs = performance.now() + timeoutMs;
+  const startedAtMs = performance.now();
   while (!(await condition())) {
-    if (performance.now() > untilMs) throw new Error(`waited ${timeoutMs} ms in vain for ${name}`);
-    await delay(25);
+    const waitedMs = performance.now() - startedAtMs;
+    if (waitedMs > timeoutMs) throw new Error(`waited ${timeoutMs} ms in vain for ${name}`);
+    // Asking costs processor time, so the pauses grow with the wait.
+    await delay(Math.min(25 + waitedMs / 20, 250));
   }
 }

@@ -135,7 +135,8 @@ export class ContainerDriver implements ClusterDriver {
       .withNetworkMode(this.#network)
       .withPullPolicy(PullPolicy.neverPull())
       .withName(`${this.#network}-${plan.name}`)
-      .withEnvironment(plan.environment)
+      // All containers share the folder of the log, so a restart finds the code compiled.
+      .withEnvironment({ ...plan.environment, NODE_COMPILE_CACHE: path.join(path.dirname(plan.logPath), "compiled") })
       .withBindMounts(binds)
       .withEntrypoint(["/bin/node"])
       .withCommand([...plan.command])
