@@ -15,7 +15,10 @@ const soakSeed = process.env["SOAK_SEED"];
 /** Only ends a test that hangs: how long a pure test takes depends on what else the machine does. */
 const pureTimeoutMs = 1_200_000;
 
-/** Projects by suffix: what a test may touch is in its name (CONTRIBUTING.md, "Tests"). */
+/**
+ * Projects by suffix: what a test may touch is in its name (CONTRIBUTING.md, "Tests"). Without `isolate`, files share the
+ * modules that are loaded, which saves each a second or two.
+ */
 export default defineConfig({
   test: {
     provide: { isSoak: soakSeed !== undefined, seed: Number(soakSeed ?? 1) },
@@ -23,7 +26,6 @@ export default defineConfig({
       {
         test: {
           name: "unit",
-          // These tests touch nothing outside themselves, so their files can share the modules that are loaded.
           isolate: false,
           experimental,
           setupFiles,
@@ -36,6 +38,7 @@ export default defineConfig({
       {
         test: {
           name: "io",
+          isolate: false,
           expect,
           experimental,
           setupFiles,
@@ -70,6 +73,7 @@ export default defineConfig({
       {
         test: {
           name: "process",
+          isolate: false,
           provide: { startsProcesses: true },
           expect,
           experimental,
@@ -84,6 +88,7 @@ export default defineConfig({
       {
         test: {
           name: "browser",
+          isolate: false,
           provide: { startsProcesses: true },
           expect,
           experimental,

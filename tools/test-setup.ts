@@ -1,6 +1,6 @@
 import { appendFileSync } from "node:fs";
 import fc from "fast-check";
-import { afterAll, expect, inject } from "vitest";
+import { afterAll, expect, inject, vi } from "vitest";
 import { measureProcessorTime } from "./processor-time.ts";
 import type { FileCost } from "./test-report.ts";
 
@@ -27,6 +27,9 @@ expect.addEqualityTesters([
       ? true
       : undefined,
 ]);
+
+// The next file may run in the same process.
+afterAll(() => void vi.unstubAllEnvs());
 
 const startedAtMs = performance.now();
 const endMeasurement = measureProcessorTime({ isSampled: inject("startsProcesses") === true });

@@ -17,19 +17,40 @@ import {
 /** The projects of vitest.config.ts, the longest first, so that short ones fill the end. */
 const projects = ["process", "browser", "io", "sim", "unit", "defect"];
 
-/** Runs one project of vitest.config.ts; words after the command name narrow it down as vitest does. */
-async function runProject(project: string, run: TestRun): Promise<TestTally> {
+/**
+ * Jobs that run at a time. Tests of processes and browsers wait for about a third of their time, so it takes three to
+ * keep two cores busy.
+ */
+const jobsAtOnce = 3;
+
+/** A project, or with `shard` such as "1/2" a part of its files. */
+interface Job {
+  readonly project: string;
+  readonly shard?: string;
+}
+
+/** Among others, the longest project runs in two halves. */
+function jobsOf(chosen: readonly string[]): Job[] {
+  return chosen.flatMap((project): Job[] =>
+    project === "process" && chosen.length > 1 ? ["1/2", "2/2"].map((shard) => ({ project, shard })) : [{ project }],
+  );
+}
+
+/** Runs a job; words after the command name narrow it down as vitest does. */
+async function runJob({ project, shard }: Job, run: TestRun): Promise<TestTally> {
   const startedAtMs = performance.now();
-  const report = path.join(run.folder, `${project}.json`);
-  const costsFile = path.join(run.folder, `${project}-costs.jsonl`);
+  const name = shard === undefined ? project : `${project} ${shard}`;
+  const report = path.join(run.folder, `${name.replaceAll(/\W/g, "-")}.json`);
+  const costsFile = `${report}.costs`;
   const step = {
-    name: project,
+    name,
     command: "vitest",
     environment: { TEST_COSTS_FILE: costsFile },
     parameters: [
       "run",
       "--project",
       project,
+      ...(shard === undefined ? [] : ["--shard", shard]),
       "--passWithNoTests",
       "--reporter",
       "default",
@@ -40,12 +61,12 @@ async function runProject(project: string, run: TestRun): Promise<TestTally> {
       ...run.filters,
     ],
   };
-  if (!run.isAlone) console.log(`${project}: started; its output follows at its end`);
+  if (!run.isAlone) console.log(`${name}: started; its output follows at its end`);
   const code = await runStep(step, run.isAlone ? "live" : "atEnd");
-  const tally = await readTally(project, report, code);
+  const tally = await readTally(name, report, code);
   const seconds = ((performance.now() - startedAtMs) / 1_000).toFixed(0);
   if (existsSync(costsFile)) console.log(describeCosts(await readCosts(costsFile)));
-  console.log(`${project}: ${describeTally(tally)} in ${seconds} s`);
+  console.log(`${name}: ${describeTally(tally)} in ${seconds} s`);
   return tally;
 }
 
@@ -57,11 +78,10 @@ interface TestRun {
   readonly isAlone: boolean;
 }
 
-async function readTally(project: string, report: string, code: number): Promise<TestTally> {
+async function readTally(name: string, report: string, code: number): Promise<TestTally> {
   if (existsSync(report)) return tallyReport(JSON.parse(await readFile(report, "utf8")) as TestReport, code);
   // No report and exit code 0: no test matched the filters.
-  const failures =
-    code === 0 ? [] : [`FAILED ${project}: vitest ended with exit code ${code} and no report, see above`];
+  const failures = code === 0 ? [] : [`FAILED ${name}: vitest ended with exit code ${code} and no report, see above`];
   return { passed: 0, failed: failures.length, skipped: 0, failures };
 }
 
@@ -83,14 +103,12 @@ async function main(): Promise<number> {
   let total: TestTally;
   try {
     await ensurePageBuilt(root, process.execPath, console.log);
-    // Two at a time: one alone waits too much for its processes, and with more of them they wait for the processor.
-    const waiting = [...chosen];
+    const waiting = jobsOf(chosen);
     const tallies: TestTally[] = [];
     const work = async (): Promise<void> => {
-      for (let project = waiting.shift(); project !== undefined; project = waiting.shift())
-        tallies.push(await runProject(project, run));
+      for (let job = waiting.shift(); job !== undefined; job = waiting.shift()) tallies.push(await runJob(job, run));
     };
-    await Promise.all([work(), work()]);
+    await Promise.all(Array.from({ length: jobsAtOnce }, work));
     total = addTallies(tallies);
   } finally {
     await rm(folder, { recursive: true, force: true });
