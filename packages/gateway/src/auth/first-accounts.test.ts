@@ -29,6 +29,7 @@ describe("accounts at the start", () => {
     const simulated = createSimulatedGateway();
     const { gateway, world, settle, setMastersDown } = simulated;
     setMastersDown(true);
+    for (const node of simulated.cluster.nodes) node.start();
     await world.runFor(20_000);
     expect((await settle(gateway.readiness.check())).isReady).toBe(false);
     setMastersDown(false);

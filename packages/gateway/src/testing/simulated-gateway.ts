@@ -1,6 +1,9 @@
+import { create } from "@bufbuild/protobuf";
 import { createFileBytes, createMasterClient, type OwnMachine } from "@holdfast/client";
 import { assert, concatBytes } from "@holdfast/base";
 import { createMetrics, silentLogger, type Logger, type Metrics } from "@holdfast/observability";
+import { GetClusterStatusRequestSchema } from "@holdfast/proto/master/v1/master";
+import { Liveness } from "@holdfast/proto/model/v1/model";
 import { createSimWorld, followRealTime, type RealTime, type SimProcess, type SimWorld } from "@holdfast/runtime/sim";
 import type { Thumbnails } from "@holdfast/thumbnails";
 import { SimulatedCluster } from "../../../../tests/simulation/src/world/simulated-cluster.ts";
@@ -69,7 +72,7 @@ export interface SimulatedGateway extends ConnectedGateway {
   settle<T>(promise: Promise<T>): Promise<T>;
   /** Reads a stream to its end. */
   readAll(source: AsyncIterable<Uint8Array>): Promise<Uint8Array>;
-  /** Runs until the gateway is ready. */
+  /** Starts the nodes, and runs until they are live and the gateway is ready. */
   untilReady(): Promise<void>;
   /** Starts a new session. */
   signIn(account?: typeof ada): Promise<StartedSession>;
@@ -105,7 +108,23 @@ export async function startSimulatedGateway(
   return simulated;
 }
 
-/** The same, without starting anything. */
+/** Starts one node after the other, so that `node-N` has the id N, and waits until the leader can place chunks on all. */
+async function startNodes(
+  { world, cluster, masters }: Pick<SimulatedGateway, "world" | "cluster" | "masters">,
+  { settle, scope }: Pick<SimulatedGateway, "settle" | "scope">,
+): Promise<void> {
+  for (const node of cluster.nodes) {
+    node.start();
+    while ((node.running?.node().nodeId ?? 0) === 0) await world.runFor(20);
+  }
+  const areLive = async (): Promise<boolean> => {
+    const { nodes } = await settle(masters.queries.getClusterStatus(create(GetClusterStatusRequestSchema), scope()));
+    return nodes.every(({ liveness, freeBytes }) => liveness === Liveness.LIVE && freeBytes > 0);
+  };
+  while (!(await areLive())) await world.runFor(20);
+}
+
+/** The same, without letting time pass and without starting the nodes. */
 export function createSimulatedGateway(
   config: Partial<GatewayConfig> = {},
   parts: SimulatedGatewayParts = {},
@@ -121,6 +140,7 @@ export function createSimulatedGateway(
     signal,
   });
   let isLive = false;
+  let nodesStarted: Promise<void> | undefined;
   const settle: SimulatedGateway["settle"] = (promise) => (isLive ? promise : world.settle(promise, 60_000));
   return {
     world,
@@ -146,6 +166,7 @@ export function createSimulatedGateway(
     settle,
     readAll: (source) => settle(collect(source)),
     untilReady: async () => {
+      await (nodesStarted ??= startNodes({ world, cluster, masters: first.masters }, { settle, scope }));
       while (!(await settle(gateway.readiness.check())).isReady) await world.runFor(20);
     },
     signIn: async (account = ada) => {
@@ -199,7 +220,7 @@ function startMachines(parts: SimulatedGatewayParts): Pick<SimulatedGateway, "wo
     machine.wallOffsetMs = aheadMs;
     machine.disk.slowness = 1e-6;
   }
-  cluster.start();
+  for (const master of cluster.masters) master.start();
   return { world, cluster, process };
 }
 
