@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { create } from "@bufbuild/protobuf";
-import { equalBytes, HoldfastError, toHex, unreadableWords } from "@holdfast/base";
+import { equalBytes, HoldfastError, toHex, unreadableReason, unreadableWords } from "@holdfast/base";
 import type { ErrorKind } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { ChunkDataService, ReadChunkRequestSchema } from "@holdfast/proto/chunk/v1/chunk";
@@ -100,7 +100,7 @@ class HedgedRead {
   #tryNext(): void {
     const place = this.#untried.shift();
     if (place === undefined) {
-      if (this.#tries.size === 0) this.#end(() => this.#reject(noCopy(this.#lastError)));
+      if (this.#tries.size === 0) this.#end(() => this.#reject(noCopy(this.#wanted.layout, this.#lastError)));
       return;
     }
     const { replicas, limits } = this.#options;
@@ -219,7 +219,9 @@ function matches(layout: ChunkLayout, frames: ChunkFrames): boolean {
 /** Other errors of a node, such as an unknown chunk, are about that node and not about the file. */
 const passedOnKinds: readonly ErrorKind[] = ["dataLoss", "unavailable", "tooBusy"];
 
-function noCopy(lastError: HoldfastError | undefined): HoldfastError {
-  if (lastError !== undefined && passedOnKinds.includes(lastError.kind)) return lastError;
+function noCopy({ unreadable }: ChunkLayout, lastError: HoldfastError | undefined): HoldfastError {
+  // Nodes that are known to be down are tried too. How that failed says less than that they are down.
+  const isAway = unreadableReason(unreadable) === "away";
+  if (!isAway && lastError !== undefined && passedOnKinds.includes(lastError.kind)) return lastError;
   return new HoldfastError("unavailable", unreadableWords.away.message, { cause: lastError });
 }

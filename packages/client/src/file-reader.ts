@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { backOffMs, HoldfastError, isHoldfastError, unreadableWords } from "@holdfast/base";
+import { backOffMs, HoldfastError, isHoldfastError, unreadableReason, unreadableWords } from "@holdfast/base";
 import { GetFileLayoutRequestSchema } from "@holdfast/proto/master/v1/master";
 import type { ChunkLayout, GetFileLayoutResponse } from "@holdfast/proto/master/v1/master";
 import type { Timers } from "@holdfast/runtime";
@@ -120,8 +120,8 @@ async function findAgain(
   return fresh.chunks[lost.read.chunkIndex];
 }
 
-function requireNotLost({ isLost }: ChunkLayout): void {
-  if (isLost) throw new HoldfastError("dataLoss", unreadableWords.lost.message);
+function requireNotLost({ unreadable }: ChunkLayout): void {
+  if (unreadableReason(unreadable) === "lost") throw new HoldfastError("dataLoss", unreadableWords.lost.message);
 }
 
 function chunkAt(layout: GetFileLayoutResponse, read: ChunkRead): ChunkLayout {

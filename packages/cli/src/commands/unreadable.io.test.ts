@@ -1,7 +1,7 @@
 import { mkdtemp, readdir, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { startHttpGateway, type HttpGateway } from "../../../gateway/src/testing/http-gateway.ts";
 import type { Command } from "../command.ts";
 import { exitCodeOf } from "../exit-code.ts";
@@ -58,6 +58,20 @@ test("a lost file is refused before its first byte, and its other parts can be r
     code: 9,
     message: expect.stringMatching(/^\/lost: /),
   });
+});
+
+test("a file whose nodes are all down is unavailable, not lost", async () => {
+  const other = await startHttpGateway();
+  onTestFinished(() => other.stop());
+  const entryId = await other.store("away", Buffer.alloc(9000));
+  for (const node of other.cluster.nodes) node.kill();
+  await vi.waitFor(async () => {
+    const response = await other.get(entryId);
+    expect([response.status, await response.json()]).toMatchObject([
+      503,
+      { message: expect.stringContaining("no running node") },
+    ]);
+  }, 30_000);
 });
 
 test("get -r, a zip and cat name it, go on and end with 8", async () => {

@@ -35,7 +35,7 @@ import type { TableReader } from "../../domain/tables.ts";
 import { restOfTimeKey } from "../../domain/time-key.ts";
 import { uploadLifetimeMs } from "../../domain/uploads/decide.ts";
 import { uploadPartTable, uploadsOfUserSet, uploadTable, type UploadRecord } from "../../domain/uploads/state.ts";
-import { entryToWire } from "../../wire/entry.ts";
+import { entryToWire, unreadableToWire } from "../../wire/entry.ts";
 import { pageLimit, requestInteger } from "../../wire/request.ts";
 import { absent, formerPath, principalOf, readEntry } from "./entry-queries.ts";
 
@@ -98,13 +98,13 @@ export function listSparsePacks(
 
 function extentLayout(tables: TableReader, { chunkId, chunk, ...extent }: Extent, rankPlaces: RankPlaces): ChunkLayout {
   const places = rankPlaces(tables, chunk.confirmedNodeIds).map((place) => create(ChunkPlaceSchema, place));
-  const isLost = chunkAvailability(tables, chunkId, chunk) === "lost";
+  const unreadable = unreadableToWire[chunkAvailability(tables, chunkId, chunk)];
   return create(ChunkLayoutSchema, {
     ...extent,
     chunkId: BigInt(chunkId),
     generation: chunk.generation,
     places,
-    isLost,
+    unreadable,
   });
 }
 

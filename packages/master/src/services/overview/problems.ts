@@ -66,6 +66,8 @@ function* ofCopies({ status: { chunks, repair, nodes, replication } }: ClusterVi
           : `Bring back ${listWords(awayNames)}. If that is impossible, \`holdfast admin fsck\` lists the files with their owners, and can give them up.`,
     };
   const usable = nodes.filter(({ liveness, intent }) => liveness !== Liveness.DEAD && intent === Intent.ACTIVE);
+  const moreNodes =
+    awayNames.length > 0 ? "Bring a node back, or add a machine." : "Add a machine, or keep fewer copies.";
   if (chunks.under > 0n)
     yield {
       kind: "copies_short",
@@ -73,10 +75,7 @@ function* ofCopies({ status: { chunks, repair, nodes, replication } }: ClusterVi
       subject: "",
       title: "Some files lack a copy",
       cause: `${counted(chunks.under)} fewer than ${replication}.`,
-      action:
-        usable.length < replication
-          ? "Bring a node back, or add a machine."
-          : repair?.stoppedReason || "Wait for the repair.",
+      action: usable.length < replication ? moreNodes : repair?.stoppedReason || "Wait for the repair.",
     };
 }
 

@@ -48,7 +48,7 @@ function questionsOf({ machineId, name, gatewayUrl }: Machine): Record<MachineCh
     },
     remove: {
       title: `Remove ${name} for ever?`,
-      text: "Its copies stop counting at once, and are made again from the others where there is a node for them. If it holds the last copy of a file, this is refused.",
+      text: "Its copies stop counting at once, and are made again from the others where there is a node for them. If it holds the last copy of a file, this is refused; the command holdfast admin fsck lists such files.",
       verb: "Remove",
       order: { case: "removeMachine", value: { machineId, isForced: true } },
     },
