@@ -54,11 +54,7 @@ export async function restoreBackup(
   const unfinished = path.join(dataPath, "run", "restore");
   await rm(unfinished, { recursive: true, force: true });
   try {
-    const labels = (await joinedNodesIn(dataPath))
-      .map((node) => path.join(dataPath, node, "labels", "files"))
-      .filter(existsSync)
-      .sort((left, right) => statSync(right).mtimeMs - statSync(left).mtimeMs);
-    if (keysOfNode !== undefined) labels.unshift(...[path.join(backupPath, "labels", "files")].filter(existsSync));
+    const labels = await labelFilesIn(dataPath, keysOfNode === undefined ? undefined : backupPath);
     const header = (await askScript(script, [
       "restore",
       unfinished,
@@ -161,6 +157,15 @@ async function requireSameCluster(dataPath: string, clusterId: string): Promise<
   const names = ["holdfast.json", ...(await joinedNodesIn(dataPath)).map((node) => `${node}/node.json`)];
   for (const file of names.map((name) => path.join(dataPath, name)).filter(existsSync))
     if (!(await readFile(file, "utf8")).includes(clusterId)) refuse(`${file} is of another cluster than this backup.`);
+}
+
+/** The files of labels that exist: that of `namedNode` first, then those in the data directory, newest first. */
+async function labelFilesIn(dataPath: string, namedNode: string | undefined): Promise<readonly string[]> {
+  const filesOfNodes = (nodes: readonly string[]) =>
+    nodes.map((node) => path.join(node, "labels", "files")).filter(existsSync);
+  const own = filesOfNodes((await joinedNodesIn(dataPath)).map((node) => path.join(dataPath, node)));
+  own.sort((left, right) => statSync(right).mtimeMs - statSync(left).mtimeMs);
+  return [...filesOfNodes(namedNode === undefined ? [] : [namedNode]), ...own];
 }
 
 /** Names of the masters' folders that are not empty. */

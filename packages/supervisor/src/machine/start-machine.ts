@@ -120,7 +120,7 @@ export async function startMachine(
 
 async function followLeader(
   settings: ClusterSettings,
-  parts: Omit<Parameters<typeof describeMachine>[1], "backups"> & Pick<ClusterOptions, "report">,
+  parts: Omit<Parameters<typeof describeMachine>[1], "backups" | "labels"> & Pick<ClusterOptions, "report">,
   cleanup: AsyncDisposableStack,
 ): Promise<Reporter> {
   const { dataPath, roles, report } = parts;
