@@ -15,12 +15,12 @@ export async function chooseFiles(kind: FileKind, fixture: Fixture): Promise<rea
   const isPack = (bytes: Buffer): boolean => packed.filter((file) => bytes.includes(file.bytes)).length > 1;
   const patterns = kind.companion === undefined ? [kind.pattern] : [kind.pattern, kind.companion];
   return Promise.all(
-    patterns.map((pattern) => largestFile(fixture, pattern, kind.name === "pack" ? isPack : undefined)),
+    patterns.map((pattern) => chooseFile(fixture, pattern, kind.name === "pack" ? isPack : undefined)),
   );
 }
 
-/** The largest file of master-1, node-1 or the machine that matches. */
-async function largestFile(fixture: Fixture, pattern: RegExp, isWanted = (_bytes: Buffer) => true): Promise<string> {
+/** A matching file of master-1, node-1 or the machine; of several, the largest. */
+async function chooseFile(fixture: Fixture, pattern: RegExp, isWanted = (_bytes: Buffer) => true): Promise<string> {
   // Of a master's two folders of tables, only one is in use.
   const unused = fixture.tablesFolder.endsWith("-b") ? "/projections/" : "/projections-b/";
   const candidates = await Promise.all(
@@ -28,11 +28,14 @@ async function largestFile(fixture: Fixture, pattern: RegExp, isWanted = (_bytes
       .filter((file) => pattern.test(file) && !/^(master|node)-[2-9]/.test(file) && !file.includes(unused))
       .map(async (file) => ({ file, bytes: await readFile(path.join(fixture.dataPath, file)) })),
   );
-  const [largest] = candidates
-    .filter(({ bytes }) => isWanted(bytes))
-    .sort((left, right) => right.bytes.length - left.bytes.length);
-  if (largest === undefined) throw new Error(`master-1 and node-1 have no file like ${pattern}`);
-  return largest.file;
+  const wanted = candidates.filter(({ bytes }) => isWanted(bytes));
+  // A table that compaction has replaced may still lie there. The newest one with a file's content is in use.
+  const table = wanted.findLast(
+    ({ file, bytes }) => file.endsWith(".ldb") && fixture.files.some((stored) => bytes.includes(stored.bytes)),
+  );
+  const chosen = table ?? wanted.sort((left, right) => right.bytes.length - left.bytes.length)[0];
+  if (chosen === undefined) throw new Error(`master-1 and node-1 have no file like ${pattern}`);
+  return chosen.file;
 }
 
 /** Damages a file as the case says. Returns what was done, in words. */

@@ -8,7 +8,7 @@ export type RestoreSource = "backup" | "records";
 /** A kind of file in a data folder, and how the sweep treats it. */
 export interface FileKind {
   readonly name: string;
-  /** Matches paths in the data folder. Of several files, the largest of master-1 or node-1 is damaged. */
+  /** Matches paths in the data folder. Of several files, one of master-1 or node-1 is damaged. */
   readonly pattern: RegExp;
   /**
    * Where the bit is flipped: in the first group of a pattern, or in a stored file's content or name. Default: in any
