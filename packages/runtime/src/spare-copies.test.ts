@@ -17,12 +17,14 @@ function inMemory(contents: Map<string, string>, crashAt = Infinity): SpareCopie
 
 /** The text with each bit flipped, cut at each length, and missing. */
 function damagedForms(text: string): readonly (string | undefined)[] {
-  const forms = [...text].flatMap((character, at) => [
-    text.slice(0, at),
-    ...[1, 2, 4, 8, 16, 32, 64, 128].map(
-      (bit) => text.slice(0, at) + String.fromCharCode(character.charCodeAt(0) ^ bit) + text.slice(at + 1),
-    ),
-  ]);
+  const forms = text
+    .split("")
+    .flatMap((character, at) => [
+      text.slice(0, at),
+      ...[1, 2, 4, 8, 16, 32, 64, 128].map(
+        (bit) => text.slice(0, at) + String.fromCharCode(character.charCodeAt(0) ^ bit) + text.slice(at + 1),
+      ),
+    ]);
   return [...forms, undefined];
 }
 
