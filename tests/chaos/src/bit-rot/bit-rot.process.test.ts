@@ -3,14 +3,12 @@ import { unknownFiles } from "./file-kinds.ts";
 import type { Outcome } from "./run-case.ts";
 import { runSweep, sweepTable } from "./run-sweep.ts";
 
-/** One case for each way of finding damage. `npm run soak` has them all. */
+/** A few cheap cases. `npm run soak` has them all. */
 const expected: Readonly<Record<string, Outcome>> = {
-  "raft-log/flip/3": "healed",
+  "raft-log/flip/1": "healed",
   "leveldb-journal/flip/3": "healed",
   "leveldb-table/flip/1": "healed",
-  "pack/flip/3": "healed",
   "node-identity/flip/1": "healed",
-  "node-certificate/cut/1": "healed",
   "backup/flip/1": "healed",
   "backup/cut/1/restore": "wayOut",
   "backup-key/flip/1": "wayOut",
