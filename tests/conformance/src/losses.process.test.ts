@@ -144,6 +144,10 @@ it("a restore keeps a last copy that the backup orders away, and a node that joi
 
   await admin("node", "undrain", "node-1");
   await admin("node", "start", "node-1");
+  await waitFor("node-1 to count again", async () => {
+    const newest = (await events()).find(({ type }) => type === "NodeDown" || type === "NodeUp");
+    return newest?.type !== "NodeDown";
+  });
   await drain("node-2");
   await admin("node", "start");
   await waitFor("node-3", async () => (await events()).filter(({ type }) => type === "NodeJoined").length === 3);

@@ -28,6 +28,8 @@ export function loseOneMachine(site: Site): Promise<Experience> {
     await cellar.lose(/./);
     await site.users.goOn();
     assert.match((await laptop.run("npx holdfast whoami")).output, /does not answer; going on with/);
+    assert.match(await site.admin("npx holdfast admin fsck"), /No file lacks a chunk/);
+    assert.match(await site.admin("npx holdfast admin fsck --give-up"), /Nothing was given up/);
     await remove(site, cellar);
     await site.join(cellar);
     await site.untilAnyCanFail();
