@@ -16,7 +16,7 @@ const firstView = new RegExp(
     "node_modules/(react|react-dom|scheduler|zustand|use-sync-external-store)/",
     "node_modules/@(tanstack|connectrpc|bufbuild)/",
     "packages/(base/src/(?!join-token|address)|proto/src/(?!gen/holdfast/machines))",
-    "packages/web/src/(lib/(?!tab-lock|sha256|passkeys)|app/(main|router|shell|start-failure)|features/auth/session|features/files/(?!trash|versions|details|drive-overlays|folder-tree|folder-picture|picture|preview|file-cell|text-page|empty|live)|ui/(?!menu-host|use-loaded|modal|kelp|empty|tooltip|toasts\\.))",
+    "packages/web/src/(lib/(?!tab-lock|sha256|passkeys)|app/(main|router|shell|start-failure)|features/auth/session|features/files/(?!archive|trash|versions|details|drive-overlays|folder-tree|folder-picture|picture|preview|file-cell|text-page|empty|live)|ui/(?!menu-host|use-loaded|modal|kelp|empty|tooltip|toasts\\.))",
   ].join("|"),
 );
 
