@@ -69,7 +69,7 @@ describe("npm start refuses with a reason", () => {
     const flags = smallestCluster;
     const cluster = await started({ flags });
     await cluster.stop();
-    await writeFile(path.join(cluster.dataPath, "master-1", "projections.current"), "damaged");
+    await rm(path.join(cluster.dataPath, "master-1", "raft", "log-0000000000000001"));
     const { code, output } = await refusal(cluster.dataPath, await freePort(), flags);
     expect(code).toBe(1);
     expect(output).toMatch(/^master-1 cannot start: .* is damaged/m);
