@@ -125,10 +125,11 @@ async function followWayOut(
   const damagedFile = path.join(dataPath, damagedPath);
   const backups = await listBackups(dataPath);
   if (damagedPath === "backup.key" && message.includes(damagedFile)) {
+    // Health asks for this as long as the file is there, also after a restore with a copy of the key.
+    await rm(damagedFile);
     // The fixture's key stands for the one in the administrator's password manager.
     if (message.includes("--restore-key-file"))
       return [...flags, "--restore-key-file", path.join(fixture.dataPath, damagedPath)];
-    await rm(damagedFile);
     return message.includes("--new-backup-key") ? ["--new-backup-key"] : undefined;
   }
   if (message.includes(damagedFile) && message.includes("delete it")) {
