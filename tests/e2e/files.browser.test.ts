@@ -377,11 +377,13 @@ describe.skipIf(mustSkipBrowser("files"))("files on the page", () => {
     const { cluster } = shown;
     const wish = { name: "Logger", isReadOnly: false, folderId: 0n, lifetimeMs: 0n };
     const password = await cluster.gateway.appPasswords.create(cluster.caller, wish, cluster.scope());
+    const parent = String(await shown.makeFolder("Logs"));
     // The owner and a program each have a limit of their own.
     for (let count = 0; count < 60; count++) {
       const headers = count < 30 ? {} : { Authorization: `Bearer ${password}` };
-      await cluster.put("log.txt", Buffer.from(String(count)), { conflict: "replace", headers });
+      await cluster.put("log.txt", Buffer.from(String(count)), { parent, conflict: "replace", headers });
     }
+    await page.goto(`/f/${parent}`);
     await rowOf(page, "log.txt").click({ button: "right" });
     await page.getByRole("menuitem", { name: "Versions…" }).click();
     const rows = page.getByRole("dialog").getByRole("listitem");
