@@ -156,11 +156,20 @@ function decideResave(
   if (verdict !== "same") return { events: [], outcome: { comparison: verdict } };
   const { entryId } = current;
   const { modifiedAtMs, clientChecksums } = incoming;
+  const resaved = { kind: "versionResaved", entryId, modifiedAtMs, clientChecksums } as const;
+  const isTakenOver = current.appPasswordId !== undefined && context.writer?.appPasswordId === undefined;
   return {
     // Also if the date stays: without an event no outcome is stored, and a late retry could undo a newer save.
-    events: [{ kind: "versionResaved", entryId, modifiedAtMs, clientChecksums }],
+    events: isTakenOver ? [{ ...resaved, isTakenOver }, ...pushedOutByTakeover(tables, entry)] : [resaved],
     outcome: { entryId, versionId, name, isUnchanged: true },
   };
+}
+
+/** A program must not remove what the owner has stored too. So its version becomes one of the owner's, and counts there. */
+function pushedOutByTakeover(tables: TableReader, entry: EntryRecord): readonly DomainEvent[] {
+  const versions = [...versionsOf(tables, entry)];
+  const current = must(versions.pop(), "a file has a version");
+  return purgesOfOneBatch(pushedOut([...versions, { ...current, appPasswordId: undefined }]));
 }
 
 function mayBeResave(tables: TableReader, entry: EntryRecord, sizeBytes: number): boolean {

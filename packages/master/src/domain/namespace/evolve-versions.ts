@@ -86,10 +86,20 @@ export function evolveVersionCommitted(
   touchFolders(tables, entry.parentId, context);
 }
 
-/** Gives a file and its current version a new modification time. */
+/** Gives a file and its current version a new modification time, and perhaps the version to its owner. */
 export function evolveVersionResaved(tables: Tables, event: EventOf<"versionResaved">, context: EvolveContext): void {
-  const { versionId, parentId } = entryOf(tables, event.entryId);
-  const version = must(readVersion(tables, versionId), "a file has a version");
+  const entry = entryOf(tables, event.entryId);
+  const { versionId, parentId } = entry;
+  let version = must(readVersion(tables, versionId), "a file has a version");
+  if (event.isTakenOver === true) {
+    version = { ...version, appPasswordId: undefined };
+    // The rank of the version before it depends on who replaced that.
+    const previous = olderVersionsOf(tables, entry).at(-1);
+    if (previous !== undefined) {
+      unindexVersion(tables, previous);
+      indexVersion(tables, { ...previous, next: version });
+    }
+  }
   const change = {
     modifiedAtMs: event.modifiedAtMs === 0 ? dateOf(context) : event.modifiedAtMs,
     clientChecksums: event.clientChecksums ?? version.clientChecksums,

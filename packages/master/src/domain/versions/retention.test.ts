@@ -108,6 +108,35 @@ describe("saves", () => {
   });
 });
 
+describe("content that a program has stored, and its owner stores again", () => {
+  const storeTwice = (account: Account): void => {
+    const saving = account.saving("a", 5);
+    for (const writer of [program, person]) {
+      account.writer = writer;
+      account.must(saving);
+    }
+  };
+
+  test("is the owner's, so the program can't remove it", () => {
+    const account = new Account(100);
+    account.save("a", [4]);
+    storeTwice(account);
+    expect(account.sizes("a")).toEqual([4, 5]);
+    checkAgreement(account);
+    account.writer = program;
+    account.save("a", Array<number>(recentVersionsMax + 1).fill(1));
+    expect([account.save("a", [95]), account.sizes("a").slice(0, 2)]).toEqual(["quotaExceeded", [4, 5]]);
+    checkAgreement(account);
+  });
+
+  test("counts towards the owner's limit", () => {
+    const account = new Account();
+    for (let count = 0; count < recentVersionsMax + 3; count++) storeTwice(account);
+    expect(account.versions("a")).toHaveLength(recentVersionsMax);
+    checkAgreement(account);
+  });
+});
+
 describe("a full quota", () => {
   test("lets a version be restored, which removes nothing and counts once", () => {
     const account = new Account(1000);
