@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { concatBytes } from "@holdfast/base";
+import { concatBytes, must } from "@holdfast/base";
 import { LabelSchema, type Label } from "@holdfast/proto/machines/v1/machines";
 import type { KeyValueStore } from "@holdfast/runtime";
 import { createSimWorld } from "@holdfast/runtime/sim";
@@ -7,6 +7,8 @@ import { expect, it } from "vitest";
 import type { DomainCommand } from "../domain/commands.ts";
 import type { DomainEvent } from "../domain/events.ts";
 import { newestFeatureLevel, readLevel } from "../domain/feature-level.ts";
+import { entryTable } from "../domain/namespace/state.ts";
+import { tagOf } from "../domain/namespace/tags.ts";
 import { applyWithoutLog, recoverFiles } from "../recovery/recover-files.ts";
 import { commitFile, DomainWorld } from "../testing/domain-world.ts";
 import { commitPacked, compactInto, packedFileBytes } from "../testing/pack-commands.ts";
@@ -45,7 +47,8 @@ async function backedUp() {
       .filter(isFile)
       .map(({ folders, name, inlineContent }) => `${[...folders, name].join("/")}=${inlineContent.join()}`);
   };
-  return { userId, rootId, run, file, labels, recover };
+  const rootTag = () => tagOf(master.tables, rootId, must(master.tables.get(entryTable, [rootId]), "the root exists"));
+  return { userId, rootId, run, file, labels, recover, rootTag };
 }
 
 const label = (entryId: bigint, versionId: bigint, name: string, more = {}) =>
@@ -64,6 +67,18 @@ it("brings back, with its folders, what is newer than the backup and not in the 
   await file(await run(createFolder(userId, await run(createFolder(userId, rootId, "a")), "b")), "new");
   await run({ kind: "trashEntry", userId, entryId: await file(rootId, "trashed"), onlyIfEmpty: false });
   expect(await (await backedUp()).recover(await labels())).toEqual(["old=7", "Recovered/a/b/new=7"]);
+});
+
+it("gives a folder that it changes a tag that the lost masters never gave", async () => {
+  const lost = await backedUp();
+  const tags: string[] = [];
+  for (let count = 0; count < 10; count++) {
+    await lost.file(lost.rootId, `new ${count}`);
+    tags.push(lost.rootTag());
+  }
+  const restored = await backedUp();
+  await restored.recover([label(10n, 5n, "x", { ownerEmail: (await lost.labels())[0]?.ownerEmail })]);
+  expect(tags).not.toContain(restored.rootTag());
 });
 
 it("takes the newest version of a file, and keeps different files that had the same name", async () => {

@@ -78,7 +78,10 @@ export async function recoverFiles(
     { kind: "clusterRecovered", idFloor, grantedChunkIds: [] },
   ];
   const open = async (): Promise<void> => {
-    if (opening.length > 0) await applyWithoutLog(state, opening.splice(0), nowMs);
+    if (opening.length === 0) return;
+    // Tags and revisions are log indexes, and clients still have those that the lost masters gave after the backup.
+    await state.machine.apply([], idFloor as LogIndex);
+    await applyWithoutLog(state, opening.splice(0), nowMs);
   };
   const apply = async (events: readonly DomainEvent[]): Promise<void> => {
     await open();
