@@ -53,7 +53,10 @@ export interface FileBytes {
   readonly groups: GroupWriter;
   /** See `compactPacks`. */
   compact(signal: AbortSignal): Promise<boolean>;
-  /** Frees the space of chunks that will not be committed. Does not wait. */
+  /**
+   * Frees the space of those chunks that were not committed; the masters ignore the others. Call it after the last
+   * attempt to commit, whatever its answer: a repeated request succeeds without using its chunks. Does not wait.
+   */
   release(chunks: readonly WrittenChunk[]): void;
   /** Call it when nodes or the number of copies have changed: grants from before may have too few places, or all on one machine. */
   dropGrants(): void;

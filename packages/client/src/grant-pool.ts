@@ -28,6 +28,8 @@ export interface GrantPoolOptions {
 
 const batchCountMin = 4;
 const batchCountMax = 64;
+/** The most that the masters grant or release with one command. */
+const commandChunksMax = 256;
 /** Chunks are only handed out in this first part of a grant's lifetime; the rest is for writing and committing. */
 const usableLifeShare = 0.5;
 
@@ -87,9 +89,10 @@ export class GrantPool {
    * call fails, they are deleted when their grant expires.
    */
   release(chunkIds: readonly bigint[]): void {
-    if (chunkIds.length === 0) return;
-    const value = create(ReleaseChunksSchema, { chunkIds: [...chunkIds] });
-    this.#options.masters.execute({ case: "releaseChunks", value }, this.#scope()).catch(() => undefined);
+    for (let start = 0; start < chunkIds.length; start += commandChunksMax) {
+      const value = create(ReleaseChunksSchema, { chunkIds: chunkIds.slice(start, start + commandChunksMax) });
+      this.#options.masters.execute({ case: "releaseChunks", value }, this.#scope()).catch(() => undefined);
+    }
   }
 
   /** Drops grants that name this node, and avoids it in new ones for a while. */
@@ -137,7 +140,7 @@ export class GrantPool {
     // Callers are waiting, so the last batch was too small.
     if (this.#waiters.length > 0) this.#batchCount = Math.min(batchCountMax, this.#batchCount * 2);
     try {
-      const granted = await this.#grant(Math.min(256, Math.max(this.#batchCount, this.#waiters.length)));
+      const granted = await this.#grant(Math.min(commandChunksMax, Math.max(this.#batchCount, this.#waiters.length)));
       this.#free.push(...granted);
       while (this.#free.length > 0 && this.#waiters.length > 0) {
         this.#waiters.shift()?.resolve(must(this.#takeBest(), "a chunk is free"));

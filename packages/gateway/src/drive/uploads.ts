@@ -1,11 +1,12 @@
 import { createHash } from "node:crypto";
 import { create } from "@bufbuild/protobuf";
-import { HoldfastError } from "@holdfast/base";
+import { HoldfastError, must } from "@holdfast/base";
 import type { ConflictPolicy } from "@holdfast/proto/events/v1/events";
-import type { Entry } from "@holdfast/proto/model/v1/model";
+import { EntryKind, EntrySchema, type Entry } from "@holdfast/proto/model/v1/model";
 import {
   GetUploadRequestSchema,
   ListUploadsRequestSchema,
+  type ExecuteResponse,
   type GetUploadResponse,
   type ListUploadsRequest,
   type ListUploadsResponse,
@@ -125,15 +126,23 @@ export function createUploads(masters: Masters, options: UploadsOptions): Upload
       const check = async (inner: RequestScope): Promise<void> => {
         await get(caller, uploadId, inner);
       };
-      const write = (inner: RequestScope): Promise<WrittenBytes> =>
-        options.bytes.write(atMost(source, options.partSizeBytes), inner);
-      const written = await writeGuarded(options, { write, lengthBytes, check }, scope);
-      if (written.sizeBytes === 0)
-        throw new HoldfastError("invalidArgument", "A part has at least one byte. Nothing was stored.");
-      requireSha256(sha256, written.sha256);
-      requireCaller(scope.signal);
-      await upload.storePart(part, written, scope);
-      return { part, lengthBytes: written.sizeBytes, sha256: written.sha256 };
+      let chunks: WrittenBytes["chunks"] = [];
+      const write = async (inner: RequestScope): Promise<WrittenBytes> => {
+        const written = await options.bytes.write(atMost(source, options.partSizeBytes), inner);
+        ({ chunks } = written);
+        return written;
+      };
+      try {
+        const written = await writeGuarded(options, { write, lengthBytes, check }, scope);
+        if (written.sizeBytes === 0)
+          throw new HoldfastError("invalidArgument", "A part has at least one byte. Nothing was stored.");
+        requireSha256(sha256, written.sha256);
+        requireCaller(scope.signal);
+        await upload.storePart(part, written, scope);
+        return { part, lengthBytes: written.sizeBytes, sha256: written.sha256 };
+      } finally {
+        options.bytes.release(chunks);
+      }
     },
 
     async commit(caller, { uploadId, ...whole }, scope) {
@@ -143,13 +152,33 @@ export function createUploads(masters: Masters, options: UploadsOptions): Upload
         ...scope,
         requestId: commitRequestId(uploadId),
       });
-      return entryAfter(masters, { caller, entryId: done.outcome?.entryId ?? 0n, done }, scope);
+      const entry = await entryAfter(masters, { caller, entryId: done.outcome?.entryId ?? 0n, done }, scope);
+      return asCommitted(entry, done, whole.sizeBytes);
     },
 
     async abort(caller, uploadId, scope) {
       await uploadOf(caller, uploadId).abort(scope);
     },
   };
+}
+
+/**
+ * Describes the version that a commit made, also if the file was replaced or deleted since. With a newer tag the client
+ * would overwrite content that it never saw.
+ */
+function asCommitted(entry: Entry, done: ExecuteResponse, sizeBytes: bigint): Entry {
+  const { versionId } = must(done.outcome, "a committed upload has an outcome");
+  if (entry.versionId === versionId) return entry;
+  return create(EntrySchema, {
+    entryId: entry.entryId,
+    parentId: entry.parentId,
+    name: entry.name,
+    kind: EntryKind.FILE,
+    sizeBytes,
+    versionId,
+    tag: `v${versionId}`,
+    revision: done.index,
+  });
 }
 
 function checkedId(uploadId: string): string {

@@ -27,17 +27,6 @@ export interface WriteFileOptions extends WriteGuard {
   readonly logger: Logger;
 }
 
-/** After these errors the file was certainly not committed. After others it may still be. */
-const refusalKinds = [
-  "nameTaken",
-  "notFound",
-  "denied",
-  "noSpace",
-  "quotaExceeded",
-  "checksumMismatch",
-  "invalidArgument",
-] as const;
-
 /** For larger files, the masters are asked in advance whether they would accept them. */
 const earlyCheckBytesMin = 1024 * 1024;
 
@@ -88,10 +77,8 @@ export async function writeChunked(world: World, incoming: ChunkedFile, scope: R
     return await (long.isBegun
       ? long.commit()
       : commitFile({ masters, saveContent: options.saveContent }, { caller, commit }, scope));
-  } catch (thrown) {
-    if (isHoldfastError(thrown, ...refusalKinds)) options.bytes.release(commit.chunks);
-    throw thrown;
   } finally {
+    options.bytes.release(commit.chunks);
     // After a successful commit there is nothing to delete, unless an earlier attempt of the same request had already
     // committed the file.
     long.forget();
@@ -131,9 +118,12 @@ class LongUpload {
 
   /** Stores a segment; the first one creates the upload. */
   async store(part: number, written: WrittenBytes): Promise<void> {
-    await (this.#begun ??= this.#begin());
-    if (this.#isRepeated) this.#world.options.bytes.release(written.chunks);
-    else await this.#upload.storePart(part, written, this.#once());
+    try {
+      await (this.#begun ??= this.#begin());
+      if (!this.#isRepeated) await this.#upload.storePart(part, written, this.#once());
+    } finally {
+      this.#world.options.bytes.release(written.chunks);
+    }
   }
 
   /** Makes the file visible. */
