@@ -1,4 +1,4 @@
-import { mkdtemp, readdir, readFile, rm } from "node:fs/promises";
+import { mkdtemp, readdir, readFile, rm, utimes, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
@@ -8,6 +8,7 @@ import { exitCodeOf } from "../exit-code.ts";
 import { recordedContext } from "../testing/recorded-context.ts";
 import { ls } from "./browse.ts";
 import { cat, get } from "./get.ts";
+import { put } from "./put.ts";
 
 let cluster: HttpGateway;
 let directory: string;
@@ -92,3 +93,24 @@ test("get -r, a zip and cat name it, go on and end with 8", async () => {
     message: expect.stringMatching(/^2 /),
   });
 });
+
+test.each([[[]], [["--checksum"]]])(
+  "put -r %j stores a lost file again, although it looks unchanged",
+  async (flags) => {
+    const name = `original${flags.join("")}`;
+    const folder = await mkdtemp(path.join(directory, "originals-"));
+    const bytes = Buffer.alloc(1_500_000, name);
+    const entryId = await cluster.store(name, bytes);
+    const modifiedAt = new Date(
+      Number((await cluster.get(entryId, { Range: "bytes=0-0" })).headers.get("X-Modified-At-Ms")),
+    );
+    await writeFile(path.join(folder, name), bytes);
+    await utimes(path.join(folder, name), modifiedAt, modifiedAt);
+    const update = async () => (await run(put, ["-r", ...flags, `${folder}/.`, "/"])).documents[0];
+    expect(await update()).toMatchObject({ messageType: "unchanged" });
+
+    await lose(entryId, name);
+    expect(await update()).toMatchObject({ messageType: "file" });
+    expect(bytes.equals(Buffer.from(await (await cluster.get(entryId)).arrayBuffer()))).toBe(true);
+  },
+);

@@ -1,6 +1,6 @@
 import { stat } from "node:fs/promises";
 import { keptModifiedAtMs, must } from "@holdfast/base";
-import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
+import { EntryKind, Unreadable, type Entry } from "@holdfast/proto/model/v1/model";
 import { isUnchanged } from "../local/plan.ts";
 import { locally } from "../local/local-failure.ts";
 import type { Found, LocalFolder } from "../local/walk-local.ts";
@@ -156,7 +156,8 @@ async function putFile(
     const { size, mtimeMs } = found;
     const here = { sizeBytes: size, modifiedAtMs: keptModifiedAtMs(mtimeMs) };
     const there = await folder.childNamed(name);
-    if (there?.kind === EntryKind.FILE) {
+    // A lost file still has its size, date and hashes. The local file may be the only copy that is left.
+    if (there?.kind === EntryKind.FILE && there.unreadable !== Unreadable.LOST) {
       const isSame = upload.comparesContent
         ? await upload.limitFileRequests(() => hasSameContent(upload, path, there), signal)
         : isUnchanged(here, timesOf(there));

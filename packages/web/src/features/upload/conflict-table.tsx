@@ -127,7 +127,7 @@ function ConflictRow({
               <>
                 <SmallThumbnail entry={existing} className={styles["picture"]} />
                 <span>
-                  {formatBytes(existing.sizeBytes)}
+                  {existing.isLost ? "Lost" : formatBytes(existing.sizeBytes)}
                   <small>{formatWhen(existing.modifiedAtMs, nowMs)}</small>
                 </span>
               </>

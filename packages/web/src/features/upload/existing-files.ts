@@ -1,4 +1,4 @@
-import { safeInteger, toHex } from "@holdfast/base";
+import { safeInteger, toHex, unreadableReason } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { drive } from "../../lib/rpc.ts";
 import type { Pictured } from "../../ui/thumbnail.tsx";
@@ -9,6 +9,8 @@ export interface ExistingFile extends Pictured {
   readonly modifiedAtMs: number;
   /** The content is equal, so nothing needs to be uploaded. */
   readonly isSame: boolean;
+  /** Its content is lost. It is never the same then, because an upload is the way to get it back. */
+  readonly isLost: boolean;
 }
 
 /** Larger files are not compared, because reading them would take longer than it saves. */
@@ -24,6 +26,7 @@ export async function findExisting(
   const path = [folderPath, item.folderPath, item.name].filter((part) => part !== "").join("/");
   const { entry } = await drive.getEntry({ path: `/${path}` });
   if (entry === undefined || entry.versionId === 0n) return undefined;
+  const isLost = unreadableReason(entry.unreadable) === "lost";
   return {
     id: safeInteger(entry.entryId),
     versionId: safeInteger(entry.versionId),
@@ -31,7 +34,8 @@ export async function findExisting(
     kind: "file",
     sizeBytes: safeInteger(entry.sizeBytes),
     modifiedAtMs: safeInteger(entry.modifiedAtMs),
-    isSame: await hasSameBytes(entry, context.file),
+    isSame: !isLost && (await hasSameBytes(entry, context.file)),
+    isLost,
   };
 }
 

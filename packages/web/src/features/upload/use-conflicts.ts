@@ -16,7 +16,7 @@ export interface Conflict {
 
 const lookUpsMax = 4;
 
-/** Returns all files whose names exist already. Files with equal content are skipped by default. */
+/** Returns all files whose names exist already. */
 export function useConflicts(): {
   readonly conflicts: readonly Conflict[];
   readonly setAnswers: (ids: readonly number[], answer: ConflictAnswer) => void;
@@ -45,7 +45,7 @@ export function useConflicts(): {
   return {
     conflicts: asking.map((item) => {
       const found = existing.get(item.id);
-      const answer = answers.get(item.id) ?? (found?.isSame === true ? "skip" : "keepBoth");
+      const answer = answers.get(item.id) ?? defaultAnswer(found);
       return { item, file: sourceOf(item).file, existing: found, answer };
     }),
     setAnswers: (ids, answer) =>
@@ -55,4 +55,9 @@ export function useConflicts(): {
         return next;
       }),
   };
+}
+
+function defaultAnswer(existing: ExistingFile | undefined): ConflictAnswer {
+  if (existing?.isLost === true) return "replace";
+  return existing?.isSame === true ? "skip" : "keepBoth";
 }
