@@ -1,6 +1,8 @@
 import { asAccount, ok, refused, type Result } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { findAlive } from "../access/find-entry.ts";
+import { chunkAvailability } from "../chunks/availability.ts";
+import { chunkTable } from "../chunks/tables.ts";
 import type { CommandOf } from "../commands.ts";
 import { contentOf } from "../content/content.ts";
 import type { DecideContext, DecideResult, Deciders, Refusal } from "../decision.ts";
@@ -39,12 +41,24 @@ function decideRestoreVersion(
   const { parentId, name, versionId } = found.value.entry;
   if (versionId === command.versionId)
     return ok({ events: [], outcome: { entryId: command.entryId, versionId, name } });
+  if (isLost(tables, found.value.version)) {
+    const message =
+      "The content of this version is lost, so it can't be restored. Nothing was changed; choose another one.";
+    return refused({ kind: "precondition", message });
+  }
   const file = { parentId, name, userId: command.userId, conflict: ConflictPolicy.REPLACE, modifiedAtMs: 0 };
   return decideContent(
     tables,
     { ...file, ...contentOf(found.value.version), restoredVersionId: command.versionId },
     context,
   );
+}
+
+function isLost(tables: TableReader, { chunkIds }: Version): boolean {
+  return chunkIds.some((chunkId) => {
+    const row = tables.get(chunkTable, [chunkId]);
+    return row !== undefined && chunkAvailability(tables, chunkId, row) === "lost";
+  });
 }
 
 function decideKeepVersion(tables: TableReader, command: CommandOf<"keepVersion">): DecideResult {

@@ -44,6 +44,15 @@ test("restoring content that is current makes no version", () => {
   expect(sizes()).toEqual([1, 2, 1]);
 });
 
+test("a lost version is not restored over a file that can be read", () => {
+  store(2);
+  const { chunkIds, versionId } = must(versions()[0], "the older version");
+  for (const nodeId of [1, 2, 3])
+    world.fold([{ kind: "replicaLost", chunkIds, nodeId, reason: "corrupt", drillId: 0 }]);
+  expect(world.run({ kind: "restoreVersion", ...file, versionId })).toBe("precondition");
+  expect(sizes()).toEqual([1, 2]);
+});
+
 test("content is equal by the hashes of its chunks, and only while the current version has its replicas", () => {
   const save = (hashByte: number) => {
     const chunks = world.written(5).map((chunk) => ({ ...chunk, sha256: new Uint8Array(32).fill(hashByte) }));

@@ -25,6 +25,7 @@ interface VersionRowProps {
 export function VersionRow({ entryId, version, isBusy, onChange, onFormClosed }: VersionRowProps): ReactNode {
   const [form, setForm] = useState<"name" | "delete">();
   const { versionId, isCurrent, isKept } = version;
+  const isLost = unreadableReason(version.unreadable) === "lost";
   const which = () => ({ requestId: randomHex(), entryId: BigInt(entryId), versionId });
   const close = () => {
     onFormClosed();
@@ -57,8 +58,12 @@ export function VersionRow({ entryId, version, isBusy, onChange, onFormClosed }:
       )}
       {form === undefined && (
         <fieldset className={styles["actions"]} disabled={isBusy}>
-          {!isCurrent && <Button onClick={() => send(drive.restoreVersion(which()))}>Restore</Button>}
-          <IconButton label="Download" onClick={() => save(versionUrl({ id: entryId, versionId: Number(versionId) }))}>
+          {!isCurrent && !isLost && <Button onClick={() => send(drive.restoreVersion(which()))}>Restore</Button>}
+          <IconButton
+            label="Download"
+            disabled={isLost}
+            onClick={() => save(versionUrl({ id: entryId, versionId: Number(versionId) }))}
+          >
             <Download size={18} />
           </IconButton>
           <IconButton label="Name and keep" onClick={() => setForm("name")}>
