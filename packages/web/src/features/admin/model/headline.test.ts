@@ -53,9 +53,15 @@ test.each([
   ],
   [
     "missing wins over under",
-    { ...well, chunks: { ...well.chunks, under: 14, missing: 2 } },
+    { ...well, nodes: [{ ...node, liveness: "dead" as const }], chunks: { ...well.chunks, under: 14, missing: 2 } },
     "crit",
     "2 chunks have no readable copy. Bring back the nodes that hold them.",
+  ],
+  [
+    "missing, and no node to bring back",
+    { ...well, chunks: { ...well.chunks, missing: 2 } },
+    "crit",
+    "2 chunks have no readable copy, and no node is away.",
   ],
   [
     "damaged",

@@ -20,10 +20,13 @@ export function headlineOf(
 ): { readonly text: string; readonly tone: Tone } {
   const { chunks, files, replication } = cluster;
   if (chunks.missing > 0) {
-    return {
-      tone: "crit",
-      text: `${formatItems(chunks.missing, "chunk has", "chunks have")} no readable copy. Bring back the nodes that hold ${chunks.missing === 1 ? "it" : "them"}.`,
-    };
+    const isAnyAway = cluster.nodes.some(
+      ({ liveness, intent }) => intent !== "removed" && (liveness !== "live" || intent === "failed"),
+    );
+    const rest = isAnyAway
+      ? `. Bring back the nodes that hold ${chunks.missing === 1 ? "it" : "them"}.`
+      : ", and no node is away.";
+    return { tone: "crit", text: `${formatItems(chunks.missing, "chunk has", "chunks have")} no readable copy${rest}` };
   }
   if (chunks.corrupt > 0) {
     return {
