@@ -188,6 +188,7 @@ describe.skipIf(mustSkipBrowser("uploads"))("uploads on the page", () => {
     const list = page.getByRole("region", { name: "Unfinished uploads" });
     await list.getByRole("button", { name: "Cancel film 2.mp4" }).click();
     await list.getByText("2 unfinished uploads").waitFor();
+    await page.locator('[aria-label="Storage"]:focus').waitFor();
     expect(await left()).toMatchObject([{ name: "film 1.mp4" }, { name: "film 3.mp4" }]);
     expect(await axeFindings(page)).toEqual([]);
     await list.getByRole("button", { name: "Cancel all" }).click();

@@ -2,7 +2,7 @@ import { Link } from "@tanstack/react-router";
 import { formatBytes, safeInteger } from "@holdfast/base";
 import { EntryKind } from "@holdfast/proto/model/v1/model";
 import { History, Trash2 } from "lucide-react";
-import { useEffect, useState, type CSSProperties, type ReactNode } from "react";
+import { useEffect, useRef, useState, type CSSProperties, type ReactNode } from "react";
 import { explainFailure, type Failure } from "../../lib/failure.ts";
 import { kindOf } from "../../lib/file-kind.ts";
 import { formatCount, formatFolderPath, formatItems } from "../../lib/format.ts";
@@ -18,11 +18,12 @@ import { useUsage, type Usage } from "./usage.ts";
 /** `/storage`: what uses the space, and the largest files and folders. */
 export function StoragePage(): ReactNode {
   const usage = useUsage(0);
+  const page = useRef<HTMLDivElement>(null);
   return (
     <Sheet title="Storage · Drive" lead={<SheetTitle>Storage</SheetTitle>}>
-      <div className={styles["page"]} tabIndex={0} role="region" aria-label="Storage">
+      <div ref={page} className={styles["page"]} tabIndex={0} role="region" aria-label="Storage">
         {usage !== undefined && <Sum usage={usage} />}
-        <UnfinishedUploads />
+        <UnfinishedUploads onCancel={() => page.current?.focus()} />
         <div className={styles["columns"]}>
           <Largest />
           {usage !== undefined && <ComesBack usage={usage} />}

@@ -9,8 +9,13 @@ import styles from "./storage-page.module.css";
 
 const cancelsAtOnce = 4;
 
+interface UnfinishedUploadsProps {
+  /** The button with the focus is about to vanish. */
+  readonly onCancel: () => void;
+}
+
 /** The account's uploads in parts that are not finished, from any device, with buttons to cancel them. Hidden if none is. */
-export function UnfinishedUploads(): ReactNode {
+export function UnfinishedUploads({ onCancel }: UnfinishedUploadsProps): ReactNode {
   const [uploads, setUploads] = useState<readonly UnfinishedUpload[]>([]);
   const [failure, setFailure] = useState<Failure>();
   const [isBusy, setIsBusy] = useState(false);
@@ -18,6 +23,7 @@ export function UnfinishedUploads(): ReactNode {
     loadUploads().then(setUploads, (thrown: unknown) => setFailure(explainFailure(thrown)));
   }, []);
   const cancel = async (chosen: readonly UnfinishedUpload[]): Promise<void> => {
+    onCancel();
     setIsBusy(true);
     setFailure(undefined);
     try {

@@ -88,6 +88,7 @@ function Panel(): ReactNode {
       </header>
       {!isAllDone && <TotalBar summary={summary} />}
       {isOpen && <Rows />}
+      {isOpen && summary.failed > 0 && <FirstProblem />}
       {summary.asking > 0 && <ConflictTable />}
     </section>
   );
@@ -141,6 +142,14 @@ function Rows(): ReactNode {
       </ul>
     </div>
   );
+}
+
+/** The reason of the first failure in full: a row has room for its first words only. */
+function FirstProblem(): ReactNode {
+  useUploads((view) => view.tick);
+  for (const { status, name, problem } of uploadQueue().items.values())
+    if (status === "failed") return <p className={styles["reason"]}>{`${name}: ${problem}`}</p>;
+  return null;
 }
 
 function headlineOf(summary: UploadSummary, preparing: number | undefined): string {
