@@ -38,7 +38,7 @@ export async function* decryptBackup(file: string, keyFile: string): AsyncGenera
   try {
     content = await decrypter.decrypt(source);
   } catch (cause) {
-    const message = `${keyFile} is not the key of ${file}, or that file is damaged. Name its key with --restore-key-file, or restore ${otherBackups}`;
+    const message = `${keyFile} is not the key of ${file}, or that file is damaged. Name its key with --restore-key-file (for what Holdfast saved by itself, your copy of backup.key), or restore ${otherBackups}`;
     throw new HoldfastError("denied", message, { cause });
   }
   try {

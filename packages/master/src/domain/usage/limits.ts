@@ -67,7 +67,7 @@ export function checkUploadLimit(tables: TableReader, userId: number): Refused |
   const why = uploadCount < uploadsMax ? "the cluster has no room for more" : "may not have more";
   return refused({
     kind: "quotaExceeded",
-    message: `This account has ${uploadCount} unfinished uploads, and ${why}. This one was not begun. Cancel some ${whereUploadsAre}.`,
+    message: `This account has ${uploadCount} unfinished upload${uploadCount === 1 ? "" : "s"}, and ${why}. This one was not begun. Cancel some ${whereUploadsAre}.`,
   });
 }
 
