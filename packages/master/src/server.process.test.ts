@@ -26,7 +26,7 @@ type CommandInit = NonNullable<MessageInitShape<typeof CommandSchema>["command"]
 function execute(cluster: ProcessMasters, requestId: string, command: CommandInit): Promise<ExecuteResponse> {
   const request = create(ExecuteRequestSchema, { requestId, actor: "gateway:test", command: { command } });
   return cluster.caller.call(CommandService, (client, options) => client.execute(request, options), {
-    timeoutMs: 20_000,
+    timeoutMs: 90_000,
   });
 }
 

@@ -92,7 +92,11 @@ describe("raft node as real processes", () => {
     cluster = await ProcessCluster.create(3, { settings: { segmentBytesMax: 1 << 16 } });
     await cluster.startAll();
     const leader = await cluster.leader();
-    const load = await leader.ask({ kind: "load", callers: 20, seconds: 0.5, entryBytes: 500 }, "load");
+    // Enough for several segments, however slow the machine is.
+    let appliedCount = 0;
+    while (appliedCount < 400)
+      appliedCount += (await leader.ask({ kind: "load", callers: 20, seconds: 0.5, entryBytes: 500 }, "load")).applied;
+    await untilEqual([...cluster.members.values()]);
     const victim = must(
       [...cluster.members.keys()].find((id) => id !== leader.id),
       "there are followers",
@@ -105,7 +109,7 @@ describe("raft node as real processes", () => {
     await proposeSomewhere(cluster, "after");
     const reports = await untilEqual([...cluster.members.values()]);
     expect(new Set(reports.map(({ checksum }) => checksum)).size).toBe(1);
-    expect(reports[0]?.count).toBeGreaterThanOrEqual(load.applied + 1);
+    expect(reports[0]?.count).toBeGreaterThanOrEqual(appliedCount + 1);
     expect((await statusOf(back)).status).toMatchObject({ missingEntries: 0, incarnation: status.incarnation });
     const { text } = await back.ask({ kind: "metrics" }, "metrics");
     expect(text).toMatch(/holdfast_raft_repaired_entries_total [1-9]/);
