@@ -43,6 +43,8 @@ export interface WantedChunk {
   readonly clusterId: string;
   readonly layout: ChunkLayout;
   readonly read: ChunkRead;
+  /** The places have damaged replicas. Only for reads of a whole extent, which are verified here. */
+  readonly isFromQuarantine?: boolean;
 }
 
 /** The data of a chunk in the frames in which it arrived. */
@@ -145,14 +147,21 @@ class HedgedRead {
   }
 
   async #fetch(place: ChunkPlace, signal: AbortSignal, onFirst: () => void): Promise<ChunkFrames> {
-    const { clusterId, layout, read } = this.#wanted;
+    const { clusterId, layout, read, isFromQuarantine = false } = this.#wanted;
     const { chunkId, generation } = layout;
     const { lengthBytes } = read;
     const offsetBytes = layout.offsetBytes + read.offsetBytes;
-    const request = create(ReadChunkRequestSchema, { clusterId, chunkId, generation, offsetBytes, lengthBytes });
+    const request = create(ReadChunkRequestSchema, {
+      clusterId,
+      chunkId,
+      generation,
+      offsetBytes,
+      lengthBytes,
+      isFromQuarantine,
+    });
     const client = this.#options.network.client(ChunkDataService, place.address);
     const options = { signal, requestId: this.#scope.requestId, timeoutMs: this.#options.limits.tryTimeoutMs };
-    if (read.isWhole && offsetBytes === 0) {
+    if (read.isWhole && offsetBytes === 0 && !isFromQuarantine) {
       const copy = { address: place.address, clusterId, chunkId, generation, lengthBytes };
       const pieces = await this.#options.localCopies?.tryRead(copy, options, onFirst);
       // If they don't match, the node reads them too, finds the damage and sets its copy aside.
@@ -175,6 +184,7 @@ class HedgedRead {
 
   #noteFailure({ nodeId }: ChunkPlace, error: HoldfastError): void {
     this.#lastError = error;
+    if (this.#wanted.isFromQuarantine === true) return;
     const { logger } = this.#options;
     const { chunkId } = this.#wanted.layout;
     logger.warn("client.copy_unreadable", {

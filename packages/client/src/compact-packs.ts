@@ -1,10 +1,16 @@
 import { createHash } from "node:crypto";
 import { create } from "@bufbuild/protobuf";
-import { concatBytes, encodePackIndex, isHoldfastError, toHex } from "@holdfast/base";
+import { concatBytes, encodePackIndex, isHoldfastError, packIndexBytes, toHex } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
-import { CompactPacksSchema, ListSparsePacksRequestSchema, type ChunkLayout } from "@holdfast/proto/master/v1/master";
+import {
+  CompactPacksSchema,
+  FindDamagedPackRequestSchema,
+  ListSparsePacksRequestSchema,
+  type ChunkLayout,
+  type FindDamagedPackResponse,
+} from "@holdfast/proto/master/v1/master";
 import type { Random } from "@holdfast/runtime";
-import type { ChunkReader } from "./chunk-reader.ts";
+import type { ChunkReader, WantedChunk } from "./chunk-reader.ts";
 import { chunkContentOf, type ChunkWriter } from "./chunk-writer.ts";
 import type { ClusterFactsSource } from "./cluster-facts.ts";
 import type { MasterClient } from "./master-client.ts";
@@ -75,23 +81,93 @@ export async function isCompactionPending(masters: MasterClient, scope: RequestS
   }
 }
 
+/**
+ * Copies the intact files of packs whose replicas are all damaged into new packs, so that a flipped bit costs one file
+ * and not its neighbours. Each is verified by its CRC-32 here and by its SHA-256 at the leader.
+ *
+ * `exhausted` remembers the replicas that have no intact file left, so that they are not read in every run. Errors: as
+ * `compactPacks`.
+ */
+export async function salvagePacks(
+  options: CompactionOptions,
+  exhausted: Set<string>,
+  signal: AbortSignal,
+): Promise<void> {
+  for (let afterChunkId: bigint | undefined = 0n; afterChunkId !== undefined;) {
+    const scope = { requestId: toHex(options.random.bytes(16)), signal };
+    const { extents, nextAfterChunkId }: FindDamagedPackResponse = await options.masters.queries.findDamagedPack(
+      create(FindDamagedPackRequestSchema, { afterChunkId }),
+      scope,
+    );
+    afterChunkId = nextAfterChunkId;
+    const [first] = extents;
+    if (first === undefined) continue;
+    const replicas = `${first.chunkId} on ${first.places
+      .map(({ nodeId }) => nodeId)
+      .toSorted((a, b) => a - b)
+      .join()}`;
+    if (exhausted.has(replicas)) continue;
+    const { copies, damagedCount } = await readDamagedPack(options, extents, scope);
+    // With its index, a pack that is intact but for its footer may be larger than a chunk.
+    const neededBytes = copies.reduce((sum, { bytes }) => sum + bytes.length, packIndexBytes(copies.length));
+    const taken =
+      neededBytes > (await options.facts.get()).chunkSizeBytes ? copies.slice(0, Math.ceil(copies.length / 2)) : copies;
+    if (taken.length > 0) {
+      await writePack(options, { copies: taken, replacedPackId: undefined }, scope);
+      options.logger.warn("client.pack_salvaged", {
+        chunkId: String(first.chunkId),
+        salvagedCount: taken.length,
+        damagedCount,
+      });
+    }
+    if (taken.length + damagedCount === extents.length) exhausted.add(replicas);
+  }
+}
+
+/** Stops at the first extent that fails for another reason than damage. */
+async function readDamagedPack(
+  options: CompactionOptions,
+  extents: readonly ChunkLayout[],
+  scope: RequestScope,
+): Promise<{ readonly copies: readonly Copy[]; readonly damagedCount: number }> {
+  const copies: Copy[] = [];
+  let damagedCount = 0;
+  for (const layout of extents) {
+    try {
+      copies.push(await readExtent(options, { layout, isFromQuarantine: true }, scope));
+    } catch (error) {
+      if (!isHoldfastError(error) || error.kind === "cancelled") throw error;
+      if (error.kind !== "dataLoss") break;
+      damagedCount++;
+    }
+  }
+  return { copies, damagedCount };
+}
+
+async function readExtent(
+  { reader, facts }: CompactionOptions,
+  wanted: Pick<WantedChunk, "layout" | "isFromQuarantine">,
+  scope: RequestScope,
+): Promise<Copy> {
+  const { clusterId } = await facts.get();
+  const { layout } = wanted;
+  const read = { chunkIndex: 0, offsetBytes: 0, lengthBytes: layout.lengthBytes, isWhole: true };
+  return { layout, bytes: concatBytes(await reader.read({ ...wanted, clusterId, read }, scope)) };
+}
+
 /** Returns nothing for a pack that can't be read now, so that it does not hold up the others. */
 async function readPack(
-  { reader, facts, logger }: CompactionOptions,
+  options: CompactionOptions,
   extents: readonly ChunkLayout[],
   scope: RequestScope,
 ): Promise<readonly Copy[]> {
-  const { clusterId } = await facts.get();
   const copies: Copy[] = [];
   try {
-    for (const layout of extents) {
-      const read = { chunkIndex: 0, offsetBytes: 0, lengthBytes: layout.lengthBytes, isWhole: true };
-      copies.push({ layout, bytes: concatBytes(await reader.read({ clusterId, layout, read }, scope)) });
-    }
+    for (const layout of extents) copies.push(await readExtent(options, { layout }, scope));
     return copies;
   } catch (error) {
     if (!isHoldfastError(error) || error.kind === "cancelled") throw error;
-    logger.debug("client.pack_unreadable", { chunkId: String(extents[0]?.chunkId), kind: error.kind });
+    options.logger.debug("client.pack_unreadable", { chunkId: String(extents[0]?.chunkId), kind: error.kind });
     return [];
   }
 }

@@ -8,7 +8,7 @@ import type { ReadLimits } from "./chunk-reader.ts";
 import type { SendLimits } from "./chunk-sender.ts";
 import { ChunkWriter } from "./chunk-writer.ts";
 import { ClusterFactsSource } from "./cluster-facts.ts";
-import { compactPacks, isCompactionPending } from "./compact-packs.ts";
+import { compactPacks, isCompactionPending, salvagePacks } from "./compact-packs.ts";
 import { checksumOfFile } from "./file-checksum.ts";
 import { readBytes, type LocatedFile } from "./file-reader.ts";
 import { writeBytes, type FileWriterOptions } from "./file-writer.ts";
@@ -53,6 +53,8 @@ export interface FileBytes {
   readonly groups: GroupWriter;
   /** See `compactPacks`. */
   compact(signal: AbortSignal): Promise<boolean>;
+  /** See `salvagePacks`. */
+  salvage(signal: AbortSignal): Promise<void>;
   /**
    * Frees the space of those chunks that were not committed; the masters ignore the others. Call it after the last
    * attempt to commit, whatever its answer: a repeated request succeeds without using its chunks. Does not wait.
@@ -92,10 +94,13 @@ export function createFileBytes(options: FileBytesOptions): FileBytes {
     timers,
     chunks: new ChunkReader({ network, timers, random, logger, masters, replicas, localCopies, limits, owner }),
   };
+  const compaction = { ...options, facts, reader: reader.chunks, writer: toAllCopies };
+  const exhaustedReplicas = new Set<string>();
   return {
     write: (source, scope, hashing) => writeBytes({ ...writer, ...hashing }, source, scope),
     groups: new GroupWriter({ ...writer, masters, timers, clock }),
-    compact: (signal) => compactPacks({ ...options, facts, reader: reader.chunks, writer: toAllCopies }, signal),
+    compact: (signal) => compactPacks(compaction, signal),
+    salvage: (signal) => salvagePacks(compaction, exhaustedReplicas, signal),
     release: (written) => chunks.release(written),
     dropGrants: () => grants.dropAll(),
     checksum: (file, scope) => checksumOfFile({ ...reader, network }, file, scope),

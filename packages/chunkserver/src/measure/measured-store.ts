@@ -75,6 +75,10 @@ export class MeasuredStore implements ChunkStore {
     }
   }
 
+  readQuarantined(range: ChunkRange): AsyncIterable<Uint8Array> {
+    return this.#store.readQuarantined(range);
+  }
+
   /** The caller reads the whole file next, so that counts as a read here. */
   async locate(key: ChunkKey): Promise<LocatedChunk> {
     const beganMs = this.#clock.monotonicMs();

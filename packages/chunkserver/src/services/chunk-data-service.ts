@@ -23,7 +23,7 @@ export interface ChunkDataServiceOptions extends ChunkReceiverOptions {
 
 /** Handlers of `ChunkDataService`: writing and reading chunks. */
 export function createChunkDataService(options: ChunkDataServiceOptions): ServiceHandlers<typeof ChunkDataService> {
-  const { store, node, metrics, backgroundReads } = options;
+  const { node, metrics } = options;
   const readBytes = metrics.counter({
     name: "holdfast_chunkserver_read_bytes_total",
     help: "Bytes of chunks sent to readers.",
@@ -52,12 +52,20 @@ export function createChunkDataService(options: ChunkDataServiceOptions): Servic
 
     async *readChunk(request: ReadChunkRequest, context: CallContext): AsyncGenerator<ReadChunkResponse> {
       checkCluster(node().clusterId, request.clusterId);
-      const range = chunkRangeFromWire(request);
-      const pieces = request.isBackground ? backgroundReads.read(range, context.signal) : store.read(range);
-      for await (const data of pieces) {
+      for await (const data of readPieces(options, request, context.signal)) {
         readBytes.add(data.length);
         yield create(ReadChunkResponseSchema, { data });
       }
     },
   };
+}
+
+function readPieces(
+  { store, backgroundReads }: ChunkDataServiceOptions,
+  request: ReadChunkRequest,
+  signal: AbortSignal,
+): AsyncIterable<Uint8Array> {
+  const range = chunkRangeFromWire(request);
+  if (request.isFromQuarantine) return store.readQuarantined(range);
+  return request.isBackground ? backgroundReads.read(range, signal) : store.read(range);
 }

@@ -109,6 +109,8 @@ export interface ChunkStore {
    * Errors: notFound, invalidArgument (range), dataLoss (the copy is damaged and was moved to quarantine), tooBusy.
    */
   read(range: ChunkRange): AsyncIterable<Uint8Array>;
+  /** Reads a range of a quarantined replica, unverified, and less if its file is too short. Errors: notFound. */
+  readQuarantined(range: ChunkRange): AsyncIterable<Uint8Array>;
   /** Finds the file of a copy, and verifies its first block. Errors: those of `read`. */
   locate(key: ChunkKey): Promise<LocatedChunk>;
   /** Reads a copy's footer. Returns undefined if there is no such copy. Errors: dataLoss. */

@@ -162,6 +162,14 @@ export class FileChunkStore implements ChunkStore {
     }
   }
 
+  readQuarantined(range: ChunkRange): AsyncIterable<Uint8Array> {
+    return this.#quarantine.read(range);
+  }
+
+  hasQuarantined(key: ChunkKey): boolean {
+    return this.#quarantine.has(key);
+  }
+
   async locate(key: ChunkKey): Promise<LocatedChunk> {
     const lengthBytes = this.#index.lengthOf(key);
     if (lengthBytes === undefined) throw noSuchCopy(key);

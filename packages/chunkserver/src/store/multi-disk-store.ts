@@ -125,6 +125,12 @@ export class MultiDiskStore implements ChunkStore {
     }
   }
 
+  async *readQuarantined(range: ChunkRange): AsyncGenerator<Uint8Array, void, undefined> {
+    const store = this.#disks.find((disk) => disk.store?.hasQuarantined(range) === true)?.store;
+    if (store === undefined) throw noSuchCopy(range);
+    yield* store.readQuarantined(range);
+  }
+
   async locate(key: ChunkKey): Promise<LocatedChunk> {
     const store = this.#holderOf(key);
     if (store === undefined) throw noSuchCopy(key);

@@ -2,7 +2,9 @@ import { toHex } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import type { Disk, Random } from "@holdfast/runtime";
 import { chunkFileName } from "./chunk-paths.ts";
-import type { ChunkKey } from "./chunk-store.ts";
+import type { ChunkKey, ChunkRange } from "./chunk-store.ts";
+import { noSuchCopy } from "./stored-copies.ts";
+import { pieceBytesMax } from "./verified-reader.ts";
 
 export interface QuarantineOptions {
   readonly disk: Disk;
@@ -11,7 +13,7 @@ export interface QuarantineOptions {
   readonly folder: string;
 }
 
-/** Damaged copies. They are kept for an administrator to examine, until their chunk is trimmed from this node. */
+/** Damaged copies. They are kept, so that what is intact can be salvaged, until their chunk is trimmed from this node. */
 export class Quarantine {
   readonly #options: QuarantineOptions;
   /** File names in quarantine, by the original file name. */
@@ -32,6 +34,28 @@ export class Quarantine {
     const name = `${fileName}.${toHex(random.bytes(4))}`;
     await disk.rename(path, `${folder}/${name}`);
     this.#note(name);
+  }
+
+  has(key: ChunkKey): boolean {
+    return this.#names.has(chunkFileName(key));
+  }
+
+  /** Reads a range of a damaged copy without any check, as far as its file goes. Errors: notFound, those of the disk. */
+  async *read(range: ChunkRange): AsyncGenerator<Uint8Array, void, undefined> {
+    const { disk, folder } = this.#options;
+    const name = this.#names.get(chunkFileName(range))?.at(-1);
+    if (name === undefined) throw noSuchCopy(range);
+    const file = await disk.open(`${folder}/${name}`, "read");
+    try {
+      const endBytes = range.offsetBytes + (range.lengthBytes ?? Infinity);
+      for (let startBytes = range.offsetBytes; startBytes < endBytes; startBytes += pieceBytesMax) {
+        const piece = await file.read(startBytes, Math.min(pieceBytesMax, endBytes - startBytes));
+        if (piece.length === 0) return;
+        yield piece;
+      }
+    } finally {
+      await file.close();
+    }
   }
 
   /**

@@ -3,6 +3,7 @@ import { must, packIndexBytes } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { GetClusterStatusRequestSchema } from "@holdfast/proto/master/v1/master";
 import { expect, test } from "vitest";
+import { pathOf } from "../../../../tests/simulation/src/checkers/chunk-files.ts";
 import { startSimulatedGateway } from "../testing/simulated-gateway.ts";
 import type { StoredFile } from "./file-commit.ts";
 import { once } from "./incoming-bytes.ts";
@@ -105,6 +106,33 @@ test("a pack is rewritten once it is mostly dead, and a download from before fin
   expect(perEntry("replicaTrimmed").length).toBeGreaterThanOrEqual(3);
   expect(await readAll(opened.read({ offsetBytes: 0, lengthBytes: sizeBytes }, scope()))).toEqual(contentOf("e"));
   expect((await open(last)).contentKey()).toBe(opened.contentKey());
+});
+
+test.each([
+  ["the same file on every node costs only that file", [1, 1, 1], ["c"]],
+  ["another file on each node costs nothing", [0, 1, 2], []],
+])("when all replicas of a pack are damaged, %s", async (_name, damagedPositions, lostNames) => {
+  const { writeAll, read, cluster, world, perEntry, status } = await start();
+  // The first file goes alone.
+  const files = await writeAll("abcdef");
+  await world.runFor(1000);
+  const path = pathOf({ chunkId: 2, generation: 1 });
+  for (const [number, { machine }] of cluster.nodes.entries())
+    machine.disk.corrupt(path, sizeBytes * must(damagedPositions[number], "each node has a position") + 7);
+  const unreadableNames = async (): Promise<string[]> => {
+    const names = [];
+    for (const file of files) {
+      const bytes = await read(file).catch(() => undefined);
+      if (bytes === undefined) names.push(file.name);
+      else expect(bytes).toEqual(contentOf(file.name));
+    }
+    return names;
+  };
+  expect(await unreadableNames()).toContain("b");
+  await world.runFor(60_000);
+  expect(await unreadableNames()).toEqual(lostNames);
+  expect(perEntry("extentsMoved")).toEqual([1]);
+  expect((await status()).chunks?.missing).toBe(BigInt(lostNames.length));
 });
 
 test("a pack that is less than half dead is shown, and rewritten in the reserve once the disks are full", async () => {

@@ -36,6 +36,7 @@ import {
 } from "../application/queries/account-queries.ts";
 import { getEntry, listFolder, listTrash, resolvePath } from "../application/queries/entry-queries.ts";
 import {
+  findDamagedPack,
   getFileLayout,
   getUpload,
   listSparsePacks,
@@ -170,6 +171,8 @@ export function createQueryService(options: QueryServiceOptions): ServedService 
       read(request, context, ({ index }) => getFileLayout(tables, request, { index, rankPlaces: options.rankPlaces })),
     listSparsePacks: (request, context) =>
       read({ atLeastIndex: 0n }, context, () => listSparsePacks(tables, request, options)),
+    findDamagedPack: async (request, context) =>
+      read({ atLeastIndex: 0n }, context, () => findDamagedPack(options.store, request, options.rankPlaces)),
     getUpload: (request, context) =>
       read(request, context, (now) => getUpload(tables, request, { ...now, rankPlaces: options.rankPlaces })),
     listUploads: (request, context) => read(request, context, ({ nowMs }) => listUploads(tables, request, nowMs)),

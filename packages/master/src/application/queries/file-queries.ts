@@ -3,6 +3,7 @@ import { HoldfastError, mayUseOwn, toHex } from "@holdfast/base";
 import {
   ChunkLayoutSchema,
   ChunkPlaceSchema,
+  FindDamagedPackResponseSchema,
   GetFileLayoutResponseSchema,
   GetUploadResponseSchema,
   ListSparsePacksResponseSchema,
@@ -10,6 +11,8 @@ import {
   StoredPartSchema,
   type ChunkLayout,
   type ChunkPlace,
+  type FindDamagedPackRequest,
+  type FindDamagedPackResponse,
   type GetFileLayoutRequest,
   type GetFileLayoutResponse,
   type GetUploadRequest,
@@ -20,9 +23,11 @@ import {
   type ListUploadsResponse,
   type StoredPart,
 } from "@holdfast/proto/master/v1/master";
+import type { KeyValueStore } from "@holdfast/runtime";
 import { chunkAvailability } from "../../domain/chunks/availability.ts";
+import { chunkTable, corruptTable } from "../../domain/chunks/tables.ts";
 import { findEntry } from "../../domain/access/find-entry.ts";
-import { heldExtentsOf, planCompaction } from "../../domain/content/compaction.ts";
+import { heldExtentsOf, isDamagedPack, planCompaction, type HeldExtent } from "../../domain/content/compaction.ts";
 import { extentsOf, wholeChunk, type Extent } from "../../domain/content/content.ts";
 import type { InPlacePlan } from "../../domain/content/in-place.ts";
 import { featureLevels, hasLevel } from "../../domain/feature-level.ts";
@@ -31,12 +36,13 @@ import { modificationTimeOf, readVersion } from "../../domain/namespace/versions
 import { orderedPageAfter } from "../../domain/ordered-index.ts";
 import { clusterTable } from "../../domain/state.ts";
 import { messageOf, type PlainOf } from "../../plain/plain.ts";
-import type { TableReader } from "../../domain/tables.ts";
+import { readerOf, type TableReader } from "../../domain/tables.ts";
 import { restOfTimeKey } from "../../domain/time-key.ts";
 import { uploadLifetimeMs } from "../../domain/uploads/decide.ts";
 import { uploadPartTable, uploadsOfUserSet, uploadTable, type UploadRecord } from "../../domain/uploads/state.ts";
 import { entryToWire, unreadableToWire } from "../../wire/entry.ts";
 import { pageLimit, requestInteger } from "../../wire/request.ts";
+import { tableRange } from "../table-range.ts";
 import { absent, formerPath, principalOf, readEntry } from "./entry-queries.ts";
 
 /** Live nodes among these, best first, with their addresses. */
@@ -85,15 +91,44 @@ export function listSparsePacks(
   const planned = isInPlace
     ? heldExtentsOf(tables, packId).distinct
     : planCompaction(tables, requestInteger(request.afterChunkId, "after_chunk_id"));
-  const wantsIndex = hasLevel(tables, featureLevels.integrity);
   return create(ListSparsePacksResponseSchema, {
-    extents: planned.map(({ oldestVersionId, ...extent }) => ({
-      ...extentLayout(tables, extent, rankPlaces),
-      oldestVersionId: BigInt(wantsIndex ? oldestVersionId : 0),
-    })),
+    extents: planned.map((held) => heldLayout(tables, held, rankPlaces)),
     isInPlace,
     isLowOnSpace,
   });
+}
+
+/** One call looks at so many damaged chunks. */
+const damagedChunksMax = 500;
+
+/** The extents of the next pack that has only damaged replicas, with the nodes of these as their places. */
+export async function findDamagedPack(
+  store: KeyValueStore,
+  request: FindDamagedPackRequest,
+  rankPlaces: RankPlaces,
+): Promise<FindDamagedPackResponse> {
+  const tables = readerOf(store);
+  const firstChunkId = requestInteger(request.afterChunkId, "after_chunk_id") + 1;
+  const range = { prefix: [firstChunkId], through: [Number.MAX_SAFE_INTEGER], limit: damagedChunksMax } as const;
+  const answer = create(FindDamagedPackResponseSchema);
+  for await (const [[chunkId]] of tableRange(store, corruptTable, range)) {
+    answer.nextAfterChunkId = BigInt(chunkId);
+    const row = tables.get(chunkTable, [chunkId]);
+    if (row === undefined || !isDamagedPack(tables, chunkId, row)) continue;
+    const inQuarantine: RankPlaces = () => rankPlaces(tables, row.corruptNodeIds);
+    answer.extents = heldExtentsOf(tables, chunkId).distinct.map((held) => heldLayout(tables, held, inQuarantine));
+    break;
+  }
+  return answer;
+}
+
+function heldLayout(
+  tables: TableReader,
+  { oldestVersionId, ...extent }: HeldExtent,
+  rankPlaces: RankPlaces,
+): ChunkLayout {
+  const wantsIndex = hasLevel(tables, featureLevels.integrity);
+  return { ...extentLayout(tables, extent, rankPlaces), oldestVersionId: BigInt(wantsIndex ? oldestVersionId : 0) };
 }
 
 function extentLayout(tables: TableReader, { chunkId, chunk, ...extent }: Extent, rankPlaces: RankPlaces): ChunkLayout {

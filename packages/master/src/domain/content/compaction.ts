@@ -1,6 +1,7 @@
 import { equalBytes, must, ok, packIndexBytes, refused } from "@holdfast/base";
+import { chunkAvailability } from "../chunks/availability.ts";
 import { decideChunksWritten } from "../chunks/decide.ts";
-import { chunkTable } from "../chunks/tables.ts";
+import { chunkTable, type ChunkRow } from "../chunks/tables.ts";
 import type { CommandOf } from "../commands.ts";
 import type { DecideContext, DecideResult } from "../decision.ts";
 import type { EventOf } from "../events.ts";
@@ -57,6 +58,12 @@ export function heldExtentsOf(
   return { distinct: [...byOffset.values()], holderCount: holderIds.length };
 }
 
+/** Whether a chunk is a pack that can only be read from quarantine. Its intact files are moved as in a compaction. */
+export function isDamagedPack(tables: TableReader, chunkId: number, row: ChunkRow): boolean {
+  const isPack = row.packedBytes !== undefined;
+  return isPack && row.corruptNodeIds.length > 0 && chunkAvailability(tables, chunkId, row) === "lost";
+}
+
 /** Goes by the holders of this moment: files may have been copied or deleted while the bytes were on their way. */
 export function decideCompactPacks(
   tables: TableReader,
@@ -71,7 +78,7 @@ export function decideCompactPacks(
   const extents = [];
   for (const sourceId of sourceIds) {
     const source = tables.get(chunkTable, [sourceId]);
-    if (source === undefined || deadBytesOf(source) === 0) continue;
+    if (source === undefined || (deadBytesOf(source) === 0 && !isDamagedPack(tables, sourceId, source))) continue;
     if (copyCount(tables, pack) < copyCount(tables, source))
       return refused({ kind: "precondition", message: "The new pack has fewer copies than a former one." });
     for (const versionId of holdersOf(tables, sourceId)) {
