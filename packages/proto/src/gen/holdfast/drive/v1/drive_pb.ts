@@ -4601,7 +4601,8 @@ export const DriveService: GenService<{
     output: typeof CopyEntryResponseSchema;
   },
   /**
-   * Stores the content of an older version as a new version, which takes nothing of the quota. Errors: notFound.
+   * Stores the content of an older version as a new version, which takes nothing of the quota. Errors: notFound,
+   * precondition (its content is lost).
    *
    * @generated from rpc holdfast.drive.v1.DriveService.RestoreVersion
    */
