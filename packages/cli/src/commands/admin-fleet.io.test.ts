@@ -68,10 +68,13 @@ async function run(
 /** Stores a file of one chunk and stops repair. Returns the names of the nodes that have the chunk. */
 async function storeFile(): Promise<readonly string[]> {
   await cluster.store("kept.bin", new Uint8Array(10_000));
+  const confirmedNames = async () =>
+    ((await run(adminChunk, "1")).documents[0] as { readonly confirmed: readonly string[] }).confirmed;
+  // An upload is acknowledged before its last replica is written.
+  await expect.poll(confirmedNames).toHaveLength(3);
   await run(adminRepair, "pause");
-  const { documents } = await run(adminChunk, "1");
   orders.splice(0);
-  return (documents[0] as { readonly placed: readonly string[] }).placed;
+  return confirmedNames();
 }
 
 describe("orders with consequences", () => {
