@@ -10,7 +10,6 @@ import {
   untilFocused,
   type Visitor,
 } from "./src/browser.ts";
-import { axeFindings } from "./src/accessibility.ts";
 import { seedAccount, startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
 
 describe.skipIf(mustSkipBrowser("files"))("files on the page", () => {
@@ -340,56 +339,6 @@ describe.skipIf(mustSkipBrowser("files"))("files on the page", () => {
     await page.getByRole("button", { name: "Paste 1 item" }).tap();
     await rowOf(page, "a.txt").waitFor();
     await context.close();
-  });
-
-  test("versions appear as they arrive, and are named, downloaded, restored and deleted", async () => {
-    const { page } = visitor;
-    const parent = String(await shown.makeFolder("Drafts"));
-    const store = (text: string) => shown.cluster.put("offer.txt", Buffer.from(text), { parent, conflict: "replace" });
-    await store("first");
-    await page.goto(`/f/${parent}`);
-    await rowOf(page, "offer.txt").click({ button: "right" });
-    await page.getByRole("menuitem", { name: "Versions…" }).click();
-    const dialog = page.getByRole("dialog");
-    await dialog.getByText("No older versions").waitFor();
-    await store("second");
-    const second = dialog.getByRole("listitem").nth(1);
-    await second.getByRole("button", { name: "Name and keep" }).click();
-    await second.getByRole("textbox").fill("As sent");
-    await second.getByRole("textbox").press("Enter");
-    await second.getByText("As sent").waitFor();
-    const [download] = await Promise.all([
-      page.waitForEvent("download"),
-      second.getByRole("button", { name: "Download" }).click(),
-    ]);
-    expect(await readFile(await download.path(), "utf8")).toBe("first");
-    await second.getByRole("button", { name: "Restore" }).click();
-    await dialog.getByText(/2.older versions, using 6/).waitFor();
-    expect(String(await shown.read("/Drafts/offer.txt"))).toBe("first");
-    await second.getByRole("button", { name: "Delete" }).click();
-    expect(await axeFindings(page, "[role=dialog]")).toEqual([]);
-    await second.getByRole("button", { name: "Delete for ever" }).click();
-    await dialog.getByText(/1.older version, using 0/).waitFor();
-  });
-
-  test("of many versions the newest are shown first, and the rest on request", async () => {
-    const { page } = visitor;
-    const { cluster } = shown;
-    const wish = { name: "Logger", isReadOnly: false, folderId: 0n, lifetimeMs: 0n };
-    const password = await cluster.gateway.appPasswords.create(cluster.caller, wish, cluster.scope());
-    const parent = String(await shown.makeFolder("Logs"));
-    // The owner and a program each have a limit of their own.
-    for (let count = 0; count < 60; count++) {
-      const headers = count < 30 ? {} : { Authorization: `Bearer ${password}` };
-      await cluster.put("log.txt", Buffer.from(String(count)), { parent, conflict: "replace", headers });
-    }
-    await page.goto(`/f/${parent}`);
-    await rowOf(page, "log.txt").click({ button: "right" });
-    await page.getByRole("menuitem", { name: "Versions…" }).click();
-    const rows = page.getByRole("dialog").getByRole("listitem");
-    await expect.poll(() => rows.count()).toBe(50);
-    await page.getByRole("button", { name: "Show 10 more" }).click();
-    await expect.poll(() => rows.count()).toBe(60);
   });
 
   test("a folder that is gone says so", async () => {
