@@ -56,8 +56,11 @@ describe.skipIf(mustSkipBrowser("security"))("the security page", () => {
   test("is reached by keyboard, and shows this device by name", async () => {
     await page.getByRole("button", { name: /^Account/ }).focus();
     await page.keyboard.press("Enter");
+    await untilFocused(page.getByRole("menu"));
     await page.getByRole("menuitem", { name: "Security" }).press("Enter");
     await page.getByRole("heading", { name: "Security" }).waitFor();
+    // The menu gives the focus back only when it has closed.
+    await untilFocused(page.getByRole("button", { name: /^Account/ }));
     await item("Chrome on Linux").getByText("This device").waitFor();
     await page
       .getByRole("region", { name: "Lately" })
