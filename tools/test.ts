@@ -29,10 +29,15 @@ interface Job {
   readonly shard?: string;
 }
 
-/** Among others, the longest project runs in two halves. */
+/** Projects whose files run one after the other, and that would end long after the rest. */
+const halvedProjects = ["process", "browser"];
+
+/** Among others, the longest projects run in two halves. */
 function jobsOf(chosen: readonly string[]): Job[] {
   return chosen.flatMap((project): Job[] =>
-    project === "process" && chosen.length > 1 ? ["1/2", "2/2"].map((shard) => ({ project, shard })) : [{ project }],
+    halvedProjects.includes(project) && chosen.length > 1
+      ? ["1/2", "2/2"].map((shard) => ({ project, shard }))
+      : [{ project }],
   );
 }
 
