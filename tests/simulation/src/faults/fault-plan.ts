@@ -179,13 +179,15 @@ function drawFault(random: SeededRandom, targets: FaultTargets, kind: FaultKind)
 }
 
 function drawRotTables(random: SeededRandom, machine: string): Fault {
+  // A row, a block, or a whole file of LevelDB. Only the last is likely to be read before the scrub finds it.
+  const rowCount = [1, 1 + random.integer(40), 10_000][random.integer(3)] ?? 1;
   return {
     kind: "rotTables",
     machine,
     damage: (["drop", "changeKey", "changeValue"] as const)[random.integer(3)] ?? "drop",
     position: random.fraction(),
-    rowCount: random.chance(0.5) ? 1 : 1 + random.integer(40),
-    isStopped: random.chance(0.5),
+    rowCount,
+    isStopped: random.chance(0.3),
   };
 }
 
