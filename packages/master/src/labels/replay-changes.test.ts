@@ -92,7 +92,7 @@ const steps = fc.array(fc.tuple(fc.constantFrom(...actions), fc.nat(), fc.nat(),
   maxLength: 40,
 });
 
-/** Many steps are refused, which is as good as any other. */
+/** Carries out one random step of a history. A step that the masters refuse changes nothing, and is not an error. */
 async function act(history: History, [action, one, other, name]: readonly [string, number, number, string]) {
   const { world } = history;
   const { userId, rootId } = history.account;
