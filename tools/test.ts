@@ -14,8 +14,8 @@ import {
   type TestTally,
 } from "./test-report.ts";
 
-/** The projects of vitest.config.ts, the longest first, so that short ones fill the end. */
-const projects = ["process", "browser", "io", "sim", "unit", "defect"];
+/** The projects of vitest.config.ts: `network`, and then the longest first, so that short ones fill the end. */
+const projects = ["network", "process", "browser", "io", "sim", "unit", "defect"];
 
 /**
  * Jobs that run at a time. Tests of processes and browsers wait for about a third of their time, so it takes three to
@@ -39,6 +39,26 @@ function jobsOf(chosen: readonly string[]): Job[] {
       ? ["1/2", "2/2"].map((shard) => ({ project, shard }))
       : [{ project }],
   );
+}
+
+/**
+ * Runs the jobs in their order, several at a time. Browsers wait for the end of `network`: whenever an address of this
+ * machine comes or goes, Chromium fails the requests that it is opening (ERR_NETWORK_CHANGED), also those to 127.0.0.1.
+ */
+async function runJobs(jobs: readonly Job[], run: TestRun): Promise<readonly TestTally[]> {
+  const waiting = [...jobs];
+  const tallies: TestTally[] = [];
+  let networkJob: Promise<TestTally> | undefined;
+  const work = async (): Promise<void> => {
+    for (let job = waiting.shift(); job !== undefined; job = waiting.shift()) {
+      if (job.project === "browser") await networkJob;
+      const running = runJob(job, run);
+      if (job.project === "network") networkJob = running;
+      tallies.push(await running);
+    }
+  };
+  await Promise.all(Array.from({ length: jobsAtOnce }, work));
+  return tallies;
 }
 
 /** Runs a job; words after the command name narrow it down as vitest does. */
@@ -108,13 +128,7 @@ async function main(): Promise<number> {
   let total: TestTally;
   try {
     await ensurePageBuilt(root, process.execPath, console.log);
-    const waiting = jobsOf(chosen);
-    const tallies: TestTally[] = [];
-    const work = async (): Promise<void> => {
-      for (let job = waiting.shift(); job !== undefined; job = waiting.shift()) tallies.push(await runJob(job, run));
-    };
-    await Promise.all(Array.from({ length: jobsAtOnce }, work));
-    total = addTallies(tallies);
+    total = addTallies(await runJobs(jobsOf(chosen), run));
   } finally {
     await rm(folder, { recursive: true, force: true });
   }

@@ -87,7 +87,7 @@ const mayTouchMachine = (file: string): boolean =>
   /\/(node|http)\//.test(file.replace("packages/raft/src/node/", "packages/raft/src/shell/")) ||
   file.endsWith("/main.ts") ||
   file === "vitest.config.ts" ||
-  /\.(io|process|sim|browser)\.test\.ts$/.test(file);
+  /\.(io|process|network|sim|browser)\.test\.ts$/.test(file);
 
 interface BannedText {
   readonly pattern: RegExp;
