@@ -66,6 +66,32 @@ export function writeAddresses(dataPath: string, { masters, gateways }: ClusterA
   return writeIfChanged(addressesFileOf(dataPath), { masters: sorted, gateways });
 }
 
+/**
+ * Keeps what `--moved` said until the leader knows it too. A leader learns the new address of a master from the report
+ * of its machine, and until then answers with the old one. Masters that went back to it would lose each other for good.
+ */
+export class PendingMoves {
+  readonly #byMasterId = new Map<number, { readonly from: string; readonly to: string }>();
+
+  /** Takes the stored addresses without and with the moves. */
+  constructor(before: ClusterAddresses["masters"], after: ClusterAddresses["masters"]) {
+    for (const { id, address: from } of before) {
+      const to = after.find((master) => master.id === id)?.address ?? from;
+      if (to !== from) this.#byMasterId.set(id, { from, to });
+    }
+  }
+
+  /** The addresses of a leader's answer, with those replaced that it has not heard to have moved. */
+  applyTo(answered: ClusterAddresses["masters"]): ClusterAddresses["masters"] {
+    return answered.map(({ id, address }) => {
+      const move = this.#byMasterId.get(id);
+      if (move?.from === address) return { id, address: move.to };
+      this.#byMasterId.delete(id);
+      return { id, address };
+    });
+  }
+}
+
 /** The stored addresses, with hosts replaced as `moved` says ("OLD=NEW"). Errors: `invalidArgument`. */
 export async function readKnownAddresses(dataPath: string, moved: readonly string[]): Promise<ClusterAddresses> {
   const newHosts = new Map(

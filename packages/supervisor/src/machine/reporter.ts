@@ -9,6 +9,7 @@ import type { Backups } from "../backups/backups.ts";
 import type { Labels } from "../backups/labels.ts";
 import type { LeaderLink, MachineReport } from "../leader-link.ts";
 import { repairKeys } from "../protected-files.ts";
+import type { PendingMoves } from "./machine-file.ts";
 import type { Roles } from "./roles.ts";
 
 const intervalMs = 1000;
@@ -18,6 +19,7 @@ export interface ReporterOptions {
   readonly dataPath: string;
   readonly link: LeaderLink;
   readonly roles: Roles;
+  readonly moves: PendingMoves;
   readonly backups: Backups;
   readonly labels: Labels;
   /** The secret of the join token that this start was given; otherwise empty. */
@@ -98,7 +100,7 @@ export class Reporter {
     const { name, masterIds, hasGateway, masters, gatewayUrls, isRemoved } = answer;
     await roles.apply(
       { ...state, name, masterIds, hasGateway },
-      { masters: isRemoved ? shape.masters : masters, gateways: gatewayUrls },
+      { masters: isRemoved ? shape.masters : this.#options.moves.applyTo(masters), gateways: gatewayUrls },
     );
     if (isRemoved) return this.removed.resolve();
     if (masterIds.some((id) => !state.masterIds.includes(id)))

@@ -19,7 +19,7 @@ import type { Supervised } from "../supervised-process.ts";
 import { describeMachine } from "./condition.ts";
 import { tokenOf } from "./join.ts";
 import { openLeaderLink } from "../leader-link.ts";
-import { readKnownAddresses, readMachineState, withPreset, type MachineState } from "./machine-file.ts";
+import { PendingMoves, readKnownAddresses, readMachineState, withPreset, type MachineState } from "./machine-file.ts";
 import { openNodes, serveLocalNodes } from "./nodes.ts";
 import { Reporter } from "./reporter.ts";
 import { Roles, type FixedShape } from "./roles.ts";
@@ -66,6 +66,7 @@ export async function startMachine(
     );
   await requireSoundKeys(dataPath, await keysOfEarlierStarts(dataPath));
   const known = await readKnownAddresses(dataPath, settings.moved);
+  const moves = new PendingMoves((await readKnownAddresses(dataPath, [])).masters, known.masters);
   const own = known.masters.filter(({ id }) => state.masterIds.includes(id));
   const portRegistry = await openPortRegistry(path.join(data.runPath, "ports.json"), {
     basePort: settings.basePort === 0 ? undefined : settings.basePort,
@@ -114,13 +115,14 @@ export async function startMachine(
   return {
     roles,
     processes,
-    reporter: await followLeader(settings, { dataPath, roles, nodes, processes, report }, cleanup),
+    reporter: await followLeader(settings, { dataPath, roles, nodes, processes, report }, moves, cleanup),
   };
 }
 
 async function followLeader(
   settings: ClusterSettings,
   parts: Omit<Parameters<typeof describeMachine>[1], "backups" | "labels"> & Pick<ClusterOptions, "report">,
+  moves: PendingMoves,
   cleanup: AsyncDisposableStack,
 ): Promise<Reporter> {
   const { dataPath, roles, report } = parts;
@@ -145,6 +147,7 @@ async function followLeader(
     dataPath,
     link,
     roles,
+    moves,
     labels,
     backups,
     tokenSecret,
