@@ -4,7 +4,7 @@ import { LabelledChunkSchema, LabelSchema, type Label, type LabelledChunk } from
 import type { KeyValueSnapshot } from "@holdfast/runtime";
 import { readProgress } from "../application/fold-entry.ts";
 import { tableRange, type TableRange } from "../application/table-range.ts";
-import { usersTable } from "../domain/accounts/state.ts";
+import { usersTable, type UserRecord } from "../domain/accounts/state.ts";
 import { chunkTable } from "../domain/chunks/tables.ts";
 import { holdersOf } from "../domain/content/holders.ts";
 import { compactedTable } from "../domain/content/state.ts";
@@ -125,8 +125,9 @@ async function* changesAfter(
       deletions.push({ isTrashEmptied: true, ownerId: BigInt(emptiedOwnerId), revision: BigInt(index) });
     if (entryId === 0 || seenIds.has(entryId)) continue;
     seenIds.add(entryId);
-    const [entry] = lineageOf(tables, entryId);
-    if (entry === undefined) deletions.push({ isDeleted: true, entryId: BigInt(entryId), revision });
+    const entry = tables.get(entryTable, [entryId]);
+    if (entry === undefined || labeller.isDeleted(entry))
+      deletions.push({ isDeleted: true, entryId: BigInt(entryId), revision });
     else yield* labeller.label(entryId, entry);
   }
   yield* deletions;
@@ -149,22 +150,29 @@ function labelledChunk(tables: TableReader, chunkId: number): LabelledChunk {
   return create(LabelledChunkSchema, { chunkId: BigInt(chunkId), generation, lengthBytes, sha256 });
 }
 
-/** Makes the labels of entries. Remembers the latest folders, because files with neighbouring ids tend to share them. */
+/** Makes the labels of entries. Remembers the latest folders and owner, because neighbouring entries tend to share them. */
 class EntryLabeller {
   readonly #tables: TableReader;
   readonly #lineages = new Map<number, readonly NumberedEntry[]>();
+  #lastOwner: { readonly ownerId: number; readonly row: UserRecord | undefined } | undefined;
 
   constructor(tables: TableReader) {
     this.#tables = tables;
   }
 
+  /** Whether the entry, or a folder above it, was deleted permanently. */
+  isDeleted(entry: EntryRecord): boolean {
+    return isGone(this.#tables, entry) || (entry.parentId !== 0 && this.#lineageOf(entry.parentId).length === 0);
+  }
+
   /** Yields undefined for each row that it reads, and then the label, unless the entry was deleted. */
   *label(entryId: number, entry: EntryRecord): Generator<LabelFields | undefined> {
     const tables = this.#tables;
+    if (this.isDeleted(entry)) return yield undefined;
     const above = this.#lineageOf(entry.parentId);
-    if (isGone(tables, entry) || (entry.parentId !== 0 && above.length === 0)) return yield undefined;
     const ownerId = ownerOf(tables, entry);
-    const owner = tables.get(usersTable, [ownerId]);
+    if (this.#lastOwner?.ownerId !== ownerId) this.#lastOwner = { ownerId, row: tables.get(usersTable, [ownerId]) };
+    const owner = this.#lastOwner.row;
     const isTrashed = entry.trashedAtMs > 0;
     const place = {
       entryId: BigInt(entryId),
