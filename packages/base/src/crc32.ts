@@ -4,7 +4,7 @@ const polynomial = 0xedb88320;
 const one = 0x80000000;
 const oneByte = 0x00800000;
 
-const table = Uint32Array.from({ length: 256 }, (_, byte) => {
+const table = Int32Array.from({ length: 256 }, (_, byte) => {
   let remainder = byte;
   for (let bit = 0; bit < 8; bit++)
     remainder = (remainder & 1) === 0 ? remainder >>> 1 : (remainder >>> 1) ^ polynomial;
@@ -13,8 +13,8 @@ const table = Uint32Array.from({ length: 256 }, (_, byte) => {
 
 /** CRC-32 in plain JavaScript, for the browser and small inputs. In Node.js, `zlib.crc32` is a hundred times faster. */
 export function crc32OfSmall(bytes: Uint8Array): number {
-  let crc = 0xffffffff;
-  for (const byte of bytes) crc = (table[(crc ^ byte) & 0xff] ?? 0) ^ (crc >>> 8);
+  let crc = -1;
+  for (let at = 0; at < bytes.length; at++) crc = (table[(crc ^ (bytes[at] ?? 0)) & 0xff] ?? 0) ^ (crc >>> 8);
   return ~crc >>> 0;
 }
 

@@ -80,13 +80,22 @@ describe("a checked store", () => {
     await fc.assert(property);
   });
 
-  it("refuses an earlier value of a row, and a row that was deleted", async () => {
+  it("refuses an earlier value of a row", async () => {
     const { data, store, reasons } = await filled(2);
-    await store.write([put(0, 9), { key: keyOf(1), value: undefined }]);
-    for (const number of [0, 1]) {
-      data.map.set(keyOf(number), put(number).value);
-      expect(() => store.get(keyOf(number))).toThrow("found its tables damaged");
-    }
+    await store.write([put(0, 9)]);
+    data.map.set(keyOf(0), put(0).value);
+    expect(() => store.get(keyOf(0))).toThrow("found its tables damaged");
+    expect(reasons).toHaveLength(1);
+  });
+
+  it("never answers from a deleted row that came back, and reports it when it meets it", async () => {
+    const { data, store, reasons } = await filled(2);
+    await store.write([{ key: keyOf(1), value: undefined }]);
+    data.map.set(keyOf(1), put(1).value);
+    expect(store.get(keyOf(1))).toBeUndefined();
+    const view = await store.snapshot();
+    expect(() => view.get(keyOf(1))).toThrow("found its tables damaged");
+    await expect(readAll(store)).rejects.toThrow("found its tables damaged");
     expect(reasons).toHaveLength(2);
   });
 

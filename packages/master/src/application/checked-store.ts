@@ -59,7 +59,9 @@ export class CheckedStore implements KeyValueStore {
   }
 
   get(key: Uint8Array): Uint8Array | undefined {
-    return this.#get(this.#store, key, undefined);
+    // Every new name and request id asks for a row that does not exist. The checksums tell that faster than the store.
+    const isKnownAbsent = this.#writtenWhileLoading === undefined && this.#checksums.get(key) === undefined;
+    return isKnownAbsent ? undefined : this.#get(this.#store, key, undefined);
   }
 
   write(batch: readonly KeyValueChange[], options?: { readonly isDurable?: boolean }): Promise<void> {

@@ -7,6 +7,7 @@ const smallValueBytesMax = 64;
 
 /**
  * The checksum of a row, or with an undefined value that of its absence: 32 bits, never 0, the same on every master.
+ * It is signed, like all numbers in this file, because V8 allocates for an integer of 2^31 or more.
  * CRCs are linear, so they are mixed; otherwise equal damage to two rows could cancel out in a sum.
  */
 export function checksumOfRow(key: Uint8Array, value: Uint8Array | undefined): number {
@@ -19,17 +20,19 @@ export function checksumOfRow(key: Uint8Array, value: Uint8Array | undefined): n
 function mix(input: number): number {
   const first = Math.imul(input ^ (input >>> 16), 0x85ebca6b);
   const second = Math.imul(first ^ (first >>> 13), 0xc2b2ae35);
-  return (second ^ (second >>> 16)) >>> 0;
+  return second ^ (second >>> 16);
 }
 
-/** Shards grow one by one, so that no step of growth holds up the event loop. */
+/** Shards grow one by one, so that no step of growth holds up the event loop. A power of two. */
 const shardCount = 1024;
 /** A slot: the two halves of the key's hash, and the row's checksum, which is 0 in a free slot. */
 const slotWords = 3;
 /** Shared by all empty shards: it grows before anything is written to it. */
-const noSlots = new Uint32Array(slotWords);
+const noSlots = new Int32Array(slotWords);
 const loadMax = 0.85;
 const growth = 1.25;
+/** A shard begins with this many slots, so that a new cluster does not allocate for every few rows. */
+const firstSlotCount = 32;
 
 /**
  * The checksums of all rows by key, in about 15 bytes a row: hash tables with linear probing, in which 64 bits of hash
@@ -39,9 +42,9 @@ const growth = 1.25;
 export class RowChecksums {
   readonly #seed: DataView;
   /** Two for each byte of the longest key so far. */
-  #factors = new Uint32Array();
-  readonly #shards = Array.from({ length: shardCount }, (): Uint32Array => noSlots);
-  readonly #counts = new Uint32Array(shardCount);
+  #factors = new Int32Array();
+  readonly #shards = Array.from({ length: shardCount }, (): Int32Array => noSlots);
+  readonly #counts = new Int32Array(shardCount);
   /** The hash of the key that was last looked up. */
   #high = 0;
   #low = 0;
@@ -59,22 +62,22 @@ export class RowChecksums {
   /** Sets a row's checksum, or with undefined removes the row. Returns the checksum that it had. */
   set(key: Uint8Array, checksum: number | undefined): number | undefined {
     let slots = this.#hash(key);
-    const shard = this.#high % shardCount;
+    const shard = shardOf(this.#high);
     const count = this.#counts[shard] ?? 0;
     if ((count + 1) * slotWords > loadMax * slots.length) slots = this.#shards[shard] = grown(slots);
     const at = find(slots, this.#high, this.#low);
     const before = slots[at + 2] || undefined;
-    if (checksum !== undefined) slots.set([this.#high, this.#low, checksum], at);
+    if (checksum !== undefined) fill(slots, at, this.#high, this.#low, checksum);
     else if (before !== undefined) free(slots, at);
     this.#counts[shard] = count + Number(checksum !== undefined) - Number(before !== undefined);
     return before;
   }
 
   /** Returns the key's shard. */
-  #hash(key: Uint8Array): Uint32Array {
+  #hash(key: Uint8Array): Int32Array {
     if (this.#factors.length < 2 * key.length) {
       const seed = this.#seed;
-      this.#factors = new Uint32Array(4 * key.length).map((_, at) =>
+      this.#factors = new Int32Array(4 * key.length).map((_, at) =>
         mix(mix(seed.getUint32(0) + at) ^ seed.getUint32(4)),
       );
     }
@@ -88,23 +91,33 @@ export class RowChecksums {
     }
     this.#high = mix(high);
     this.#low = mix(low);
-    return this.#shards[this.#high % shardCount] as Uint32Array;
+    return this.#shards[shardOf(this.#high)] as Int32Array;
   }
 }
 
-function homeOf(slots: Uint32Array, low: number): number {
-  return (low % (slots.length / slotWords)) * slotWords;
+function shardOf(high: number): number {
+  return high & (shardCount - 1);
+}
+
+function fill(slots: Int32Array, at: number, high: number, low: number, checksum: number): void {
+  slots[at] = high;
+  slots[at + 1] = low;
+  slots[at + 2] = checksum;
+}
+
+function homeOf(slots: Int32Array, low: number): number {
+  return ((low >>> 1) % (slots.length / slotWords)) * slotWords;
 }
 
 /** The position of the slot with this hash, or of the free one in which it belongs. */
-function find(slots: Uint32Array, high: number, low: number): number {
+function find(slots: Int32Array, high: number, low: number): number {
   let at = homeOf(slots, low);
   while (slots[at + 2] !== 0 && (slots[at] !== high || slots[at + 1] !== low)) at = (at + slotWords) % slots.length;
   return at;
 }
 
 /** Moves later slots into the gap if their search would otherwise end at it. */
-function free(slots: Uint32Array, position: number): void {
+function free(slots: Int32Array, position: number): void {
   const distance = (from: number, to: number): number => (to - from + slots.length) % slots.length;
   let gap = position;
   for (let at = (gap + slotWords) % slots.length; slots[at + 2] !== 0; at = (at + slotWords) % slots.length) {
@@ -115,13 +128,13 @@ function free(slots: Uint32Array, position: number): void {
   slots[gap + 2] = 0;
 }
 
-function grown(slots: Uint32Array): Uint32Array {
-  const larger = new Uint32Array((Math.ceil((growth * slots.length) / slotWords) + 4) * slotWords);
+function grown(slots: Int32Array): Int32Array {
+  const larger = new Int32Array(Math.max(firstSlotCount, Math.ceil((growth * slots.length) / slotWords)) * slotWords);
   for (let at = 0; at < slots.length; at += slotWords) {
     const high = slots[at] ?? 0;
     const low = slots[at + 1] ?? 0;
     const checksum = slots[at + 2] ?? 0;
-    if (checksum !== 0) larger.set([high, low, checksum], find(larger, high, low));
+    if (checksum !== 0) fill(larger, find(larger, high, low), high, low, checksum);
   }
   return larger;
 }

@@ -14,6 +14,11 @@ const sumModulus = 2 ** 48;
 /** Tables from here on belong to projections, and may differ between masters. */
 const firstProjectionTag = 0x60;
 
+/** The remainder of a sum that is less than one modulus out of range; `%` is slow for numbers this large. */
+function wrap(sum: number): number {
+  return sum < 0 ? sum + sumModulus : sum >= sumModulus ? sum - sumModulus : sum;
+}
+
 /** The number of rows and the sums of their checksums, which do not depend on the order of writes. */
 export class TableDigest {
   rowCount = 0;
@@ -33,11 +38,11 @@ export class TableDigest {
   /** Notes that a row's checksum changed; undefined = there is no such row. */
   change(key: Uint8Array, before: number | undefined, after: number | undefined): void {
     this.rowCount += Number(after !== undefined) - Number(before !== undefined);
-    const difference = sumModulus + (after ?? 0) - (before ?? 0);
+    const difference = ((after ?? 0) >>> 0) - ((before ?? 0) >>> 0);
     const tag = key[0] ?? 0;
     if (tag < firstProjectionTag && tag !== progressTable.tag && !isDerivedKey(key))
-      this.#sharedSum = (this.#sharedSum + difference) % sumModulus;
-    else this.#otherSum = (this.#otherSum + difference) % sumModulus;
+      this.#sharedSum = wrap(this.#sharedSum + difference);
+    else this.#otherSum = wrap(this.#otherSum + difference);
   }
 
   /** The sum for the rows that the state hash covers, which is equal on all masters at one log index; 6 bytes. */
