@@ -1,4 +1,5 @@
 import { writeFile } from "node:fs/promises";
+import { flushCompileCache } from "node:module";
 import { isHoldfastError } from "@holdfast/base";
 import { takeSettings, type EnvironmentSettings } from "./process-settings.ts";
 import { closeToOthers, makeFilesPrivate } from "./private-files.ts";
@@ -95,6 +96,8 @@ export async function runMain<T extends SettingsTable, L extends MainLogger>(
     const pidFile = program.pidFile?.(parsed.values);
     if (pidFile !== undefined) await writeFile(pidFile, `${process.pid}\n`);
     logger.info("process.started", { name: program.name });
+    // Node keeps compiled code only at a clean exit, but it is the start after a crash that has to be quick.
+    flushCompileCache();
     await Promise.race([stopWanted, ...(running.failed === undefined ? [] : [running.failed])]);
     await stopInTime(running, program.stopTimeoutMs ?? 15_000);
     logger.info("process.stopped", { name: program.name });
