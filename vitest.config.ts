@@ -1,6 +1,9 @@
 import { defineConfig } from "vitest/config";
 
-const exclude = ["**/node_modules/**", "**/dist/**"];
+/** Set by `npm run soak`. */
+const soakSeed = process.env["SOAK_SEED"];
+
+const exclude = ["**/node_modules/**", "**/dist/**", ...(soakSeed === undefined ? ["**/*.soak.*.test.ts"] : [])];
 const setupFiles = ["tools/test-setup.ts"];
 
 /** Node itself loads the code, as it does in the product. Through Vite every call between two modules costs a lookup. */
@@ -8,9 +11,6 @@ const experimental = { viteModuleRunner: false, nodeLoader: false };
 
 /** As long as Playwright waits for an element. The default of a second would make every poll a timed test. */
 const expect = { poll: { timeout: 30_000 } };
-
-/** Set by `npm run soak`. */
-const soakSeed = process.env["SOAK_SEED"];
 
 /** Only ends a test that hangs: how long a pure test takes depends on what else the machine does. */
 const pureTimeoutMs = 1_200_000;

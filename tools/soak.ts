@@ -1,8 +1,9 @@
+import { execFileSync } from "node:child_process";
 import { randomInt } from "node:crypto";
 import { availableParallelism, tmpdir } from "node:os";
 import path from "node:path";
 import { parseArgs } from "node:util";
-import { exitOnSignals, runSteps, type Step } from "./run-steps.ts";
+import { exitOnSignals, root, runSteps, type Step } from "./run-steps.ts";
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -33,6 +34,12 @@ function chaos(name: string, driver: string): Step {
   return script(name, "tests/chaos/src/main.ts", ...words);
 }
 
+/** Test files that do more in a soak. */
+function filesWithLongForms(): readonly string[] {
+  const search = ["grep", "--files-with-matches", "--fixed-strings", 'inject("isSoak")', "--", "*.test.ts"];
+  return execFileSync("git", search, { cwd: root, encoding: "utf8" }).trim().split("\n");
+}
+
 /** These need nothing but a processor, and run beside the others. */
 const simulatedParts: readonly Step[] = [
   tests("properties", "--unit"),
@@ -42,7 +49,7 @@ const simulatedParts: readonly Step[] = [
 ];
 
 const parts: readonly Step[] = [
-  tests("sizes", "--process", "repair.process", "limits.process"),
+  tests("long-forms", "--process", "--browser", ".soak.", ...filesWithLongForms()),
   chaos("chaos", "process"),
   chaos("containers", "container"),
   script("bit-rot", "tests/chaos/src/main.ts", "--bit-rot", "--seed", seed),

@@ -2,7 +2,7 @@ import { create } from "@bufbuild/protobuf";
 import { GetFileLayoutRequestSchema } from "@holdfast/proto/master/v1/master";
 import { decodeJoinToken } from "@holdfast/base";
 import type { Browser, Page } from "playwright-core";
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, inject, test } from "vitest";
 import { axeFindings } from "./src/accessibility.ts";
 import { launchBrowser, mustSkipBrowser, untilFocused, type Visitor } from "./src/browser.ts";
 import { chooseAction } from "./src/choose-action.ts";
@@ -288,7 +288,7 @@ describe.skipIf(mustSkipBrowser("admin"))("the actions of the admin page", () =>
     await guest.context.close();
   });
 
-  for (const theme of ["light", "dark"] as const) {
+  for (const theme of inject("isSoak") ? (["light", "dark"] as const) : (["light"] as const)) {
     test(`axe finds nothing in ${theme}, dialogs and tasks included`, async () => {
       await shown.fillDisks();
       const nodeId = await shown.nodeId("node-2");

@@ -1,5 +1,5 @@
 import type { Browser, Page } from "playwright-core";
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, inject, test } from "vitest";
 import { axeFindings } from "./src/accessibility.ts";
 import { launchBrowser, mustSkipBrowser, untilFocused, type Visitor } from "./src/browser.ts";
 import { chooseAction } from "./src/choose-action.ts";
@@ -102,10 +102,11 @@ describe.skipIf(mustSkipBrowser("replacing a node"))("replacing a node on the ad
     await dialog().getByRole("button", { name: "Make a join command" }).waitFor();
   });
 
-  for (const [theme, node] of [
-    ["light", "node-3"],
+  const variants = [
     ["dark", "node-2"],
-  ] as const) {
+    ["light", "node-3"],
+  ] as const;
+  for (const [theme, node] of inject("isSoak") ? variants : variants.slice(0, 1)) {
     test(`axe finds nothing in ${theme}, and nothing is beyond 360 px, before and after the start`, async () => {
       await shown.fillDisks();
       const phone = await shown.enter({ theme, width: 360, height: 740, isTouch: true, path: "/admin" });

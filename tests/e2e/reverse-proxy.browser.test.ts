@@ -10,7 +10,7 @@ import {
   testUser,
 } from "@holdfast/tests-conformance";
 import type { Browser, Page } from "playwright-core";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, inject, test } from "vitest";
 import { dropPaths, launchBrowser, mustSkipBrowser, openVisitor, rowOf, signIn } from "./src/browser.ts";
 import {
   documentedConfiguration,
@@ -82,7 +82,7 @@ describe.skipIf(mustSkipBrowser("reverse proxies"))("behind a reverse proxy", ()
     }
   }
 
-  for (const kind of proxyKinds) {
+  for (const kind of inject("isSoak") ? proxyKinds : (["nginx"] as const)) {
     test.skipIf(isMissing.get(kind))(`${kind}, with a minimal configuration over plain HTTP`, async () => {
       const proxy = await startProxy(kind, leastConfigurations[kind], cluster.port);
       await through(proxy, async () => {

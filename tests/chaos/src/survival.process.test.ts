@@ -6,7 +6,7 @@ import {
   startLocalCluster,
   waitFor,
 } from "@holdfast/tests-conformance";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, inject, it } from "vitest";
 import { type Acknowledged, findLosses, uploadUntil } from "./uploading-client.ts";
 
 /** Empty, inline, one chunk, slightly more than a chunk, several chunks. */
@@ -69,8 +69,8 @@ async function uploadDuring(
 
 describe("kill -9 in the middle of uploads loses nothing acknowledged", () => {
   it.each([
-    ["the leader, twice", ["leader", "leader"]],
-    ["chunkservers one after another", ["node-1", "node-3", "node-2"]],
+    ["the leader", inject("isSoak") ? ["leader", "leader"] : ["leader"]],
+    ["chunkservers", inject("isSoak") ? ["node-1", "node-3", "node-2"] : ["node-1"]],
     ["the gateway", ["gateway-1"]],
   ])("%s", async (_what, victims) => {
     const client = await signInAsNewUser(admin);

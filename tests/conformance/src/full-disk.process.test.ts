@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { Liveness } from "@holdfast/proto/model/v1/model";
-import { afterEach, expect, it } from "vitest";
+import { afterEach, expect, inject, it } from "vitest";
 import { type EdgeClient, signIn } from "./edge-client.ts";
 import { startLocalCluster } from "./local-cluster.ts";
 import { waitFor } from "./wait-for.ts";
@@ -115,7 +115,7 @@ async function makeRoomAndUseIt(origin: string): Promise<void> {
 }
 
 it.skipIf(!isRoot)(
-  "a cluster that was filled by uploads can be emptied, and what was deleted makes room at once, also after a restart",
+  "a cluster that was filled by uploads can be emptied, and what was deleted makes room at once",
   { timeout: 240_000 },
   async () => {
     const folder = await smallDisk(600 * 1024 * 1024);
@@ -127,10 +127,12 @@ it.skipIf(!isRoot)(
     const { bavail, blocks } = await statfs(folder);
     expect(bavail / blocks).toBeGreaterThan(0.05);
     await makeRoomAndUseIt(cluster.origin);
-    await uploadUntilFull(await signIn(cluster.origin), "second");
-    await cluster.stop();
-    cluster = await startLocalCluster({ dataPath });
-    await makeRoomAndUseIt(cluster.origin);
+    if (inject("isSoak")) {
+      await uploadUntilFull(await signIn(cluster.origin), "second");
+      await cluster.stop();
+      cluster = await startLocalCluster({ dataPath });
+      await makeRoomAndUseIt(cluster.origin);
+    }
     expect(cluster.output()).not.toMatch(/^\S+ ended/m);
   },
 );

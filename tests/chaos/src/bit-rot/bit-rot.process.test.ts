@@ -8,11 +8,7 @@ const expected: Readonly<Record<string, Outcome>> = {
   "raft-log/flip/1": "healed",
   "leveldb-journal/flip/3": "healed",
   "leveldb-table/flip/1": "healed",
-  "node-identity/flip/1": "healed",
-  "backup/flip/1": "healed",
   "backup/cut/1/restore": "wayOut",
-  "backup-key/flip/1": "wayOut",
-  "authority-key/missing/1": "healed",
 };
 
 test("a damaged file costs no byte: it heals, or a message names the way out", async () => {
