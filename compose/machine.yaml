@@ -1,4 +1,4 @@
-# One machine of a cluster (README.md). Every flag of npm start is a variable: docs/settings.md.
+# One machine of a cluster (README.md). Every flag of npm start is a variable: docs/reference/settings.md.
 services:
   machine:
     image: holdfast:local

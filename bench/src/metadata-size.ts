@@ -8,7 +8,9 @@ import type { Measurement } from "./measurement.ts";
 import { concurrently } from "./small-files.ts";
 import { buildsOf, startHoldfast } from "./versus-stores.ts";
 
-/** Outcomes of requests, digests of nodes, event log and ledgers stop growing (docs/formats/projections.md). */
+/**
+ * Outcomes of requests, digests of nodes, event log and ledgers stop growing (docs/reference/formats/projections.md).
+ */
 const boundedTags = [0x10, 0x11, 0x25, 0x60, 0x62, 0x64];
 
 /** Rows, and their bytes on disk, that a master keeps for each file of 16 KiB from 16 clients. */

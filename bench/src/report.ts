@@ -1,7 +1,7 @@
 import { cpus, totalmem } from "node:os";
 import type { Measurement } from "./measurement.ts";
 
-/** Prints a table for docs/performance.md, with machine and date. */
+/** Prints a table for docs/internals/performance.md, with machine and date. */
 export function printReport(measurements: readonly Measurement[]): void {
   const processor = cpus()[0]?.model.trim() ?? "unknown processor";
   console.log(

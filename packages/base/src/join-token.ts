@@ -29,8 +29,8 @@ const alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789
 const addressPattern = /^(?:\[[0-9A-Fa-f:.]{2,45}\]|[A-Za-z0-9.-]{1,253}):([0-9]{1,5})$/;
 
 /**
- * Encodes a token as one word (docs/formats/join-token.md): the prefix, a checksum of seven characters against typing
- * errors, and the fields in base64url. Throws RangeError for fields that `decodeJoinToken` would refuse.
+ * Encodes a token as one word (docs/reference/formats/join-token.md): the prefix, a checksum of seven characters
+ * against typing errors, and the fields in base64url. Throws RangeError for fields that `decodeJoinToken` would refuse.
  */
 export function encodeJoinToken(token: JoinToken): string {
   const fault = faultOf(token);

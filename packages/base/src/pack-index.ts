@@ -1,4 +1,7 @@
-/** The index that compaction puts at the end of a pack, so that a restore finds its files (docs/formats/chunk-file.md). */
+/**
+ * The index that compaction puts at the end of a pack, so that a restore finds its files
+ * (docs/reference/formats/chunk-file.md).
+ */
 const magic = 0x48_46_50_41_43_4b_49_58n;
 const entryBytes = 12;
 /** Packed files are larger. This bounds the work for a file that only looks like a pack. */

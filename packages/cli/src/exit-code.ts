@@ -83,7 +83,8 @@ export function toHoldfastError(thrown: unknown): HoldfastError {
   }
   const cause = error.cause;
   if (cause instanceof Error && "code" in cause && /CERT|LEAF_SIGNATURE/.test(String(cause.code))) {
-    const advice = "If the Drive has its own authority, its page /trust says how to install it (docs/https.md).";
+    const advice =
+      "If the Drive has its own authority, its page /trust says how to install it (docs/operations/https.md).";
     const message = `The server's certificate is not trusted: ${cause.message.replace(/;.*/, "")}. Nothing was sent. ${advice}`;
     return new HoldfastError("denied", message, { cause });
   }

@@ -73,7 +73,7 @@ export const gatewaySettings = defineSettings({
   trustedProxies: {
     type: "list",
     default: [],
-    help: "Addresses and networks of proxies that are believed about whom they ask for, with commas; docs/reverse-proxy.md.",
+    help: "Addresses and networks of proxies that are believed about whom they ask for, with commas; docs/operations/reverse-proxy.md.",
   },
   tlsCertificate: {
     type: "text",
@@ -86,7 +86,7 @@ export const gatewaySettings = defineSettings({
     type: "choice",
     choices: ["off", "acme", "private"],
     default: "off",
-    help: "Without such files: get certificates from a public authority, or from an own one (docs/https.md).",
+    help: "Without such files: get certificates from a public authority, or from an own one (docs/operations/https.md).",
   },
   tlsDirectory: { type: "text", default: "", isEmptyAllowed: true, help: "Folder in which their keys are kept." },
   acmeUrl: {
@@ -142,7 +142,7 @@ export const gatewaySettings = defineSettings({
     type: "text",
     default: "",
     isEmptyAllowed: true,
-    help: "Mail server for codes and links; empty = no e-mail is sent (docs/messages.md).",
+    help: "Mail server for codes and links; empty = no e-mail is sent (docs/operations/messages.md).",
   },
   smtpPort: {
     type: "integer",
@@ -187,7 +187,7 @@ export const gatewaySettings = defineSettings({
     type: "text",
     default: "",
     isEmptyAllowed: true,
-    help: "OpenID Connect provider with which people can sign in, as it names itself; empty = none (docs/single-sign-on.md).",
+    help: "OpenID Connect provider with which people can sign in, as it names itself; empty = none (docs/operations/single-sign-on.md).",
   },
   oidcName: {
     type: "text",

@@ -1,4 +1,5 @@
-// How the cluster is, asked with the ordinary gRPC library: ask-master.ts HOST:PORT CERTIFICATE.pem (see docs/grpc.md).
+// How the cluster is, asked with the ordinary gRPC library: ask-master.ts HOST:PORT CERTIFICATE.pem (see
+// docs/reference/grpc.md).
 import { readFileSync } from "node:fs";
 import { create, fromBinary, toBinary, toJsonString } from "@bufbuild/protobuf";
 import { Client, credentials } from "@grpc/grpc-js";

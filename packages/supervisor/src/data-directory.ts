@@ -189,8 +189,8 @@ async function readOrCreateIdentity(
 }
 
 /**
- * Records the format of the masters' data in the identity (docs/formats/projections.md). Masters of an older version
- * would refuse it anyway, but here there is one clear message.
+ * Records the format of the masters' data in the identity (docs/reference/formats/projections.md). Masters of an older
+ * version would refuse it anyway, but here there is one clear message.
  */
 async function keepFormat(dataPath: string, identity: ClusterIdentity): Promise<ClusterIdentity> {
   const texts = await Promise.all(
@@ -224,7 +224,7 @@ function refuseNewer(file: string, text: string, advice = ""): void {
 function lostIdentity(file: string, state: "damaged" | "missing"): HoldfastError {
   return new HoldfastError(
     "precondition",
-    `${file} is ${state}, and has no sound spare copy. Nothing was changed. Write it anew, as docs/formats/data-directory.md says.`,
+    `${file} is ${state}, and has no sound spare copy. Nothing was changed. Write it anew, as docs/reference/formats/data-directory.md says.`,
   );
 }
 

@@ -3,7 +3,7 @@ import path from "node:path";
 import { parseObject } from "@holdfast/base";
 import { writeFileDurably } from "@holdfast/runtime/node";
 
-/** Join secrets and identities of this machine's chunkservers (docs/formats/data-directory.md). */
+/** Join secrets and identities of this machine's chunkservers (docs/reference/formats/data-directory.md). */
 export interface JoinFiles {
   /** Stores the secret of a join token for a new node; durable when it settles. */
   keep(name: string, joinSecret: string): Promise<void>;

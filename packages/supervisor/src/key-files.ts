@@ -1,7 +1,7 @@
 import { glob, stat } from "node:fs/promises";
 import path from "node:path";
 
-/** The keys and secrets that stay in a data directory (docs/formats/data-directory.md). */
+/** The keys and secrets that stay in a data directory (docs/reference/formats/data-directory.md). */
 const keyFilePatterns = [
   "{authority.pem,join.secret,sealing.keys,backup.key,machine.json}{,.spare}",
   "node-*.join",

@@ -10,7 +10,7 @@ export interface LocalNodesContent {
   readonly stopped: readonly string[];
 }
 
-/** `<data>/local-nodes.json` (docs/formats/data-directory.md). */
+/** `<data>/local-nodes.json` (docs/reference/formats/data-directory.md). */
 export interface LocalNodesFile {
   readonly content: LocalNodesContent;
   /** Durable when it settles. */

@@ -105,7 +105,7 @@ async function main(): Promise<number> {
   const missing = missingTransports(parsed.values);
   if (missing !== "" && cluster.origin !== undefined) {
     report(
-      `No way to send ${missing} is set (docs/messages.md): codes and links wait in the outbox, npx holdfast admin outbox.`,
+      `No way to send ${missing} is set (docs/operations/messages.md): codes and links wait in the outbox, npx holdfast admin outbox.`,
     );
   }
   output.write(`Holdfast is ready: ${cluster.origin ?? "this machine has joined; the page is served by others."}\n`);

@@ -23,7 +23,7 @@ const ownSuffixes = /(\.spare)?(\.new|\.tmp)?$/;
 
 /** What to do when `node.json` and its spare copy are both lost. */
 export const lostIdentityAdvice =
-  "Copy node.json from another disk of this node, or write it anew (docs/formats/node-files.md). If other nodes hold every chunk, replace the node instead.";
+  "Copy node.json from another disk of this node, or write it anew (docs/reference/formats/node-files.md). If other nodes hold every chunk, replace the node instead.";
 
 export interface FoundFile {
   readonly directory: string;

@@ -28,7 +28,7 @@ interface SavedIdentity {
 
 const fileName = "node.json";
 
-/** A node's identity, stored in `node.json` (docs/formats/node-files.md). It never changes cluster. */
+/** A node's identity, stored in `node.json` (docs/reference/formats/node-files.md). It never changes cluster. */
 export class NodeIdentity {
   /** Whether this start created the identity. */
   readonly isNew: boolean;

@@ -5,7 +5,7 @@ import { blockSizeBytes } from "./block-checksums.ts";
 import { chunkLengthBytesMax } from "./chunk-store.ts";
 import type { ChunkFacts, ChunkKey } from "./chunk-store.ts";
 
-/** The byte format of chunk files is specified in docs/formats/chunk-file.md. */
+/** The byte format of chunk files is specified in docs/reference/formats/chunk-file.md. */
 export const footerSizeBytes = 128;
 const magic = Buffer.from("HFCHUNK\n", "ascii");
 const formatVersion = 1;

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { ChunkIndex, copyDigest } from "./chunk-index.ts";
 
 describe("ChunkIndex", () => {
-  it("computes digests as docs/formats/chunk-file.md specifies", () => {
+  it("computes digests as docs/reference/formats/chunk-file.md specifies", () => {
     expect(copyDigest({ chunkId: 1, generation: 1, lengthBytes: 4_194_304 })).toBe(55_737_133_733_294);
   });
 

@@ -10,7 +10,7 @@ const generationUnit = 2 ** 27;
 const slotsMin = 1024;
 const scratch = Buffer.alloc(16);
 
-/** Digest of one copy, 48 bits (docs/formats/chunk-file.md, "Digest of the inventory"). */
+/** Digest of one copy, 48 bits (docs/reference/formats/chunk-file.md, "Digest of the inventory"). */
 export function copyDigest(chunk: HeldChunk): number {
   scratch.writeUInt32BE(Math.floor(chunk.chunkId / 2 ** 32), 0);
   scratch.writeUInt32BE(chunk.chunkId >>> 0, 4);

@@ -1,6 +1,6 @@
 import type { ChunkKey } from "./chunk-store.ts";
 
-/** Folders and file names below a data directory (docs/formats/chunk-file.md). */
+/** Folders and file names below a data directory (docs/reference/formats/chunk-file.md). */
 export class ChunkPaths {
   readonly chunks: string;
   readonly temporary: string;

@@ -134,7 +134,7 @@ export interface ChunkStore {
    * those of the disk.
    */
   restore(key: ChunkKey): Promise<void>;
-  /** Digests of all 256 buckets in order, from memory (docs/formats/chunk-file.md). */
+  /** Digests of all 256 buckets in order, from memory (docs/reference/formats/chunk-file.md). */
   bucketDigests(): readonly number[];
   /** The copies in a bucket, in any order. */
   listBucket(bucket: number): readonly HeldChunk[];

@@ -203,7 +203,7 @@ describe("FileChunkStore", () => {
       expect(inventory.events).toEqual(["added 1.1", "corrupt 1.1"]);
     }));
 
-  it("is the format that docs/formats/chunk-file.md describes", () =>
+  it("is the format that docs/reference/formats/chunk-file.md describes", () =>
     inWorld(async ({ store, process }) => {
       await writeChunk(store, 1, sampleBytes(65_537));
       const file = await process.disk.readFile(fileOf(1));

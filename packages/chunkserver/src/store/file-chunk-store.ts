@@ -29,7 +29,9 @@ import { Quarantine } from "./quarantine.ts";
 import { removalUncertain, noSuchCopy, StoredCopies } from "./stored-copies.ts";
 import { trimmedMeanwhile, WritingCopies } from "./writing-copies.ts";
 
-/** Stores each chunk in a file of its own (docs/formats/chunk-file.md). Create it with `openFileChunkStore`. */
+/**
+ * Stores each chunk in a file of its own (docs/reference/formats/chunk-file.md). Create it with `openFileChunkStore`.
+ */
 export class FileChunkStore implements ChunkStore {
   readonly #options: FileChunkStoreOptions;
   readonly #paths: ChunkPaths;

@@ -15,7 +15,10 @@ const flushBytesMin = 480 * 1024;
 /** How much of one write may wait for the disk before its sender has to wait. */
 const windowBytesMax = 2 * 1024 * 1024;
 
-/** Chunks from this size on are written past the page cache (docs/adr/0029-large-chunks-bypass-the-page-cache.md). */
+/**
+ * Chunks from this size on are written past the page cache
+ * (docs/internals/adr/0029-large-chunks-bypass-the-page-cache.md).
+ */
 const uncachedBytesMin = 1024 * 1024;
 
 export interface ChunkWriteHost {

@@ -32,7 +32,7 @@ export const adminTestMessage: Command = {
     output.document({ address, isSent: !isKept });
     output.line(
       isKept
-        ? "No way to send this is set (docs/messages.md), so the message is in the outbox: holdfast admin outbox"
+        ? "No way to send this is set (docs/operations/messages.md), so the message is in the outbox: holdfast admin outbox"
         : `The message to ${address} was taken.`,
     );
   },

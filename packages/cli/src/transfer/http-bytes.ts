@@ -19,7 +19,7 @@ export class BodyRefusedError extends HoldfastError {
   }
 }
 
-/** An HTTP request for file content (docs/http-api.md). */
+/** An HTTP request for file content (docs/reference/http-api.md). */
 export interface BytesRequest {
   readonly method: "GET" | "PUT" | "POST";
   /** Path from "/api" on, with its query. */

@@ -2,7 +2,7 @@ import type { ServerResponse } from "node:http";
 import { HoldfastError, type ErrorKind } from "@holdfast/base";
 import { internalError } from "../services/connect-errors.ts";
 
-/** HTTP status of each error kind; a missing kind is a type error. docs/http-api.md lists them. */
+/** HTTP status of each error kind; a missing kind is a type error. docs/reference/http-api.md lists them. */
 export const statusByKind = {
   invalidArgument: 400,
   notFound: 404,

@@ -9,7 +9,7 @@ const recordBytesMax = 64 << 20;
 
 /**
  * The file `snapshot` in a master's folder: all rows at one log index, from which damaged tables are rebuilt. Format:
- * docs/formats/raft-snapshot.md.
+ * docs/reference/formats/raft-snapshot.md.
  */
 export class SnapshotFile {
   readonly #disk: Disk;

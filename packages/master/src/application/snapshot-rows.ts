@@ -1,7 +1,7 @@
 import { HoldfastError } from "@holdfast/base";
 import type { KeyValueChange } from "@holdfast/runtime";
 
-/** Key and value length. See docs/formats/raft-snapshot.md. */
+/** Key and value length. See docs/reference/formats/raft-snapshot.md. */
 const rowHeaderBytes = 8;
 
 /** Serialises rows of a store in key order. */

@@ -30,7 +30,7 @@ export interface RecentHistoryOptions {
 /**
  * The last half hour of samples, on every master (with many nodes, less of single nodes). The leader takes a sample
  * every five seconds; the other masters fetch them, so that a new leader can continue the history. Kept in memory only;
- * see docs/adr.
+ * see docs/internals/adr.
  */
 export class RecentHistory {
   readonly #options: RecentHistoryOptions;

@@ -33,7 +33,7 @@ interface QueuedChange {
   readonly reject: (error: HoldfastError) => void;
 }
 
-/** The log in a folder with segment files. Format: docs/formats/raft-log.md. */
+/** The log in a folder with segment files. Format: docs/reference/formats/raft-log.md. */
 export class FileLogStore implements LogStore {
   readonly boot: LogBoot;
   readonly intent: SnapshotMeta | undefined;

@@ -2,7 +2,7 @@ import { createHash, hash } from "node:crypto";
 import { crc32 } from "node:zlib";
 import { assert, equalBytes } from "@holdfast/base";
 
-/** Size of a record's header. Format: docs/formats/raft-log.md. */
+/** Size of a record's header. Format: docs/reference/formats/raft-log.md. */
 export const recordHeaderBytes = 64;
 /** Records begin at multiples of this, which speeds up the search for the next record after damage. */
 export const recordAlignmentBytes = 8;

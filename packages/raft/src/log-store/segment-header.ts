@@ -2,7 +2,7 @@ import { crc32 } from "node:zlib";
 import { assert, equalBytes } from "@holdfast/base";
 import { chainBytes } from "./record.ts";
 
-/** Size of a segment's header: one disk sector. Format: docs/formats/raft-log.md. */
+/** Size of a segment's header: one disk sector. Format: docs/reference/formats/raft-log.md. */
 export const segmentHeaderBytes = 512;
 /** Size of the random id of a log folder. */
 export const incarnationBytes = 16;

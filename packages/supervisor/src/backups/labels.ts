@@ -32,8 +32,8 @@ interface Position extends Written {
 type LabelsSource = Pick<LeaderLink, "fetchLabels" | "fetchBackup">;
 
 /**
- * Keeps the labels of all files beside the chunks of this machine's first node (docs/formats/labels.md). New labels are
- * appended also while a rewrite fills a second file, which can take long.
+ * Keeps the labels of all files beside the chunks of this machine's first node (docs/reference/formats/labels.md). New
+ * labels are appended also while a rewrite fills a second file, which can take long.
  */
 export class Labels {
   readonly #node: string;

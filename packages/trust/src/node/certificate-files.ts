@@ -10,7 +10,8 @@ const fileName = "certificate.pem";
 
 /**
  * Reads a node's certificate, its key and the authority's certificate from its data directories
- * (docs/formats/node-files.md). Repairs a damaged file from its spare copy. Undefined if no directory has a sound one.
+ * (docs/reference/formats/node-files.md). Repairs a damaged file from its spare copy. Undefined if no directory has a
+ * sound one.
  */
 export async function readCertificateFiles(directories: readonly string[]): Promise<TlsCredentials | undefined> {
   for (const directory of directories) {

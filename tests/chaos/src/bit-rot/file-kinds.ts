@@ -44,7 +44,9 @@ const recordKeysFile = /^node-1\/labels\/keys\.age$/;
 const hexDigits = /([0-9a-f]{64})/;
 const pemBody = /\n([A-Za-z0-9+/]{64})(?=\n)/;
 
-/** Every kind of file that Holdfast keeps (docs/formats/data-directory.md). A file of no kind fails the sweep. */
+/**
+ * Every kind of file that Holdfast keeps (docs/reference/formats/data-directory.md). A file of no kind fails the sweep.
+ */
 export const fileKinds: readonly FileKind[] = [
   { name: "raft-log", pattern: /^master-\d+\/raft\/log-[0-9a-f]{16}$/, afterSnapshot: "also" },
   { name: "raft-identity", pattern: /^master-\d+\/raft\/identity$/ },

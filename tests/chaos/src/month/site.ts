@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { hash } from "node:crypto";
-import { globSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { mkdir, mkdtemp, readdir, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
@@ -16,9 +16,13 @@ import { Users } from "./users.ts";
 const names = ["cellar", "attic", "slip", "loft", "shelf", "laptop"] as const;
 type Hosts = Readonly<Record<(typeof names)[number], Host>>;
 
-/** The commands in docs/operations, without those for sudo and git. */
-export const documentedLines: readonly string[] = globSync(path.join(repository, "docs/operations/*.md")).flatMap(
-  (file) => readFileSync(file, "utf8").match(/(?<=^ *)np[mx] .*$/gm) ?? [],
+/** The pages of docs/operations about the life of a cluster of several machines. */
+const pages = ["machines", "service", "health", "backup", "upgrade", "losses"];
+
+/** The commands on these pages, without those for sudo and git. */
+export const documentedLines: readonly string[] = pages.flatMap(
+  (page) =>
+    readFileSync(path.join(repository, `docs/operations/${page}.md`), "utf8").match(/(?<=^ *)np[mx] .*$/gm) ?? [],
 );
 
 /** Five servers, the administrator's laptop, and the people who use them. */

@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
 
 /**
- * A parser for chunk files that was written only from docs/formats/chunk-file.md. It shares no code with the product,
- * so that a bug cannot be in both.
+ * A parser for chunk files that was written only from docs/reference/formats/chunk-file.md. It shares no code with the
+ * product, so that a bug cannot be in both.
  */
 export interface ParsedChunk {
   /** 16 hex digits. */

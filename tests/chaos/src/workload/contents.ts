@@ -25,7 +25,7 @@ export function sha256Of(bytes: Uint8Array): string {
   return createHash("sha256").update(bytes).digest("hex");
 }
 
-/** See `inlineBytesMax` in docs/http-api.md. */
+/** See `inlineBytesMax` in docs/reference/http-api.md. */
 const inlineBytesMax = 4096;
 
 /** Splits content into chunks of equal size; the last one can be shorter. */

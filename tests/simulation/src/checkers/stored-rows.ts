@@ -3,7 +3,7 @@ import type { MemoryStoreData, SimMachine, SimWorld } from "@holdfast/runtime/si
 
 const pollMs = 250;
 
-/** The store that a master's `projections.current` names (docs/formats/projections.md). */
+/** The store that a master's `projections.current` names (docs/reference/formats/projections.md). */
 export function activeTables(machine: SimMachine): MemoryStoreData {
   const pointer = new Map(machine.disk.data.files()).get("/data/projections.current");
   const [folder] = new TextDecoder().decode(pointer?.read(0, pointer.sizeBytes)).split(" ");

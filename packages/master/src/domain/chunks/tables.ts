@@ -124,7 +124,7 @@ export const copySetChunkTable = defineTable({
 
 /** The expected content of an inventory bucket. */
 export interface NodeBucketRow {
-  /** See docs/formats/chunk-file.md, "Digest of the inventory". */
+  /** See docs/reference/formats/chunk-file.md, "Digest of the inventory". */
   readonly digest: number;
   readonly chunkCount: number;
 }

@@ -71,7 +71,10 @@ const fileWithVersionCodec = record<FileWithVersion>({
   appPasswordId: later(optionalUint),
 });
 
-/** Encodes the rows of `entryTable`. A file with `onlyVersion` has a shorter layout (docs/formats/projections.md). */
+/**
+ * Encodes the rows of `entryTable`. A file with `onlyVersion` has a shorter layout
+ * (docs/reference/formats/projections.md).
+ */
 export const entryCodec: ValueCodec<EntryRecord> = {
   encode: (entry) => {
     if (entry.onlyVersion === undefined) return plainCodec.encode(entry);

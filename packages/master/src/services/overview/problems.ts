@@ -157,7 +157,7 @@ function* ofNodes({ status }: ClusterView, machine: Machine): Found {
           subject,
           title: `A disk of ${name} has failed`,
           cause: `${path} takes no writes.`,
-          action: "Replace it (docs/machines.md).",
+          action: "Replace it (docs/operations/nodes.md).",
         };
       // The supervisor's figure, which counts other programs' files too, already stands for this disk.
       else if (!isFilled(machine.condition?.diskUsedBytes ?? 0n, machine.condition?.diskFreeBytes ?? 0n))

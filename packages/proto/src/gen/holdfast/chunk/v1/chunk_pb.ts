@@ -812,7 +812,8 @@ export const ChunkRecoveryService: GenService<{
     output: typeof RestoreReplicaResponseSchema;
   },
   /**
-   * Says which versions a pack was made for by compaction (docs/formats/chunk-file.md). Errors: tooBusy, diskFailed.
+   * Says which versions a pack was made for by compaction (docs/reference/formats/chunk-file.md). Errors: tooBusy,
+   * diskFailed.
    *
    * @generated from rpc holdfast.chunk.v1.ChunkRecoveryService.ReadPackIndex
    */

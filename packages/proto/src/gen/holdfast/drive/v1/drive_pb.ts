@@ -3,7 +3,7 @@
 /* eslint-disable */
 
 // The API of the gateway for the web page and the command line, over Connect. File contents use plain HTTP
-// (docs/http-api.md).
+// (docs/reference/http-api.md).
 
 import type { GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";

@@ -7202,7 +7202,7 @@ export type BackupRecord = Message<"holdfast.master.v1.BackupRecord"> & {
     case: "header";
   } | {
     /**
-     * A piece of a snapshot (docs/formats/raft-snapshot.md).
+     * A piece of a snapshot (docs/reference/formats/raft-snapshot.md).
      *
      * @generated from field: bytes rows = 2;
      */
@@ -8001,7 +8001,8 @@ export const WatchService: GenService<{
  */
 export const BackupService: GenService<{
   /**
-   * Streams a backup (docs/formats/backup.md) with every change that was acknowledged before. Only the leader answers.
+   * Streams a backup (docs/reference/formats/backup.md) with every change that was acknowledged before. Only the leader
+   * answers.
    *
    * @generated from rpc holdfast.master.v1.BackupService.Backup
    */
