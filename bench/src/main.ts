@@ -1,17 +1,17 @@
 import { parseArgs } from "node:util";
-import { measureAppPasswords } from "./app-passwords.ts";
-import { measureMetadataSize } from "./metadata-size.ts";
-import { measureRealInput } from "./real-input.ts";
-import { measureScale, type ScaleState, scaleStates } from "./scale.ts";
-import { measureSearch } from "./search.ts";
-import { measureSignIns } from "./sign-ins.ts";
-import { measureSmallFiles } from "./small-files.ts";
-import { measureThumbnails } from "./thumbnails.ts";
-import { measureTransfer } from "./transfer.ts";
+import { measureAppPasswords } from "./accounts/app-passwords.ts";
+import { measureMetadataSize } from "./versus/metadata-size.ts";
+import { measureRealInput } from "./files/real-input.ts";
+import { measureScale, type ScaleState, scaleStates } from "./scale/scale.ts";
+import { measureSearch } from "./files/search.ts";
+import { measureSignIns } from "./accounts/sign-ins.ts";
+import { measureSmallFiles } from "./files/small-files.ts";
+import { measureThumbnails } from "./files/thumbnails.ts";
+import { measureTransfer } from "./files/transfer.ts";
 import type { Measurement } from "./measurement.ts";
 import { printReport } from "./report.ts";
 import { startLocalCluster } from "@holdfast/tests-conformance";
-import { measureVersus } from "./versus.ts";
+import { measureVersus } from "./versus/versus.ts";
 
 /** Each benchmark runs on a new cluster, so that one does not fill the caches for another. */
 const benches: Readonly<Record<string, (options: BenchOptions) => Promise<readonly Measurement[]>>> = {

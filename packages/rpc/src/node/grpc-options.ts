@@ -40,7 +40,7 @@ interface Http2Session {
 /**
  * Increases the HTTP/2 receive windows of a grpc-js server. grpc-js 1.14 only does so for clients; with Node's default
  * of 64 KiB a server receives 0.2 instead of 0.8 GB/s. It uses a private field of grpc-js; if that is missing, a
- * warning is logged and the server is only slower. `rpc-throughput` in bench/ measures it.
+ * warning is logged and the server is only slower. bench/src/rpc/throughput.ts measures it.
  */
 export function raiseServerWindows(server: Server, logger: Logger): void {
   const http2Servers: unknown = Reflect.get(server, "http2Servers");

@@ -5,12 +5,12 @@ import { setTimeout as delay } from "node:timers/promises";
 import { scaleCapacityBytes, scaleChunkBytes, type ScaleSize } from "@holdfast/master/testing/scale";
 import { Liveness } from "@holdfast/proto/model/v1/model";
 import { percentile, spread } from "@holdfast/tests-conformance";
-import type { Measurement } from "./measurement.ts";
-import { makeCluster, placeOf, type ScaleCluster } from "./scale-cluster.ts";
-import { idsBetween, ScaleFleet } from "./scale-fleet.ts";
-import type { NodeCounts } from "./scale-node.ts";
-import { ScaleMaster } from "./scale-master.ts";
-import { ScaleQuestions } from "./scale-questions.ts";
+import type { Measurement } from "../measurement.ts";
+import { makeCluster, placeOf, type ScaleCluster } from "./cluster.ts";
+import { idsBetween, ScaleFleet } from "./fleet.ts";
+import type { NodeCounts } from "./node.ts";
+import { ScaleMaster } from "./master.ts";
+import { ScaleQuestions } from "./questions.ts";
 
 /** The phases of the benchmark, in order. */
 export const scaleStates = ["rest", "answers", "scrub", "lost", "node", "zone", "added", "restart"] as const;

@@ -7,7 +7,7 @@ import { Readable } from "node:stream";
 import { promisify } from "node:util";
 import type * as conformance from "@holdfast/tests-conformance";
 import { testUser, waitFor } from "@holdfast/tests-conformance";
-import { cpuSeconds, cpuSecondsOf } from "./measurement.ts";
+import { cpuSeconds, cpuSecondsOf } from "../measurement.ts";
 
 /** A running store. What it can't do is left out. */
 export interface Store {
@@ -62,7 +62,7 @@ export function buildsOf(others: readonly string[]): readonly { readonly name: s
   const commitOf = (cwd: string) =>
     execFileSync("git", ["rev-parse", "--short=7", "HEAD"], { cwd, encoding: "utf8" }).trim();
   return [
-    { name: "this build", checkout: path.join(import.meta.dirname, "../..") },
+    { name: "this build", checkout: path.join(import.meta.dirname, "../../..") },
     ...others.map((checkout) => ({ name: commitOf(checkout), checkout })),
   ];
 }

@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { type EdgeClient, type LocalCluster, signIn, spread } from "@holdfast/tests-conformance";
-import { type Measurement, measureMemory } from "./measurement.ts";
+import { type Measurement, measureMemory } from "../measurement.ts";
 
 const clientCount = 16;
 

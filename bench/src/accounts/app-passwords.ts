@@ -1,6 +1,6 @@
 import { percentile } from "@holdfast/tests-conformance";
-import { startSimulatedGateway } from "../../packages/gateway/src/testing/simulated-gateway.ts";
-import type { Measurement } from "./measurement.ts";
+import { startSimulatedGateway } from "../../../packages/gateway/src/testing/simulated-gateway.ts";
+import type { Measurement } from "../measurement.ts";
 
 const requests = 200_000;
 const programs = 100;

@@ -1,8 +1,8 @@
-import { createRaft } from "../../packages/raft/src/core/create-raft.ts";
-import { defaultConfig, type DurableState } from "../../packages/raft/src/core/config.ts";
-import type { Message } from "../../packages/raft/src/core/messages.ts";
-import type { RaftCore } from "../../packages/raft/src/core/raft-core.ts";
-import type { LogIndex, PeerId, Term } from "../../packages/raft/src/core/types.ts";
+import { createRaft } from "../../../packages/raft/src/core/create-raft.ts";
+import { defaultConfig, type DurableState } from "../../../packages/raft/src/core/config.ts";
+import type { Message } from "../../../packages/raft/src/core/messages.ts";
+import type { RaftCore } from "../../../packages/raft/src/core/raft-core.ts";
+import type { LogIndex, PeerId, Term } from "../../../packages/raft/src/core/types.ts";
 
 const ids = [1, 2, 3] as PeerId[];
 const boot: DurableState = {

@@ -1,7 +1,7 @@
-// The other side of raft-raw-limits.ts: node raft-raw-peer.ts LOG RECORD_BYTES. A request that begins with 0 is sent back,
+// The other side of raw-limits.ts: node raw-peer.ts LOG RECORD_BYTES. A request that begins with 0 is sent back,
 // one that begins with 1 is a record to be appended and answered with one byte. One request at a time, in one piece.
 import { createServer } from "node:net";
-import { openRawLog } from "./raft-raw-log.ts";
+import { openRawLog } from "./raw-log.ts";
 
 const [, , path = "", recordBytes = ""] = process.argv;
 const log = openRawLog(path, Number(recordBytes));

@@ -1,7 +1,7 @@
 /**
  * What the network costs alone: no disk, no hashes. Every node is a process of its own on loopback.
  *
- *   node bench/rpc-throughput.ts [--mib 512]
+ *   node bench/src/rpc/throughput.ts [--mib 512]
  *
  * Prints MB/s and core-seconds per GB (all processes) for: one hop up, one hop down, the forward chain over three
  * nodes (client -> a -> b -> c, acknowledged by all), and small writes per second, with grpc-js and with the lean

@@ -4,9 +4,9 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { percentile } from "@holdfast/tests-conformance";
-import type { Measurement } from "./measurement.ts";
-import { makeTree } from "./real-input.ts";
-import { buildsOf, startHoldfast, startSeaweed, type Store } from "./versus-stores.ts";
+import type { Measurement } from "../measurement.ts";
+import { makeTree } from "../files/real-input.ts";
+import { buildsOf, startHoldfast, startSeaweed, type Store } from "./stores.ts";
 
 export interface VersusOptions {
   /** Other checkouts, with their packages installed. */

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { CommandLine, type LocalCluster, testUser } from "@holdfast/tests-conformance";
-import { type Measurement, measureMemory } from "./measurement.ts";
+import { type Measurement, measureMemory } from "../measurement.ts";
 
 const mebibyte = 1024 * 1024;
 const oddNames = ["with space.txt", "Übermut.txt", "🎈 party.txt", `quote'"s.txt`, ".hidden", "empty"];
@@ -121,7 +121,7 @@ async function killEachKind(cluster: LocalCluster): Promise<readonly string[]> {
 
 /** Copies files from node_modules with their folders, and adds files with unusual names. */
 export async function makeTree(tree: string, fileCount: number, fileBytesMax = 4 * mebibyte): Promise<number> {
-  const source = path.resolve(import.meta.dirname, "../../node_modules/.pnpm");
+  const source = path.resolve(import.meta.dirname, "../../../node_modules/.pnpm");
   let count = 0;
   for (const name of oddNames) {
     await mkdir(path.join(tree, "odd names"), { recursive: true });

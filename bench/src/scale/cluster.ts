@@ -4,9 +4,9 @@ import { cp, link, mkdir, readdir, readFile, rm, writeFile } from "node:fs/promi
 import path from "node:path";
 import { deserialize, serialize } from "node:v8";
 import type { FilledStore, ScaleSize } from "@holdfast/master/testing/scale";
-import type { FillOrder } from "./scale-fill.ts";
-import { ScaleFleet } from "./scale-fleet.ts";
-import { joinSecret, ScaleMaster } from "./scale-master.ts";
+import type { FillOrder } from "./fill.ts";
+import { ScaleFleet } from "./fleet.ts";
+import { joinSecret, ScaleMaster } from "./master.ts";
 
 /** Buckets of an inventory, and nodes that can be added later. */
 const bucketCount = 256;
@@ -64,7 +64,7 @@ async function joinNodes(data: string, size: ScaleSize): Promise<void> {
 }
 
 async function fill(order: FillOrder): Promise<FilledStore> {
-  const child = fork(path.join(import.meta.dirname, "scale-fill.ts"), {
+  const child = fork(path.join(import.meta.dirname, "fill.ts"), {
     execArgv: ["--max-semi-space-size=64"],
     serialization: "advanced",
   });

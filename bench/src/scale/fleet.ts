@@ -2,7 +2,7 @@ import { type ChildProcess, fork } from "node:child_process";
 import { once } from "node:events";
 import path from "node:path";
 import type { ScaleSize } from "@holdfast/master/testing/scale";
-import type { NodeCounts } from "./scale-node.ts";
+import type { NodeCounts } from "./node.ts";
 
 /** Configuration and state of the simulated nodes. */
 export interface NodesPlace {
@@ -29,7 +29,7 @@ export class ScaleFleet {
   readonly #ended: Promise<never>;
 
   constructor() {
-    this.#child = fork(path.join(import.meta.dirname, "scale-nodes.ts"), { serialization: "advanced" });
+    this.#child = fork(path.join(import.meta.dirname, "nodes.ts"), { serialization: "advanced" });
     this.#ended = once(this.#child, "exit").then(() => {
       throw new Error("the process of the simulated nodes ended");
     });

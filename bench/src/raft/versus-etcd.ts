@@ -1,6 +1,6 @@
 // Our Raft beside etcd on this machine, in one run: three members on loopback, each with its default fsync.
 // etcd's own load tool drives etcd (`etcdctl check perf`: keys of 256 B, values of 1 KiB); our load has as many callers.
-// Needs Debian's etcd-server and etcd-client. node bench/src/raft-versus-etcd.ts [--load xl] [--seconds 20] [--bytes 256]
+// Needs Debian's etcd-server and etcd-client. node bench/src/raft/versus-etcd.ts [--load xl] [--seconds 20] [--bytes 256]
 import { execFile, spawn, type ChildProcess } from "node:child_process";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { freePorts } from "@holdfast/tests-conformance";
-import { ProcessCluster } from "../../packages/raft/test/process-cluster.ts";
+import { ProcessCluster } from "../../../packages/raft/test/process-cluster.ts";
 
 /** Number of clients for each load of `check perf`, as its help says. */
 const clientsOf: Readonly<Record<string, number>> = { s: 50, m: 200, l: 500, xl: 1000 };

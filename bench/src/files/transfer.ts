@@ -4,7 +4,7 @@ import { mkdtemp, open, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { CommandLine, type LocalCluster, signIn, testUser } from "@holdfast/tests-conformance";
-import { cpuSeconds, type Measurement, measureMemory } from "./measurement.ts";
+import { cpuSeconds, type Measurement, measureMemory } from "../measurement.ts";
 
 const mebibyte = 1024 * 1024;
 

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { must } from "@holdfast/base";
-import { openRawLog, type RawLog } from "./raft-raw-log.ts";
+import { openRawLog, type RawLog } from "./raw-log.ts";
 
 /** Overhead of a log record: header, metadata of the entry, padding. */
 const recordExtraBytes = 80;
@@ -74,7 +74,7 @@ class RawPeer {
   }
 
   static async start(path: string, recordBytes: number): Promise<RawPeer> {
-    const script = fileURLToPath(new URL("raft-raw-peer.ts", import.meta.url));
+    const script = fileURLToPath(new URL("raw-peer.ts", import.meta.url));
     const child = fork(script, [path, String(recordBytes)]);
     const [port] = (await once(child, "message")) as [number];
     const socket = connect(port, "127.0.0.1").setNoDelay(true);

@@ -1,7 +1,7 @@
 // Kills the leader of three real Raft members again and again: time from the kill to the next applied proposal.
-// node bench/src/raft-failover.ts [--kills 50]
+// node bench/src/raft/failover.ts [--kills 50]
 import { parseArgs } from "node:util";
-import { ProcessCluster } from "../../packages/raft/test/process-cluster.ts";
+import { ProcessCluster } from "../../../packages/raft/test/process-cluster.ts";
 
 const { values } = parseArgs({ options: { kills: { type: "string", default: "50" } } });
 const cluster = await ProcessCluster.create(3);

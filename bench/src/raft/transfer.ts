@@ -1,9 +1,9 @@
 // Planned hand-overs of three real Raft members under load: whether a proposal that was taken ever fails, and how long the
 // longest pause is. A proposal that a member refuses because it does not lead (any more) goes to the next one.
-// node bench/src/raft-transfer.ts [--transfers 50] [--callers 64]
+// node bench/src/raft/transfer.ts [--transfers 50] [--callers 64]
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
-import { ProcessCluster } from "../../packages/raft/test/process-cluster.ts";
+import { ProcessCluster } from "../../../packages/raft/test/process-cluster.ts";
 
 const { values } = parseArgs({
   options: { transfers: { type: "string", default: "50" }, callers: { type: "string", default: "64" } },

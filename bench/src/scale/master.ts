@@ -5,10 +5,10 @@ import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { freePorts } from "@holdfast/tests-conformance";
-import type { ProbeAnswer, ProbeQuestion } from "./scale-probe.ts";
+import type { ProbeAnswer, ProbeQuestion } from "./probe.ts";
 
-const mainPath = path.resolve(import.meta.dirname, "../../packages/master/src/main.ts");
-const probePath = path.join(import.meta.dirname, "scale-probe.ts");
+const mainPath = path.resolve(import.meta.dirname, "../../../packages/master/src/main.ts");
+const probePath = path.join(import.meta.dirname, "probe.ts");
 
 /** The simulated nodes join with this secret. */
 export const joinSecret = "the join secret of a cluster that is only measured";

@@ -18,7 +18,7 @@ import {
   type HeartbeatResponse,
 } from "@holdfast/proto/master/v1/master";
 import type { Network } from "@holdfast/rpc";
-import type { NodesPlace } from "./scale-fleet.ts";
+import type { NodesPlace } from "./fleet.ts";
 
 const bucketCount = 256;
 const generation = 1;

@@ -4,9 +4,9 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import type { KeyValueChange } from "@holdfast/runtime";
 import { openLevelStore } from "@holdfast/runtime/node";
-import type { Measurement } from "./measurement.ts";
-import { concurrently } from "./small-files.ts";
-import { buildsOf, startHoldfast } from "./versus-stores.ts";
+import type { Measurement } from "../measurement.ts";
+import { concurrently } from "../files/small-files.ts";
+import { buildsOf, startHoldfast } from "./stores.ts";
 
 /**
  * Outcomes of requests, digests of nodes, event log and ledgers stop growing (docs/reference/formats/projections.md).

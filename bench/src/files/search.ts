@@ -2,7 +2,7 @@ import { hash } from "node:crypto";
 import path from "node:path";
 import { fillNames, openForFilling } from "@holdfast/master/testing/scale";
 import { percentile, signIn, spread, startLocalCluster, waitFor, type LocalCluster } from "@holdfast/tests-conformance";
-import { measureMemory, type Measurement } from "./measurement.ts";
+import { measureMemory, type Measurement } from "../measurement.ts";
 
 const words = "Invoice Résumé holiday notes Straße budget draft report kitchen letter index scan plan tax garden".split(
   " ",

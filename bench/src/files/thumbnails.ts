@@ -10,7 +10,7 @@ import { createNodeClock, createNodeTimers } from "@holdfast/runtime/node";
 import type { Thumbnails, ThumbnailSource } from "@holdfast/thumbnails";
 import { openThumbnails } from "@holdfast/thumbnails/node";
 import sharp from "sharp";
-import type { Measurement } from "./measurement.ts";
+import type { Measurement } from "../measurement.ts";
 
 const [widthPx, heightPx] = [4032, 3024];
 const workers = 2;

@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
 import { type EdgeClient, type LocalCluster, percentile, signIn, spread } from "@holdfast/tests-conformance";
-import { type Measurement, measureMemory } from "./measurement.ts";
+import { type Measurement, measureMemory } from "../measurement.ts";
 
 const signInsPerSecond = 50;
 const accountCount = 100;

@@ -1,9 +1,9 @@
 // Three real Raft members on loopback, each with its log fsynced: committed entries per second and latencies.
-// node bench/src/raft-throughput.ts [--callers 1000] [--seconds 8] [--warm 3] [--bytes 256] [--cpu-prof DIR]
+// node bench/src/raft/throughput.ts [--callers 1000] [--seconds 8] [--warm 3] [--bytes 256] [--cpu-prof DIR]
 import { parseArgs } from "node:util";
-import { ProcessCluster } from "../../packages/raft/test/process-cluster.ts";
-import { measureCore } from "./raft-core-throughput.ts";
-import { measureRawLimits } from "./raft-raw-limits.ts";
+import { ProcessCluster } from "../../../packages/raft/test/process-cluster.ts";
+import { measureCore } from "./core-throughput.ts";
+import { measureRawLimits } from "./raw-limits.ts";
 
 const { values } = parseArgs({
   options: {
