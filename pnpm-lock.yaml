@@ -465,6 +465,9 @@ importers:
       '@bufbuild/protobuf':
         specifier: 'catalog:'
         version: 2.17.0
+      '@holdfast/base':
+        specifier: workspace:*
+        version: link:../base
 
   packages/raft:
     dependencies:

@@ -11,7 +11,7 @@ export interface Finding {
 /** Who may import whom among `packages/` (ARCHITECTURE.md, "Arrows"). */
 const arrows: Readonly<Record<string, readonly string[]>> = {
   base: [],
-  proto: [],
+  proto: ["base"],
   runtime: ["base"],
   observability: ["base", "runtime"],
   rpc: ["base", "proto", "runtime", "observability"],
@@ -33,7 +33,6 @@ const arrows: Readonly<Record<string, readonly string[]>> = {
  */
 const layers: Readonly<Record<string, readonly string[]>> = {
   master: [
-    "plain",
     "domain",
     "clocks",
     "data-format",

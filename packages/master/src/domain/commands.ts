@@ -1,5 +1,5 @@
 import type { Command, CommandOutcome as WireOutcome } from "@holdfast/proto/master/v1/master";
-import type { CasesOf, PlainOf } from "../plain/plain.ts";
+import type { CasesOf, PlainOf } from "@holdfast/proto/plain";
 import type { FleetCommand } from "./fleet/orders.ts";
 
 /**

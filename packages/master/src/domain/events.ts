@@ -1,5 +1,5 @@
 import type { Event } from "@holdfast/proto/events/v1/events";
-import type { CasesOf } from "../plain/plain.ts";
+import type { CasesOf } from "@holdfast/proto/plain";
 
 /** Everything that ever happened: the cases of `holdfast.events.v1.Event` as plain data. Fields are explained in the proto. */
 export type DomainEvent = CasesOf<Event["event"]>;

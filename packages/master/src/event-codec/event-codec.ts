@@ -2,7 +2,7 @@ import { create, fromBinary, toBinary, type Message } from "@bufbuild/protobuf";
 import { HoldfastError } from "@holdfast/base";
 import { EventBatchSchema, EventSchema, type Event } from "@holdfast/proto/events/v1/events";
 import type { DomainEvent, EventBatch } from "../domain/events.ts";
-import { caseToMessage, caseToPlain } from "../plain/plain.ts";
+import { caseToMessage, caseToPlain } from "@holdfast/proto/plain";
 
 /** One log entry's bytes. Deterministic for equal batches. */
 export function encodeBatch(batch: EventBatch): Uint8Array {

@@ -23,7 +23,7 @@ import { nodeByUuidTable } from "../domain/fleet/tables.ts";
 import { outsideFault } from "../domain/namespace/within.ts";
 import { takesSpace } from "../domain/takes-space.ts";
 import { readerOf, type TableReader } from "../domain/tables.ts";
-import { plainOf } from "../plain/plain.ts";
+import { plainOf } from "@holdfast/proto/plain";
 import { commandFromWire, outcomeToWire, writerFromWire } from "../wire/command.ts";
 import { entryToWire } from "../wire/entry.ts";
 import { answerOfGroup, isOneSmallChange, requestsOfGroup } from "./command-group.ts";

@@ -37,7 +37,7 @@ import { readerOf } from "../domain/tables.ts";
 import { decideGiveUp } from "../domain/versions/give-up.ts";
 import { notLeader, type Leadership } from "../observed/leadership.ts";
 import type { MachineObserver } from "../observed/machine-observer.ts";
-import { plainOf } from "../plain/plain.ts";
+import { plainOf } from "@holdfast/proto/plain";
 import { listUnreadable } from "./fsck/list-unreadable.ts";
 import { stillChecking, whyOrphansAreKept } from "./fsck/orphans-kept.ts";
 

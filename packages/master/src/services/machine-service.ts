@@ -23,7 +23,7 @@ import { sealLabels } from "../labels/label-records.ts";
 import { listLabels, positionAfter } from "../labels/list-labels.ts";
 import { notLeader, type Leadership } from "../observed/leadership.ts";
 import type { MachineObserver } from "../observed/machine-observer.ts";
-import { messageOf } from "../plain/plain.ts";
+import { messageOf } from "@holdfast/proto/plain";
 import { requestInteger } from "../wire/request.ts";
 import { streamBackup, type BackupSources } from "./backup-service.ts";
 import type { JoinGate } from "./fleet/join-gate.ts";

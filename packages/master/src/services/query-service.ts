@@ -51,7 +51,7 @@ import type { ReadGate } from "../application/read-gate.ts";
 import type { InPlacePlan } from "../domain/content/in-place.ts";
 import { clusterTable } from "../domain/state.ts";
 import { readerOf, type TableReader } from "../domain/tables.ts";
-import { messageOf } from "../plain/plain.ts";
+import { messageOf } from "@holdfast/proto/plain";
 import { incidentsOf } from "../projections/account-history.ts";
 import { findClusterBatches, listBatches, type ListedBatch } from "../projections/event-log.ts";
 import type { NameIndex } from "../projections/search/name-index.ts";

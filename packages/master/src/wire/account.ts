@@ -9,7 +9,7 @@ import {
 } from "@holdfast/proto/master/v1/master";
 import type { SessionRecord, UserRecord } from "../domain/accounts/state.ts";
 import type { AppPasswordRecord } from "../domain/app-passwords/state.ts";
-import { messageOf } from "../plain/plain.ts";
+import { messageOf } from "@holdfast/proto/plain";
 
 /** Converts an account to its message. The password hash is included only for signing in. */
 export function userToWire(userId: number, user: UserRecord, options: { readonly withHash: boolean }): User {

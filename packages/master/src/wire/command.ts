@@ -10,7 +10,7 @@ import {
 import type { CommandOutcome, DomainCommand } from "../domain/commands.ts";
 import type { Writer } from "../domain/decision.ts";
 import type { FleetCommand } from "../domain/fleet/orders.ts";
-import { caseToPlain, messageOf, plainOf } from "../plain/plain.ts";
+import { caseToPlain, messageOf, plainOf } from "@holdfast/proto/plain";
 import { requestInteger } from "./request.ts";
 
 /** The plain form of a command. Errors: `invalidArgument` when it is empty, unknown or has numbers out of range. */

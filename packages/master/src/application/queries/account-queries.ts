@@ -56,7 +56,7 @@ import { appPasswordsOf } from "../../domain/app-passwords/decide.ts";
 import { appPasswordTable } from "../../domain/app-passwords/state.ts";
 import { keptMessageIds, keptMessagesTable } from "../../domain/messages/outbox.ts";
 import { passkeyOf, passkeysOf } from "../../domain/sign-in/passkeys.ts";
-import { messageOf } from "../../plain/plain.ts";
+import { messageOf } from "@holdfast/proto/plain";
 import { orderedCount, orderedPage } from "../../domain/ordered-index.ts";
 import { authenticatorTable } from "../../domain/sign-in/authenticator.ts";
 import { signInTable } from "../../domain/sign-in/state.ts";

@@ -35,7 +35,7 @@ import { entryKind } from "../../domain/namespace/state.ts";
 import { modificationTimeOf, readVersion } from "../../domain/namespace/versions.ts";
 import { orderedPageAfter } from "../../domain/ordered-index.ts";
 import { clusterTable } from "../../domain/state.ts";
-import { messageOf, type PlainOf } from "../../plain/plain.ts";
+import { messageOf, type PlainOf } from "@holdfast/proto/plain";
 import { readerOf, type TableReader } from "../../domain/tables.ts";
 import { restOfTimeKey } from "../../domain/time-key.ts";
 import { uploadLifetimeMs } from "../../domain/uploads/decide.ts";

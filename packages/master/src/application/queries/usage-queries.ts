@@ -29,7 +29,7 @@ import { idAtEnd } from "../../domain/time-key.ts";
 import { limitsOf } from "../../domain/usage/limits.ts";
 import { largeFilesSet, trashSumsTable } from "../../domain/usage/state.ts";
 import { noSums, sumsOf } from "../../domain/usage/sums.ts";
-import { messageOf, plainOf } from "../../plain/plain.ts";
+import { messageOf, plainOf } from "@holdfast/proto/plain";
 import { writerFromWire } from "../../wire/command.ts";
 import { entryToWire } from "../../wire/entry.ts";
 import { pageLimit, requestInteger } from "../../wire/request.ts";

@@ -13,7 +13,7 @@ import { entryKind } from "../../domain/namespace/state.ts";
 import { countedOlder, modificationTimeOf, versionsOf } from "../../domain/namespace/versions.ts";
 import type { TableReader } from "../../domain/tables.ts";
 import { sumsOf } from "../../domain/usage/sums.ts";
-import { messageOf } from "../../plain/plain.ts";
+import { messageOf } from "@holdfast/proto/plain";
 import { readEntry } from "./entry-queries.ts";
 
 /** A file's versions, newest first. */

@@ -1,6 +1,6 @@
 import { equalBytes } from "@holdfast/base";
 import type { ContentComparison as WireComparison } from "@holdfast/proto/master/v1/master";
-import type { PlainOf } from "../../plain/plain.ts";
+import type { PlainOf } from "@holdfast/proto/plain";
 import { chunkTable } from "../chunks/tables.ts";
 import type { WrittenChunk } from "../commands.ts";
 import type { DecideContext } from "../decision.ts";

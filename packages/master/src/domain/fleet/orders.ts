@@ -1,5 +1,5 @@
 import type { FleetCommand as WireCommand } from "@holdfast/proto/fleet/v1/fleet";
-import type { PlainOf } from "../../plain/plain.ts";
+import type { PlainOf } from "@holdfast/proto/plain";
 
 /** What administrators order: the cases of `holdfast.fleet.v1.FleetCommand` as plain data, explained in the proto. */
 export type FleetOrder = PlainOf<Exclude<WireCommand["command"], { case: undefined }>>;

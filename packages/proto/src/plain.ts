@@ -43,7 +43,7 @@ interface Member {
   readonly conversion: Conversion | undefined;
 }
 
-/** The plain form of a message without maps. Errors: `invalidArgument` for a 64-bit integer above 2^53 - 1 or below 0. */
+/** The plain form of a message without maps. Errors: `invalidArgument` for a 64-bit integer above 2^53 - 1, or below 0 unless it is a `sint64`. */
 export function plainOf<D extends DescMessage>(schema: D, message: MessageShape<D>): PlainOf<MessageShape<D>> {
   return addPlain({}, schema, message) as PlainOf<MessageShape<D>>;
 }
@@ -136,14 +136,15 @@ function messageConversion(schema: DescMessage): Conversion {
 }
 
 // descriptor.proto: INT64 3, UINT64 4, FIXED64 6, SFIXED64 16, SINT64 18.
-const wideScalars: ReadonlySet<number> = new Set([3, 4, 6, 16, 18]);
+const sint64 = 18;
+const wideScalars: ReadonlySet<number> = new Set([3, 4, 6, 16, sint64]);
 
 function integerConversion({ scalar, name }: DescField): Conversion | undefined {
   if (scalar === undefined || !wideScalars.has(scalar)) return undefined;
   return {
     toPlain: (wide: bigint) => {
       const plain = Number(wide);
-      if (Number.isSafeInteger(plain) && plain >= 0) return plain;
+      if (Number.isSafeInteger(plain) && (plain >= 0 || scalar === sint64)) return plain;
       throw new HoldfastError("invalidArgument", `The field ${name} is out of range. Nothing was changed.`);
     },
     toMessage: (plain: number) => BigInt(plain),
