@@ -1,19 +1,7 @@
 import { type ChildProcess, fork } from "node:child_process";
 import { once } from "node:events";
 import path from "node:path";
-import type { ScaleSize } from "@holdfast/master/testing/scale";
-import type { NodeCounts } from "./node.ts";
-
-/** Configuration and state of the simulated nodes. */
-export interface NodesPlace {
-  readonly size: ScaleSize;
-  readonly address: string;
-  readonly joinSecret: string;
-  readonly zoneCount: number;
-  /** Index: (node id - 1) * 256 + bucket. The nodes update it. */
-  readonly digests: Float64Array;
-  readonly copyCounts: Uint32Array;
-}
+import type { NodeCounts, NodesPlace } from "./node.ts";
 
 /** Commands for the process with the nodes. It answers each with its counts. */
 export type NodesOrder =

@@ -10,6 +10,7 @@ import {
   scaleNodeUuid,
   scaleZone,
   subtractDigest,
+  type ScaleSize,
 } from "@holdfast/master/testing/scale";
 import {
   FleetService,
@@ -18,7 +19,6 @@ import {
   type HeartbeatResponse,
 } from "@holdfast/proto/master/v1/master";
 import type { Network } from "@holdfast/rpc";
-import type { NodesPlace } from "./fleet.ts";
 
 const bucketCount = 256;
 const generation = 1;
@@ -26,6 +26,17 @@ const lengthBytes = scaleChunkBytes;
 /** Simulated duration of fetching a copy. */
 const fetchMs = 200;
 const reportIntervalMs = 1000;
+
+/** Configuration and state of the simulated nodes. */
+export interface NodesPlace {
+  readonly size: ScaleSize;
+  readonly address: string;
+  readonly joinSecret: string;
+  readonly zoneCount: number;
+  /** Index: (node id - 1) * 256 + bucket. The nodes update it. */
+  readonly digests: Float64Array;
+  readonly copyCounts: Uint32Array;
+}
 
 interface Copy {
   readonly chunkId: bigint;

@@ -2,8 +2,8 @@ import { ScaleCopies } from "@holdfast/master/testing/scale";
 import { createMetrics, silentLogger } from "@holdfast/observability";
 import { createGrpcNetwork } from "@holdfast/rpc/node";
 import { createNodeClock, createNodeRandom, createNodeTimers } from "@holdfast/runtime/node";
-import type { NodesOrder, NodesPlace } from "./fleet.ts";
-import { ScaleNode, type NodeCounts, type ScaleNodeShared } from "./node.ts";
+import type { NodesOrder } from "./fleet.ts";
+import { ScaleNode, type NodeCounts, type NodesPlace, type ScaleNodeShared } from "./node.ts";
 
 // Runs all simulated nodes in one process.
 const ports = { clock: createNodeClock(), timers: createNodeTimers(), random: createNodeRandom() };

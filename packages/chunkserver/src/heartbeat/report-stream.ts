@@ -11,7 +11,6 @@ import type { ChunkStore } from "../store/chunk-store.ts";
 import type { DeltaLog } from "./delta-log.ts";
 import { reportToWire } from "./report.ts";
 import type { ReportSender } from "./report.ts";
-import type { ReporterIntervals } from "./reporter.ts";
 
 /** The first report of a stream and every tenth one carry digests. */
 const digestEveryReports = 10;
@@ -24,6 +23,14 @@ const waitingReportsMax = 5;
  */
 const confirmAfterReports = 15;
 
+export interface ReportIntervals {
+  readonly reportIntervalMs: number;
+  /** How long a change waits, so that others can go with the same report. */
+  readonly changeDelayMs: number;
+  /** How long a master may take to answer a new stream. */
+  readonly welcomeTimeoutMs: number;
+}
+
 export interface ReportStreamOptions {
   readonly clock: Pick<Clock, "wallMs">;
   readonly timers: Timers;
@@ -35,7 +42,7 @@ export interface ReportStreamOptions {
   readonly meter: Pick<LatencyMeter, "summary">;
   readonly replicator: Pick<Replicator, "runningCount">;
   readonly sender: ReportSender;
-  readonly intervals: ReporterIntervals;
+  readonly intervals: ReportIntervals;
   /** Increases over all streams of this process. */
   readonly nextSequence: () => number;
   readonly cancel: AbortController;

@@ -14,15 +14,10 @@ import type { ChunkStore } from "../store/chunk-store.ts";
 import type { DeltaLog } from "./delta-log.ts";
 import { MasterSelector } from "../master-selector.ts";
 import { Orders } from "./orders.ts";
-import { ReportStream } from "./report-stream.ts";
+import { ReportStream, type ReportIntervals } from "./report-stream.ts";
 import type { ReportSender } from "./report.ts";
 
-export interface ReporterIntervals {
-  readonly reportIntervalMs: number;
-  /** How long a change waits, so that others can go with the same report. */
-  readonly changeDelayMs: number;
-  /** How long a master may take to answer a new stream. */
-  readonly welcomeTimeoutMs: number;
+export interface ReporterIntervals extends ReportIntervals {
   /** Pauses between attempts when no master accepts this node. */
   readonly retryPauses: BackOff;
   /** Pause after a refusal that only a person can resolve. */

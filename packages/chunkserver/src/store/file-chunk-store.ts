@@ -26,7 +26,8 @@ import { HashOnlyWrite, storedWithOtherBytes } from "./hash-only-write.ts";
 import { KeyedMutex } from "./keyed-mutex.ts";
 import { loadInventory } from "./load-inventory.ts";
 import { Quarantine } from "./quarantine.ts";
-import { removalUncertain, noSuchCopy, StoredCopies } from "./stored-copies.ts";
+import { removalUncertain, noSuchCopy } from "./store-errors.ts";
+import { StoredCopies } from "./stored-copies.ts";
 import { trimmedMeanwhile, WritingCopies } from "./writing-copies.ts";
 
 /**

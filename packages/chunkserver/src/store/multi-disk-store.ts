@@ -18,7 +18,7 @@ import type {
 } from "./chunk-store.ts";
 import { Evacuation } from "./evacuation.ts";
 import type { FileChunkStore } from "./file-chunk-store.ts";
-import { removalUncertain, noSuchCopy } from "./stored-copies.ts";
+import { removalUncertain, noSuchCopy } from "./store-errors.ts";
 
 export interface StoreDisk {
   readonly path: string;

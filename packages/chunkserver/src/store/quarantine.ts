@@ -3,7 +3,7 @@ import type { Logger } from "@holdfast/observability";
 import type { Disk, Random } from "@holdfast/runtime";
 import { chunkFileName } from "./chunk-paths.ts";
 import type { ChunkKey, ChunkRange } from "./chunk-store.ts";
-import { noSuchCopy } from "./stored-copies.ts";
+import { noSuchCopy } from "./store-errors.ts";
 import { pieceBytesMax } from "./verified-reader.ts";
 
 export interface QuarantineOptions {

@@ -8,6 +8,7 @@ import type { ChunkPaths } from "./chunk-paths.ts";
 import type { ChunkKey, HeldChunk, InventoryListener } from "./chunk-store.ts";
 import type { Quarantine } from "./quarantine.ts";
 import type { KeyedMutex } from "./keyed-mutex.ts";
+import { noSuchCopy } from "./store-errors.ts";
 import { TailCache } from "./tail-cache.ts";
 import { readTail, readVerified } from "./verified-reader.ts";
 
@@ -142,18 +143,4 @@ export class StoredCopies {
       logger.warn("chunkserver.quarantine_failed", { chunkId: chunk.chunkId, reason: String(error) });
     }
   }
-}
-
-/** Error for a copy that is not in the inventory. */
-export function noSuchCopy(key: ChunkKey): HoldfastError {
-  const message = `This node has no copy of chunk ${key.chunkId}.${key.generation}. Ask another node.`;
-  return new HoldfastError("notFound", message);
-}
-
-/** Error for a removal that a failed disk prevented: after a restart the file may still be there. */
-export function removalUncertain(key: ChunkKey): HoldfastError {
-  const message =
-    `The disk failed while or before chunk ${key.chunkId}.${key.generation} was removed from it; it may come back with it. ` +
-    "Nothing else is affected. Replace the disk or start the node anew, and the order is carried out.";
-  return new HoldfastError("diskFailed", message);
 }

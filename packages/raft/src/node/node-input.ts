@@ -2,7 +2,7 @@ import type { RaftEvent } from "../api.ts";
 import type { Input } from "../core/input.ts";
 import type { PeerId } from "../core/types.ts";
 import type { PeerAnswer } from "../transport/transport.ts";
-import type { ReceivedSnapshot } from "./snapshot/snapshot-receiver.ts";
+import type { ReceivedSnapshot } from "./snapshot/received-snapshot.ts";
 
 /** All inputs of a node's queue: those for the core, and some for the node around it. */
 export type NodeInput =

@@ -12,7 +12,7 @@ import { joiningStart } from "./membership/bootstrap.ts";
 import type { NodeInput } from "./node-input.ts";
 import { appliedIndexOf, createNodeParts, type NodeParts, type OpenedNode } from "./node-parts.ts";
 import { Proposals } from "./proposals.ts";
-import type { ReceivedSnapshot } from "./snapshot/snapshot-receiver.ts";
+import type { ReceivedSnapshot } from "./snapshot/received-snapshot.ts";
 
 /** The failure message when the log can't be written. */
 export const writeFailed = "the log could not be written";

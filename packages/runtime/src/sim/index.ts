@@ -10,5 +10,5 @@ export type { SimDisk, SimDiskOptions } from "./sim-disk.ts";
 export { createSimWorld } from "./sim-world.ts";
 export type { SimWorld } from "./sim-world.ts";
 export type { SimMachine } from "./sim-machine.ts";
-export type { SimProcess } from "./sim-process.ts";
+export type { SimProcess } from "./sim-machine.ts";
 export type { RowDamage } from "./memory-store.ts";

@@ -4,7 +4,7 @@ import type { LogIndex, PeerId } from "../../core/types.ts";
 import type { LogStore } from "../../log-store/log-store.ts";
 import type { Applier } from "../applier.ts";
 import type { Post } from "../node-input.ts";
-import type { ReceivedSnapshot } from "./snapshot-receiver.ts";
+import type { ReceivedSnapshot } from "./received-snapshot.ts";
 
 interface Staged {
   readonly snapshot: ReceivedSnapshot;

@@ -19,15 +19,6 @@ import { decodePosition } from "../../transport/position-codec.ts";
 import { chainOf } from "./snapshot-chain.ts";
 import type { SnapshotInstaller } from "./snapshot-installer.ts";
 
-/** A completely received snapshot. */
-export interface ReceivedSnapshot {
-  readonly from: PeerId;
-  /** The sender's term. */
-  readonly term: Term;
-  readonly meta: SnapshotMeta;
-  readonly installation: StateInstallation;
-}
-
 export interface SnapshotReceiverOptions {
   readonly stateMachine: StateMachine;
   readonly timers: Timers;

@@ -7,11 +7,8 @@ import { describeEntry, describePeer, describeRole } from "./describe.ts";
 import { deliverTo } from "./env-delivery.ts";
 import { EnvNode, envelopeOf, lineOf, type NodeOptions } from "./env-node.ts";
 import { processAppend, processApply, processReady, stabilize } from "./env-work.ts";
-import type { InteractionEnv } from "./interaction.ts";
+import type { Handler, InteractionEnv } from "./interaction.ts";
 import { parseSteps } from "./parse-steps.ts";
-
-/** Executes a command. Throws `CommandError` for errors that a script expects as output. */
-export type Handler = (env: InteractionEnv, command: ScriptCommand) => void;
 
 /** All commands of etcd's interaction scripts. */
 export const commandHandlers: Readonly<Record<string, Handler>> = {

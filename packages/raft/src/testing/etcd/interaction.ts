@@ -1,8 +1,10 @@
 import { checkInvariants } from "../../core/invariants.ts";
 import { CommandError } from "./command-error.ts";
 import type { ScriptCommand } from "./datadriven.ts";
-import { commandHandlers } from "./env-commands.ts";
 import type { EnvNode, Envelope } from "./env-node.ts";
+
+/** Carries out one command of a script. */
+export type Handler = (env: InteractionEnv, command: ScriptCommand) => void;
 
 /** The environment of etcd's interaction scripts: nodes, messages between them, and the commands. */
 export class InteractionEnv {
@@ -10,11 +12,16 @@ export class InteractionEnv {
   messages: Envelope[] = [];
   #isQuiet = false;
   #lines: string[] = [];
+  readonly #handlers: Readonly<Record<string, Handler>>;
+
+  constructor(handlers: Readonly<Record<string, Handler>>) {
+    this.#handlers = handlers;
+  }
 
   /** Runs a command. Returns its output, or `ok` if there is none. */
   run(command: ScriptCommand): string {
     this.#lines = [];
-    const handler = commandHandlers[command.name];
+    const handler = this.#handlers[command.name];
     if (handler === undefined) return `unknown command ${command.name}`;
     const wasQuiet = this.#isQuiet;
     let failure: string | undefined;

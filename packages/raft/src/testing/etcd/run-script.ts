@@ -1,5 +1,6 @@
 import { ConfigurationEnv } from "./confchange-script.ts";
 import { parseScript, type ScriptCommand } from "./datadriven.ts";
+import { commandHandlers } from "./env-commands.ts";
 import { InteractionEnv } from "./interaction.ts";
 import { runQuorumCommand } from "./quorum-script.ts";
 
@@ -34,7 +35,7 @@ export function runnerOf(kind: ScriptKind): (command: ScriptCommand) => string {
     const env = new ConfigurationEnv();
     return (command) => env.run(command);
   }
-  const env = new InteractionEnv();
+  const env = new InteractionEnv(commandHandlers);
   return (command) => {
     try {
       return env.run(command);

@@ -1,0 +1,16 @@
+import { HoldfastError } from "@holdfast/base";
+import type { ChunkKey } from "./chunk-store.ts";
+
+/** Error for a copy that is not in the inventory. */
+export function noSuchCopy(key: ChunkKey): HoldfastError {
+  const message = `This node has no copy of chunk ${key.chunkId}.${key.generation}. Ask another node.`;
+  return new HoldfastError("notFound", message);
+}
+
+/** Error for a removal that a failed disk prevented: after a restart the file may still be there. */
+export function removalUncertain(key: ChunkKey): HoldfastError {
+  const message =
+    `The disk failed while or before chunk ${key.chunkId}.${key.generation} was removed from it; it may come back with it. ` +
+    "Nothing else is affected. Replace the disk or start the node anew, and the order is carried out.";
+  return new HoldfastError("diskFailed", message);
+}
