@@ -56,6 +56,7 @@ for (const name of processes) visit(path.join(root, "packages", name));
 const page = path.join(root, "packages/web/dist");
 if (existsSync(page) && statSync(page).isDirectory() && readdirSync(page).length > 0) found.add(relative(page));
 found.add("package.json");
+found.add("LICENSE");
 // The version is read from these.
 for (const name of [".git/HEAD", ".git/packed-refs", ".git/refs/heads"])
   if (existsSync(path.join(root, name))) found.add(name);
