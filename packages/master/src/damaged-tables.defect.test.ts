@@ -8,8 +8,8 @@ import { describe, expect, test } from "vitest";
 import { falsify } from "../test/falsify.ts";
 import { userOf } from "../test/sim-files.ts";
 import { simClusterId, SimMasters } from "../test/sim-masters.ts";
-import { entryTable } from "./domain/namespace/state.ts";
-import { tableKey } from "./domain/tables.ts";
+import { entryTable } from "./domain/files/entries/state.ts";
+import { tableKey } from "./domain/store/tables.ts";
 import { recoverMaster } from "./recovery/recover.ts";
 
 /** The log is short, so that it does not reach back to the first entry. */

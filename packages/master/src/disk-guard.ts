@@ -2,7 +2,7 @@ import { howToMakeRoom, isHoldfastError, masterReserveBytes, refused } from "@ho
 import type { Logger } from "@holdfast/observability";
 import type { Disk, Timer, Timers } from "@holdfast/runtime";
 import type { Submission, Submitter, SubmitResult } from "./application/submission.ts";
-import type { Refusal } from "./domain/decision.ts";
+import type { Refusal } from "./domain/kernel/decision.ts";
 
 const lookIntervalMs = 5000;
 

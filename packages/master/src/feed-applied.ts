@@ -2,10 +2,10 @@ import type { Metrics } from "@holdfast/observability";
 import type { KeyValueStore } from "@holdfast/runtime";
 import { readProgress } from "./application/fold-entry.ts";
 import type { ProjectionsStateMachine } from "./application/state-machine.ts";
-import { drillTable } from "./domain/fleet/drills.ts";
-import { readRefusedNodes } from "./domain/fleet/refused-nodes.ts";
-import { nodeTable } from "./domain/fleet/tables.ts";
-import { readerOf } from "./domain/tables.ts";
+import { drillTable } from "./domain/cluster/nodes/drills.ts";
+import { readRefusedNodes } from "./domain/cluster/nodes/refused-nodes.ts";
+import { nodeTable } from "./domain/cluster/nodes/tables.ts";
+import { readerOf } from "./domain/store/tables.ts";
 import { changesOf } from "./projections/change-feed-changes.ts";
 import type { ChangeFeed } from "./projections/change-feed.ts";
 import { eventCounter } from "./projections/event-counter.ts";
@@ -13,7 +13,7 @@ import type { Fleet } from "./services/fleet-service.ts";
 import type { FleetObserver } from "./observed/fleet-observer.ts";
 import type { Leadership } from "./observed/leadership.ts";
 import { nodeToWire } from "./observed/node-to-wire.ts";
-import { readWireEntry } from "./wire/entry.ts";
+import { readWireEntry } from "./domain/files/entries/entry-message.ts";
 
 export interface FeedAppliedOptions {
   readonly stateMachine: ProjectionsStateMachine;

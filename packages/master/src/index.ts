@@ -3,6 +3,6 @@ export { configFromSettings, masterSettings } from "./config.ts";
 export type { MasterConfig, MasterPeer } from "./config.ts";
 export { presets } from "./controllers/presets.ts";
 export type { Preset } from "./controllers/presets.ts";
-export type { DomainEvent } from "./domain/events.ts";
+export type { DomainEvent } from "./domain/kernel/events.ts";
 export { buildMaster } from "./server.ts";
 export type { Master, MasterPorts, MasterReadiness } from "./server.ts";

@@ -1,7 +1,7 @@
 import { type RaftNode } from "@holdfast/raft";
 import type { KeyValueStore } from "@holdfast/runtime";
-import { clusterTable } from "./domain/state.ts";
-import { readerOf } from "./domain/tables.ts";
+import { clusterTable } from "./domain/kernel/state.ts";
+import { readerOf } from "./domain/store/tables.ts";
 
 import type { Parts } from "./assemble.ts";
 import type { MasterReadiness } from "./server.ts";

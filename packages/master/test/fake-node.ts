@@ -9,8 +9,8 @@ import {
   type ReplicateChunk,
 } from "@holdfast/proto/master/v1/master";
 import type { SimProcess } from "@holdfast/runtime/sim";
-import type { HeldCopy } from "../src/domain/chunks/decide-replicas.ts";
-import { addDigests, bucketOf, copyDigest } from "../src/domain/chunks/inventory-digest.ts";
+import type { HeldCopy } from "../src/domain/cluster/chunks/decide-replicas.ts";
+import { addDigests, bucketOf, copyDigest } from "../src/domain/cluster/chunks/inventory-digest.ts";
 import { addressOf, type SimMasters } from "./sim-masters.ts";
 
 /** A simulated chunkserver: it has an inventory, sends reports and obeys orders, but stores no bytes. */

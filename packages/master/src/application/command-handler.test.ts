@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from "vitest";
-import { eventsToReach, newestFeatureLevel } from "../domain/feature-level.ts";
-import { childNamed } from "../domain/namespace/children.ts";
+import { eventsToReach, newestFeatureLevel } from "../domain/kernel/feature-level.ts";
+import { childNamed } from "../domain/files/entries/children.ts";
 import { createFolder, TestMaster } from "../testing/test-master.ts";
 import { readProgress } from "./fold-entry.ts";
 

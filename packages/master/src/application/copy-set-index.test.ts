@@ -1,8 +1,8 @@
 import { createMemoryStore } from "@holdfast/runtime/sim";
 import type { KeyValueChange } from "@holdfast/runtime";
 import { expect, test } from "vitest";
-import { copySetTable } from "../domain/chunks/tables.ts";
-import { tableKey } from "../domain/tables.ts";
+import { copySetTable } from "../domain/cluster/chunks/tables.ts";
+import { tableKey } from "../domain/store/tables.ts";
 import { CopySetIndex } from "./copy-set-index.ts";
 
 function change(key: string, heldCount: number): KeyValueChange {

@@ -1,7 +1,7 @@
 import type { KeyValueChange, KeyValueStore } from "@holdfast/runtime";
-import type { CountedSet } from "../domain/chunks/counted-set.ts";
-import { copySetTable, parseCopySetKey } from "../domain/chunks/tables.ts";
-import { parseTableKey } from "../domain/tables.ts";
+import type { CountedSet } from "../domain/cluster/chunks/counted-set.ts";
+import { copySetTable, parseCopySetKey } from "../domain/cluster/chunks/tables.ts";
+import { parseTableKey } from "../domain/store/tables.ts";
 import { tableRange } from "./table-range.ts";
 
 export interface CopySetSource {

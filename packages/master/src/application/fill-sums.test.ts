@@ -1,11 +1,11 @@
 import { createMemoryStore } from "@holdfast/runtime/sim";
 import { describe, expect, it } from "vitest";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
-import { decideContinuePurge } from "../domain/namespace/decide-purge.ts";
-import { orderedPage } from "../domain/ordered-index.ts";
-import { isDerivedKey, readerOf } from "../domain/tables.ts";
-import { uploadsOfUserSet } from "../domain/uploads/state.ts";
-import { folderSumsTable, largeFileBytesMin, largeFilesSet, trashSumsTable } from "../domain/usage/state.ts";
+import { decideContinuePurge } from "../domain/files/entries/decide-purge.ts";
+import { orderedPage } from "../domain/store/ordered-index.ts";
+import { isDerivedKey, readerOf } from "../domain/store/tables.ts";
+import { uploadsOfUserSet } from "../domain/files/uploads/state.ts";
+import { folderSumsTable, largeFileBytesMin, largeFilesSet, trashSumsTable } from "../domain/files/usage/state.ts";
 import { commitFile, DomainWorld, moveEntry, startUpload } from "../testing/domain-world.ts";
 import { fillSums } from "./fill-sums.ts";
 

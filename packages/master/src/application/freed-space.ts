@@ -1,5 +1,5 @@
 import type { Clock } from "@holdfast/runtime";
-import type { DomainEvent } from "../domain/events.ts";
+import type { DomainEvent } from "../domain/kernel/events.ts";
 
 /**
  * Time from a deletion until nodes report the freed space: a step of the garbage controller, the trims, a heartbeat,

@@ -1,8 +1,8 @@
 import { createMemoryStore } from "@holdfast/runtime/sim";
 import type { KeyValueChange } from "@holdfast/runtime";
 import { expect, test } from "vitest";
-import { nodeBucketTable } from "../domain/chunks/tables.ts";
-import { tableKey } from "../domain/tables.ts";
+import { nodeBucketTable } from "../domain/cluster/chunks/tables.ts";
+import { tableKey } from "../domain/store/tables.ts";
 import { CachedStore } from "./cached-store.ts";
 import { NodeDigests } from "./node-digests.ts";
 

@@ -1,6 +1,6 @@
 import type { KeyValueChange, KeyValueStore } from "@holdfast/runtime";
-import { inventoryBucketCount, nodeBucketTable } from "../domain/chunks/tables.ts";
-import { parseTableKey, readerOf } from "../domain/tables.ts";
+import { inventoryBucketCount, nodeBucketTable } from "../domain/cluster/chunks/tables.ts";
+import { parseTableKey, readerOf } from "../domain/store/tables.ts";
 import { OneAtATime } from "./one-at-a-time.ts";
 import { tableRange } from "./table-range.ts";
 

@@ -1,5 +1,5 @@
 import type { KeyValueChange } from "@holdfast/runtime";
-import type { ByteView } from "../domain/tables.ts";
+import type { ByteView } from "../domain/store/tables.ts";
 import { keyText, layeredRead, type LayeredView, type WriteBuffer } from "./write-buffer.ts";
 
 interface OverlayRow {

@@ -1,9 +1,9 @@
 import { isHoldfastError } from "@holdfast/base";
 import type { KeyValueChange, KeyValueStore } from "@holdfast/runtime";
-import { chunkTable, type ChunkRow } from "../domain/chunks/tables.ts";
-import { deadBytesOf } from "../domain/content/holders.ts";
-import type { PackWithDeadBytes } from "../domain/content/in-place.ts";
-import { parseTableKey } from "../domain/tables.ts";
+import { chunkTable, type ChunkRow } from "../domain/cluster/chunks/tables.ts";
+import { deadBytesOf } from "../domain/files/content/holders.ts";
+import type { PackWithDeadBytes } from "../domain/files/content/in-place.ts";
+import { parseTableKey } from "../domain/store/tables.ts";
 import { tableRange } from "./table-range.ts";
 
 /** One reading of the chunk table, kept up to date by later changes. */

@@ -10,8 +10,8 @@ import {
   type Random,
 } from "@holdfast/runtime";
 import { dataFormat, digestFormat } from "../data-format/data-format.ts";
-import { record, uint } from "../domain/codec/value-codec.ts";
-import { defineTable, readerOf, tablesOf } from "../domain/tables.ts";
+import { record, uint } from "../domain/store/value-codec.ts";
+import { defineTable, readerOf, tablesOf } from "../domain/store/tables.ts";
 import { CheckedStore } from "./checked-store.ts";
 import { readProgress } from "./fold-entry.ts";
 import { rowsIn } from "./snapshot-rows.ts";

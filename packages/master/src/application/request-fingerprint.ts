@@ -1,7 +1,7 @@
 import { crc32 } from "node:zlib";
 import { toHex } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
-import type { CommandOf, DomainCommand } from "../domain/commands.ts";
+import type { CommandOf, DomainCommand } from "../domain/kernel/commands.ts";
 
 /**
  * Tells a retry from another request with the same request id. It has a CRC-32 for each aspect of the request: what is

@@ -1,7 +1,7 @@
 import { HoldfastError } from "@holdfast/base";
 import type { LogIndex, SnapshotPiece, SnapshotSupport, StateInstallation, StateSnapshot } from "@holdfast/raft";
 import type { KeyValueSnapshot, KeyValueStore } from "@holdfast/runtime";
-import { readerOf } from "../domain/tables.ts";
+import { readerOf } from "../domain/store/tables.ts";
 import { readProgress } from "./fold-entry.ts";
 import type { Replacement } from "./projections-store.ts";
 import { rowsIn, RowWriter } from "./snapshot-rows.ts";

@@ -1,7 +1,7 @@
-import type { CommandOutcome } from "../domain/commands.ts";
-import type { DecideContext, DecideResult } from "../domain/decision.ts";
-import type { DomainEvent } from "../domain/events.ts";
-import type { TableReader } from "../domain/tables.ts";
+import type { CommandOutcome } from "../domain/kernel/commands.ts";
+import type { DecideContext, DecideResult } from "../domain/kernel/decision.ts";
+import type { DomainEvent } from "../domain/kernel/events.ts";
+import type { TableReader } from "../domain/store/tables.ts";
 import type { RequestFingerprint } from "./request-fingerprint.ts";
 
 /** A request to change something, from a caller's command or a controller. */

@@ -1,6 +1,6 @@
 import { ByteReader, ByteWriter } from "@holdfast/base";
-import { progressTable } from "../domain/state.ts";
-import { isDerivedKey } from "../domain/tables.ts";
+import { progressTable } from "../domain/kernel/state.ts";
+import { isDerivedKey } from "../domain/store/tables.ts";
 
 /** The key of the row that holds the digest of all others. It sorts last. */
 export const digestKey = Uint8Array.of(0x7f);

@@ -1,5 +1,5 @@
 import type { KeyValueStore } from "@holdfast/runtime";
-import { parseTableKey, tableKey, type Table } from "../domain/tables.ts";
+import { parseTableKey, tableKey, type Table } from "../domain/store/tables.ts";
 
 export interface TableRange<K extends readonly unknown[]> {
   /** The first parts of the key, which all returned rows share. Absent = the whole table. */

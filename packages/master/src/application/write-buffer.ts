@@ -1,5 +1,5 @@
 import type { KeyValueChange } from "@holdfast/runtime";
-import type { ByteView, MutableByteView } from "../domain/tables.ts";
+import type { ByteView, MutableByteView } from "../domain/store/tables.ts";
 
 /** A key as a string for use in maps, with one character per byte. */
 export function keyText(key: Uint8Array): string {

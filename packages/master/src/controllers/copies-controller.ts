@@ -1,8 +1,8 @@
 import type { Logger } from "@holdfast/observability";
-import { PartnerOrder } from "../domain/chunks/placement/partner-order.ts";
-import { chunkTable, isHeld } from "../domain/chunks/tables.ts";
-import { clusterTable, readHousekeeping } from "../domain/state.ts";
-import { readerOf, type TableReader } from "../domain/tables.ts";
+import { PartnerOrder } from "../domain/cluster/chunks/placement/partner-order.ts";
+import { chunkTable, isHeld } from "../domain/cluster/chunks/tables.ts";
+import { clusterTable, readHousekeeping } from "../domain/kernel/state.ts";
+import { readerOf, type TableReader } from "../domain/store/tables.ts";
 import type { Leadership } from "../observed/leadership.ts";
 import { Balancer } from "./balance/balancer.ts";
 import type { Controller } from "./controller.ts";

@@ -2,9 +2,9 @@ import type { Metrics } from "@holdfast/observability";
 import type { KeyValueStore } from "@holdfast/runtime";
 import type { CopySetSource } from "../application/copy-set-index.ts";
 import { countChunks } from "../observed/count-chunks.ts";
-import { listDrills } from "../domain/fleet/drills.ts";
-import { listNodes } from "../domain/fleet/tables.ts";
-import { readerOf, type TableReader } from "../domain/tables.ts";
+import { listDrills } from "../domain/cluster/nodes/drills.ts";
+import { listNodes } from "../domain/cluster/nodes/tables.ts";
+import { readerOf, type TableReader } from "../domain/store/tables.ts";
 import type { FleetObserver } from "../observed/fleet-observer.ts";
 import type { Controller } from "./controller.ts";
 

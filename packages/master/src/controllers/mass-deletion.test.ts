@@ -2,13 +2,13 @@ import { beforeEach, describe, expect, it } from "vitest";
 import { chunksPerBatchMax } from "./garbage/controller.ts";
 import { flushCopiesMax } from "../services/fleet/copy-report-buffer.ts";
 import { commitFile, DomainWorld, moveEntry, testChunkSizeBytes } from "../testing/domain-world.ts";
-import { decideCopyReport, decideTrimGarbage } from "../domain/chunks/decide-replicas.ts";
-import { chunkTable, garbageTable, trimTable } from "../domain/chunks/tables.ts";
+import { decideCopyReport, decideTrimGarbage } from "../domain/cluster/chunks/decide-replicas.ts";
+import { chunkTable, garbageTable, trimTable } from "../domain/cluster/chunks/tables.ts";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
-import { parseTableKey } from "../domain/tables.ts";
-import { recentVersionsMax } from "../domain/versions/retention.ts";
-import { decideContinuePurge, freedAtOnceMax, trashCount } from "../domain/namespace/decide-purge.ts";
-import { entryTable, versionTable } from "../domain/namespace/state.ts";
+import { parseTableKey } from "../domain/store/tables.ts";
+import { recentVersionsMax } from "../domain/files/versions/retention.ts";
+import { decideContinuePurge, freedAtOnceMax, trashCount } from "../domain/files/entries/decide-purge.ts";
+import { entryTable, versionTable } from "../domain/files/entries/state.ts";
 
 /** What one batch may change: some ten milliseconds on every master. */
 const rowsMax = 1200;

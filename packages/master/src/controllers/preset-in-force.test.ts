@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { machineChanged, type MachineRow } from "../domain/machines/state.ts";
+import { machineChanged, type MachineRow } from "../domain/cluster/machines/state.ts";
 import { DomainWorld } from "../testing/domain-world.ts";
 import { presetInForce } from "./preset-in-force.ts";
 

@@ -1,7 +1,7 @@
 import { splitAddress, trashRetentionMsByPreset, type PresetChoice, type PresetName } from "@holdfast/base";
-import { listNodes } from "../domain/fleet/tables.ts";
-import { listMachines, machineOfNode } from "../domain/machines/state.ts";
-import type { TableReader } from "../domain/tables.ts";
+import { listNodes } from "../domain/cluster/nodes/tables.ts";
+import { listMachines, machineOfNode } from "../domain/cluster/machines/state.ts";
+import type { TableReader } from "../domain/store/tables.ts";
 import { changePreset, type PresetValues } from "./preset-settings.ts";
 import { presets, type Preset } from "./presets.ts";
 

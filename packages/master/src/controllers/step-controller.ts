@@ -1,8 +1,8 @@
 import { ok } from "@holdfast/base";
 import type { Clock, KeyValueStore } from "@holdfast/runtime";
 import type { Submitter } from "../application/submission.ts";
-import type { Decision } from "../domain/decision.ts";
-import { readerOf, type TableReader } from "../domain/tables.ts";
+import type { Decision } from "../domain/kernel/decision.ts";
+import { readerOf, type TableReader } from "../domain/store/tables.ts";
 import type { Controller } from "./controller.ts";
 
 export interface StepControllerOptions {

@@ -2,10 +2,10 @@ import { assert } from "@holdfast/base";
 import { createMemoryStore } from "@holdfast/runtime/sim";
 import { expect, test } from "vitest";
 import type { Submitter } from "../application/submission.ts";
-import { versionTable } from "../domain/namespace/state.ts";
-import { orderedCount } from "../domain/ordered-index.ts";
-import { counterTable } from "../domain/state.ts";
-import { evictableSet } from "../domain/versions/eviction-index.ts";
+import { versionTable } from "../domain/files/entries/state.ts";
+import { orderedCount } from "../domain/store/ordered-index.ts";
+import { counterTable } from "../domain/kernel/state.ts";
+import { evictableSet } from "../domain/files/versions/eviction-index.ts";
 import { commitFile, DomainWorld } from "../testing/domain-world.ts";
 import { createThinningController } from "./thinning-controller.ts";
 

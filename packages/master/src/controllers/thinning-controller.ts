@@ -1,10 +1,10 @@
 import { tableRange } from "../application/table-range.ts";
-import type { Decision } from "../domain/decision.ts";
-import { readLevel } from "../domain/feature-level.ts";
-import { entryTable } from "../domain/namespace/state.ts";
-import { readerOf, type TableReader } from "../domain/tables.ts";
-import { decideIndexVersions } from "../domain/versions/eviction-index.ts";
-import { decideThinVersions } from "../domain/versions/thinning.ts";
+import type { Decision } from "../domain/kernel/decision.ts";
+import { readLevel } from "../domain/kernel/feature-level.ts";
+import { entryTable } from "../domain/files/entries/state.ts";
+import { readerOf, type TableReader } from "../domain/store/tables.ts";
+import { decideIndexVersions } from "../domain/files/versions/eviction-index.ts";
+import { decideThinVersions } from "../domain/files/versions/thinning.ts";
 import type { Controller } from "./controller.ts";
 import { createStepController, type StepControllerOptions } from "./step-controller.ts";
 

@@ -2,8 +2,8 @@ import { fromBinary } from "@bufbuild/protobuf";
 import { reflect, type ReflectMessage } from "@bufbuild/protobuf/reflect";
 import { EventBatchSchema } from "@holdfast/proto/events/v1/events";
 import type { KeyValueChange } from "@holdfast/runtime";
-import { featureLevels, hasLevel } from "../domain/feature-level.ts";
-import type { TableReader } from "../domain/tables.ts";
+import { featureLevels, hasLevel } from "../domain/kernel/feature-level.ts";
+import type { TableReader } from "../domain/store/tables.ts";
 import { formatOneFields, formatOneTags } from "./format-one.ts";
 
 /** The data format with which each feature level begins. */

@@ -1,20 +1,20 @@
-import { accountEvolvers } from "./accounts/evolve.ts";
-import { identityEvolvers } from "./accounts/identities.ts";
-import { appPasswordEvolvers } from "./app-passwords/evolve.ts";
-import { archiveEvolvers } from "./archives/evolve.ts";
-import { evolveReplicaSearchEnded } from "./chunks/availability.ts";
-import { chunkEvolvers } from "./chunks/evolve.ts";
-import { evolveExtentsMoved } from "./content/compaction.ts";
-import { holdForUpload, holdForVersion, releaseForUpload, releaseForVersions } from "./content/holders.ts";
-import { evolveDedup } from "./dedup.ts";
-import type { DomainEvent, EventBatch } from "./events.ts";
-import type { EvolveContext, Evolvers } from "./evolve-context.ts";
-import { evolveFeatureLevelRaised } from "./feature-level.ts";
-import { fleetEvolvers } from "./fleet/evolve.ts";
-import { folderCopyEvolvers } from "./folder-copies/state.ts";
-import { machineEvolvers } from "./machines/state.ts";
-import { journalChange } from "./namespace/change-journal.ts";
-import { evolveVersionChecksummed } from "./namespace/checksums.ts";
+import { accountEvolvers } from "./accounts/users/evolve.ts";
+import { identityEvolvers } from "./accounts/users/identities.ts";
+import { appPasswordEvolvers } from "./accounts/app-passwords/evolve.ts";
+import { archiveEvolvers } from "./files/zip/evolve.ts";
+import { evolveReplicaSearchEnded } from "./cluster/chunks/availability.ts";
+import { chunkEvolvers } from "./cluster/chunks/evolve.ts";
+import { evolveExtentsMoved } from "./files/content/compaction.ts";
+import { holdForUpload, holdForVersion, releaseForUpload, releaseForVersions } from "./files/content/holders.ts";
+import { evolveDedup } from "./kernel/dedup.ts";
+import type { DomainEvent, EventBatch } from "./kernel/events.ts";
+import type { EvolveContext, Evolvers } from "./kernel/evolve-context.ts";
+import { evolveFeatureLevelRaised } from "./kernel/feature-level.ts";
+import { fleetEvolvers } from "./cluster/nodes/evolve.ts";
+import { folderCopyEvolvers } from "./files/copy/state.ts";
+import { machineEvolvers } from "./cluster/machines/state.ts";
+import { journalChange } from "./files/entries/change-journal.ts";
+import { evolveVersionChecksummed } from "./files/entries/checksums.ts";
 import {
   evolveChunksFreed,
   evolveEntryPurged,
@@ -23,22 +23,22 @@ import {
   evolveVersionKept,
   evolveVersionPurged,
   evolveVersionResaved,
-} from "./namespace/evolve-versions.ts";
-import { entryEvolvers } from "./namespace/evolve.ts";
-import { evolveMessageKept } from "./messages/outbox.ts";
-import { signInEvolvers } from "./sign-in/evolve.ts";
-import { evolveClusterRecovered } from "./recovery.ts";
-import { clusterTable } from "./state.ts";
-import type { Tables } from "./tables.ts";
+} from "./files/versions/evolve.ts";
+import { entryEvolvers } from "./files/entries/evolve.ts";
+import { evolveMessageKept } from "./accounts/outbox/outbox.ts";
+import { signInEvolvers } from "./accounts/sign-in/evolve.ts";
+import { evolveClusterRecovered } from "./cluster/setup/recovery.ts";
+import { clusterTable } from "./kernel/state.ts";
+import type { Tables } from "./store/tables.ts";
 import {
   evolveUploadEnded,
   evolveUploadGivenUp,
   evolveUploadPartDropped,
   evolveUploadPartStored,
   evolveUploadStarted,
-} from "./uploads/evolve.ts";
-import { evolveVersionsIndexed } from "./versions/eviction-index.ts";
-import { evictionEvolvers } from "./versions/eviction.ts";
+} from "./files/uploads/evolve.ts";
+import { evolveVersionsIndexed } from "./files/versions/eviction-index.ts";
+import { evictionEvolvers } from "./files/versions/eviction.ts";
 
 /** Events after which chunks have other holders. */
 const contentEvolvers = {

@@ -1,4 +1,4 @@
-import type { DomainCommand } from "./commands.ts";
+import type { DomainCommand } from "./kernel/commands.ts";
 
 /**
  * Commands that go on while room is short: they free something, or nothing can be freed without them (signing in, renaming,

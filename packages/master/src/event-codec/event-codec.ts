@@ -1,7 +1,7 @@
 import { create, fromBinary, toBinary, type Message } from "@bufbuild/protobuf";
 import { HoldfastError } from "@holdfast/base";
 import { EventBatchSchema, EventSchema, type Event } from "@holdfast/proto/events/v1/events";
-import type { DomainEvent, EventBatch } from "../domain/events.ts";
+import type { DomainEvent, EventBatch } from "../domain/kernel/events.ts";
 import { caseToMessage, caseToPlain } from "@holdfast/proto/plain";
 
 /** One log entry's bytes. Deterministic for equal batches. */

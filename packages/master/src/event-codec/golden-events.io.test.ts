@@ -3,7 +3,7 @@ import { fromBinary, toBinary } from "@bufbuild/protobuf";
 import { EventSchema } from "@holdfast/proto/events/v1/events";
 import { describe, expect, it } from "vitest";
 import { evolve } from "../domain/evolve.ts";
-import { tablesOf } from "../domain/tables.ts";
+import { tablesOf } from "../domain/store/tables.ts";
 import { MemoryView } from "../testing/memory-view.ts";
 import { sampleEvents, sampleFileName } from "../testing/sample-events.ts";
 import { eventFromWire, eventToWire } from "./event-codec.ts";

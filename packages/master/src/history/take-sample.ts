@@ -11,8 +11,8 @@ import type { CopySetSource } from "../application/copy-set-index.ts";
 import { readProgress } from "../application/fold-entry.ts";
 import { countChunks } from "../observed/count-chunks.ts";
 import type { RepairProgress } from "../controllers/repair/progress.ts";
-import { listNodes, type NodeRow } from "../domain/fleet/tables.ts";
-import { readerOf } from "../domain/tables.ts";
+import { listNodes, type NodeRow } from "../domain/cluster/nodes/tables.ts";
+import { readerOf } from "../domain/store/tables.ts";
 import type { FleetObserver } from "../observed/fleet-observer.ts";
 import { wireLiveness } from "../observed/node-to-wire.ts";
 

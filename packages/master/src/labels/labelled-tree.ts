@@ -1,9 +1,9 @@
 import type { Label } from "@holdfast/proto/machines/v1/machines";
 import { readProgress } from "../application/fold-entry.ts";
-import { entryTable } from "../domain/namespace/state.ts";
-import { versionsOf } from "../domain/namespace/versions.ts";
-import { idFloorCounter, readCounter } from "../domain/state.ts";
-import type { TableReader } from "../domain/tables.ts";
+import { entryTable } from "../domain/files/entries/state.ts";
+import { versionsOf } from "../domain/files/entries/versions.ts";
+import { idFloorCounter, readCounter } from "../domain/kernel/state.ts";
+import type { TableReader } from "../domain/store/tables.ts";
 
 /** The account in a label. */
 export type LabelledOwner = Pick<Label, "ownerEmail" | "isOwnerAdmin" | "isOwnerDisabled">;

@@ -1,15 +1,15 @@
 import { must } from "@holdfast/base";
-import { usersTable } from "../domain/accounts/state.ts";
-import type { DomainEvent } from "../domain/events.ts";
-import { runningCopies } from "../domain/folder-copies/state.ts";
-import { purgeEvents, trashCount, versionPurged } from "../domain/namespace/decide-purge.ts";
-import { ownerOf } from "../domain/namespace/heirs.ts";
-import { lineageOf, type NumberedEntry } from "../domain/namespace/lookup.ts";
-import { entryKind, entryTable, trashSet } from "../domain/namespace/state.ts";
-import { readVersion } from "../domain/namespace/versions.ts";
-import { orderedPage } from "../domain/ordered-index.ts";
-import type { TableReader } from "../domain/tables.ts";
-import { idAtEnd } from "../domain/time-key.ts";
+import { usersTable } from "../domain/accounts/users/state.ts";
+import type { DomainEvent } from "../domain/kernel/events.ts";
+import { runningCopies } from "../domain/files/copy/state.ts";
+import { purgeEvents, trashCount, versionPurged } from "../domain/files/entries/decide-purge.ts";
+import { ownerOf } from "../domain/files/entries/heirs.ts";
+import { lineageOf, type NumberedEntry } from "../domain/files/entries/lookup.ts";
+import { entryKind, entryTable, trashSet } from "../domain/files/entries/state.ts";
+import { readVersion } from "../domain/files/entries/versions.ts";
+import { orderedPage } from "../domain/store/ordered-index.ts";
+import type { TableReader } from "../domain/store/tables.ts";
+import { idAtEnd } from "../domain/store/time-key.ts";
 import type { LabelledTree, Place } from "./labelled-tree.ts";
 import { freeName, planRecoveredFolder, type Steps } from "./plan.ts";
 

@@ -1,11 +1,11 @@
 import { create } from "@bufbuild/protobuf";
 import { ChunkHealthSchema, type ChunkHealth } from "@holdfast/proto/master/v1/master";
 import type { CopySetSource } from "../application/copy-set-index.ts";
-import { countHealth } from "../domain/chunks/health.ts";
-import { corruptCounter } from "../domain/chunks/tables.ts";
-import { readStandings } from "../domain/fleet/standing.ts";
-import { clusterTable, readCounter } from "../domain/state.ts";
-import type { TableReader } from "../domain/tables.ts";
+import { countHealth } from "../domain/cluster/chunks/health.ts";
+import { corruptCounter } from "../domain/cluster/chunks/tables.ts";
+import { readStandings } from "../domain/cluster/nodes/standing.ts";
+import { clusterTable, readCounter } from "../domain/kernel/state.ts";
+import type { TableReader } from "../domain/store/tables.ts";
 
 /** Number of chunks by state, computed from the copy sets. */
 export async function countChunks(copySets: CopySetSource, tables: TableReader): Promise<ChunkHealth> {

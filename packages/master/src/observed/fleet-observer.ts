@@ -9,10 +9,10 @@ import {
 } from "./liveness/plan.ts";
 import { planCautions, type Caution, type CautionLimits, type StreamBreaks } from "./liveness/cautions.ts";
 import { planSlowness, type Slowness } from "./liveness/slowness.ts";
-import type { ObservedNode, Refusal } from "../domain/decision.ts";
-import { shareDisks } from "../domain/fleet/shared-disks.ts";
-import type { NodeRow } from "../domain/fleet/tables.ts";
-import type { TableReader } from "../domain/tables.ts";
+import type { ObservedNode, Refusal } from "../domain/kernel/decision.ts";
+import { shareDisks } from "../domain/cluster/nodes/shared-disks.ts";
+import type { NodeRow } from "../domain/cluster/nodes/tables.ts";
+import type { TableReader } from "../domain/store/tables.ts";
 import type { NodeDetails, NodeLoad } from "./node-report.ts";
 
 /** A node that wants to open a heartbeat stream. */

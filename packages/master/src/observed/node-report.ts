@@ -1,9 +1,9 @@
 import { decodeBucketDigests, HoldfastError } from "@holdfast/base";
 import type { HeartbeatRequest, HeldChunk, LatencyReport } from "@holdfast/proto/master/v1/master";
 import type { Disk } from "@holdfast/proto/model/v1/model";
-import type { HeldCopy } from "../domain/chunks/decide-replicas.ts";
-import { inventoryBucketCount } from "../domain/chunks/tables.ts";
-import type { NodeIntroduction } from "../domain/fleet/decide.ts";
+import type { HeldCopy } from "../domain/cluster/chunks/decide-replicas.ts";
+import { inventoryBucketCount } from "../domain/cluster/chunks/tables.ts";
+import type { NodeIntroduction } from "../domain/cluster/nodes/decide.ts";
 
 /** A node's heartbeat in plain types, with validated numbers. */
 export interface NodeReport {

@@ -2,9 +2,9 @@ import { create } from "@bufbuild/protobuf";
 import { DiskSchema, Liveness, NodeSchema, type Intent, type Node } from "@holdfast/proto/model/v1/model";
 import { clockCaution } from "../clocks/plan.ts";
 import type { ObservedLiveness } from "./liveness/plan.ts";
-import { drillsOf } from "../domain/fleet/drills.ts";
-import type { NodeRow } from "../domain/fleet/tables.ts";
-import type { TableReader } from "../domain/tables.ts";
+import { drillsOf } from "../domain/cluster/nodes/drills.ts";
+import type { NodeRow } from "../domain/cluster/nodes/tables.ts";
+import type { TableReader } from "../domain/store/tables.ts";
 import type { FleetObserver } from "./fleet-observer.ts";
 
 /** Liveness in the wire format. */

@@ -1,12 +1,12 @@
 import { createHash } from "node:crypto";
 import type { Projection } from "../application/state-machine.ts";
-import { outstandingAttempts } from "../domain/accounts/attempts.ts";
-import { usersTable } from "../domain/accounts/state.ts";
-import { idPart } from "../domain/codec/key-codec.ts";
-import { listOf, nested, record, text, uint } from "../domain/codec/value-codec.ts";
-import { dateOf } from "../domain/evolve-context.ts";
-import type { DomainEvent, EventKind, EventOf } from "../domain/events.ts";
-import { defineTable, tablesOf, type TableReader, type Tables } from "../domain/tables.ts";
+import { outstandingAttempts } from "../domain/accounts/users/attempts.ts";
+import { usersTable } from "../domain/accounts/users/state.ts";
+import { idPart } from "../domain/store/key-codec.ts";
+import { listOf, nested, record, text, uint } from "../domain/store/value-codec.ts";
+import { dateOf } from "../domain/kernel/evolve-context.ts";
+import type { DomainEvent, EventKind, EventOf } from "../domain/kernel/events.ts";
+import { defineTable, tablesOf, type TableReader, type Tables } from "../domain/store/tables.ts";
 
 /** Incidents that are kept of each account. */
 export const incidentsMax = 50;

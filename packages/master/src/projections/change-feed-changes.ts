@@ -1,7 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { ChangeSchema, type Change } from "@holdfast/proto/master/v1/master";
 import type { Entry, Node } from "@holdfast/proto/model/v1/model";
-import type { DomainEvent, EventOf } from "../domain/events.ts";
+import type { DomainEvent, EventOf } from "../domain/kernel/events.ts";
 
 /** Reads the state right after the batch. */
 export interface ChangeLookup {

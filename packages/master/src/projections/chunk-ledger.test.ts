@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { WriteBuffer } from "../application/write-buffer.ts";
-import type { DomainEvent } from "../domain/events.ts";
-import { readerOf } from "../domain/tables.ts";
+import type { DomainEvent } from "../domain/kernel/events.ts";
+import { readerOf } from "../domain/store/tables.ts";
 import { MemoryView } from "../testing/memory-view.ts";
 import { arrivalsRing, chunkLedgerProjection, ledgerFactsMax, removalsRing } from "./chunk-ledger.ts";
 

@@ -1,10 +1,10 @@
-import { dateOf } from "../domain/evolve-context.ts";
+import { dateOf } from "../domain/kernel/evolve-context.ts";
 import { assert } from "@holdfast/base";
 import type { Projection } from "../application/state-machine.ts";
-import { idPart } from "../domain/codec/key-codec.ts";
-import { listOf, nested, record, text, uint } from "../domain/codec/value-codec.ts";
-import type { DomainEvent } from "../domain/events.ts";
-import { defineTable, tablesOf, type Table, type Tables } from "../domain/tables.ts";
+import { idPart } from "../domain/store/key-codec.ts";
+import { listOf, nested, record, text, uint } from "../domain/store/value-codec.ts";
+import type { DomainEvent } from "../domain/kernel/events.ts";
+import { defineTable, tablesOf, type Table, type Tables } from "../domain/store/tables.ts";
 
 /** Maximum number of facts in a ring, counted by chunk. Older ones are in the archive of the log. */
 export const ledgerFactsMax = 200_000;

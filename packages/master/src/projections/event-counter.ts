@@ -1,5 +1,5 @@
 import type { Counter, Metrics } from "@holdfast/observability";
-import type { DomainEvent } from "../domain/events.ts";
+import type { DomainEvent } from "../domain/kernel/events.ts";
 import { drillOf } from "./event-log.ts";
 
 /**

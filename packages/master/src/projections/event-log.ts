@@ -1,9 +1,9 @@
-import { dateOf } from "../domain/evolve-context.ts";
+import { dateOf } from "../domain/kernel/evolve-context.ts";
 import { assert } from "@holdfast/base";
-import { idPart } from "../domain/codec/key-codec.ts";
-import { listOf, nested, record, text, uint } from "../domain/codec/value-codec.ts";
-import { defineTable, tablesOf, type TableReader } from "../domain/tables.ts";
-import type { DomainEvent } from "../domain/events.ts";
+import { idPart } from "../domain/store/key-codec.ts";
+import { listOf, nested, record, text, uint } from "../domain/store/value-codec.ts";
+import { defineTable, tablesOf, type TableReader } from "../domain/store/tables.ts";
+import type { DomainEvent } from "../domain/kernel/events.ts";
 import type { Projection } from "../application/state-machine.ts";
 import { summarise } from "./event-summary.ts";
 

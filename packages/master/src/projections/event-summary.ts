@@ -1,9 +1,9 @@
 import { listWords } from "@holdfast/base";
-import { usersTable } from "../domain/accounts/state.ts";
-import { appPasswordTable } from "../domain/app-passwords/state.ts";
-import type { DomainEvent } from "../domain/events.ts";
-import { entryTable } from "../domain/namespace/state.ts";
-import type { TableReader } from "../domain/tables.ts";
+import { usersTable } from "../domain/accounts/users/state.ts";
+import { appPasswordTable } from "../domain/accounts/app-passwords/state.ts";
+import type { DomainEvent } from "../domain/kernel/events.ts";
+import { entryTable } from "../domain/files/entries/state.ts";
+import type { TableReader } from "../domain/store/tables.ts";
 import { byDrill, nodeNames, summariseFleet } from "./fleet-summary.ts";
 
 /**

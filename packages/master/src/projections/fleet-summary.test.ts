@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { ChunkWorld } from "../domain/chunks/testing/chunk-world.ts";
-import type { DomainEvent } from "../domain/events.ts";
+import { ChunkWorld } from "../domain/cluster/chunks/testing/chunk-world.ts";
+import type { DomainEvent } from "../domain/kernel/events.ts";
 import { fleetSampleEvents } from "../testing/sample-fleet-events.ts";
 import { summarise } from "./event-summary.ts";
 

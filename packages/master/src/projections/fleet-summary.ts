@@ -1,9 +1,9 @@
 import { formatBytes } from "@holdfast/base";
-import { drillTable } from "../domain/fleet/drills.ts";
-import type { DomainEvent, EventOf } from "../domain/events.ts";
-import { joinTokenTable } from "../domain/fleet/join-tokens.ts";
-import { nodeTable } from "../domain/fleet/tables.ts";
-import type { TableReader } from "../domain/tables.ts";
+import { drillTable } from "../domain/cluster/nodes/drills.ts";
+import type { DomainEvent, EventOf } from "../domain/kernel/events.ts";
+import { joinTokenTable } from "../domain/cluster/nodes/join-tokens.ts";
+import { nodeTable } from "../domain/cluster/nodes/tables.ts";
+import type { TableReader } from "../domain/store/tables.ts";
 
 /** A fact about the fleet as one line for people; see `summarise`. Undefined for other events. */
 export function summariseFleet(event: DomainEvent, tables: TableReader): string | undefined {

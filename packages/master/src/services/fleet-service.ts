@@ -12,10 +12,10 @@ import {
 import { serve, type CallContext, type ServedService } from "@holdfast/rpc";
 import { OneAtATime } from "../application/one-at-a-time.ts";
 import type { AppliedBatch } from "../application/submission.ts";
-import type { DomainEvent } from "../domain/events.ts";
-import { drillsOf, drillTable } from "../domain/fleet/drills.ts";
-import { nodeByUuidTable } from "../domain/fleet/tables.ts";
-import { readerOf } from "../domain/tables.ts";
+import type { DomainEvent } from "../domain/kernel/events.ts";
+import { drillsOf, drillTable } from "../domain/cluster/nodes/drills.ts";
+import { nodeByUuidTable } from "../domain/cluster/nodes/tables.ts";
+import { readerOf } from "../domain/store/tables.ts";
 import { HeartbeatSession, type SessionOptions } from "./fleet/heartbeat-session.ts";
 import { notLeader } from "../observed/leadership.ts";
 

@@ -4,8 +4,8 @@ import { limitWarnings, type Logger } from "@holdfast/observability";
 import { IssueCertificateResponseSchema, JoinService } from "@holdfast/proto/master/v1/master";
 import { serve, type PeerIdentity, type ServedService } from "@holdfast/rpc";
 import type { Clock, KeyValueStore } from "@holdfast/runtime";
-import { decideCertificate } from "../domain/fleet/decide-certificate.ts";
-import { readerOf } from "../domain/tables.ts";
+import { decideCertificate } from "../domain/cluster/nodes/decide-certificate.ts";
+import { readerOf } from "../domain/store/tables.ts";
 import type { JoinGate } from "./fleet/join-gate.ts";
 import { notLeader, type Leadership } from "../observed/leadership.ts";
 

@@ -1,9 +1,9 @@
 import { DrillKind } from "@holdfast/proto/fleet/v1/fleet";
 import type { KeyValueStore } from "@holdfast/runtime";
-import { copySetsOfNode } from "../domain/chunks/node-copy-sets.ts";
-import { copySetChunkTable } from "../domain/chunks/tables.ts";
-import type { DomainCommand } from "../domain/commands.ts";
-import { readerOf } from "../domain/tables.ts";
+import { copySetsOfNode } from "../domain/cluster/chunks/node-copy-sets.ts";
+import { copySetChunkTable } from "../domain/cluster/chunks/tables.ts";
+import type { DomainCommand } from "../domain/kernel/commands.ts";
+import { readerOf } from "../domain/store/tables.ts";
 import { tableRange } from "../application/table-range.ts";
 
 /** Limits of the search for a suitable chunk. */

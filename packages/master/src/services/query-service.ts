@@ -48,16 +48,16 @@ import { getTree } from "../application/queries/tree-query.ts";
 import { getArchive, getUsage, listLargest } from "../application/queries/usage-queries.ts";
 import { getCopy, listVersions } from "../application/queries/version-queries.ts";
 import type { ReadGate } from "../application/read-gate.ts";
-import type { InPlacePlan } from "../domain/content/in-place.ts";
-import { clusterTable } from "../domain/state.ts";
-import { readerOf, type TableReader } from "../domain/tables.ts";
+import type { InPlacePlan } from "../domain/files/content/in-place.ts";
+import { clusterTable } from "../domain/kernel/state.ts";
+import { readerOf, type TableReader } from "../domain/store/tables.ts";
 import { messageOf } from "@holdfast/proto/plain";
 import { incidentsOf } from "../projections/account-history.ts";
 import { findClusterBatches, listBatches, type ListedBatch } from "../projections/event-log.ts";
 import type { NameIndex } from "../projections/search/name-index.ts";
 import { search } from "../projections/search/search.ts";
 import { inSlices } from "./fleet-query/in-slices.ts";
-import { pageLimit, requestInteger } from "../wire/request.ts";
+import { pageLimit, requestInteger } from "../domain/kernel/request.ts";
 
 export interface QueryServiceOptions {
   readonly raft: RaftNode;

@@ -1,12 +1,12 @@
 import { must } from "@holdfast/base";
 import { decide } from "../domain/decide.ts";
-import type { CommandOutcome, DomainCommand, WrittenChunk } from "../domain/commands.ts";
-import type { DecideContext, DecideResult, Decision, ObservedNode, Writer } from "../domain/decision.ts";
-import type { DomainEvent } from "../domain/events.ts";
-import { DecodedRows } from "../domain/decoded-rows.ts";
+import type { CommandOutcome, DomainCommand, WrittenChunk } from "../domain/kernel/commands.ts";
+import type { DecideContext, DecideResult, Decision, ObservedNode, Writer } from "../domain/kernel/decision.ts";
+import type { DomainEvent } from "../domain/kernel/events.ts";
+import { DecodedRows } from "../domain/store/decoded-rows.ts";
 import { evolveBatch } from "../domain/evolve.ts";
-import { newestFeatureLevel } from "../domain/feature-level.ts";
-import { tablesOf, type Tables } from "../domain/tables.ts";
+import { newestFeatureLevel } from "../domain/kernel/feature-level.ts";
+import { tablesOf, type Tables } from "../domain/store/tables.ts";
 import { WriteBuffer } from "../application/write-buffer.ts";
 import { MemoryView } from "./memory-view.ts";
 

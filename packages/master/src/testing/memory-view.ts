@@ -1,4 +1,4 @@
-import type { MutableByteView } from "../domain/tables.ts";
+import type { MutableByteView } from "../domain/store/tables.ts";
 import { keyText } from "../application/write-buffer.ts";
 
 /** Tables in memory, for tests of the domain. */

@@ -1,7 +1,7 @@
 import { must } from "@holdfast/base";
-import type { DomainCommand, WrittenChunk } from "../domain/commands.ts";
-import { planCompaction } from "../domain/content/compaction.ts";
-import type { TableReader } from "../domain/tables.ts";
+import type { DomainCommand, WrittenChunk } from "../domain/kernel/commands.ts";
+import { planCompaction } from "../domain/files/content/compaction.ts";
+import type { TableReader } from "../domain/store/tables.ts";
 import { commitFile } from "./domain-world.ts";
 
 /** Size of every file that these commands handle. */

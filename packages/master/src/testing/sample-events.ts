@@ -1,4 +1,4 @@
-import type { DomainEvent } from "../domain/events.ts";
+import type { DomainEvent } from "../domain/kernel/events.ts";
 import { fleetSampleEvents } from "./sample-fleet-events.ts";
 import { packSampleEvents } from "./sample-pack-events.ts";
 import { peopleSampleEvents } from "./sample-people-events.ts";

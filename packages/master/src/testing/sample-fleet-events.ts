@@ -1,4 +1,4 @@
-import type { DomainEvent } from "../domain/events.ts";
+import type { DomainEvent } from "../domain/kernel/events.ts";
 
 /** Events about nodes, for `sampleEvents`. Existing ones must never change. */
 export const fleetSampleEvents: readonly DomainEvent[] = [

@@ -1,4 +1,4 @@
-import type { DomainEvent } from "../domain/events.ts";
+import type { DomainEvent } from "../domain/kernel/events.ts";
 
 const sha256 = new Uint8Array(32).fill(4);
 const pack = { kind: "chunkPlaced", generation: 1, sha256, nodeIds: [1], confirmedNodeIds: [1], crc32: 5 } as const;

@@ -1,4 +1,4 @@
-import type { DomainEvent } from "../domain/events.ts";
+import type { DomainEvent } from "../domain/kernel/events.ts";
 
 const tokenSha256 = new Uint8Array(32).fill(70);
 

@@ -1,4 +1,4 @@
-import type { DomainEvent } from "../domain/events.ts";
+import type { DomainEvent } from "../domain/kernel/events.ts";
 
 const ticketSha256 = Uint8Array.from({ length: 32 }, (_, index) => index * 3);
 const recoveryCodes = [ticketSha256, ticketSha256.toReversed()];

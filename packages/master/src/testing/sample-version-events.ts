@@ -1,4 +1,4 @@
-import type { DomainEvent } from "../domain/events.ts";
+import type { DomainEvent } from "../domain/kernel/events.ts";
 
 /** A kept version, and the copy of a folder. See the rules at `sampleEvents`. */
 export const versionSampleEvents: readonly DomainEvent[] = [

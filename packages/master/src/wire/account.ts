@@ -7,8 +7,8 @@ import {
   type Session,
   type User,
 } from "@holdfast/proto/master/v1/master";
-import type { SessionRecord, UserRecord } from "../domain/accounts/state.ts";
-import type { AppPasswordRecord } from "../domain/app-passwords/state.ts";
+import type { SessionRecord, UserRecord } from "../domain/accounts/users/state.ts";
+import type { AppPasswordRecord } from "../domain/accounts/app-passwords/state.ts";
 import { messageOf } from "@holdfast/proto/plain";
 
 /** Converts an account to its message. The password hash is included only for signing in. */

@@ -7,11 +7,11 @@ import {
   type Command,
   type CommandOutcome as WireOutcome,
 } from "@holdfast/proto/master/v1/master";
-import type { CommandOutcome, DomainCommand } from "../domain/commands.ts";
-import type { Writer } from "../domain/decision.ts";
-import type { FleetCommand } from "../domain/fleet/orders.ts";
+import type { CommandOutcome, DomainCommand } from "../domain/kernel/commands.ts";
+import type { Writer } from "../domain/kernel/decision.ts";
+import type { FleetCommand } from "../domain/cluster/nodes/orders.ts";
 import { caseToPlain, messageOf, plainOf } from "@holdfast/proto/plain";
-import { requestInteger } from "./request.ts";
+import { requestInteger } from "../domain/kernel/request.ts";
 
 /** The plain form of a command. Errors: `invalidArgument` when it is empty, unknown or has numbers out of range. */
 export function commandFromWire(wire: Command | undefined): DomainCommand {

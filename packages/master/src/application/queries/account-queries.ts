@@ -39,9 +39,9 @@ import {
   type User,
   type UserActivity,
 } from "@holdfast/proto/master/v1/master";
-import { normaliseEmail } from "../../domain/accounts/checks.ts";
-import { identitiesOf, userOfIdentity } from "../../domain/accounts/identities.ts";
-import { sessionsOfUserMax } from "../../domain/accounts/decide-sessions.ts";
+import { normaliseEmail } from "../../domain/accounts/users/checks.ts";
+import { identitiesOf, userOfIdentity } from "../../domain/accounts/users/identities.ts";
+import { sessionsOfUserMax } from "../../domain/accounts/users/decide-sessions.ts";
 import {
   sessionsSet,
   sessionTable,
@@ -50,23 +50,23 @@ import {
   usersSet,
   usersTable,
   type UserRecord,
-} from "../../domain/accounts/state.ts";
-import { isInUse } from "../../domain/accounts/decide-people.ts";
-import { appPasswordsOf } from "../../domain/app-passwords/decide.ts";
-import { appPasswordTable } from "../../domain/app-passwords/state.ts";
-import { keptMessageIds, keptMessagesTable } from "../../domain/messages/outbox.ts";
-import { passkeyOf, passkeysOf } from "../../domain/sign-in/passkeys.ts";
+} from "../../domain/accounts/users/state.ts";
+import { isInUse } from "../../domain/accounts/users/decide-people.ts";
+import { appPasswordsOf } from "../../domain/accounts/app-passwords/decide.ts";
+import { appPasswordTable } from "../../domain/accounts/app-passwords/state.ts";
+import { keptMessageIds, keptMessagesTable } from "../../domain/accounts/outbox/outbox.ts";
+import { passkeyOf, passkeysOf } from "../../domain/accounts/sign-in/passkeys.ts";
 import { messageOf } from "@holdfast/proto/plain";
-import { orderedCount, orderedPage } from "../../domain/ordered-index.ts";
-import { authenticatorTable } from "../../domain/sign-in/authenticator.ts";
-import { signInTable } from "../../domain/sign-in/state.ts";
-import type { TableReader } from "../../domain/tables.ts";
-import { idAtEnd, restOfTimeKey } from "../../domain/time-key.ts";
+import { orderedCount, orderedPage } from "../../domain/store/ordered-index.ts";
+import { authenticatorTable } from "../../domain/accounts/sign-in/authenticator.ts";
+import { signInTable } from "../../domain/accounts/sign-in/state.ts";
+import type { TableReader } from "../../domain/store/tables.ts";
+import { idAtEnd, restOfTimeKey } from "../../domain/store/time-key.ts";
 import { appPasswordToWire, sessionToWire, userToWire } from "../../wire/account.ts";
-import { linkOfUser, userOfLink } from "../../domain/accounts/links.ts";
-import { limitsOf } from "../../domain/usage/limits.ts";
-import { usedBytes } from "../../domain/usage/quota.ts";
-import { requestInteger } from "../../wire/request.ts";
+import { linkOfUser, userOfLink } from "../../domain/accounts/users/links.ts";
+import { limitsOf } from "../../domain/files/usage/limits.ts";
+import { usedBytes } from "../../domain/files/usage/quota.ts";
+import { requestInteger } from "../../domain/kernel/request.ts";
 import { absent, formerPath } from "./entry-queries.ts";
 
 const listedUsersMax = 10_000;

@@ -17,16 +17,16 @@ import {
   type TrashOrigin,
 } from "@holdfast/proto/master/v1/master";
 import type { Entry } from "@holdfast/proto/model/v1/model";
-import { findAliveFolder, findEntry } from "../../domain/access/find-entry.ts";
-import { usersTable } from "../../domain/accounts/state.ts";
-import { childNamed } from "../../domain/namespace/children.ts";
-import { isGone } from "../../domain/namespace/lookup.ts";
-import { childrenSet, entryKind, entryTable, trashSet, type EntryRecord } from "../../domain/namespace/state.ts";
-import { orderedPage, orderedPageAfter, type OrderedSet } from "../../domain/ordered-index.ts";
-import type { TableReader } from "../../domain/tables.ts";
-import { idAtEnd } from "../../domain/time-key.ts";
-import { entryToWire, readWireEntry } from "../../wire/entry.ts";
-import { pageLimit, requestInteger } from "../../wire/request.ts";
+import { findAliveFolder, findEntry } from "../../domain/files/entries/access.ts";
+import { usersTable } from "../../domain/accounts/users/state.ts";
+import { childNamed } from "../../domain/files/entries/children.ts";
+import { isGone } from "../../domain/files/entries/lookup.ts";
+import { childrenSet, entryKind, entryTable, trashSet, type EntryRecord } from "../../domain/files/entries/state.ts";
+import { orderedPage, orderedPageAfter, type OrderedSet } from "../../domain/store/ordered-index.ts";
+import type { TableReader } from "../../domain/store/tables.ts";
+import { idAtEnd } from "../../domain/store/time-key.ts";
+import { entryToWire, readWireEntry } from "../../domain/files/entries/entry-message.ts";
+import { pageLimit, requestInteger } from "../../domain/kernel/request.ts";
 
 const pageDefaults = { whenZero: 200, max: 1000 } as const;
 const cursorBytesMax = 2048;

@@ -1,8 +1,8 @@
 import type { Unreadable } from "@holdfast/proto/model/v1/model";
-import { worstAvailability } from "../../domain/chunks/availability.ts";
-import { readVersion } from "../../domain/namespace/versions.ts";
-import type { TableReader } from "../../domain/tables.ts";
-import { unreadableToWire } from "../../wire/entry.ts";
+import { worstAvailability } from "../../domain/cluster/chunks/availability.ts";
+import { readVersion } from "../../domain/files/entries/versions.ts";
+import type { TableReader } from "../../domain/store/tables.ts";
+import { unreadableToWire } from "../../domain/files/entries/entry-message.ts";
 
 /** The message of an entry or of a version. Folders have the version 0. */
 export interface Markable {

@@ -8,13 +8,13 @@ import {
   type TreeEntry,
 } from "@holdfast/proto/master/v1/master";
 import { EntryKind } from "@holdfast/proto/model/v1/model";
-import { findAlive } from "../../domain/access/find-entry.ts";
-import { childrenSet, entryKind, entryTable } from "../../domain/namespace/state.ts";
-import { readVersion } from "../../domain/namespace/versions.ts";
-import { orderedPage } from "../../domain/ordered-index.ts";
-import type { TableReader } from "../../domain/tables.ts";
-import { idAtEnd } from "../../domain/time-key.ts";
-import { requestInteger } from "../../wire/request.ts";
+import { findAlive } from "../../domain/files/entries/access.ts";
+import { childrenSet, entryKind, entryTable } from "../../domain/files/entries/state.ts";
+import { readVersion } from "../../domain/files/entries/versions.ts";
+import { orderedPage } from "../../domain/store/ordered-index.ts";
+import type { TableReader } from "../../domain/store/tables.ts";
+import { idAtEnd } from "../../domain/store/time-key.ts";
+import { requestInteger } from "../../domain/kernel/request.ts";
 import { absent, principalOf } from "./entry-queries.ts";
 
 /** Entries of one answer, which must fit into one message. */

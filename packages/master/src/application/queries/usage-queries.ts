@@ -16,23 +16,23 @@ import {
   type ListLargestResponse,
 } from "@holdfast/proto/master/v1/master";
 import { EntryKind } from "@holdfast/proto/model/v1/model";
-import { findAlive, findAliveFolder } from "../../domain/access/find-entry.ts";
-import { usersTable, type UserRecord } from "../../domain/accounts/state.ts";
-import { archiveTable } from "../../domain/archives/state.ts";
-import { findOutcome } from "../../domain/dedup.ts";
-import { plannedQuotaFault } from "../../domain/namespace/decide-commit.ts";
-import { ownersOf } from "../../domain/namespace/heirs.ts";
-import { childrenSet, entryKind, entryTable, type EntryRecord } from "../../domain/namespace/state.ts";
-import { orderedPage } from "../../domain/ordered-index.ts";
-import type { TableReader } from "../../domain/tables.ts";
-import { idAtEnd } from "../../domain/time-key.ts";
-import { limitsOf } from "../../domain/usage/limits.ts";
-import { largeFilesSet, trashSumsTable } from "../../domain/usage/state.ts";
-import { noSums, sumsOf } from "../../domain/usage/sums.ts";
+import { findAlive, findAliveFolder } from "../../domain/files/entries/access.ts";
+import { usersTable, type UserRecord } from "../../domain/accounts/users/state.ts";
+import { archiveTable } from "../../domain/files/zip/state.ts";
+import { findOutcome } from "../../domain/kernel/dedup.ts";
+import { plannedQuotaFault } from "../../domain/files/entries/decide-commit.ts";
+import { ownersOf } from "../../domain/files/entries/heirs.ts";
+import { childrenSet, entryKind, entryTable, type EntryRecord } from "../../domain/files/entries/state.ts";
+import { orderedPage } from "../../domain/store/ordered-index.ts";
+import type { TableReader } from "../../domain/store/tables.ts";
+import { idAtEnd } from "../../domain/store/time-key.ts";
+import { limitsOf } from "../../domain/files/usage/limits.ts";
+import { largeFilesSet, trashSumsTable } from "../../domain/files/usage/state.ts";
+import { noSums, sumsOf } from "../../domain/files/usage/sums.ts";
 import { messageOf, plainOf } from "@holdfast/proto/plain";
 import { writerFromWire } from "../../wire/command.ts";
-import { entryToWire } from "../../wire/entry.ts";
-import { pageLimit, requestInteger } from "../../wire/request.ts";
+import { entryToWire } from "../../domain/files/entries/entry-message.ts";
+import { pageLimit, requestInteger } from "../../domain/kernel/request.ts";
 import { absent } from "./entry-queries.ts";
 
 const largestLimits = { whenZero: 50, max: 200 } as const;

@@ -7,12 +7,12 @@ import {
   type ListVersionsRequest,
   type ListVersionsResponse,
 } from "@holdfast/proto/master/v1/master";
-import { usersTable } from "../../domain/accounts/state.ts";
-import { folderCopyTable } from "../../domain/folder-copies/state.ts";
-import { entryKind } from "../../domain/namespace/state.ts";
-import { countedOlder, modificationTimeOf, versionsOf } from "../../domain/namespace/versions.ts";
-import type { TableReader } from "../../domain/tables.ts";
-import { sumsOf } from "../../domain/usage/sums.ts";
+import { usersTable } from "../../domain/accounts/users/state.ts";
+import { folderCopyTable } from "../../domain/files/copy/state.ts";
+import { entryKind } from "../../domain/files/entries/state.ts";
+import { countedOlder, modificationTimeOf, versionsOf } from "../../domain/files/entries/versions.ts";
+import type { TableReader } from "../../domain/store/tables.ts";
+import { sumsOf } from "../../domain/files/usage/sums.ts";
 import { messageOf } from "@holdfast/proto/plain";
 import { readEntry } from "./entry-queries.ts";
 

@@ -1,9 +1,9 @@
 import { ok } from "@holdfast/base";
 import type { Clock, KeyValueStore } from "@holdfast/runtime";
 import type { Submitter } from "../../application/submission.ts";
-import { decideCancelMoves } from "../../domain/chunks/decide-moves.ts";
-import { readHousekeeping } from "../../domain/state.ts";
-import type { TableReader } from "../../domain/tables.ts";
+import { decideCancelMoves } from "../../domain/cluster/chunks/decide-moves.ts";
+import { readHousekeeping } from "../../domain/kernel/state.ts";
+import type { TableReader } from "../../domain/store/tables.ts";
 import type { CopyNode } from "../copies/copy-node.ts";
 import type { Look } from "../copies/look.ts";
 import type { SentCopy } from "../copies/memory.ts";

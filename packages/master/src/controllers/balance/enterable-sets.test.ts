@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import type { CountedSet } from "../../domain/chunks/counted-set.ts";
-import { placementPartners } from "../../domain/chunks/placement/plan.ts";
+import type { CountedSet } from "../../domain/cluster/chunks/counted-set.ts";
+import { placementPartners } from "../../domain/cluster/chunks/placement/plan.ts";
 import { copyNode, dead } from "../testing/copy-node.ts";
 import { EnterableSets } from "./enterable-sets.ts";
 

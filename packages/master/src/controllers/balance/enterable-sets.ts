@@ -1,7 +1,7 @@
-import type { CountedSet } from "../../domain/chunks/counted-set.ts";
-import { NodeSums } from "../../domain/chunks/node-sums.ts";
-import { PartnerOrder } from "../../domain/chunks/placement/partner-order.ts";
-import { scatterWidthNodesMax } from "../../domain/chunks/placement/plan.ts";
+import type { CountedSet } from "../../domain/cluster/chunks/counted-set.ts";
+import { NodeSums } from "../../domain/cluster/chunks/node-sums.ts";
+import { PartnerOrder } from "../../domain/cluster/chunks/placement/partner-order.ts";
+import { scatterWidthNodesMax } from "../../domain/cluster/chunks/placement/plan.ts";
 import type { CopyNode } from "../copies/copy-node.ts";
 
 export interface EnterableView {

@@ -1,7 +1,7 @@
-import type { PartnerOrder } from "../../domain/chunks/placement/partner-order.ts";
-import { placementObstacle } from "../../domain/chunks/placement/plan.ts";
-import { NodeSums } from "../../domain/chunks/node-sums.ts";
-import type { CountedSet } from "../../domain/chunks/counted-set.ts";
+import type { PartnerOrder } from "../../domain/cluster/chunks/placement/partner-order.ts";
+import { placementObstacle } from "../../domain/cluster/chunks/placement/plan.ts";
+import { NodeSums } from "../../domain/cluster/chunks/node-sums.ts";
+import type { CountedSet } from "../../domain/cluster/chunks/counted-set.ts";
 import type { CopyNode } from "../copies/copy-node.ts";
 import { EnterableSets } from "./enterable-sets.ts";
 

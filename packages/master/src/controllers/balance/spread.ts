@@ -1,4 +1,4 @@
-import { placementObstacle } from "../../domain/chunks/placement/plan.ts";
+import { placementObstacle } from "../../domain/cluster/chunks/placement/plan.ts";
 import type { CopyNode } from "../copies/copy-node.ts";
 import type { BalancePlan, BalanceView, SetMove } from "./plan.ts";
 

@@ -1,5 +1,5 @@
-import type { CountedSet } from "../../domain/chunks/counted-set.ts";
-import { NodeSums } from "../../domain/chunks/node-sums.ts";
+import type { CountedSet } from "../../domain/cluster/chunks/counted-set.ts";
+import { NodeSums } from "../../domain/cluster/chunks/node-sums.ts";
 import { CopyScales, type CopyNode } from "./copy-node.ts";
 
 /** Copy sets by what is to be done about them. */

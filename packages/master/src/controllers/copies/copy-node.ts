@@ -1,4 +1,4 @@
-import type { PlacementNode } from "../../domain/fleet/placement-nodes.ts";
+import type { PlacementNode } from "../../domain/cluster/nodes/placement-nodes.ts";
 
 /** A node as the plans of copies see it: where it stands, how it is, and what its copies are worth. */
 export interface CopyNode extends PlacementNode {

@@ -1,9 +1,9 @@
 import type { Clock, KeyValueStore } from "@holdfast/runtime";
 import type { CopySetSource } from "../../application/copy-set-index.ts";
-import type { CountedSet } from "../../domain/chunks/counted-set.ts";
-import { PartnerOrder } from "../../domain/chunks/placement/partner-order.ts";
-import type { ClusterRecord } from "../../domain/state.ts";
-import type { TableReader } from "../../domain/tables.ts";
+import type { CountedSet } from "../../domain/cluster/chunks/counted-set.ts";
+import { PartnerOrder } from "../../domain/cluster/chunks/placement/partner-order.ts";
+import type { ClusterRecord } from "../../domain/kernel/state.ts";
+import type { TableReader } from "../../domain/store/tables.ts";
 import type { FleetObserver } from "../../observed/fleet-observer.ts";
 import { classifySets, type ClassifiedSets } from "./classify-sets.ts";
 import type { CopyNode } from "./copy-node.ts";

@@ -7,15 +7,15 @@ import {
   trimTable,
   type ChunkRow,
   type MoveRow,
-} from "../../domain/chunks/tables.ts";
-import type { DecideContext } from "../../domain/decision.ts";
-import { placementNodes } from "../../domain/fleet/placement-nodes.ts";
-import { copiesCount, copiesStay, isExcused } from "../../domain/fleet/standing.ts";
-import { successorOf } from "../../domain/fleet/replacements.ts";
-import { nodeIntent, nodeTable } from "../../domain/fleet/tables.ts";
-import type { TableReader } from "../../domain/tables.ts";
+} from "../../domain/cluster/chunks/tables.ts";
+import type { DecideContext } from "../../domain/kernel/decision.ts";
+import { placementNodes } from "../../domain/cluster/nodes/placement-nodes.ts";
+import { copiesCount, copiesStay, isExcused } from "../../domain/cluster/nodes/standing.ts";
+import { successorOf } from "../../domain/cluster/nodes/replacements.ts";
+import { nodeIntent, nodeTable } from "../../domain/cluster/nodes/tables.ts";
+import type { TableReader } from "../../domain/store/tables.ts";
 import { tableRange } from "../../application/table-range.ts";
-import type { CountedSet } from "../../domain/chunks/counted-set.ts";
+import type { CountedSet } from "../../domain/cluster/chunks/counted-set.ts";
 import { heldBytesByNode } from "./classify-sets.ts";
 import type { CopyNode } from "./copy-node.ts";
 

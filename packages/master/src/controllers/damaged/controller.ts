@@ -1,8 +1,8 @@
 import { ok } from "@holdfast/base";
 import type { KeyValueStore } from "@holdfast/runtime";
 import type { Submitter } from "../../application/submission.ts";
-import { decideDropDamaged } from "../../domain/chunks/decide-damaged.ts";
-import { corruptTable } from "../../domain/chunks/tables.ts";
+import { decideDropDamaged } from "../../domain/cluster/chunks/decide-damaged.ts";
+import { corruptTable } from "../../domain/cluster/chunks/tables.ts";
 import { tableRange } from "../../application/table-range.ts";
 import type { Controller } from "../controller.ts";
 

@@ -1,8 +1,8 @@
 import { ok } from "@holdfast/base";
 import type { Submitter } from "../../application/submission.ts";
-import { countHeldCopies } from "../../domain/chunks/node-copy-sets.ts";
-import { nodeIntent, nodeTable } from "../../domain/fleet/tables.ts";
-import type { TableReader } from "../../domain/tables.ts";
+import { countHeldCopies } from "../../domain/cluster/chunks/node-copy-sets.ts";
+import { nodeIntent, nodeTable } from "../../domain/cluster/nodes/tables.ts";
+import type { TableReader } from "../../domain/store/tables.ts";
 import type { CopyNode } from "../copies/copy-node.ts";
 import type { Look } from "../copies/look.ts";
 import type { FleetProgress } from "../fleet-progress.ts";

@@ -1,6 +1,6 @@
 import { listWords } from "@holdfast/base";
-import { livenessWords, placementObstacle } from "../../domain/chunks/placement/plan.ts";
-import type { CountedSet } from "../../domain/chunks/counted-set.ts";
+import { livenessWords, placementObstacle } from "../../domain/cluster/chunks/placement/plan.ts";
+import type { CountedSet } from "../../domain/cluster/chunks/counted-set.ts";
 import { CopyScales, type CopyNode } from "../copies/copy-node.ts";
 import { DrainZones } from "./zones.ts";
 

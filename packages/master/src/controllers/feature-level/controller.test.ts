@@ -1,7 +1,7 @@
 import { ok } from "@holdfast/base";
 import { expect, test } from "vitest";
-import { levelFault, newestFeatureLevel } from "../../domain/feature-level.ts";
-import { machineChanged } from "../../domain/machines/state.ts";
+import { levelFault, newestFeatureLevel } from "../../domain/kernel/feature-level.ts";
+import { machineChanged } from "../../domain/cluster/machines/state.ts";
 import { describeFeatureLevel } from "../../services/overview/feature-level.ts";
 import { TestMaster } from "../../testing/test-master.ts";
 import { createFeatureLevelController } from "./controller.ts";

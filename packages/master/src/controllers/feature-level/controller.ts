@@ -1,9 +1,9 @@
 import { ok } from "@holdfast/base";
 import type { KeyValueStore } from "@holdfast/runtime";
 import type { Submitter } from "../../application/submission.ts";
-import { eventsToReach, hasLevel, newestFeatureLevel } from "../../domain/feature-level.ts";
-import { clusterTable } from "../../domain/state.ts";
-import { readerOf, type TableReader } from "../../domain/tables.ts";
+import { eventsToReach, hasLevel, newestFeatureLevel } from "../../domain/kernel/feature-level.ts";
+import { clusterTable } from "../../domain/kernel/state.ts";
+import { readerOf, type TableReader } from "../../domain/store/tables.ts";
 import type { Controller } from "../controller.ts";
 import { planFeatureLevel, type LevelReports } from "./plan.ts";
 

@@ -1,6 +1,6 @@
-import { newestFeatureLevel } from "../../domain/feature-level.ts";
-import { listMachines } from "../../domain/machines/state.ts";
-import type { TableReader } from "../../domain/tables.ts";
+import { newestFeatureLevel } from "../../domain/kernel/feature-level.ts";
+import { listMachines } from "../../domain/cluster/machines/state.ts";
+import type { TableReader } from "../../domain/store/tables.ts";
 
 export interface LevelReports {
   /** Raft's members, with and without a vote. */

@@ -1,8 +1,8 @@
 import { ok } from "@holdfast/base";
 import type { Clock, KeyValueStore } from "@holdfast/runtime";
 import type { Submitter } from "../../application/submission.ts";
-import { decideTrimGarbage } from "../../domain/chunks/decide-replicas.ts";
-import { garbageTable, grantExpiryTable } from "../../domain/chunks/tables.ts";
+import { decideTrimGarbage } from "../../domain/cluster/chunks/decide-replicas.ts";
+import { garbageTable, grantExpiryTable } from "../../domain/cluster/chunks/tables.ts";
 import { tableRange } from "../../application/table-range.ts";
 import type { Controller } from "../controller.ts";
 import { planGarbage } from "./plan.ts";

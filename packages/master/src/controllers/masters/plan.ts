@@ -1,5 +1,5 @@
-import type { MasterAssignment } from "../../domain/machines/decide-orders.ts";
-import type { MachineRow } from "../../domain/machines/state.ts";
+import type { MasterAssignment } from "../../domain/cluster/machines/decide-orders.ts";
+import type { MachineRow } from "../../domain/cluster/machines/state.ts";
 
 /** A member of Raft as the leader sees it. */
 export interface Member {

@@ -1,11 +1,11 @@
 import { ok } from "@holdfast/base";
 import type { KeyValueStore } from "@holdfast/runtime";
 import type { Submitter } from "../../application/submission.ts";
-import { decideForgetCopies } from "../../domain/chunks/decide-forget.ts";
-import { copySetsOfNode } from "../../domain/chunks/node-copy-sets.ts";
-import { copySetChunkTable, trimTable } from "../../domain/chunks/tables.ts";
-import { listAllNodes, nodeIntent } from "../../domain/fleet/tables.ts";
-import { readerOf, type TableReader } from "../../domain/tables.ts";
+import { decideForgetCopies } from "../../domain/cluster/chunks/decide-forget.ts";
+import { copySetsOfNode } from "../../domain/cluster/chunks/node-copy-sets.ts";
+import { copySetChunkTable, trimTable } from "../../domain/cluster/chunks/tables.ts";
+import { listAllNodes, nodeIntent } from "../../domain/cluster/nodes/tables.ts";
+import { readerOf, type TableReader } from "../../domain/store/tables.ts";
 import { tableRange } from "../../application/table-range.ts";
 import type { Controller } from "../controller.ts";
 

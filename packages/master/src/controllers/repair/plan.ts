@@ -1,5 +1,5 @@
-import { OneMorePlan } from "../../domain/chunks/placement/one-more.ts";
-import type { PartnerOrder } from "../../domain/chunks/placement/partner-order.ts";
+import { OneMorePlan } from "../../domain/cluster/chunks/placement/one-more.ts";
+import type { PartnerOrder } from "../../domain/cluster/chunks/placement/partner-order.ts";
 import { DrainZones } from "../drain/zones.ts";
 import { CopyLoads } from "./copy-loads.ts";
 import { CopyScales, type CopyNode } from "../copies/copy-node.ts";

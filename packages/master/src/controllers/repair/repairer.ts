@@ -1,9 +1,9 @@
 import type { Logger } from "@holdfast/observability";
 import type { Clock } from "@holdfast/runtime";
 import type { Submitter } from "../../application/submission.ts";
-import { decideHousekeeping } from "../../domain/fleet/decide-settings.ts";
-import { readHousekeeping } from "../../domain/state.ts";
-import type { TableReader } from "../../domain/tables.ts";
+import { decideHousekeeping } from "../../domain/cluster/nodes/decide-settings.ts";
+import { readHousekeeping } from "../../domain/kernel/state.ts";
+import type { TableReader } from "../../domain/store/tables.ts";
 import { countHeld } from "../copies/classify-sets.ts";
 import type { CopyNode } from "../copies/copy-node.ts";
 import type { Look } from "../copies/look.ts";

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { decideTrimGarbage } from "../../domain/chunks/decide-replicas.ts";
-import { chunkTable, garbageTable } from "../../domain/chunks/tables.ts";
+import { decideTrimGarbage } from "../../domain/cluster/chunks/decide-replicas.ts";
+import { chunkTable, garbageTable } from "../../domain/cluster/chunks/tables.ts";
 import { DomainWorld } from "../../testing/domain-world.ts";
 import { commitPacked, packedFileBytes } from "../../testing/pack-commands.ts";
 import { planAdoptPack } from "./plan.ts";

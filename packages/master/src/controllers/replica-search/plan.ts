@@ -1,13 +1,13 @@
 import { equalBytes } from "@holdfast/base";
-import { chunkAvailability } from "../../domain/chunks/availability.ts";
-import type { HeldCopy } from "../../domain/chunks/decide-replicas.ts";
-import { isOrphan } from "../../domain/chunks/orphans.ts";
-import { chunkTable, isHeld, trimTable } from "../../domain/chunks/tables.ts";
-import { holdersOf } from "../../domain/content/holders.ts";
-import type { DomainEvent } from "../../domain/events.ts";
-import { readVersion } from "../../domain/namespace/versions.ts";
-import { nextIds } from "../../domain/state.ts";
-import type { TableReader } from "../../domain/tables.ts";
+import { chunkAvailability } from "../../domain/cluster/chunks/availability.ts";
+import type { HeldCopy } from "../../domain/cluster/chunks/decide-replicas.ts";
+import { isOrphan } from "../../domain/cluster/chunks/orphans.ts";
+import { chunkTable, isHeld, trimTable } from "../../domain/cluster/chunks/tables.ts";
+import { holdersOf } from "../../domain/files/content/holders.ts";
+import type { DomainEvent } from "../../domain/kernel/events.ts";
+import { readVersion } from "../../domain/files/entries/versions.ts";
+import { nextIds } from "../../domain/kernel/state.ts";
+import type { TableReader } from "../../domain/store/tables.ts";
 
 /** A pack that a node has and the log does not know, with what the node found in it. */
 export interface FoundPack extends HeldCopy {

@@ -1,8 +1,8 @@
 import { ok } from "@holdfast/base";
 import type { Submitter } from "../../application/submission.ts";
-import { decideTrimExtra } from "../../domain/chunks/decide-replicas.ts";
-import { readHousekeeping } from "../../domain/state.ts";
-import type { TableReader } from "../../domain/tables.ts";
+import { decideTrimExtra } from "../../domain/cluster/chunks/decide-replicas.ts";
+import { readHousekeeping } from "../../domain/kernel/state.ts";
+import type { TableReader } from "../../domain/store/tables.ts";
 import type { Look } from "../copies/look.ts";
 import type { RepairPlan } from "../repair/plan.ts";
 import { planTrims, type PlannedTrim } from "./plan.ts";

@@ -1,5 +1,5 @@
-import { placementFillMax } from "../../domain/chunks/placement/plan.ts";
-import type { CountedSet } from "../../domain/chunks/counted-set.ts";
+import { placementFillMax } from "../../domain/cluster/chunks/placement/plan.ts";
+import type { CountedSet } from "../../domain/cluster/chunks/counted-set.ts";
 import { CopyScales, type CopyNode } from "../copies/copy-node.ts";
 
 /** A cluster as it would be: the nodes as they would stand, and where the copies are. */

@@ -1,5 +1,5 @@
 import { must } from "@holdfast/base";
-import type { CountedSet } from "../../domain/chunks/counted-set.ts";
+import type { CountedSet } from "../../domain/cluster/chunks/counted-set.ts";
 import type { CopyNode } from "../copies/copy-node.ts";
 
 /** Nodes whose loss together would hurt, and how much. */

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import type { CountedSet } from "../../domain/chunks/counted-set.ts";
+import type { CountedSet } from "../../domain/cluster/chunks/counted-set.ts";
 import type { CopyNode } from "../copies/copy-node.ts";
 import { copyNode as node, dead, leaving } from "../testing/copy-node.ts";
 import { withOrder, withoutNodes } from "./change-nodes.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { ChunkWorld } from "../../domain/chunks/testing/chunk-world.ts";
-import { listNodes } from "../../domain/fleet/tables.ts";
+import { ChunkWorld } from "../../domain/cluster/chunks/testing/chunk-world.ts";
+import { listNodes } from "../../domain/cluster/nodes/tables.ts";
 import { presets } from "../../controllers/presets.ts";
 import { planCautions, type StreamBreaks } from "./cautions.ts";
 

@@ -1,7 +1,7 @@
-import { drillsOf } from "../../domain/fleet/drills.ts";
-import { explainFlapping, type FlapLimits } from "../../domain/fleet/flapping.ts";
-import type { NodeRow } from "../../domain/fleet/tables.ts";
-import type { TableReader } from "../../domain/tables.ts";
+import { drillsOf } from "../../domain/cluster/nodes/drills.ts";
+import { explainFlapping, type FlapLimits } from "../../domain/cluster/nodes/flapping.ts";
+import type { NodeRow } from "../../domain/cluster/nodes/tables.ts";
+import type { TableReader } from "../../domain/store/tables.ts";
 import type { Slowness, SlownessLimits } from "./slowness.ts";
 
 /** Why a live node is used only when no other one can be. */

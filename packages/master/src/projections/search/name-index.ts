@@ -2,9 +2,9 @@ import { isHoldfastError } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import type { KeyValueChange, KeyValueStore } from "@holdfast/runtime";
 import { tableRange } from "../../application/table-range.ts";
-import { entryPlaceCodec, type EntryPlace } from "../../domain/namespace/entry-codec.ts";
-import { entryTable } from "../../domain/namespace/state.ts";
-import { parseTableKey } from "../../domain/tables.ts";
+import { entryPlaceCodec, type EntryPlace } from "../../domain/files/entries/entry-codec.ts";
+import { entryTable } from "../../domain/files/entries/state.ts";
+import { parseTableKey } from "../../domain/store/tables.ts";
 import { blockEntries, NameBlock } from "./name-block.ts";
 import { searchForm } from "./search-form.ts";
 

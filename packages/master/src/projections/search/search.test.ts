@@ -6,9 +6,9 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { CachedStore } from "../../application/cached-store.ts";
 import { WriteBuffer } from "../../application/write-buffer.ts";
-import type { DomainEvent } from "../../domain/events.ts";
+import type { DomainEvent } from "../../domain/kernel/events.ts";
 import { evolve } from "../../domain/evolve.ts";
-import { readerOf, tablesOf } from "../../domain/tables.ts";
+import { readerOf, tablesOf } from "../../domain/store/tables.ts";
 import { NameIndex } from "./name-index.ts";
 import { search } from "./search.ts";
 

@@ -8,12 +8,12 @@ import {
   type SearchResponse,
 } from "@holdfast/proto/master/v1/master";
 import { principalOf } from "../../application/queries/entry-queries.ts";
-import { findAlive } from "../../domain/access/find-entry.ts";
-import { ownerOf } from "../../domain/namespace/heirs.ts";
-import { entryTable } from "../../domain/namespace/state.ts";
-import type { TableReader } from "../../domain/tables.ts";
-import { entryToWire } from "../../wire/entry.ts";
-import { pageLimit, requestInteger } from "../../wire/request.ts";
+import { findAlive } from "../../domain/files/entries/access.ts";
+import { ownerOf } from "../../domain/files/entries/heirs.ts";
+import { entryTable } from "../../domain/files/entries/state.ts";
+import type { TableReader } from "../../domain/store/tables.ts";
+import { entryToWire } from "../../domain/files/entries/entry-message.ts";
+import { pageLimit, requestInteger } from "../../domain/kernel/request.ts";
 import { filterBitsOf } from "./name-block.ts";
 import type { NameIndex } from "./name-index.ts";
 import { parseSearch } from "./search-form.ts";

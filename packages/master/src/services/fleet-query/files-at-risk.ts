@@ -1,11 +1,11 @@
 import type { KeyValueStore } from "@holdfast/runtime";
-import type { CountedSet } from "../../domain/chunks/counted-set.ts";
-import { copySetChunkTable } from "../../domain/chunks/tables.ts";
-import { holdersOf } from "../../domain/content/holders.ts";
-import { isGone } from "../../domain/namespace/lookup.ts";
-import { entryTable } from "../../domain/namespace/state.ts";
-import { readVersion } from "../../domain/namespace/versions.ts";
-import type { TableReader } from "../../domain/tables.ts";
+import type { CountedSet } from "../../domain/cluster/chunks/counted-set.ts";
+import { copySetChunkTable } from "../../domain/cluster/chunks/tables.ts";
+import { holdersOf } from "../../domain/files/content/holders.ts";
+import { isGone } from "../../domain/files/entries/lookup.ts";
+import { entryTable } from "../../domain/files/entries/state.ts";
+import { readVersion } from "../../domain/files/entries/versions.ts";
+import type { TableReader } from "../../domain/store/tables.ts";
 import { tableRange } from "../../application/table-range.ts";
 
 /** Counting stops at this number of files. */

@@ -2,7 +2,7 @@ import type { Clock, KeyValueStore } from "@holdfast/runtime";
 import type { CopySetSource } from "../../application/copy-set-index.ts";
 import type { PresetInForce } from "../../controllers/preset-in-force.ts";
 import type { RecentHistory } from "../../history/recent-history.ts";
-import type { TableReader } from "../../domain/tables.ts";
+import type { TableReader } from "../../domain/store/tables.ts";
 import type { MasterList } from "../master-list.ts";
 import type { FleetObserver } from "../../observed/fleet-observer.ts";
 

@@ -7,7 +7,7 @@ import {
   type GetChunkLedgerResponse,
   type LedgerEntry,
 } from "@holdfast/proto/fleet/v1/fleet";
-import { chunkTable } from "../../domain/chunks/tables.ts";
+import { chunkTable } from "../../domain/cluster/chunks/tables.ts";
 import {
   arrivalsRing,
   ledgerKinds,
@@ -17,7 +17,7 @@ import {
   type LedgerRow,
 } from "../../projections/chunk-ledger.ts";
 import { tableRange } from "../../application/table-range.ts";
-import { requestInteger } from "../../wire/request.ts";
+import { requestInteger } from "../../domain/kernel/request.ts";
 import type { FleetRead } from "./fleet-read.ts";
 
 /** Maximum number of entries in an answer. */

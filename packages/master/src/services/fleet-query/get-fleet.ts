@@ -10,11 +10,11 @@ import {
 } from "@holdfast/proto/fleet/v1/fleet";
 import type { FleetProgress } from "../../controllers/fleet-progress.ts";
 import { drillKindToWire } from "../fleet/drill-kind.ts";
-import { listDrills, type DrillRow } from "../../domain/fleet/drills.ts";
-import { joinTokenState, listJoinTokens, type JoinTokenRow } from "../../domain/fleet/join-tokens.ts";
-import { tokenReplacesTable } from "../../domain/fleet/replacements.ts";
-import { readHousekeeping } from "../../domain/state.ts";
-import type { TableReader } from "../../domain/tables.ts";
+import { listDrills, type DrillRow } from "../../domain/cluster/nodes/drills.ts";
+import { joinTokenState, listJoinTokens, type JoinTokenRow } from "../../domain/cluster/nodes/join-tokens.ts";
+import { tokenReplacesTable } from "../../domain/cluster/nodes/replacements.ts";
+import { readHousekeeping } from "../../domain/kernel/state.ts";
+import type { TableReader } from "../../domain/store/tables.ts";
 import type { FleetRead } from "./fleet-read.ts";
 import { nodeTasks } from "./node-tasks.ts";
 

@@ -5,7 +5,7 @@ import {
   type GetHistoryResponse,
 } from "@holdfast/proto/fleet/v1/fleet";
 import { historyIntervalMs } from "../../history/recent-history.ts";
-import { requestInteger } from "../../wire/request.ts";
+import { requestInteger } from "../../domain/kernel/request.ts";
 import type { FleetRead } from "./fleet-read.ts";
 
 /** The latest samples. Errors: `invalidArgument`. */

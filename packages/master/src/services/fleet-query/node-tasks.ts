@@ -1,14 +1,14 @@
 import { create } from "@bufbuild/protobuf";
 import { NodeTaskSchema, type NodeTask } from "@holdfast/proto/fleet/v1/fleet";
 import type { DrainNumbers, FleetProgress } from "../../controllers/fleet-progress.ts";
-import { copySetsOfNode } from "../../domain/chunks/node-copy-sets.ts";
-import { copySetTable } from "../../domain/chunks/tables.ts";
-import { countLosses } from "../../domain/fleet/losses.ts";
-import { replacementTable } from "../../domain/fleet/replacements.ts";
-import { readStandings, type Standings } from "../../domain/fleet/standing.ts";
-import { listNodes, nodeIntent, nodeOrderTable, type NodeRow } from "../../domain/fleet/tables.ts";
-import { clusterTable } from "../../domain/state.ts";
-import type { TableReader } from "../../domain/tables.ts";
+import { copySetsOfNode } from "../../domain/cluster/chunks/node-copy-sets.ts";
+import { copySetTable } from "../../domain/cluster/chunks/tables.ts";
+import { countLosses } from "../../domain/cluster/nodes/losses.ts";
+import { replacementTable } from "../../domain/cluster/nodes/replacements.ts";
+import { readStandings, type Standings } from "../../domain/cluster/nodes/standing.ts";
+import { listNodes, nodeIntent, nodeOrderTable, type NodeRow } from "../../domain/cluster/nodes/tables.ts";
+import { clusterTable } from "../../domain/kernel/state.ts";
+import type { TableReader } from "../../domain/store/tables.ts";
 
 const kinds = new Map<number, string>([
   [nodeIntent.draining, "drain"],

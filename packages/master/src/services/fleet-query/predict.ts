@@ -12,7 +12,7 @@ import { withOrder, withoutNodes } from "../../controllers/what-if/change-nodes.
 import { forecast, type Scenario } from "../../controllers/what-if/forecast.ts";
 import { summarise } from "../../controllers/what-if/summary.ts";
 import { decide } from "../../domain/decide.ts";
-import type { FleetOrder } from "../../domain/fleet/orders.ts";
+import type { FleetOrder } from "../../domain/cluster/nodes/orders.ts";
 import { fleetFromWire } from "../../wire/command.ts";
 import { prepareFleetCommand } from "../prepare-fleet-command.ts";
 import { countFiles, examplesMax, pathOf } from "./files-at-risk.ts";

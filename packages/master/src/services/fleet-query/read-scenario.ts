@@ -1,6 +1,6 @@
 import type { Scenario } from "../../controllers/what-if/forecast.ts";
 import { readCopyNodes } from "../../controllers/copies/read-copies.ts";
-import { clusterTable } from "../../domain/state.ts";
+import { clusterTable } from "../../domain/kernel/state.ts";
 import type { FleetRead } from "./fleet-read.ts";
 
 /** The cluster as it is now. */

@@ -3,9 +3,9 @@ import { silentLogger } from "@holdfast/observability";
 import { createSimWorld } from "@holdfast/runtime/sim";
 import { describe, expect, test } from "vitest";
 import type { Submission } from "../../application/submission.ts";
-import { MemoryTables } from "../../domain/chunks/testing/memory-tables.ts";
-import { chunkTable, type ChunkRow } from "../../domain/chunks/tables.ts";
-import type { DomainEvent } from "../../domain/events.ts";
+import { MemoryTables } from "../../domain/cluster/chunks/testing/memory-tables.ts";
+import { chunkTable, type ChunkRow } from "../../domain/cluster/chunks/tables.ts";
+import type { DomainEvent } from "../../domain/kernel/events.ts";
 import { CopyReportBuffer, flushCopiesMax } from "./copy-report-buffer.ts";
 
 const chunk: ChunkRow = {

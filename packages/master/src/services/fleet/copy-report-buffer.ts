@@ -2,7 +2,7 @@ import { isHoldfastError, ok } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import type { Timer, Timers } from "@holdfast/runtime";
 import type { Submitter } from "../../application/submission.ts";
-import { decideCopyReport, type CopyReport, type HeldCopy } from "../../domain/chunks/decide-replicas.ts";
+import { decideCopyReport, type CopyReport, type HeldCopy } from "../../domain/cluster/chunks/decide-replicas.ts";
 
 /** Reports are collected for this time, so that many small ones become few events. */
 const flushDelayMs = 200;

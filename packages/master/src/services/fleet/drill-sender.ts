@@ -2,9 +2,9 @@ import { create } from "@bufbuild/protobuf";
 import { HeartbeatResponseSchema, type HeartbeatResponse } from "@holdfast/proto/master/v1/master";
 import type { Clock, KeyValueStore } from "@holdfast/runtime";
 import { readProgress } from "../../application/fold-entry.ts";
-import { chunkTable } from "../../domain/chunks/tables.ts";
-import { drillsOf, type DrillRow } from "../../domain/fleet/drills.ts";
-import { readerOf, type TableReader } from "../../domain/tables.ts";
+import { chunkTable } from "../../domain/cluster/chunks/tables.ts";
+import { drillsOf, type DrillRow } from "../../domain/cluster/nodes/drills.ts";
+import { readerOf, type TableReader } from "../../domain/store/tables.ts";
 import { drillKindToWire } from "./drill-kind.ts";
 
 export interface DrillSenderOptions {

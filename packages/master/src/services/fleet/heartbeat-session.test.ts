@@ -7,7 +7,7 @@ import { describe, expect, test } from "vitest";
 import { NodeDigests } from "../../application/node-digests.ts";
 import { OneAtATime } from "../../application/one-at-a-time.ts";
 import { presets } from "../../controllers/presets.ts";
-import { listAllNodes } from "../../domain/fleet/tables.ts";
+import { listAllNodes } from "../../domain/cluster/nodes/tables.ts";
 import { TestMaster } from "../../testing/test-master.ts";
 import { FleetObserver } from "../../observed/fleet-observer.ts";
 import { HeartbeatSession } from "./heartbeat-session.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { ChunkWorld } from "../../domain/chunks/testing/chunk-world.ts";
-import type { ObservedNode } from "../../domain/decision.ts";
+import { ChunkWorld } from "../../domain/cluster/chunks/testing/chunk-world.ts";
+import type { ObservedNode } from "../../domain/kernel/decision.ts";
 import { createPlaceRanker } from "./rank-places.ts";
 
 function ranked(world: ChunkWorld, changes: Readonly<Record<number, Partial<ObservedNode>>> = {}): readonly number[] {

@@ -1,9 +1,9 @@
 import { create } from "@bufbuild/protobuf";
 import { ChunkPlaceSchema, type ChunkPlace } from "@holdfast/proto/master/v1/master";
-import type { ObservedNode } from "../../domain/decision.ts";
-import { copiesCount } from "../../domain/fleet/standing.ts";
-import { nodeTable, type NodeRow } from "../../domain/fleet/tables.ts";
-import type { TableReader } from "../../domain/tables.ts";
+import type { ObservedNode } from "../../domain/kernel/decision.ts";
+import { copiesCount } from "../../domain/cluster/nodes/standing.ts";
+import { nodeTable, type NodeRow } from "../../domain/cluster/nodes/tables.ts";
+import type { TableReader } from "../../domain/store/tables.ts";
 
 /** Sorts the nodes with copies of a chunk for a reader. */
 export type PlaceRanker = (tables: TableReader, nodeIds: readonly number[]) => readonly ChunkPlace[];

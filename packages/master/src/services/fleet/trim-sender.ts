@@ -1,7 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { HeartbeatResponseSchema, type HeartbeatResponse } from "@holdfast/proto/master/v1/master";
 import type { KeyValueStore } from "@holdfast/runtime";
-import { trimTable } from "../../domain/chunks/tables.ts";
+import { trimTable } from "../../domain/cluster/chunks/tables.ts";
 import { tableRange } from "../../application/table-range.ts";
 
 /** Maximum number of orders per round. The others follow in later rounds. */

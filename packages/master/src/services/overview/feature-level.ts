@@ -2,8 +2,8 @@ import { create } from "@bufbuild/protobuf";
 import { listWords } from "@holdfast/base";
 import { FeatureLevelSchema, type FeatureLevel } from "@holdfast/proto/machines/v1/machines";
 import { planFeatureLevel, type LevelReports } from "../../controllers/feature-level/plan.ts";
-import { newestFeatureLevel as newestLevel, readLevel } from "../../domain/feature-level.ts";
-import type { TableReader } from "../../domain/tables.ts";
+import { newestFeatureLevel as newestLevel, readLevel } from "../../domain/kernel/feature-level.ts";
+import type { TableReader } from "../../domain/store/tables.ts";
 
 /** Which level holds, and who is waited for. */
 export function describeFeatureLevel(tables: TableReader, reports: LevelReports): FeatureLevel {

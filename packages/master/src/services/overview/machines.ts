@@ -3,8 +3,8 @@ import { splitAddress } from "@holdfast/base";
 import { MachineSchema, type Machine } from "@holdfast/proto/machines/v1/machines";
 import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/master";
 import { Liveness, type Master } from "@holdfast/proto/model/v1/model";
-import type { CountedSet } from "../../domain/chunks/counted-set.ts";
-import { machineOfNode, type MachineRow } from "../../domain/machines/state.ts";
+import type { CountedSet } from "../../domain/cluster/chunks/counted-set.ts";
+import { machineOfNode, type MachineRow } from "../../domain/cluster/machines/state.ts";
 import type { MachineObserver } from "../../observed/machine-observer.ts";
 
 export interface ClusterView {

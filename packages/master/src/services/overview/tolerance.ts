@@ -2,8 +2,8 @@ import { create } from "@bufbuild/protobuf";
 import { listWords } from "@holdfast/base";
 import { ToleranceSchema, type Machine, type Tolerance } from "@holdfast/proto/machines/v1/machines";
 import { Intent, Liveness } from "@holdfast/proto/model/v1/model";
-import { machinesWanted } from "../../domain/machines/decide-report.ts";
-import { isReachableUrl } from "../../domain/machines/state.ts";
+import { machinesWanted } from "../../domain/cluster/machines/decide-report.ts";
+import { isReachableUrl } from "../../domain/cluster/machines/state.ts";
 import type { ClusterView } from "./machines.ts";
 import { isBehind } from "./problems.ts";
 

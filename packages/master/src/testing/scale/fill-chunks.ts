@@ -1,14 +1,14 @@
 import type { KeyValueChange } from "@holdfast/runtime";
-import { bucketOf } from "../../domain/chunks/inventory-digest.ts";
-import { noteCopySet } from "../../domain/chunks/node-copy-sets.ts";
+import { bucketOf } from "../../domain/cluster/chunks/inventory-digest.ts";
+import { noteCopySet } from "../../domain/cluster/chunks/node-copy-sets.ts";
 import {
   chunkTable,
   copySetChunkTable,
   copySetTable,
   inventoryBucketCount,
   nodeBucketTable,
-} from "../../domain/chunks/tables.ts";
-import { tableKey, type Tables } from "../../domain/tables.ts";
+} from "../../domain/cluster/chunks/tables.ts";
+import { tableKey, type Tables } from "../../domain/store/tables.ts";
 import type { ScaleCopies, ScaleInventories, ScaleSets } from "./scale-copies.ts";
 import { scaleChunkBytes, scaleSha256 } from "./scale-size.ts";
 

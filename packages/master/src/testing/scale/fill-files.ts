@@ -1,7 +1,7 @@
 import type { KeyValueChange } from "@holdfast/runtime";
 import { WriteBuffer } from "../../application/write-buffer.ts";
-import { childSortKey } from "../../domain/namespace/collation.ts";
-import { newRecord } from "../../domain/namespace/evolve.ts";
+import { childSortKey } from "../../domain/files/entries/collation.ts";
+import { newRecord } from "../../domain/files/entries/evolve.ts";
 import {
   childrenSet,
   childTable,
@@ -9,10 +9,10 @@ import {
   entryTable,
   versionTable,
   type EntryRecord,
-} from "../../domain/namespace/state.ts";
-import { orderedInsert } from "../../domain/ordered-index.ts";
-import { tableKey, tablesOf } from "../../domain/tables.ts";
-import type { EvolveContext } from "../../domain/evolve-context.ts";
+} from "../../domain/files/entries/state.ts";
+import { orderedInsert } from "../../domain/store/ordered-index.ts";
+import { tableKey, tablesOf } from "../../domain/store/tables.ts";
+import type { EvolveContext } from "../../domain/kernel/evolve-context.ts";
 import { scaleChunkBytes, scaleFolderFiles, scaleSha256, type ScaleSize } from "./scale-size.ts";
 
 const noBytes = new Uint8Array(0);

@@ -1,8 +1,8 @@
 import type { KeyValueStore } from "@holdfast/runtime";
 import { WriteBuffer } from "../../application/write-buffer.ts";
-import { newRecord } from "../../domain/namespace/evolve.ts";
-import { entryKind, entryTable } from "../../domain/namespace/state.ts";
-import { tablesOf } from "../../domain/tables.ts";
+import { newRecord } from "../../domain/files/entries/evolve.ts";
+import { entryKind, entryTable } from "../../domain/files/entries/state.ts";
+import { tablesOf } from "../../domain/store/tables.ts";
 
 /** Far above the ids that a new cluster gives. */
 const firstId = 1_000_000;

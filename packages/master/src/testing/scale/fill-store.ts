@@ -4,10 +4,10 @@ import { fillSums } from "../../application/fill-sums.ts";
 import { readProgress } from "../../application/fold-entry.ts";
 import { WriteBuffer } from "../../application/write-buffer.ts";
 import { evolve } from "../../domain/evolve.ts";
-import type { EvolveContext } from "../../domain/evolve-context.ts";
-import { entryTable } from "../../domain/namespace/state.ts";
-import { addToUsage, nextIds, noteId } from "../../domain/state.ts";
-import { readerOf, tablesOf } from "../../domain/tables.ts";
+import type { EvolveContext } from "../../domain/kernel/evolve-context.ts";
+import { entryTable } from "../../domain/files/entries/state.ts";
+import { addToUsage, nextIds, noteId } from "../../domain/kernel/state.ts";
+import { readerOf, tablesOf } from "../../domain/store/tables.ts";
 import { chunkRows, copySetChunkRows, setCopySets, setInventories } from "./fill-chunks.ts";
 import {
   childRows,

@@ -1,8 +1,8 @@
-import { addDigests, bucketOf, copyDigest } from "../../domain/chunks/inventory-digest.ts";
-import { mix } from "../../domain/chunks/placement/draw.ts";
-import { placementPartners } from "../../domain/chunks/placement/plan.ts";
-import { copySetKey, inventoryBucketCount } from "../../domain/chunks/tables.ts";
-import type { PlacementNode } from "../../domain/fleet/placement-nodes.ts";
+import { addDigests, bucketOf, copyDigest } from "../../domain/cluster/chunks/inventory-digest.ts";
+import { mix } from "../../domain/cluster/chunks/placement/draw.ts";
+import { placementPartners } from "../../domain/cluster/chunks/placement/plan.ts";
+import { copySetKey, inventoryBucketCount } from "../../domain/cluster/chunks/tables.ts";
+import type { PlacementNode } from "../../domain/cluster/nodes/placement-nodes.ts";
 import { scaleCapacityBytes, scaleChunkBytes, scaleZone, type ScaleSize } from "./scale-size.ts";
 
 /** Inventory digests of all nodes, by bucket, which the simulated nodes report. */

@@ -1,10 +1,10 @@
 import type { KeyValueStore } from "@holdfast/runtime";
 import type { NodeDigests } from "../../../application/node-digests.ts";
 import type { OneAtATime } from "../../../application/one-at-a-time.ts";
-import type { HeldCopy } from "../../../domain/chunks/decide-replicas.ts";
-import { copySetsOfNode } from "../../../domain/chunks/node-copy-sets.ts";
-import { chunkTable, copySetChunkTable, type CopySetChunkRow } from "../../../domain/chunks/tables.ts";
-import { readerOf } from "../../../domain/tables.ts";
+import type { HeldCopy } from "../../../domain/cluster/chunks/decide-replicas.ts";
+import { copySetsOfNode } from "../../../domain/cluster/chunks/node-copy-sets.ts";
+import { chunkTable, copySetChunkTable, type CopySetChunkRow } from "../../../domain/cluster/chunks/tables.ts";
+import { readerOf } from "../../../domain/store/tables.ts";
 import { tableRange } from "../../../application/table-range.ts";
 import { bucketRuns, planBucketChecks, reconcileBucket, stateAfterListing, type BucketState } from "./plan.ts";
 

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { addDigests, copyDigest } from "../../../domain/chunks/inventory-digest.ts";
+import { addDigests, copyDigest } from "../../../domain/cluster/chunks/inventory-digest.ts";
 import { bucketRuns, planBucketChecks, reconcileBucket, stateAfterListing, type BucketState } from "./plan.ts";
 
 const none: ReadonlyMap<number, BucketState> = new Map();

@@ -1,5 +1,5 @@
-import type { HeldCopy } from "../../../domain/chunks/decide-replicas.ts";
-import { addDigests, copyDigest } from "../../../domain/chunks/inventory-digest.ts";
+import type { HeldCopy } from "../../../domain/cluster/chunks/decide-replicas.ts";
+import { addDigests, copyDigest } from "../../../domain/cluster/chunks/inventory-digest.ts";
 
 /** The state of a bucket at its last digest. */
 export interface BucketState {

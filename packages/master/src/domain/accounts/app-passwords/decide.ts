@@ -1,0 +1,100 @@
+import { ok, refused, utf8Length } from "@holdfast/base";
+import { findAliveFolder } from "../../files/entries/access.ts";
+import { tokenFault } from "../users/checks.ts";
+import { usersTable } from "../users/state.ts";
+import type { CommandOf } from "../../kernel/commands.ts";
+import type { DecideContext, DecideResult, Deciders } from "../../kernel/decision.ts";
+import type { EventOf } from "../../kernel/events.ts";
+import { featureLevels, levelFault } from "../../kernel/feature-level.ts";
+import { invalid, notFound } from "../../files/entries/lookup.ts";
+import { orderedPage } from "../../store/ordered-index.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { restOfTimeKey } from "../../store/time-key.ts";
+import { appPasswordsSet, appPasswordTable } from "./state.ts";
+
+/** App passwords that one account may have, with expired ones. */
+export const appPasswordsOfUserMax = 100;
+const nameBytesMax = 100;
+const lifetimeMsMax = 10 * 366 * 24 * 3_600_000;
+
+/** A new password for a program. */
+export function decideCreateAppPassword(
+  tables: TableReader,
+  command: CommandOf<"createAppPassword">,
+  context: DecideContext,
+): DecideResult {
+  const { tokenSha256, userId, name, isReadOnly, lifetimeMs } = command;
+  const fault = tokenFault(tokenSha256) ?? nameFault(name);
+  if (fault !== undefined) return invalid(`The app password can't be made: ${fault}`);
+  if (lifetimeMs > lifetimeMsMax) return invalid("An app password lasts at most 10 years, or without a limit");
+  // Absent unless it is given, because masters below the feature level don't know the field.
+  const permission = command.mayDeletePermanently === true ? { mayDeletePermanently: true } : undefined;
+  if (permission !== undefined) {
+    if (isReadOnly) return invalid("An app password that can only read can't delete permanently");
+    const tooEarly = levelFault(tables, featureLevels.integrity);
+    if (tooEarly !== undefined) return tooEarly;
+  }
+  const user = tables.get(usersTable, [userId]);
+  if (user === undefined) return notFound("The account");
+  if (user.isDisabled) return refused({ kind: "denied", message: "This account is disabled. Ask an administrator." });
+  if (command.folderId !== 0) {
+    const folder = findAliveFolder(tables, command.folderId, userId);
+    if (!folder.ok) return folder;
+  }
+  const present = appPasswordsOf(tables, userId);
+  if (present.length >= appPasswordsOfUserMax) {
+    return refused({
+      kind: "precondition",
+      message: `An account has at most ${appPasswordsOfUserMax} app passwords. Nothing was changed; end one first.`,
+    });
+  }
+  if (present.some((hash) => tables.get(appPasswordTable, [hash])?.name === name)) {
+    return refused({
+      kind: "nameTaken",
+      message: `There is already an app password "${name}". Nothing was changed; choose another name, or end that one.`,
+    });
+  }
+  const folderId = command.folderId === user.rootEntryId ? 0 : command.folderId;
+  const expiresAtMs = lifetimeMs === 0 ? 0 : context.atMs + lifetimeMs;
+  return ok({
+    events: [
+      { kind: "appPasswordCreated", tokenSha256, userId, name, isReadOnly, folderId, expiresAtMs, ...permission },
+    ],
+    outcome: {},
+  });
+}
+
+function nameFault(name: string): string | undefined {
+  if (name.trim() === "" || name !== name.trim()) return "it needs a name without blanks at its ends";
+  if (!name.isWellFormed() || /\p{Cc}/u.test(name)) return "its name has characters that can't be shown";
+  return utf8Length(name) > nameBytesMax ? `its name is longer than ${nameBytesMax} bytes` : undefined;
+}
+
+/** Hashes of an account's app passwords, newest first. */
+export function appPasswordsOf(tables: TableReader, userId: number): readonly Uint8Array[] {
+  return orderedPage(tables, appPasswordsSet(userId), { offset: 0, limit: appPasswordsOfUserMax }).map(restOfTimeKey);
+}
+
+/** No more access with it. */
+export function decideEndAppPassword(tables: TableReader, command: CommandOf<"endAppPassword">): DecideResult {
+  const { tokenSha256, userId } = command;
+  const fault = tokenFault(tokenSha256);
+  if (fault !== undefined) return invalid(`The app password can't be ended: ${fault}`);
+  const present = tables.get(appPasswordTable, [tokenSha256]);
+  if (present?.userId !== userId) return notFound("The app password");
+  return ok({ events: [{ kind: "appPasswordEnded", tokenSha256, userId, name: present.name }], outcome: {} });
+}
+
+/** The end of every app password of an account. */
+export function endAppPasswords(tables: TableReader, userId: number): readonly EventOf<"appPasswordEnded">[] {
+  return appPasswordsOf(tables, userId).flatMap((tokenSha256) => {
+    const present = tables.get(appPasswordTable, [tokenSha256]);
+    return present === undefined ? [] : [{ kind: "appPasswordEnded", tokenSha256, userId, name: present.name }];
+  });
+}
+
+/** Commands about app passwords. */
+export const appPasswordDeciders = {
+  createAppPassword: decideCreateAppPassword,
+  endAppPassword: decideEndAppPassword,
+} satisfies Partial<Deciders>;

@@ -1,0 +1,41 @@
+import { blobPart } from "../../store/key-codec.ts";
+import { flag, later, record, text, uint } from "../../store/value-codec.ts";
+import { orderedFamily, type OrderedSet } from "../../store/ordered-index.ts";
+import { defineTable } from "../../store/tables.ts";
+
+/** A password for a program. See `holdfast.master.v1.AppPassword`. */
+export interface AppPasswordRecord {
+  readonly userId: number;
+  readonly name: string;
+  readonly isReadOnly: boolean;
+  readonly folderId: number;
+  readonly createdAtMs: number;
+  /** 0 = never. */
+  readonly expiresAtMs: number;
+  readonly lastUsedAtMs: number;
+  readonly lastAddress: string;
+  readonly mayDeletePermanently: boolean;
+}
+
+/** App passwords, also expired ones; key: SHA-256 of the password. */
+export const appPasswordTable = defineTable({
+  name: "appPassword",
+  tag: 0x59,
+  keyParts: [blobPart(32)],
+  value: record<AppPasswordRecord>({
+    userId: uint,
+    name: text,
+    isReadOnly: flag,
+    folderId: uint,
+    createdAtMs: uint,
+    expiresAtMs: uint,
+    lastUsedAtMs: uint,
+    lastAddress: text,
+    mayDeletePermanently: later(flag),
+  }),
+});
+
+/** An account's app passwords, newest first; keys: time, password hash. */
+export function appPasswordsSet(userId: number): OrderedSet {
+  return { family: orderedFamily.appPasswords, group: userId };
+}

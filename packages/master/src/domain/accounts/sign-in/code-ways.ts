@@ -1,0 +1,42 @@
+import { must, ok, refused } from "@holdfast/base";
+import { contactFault } from "../users/checks.ts";
+import { usersTable } from "../users/state.ts";
+import type { CommandOf } from "../../kernel/commands.ts";
+import type { DecideResult } from "../../kernel/decision.ts";
+import type { DomainEvent, EventOf } from "../../kernel/events.ts";
+import { invalid, notFound } from "../../files/entries/lookup.ts";
+import type { TableReader, Tables } from "../../store/tables.ts";
+import { authenticatorTable } from "./authenticator.ts";
+
+/** An administrator says how an account gets its codes, or helps somebody who lost their phone. */
+export function decideSetCodeWays(tables: TableReader, command: CommandOf<"setCodeWays">): DecideResult {
+  const { userId, phone, channels } = command;
+  if (tables.get(usersTable, [userId]) === undefined) return notFound("The account");
+  const fault = contactFault(phone, channels);
+  if (fault !== undefined) return invalid(`The account can't be changed: ${fault}`);
+  if (channels.includes("sms") && phone === "")
+    return refused({ kind: "invalidArgument", message: "SMS need a telephone number. Nothing was changed." });
+  return ok({ events: changesTo(tables, command), outcome: { userId } });
+}
+
+/** The events after which the password alone opens an account. */
+export function endSecondStep(tables: TableReader, userId: number): readonly DomainEvent[] {
+  return changesTo(tables, { userId, phone: "", channels: [], isAuthenticatorRemoved: true });
+}
+
+function changesTo(tables: TableReader, wanted: Omit<CommandOf<"setCodeWays">, "kind">): readonly DomainEvent[] {
+  const { userId, phone, channels, isAuthenticatorRemoved } = wanted;
+  const user = must(tables.get(usersTable, [userId]), "the account exists");
+  const events: DomainEvent[] = [];
+  if (phone !== user.phone || channels.join() !== user.channels.join())
+    events.push({ kind: "codeWaysSet", userId, phone, channels });
+  if (isAuthenticatorRemoved && tables.get(authenticatorTable, [userId]) !== undefined)
+    events.push({ kind: "authenticatorRemoved", userId });
+  return events;
+}
+
+/** Codes go another way from now on. */
+export function evolveCodeWaysSet(tables: Tables, { userId, phone, channels }: EventOf<"codeWaysSet">): void {
+  const user = tables.get(usersTable, [userId]);
+  if (user !== undefined) tables.set(usersTable, [userId], { ...user, phone, channels });
+}

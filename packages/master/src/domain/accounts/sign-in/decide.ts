@@ -1,0 +1,157 @@
+import { passkeyDeciders } from "./passkeys.ts";
+import { equalBytes, ok, refused } from "@holdfast/base";
+import { cutText, tokenFault } from "../users/checks.ts";
+import { clientBytesMax, decideStartSession } from "../users/decide-sessions.ts";
+import type { CommandOf } from "../../kernel/commands.ts";
+import type { DecideContext, DecideResult, Deciders, Refusal } from "../../kernel/decision.ts";
+import type { DomainEvent, EventOf } from "../../kernel/events.ts";
+import { invalid } from "../../files/entries/lookup.ts";
+import { orderedPage } from "../../store/ordered-index.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { restOfTimeKey } from "../../store/time-key.ts";
+import { authenticatorDeciders, authenticatorTable, type AuthenticatorRecord } from "./authenticator.ts";
+import { decideSetCodeWays } from "./code-ways.ts";
+import {
+  codeLifetimeMs,
+  judge,
+  nextCodeDelayMs,
+  signInLifetimeMs,
+  triesMax,
+  type Step,
+  type Verdict,
+} from "./next-step.ts";
+import { signInExpirySet, signInTable } from "./state.ts";
+
+/** Deleted with each new one, so that they don't pile up. */
+const expiredMax = 4;
+const macBytes = 32;
+
+/** The password was right; a second proof is needed. */
+export function decideBeginSignIn(
+  tables: TableReader,
+  command: CommandOf<"beginSignIn">,
+  context: DecideContext,
+): DecideResult {
+  const { ticketSha256, userId, channel, lifetimeMs } = command;
+  const client = cutText(command.client, clientBytesMax);
+  if (ticketSha256.length !== 32) return invalid("The SHA-256 of a ticket has 32 bytes");
+  if (tables.get(signInTable, [ticketSha256]) !== undefined) return invalid("The ticket is in use");
+  // Whoever can't have a session is told now, not after the code.
+  const session = { ...command, kind: "startSession", tokenSha256: ticketSha256 } as const;
+  const started = decideStartSession(tables, { ...session, successfulAttempts: [], address: "" }, context);
+  if (!started.ok) return started;
+  const expiresAtMs = context.atMs + signInLifetimeMs;
+  return ok({
+    events: [
+      ...expired(tables, context.atMs),
+      { kind: "signInBegun", ticketSha256, userId, channel, lifetimeMs, client, expiresAtMs, triesLeft: triesMax },
+    ],
+    outcome: {},
+  });
+}
+
+function expired(tables: TableReader, atMs: number): readonly EventOf<"signInEnded">[] {
+  return orderedPage(tables, signInExpirySet, { offset: 0, limit: expiredMax })
+    .map(restOfTimeKey)
+    .filter((ticketSha256) => (tables.get(signInTable, [ticketSha256])?.expiresAtMs ?? 0) <= atMs)
+    .map((ticketSha256) => ({ kind: "signInEnded", ticketSha256 }));
+}
+
+/** A code is about to be sent. It replaces the one before. */
+export function decideIssueCode(
+  tables: TableReader,
+  command: CommandOf<"issueCode">,
+  { atMs }: DecideContext,
+): DecideResult {
+  const { ticketSha256, way, codeMac } = command;
+  if (way !== "email" && way !== "sms") return invalid('A code is sent by "email" or "sms"');
+  if (codeMac.length !== macBytes) return invalid(`A code's MAC has ${macBytes} bytes`);
+  const signIn = ticketSha256.length === 32 ? tables.get(signInTable, [ticketSha256]) : undefined;
+  const verdict = judge({ signIn, authenticator: undefined }, { kind: "sendCode", way }, atMs);
+  if (signIn === undefined || verdict.kind !== "right") return refused(refusalOf(verdict));
+  const codeCount = signIn.codeCount + 1;
+  const issued = {
+    kind: "codeIssued",
+    ticketSha256,
+    way,
+    codeMac,
+    codeCount,
+    expiresAtMs: Math.min(atMs + codeLifetimeMs, signIn.expiresAtMs),
+    nextCodeAtMs: atMs + nextCodeDelayMs(codeCount),
+    triesLeft: triesMax,
+  } as const;
+  return ok({ events: [issued], outcome: { waitMs: issued.nextCodeAtMs - atMs } });
+}
+
+/** A proof. A right one starts the session; a wrong one is counted and succeeds without a user id. */
+export function decideContinueSignIn(
+  tables: TableReader,
+  command: CommandOf<"continueSignIn">,
+  context: DecideContext,
+): DecideResult {
+  const { ticketSha256, tokenSha256, successfulAttempts, address } = command;
+  const fault = tokenFault(tokenSha256) ?? tokenFault(ticketSha256);
+  if (fault !== undefined) return invalid(`The sign-in can't go on: ${fault}`);
+  const signIn = tables.get(signInTable, [ticketSha256]);
+  const authenticator = signIn === undefined ? undefined : tables.get(authenticatorTable, [signIn.userId]);
+  const proof = proofOf(command);
+  const verdict = judge({ signIn, authenticator }, proof, context.atMs);
+  if (verdict.kind === "wrong") {
+    const { triesLeft } = verdict;
+    return ok({ events: [{ kind: "proofRefused", ticketSha256, triesLeft }], outcome: { triesLeft } });
+  }
+  if (signIn === undefined || verdict.kind !== "right") return refused(refusalOf(verdict));
+  const { userId, channel, lifetimeMs, client } = signIn;
+  const session = { kind: "startSession", tokenSha256, userId, channel, lifetimeMs, client } as const;
+  const started = decideStartSession(tables, { ...session, successfulAttempts, address }, context);
+  if (!started.ok) return started;
+  const events: DomainEvent[] = [{ kind: "signInEnded", ticketSha256 }, ...started.value.events];
+  if (authenticator !== undefined && proof.kind !== "enterCode")
+    events.push({ kind: "authenticatorUsed", userId, ...withoutUsed(authenticator, proof) });
+  return ok({ events, outcome: started.value.outcome });
+}
+
+type Proof = Exclude<Step, { readonly kind: "sendCode" }>;
+
+function proofOf({ codeMac, authenticatorStep, recoverySha256 }: CommandOf<"continueSignIn">): Proof {
+  if (authenticatorStep !== undefined) return { kind: "useAuthenticator", step: authenticatorStep };
+  if (recoverySha256.length > 0) return { kind: "useRecoveryCode", sha256: recoverySha256 };
+  return { kind: "enterCode", codeMac };
+}
+
+/** What is left after a proof that works once. */
+function withoutUsed(
+  { lastStep, recoveryCodes }: AuthenticatorRecord,
+  proof: Proof,
+): Pick<AuthenticatorRecord, "lastStep" | "recoveryCodes"> {
+  if (proof.kind === "useAuthenticator") return { lastStep: proof.step, recoveryCodes };
+  if (proof.kind === "enterCode") return { lastStep, recoveryCodes };
+  return { lastStep, recoveryCodes: recoveryCodes.filter((sha256) => !equalBytes(sha256, proof.sha256)) };
+}
+
+function refusalOf(verdict: Verdict): Refusal {
+  switch (verdict.kind) {
+    case "tooEarly": {
+      const seconds = Math.ceil(verdict.waitMs / 1000);
+      // Not tooBusy, which callers would try again by themselves.
+      return {
+        kind: "precondition",
+        message: `Another code can be sent in ${seconds} s. The one that was sent works.`,
+      };
+    }
+    case "needsCode":
+      return { kind: "precondition", message: "This code does not work any more. Ask for another one." };
+    default:
+      return { kind: "notFound", message: "This sign-in is over. Begin again with your password." };
+  }
+}
+
+/** Commands about signing in with a second proof. */
+export const signInDeciders = {
+  ...passkeyDeciders,
+  beginSignIn: decideBeginSignIn,
+  issueCode: decideIssueCode,
+  continueSignIn: decideContinueSignIn,
+  ...authenticatorDeciders,
+  setCodeWays: decideSetCodeWays,
+} satisfies Partial<Deciders>;

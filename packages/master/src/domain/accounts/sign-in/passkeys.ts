@@ -1,0 +1,164 @@
+import { ok, refused, toHex } from "@holdfast/base";
+import { cutText } from "../users/checks.ts";
+import { usersTable } from "../users/state.ts";
+import { idPart, textPart } from "../../store/key-codec.ts";
+import { blob, listOf, record, text, uint } from "../../store/value-codec.ts";
+import type { CommandOf } from "../../kernel/commands.ts";
+import type { DecideResult, Deciders } from "../../kernel/decision.ts";
+import type { EventOf } from "../../kernel/events.ts";
+import { dateOf, type EvolveContext, type Evolvers } from "../../kernel/evolve-context.ts";
+import { invalid, notFound } from "../../files/entries/lookup.ts";
+import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
+
+/** See `holdfast.events.v1.PasskeyAdded`. */
+export interface PasskeyRecord {
+  readonly userId: number;
+  readonly credentialId: Uint8Array;
+  readonly publicKey: Uint8Array;
+  readonly counter: number;
+  readonly rpId: string;
+  readonly name: string;
+  readonly transports: readonly string[];
+  readonly createdAtMs: number;
+  /** 0 = never. */
+  readonly lastUsedAtMs: number;
+  /** When the newest challenge that it signed was made. Older ones are refused, so that no answer works twice. */
+  readonly challengeAtMs: number;
+}
+
+/** Passkeys; key: credential id in hex. */
+export const passkeyTable = defineTable({
+  name: "passkey",
+  tag: 0x54,
+  keyParts: [textPart],
+  value: record<PasskeyRecord>({
+    userId: uint,
+    credentialId: blob,
+    publicKey: blob,
+    counter: uint,
+    rpId: text,
+    name: text,
+    transports: listOf(text),
+    createdAtMs: uint,
+    lastUsedAtMs: uint,
+    challengeAtMs: uint,
+  }),
+});
+
+/** Credential ids of an account's passkeys, oldest first; key: user id. */
+export const passkeysOfUserTable = defineTable({
+  name: "passkeysOfUser",
+  tag: 0x55,
+  keyParts: [idPart],
+  value: record<{ readonly credentialIds: readonly Uint8Array[] }>({ credentialIds: listOf(blob) }),
+});
+
+const passkeysMax = 20;
+/** WebAuthn Level 3, section 4: a credential id has at most 1023 bytes. */
+const credentialIdBytesMax = 1023;
+const publicKeyBytesMax = 4096;
+const nameBytesMax = 100;
+
+/** The passkey with a credential id. */
+export function passkeyOf(tables: TableReader, credentialId: Uint8Array): PasskeyRecord | undefined {
+  return tables.get(passkeyTable, [toHex(credentialId)]);
+}
+
+/** An account's passkeys, oldest first. */
+export function passkeysOf(tables: TableReader, userId: number): readonly PasskeyRecord[] {
+  const { credentialIds = [] } = tables.get(passkeysOfUserTable, [userId]) ?? {};
+  return credentialIds.flatMap((credentialId) => passkeyOf(tables, credentialId) ?? []);
+}
+
+/** Lets an account be used with a passkey. */
+export function decideAddPasskey(tables: TableReader, command: CommandOf<"addPasskey">): DecideResult {
+  const { kind: _kind, ...facts } = command;
+  const { userId, credentialId, publicKey, rpId, transports } = facts;
+  const isValid =
+    credentialId.length > 0 &&
+    credentialId.length <= credentialIdBytesMax &&
+    publicKey.length > 0 &&
+    publicKey.length <= publicKeyBytesMax &&
+    rpId !== "" &&
+    transports.length <= 10;
+  if (!isValid) return invalid("The passkey is not valid");
+  if (tables.get(usersTable, [userId]) === undefined) return notFound("The account");
+  if (passkeyOf(tables, credentialId) !== undefined)
+    return refused({ kind: "precondition", message: "This passkey is known already. Nothing was changed." });
+  if (passkeysOf(tables, userId).length >= passkeysMax)
+    return refused({
+      kind: "precondition",
+      message: `An account has at most ${passkeysMax} passkeys. Remove one first.`,
+    });
+  const name = cutText(facts.name.trim(), nameBytesMax);
+  return ok({ events: [{ kind: "passkeyAdded", ...facts, name }], outcome: { userId } });
+}
+
+/** The account can't be used with the passkey any more. */
+export function decideRemovePasskey(tables: TableReader, command: CommandOf<"removePasskey">): DecideResult {
+  const { userId, credentialId } = command;
+  const passkey = passkeyOf(tables, credentialId);
+  if (passkey?.userId !== userId) return notFound("The passkey");
+  return ok({ events: [{ kind: "passkeyRemoved", userId, credentialId, name: passkey.name }], outcome: { userId } });
+}
+
+/** The use of a passkey for a new session. Undefined if it proves nothing. */
+export function usePasskey(
+  tables: TableReader,
+  userId: number,
+  proof: NonNullable<CommandOf<"startSession">["passkey"]>,
+): EventOf<"passkeyUsed"> | undefined {
+  const { credentialId, counter, challengeAtMs } = proof;
+  const passkey = passkeyOf(tables, credentialId);
+  // A counter that does not rise means that the passkey was cloned.
+  const isCopied = passkey !== undefined && counter <= passkey.counter && Math.max(counter, passkey.counter) > 0;
+  if (passkey?.userId !== userId || isCopied || challengeAtMs <= passkey.challengeAtMs) return undefined;
+  return { kind: "passkeyUsed", credentialId, counter, challengeAtMs };
+}
+
+/** The end of all passkeys of an account. */
+export function removePasskeys(tables: TableReader, userId: number): readonly EventOf<"passkeyRemoved">[] {
+  return passkeysOf(tables, userId).map(({ credentialId, name }) => ({
+    kind: "passkeyRemoved",
+    userId,
+    credentialId,
+    name,
+  }));
+}
+
+function evolvePasskeyAdded(tables: Tables, event: EventOf<"passkeyAdded">, context: EvolveContext): void {
+  const { kind: _kind, ...facts } = event;
+  const { userId, credentialId } = facts;
+  const passkey = { ...facts, createdAtMs: dateOf(context), lastUsedAtMs: 0, challengeAtMs: 0 };
+  tables.set(passkeyTable, [toHex(credentialId)], passkey);
+  const credentialIds = [...passkeysOf(tables, userId).map((known) => known.credentialId), credentialId];
+  tables.set(passkeysOfUserTable, [userId], { credentialIds });
+}
+
+function evolvePasskeyUsed(tables: Tables, event: EventOf<"passkeyUsed">, context: EvolveContext): void {
+  const { credentialId, counter, challengeAtMs } = event;
+  const passkey = passkeyOf(tables, credentialId);
+  if (passkey === undefined) return;
+  const used = { ...passkey, counter, challengeAtMs, lastUsedAtMs: dateOf(context) };
+  tables.set(passkeyTable, [toHex(credentialId)], used);
+}
+
+function evolvePasskeyRemoved(tables: Tables, { userId, credentialId }: EventOf<"passkeyRemoved">): void {
+  tables.delete(passkeyTable, [toHex(credentialId)]);
+  const credentialIds = passkeysOf(tables, userId).map((left) => left.credentialId);
+  if (credentialIds.length === 0) tables.delete(passkeysOfUserTable, [userId]);
+  else tables.set(passkeysOfUserTable, [userId], { credentialIds });
+}
+
+/** Commands about passkeys. */
+export const passkeyDeciders = {
+  addPasskey: decideAddPasskey,
+  removePasskey: decideRemovePasskey,
+} satisfies Partial<Deciders>;
+
+/** Applies the events of passkeys to the tables. */
+export const passkeyEvolvers = {
+  passkeyAdded: evolvePasskeyAdded,
+  passkeyUsed: evolvePasskeyUsed,
+  passkeyRemoved: evolvePasskeyRemoved,
+} satisfies Partial<Evolvers>;

@@ -1,0 +1,177 @@
+import { ok, refused } from "@holdfast/base";
+import { appPasswordTable } from "../app-passwords/state.ts";
+import type { CommandOf } from "../../kernel/commands.ts";
+import type { DecideContext, DecideResult, Deciders, Decision } from "../../kernel/decision.ts";
+import type { DomainEvent, EventOf } from "../../kernel/events.ts";
+import { invalid, notFound } from "../../files/entries/lookup.ts";
+import { orderedCount, orderedPage } from "../../store/ordered-index.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { restOfTimeKey } from "../../store/time-key.ts";
+import { usePasskey } from "../sign-in/passkeys.ts";
+import { signInExpirySet, signInTable } from "../sign-in/state.ts";
+import { countFailed, forgetAttempts } from "./attempts.ts";
+import { cutText, tokenFault } from "./checks.ts";
+import { sessionExpirySet, sessionsSet, sessionTable, usersTable, type SessionRecord } from "./state.ts";
+
+/** Sessions that one account may have; one more ends the oldest. */
+export const sessionsOfUserMax = 1000;
+const sessionLifetimeMsMax = 400 * 24 * 3_600_000;
+/** Bytes that are kept of a user agent. */
+export const clientBytesMax = 200;
+const addressBytesMax = 64;
+/** Limits what a client that keeps changing its address or its gateway adds to the log. */
+const useIntervalMsMin = 60_000;
+
+/** Somebody signed in; the gateway has checked the password. */
+export function decideStartSession(
+  tables: TableReader,
+  command: CommandOf<"startSession">,
+  context: DecideContext,
+): DecideResult {
+  const { tokenSha256, userId, channel, lifetimeMs } = command;
+  const fault = tokenFault(tokenSha256);
+  if (fault !== undefined) return invalid(`The session can't be started: ${fault}`);
+  if (channel !== "browser" && channel !== "cli") return invalid('A session\'s channel is "browser" or "cli"');
+  if (lifetimeMs < 1 || lifetimeMs > sessionLifetimeMsMax) return invalid("The life of a session is 1 ms to 400 days");
+  const user = tables.get(usersTable, [userId]);
+  if (user === undefined) return notFound("The account");
+  if (user.isDisabled) return refused({ kind: "denied", message: "This account is disabled. Ask an administrator." });
+  if (command.passwordHash !== undefined && command.passwordHash !== user.passwordHash)
+    return refused({ kind: "denied", message: "The password was changed a moment ago. Sign in with the new one." });
+  if (tables.get(sessionTable, [tokenSha256]) !== undefined) {
+    return refused({
+      kind: "precondition",
+      message: "This session token is in use. Nothing was changed; make a new token.",
+    });
+  }
+  const passkeyUsed = command.passkey === undefined ? undefined : usePasskey(tables, userId, command.passkey);
+  if (command.passkey !== undefined && passkeyUsed === undefined)
+    return refused({
+      kind: "denied",
+      message: "This passkey does not open the account. Try again, or use your password.",
+    });
+  const events: DomainEvent[] = [
+    ...(passkeyUsed === undefined ? [] : [passkeyUsed]),
+    ...oldestBeyond(tables, userId),
+    ...forgetAttempts(tables, command.successfulAttempts, context),
+  ];
+  const client = cutText(command.client, clientBytesMax);
+  const expiresAtMs = context.atMs + lifetimeMs;
+  const address = cutText(command.address, addressBytesMax);
+  const failedAttempts = countFailed(tables, command.successfulAttempts);
+  const { providerSession } = command;
+  events.push({
+    kind: "sessionStarted",
+    tokenSha256,
+    userId,
+    channel,
+    expiresAtMs,
+    client,
+    address,
+    failedAttempts,
+    signedInAtMs: context.atMs,
+    ...(providerSession === undefined ? {} : { providerSession }),
+  });
+  return ok({ events, outcome: { userId } });
+}
+
+function oldestBeyond(tables: TableReader, userId: number): DomainEvent[] {
+  const count = orderedCount(tables, sessionsSet(userId));
+  if (count < sessionsOfUserMax) return [];
+  return orderedPage(tables, sessionsSet(userId), { offset: sessionsOfUserMax - 1, limit: sessionsOfUserMax }).map(
+    endedOf,
+  );
+}
+
+/** The user gave the password again; the gateway has checked it. */
+export function decideConfirmSession(
+  tables: TableReader,
+  command: CommandOf<"confirmSession">,
+  context: DecideContext,
+): DecideResult {
+  const { tokenSha256, userId } = command;
+  const fault = tokenFault(tokenSha256);
+  if (fault !== undefined) return invalid(`The session can't be confirmed: ${fault}`);
+  if (tables.get(sessionTable, [tokenSha256])?.userId !== userId) return notFound("The session");
+  const forgotten = forgetAttempts(tables, command.successfulAttempts, context);
+  return ok({ events: [{ kind: "sessionConfirmed", tokenSha256 }, ...forgotten], outcome: { userId } });
+}
+
+/** Records when and from where a session or an app password was used. */
+function decideRecordUse(tables: TableReader, command: CommandOf<"recordUse">, { atMs }: DecideContext): DecideResult {
+  const { tokenSha256 } = command;
+  const fault = tokenFault(tokenSha256);
+  if (fault !== undefined) return invalid(`The use can't be recorded: ${fault}`);
+  const session = tables.get(sessionTable, [tokenSha256]);
+  const used = session ?? tables.get(appPasswordTable, [tokenSha256]);
+  if (used === undefined || atMs - used.lastUsedAtMs < useIntervalMsMin) return ok({ events: [], outcome: {} });
+  const kind = session === undefined ? "appPasswordUsed" : "sessionUsed";
+  return ok({ events: [{ kind, tokenSha256, address: cutText(command.address, addressBytesMax) }], outcome: {} });
+}
+
+/** Signed out or revoked. */
+export function decideEndSession(tables: TableReader, command: CommandOf<"endSession">): DecideResult {
+  const { tokenSha256, userId } = command;
+  const fault = tokenFault(tokenSha256);
+  if (fault !== undefined) return invalid(`The session can't be ended: ${fault}`);
+  const session = tables.get(sessionTable, [tokenSha256]);
+  if (userId !== 0 && session?.userId !== userId) return notFound("The session");
+  if (session === undefined) return ok({ events: [], outcome: {} });
+  return ok({ events: [{ kind: "sessionEnded", tokenSha256 }], outcome: { userId: session.userId } });
+}
+
+/** The end of every session of an account, and of sign-ins that only lack their second proof. */
+export function endSessions(
+  tables: TableReader,
+  userId: number,
+): readonly (EventOf<"sessionEnded"> | EventOf<"signInEnded">)[] {
+  const sessions = orderedPage(tables, sessionsSet(userId), { offset: 0, limit: sessionsOfUserMax }).map(endedOf);
+  return [...sessions, ...endSignIns(tables, userId)];
+}
+
+/** Looks at those of all accounts: there are few, because each needed a right password in the last ten minutes. */
+function endSignIns(tables: TableReader, userId: number): readonly EventOf<"signInEnded">[] {
+  return orderedPage(tables, signInExpirySet, { offset: 0, limit: orderedCount(tables, signInExpirySet) })
+    .map(restOfTimeKey)
+    .filter((ticketSha256) => tables.get(signInTable, [ticketSha256])?.userId === userId)
+    .map((ticketSha256) => ({ kind: "signInEnded", ticketSha256 }));
+}
+
+/** An account's sessions, newest first. */
+export function sessionsOf(
+  tables: TableReader,
+  userId: number,
+): readonly { readonly tokenSha256: Uint8Array; readonly session: SessionRecord }[] {
+  return orderedPage(tables, sessionsSet(userId), { offset: 0, limit: sessionsOfUserMax }).flatMap((key) => {
+    const tokenSha256 = restOfTimeKey(key);
+    const session = tables.get(sessionTable, [tokenSha256]);
+    return session === undefined ? [] : [{ tokenSha256, session }];
+  });
+}
+
+/** The end of sessions whose time is over, at most so many. For a controller. */
+export function decideExpireSessions(
+  tables: TableReader,
+  options: { readonly atMs: number; readonly eventsMax: number },
+): Decision {
+  const events: DomainEvent[] = [];
+  for (const key of orderedPage(tables, sessionExpirySet, { offset: 0, limit: options.eventsMax })) {
+    const ended = endedOf(key);
+    const session = tables.get(sessionTable, [ended.tokenSha256]);
+    if (session === undefined || session.expiresAtMs > options.atMs) break;
+    events.push(ended);
+  }
+  return { events, outcome: {} };
+}
+
+function endedOf(key: Uint8Array): EventOf<"sessionEnded"> {
+  return { kind: "sessionEnded", tokenSha256: restOfTimeKey(key) };
+}
+
+/** Commands about sessions. */
+export const sessionDeciders = {
+  startSession: decideStartSession,
+  confirmSession: decideConfirmSession,
+  recordUse: decideRecordUse,
+  endSession: decideEndSession,
+} satisfies Partial<Deciders>;

@@ -1,0 +1,140 @@
+import type { Evolvers } from "../../kernel/evolve-context.ts";
+import { must } from "@holdfast/base";
+import type { EventOf } from "../../kernel/events.ts";
+import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
+import { newRecord } from "../../files/entries/evolve.ts";
+import { entryKind, entryTable } from "../../files/entries/state.ts";
+import { orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
+import { noteId } from "../../kernel/state.ts";
+import type { Tables } from "../../store/tables.ts";
+import { newestFirstKey, oldestFirstKey } from "../../store/time-key.ts";
+import { evolveAttemptsCounted } from "./attempts.ts";
+import { linkEvolvers } from "./links.ts";
+import { indexProviderSession, unindexProviderSession } from "./provider-sessions.ts";
+import { removeUserEvolvers } from "./remove-user.ts";
+import {
+  sessionExpirySet,
+  sessionsSet,
+  sessionTable,
+  setupTable,
+  userByEmailTable,
+  userKey,
+  usersSet,
+  usersTable,
+  type SessionRecord,
+  type UserRecord,
+} from "./state.ts";
+
+/** An account with its root folder; the set-up link is void from now on. */
+export function evolveUserCreated(tables: Tables, event: EventOf<"userCreated">, context: EvolveContext): void {
+  const { kind: _kind, userId, ...facts } = event;
+  noteId(tables, "user", userId);
+  noteId(tables, "entry", event.rootEntryId);
+  const settings = { isDisabled: false, name: "", quotaBytes: 0, lastSignInAtMs: 0, entriesMax: 0, uploadsMax: 0 };
+  tables.set(usersTable, [userId], { ...facts, ...settings, createdAtMs: dateOf(context) });
+  tables.set(userByEmailTable, [event.email], { userId });
+  orderedInsert(tables, usersSet, userKey(event.email, userId));
+  const root = newRecord({ parentId: 0, name: "", kind: entryKind.folder, ownerId: userId }, context);
+  tables.set(entryTable, [event.rootEntryId], root);
+  tables.delete(setupTable, []);
+}
+
+/** Password and flags anew. */
+export function evolveUserReplaced(tables: Tables, event: EventOf<"userReplaced">): void {
+  const { passwordHash, isAdmin, phone, channels } = event;
+  changeUser(tables, event.userId, { passwordHash, isAdmin, phone, channels, isDisabled: false });
+}
+
+/** Another password. */
+export function evolveUserPasswordChanged(tables: Tables, event: EventOf<"userPasswordChanged">): void {
+  changeUser(tables, event.userId, { passwordHash: event.passwordHash });
+}
+
+/** Another name, role, state or quota, or other limits. */
+export function evolveUserChanged(tables: Tables, event: EventOf<"userChanged" | "userLimitsChanged">): void {
+  const { kind: _kind, userId, ...settings } = event;
+  changeUser(tables, userId, settings);
+}
+
+/** No more signing in. */
+export function evolveUserDisabled(tables: Tables, event: EventOf<"userDisabled">): void {
+  changeUser(tables, event.userId, { isDisabled: true });
+}
+
+function changeUser(tables: Tables, userId: number, change: Partial<UserRecord>): void {
+  const user = must(tables.get(usersTable, [userId]), "an event changes an account that is there");
+  tables.set(usersTable, [userId], { ...user, ...change });
+}
+
+/** The link that makes the first account. */
+export function evolveSetupTokenIssued(tables: Tables, event: EventOf<"setupTokenIssued">): void {
+  tables.set(setupTable, [], { tokenSha256: event.tokenSha256, expiresAtMs: event.expiresAtMs });
+}
+
+/** A session. */
+export function evolveSessionStarted(tables: Tables, event: EventOf<"sessionStarted">, context: EvolveContext): void {
+  const { kind: _kind, tokenSha256, providerSession, ...facts } = event;
+  const { userId, expiresAtMs } = facts;
+  const session: SessionRecord = {
+    ...facts,
+    startedAtMs: dateOf(context),
+    confirmedAtMs: context.atMs,
+    issuer: providerSession?.issuer ?? "",
+    providerSessionId: providerSession?.sessionId ?? "",
+    lastUsedAtMs: 0,
+    lastAddress: "",
+  };
+  tables.set(sessionTable, [tokenSha256], session);
+  indexProviderSession(tables, session, tokenSha256);
+  orderedInsert(tables, sessionsSet(userId), newestFirstKey(session.startedAtMs, tokenSha256));
+  if (event.signedInAtMs > 0) changeUser(tables, userId, { lastSignInAtMs: event.signedInAtMs });
+  orderedInsert(tables, sessionExpirySet, oldestFirstKey(expiresAtMs, tokenSha256));
+}
+
+/** The password was given again. */
+export function evolveSessionConfirmed(
+  tables: Tables,
+  { tokenSha256 }: EventOf<"sessionConfirmed">,
+  context: EvolveContext,
+): void {
+  const session = tables.get(sessionTable, [tokenSha256]);
+  if (session !== undefined) tables.set(sessionTable, [tokenSha256], { ...session, confirmedAtMs: context.atMs });
+}
+
+function evolveSessionUsed(
+  tables: Tables,
+  { tokenSha256, address }: EventOf<"sessionUsed">,
+  context: EvolveContext,
+): void {
+  const session = tables.get(sessionTable, [tokenSha256]);
+  if (session === undefined) return;
+  tables.set(sessionTable, [tokenSha256], { ...session, lastUsedAtMs: dateOf(context), lastAddress: address });
+}
+
+/** The end of a session; of one that is not there, nothing. */
+export function evolveSessionEnded(tables: Tables, event: EventOf<"sessionEnded">): void {
+  const session = tables.get(sessionTable, [event.tokenSha256]);
+  if (session === undefined) return;
+  tables.delete(sessionTable, [event.tokenSha256]);
+  unindexProviderSession(tables, session, event.tokenSha256);
+  orderedRemove(tables, sessionsSet(session.userId), newestFirstKey(session.startedAtMs, event.tokenSha256));
+  orderedRemove(tables, sessionExpirySet, oldestFirstKey(session.expiresAtMs, event.tokenSha256));
+}
+
+/** Applies the events of accounts and sessions to the tables. */
+export const accountEvolvers = {
+  userCreated: evolveUserCreated,
+  userReplaced: evolveUserReplaced,
+  userPasswordChanged: evolveUserPasswordChanged,
+  userChanged: evolveUserChanged,
+  userLimitsChanged: evolveUserChanged,
+  userDisabled: evolveUserDisabled,
+  setupTokenIssued: evolveSetupTokenIssued,
+  sessionStarted: evolveSessionStarted,
+  sessionConfirmed: evolveSessionConfirmed,
+  sessionUsed: evolveSessionUsed,
+  sessionEnded: evolveSessionEnded,
+  attemptsCounted: evolveAttemptsCounted,
+  ...linkEvolvers,
+  ...removeUserEvolvers,
+} satisfies Partial<Evolvers>;

@@ -1,0 +1,141 @@
+import { equalBytes, ok, refused, utf8Length } from "@holdfast/base";
+import { idPart, textPart } from "../../store/key-codec.ts";
+import { listOf, nested, record, text, uint } from "../../store/value-codec.ts";
+import type { CommandOf } from "../../kernel/commands.ts";
+import type { DecideResult, Deciders } from "../../kernel/decision.ts";
+import type { EventOf } from "../../kernel/events.ts";
+import type { Evolvers } from "../../kernel/evolve-context.ts";
+import { invalid, notFound } from "../../files/entries/lookup.ts";
+import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
+import { isKeyText } from "./checks.ts";
+import { sessionsOf } from "./decide-sessions.ts";
+import { sessionsStartedBy } from "./provider-sessions.ts";
+import { usersTable } from "./state.ts";
+
+/** A person at an OpenID Connect provider. */
+export interface Identity {
+  /** Address of the provider. */
+  readonly issuer: string;
+  /** The person's constant id there. */
+  readonly subject: string;
+}
+
+/** Accounts that are connected with identities; keys: issuer, subject. */
+export const identityTable = defineTable({
+  name: "identity",
+  tag: 0x5c,
+  keyParts: [textPart, textPart],
+  value: record<{ readonly userId: number }>({ userId: uint }),
+});
+
+/** The identities of an account; key: user id. */
+export const identitiesOfUserTable = defineTable({
+  name: "identitiesOfUser",
+  tag: 0x5d,
+  keyParts: [idPart],
+  value: record<{ readonly identities: readonly Identity[] }>({
+    identities: listOf(nested<Identity>({ issuer: text, subject: text })),
+  }),
+});
+
+const identitiesMax = 10;
+/** OpenID Connect Core 1.0, section 2: a subject has at most 255 characters. */
+const subjectBytesMax = 255;
+const issuerBytesMax = 1000;
+
+/** The account that is connected with an identity. */
+export function userOfIdentity(tables: TableReader, { issuer, subject }: Identity): number | undefined {
+  return isUsable({ issuer, subject }) ? tables.get(identityTable, [issuer, subject])?.userId : undefined;
+}
+
+/** The identities with which an account can be used. */
+export function identitiesOf(tables: TableReader, userId: number): readonly Identity[] {
+  return tables.get(identitiesOfUserTable, [userId])?.identities ?? [];
+}
+
+function isUsable({ issuer, subject }: Identity): boolean {
+  return isKeyText(issuer) && isKeyText(subject);
+}
+
+/** Connects an account with an identity. */
+export function decideConnectIdentity(tables: TableReader, command: CommandOf<"connectIdentity">): DecideResult {
+  const { userId, identity } = command;
+  if (identity === undefined || !isUsable(identity))
+    return invalid("The account can't be connected: the identity is empty");
+  const { issuer, subject } = identity;
+  if (utf8Length(subject) > subjectBytesMax || utf8Length(issuer) > issuerBytesMax)
+    return invalid("The account can't be connected: the identity is too long");
+  if (tables.get(usersTable, [userId]) === undefined) return notFound("The account");
+  const owner = userOfIdentity(tables, identity);
+  if (owner === userId) return ok({ events: [], outcome: { userId } });
+  if (owner !== undefined)
+    return refused({ kind: "precondition", message: "This identity belongs to another account. Nothing was changed." });
+  if (identitiesOf(tables, userId).length >= identitiesMax)
+    return refused({ kind: "precondition", message: "This account has too many identities. Nothing was changed." });
+  return ok({ events: [{ kind: "identityConnected", userId, issuer, subject }], outcome: { userId } });
+}
+
+/** Disconnects an identity, and signs out whoever came in by its provider. */
+export function decideDisconnectIdentity(tables: TableReader, command: CommandOf<"disconnectIdentity">): DecideResult {
+  const { userId, identity } = command;
+  if (identity === undefined || userOfIdentity(tables, identity) !== userId) return ok({ events: [], outcome: {} });
+  const { issuer, subject } = identity;
+  const { keepTokenSha256 = new Uint8Array() } = command;
+  const ended = endSessionsOfIssuer(tables, userId, issuer).filter(
+    ({ tokenSha256 }) => !equalBytes(tokenSha256, keepTokenSha256),
+  );
+  return ok({ events: [{ kind: "identityDisconnected", userId, issuer, subject }, ...ended], outcome: { userId } });
+}
+
+function endSessionsOfIssuer(tables: TableReader, userId: number, issuer: string): readonly EventOf<"sessionEnded">[] {
+  return sessionsOf(tables, userId)
+    .filter(({ session }) => session.issuer === issuer)
+    .map(({ tokenSha256 }) => ({ kind: "sessionEnded", tokenSha256 }));
+}
+
+/** The end of all connections of an account. */
+export function disconnectIdentities(tables: TableReader, userId: number): readonly EventOf<"identityDisconnected">[] {
+  return identitiesOf(tables, userId).map((identity) => ({ kind: "identityDisconnected", userId, ...identity }));
+}
+
+/** Ends what one session at a provider has started, or all that the provider has started for a person. */
+export function decideEndProviderSessions(
+  tables: TableReader,
+  { identity, providerSession }: CommandOf<"endProviderSessions">,
+): DecideResult {
+  if (identity === undefined) return ok({ events: [], outcome: {} });
+  const { issuer } = identity;
+  if (providerSession !== "") {
+    const hashes = sessionsStartedBy(tables, { issuer, providerSessionId: providerSession });
+    return ok({ events: hashes.map((tokenSha256) => ({ kind: "sessionEnded", tokenSha256 })), outcome: {} });
+  }
+  const userId = userOfIdentity(tables, identity);
+  return ok({ events: userId === undefined ? [] : endSessionsOfIssuer(tables, userId, issuer), outcome: {} });
+}
+
+function evolveIdentityConnected(tables: Tables, { userId, issuer, subject }: EventOf<"identityConnected">): void {
+  tables.set(identityTable, [issuer, subject], { userId });
+  const identities = [...identitiesOf(tables, userId), { issuer, subject }];
+  tables.set(identitiesOfUserTable, [userId], { identities });
+}
+
+function evolveIdentityDisconnected(tables: Tables, event: EventOf<"identityDisconnected">): void {
+  const { userId, issuer, subject } = event;
+  tables.delete(identityTable, [issuer, subject]);
+  const identities = identitiesOf(tables, userId).filter((one) => one.issuer !== issuer || one.subject !== subject);
+  if (identities.length === 0) tables.delete(identitiesOfUserTable, [userId]);
+  else tables.set(identitiesOfUserTable, [userId], { identities });
+}
+
+/** Commands about identities at providers. */
+export const identityDeciders = {
+  connectIdentity: decideConnectIdentity,
+  disconnectIdentity: decideDisconnectIdentity,
+  endProviderSessions: decideEndProviderSessions,
+} satisfies Partial<Deciders>;
+
+/** Applies the events of identities to the tables. */
+export const identityEvolvers = {
+  identityConnected: evolveIdentityConnected,
+  identityDisconnected: evolveIdentityDisconnected,
+} satisfies Partial<Evolvers>;

@@ -1,0 +1,47 @@
+import { equalBytes } from "@holdfast/base";
+import { textPart } from "../../store/key-codec.ts";
+import { blob, listOf, record } from "../../store/value-codec.ts";
+import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
+import { isKeyText } from "./checks.ts";
+import type { SessionRecord } from "./state.ts";
+
+type ProviderSession = Pick<SessionRecord, "issuer" | "providerSessionId">;
+
+/**
+ * Our sessions by the session at the provider that started them; keys: issuer, the provider's id of its session. A provider
+ * may name nothing else when it signs somebody out. Source: OpenID Connect Back-Channel Logout 1.0, section 2.4.
+ */
+const providerSessionTable = defineTable({
+  name: "providerSession",
+  tag: 0x5e,
+  keyParts: [textPart, textPart],
+  value: record<{ readonly tokenHashes: readonly Uint8Array[] }>({ tokenHashes: listOf(blob) }),
+});
+
+/** Token hashes of the sessions that a provider's session has started. */
+export function sessionsStartedBy(tables: TableReader, session: ProviderSession): readonly Uint8Array[] {
+  const key = keyOf(session);
+  return key === undefined ? [] : (tables.get(providerSessionTable, key)?.tokenHashes ?? []);
+}
+
+/** Adds a session to the index, if a provider has started it. */
+export function indexProviderSession(tables: Tables, session: ProviderSession, tokenSha256: Uint8Array): void {
+  store(tables, session, [...sessionsStartedBy(tables, session), tokenSha256]);
+}
+
+/** Removes a session from the index. */
+export function unindexProviderSession(tables: Tables, session: ProviderSession, tokenSha256: Uint8Array): void {
+  const others = sessionsStartedBy(tables, session).filter((hash) => !equalBytes(hash, tokenSha256));
+  store(tables, session, others);
+}
+
+function store(tables: Tables, session: ProviderSession, tokenHashes: readonly Uint8Array[]): void {
+  const key = keyOf(session);
+  if (key === undefined) return;
+  if (tokenHashes.length === 0) tables.delete(providerSessionTable, key);
+  else tables.set(providerSessionTable, key, { tokenHashes });
+}
+
+function keyOf({ issuer, providerSessionId }: ProviderSession): [string, string] | undefined {
+  return isKeyText(issuer) && isKeyText(providerSessionId) ? [issuer, providerSessionId] : undefined;
+}

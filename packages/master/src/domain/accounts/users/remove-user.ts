@@ -1,0 +1,140 @@
+import { must, ok, refused, type Result } from "@holdfast/base";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { endAppPasswords } from "../app-passwords/decide.ts";
+import type { CommandOf } from "../../kernel/commands.ts";
+import type { DecideResult, Deciders, Decision, Refusal } from "../../kernel/decision.ts";
+import type { EvolveContext, Evolvers } from "../../kernel/evolve-context.ts";
+import type { DomainEvent, EventOf } from "../../kernel/events.ts";
+import { chooseName } from "../../files/entries/decide.ts";
+import { trashCount } from "../../files/entries/decide-purge.ts";
+import { attach } from "../../files/entries/children.ts";
+import { changeOwner, entryOf, stamp } from "../../files/entries/evolve.ts";
+import { adoptingSet, heirTable, inheritedSet, ownerOf } from "../../files/entries/heirs.ts";
+import { invalid, notFound } from "../../files/entries/lookup.ts";
+import { emptiedTable, entryTable, trashSet } from "../../files/entries/state.ts";
+import { touchFolders } from "../../files/entries/tags.ts";
+import { orderedInsert, orderedPage, orderedRemove } from "../../store/ordered-index.ts";
+import { authenticatorTable } from "../sign-in/authenticator.ts";
+import type { TableReader, Tables } from "../../store/tables.ts";
+import { idAtEnd, idKey, newestFirstKey } from "../../store/time-key.ts";
+import { addToFolders, addToTrash, sumsOf } from "../../files/usage/sums.ts";
+import { cutText } from "./checks.ts";
+import { hasFiles, lastAdministratorFault } from "./decide-people.ts";
+import { removePasskeys } from "../sign-in/passkeys.ts";
+import { disconnectIdentities } from "./identities.ts";
+import { endSessions } from "./decide-sessions.ts";
+import { endLinks } from "./links.ts";
+import { userByEmailTable, userKey, usersSet, usersTable, type UserRecord } from "./state.ts";
+
+const folderNameBytesMax = 200;
+
+/**
+ * The end of an account. However many files it has, one small event hands them to somebody else; only its trash follows in
+ * steps of `decideAdoptTrash`.
+ */
+export function decideRemoveUser(tables: TableReader, { userId, heirId }: CommandOf<"removeUser">): DecideResult {
+  const user = tables.get(usersTable, [userId]);
+  if (user === undefined) return notFound("The account");
+  if (heirId === userId) return invalid("Somebody else must get the files");
+  const lastOne = lastAdministratorFault(tables, userId, { isAdmin: false, isDisabled: true });
+  if (lastOne !== undefined) return lastOne;
+  const folder = heirId === 0 ? withoutFiles(tables, userId, user) : folderFor(tables, user, heirId);
+  if (!folder.ok) return folder;
+  const { rootEntryId } = user;
+  const removed = { kind: "userRemoved", userId, heirId, rootEntryId, folderName: folder.value } as const;
+  const ended = [
+    ...endSessions(tables, userId),
+    ...endAppPasswords(tables, userId),
+    ...endLinks(tables, userId),
+    ...disconnectIdentities(tables, userId),
+    ...removePasskeys(tables, userId),
+  ];
+  return ok({ events: [...ended, removed], outcome: heirId === 0 ? {} : { entryId: rootEntryId, name: folder.value } });
+}
+
+function withoutFiles(tables: TableReader, userId: number, user: UserRecord): Result<string, Refusal> {
+  if (!hasFiles(tables, userId, user)) return ok("");
+  return refused({
+    kind: "precondition",
+    message: "This account has files. Nothing was changed; say who gets them.",
+  });
+}
+
+function folderFor(tables: TableReader, user: UserRecord, heirId: number): Result<string, Refusal> {
+  const heir = tables.get(usersTable, [heirId]);
+  if (heir === undefined) return notFound("The account that should get the files");
+  const who = user.name === "" ? user.email : user.name;
+  const name = cutText(`Files of ${who}`.normalize("NFC").replaceAll(/[\s/]+/g, " "), folderNameBytesMax);
+  return chooseName(tables, {
+    parentId: heir.rootEntryId,
+    name,
+    conflict: ConflictPolicy.KEEP_BOTH,
+    isFolder: true,
+  });
+}
+
+/**
+ * The next step of moving what lay in the trash of removed accounts to the trash of their heirs. No events: nothing is left.
+ * Cost, which `costMax` bounds: one for each entry and older version. For a controller.
+ */
+export function decideAdoptTrash(tables: TableReader, costMax: number): Decision {
+  const events: DomainEvent[] = [];
+  let left = costMax;
+  for (const ownerKey of orderedPage(tables, adoptingSet, { offset: 0, limit: costMax })) {
+    const removedId = idAtEnd(ownerKey);
+    const ownerId = ownerOf(tables, { ownerId: removedId });
+    const limit = Math.min(left, trashCount(tables, removedId));
+    for (const key of orderedPage(tables, trashSet(removedId), { offset: 0, limit })) {
+      const entryId = idAtEnd(key);
+      events.push({ kind: "entryAdopted", entryId, ownerId });
+      left -= Math.max(1, tables.get(entryTable, [entryId])?.versionCount ?? 0);
+      if (left <= 0) return { events, outcome: {} };
+    }
+  }
+  return { events, outcome: {} };
+}
+
+/** No account any more; its files are a folder of the heir's. */
+export function evolveUserRemoved(tables: Tables, event: EventOf<"userRemoved">, context: EvolveContext): void {
+  const { userId, heirId, rootEntryId, folderName } = event;
+  const { email } = must(tables.get(usersTable, [userId]), "an event removes an account that is there");
+  tables.delete(usersTable, [userId]);
+  tables.delete(userByEmailTable, [email]);
+  tables.delete(authenticatorTable, [userId]);
+  orderedRemove(tables, usersSet, userKey(email, userId));
+  if (heirId === 0) return tables.delete(entryTable, [rootEntryId]);
+  const heir = must(tables.get(usersTable, [heirId]), "an event names an heir that is there");
+  const folder = { ...entryOf(tables, rootEntryId), parentId: heir.rootEntryId, name: folderName, ...stamp(context) };
+  tables.set(entryTable, [rootEntryId], folder);
+  attach(tables, rootEntryId, folder);
+  touchFolders(tables, heir.rootEntryId, context);
+  addToFolders(tables, heir.rootEntryId, sumsOf(tables, rootEntryId, folder));
+  tables.set(heirTable, [userId], { heirId });
+  orderedInsert(tables, inheritedSet(heirId), idKey(userId));
+  if (trashCount(tables, userId) > 0) orderedInsert(tables, adoptingSet, idKey(userId));
+}
+
+/** From the trash of a removed account to that of its heir, where it is visible whatever was emptied before. */
+export function evolveEntryAdopted(tables: Tables, event: EventOf<"entryAdopted">, context: EvolveContext): void {
+  const { entryId, ownerId } = event;
+  const entry = entryOf(tables, entryId);
+  const sums = sumsOf(tables, entryId, entry);
+  addToTrash(tables, entry.ownerId, sums, -1);
+  orderedRemove(tables, trashSet(entry.ownerId), newestFirstKey(entry.trashedAtMs, entryId));
+  const emptiedThroughMs = tables.get(emptiedTable, [ownerId])?.throughMs ?? 0;
+  const trashedAtMs = Math.max(entry.trashedAtMs, emptiedThroughMs + 1);
+  const adopted = { ...changeOwner(tables, entryId, entry, ownerId), trashedAtMs, revision: context.index };
+  tables.set(entryTable, [entryId], adopted);
+  addToTrash(tables, ownerId, sums);
+  orderedInsert(tables, trashSet(ownerId), newestFirstKey(trashedAtMs, entryId));
+  if (trashCount(tables, entry.ownerId) === 0) orderedRemove(tables, adoptingSet, idKey(entry.ownerId));
+}
+
+/** Commands that end accounts. */
+export const removeUserDeciders = { removeUser: decideRemoveUser } satisfies Partial<Deciders>;
+
+/** Applies the removal of an account to the tables. */
+export const removeUserEvolvers = {
+  userRemoved: evolveUserRemoved,
+  entryAdopted: evolveEntryAdopted,
+} satisfies Partial<Evolvers>;

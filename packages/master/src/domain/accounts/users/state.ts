@@ -1,0 +1,133 @@
+import { encodeUtf8 } from "@holdfast/base";
+import { blobPart, idPart, textPart } from "../../store/key-codec.ts";
+import { blob, flag, later, listOf, record, text, uint } from "../../store/value-codec.ts";
+import { orderedFamily, type OrderedSet } from "../../store/ordered-index.ts";
+import { defineTable } from "../../store/tables.ts";
+
+export interface UserRecord {
+  readonly email: string;
+  /**
+   * PHC string. The masters send it only to gateways that check a password. Empty until an invited person has chosen
+   * one.
+   */
+  readonly passwordHash: string;
+  readonly isAdmin: boolean;
+  readonly rootEntryId: number;
+  readonly phone: string;
+  readonly channels: readonly string[];
+  readonly isDisabled: boolean;
+  readonly createdAtMs: number;
+  /** Of the person; can be empty. */
+  readonly name: string;
+  /** See `quotaFault`; 0 = none. */
+  readonly quotaBytes: number;
+  /** 0 = never. */
+  readonly lastSignInAtMs: number;
+  /** See `limitsOf`; 0 = the default. */
+  readonly entriesMax: number;
+  readonly uploadsMax: number;
+}
+
+/** Accounts; key: user id. */
+export const usersTable = defineTable({
+  name: "user",
+  tag: 0x0a,
+  keyParts: [idPart],
+  value: record<UserRecord>({
+    email: text,
+    passwordHash: text,
+    isAdmin: flag,
+    rootEntryId: uint,
+    phone: text,
+    channels: listOf(text),
+    isDisabled: flag,
+    createdAtMs: uint,
+    name: later(text),
+    quotaBytes: later(uint),
+    lastSignInAtMs: later(uint),
+    entriesMax: later(uint),
+    uploadsMax: later(uint),
+  }),
+});
+
+/** User ids; key: e-mail address, lower case. */
+export const userByEmailTable = defineTable({
+  name: "userByEmail",
+  tag: 0x0b,
+  keyParts: [textPart],
+  value: record<{ readonly userId: number }>({ userId: uint }),
+});
+
+/** A signed-in client. */
+export interface SessionRecord {
+  readonly userId: number;
+  readonly channel: string;
+  readonly startedAtMs: number;
+  readonly expiresAtMs: number;
+  readonly client: string;
+  /** IP address at sign-in; empty if unknown. */
+  readonly address: string;
+  /** Leader time at which the password was given last; 0 in sessions of an earlier version. */
+  readonly confirmedAtMs: number;
+  /** The OpenID Connect provider with which it was started, and the id of its session there; empty = none. */
+  readonly issuer: string;
+  readonly providerSessionId: string;
+  /** The last use that was recorded; 0 and empty = none after the sign-in. */
+  readonly lastUsedAtMs: number;
+  readonly lastAddress: string;
+}
+
+/** Sessions; key: SHA-256 of the token. */
+export const sessionTable = defineTable({
+  name: "session",
+  tag: 0x0c,
+  keyParts: [blobPart(32)],
+  value: record<SessionRecord>({
+    userId: uint,
+    channel: text,
+    startedAtMs: uint,
+    expiresAtMs: uint,
+    client: text,
+    address: later(text),
+    confirmedAtMs: later(uint),
+    issuer: later(text),
+    providerSessionId: later(text),
+    lastUsedAtMs: later(uint),
+    lastAddress: later(text),
+  }),
+});
+
+/** The current set-up link: one row, which is removed when the first account is created. */
+export const setupTable = defineTable({
+  name: "setup",
+  tag: 0x0d,
+  keyParts: [],
+  value: record<{ readonly tokenSha256: Uint8Array; readonly expiresAtMs: number }>({
+    tokenSha256: blob,
+    expiresAtMs: uint,
+  }),
+});
+
+/** All accounts ordered by e-mail address; keys: address, NUL, id. */
+export const usersSet: OrderedSet = { family: orderedFamily.users, group: 0 };
+
+/** An account's sessions, newest first; keys: time, token hash. */
+export function sessionsSet(userId: number): OrderedSet {
+  return { family: orderedFamily.sessionsOfUser, group: userId };
+}
+
+/** All sessions by expiry time; keys: time, token hash. */
+export const sessionExpirySet: OrderedSet = { family: orderedFamily.sessionExpiry, group: 0 };
+
+/** An account's key in `usersSet`. */
+export function userKey(email: string, userId: number): Uint8Array {
+  const name = encodeUtf8(email);
+  const key = new Uint8Array(name.length + 9);
+  key.set(name);
+  let rest = userId;
+  for (let at = key.length - 1; rest > 0; at--) {
+    key[at] = rest % 0x100;
+    rest = Math.floor(rest / 0x100);
+  }
+  return key;
+}

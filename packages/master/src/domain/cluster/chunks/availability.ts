@@ -1,0 +1,62 @@
+import { copiesCount, readStandings, standingsIn } from "../nodes/standing.ts";
+import { nodeIntent, nodeTable, type NodeRow } from "../nodes/tables.ts";
+import { counterTable, idFloorCounter, readCounter } from "../../kernel/state.ts";
+import type { TableReader, Tables } from "../../store/tables.ts";
+import type { EventOf } from "../../kernel/events.ts";
+import type { CountedSet } from "./counted-set.ts";
+import { chunkTable, type ChunkRow } from "./tables.ts";
+
+/** "away": no node that counts has it, but one that does not may have it. "lost": no node is known or left to have it. */
+export type Availability = "readable" | "away" | "lost";
+
+const searchedCounter = "recovery:searchedFloor";
+
+/** Whether a chunk can be read, going by the log. */
+export function chunkAvailability(tables: TableReader, chunkId: number, row: ChunkRow): Availability {
+  if (row.confirmedNodeIds.some(standingsIn(tables).counts)) return "readable";
+  const mayHaveIt = (nodeId: number): boolean => {
+    const node = tables.get(nodeTable, [nodeId]);
+    return node !== undefined && isAway(node) && !row.corruptNodeIds.includes(nodeId);
+  };
+  if (row.confirmedNodeIds.some(mayHaveIt) || row.placedNodeIds.some(mayHaveIt)) return "away";
+  // After a recovery the log does not know where the lost masters had put things.
+  return isSearchPending(tables) && chunkId <= readCounter(tables, idFloorCounter) ? "away" : "lost";
+}
+
+/** The worst availability among chunks. Yields after each one, so that the caller can pause. */
+export function* worstAvailability(
+  tables: TableReader,
+  chunkIds: readonly number[],
+): Generator<undefined, Availability, undefined> {
+  let worst: Availability = "readable";
+  for (const chunkId of chunkIds) {
+    const row = tables.get(chunkTable, [chunkId]);
+    // A row is gone if its file was deleted during a pause.
+    const availability = row === undefined ? "readable" : chunkAvailability(tables, chunkId, row);
+    if (availability === "lost") return availability;
+    if (availability === "away") worst = availability;
+    yield;
+  }
+  return worst;
+}
+
+/** Whether a node is a member whose replicas don't count: it is down, or declared failed. */
+export function isAway(node: NodeRow): boolean {
+  return !copiesCount(node) && node.intent !== nodeIntent.removed;
+}
+
+/** The copy sets with needed chunks that can't be read. */
+export function unreadableSets(tables: TableReader, sets: readonly CountedSet[]): readonly CountedSet[] {
+  const { counts } = readStandings(tables);
+  return sets.filter(({ heldCount, nodeIds }) => heldCount > 0 && !nodeIds.some(counts));
+}
+
+/** Whether some node has not been searched for missing chunks since the last recovery. */
+export function isSearchPending(tables: TableReader): boolean {
+  return readCounter(tables, searchedCounter) < readCounter(tables, idFloorCounter);
+}
+
+/** Ends `isSearchPending`. */
+export function evolveReplicaSearchEnded(tables: Tables, { idFloor }: EventOf<"replicaSearchEnded">): void {
+  tables.set(counterTable, [searchedCounter], { value: idFloor });
+}

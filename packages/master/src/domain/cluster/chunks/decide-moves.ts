@@ -1,0 +1,44 @@
+import type { DecideContext } from "../../kernel/decision.ts";
+import type { DomainEvent } from "../../kernel/events.ts";
+import { standingsIn } from "../nodes/standing.ts";
+import { clusterTable } from "../../kernel/state.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { solidCopies } from "./decide-replicas.ts";
+import { decidePlaceReplicas, type WantedCopy } from "./decide-placed.ts";
+import { chunkTable, isHeld, moveTable } from "./tables.ts";
+
+/** Begins balancing moves by adding places, for chunks that have all their copies and no move in progress. */
+export function decideBeginMoves(tables: TableReader, wanted: readonly WantedCopy[]): readonly DomainEvent[] {
+  const replication = tables.get(clusterTable, [])?.replication;
+  if (replication === undefined) return [];
+  const { stays } = standingsIn(tables);
+  const fit = wanted.filter(({ chunkId }) => {
+    const row = tables.get(chunkTable, [chunkId]);
+    if (row === undefined || tables.get(moveTable, [chunkId]) !== undefined) return false;
+    return row.confirmedNodeIds.filter(stays).length >= replication;
+  });
+  return decidePlaceReplicas(tables, fit, "balance");
+}
+
+/**
+ * Cancels moves whose target has no copy, by removing its place. Does nothing if the copy arrived meanwhile, or if the
+ * chunk lacks copies, because repair can use the place then.
+ */
+export function decideCancelMoves(
+  tables: TableReader,
+  chunkIds: readonly number[],
+  context: DecideContext,
+): readonly DomainEvent[] {
+  const replication = tables.get(clusterTable, [])?.replication ?? 1;
+  return chunkIds.flatMap((chunkId) => {
+    const move = tables.get(moveTable, [chunkId]);
+    const row = tables.get(chunkTable, [chunkId]);
+    if (move === undefined || row === undefined || !isHeld(row)) return [];
+    const nodeId = move.targetNodeId;
+    const confirmedNodeIds = solidCopies(tables, row, context).filter((other) => other !== nodeId);
+    if (row.confirmedNodeIds.includes(nodeId) || confirmedNodeIds.length < replication) return [];
+    const { generation } = row;
+    const evidence = { term: context.term, reason: "extra", confirmedNodeIds };
+    return [{ kind: "trimOrdered", chunkId, generation, nodeId, ...evidence } satisfies DomainEvent];
+  });
+}

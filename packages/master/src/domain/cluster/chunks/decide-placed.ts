@@ -1,0 +1,36 @@
+import type { DomainEvent } from "../../kernel/events.ts";
+import { nodeIntent, nodeTable } from "../nodes/tables.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { chunkTable, isHeld, trimTable } from "./tables.ts";
+
+export interface WantedCopy {
+  readonly chunkId: number;
+  readonly nodeId: number;
+}
+
+/**
+ * Adds places for new copies, with one event per node. Skips what the current tables don't allow: chunks that are not
+ * needed any more, nodes that are down or not active, places that exist, and copies with a trim order for that node.
+ */
+export function decidePlaceReplicas(
+  tables: TableReader,
+  wanted: readonly WantedCopy[],
+  reason: string,
+): readonly DomainEvent[] {
+  const byNode = new Map<number, number[]>();
+  for (const { chunkId, nodeId } of wanted) {
+    if (!mayPlace(tables, { chunkId, nodeId })) continue;
+    const chunkIds = byNode.get(nodeId) ?? [];
+    if (!chunkIds.includes(chunkId)) chunkIds.push(chunkId);
+    byNode.set(nodeId, chunkIds);
+  }
+  return [...byNode].map(([nodeId, chunkIds]) => ({ kind: "replicaPlaced", chunkIds, nodeId, reason }));
+}
+
+function mayPlace(tables: TableReader, { chunkId, nodeId }: WantedCopy): boolean {
+  const row = tables.get(chunkTable, [chunkId]);
+  const node = tables.get(nodeTable, [nodeId]);
+  if (row === undefined || !isHeld(row) || row.placedNodeIds.includes(nodeId)) return false;
+  if (node === undefined || node.isDown || node.intent !== nodeIntent.active) return false;
+  return tables.get(trimTable, [nodeId, chunkId]) === undefined;
+}

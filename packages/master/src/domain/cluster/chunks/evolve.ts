@@ -1,0 +1,141 @@
+import type { EventOf } from "../../kernel/events.ts";
+import type { EvolveContext, Evolvers } from "../../kernel/evolve-context.ts";
+import { noteId } from "../../kernel/state.ts";
+import type { Tables } from "../../store/tables.ts";
+import { changeChunk, withNode, withoutNode } from "./copies.ts";
+import {
+  chunkTable,
+  garbageTable,
+  grantedTable,
+  grantExpiryTable,
+  isHeld,
+  moveTable,
+  trimTable,
+  type ChunkRow,
+} from "./tables.ts";
+
+/** Applies the events of chunks and copies to the tables. Total: facts about chunks that are gone change nothing. */
+export const chunkEvolvers = {
+  chunksGranted: onGranted,
+  chunkPlaced: onPlaced,
+  replicaPlaced: (tables, { chunkIds, nodeId, reason }, context) => {
+    for (const chunkId of chunkIds) onReplicaPlaced(tables, { chunkId, nodeId, reason }, context);
+  },
+  replicaConfirmed: (tables, { chunkIds, nodeId }, context) => {
+    for (const chunkId of chunkIds) onConfirmed(tables, { chunkId, nodeId }, context);
+  },
+  replicaLost: (tables, { chunkIds, nodeId, reason }) => {
+    for (const chunkId of chunkIds) onLost(tables, { chunkId, nodeId, reason });
+  },
+  trimOrdered: onTrimOrdered,
+  replicaTrimmed: onTrimmed,
+} satisfies Partial<Evolvers>;
+
+function onGranted(tables: Tables, event: EventOf<"chunksGranted">): void {
+  const { grantId, expiresAtMs } = event;
+  noteId(tables, "grant", grantId);
+  for (const { chunkId } of event.chunks) noteId(tables, "chunk", chunkId);
+  for (const { chunkId, nodeIds } of event.chunks) {
+    tables.set(grantedTable, [chunkId], { grantId, nodeIds, expiresAtMs });
+    tables.set(grantExpiryTable, [expiresAtMs, chunkId], {});
+  }
+}
+
+/** The chunk is held by an event that follows in the same batch. */
+function onPlaced(tables: Tables, event: EventOf<"chunkPlaced">): void {
+  endGrant(tables, event.chunkId);
+  // Ids are placed once; a second fact of the same kind could only be an echo of the first.
+  if (tables.get(chunkTable, [event.chunkId]) !== undefined) return;
+  const ascending = (nodeIds: readonly number[]): readonly number[] =>
+    [...new Set(nodeIds)].sort((left, right) => left - right);
+  changeChunk(tables, event.chunkId, {
+    generation: event.generation,
+    lengthBytes: event.lengthBytes,
+    sha256: event.sha256,
+    placedNodeIds: ascending(event.nodeIds),
+    confirmedNodeIds: ascending(event.confirmedNodeIds),
+    corruptNodeIds: [],
+    holderUploadId: "",
+    holderEntryId: 0,
+    holderVersionId: 0,
+    crc32: event.crc32,
+  });
+}
+
+/** A place more. Not for a chunk that nobody needs: its copies are being ordered away, and this place would be forgotten. */
+function onReplicaPlaced(
+  tables: Tables,
+  copy: { chunkId: number; nodeId: number; reason: string },
+  context: EvolveContext,
+): void {
+  const row = tables.get(chunkTable, [copy.chunkId]);
+  if (row === undefined || !isHeld(row)) return;
+  const placedNodeIds = withNode(row.placedNodeIds, copy.nodeId);
+  changeChunk(tables, copy.chunkId, { ...row, placedNodeIds });
+  if (copy.reason !== "balance") return;
+  tables.set(moveTable, [copy.chunkId], { targetNodeId: copy.nodeId, sinceMs: context.atMs });
+}
+
+function onConfirmed(tables: Tables, copy: { chunkId: number; nodeId: number }, context: EvolveContext): void {
+  const row = tables.get(chunkTable, [copy.chunkId]);
+  // A copy that was ordered away does not count again, whatever the node says before it carries the order out.
+  const isOrderedAway = tables.get(trimTable, [copy.nodeId, copy.chunkId]) !== undefined;
+  if (row === undefined || isOrderedAway) return;
+  changeChunk(tables, copy.chunkId, {
+    ...row,
+    confirmedNodeIds: withNode(row.confirmedNodeIds, copy.nodeId),
+    corruptNodeIds: withoutNode(row.corruptNodeIds, copy.nodeId),
+  });
+  if (!isHeld(row)) tables.set(garbageTable, [copy.chunkId], { reason: "extra", sinceMs: context.atMs });
+}
+
+function onLost(tables: Tables, copy: { chunkId: number; nodeId: number; reason: string }): void {
+  const row = tables.get(chunkTable, [copy.chunkId]);
+  if (row === undefined) return;
+  tables.delete(moveTable, [copy.chunkId]);
+  const isDamaged = copy.reason === "corrupt";
+  // A node that was removed is no place for the chunk any more.
+  const isRemoved = copy.reason === "removed";
+  changeChunk(tables, copy.chunkId, {
+    ...row,
+    confirmedNodeIds: withoutNode(row.confirmedNodeIds, copy.nodeId),
+    placedNodeIds: isRemoved ? withoutNode(row.placedNodeIds, copy.nodeId) : row.placedNodeIds,
+    corruptNodeIds: isDamaged ? withNode(row.corruptNodeIds, copy.nodeId) : row.corruptNodeIds,
+  });
+}
+
+/** The copy stops counting when its removal is ordered, not when it is carried out. */
+function onTrimOrdered(tables: Tables, event: EventOf<"trimOrdered">, context: EvolveContext): void {
+  const { generation, term, reason } = event;
+  tables.set(trimTable, [event.nodeId, event.chunkId], { generation, term, reason, orderedAtMs: context.atMs });
+  endGrant(tables, event.chunkId);
+  tables.delete(garbageTable, [event.chunkId]);
+  tables.delete(moveTable, [event.chunkId]);
+  const row = tables.get(chunkTable, [event.chunkId]);
+  if (row === undefined) return;
+  const confirmedNodeIds = withoutNode(row.confirmedNodeIds, event.nodeId);
+  changeChunk(tables, event.chunkId, { ...row, confirmedNodeIds });
+}
+
+function onTrimmed(tables: Tables, event: EventOf<"replicaTrimmed">): void {
+  tables.delete(trimTable, [event.nodeId, event.chunkId]);
+  const row = tables.get(chunkTable, [event.chunkId]);
+  if (row === undefined) return;
+  const after: ChunkRow = {
+    ...row,
+    placedNodeIds: withoutNode(row.placedNodeIds, event.nodeId),
+    confirmedNodeIds: withoutNode(row.confirmedNodeIds, event.nodeId),
+    corruptNodeIds: withoutNode(row.corruptNodeIds, event.nodeId),
+  };
+  const isGone = !isHeld(after) && after.placedNodeIds.length === 0 && after.confirmedNodeIds.length === 0;
+  changeChunk(tables, event.chunkId, isGone ? undefined : after);
+  if (isGone) tables.delete(garbageTable, [event.chunkId]);
+}
+
+/** Forgets that a chunk was granted. Its copies stay. */
+export function endGrant(tables: Tables, chunkId: number): void {
+  const granted = tables.get(grantedTable, [chunkId]);
+  if (granted === undefined) return;
+  tables.delete(grantedTable, [chunkId]);
+  tables.delete(grantExpiryTable, [granted.expiresAtMs, chunkId]);
+}

@@ -1,0 +1,43 @@
+import { orderedCount, orderedInsert, orderedPage, orderedRemove, orderedFamily } from "../../store/ordered-index.ts";
+import type { TableReader, Tables } from "../../store/tables.ts";
+import { copySetTable, parseCopySetKey } from "./tables.ts";
+
+/** A copy set of a node. */
+export interface NodeCopySet {
+  readonly key: string;
+  /** In ascending order, including the node itself. */
+  readonly nodeIds: readonly number[];
+  /** Number of needed chunks. */
+  readonly heldCount: number;
+}
+
+/** The copy sets that contain a node. Uses only single reads, so decisions also see changes in flight. */
+export function copySetsOfNode(tables: TableReader, nodeId: number): readonly NodeCopySet[] {
+  const set = { family: orderedFamily.copySetsOfNode, group: nodeId };
+  return orderedPage(tables, set, { offset: 0, limit: orderedCount(tables, set) }).map((bytes) => {
+    const key = String.fromCharCode(...bytes);
+    return { key, nodeIds: parseCopySetKey(key), heldCount: tables.get(copySetTable, [key])?.heldCount ?? 0 };
+  });
+}
+
+/** Number of needed chunks with a confirmed copy on the node. */
+export function countHeldCopies(tables: TableReader, nodeId: number): number {
+  return copySetsOfNode(tables, nodeId).reduce((sum, set) => sum + set.heldCount, 0);
+}
+
+/** Records a new copy set. Called by `changeChunk`. */
+export function noteCopySet(tables: Tables, key: string): void {
+  for (const nodeId of parseCopySetKey(key))
+    orderedInsert(tables, { family: orderedFamily.copySetsOfNode, group: nodeId }, bytesOf(key));
+}
+
+/** Removes an empty copy set. Called by `changeChunk`. */
+export function forgetCopySet(tables: Tables, key: string): void {
+  for (const nodeId of parseCopySetKey(key))
+    orderedRemove(tables, { family: orderedFamily.copySetsOfNode, group: nodeId }, bytesOf(key));
+}
+
+/** Keys consist of digits and commas. */
+function bytesOf(key: string): Uint8Array {
+  return Uint8Array.from(key, (character) => character.charCodeAt(0));
+}

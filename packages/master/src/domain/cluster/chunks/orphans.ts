@@ -1,0 +1,46 @@
+import type { DecideContext } from "../../kernel/decision.ts";
+import type { DomainEvent } from "../../kernel/events.ts";
+import { idFloorCounter, readCounter } from "../../kernel/state.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { trimOf } from "./decide-replicas.ts";
+import { chunkTable, grantedTable, trimTable } from "./tables.ts";
+
+/**
+ * Whether a node's replica is of a chunk that only the masters before the last recovery knew. No upload in flight has such
+ * a chunk: a recovery ends all grants, and later ones have higher ids.
+ */
+export function isOrphan(tables: TableReader, nodeId: number, chunkId: number): boolean {
+  if (chunkId > readCounter(tables, idFloorCounter) || tables.get(chunkTable, [chunkId]) !== undefined) return false;
+  return tables.get(grantedTable, [chunkId]) === undefined && tables.get(trimTable, [nodeId, chunkId]) === undefined;
+}
+
+/** Whether a chunk has an id that this log never issued. */
+export function isUnexplained(tables: TableReader, chunkId: number): boolean {
+  return chunkId > readCounter(tables, "id:chunk");
+}
+
+/** The events that trim those of a node's replicas that are orphans. */
+export function decideFreeOrphans(
+  tables: TableReader,
+  wanted: {
+    readonly nodeId: number;
+    readonly orphans: readonly { readonly chunkId: number; readonly generation: number }[];
+  },
+  { term }: Pick<DecideContext, "term">,
+): readonly DomainEvent[] {
+  const { nodeId, orphans } = wanted;
+  const generations = new Map(orphans.map(({ chunkId, generation }) => [chunkId, generation]));
+  return [...generations]
+    .filter(([chunkId]) => isOrphan(tables, nodeId, chunkId))
+    .flatMap(([chunkId, generation]) =>
+      trimOf(tables, {
+        kind: "trimOrdered",
+        chunkId,
+        generation,
+        nodeId,
+        term,
+        reason: "orphan",
+        confirmedNodeIds: [],
+      }),
+    );
+}

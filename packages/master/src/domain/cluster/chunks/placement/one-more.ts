@@ -1,0 +1,78 @@
+import type { PlacementNode } from "../../nodes/placement-nodes.ts";
+import { PartnerOrder } from "./partner-order.ts";
+import { drawOne, farthest, placementObstacle, scatterWidthNodesMax } from "./plan.ts";
+
+/** A chunk that needs another copy. */
+export interface OneMoreRequest {
+  readonly chunkId: number;
+  /** Nodes with a readable copy. The new copy should be in another zone. */
+  readonly holderNodeIds: readonly number[];
+  /** Nodes that can't be used: they have or will have a copy, failed to fetch it, or are busy. */
+  readonly isExcluded: (nodeId: number) => boolean;
+  /** Only these zones are allowed; absent = all. */
+  readonly isZoneAllowed?: ((zone: string) => boolean) | undefined;
+}
+
+export interface OneMoreView {
+  readonly nodes: readonly PlacementNode[];
+  readonly chunkSizeBytes: number;
+  /** The partner order of these nodes, if the caller has it. */
+  readonly order?: PartnerOrder | undefined;
+}
+
+/**
+ * Chooses places for additional copies of many chunks, given one state of the nodes. Each chunk costs a look at a few
+ * nodes.
+ */
+export class OneMorePlan {
+  readonly #order: PartnerOrder;
+  readonly #byId: ReadonlyMap<number, PlacementNode>;
+  /** Nodes that can take a copy now. */
+  readonly #usable: ReadonlyMap<number, PlacementNode>;
+
+  constructor({ nodes, chunkSizeBytes, order }: OneMoreView) {
+    this.#order = order ?? PartnerOrder.among(nodes);
+    this.#byId = new Map(nodes.map((node) => [node.nodeId, node]));
+    const usable = nodes.filter((node) => placementObstacle(node, chunkSizeBytes) === undefined);
+    this.#usable = new Map(usable.map((node) => [node.nodeId, node]));
+  }
+
+  /** Whether the node can take a copy now, judged by its own state. */
+  isUsable(nodeId: number): boolean {
+    return this.#usable.has(nodeId);
+  }
+
+  /**
+   * Chooses a node for one more copy: a partner of the first node with a copy, preferably in another zone, then in
+   * another rack. Nodes with a caution are used only when there are no others. Undefined when no node can take it.
+   */
+  draw(request: OneMoreRequest): number | undefined {
+    const trusted = this.#candidates(request, (node) => !node.isCautioned);
+    const candidates = trusted.length > 0 ? trusted : this.#candidates(request, () => true);
+    const holders = this.#holdersOf(request);
+    return candidates.length === 0 ? undefined : drawOne(farthest(candidates, holders), request.chunkId).nodeId;
+  }
+
+  #candidates(request: OneMoreRequest, isTrusted: (node: PlacementNode) => boolean): readonly PlacementNode[] {
+    const { holderNodeIds, isExcluded, isZoneAllowed } = request;
+    const isFit = (nodeId: number): boolean => {
+      const node = this.#usable.get(nodeId);
+      if (node === undefined || !isTrusted(node) || isZoneAllowed?.(node.zone) === false) return false;
+      return !holderNodeIds.includes(nodeId) && !isExcluded(nodeId);
+    };
+    const [first] = this.#holdersOf(request);
+    const fit =
+      first === undefined
+        ? [...this.#usable.keys()].filter(isFit)
+        : [...this.#order.partnersOf(first, isFit, scatterWidthNodesMax)];
+    return fit.map((nodeId) => this.#usable.get(nodeId)).filter((node) => node !== undefined);
+  }
+
+  /** In the order of ids. */
+  #holdersOf({ holderNodeIds }: OneMoreRequest): readonly PlacementNode[] {
+    return holderNodeIds
+      .map((nodeId) => this.#byId.get(nodeId))
+      .filter((node) => node !== undefined)
+      .sort((left, right) => left.nodeId - right.nodeId);
+  }
+}

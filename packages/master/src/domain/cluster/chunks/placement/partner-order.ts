@@ -1,0 +1,159 @@
+import type { PlacementNode } from "../../nodes/placement-nodes.ts";
+import { mix } from "./draw.ts";
+
+/** The properties on which the order of partners depends. */
+export type OrderedNode = Pick<PlacementNode, "nodeId" | "zone" | "diskGroup">;
+
+/** Number of partners found in one pass. If more are needed, all nodes are sorted. */
+const shortListMax = 32;
+/**
+ * Added to the rank of nodes in the same zone, and twice for those on the same disk, to sort them last. Ranks are
+ * smaller.
+ */
+const nearKey = 2 ** 32;
+
+/**
+ * For every node, the order in which the others become its partners: nodes in other zones first, those on the same disk
+ * last, and otherwise by a hash of the two ids. It depends only on ids, zones and disks, so it stays valid while nodes
+ * fill up or fail, and placing a chunk needs only the first few entries. The list of a node is computed when it is
+ * first needed.
+ */
+export class PartnerOrder {
+  readonly #nodes: readonly OrderedNode[];
+  readonly #short = new Map<number, readonly number[]>();
+  readonly #whole = new Map<number, readonly number[]>();
+  /** Number of nodes whose lists were precomputed. */
+  #warmCount = 0;
+
+  private constructor(nodes: readonly OrderedNode[]) {
+    this.#nodes = nodes
+      .map(({ nodeId, zone, diskGroup }) => ({ nodeId, zone, diskGroup }))
+      .sort((left, right) => left.nodeId - right.nodeId);
+  }
+
+  /** The order of these nodes. Returns the earlier one if it is still valid. */
+  static among(nodes: readonly OrderedNode[], earlier?: PartnerOrder): PartnerOrder {
+    return earlier !== undefined && earlier.#isAmong(nodes) ? earlier : new PartnerOrder(nodes);
+  }
+
+  /** Precomputes the lists of a few more nodes, so that no single step has to compute all of them. */
+  warm(countMax: number): void {
+    for (let count = 0; count < countMax && this.#warmCount < this.#nodes.length; count++) {
+      const first = this.#nodes[this.#warmCount];
+      this.#warmCount += 1;
+      if (first !== undefined) this.#shortOf(first);
+    }
+  }
+
+  /** The first partners of a node that pass the test, at most `countMax`. */
+  *partnersOf(first: OrderedNode, isFit: (nodeId: number) => boolean, countMax: number): Generator<number> {
+    let count = 0;
+    const short = this.#shortOf(first);
+    for (const nodeId of short) {
+      if (count === countMax) return;
+      if (!isFit(nodeId)) continue;
+      count += 1;
+      yield nodeId;
+    }
+    if (count === countMax || short.length < shortListMax) return;
+    const whole = this.#wholeOf(first);
+    for (let at = short.length; at < whole.length && count < countMax; at++) {
+      const nodeId = whole[at] ?? 0;
+      if (!isFit(nodeId)) continue;
+      count += 1;
+      yield nodeId;
+    }
+  }
+
+  #isAmong(nodes: readonly OrderedNode[]): boolean {
+    // Both lists come from the tables in the order of ids. Another order would only cause a new computation.
+    return (
+      nodes.length === this.#nodes.length &&
+      nodes.every(({ nodeId, zone, diskGroup }, at) => {
+        const known = this.#nodes[at];
+        return known?.nodeId === nodeId && known.zone === zone && known.diskGroup === diskGroup;
+      })
+    );
+  }
+
+  #shortOf(first: OrderedNode): readonly number[] {
+    let short = this.#short.get(first.nodeId);
+    if (short === undefined) this.#short.set(first.nodeId, (short = this.#firstOf(first)));
+    return short;
+  }
+
+  /** Like `leastOf`, but without creating an object per node: a thousand nodes have a million pairs. */
+  #firstOf(first: OrderedNode): readonly number[] {
+    const ids: number[] = [];
+    const keys: number[] = [];
+    for (const node of this.#nodes) {
+      const { nodeId } = node;
+      if (nodeId === first.nodeId) continue;
+      const key = mix(first.nodeId, nodeId) + nearnessOf(first, node) * nearKey;
+      if (ids.length === shortListMax && key >= (keys[shortListMax - 1] ?? 0)) continue;
+      let at = Math.min(ids.length, shortListMax - 1);
+      // Nodes with equal keys stay in the order of ids.
+      for (; at > 0 && (keys[at - 1] ?? 0) > key; at--) {
+        keys[at] = keys[at - 1] ?? 0;
+        ids[at] = ids[at - 1] ?? 0;
+      }
+      keys[at] = key;
+      ids[at] = nodeId;
+    }
+    return ids;
+  }
+
+  #wholeOf(first: OrderedNode): readonly number[] {
+    let whole = this.#whole.get(first.nodeId);
+    if (whole === undefined) {
+      const ranked = [...this.#ranked(first)].sort((left, right) => (isBefore(left, right) ? -1 : 1));
+      this.#whole.set(first.nodeId, (whole = ranked.map(({ nodeId }) => nodeId)));
+    }
+    return whole;
+  }
+
+  #ranked(first: OrderedNode): readonly PartnerRank[] {
+    return this.#nodes.filter((node) => node.nodeId !== first.nodeId).map((node) => rankOf(first, node));
+  }
+}
+
+/** Sort key of a possible partner; ids break ties. */
+export interface PartnerRank {
+  readonly nodeId: number;
+  /** See `nearnessOf`. */
+  readonly nearness: number;
+  readonly rank: number;
+}
+
+/** The sort key of a node among the partners of another one. */
+export function rankOf(first: OrderedNode, node: OrderedNode): PartnerRank {
+  return { nodeId: node.nodeId, nearness: nearnessOf(first, node), rank: mix(first.nodeId, node.nodeId) };
+}
+
+/** 2 on the same disk, 1 in the same zone, otherwise 0. */
+function nearnessOf(first: OrderedNode, { zone, diskGroup }: OrderedNode): number {
+  return diskGroup === first.diskGroup ? 2 : Number(zone === first.zone);
+}
+
+function isBefore(left: PartnerRank, right: PartnerRank): boolean {
+  if (left.nearness !== right.nearness) return left.nearness < right.nearness;
+  return left.rank === right.rank ? left.nodeId < right.nodeId : left.rank < right.rank;
+}
+
+/** The first `count` elements in sorted order, without sorting all of them. */
+export function leastOf<T extends PartnerRank>(ranked: readonly T[], count: number): readonly T[] {
+  const least: T[] = [];
+  for (const one of ranked) {
+    const last = least[count - 1];
+    if (last !== undefined && !isBefore(one, last)) continue;
+    let at = Math.min(least.length, count - 1);
+    least[at] = one;
+    for (; at > 0; at--) {
+      const before = least[at - 1];
+      if (before === undefined || !isBefore(one, before)) break;
+      least[at] = before;
+      least[at - 1] = one;
+    }
+  }
+  return least;
+}

@@ -1,0 +1,183 @@
+import { assert, howToMakeRoom, ok, refused, type Result } from "@holdfast/base";
+import type { PlacementNode } from "../../nodes/placement-nodes.ts";
+import { drawKey, mix } from "./draw.ts";
+import { leastOf, rankOf } from "./partner-order.ts";
+
+export interface PlacementRequest {
+  readonly nodes: readonly PlacementNode[];
+  /** Each chunk gets a set of places. The choice depends only on the id and the nodes, not on randomness. */
+  readonly chunkIds: readonly number[];
+  readonly copies: number;
+  /** Fewer places are refused. */
+  readonly copiesMin: number;
+  /** Maximum size of a copy. */
+  readonly chunkSizeBytes: number;
+  /** Used only when there are fewer than `copiesMin` others. */
+  readonly avoidNodeIds: readonly number[];
+}
+
+/** Why no places were found. The message names the nodes. */
+export interface PlacementRefusal {
+  readonly kind: "noSpace" | "unavailable";
+  readonly message: string;
+}
+
+/** Nodes that are fuller than this take no new copies. */
+export const placementFillMax = 0.9;
+
+/**
+ * Number of other nodes with which a node shares chunks. Limits the number of distinct copy sets (copysets, Cidon et
+ * al. 2013).
+ */
+export const scatterWidthNodesMax = 10;
+
+/** Describes a node's liveness, to follow its name. After an election a node is unknown until its first report. */
+export function livenessWords({ liveness }: Pick<PlacementNode, "liveness">): string {
+  return liveness === "unknown" ? "has not reported yet" : `is ${liveness}`;
+}
+
+/** Why a node can't take a new copy now; undefined when it can. */
+export function placementObstacle(node: PlacementNode, chunkSizeBytes: number): string | undefined {
+  if (!node.isActive) return "takes no new copies (not active)";
+  if (node.liveness !== "live") return livenessWords(node);
+  if (isNearlyFull(node, chunkSizeBytes)) return `is ${fillPercent(node)} % full`;
+  if (!node.isWritable) return "says that its disk takes no writes";
+  return undefined;
+}
+
+/**
+ * Chooses the places of each chunk: distinct nodes, in different zones if possible, weighted by free space and load,
+ * and only among the fixed partners of the first node. Errors: `unavailable` when too few nodes work, `noSpace` when
+ * enough work but are full.
+ */
+export function planPlacement(request: PlacementRequest): Result<readonly (readonly number[])[], PlacementRefusal> {
+  assert(request.copies >= request.copiesMin && request.copiesMin >= 1, "at least the minimum of copies is wanted");
+  const eligible = chooseCandidates(request);
+  if (eligible.length < request.copiesMin) return refused(explainRefusal(request));
+  const partners = new Map<number, readonly PlacementNode[]>();
+  const sets = request.chunkIds.map((chunkId) => {
+    const first = drawOne(eligible, chunkId);
+    let others = partners.get(first.nodeId);
+    if (others === undefined) partners.set(first.nodeId, (others = partnersOf(first, eligible, request.copies)));
+    return drawPlaces({ first, others, chunkId, copies: request.copies });
+  });
+  return ok(sets);
+}
+
+/**
+ * The nodes that are farthest from the chosen ones: in other zones; if there are none, in other racks; if there are
+ * none, all. Of these, those on other disks if there are any.
+ */
+export function farthest(nodes: readonly PlacementNode[], chosen: readonly PlacementNode[]): readonly PlacementNode[] {
+  const far = inOtherDomains(nodes, chosen);
+  const onOtherDisks = far.filter((node) => chosen.every((one) => one.diskGroup !== node.diskGroup));
+  return onOtherDisks.length > 0 ? onOtherDisks : far;
+}
+
+function inOtherDomains(nodes: readonly PlacementNode[], chosen: readonly PlacementNode[]): readonly PlacementNode[] {
+  const otherZones = nodes.filter((node) => chosen.every((one) => one.zone !== node.zone));
+  if (otherZones.length > 0) return otherZones;
+  const otherRacks = nodes.filter((node) => chosen.every((one) => one.zone !== node.zone || one.rack !== node.rack));
+  return otherRacks.length > 0 ? otherRacks : nodes;
+}
+
+/** Usable nodes in the order of ids. Nodes to avoid are included only if there are too few others. */
+function chooseCandidates(request: PlacementRequest): readonly PlacementNode[] {
+  const usable = request.nodes
+    .filter((node) => placementObstacle(node, request.chunkSizeBytes) === undefined)
+    .toSorted((left, right) => left.nodeId - right.nodeId);
+  const preferred = usable.filter((node) => !request.avoidNodeIds.includes(node.nodeId));
+  const trusted = preferred.filter((node) => !node.isCautioned);
+  // Slow nodes are left out only if the others suffice for all copies, because fewer copies are worse than slow ones.
+  if (trusted.length >= request.copies) return trusted;
+  return preferred.length >= request.copiesMin ? preferred : usable;
+}
+
+/** The fixed partners of a node among these, best first. */
+export function placementPartners(first: PlacementNode, nodes: readonly PlacementNode[]): readonly PlacementNode[] {
+  return partnersOf(first, nodes, 2);
+}
+
+/** The fixed partners of a node: in other zones first, on its own disk last, otherwise by a hash of the two ids. */
+function partnersOf(
+  first: PlacementNode,
+  eligible: readonly PlacementNode[],
+  copies: number,
+): readonly PlacementNode[] {
+  const others = eligible.filter((node) => node.nodeId !== first.nodeId);
+  const count = Math.max(scatterWidthNodesMax, copies - 1);
+  if (others.length <= count) return others;
+  const ranked = others.map((node) => ({ node, ...rankOf(first, node) }));
+  return leastOf(ranked, count).map(({ node }) => node);
+}
+
+interface DrawRequest {
+  readonly first: PlacementNode;
+  readonly others: readonly PlacementNode[];
+  readonly chunkId: number;
+  readonly copies: number;
+}
+
+function drawPlaces(draw: DrawRequest): readonly number[] {
+  const chosen: PlacementNode[] = [draw.first];
+  while (chosen.length < draw.copies) {
+    const left = draw.others.filter((node) => !chosen.includes(node));
+    if (left.length === 0) break;
+    chosen.push(drawOne(farthest(left, chosen), draw.chunkId));
+  }
+  return chosen.map((node) => node.nodeId);
+}
+
+/** Weighted draw: the largest u^(1/weight) wins (Efraimidis and Spirakis 2006). u is a hash of chunk and node. */
+export function drawOne(nodes: readonly PlacementNode[], chunkId: number): PlacementNode {
+  let best: PlacementNode | undefined;
+  let bestKey = Number.NEGATIVE_INFINITY;
+  for (const node of nodes) {
+    const key = drawKey(mix(chunkId, node.nodeId), weightOf(node));
+    if (key > bestKey) [best, bestKey] = [node, key];
+  }
+  assert(best !== undefined, "a draw has candidates");
+  return best;
+}
+
+function weightOf(node: PlacementNode): number {
+  return Math.max(1, node.freeBytes) / (1 + node.activeWriteCount / 8);
+}
+
+/** Whether a node is too full for new copies. */
+export function isNearlyFull(
+  node: Pick<PlacementNode, "freeBytes" | "capacityBytes">,
+  chunkSizeBytes: number,
+): boolean {
+  if (node.freeBytes < chunkSizeBytes) return true;
+  return node.capacityBytes > 0 && node.capacityBytes - node.freeBytes > node.capacityBytes * placementFillMax;
+}
+
+function fillPercent(node: PlacementNode): number {
+  if (node.capacityBytes <= 0) return 100;
+  return Math.floor((100 * (node.capacityBytes - node.freeBytes)) / node.capacityBytes);
+}
+
+function explainRefusal(request: PlacementRequest): PlacementRefusal {
+  const obstacles = request.nodes
+    .map((node) => ({ node, obstacle: placementObstacle(node, request.chunkSizeBytes) }))
+    .filter((entry) => entry.obstacle !== undefined);
+  const fullCount = obstacles.filter(({ node }) => isOnlyFull(node, request.chunkSizeBytes)).length;
+  const usableCount = request.nodes.length - obstacles.length;
+  const words = obstacles.slice(0, 8).map(({ node, obstacle }) => `${node.name} ${obstacle}`);
+  const more = obstacles.length > 8 ? `, and ${obstacles.length - 8} more` : "";
+  const nodes = obstacles.length === 0 ? "no other node has joined" : words.join(", ") + more;
+  const isFull = usableCount + fullCount >= request.copiesMin;
+  if (isFull)
+    return { kind: "noSpace", message: `The cluster is full (${nodes}). Nothing was changed. ${howToMakeRoom}` };
+  return {
+    kind: "unavailable",
+    message:
+      `${usableCount} of the ${request.copiesMin} nodes needed can take a copy: ${nodes}. ` +
+      "Nothing was changed; retry when nodes are back, or add one.",
+  };
+}
+
+function isOnlyFull(node: PlacementNode, chunkSizeBytes: number): boolean {
+  return node.isActive && node.liveness === "live" && isNearlyFull(node, chunkSizeBytes);
+}

@@ -1,0 +1,204 @@
+import { idPart, textPart, uint32Part, uint8Part } from "../../store/key-codec.ts";
+import { blob, later, listOf, optionalIds, optionalUint, record, text, uint } from "../../store/value-codec.ts";
+import { defineTable } from "../../store/tables.ts";
+
+/**
+ * A committed chunk. Copies in `confirmedNodeIds` count if the node is not down; `placedNodeIds` are the nodes that
+ * should have a copy. A chunk that no upload or file needs is garbage, and its row is removed after all copies were
+ * trimmed.
+ */
+export interface ChunkRow {
+  readonly generation: number;
+  readonly lengthBytes: number;
+  readonly sha256: Uint8Array;
+  /** In ascending order. */
+  readonly placedNodeIds: readonly number[];
+  /** In ascending order. */
+  readonly confirmedNodeIds: readonly number[];
+  /** Nodes whose copy is damaged and was not replaced yet, in ascending order. */
+  readonly corruptNodeIds: readonly number[];
+  /** The upload that needs it, or "". */
+  readonly holderUploadId: string;
+  /** The file of `holderVersionId`. */
+  readonly holderEntryId: number;
+  /** One of the versions that need it, or 0. `holdersOf` lists all. */
+  readonly holderVersionId: number;
+  readonly crc32?: number | undefined;
+  /** Only for a pack: the sum of its holders' sizes, and of its index if it has one. */
+  readonly packedBytes?: number | undefined;
+  /** Only for a pack that was made by compaction: its key in `compactedTable`. */
+  readonly compactionId?: number | undefined;
+  /** More versions that need it, from feature level 2. Never empty. */
+  readonly moreHolderIds?: readonly number[] | undefined;
+}
+
+/** Whether an upload or file needs the chunk. Otherwise it is garbage. */
+export function isHeld(row: ChunkRow): boolean {
+  return row.holderUploadId !== "" || row.holderVersionId !== 0;
+}
+
+/** Chunks by id. */
+export const chunkTable = defineTable({
+  name: "chunk",
+  tag: 0x20,
+  keyParts: [idPart],
+  value: record<ChunkRow>({
+    generation: uint,
+    lengthBytes: uint,
+    sha256: blob,
+    placedNodeIds: listOf(uint),
+    confirmedNodeIds: listOf(uint),
+    corruptNodeIds: listOf(uint),
+    holderUploadId: text,
+    holderEntryId: uint,
+    holderVersionId: uint,
+    crc32: later(optionalUint),
+    packedBytes: later(optionalUint),
+    compactionId: later(optionalUint),
+    moreHolderIds: later(optionalIds),
+  }),
+});
+
+/** A chunk id that was issued to a gateway and not committed yet. */
+export interface GrantedRow {
+  readonly grantId: number;
+  readonly nodeIds: readonly number[];
+  /** After this leader time it can't be committed any more. */
+  readonly expiresAtMs: number;
+}
+
+/** Granted chunks that were not committed yet, by id. */
+export const grantedTable = defineTable({
+  name: "granted",
+  tag: 0x21,
+  keyParts: [idPart],
+  value: record<GrantedRow>({ grantId: uint, nodeIds: listOf(uint), expiresAtMs: uint }),
+});
+
+/** Granted chunks by expiry time: [expiresAtMs, chunk id]. */
+export const grantExpiryTable = defineTable({
+  name: "grantExpiry",
+  tag: 0x22,
+  keyParts: [idPart, idPart],
+  value: record<object>({}),
+});
+
+/**
+ * A copy set: chunks counted by the exact set of nodes with a confirmed copy. The key lists the nodes in ascending
+ * order ("1,2,3"; "" = none). The health of the whole cluster can be computed from these few rows and the states of the
+ * nodes, however many chunks there are.
+ */
+export interface CopySetRow {
+  /** All chunks with this set, including garbage. */
+  readonly chunkCount: number;
+  /** Chunks that an upload or a file needs. */
+  readonly heldCount: number;
+  /** Their size, counting each chunk once. */
+  readonly heldBytes: number;
+}
+
+/** Copy sets by key. */
+export const copySetTable = defineTable({
+  name: "copySet",
+  tag: 0x23,
+  keyParts: [textPart],
+  value: record<CopySetRow>({ chunkCount: uint, heldCount: uint, heldBytes: uint }),
+});
+
+/** The properties of a chunk that a listing of its copy set needs. */
+export interface CopySetChunkRow {
+  readonly generation: number;
+  readonly lengthBytes: number;
+}
+
+/**
+ * Chunks of a copy set by inventory bucket: [set, chunk id mod 256, chunk id]. A node's chunks are those of all its
+ * copy sets.
+ */
+export const copySetChunkTable = defineTable({
+  name: "copySetChunk",
+  tag: 0x24,
+  keyParts: [textPart, uint8Part, idPart],
+  value: record<CopySetChunkRow>({ generation: uint, lengthBytes: uint }),
+});
+
+/** The expected content of an inventory bucket. */
+export interface NodeBucketRow {
+  /** See docs/reference/formats/chunk-file.md, "Digest of the inventory". */
+  readonly digest: number;
+  readonly chunkCount: number;
+}
+
+/** Expected inventories: [node, bucket]. Empty buckets have no row. */
+export const nodeBucketTable = defineTable({
+  name: "nodeBucket",
+  tag: 0x25,
+  keyParts: [uint32Part, uint8Part],
+  value: record<NodeBucketRow>({ digest: uint, chunkCount: uint }),
+});
+
+/** An order to delete a copy. The copy stopped counting when this was committed. */
+export interface TrimRow {
+  readonly generation: number;
+  readonly term: number;
+  readonly reason: string;
+  readonly orderedAtMs: number;
+}
+
+/** Trim orders that were not carried out yet: [node, chunk id]. */
+export const trimTable = defineTable({
+  name: "trim",
+  tag: 0x26,
+  keyParts: [uint32Part, idPart],
+  value: record<TrimRow>({ generation: uint, term: uint, reason: text, orderedAtMs: uint }),
+});
+
+/** Garbage chunks whose copies have no trim orders yet. */
+export const garbageTable = defineTable({
+  name: "garbage",
+  tag: 0x27,
+  keyParts: [idPart],
+  value: record<{ readonly reason: string; readonly sinceMs: number }>({ reason: text, sinceMs: uint }),
+});
+
+/** Needed chunks with a damaged copy that was not replaced yet. */
+export const corruptTable = defineTable({
+  name: "corrupt",
+  tag: 0x28,
+  keyParts: [idPart],
+  value: record<object>({}),
+});
+
+/** A copy that is being moved for balancing. When the target has its copy, another one is removed. */
+export interface MoveRow {
+  readonly targetNodeId: number;
+  /** Leader time at which the move began. */
+  readonly sinceMs: number;
+}
+
+/**
+ * Balancing moves in progress, by chunk. A move begins with a new place and ends when a copy of the chunk is trimmed or
+ * lost. Because the moves are in the log, a new leader continues them.
+ */
+export const moveTable = defineTable({
+  name: "move",
+  tag: 0x29,
+  keyParts: [idPart],
+  value: record<MoveRow>({ targetNodeId: uint, sinceMs: uint }),
+});
+
+/** Counter of the rows of `corruptTable`. */
+export const corruptCounter = "chunks:corrupt";
+
+/** Number of buckets of an inventory. */
+export const inventoryBucketCount = 256;
+
+/** The key of a copy set. `nodeIds` must be in ascending order. */
+export function copySetKey(nodeIds: readonly number[]): string {
+  return nodeIds.join(",");
+}
+
+/** The node ids in a copy set's key. */
+export function parseCopySetKey(key: string): readonly number[] {
+  return key === "" ? [] : key.split(",").map(Number);
+}

@@ -1,0 +1,103 @@
+import { listWords, ok, type Result } from "@holdfast/base";
+import type { DecideResult, Refusal } from "../../kernel/decision.ts";
+import type { DomainEvent } from "../../kernel/events.ts";
+import { decideRemove, lastCopiesAdvice } from "../nodes/decide-intents.ts";
+import { countLosses } from "../nodes/losses.ts";
+import type { FleetOrderOf } from "../nodes/orders.ts";
+import { refuse, unchanged } from "../nodes/refusals.ts";
+import { standingsIn } from "../nodes/standing.ts";
+import { nodeTable } from "../nodes/tables.ts";
+import { nextIds } from "../../kernel/state.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { foundingMasterIdMax, listAllMachines, listMachines, machineChanged, type MachineRow } from "./state.ts";
+
+/** Errors: `notFound`, `precondition`. */
+export function decideSetRoles(tables: TableReader, order: FleetOrderOf<"setRoles">): DecideResult {
+  const changed = withRoles(tables, order);
+  if (!changed.ok) return changed;
+  const { before, after } = changed.value;
+  const changes = [
+    ...(before.wantsMaster === after.wantsMaster ? [] : [after.wantsMaster ? "gets a master" : "gives up its master"]),
+    ...(before.hasGateway === after.hasGateway ? [] : [after.hasGateway ? "gets a gateway" : "gives up its gateway"]),
+  ];
+  return changes.length === 0 ? unchanged : ok({ events: [machineChanged(after, listWords(changes))], outcome: {} });
+}
+
+/** Errors: `notFound`, `precondition`. */
+export function decideRemoveMachine(
+  tables: TableReader,
+  { machineId, isForced }: FleetOrderOf<"removeMachine">,
+): DecideResult {
+  const changed = withRoles(tables, { machineId, master: false, gateway: false });
+  if (!changed.ok) return changed;
+  const row = changed.value.after;
+  const { counts } = standingsIn(tables);
+  const isLeft = (nodeId: number): boolean => counts(nodeId) && !row.nodeIds.includes(nodeId);
+  const events: DomainEvent[] = [];
+  for (const nodeId of row.nodeIds) {
+    if (countLosses(tables, nodeId, { isLeft, wanted: 1 }).lastCopiesCount > 0)
+      return refuse(
+        "precondition",
+        `${row.name} holds the last copies of some files. ${lastCopiesAdvice(counts(nodeId) ? "its nodes" : row.name, !counts(nodeId))}`,
+      );
+    const removal = decideRemove(tables, { nodeId, isForced });
+    if (!removal.ok) return removal;
+    events.push(...removal.value.events);
+  }
+  return ok({ events: [...events, machineChanged({ ...row, isRemoved: true }, "was removed for ever")], outcome: {} });
+}
+
+function withRoles(
+  tables: TableReader,
+  { machineId, master, gateway }: FleetOrderOf<"setRoles">,
+): Result<{ readonly before: MachineRow; readonly after: MachineRow }, Refusal> {
+  const before = listMachines(tables).find((row) => row.machineId === machineId);
+  if (before === undefined) return refuse("notFound", `There is no machine ${machineId}.`);
+  // A machine whose nodes are all down is most likely off, and could not take a role over.
+  const isUp = ({ nodeIds }: MachineRow): boolean =>
+    nodeIds.length === 0 || nodeIds.some((nodeId) => tables.get(nodeTable, [nodeId])?.isDown === false);
+  const others = listMachines(tables).filter((row) => row.machineId !== machineId && isUp(row));
+  const wantsMaster = master ?? before.wantsMaster;
+  const hasGateway = gateway ?? before.hasGateway;
+  const refuseLast = (role: string) =>
+    refuse("precondition", `No running machine but ${before.name} has a ${role}. Give another one that role first.`);
+  if (before.wantsMaster && !wantsMaster && !others.some((row) => row.wantsMaster)) return refuseLast("master");
+  if (before.hasGateway && !hasGateway && others.every((row) => row.gatewayUrl === "")) return refuseLast("gateway");
+  const masters = before.masters.map((each) => ({ ...each, isLeaving: each.isLeaving || !wantsMaster }));
+  return ok({
+    before,
+    after: { ...before, wantsMaster, hasGateway, masters, gatewayUrl: hasGateway ? before.gatewayUrl : "" },
+  });
+}
+
+/** The leader's steps that change which masters a machine runs. */
+export type MasterAssignment =
+  | { readonly kind: "assign"; readonly machineId: number }
+  | { readonly kind: "retire" | "release"; readonly machineId: number; readonly masterId: number };
+
+/** Never refused; a step that an order has overtaken leads to no event. `memberIds`: Raft's members. */
+export function decideAssignment(
+  tables: TableReader,
+  step: MasterAssignment,
+  memberIds: readonly number[],
+): DecideResult {
+  const row = listAllMachines(tables).find(({ machineId }) => machineId === step.machineId);
+  if (row === undefined) return unchanged;
+  const decided = (masters: MachineRow["masters"], change: string): DecideResult =>
+    ok({ events: [machineChanged({ ...row, masters }, change)], outcome: {} });
+  if (step.kind === "assign") {
+    if (!row.wantsMaster || row.masters.some(({ isLeaving }) => !isLeaving)) return unchanged;
+    const id = Math.max(...nextIds(tables, "master"), Math.max(foundingMasterIdMax, ...memberIds) + 1);
+    return decided([...row.masters, { id, address: "", isLeaving: false }], `starts master-${id}`);
+  }
+  const { kind, masterId } = step;
+  if (kind === "release")
+    return decided(
+      row.masters.filter(({ id }) => id !== masterId),
+      `stops master-${masterId}, which is no member any more`,
+    );
+  return decided(
+    row.masters.map((master) => (master.id === masterId ? { ...master, isLeaving: true } : master)),
+    `gives up master-${masterId}, because it has another`,
+  );
+}

@@ -1,0 +1,179 @@
+import { equalBytes, listWords, ok, type Result } from "@holdfast/base";
+import type { ReportRequest } from "@holdfast/proto/machines/v1/machines";
+import type { DecideResult, Refusal } from "../../kernel/decision.ts";
+import type { DomainEvent } from "../../kernel/events.ts";
+import { admitByToken } from "../nodes/decide-admission.ts";
+import { nodeNamePattern, type JoinProof } from "../nodes/decide.ts";
+import { joinTokenTable } from "../nodes/join-tokens.ts";
+import { refuse, unchanged } from "../nodes/refusals.ts";
+import { nodeByNameTable, nodeByUuidTable } from "../nodes/tables.ts";
+import { clusterTable, nextIds } from "../../kernel/state.ts";
+import type { TableReader } from "../../store/tables.ts";
+import {
+  backupKeyTable,
+  foundingMasterIdMax,
+  listAllMachines,
+  listMachines,
+  machineChanged,
+  type MachineRow,
+} from "./state.ts";
+
+/** With this many machines in a role, any one of them can fail. */
+export const machinesWanted = { master: 3, gateway: 2 } as const;
+
+export interface ReportContext {
+  readonly secretSha256: Uint8Array;
+  /** Of the report's credential. */
+  readonly proof: JoinProof;
+  readonly atMs: number;
+  /** Raft's members. */
+  readonly memberIds: readonly number[];
+  readonly isAway: (machineId: number) => boolean;
+}
+
+/** The machine with this secret, also if it was removed. */
+export function findMachine(tables: TableReader, secretSha256: Uint8Array): MachineRow | undefined {
+  return listAllMachines(tables).find((row) => equalBytes(row.secretSha256, secretSha256));
+}
+
+/**
+ * Lets a new machine join, or records what changed on a known one; most reports lead to no event. Errors: `denied`,
+ * `invalidArgument`, `unavailable`.
+ */
+export function decideReport(tables: TableReader, report: ReportRequest, context: ReportContext): DecideResult {
+  const cluster = tables.get(clusterTable, []);
+  if (cluster === undefined) return refuse("unavailable", "The cluster is not initialised yet. Try again in a moment.");
+  const flaw = flawOf(report);
+  if (flaw !== undefined) return refuse("invalidArgument", flaw);
+  const known = findMachine(tables, context.secretSha256);
+  const before = known === undefined ? admit(tables, report, context) : ok(known);
+  if (!before.ok) return before;
+  const row = withReport(tables, before.value, report, context);
+  if (row.isRemoved) return unchanged;
+  const change = known === undefined ? `joined at ${row.host}` : describeChange(known, row);
+  const events: DomainEvent[] = change === "" ? [] : [machineChanged(row, change)];
+
+  const machines = listMachines(tables);
+  const nodeCount = machines.flatMap(({ nodeIds }) => nodeIds).length;
+  const goal = Math.max(0, ...machines.map(({ replicationGoal }) => replicationGoal));
+  const replication = Math.min(goal, nodeCount + row.nodeIds.length - before.value.nodeIds.length);
+  if (cluster.replication === nodeCount && replication > nodeCount)
+    events.push({ kind: "replicationChanged", replication });
+
+  const recipient = context.proof.isAdmitted ? report.backupRecipient : "";
+  if (recipient !== "" && recipient !== tables.get(backupKeyTable, [])?.recipient)
+    events.push({ kind: "backupKeyChanged", recipient });
+  return ok({ events, outcome: {} });
+}
+
+function admit(tables: TableReader, report: ReportRequest, context: ReportContext): Result<MachineRow, Refusal> {
+  const { proof, secretSha256, isAway } = context;
+  if (!proof.isAdmitted && proof.credentialSha256 === undefined)
+    return refuse("denied", "The cluster does not know this machine. Run `holdfast join` with a new token.");
+  // Its folders of nodes were moved to a new data folder, for a restore.
+  const former = listMachines(tables).find(({ nodeIds }) =>
+    nodeIdsOf(tables, report).some((nodeId) => nodeIds.includes(nodeId)),
+  );
+  if (proof.isAdmitted && former !== undefined) return ok({ ...former, secretSha256 });
+  const admission = proof.isAdmitted ? ok(0) : admitByToken(tables, { clusterId: "" }, context);
+  if (!admission.ok) return admission;
+  const joinTokenId = admission.value;
+  // The token itself ends a moment later, when the machine's node joins with it.
+  const user = listAllMachines(tables).find((row) => joinTokenId !== 0 && row.joinTokenId === joinTokenId);
+  if (user !== undefined)
+    return refuse("denied", `This join token was used by ${user.name}; each lets one machine in.`);
+  const givesKeys = proof.isAdmitted || tables.get(joinTokenTable, [joinTokenId])?.givesKeys === true;
+  if (!givesKeys && (report.wantsMaster === true || report.wantsGateway === true))
+    return refuse("denied", "This join token is for a node alone, not for a master or a gateway.");
+  const present = listMachines(tables).filter(({ machineId }) => !isAway(machineId));
+  const lacksMaster = present.filter((row) => row.wantsMaster).length < machinesWanted.master;
+  const lacksGateway = present.filter((row) => row.hasGateway).length < machinesWanted.gateway;
+  // After a restore, a machine that the backup does not know keeps the roles that it has.
+  const hasRun = report.condition !== undefined;
+  const [machineId = 1] = nextIds(tables, "machine");
+  return ok({
+    machineId,
+    name: freeName(tables, report),
+    secretSha256,
+    joinTokenId,
+    host: report.host,
+    wantsMaster: report.wantsMaster ?? (givesKeys && (hasRun ? report.masters.length > 0 : lacksMaster)),
+    masters: [],
+    hasGateway: report.wantsGateway ?? (givesKeys && (hasRun ? report.gatewayUrl !== "" : lacksGateway)),
+    gatewayUrl: "",
+    nodeIds: [],
+    isRemoved: false,
+    replicationGoal: proof.isAdmitted ? report.replicationGoal : 0,
+  });
+}
+
+/** The machine's node gets the same name. */
+function freeName(tables: TableReader, report: ReportRequest): string {
+  const wished = report.name;
+  const nodeIds = nodeIdsOf(tables, report);
+  for (let number = 1; ; number++) {
+    const name = number === 1 ? wished : `${wished.slice(0, 58)}-${number}`;
+    const node = tables.get(nodeByNameTable, [name]);
+    if (node !== undefined && !nodeIds.includes(node.nodeId)) continue;
+    if (listMachines(tables).every((row) => row.name !== name)) return name;
+  }
+}
+
+/** Applies a machine's report. It can't claim what another machine has reported. */
+function withReport(tables: TableReader, row: MachineRow, report: ReportRequest, context: ReportContext): MachineRow {
+  const machines = listAllMachines(tables);
+  const founders = report.masters
+    .filter(({ id }) => context.proof.isAdmitted && id <= foundingMasterIdMax && context.memberIds.includes(id))
+    .filter(({ id }) => !machines.some(({ masters }) => masters.some((master) => master.id === id)))
+    .map(({ id, address }) => ({ id, address, isLeaving: false }));
+  const masters = row.masters.map((master) => ({
+    ...master,
+    address: report.masters.find(({ id }) => id === master.id)?.address ?? master.address,
+  }));
+  const newNodeIds = nodeIdsOf(tables, report).filter(
+    (nodeId) => !machines.some(({ nodeIds }) => nodeIds.includes(nodeId)),
+  );
+  // Whichever machine founds or restores the cluster has all roles.
+  const roles =
+    founders.length > 0
+      ? { ...row, wantsMaster: true, hasGateway: true, isRemoved: false }
+      : { ...row, hasGateway: row.hasGateway || (context.proof.isAdmitted && report.wantsGateway === true) };
+  return {
+    ...roles,
+    host: report.host,
+    masters: [...masters, ...founders],
+    gatewayUrl: roles.hasGateway ? report.gatewayUrl : "",
+    nodeIds: [...row.nodeIds, ...newNodeIds],
+  };
+}
+
+function nodeIdsOf(tables: TableReader, { nodeUuids }: ReportRequest): readonly number[] {
+  return [...new Set(nodeUuids)].flatMap((nodeUuid) => tables.get(nodeByUuidTable, [nodeUuid])?.nodeId ?? []);
+}
+
+/** Empty if nothing changed. */
+function describeChange(before: MachineRow, after: MachineRow): string {
+  if (before.host !== after.host) return `moved to ${after.host}`;
+  if (before.hasGateway !== after.hasGateway) return "gets a gateway";
+  const started = after.masters.filter(
+    ({ id, address }) => !before.masters.some((old) => old.id === id && old.address === address),
+  );
+  if (started.length > 0) return `runs ${listWords(started.map(({ id, address }) => `master-${id} at ${address}`))}`;
+  if (before.gatewayUrl !== after.gatewayUrl)
+    return after.gatewayUrl === "" ? "runs no gateway" : `serves at ${after.gatewayUrl}`;
+  if (before.nodeIds.length === after.nodeIds.length) return "";
+  return after.nodeIds.length === 1 ? "runs a node" : `runs ${after.nodeIds.length} nodes`;
+}
+
+function flawOf({ name, host, masters, nodeUuids, gatewayUrl, backupRecipient }: ReportRequest): string | undefined {
+  if (nodeUuids.length > 256 || !nodeUuids.every((uuid) => /^[0-9a-f]{32}$/.test(uuid)))
+    return "A machine has up to 256 nodes, each named by 32 hex digits.";
+  if (!nodeNamePattern.test(name)) return "A machine's name is 1 to 63 letters, digits, dots, dashes and underscores.";
+  if (!/^[\w.:-]{1,253}$/.test(host)) return "A machine's address is a host name or an IP address.";
+  if (!masters.every(({ address }) => /^[\w.:[\]-]{1,255}:\d{1,5}$/.test(address)))
+    return "A master's address is host:port.";
+  if (!/^(https?:\/\/[!-~]{1,500})?$/.test(gatewayUrl)) return "A gateway's address is a URL.";
+  return /^(age1[0-9a-z]{58,2000})?$/.test(backupRecipient)
+    ? undefined
+    : "The key for backups is no public key of age.";
+}

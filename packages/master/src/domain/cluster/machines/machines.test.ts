@@ -1,0 +1,140 @@
+import { create } from "@bufbuild/protobuf";
+import { MachineConditionSchema, ReportRequestSchema, type ReportRequest } from "@holdfast/proto/machines/v1/machines";
+import { expect, it } from "vitest";
+import { ChunkWorld } from "../chunks/testing/chunk-world.ts";
+import type { DecideResult } from "../../kernel/decision.ts";
+import { clusterTable } from "../../kernel/state.ts";
+import { decideRemoveMachine, decideSetRoles } from "./decide-orders.ts";
+import { decideReport } from "./decide-report.ts";
+import { backupKeyTable, listMachines } from "./state.ts";
+
+const hashOf = (number: number) => new Uint8Array(32).fill(number);
+const uuids = (...nodeIds: number[]) => nodeIds.map((nodeId) => `${nodeId}`.padStart(32, "0"));
+const founder = { $typeName: "holdfast.machines.v1.MasterAddress", id: 1, address: "cellar:7300" } as const;
+
+/** Machine 1 has founded the cluster. Tokens 2 to 4 give the keys, token 5 does not. */
+function founded(fields: Partial<ReportRequest> = {}) {
+  const world = new ChunkWorld();
+  const awayIds: number[] = [];
+  const apply = (decided: DecideResult): string | number => {
+    if (decided.ok) world.fold(...decided.value.events);
+    return decided.ok ? decided.value.events.length : decided.error.message;
+  };
+  const report = (number: number, more: Partial<ReportRequest> = {}, token = number) => {
+    const request = {
+      ...create(ReportRequestSchema, { secret: "0".repeat(64), name: "box", host: `host-${number}` }),
+      ...more,
+    };
+    const proof = { isAdmitted: token === 1, credentialSha256: hashOf(token) };
+    return apply(
+      decideReport(world.tables, request, {
+        secretSha256: hashOf(number),
+        proof,
+        atMs: 0,
+        memberIds: [1, 2],
+        isAway: (id) => awayIds.includes(id),
+      }),
+    );
+  };
+  for (const joinTokenId of [2, 3, 4, 5])
+    world.fold({
+      kind: "joinTokenIssued",
+      joinTokenId,
+      tokenSha256: hashOf(joinTokenId),
+      expiresAtMs: 9e9,
+      label: "",
+      replacesNodeId: 0,
+      givesKeys: joinTokenId < 5,
+    });
+  report(1, { masters: [founder], nodeUuids: uuids(1), gatewayUrl: "http://cellar", ...fields });
+  const roles = () =>
+    listMachines(world.tables).map(
+      (row) => `${row.name}${row.wantsMaster ? " master" : ""}${row.hasGateway ? " gateway" : ""}`,
+    );
+  return { world, awayIds, apply, report, roles };
+}
+
+it("gives new machines the roles that are lacking, and names of their own; a repeated report changes nothing", () => {
+  const { report, roles } = founded();
+  expect([report(2), report(3), report(4), report(4)]).toEqual([1, 1, 1, 0]);
+  expect(roles()).toEqual(["box master gateway", "box-2 master gateway", "box-3 master", "box-4"]);
+});
+
+it("does not count the roles of a machine that is away", () => {
+  const { report, roles, awayIds } = founded();
+  for (const number of [2, 3]) report(number);
+  awayIds.push(2);
+  report(4);
+  expect(roles().at(-1)).toBe("box-4 master gateway");
+});
+
+it("lets one machine in for a token, and none without", () => {
+  const { report } = founded();
+  report(2);
+  expect(report(3, {}, 2)).toContain("was used by box-2");
+  expect(report(9)).toContain("not one of this cluster's");
+});
+
+it("believes a machine that joined as a node nothing about masters, gateways, keys or the nodes of others", () => {
+  const { world, report } = founded();
+  expect(report(5, { wantsMaster: true })).toContain("for a node alone");
+  report(5);
+  const before = listMachines(world.tables);
+  const masters = [
+    { ...founder, address: "other:1" },
+    { ...founder, id: 2 },
+  ];
+  report(5, {
+    wantsMaster: true,
+    wantsGateway: true,
+    masters,
+    gatewayUrl: "http://other",
+    nodeUuids: uuids(1),
+    backupRecipient: `age1${"q".repeat(58)}`,
+  });
+  expect(listMachines(world.tables)).toEqual(before);
+  expect(before[1]).toMatchObject({ wantsMaster: false, hasGateway: false });
+  expect(world.tables.get(backupKeyTable, [])).toBeUndefined();
+});
+
+it("raises the number of copies with the nodes, up to the goal", () => {
+  const { world, report } = founded({ replicationGoal: 3 });
+  world.fold({ kind: "replicationChanged", replication: 1 });
+  const counts = [2, 3, 4].map((number) => {
+    report(number, { nodeUuids: uuids(number) });
+    return world.tables.get(clusterTable, [])?.replication;
+  });
+  expect(counts).toEqual([2, 3, 3]);
+});
+
+it("keeps the last running master and gateway", () => {
+  const { world, report, apply } = founded();
+  const take = (role: "master" | "gateway") => apply(decideSetRoles(world.tables, { machineId: 1, [role]: false }));
+  report(2, { nodeUuids: uuids(2), gatewayUrl: "http://attic" });
+  world.fold({ kind: "nodeDown", nodeId: 2, reason: "", drillId: 0 });
+  for (const role of ["master", "gateway"] as const) expect(take(role)).toContain("No running machine but box");
+  world.fold({ kind: "nodeUp", nodeId: 2 });
+  expect([take("master"), take("gateway")]).toEqual([1, 1]);
+});
+
+it("keeps a machine whose nodes together hold every copy of a chunk, even by force", () => {
+  const { world, report, apply } = founded({ nodeUuids: uuids(1, 2, 3, 4, 5) });
+  report(2, { gatewayUrl: "http://attic" });
+  world.store();
+  expect(apply(decideRemoveMachine(world.tables, { machineId: 1, isForced: true }))).toContain("last copies");
+});
+
+it("knows a machine with a new secret by its nodes, but only for the join secret", () => {
+  const { report, roles } = founded();
+  report(5, { nodeUuids: uuids(1) });
+  report(8, { nodeUuids: uuids(1) }, 1);
+  expect(roles()).toEqual(["box master gateway", "box-2"]);
+});
+
+it("leaves a machine that joined after the backup the roles that it has", () => {
+  const { report, roles } = founded();
+  const condition = create(MachineConditionSchema);
+  report(2, { condition, masters: [{ ...founder, id: 7 }] }, 1);
+  report(3, { condition, gatewayUrl: "http://attic" }, 1);
+  expect(roles().slice(1)).toEqual(["box-2 master", "box-3 gateway"]);
+});

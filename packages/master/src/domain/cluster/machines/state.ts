@@ -1,0 +1,90 @@
+import { splitAddress } from "@holdfast/base";
+import { blob, flag, listOf, nested, record, remembered, text, uint } from "../../store/value-codec.ts";
+import type { EventOf } from "../../kernel/events.ts";
+import type { Evolvers } from "../../kernel/evolve-context.ts";
+import { noteId } from "../../kernel/state.ts";
+import { defineTable, type TableReader } from "../../store/tables.ts";
+
+/** See `MachineChanged` in events.proto. */
+export type MachineRow = Omit<EventOf<"machineChanged">, "kind" | "change">;
+export type MachineMaster = MachineRow["masters"][number];
+
+/** `npm start` numbers its masters from 1, also after a restore. Masters that the leader adds get higher ids than this. */
+export const foundingMasterIdMax = 5;
+
+/** One row with all machines in the order of their ids. Removed ones stay, so that they are told so. */
+export const machinesTable = defineTable({
+  name: "machines",
+  tag: 0x3c,
+  keyParts: [],
+  value: remembered(
+    record<{ readonly rows: readonly MachineRow[] }>({
+      rows: listOf(
+        nested<MachineRow>({
+          machineId: uint,
+          name: text,
+          secretSha256: blob,
+          joinTokenId: uint,
+          host: text,
+          wantsMaster: flag,
+          masters: listOf(nested<MachineMaster>({ id: uint, address: text, isLeaving: flag })),
+          hasGateway: flag,
+          gatewayUrl: text,
+          nodeIds: listOf(uint),
+          isRemoved: flag,
+          replicationGoal: uint,
+        }),
+      ),
+    }),
+  ),
+});
+
+/** One row: the public key for scheduled backups. */
+export const backupKeyTable = defineTable({
+  name: "backupKey",
+  tag: 0x3d,
+  keyParts: [],
+  value: record<{ readonly recipient: string }>({ recipient: text }),
+});
+
+/** All machines that ever joined. */
+export function listAllMachines(tables: TableReader): readonly MachineRow[] {
+  return tables.get(machinesTable, [])?.rows ?? [];
+}
+
+/** Without removed ones. */
+export function listMachines(tables: TableReader): readonly MachineRow[] {
+  return listAllMachines(tables).filter(({ isRemoved }) => !isRemoved);
+}
+
+/** Whether other machines can reach a gateway at this URL. */
+export function isReachableUrl(url: string): boolean {
+  return url !== "" && !/^https?:\/\/(127\.|localhost[:/]|\[::1\])/.test(url);
+}
+
+/** The machine that runs a node; for a node that was started by hand, the one with its address. */
+export function machineOfNode(
+  machines: readonly MachineRow[],
+  { nodeId, address }: { readonly nodeId: number; readonly address: string },
+): MachineRow | undefined {
+  return (
+    machines.find(({ nodeIds }) => nodeIds.includes(nodeId)) ??
+    machines.find(({ host }) => host === splitAddress(address).host)
+  );
+}
+
+/** The event that stores a machine. */
+export function machineChanged(row: MachineRow, change: string): EventOf<"machineChanged"> {
+  return { ...row, kind: "machineChanged", change };
+}
+
+/** Folds the events of machines. */
+export const machineEvolvers = {
+  machineChanged: (tables, { kind: _kind, change: _change, ...row }) => {
+    noteId(tables, "machine", row.machineId);
+    for (const { id } of row.masters) noteId(tables, "master", id);
+    const others = listAllMachines(tables).filter(({ machineId }) => machineId !== row.machineId);
+    tables.set(machinesTable, [], { rows: [...others, row].sort((left, right) => left.machineId - right.machineId) });
+  },
+  backupKeyChanged: (tables, { recipient }) => tables.set(backupKeyTable, [], { recipient }),
+} satisfies Partial<Evolvers>;

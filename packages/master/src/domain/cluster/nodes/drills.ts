@@ -1,0 +1,116 @@
+import { idPart } from "../../store/key-codec.ts";
+import { listOf, record, text, uint } from "../../store/value-codec.ts";
+import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
+
+/** A drill: a failure that an administrator lets Holdfast inject. Ended drills are kept for a while. */
+export interface DrillRow {
+  readonly drillId: number;
+  readonly nodeId: number;
+  /** "stop", "partition", "slow" or "corrupt". */
+  readonly drillKind: string;
+  readonly startedAtMs: number;
+  readonly endsAtMs: number;
+  readonly delayMs: number;
+  /** For "corrupt"; otherwise 0. */
+  readonly chunkId: number;
+  readonly actor: string;
+  /** 0 = still running. */
+  readonly endedAtMs: number;
+}
+
+/** Ended drills are kept, because their effects may show later. */
+const drillsEndedMax = 100;
+/** A failure this long after the end of a drill is still attributed to it, because a node needs time to come back. */
+const echoMs = 15_000;
+
+/** Drills by id. */
+export const drillTable = defineTable({
+  name: "drill",
+  tag: 0x37,
+  keyParts: [idPart],
+  value: record<DrillRow>({
+    drillId: uint,
+    nodeId: uint,
+    drillKind: text,
+    startedAtMs: uint,
+    endsAtMs: uint,
+    delayMs: uint,
+    chunkId: uint,
+    actor: text,
+    endedAtMs: uint,
+  }),
+});
+
+interface DrillList {
+  readonly runningIds: readonly number[];
+  readonly endedIds: readonly number[];
+}
+
+/** The ids of running and ended drills; one row. */
+export const drillListTable = defineTable({
+  name: "drillList",
+  tag: 0x38,
+  keyParts: [],
+  value: record<DrillList>({ runningIds: listOf(uint), endedIds: listOf(uint) }),
+});
+
+/** Running drills, oldest first. */
+export function listDrills(tables: TableReader): readonly DrillRow[] {
+  return rowsOf(tables, drillList(tables).runningIds);
+}
+
+/** Running drills of a node. */
+export function drillsOf(tables: TableReader, nodeId: number): readonly DrillRow[] {
+  return listDrills(tables).filter((drill) => drill.nodeId === nodeId);
+}
+
+/** Whether the drill makes its node unreachable. */
+export function cutsOff(drill: DrillRow): boolean {
+  return drill.drillKind === "stop" || drill.drillKind === "partition";
+}
+
+/** The drill that explains why a node is silent at this time; 0 = none. */
+export function drillBehindSilence(tables: TableReader, nodeId: number, atMs: number): number {
+  const { runningIds, endedIds } = drillList(tables);
+  const drills = rowsOf(tables, [...runningIds, ...endedIds.toReversed()]);
+  const cause = drills.find(
+    (drill) => drill.nodeId === nodeId && cutsOff(drill) && (drill.endedAtMs === 0 || atMs < drill.endedAtMs + echoMs),
+  );
+  return cause?.drillId ?? 0;
+}
+
+/** The drill that damaged this copy; 0 = none. It may have ended, because damage shows only when the copy is read. */
+export function drillBehindDamage(tables: TableReader, nodeId: number, chunkId: number): number {
+  const { runningIds, endedIds } = drillList(tables);
+  const cause = rowsOf(tables, [...runningIds, ...endedIds.toReversed()]).find(
+    (drill) => drill.drillKind === "corrupt" && drill.nodeId === nodeId && drill.chunkId === chunkId,
+  );
+  return cause?.drillId ?? 0;
+}
+
+/** Adds a running drill. Called by `evolve`. */
+export function addDrill(tables: Tables, row: DrillRow): void {
+  const list = drillList(tables);
+  tables.set(drillTable, [row.drillId], row);
+  tables.set(drillListTable, [], { ...list, runningIds: [...list.runningIds, row.drillId] });
+}
+
+/** Ends a drill, if it is running. Called by `evolve`. */
+export function endDrill(tables: Tables, drillId: number, endedAtMs: number): void {
+  const row = tables.get(drillTable, [drillId]);
+  if (row === undefined || row.endedAtMs !== 0) return;
+  tables.set(drillTable, [drillId], { ...row, endedAtMs });
+  const list = drillList(tables);
+  const endedIds = [...list.endedIds, drillId];
+  const forgotten = endedIds.length > drillsEndedMax ? endedIds.shift() : undefined;
+  tables.set(drillListTable, [], { runningIds: list.runningIds.filter((id) => id !== drillId), endedIds });
+  if (forgotten !== undefined) tables.delete(drillTable, [forgotten]);
+}
+
+function drillList(tables: TableReader): DrillList {
+  return tables.get(drillListTable, []) ?? { runningIds: [], endedIds: [] };
+}
+
+function rowsOf(tables: TableReader, drillIds: readonly number[]): readonly DrillRow[] {
+  return drillIds.map((drillId) => tables.get(drillTable, [drillId])).filter((row) => row !== undefined);
+}

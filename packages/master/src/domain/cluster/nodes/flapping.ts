@@ -1,0 +1,58 @@
+import { uint32Part } from "../../store/key-codec.ts";
+import { record, uint } from "../../store/value-codec.ts";
+import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
+import type { NodeRow } from "./tables.ts";
+
+/** How often a node went down recently. Stored in the log, so that a new leader knows it. */
+export interface FlapRow {
+  /** Counted since the last ten minutes without a failure. */
+  readonly downCount: number;
+  /** Leader time of the last failure. */
+  readonly lastDownMs: number;
+}
+
+/** Flapping nodes; those that never went down have no row. */
+export const flapTable = defineTable({
+  name: "flap",
+  tag: 0x39,
+  keyParts: [uint32Part],
+  value: record<FlapRow>({ downCount: uint, lastDownMs: uint }),
+});
+
+/** After this time without a failure the count restarts. Not a setting, because all masters must count the same. */
+const windowMs = 10 * 60_000;
+/** When a flapping node gets no new copies, and for how long. */
+export interface FlapLimits {
+  /** Number of failures, each within ten minutes of the previous one. */
+  readonly flapsMin: number;
+  /** Duration after the node is up again. Doubled with every further failure. */
+  readonly flapHoldMsMin: number;
+  readonly flapHoldMsMax: number;
+}
+
+/** Counts a failure. Called by `evolve`. */
+export function noteFlap(tables: Tables, nodeId: number, atMs: number): void {
+  const before = tables.get(flapTable, [nodeId]);
+  const isNew = before === undefined || atMs - before.lastDownMs > windowMs;
+  tables.set(flapTable, [nodeId], { downCount: isNew ? 1 : before.downCount + 1, lastDownMs: atMs });
+}
+
+/**
+ * Why a node that is up again gets no new copies yet; empty when it does. The duration doubles with every further
+ * failure.
+ */
+export function explainFlapping(
+  tables: TableReader,
+  row: NodeRow,
+  { atMs, limits }: { readonly atMs: number; readonly limits: FlapLimits },
+): string {
+  const { flapsMin, flapHoldMsMin, flapHoldMsMax } = limits;
+  // Shortcut: most nodes did not change recently.
+  if (row.isDown || atMs - row.changedAtMs >= flapHoldMsMax) return "";
+  const flap = tables.get(flapTable, [row.nodeId]);
+  if (flap === undefined || flap.downCount < flapsMin) return "";
+  const holdMs = Math.min(flapHoldMsMax, flapHoldMsMin * 2 ** (flap.downCount - flapsMin));
+  const leftMs = row.changedAtMs + holdMs - atMs;
+  if (leftMs <= 0) return "";
+  return `went down ${flap.downCount} times in short order: for ${Math.ceil(leftMs / 1000)} s more it gets new copies only when no other node can take them`;
+}

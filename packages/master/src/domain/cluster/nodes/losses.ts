@@ -1,0 +1,38 @@
+import { copySetsOfNode } from "../chunks/node-copy-sets.ts";
+import type { TableReader } from "../../store/tables.ts";
+
+/** What the loss of a node would mean for its chunks, counted by copy sets. */
+export interface NodeLosses {
+  /** Needed chunks with a confirmed copy on the node. */
+  readonly copiesCount: number;
+  /** Those without another copy on a node that `isLeft` accepts. */
+  readonly lastCopiesCount: number;
+  /** Those with too few such copies. */
+  readonly shortCount: number;
+  /** Nodes with other copies of the chunks in `lastCopiesCount`, which `isLeft` did not accept; in ascending order. */
+  readonly unusableNodeIds: readonly number[];
+}
+
+/** Counts which copies would remain without the node. `isLeft` decides which other nodes' copies count. */
+export function countLosses(
+  tables: TableReader,
+  nodeId: number,
+  question: { readonly isLeft: (nodeId: number) => boolean; readonly wanted: number },
+): NodeLosses {
+  let copiesCount = 0;
+  let lastCopiesCount = 0;
+  let shortCount = 0;
+  const unusable = new Set<number>();
+  for (const { nodeIds, heldCount } of copySetsOfNode(tables, nodeId)) {
+    if (heldCount === 0) continue;
+    const others = nodeIds.filter((other) => other !== nodeId);
+    const leftCount = others.filter(question.isLeft).length;
+    copiesCount += heldCount;
+    if (leftCount < question.wanted) shortCount += heldCount;
+    if (leftCount > 0) continue;
+    lastCopiesCount += heldCount;
+    for (const other of others) unusable.add(other);
+  }
+  const unusableNodeIds = [...unusable].toSorted((left, right) => left - right);
+  return { copiesCount, lastCopiesCount, shortCount, unusableNodeIds };
+}

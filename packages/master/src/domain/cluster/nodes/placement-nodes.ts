@@ -1,0 +1,55 @@
+import type { DecideContext } from "../../kernel/decision.ts";
+import { listMachines, machineOfNode } from "../machines/state.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { listNodes, nodeIntent } from "./tables.ts";
+
+/** A node with what placement needs to know: its committed row combined with its observed state. */
+export interface PlacementNode {
+  readonly nodeId: number;
+  readonly name: string;
+  readonly address: string;
+  readonly zone: string;
+  /** Failure domain inside the zone; without a label, its machine. */
+  readonly rack: string;
+  /** Undefined on a host without a supervisor. */
+  readonly machineId?: number | undefined;
+  /** Equal for nodes on the same disk, which would be lost together. */
+  readonly diskGroup: number;
+  readonly isActive: boolean;
+  readonly liveness: "unknown" | "live" | "suspect" | "dead";
+  readonly capacityBytes: number;
+  /** 0 when the node reports a full disk. */
+  readonly freeBytes: number;
+  /** The node does not report a failed disk. */
+  readonly isWritable: boolean;
+  readonly activeWriteCount: number;
+  /** Slow, or just recovered. Gets copies only when no other node can take them. */
+  readonly isCautioned: boolean;
+}
+
+/** All nodes of the cluster by id, including those without heartbeats. */
+export function placementNodes(tables: TableReader, context: Pick<DecideContext, "nodes">): readonly PlacementNode[] {
+  const machines = listMachines(tables);
+  return listNodes(tables).map((row) => {
+    const observed = context.nodes.get(row.nodeId);
+    const liveness = observed?.liveness ?? "unknown";
+    const machine = machineOfNode(machines, row);
+    return {
+      nodeId: row.nodeId,
+      name: row.name,
+      address: row.address,
+      zone: row.zone,
+      rack: row.rack || (machine?.name ?? ""),
+      machineId: machine?.machineId,
+      diskGroup: observed?.diskGroup ?? row.nodeId,
+      isActive: row.intent === nodeIntent.active,
+      // A node that is down according to the log is not used before NodeUp is committed.
+      liveness: row.isDown ? "dead" : liveness,
+      capacityBytes: observed?.capacityBytes ?? row.capacityBytes,
+      freeBytes: observed === undefined || observed.diskState === "full" ? 0 : observed.freeBytes,
+      isWritable: observed !== undefined && observed.diskState !== "failed",
+      activeWriteCount: observed?.activeWriteCount ?? 0,
+      isCautioned: observed?.caution !== undefined,
+    };
+  });
+}

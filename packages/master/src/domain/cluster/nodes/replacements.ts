@@ -1,0 +1,55 @@
+import { uint32Part } from "../../store/key-codec.ts";
+import { record, uint } from "../../store/value-codec.ts";
+import { defineTable, type TableReader } from "../../store/tables.ts";
+import { nodeIntent, nodeTable, type NodeRow } from "./tables.ts";
+
+/** The replacement of a node. */
+export interface ReplacementRow {
+  readonly byNodeId: number;
+  /** Leader time. */
+  readonly replacedAtMs: number;
+}
+
+/** Replaced nodes by id. Never deleted, so that a replaced node that comes back gets an explanation. */
+export const replacementTable = defineTable({
+  name: "replacement",
+  tag: 0x3a,
+  keyParts: [uint32Part],
+  value: record<ReplacementRow>({ byNodeId: uint, replacedAtMs: uint }),
+});
+
+/** The node that the user of a join token replaces, by token id. Tokens that replace no node have no row. */
+export const tokenReplacesTable = defineTable({
+  name: "tokenReplaces",
+  tag: 0x3b,
+  keyParts: [uint32Part],
+  value: record<{ readonly nodeId: number }>({ nodeId: uint }),
+});
+
+/**
+ * The node that gets the copies of a replaced node: its replacement, or if that was replaced too, the last one of the
+ * chain. Undefined when the node was not replaced, or when the last one was removed. The loop ends because a
+ * replacement always has a higher id.
+ */
+export function successorOf(tables: TableReader, nodeId: number): NodeRow | undefined {
+  let next = tables.get(replacementTable, [nodeId])?.byNodeId;
+  let successor: NodeRow | undefined;
+  while (next !== undefined) {
+    successor = tables.get(nodeTable, [next]);
+    next = tables.get(replacementTable, [next])?.byNodeId;
+  }
+  return successor === undefined || successor.intent === nodeIntent.removed ? undefined : successor;
+}
+
+/** Why a removed node is refused, and what to do; ends with a full stop. */
+export function explainRemoval(tables: TableReader, row: NodeRow): string {
+  const replacement = tables.get(replacementTable, [row.nodeId]);
+  if (replacement === undefined)
+    return `${row.name} was removed from this cluster. Start it with an empty directory to join anew.`;
+  const successor = tables.get(nodeTable, [replacement.byNodeId])?.name ?? "another node";
+  const day = new Date(replacement.replacedAtMs).toISOString().slice(0, 16).replace("T", " ");
+  return (
+    `${row.name} was replaced by ${successor} (node ${replacement.byNodeId}) on ${day} UTC: that one has its name and its copies, ` +
+    "and this directory can never come back. Start with an empty directory and a join token to join as a new node."
+  );
+}

@@ -1,0 +1,54 @@
+import type { TableReader } from "../../store/tables.ts";
+import { listAllNodes, nodeIntent, nodeTable, type NodeRow } from "./tables.ts";
+
+/** Whether copies on the node count: it is not down, declared failed, or removed. */
+export function copiesCount(row: NodeRow): boolean {
+  return !row.isDown && row.intent !== nodeIntent.failed && row.intent !== nodeIntent.removed;
+}
+
+/** Whether copies on the node count towards the wanted number: they count, and the node is not being drained. */
+export function copiesStay(row: NodeRow): boolean {
+  return copiesCount(row) && row.intent !== nodeIntent.draining && row.intent !== nodeIntent.drained;
+}
+
+/** Whether copies on the node are reliable enough to remove another copy: it is up and active. */
+export function copiesAreSolid(row: NodeRow): boolean {
+  return !row.isDown && row.intent === nodeIntent.active;
+}
+
+/** Whether the node is down for maintenance, so that its copies are not replaced while enough others are left. */
+export function isExcused(row: NodeRow): boolean {
+  return row.isDown && row.intent === nodeIntent.maintenance;
+}
+
+/** The same checks by node id. They are false for unknown nodes. */
+export interface Standings {
+  readonly counts: (nodeId: number) => boolean;
+  readonly stays: (nodeId: number) => boolean;
+  readonly isSolid: (nodeId: number) => boolean;
+}
+
+/** Reads all nodes once. Use it to check many chunks. */
+export function readStandings(tables: TableReader): Standings {
+  const rows = new Map(listAllNodes(tables).map((row) => [row.nodeId, row]));
+  return standingsOf((nodeId) => rows.get(nodeId));
+}
+
+/** Reads each node when it is needed. Use it to check a few chunks. */
+export function standingsIn(tables: TableReader): Standings {
+  return standingsOf((nodeId) => tables.get(nodeTable, [nodeId]));
+}
+
+function standingsOf(rowOf: (nodeId: number) => NodeRow | undefined): Standings {
+  const ask =
+    (question: (row: NodeRow) => boolean) =>
+    (nodeId: number): boolean => {
+      const row = rowOf(nodeId);
+      return row !== undefined && question(row);
+    };
+  return {
+    counts: ask(copiesCount),
+    stays: ask(copiesStay),
+    isSolid: ask(copiesAreSolid),
+  };
+}

@@ -1,0 +1,129 @@
+import { equalBytes, must, ok, packIndexBytes, refused } from "@holdfast/base";
+import { chunkAvailability } from "../../cluster/chunks/availability.ts";
+import { decideChunksWritten } from "../../cluster/chunks/decide.ts";
+import { chunkTable, type ChunkRow } from "../../cluster/chunks/tables.ts";
+import type { CommandOf } from "../../kernel/commands.ts";
+import type { DecideContext, DecideResult } from "../../kernel/decision.ts";
+import type { EventOf } from "../../kernel/events.ts";
+import type { EvolveContext } from "../../kernel/evolve-context.ts";
+import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
+import { standingsIn } from "../../cluster/nodes/standing.ts";
+import { invalid } from "../entries/lookup.ts";
+import { type VersionRecord } from "../entries/state.ts";
+import { readVersion, writeVersion } from "../entries/versions.ts";
+import { orderedPageAfter } from "../../store/ordered-index.ts";
+import { clusterTable, nextIds, noteId } from "../../kernel/state.ts";
+import type { TableReader, Tables } from "../../store/tables.ts";
+import { idAtEnd, idKey } from "../../store/time-key.ts";
+import { extentsOf, type Extent } from "./content.ts";
+import { changeHolders, deadBytesOf, holdersOf, holdForVersion, releaseForVersions } from "./holders.ts";
+import { compactedTable, sparsePacksSet } from "./state.ts";
+
+/** Limits of one compaction. A single pack is taken even if it has more holders. */
+const packsMax = 64;
+const holdersMax = 256;
+
+/** An extent with the oldest version that holds it. */
+export interface HeldExtent extends Extent {
+  readonly oldestVersionId: number;
+}
+
+/** The held extents of the next sparse packs, each once, as many packs as fit into one chunk. */
+export function planCompaction(tables: TableReader, afterChunkId: number): readonly HeldExtent[] {
+  const planned: HeldExtent[] = [];
+  let leftBytes = tables.get(clusterTable, [])?.chunkSizeBytes ?? 0;
+  let leftHolders = holdersMax;
+  for (const key of orderedPageAfter(tables, sparsePacksSet, { key: idKey(afterChunkId), limit: packsMax })) {
+    const { distinct, holderCount } = heldExtentsOf(tables, idAtEnd(key));
+    leftHolders -= holderCount;
+    leftBytes -= distinct.reduce((sum, { lengthBytes }) => sum + lengthBytes, 0);
+    const hasRoom = leftBytes >= packIndexBytes(planned.length + distinct.length) && leftHolders >= 0;
+    if (planned.length > 0 && !hasRoom) break;
+    planned.push(...distinct);
+  }
+  return planned;
+}
+
+/** The extents of a pack that versions hold, each once, and the number of these versions. */
+export function heldExtentsOf(
+  tables: TableReader,
+  packId: number,
+): { readonly distinct: readonly HeldExtent[]; readonly holderCount: number } {
+  const holderIds = holdersOf(tables, packId).toSorted((left, right) => left - right);
+  const byOffset = new Map<number, HeldExtent>();
+  for (const versionId of holderIds)
+    for (const extent of extentsOf(tables, versionOf(tables, versionId)))
+      if (!byOffset.has(extent.offsetBytes))
+        byOffset.set(extent.offsetBytes, { ...extent, oldestVersionId: versionId });
+  return { distinct: [...byOffset.values()], holderCount: holderIds.length };
+}
+
+/** Whether a chunk is a pack that can only be read from quarantine. Its intact files are moved as in a compaction. */
+export function isDamagedPack(tables: TableReader, chunkId: number, row: ChunkRow): boolean {
+  const isPack = row.packedBytes !== undefined;
+  return isPack && row.corruptNodeIds.length > 0 && chunkAvailability(tables, chunkId, row) === "lost";
+}
+
+/** Goes by the holders of this moment: files may have been copied or deleted while the bytes were on their way. */
+export function decideCompactPacks(
+  tables: TableReader,
+  { pack, extents: copied, indexBytes }: CommandOf<"compactPacks">,
+  context: DecideContext,
+): DecideResult {
+  const sourceIds = new Set(copied.map(({ sourceChunkId }) => sourceChunkId));
+  if (pack === undefined || sourceIds.size > packsMax)
+    return invalid(`Compaction makes one pack of at most ${packsMax}`);
+  const placed = decideChunksWritten(tables, [pack], context);
+  if (!placed.ok) return placed;
+  const extents = [];
+  for (const sourceId of sourceIds) {
+    const source = tables.get(chunkTable, [sourceId]);
+    if (source === undefined || (deadBytesOf(source) === 0 && !isDamagedPack(tables, sourceId, source))) continue;
+    if (copyCount(tables, pack) < copyCount(tables, source))
+      return refused({ kind: "precondition", message: "The new pack has fewer copies than a former one." });
+    for (const versionId of holdersOf(tables, sourceId)) {
+      const { offsetBytes, sizeBytes, sha256 } = versionOf(tables, versionId);
+      const copy = copied.find((one) => one.sourceChunkId === sourceId && one.sourceOffsetBytes === offsetBytes);
+      if (copy === undefined) continue;
+      if (!equalBytes(copy.sha256, sha256) || copy.offsetBytes + sizeBytes > pack.lengthBytes)
+        return refused({ kind: "checksumMismatch", message: `The new pack lacks the bytes of version ${versionId}.` });
+      extents.push({ versionId, offsetBytes: copy.offsetBytes });
+    }
+  }
+  if (extents.length === 0)
+    return refused({ kind: "precondition", message: "These packs need no compaction any more." });
+  const [compactionId = 0] = nextIds(tables, "version");
+  const moved = { kind: "extentsMoved", chunkId: pack.chunkId, extents, compactionId } as const;
+  const hasIndex = indexBytes > 0 && hasLevel(tables, featureLevels.integrity);
+  return ok({ events: [...placed.value, hasIndex ? { ...moved, indexBytes } : moved], outcome: {} });
+}
+
+/** Copies that count, up to the wanted number. */
+function copyCount(tables: TableReader, chunk: { readonly confirmedNodeIds: readonly number[] }): number {
+  const counted = new Set(chunk.confirmedNodeIds.filter(standingsIn(tables).counts));
+  return Math.min(counted.size, tables.get(clusterTable, [])?.replication ?? 1);
+}
+
+/** Points the versions to the new pack. Their ids, and so the tags of their files, stay. */
+export function evolveExtentsMoved(
+  tables: Tables,
+  { chunkId, extents, compactionId, indexBytes = 0 }: EventOf<"extentsMoved">,
+  context: EvolveContext,
+): void {
+  for (const { versionId, offsetBytes } of extents) {
+    const before = versionOf(tables, versionId);
+    const after = { ...before, chunkIds: [chunkId], offsetBytes };
+    writeVersion(tables, versionId, after);
+    releaseForVersions(tables, [{ ...before, versionId }], context);
+    holdForVersion(tables, { ...after, versionId });
+  }
+  noteId(tables, "version", compactionId);
+  tables.set(compactedTable, [compactionId], { chunkId });
+  const row = must(tables.get(chunkTable, [chunkId]), "the new pack is placed");
+  // The index counts as held. As dead bytes it would make a full node compact the pack again and again.
+  changeHolders(tables, chunkId, row, { compactionId, packedBytes: (row.packedBytes ?? 0) + indexBytes });
+}
+
+function versionOf(tables: TableReader, versionId: number): VersionRecord {
+  return must(readVersion(tables, versionId), "the holder of a chunk exists");
+}

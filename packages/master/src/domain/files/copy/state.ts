@@ -1,0 +1,63 @@
+import { must } from "@holdfast/base";
+import { idPart } from "../../store/key-codec.ts";
+import { blob, listOf, nested, record, text, uint } from "../../store/value-codec.ts";
+import type { EventOf } from "../../kernel/events.ts";
+import type { Evolvers } from "../../kernel/evolve-context.ts";
+import { orderedFamily, orderedInsert, orderedPage, orderedRemove, type OrderedSet } from "../../store/ordered-index.ts";
+import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
+import { idAtEnd, idKey } from "../../store/time-key.ts";
+
+/** The copy of a folder that is not complete yet. */
+export type RunningCopy = Omit<EventOf<"copyAdvanced">, "kind">;
+
+/** See `holdfast.events.v1.CopyCursor`. */
+export type CopyCursor = RunningCopy["cursors"][number];
+
+interface FolderCopyRecord extends Omit<RunningCopy, "entryId"> {
+  readonly stepCount: number;
+  /** Why it ended incomplete; empty while it runs. */
+  readonly failure: string;
+}
+
+/** Copies of folders that are running or have ended incomplete; key: the new folder. */
+export const folderCopyTable = defineTable({
+  name: "folderCopy",
+  tag: 0x1c,
+  keyParts: [idPart],
+  value: record<FolderCopyRecord>({
+    userId: uint,
+    cursors: listOf(nested<CopyCursor>({ sourceId: uint, targetId: uint, afterKey: blob })),
+    stepCount: uint,
+    failure: text,
+  }),
+});
+
+const runningSet: OrderedSet = { family: orderedFamily.runningCopies, group: 0 };
+
+/** All running copies, those with the fewest steps first. */
+export function runningCopies(tables: TableReader): readonly RunningCopy[] {
+  return orderedPage(tables, runningSet, { offset: 0, limit: Infinity })
+    .map(idAtEnd)
+    .map((entryId) => ({ entryId, ...must(tables.get(folderCopyTable, [entryId]), "a running copy has a row") }))
+    .toSorted((one, other) => one.stepCount - other.stepCount);
+}
+
+/** Removes what is known about the copy that made a folder, if anything. */
+export function forgetCopy(tables: Tables, entryId: number): void {
+  if (tables.get(folderCopyTable, [entryId]) === undefined) return;
+  tables.delete(folderCopyTable, [entryId]);
+  orderedRemove(tables, runningSet, idKey(entryId));
+}
+
+/** Applies the events of folder copies to the tables. */
+export const folderCopyEvolvers = {
+  copyAdvanced: (tables, { entryId, userId, cursors }) => {
+    const stepCount = (tables.get(folderCopyTable, [entryId])?.stepCount ?? 0) + 1;
+    tables.set(folderCopyTable, [entryId], { userId, cursors, stepCount, failure: "" });
+    orderedInsert(tables, runningSet, idKey(entryId));
+  },
+  copyEnded: (tables, { entryId, failure }) => {
+    forgetCopy(tables, entryId);
+    if (failure !== "") tables.set(folderCopyTable, [entryId], { userId: 0, cursors: [], stepCount: 0, failure });
+  },
+} satisfies Partial<Evolvers>;

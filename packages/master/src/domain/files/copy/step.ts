@@ -1,0 +1,84 @@
+import { asAccount, must } from "@holdfast/base";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { findAlive } from "../entries/access.ts";
+import { contentOf } from "../content/content.ts";
+import type { DecideResult, Refusal } from "../../kernel/decision.ts";
+import { decideContent, type ContentContext } from "../entries/decide-commit.ts";
+import { chooseName, decideCreateFolder } from "../entries/decide.ts";
+import { childrenSet, entryKind, entryTable, type EntryRecord } from "../entries/state.ts";
+import { modificationTimeOf, readVersion } from "../entries/versions.ts";
+import { orderedPageAfter } from "../../store/ordered-index.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { idAtEnd } from "../../store/time-key.ts";
+import type { Draft } from "../../kernel/draft.ts";
+import type { CopyCursor, RunningCopy } from "./state.ts";
+
+/** Entries that one step looks at. Each may bring 4 KiB of content into the log entry. */
+export const stepEntriesMax = 100;
+/** A step ends with the entry that takes it beyond this number of changed rows. */
+const stepRowsMax = 800;
+
+interface Target {
+  readonly userId: number;
+  readonly parentId: number;
+  readonly name: string;
+  readonly conflict: number;
+}
+
+/** Copies a file, or a folder without its children, by the same rules as if it were uploaded. `context`: see `decideContent`. */
+export function decideCopyOne(
+  tables: TableReader,
+  source: EntryRecord,
+  target: Target,
+  context?: ContentContext,
+): DecideResult {
+  if (source.kind === entryKind.file) {
+    const version = must(readVersion(tables, source.versionId), "a file has a version");
+    const modifiedAtMs = modificationTimeOf(version);
+    return decideContent(tables, { ...target, ...contentOf(version), modifiedAtMs }, context);
+  }
+  const name = chooseName(tables, { ...target, isFolder: true });
+  if (!name.ok) return name;
+  const folder = { ...target, name: name.value, keepExisting: false, modifiedAtMs: source.modifiedAtMs };
+  return decideCreateFolder(tables, { kind: "createFolder", ...folder });
+}
+
+/** The cursor before the first child. */
+export function firstCursor(sourceId: number, targetId: number): CopyCursor {
+  return { sourceId, targetId, afterKey: new Uint8Array(0) };
+}
+
+/** Whether an entry is older than a copy. Newer ones are left out, so every copy ends, even if it is moved into its source. */
+export function predates(entryId: number, copy: RunningCopy): boolean {
+  return entryId < copy.entryId;
+}
+
+/** Adds the next entries of a copy to the draft, depth first, and then how far it is. Returns the refusal that stops it. */
+export function copyStep(draft: Draft, copy: RunningCopy): Refusal | undefined {
+  const { tables } = draft;
+  const { entryId, userId } = copy;
+  // What was deleted from the copy meanwhile is not filled any further.
+  const cursors = copy.cursors.filter(({ targetId }) => findAlive(tables, targetId, asAccount(userId), "add").ok);
+  for (let count = 0; count < stepEntriesMax && draft.rowCount() < stepRowsMax; count++) {
+    const cursor = cursors.pop();
+    if (cursor === undefined) break;
+    const [afterKey] = orderedPageAfter(tables, childrenSet(cursor.sourceId), { key: cursor.afterKey, limit: 1 });
+    if (afterKey === undefined) continue;
+    cursors.push({ ...cursor, afterKey });
+    const childId = idAtEnd(afterKey);
+    if (!predates(childId, copy)) continue;
+    const child = must(tables.get(entryTable, [childId]), "what lies in a folder is there");
+    const target = { userId, parentId: cursor.targetId, name: child.name, conflict: ConflictPolicy.KEEP_BOTH };
+    const copied = decideCopyOne(tables, child, target);
+    if (!copied.ok) return copied.error;
+    draft.add(copied.value.events);
+    if (child.childCount > 0)
+      cursors.push(firstCursor(childId, must(copied.value.outcome.entryId, "a copy has an id")));
+  }
+  draft.add([
+    cursors.length > 0
+      ? { kind: "copyAdvanced", entryId, userId, cursors }
+      : { kind: "copyEnded", entryId, failure: "" },
+  ]);
+  return undefined;
+}

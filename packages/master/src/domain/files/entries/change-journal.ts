@@ -1,0 +1,77 @@
+import { usersTable } from "../../accounts/users/state.ts";
+import { idPart } from "../../store/key-codec.ts";
+import { record, uint } from "../../store/value-codec.ts";
+import type { DomainEvent } from "../../kernel/events.ts";
+import type { EvolveContext } from "../../kernel/evolve-context.ts";
+import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
+import { counterTable, readCounter } from "../../kernel/state.ts";
+import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
+
+/** One of the two ids is 0. */
+export interface JournalRow {
+  /** An entry whose recovery record is out of date. */
+  readonly entryId: number;
+  /** An account that emptied its trash. */
+  readonly emptiedOwnerId: number;
+  /** Log index of the change. */
+  readonly index: number;
+}
+
+/**
+ * The latest moves, deletions and new folders, from feature level 3; key: a running number from 1. Machines follow it to
+ * keep their recovery records up to date (ADR 34). New files are not in it, because they are found by their version ids.
+ */
+export const changeJournalTable = defineTable({
+  name: "changeJournal",
+  tag: 0x2c,
+  keyParts: [idPart],
+  value: record<JournalRow>({ entryId: uint, emptiedOwnerId: uint, index: uint }),
+});
+
+/** A machine that is further behind fetches all its records again. */
+export const journalRowsMax = 200_000;
+
+const counter = "journal:last";
+
+/** The number of the newest row; 0 if there is none. */
+export function lastChangeNumber(tables: TableReader): number {
+  return readCounter(tables, counter);
+}
+
+/** Adds a row for an event that was just applied, if it needs one, and drops the oldest. */
+export function journalChange(tables: Tables, event: DomainEvent, { index }: EvolveContext): void {
+  const entryId = changedEntryId(tables, event);
+  const emptiedOwnerId = event.kind === "trashEmptied" ? event.ownerId : 0;
+  if ((entryId === 0 && emptiedOwnerId === 0) || !hasLevel(tables, featureLevels.integrity)) return;
+  const number = lastChangeNumber(tables) + 1;
+  const last = tables.get(changeJournalTable, [number - 1]);
+  if (last?.index === index && last.entryId === entryId && last.emptiedOwnerId === emptiedOwnerId) return;
+  tables.set(changeJournalTable, [number], { entryId, emptiedOwnerId, index });
+  tables.set(counterTable, [counter], { value: number });
+  if (number > journalRowsMax) tables.delete(changeJournalTable, [number - journalRowsMax]);
+}
+
+function changedEntryId(tables: TableReader, event: DomainEvent): number {
+  switch (event.kind) {
+    case "folderCreated":
+    case "entryMoved":
+    case "entryTrashed":
+    case "entryRestored":
+    case "entryAdopted":
+    case "versionPurged":
+      return event.entryId;
+    case "entryPurged":
+      // Without an owner it is a step below a deleted folder or in an emptied trash, which has a row already.
+      return event.ownerId === 0 ? 0 : event.entryId;
+    case "userRemoved":
+      return event.rootEntryId;
+    // The record of a root folder describes its account.
+    case "userCreated":
+    case "userChanged":
+    case "userReplaced":
+    case "userDisabled":
+      return tables.get(usersTable, [event.userId])?.rootEntryId ?? 0;
+    default:
+      return 0;
+  }
+}

@@ -1,0 +1,50 @@
+import { combineCrc32, ok, type ChecksummedLength } from "@holdfast/base";
+import type { CommandOf } from "../../kernel/commands.ts";
+import type { DecideResult, Refusal } from "../../kernel/decision.ts";
+import type { DomainEvent, EventOf } from "../../kernel/events.ts";
+import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
+import type { TableReader, Tables } from "../../store/tables.ts";
+import { invalid } from "./lookup.ts";
+import { readVersion, writeVersion } from "./versions.ts";
+
+const versionsMax = 1000;
+
+/** CRC-32 of pieces that follow each other; undefined when that of one is not known. */
+export function checksumOf(
+  pieces: readonly { readonly crc32?: number | undefined; readonly lengthBytes: number }[],
+): number | undefined {
+  const known = pieces.filter((piece): piece is ChecksummedLength => piece.crc32 !== undefined);
+  return known.length === pieces.length ? combineCrc32(known) : undefined;
+}
+
+/** Stores the CRC-32 that was computed for versions without one. */
+export function decideKeepChecksums(tables: TableReader, { versions }: CommandOf<"keepChecksums">): DecideResult {
+  if (versions.length > versionsMax) return invalid(`At most ${versionsMax} checksums can be kept at once`);
+  const events: DomainEvent[] = [];
+  for (const { versionId, crc32 } of versions) {
+    const version = readVersion(tables, versionId);
+    if (version === undefined || version.crc32 !== undefined) continue;
+    events.push({ kind: "versionChecksummed", versionId, crc32 });
+  }
+  return ok({ events, outcome: {} });
+}
+
+/** The version is what it was; its checksum is known from now on. */
+export function evolveVersionChecksummed(tables: Tables, event: EventOf<"versionChecksummed">): void {
+  const version = readVersion(tables, event.versionId);
+  if (version !== undefined) writeVersion(tables, event.versionId, { ...version, crc32: event.crc32 });
+}
+
+/** The refusal of checksums that can't be kept; otherwise undefined. The form is that of ownCloud's `OC-Checksum`. */
+export function clientChecksumsFault(
+  tables: TableReader,
+  checksums: string | undefined,
+): { readonly ok: false; readonly error: Refusal } | undefined {
+  if (checksums === undefined) return undefined;
+  if (checksums.length > 512 || !checksums.split(" ").every((one) => /^[\w-]+:[\w+/=-]+$/.test(one)))
+    return invalid('Checksums are written as "SHA1:value MD5:value", in at most 512 characters');
+  // Not `levelFault`: gateways take a `precondition` of a commit for an expired grant, and ask for the bytes again.
+  return hasLevel(tables, featureLevels.sharedContent)
+    ? undefined
+    : invalid("Checksums can be kept once every machine of the cluster has been upgraded");
+}

@@ -1,0 +1,66 @@
+import { assert, must } from "@holdfast/base";
+import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
+import { orderedFirstWithPrefix, orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
+import type { TableReader, Tables } from "../../store/tables.ts";
+import { idAtEnd } from "../../store/time-key.ts";
+import { childSortKey, childSortPrefixes } from "./collation.ts";
+import { childrenSet, childTable, entryTable, type EntryRecord } from "./state.ts";
+
+interface Child {
+  readonly entryId: number;
+  readonly entry: EntryRecord;
+}
+
+/** The child with exactly this name, if any. */
+export function childNamed(tables: TableReader, parentId: number, name: string): Child | undefined {
+  return exactlyNamed(tables, childrenAlike(tables, parentId, name), name);
+}
+
+/** Puts an entry, whose row is stored, among the children of its parent. */
+export function attach(tables: Tables, entryId: number, entry: EntryRecord): void {
+  const { parentId, name } = entry;
+  const children = childrenAlike(tables, parentId, name);
+  assert(exactlyNamed(tables, children, name) === undefined, "a name is in a folder once");
+  const isCompact = hasLevel(tables, featureLevels.compactRows);
+  const alike = isCompact ? children.find((child) => child.entry.kind === entry.kind) : undefined;
+  if (alike !== undefined) tables.set(childTable, [parentId, alike.entry.name], { entryId: alike.entryId });
+  if (alike !== undefined || !isCompact) tables.set(childTable, [parentId, name], { entryId });
+  orderedInsert(tables, childrenSet(parentId), childSortKey({ kind: entry.kind, name, entryId }));
+  countChildren(tables, parentId, 1);
+}
+
+/** Takes an entry out of the children of its parent. */
+export function detach(tables: Tables, entryId: number, entry: EntryRecord): void {
+  tables.delete(childTable, [entry.parentId, entry.name]);
+  const wasThere = orderedRemove(tables, childrenSet(entry.parentId), childSortKey({ ...entry, entryId }));
+  assert(wasThere, "a child is in the order of its folder");
+  countChildren(tables, entry.parentId, -1);
+}
+
+/** The first folder and the first file whose names sort like this one, as "a1" does like "A01". */
+function childrenAlike(tables: TableReader, parentId: number, name: string): readonly Child[] {
+  const children: Child[] = [];
+  for (const prefix of childSortPrefixes(name)) {
+    const key = orderedFirstWithPrefix(tables, childrenSet(parentId), prefix);
+    if (key !== undefined) children.push(childWithId(tables, idAtEnd(key)));
+  }
+  return children;
+}
+
+/** Thousands of names can sort alike, so all but the first are looked up by their rows. */
+function exactlyNamed(tables: TableReader, alike: readonly Child[], name: string): Child | undefined {
+  const [first] = alike;
+  const named = alike.find(({ entry }) => entry.name === name);
+  if (first === undefined || named !== undefined) return named;
+  const row = tables.get(childTable, [first.entry.parentId, name]);
+  return row === undefined ? undefined : childWithId(tables, row.entryId);
+}
+
+function childWithId(tables: TableReader, entryId: number): Child {
+  return { entryId, entry: must(tables.get(entryTable, [entryId]), "what lies in a folder is there") };
+}
+
+function countChildren(tables: Tables, folderId: number, change: number): void {
+  const folder = must(tables.get(entryTable, [folderId]), "a child's folder is there");
+  tables.set(entryTable, [folderId], { ...folder, childCount: folder.childCount + change });
+}

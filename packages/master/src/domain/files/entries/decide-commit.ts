@@ -1,0 +1,339 @@
+import { assert, crc32OfSmall, modifiedAtFault, must, ok, refused, type Result } from "@holdfast/base";
+import { findAliveFolder } from "./access.ts";
+import { trimGranted } from "../../cluster/chunks/decide-replicas.ts";
+import { decideChunksWritten } from "../../cluster/chunks/decide.ts";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import type { CommandOf, WrittenChunk } from "../../kernel/commands.ts";
+import { contentOf } from "../content/content.ts";
+import { decidePacked } from "../content/decide-packed.ts";
+import { compareContent, type IncomingContent } from "../content/same-content.ts";
+import type { DecideContext, DecideResult, Decision, Refusal, Writer } from "../../kernel/decision.ts";
+import type { DomainEvent, EventOf } from "../../kernel/events.ts";
+import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
+import { clusterTable, nextIds } from "../../kernel/state.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { nameFault } from "./check-name.ts";
+import { checksumOf, clientChecksumsFault } from "./checksums.ts";
+import { changedMeanwhile, chooseName } from "./decide.ts";
+import { purgesOfOneBatch } from "./decide-purge.ts";
+import { checkEntryLimit } from "../usage/limits.ts";
+import { fitsQuota, olderVersionBytes, quotaRefusal } from "../usage/quota.ts";
+import { decideRoom } from "../versions/eviction.ts";
+import { pushedOut, recentVersionsMax } from "../versions/retention.ts";
+import { childNamed } from "./children.ts";
+import { depthFault, invalid } from "./lookup.ts";
+import { entryKind, type EntryRecord } from "./state.ts";
+import { nextFileIds, olderBytesOf, readVersion, versionsOf } from "./versions.ts";
+
+/** Bytes of a file that may travel inside its event. */
+export const inlineContentBytesMax = 4096;
+/** Chunks that one command may bring; larger files are uploaded in parts. */
+export const commandChunksMax = 4096;
+
+/** A whole file in one command. */
+export function decideCommitFile(
+  tables: TableReader,
+  command: CommandOf<"commitFile">,
+  context: DecideContext,
+): DecideResult {
+  const fault = contentFault(tables, command);
+  if (fault !== undefined) return fault;
+  const { extent } = command;
+  const written =
+    extent === undefined
+      ? decideChunksWritten(tables, command.chunks, context)
+      : decidePacked(tables, command, context);
+  if (!written.ok) return written;
+  const committed = decideContent(
+    tables,
+    {
+      ...command,
+      crc32: command.chunks.length === 0 ? crc32OfSmall(command.inlineContent) : checksumOf(command.chunks),
+      chunkIds: command.chunks.map((chunk) => chunk.chunkId),
+      ...extent,
+    },
+    context,
+  );
+  if (!committed.ok) return committed;
+  const { events, outcome } = committed.value;
+  if (outcome.comparison !== undefined) return committed;
+  if (outcome.isUnchanged !== true) return ok({ events: [...written.value, ...events], outcome });
+  // Other files may still need a pack, so the gateway releases that.
+  const unused = extent === undefined ? command.chunks : [];
+  const released = unused.flatMap(({ chunkId }) => trimGranted(tables, { chunkId, reason: "grant-released" }, context));
+  return ok({ events: [...events, ...released], outcome });
+}
+
+/** What is to become the content of a file; its chunks are durable already. */
+export interface Content extends IncomingContent {
+  readonly parentId: number;
+  readonly name: string;
+  /** Who writes. The file belongs to the owner of its folder. */
+  readonly userId: number;
+  readonly conflict: number;
+  /** See `CommitFile`. */
+  readonly ifVersionId?: number | undefined;
+  /** As its owner says; 0 = not said. */
+  readonly modifiedAtMs: number;
+  /** Set if it is the content of an older version of the file that it replaces. */
+  readonly restoredVersionId?: number;
+}
+
+/** When and by whom something is stored. */
+export type SaveContext = Pick<DecideContext, "atMs" | "writer">;
+
+/** What `decideContent` needs to replace a file. */
+export type ContentContext = SaveContext & Pick<DecideContext, "comparison" | "writeCopiesMin">;
+
+/**
+ * A new file, or a new version of the one that has the name. At a full quota older versions give way. If the outcome has
+ * `isUnchanged` or `comparison`, no version takes the content's chunks. `context` is undefined for the files of a folder
+ * copy, which are all new, and to which no version gives way.
+ */
+export function decideContent(
+  tables: TableReader,
+  content: Content,
+  context: ContentContext | undefined,
+): Result<Decision, Refusal> {
+  const fault = nameFault(content.name);
+  if (fault !== undefined) return invalid(`The file can't be stored: ${fault}`);
+  const parent = findAliveFolder(tables, content.parentId, content.userId);
+  if (!parent.ok) return parent;
+  const unmet = conditionFault(tables, content) ?? clientChecksumsFault(tables, content.clientChecksums);
+  if (unmet !== undefined) return unmet;
+  const { sizeBytes, modifiedAtMs, parentId, userId } = content;
+  const { ownerId } = parent.value;
+  const author = authorOf(tables, userId, context?.writer);
+  const version = { kind: "versionCommitted", modifiedAtMs, ...author, ...contentOf(content) } as const;
+  const present = replacedBy(tables, content);
+  if (present !== undefined) {
+    assert(context !== undefined, "a folder copy replaces no file");
+    const resaved = decideResave(tables, present.entry, content, context);
+    if (resaved !== undefined) return ok(resaved);
+    const { entryId } = present;
+    const { restoredVersionId } = content;
+    const [versionId = 0] = nextIds(tables, "version");
+    const save = { ownerId, entry: present.entry, sizeBytes, isRestore: restoredVersionId !== undefined };
+    const purges = decideRoomForVersion(tables, save, context);
+    if (!purges.ok) return purges;
+    const restored =
+      restoredVersionId !== undefined && hasLevel(tables, featureLevels.integrity) ? { restoredVersionId } : {};
+    return ok({
+      // In this order, because the new version may share the chunks of one that is given up.
+      events: [{ ...version, ...restored, entryId, versionId }, ...purges.value],
+      outcome: { entryId, versionId, name: content.name },
+    });
+  }
+  const tooDeep = depthFault(parent.value);
+  if (tooDeep !== undefined) return tooDeep;
+  const name = chooseName(tables, { parentId, name: content.name, conflict: content.conflict, isFolder: false });
+  if (!name.ok) return name;
+  const purges = decideRoomForFile(tables, ownerId, sizeBytes, context);
+  if (!purges.ok) return purges;
+  const { entryId, versionId } = nextFileIds(tables);
+  return ok({
+    events: [
+      { kind: "fileCreated", entryId, parentId, name: name.value, ownerId },
+      { ...version, entryId, versionId },
+      ...purges.value,
+    ],
+    outcome: { entryId, versionId, name: name.value },
+  });
+}
+
+/** The decision if the content is, or may be, that of the file's current version; undefined if it is new. */
+function decideResave(
+  tables: TableReader,
+  entry: EntryRecord,
+  incoming: Content,
+  context: ContentContext,
+): Decision | undefined {
+  if (!mayBeResave(tables, entry, incoming.sizeBytes)) return undefined;
+  const { versionId, name } = entry;
+  const current = { ...must(readVersion(tables, versionId), "a file has a version"), versionId };
+  const verdict = compareContent(tables, { incoming, current }, context);
+  if (verdict === "different") return undefined;
+  if (verdict !== "same") return { events: [], outcome: { comparison: verdict } };
+  const { entryId } = current;
+  const { modifiedAtMs, clientChecksums } = incoming;
+  const resaved = { kind: "versionResaved", entryId, modifiedAtMs, clientChecksums } as const;
+  const isTakenOver = current.appPasswordId !== undefined && context.writer?.appPasswordId === undefined;
+  return {
+    // Also if the date stays: without an event no outcome is stored, and a late retry could undo a newer save.
+    events: isTakenOver ? [{ ...resaved, isTakenOver }, ...pushedOutByTakeover(tables, entry)] : [resaved],
+    outcome: { entryId, versionId, name, isUnchanged: true },
+  };
+}
+
+/** A program must not remove what the owner has stored too. So its version becomes one of the owner's, and counts there. */
+function pushedOutByTakeover(tables: TableReader, entry: EntryRecord): readonly DomainEvent[] {
+  const versions = [...versionsOf(tables, entry)];
+  const current = must(versions.pop(), "a file has a version");
+  return purgesOfOneBatch(pushedOut([...versions, { ...current, appPasswordId: undefined }]));
+}
+
+function mayBeResave(tables: TableReader, entry: EntryRecord, sizeBytes: number): boolean {
+  return entry.sizeBytes === sizeBytes && hasLevel(tables, featureLevels.integrity);
+}
+
+/** The fields of a version that say who stored it, as far as the feature level has them. */
+function authorOf(
+  tables: TableReader,
+  authorId: number,
+  writer: Writer | undefined,
+): Pick<EventOf<"versionCommitted">, "authorId" | "appPasswordId"> {
+  const appPasswordId = writer?.appPasswordId;
+  if (appPasswordId !== undefined && hasLevel(tables, featureLevels.integrity)) return { authorId, appPasswordId };
+  return hasLevel(tables, featureLevels.sharedContent) ? { authorId } : {};
+}
+
+const withoutLimits: Writer = { folderId: 0 };
+
+function decideRoomForFile(
+  tables: TableReader,
+  ownerId: number,
+  moreBytes: number,
+  context: SaveContext | undefined,
+): Result<readonly DomainEvent[], Refusal> {
+  const tooMany = checkEntryLimit(tables, ownerId, 1);
+  if (tooMany !== undefined) return tooMany;
+  if (context === undefined)
+    return fitsQuota(tables, ownerId, moreBytes) ? ok([]) : quotaRefusal(tables, { ownerId, moreBytes });
+  return decideRoom(tables, { ownerId, writer: context.writer ?? withoutLimits, atMs: context.atMs }, moreBytes);
+}
+
+interface NewVersion {
+  readonly ownerId: number;
+  /** The file before the save. */
+  readonly entry: EntryRecord;
+  readonly sizeBytes: number;
+  readonly isRestore: boolean;
+}
+
+/** Deletes the versions that a save pushes out, and those that give way to it. A restore needs no room. */
+function decideRoomForVersion(
+  tables: TableReader,
+  { ownerId, entry, sizeBytes, isRestore }: NewVersion,
+  { atMs, writer = withoutLimits }: SaveContext,
+): Result<readonly DomainEvent[], Refusal> {
+  if (entry.versionCount < recentVersionsMax && (isRestore || fitsQuota(tables, ownerId, sizeBytes))) return ok([]);
+  const before = [...versionsOf(tables, entry)];
+  const current = must(before.at(-1), "a file has a version");
+  const { appPasswordId } = authorOf(tables, ownerId, writer);
+  const saved = { ...current, versionId: 0, sizeBytes, createdAtMs: atMs, appPasswordId, contentId: undefined };
+  const all = [...before, saved];
+  // Masters below feature level 1 can only delete the oldest version.
+  const allowed = pushedOut(all).filter((one) => one === all[0] || hasLevel(tables, featureLevels.sharedContent));
+  const purges = purgesOfOneBatch(allowed);
+  if (isRestore) return ok(purges);
+  const gone = new Set(allowed.slice(0, purges.length));
+  const versions = all.filter((one) => !gone.has(one));
+  const moreBytes = sizeBytes - (olderBytesOf(all) - olderBytesOf(versions));
+  const room = decideRoom(tables, { ownerId, writer, atMs, save: { entryId: current.entryId, versions } }, moreBytes);
+  return room.ok ? ok([...purges, ...room.value]) : room;
+}
+
+/** The refusal if the file of this name does not have the version that the writer expects; otherwise undefined. */
+export function conditionFault(
+  tables: TableReader,
+  { parentId, name, ifVersionId }: Pick<Content, "parentId" | "name" | "ifVersionId">,
+): { readonly ok: false; readonly error: Refusal } | undefined {
+  if (ifVersionId === undefined) return undefined;
+  const versionId = childNamed(tables, parentId, name)?.entry.versionId ?? 0;
+  return versionId !== 0 && (ifVersionId === 0 || ifVersionId === versionId) ? undefined : changedMeanwhile();
+}
+
+type Destination = Pick<Content, "parentId" | "name" | "conflict" | "ifVersionId">;
+
+/**
+ * The refusal that the quota would give if a file of this size were committed now; otherwise undefined. Versions that
+ * would give way stay until the commit. What may turn out to be the current content again is let through.
+ */
+export function plannedQuotaFault(
+  tables: TableReader,
+  ownerId: number,
+  file: Destination & Pick<Content, "sizeBytes">,
+  context: SaveContext,
+): { readonly ok: false; readonly error: Refusal } | undefined {
+  const { sizeBytes } = file;
+  const entry = replacedBy(tables, file)?.entry;
+  if (entry !== undefined && mayBeResave(tables, entry, sizeBytes)) return undefined;
+  const room =
+    entry === undefined
+      ? decideRoomForFile(tables, ownerId, sizeBytes, context)
+      : decideRoomForVersion(tables, { ownerId, entry, sizeBytes, isRestore: false }, context);
+  return room.ok ? undefined : room;
+}
+
+/**
+ * The refusal of the first `sizeBytes` of an upload if they would not fit even in place of all older versions; otherwise
+ * undefined. It is asked for every part, so it does not look at single versions.
+ */
+export function checkPartialUpload(
+  tables: TableReader,
+  ownerId: number,
+  file: Destination & Pick<Content, "sizeBytes">,
+  { writer = withoutLimits }: SaveContext,
+): { readonly ok: false; readonly error: Refusal } | undefined {
+  const freedBytesMax = olderVersionBytes(tables, ownerId) + (replacedBy(tables, file)?.entry.sizeBytes ?? 0);
+  if (fitsQuota(tables, ownerId, file.sizeBytes - freedBytesMax)) return undefined;
+  return quotaRefusal(tables, { ownerId, moreBytes: file.sizeBytes, writer });
+}
+
+/** The file that gets a new version, if there is one. */
+function replacedBy(tables: TableReader, file: Destination): ReturnType<typeof childNamed> {
+  if (file.conflict !== ConflictPolicy.REPLACE && file.ifVersionId === undefined) return undefined;
+  const present = childNamed(tables, file.parentId, file.name);
+  return present?.entry.kind === entryKind.file ? present : undefined;
+}
+
+function contentFault(
+  tables: TableReader,
+  command: CommandOf<"commitFile">,
+): { readonly ok: false; readonly error: Refusal } | undefined {
+  if (command.sha256.length !== 0 && command.sha256.length !== 32) return invalid("A SHA-256 has 32 bytes");
+  const timeFault = modifiedAtFault(command.modifiedAtMs);
+  if (timeFault !== undefined) return invalid(timeFault);
+  if (command.chunks.length === 0) {
+    const { length } = command.inlineContent;
+    if (length > inlineContentBytesMax)
+      return invalid(`At most ${inlineContentBytesMax} bytes can be stored without chunks`);
+    return length === command.sizeBytes ? undefined : invalid("The size is not that of the content");
+  }
+  if (command.inlineContent.length > 0) return invalid("A file has chunks or inline content, not both");
+  if (command.extent !== undefined) return undefined;
+  return chunksFault(tables, { chunks: command.chunks, lengthBytes: command.sizeBytes });
+}
+
+/** What is wrong with chunks that should make up `lengthBytes`: all full but the last, none twice. */
+export function chunksFault(
+  tables: TableReader,
+  written: { readonly chunks: readonly WrittenChunk[]; readonly lengthBytes: number },
+): { readonly ok: false; readonly error: Refusal } | undefined {
+  const { chunks, lengthBytes } = written;
+  const cluster = tables.get(clusterTable, []);
+  if (cluster === undefined) return notInitialised();
+  if (chunks.length === 0) return invalid("There are no chunks");
+  if (chunks.length > commandChunksMax)
+    return invalid(`At most ${commandChunksMax} chunks can be stored at once; upload in parts`);
+  if (new Set(chunks.map((chunk) => chunk.chunkId)).size !== chunks.length) return invalid("A chunk is named twice");
+  let sum = 0;
+  for (const [position, chunk] of chunks.entries()) {
+    const isLast = position === chunks.length - 1;
+    if (chunk.sha256.length !== 32) return invalid("A chunk's SHA-256 has 32 bytes");
+    if (chunk.lengthBytes < 1 || chunk.lengthBytes > cluster.chunkSizeBytes)
+      return invalid("A chunk's length is out of range");
+    if (!isLast && chunk.lengthBytes !== cluster.chunkSizeBytes)
+      return invalid("Every chunk but the last must be full");
+    sum += chunk.lengthBytes;
+  }
+  return sum === lengthBytes ? undefined : invalid("The chunks' lengths do not add up to the size");
+}
+
+/** The refusal before the first event. */
+export function notInitialised(): { readonly ok: false; readonly error: Refusal } {
+  return refused({
+    kind: "unavailable",
+    message: "The cluster is just being set up. Nothing was changed; retry in a moment.",
+  });
+}

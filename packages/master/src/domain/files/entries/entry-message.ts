@@ -1,0 +1,58 @@
+import { EntryKind, Unreadable, type Entry } from "@holdfast/proto/model/v1/model";
+import type { Availability } from "../../cluster/chunks/availability.ts";
+import { ownerOf } from "./heirs.ts";
+import { entryKind, entryTable, type EntryRecord } from "./state.ts";
+import { isGone } from "./lookup.ts";
+import { tagOf } from "./tags.ts";
+import { readVersion } from "./versions.ts";
+import { noSums, sumsOf } from "../usage/sums.ts";
+import type { TableReader } from "../../store/tables.ts";
+
+/** The message of an entry. Undefined when it does not exist or is being deleted. */
+export function readWireEntry(tables: TableReader, entryId: number): Entry | undefined {
+  const entry = tables.get(entryTable, [entryId]);
+  return entry === undefined || isGone(tables, entry) ? undefined : entryToWire(tables, entryId, entry);
+}
+
+/** Converts an entry to its message. */
+export function entryToWire(tables: TableReader, entryId: number, entry: EntryRecord): Entry {
+  const arrivedAtMs = arrivalOf(tables, entry);
+  const below = entry.kind === entryKind.folder ? sumsOf(tables, entryId, entry) : noSums;
+  // Not by `create`, which takes several times as long. Every master does this for every change.
+  return {
+    $typeName: "holdfast.model.v1.Entry",
+    entryId: BigInt(entryId),
+    parentId: BigInt(entry.parentId),
+    name: entry.name,
+    kind: entry.kind === entryKind.folder ? EntryKind.FOLDER : EntryKind.FILE,
+    ownerId: BigInt(ownerOf(tables, entry)),
+    createdAtMs: BigInt(entry.createdAtMs),
+    modifiedAtMs: BigInt(entry.modifiedAtMs === 0 ? arrivedAtMs : entry.modifiedAtMs),
+    sizeBytes: BigInt(entry.sizeBytes),
+    sha256: entry.sha256,
+    versionId: BigInt(entry.versionId),
+    revision: BigInt(entry.revision),
+    childCount: entry.childCount,
+    trashedAtMs: BigInt(entry.trashedAtMs),
+    originParentId: BigInt(entry.originParentId),
+    arrivedAtMs: BigInt(arrivedAtMs),
+    treeFileCount: BigInt(below.fileCount),
+    treeBytes: BigInt(below.bytes),
+    tag: tagOf(tables, entryId, entry),
+    clientChecksums: entry.clientChecksums,
+    unreadable: Unreadable.UNSPECIFIED,
+  };
+}
+
+/** The message's value for an availability. */
+export const unreadableToWire: Readonly<Record<Availability, Unreadable>> = {
+  readable: Unreadable.UNSPECIFIED,
+  away: Unreadable.AWAY,
+  lost: Unreadable.LOST,
+};
+
+function arrivalOf(tables: TableReader, entry: EntryRecord): number {
+  // Shortcut that saves reading the version: the entry never changed.
+  if (entry.versionId === 0 || entry.changedAtMs === entry.createdAtMs) return entry.createdAtMs;
+  return readVersion(tables, entry.versionId)?.createdAtMs ?? entry.createdAtMs;
+}

@@ -1,0 +1,167 @@
+import type { Evolvers } from "../../kernel/evolve-context.ts";
+import { assert, must } from "@holdfast/base";
+import type { EventOf } from "../../kernel/events.ts";
+import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
+import { orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
+import { addToUsage, noteId, readCounter } from "../../kernel/state.ts";
+import type { Tables } from "../../store/tables.ts";
+import { newestFirstKey } from "../../store/time-key.ts";
+import { addToFolders, addToTrash, noSums, noteFileSize, sumsOf } from "../usage/sums.ts";
+import { indexVersion, olderVersionsOf, unindexVersion } from "../versions/eviction-index.ts";
+import { attach, detach } from "./children.ts";
+import { ownerOf } from "./heirs.ts";
+import { emptiedTable, entryKind, entryTable, trashSet, type EntryRecord } from "./state.ts";
+import { touchFolders } from "./tags.ts";
+import { versionsOf } from "./versions.ts";
+
+const noBytes = new Uint8Array(0);
+
+/** A fresh entry without content. */
+export function newRecord(
+  facts: Pick<EntryRecord, "parentId" | "name" | "kind" | "ownerId">,
+  context: EvolveContext,
+): EntryRecord {
+  return {
+    ...facts,
+    createdAtMs: dateOf(context),
+    changedAtMs: dateOf(context),
+    sizeBytes: 0,
+    sha256: noBytes,
+    versionId: 0,
+    revision: context.index,
+    childCount: 0,
+    trashedAtMs: 0,
+    originParentId: 0,
+    versionCount: 0,
+    oldestVersionId: 0,
+    isPurged: false,
+    modifiedAtMs: 0,
+  };
+}
+
+/** The entry, which an event says is there. */
+export function entryOf(tables: Tables, entryId: number): EntryRecord {
+  return must(tables.get(entryTable, [entryId]), "an event changes an entry that is there");
+}
+
+/** A folder. */
+export function evolveFolderCreated(tables: Tables, event: EventOf<"folderCreated">, context: EvolveContext): void {
+  create(tables, { ...event, entryKind: entryKind.folder }, context);
+  addToFolders(tables, event.parentId, { folderCount: 1 });
+  touchFolders(tables, event.parentId, context);
+}
+
+/** A file, still without a version. */
+export function evolveFileCreated(tables: Tables, event: EventOf<"fileCreated">, context: EvolveContext): void {
+  // Its time comes with its first version.
+  create(tables, { ...event, entryKind: entryKind.file, modifiedAtMs: 0 }, context);
+  addToUsage(tables, event.ownerId, { files: 1, bytes: 0 });
+  addToFolders(tables, event.parentId, { fileCount: 1 });
+}
+
+type Created = Omit<EventOf<"folderCreated">, "kind"> & { readonly entryKind: number };
+
+function create(tables: Tables, created: Created, context: EvolveContext): void {
+  const { entryId, parentId, name, ownerId, modifiedAtMs } = created;
+  // Looking for a row that is not there goes down to the disk.
+  const isNewId = entryId > readCounter(tables, "id:entry");
+  assert(isNewId || tables.get(entryTable, [entryId]) === undefined, "an entry id is used once");
+  noteId(tables, "entry", entryId);
+  const entry = { ...newRecord({ parentId, name, kind: created.entryKind, ownerId }, context), modifiedAtMs };
+  tables.set(entryTable, [entryId], entry);
+  attach(tables, entryId, entry);
+}
+
+/** Another name or folder. */
+export function evolveEntryMoved(tables: Tables, event: EventOf<"entryMoved">, context: EvolveContext): void {
+  const entry = entryOf(tables, event.entryId);
+  assert(entry.parentId === event.sourceParentId, "a moved entry was where the event says");
+  const sums = event.targetParentId === entry.parentId ? noSums : sumsOf(tables, event.entryId, entry);
+  addToFolders(tables, entry.parentId, sums, -1);
+  detach(tables, event.entryId, entry);
+  const moved = { ...entry, parentId: event.targetParentId, name: event.targetName, ...stamp(context) };
+  tables.set(entryTable, [event.entryId], moved);
+  attach(tables, event.entryId, moved);
+  touchFolders(tables, event.sourceParentId, context);
+  touchFolders(tables, event.targetParentId, context);
+  addToFolders(tables, event.targetParentId, sums);
+}
+
+/** Into the owner's trash. */
+export function evolveEntryTrashed(tables: Tables, event: EventOf<"entryTrashed">, context: EvolveContext): void {
+  const found = entryOf(tables, event.entryId);
+  const entry = changeOwner(tables, event.entryId, found, ownerOf(tables, found));
+  assert(entry.parentId === event.sourceParentId, "a trashed entry was where the event says");
+  const sums = sumsOf(tables, event.entryId, entry);
+  addToFolders(tables, entry.parentId, sums, -1);
+  addToTrash(tables, entry.ownerId, sums);
+  detach(tables, event.entryId, entry);
+  touchFolders(tables, event.sourceParentId, context);
+  // Behind what was emptied, also within the same millisecond.
+  const emptiedThroughMs = tables.get(emptiedTable, [entry.ownerId])?.throughMs ?? 0;
+  const trashed = {
+    ...entry,
+    parentId: 0,
+    originParentId: event.sourceParentId,
+    // Zero means "not in the trash"; a cluster whose clock stands at zero must not lose that.
+    trashedAtMs: Math.max(context.atMs, emptiedThroughMs + 1),
+    revision: context.index,
+  };
+  tables.set(entryTable, [event.entryId], trashed);
+  orderedInsert(tables, trashSet(entry.ownerId), newestFirstKey(trashed.trashedAtMs, event.entryId));
+}
+
+/** Out of the trash. */
+export function evolveEntryRestored(tables: Tables, event: EventOf<"entryRestored">, context: EvolveContext): void {
+  const entry = entryOf(tables, event.entryId);
+  assert(entry.trashedAtMs > 0, "a restored entry was in the trash");
+  orderedRemove(tables, trashSet(entry.ownerId), newestFirstKey(entry.trashedAtMs, event.entryId));
+  const restored = {
+    ...entry,
+    parentId: event.targetParentId,
+    name: event.targetName,
+    trashedAtMs: 0,
+    originParentId: 0,
+    revision: context.index,
+  };
+  tables.set(entryTable, [event.entryId], restored);
+  attach(tables, event.entryId, restored);
+  touchFolders(tables, event.targetParentId, context);
+  const sums = sumsOf(tables, event.entryId, entry);
+  addToTrash(tables, entry.ownerId, sums, -1);
+  addToFolders(tables, event.targetParentId, sums);
+}
+
+/**
+ * An entry as another owner's, with what is counted by owner. The caller stores it. Entries below a folder keep their
+ * owner.
+ */
+export function changeOwner(tables: Tables, entryId: number, entry: EntryRecord, ownerId: number): EntryRecord {
+  if (entry.ownerId === ownerId) return entry;
+  const owned = { ...entry, ownerId };
+  if (entry.kind === entryKind.folder) return owned;
+  const bytes = [...versionsOf(tables, entry)].reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
+  addToUsage(tables, entry.ownerId, { files: -1, bytes: -bytes });
+  addToUsage(tables, ownerId, { files: 1, bytes });
+  for (const older of olderVersionsOf(tables, entry)) {
+    unindexVersion(tables, older);
+    indexVersion(tables, { ...older, ownerId });
+  }
+  noteFileSize(tables, entryId, entry, 0);
+  noteFileSize(tables, entryId, { ...owned, sizeBytes: 0 }, entry.sizeBytes);
+  return owned;
+}
+
+/** The time and revision for an entry that has just changed. */
+export function stamp(context: EvolveContext): Pick<EntryRecord, "changedAtMs" | "revision"> {
+  return { changedAtMs: dateOf(context), revision: context.index };
+}
+
+/** Applies the events of entries to the tables. */
+export const entryEvolvers = {
+  folderCreated: evolveFolderCreated,
+  fileCreated: evolveFileCreated,
+  entryMoved: evolveEntryMoved,
+  entryTrashed: evolveEntryTrashed,
+  entryRestored: evolveEntryRestored,
+} satisfies Partial<Evolvers>;

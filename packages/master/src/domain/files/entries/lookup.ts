@@ -1,0 +1,57 @@
+import { refused, type AccessTarget } from "@holdfast/base";
+import type { Refusal } from "../../kernel/decision.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { emptiedTable, entryTable, type EntryRecord } from "./state.ts";
+
+/** Maximum number of folders above a new or moved entry, including the root. */
+export const depthMax = 256;
+
+/** The refusal when an entry does not exist or belongs to another user. */
+export function notFound(what: string): { readonly ok: false; readonly error: Refusal } {
+  return refused({ kind: "notFound", message: `${what} does not exist (any more). Nothing was changed.` });
+}
+
+/** The refusal of an invalid command. */
+export function invalid(message: string): { readonly ok: false; readonly error: Refusal } {
+  return refused({ kind: "invalidArgument", message: `${message}. Nothing was changed.` });
+}
+
+/** Whether an entry counts as deleted although its row still exists: it was purged, or its trash was emptied. */
+export function isGone(tables: TableReader, entry: EntryRecord): boolean {
+  if (entry.isPurged || entry.trashedAtMs === 0) return entry.isPurged;
+  return entry.trashedAtMs <= (tables.get(emptiedTable, [entry.ownerId])?.throughMs ?? 0);
+}
+
+/** An entry with its id. */
+export interface NumberedEntry extends EntryRecord {
+  readonly entryId: number;
+}
+
+/**
+ * An entry and the folders above it, up to a root folder or to what was put into the trash, whoever may see them. Empty if
+ * the entry was deleted permanently.
+ */
+export function lineageOf(tables: TableReader, entryId: number): readonly NumberedEntry[] {
+  const lineage: NumberedEntry[] = [];
+  for (let id = entryId; id !== 0;) {
+    const entry = tables.get(entryTable, [id]);
+    if (entry === undefined || isGone(tables, entry)) return [];
+    lineage.push({ ...entry, entryId: id });
+    id = entry.parentId;
+  }
+  return lineage;
+}
+
+/** The refusal when a new folder here would be nested too deeply; otherwise undefined. */
+export function depthFault(folder: AccessTarget): { readonly ok: false; readonly error: Refusal } | undefined {
+  if (folder.ancestorIds.length + 1 < depthMax) return undefined;
+  return invalid(`Folders can be nested at most ${depthMax} deep`);
+}
+
+/** The refusal when a name is in use. */
+export function nameTaken(name: string): { readonly ok: false; readonly error: Refusal } {
+  return refused({
+    kind: "nameTaken",
+    message: `There is already something named "${name}" in this folder. Nothing was changed; choose another name.`,
+  });
+}

@@ -1,0 +1,149 @@
+import { idPart, textPart } from "../../store/key-codec.ts";
+import { blob, flag, later, listOf, optionalText, optionalUint, record, text, uint } from "../../store/value-codec.ts";
+import { orderedFamily, type OrderedSet } from "../../store/ordered-index.ts";
+import { defineTable } from "../../store/tables.ts";
+import { entryCodec, entryKind } from "./entry-codec.ts";
+
+export { entryKind };
+
+/** A file or folder, also in the trash. See `holdfast.model.v1.Entry`. */
+export interface EntryRecord {
+  /** 0 for a root folder, for trashed entries, and during deletion. */
+  readonly parentId: number;
+  readonly name: string;
+  readonly kind: number;
+  readonly ownerId: number;
+  readonly createdAtMs: number;
+  /** Leader time of the last change of name, folder or content. */
+  readonly changedAtMs: number;
+  readonly sizeBytes: number;
+  readonly sha256: Uint8Array;
+  /** The current version; 0 for folders, and for files before their first version. */
+  readonly versionId: number;
+  /** Log index of the last change. */
+  readonly revision: number;
+  readonly childCount: number;
+  /** 0 unless the entry itself was trashed; a folder above it may be in the trash. */
+  readonly trashedAtMs: number;
+  readonly originParentId: number;
+  /** Number of versions including the current one. They form a chain from the oldest by `newerVersionId`. */
+  readonly versionCount: number;
+  readonly oldestVersionId: number;
+  /** A deleted folder whose children are still being deleted in steps. */
+  readonly isPurged: boolean;
+  /** Of the current version or the folder, as given by the owner; 0 = not given. */
+  readonly modifiedAtMs: number;
+  /** For a folder: log index of the last change below it, from feature level 1. */
+  readonly treeRevision?: number | undefined;
+  readonly clientChecksums?: string | undefined;
+  /** Set while the file's only version has no row of its own. `readVersion` reads both kinds. */
+  readonly onlyVersion?: OnlyVersion | undefined;
+}
+
+/** The fields of a version that its file's entry does not have anyway. */
+export interface OnlyVersion extends Pick<VersionRecord, "crc32" | "offsetBytes" | "authorId" | "appPasswordId"> {
+  /** 0 for an empty file. */
+  readonly chunkId: number;
+}
+
+/** Files and folders; key: entry id. */
+export const entryTable = defineTable({ name: "entry", tag: 0x07, keyParts: [idPart], value: entryCodec });
+
+/**
+ * Entry ids; key: parent, name. From feature level 2 a child gets a row only if it sorts like another one. The others are
+ * found in `childrenSet`.
+ */
+export const childTable = defineTable({
+  name: "child",
+  tag: 0x08,
+  keyParts: [idPart, textPart],
+  value: record<{ readonly entryId: number }>({ entryId: uint }),
+});
+
+/** One version of a file's content. */
+export interface VersionRecord {
+  readonly entryId: number;
+  readonly sizeBytes: number;
+  readonly sha256: Uint8Array;
+  readonly chunkIds: readonly number[];
+  readonly inlineContent: Uint8Array;
+  readonly createdAtMs: number;
+  /** 0 for the current one. */
+  readonly newerVersionId: number;
+  /** As given by the owner; 0 = not given. */
+  readonly modifiedAtMs: number;
+  /** Of the whole content; undefined while unknown. */
+  readonly crc32: number | undefined;
+  /** Set if the version is in a pack: where its bytes begin in its only chunk. */
+  readonly offsetBytes?: number | undefined;
+  /** The account that stored it; undefined if an earlier release did. */
+  readonly authorId?: number | undefined;
+  /** It is never deleted automatically. */
+  readonly isKept: boolean;
+  /** Of a kept version; empty = none. */
+  readonly name: string;
+  readonly clientChecksums?: string | undefined;
+  /** Set if a restricted app password stored it; see `Writer`. */
+  readonly appPasswordId?: number | undefined;
+  /** The same in versions of a file that were restored from each other. The quota counts them once. */
+  readonly contentId?: number | undefined;
+}
+
+/** Versions of files, except those within their entries; key: version id. Use `readVersion` and `writeVersion`. */
+export const versionTable = defineTable({
+  name: "version",
+  tag: 0x09,
+  keyParts: [idPart],
+  value: record<VersionRecord>({
+    entryId: uint,
+    sizeBytes: uint,
+    sha256: blob,
+    chunkIds: listOf(uint),
+    inlineContent: blob,
+    createdAtMs: uint,
+    newerVersionId: uint,
+    modifiedAtMs: later(uint),
+    crc32: later(optionalUint),
+    offsetBytes: later(optionalUint),
+    authorId: later(optionalUint),
+    isKept: later(flag),
+    name: later(text),
+    clientChecksums: later(optionalText),
+    appPasswordId: later(optionalUint),
+    contentId: later(optionalUint),
+  }),
+});
+
+/** A folder's children in display order; keys by `childSortKey`. */
+export function childrenSet(folderId: number): OrderedSet {
+  return { family: orderedFamily.children, group: folderId };
+}
+
+/** A user's trash, newest first; keys by `newestFirstKey`. */
+export function trashSet(ownerId: number): OrderedSet {
+  return { family: orderedFamily.trash, group: ownerId };
+}
+
+/**
+ * An emptied trash: entries that were trashed up to this leader time are hidden from the owner and deleted in steps.
+ */
+export interface EmptiedRecord {
+  readonly throughMs: number;
+}
+
+/** Emptied trashes; key: owner. A row is removed with the last of its entries. */
+export const emptiedTable = defineTable({
+  name: "emptied",
+  tag: 0x13,
+  keyParts: [idPart],
+  value: record<EmptiedRecord>({ throughMs: uint }),
+});
+
+/** Owners with a row in `emptiedTable`; keys by `idKey`. */
+export const emptiedSet: OrderedSet = { family: orderedFamily.emptied, group: 0 };
+
+/** Deleted versions that still have chunks; keys by `idKey`. */
+export const freeingSet: OrderedSet = { family: orderedFamily.freeing, group: 0 };
+
+/** Deleted folders that still have children; keys by `idKey`. */
+export const purgingSet: OrderedSet = { family: orderedFamily.purging, group: 0 };

@@ -1,0 +1,99 @@
+import { must } from "@holdfast/base";
+import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
+import { nextIds } from "../../kernel/state.ts";
+import type { TableReader, Tables } from "../../store/tables.ts";
+import { entryTable, versionTable, type EntryRecord, type OnlyVersion, type VersionRecord } from "./state.ts";
+
+/** A version with its id. */
+export interface Version extends VersionRecord {
+  readonly versionId: number;
+}
+
+const noBytes = new Uint8Array(0);
+
+/** The ids for a new file. From feature level 2 they are equal, so that the version can be found in the file's row. */
+export function nextFileIds(tables: TableReader): { readonly entryId: number; readonly versionId: number } {
+  const [entryId = 0] = nextIds(tables, "entry");
+  const [versionId = 0] = nextIds(tables, "version");
+  if (!hasLevel(tables, featureLevels.compactRows)) return { entryId, versionId };
+  const id = Math.max(entryId, versionId);
+  return { entryId: id, versionId: id };
+}
+
+/** A version, whether it has a row of its own or is within its file's entry. */
+export function readVersion(tables: TableReader, versionId: number): VersionRecord | undefined {
+  const entry = tables.get(entryTable, [versionId]);
+  return (entry && versionWithin(entry)) ?? tables.get(versionTable, [versionId]);
+}
+
+/** Stores a change of a version. This may change its file's entry, which the caller has to read again. */
+export function writeVersion(tables: Tables, versionId: number, version: VersionRecord): void {
+  const entry = tables.get(entryTable, [versionId]);
+  if (entry?.onlyVersion === undefined) return tables.set(versionTable, [versionId], version);
+  const onlyVersion = onlyVersionOf(version);
+  tables.set(entryTable, [versionId], { ...entry, onlyVersion });
+  if (onlyVersion === undefined) tables.set(versionTable, [versionId], version);
+}
+
+/** What an entry keeps of its version; undefined if the version needs a row of its own. */
+export function onlyVersionOf(version: VersionRecord): OnlyVersion | undefined {
+  const { chunkIds, crc32, offsetBytes, authorId, appPasswordId } = version;
+  // Listing a folder reads entries, so they stay small.
+  const isSmall = chunkIds.length <= 1 && version.inlineContent.length === 0;
+  const isPlain = version.newerVersionId === 0 && !version.isKept && version.name === "";
+  return isSmall && isPlain ? { chunkId: chunkIds[0] ?? 0, crc32, offsetBytes, authorId, appPasswordId } : undefined;
+}
+
+/** The version that an entry keeps, if any. */
+export function versionWithin(entry: EntryRecord): VersionRecord | undefined {
+  if (entry.onlyVersion === undefined) return undefined;
+  const { chunkId, crc32, offsetBytes, authorId, appPasswordId } = entry.onlyVersion;
+  return {
+    entryId: entry.versionId,
+    sizeBytes: entry.sizeBytes,
+    sha256: entry.sha256,
+    chunkIds: chunkId === 0 ? [] : [chunkId],
+    inlineContent: noBytes,
+    createdAtMs: entry.createdAtMs,
+    newerVersionId: 0,
+    modifiedAtMs: entry.modifiedAtMs,
+    crc32,
+    offsetBytes,
+    authorId,
+    appPasswordId,
+    isKept: false,
+    name: "",
+    clientChecksums: entry.clientChecksums,
+  };
+}
+
+/** A file's versions, oldest first. */
+export function* versionsOf(tables: TableReader, entry: EntryRecord): Generator<Version, void, undefined> {
+  let versionId = entry.oldestVersionId;
+  for (let count = 0; count < entry.versionCount; count++) {
+    const version = must(readVersion(tables, versionId), "a file's versions form a chain");
+    yield { ...version, versionId };
+    versionId = version.newerVersionId;
+  }
+}
+
+/**
+ * The older versions that count towards the quota, given all of a file, oldest first. Of versions that were restored from
+ * each other only the newest counts.
+ */
+export function countedOlder<V extends Pick<VersionRecord, "contentId">>(versions: readonly V[]): V[] {
+  const newestOfContent = new Map(versions.map((version) => [version.contentId, version]));
+  return versions
+    .slice(0, -1)
+    .filter((one) => one.contentId === undefined || newestOfContent.get(one.contentId) === one);
+}
+
+/** The size of `countedOlder`. */
+export function olderBytesOf(versions: readonly Pick<VersionRecord, "contentId" | "sizeBytes">[]): number {
+  return countedOlder(versions).reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
+}
+
+/** The modification time that was given with a version, or else when it was stored. */
+export function modificationTimeOf(version: VersionRecord): number {
+  return version.modifiedAtMs === 0 ? version.createdAtMs : version.modifiedAtMs;
+}

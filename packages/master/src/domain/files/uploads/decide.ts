@@ -1,0 +1,317 @@
+import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { equalBytes, mayUseOwn, modifiedAtFault, ok, refused, toHex, type Result } from "@holdfast/base";
+import { findAliveFolder } from "../entries/access.ts";
+import { decideChunksWritten } from "../../cluster/chunks/decide.ts";
+import type { CommandOf } from "../../kernel/commands.ts";
+import type { DecideContext, DecideResult, Deciders, Decision, Refusal } from "../../kernel/decision.ts";
+import type { DomainEvent } from "../../kernel/events.ts";
+import { featureLevels, levelFault } from "../../kernel/feature-level.ts";
+import { nameFault } from "../entries/check-name.ts";
+import { checksumOf } from "../entries/checksums.ts";
+import {
+  checkPartialUpload,
+  chunksFault,
+  conditionFault,
+  decideContent,
+  notInitialised,
+  plannedQuotaFault,
+} from "../entries/decide-commit.ts";
+import { freedAtOnceMax } from "../entries/decide-purge.ts";
+import { childNamed } from "../entries/children.ts";
+import { invalid, nameTaken, notFound } from "../entries/lookup.ts";
+import { orderedPage } from "../../store/ordered-index.ts";
+import { clusterTable } from "../../kernel/state.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { restOfTimeKey } from "../../store/time-key.ts";
+import { checkUploadLimit } from "../usage/limits.ts";
+import { unfinishedFault } from "../usage/quota.ts";
+import { uploadExpirySet, uploadPartTable, uploadTable, type UploadPartRecord, type UploadRecord } from "./state.ts";
+
+/** Parts of one upload. */
+export const uploadPartsMax = 10_000;
+/** Bytes of a part. */
+const partSizeBytesMax = 2 ** 30;
+/** Each part is a chunk that masters and nodes keep track of, so only this many parts of an upload may be tiny. */
+const tinyPartsMax = 100;
+const tinyPartBytes = 4096;
+/** Life of an upload from its start. */
+export const uploadLifetimeMs = 7 * 24 * 3_600_000;
+/** Chunks of one file, 128 GiB of 4 MiB chunks: a commit or a purge changes the row of each in one entry of the log. */
+export const fileChunksMax = 32_768;
+
+const noBytes = new Uint8Array(0);
+
+/** An upload in parts; the gateway chose its id. */
+export function decideStartUpload(
+  tables: TableReader,
+  command: CommandOf<"startUpload">,
+  context: DecideContext,
+): DecideResult {
+  const fault = startFault(tables, command);
+  if (fault !== undefined) return fault;
+  const { uploadId, userId, parentId, name, sizeBytes, partSizeBytes, conflict, modifiedAtMs } = command;
+  const parent = findAliveFolder(tables, parentId, userId);
+  if (!parent.ok) return parent;
+  if (tables.get(uploadTable, [uploadId]) !== undefined) {
+    return refused({ kind: "precondition", message: "This upload id is in use. Nothing was changed; make a new one." });
+  }
+  const isFail = conflict === ConflictPolicy.UNSPECIFIED || conflict === ConflictPolicy.FAIL;
+  const { ifVersionId } = command;
+  if (ifVersionId !== undefined) {
+    const unmet = levelFault(tables, featureLevels.sharedContent) ?? conditionFault(tables, command);
+    if (unmet !== undefined) return unmet;
+  } else if (isFail && childNamed(tables, parentId, name) !== undefined) return nameTaken(name);
+  const tooMuch =
+    plannedQuotaFault(tables, parent.value.ownerId, command, context) ??
+    unfinishedFault(tables, userId, 0) ??
+    checkUploadLimit(tables, userId);
+  if (tooMuch !== undefined) return tooMuch;
+  const expiresAtMs = context.atMs + uploadLifetimeMs;
+  const started = {
+    kind: "uploadStarted",
+    uploadId,
+    ownerId: userId,
+    parentId,
+    name,
+    sizeBytes,
+    partSizeBytes,
+    conflict,
+    expiresAtMs,
+    modifiedAtMs,
+    ifVersionId,
+  } as const;
+  return ok({ events: [started], outcome: { partSizeBytes } });
+}
+
+function startFault(
+  tables: TableReader,
+  command: CommandOf<"startUpload">,
+): { readonly ok: false; readonly error: Refusal } | undefined {
+  const cluster = tables.get(clusterTable, []);
+  if (cluster === undefined) return notInitialised();
+  if (!/^[0-9a-f]{32}$/.test(command.uploadId)) return invalid("An upload id is 32 hex digits");
+  const fault = nameFault(command.name);
+  if (fault !== undefined) return invalid(`The file can't be stored: ${fault}`);
+  const { partSizeBytes, sizeBytes, conflict } = command;
+  if (partSizeBytes < 1 || partSizeBytes > partSizeBytesMax) {
+    return invalid("A part has at least one byte and at most 1 GiB");
+  }
+  if (sizeBytes > partSizeBytes * uploadPartsMax) {
+    return invalid(
+      `An upload has at most ${uploadPartsMax} parts, and this one needs larger ones. Where a proxy refuses them its limit must be raised (nginx: client_max_body_size)`,
+    );
+  }
+  if (sizeBytes > cluster.chunkSizeBytes * fileChunksMax) return tooLarge();
+  if (conflict > ConflictPolicy.KEEP_BOTH) return invalid("The conflict policy is unknown");
+  const timeFault = modifiedAtFault(command.modifiedAtMs);
+  if (timeFault !== undefined) return invalid(timeFault);
+  return undefined;
+}
+
+function tooLarge(): { readonly ok: false; readonly error: Refusal } {
+  return refused({ kind: "tooLarge", message: `A file has at most ${fileChunksMax} chunks. Nothing was changed.` });
+}
+
+/** A part whose chunks are durable. The same content again changes nothing. */
+export function decideStoreUploadPart(
+  tables: TableReader,
+  command: CommandOf<"storeUploadPart">,
+  context: DecideContext,
+): DecideResult {
+  const { uploadId, part, chunks, lengthBytes, sha256 } = command;
+  const found = findUpload(tables, uploadId, command.userId);
+  if (!found.ok) return found;
+  if (found.value.expiresAtMs <= context.atMs) return notFound("The upload");
+  if (part >= uploadPartsMax) return invalid(`An upload has at most ${uploadPartsMax} parts`);
+  if (sha256.length !== 32) return invalid("A part's SHA-256 has 32 bytes");
+  if (lengthBytes > found.value.partSizeBytes) return invalid("The part is longer than the upload's part size");
+  const fault = chunksFault(tables, { chunks, lengthBytes });
+  if (fault !== undefined) return fault;
+  const former = tables.get(uploadPartTable, [uploadId, part]);
+  if (former !== undefined && former.lengthBytes === lengthBytes && equalBytes(former.sha256, sha256)) {
+    return ok({ events: [], outcome: {} });
+  }
+  const storedBytes = found.value.storedBytes - (former?.lengthBytes ?? 0);
+  const { partCount, partSizeBytes } = found.value;
+  const averageBytesMin = Math.min(tinyPartBytes, partSizeBytes / 2);
+  if (partCount >= tinyPartsMax && storedBytes + lengthBytes < partCount * averageBytesMin)
+    return invalid(`An upload of more than ${tinyPartsMax} parts needs ${averageBytesMin} bytes a part on average`);
+  const { ownerId, isCounted } = found.value;
+  const tooMuch =
+    checkPartialUpload(tables, ownerId, { ...found.value, sizeBytes: storedBytes + lengthBytes }, context) ??
+    unfinishedFault(tables, ownerId, isCounted ? found.value.storedBytes : 0);
+  if (tooMuch !== undefined) return tooMuch;
+  const written = decideChunksWritten(tables, chunks, context);
+  if (!written.ok) return written;
+  const chunkIds = chunks.map((chunk) => chunk.chunkId);
+  const stored: DomainEvent = {
+    kind: "uploadPartStored",
+    uploadId,
+    part,
+    chunkIds,
+    lengthBytes,
+    sha256,
+    crc32: checksumOf(chunks),
+  };
+  return ok({
+    events: [...written.value, stored],
+    outcome: {},
+  });
+}
+
+/** The whole file becomes visible. */
+export function decideCommitUpload(
+  tables: TableReader,
+  command: CommandOf<"commitUpload">,
+  context: DecideContext,
+): DecideResult {
+  const { uploadId, userId, sizeBytes, sha256 } = command;
+  const found = findUpload(tables, uploadId, userId);
+  if (!found.ok) return found;
+  const upload = found.value;
+  if (upload.expiresAtMs <= context.atMs) return notFound("The upload");
+  if (sha256.length !== 0 && sha256.length !== 32) return invalid("A SHA-256 has 32 bytes");
+  const parts = collectParts(tables, command, upload);
+  if (!parts.ok) return parts;
+  if (upload.storedBytes !== sizeBytes) return invalid("The size is not the sum of the parts");
+  if (upload.sizeBytes !== 0 && upload.sizeBytes !== sizeBytes) return invalid("The size is not the announced one");
+  const otherParts = checkParts(parts.value, command.partSha256s);
+  if (otherParts !== undefined) return otherParts;
+  const chunkIds = parts.value.flatMap((part) => part.chunkIds);
+  if (chunkIds.length > fileChunksMax) return tooLarge();
+  const { parentId, name, conflict, modifiedAtMs } = upload;
+  const committed = decideContent(
+    tables,
+    {
+      parentId,
+      name,
+      userId,
+      conflict,
+      sizeBytes,
+      sha256: command.isSha256Verified === true ? sha256 : noBytes,
+      chunkIds,
+      inlineContent: noBytes,
+      modifiedAtMs,
+      crc32: checksumOf(parts.value),
+      ifVersionId: upload.ifVersionId,
+      clientChecksums: command.clientChecksums,
+    },
+    context,
+  );
+  if (!committed.ok) return committed;
+  const { events, outcome } = committed.value;
+  if (outcome.comparison !== undefined) return committed;
+  const ended: DomainEvent =
+    outcome.isUnchanged === true
+      ? discarded(tables, uploadId, upload)
+      : { kind: "uploadEnded", uploadId, isCommitted: true };
+  return ok({ events: [...events, ended], outcome });
+}
+
+/** The refusal if the client names its parts and others are stored; otherwise undefined. */
+function checkParts(parts: readonly UploadPartRecord[], stated: readonly Uint8Array[]): DecideResult | undefined {
+  if (stated.length === 0) return undefined;
+  if (stated.length !== parts.length) return invalid(`The upload has ${parts.length} parts, not ${stated.length}`);
+  const other = parts.findIndex((part, number) => !equalBytes(part.sha256, stated[number] ?? noBytes));
+  if (other < 0) return undefined;
+  return refused({
+    kind: "checksumMismatch",
+    message: `Part ${other} of the upload has another SHA-256 than was stated. No file was stored; send the part again.`,
+  });
+}
+
+/** Parts may have any length. A short one is only named as the fault when bytes are missing. */
+function collectParts(
+  tables: TableReader,
+  { uploadId, sizeBytes }: CommandOf<"commitUpload">,
+  upload: UploadRecord,
+): Result<readonly UploadPartRecord[], Refusal> {
+  const parts: UploadPartRecord[] = [];
+  for (let number = 0; number < upload.partLimit; number++) {
+    const part = tables.get(uploadPartTable, [uploadId, number]);
+    const isLast = number === upload.partLimit - 1;
+    if (
+      part === undefined ||
+      (upload.storedBytes < sizeBytes && !isLast && part.lengthBytes !== upload.partSizeBytes)
+    ) {
+      return refused({
+        kind: "precondition",
+        message: `Part ${number} of the upload is missing or too short. Nothing is lost; send it and commit again.`,
+      });
+    }
+    parts.push(part);
+  }
+  return ok(parts);
+}
+
+/** Given up; its chunks become garbage, those of a large one in steps of `decideExpireUploads`. */
+export function decideAbortUpload(tables: TableReader, command: CommandOf<"abortUpload">): DecideResult {
+  const { uploadId } = command;
+  const found = findUpload(tables, uploadId, command.userId);
+  // An upload that was aborted before may still be being freed; there is nothing more to do.
+  if (!found.ok || found.value.expiresAtMs === 0) return ok({ events: [], outcome: {} });
+  return ok({ events: [discarded(tables, uploadId, found.value)], outcome: {} });
+}
+
+/** The end of an upload whose chunks no file takes. */
+export function discarded(tables: TableReader, uploadId: string, upload: UploadRecord): DomainEvent {
+  const isLarge = chunkCountMax(upload, chunkSizeOf(tables)) > freedAtOnceMax;
+  return isLarge ? { kind: "uploadGivenUp", uploadId } : { kind: "uploadEnded", uploadId, isCommitted: false };
+}
+
+/**
+ * The next step of ending uploads whose time is over: a large one loses its parts first, from the last one. Cost, which
+ * `costMax` bounds: one for each event and for each chunk. For a controller.
+ */
+export function decideExpireUploads(
+  tables: TableReader,
+  options: { readonly atMs: number; readonly costMax: number },
+): Decision {
+  const events: DomainEvent[] = [];
+  // There is none before the cluster's first event, and no upload either.
+  const chunkSizeBytes = chunkSizeOf(tables);
+  let left = options.costMax;
+  for (const key of orderedPage(tables, uploadExpirySet, { offset: 0, limit: options.costMax })) {
+    const uploadId = toHex(restOfTimeKey(key));
+    const upload = tables.get(uploadTable, [uploadId]);
+    if (upload === undefined || upload.expiresAtMs > options.atMs) break;
+    let { partLimit, partCount, storedBytes } = upload;
+    while (chunkCountMax({ partCount, storedBytes }, chunkSizeBytes) > freedAtOnceMax && left > 0) {
+      partLimit -= 1;
+      const part = tables.get(uploadPartTable, [uploadId, partLimit]);
+      partCount -= part === undefined ? 0 : 1;
+      storedBytes -= part?.lengthBytes ?? 0;
+      left -= 1 + (part?.chunkIds.length ?? 0);
+      events.push({ kind: "uploadPartDropped", uploadId, part: partLimit });
+    }
+    if (left <= 0) break;
+    left -= 1 + chunkCountMax({ partCount, storedBytes }, chunkSizeBytes);
+    events.push({ kind: "uploadEnded", uploadId, isCommitted: false });
+  }
+  return { events, outcome: {} };
+}
+
+/** Chunks of what is stored, at most: each part may end with one that is not full. */
+function chunkCountMax(
+  { partCount, storedBytes }: Pick<UploadRecord, "partCount" | "storedBytes">,
+  chunkSizeBytes: number,
+): number {
+  return partCount + Math.floor(storedBytes / chunkSizeBytes);
+}
+
+function chunkSizeOf(tables: TableReader): number {
+  return tables.get(clusterTable, [])?.chunkSizeBytes ?? 0;
+}
+
+function findUpload(tables: TableReader, uploadId: string, userId: number): Result<UploadRecord, Refusal> {
+  const upload = uploadId.includes("\0") ? undefined : tables.get(uploadTable, [uploadId]);
+  return upload === undefined || !mayUseOwn(userId, "change", upload.ownerId) ? notFound("The upload") : ok(upload);
+}
+
+/** Commands about uploads in parts. */
+export const uploadDeciders = {
+  startUpload: decideStartUpload,
+  storeUploadPart: decideStoreUploadPart,
+  commitUpload: decideCommitUpload,
+  abortUpload: decideAbortUpload,
+} satisfies Partial<Deciders>;

@@ -1,0 +1,90 @@
+import { must } from "@holdfast/base";
+import type { EventOf } from "../../kernel/events.ts";
+import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
+import { orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
+import type { Tables } from "../../store/tables.ts";
+import {
+  unfinishedTable,
+  uploadExpiryKey,
+  uploadExpirySet,
+  uploadPartTable,
+  uploadsOfUserSet,
+  uploadTable,
+  type UploadRecord,
+} from "./state.ts";
+
+/** Adds an upload without parts. */
+export function evolveUploadStarted(tables: Tables, event: EventOf<"uploadStarted">): void {
+  const { kind: _kind, uploadId, ...facts } = event;
+  const isCounted = hasLevel(tables, featureLevels.compactRows);
+  tables.set(uploadTable, [uploadId], { ...facts, partCount: 0, partLimit: 0, storedBytes: 0, isCounted });
+  orderedInsert(tables, uploadExpirySet, uploadExpiryKey(event.expiresAtMs, uploadId));
+  orderedInsert(tables, uploadsOfUserSet(event.ownerId), uploadExpiryKey(event.expiresAtMs, uploadId));
+}
+
+/** Adds a part or replaces it. Returns the chunks of the replaced part, which are not needed any more. */
+export function evolveUploadPartStored(tables: Tables, event: EventOf<"uploadPartStored">): readonly number[] {
+  const { uploadId, part, chunkIds, lengthBytes, sha256, crc32 } = event;
+  const upload = must(tables.get(uploadTable, [uploadId]), "a part belongs to an upload that is there");
+  const former = tables.get(uploadPartTable, [uploadId, part]);
+  tables.set(uploadPartTable, [uploadId, part], { chunkIds, lengthBytes, sha256, crc32 });
+  tables.set(uploadTable, [uploadId], {
+    ...upload,
+    partCount: upload.partCount + (former === undefined ? 1 : 0),
+    partLimit: Math.max(upload.partLimit, part + 1),
+    storedBytes: upload.storedBytes + lengthBytes - (former?.lengthBytes ?? 0),
+  });
+  countUnfinished(tables, upload, lengthBytes - (former?.lengthBytes ?? 0));
+  const kept = new Set(chunkIds);
+  return (former?.chunkIds ?? []).filter((chunkId) => !kept.has(chunkId));
+}
+
+/** Marks an upload as aborted: it counts as expired, and is the first to be cleaned up. */
+export function evolveUploadGivenUp(tables: Tables, { uploadId }: EventOf<"uploadGivenUp">): void {
+  const upload = must(tables.get(uploadTable, [uploadId]), "an upload that is given up is there");
+  orderedRemove(tables, uploadExpirySet, uploadExpiryKey(upload.expiresAtMs, uploadId));
+  orderedRemove(tables, uploadsOfUserSet(upload.ownerId), uploadExpiryKey(upload.expiresAtMs, uploadId));
+  orderedInsert(tables, uploadExpirySet, uploadExpiryKey(0, uploadId));
+  tables.set(uploadTable, [uploadId], { ...upload, expiresAtMs: 0 });
+}
+
+/** Removes the last part. Returns its chunks, which are not needed any more. */
+export function evolveUploadPartDropped(tables: Tables, event: EventOf<"uploadPartDropped">): readonly number[] {
+  const { uploadId, part } = event;
+  const upload = must(tables.get(uploadTable, [uploadId]), "a part belongs to an upload that is there");
+  const stored = tables.get(uploadPartTable, [uploadId, part]);
+  tables.delete(uploadPartTable, [uploadId, part]);
+  tables.set(uploadTable, [uploadId], {
+    ...upload,
+    partCount: upload.partCount - (stored === undefined ? 0 : 1),
+    partLimit: part,
+    storedBytes: upload.storedBytes - (stored?.lengthBytes ?? 0),
+  });
+  countUnfinished(tables, upload, -(stored?.lengthBytes ?? 0));
+  return stored?.chunkIds ?? [];
+}
+
+/** Removes an upload. Returns the chunks that are not needed any more: none if it was committed. */
+export function evolveUploadEnded(tables: Tables, event: EventOf<"uploadEnded">): readonly number[] {
+  const { uploadId, isCommitted } = event;
+  const upload = must(tables.get(uploadTable, [uploadId]), "an upload that ends is there");
+  const chunkIds: number[] = [];
+  for (let part = 0; part < upload.partLimit; part++) {
+    const stored = tables.get(uploadPartTable, [uploadId, part]);
+    if (stored === undefined) continue;
+    tables.delete(uploadPartTable, [uploadId, part]);
+    if (!isCommitted) for (const chunkId of stored.chunkIds) chunkIds.push(chunkId);
+  }
+  tables.delete(uploadTable, [uploadId]);
+  orderedRemove(tables, uploadExpirySet, uploadExpiryKey(upload.expiresAtMs, uploadId));
+  orderedRemove(tables, uploadsOfUserSet(upload.ownerId), uploadExpiryKey(upload.expiresAtMs, uploadId));
+  countUnfinished(tables, upload, -upload.storedBytes);
+  return chunkIds;
+}
+
+function countUnfinished(tables: Tables, { ownerId, isCounted }: UploadRecord, changeBytes: number): void {
+  if (!isCounted || changeBytes === 0) return;
+  const bytes = (tables.get(unfinishedTable, [ownerId])?.bytes ?? 0) + changeBytes;
+  if (bytes === 0) tables.delete(unfinishedTable, [ownerId]);
+  else tables.set(unfinishedTable, [ownerId], { bytes });
+}

@@ -1,0 +1,95 @@
+import { fromHex, must } from "@holdfast/base";
+import { idPart, textPart, uint32Part } from "../../store/key-codec.ts";
+import { blob, flag, later, listOf, optionalUint, record, text, uint } from "../../store/value-codec.ts";
+import { orderedFamily, type OrderedSet } from "../../store/ordered-index.ts";
+import { defineTable } from "../../store/tables.ts";
+import { oldestFirstKey } from "../../store/time-key.ts";
+
+/** An upload in parts. Users don't see it before the commit. */
+export interface UploadRecord {
+  readonly ownerId: number;
+  readonly parentId: number;
+  readonly name: string;
+  /** The announced size; 0 = unknown. */
+  readonly sizeBytes: number;
+  readonly partSizeBytes: number;
+  readonly conflict: number;
+  readonly expiresAtMs: number;
+  /** Number of stored parts. */
+  readonly partCount: number;
+  /** Highest stored part number + 1. */
+  readonly partLimit: number;
+  /** Total size of the stored parts. */
+  readonly storedBytes: number;
+  /** Modification time of the file, as given by the owner; 0 = not given. */
+  readonly modifiedAtMs: number;
+  /** See `StartUpload`. */
+  readonly ifVersionId?: number | undefined;
+  /** Its bytes are in `unfinishedTable`: it began at feature level 2 or later. */
+  readonly isCounted: boolean;
+}
+
+/** Uploads; key: upload id, 32 hex digits. */
+export const uploadTable = defineTable({
+  name: "upload",
+  tag: 0x0e,
+  keyParts: [textPart],
+  value: record<UploadRecord>({
+    ownerId: uint,
+    parentId: uint,
+    name: text,
+    sizeBytes: uint,
+    partSizeBytes: uint,
+    conflict: uint,
+    expiresAtMs: uint,
+    partCount: uint,
+    partLimit: uint,
+    storedBytes: uint,
+    modifiedAtMs: later(uint),
+    ifVersionId: later(optionalUint),
+    isCounted: later(flag),
+  }),
+});
+
+/** The bytes in an account's unfinished uploads; key: owner. There is no row for 0. */
+export const unfinishedTable = defineTable({
+  name: "unfinished",
+  tag: 0x1d,
+  keyParts: [idPart],
+  value: record<{ readonly bytes: number }>({ bytes: uint }),
+});
+
+/** A stored part. */
+export interface UploadPartRecord {
+  readonly chunkIds: readonly number[];
+  readonly lengthBytes: number;
+  readonly sha256: Uint8Array;
+  /** Undefined while unknown. */
+  readonly crc32: number | undefined;
+}
+
+/** Parts; key: upload id, part number from 0. */
+export const uploadPartTable = defineTable({
+  name: "uploadPart",
+  tag: 0x0f,
+  keyParts: [textPart, uint32Part],
+  value: record<UploadPartRecord>({
+    chunkIds: listOf(uint),
+    lengthBytes: uint,
+    sha256: blob,
+    crc32: later(optionalUint),
+  }),
+});
+
+/** All uploads by expiry time; keys by `uploadExpiryKey`. */
+export const uploadExpirySet: OrderedSet = { family: orderedFamily.uploadExpiry, group: 0 };
+
+/** An account's uploads, without those that were aborted; keys by `uploadExpiryKey`. Derived from `uploadTable`. */
+export function uploadsOfUserSet(ownerId: number): OrderedSet {
+  return { family: orderedFamily.uploadsOfUser, group: ownerId };
+}
+
+/** The expiry time, then the 16 bytes of the id. */
+export function uploadExpiryKey(expiresAtMs: number, uploadId: string): Uint8Array {
+  return oldestFirstKey(expiresAtMs, must(fromHex(uploadId), "an upload id is hex"));
+}

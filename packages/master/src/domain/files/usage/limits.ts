@@ -1,0 +1,83 @@
+import { refused } from "@holdfast/base";
+import { usersTable, type UserRecord } from "../../accounts/users/state.ts";
+import type { Refusal } from "../../kernel/decision.ts";
+import { orderedCount } from "../../store/ordered-index.ts";
+import { readCounter } from "../../kernel/state.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { uploadExpirySet, uploadsOfUserSet } from "../uploads/state.ts";
+import { folderSumsTable, trashSumsTable } from "./state.ts";
+
+/**
+ * By default an account may have an entry for each kB of its quota, within these bounds. An empty file counts for no
+ * quota, but takes room on every master.
+ */
+const defaultEntries = { quotaBytesEach: 1000, min: 1000, max: 5_000_000 } as const;
+const defaultUploadsMax = 1000;
+/** While the cluster has this many unfinished uploads, each account may only have `assuredUploads`. */
+export const clusterUploadsMax = 100_000;
+const assuredUploads = 16;
+
+/** How to find unfinished uploads; the end of a sentence that begins with "Cancel them". */
+export const whereUploadsAre = 'on the Storage page or with "holdfast uploads ls" and "holdfast uploads cancel"';
+
+/** See `holdfast.master.v1.AccountLimits`. */
+export interface AccountLimits {
+  readonly entryCount: number;
+  readonly entriesMax: number;
+  readonly uploadCount: number;
+  readonly uploadsMax: number;
+}
+
+type Refused = { readonly ok: false; readonly error: Refusal };
+
+/** What an account has and may have. Costs a few reads, however much that is. */
+export function limitsOf(tables: TableReader, userId: number, user: UserRecord): AccountLimits {
+  return {
+    entryCount: entryCountOf(tables, userId, user),
+    entriesMax: entriesMaxOf(user),
+    uploadCount: orderedCount(tables, uploadsOfUserSet(userId)),
+    uploadsMax: user.uploadsMax || defaultUploadsMax,
+  };
+}
+
+/** The refusal if an account would have too many files and folders with `moreCount` new ones; otherwise undefined. */
+export function checkEntryLimit(tables: TableReader, userId: number, moreCount: number): Refused | undefined {
+  const user = tables.get(usersTable, [userId]);
+  if (user === undefined) return undefined;
+  const entriesMax = entriesMaxOf(user);
+  // No account has more entries than the cluster has issued ids, which spares most uploads the counting.
+  if (readCounter(tables, "id:entry") + moreCount <= entriesMax) return undefined;
+  const entryCount = entryCountOf(tables, userId, user);
+  if (entryCount + moreCount <= entriesMax) return undefined;
+  const has = entryCount === entriesMax ? "has reached that" : `has ${entryCount}`;
+  const needs = moreCount === 1 ? "" : `, and this needs ${moreCount} more`;
+  return refused({
+    kind: "quotaExceeded",
+    message: `This account may have ${entriesMax} files and folders, with those in the trash. It ${has}${needs}. Nothing was added. Delete some and empty the trash, or ask an administrator for a higher limit.`,
+  });
+}
+
+/** The refusal if an account may not begin another upload in parts; otherwise undefined. */
+export function checkUploadLimit(tables: TableReader, userId: number): Refused | undefined {
+  const user = tables.get(usersTable, [userId]);
+  if (user === undefined) return undefined;
+  const { uploadCount, uploadsMax } = limitsOf(tables, userId, user);
+  const isCrowded = uploadCount >= assuredUploads && orderedCount(tables, uploadExpirySet) >= clusterUploadsMax;
+  if (uploadCount < uploadsMax && !isCrowded) return undefined;
+  const why = uploadCount < uploadsMax ? "the cluster has no room for more" : "may not have more";
+  return refused({
+    kind: "quotaExceeded",
+    message: `This account has ${uploadCount} unfinished upload${uploadCount === 1 ? "" : "s"}, and ${why}. This one was not begun. Cancel some ${whereUploadsAre}.`,
+  });
+}
+
+function entriesMaxOf({ entriesMax, quotaBytes }: UserRecord): number {
+  if (entriesMax > 0) return entriesMax;
+  const { quotaBytesEach, min, max } = defaultEntries;
+  return quotaBytes === 0 ? max : Math.min(max, Math.max(min, Math.floor(quotaBytes / quotaBytesEach)));
+}
+
+function entryCountOf(tables: TableReader, userId: number, { rootEntryId }: UserRecord): number {
+  const sums = [tables.get(folderSumsTable, [rootEntryId]), tables.get(trashSumsTable, [userId])];
+  return sums.reduce((count, one) => count + (one === undefined ? 0 : one.fileCount + one.folderCount), 0);
+}

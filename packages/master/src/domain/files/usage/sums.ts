@@ -1,0 +1,75 @@
+import { isGone } from "../entries/lookup.ts";
+import { entryKind, entryTable, type EntryRecord } from "../entries/state.ts";
+import { olderBytesOf, versionsOf } from "../entries/versions.ts";
+import { orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
+import type { TableReader, Tables } from "../../store/tables.ts";
+import { newestFirstKey } from "../../store/time-key.ts";
+import { folderSumsTable, largeFileBytesMin, largeFilesSet, trashSumsTable, type SumsRecord } from "./state.ts";
+
+/** Totals of nothing. */
+export const noSums: SumsRecord = { fileCount: 0, bytes: 0, oldBytes: 0, folderCount: 0 };
+
+/** Adds one total to another, or subtracts it. */
+export function addSums(one: SumsRecord, other: Partial<SumsRecord>, sign: 1 | -1 = 1): SumsRecord {
+  const { fileCount = 0, bytes = 0, oldBytes = 0, folderCount = 0 } = other;
+  // Before all sums were computed, more may be subtracted than was added.
+  return {
+    fileCount: Math.max(0, one.fileCount + sign * fileCount),
+    bytes: Math.max(0, one.bytes + sign * bytes),
+    oldBytes: Math.max(0, one.oldBytes + sign * oldBytes),
+    folderCount: Math.max(0, one.folderCount + sign * folderCount),
+  };
+}
+
+/** Totals of an entry: a file with its versions, or a folder with everything below it. */
+export function sumsOf(tables: TableReader, entryId: number, entry: EntryRecord): SumsRecord {
+  if (entry.kind === entryKind.folder)
+    return addSums(tables.get(folderSumsTable, [entryId]) ?? noSums, { folderCount: 1 });
+  const oldBytes = entry.versionCount < 2 ? 0 : olderBytesOf([...versionsOf(tables, entry)]);
+  return { fileCount: 1, bytes: entry.sizeBytes, oldBytes, folderCount: 0 };
+}
+
+/** Changes the totals of a folder, of all folders above it, and of the trash if they are in it. */
+export function addToFolders(tables: Tables, folderId: number, change: Partial<SumsRecord>, sign: 1 | -1 = 1): void {
+  if (isNothing(change)) return;
+  let folder: EntryRecord | undefined;
+  for (let id = folderId; id !== 0; id = folder?.parentId ?? 0) {
+    setSums(tables, folderSumsTable, id, addSums(tables.get(folderSumsTable, [id]) ?? noSums, change, sign));
+    folder = tables.get(entryTable, [id]);
+  }
+  if (folder !== undefined && folder.trashedAtMs > 0 && !isGone(tables, folder))
+    addToTrash(tables, folder.ownerId, change, sign);
+}
+
+/** Changes all totals that include a file. */
+export function addAboveFile(tables: Tables, file: EntryRecord, change: Partial<SumsRecord>, sign: 1 | -1 = 1): void {
+  if (file.trashedAtMs > 0) addToTrash(tables, file.ownerId, change, sign);
+  else addToFolders(tables, file.parentId, change, sign);
+}
+
+/** Changes the totals of a user's trash. */
+export function addToTrash(tables: Tables, ownerId: number, change: Partial<SumsRecord>, sign: 1 | -1 = 1): void {
+  setSums(tables, trashSumsTable, ownerId, addSums(tables.get(trashSumsTable, [ownerId]) ?? noSums, change, sign));
+}
+
+/** Stores totals. If they are zero, removes the row. */
+export function setSums(tables: Tables, table: typeof folderSumsTable, id: number, sums: SumsRecord): void {
+  if (isNothing(sums)) tables.delete(table, [id]);
+  else tables.set(table, [id], sums);
+}
+
+function isNothing({ fileCount = 0, bytes = 0, oldBytes = 0, folderCount = 0 }: Partial<SumsRecord>): boolean {
+  return fileCount === 0 && bytes === 0 && oldBytes === 0 && folderCount === 0;
+}
+
+/** Updates the index of large files after a change of size; 0 = the file was deleted. */
+export function noteFileSize(tables: Tables, entryId: number, entry: EntryRecord, sizeBytes: number): void {
+  const set = largeFilesSet(entry.ownerId);
+  if (entry.sizeBytes >= largeFileBytesMin) orderedRemove(tables, set, sizeKey(entry.sizeBytes, entryId));
+  if (sizeBytes >= largeFileBytesMin) orderedInsert(tables, set, sizeKey(sizeBytes, entryId));
+}
+
+/** Key in `largeFilesSet`: sorts the largest first. */
+export function sizeKey(sizeBytes: number, entryId: number): Uint8Array {
+  return newestFirstKey(sizeBytes, entryId);
+}

@@ -1,0 +1,84 @@
+import { chunkAvailability } from "../../cluster/chunks/availability.ts";
+import { chunkTable } from "../../cluster/chunks/tables.ts";
+import { contentOf } from "../content/content.ts";
+import type { DomainEvent } from "../../kernel/events.ts";
+import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
+import { purgeEvents, versionPurged } from "../entries/decide-purge.ts";
+import { lineageOf } from "../entries/lookup.ts";
+import { modificationTimeOf, readVersion, versionsOf } from "../entries/versions.ts";
+import { nextIds } from "../../kernel/state.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { discarded } from "../uploads/decide.ts";
+import { uploadTable } from "../uploads/state.ts";
+
+/** See `holdfast.fsck.v1.GiveUpRequest`. */
+export interface GiveUpRequest {
+  readonly versionIds: readonly number[];
+  readonly uploadChunkIds: readonly number[];
+  readonly includeAway: boolean;
+}
+
+/** The events, and the counts of `holdfast.fsck.v1.GiveUpResponse`. */
+export interface GivenUp {
+  readonly events: DomainEvent[];
+  deletedFileCount: number;
+  revertedFileCount: number;
+  olderVersionCount: number;
+  uploadCount: number;
+}
+
+/** Decides what `FsckService.GiveUp` does. It touches only what is named and still can't be read. */
+export function decideGiveUp(tables: TableReader, request: GiveUpRequest): GivenUp {
+  const given: GivenUp = {
+    events: [],
+    deletedFileCount: 0,
+    revertedFileCount: 0,
+    olderVersionCount: 0,
+    uploadCount: 0,
+  };
+  const isBeyondHope = (chunkId: number): boolean => {
+    const row = tables.get(chunkTable, [chunkId]);
+    const availability = row === undefined ? "readable" : chunkAvailability(tables, chunkId, row);
+    return availability === "lost" || (availability === "away" && request.includeAway);
+  };
+  const newVersionIds = nextIds(tables, "version", request.versionIds.length);
+  const entryIds = new Set(request.versionIds.map((versionId) => readVersion(tables, versionId)?.entryId ?? 0));
+  for (const entryId of entryIds) {
+    const [entry] = lineageOf(tables, entryId);
+    if (entry === undefined) continue;
+    const versions = [...versionsOf(tables, entry)];
+    const named = versions.filter(
+      (one) => request.versionIds.includes(one.versionId) && one.chunkIds.some(isBeyondHope),
+    );
+    if (named.some(({ versionId }) => versionId === entry.versionId)) {
+      const fallback = versions.findLast(({ chunkIds }) => !chunkIds.some(isBeyondHope));
+      if (fallback === undefined) {
+        given.events.push(...purgeEvents(tables, entryId, entry));
+        given.deletedFileCount++;
+        continue;
+      }
+      given.events.push({
+        kind: "versionCommitted",
+        entryId,
+        versionId: newVersionIds[given.revertedFileCount++] ?? 0,
+        ...contentOf(fallback),
+        // Its own date, so that a program with the newer content sees that this is older.
+        modifiedAtMs: modificationTimeOf(fallback),
+        authorId: fallback.authorId,
+        restoredVersionId: hasLevel(tables, featureLevels.integrity) ? fallback.versionId : undefined,
+      });
+    }
+    given.events.push(...named.map(versionPurged));
+    given.olderVersionCount += named.filter(({ versionId }) => versionId !== entry.versionId).length;
+  }
+  const uploadIds = request.uploadChunkIds
+    .filter(isBeyondHope)
+    .map((id) => tables.get(chunkTable, [id])?.holderUploadId);
+  for (const uploadId of new Set(uploadIds)) {
+    const upload = uploadId ? tables.get(uploadTable, [uploadId]) : undefined;
+    if (!uploadId || upload === undefined || upload.expiresAtMs === 0) continue;
+    given.events.push(discarded(tables, uploadId, upload));
+    given.uploadCount++;
+  }
+  return given;
+}

@@ -1,9 +1,0 @@
-import type { TableReader } from "../tables.ts";
-import { explainRemoval } from "./replacements.ts";
-import { listAllNodes, nodeIntent } from "./tables.ts";
-
-/** The removed nodes by uuid, with the reason why they are refused. */
-export function readRefusedNodes(tables: TableReader): ReadonlyMap<string, string> {
-  const removed = listAllNodes(tables).filter(({ intent }) => intent === nodeIntent.removed);
-  return new Map(removed.map((row) => [row.nodeUuid, explainRemoval(tables, row)]));
-}

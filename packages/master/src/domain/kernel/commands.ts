@@ -1,0 +1,18 @@
+import type { Command, CommandOutcome as WireOutcome } from "@holdfast/proto/master/v1/master";
+import type { CasesOf, PlainOf } from "@holdfast/proto/plain";
+import type { FleetCommand } from "../cluster/nodes/orders.ts";
+
+/**
+ * What can be asked for: the cases of `holdfast.master.v1.Command` as plain data. What each field means, and which refusals
+ * a command knows, is said in the proto.
+ */
+export type DomainCommand = Exclude<CasesOf<Command["command"]>, { readonly kind: "fleet" }> | FleetCommand;
+
+/** The command of a name. */
+export type CommandOf<K extends DomainCommand["kind"]> = Extract<DomainCommand, { readonly kind: K }>;
+
+/** A chunk that was written, with the proof. */
+export type WrittenChunk = CommandOf<"commitFile">["chunks"][number];
+
+/** Only the fields that the command names are set. */
+export type CommandOutcome = Partial<PlainOf<WireOutcome>>;

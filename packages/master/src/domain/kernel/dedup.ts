@@ -1,0 +1,97 @@
+import { idPart, textPart } from "../store/key-codec.ts";
+import { blob, later, optionalText, record, text, uint } from "../store/value-codec.ts";
+import type { EventBatch } from "./events.ts";
+import type { EvolveContext } from "./evolve-context.ts";
+import { featureLevels, hasLevel } from "./feature-level.ts";
+import { addToCounter, readCounter } from "./state.ts";
+import { defineTable, type TableReader, type Tables } from "../store/tables.ts";
+
+/** Maximum number of stored outcomes, give or take those of one batch. */
+export const dedupOutcomesMax = 100_000;
+/**
+ * While there are fewer, outcomes are kept at least this long, so that a retry within this time gets the first answer.
+ */
+export const dedupAgeMsMax = 24 * 3_600_000;
+/**
+ * So many of the newest outcomes are kept whatever their age. Otherwise a jump of the leader's clock could make a retry
+ * execute twice.
+ */
+export const dedupOutcomesMin = 10_000;
+/** Maximum number of outcomes deleted for each new one. More than one, so that the table shrinks when it is too large. */
+const prunedMax = 4;
+
+/** The outcome of a request. */
+export interface DedupRecord {
+  readonly index: number;
+  readonly atMs: number;
+  /** An encoded CommandOutcome. */
+  readonly outcome: Uint8Array;
+}
+
+/** Outcomes; key: request id. */
+export const dedupTable = defineTable({
+  name: "dedup",
+  tag: 0x10,
+  keyParts: [textPart],
+  value: record<DedupRecord>({ index: uint, atMs: uint, outcome: blob }),
+});
+
+interface RingRecord {
+  readonly requestId: string;
+  readonly atMs: number;
+  /** From feature level 2: the other requests of the batch, separated by spaces. They take the next numbers. */
+  readonly furtherIds?: string | undefined;
+}
+
+/** Request ids in the order of their arrival; key: a running number. */
+export const dedupRingTable = defineTable({
+  name: "dedupRing",
+  tag: 0x11,
+  keyParts: [idPart],
+  value: record<RingRecord>({ requestId: text, atMs: uint, furtherIds: later(optionalText) }),
+});
+
+/** The stored outcome of a request, if it was not deleted yet. */
+export function findOutcome(tables: TableReader, requestId: string): DedupRecord | undefined {
+  return tables.get(dedupTable, [requestId]);
+}
+
+/** Stores the outcomes of a batch for retries, and deletes the oldest ones. */
+export function evolveDedup(tables: Tables, batch: EventBatch, context: EvolveContext): void {
+  if (batch.requestId === "") return;
+  const { atMs } = batch;
+  const kept = [batch, ...(batch.furtherOutcomes ?? [])];
+  const start = readCounter(tables, "dedup:next");
+  const isOneRow = kept.length > 1 && hasLevel(tables, featureLevels.compactRows);
+  for (const [position, { requestId, outcome }] of kept.entries()) {
+    tables.set(dedupTable, [requestId], { index: context.index, atMs, outcome });
+    if (!isOneRow) tables.set(dedupRingTable, [start + position], { requestId, atMs });
+  }
+  if (isOneRow) {
+    const furtherIds = kept
+      .slice(1)
+      .map(({ requestId }) => requestId)
+      .join(" ");
+    tables.set(dedupRingTable, [start], { requestId: batch.requestId, atMs, furtherIds });
+  }
+  addToCounter(tables, "dedup:next", kept.length);
+  prune(tables, start + kept.length, atMs, prunedMax * kept.length);
+}
+
+function prune(tables: Tables, next: number, atMs: number, countMax: number): void {
+  const first = readCounter(tables, "dedup:first");
+  let at = first;
+  while (at < next && at - first < countMax) {
+    const oldest = tables.get(dedupRingTable, [at]);
+    const furtherIds = oldest?.furtherIds?.split(" ") ?? [];
+    // Counted from the last request of the row, because all of them go together.
+    const keptCount = next - at - furtherIds.length;
+    const isOld = oldest !== undefined && keptCount > dedupOutcomesMin && oldest.atMs + dedupAgeMsMax < atMs;
+    if (oldest !== undefined && !isOld && keptCount <= dedupOutcomesMax) break;
+    if (oldest !== undefined) tables.delete(dedupTable, [oldest.requestId]);
+    for (const requestId of furtherIds) tables.delete(dedupTable, [requestId]);
+    tables.delete(dedupRingTable, [at]);
+    at += 1 + furtherIds.length;
+  }
+  if (at > first) addToCounter(tables, "dedup:first", at - first);
+}

@@ -1,0 +1,41 @@
+import { refused } from "@holdfast/base";
+import type { Refusal } from "./decision.ts";
+import type { EventOf } from "./events.ts";
+import { counterTable, readCounter } from "./state.ts";
+import type { TableReader, Tables } from "../store/tables.ts";
+
+export { featureLevels, newestFeatureLevel } from "@holdfast/base";
+
+const counter = "featureLevel";
+
+/** The level that the cluster has reached. */
+export function readLevel(tables: TableReader): number {
+  return readCounter(tables, counter);
+}
+
+/** The event that leads to a level; none if the cluster has it, because the level never falls. */
+export function eventsToReach(tables: TableReader, level: number): readonly EventOf<"featureLevelRaised">[] {
+  return hasLevel(tables, level) ? [] : [{ kind: "featureLevelRaised", level }];
+}
+
+/** Whether the events of a level may be written. */
+export function hasLevel(tables: TableReader, level: number): boolean {
+  return readLevel(tables) >= level;
+}
+
+/** The refusal of a command that needs a level which the cluster has not reached; otherwise undefined. */
+export function levelFault(
+  tables: TableReader,
+  level: number,
+): { readonly ok: false; readonly error: Refusal } | undefined {
+  if (hasLevel(tables, level)) return undefined;
+  return refused({
+    kind: "precondition",
+    message: "This works once every machine of the cluster has been upgraded. Nothing was changed.",
+  });
+}
+
+/** Stores the level. */
+export function evolveFeatureLevelRaised(tables: Tables, { level }: EventOf<"featureLevelRaised">): void {
+  tables.set(counterTable, [counter], { value: level });
+}

@@ -1,0 +1,143 @@
+import { assert } from "@holdfast/base";
+import { idPart, textPart } from "../store/key-codec.ts";
+import { blob, flag, record, text, uint } from "../store/value-codec.ts";
+import { defineTable, type TableReader, type Tables } from "../store/tables.ts";
+
+/** The cluster's fixed properties, and the wanted number of copies. */
+export interface ClusterRecord {
+  readonly clusterId: string;
+  readonly chunkSizeBytes: number;
+  readonly replication: number;
+}
+
+/** Up to where the tables contain the log. */
+export interface ProgressRecord {
+  /** Index of the last applied entry. */
+  readonly appliedIndex: number;
+  /** Leader time of that entry's batch. */
+  readonly atMs: number;
+  /** See `nextStateHash`. Equal on all masters at the same index. */
+  readonly stateHash: Uint8Array;
+  /** Term and sequence number of the last batch that was not void. */
+  readonly leadTerm: number;
+  readonly leadSequence: number;
+}
+
+/** One row; absent before the first event. */
+export const clusterTable = defineTable({
+  name: "cluster",
+  tag: 0x01,
+  keyParts: [],
+  value: record<ClusterRecord>({ clusterId: text, chunkSizeBytes: uint, replication: uint }),
+});
+
+/** One row. The state machine writes it with every entry; `evolve` does not. */
+export const progressTable = defineTable({
+  name: "progress",
+  tag: 0x02,
+  keyParts: [],
+  value: record<ProgressRecord>({
+    appliedIndex: uint,
+    atMs: uint,
+    stateHash: blob,
+    leadTerm: uint,
+    leadSequence: uint,
+  }),
+});
+
+/** Which automatic work an administrator has paused or allowed. */
+export interface HousekeepingRecord {
+  readonly isBalancePaused: boolean;
+  readonly isRepairPaused: boolean;
+  readonly isMassLossAccepted: boolean;
+}
+
+/** One row; absent before the first change. Use `readHousekeeping`. */
+export const housekeepingTable = defineTable({
+  name: "housekeeping",
+  tag: 0x12,
+  keyParts: [],
+  value: record<HousekeepingRecord>({ isBalancePaused: flag, isRepairPaused: flag, isMassLossAccepted: flag }),
+});
+
+/** The current settings. */
+export function readHousekeeping(tables: TableReader): HousekeepingRecord {
+  return (
+    tables.get(housekeepingTable, []) ?? { isBalancePaused: false, isRepairPaused: false, isMassLossAccepted: false }
+  );
+}
+
+/** Numbers by name: the last issued id of each kind, and cluster-wide counts. */
+export const counterTable = defineTable({
+  name: "counter",
+  tag: 0x03,
+  keyParts: [textPart],
+  value: record<{ readonly value: number }>({ value: uint }),
+});
+
+/** Storage used by an account, including old versions and the trash. */
+export interface UsageRecord {
+  readonly fileCount: number;
+  readonly bytes: number;
+}
+/** By account; account 0 has the total of the cluster. */
+export const usageTable = defineTable({
+  name: "usage",
+  tag: 0x04,
+  keyParts: [idPart],
+  value: record<UsageRecord>({ fileCount: uint, bytes: uint }),
+});
+
+/** Counter with `ClusterRecovered.idFloor` of the last recovery; 0 = there was none. */
+export const idFloorCounter = "recovery:idFloor";
+
+/** Kinds of ids that the log issues. Each kind starts at 1. */
+export type IdKind =
+  | "entry"
+  | "version"
+  | "user"
+  | "chunk"
+  | "grant"
+  | "node"
+  | "joinToken"
+  | "drill"
+  | "message"
+  | "machine"
+  | "master";
+
+/** The value of a counter; 0 if it was never set. */
+export function readCounter(tables: TableReader, name: string): number {
+  return tables.get(counterTable, [name])?.value ?? 0;
+}
+
+/** Adds to a counter. */
+export function addToCounter(tables: Tables, name: string, amount: number): void {
+  const value = readCounter(tables, name) + amount;
+  assert(value >= 0, `the count of ${name} is never negative`);
+  tables.set(counterTable, [name], { value });
+}
+
+/** The next free ids of a kind. Used by `decide`, which puts them into events; `evolve` records them with `noteId`. */
+export function nextIds(tables: TableReader, kind: IdKind, count = 1): readonly number[] {
+  const last = readCounter(tables, `id:${kind}`);
+  return Array.from({ length: count }, (_, index) => last + 1 + index);
+}
+
+/** Records that an id is used, so that it is never issued again. Called by `evolve`. */
+export function noteId(tables: Tables, kind: IdKind, id: number): void {
+  if (id > readCounter(tables, `id:${kind}`)) tables.set(counterTable, [`id:${kind}`], { value: id });
+}
+
+/** Adds to the usage of an account and of the cluster. */
+export function addToUsage(
+  tables: Tables,
+  ownerId: number,
+  change: { readonly files: number; readonly bytes: number },
+): void {
+  for (const key of [ownerId, 0]) {
+    const usage = tables.get(usageTable, [key]) ?? { fileCount: 0, bytes: 0 };
+    const next = { fileCount: usage.fileCount + change.files, bytes: usage.bytes + change.bytes };
+    assert(next.fileCount >= 0 && next.bytes >= 0, "usage is never negative");
+    tables.set(usageTable, [key], next);
+  }
+}

@@ -1,0 +1,105 @@
+import { assert, ByteReader, ByteWriter } from "@holdfast/base";
+import type { KeyPart } from "./key-codec.ts";
+import type { ValueCodec } from "./value-codec.ts";
+
+/**
+ * The tables that `decide` reads and `evolve` writes, as a synchronous key-value store of bytes. A key consists of the
+ * table's tag and the key's parts, encoded so that bytes sort in the order of the table. Ranges of tags: 0x01-0x1f
+ * files, accounts, uploads, cluster; 0x20-0x2f chunks; 0x30-0x3f nodes; 0x40-0x4f rows that are derived from others;
+ * 0x50-0x5f signing in; 0x60-0x7f projections, which `evolve` does not use.
+ */
+export interface ByteView {
+  get(key: Uint8Array): Uint8Array | undefined;
+}
+
+/** A `ByteView` that can be changed. `get` sees changes at once. */
+export interface MutableByteView extends ByteView {
+  set(key: Uint8Array, value: Uint8Array): void;
+  delete(key: Uint8Array): void;
+}
+
+/** Describes a table: its keys and how rows are encoded. */
+export interface Table<K extends readonly unknown[], V> {
+  readonly name: string;
+  readonly tag: number;
+  readonly keyParts: { readonly [I in keyof K]: KeyPart<K[I]> };
+  readonly value: ValueCodec<V>;
+}
+
+/** Tables from here to 0x4f contain rows derived from others, which masters don't compare. */
+export const firstDerivedTag = 0x40;
+const lastDerivedTag = 0x4f;
+
+/**
+ * Whether a row is derived from others. Keys of ordered sets have their family after the tag; families from
+ * `firstDerivedTag` on are derived.
+ */
+export function isDerivedKey(key: Uint8Array): boolean {
+  const [tag = 0, family = 0] = key;
+  const kind = tag === orderedNodeTag || tag === orderedCursorTag ? family : tag;
+  return kind >= firstDerivedTag && kind <= lastDerivedTag;
+}
+
+/** Tag of the table with the nodes of ordered sets. */
+export const orderedNodeTag = 0x05;
+/** Tag of the table with the highest node number of each ordered set. */
+export const orderedCursorTag = 0x06;
+
+/** Declares a table. The types of key and value are inferred. */
+export function defineTable<const K extends readonly unknown[], V>(table: Table<K, V>): Table<K, V> {
+  assert(table.tag > 0 && table.tag < 0x80, "a table's tag is one byte below 0x80");
+  return table;
+}
+
+// One buffer for all keys, because millions of them are created.
+const keyWriter = new ByteWriter(1024);
+
+/** The key of a row. With fewer parts, the common prefix of all matching rows. */
+export function tableKey<K extends readonly unknown[], V>(table: Table<K, V>, parts: Partial<K>): Uint8Array {
+  keyWriter.restart();
+  keyWriter.byte(table.tag);
+  const codecs: readonly KeyPart<unknown>[] = table.keyParts;
+  const values: readonly unknown[] = parts as readonly unknown[];
+  for (let index = 0; index < values.length; index++) codecs[index]?.write(values[index], keyWriter);
+  return keyWriter.take();
+}
+
+/** Decodes a key made by `tableKey`. */
+export function parseTableKey<K extends readonly unknown[], V>(table: Table<K, V>, key: Uint8Array): K {
+  const reader = new ByteReader(key);
+  assert(reader.byte() === table.tag, "a key belongs to the table that parses it");
+  const codecs: readonly KeyPart<unknown>[] = table.keyParts;
+  const parts = codecs.map((codec) => codec.read(reader));
+  assert(!reader.isFailed, "a key has all of its parts");
+  return parts as unknown as K;
+}
+
+/** Typed read access, used by `decide` and queries. */
+export interface TableReader {
+  get<K extends readonly unknown[], V>(table: Table<K, V>, key: K): V | undefined;
+}
+
+/** Typed write access, used by `evolve`. */
+export interface Tables extends TableReader {
+  set<K extends readonly unknown[], V>(table: Table<K, V>, key: K, value: V): void;
+  delete<K extends readonly unknown[], V>(table: Table<K, V>, key: K): void;
+}
+
+/** Typed read access to a byte view. */
+export function readerOf(view: ByteView): TableReader {
+  return {
+    get: (table, key) => {
+      const bytes = view.get(tableKey(table, key));
+      return bytes === undefined ? undefined : table.value.decode(bytes);
+    },
+  };
+}
+
+/** Typed read and write access to a byte view. */
+export function tablesOf(view: MutableByteView): Tables {
+  return {
+    ...readerOf(view),
+    set: (table, key, value) => view.set(tableKey(table, key), table.value.encode(value)),
+    delete: (table, key) => view.delete(tableKey(table, key)),
+  };
+}
