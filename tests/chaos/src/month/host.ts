@@ -8,6 +8,9 @@ import type { SmallDisk } from "../cluster/small-disk.ts";
 
 export const repository = path.resolve(import.meta.dirname, "../../../..");
 
+/** A line that is still running then was not meant to go on, such as a start that should have been refused. */
+const lineMsMax = 300_000;
+
 interface Started {
   readonly child: ChildProcess;
   readonly exited: Promise<number>;
@@ -45,7 +48,8 @@ export class Host {
   /** Types a line and waits for its end. Throws unless it ends with `code`. */
   async run(line: string, code = 0): Promise<Pick<Started, "stdout" | "output">> {
     const started = this.#type(line);
-    const ended = await started.exited;
+    const limit = setTimeout(() => started.child.kill("SIGTERM"), lineMsMax);
+    const ended = await started.exited.finally(() => clearTimeout(limit));
     if (ended !== code) throw new Error(`${this.name}: ${line} ended with ${ended}:\n${started.output}`);
     return started;
   }

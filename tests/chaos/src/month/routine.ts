@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
+import { globSync } from "node:fs";
 import { copyFile, cp, mkdir, readFile, rm, symlink, writeFile } from "node:fs/promises";
-import { testUser } from "@holdfast/tests-conformance";
+import { testUser, waitFor } from "@holdfast/tests-conformance";
 import { runCommand } from "../cluster/run-command.ts";
 import { repository } from "./host.ts";
 import type { Site } from "./site.ts";
@@ -129,19 +130,25 @@ export function endCertificate(site: Site): Promise<Experience> {
 }
 
 /** The next version is this one with a higher number and a newer format of the data. */
+/** What makes a copy of this checkout version 99, with a feature level and a data format of its own. */
+const changesOfNextVersion = [
+  ["package.json", /(?<="version": ")\d+/, "99"],
+  ["packages/base/src/feature-levels.ts", /(?<=featureLevels = \{)/, " next: 99,"],
+  ["packages/master/src/data-format/data-format.ts", /(?<=formatsOfLevels: .* = \{)/, " next: 99,"],
+  ["packages/master/src/data-format/data-format.ts", /(?<=dataFormat = )\d+/, "99"],
+  ["packages/supervisor/src/data-directory.ts", /(?<=formatNewest = )\d+/, "99"],
+] as const;
+
 export async function upgrade(site: Site): Promise<Experience> {
   const next = site.hosts.laptop.path("next");
   await mkdir(next);
   for (const name of ["packages", "package.json", "pnpm-lock.yaml"])
     await cp(`${repository}/${name}`, `${next}/${name}`, { recursive: true, verbatimSymlinks: true });
   await symlink(`${repository}/node_modules`, `${next}/node_modules`);
-  for (const name of [
-    "package.json",
-    "packages/master/src/data-format/data-format.ts",
-    "packages/supervisor/src/data-directory.ts",
-  ]) {
-    const text = await readFile(`${next}/${name}`, "utf8");
-    await writeFile(`${next}/${name}`, text.replace(/(?<="version": "|dataFormat = |formatNewest = )\d+/, "99"));
+  for (const [name, place, text] of changesOfNextVersion) {
+    const before = await readFile(`${next}/${name}`, "utf8");
+    assert.match(before, place);
+    await writeFile(`${next}/${name}`, before.replace(place, text));
   }
   return site.users.during(async () => {
     for (const host of site.servers) {
@@ -153,6 +160,11 @@ export async function upgrade(site: Site): Promise<Experience> {
       await site.untilAnyCanFail();
     }
     const { cellar } = site.hosts;
+    // Until the leader has raised the feature level there is a way back.
+    await waitFor("the data format of the next version", async () => {
+      const files = globSync(cellar.path("data/master-*/projections.current"));
+      return (await Promise.all(files.map((file) => readFile(file, "utf8")))).join().includes(" format 99 ");
+    });
     await cellar.stop();
     cellar.checkout = repository;
     assert.match((await cellar.run("npx holdfast join", 1)).output, /written by a newer version/);
