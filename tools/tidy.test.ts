@@ -59,6 +59,9 @@ describe("tidy: each rule bites", () => {
     expect(imports("services/fleet/a.ts", "../../observed/b.ts")).toEqual([]);
     expect(imports("services/fleet/a.ts", "../command-service.ts")).toEqual([]);
     expect(imports("server.ts", "./services/a.ts")).toEqual([]);
+    expect(imports("domain/files/zip/a.ts", "../../accounts/users/b.ts")[0]).toContain("files may not import accounts");
+    expect(imports("domain/kernel/a.ts", "../features.ts")[0]).toContain("kernel may not import .,");
+    expect(imports("domain/files/zip/a.ts", "../entries/b.ts")).toEqual([]);
   });
   it("refuses long files, vague names and exports without a docstring", () => {
     expect(messages("packages/rpc/src/a.ts", "\n".repeat(500))[0]).toContain("the limit is 400");

@@ -28,8 +28,8 @@ const arrows: Readonly<Record<string, readonly string[]>> = {
 };
 
 /**
- * Folders of a package's `src/`, lowest first: each may import those before it. "." stands for the files beside them; where
- * it is missing, these files are free.
+ * Folders of a package's `src/`, or of a folder in it, lowest first: each may import those before it. "." stands for the
+ * files beside them; where it is missing, these files are free.
  */
 const layers: Readonly<Record<string, readonly string[]>> = {
   master: [
@@ -50,6 +50,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
     "recovery",
     ".",
   ],
+  "master/domain": ["store", "kernel", "cluster", "files", "accounts", "."],
   chunkserver: [
     "store",
     "measure",
@@ -226,14 +227,17 @@ function checkArrow(file: string, line: string): string | undefined {
 function checkLayer(file: string, line: string): string | undefined {
   const [, packageName = "", inside = ""] = /^packages\/([^/]+)\/src\/(.+)$/.exec(file) ?? [];
   const target = /\bfrom "(\.[^"]+)"/.exec(line)?.[1];
-  const order = layers[packageName];
-  if (order === undefined || target === undefined || isTest(file) || inside.includes("testing/")) return undefined;
-  const folderOf = (name: string): string => (name.includes("/") ? (name.split("/")[0] ?? "") : ".");
-  const from = folderOf(inside);
-  const to = folderOf(path.posix.join(path.posix.dirname(inside), target));
-  if (from === to || (!order.includes(".") && (from === "." || to === "."))) return undefined;
+  if (target === undefined || isTest(file) || inside.includes("testing/")) return undefined;
+  return checkLayerIn(packageName, inside.split("/"), path.posix.join(path.posix.dirname(inside), target).split("/"));
+}
+
+function checkLayerIn(place: string, fromPath: readonly string[], toPath: readonly string[]): string | undefined {
+  const order = layers[place];
+  const [from = ".", to = "."] = [fromPath, toPath].map((parts) => (parts.length > 1 ? parts[0] : "."));
+  if (order === undefined || (!order.includes(".") && (from === "." || to === "."))) return undefined;
+  if (from === to) return checkLayerIn(`${place}/${from}`, fromPath.slice(1), toPath.slice(1));
   const unknown = [from, to].find((folder) => !order.includes(folder));
-  if (unknown !== undefined) return `${unknown} has no place in the layers of ${packageName} (tools/tidy.ts)`;
+  if (unknown !== undefined) return `${unknown} has no place in the layers of ${place} (tools/tidy.ts)`;
   if (order.indexOf(to) < order.indexOf(from)) return undefined;
   return `${from} may not import ${to}, which is above it (layers in tools/tidy.ts)`;
 }

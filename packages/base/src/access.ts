@@ -1,9 +1,18 @@
 /** Who asks. */
 export type Principal =
-  /** `folderId`: an app password's only folder; 0 = all of the account's files. */
-  | { readonly kind: "account"; readonly userId: number; readonly folderId: number }
+  | AccountPrincipal
   | { readonly kind: "link"; readonly entryId: number; readonly role: "viewer" | "uploader" }
   | { readonly kind: "cluster" };
+
+/** A person, or a program with one of their app passwords. */
+export interface AccountPrincipal {
+  readonly kind: "account";
+  readonly userId: number;
+  /** An app password's only folder; 0 = all of the account's files. */
+  readonly folderId: number;
+  /** Set for a restricted app password, one that may not delete permanently. */
+  readonly appPasswordId?: number | undefined;
+}
 
 /** `add` puts something into a folder. `change` renames, moves, replaces, deletes or restores the entry itself. */
 export type Action = "read" | "add" | "change";
@@ -41,7 +50,7 @@ export function judgeAccess(principal: Principal, action: Action, target: Access
 }
 
 /** An account as a principal. */
-export function asAccount(userId: number, folderId = 0): Principal {
+export function asAccount(userId: number, folderId = 0): AccountPrincipal {
   return { kind: "account", userId, folderId };
 }
 

@@ -1,5 +1,5 @@
 export { asAccount, judgeAccess, mayUseOwn } from "./access.ts";
-export type { AccessTarget, Action, Principal } from "./access.ts";
+export type { AccessTarget, AccountPrincipal, Action, Principal } from "./access.ts";
 export { joinAddress, splitAddress } from "./address.ts";
 export { assert, AssertionError, exhaustive, must } from "./assert.ts";
 export { AsyncQueue } from "./async-queue.ts";
@@ -41,6 +41,7 @@ export { decodeJoinToken, encodeJoinToken, joinTokenPrefix, isOnLoopback } from 
 export type { JoinToken } from "./join-token.ts";
 export { listWords } from "./list-words.ts";
 export { keptModifiedAtMs, modifiedAtFault } from "./modification-time.ts";
+export { checkName, nameBytesMax, normaliseName } from "./name.ts";
 export { nameCollisionKey, portableName } from "./portable-name.ts";
 export { ok, refused } from "./result.ts";
 export type { Result } from "./result.ts";

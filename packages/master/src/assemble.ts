@@ -1,86 +1,41 @@
 import { masterReserveBytesDefault } from "@holdfast/base";
-import type { Logger } from "@holdfast/observability";
-import { resolveSettings, type RaftNode } from "@holdfast/raft";
-import type { Network } from "@holdfast/rpc";
-import type { KeyValueStore } from "@holdfast/runtime";
-import type { CopySetIndex } from "./application/copy-set-index.ts";
+import { resolveSettings } from "@holdfast/raft";
 import { CommandHandler } from "./application/command-handler.ts";
-import { FreedSpace } from "./application/freed-space.ts";
 import { readProgress } from "./application/fold-entry.ts";
+import { FreedSpace } from "./application/freed-space.ts";
 import { LogClock } from "./application/log-clock.ts";
 import { ReadGate } from "./application/read-gate.ts";
-import type { NodeDigests } from "./application/node-digests.ts";
-import type { PackIndex } from "./application/pack-index.ts";
-import type { StateHashes } from "./application/state-hashes.ts";
-import type { ProjectionsStateMachine } from "./application/state-machine.ts";
-import { noteRepair, type StoredTables } from "./application/stored-tables.ts";
+import { noteRepair } from "./application/stored-tables.ts";
 import { StateAuditor } from "./audit/state-auditor.ts";
 import { TableUpkeep } from "./audit/table-upkeep.ts";
 import { ClockComparison } from "./clocks/clock-comparison.ts";
 import { ClusterClock } from "./clocks/cluster-clock.ts";
-import type { MasterConfig } from "./config.ts";
 import { ControllerRunner } from "./controllers/controller.ts";
 import { createControllers } from "./controllers/create-controllers.ts";
 import { FleetProgress } from "./controllers/fleet-progress.ts";
 import { presetInForce, type PresetInForce } from "./controllers/preset-in-force.ts";
-import { ReplicaSearch } from "./controllers/replica-search/replica-search.ts";
 import { RepairProgress } from "./controllers/repair/progress.ts";
-import { planInPlace, type InPlacePlan } from "./domain/files/content/in-place.ts";
-import { readerOf, type TableReader } from "./domain/store/tables.ts";
-import { feedApplied } from "./feed-applied.ts";
+import { ReplicaSearch } from "./controllers/replica-search/replica-search.ts";
 import { DiskGuard } from "./disk-guard.ts";
-import { ChangeFeed } from "./projections/change-feed.ts";
-import type { NameIndex } from "./projections/search/name-index.ts";
-import { createCommandService } from "./services/command-service.ts";
-import type { RecentHistory } from "./history/recent-history.ts";
+import { planInPlace } from "./domain/files/content/in-place.ts";
+import { readerOf } from "./domain/store/tables.ts";
+import { feedApplied } from "./feed-applied.ts";
 import { keepHistory } from "./history/keep-history.ts";
-import { createFleet, type Fleet } from "./services/fleet-service.ts";
+import { listMembers, masterNames } from "./master-names.ts";
 import { FleetObserver } from "./observed/fleet-observer.ts";
-import { createJoinGate } from "./services/fleet/join-gate.ts";
 import { leadershipOf } from "./observed/leadership.ts";
+import { MachineObserver } from "./observed/machine-observer.ts";
+import type { Common, Core, Parts } from "./parts.ts";
+import { ChangeFeed } from "./projections/change-feed.ts";
+import { createQueryServices, viewMasters } from "./query-services.ts";
+import { createBackupService } from "./services/backup-service.ts";
+import { createCommandService } from "./services/command-service.ts";
+import { createFleet } from "./services/fleet-service.ts";
+import { createJoinGate } from "./services/fleet/join-gate.ts";
 import { createFsckService } from "./services/fsck-service.ts";
 import { createJoinService } from "./services/join-service.ts";
-import { createBackupService } from "./services/backup-service.ts";
-import { MachineObserver } from "./observed/machine-observer.ts";
 import { createMachineService } from "./services/machine-service.ts";
 import { createWatchService } from "./services/watch-service.ts";
-import { createQueryServices, viewMasters } from "./query-services.ts";
-import type { MasterPorts } from "./server.ts";
-import { listMembers, masterNames } from "./master-names.ts";
-
-/** The opened log and tables of a master, before it serves anything. */
-export interface Core {
-  readonly config: MasterConfig;
-  readonly ports: MasterPorts;
-  readonly tables: StoredTables;
-  /** The tables behind their cache; all reads and writes go through it. */
-  readonly store: KeyValueStore;
-  readonly copySets: CopySetIndex;
-  readonly digests: NodeDigests;
-  readonly packs: PackIndex;
-  readonly hashes: StateHashes;
-  readonly names: NameIndex;
-  readonly stateMachine: ProjectionsStateMachine;
-  readonly raft: RaftNode;
-}
-
-/** The components of a master. */
-export interface Parts {
-  readonly services: Parameters<Network["listen"]>[1];
-  readonly controllers: ControllerRunner;
-  readonly fleet: Fleet;
-  readonly feed: ChangeFeed;
-  readonly observer: FleetObserver;
-  readonly machines: MachineObserver;
-  readonly guard: DiskGuard;
-  readonly history: RecentHistory;
-  readonly auditor: StateAuditor;
-  readonly upkeep: TableUpkeep;
-  readonly clocks: ClockComparison;
-  /** See `Master.failed`. */
-  readonly health: { failure?: string };
-  readonly logger: Logger;
-}
 
 /** Creates the components and connects them. Starts nothing. */
 export function assemble(core: Core): Parts {
@@ -152,22 +107,6 @@ export function assemble(core: Core): Parts {
     health: {},
     logger,
   };
-}
-
-/** Objects that services and controllers share. */
-export interface Common {
-  readonly clusterClock: ClusterClock;
-  readonly clock: LogClock;
-  /** By the applied tables, or by those given. */
-  readonly preset: (tables?: TableReader) => PresetInForce;
-  readonly leadership: ReturnType<typeof leadershipOf>;
-  readonly observer: FleetObserver;
-  readonly machines: MachineObserver;
-  readonly writeCopiesMin: number;
-  readonly submitter: CommandHandler;
-  readonly gate: ReadGate;
-  /** What compaction can do now for nodes that are low on space, without the packs to skip. */
-  readonly planInPlace: (skippedPackIds?: readonly number[]) => InPlacePlan;
 }
 
 function createCommon({ config, ports, store, packs, stateMachine, raft }: Core): Common {

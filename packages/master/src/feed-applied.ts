@@ -2,18 +2,16 @@ import type { Metrics } from "@holdfast/observability";
 import type { KeyValueStore } from "@holdfast/runtime";
 import { readProgress } from "./application/fold-entry.ts";
 import type { ProjectionsStateMachine } from "./application/state-machine.ts";
-import { drillTable } from "./domain/cluster/nodes/drills.ts";
 import { readRefusedNodes } from "./domain/cluster/nodes/refused-nodes.ts";
 import { nodeTable } from "./domain/cluster/nodes/tables.ts";
 import { readerOf } from "./domain/store/tables.ts";
+import type { FleetObserver } from "./observed/fleet-observer.ts";
+import type { Leadership } from "./observed/leadership.ts";
+import { nodeToWire } from "./observed/node-to-wire.ts";
 import { changesOf } from "./projections/change-feed-changes.ts";
 import type { ChangeFeed } from "./projections/change-feed.ts";
 import { eventCounter } from "./projections/event-counter.ts";
 import type { Fleet } from "./services/fleet-service.ts";
-import type { FleetObserver } from "./observed/fleet-observer.ts";
-import type { Leadership } from "./observed/leadership.ts";
-import { nodeToWire } from "./observed/node-to-wire.ts";
-import { readWireEntry } from "./domain/files/entries/entry-message.ts";
 
 export interface FeedAppliedOptions {
   readonly stateMachine: ProjectionsStateMachine;
@@ -39,15 +37,9 @@ export function feedApplied(options: FeedAppliedOptions): void {
   stateMachine.onApplied((batch) => {
     for (const event of batch.events) countEvent(event);
     if (batch.events.some(({ kind }) => kind === "nodeRemoved")) options.refuseNodes(readRefusedNodes(batch.tables));
-    const changes = changesOf(batch, {
-      entry: (entryId) => readWireEntry(batch.tables, entryId),
-      nodeOfDrill: (drillId) => batch.tables.get(drillTable, [drillId])?.nodeId,
-      node: (nodeId) => {
-        const row = batch.tables.get(nodeTable, [nodeId]);
-        return row === undefined
-          ? undefined
-          : nodeToWire(row, batch.tables, leadership.isReady() ? observer : undefined);
-      },
+    const changes = changesOf(batch, (nodeId) => {
+      const row = batch.tables.get(nodeTable, [nodeId]);
+      return row === undefined ? undefined : nodeToWire(row, batch.tables, leadership.isReady() ? observer : undefined);
     });
     feed.publish({ index: batch.index, atMs: batch.atMs, changes });
     fleet.onApplied(batch);

@@ -5,4 +5,6 @@ export { presets } from "./controllers/presets.ts";
 export type { Preset } from "./controllers/presets.ts";
 export type { DomainEvent } from "./domain/kernel/events.ts";
 export { buildMaster } from "./server.ts";
-export type { Master, MasterPorts, MasterReadiness } from "./server.ts";
+export type { Master, MasterReadiness } from "./server.ts";
+
+export type { MasterPorts } from "./parts.ts";

@@ -1,25 +1,25 @@
 import { HoldfastError } from "@holdfast/base";
+import { readProgress } from "./application/fold-entry.ts";
 import type { ClockComparison } from "./clocks/clock-comparison.ts";
-import { createClusterStatus, type ClusterStatus } from "./services/cluster-status.ts";
 import type { FleetProgress } from "./controllers/fleet-progress.ts";
 import type { RepairProgress } from "./controllers/repair/progress.ts";
+import type { DiskGuard } from "./disk-guard.ts";
+import { unreadableSets } from "./domain/cluster/chunks/availability.ts";
 import { placementNodes } from "./domain/cluster/nodes/placement-nodes.ts";
 import { roomForFiles } from "./domain/cluster/nodes/room.ts";
-import { unreadableSets } from "./domain/cluster/chunks/availability.ts";
 import { clusterTable } from "./domain/kernel/state.ts";
+import { readerOf } from "./domain/store/tables.ts";
 import type { RecentHistory } from "./history/recent-history.ts";
+import { masterNames } from "./master-names.ts";
+import type { Common, Core, Parts } from "./parts.ts";
 import { cached } from "./services/cached.ts";
+import { createClusterStatus, type ClusterStatus } from "./services/cluster-status.ts";
 import { createFleetQueryService } from "./services/fleet-query-service.ts";
 import { createPlaceRanker } from "./services/fleet/rank-places.ts";
+import { createMasterList, type MasterList } from "./services/master-list.ts";
 import { createOverviewService } from "./services/overview-service.ts";
 import { createQueryService } from "./services/query-service.ts";
-import { readProgress } from "./application/fold-entry.ts";
-import type { DiskGuard } from "./disk-guard.ts";
-import { readerOf } from "./domain/store/tables.ts";
-import { createMasterList, type MasterList } from "./services/master-list.ts";
-import { masterNames } from "./master-names.ts";
 import { masterToWire } from "./wire/master.ts";
-import type { Common, Core, Parts } from "./assemble.ts";
 
 /** Objects that the query services need. */
 interface QueryParts extends Omit<Common, "submitter"> {

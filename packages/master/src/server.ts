@@ -1,35 +1,23 @@
 import { HoldfastError, isHoldfastError } from "@holdfast/base";
-import { openRaftNode, type RaftNode, type RaftPorts } from "@holdfast/raft";
+import { openRaftNode, type RaftNode } from "@holdfast/raft";
 import type { Listener } from "@holdfast/rpc";
-import { CopySetIndex } from "./application/copy-set-index.ts";
+import type { KeyValueStore } from "@holdfast/runtime";
 import { CachedStore } from "./application/cached-store.ts";
-import { PackIndex } from "./application/pack-index.ts";
-import type { ProjectionsPlace } from "./application/projections-store.ts";
-import { openStoredTables } from "./application/stored-tables.ts";
-import type { AppliedListener } from "./application/submission.ts";
+import { CopySetIndex } from "./application/copy-set-index.ts";
 import { NodeDigests } from "./application/node-digests.ts";
+import { PackIndex } from "./application/pack-index.ts";
 import { StateHashes } from "./application/state-hashes.ts";
 import { ProjectionsStateMachine } from "./application/state-machine.ts";
+import { openStoredTables } from "./application/stored-tables.ts";
+import type { AppliedListener } from "./application/submission.ts";
+import { assemble } from "./assemble.ts";
 import type { MasterConfig } from "./config.ts";
+import { clusterTable } from "./domain/kernel/state.ts";
+import { readerOf } from "./domain/store/tables.ts";
+import type { Core, MasterPorts, Parts } from "./parts.ts";
 import { allProjections } from "./projections/all-projections.ts";
 import { NameIndex } from "./projections/search/name-index.ts";
-import type { BackupPorts } from "./services/backup-service.ts";
-import { type CertificateIssuer } from "./services/join-service.ts";
-import { assemble, type Core, type Parts } from "./assemble.ts";
 import { repairLoneMaster } from "./recovery/recover.ts";
-import { readinessOf } from "./readiness.ts";
-
-export interface MasterPorts extends RaftPorts, Pick<ProjectionsPlace, "openStore" | "removeStore"> {
-  /** Issues certificates, and receives the removed nodes. Absent when the cluster does not use TLS. */
-  readonly certificates?: {
-    readonly issuer: CertificateIssuer;
-    readonly refuseNodes: (reasons: ReadonlyMap<string, string>) => void;
-  };
-  /** Secret keys of 32 bytes for gateways; see `GetSealingKeys`. Empty if the cluster has no secret to derive them from. */
-  readonly sealingKeys: readonly Uint8Array[];
-  /** Absent in the simulator, where no backups are made. */
-  readonly backup?: BackupPorts;
-}
 
 export interface MasterReadiness {
   readonly isReady: boolean;
@@ -256,4 +244,21 @@ function followLeadership(raft: RaftNode, { controllers, fleet, observer, machin
       fleet.endLeadership();
     }
   });
+}
+
+/** A master with more committed entries to apply is not ready. */
+const applyLagMax = 10_000;
+
+/** Whether a master can work, and if not, why. */
+function readinessOf(raft: RaftNode, store: KeyValueStore, { guard, health }: Parts): MasterReadiness {
+  if (health.failure !== undefined)
+    return { isReady: false, reason: `this master takes part no more: ${health.failure}` };
+  if (guard.isLow()) return { isReady: false, reason: "the disk is nearly full; changes are refused" };
+  const status = raft.status();
+  if (status.leader === undefined) return { isReady: false, reason: "no leader is known" };
+  const behind = status.commitIndex - status.appliedIndex;
+  if (behind > applyLagMax) return { isReady: false, reason: `${behind} committed entries are not applied yet` };
+  if (readerOf(store).get(clusterTable, []) === undefined)
+    return { isReady: false, reason: "the cluster is not initialised yet" };
+  return { isReady: true };
 }

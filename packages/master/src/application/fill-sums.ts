@@ -1,11 +1,12 @@
 import type { KeyValueStore } from "@holdfast/runtime";
+import type { EntryRecord } from "../domain/files/entries/entry-record.ts";
 import { isGone } from "../domain/files/entries/lookup.ts";
-import { entryKind, entryTable, type EntryRecord } from "../domain/files/entries/state.ts";
-import { orderedInsert } from "../domain/store/ordered-index.ts";
-import { readerOf, tablesOf, type TableReader } from "../domain/store/tables.ts";
+import { entryKind, entryTable } from "../domain/files/entries/state.ts";
 import { uploadExpiryKey, uploadsOfUserSet, uploadTable } from "../domain/files/uploads/state.ts";
 import { folderSumsTable, sumsFilledTable, trashSumsTable, type SumsRecord } from "../domain/files/usage/state.ts";
 import { addSums, noSums, noteFileSize, setSums, sumsOf } from "../domain/files/usage/sums.ts";
+import { orderedInsert } from "../domain/store/ordered-index.ts";
+import { readerOf, tablesOf, type TableReader } from "../domain/store/tables.ts";
 import { tableRange } from "./table-range.ts";
 import { WriteBuffer } from "./write-buffer.ts";
 

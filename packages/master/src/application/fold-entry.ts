@@ -1,8 +1,8 @@
 import type { CommittedEntry } from "@holdfast/raft";
-import { DecodedRows } from "../domain/store/decoded-rows.ts";
+import { evolveBatch } from "../domain/features.ts";
 import type { EventBatch } from "../domain/kernel/events.ts";
-import { evolveBatch } from "../domain/evolve.ts";
 import { progressTable, type ProgressRecord } from "../domain/kernel/state.ts";
+import { DecodedRows } from "../domain/store/decoded-rows.ts";
 import { isDerivedKey, readerOf, tablesOf, type MutableByteView, type TableReader } from "../domain/store/tables.ts";
 import { decodeBatch } from "../event-codec/event-codec.ts";
 import { emptyStateHash, nextStateHash } from "./state-hash.ts";

@@ -1,7 +1,6 @@
 import { isHoldfastError } from "@holdfast/base";
 import type { KeyValueChange, KeyValueStore } from "@holdfast/runtime";
-import { chunkTable, type ChunkRow } from "../domain/cluster/chunks/tables.ts";
-import { deadBytesOf } from "../domain/files/content/holders.ts";
+import { chunkTable, deadBytesOf, type ChunkRow } from "../domain/cluster/chunks/tables.ts";
 import type { PackWithDeadBytes } from "../domain/files/content/in-place.ts";
 import { parseTableKey } from "../domain/store/tables.ts";
 import { tableRange } from "./table-range.ts";

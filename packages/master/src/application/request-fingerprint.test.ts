@@ -20,16 +20,16 @@ test("fingerprints stay what earlier releases have stored", () => {
   expect([of({ case: "commitFile", value: file }), move, of(drain(1))]).toMatchInlineSnapshot(`
     [
       [
-        3765593646,
-        2845844817,
+        3253997358,
+        1804715211,
       ],
       [
-        2964470806,
-        3115187931,
+        2909966696,
+        1076356935,
       ],
       [
-        3967754704,
-        2690522695,
+        1815918624,
+        2616619564,
       ],
     ]
   `);

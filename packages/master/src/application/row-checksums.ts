@@ -67,8 +67,11 @@ export class RowChecksums {
     if ((count + 1) * slotWords > loadMax * slots.length) slots = this.#shards[shard] = grown(slots);
     const at = find(slots, this.#high, this.#low);
     const before = slots[at + 2] || undefined;
-    if (checksum !== undefined) fill(slots, at, this.#high, this.#low, checksum);
-    else if (before !== undefined) free(slots, at);
+    if (checksum !== undefined) {
+      slots[at] = this.#high;
+      slots[at + 1] = this.#low;
+      slots[at + 2] = checksum;
+    } else if (before !== undefined) free(slots, at);
     this.#counts[shard] = count + Number(checksum !== undefined) - Number(before !== undefined);
     return before;
   }
@@ -97,12 +100,6 @@ export class RowChecksums {
 
 function shardOf(high: number): number {
   return high & (shardCount - 1);
-}
-
-function fill(slots: Int32Array, at: number, high: number, low: number, checksum: number): void {
-  slots[at] = high;
-  slots[at + 1] = low;
-  slots[at + 2] = checksum;
 }
 
 function homeOf(slots: Int32Array, low: number): number {
@@ -134,7 +131,11 @@ function grown(slots: Int32Array): Int32Array {
     const high = slots[at] ?? 0;
     const low = slots[at + 1] ?? 0;
     const checksum = slots[at + 2] ?? 0;
-    if (checksum !== 0) fill(larger, find(larger, high, low), high, low, checksum);
+    if (checksum === 0) continue;
+    const to = find(larger, high, low);
+    larger[to] = high;
+    larger[to + 1] = low;
+    larger[to + 2] = checksum;
   }
   return larger;
 }

@@ -4,33 +4,33 @@ import { foldEntry } from "../application/fold-entry.ts";
 import { Overlay } from "../application/overlay.ts";
 import { WriteBuffer } from "../application/write-buffer.ts";
 import { encodeBatch } from "../event-codec/event-codec.ts";
+import { checkAgreement, checkChunks, rows } from "../testing/check-agreement.ts";
 import {
   commitFile,
   createUser,
   DomainWorld,
   moveEntry,
+  principalOf,
   startUpload,
   testChunkSizeBytes,
   writtenChunks,
 } from "../testing/domain-world.ts";
-import { checkAgreement, checkChunks, rows } from "../testing/check-agreement.ts";
 import { MemoryView } from "../testing/memory-view.ts";
-import type { CommandOutcome, DomainCommand, WrittenChunk } from "./kernel/commands.ts";
 import { decideAdoptTrash } from "./accounts/users/remove-user.ts";
-import { decide } from "./decide.ts";
-import { DecodedRows } from "./store/decoded-rows.ts";
-import { evolve, evolveBatch } from "./evolve.ts";
-import type { EventBatch } from "./kernel/events.ts";
+import { decide, evolve, evolveBatch } from "./features.ts";
 import { decideContinueCopy } from "./files/copy/decide.ts";
 import { decideContinuePurge } from "./files/entries/decide-purge.ts";
 import { ownerOf } from "./files/entries/heirs.ts";
 import { entryKind, entryTable, versionTable } from "./files/entries/state.ts";
 import { readVersion } from "./files/entries/versions.ts";
-import { readCounter, usageTable } from "./kernel/state.ts";
-import { parseTableKey, readerOf, tablesOf, type TableReader } from "./store/tables.ts";
 import { decideExpireUploads } from "./files/uploads/decide.ts";
 import { uploadTable } from "./files/uploads/state.ts";
 import { usedBytes } from "./files/usage/quota.ts";
+import type { CommandOutcome, DomainCommand, WrittenChunk } from "./kernel/commands.ts";
+import type { EventBatch } from "./kernel/events.ts";
+import { readCounter, usageTable } from "./kernel/state.ts";
+import { DecodedRows } from "./store/decoded-rows.ts";
+import { parseTableKey, readerOf, tablesOf, type TableReader } from "./store/tables.ts";
 
 const names = ["a", "A", "á", "b", "b (2)", "ü", "file 1.txt", "file 10.txt"];
 const uploads = ["a".repeat(32), "b".repeat(32)];
@@ -173,7 +173,7 @@ function play(wishes: readonly Wish[], world = startedWorld()): DomainWorld {
     if (command !== undefined) world.run(command);
     else if (world.apply(decideContinuePurge(world.tables, 2)) === 0) world.apply(decideAdoptTrash(world.tables, 1));
   }
-  while (world.apply(decideContinueCopy(world.tables)) > 0);
+  while (world.apply(decideContinueCopy(world.tables, { evolve, isDiskLow: false })) > 0);
   return world;
 }
 
@@ -303,7 +303,10 @@ function logOf(wishes: readonly Wish[]): { readonly batches: readonly EventBatch
   };
   for (const event of world.history.filter((each) => each.kind !== "userCreated")) push([event], "");
   const run = (command: DomainCommand): CommandOutcome | undefined => {
-    const result = decide(readerOf(overlay), command, { ...world.context, atMs: 1000 + batches.length });
+    const result = decide(readerOf(overlay), command, principalOf(command), {
+      ...world.context,
+      atMs: 1000 + batches.length,
+    });
     if (!result.ok) return undefined;
     if (result.value.events.length > 0) push(result.value.events, `r${batches.length}`);
     return result.value.outcome;

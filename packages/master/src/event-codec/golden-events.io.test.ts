@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { fromBinary, toBinary } from "@bufbuild/protobuf";
 import { EventSchema } from "@holdfast/proto/events/v1/events";
 import { describe, expect, it } from "vitest";
-import { evolve } from "../domain/evolve.ts";
+import { evolve } from "../domain/features.ts";
 import { tablesOf } from "../domain/store/tables.ts";
 import { MemoryView } from "../testing/memory-view.ts";
 import { sampleEvents, sampleFileName } from "../testing/sample-events.ts";

@@ -4,17 +4,18 @@ import { LabelledChunkSchema, LabelSchema, type Label, type LabelledChunk } from
 import type { KeyValueSnapshot } from "@holdfast/runtime";
 import { readProgress } from "../application/fold-entry.ts";
 import { tableRange, type TableRange } from "../application/table-range.ts";
-import { usersTable, type UserRecord } from "../domain/accounts/users/state.ts";
 import { chunkTable } from "../domain/cluster/chunks/tables.ts";
 import { holdersOf } from "../domain/files/content/holders.ts";
 import { compactedTable } from "../domain/files/content/state.ts";
-import { featureLevels, hasLevel } from "../domain/kernel/feature-level.ts";
 import { changeJournalTable, journalRowsMax, lastChangeNumber } from "../domain/files/entries/change-journal.ts";
+import type { EntryRecord } from "../domain/files/entries/entry-record.ts";
 import { ownerOf } from "../domain/files/entries/heirs.ts";
 import { isGone, lineageOf, type NumberedEntry } from "../domain/files/entries/lookup.ts";
-import { entryKind, entryTable, versionTable, type EntryRecord } from "../domain/files/entries/state.ts";
+import { entryKind, entryTable, versionTable } from "../domain/files/entries/state.ts";
 import { modificationTimeOf, readVersion, versionsOf } from "../domain/files/entries/versions.ts";
+import { featureLevels, hasLevel } from "../domain/kernel/feature-level.ts";
 import { idFloorCounter, readCounter } from "../domain/kernel/state.ts";
+import { usersTable, type UserRecord } from "../domain/kernel/users.ts";
 import { readerOf, type TableReader } from "../domain/store/tables.ts";
 
 /** After this many rows, the leader's other work gets a turn. */

@@ -1,12 +1,12 @@
 import { must } from "@holdfast/base";
-import { usersTable } from "../domain/accounts/users/state.ts";
-import type { DomainEvent } from "../domain/kernel/events.ts";
 import { runningCopies } from "../domain/files/copy/state.ts";
 import { purgeEvents, trashCount, versionPurged } from "../domain/files/entries/decide-purge.ts";
 import { ownerOf } from "../domain/files/entries/heirs.ts";
 import { lineageOf, type NumberedEntry } from "../domain/files/entries/lookup.ts";
 import { entryKind, entryTable, trashSet } from "../domain/files/entries/state.ts";
 import { readVersion } from "../domain/files/entries/versions.ts";
+import type { DomainEvent } from "../domain/kernel/events.ts";
+import { usersTable } from "../domain/kernel/users.ts";
 import { orderedPage } from "../domain/store/ordered-index.ts";
 import type { TableReader } from "../domain/store/tables.ts";
 import { idAtEnd } from "../domain/store/time-key.ts";

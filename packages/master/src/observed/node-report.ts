@@ -3,7 +3,7 @@ import type { HeartbeatRequest, HeldChunk, LatencyReport } from "@holdfast/proto
 import type { Disk } from "@holdfast/proto/model/v1/model";
 import type { HeldCopy } from "../domain/cluster/chunks/decide-replicas.ts";
 import { inventoryBucketCount } from "../domain/cluster/chunks/tables.ts";
-import type { NodeIntroduction } from "../domain/cluster/nodes/decide.ts";
+import type { NodeIntroduction } from "../domain/cluster/nodes/decide-admission.ts";
 
 /** A node's heartbeat in plain types, with validated numbers. */
 export interface NodeReport {

@@ -1,12 +1,12 @@
 import { createHash } from "node:crypto";
 import type { Projection } from "../application/state-machine.ts";
 import { outstandingAttempts } from "../domain/accounts/users/attempts.ts";
-import { usersTable } from "../domain/accounts/users/state.ts";
-import { idPart } from "../domain/store/key-codec.ts";
-import { listOf, nested, record, text, uint } from "../domain/store/value-codec.ts";
+import { rulesOfEvent } from "../domain/features.ts";
 import { dateOf } from "../domain/kernel/evolve-context.ts";
-import type { DomainEvent, EventKind, EventOf } from "../domain/kernel/events.ts";
+import { usersTable } from "../domain/kernel/users.ts";
+import { idPart } from "../domain/store/key-codec.ts";
 import { defineTable, tablesOf, type TableReader, type Tables } from "../domain/store/tables.ts";
+import { listOf, nested, record, text, uint } from "../domain/store/value-codec.ts";
 
 /** Incidents that are kept of each account. */
 export const incidentsMax = 50;
@@ -30,40 +30,15 @@ export const accountHistoryTable = defineTable({
   }),
 });
 
-interface Incident {
-  readonly userId: number;
-  readonly address?: string;
-  readonly subject?: string;
-}
-
-/** The events that the owner of an account is told about. The page has a sentence for each. */
-const incidentOf: { readonly [K in EventKind]?: (event: EventOf<K>) => Incident } = {
-  userCreated: ({ userId }) => ({ userId }),
-  userReplaced: ({ userId }) => ({ userId }),
-  userPasswordChanged: ({ userId }) => ({ userId }),
-  sessionStarted: ({ userId, address, client }) => ({ userId, address, subject: client }),
-  appPasswordCreated: ({ userId, name }) => ({ userId, subject: name }),
-  appPasswordEnded: ({ userId, name }) => ({ userId, subject: name }),
-  authenticatorSet: ({ userId }) => ({ userId }),
-  authenticatorRemoved: ({ userId }) => ({ userId }),
-  codeWaysSet: ({ userId }) => ({ userId }),
-  passkeyAdded: ({ userId, name }) => ({ userId, subject: name }),
-  passkeyRemoved: ({ userId, name }) => ({ userId, subject: name }),
-  identityConnected: ({ userId, issuer }) => ({ userId, subject: issuer }),
-  identityDisconnected: ({ userId, issuer }) => ({ userId, subject: issuer }),
-  accountLinkIssued: ({ userId, linkKind }) => ({ userId, subject: linkKind }),
-};
-
 /** Keeps what happened to each account lately. */
 export const accountHistoryProjection: Projection = (view, { batch }) => {
   const tables = tablesOf(view);
   const atMs = dateOf(batch);
   for (const event of batch.events) {
     if (event.kind === "userRemoved") tables.delete(accountHistoryTable, [event.userId]);
-    // The function that is found by a kind takes exactly that kind, which TypeScript cannot see.
-    const incident = (incidentOf[event.kind] as ((event: DomainEvent) => Incident) | undefined)?.(event);
-    if (incident === undefined) continue;
-    const { userId, address = "", subject = "" } = incident;
+    const { incident } = rulesOfEvent(event);
+    if (incident === "none") continue;
+    const { userId, address = "", subject = "" } = incident(event);
     if (event.kind === "sessionStarted" && event.failedAttempts > 0)
       keep(tables, userId, { kind: "attemptsFailed", atMs, count: event.failedAttempts, address: "", subject: "" });
     keep(tables, userId, { kind: event.kind, atMs, count: 1, address, subject });

@@ -1,7 +1,9 @@
 import { create } from "@bufbuild/protobuf";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { ChangeSchema, type Change } from "@holdfast/proto/master/v1/master";
-import { EntrySchema, type Entry } from "@holdfast/proto/model/v1/model";
 import { describe, expect, test } from "vitest";
+import type { DomainCommand } from "../domain/kernel/commands.ts";
+import { commitFile, DomainWorld } from "../testing/domain-world.ts";
 import { changesOf } from "./change-feed-changes.ts";
 import { ChangeFeed, type FeedMessage } from "./change-feed.ts";
 
@@ -121,46 +123,37 @@ describe("ChangeFeed", () => {
 });
 
 describe("changesOf", () => {
-  const entryOf = (entryId: number): Entry =>
-    create(EntrySchema, { entryId: BigInt(entryId), parentId: 7n, ownerId: 3n });
-  const lookup = { entry: entryOf, node: () => undefined, nodeOfDrill: () => undefined };
-  const noBytes = new Uint8Array(0);
+  const world = new DomainWorld();
+  const { userId, rootId } = world.user();
+  const [ownerId, parentId] = [BigInt(userId), BigInt(rootId)];
+  const changesAfter = (command: DomainCommand) => {
+    const before = world.history.length;
+    world.must(command);
+    const batch = { events: world.history.slice(before), tables: world.tables };
+    return changesOf(batch, () => undefined).map(({ change }) => change);
+  };
 
   test("a new file causes one change, with 0 as its former folder", () => {
-    const version = {
-      kind: "versionCommitted",
-      entryId: 9,
-      versionId: 1,
-      sizeBytes: 0,
-      sha256: noBytes,
-      chunkIds: [],
-      inlineContent: noBytes,
-      modifiedAtMs: 0,
-    } as const;
-    const events = [{ kind: "fileCreated", entryId: 9, parentId: 7, name: "a", ownerId: 3 }, version] as const;
-    expect(changesOf({ events }, lookup)).toEqual([
-      create(ChangeSchema, { change: { case: "entry", value: { entry: entryOf(9), sourceParentId: 0n } } }),
+    const file = { userId, parentId: rootId, name: "new" };
+    expect(changesAfter(commitFile(file))).toMatchObject([
+      { case: "entry", value: { entry: { name: "new" }, sourceParentId: 0n } },
     ]);
-    expect(changesOf({ events: [version] }, lookup)).toEqual([
-      create(ChangeSchema, { change: { case: "entry", value: { entry: entryOf(9), sourceParentId: 7n } } }),
-    ]);
+    const again = { ...file, conflict: ConflictPolicy.REPLACE, sizeBytes: 1, inlineContent: Uint8Array.of(1) };
+    expect(changesAfter(commitFile(again))).toMatchObject([{ case: "entry", value: { sourceParentId: parentId } }]);
   });
 
   test("an entry that is deleted without the trash causes only its removal", () => {
-    const events = [
-      { kind: "entryTrashed", entryId: 9, sourceParentId: 7 },
-      { kind: "entryPurged", entryId: 9, ownerId: 3, isFreedLater: false },
-    ] as const;
-    expect(changesOf({ events }, { ...lookup, entry: () => undefined })).toEqual([
-      create(ChangeSchema, { change: { case: "entryGone", value: { entryId: 9n, parentId: 7n, ownerId: 3n } } }),
+    const entryId = world.folder(userId, rootId, "gone");
+    const childId = world.file(userId, entryId, "below");
+    expect(changesAfter({ kind: "purgeEntry", userId, entryId })).toMatchObject([
+      { case: "entryGone", value: { entryId: BigInt(entryId), parentId, ownerId } },
     ]);
-    const unseen = { kind: "entryPurged", entryId: 10, ownerId: 0, isFreedLater: false } as const;
-    expect(changesOf({ events: [unseen] }, lookup)).toEqual([]);
+    const unseen = { kind: "entryPurged", entryId: childId, ownerId: 0, isFreedLater: false } as const;
+    expect(changesOf({ events: [unseen], tables: world.tables }, () => undefined)).toEqual([]);
   });
 
   test("emptying a trash causes one change", () => {
-    expect(changesOf({ events: [{ kind: "trashEmptied", ownerId: 3 }] }, lookup)).toEqual([
-      create(ChangeSchema, { change: { case: "trashGone", value: { ownerId: 3n } } }),
-    ]);
+    world.must({ kind: "trashEntry", userId, entryId: world.file(userId, rootId, "old"), onlyIfEmpty: false });
+    expect(changesAfter({ kind: "emptyTrash", userId })).toMatchObject([{ case: "trashGone", value: { ownerId } }]);
   });
 });

@@ -1,11 +1,11 @@
-import { dateOf } from "../domain/kernel/evolve-context.ts";
 import { assert } from "@holdfast/base";
-import { idPart } from "../domain/store/key-codec.ts";
-import { listOf, nested, record, text, uint } from "../domain/store/value-codec.ts";
-import { defineTable, tablesOf, type TableReader } from "../domain/store/tables.ts";
-import type { DomainEvent } from "../domain/kernel/events.ts";
 import type { Projection } from "../application/state-machine.ts";
-import { summarise } from "./event-summary.ts";
+import { eventRules, rulesOfEvent } from "../domain/features.ts";
+import type { DomainEvent } from "../domain/kernel/events.ts";
+import { dateOf } from "../domain/kernel/evolve-context.ts";
+import { idPart } from "../domain/store/key-codec.ts";
+import { defineTable, tablesOf, type TableReader } from "../domain/store/tables.ts";
+import { listOf, nested, record, text, uint } from "../domain/store/value-codec.ts";
 
 /** Maximum number of batches in the event log. Older ones are in the archive of the log. */
 export const listedBatchesMax = 10_000;
@@ -56,7 +56,7 @@ export const eventLogProjection: Projection = (view, { index, batch, tables: aft
   const next = tables.get(eventLogCursorTable, [])?.next ?? 0;
   const items = batch.events
     .slice(0, itemsMax)
-    .map((event) => ({ type: typeName(event.kind), summary: summarise(event, after) }));
+    .map((event) => ({ type: typeName(event.kind), summary: rulesOfEvent(event).describe(event, after) }));
   const more = batch.events.length - items.length;
   if (more > 0) items.push({ type: "More", summary: `and ${more} more events` });
   const allDrillIds = batch.events.slice(0, itemsMax).map((event) => drillOf(event));
@@ -89,9 +89,11 @@ export function listBatches(
   return batches;
 }
 
-/** Types of events about the cluster itself; nearly all others are about files and their copies. */
-const clusterTypes =
-  /^(Cluster|Machine|BackupKey|Node|Maintenance|Drill|JoinToken|Replication|Housekeeping|ReplicaLost|User|CodeWays|Session(?!Used)|SetupToken|AppPassword)/;
+/** Types of events about the cluster itself; nearly all others are about files and their replicas. */
+const clusterTypes = new Set(
+  [...eventRules].filter(([, rules]) => rules.isClusterEvent).map(([kind]) => typeName(kind)),
+);
+
 const batchesPerStep = 500;
 
 /**
@@ -109,7 +111,7 @@ export function* findClusterBatches(
     const batch = tables.get(eventLogTable, [--number]);
     // The ring forgets its oldest while this goes on.
     if (batch === undefined || batch.index <= page.afterIndex) break;
-    const isTold = (_: unknown, position: number): boolean => clusterTypes.test(batch.items[position]?.type ?? "");
+    const isTold = (_: unknown, position: number): boolean => clusterTypes.has(batch.items[position]?.type ?? "");
     const items = batch.items.filter(isTold);
     if (items.length > 0) batches.push({ ...batch, items, drillIds: batch.drillIds.filter(isTold) });
     events += items.length;

@@ -35,9 +35,9 @@ export function isOneSmallChange(request: ExecuteRequest): boolean {
 
 function isSmall(request: ExecuteRequest, chunksMax = 0): boolean {
   const command = request.command?.command;
-  return (
-    command?.case === "createFolder" || (command?.case === "commitFile" && command.value.chunks.length <= chunksMax)
-  );
+  const isFolderOrFile =
+    command?.case === "createFolder" || (command?.case === "commitFile" && command.value.chunks.length <= chunksMax);
+  return isFolderOrFile && command.value.createParents !== true;
 }
 
 /** Collects answers and refusals. Throws any other error, after which the caller repeats the whole group. */

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { asAccount, formatBytes, HoldfastError, isHoldfastError, makingRoomMessage } from "@holdfast/base";
+import { formatBytes, HoldfastError, isHoldfastError, makingRoomMessage, type Principal } from "@holdfast/base";
 import {
   CommandService,
   ContentComparisonSchema,
@@ -13,19 +13,17 @@ import type { KeyValueStore } from "@holdfast/runtime";
 import type { CommandHandler } from "../application/command-handler.ts";
 import type { FreedSpace } from "../application/freed-space.ts";
 import { fingerprintOf } from "../application/request-fingerprint.ts";
-import type { Submission, Submitter, SubmitResult } from "../application/submission.ts";
-import { findEntry } from "../domain/files/entries/access.ts";
-import type { DomainCommand } from "../domain/kernel/commands.ts";
-import type { InPlacePlan } from "../domain/files/content/in-place.ts";
-import { decide } from "../domain/decide.ts";
-import { featureLevels, hasLevel } from "../domain/kernel/feature-level.ts";
+import type { Submission, SubmitResult, Submitter } from "../application/submission.ts";
 import { nodeByUuidTable } from "../domain/cluster/nodes/tables.ts";
-import { outsideFault } from "../domain/files/entries/within.ts";
-import { takesSpace } from "../domain/takes-space.ts";
+import { decide, isRefusedOnFullDisk } from "../domain/features.ts";
+import type { InPlacePlan } from "../domain/files/content/in-place.ts";
+import { anyEntry } from "../domain/files/entries/access.ts";
+import { entryToWire } from "../domain/files/entries/entry-message.ts";
+import type { DomainCommand } from "../domain/kernel/commands.ts";
+import { featureLevels, hasLevel } from "../domain/kernel/feature-level.ts";
 import { readerOf, type TableReader } from "../domain/store/tables.ts";
 import { plainOf } from "@holdfast/proto/plain";
-import { commandFromWire, outcomeToWire, writerFromWire } from "../wire/command.ts";
-import { entryToWire } from "../domain/files/entries/entry-message.ts";
+import { commandFromWire, outcomeToWire, principalFromWire } from "../wire/command.ts";
 import { answerOfGroup, isOneSmallChange, requestsOfGroup } from "./command-group.ts";
 import { prepareFleetCommand } from "./prepare-fleet-command.ts";
 
@@ -42,13 +40,8 @@ function ownNodeId(tables: TableReader, nodeUuid: string): number | undefined {
 }
 
 /** A retry may come after the entry has left the caller's reach, so the rule for access is asked again. */
-function changedEntry(
-  tables: TableReader,
-  command: DomainCommand,
-  { entryId, withinFolderId }: { readonly entryId: number; readonly withinFolderId: number },
-): Entry | undefined {
-  if (entryId === 0 || !("userId" in command) || command.kind === "commitFile") return undefined;
-  const found = findEntry(tables, entryId, asAccount(command.userId, withinFolderId), "read");
+function changedEntry(tables: TableReader, principal: Principal, entryId: number): Entry | undefined {
+  const found = anyEntry("read", entryId)(tables, principal);
   return found.ok ? entryToWire(tables, entryId, found.value.entry) : undefined;
 }
 
@@ -76,7 +69,7 @@ function explainNoSpace(refusal: HoldfastError, { freedSpace, planInPlace }: Com
 export function createCommandService(options: CommandServiceOptions): ServedService {
   const { store, submitter, guarded } = options;
   const submit = async (command: DomainCommand, submission: Submission): Promise<SubmitResult> => {
-    if (!takesSpace(command)) return submitter.submit(submission);
+    if (!isRefusedOnFullDisk(command)) return submitter.submit(submission);
     try {
       return await guarded.submit(submission);
     } catch (error) {
@@ -91,20 +84,24 @@ export function createCommandService(options: CommandServiceOptions): ServedServ
     if (!/^[\x21-\x7e]+$/.test(actor) || actor.length > actorLengthMax) {
       throw new HoldfastError("invalidArgument", 'A command needs an actor such as "user:7". Nothing was changed.');
     }
-    const writer = writerFromWire(request.withinFolderId, request.appPasswordId);
-    const withinFolderId = writer.folderId;
     const comparison = request.comparison && plainOf(ContentComparisonSchema, request.comparison);
     const plain = commandFromWire(request.command);
     const command = plain.kind === "fleet" ? await prepareFleetCommand(store, plain) : plain;
+    const principal = principalFromWire(request.principal, {
+      ...request,
+      userId: "userId" in plain ? plain.userId : undefined,
+    });
     const result = await submit(command, {
       requestId,
       fingerprint: fingerprintOf(command),
       actor,
-      decide: (tables, context) =>
-        outsideFault(tables, command, withinFolderId) ?? decide(tables, command, { ...context, writer, comparison }),
+      decide: (tables, context) => decide(tables, command, principal, { ...context, comparison }),
     });
+    // Whoever stores a file knows enough of it, and there are many.
+    const hasEntry =
+      principal.kind !== "cluster" && command.kind !== "commitFile" && (result.outcome.entryId ?? 0) !== 0;
     return create(ExecuteResponseSchema, {
-      entry: changedEntry(readerOf(store), command, { entryId: result.outcome.entryId ?? 0, withinFolderId }),
+      entry: hasEntry ? changedEntry(readerOf(store), principal, result.outcome.entryId ?? 0) : undefined,
       takesGroups: hasLevel(readerOf(store), featureLevels.sharedContent),
       index: BigInt(result.index),
       outcome: outcomeToWire(result.outcome),

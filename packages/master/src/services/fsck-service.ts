@@ -26,15 +26,15 @@ import type { ReplicaSearch } from "../controllers/replica-search/replica-search
 import { isAway, unreadableSets } from "../domain/cluster/chunks/availability.ts";
 import { decideFreeOrphans, isOrphan, isUnexplained } from "../domain/cluster/chunks/orphans.ts";
 import { inventoryBucketCount } from "../domain/cluster/chunks/tables.ts";
+import { listMachines } from "../domain/cluster/machines/state.ts";
 import { findNode } from "../domain/cluster/nodes/refusals.ts";
 import { copiesCount } from "../domain/cluster/nodes/standing.ts";
 import { listNodes, type NodeRow } from "../domain/cluster/nodes/tables.ts";
-import { copySourceFault } from "../domain/files/copy/decide.ts";
-import { listMachines } from "../domain/cluster/machines/state.ts";
 import { knownVersionCounter } from "../domain/cluster/setup/recovery.ts";
+import { checkEvents } from "../domain/features.ts";
+import { decideGiveUp } from "../domain/files/versions/give-up.ts";
 import { readCounter } from "../domain/kernel/state.ts";
 import { readerOf } from "../domain/store/tables.ts";
-import { decideGiveUp } from "../domain/files/versions/give-up.ts";
 import { notLeader, type Leadership } from "../observed/leadership.ts";
 import type { MachineObserver } from "../observed/machine-observer.ts";
 import { plainOf } from "@holdfast/proto/plain";
@@ -150,7 +150,7 @@ async function giveUp({ search, submitter }: FsckServiceOptions, request: GiveUp
     decide: (tables) => {
       const { events, ...counts } = decideGiveUp(tables, wanted);
       response = create(GiveUpResponseSchema, counts);
-      return copySourceFault(tables, { events, outcome: {} }) ?? ok({ events, outcome: {} });
+      return checkEvents(tables, { events }) ?? ok({ events, outcome: {} });
     },
   });
   return response;

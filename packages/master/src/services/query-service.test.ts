@@ -176,7 +176,7 @@ describe("folder pages", () => {
   it("refuse files, large limits and invalid cursors", async () => {
     const { outcome } = await master.execute(commitFile({ userId, parentId: rootId, name: "a" }));
     await expect(list({ folderId: BigInt(outcome.entryId ?? 0) })).rejects.toMatchObject({ kind: "notFound" });
-    await expect(list({ limit: 1001 })).rejects.toMatchObject({ kind: "invalidArgument" });
+    await expect(list({ limit: 16_001 })).rejects.toMatchObject({ kind: "invalidArgument" });
     await expect(list({ cursor: new Uint8Array(5000) })).rejects.toMatchObject({ kind: "invalidArgument" });
     await expect(list({ cursor: Uint8Array.of(255) })).resolves.toMatchObject({ entries: [] });
   });

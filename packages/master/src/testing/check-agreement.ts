@@ -1,11 +1,12 @@
 import { expect } from "vitest";
+import { chunkTable, garbageTable, isHeld } from "../domain/cluster/chunks/tables.ts";
 import { holdersOf, isSparse } from "../domain/files/content/holders.ts";
 import { sparsePacksSet } from "../domain/files/content/state.ts";
-import type { DomainWorld } from "./domain-world.ts";
-import { chunkTable, garbageTable, isHeld } from "../domain/cluster/chunks/tables.ts";
-import { featureLevels, hasLevel } from "../domain/kernel/feature-level.ts";
 import { childNamed } from "../domain/files/entries/children.ts";
 import { childSortKey } from "../domain/files/entries/collation.ts";
+import type { EntryRecord } from "../domain/files/entries/entry-record.ts";
+import { ownerOf } from "../domain/files/entries/heirs.ts";
+import { isGone } from "../domain/files/entries/lookup.ts";
 import {
   childrenSet,
   childTable,
@@ -13,19 +14,18 @@ import {
   entryTable,
   trashSet,
   versionTable,
-  type EntryRecord,
 } from "../domain/files/entries/state.ts";
-import { ownerOf } from "../domain/files/entries/heirs.ts";
-import { isGone } from "../domain/files/entries/lookup.ts";
 import { readVersion } from "../domain/files/entries/versions.ts";
-import { orderedCount, orderedHas, orderedPage } from "../domain/store/ordered-index.ts";
-import { usageTable } from "../domain/kernel/state.ts";
-import { parseTableKey } from "../domain/store/tables.ts";
-import { idKey, newestFirstKey } from "../domain/store/time-key.ts";
+import { unfinishedTable, uploadPartTable, uploadTable } from "../domain/files/uploads/state.ts";
 import { trashSumsTable, type SumsRecord } from "../domain/files/usage/state.ts";
 import { addSums, noSums, sumsOf } from "../domain/files/usage/sums.ts";
-import { unfinishedTable, uploadPartTable, uploadTable } from "../domain/files/uploads/state.ts";
 import { decideIndexVersions, evictableSet, olderVersionsOf } from "../domain/files/versions/eviction-index.ts";
+import { featureLevels, hasLevel } from "../domain/kernel/feature-level.ts";
+import { usageTable } from "../domain/kernel/state.ts";
+import { orderedCount, orderedHas, orderedPage } from "../domain/store/ordered-index.ts";
+import { parseTableKey } from "../domain/store/tables.ts";
+import { idKey, newestFirstKey } from "../domain/store/time-key.ts";
+import type { DomainWorld } from "./domain-world.ts";
 
 /** Checks that all tables about files are consistent: folders, paths, sums, uploads and chunks. */
 export function checkAgreement(world: DomainWorld): void {

@@ -1,18 +1,22 @@
-import { must } from "@holdfast/base";
-import { decide } from "../domain/decide.ts";
-import type { CommandOutcome, DomainCommand, WrittenChunk } from "../domain/kernel/commands.ts";
-import type { DecideContext, DecideResult, Decision, ObservedNode, Writer } from "../domain/kernel/decision.ts";
-import type { DomainEvent } from "../domain/kernel/events.ts";
-import { DecodedRows } from "../domain/store/decoded-rows.ts";
-import { evolveBatch } from "../domain/evolve.ts";
-import { newestFeatureLevel } from "../domain/kernel/feature-level.ts";
-import { tablesOf, type Tables } from "../domain/store/tables.ts";
+import { create, type MessageInitShape, type MessageShape } from "@bufbuild/protobuf";
+import { must, type Principal } from "@holdfast/base";
+import { QueryService } from "@holdfast/proto/master/v1/master";
 import { WriteBuffer } from "../application/write-buffer.ts";
+import { answerQuery, decide, evolveBatch, type DeclaredQuery } from "../domain/features.ts";
+import type { Writer } from "../domain/files/usage/state.ts";
+import type { CommandOutcome, DomainCommand, WrittenChunk } from "../domain/kernel/commands.ts";
+import type { DecideContext, DecideResult, Decision, ObservedNode } from "../domain/kernel/decision.ts";
+import type { DomainEvent } from "../domain/kernel/events.ts";
+import { newestFeatureLevel } from "../domain/kernel/feature-level.ts";
+import { DecodedRows } from "../domain/store/decoded-rows.ts";
+import { tablesOf, type Tables } from "../domain/store/tables.ts";
 import { MemoryView } from "./memory-view.ts";
 
 /** Size of a full chunk in tests. */
 export const testChunkSizeBytes = 1024;
 const noBytes = new Uint8Array(0);
+
+type QueryMethod<K extends DeclaredQuery> = (typeof QueryService)["method"][K];
 
 /** Tables without Raft: every command is decided and applied at once. */
 export class DomainWorld {
@@ -41,7 +45,6 @@ export class DomainWorld {
       atMs: this.atMs,
       term: 1,
       actor: "test",
-      writer: this.writer,
       writeCopiesMin: 2,
       nodes: new Map([1, 2, 3].map((nodeId) => [nodeId, observed(nodeId)])),
     };
@@ -49,7 +52,7 @@ export class DomainWorld {
 
   /** Decides a command without applying it. */
   decide(command: DomainCommand): DecideResult {
-    return decide(this.tables, command, this.context);
+    return decide(this.tables, command, principalOf(command, this.writer), this.context);
   }
 
   /** Executes a command. Returns its outcome, or the kind of the refusal. */
@@ -66,6 +69,19 @@ export class DomainWorld {
     if (!result.ok) throw new Error(`${command.kind} was refused: ${result.error.kind}: ${result.error.message}`);
     this.fold(result.value.events);
     return result.value.outcome as Required<CommandOutcome>;
+  }
+
+  /** Answers a query that a feature declares, as a principal. Errors: those of the query. */
+  ask<K extends DeclaredQuery>(
+    principal: Principal,
+    method: K,
+    fields: MessageInitShape<QueryMethod<K>["input"]>,
+  ): MessageShape<QueryMethod<K>["output"]> {
+    const request = create(QueryService.method[method].input, fields);
+    const context = { index: BigInt(this.index), nowMs: this.atMs, rankPlaces: () => [], freeBytes: () => 0 };
+    const slices = answerQuery(this.tables, { method, request }, principal, context);
+    for (let slice = slices.next(); ; slice = slices.next())
+      if (slice.done === true) return slice.value as MessageShape<QueryMethod<K>["output"]>;
   }
 
   /** Applies a controller's step. Returns the number of events. */
@@ -132,6 +148,11 @@ export function writtenChunks(
     nodeIds: chunk.places.map((place) => place.nodeId),
     confirmedNodeIds: chunk.places.map((place) => place.nodeId).slice(0, 2),
   }));
+}
+
+/** The account that a command names, with these limits; the cluster if it names none. */
+export function principalOf(command: DomainCommand, writer: Writer = { folderId: 0 }): Principal {
+  return "userId" in command ? { kind: "account", userId: command.userId, ...writer } : { kind: "cluster" };
 }
 
 /** A command that creates an account. */

@@ -1,15 +1,15 @@
-import { silentLogger, createMetrics } from "@holdfast/observability";
+import { createMetrics, silentLogger } from "@holdfast/observability";
 import type { Clock, KeyValueStore } from "@holdfast/runtime";
 import { createMemoryStore } from "@holdfast/runtime/sim";
 import { CommandHandler } from "../application/command-handler.ts";
 import { ProjectionsStateMachine } from "../application/state-machine.ts";
 import type { SubmitResult } from "../application/submission.ts";
-import { decide } from "../domain/decide.ts";
 import { decideInitialise } from "../domain/cluster/setup/initialise.ts";
+import { decide } from "../domain/features.ts";
 import type { DomainCommand } from "../domain/kernel/commands.ts";
 import { readerOf, type TableReader } from "../domain/store/tables.ts";
 import { eventLogProjection } from "../projections/event-log.ts";
-import { createUser, testChunkSizeBytes } from "./domain-world.ts";
+import { createUser, principalOf, testChunkSizeBytes } from "./domain-world.ts";
 import { MemoryRaft } from "./memory-raft.ts";
 
 /** A clock whose time tests can change. */
@@ -68,7 +68,7 @@ export class TestMaster {
     return this.handler.submit({
       requestId,
       actor: "user:1",
-      decide: (tables, context) => decide(tables, command, context),
+      decide: (tables, context) => decide(tables, command, principalOf(command), context),
     });
   }
 }

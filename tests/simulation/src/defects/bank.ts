@@ -49,7 +49,7 @@ export const defectBank: readonly PlantedDefect[] = [
     name: "commitBelowMinimum",
     what: "a file is committed with one durable copy",
     patches: [
-      inDomain("chunks/decide.ts", "confirmed.size < needed", "false"),
+      inDomain("cluster/chunks/decide.ts", "confirmed.size < needed", "false"),
       inFolder("packages/client/src")(
         "chunk-writer.ts",
         "this.writeCopiesMin = granted.copiesMin || defaultCopiesMin",
@@ -62,7 +62,7 @@ export const defectBank: readonly PlantedDefect[] = [
     what: "a copy that was only ordered counts as there, and another one is trimmed for it",
     patches: [
       inDomain(
-        "chunks/evolve.ts",
+        "cluster/chunks/evolve.ts",
         "{ ...row, placedNodeIds }",
         "{ ...row, placedNodeIds, confirmedNodeIds: withNode(row.confirmedNodeIds, copy.nodeId) }",
       ),
@@ -73,11 +73,11 @@ export const defectBank: readonly PlantedDefect[] = [
     what: "a copy that is being trimmed counts again when its node mentions it",
     patches: [
       inDomain(
-        "chunks/decide-replicas.ts",
+        "cluster/chunks/decide-replicas.ts",
         "!row.confirmedNodeIds.includes(nodeId) && tables.get(trimTable, [nodeId, copy.chunkId]) === undefined",
         "!row.confirmedNodeIds.includes(nodeId)",
       ),
-      inDomain("chunks/evolve.ts", "tables.get(trimTable, [copy.nodeId, copy.chunkId]) !== undefined", "false"),
+      inDomain("cluster/chunks/evolve.ts", "tables.get(trimTable, [copy.nodeId, copy.chunkId]) !== undefined", "false"),
     ],
   },
   {
@@ -85,7 +85,7 @@ export const defectBank: readonly PlantedDefect[] = [
     what: "copies on dead nodes count as live",
     patches: [
       inDomain(
-        "fleet/standing.ts",
+        "cluster/nodes/standing.ts",
         "!row.isDown && row.intent !== nodeIntent.failed",
         "row.intent !== nodeIntent.failed",
       ),
@@ -94,7 +94,9 @@ export const defectBank: readonly PlantedDefect[] = [
   {
     name: "lostCopyCounts",
     what: "a copy that its node or a reader called damaged goes on counting",
-    patches: [inDomain("chunks/evolve.ts", "withoutNode(row.confirmedNodeIds, copy.nodeId)", "row.confirmedNodeIds")],
+    patches: [
+      inDomain("cluster/chunks/evolve.ts", "withoutNode(row.confirmedNodeIds, copy.nodeId)", "row.confirmedNodeIds"),
+    ],
   },
   {
     name: "unverifiedCopy",
@@ -119,14 +121,14 @@ export const defectBank: readonly PlantedDefect[] = [
   {
     name: "chunkIdReused",
     what: "the counter of chunk ids forgets what it gave out",
-    patches: [inDomain("chunks/evolve.ts", 'noteId(tables, "chunk", chunkId)', "undefined")],
+    patches: [inDomain("cluster/chunks/evolve.ts", 'noteId(tables, "chunk", chunkId)', "undefined")],
   },
   {
     name: "uploadVisibleEarly",
     what: "an upload shows before it is committed",
     patches: [
       inDomain(
-        "uploads/decide.ts",
+        "files/uploads/decide.ts",
         "[...written.value, stored]",
         '[...(part === 0 ? decideContent(tables, { ...found.value, userId: command.userId }).value.events.filter(({ kind }) => kind === "fileCreated") : []), ...written.value, stored]',
       ),
@@ -135,12 +137,14 @@ export const defectBank: readonly PlantedDefect[] = [
   {
     name: "sharedChunkFreed",
     what: "the purge of one holder frees a chunk that others share",
-    patches: [inDomain("content/holders.ts", "removeHolder(tables, { chunkId, row }, holding.versionId)", "noHolder")],
+    patches: [
+      inDomain("files/content/holders.ts", "removeHolder(tables, { chunkId, row }, holding.versionId)", "noHolder"),
+    ],
   },
   {
     name: "dedupForgotten",
     what: "the outcome of a repeated request is not remembered",
-    patches: [inDomain("dedup.ts", "tables.get(dedupTable, [requestId])", "undefined")],
+    patches: [inDomain("kernel/dedup.ts", "tables.get(dedupTable, [requestId])", "undefined")],
   },
   {
     name: "staleRead",

@@ -1,5 +1,5 @@
 import type { CopyNode } from "../copies/copy-node.ts";
-import type { RepairLimits } from "./plan.ts";
+import type { RepairLimits } from "./copy-loads.ts";
 
 /**
  * Why automatic repair must not go on, or empty: two or more nodes, and at least the limiting share of all, went down

@@ -1,32 +1,10 @@
 import { OneMorePlan } from "../../domain/cluster/chunks/placement/one-more.ts";
 import type { PartnerOrder } from "../../domain/cluster/chunks/placement/partner-order.ts";
-import { DrainZones } from "../drain/zones.ts";
-import { CopyLoads } from "./copy-loads.ts";
 import { CopyScales, type CopyNode } from "../copies/copy-node.ts";
 import type { ActiveCopy, CopyPurpose, PlannedCopy } from "../copies/copy-order.ts";
+import { DrainZones } from "../drain/zones.ts";
+import { CopyLoads, type RepairLimits } from "./copy-loads.ts";
 import { explainMassLoss } from "./mass-loss.ts";
-
-/** When and how fast copies are made and removed. */
-export interface RepairLimits {
-  /** A chunk with two or more copies left is short for so long before it is copied: a restart causes no copying. */
-  readonly delayMs: number;
-  /** A chunk has too many copies for so long before one is ordered away. */
-  readonly extraGraceMs: number;
-  /** Copies that one node fetches at once. */
-  readonly inPerTargetMax: number;
-  /** Copies that one node gives at once. */
-  readonly outPerSourceMax: number;
-  /** Orders that are out for each of those, so that a node is never idle between two looks. */
-  readonly ordersPerPullMax: number;
-  /** An order that was not answered is sent again. */
-  readonly resendAfterMs: number;
-  /** A copy that was not confirmed goes to another node. */
-  readonly giveUpAfterMs: number;
-  /** This share of the nodes gone together is a fault of something else: nothing is copied. */
-  readonly vanishedShareMax: number;
-  /** Nodes that go down within this time count as having vanished together. */
-  readonly vanishedWindowMs: number;
-}
 
 /** A chunk that somebody needs and that has too few copies, or too few on nodes that stay. */
 export interface ShortChunk {

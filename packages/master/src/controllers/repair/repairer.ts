@@ -8,7 +8,8 @@ import { countHeld } from "../copies/classify-sets.ts";
 import type { CopyNode } from "../copies/copy-node.ts";
 import type { Look } from "../copies/look.ts";
 import { openPlaces, type SeenChunk } from "../copies/read-copies.ts";
-import { planRepair, type RepairLimits, type RepairPlan, type ShortChunk } from "./plan.ts";
+import type { RepairLimits } from "./copy-loads.ts";
+import { planRepair, type RepairPlan, type ShortChunk } from "./plan.ts";
 import type { RepairProgress } from "./progress.ts";
 
 export interface RepairerOptions {

@@ -1,4 +1,4 @@
-import type { FleetOrder } from "../../domain/cluster/nodes/orders.ts";
+import type { FleetOrder } from "../../domain/kernel/commands.ts";
 import type { CopyNode } from "../copies/copy-node.ts";
 import type { Scenario } from "./forecast.ts";
 

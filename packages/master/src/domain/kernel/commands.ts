@@ -1,6 +1,6 @@
 import type { Command, CommandOutcome as WireOutcome } from "@holdfast/proto/master/v1/master";
 import type { CasesOf, PlainOf } from "@holdfast/proto/plain";
-import type { FleetCommand } from "../cluster/nodes/orders.ts";
+import type { FleetCommand as WireCommand } from "@holdfast/proto/fleet/v1/fleet";
 
 /**
  * What can be asked for: the cases of `holdfast.master.v1.Command` as plain data. What each field means, and which refusals
@@ -16,3 +16,17 @@ export type WrittenChunk = CommandOf<"commitFile">["chunks"][number];
 
 /** Only the fields that the command names are set. */
 export type CommandOutcome = Partial<PlainOf<WireOutcome>>;
+
+/** What administrators order: the cases of `holdfast.fleet.v1.FleetCommand` as plain data, explained in the proto. */
+export type FleetOrder = PlainOf<Exclude<WireCommand["command"], { case: undefined }>>;
+
+/** The value of one order. */
+export type FleetOrderOf<C extends FleetOrder["case"]> = Extract<FleetOrder, { readonly case: C }>["value"];
+
+/** A fleet order as a command. */
+export interface FleetCommand {
+  readonly kind: "fleet";
+  readonly order: FleetOrder;
+  /** Of a drill that damages a copy: chunks that looked fit for it; decided anew. See `prepareFleetCommand`. */
+  readonly candidateChunkIds: readonly number[];
+}

@@ -1,7 +1,6 @@
 import type { ErrorKind, Result } from "@holdfast/base";
-import type { CommandOf, CommandOutcome, DomainCommand } from "./commands.ts";
+import type { CommandOutcome } from "./commands.ts";
 import type { DomainEvent } from "./events.ts";
-import type { TableReader } from "../store/tables.ts";
 
 /** Why a command is not carried out: the kind a caller sees and one sentence without secrets. */
 export interface Refusal {
@@ -15,14 +14,6 @@ export interface Decision {
   readonly outcome: CommandOutcome;
 }
 
-/** The limits of whoever stores something. They decide which older versions may give way to it. */
-export interface Writer {
-  /** The only folder that they reach; 0 = all of the account's files. */
-  readonly folderId: number;
-  /** Set for a restricted app password, one that may not delete permanently. */
-  readonly appPasswordId?: number | undefined;
-}
-
 /** What a decision may know besides the tables; the same context and tables give the same decision. */
 export interface DecideContext {
   /** Leader time of the batch; never less than that of any earlier one. */
@@ -31,8 +22,6 @@ export interface DecideContext {
   readonly term: number;
   /** See EventBatch.actor. */
   readonly actor: string;
-  /** Absent: there are no limits. */
-  readonly writer?: Writer;
   /** See `ExecuteRequest.comparison`. */
   readonly comparison?: CommandOutcome["comparison"];
   /** Copies that must be durable before a write counts. */
@@ -69,12 +58,3 @@ export interface ObservedNode {
 
 /** A decision or a refusal. */
 export type DecideResult = Result<Decision, Refusal>;
-
-/** For each kind of command, the function that decides it. */
-export type Deciders = {
-  readonly [K in DomainCommand["kind"]]: (
-    tables: TableReader,
-    command: CommandOf<K>,
-    context: DecideContext,
-  ) => DecideResult;
-};

@@ -1,6 +1,6 @@
-import type { DomainEvent } from "./events.ts";
-import { evolve } from "../evolve.ts";
 import type { Table, TableReader, Tables } from "../store/tables.ts";
+import type { DomainEvent } from "./events.ts";
+import type { MayDraft } from "./feature.ts";
 
 /** A decision in the making, whose later events depend on its earlier ones. */
 export interface Draft {
@@ -13,7 +13,7 @@ export interface Draft {
 }
 
 /** An empty draft. `base` is never changed. */
-export function createDraft(base: TableReader): Draft {
+export function createDraft(base: TableReader, { evolve }: MayDraft): Draft {
   const rows = new Map<string, unknown>();
   const events: DomainEvent[] = [];
   const tables: Tables = {

@@ -1,11 +1,3 @@
-import type { EventKind, EventOf } from "./events.ts";
-import type { Tables } from "../store/tables.ts";
-
-/** For each kind of event, the function that applies it to the tables. */
-export type Evolvers = {
-  readonly [K in EventKind]: (tables: Tables, event: EventOf<K>, context: EvolveContext) => void;
-};
-
 /** Where in the log an event stands; the same for all events of a batch. */
 export interface EvolveContext {
   /** Log index. In the leader's overlay it is a forecast: no decision may put it into an event. */

@@ -2,7 +2,7 @@ import { isHoldfastError } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import type { KeyValueChange, KeyValueStore } from "@holdfast/runtime";
 import { tableRange } from "../../application/table-range.ts";
-import { entryPlaceCodec, type EntryPlace } from "../../domain/files/entries/entry-codec.ts";
+import { entryPlaceCodec, type EntryPlace } from "../../domain/files/entries/entry-record.ts";
 import { entryTable } from "../../domain/files/entries/state.ts";
 import { parseTableKey } from "../../domain/store/tables.ts";
 import { blockEntries, NameBlock } from "./name-block.ts";

@@ -1,16 +1,19 @@
 import { create } from "@bufbuild/protobuf";
+import { assert } from "@holdfast/base";
 import { silentLogger } from "@holdfast/observability";
 import { SearchRequestSchema, type SearchRequest } from "@holdfast/proto/master/v1/master";
 import { createMemoryStore } from "@holdfast/runtime/sim";
-import fc from "fast-check";
 import { expect, test } from "vitest";
 import { CachedStore } from "../../application/cached-store.ts";
 import { WriteBuffer } from "../../application/write-buffer.ts";
+import { evolve } from "../../domain/features.ts";
 import type { DomainEvent } from "../../domain/kernel/events.ts";
-import { evolve } from "../../domain/evolve.ts";
+import { grant } from "../../domain/kernel/resources.ts";
 import { readerOf, tablesOf } from "../../domain/store/tables.ts";
+import { principalFromWire } from "../../wire/command.ts";
 import { NameIndex } from "./name-index.ts";
-import { search } from "./search.ts";
+import { search, searchAccess } from "./search.ts";
+import fc from "fast-check";
 
 const account = (id: number): DomainEvent => ({
   kind: "userCreated",
@@ -49,7 +52,10 @@ async function open(events: readonly DomainEvent[], pause = async (): Promise<vo
     return store.write(buffer.changes());
   };
   const ask = (text: string, more: Partial<Omit<SearchRequest, "$typeName" | "$unknown">> = {}) => {
-    const steps = search(readerOf(store), names, create(SearchRequestSchema, { text, userId: 1n, ...more }));
+    const request = create(SearchRequestSchema, { text, userId: 1n, ...more });
+    const granted = grant(readerOf(store), principalFromWire(undefined, request), searchAccess);
+    assert(granted.ok, "every account may search");
+    const steps = search(readerOf(store), names, request, granted.value);
     for (let step = steps.next(); ; step = steps.next()) if (step.done === true) return step.value;
   };
   const paths = (...request: Parameters<typeof ask>) =>

@@ -7,13 +7,14 @@ import {
   type SearchRequest,
   type SearchResponse,
 } from "@holdfast/proto/master/v1/master";
-import { principalOf } from "../../application/queries/entry-queries.ts";
-import { findAlive } from "../../domain/files/entries/access.ts";
+import { ownView } from "../../domain/files/entries/access.ts";
+import { entryToWire } from "../../domain/files/entries/entry-message.ts";
 import { ownerOf } from "../../domain/files/entries/heirs.ts";
 import { entryTable } from "../../domain/files/entries/state.ts";
-import type { TableReader } from "../../domain/store/tables.ts";
-import { entryToWire } from "../../domain/files/entries/entry-message.ts";
+import type { Granted } from "../../domain/kernel/feature.ts";
 import { pageLimit, requestInteger } from "../../domain/kernel/request.ts";
+import { ownAccount } from "../../domain/kernel/resources.ts";
+import type { TableReader } from "../../domain/store/tables.ts";
 import { filterBitsOf } from "./name-block.ts";
 import type { NameIndex } from "./name-index.ts";
 import { parseSearch } from "./search-form.ts";
@@ -22,11 +23,16 @@ const textLengthMax = 255;
 /** Blocks that are read, folders that are looked up and names that miss a wildcard before other work gets a turn: a few milliseconds. */
 const sliceReadsMax = 1024;
 
+/** What a search needs access to. */
+export const searchAccess = { account: ownAccount, view: ownView };
+type Asker = Granted<typeof searchAccess>;
+
 /** A page of the entries whose names match. The index only suggests them; the tables say who may see them. */
 export function* search(
   tables: TableReader,
   names: NameIndex,
   request: SearchRequest,
+  asker: Asker,
 ): Generator<undefined, SearchResponse, undefined> {
   if (request.text.length > textLengthMax)
     throw new HoldfastError("invalidArgument", `A search has at most ${textLengthMax} characters.`);
@@ -35,7 +41,7 @@ export function* search(
   const bits = words.flatMap((word) => filterBitsOf(word)).reverse();
   const limit = pageLimit(request.limit, { whenZero: 50, max: 200 });
   const beforeId = requestInteger(request.cursor, "cursor") || Infinity;
-  const view = viewOf(tables, request);
+  const view = viewOf(tables, asker);
   const answer = create(SearchResponseSchema, { isIncomplete: !names.isComplete });
   let reads = 0;
   const seesOwner = memoised(view.seesOwner);
@@ -64,14 +70,7 @@ export function* search(
 }
 
 /** The tables as the caller may see them. */
-function viewOf(tables: TableReader, request: SearchRequest) {
-  const userId = requestInteger(request.userId, "user_id");
-  const topId = requestInteger(request.withinFolderId, "within_folder_id");
-  const principal = principalOf(request);
-  const locate = (entryId: number) => {
-    const found = findAlive(tables, entryId, principal, "read");
-    return found.ok ? found.value : undefined;
-  };
+function viewOf(tables: TableReader, { account: { userId }, view: { topId, find: locate } }: Asker) {
   const describe = (entryId: number): FoundEntry | undefined => {
     const found = locate(entryId);
     if (found === undefined) return undefined;

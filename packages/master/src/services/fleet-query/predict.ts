@@ -11,8 +11,8 @@ import type { CopyNode } from "../../controllers/copies/copy-node.ts";
 import { withOrder, withoutNodes } from "../../controllers/what-if/change-nodes.ts";
 import { forecast, type Scenario } from "../../controllers/what-if/forecast.ts";
 import { summarise } from "../../controllers/what-if/summary.ts";
-import { decide } from "../../domain/decide.ts";
-import type { FleetOrder } from "../../domain/cluster/nodes/orders.ts";
+import { decide } from "../../domain/features.ts";
+import type { FleetOrder } from "../../domain/kernel/commands.ts";
 import { fleetFromWire } from "../../wire/command.ts";
 import { prepareFleetCommand } from "../prepare-fleet-command.ts";
 import { countFiles, examplesMax, pathOf } from "./files-at-risk.ts";
@@ -80,13 +80,18 @@ async function askCommand(wire: FleetCommand, now: Scenario, read: FleetRead): P
   const command = fleetFromWire(wire);
   const { tables, store, nowMs, term, writeCopiesMin, observer } = read;
   const nodes = observer.observedNodes();
-  const decided = decide(tables, await prepareFleetCommand(store, command), {
-    atMs: nowMs,
-    term,
-    writeCopiesMin,
-    nodes,
-    actor: "prediction",
-  });
+  const decided = decide(
+    tables,
+    await prepareFleetCommand(store, command),
+    { kind: "cluster" },
+    {
+      atMs: nowMs,
+      term,
+      writeCopiesMin,
+      nodes,
+      actor: "prediction",
+    },
+  );
   if (!decided.ok && (decided.error.kind === "notFound" || decided.error.kind === "invalidArgument"))
     throw new HoldfastError(decided.error.kind, decided.error.message);
   const refusal = decided.ok ? "" : decided.error.message;

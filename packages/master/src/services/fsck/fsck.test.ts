@@ -1,10 +1,11 @@
-import { must } from "@holdfast/base";
+import { asAccount, must } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { UnreadableCursor } from "@holdfast/proto/fsck/v1/fsck";
 import { expect, it } from "vitest";
 import { decideFreeOrphans } from "../../domain/cluster/chunks/orphans.ts";
 import { contentOf } from "../../domain/files/content/content.ts";
 import { decideContent } from "../../domain/files/entries/decide-commit.ts";
+import { locateFolder } from "../../domain/files/entries/locate.ts";
 import { entryTable } from "../../domain/files/entries/state.ts";
 import { readVersion, versionsOf } from "../../domain/files/entries/versions.ts";
 import { uploadTable } from "../../domain/files/uploads/state.ts";
@@ -52,8 +53,17 @@ it("lists every unreadable version once, in short pages, also for a chunk with m
   save("saved", 11);
   const content = contentOf(must(readVersion(world.tables, shared.versionId), "it was saved"));
   for (let number = 0; number < 600; number++) {
-    const file = { userId, parentId: rootId, name: `copy ${number}`, conflict: ConflictPolicy.FAIL, modifiedAtMs: 0 };
-    const copied = decideContent(world.tables, { ...file, ...content }, world.context);
+    const file = {
+      parent: locateFolder(world.tables, rootId),
+      name: `copy ${number}`,
+      conflict: ConflictPolicy.FAIL,
+      modifiedAtMs: 0,
+    };
+    const copied = decideContent(
+      world.tables,
+      { ...file, ...content },
+      { ...world.context, writer: asAccount(userId) },
+    );
     if (copied.ok) world.apply(copied.value);
   }
   lose([...large.chunkIds.slice(1), ...older.chunkIds, ...shared.chunkIds]);

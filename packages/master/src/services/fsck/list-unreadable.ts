@@ -11,18 +11,18 @@ import {
 } from "@holdfast/proto/fsck/v1/fsck";
 import type { KeyValueStore } from "@holdfast/runtime";
 import { tableRange } from "../../application/table-range.ts";
-import { usersTable } from "../../domain/accounts/users/state.ts";
 import { chunkAvailability, worstAvailability } from "../../domain/cluster/chunks/availability.ts";
 import { bucketOf } from "../../domain/cluster/chunks/inventory-digest.ts";
 import { chunkTable, copySetChunkTable } from "../../domain/cluster/chunks/tables.ts";
 import { holdersFrom } from "../../domain/files/content/holders.ts";
+import { unreadableToWire } from "../../domain/files/entries/entry-message.ts";
 import { ownerOf } from "../../domain/files/entries/heirs.ts";
 import { lineageOf, type NumberedEntry } from "../../domain/files/entries/lookup.ts";
 import { readVersion } from "../../domain/files/entries/versions.ts";
-import { readerOf, type TableReader } from "../../domain/store/tables.ts";
 import { uploadTable } from "../../domain/files/uploads/state.ts";
-import { unreadableToWire } from "../../domain/files/entries/entry-message.ts";
 import { requestInteger } from "../../domain/kernel/request.ts";
+import { usersTable } from "../../domain/kernel/users.ts";
+import { readerOf, type TableReader } from "../../domain/store/tables.ts";
 
 /** A page ends after the item with which it has read this many rows, or holds this many items. */
 const pageRowsMax = 5000;

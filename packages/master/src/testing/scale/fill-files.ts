@@ -1,18 +1,12 @@
 import type { KeyValueChange } from "@holdfast/runtime";
 import { WriteBuffer } from "../../application/write-buffer.ts";
 import { childSortKey } from "../../domain/files/entries/collation.ts";
+import type { EntryRecord } from "../../domain/files/entries/entry-record.ts";
 import { newRecord } from "../../domain/files/entries/evolve.ts";
-import {
-  childrenSet,
-  childTable,
-  entryKind,
-  entryTable,
-  versionTable,
-  type EntryRecord,
-} from "../../domain/files/entries/state.ts";
+import { childrenSet, childTable, entryKind, entryTable, versionTable } from "../../domain/files/entries/state.ts";
+import type { EvolveContext } from "../../domain/kernel/evolve-context.ts";
 import { orderedInsert } from "../../domain/store/ordered-index.ts";
 import { tableKey, tablesOf } from "../../domain/store/tables.ts";
-import type { EvolveContext } from "../../domain/kernel/evolve-context.ts";
 import { scaleChunkBytes, scaleFolderFiles, scaleSha256, type ScaleSize } from "./scale-size.ts";
 
 const noBytes = new Uint8Array(0);

@@ -4,7 +4,7 @@ import { fillSums } from "../../application/fill-sums.ts";
 import { readProgress } from "../../application/fold-entry.ts";
 import { WriteBuffer } from "../../application/write-buffer.ts";
 import { copySetTable } from "../../domain/cluster/chunks/tables.ts";
-import { evolve } from "../../domain/evolve.ts";
+import { evolve } from "../../domain/features.ts";
 import type { DomainEvent } from "../../domain/kernel/events.ts";
 import { readerOf, tablesOf } from "../../domain/store/tables.ts";
 import { chunkIdsOf, entryIdOf, folderIdOf, nameOf } from "./fill-files.ts";

@@ -1,11 +1,11 @@
-import type { KeyValueChange, KeyValueStore } from "@holdfast/runtime";
 import { must } from "@holdfast/base";
+import type { KeyValueChange, KeyValueStore } from "@holdfast/runtime";
 import { fillSums } from "../../application/fill-sums.ts";
 import { readProgress } from "../../application/fold-entry.ts";
 import { WriteBuffer } from "../../application/write-buffer.ts";
-import { evolve } from "../../domain/evolve.ts";
-import type { EvolveContext } from "../../domain/kernel/evolve-context.ts";
+import { evolve } from "../../domain/features.ts";
 import { entryTable } from "../../domain/files/entries/state.ts";
+import type { EvolveContext } from "../../domain/kernel/evolve-context.ts";
 import { addToUsage, nextIds, noteId } from "../../domain/kernel/state.ts";
 import { readerOf, tablesOf } from "../../domain/store/tables.ts";
 import { chunkRows, copySetChunkRows, setCopySets, setInventories } from "./fill-chunks.ts";

@@ -1,15 +1,14 @@
 import { ok, refused, utf8Length } from "@holdfast/base";
-import { findAliveFolder } from "../../files/entries/access.ts";
-import { tokenFault } from "../users/checks.ts";
-import { usersTable } from "../users/state.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
-import type { DecideContext, DecideResult, Deciders } from "../../kernel/decision.ts";
+import type { DecideContext, DecideResult } from "../../kernel/decision.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { featureLevels, levelFault } from "../../kernel/feature-level.ts";
-import { invalid, notFound } from "../../files/entries/lookup.ts";
+import { invalid, notFound } from "../../kernel/refusals.ts";
+import { usersTable } from "../../kernel/users.ts";
 import { orderedPage } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { restOfTimeKey } from "../../store/time-key.ts";
+import { tokenFault } from "../users/checks.ts";
 import { appPasswordsSet, appPasswordTable } from "./state.ts";
 
 /** App passwords that one account may have, with expired ones. */
@@ -37,10 +36,6 @@ export function decideCreateAppPassword(
   const user = tables.get(usersTable, [userId]);
   if (user === undefined) return notFound("The account");
   if (user.isDisabled) return refused({ kind: "denied", message: "This account is disabled. Ask an administrator." });
-  if (command.folderId !== 0) {
-    const folder = findAliveFolder(tables, command.folderId, userId);
-    if (!folder.ok) return folder;
-  }
   const present = appPasswordsOf(tables, userId);
   if (present.length >= appPasswordsOfUserMax) {
     return refused({
@@ -92,9 +87,3 @@ export function endAppPasswords(tables: TableReader, userId: number): readonly E
     return present === undefined ? [] : [{ kind: "appPasswordEnded", tokenSha256, userId, name: present.name }];
   });
 }
-
-/** Commands about app passwords. */
-export const appPasswordDeciders = {
-  createAppPassword: decideCreateAppPassword,
-  endAppPassword: decideEndAppPassword,
-} satisfies Partial<Deciders>;

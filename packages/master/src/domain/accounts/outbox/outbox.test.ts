@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { DomainWorld } from "../../../testing/domain-world.ts";
-import { keptMessageIds, keptMessagesMax, keptMessagesTable } from "./outbox.ts";
+import { keptMessageIds, keptMessagesMax, keptMessagesTable } from "./feature.ts";
 
 test("the outbox has the last messages, without expired ones", () => {
   const world = new DomainWorld();

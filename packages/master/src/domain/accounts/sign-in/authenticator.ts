@@ -1,12 +1,11 @@
 import { equalBytes, ok } from "@holdfast/base";
-import { usersTable } from "../users/state.ts";
-import { idPart } from "../../store/key-codec.ts";
-import { blob, listOf, record, uint } from "../../store/value-codec.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
-import type { DecideResult, Deciders } from "../../kernel/decision.ts";
-import type { Evolvers } from "../../kernel/evolve-context.ts";
-import { invalid, notFound } from "../../files/entries/lookup.ts";
+import type { DecideResult } from "../../kernel/decision.ts";
+import { invalid, notFound } from "../../kernel/refusals.ts";
+import { usersTable } from "../../kernel/users.ts";
+import { idPart } from "../../store/key-codec.ts";
 import { defineTable, type TableReader } from "../../store/tables.ts";
+import { blob, listOf, record, uint } from "../../store/value-codec.ts";
 
 /** An account's authenticator app, with the recovery codes for the day on which it is lost. */
 export interface AuthenticatorRecord {
@@ -39,7 +38,11 @@ export function decideSetAuthenticator(tables: TableReader, command: CommandOf<"
   return ok({ events: [{ kind: "authenticatorSet", userId, sealedSeed, lastStep, recoveryCodes }], outcome: {} });
 }
 
-function decideResealAuthenticator(tables: TableReader, command: CommandOf<"resealAuthenticator">): DecideResult {
+/** Stores the seed encrypted with a newer key, unless it was changed meanwhile. */
+export function decideResealAuthenticator(
+  tables: TableReader,
+  command: CommandOf<"resealAuthenticator">,
+): DecideResult {
   const { userId, formerSealedSeed, sealedSeed } = command;
   if (sealedSeed.length !== formerSealedSeed.length) return invalid("The sealed seed is not valid");
   const present = tables.get(authenticatorTable, [userId]);
@@ -55,26 +58,3 @@ export function decideRemoveAuthenticator(
   const isSet = tables.get(authenticatorTable, [userId]) !== undefined;
   return ok({ events: isSet ? [{ kind: "authenticatorRemoved", userId }] : [], outcome: {} });
 }
-
-/** Commands about authenticator apps. */
-export const authenticatorDeciders = {
-  setAuthenticator: decideSetAuthenticator,
-  resealAuthenticator: decideResealAuthenticator,
-  removeAuthenticator: decideRemoveAuthenticator,
-} satisfies Partial<Deciders>;
-
-/** Applies the events of authenticator apps to the tables. */
-export const authenticatorEvolvers = {
-  authenticatorSet: (tables, { userId, sealedSeed, lastStep, recoveryCodes }) =>
-    tables.set(authenticatorTable, [userId], { sealedSeed, lastStep, recoveryCodes }),
-  authenticatorUsed: (tables, { userId, lastStep, recoveryCodes }) => {
-    const authenticator = tables.get(authenticatorTable, [userId]);
-    if (authenticator === undefined) return;
-    tables.set(authenticatorTable, [userId], { ...authenticator, lastStep, recoveryCodes });
-  },
-  authenticatorResealed: (tables, { userId, sealedSeed }) => {
-    const authenticator = tables.get(authenticatorTable, [userId]);
-    if (authenticator !== undefined) tables.set(authenticatorTable, [userId], { ...authenticator, sealedSeed });
-  },
-  authenticatorRemoved: (tables, { userId }) => tables.delete(authenticatorTable, [userId]),
-} satisfies Partial<Evolvers>;

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { DomainWorld } from "../../../testing/domain-world.ts";
-import { usersTable } from "../users/state.ts";
+import { usersTable } from "../../kernel/users.ts";
 import { authenticatorTable } from "./authenticator.ts";
 
 test("codes go another way, and a lost authenticator app is forgotten", () => {

@@ -1,11 +1,11 @@
 import { must, ok, refused } from "@holdfast/base";
-import { contactFault } from "../users/checks.ts";
-import { usersTable } from "../users/state.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
-import { invalid, notFound } from "../../files/entries/lookup.ts";
+import { invalid, notFound } from "../../kernel/refusals.ts";
+import { usersTable } from "../../kernel/users.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
+import { contactFault } from "../users/checks.ts";
 import { authenticatorTable } from "./authenticator.ts";
 
 /** An administrator says how an account gets its codes, or helps somebody who lost their phone. */

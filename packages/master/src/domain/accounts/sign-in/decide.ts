@@ -1,16 +1,14 @@
-import { passkeyDeciders } from "./passkeys.ts";
 import { equalBytes, ok, refused } from "@holdfast/base";
-import { cutText, tokenFault } from "../users/checks.ts";
-import { clientBytesMax, decideStartSession } from "../users/decide-sessions.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
-import type { DecideContext, DecideResult, Deciders, Refusal } from "../../kernel/decision.ts";
+import type { DecideContext, DecideResult, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
-import { invalid } from "../../files/entries/lookup.ts";
+import { invalid } from "../../kernel/refusals.ts";
 import { orderedPage } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { restOfTimeKey } from "../../store/time-key.ts";
-import { authenticatorDeciders, authenticatorTable, type AuthenticatorRecord } from "./authenticator.ts";
-import { decideSetCodeWays } from "./code-ways.ts";
+import { cutText, tokenFault } from "../users/checks.ts";
+import { clientBytesMax, decideStartSession } from "../users/decide-sessions.ts";
+import { authenticatorTable, type AuthenticatorRecord } from "./authenticator.ts";
 import {
   codeLifetimeMs,
   judge,
@@ -145,13 +143,3 @@ function refusalOf(verdict: Verdict): Refusal {
       return { kind: "notFound", message: "This sign-in is over. Begin again with your password." };
   }
 }
-
-/** Commands about signing in with a second proof. */
-export const signInDeciders = {
-  ...passkeyDeciders,
-  beginSignIn: decideBeginSignIn,
-  issueCode: decideIssueCode,
-  continueSignIn: decideContinueSignIn,
-  ...authenticatorDeciders,
-  setCodeWays: decideSetCodeWays,
-} satisfies Partial<Deciders>;

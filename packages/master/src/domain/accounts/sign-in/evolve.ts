@@ -1,33 +1,33 @@
-import type { Evolvers } from "../../kernel/evolve-context.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
 import type { Tables } from "../../store/tables.ts";
 import { oldestFirstKey } from "../../store/time-key.ts";
-import { passkeyEvolvers } from "./passkeys.ts";
-import { authenticatorEvolvers } from "./authenticator.ts";
-import { evolveCodeWaysSet } from "./code-ways.ts";
 import { signInExpirySet, signInTable, type SignInRecord } from "./state.ts";
 
 const noBytes = new Uint8Array(0);
 
-function evolveSignInBegun(tables: Tables, event: EventOf<"signInBegun">): void {
+/** A sign-in waits for its second factor. */
+export function evolveSignInBegun(tables: Tables, event: EventOf<"signInBegun">): void {
   const { kind: _kind, ticketSha256, ...facts } = event;
   const noCode = { codeWay: "", codeMac: noBytes, codeExpiresAtMs: 0, codeCount: 0, nextCodeAtMs: 0 };
   tables.set(signInTable, [ticketSha256], { ...facts, ...noCode });
   orderedInsert(tables, signInExpirySet, oldestFirstKey(event.expiresAtMs, ticketSha256));
 }
 
-function evolveCodeIssued(tables: Tables, event: EventOf<"codeIssued">): void {
+/** Stores the code that a sign-in waits for. */
+export function evolveCodeIssued(tables: Tables, event: EventOf<"codeIssued">): void {
   const { ticketSha256, way, codeMac, codeCount, expiresAtMs, nextCodeAtMs, triesLeft } = event;
   const code = { codeWay: way, codeMac, codeExpiresAtMs: expiresAtMs, codeCount, nextCodeAtMs, triesLeft };
   change(tables, ticketSha256, code);
 }
 
-function evolveProofRefused(tables: Tables, { ticketSha256, triesLeft }: EventOf<"proofRefused">): void {
+/** Counts a wrong code. */
+export function evolveProofRefused(tables: Tables, { ticketSha256, triesLeft }: EventOf<"proofRefused">): void {
   change(tables, ticketSha256, { triesLeft });
 }
 
-function evolveSignInEnded(tables: Tables, { ticketSha256 }: EventOf<"signInEnded">): void {
+/** A sign-in no longer waits. */
+export function evolveSignInEnded(tables: Tables, { ticketSha256 }: EventOf<"signInEnded">): void {
   const signIn = tables.get(signInTable, [ticketSha256]);
   if (signIn === undefined) return;
   tables.delete(signInTable, [ticketSha256]);
@@ -38,14 +38,3 @@ function change(tables: Tables, ticketSha256: Uint8Array, facts: Partial<SignInR
   const signIn = tables.get(signInTable, [ticketSha256]);
   if (signIn !== undefined) tables.set(signInTable, [ticketSha256], { ...signIn, ...facts });
 }
-
-/** Applies the events of half-finished sign-ins to the tables. */
-export const signInEvolvers = {
-  signInBegun: evolveSignInBegun,
-  codeIssued: evolveCodeIssued,
-  proofRefused: evolveProofRefused,
-  signInEnded: evolveSignInEnded,
-  ...authenticatorEvolvers,
-  ...passkeyEvolvers,
-  codeWaysSet: evolveCodeWaysSet,
-} satisfies Partial<Evolvers>;

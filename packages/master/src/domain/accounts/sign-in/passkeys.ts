@@ -1,14 +1,14 @@
 import { ok, refused, toHex } from "@holdfast/base";
-import { cutText } from "../users/checks.ts";
-import { usersTable } from "../users/state.ts";
-import { idPart, textPart } from "../../store/key-codec.ts";
-import { blob, listOf, record, text, uint } from "../../store/value-codec.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
-import type { DecideResult, Deciders } from "../../kernel/decision.ts";
+import type { DecideResult } from "../../kernel/decision.ts";
 import type { EventOf } from "../../kernel/events.ts";
-import { dateOf, type EvolveContext, type Evolvers } from "../../kernel/evolve-context.ts";
-import { invalid, notFound } from "../../files/entries/lookup.ts";
+import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
+import { invalid, notFound } from "../../kernel/refusals.ts";
+import { usersTable } from "../../kernel/users.ts";
+import { idPart, textPart } from "../../store/key-codec.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
+import { blob, listOf, record, text, uint } from "../../store/value-codec.ts";
+import { cutText } from "../users/checks.ts";
 
 /** See `holdfast.events.v1.PasskeyAdded`. */
 export interface PasskeyRecord {
@@ -126,7 +126,8 @@ export function removePasskeys(tables: TableReader, userId: number): readonly Ev
   }));
 }
 
-function evolvePasskeyAdded(tables: Tables, event: EventOf<"passkeyAdded">, context: EvolveContext): void {
+/** Stores a passkey. */
+export function evolvePasskeyAdded(tables: Tables, event: EventOf<"passkeyAdded">, context: EvolveContext): void {
   const { kind: _kind, ...facts } = event;
   const { userId, credentialId } = facts;
   const passkey = { ...facts, createdAtMs: dateOf(context), lastUsedAtMs: 0, challengeAtMs: 0 };
@@ -135,7 +136,8 @@ function evolvePasskeyAdded(tables: Tables, event: EventOf<"passkeyAdded">, cont
   tables.set(passkeysOfUserTable, [userId], { credentialIds });
 }
 
-function evolvePasskeyUsed(tables: Tables, event: EventOf<"passkeyUsed">, context: EvolveContext): void {
+/** Notes a passkey's use and its counter. */
+export function evolvePasskeyUsed(tables: Tables, event: EventOf<"passkeyUsed">, context: EvolveContext): void {
   const { credentialId, counter, challengeAtMs } = event;
   const passkey = passkeyOf(tables, credentialId);
   if (passkey === undefined) return;
@@ -143,22 +145,10 @@ function evolvePasskeyUsed(tables: Tables, event: EventOf<"passkeyUsed">, contex
   tables.set(passkeyTable, [toHex(credentialId)], used);
 }
 
-function evolvePasskeyRemoved(tables: Tables, { userId, credentialId }: EventOf<"passkeyRemoved">): void {
+/** Deletes a passkey. */
+export function evolvePasskeyRemoved(tables: Tables, { userId, credentialId }: EventOf<"passkeyRemoved">): void {
   tables.delete(passkeyTable, [toHex(credentialId)]);
   const credentialIds = passkeysOf(tables, userId).map((left) => left.credentialId);
   if (credentialIds.length === 0) tables.delete(passkeysOfUserTable, [userId]);
   else tables.set(passkeysOfUserTable, [userId], { credentialIds });
 }
-
-/** Commands about passkeys. */
-export const passkeyDeciders = {
-  addPasskey: decideAddPasskey,
-  removePasskey: decideRemovePasskey,
-} satisfies Partial<Deciders>;
-
-/** Applies the events of passkeys to the tables. */
-export const passkeyEvolvers = {
-  passkeyAdded: evolvePasskeyAdded,
-  passkeyUsed: evolvePasskeyUsed,
-  passkeyRemoved: evolvePasskeyRemoved,
-} satisfies Partial<Evolvers>;

@@ -1,11 +1,10 @@
 import { backOffMs, ok } from "@holdfast/base";
-import { blobPart } from "../../store/key-codec.ts";
-import { record, uint } from "../../store/value-codec.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult } from "../../kernel/decision.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import type { EvolveContext } from "../../kernel/evolve-context.ts";
-import { invalid } from "../../files/entries/lookup.ts";
+import { invalid } from "../../kernel/refusals.ts";
+import { blobPart } from "../../store/key-codec.ts";
 import {
   orderedCount,
   orderedFamily,
@@ -16,6 +15,7 @@ import {
 } from "../../store/ordered-index.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import { oldestFirstKey, restOfTimeKey } from "../../store/time-key.ts";
+import { record, uint } from "../../store/value-codec.ts";
 
 /** Under what attempts are counted together. */
 export type AttemptKey = CommandOf<"countAttempts">["keys"][number];

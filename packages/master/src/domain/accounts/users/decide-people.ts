@@ -1,20 +1,21 @@
 import { ok, refused } from "@holdfast/base";
-import type { CommandOf } from "../../kernel/commands.ts";
-import type { DecideContext, DecideResult, Deciders, Refusal } from "../../kernel/decision.ts";
-import type { DomainEvent, EventOf } from "../../kernel/events.ts";
-import { featureLevels, levelFault } from "../../kernel/feature-level.ts";
-import { invalid, notFound } from "../../files/entries/lookup.ts";
-import { orderedCount, orderedPage } from "../../store/ordered-index.ts";
-import { clusterTable, nextIds } from "../../kernel/state.ts";
-import type { TableReader } from "../../store/tables.ts";
 import { notInitialised } from "../../files/entries/decide-commit.ts";
 import { trashCount } from "../../files/entries/decide-purge.ts";
 import { entryTable } from "../../files/entries/state.ts";
+import type { CommandOf } from "../../kernel/commands.ts";
+import type { DecideContext, DecideResult, Refusal } from "../../kernel/decision.ts";
+import type { DomainEvent, EventOf } from "../../kernel/events.ts";
+import { featureLevels, levelFault } from "../../kernel/feature-level.ts";
+import { invalid, notFound } from "../../kernel/refusals.ts";
+import { clusterTable, nextIds } from "../../kernel/state.ts";
+import { usersTable, type UserRecord } from "../../kernel/users.ts";
+import { orderedCount, orderedPage } from "../../store/ordered-index.ts";
+import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
 import { emailFault, normaliseEmail, personNameFault } from "./checks.ts";
 import { endSessions } from "./decide-sessions.ts";
 import { linkFault } from "./links.ts";
-import { userByEmailTable, usersSet, usersTable, type UserRecord } from "./state.ts";
+import { userByEmailTable, usersSet } from "./state.ts";
 
 /** An account whose owner chooses the password by a link. */
 export function decideInviteUser(
@@ -137,11 +138,3 @@ function hasOtherAdministrator(tables: TableReader, userId: number): boolean {
     }
   return false;
 }
-
-/** Commands with which administrators care for accounts. */
-export const peopleDeciders = {
-  inviteUser: decideInviteUser,
-  changeUser: decideChangeUser,
-  disableUser: decideDisableUser,
-  endUserSessions: decideEndUserSessions,
-} satisfies Partial<Deciders>;

@@ -1,17 +1,18 @@
 import { ok, refused } from "@holdfast/base";
-import { appPasswordTable } from "../app-passwords/state.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
-import type { DecideContext, DecideResult, Deciders, Decision } from "../../kernel/decision.ts";
+import type { DecideContext, DecideResult, Decision } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
-import { invalid, notFound } from "../../files/entries/lookup.ts";
+import { invalid, notFound } from "../../kernel/refusals.ts";
+import { usersTable } from "../../kernel/users.ts";
 import { orderedCount, orderedPage } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { restOfTimeKey } from "../../store/time-key.ts";
+import { appPasswordTable } from "../app-passwords/state.ts";
 import { usePasskey } from "../sign-in/passkeys.ts";
 import { signInExpirySet, signInTable } from "../sign-in/state.ts";
 import { countFailed, forgetAttempts } from "./attempts.ts";
 import { cutText, tokenFault } from "./checks.ts";
-import { sessionExpirySet, sessionsSet, sessionTable, usersTable, type SessionRecord } from "./state.ts";
+import { sessionExpirySet, sessionsSet, sessionTable, type SessionRecord } from "./state.ts";
 
 /** Sessions that one account may have; one more ends the oldest. */
 export const sessionsOfUserMax = 1000;
@@ -98,7 +99,11 @@ export function decideConfirmSession(
 }
 
 /** Records when and from where a session or an app password was used. */
-function decideRecordUse(tables: TableReader, command: CommandOf<"recordUse">, { atMs }: DecideContext): DecideResult {
+export function decideRecordUse(
+  tables: TableReader,
+  command: CommandOf<"recordUse">,
+  { atMs }: DecideContext,
+): DecideResult {
   const { tokenSha256 } = command;
   const fault = tokenFault(tokenSha256);
   if (fault !== undefined) return invalid(`The use can't be recorded: ${fault}`);
@@ -167,11 +172,3 @@ export function decideExpireSessions(
 function endedOf(key: Uint8Array): EventOf<"sessionEnded"> {
   return { kind: "sessionEnded", tokenSha256: restOfTimeKey(key) };
 }
-
-/** Commands about sessions. */
-export const sessionDeciders = {
-  startSession: decideStartSession,
-  confirmSession: decideConfirmSession,
-  recordUse: decideRecordUse,
-  endSession: decideEndSession,
-} satisfies Partial<Deciders>;

@@ -1,17 +1,10 @@
 import { beforeEach, describe, expect, it } from "vitest";
-import type { DomainCommand } from "../../kernel/commands.ts";
-import { orderedCount, orderedPage } from "../../store/ordered-index.ts";
 import { createUser, DomainWorld } from "../../../testing/domain-world.ts";
+import type { DomainCommand } from "../../kernel/commands.ts";
+import { usersTable } from "../../kernel/users.ts";
+import { orderedCount, orderedPage } from "../../store/ordered-index.ts";
 import { decideExpireSessions, sessionsOfUserMax } from "./decide-sessions.ts";
-import {
-  sessionExpirySet,
-  sessionsSet,
-  sessionTable,
-  setupTable,
-  userByEmailTable,
-  usersSet,
-  usersTable,
-} from "./state.ts";
+import { sessionExpirySet, sessionsSet, sessionTable, setupTable, userByEmailTable, usersSet } from "./state.ts";
 
 let world: DomainWorld;
 

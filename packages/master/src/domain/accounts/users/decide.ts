@@ -1,18 +1,18 @@
 import { equalBytes, ok, refused, type Result } from "@holdfast/base";
-import type { CommandOf } from "../../kernel/commands.ts";
-import type { DecideContext, DecideResult, Deciders, Refusal } from "../../kernel/decision.ts";
-import type { DomainEvent } from "../../kernel/events.ts";
 import { notInitialised } from "../../files/entries/decide-commit.ts";
-import { invalid, notFound } from "../../files/entries/lookup.ts";
-import { orderedCount } from "../../store/ordered-index.ts";
+import type { CommandOf } from "../../kernel/commands.ts";
+import type { DecideContext, DecideResult, Refusal } from "../../kernel/decision.ts";
+import type { DomainEvent } from "../../kernel/events.ts";
+import { invalid, notFound } from "../../kernel/refusals.ts";
 import { clusterTable, nextIds } from "../../kernel/state.ts";
+import { usersTable, type UserRecord } from "../../kernel/users.ts";
+import { orderedCount } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { decideCountAttempts } from "./attempts.ts";
 import { contactFault, emailFault, normaliseEmail, passwordHashFault, tokenFault } from "./checks.ts";
 import { lastAdministratorFault } from "./decide-people.ts";
 import { endSessions } from "./decide-sessions.ts";
 import { endLinks } from "./links.ts";
-import { setupTable, userByEmailTable, usersSet, usersTable, type UserRecord } from "./state.ts";
+import { setupTable, userByEmailTable, usersSet } from "./state.ts";
 
 /** An account; by an administrator, by the set-up link, or at the cluster's start. */
 export function decideCreateUser(
@@ -120,11 +120,3 @@ export function decideIssueSetupToken(
     outcome: {},
   });
 }
-
-/** Commands about accounts. */
-export const accountDeciders = {
-  createUser: decideCreateUser,
-  changePassword: decideChangePassword,
-  issueSetupToken: decideIssueSetupToken,
-  countAttempts: decideCountAttempts,
-} satisfies Partial<Deciders>;

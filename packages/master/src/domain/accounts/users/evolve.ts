@@ -1,17 +1,14 @@
-import type { Evolvers } from "../../kernel/evolve-context.ts";
 import { must } from "@holdfast/base";
-import type { EventOf } from "../../kernel/events.ts";
-import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
 import { newRecord } from "../../files/entries/evolve.ts";
 import { entryKind, entryTable } from "../../files/entries/state.ts";
-import { orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
+import type { EventOf } from "../../kernel/events.ts";
+import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
 import { noteId } from "../../kernel/state.ts";
+import { usersTable, type UserRecord } from "../../kernel/users.ts";
+import { orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
 import type { Tables } from "../../store/tables.ts";
 import { newestFirstKey, oldestFirstKey } from "../../store/time-key.ts";
-import { evolveAttemptsCounted } from "./attempts.ts";
-import { linkEvolvers } from "./links.ts";
 import { indexProviderSession, unindexProviderSession } from "./provider-sessions.ts";
-import { removeUserEvolvers } from "./remove-user.ts";
 import {
   sessionExpirySet,
   sessionsSet,
@@ -20,9 +17,7 @@ import {
   userByEmailTable,
   userKey,
   usersSet,
-  usersTable,
   type SessionRecord,
-  type UserRecord,
 } from "./state.ts";
 
 /** An account with its root folder; the set-up link is void from now on. */
@@ -101,7 +96,8 @@ export function evolveSessionConfirmed(
   if (session !== undefined) tables.set(sessionTable, [tokenSha256], { ...session, confirmedAtMs: context.atMs });
 }
 
-function evolveSessionUsed(
+/** Notes when and from where a session was last used. */
+export function evolveSessionUsed(
   tables: Tables,
   { tokenSha256, address }: EventOf<"sessionUsed">,
   context: EvolveContext,
@@ -120,21 +116,3 @@ export function evolveSessionEnded(tables: Tables, event: EventOf<"sessionEnded"
   orderedRemove(tables, sessionsSet(session.userId), newestFirstKey(session.startedAtMs, event.tokenSha256));
   orderedRemove(tables, sessionExpirySet, oldestFirstKey(session.expiresAtMs, event.tokenSha256));
 }
-
-/** Applies the events of accounts and sessions to the tables. */
-export const accountEvolvers = {
-  userCreated: evolveUserCreated,
-  userReplaced: evolveUserReplaced,
-  userPasswordChanged: evolveUserPasswordChanged,
-  userChanged: evolveUserChanged,
-  userLimitsChanged: evolveUserChanged,
-  userDisabled: evolveUserDisabled,
-  setupTokenIssued: evolveSetupTokenIssued,
-  sessionStarted: evolveSessionStarted,
-  sessionConfirmed: evolveSessionConfirmed,
-  sessionUsed: evolveSessionUsed,
-  sessionEnded: evolveSessionEnded,
-  attemptsCounted: evolveAttemptsCounted,
-  ...linkEvolvers,
-  ...removeUserEvolvers,
-} satisfies Partial<Evolvers>;

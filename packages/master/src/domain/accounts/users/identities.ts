@@ -1,16 +1,15 @@
 import { equalBytes, ok, refused, utf8Length } from "@holdfast/base";
-import { idPart, textPart } from "../../store/key-codec.ts";
-import { listOf, nested, record, text, uint } from "../../store/value-codec.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
-import type { DecideResult, Deciders } from "../../kernel/decision.ts";
+import type { DecideResult } from "../../kernel/decision.ts";
 import type { EventOf } from "../../kernel/events.ts";
-import type { Evolvers } from "../../kernel/evolve-context.ts";
-import { invalid, notFound } from "../../files/entries/lookup.ts";
+import { invalid, notFound } from "../../kernel/refusals.ts";
+import { usersTable } from "../../kernel/users.ts";
+import { idPart, textPart } from "../../store/key-codec.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
+import { listOf, nested, record, text, uint } from "../../store/value-codec.ts";
 import { isKeyText } from "./checks.ts";
 import { sessionsOf } from "./decide-sessions.ts";
 import { sessionsStartedBy } from "./provider-sessions.ts";
-import { usersTable } from "./state.ts";
 
 /** A person at an OpenID Connect provider. */
 export interface Identity {
@@ -113,29 +112,21 @@ export function decideEndProviderSessions(
   return ok({ events: userId === undefined ? [] : endSessionsOfIssuer(tables, userId, issuer), outcome: {} });
 }
 
-function evolveIdentityConnected(tables: Tables, { userId, issuer, subject }: EventOf<"identityConnected">): void {
+/** The identity signs in to the account from now on. */
+export function evolveIdentityConnected(
+  tables: Tables,
+  { userId, issuer, subject }: EventOf<"identityConnected">,
+): void {
   tables.set(identityTable, [issuer, subject], { userId });
   const identities = [...identitiesOf(tables, userId), { issuer, subject }];
   tables.set(identitiesOfUserTable, [userId], { identities });
 }
 
-function evolveIdentityDisconnected(tables: Tables, event: EventOf<"identityDisconnected">): void {
+/** The identity no longer signs in to the account. */
+export function evolveIdentityDisconnected(tables: Tables, event: EventOf<"identityDisconnected">): void {
   const { userId, issuer, subject } = event;
   tables.delete(identityTable, [issuer, subject]);
   const identities = identitiesOf(tables, userId).filter((one) => one.issuer !== issuer || one.subject !== subject);
   if (identities.length === 0) tables.delete(identitiesOfUserTable, [userId]);
   else tables.set(identitiesOfUserTable, [userId], { identities });
 }
-
-/** Commands about identities at providers. */
-export const identityDeciders = {
-  connectIdentity: decideConnectIdentity,
-  disconnectIdentity: decideDisconnectIdentity,
-  endProviderSessions: decideEndProviderSessions,
-} satisfies Partial<Deciders>;
-
-/** Applies the events of identities to the tables. */
-export const identityEvolvers = {
-  identityConnected: evolveIdentityConnected,
-  identityDisconnected: evolveIdentityDisconnected,
-} satisfies Partial<Evolvers>;

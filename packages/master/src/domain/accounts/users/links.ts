@@ -1,16 +1,15 @@
 import { ok, refused } from "@holdfast/base";
-import { blobPart, idPart, textPart } from "../../store/key-codec.ts";
-import { blob, record, text, uint } from "../../store/value-codec.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
-import type { DecideContext, DecideResult, Deciders } from "../../kernel/decision.ts";
-import type { Evolvers } from "../../kernel/evolve-context.ts";
+import type { DecideContext, DecideResult } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
-import { invalid, notFound } from "../../files/entries/lookup.ts";
-import { endSecondStep } from "../sign-in/code-ways.ts";
+import { invalid, notFound } from "../../kernel/refusals.ts";
+import { usersTable } from "../../kernel/users.ts";
+import { blobPart, idPart, textPart } from "../../store/key-codec.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
+import { blob, record, text, uint } from "../../store/value-codec.ts";
+import { endSecondStep } from "../sign-in/code-ways.ts";
 import { passwordHashFault, tokenFault } from "./checks.ts";
 import { endSessions } from "./decide-sessions.ts";
-import { usersTable } from "./state.ts";
 
 /** A link with which somebody can set the password of an account, once. */
 export interface AccountLinkRecord {
@@ -143,15 +142,3 @@ export function evolveAccountLinkEnded(tables: Tables, { tokenSha256 }: EventOf<
   tables.delete(accountLinkTable, [tokenSha256]);
   tables.delete(linkOfUserTable, [link.userId, link.linkKind]);
 }
-
-/** Commands about links. */
-export const linkDeciders = {
-  issuePasswordLink: decideIssuePasswordLink,
-  setPasswordByLink: decideSetPasswordByLink,
-} satisfies Partial<Deciders>;
-
-/** Applies the events of links to the tables. */
-export const linkEvolvers = {
-  accountLinkIssued: evolveAccountLinkIssued,
-  accountLinkEnded: evolveAccountLinkEnded,
-} satisfies Partial<Evolvers>;

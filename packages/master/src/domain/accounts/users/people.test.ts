@@ -1,12 +1,13 @@
 import { beforeEach, describe, expect, it } from "vitest";
 import { commitFile, createUser, DomainWorld, moveEntry, startUpload } from "../../../testing/domain-world.ts";
-import type { CommandOf, CommandOutcome, DomainCommand } from "../../kernel/commands.ts";
-import { recentVersionsMax } from "../../files/versions/retention.ts";
 import { entryTable } from "../../files/entries/state.ts";
-import { orderedCount } from "../../store/ordered-index.ts";
 import { usedBytes } from "../../files/usage/quota.ts";
+import { recentVersionsMax } from "../../files/versions/retention.ts";
+import type { CommandOf, CommandOutcome, DomainCommand } from "../../kernel/commands.ts";
+import { usersTable } from "../../kernel/users.ts";
+import { orderedCount } from "../../store/ordered-index.ts";
 import { decideAdoptTrash } from "./remove-user.ts";
-import { sessionsSet, usersSet, usersTable } from "./state.ts";
+import { sessionsSet, usersSet } from "./state.ts";
 
 const passwordHash = "$argon2id$v=19$m=1,t=1,p=1$c2FsdA$bmV3";
 const hourMs = 3_600_000;

@@ -1,30 +1,31 @@
 import { must, ok, refused, type Result } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
-import { endAppPasswords } from "../app-passwords/decide.ts";
-import type { CommandOf } from "../../kernel/commands.ts";
-import type { DecideResult, Deciders, Decision, Refusal } from "../../kernel/decision.ts";
-import type { EvolveContext, Evolvers } from "../../kernel/evolve-context.ts";
-import type { DomainEvent, EventOf } from "../../kernel/events.ts";
-import { chooseName } from "../../files/entries/decide.ts";
-import { trashCount } from "../../files/entries/decide-purge.ts";
 import { attach } from "../../files/entries/children.ts";
+import { trashCount } from "../../files/entries/decide-purge.ts";
+import { chooseName } from "../../files/entries/decide.ts";
 import { changeOwner, entryOf, stamp } from "../../files/entries/evolve.ts";
 import { adoptingSet, heirTable, inheritedSet, ownerOf } from "../../files/entries/heirs.ts";
-import { invalid, notFound } from "../../files/entries/lookup.ts";
 import { emptiedTable, entryTable, trashSet } from "../../files/entries/state.ts";
 import { touchFolders } from "../../files/entries/tags.ts";
+import { addToFolders, addToTrash, sumsOf } from "../../files/usage/sums.ts";
+import type { CommandOf } from "../../kernel/commands.ts";
+import type { DecideResult, Decision, Refusal } from "../../kernel/decision.ts";
+import type { DomainEvent, EventOf } from "../../kernel/events.ts";
+import type { EvolveContext } from "../../kernel/evolve-context.ts";
+import { invalid, notFound } from "../../kernel/refusals.ts";
+import { usersTable, type UserRecord } from "../../kernel/users.ts";
 import { orderedInsert, orderedPage, orderedRemove } from "../../store/ordered-index.ts";
-import { authenticatorTable } from "../sign-in/authenticator.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { idAtEnd, idKey, newestFirstKey } from "../../store/time-key.ts";
-import { addToFolders, addToTrash, sumsOf } from "../../files/usage/sums.ts";
+import { endAppPasswords } from "../app-passwords/decide.ts";
+import { authenticatorTable } from "../sign-in/authenticator.ts";
+import { removePasskeys } from "../sign-in/passkeys.ts";
 import { cutText } from "./checks.ts";
 import { hasFiles, lastAdministratorFault } from "./decide-people.ts";
-import { removePasskeys } from "../sign-in/passkeys.ts";
-import { disconnectIdentities } from "./identities.ts";
 import { endSessions } from "./decide-sessions.ts";
+import { disconnectIdentities } from "./identities.ts";
 import { endLinks } from "./links.ts";
-import { userByEmailTable, userKey, usersSet, usersTable, type UserRecord } from "./state.ts";
+import { userByEmailTable, userKey, usersSet } from "./state.ts";
 
 const folderNameBytesMax = 200;
 
@@ -129,12 +130,3 @@ export function evolveEntryAdopted(tables: Tables, event: EventOf<"entryAdopted"
   orderedInsert(tables, trashSet(ownerId), newestFirstKey(trashedAtMs, entryId));
   if (trashCount(tables, entry.ownerId) === 0) orderedRemove(tables, adoptingSet, idKey(entry.ownerId));
 }
-
-/** Commands that end accounts. */
-export const removeUserDeciders = { removeUser: decideRemoveUser } satisfies Partial<Deciders>;
-
-/** Applies the removal of an account to the tables. */
-export const removeUserEvolvers = {
-  userRemoved: evolveUserRemoved,
-  entryAdopted: evolveEntryAdopted,
-} satisfies Partial<Evolvers>;

@@ -1,18 +1,17 @@
 import { must, ok, refused, type Result } from "@holdfast/base";
 import type { CommandOf, WrittenChunk } from "../../kernel/commands.ts";
-import { deadBytesOf } from "../../files/content/holders.ts";
-import type { DecideContext, DecideResult, Deciders, Refusal } from "../../kernel/decision.ts";
+import type { DecideContext, DecideResult, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
+import { clusterTable, nextIds, type ClusterRecord } from "../../kernel/state.ts";
+import type { TableReader } from "../../store/tables.ts";
 import { drillBehindDamage } from "../nodes/drills.ts";
 import { placementNodes } from "../nodes/placement-nodes.ts";
 import { standingsIn } from "../nodes/standing.ts";
 import { nodeIntent, nodeTable } from "../nodes/tables.ts";
-import { clusterTable, nextIds, type ClusterRecord } from "../../kernel/state.ts";
-import type { TableReader } from "../../store/tables.ts";
 import { trimGranted } from "./decide-replicas.ts";
 import { planPlacement } from "./placement/plan.ts";
-import { chunkTable, grantedTable } from "./tables.ts";
+import { chunkTable, deadBytesOf, grantedTable } from "./tables.ts";
 
 /** Granted chunks that are not committed after so long become garbage. */
 export const grantLifetimeMs = 15 * 60_000;
@@ -235,10 +234,3 @@ function placedEvent(tables: TableReader, chunk: WrittenChunk): EventOf<"chunkPl
 function refuse(kind: Refusal["kind"], message: string): { readonly ok: false; readonly error: Refusal } {
   return refused({ kind, message });
 }
-
-/** Commands about chunks. */
-export const chunkDeciders = {
-  grantChunks: decideGrantChunks,
-  releaseChunks: decideReleaseChunks,
-  reportBadReplica: decideReportBadReplica,
-} satisfies Partial<Deciders>;

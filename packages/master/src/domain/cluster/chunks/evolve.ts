@@ -1,5 +1,5 @@
 import type { EventOf } from "../../kernel/events.ts";
-import type { EvolveContext, Evolvers } from "../../kernel/evolve-context.ts";
+import type { EvolveContext } from "../../kernel/evolve-context.ts";
 import { noteId } from "../../kernel/state.ts";
 import type { Tables } from "../../store/tables.ts";
 import { changeChunk, withNode, withoutNode } from "./copies.ts";
@@ -14,24 +14,8 @@ import {
   type ChunkRow,
 } from "./tables.ts";
 
-/** Applies the events of chunks and copies to the tables. Total: facts about chunks that are gone change nothing. */
-export const chunkEvolvers = {
-  chunksGranted: onGranted,
-  chunkPlaced: onPlaced,
-  replicaPlaced: (tables, { chunkIds, nodeId, reason }, context) => {
-    for (const chunkId of chunkIds) onReplicaPlaced(tables, { chunkId, nodeId, reason }, context);
-  },
-  replicaConfirmed: (tables, { chunkIds, nodeId }, context) => {
-    for (const chunkId of chunkIds) onConfirmed(tables, { chunkId, nodeId }, context);
-  },
-  replicaLost: (tables, { chunkIds, nodeId, reason }) => {
-    for (const chunkId of chunkIds) onLost(tables, { chunkId, nodeId, reason });
-  },
-  trimOrdered: onTrimOrdered,
-  replicaTrimmed: onTrimmed,
-} satisfies Partial<Evolvers>;
-
-function onGranted(tables: Tables, event: EventOf<"chunksGranted">): void {
+/** Chunk ids are given out, with their nodes. */
+export function onGranted(tables: Tables, event: EventOf<"chunksGranted">): void {
   const { grantId, expiresAtMs } = event;
   noteId(tables, "grant", grantId);
   for (const { chunkId } of event.chunks) noteId(tables, "chunk", chunkId);
@@ -42,7 +26,7 @@ function onGranted(tables: Tables, event: EventOf<"chunksGranted">): void {
 }
 
 /** The chunk is held by an event that follows in the same batch. */
-function onPlaced(tables: Tables, event: EventOf<"chunkPlaced">): void {
+export function onPlaced(tables: Tables, event: EventOf<"chunkPlaced">): void {
   endGrant(tables, event.chunkId);
   // Ids are placed once; a second fact of the same kind could only be an echo of the first.
   if (tables.get(chunkTable, [event.chunkId]) !== undefined) return;
@@ -63,7 +47,7 @@ function onPlaced(tables: Tables, event: EventOf<"chunkPlaced">): void {
 }
 
 /** A place more. Not for a chunk that nobody needs: its copies are being ordered away, and this place would be forgotten. */
-function onReplicaPlaced(
+export function onReplicaPlaced(
   tables: Tables,
   copy: { chunkId: number; nodeId: number; reason: string },
   context: EvolveContext,
@@ -76,7 +60,8 @@ function onReplicaPlaced(
   tables.set(moveTable, [copy.chunkId], { targetNodeId: copy.nodeId, sinceMs: context.atMs });
 }
 
-function onConfirmed(tables: Tables, copy: { chunkId: number; nodeId: number }, context: EvolveContext): void {
+/** A node has a durable, verified replica. */
+export function onConfirmed(tables: Tables, copy: { chunkId: number; nodeId: number }, context: EvolveContext): void {
   const row = tables.get(chunkTable, [copy.chunkId]);
   // A copy that was ordered away does not count again, whatever the node says before it carries the order out.
   const isOrderedAway = tables.get(trimTable, [copy.nodeId, copy.chunkId]) !== undefined;
@@ -89,7 +74,8 @@ function onConfirmed(tables: Tables, copy: { chunkId: number; nodeId: number }, 
   if (!isHeld(row)) tables.set(garbageTable, [copy.chunkId], { reason: "extra", sinceMs: context.atMs });
 }
 
-function onLost(tables: Tables, copy: { chunkId: number; nodeId: number; reason: string }): void {
+/** A node no longer has a replica that it had confirmed. */
+export function onLost(tables: Tables, copy: { chunkId: number; nodeId: number; reason: string }): void {
   const row = tables.get(chunkTable, [copy.chunkId]);
   if (row === undefined) return;
   tables.delete(moveTable, [copy.chunkId]);
@@ -105,7 +91,7 @@ function onLost(tables: Tables, copy: { chunkId: number; nodeId: number; reason:
 }
 
 /** The copy stops counting when its removal is ordered, not when it is carried out. */
-function onTrimOrdered(tables: Tables, event: EventOf<"trimOrdered">, context: EvolveContext): void {
+export function onTrimOrdered(tables: Tables, event: EventOf<"trimOrdered">, context: EvolveContext): void {
   const { generation, term, reason } = event;
   tables.set(trimTable, [event.nodeId, event.chunkId], { generation, term, reason, orderedAtMs: context.atMs });
   endGrant(tables, event.chunkId);
@@ -117,7 +103,8 @@ function onTrimOrdered(tables: Tables, event: EventOf<"trimOrdered">, context: E
   changeChunk(tables, event.chunkId, { ...row, confirmedNodeIds });
 }
 
-function onTrimmed(tables: Tables, event: EventOf<"replicaTrimmed">): void {
+/** A node has deleted a replica. */
+export function onTrimmed(tables: Tables, event: EventOf<"replicaTrimmed">): void {
   tables.delete(trimTable, [event.nodeId, event.chunkId]);
   const row = tables.get(chunkTable, [event.chunkId]);
   if (row === undefined) return;

@@ -202,3 +202,11 @@ export function copySetKey(nodeIds: readonly number[]): string {
 export function parseCopySetKey(key: string): readonly number[] {
   return key === "" ? [] : key.split(",").map(Number);
 }
+
+/**
+ * The bytes of a held pack that no version needs any more; 0 for other chunks. Too low when files in the pack were
+ * copied, because each copy counts as held bytes.
+ */
+export function deadBytesOf(row: ChunkRow): number {
+  return isHeld(row) && row.packedBytes !== undefined ? Math.max(0, row.lengthBytes - row.packedBytes) : 0;
+}

@@ -1,14 +1,14 @@
 import { listWords, ok, type Result } from "@holdfast/base";
+import type { FleetOrderOf } from "../../kernel/commands.ts";
 import type { DecideResult, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
-import { decideRemove, lastCopiesAdvice } from "../nodes/decide-intents.ts";
-import { countLosses } from "../nodes/losses.ts";
-import type { FleetOrderOf } from "../nodes/orders.ts";
-import { refuse, unchanged } from "../nodes/refusals.ts";
-import { standingsIn } from "../nodes/standing.ts";
-import { nodeTable } from "../nodes/tables.ts";
+import { refuse, unchanged } from "../../kernel/refusals.ts";
 import { nextIds } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
+import { decideRemove, lastCopiesAdvice } from "../nodes/decide-intents.ts";
+import { countLosses } from "../nodes/losses.ts";
+import { standingsIn } from "../nodes/standing.ts";
+import { nodeTable } from "../nodes/tables.ts";
 import { foundingMasterIdMax, listAllMachines, listMachines, machineChanged, type MachineRow } from "./state.ts";
 
 /** Errors: `notFound`, `precondition`. */

@@ -2,13 +2,13 @@ import { equalBytes, listWords, ok, type Result } from "@holdfast/base";
 import type { ReportRequest } from "@holdfast/proto/machines/v1/machines";
 import type { DecideResult, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
-import { admitByToken } from "../nodes/decide-admission.ts";
-import { nodeNamePattern, type JoinProof } from "../nodes/decide.ts";
-import { joinTokenTable } from "../nodes/join-tokens.ts";
-import { refuse, unchanged } from "../nodes/refusals.ts";
-import { nodeByNameTable, nodeByUuidTable } from "../nodes/tables.ts";
+import { refuse, unchanged } from "../../kernel/refusals.ts";
 import { clusterTable, nextIds } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
+import { admitByToken, type JoinProof } from "../nodes/decide-admission.ts";
+import { nodeNamePattern } from "../nodes/decide.ts";
+import { joinTokenTable } from "../nodes/join-tokens.ts";
+import { nodeByNameTable, nodeByUuidTable } from "../nodes/tables.ts";
 import {
   backupKeyTable,
   foundingMasterIdMax,

@@ -1,9 +1,7 @@
 import { splitAddress } from "@holdfast/base";
-import { blob, flag, listOf, nested, record, remembered, text, uint } from "../../store/value-codec.ts";
 import type { EventOf } from "../../kernel/events.ts";
-import type { Evolvers } from "../../kernel/evolve-context.ts";
-import { noteId } from "../../kernel/state.ts";
 import { defineTable, type TableReader } from "../../store/tables.ts";
+import { blob, flag, listOf, nested, record, remembered, text, uint } from "../../store/value-codec.ts";
 
 /** See `MachineChanged` in events.proto. */
 export type MachineRow = Omit<EventOf<"machineChanged">, "kind" | "change">;
@@ -77,14 +75,3 @@ export function machineOfNode(
 export function machineChanged(row: MachineRow, change: string): EventOf<"machineChanged"> {
   return { ...row, kind: "machineChanged", change };
 }
-
-/** Folds the events of machines. */
-export const machineEvolvers = {
-  machineChanged: (tables, { kind: _kind, change: _change, ...row }) => {
-    noteId(tables, "machine", row.machineId);
-    for (const { id } of row.masters) noteId(tables, "master", id);
-    const others = listAllMachines(tables).filter(({ machineId }) => machineId !== row.machineId);
-    tables.set(machinesTable, [], { rows: [...others, row].sort((left, right) => left.machineId - right.machineId) });
-  },
-  backupKeyChanged: (tables, { recipient }) => tables.set(backupKeyTable, [], { recipient }),
-} satisfies Partial<Evolvers>;

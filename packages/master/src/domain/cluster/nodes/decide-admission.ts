@@ -1,10 +1,34 @@
 import { ok, type Result } from "@holdfast/base";
 import type { Refusal } from "../../kernel/decision.ts";
+import { refuse } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
-import type { JoinProof, NodeIntroduction } from "./decide.ts";
 import { findJoinToken, joinTokenState, type JoinTokenRow } from "./join-tokens.ts";
-import { refuse } from "./refusals.ts";
 import { nodeTable } from "./tables.ts";
+
+/** What a node presents in order to join, after the join gate has checked it. */
+export interface JoinProof {
+  /** It presented the join secret, or the cluster accepts every node. */
+  readonly isAdmitted: boolean;
+  /** The cluster's authority vouches for it. */
+  readonly hasCertificate?: boolean;
+  /** SHA-256 of the presented secret or token; undefined when there was none. */
+  readonly credentialSha256: Uint8Array | undefined;
+}
+
+/** The properties of a node in its first report. */
+export interface NodeIntroduction {
+  /** From the node's identity file, 32 hex digits. */
+  readonly nodeUuid: string;
+  /** The cluster recorded in the node's data folder; empty before it joined. */
+  readonly clusterId: string;
+  readonly name: string;
+  readonly address: string;
+  readonly ip: string;
+  readonly mac: string;
+  readonly zone: string;
+  readonly rack: string;
+  readonly capacityBytes: number;
+}
 
 const howToJoin = "Make a join token with `holdfast admin machine add` or on the admin page.";
 

@@ -1,9 +1,8 @@
 import { ok, type Result } from "@holdfast/base";
 import type { Refusal } from "../../kernel/decision.ts";
+import { refuse } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { admitByToken } from "./decide-admission.ts";
-import type { JoinProof } from "./decide.ts";
-import { refuse } from "./refusals.ts";
+import { admitByToken, type JoinProof } from "./decide-admission.ts";
 import { explainRemoval } from "./replacements.ts";
 import { nodeByUuidTable, nodeIntent, nodeTable } from "./tables.ts";
 

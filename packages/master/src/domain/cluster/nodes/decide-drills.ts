@@ -1,12 +1,13 @@
 import { ok } from "@holdfast/base";
-import { chunkTable, isHeld } from "../chunks/tables.ts";
+import type { FleetOrderOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Decision } from "../../kernel/decision.ts";
+import { refuse, unchanged, type Refused } from "../../kernel/refusals.ts";
 import { clusterTable, nextIds } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
+import { chunkTable, isHeld } from "../chunks/tables.ts";
 import { cutsOff, drillsOf, listDrills } from "./drills.ts";
 import { countLosses } from "./losses.ts";
-import type { FleetOrderOf } from "./orders.ts";
-import { chunksText, findNode, namesOf, refuse, unchanged, type Refused } from "./refusals.ts";
+import { chunksText, findNode, namesOf } from "./refusals.ts";
 import { standingsIn } from "./standing.ts";
 import { listNodes, nodeIntent } from "./tables.ts";
 

@@ -1,19 +1,19 @@
 import { must } from "@holdfast/base";
-import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import type { FleetOrder } from "../../kernel/commands.ts";
+import type { DecideContext, DecideResult, ObservedNode } from "../../kernel/decision.ts";
+import { clusterTable, readCounter, readHousekeeping } from "../../kernel/state.ts";
 import { decideGrantChunks } from "../chunks/decide.ts";
 import { countHeldCopies } from "../chunks/node-copy-sets.ts";
 import { chunkTable } from "../chunks/tables.ts";
 import { ChunkWorld, nodeCount } from "../chunks/testing/chunk-world.ts";
-import type { DecideContext, DecideResult, ObservedNode } from "../../kernel/decision.ts";
-import { clusterTable, readCounter, readHousekeeping } from "../../kernel/state.ts";
 import { decideFleetExpiry } from "./decide-expiry.ts";
 import { decideFleet } from "./decide-fleet.ts";
 import { decideNodesDown } from "./decide.ts";
 import { drillTable, listDrills } from "./drills.ts";
-import type { FleetOrder } from "./orders.ts";
 import { copiesCount, isExcused, readStandings } from "./standing.ts";
 import { nodeIntent, nodeOrderTable, nodeTable } from "./tables.ts";
+import fc from "fast-check";
 
 /** Five nodes with three copies of every chunk. Orders take effect at once. */
 class World extends ChunkWorld {

@@ -1,12 +1,12 @@
 import { exhaustive } from "@holdfast/base";
+import type { FleetCommand } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult } from "../../kernel/decision.ts";
-import { decideRemoveMachine, decideSetRoles } from "../machines/decide-orders.ts";
 import type { TableReader } from "../../store/tables.ts";
+import { decideRemoveMachine, decideSetRoles } from "../machines/decide-orders.ts";
 import { decideStartDrill, decideStopDrill } from "./decide-drills.ts";
 import { decideActivate, decideDrain, decideFail, decideMaintenance, decideRemove } from "./decide-intents.ts";
 import { decideIssueJoinToken, decideRevokeJoinToken } from "./decide-join-tokens.ts";
-import { decideLabel, decideHousekeeping, decideReplication } from "./decide-settings.ts";
-import type { FleetCommand } from "./orders.ts";
+import { decideHousekeeping, decideLabel, decideReplication } from "./decide-settings.ts";
 
 /**
  * Decides an administrator's order. Repeating an order changes nothing. Errors: documented at each order in the proto

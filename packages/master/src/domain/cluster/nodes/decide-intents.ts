@@ -1,10 +1,11 @@
+import type { FleetOrderOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Decision } from "../../kernel/decision.ts";
+import { decided, refuse, unchanged } from "../../kernel/refusals.ts";
 import { clusterTable } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { countHeldCopies } from "../chunks/node-copy-sets.ts";
 import { countLosses, type NodeLosses } from "./losses.ts";
-import type { FleetOrderOf } from "./orders.ts";
-import { chunksText, decided, findNode, flawOfText, namesOf, refuse, unchanged } from "./refusals.ts";
+import { chunksText, findNode, flawOfText, namesOf } from "./refusals.ts";
 import { replacementTable } from "./replacements.ts";
 import { copiesAreSolid, copiesCount, standingsIn } from "./standing.ts";
 import { listNodes, nodeIntent, nodeOrderTable, nodeTable, type NodeRow } from "./tables.ts";

@@ -1,11 +1,12 @@
 import { ok } from "@holdfast/base";
+import type { FleetOrderOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Decision } from "../../kernel/decision.ts";
+import { refuse, unchanged } from "../../kernel/refusals.ts";
 import { nextIds } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { findJoinToken, joinTokensOutMax, joinTokenState, joinTokenTable, outJoinTokenIds } from "./join-tokens.ts";
 import { checkReplaceable, revokeTokensFor } from "./decide-replacement.ts";
-import type { FleetOrderOf } from "./orders.ts";
-import { flawOfText, refuse, unchanged } from "./refusals.ts";
+import { findJoinToken, joinTokensOutMax, joinTokenState, joinTokenTable, outJoinTokenIds } from "./join-tokens.ts";
+import { flawOfText } from "./refusals.ts";
 
 const minuteMs = 60_000;
 const lifetimeMsMin = minuteMs;

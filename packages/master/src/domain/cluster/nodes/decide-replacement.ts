@@ -1,12 +1,13 @@
-import { type Result } from "@holdfast/base";
-import { countHeldCopies } from "../chunks/node-copy-sets.ts";
+import type { Result } from "@holdfast/base";
 import type { Decision, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
+import { refuse } from "../../kernel/refusals.ts";
 import { clusterTable } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { countLosses } from "./losses.ts";
+import { countHeldCopies } from "../chunks/node-copy-sets.ts";
 import { outJoinTokenIds } from "./join-tokens.ts";
-import { findNode, refuse } from "./refusals.ts";
+import { countLosses } from "./losses.ts";
+import { findNode } from "./refusals.ts";
 import { replacementTable, tokenReplacesTable } from "./replacements.ts";
 import { standingsIn } from "./standing.ts";
 import { listNodes, nodeByNameTable, nodeIntent, nodeTable, type NodeRow } from "./tables.ts";

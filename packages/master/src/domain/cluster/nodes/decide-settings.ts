@@ -1,8 +1,9 @@
+import type { FleetOrderOf } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
+import { decided, refuse, unchanged } from "../../kernel/refusals.ts";
 import { clusterTable, readHousekeeping } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
-import type { FleetOrderOf } from "./orders.ts";
-import { decided, findNode, refuse, unchanged } from "./refusals.ts";
+import { findNode } from "./refusals.ts";
 import { listNodes, nodeIntent } from "./tables.ts";
 
 const labelPattern = /^[A-Za-z0-9._-]{0,63}$/;

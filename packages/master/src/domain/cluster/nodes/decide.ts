@@ -1,39 +1,14 @@
 import { ok, refused } from "@holdfast/base";
 import type { DecideResult } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
-import { mayNodesReturn } from "../setup/recovery.ts";
 import { clusterTable, nextIds } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { drillBehindSilence } from "./drills.ts";
-import { admitByToken } from "./decide-admission.ts";
+import { mayNodesReturn } from "../setup/recovery.ts";
+import { admitByToken, type JoinProof, type NodeIntroduction } from "./decide-admission.ts";
 import { takePlace } from "./decide-replacement.ts";
+import { drillBehindSilence } from "./drills.ts";
 import { explainRemoval } from "./replacements.ts";
 import { nodeByNameTable, nodeByUuidTable, nodeIntent, nodeTable, type NodeRow } from "./tables.ts";
-
-/** The properties of a node in its first report. */
-export interface NodeIntroduction {
-  /** From the node's identity file, 32 hex digits. */
-  readonly nodeUuid: string;
-  /** The cluster recorded in the node's data folder; empty before it joined. */
-  readonly clusterId: string;
-  readonly name: string;
-  readonly address: string;
-  readonly ip: string;
-  readonly mac: string;
-  readonly zone: string;
-  readonly rack: string;
-  readonly capacityBytes: number;
-}
-
-/** What a node presents in order to join, after the join gate has checked it. */
-export interface JoinProof {
-  /** It presented the join secret, or the cluster accepts every node. */
-  readonly isAdmitted: boolean;
-  /** The cluster's authority vouches for it. */
-  readonly hasCertificate?: boolean;
-  /** SHA-256 of the presented secret or token; undefined when there was none. */
-  readonly credentialSha256: Uint8Array | undefined;
-}
 
 /**
  * Smaller relative changes of the capacity cause no event. The stored capacity is only shown while the leader has no

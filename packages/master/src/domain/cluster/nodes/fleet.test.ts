@@ -1,9 +1,10 @@
 import { describe, expect, test } from "vitest";
-import { clusterTable, noteId } from "../../kernel/state.ts";
+import { evolve } from "../../features.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
+import { clusterTable, noteId } from "../../kernel/state.ts";
 import { MemoryTables } from "../chunks/testing/memory-tables.ts";
-import { decideIntroduction, decideNodesDown, decideNodesUp, type NodeIntroduction } from "./decide.ts";
-import { evolve } from "../../evolve.ts";
+import type { NodeIntroduction } from "./decide-admission.ts";
+import { decideIntroduction, decideNodesDown, decideNodesUp } from "./decide.ts";
 import { listNodes, nodeIntent, nodeTable } from "./tables.ts";
 
 const clusterId = "c".repeat(32);

@@ -1,11 +1,12 @@
 import { describe, expect, test } from "vitest";
-import { ChunkWorld } from "../chunks/testing/chunk-world.ts";
+import type { FleetOrder } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
+import { ChunkWorld } from "../chunks/testing/chunk-world.ts";
+import type { JoinProof, NodeIntroduction } from "./decide-admission.ts";
 import { decideFleetExpiry } from "./decide-expiry.ts";
 import { decideFleet } from "./decide-fleet.ts";
-import { decideIntroduction, type JoinProof, type NodeIntroduction } from "./decide.ts";
+import { decideIntroduction } from "./decide.ts";
 import { findJoinToken, listJoinTokens } from "./join-tokens.ts";
-import type { FleetOrder } from "./orders.ts";
 
 const minuteMs = 60_000;
 const hash = (number: number): Uint8Array => new Uint8Array(32).fill(number);

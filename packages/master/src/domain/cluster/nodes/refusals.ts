@@ -1,23 +1,8 @@
-import { ok, refused, type ErrorKind, type Result } from "@holdfast/base";
-import type { Decision, Refusal } from "../../kernel/decision.ts";
-import type { DomainEvent } from "../../kernel/events.ts";
+import { ok, type Result } from "@holdfast/base";
+import type { Refusal } from "../../kernel/decision.ts";
+import { refuse } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { nodeIntent, nodeTable, type NodeRow } from "./tables.ts";
-
-export type Refused = { readonly ok: false; readonly error: Refusal };
-
-/** Refuses an order. `message` says why and what to do, and ends with a full stop. */
-export function refuse(kind: ErrorKind, message: string): Refused {
-  return refused({ kind, message: `${message} Nothing was changed.` });
-}
-
-/** The result of an order that changes nothing. */
-export const unchanged: { readonly ok: true; readonly value: Decision } = ok({ events: [], outcome: {} });
-
-/** The result of an order with one event. */
-export function decided(event: DomainEvent): { readonly ok: true; readonly value: Decision } {
-  return ok({ events: [event], outcome: {} });
-}
 
 /** A node of the cluster. Errors: `notFound`, `precondition` (removed). */
 export function findNode(tables: TableReader, nodeId: number): Result<NodeRow, Refusal> {

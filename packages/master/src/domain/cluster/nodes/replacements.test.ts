@@ -1,12 +1,12 @@
 import { must } from "@holdfast/base";
 import { describe, expect, test } from "vitest";
-import { ChunkWorld } from "../chunks/testing/chunk-world.ts";
+import type { FleetOrder } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
+import { ChunkWorld } from "../chunks/testing/chunk-world.ts";
 import { decideFleet } from "./decide-fleet.ts";
 import { decideRetire } from "./decide-replacement.ts";
 import { decideIntroduction } from "./decide.ts";
 import { listJoinTokens, outJoinTokenIds } from "./join-tokens.ts";
-import type { FleetOrder } from "./orders.ts";
 import { explainRemoval, replacementTable, successorOf } from "./replacements.ts";
 import { nodeByNameTable, nodeIntent, nodeOrderTable, nodeTable, type NodeRow } from "./tables.ts";
 

@@ -1,7 +1,7 @@
 import { ok } from "@holdfast/base";
 import type { DecideResult } from "../../kernel/decision.ts";
 import { newestFeatureLevel } from "../../kernel/feature-level.ts";
-import { invalid } from "../../files/entries/lookup.ts";
+import { invalid } from "../../kernel/refusals.ts";
 import { clusterTable, type ClusterRecord } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
 

@@ -1,15 +1,16 @@
-import { must } from "@holdfast/base";
-import fc from "fast-check";
+import { asAccount, must } from "@holdfast/base";
 import { expect, it } from "vitest";
 import { checkChunks } from "../../../testing/check-agreement.ts";
 import { commitFile, DomainWorld } from "../../../testing/domain-world.ts";
 import { commitPacked, compactInto, packedFileBytes } from "../../../testing/pack-commands.ts";
 import { garbageTable } from "../../cluster/chunks/tables.ts";
 import { decideContent } from "../entries/decide-commit.ts";
+import { locateFolder } from "../entries/locate.ts";
 import { readVersion } from "../entries/versions.ts";
 import { planCompaction } from "./compaction.ts";
 import { contentOf } from "./content.ts";
 import { holdersOf } from "./holders.ts";
+import fc from "fast-check";
 
 /** A pack with room for eight files, of which the first ones are committed. */
 function packed(fileCount: number) {
@@ -67,13 +68,12 @@ it("keeps a chunk until the last of more holders than its row takes has let go",
       world.tables,
       {
         ...content,
-        userId,
-        parentId,
+        parent: locateFolder(world.tables, parentId),
         name: `${number}`,
         conflict: 1,
         modifiedAtMs: 0,
       },
-      undefined,
+      { writer: asAccount(userId) },
     );
     if (copy.ok && world.apply(copy.value) > 0) entryIds.push(copy.value.outcome.entryId ?? 0);
   }

@@ -1,22 +1,22 @@
 import { equalBytes, must, ok, packIndexBytes, refused } from "@holdfast/base";
 import { chunkAvailability } from "../../cluster/chunks/availability.ts";
 import { decideChunksWritten } from "../../cluster/chunks/decide.ts";
-import { chunkTable, type ChunkRow } from "../../cluster/chunks/tables.ts";
+import { chunkTable, deadBytesOf, type ChunkRow } from "../../cluster/chunks/tables.ts";
+import { standingsIn } from "../../cluster/nodes/standing.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult } from "../../kernel/decision.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import type { EvolveContext } from "../../kernel/evolve-context.ts";
 import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
-import { standingsIn } from "../../cluster/nodes/standing.ts";
-import { invalid } from "../entries/lookup.ts";
-import { type VersionRecord } from "../entries/state.ts";
-import { readVersion, writeVersion } from "../entries/versions.ts";
-import { orderedPageAfter } from "../../store/ordered-index.ts";
+import { invalid } from "../../kernel/refusals.ts";
 import { clusterTable, nextIds, noteId } from "../../kernel/state.ts";
+import { orderedPageAfter } from "../../store/ordered-index.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { idAtEnd, idKey } from "../../store/time-key.ts";
+import type { VersionRecord } from "../entries/state.ts";
+import { readVersion, writeVersion } from "../entries/versions.ts";
 import { extentsOf, type Extent } from "./content.ts";
-import { changeHolders, deadBytesOf, holdersOf, holdForVersion, releaseForVersions } from "./holders.ts";
+import { changeHolders, holdersOf, holdForVersion, releaseForVersions } from "./holders.ts";
 import { compactedTable, sparsePacksSet } from "./state.ts";
 
 /** Limits of one compaction. A single pack is taken even if it has more holders. */

@@ -5,7 +5,7 @@ import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
 import { featureLevels, levelFault } from "../../kernel/feature-level.ts";
-import { invalid } from "../entries/lookup.ts";
+import { invalid } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
 
 /**

@@ -111,14 +111,6 @@ export function isSparse(row: ChunkRow): boolean {
   return isHeld(row) && row.packedBytes !== undefined && 2 * row.packedBytes < row.lengthBytes;
 }
 
-/**
- * The bytes of a held pack that no version needs any more; 0 for other chunks. Too low when files in the pack were
- * copied, because each copy counts as held bytes.
- */
-export function deadBytesOf(row: ChunkRow): number {
-  return isHeld(row) && row.packedBytes !== undefined ? Math.max(0, row.lengthBytes - row.packedBytes) : 0;
-}
-
 /** Makes an upload the only holder of chunks that were just placed. */
 export function holdForUpload(
   tables: Tables,

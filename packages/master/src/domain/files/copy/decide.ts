@@ -1,46 +1,45 @@
-import { asAccount, must, ok, refused } from "@holdfast/base";
-import { findAlive, findAliveFolder, type LocatedEntry } from "../entries/access.ts";
+import { must, ok, refused } from "@holdfast/base";
 import type { CommandOf } from "../../kernel/commands.ts";
-import type { DecideContext, DecideResult, Decision, Refusal } from "../../kernel/decision.ts";
-import { featureLevels, levelFault } from "../../kernel/feature-level.ts";
-import { invalid } from "../entries/lookup.ts";
-import { entryKind } from "../entries/state.ts";
+import type { DecideResult, Decision, Refusal } from "../../kernel/decision.ts";
+import { createDraft } from "../../kernel/draft.ts";
+import type { ControllerContext, MayDraft } from "../../kernel/feature.ts";
+import { invalid, notFound, refuse, type Refused } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
+import type { ContentContext, SaveContext } from "../entries/decide-commit.ts";
+import { checkEtag } from "../entries/decide.ts";
+import { locate, type LocatedEntry } from "../entries/locate.ts";
+import { entryKind } from "../entries/state.ts";
 import { checkEntryLimit } from "../usage/limits.ts";
 import { fitsQuota, quotaRefusal } from "../usage/quota.ts";
 import { sumsOf } from "../usage/sums.ts";
-import { createDraft } from "../../kernel/draft.ts";
 import { runningCopies } from "./state.ts";
-import { copyStep, decideCopyOne, firstCursor, predates } from "./step.ts";
+import { copyStep, decideCopyOne, firstCursor, mayFill, predates } from "./step.ts";
 
 /** Copies of large folders that one account may have running. */
 const runningCopiesMax = 16;
 
+interface Copy {
+  readonly source: LocatedEntry;
+  readonly parent: LocatedEntry;
+}
+
 /** Copies a file or a small folder at once. The rest of a large folder follows in steps of `decideContinueCopy`. */
 export function decideCopyEntry(
   tables: TableReader,
-  command: CommandOf<"copyEntry">,
-  context: DecideContext,
+  { targetName, conflict, ifTag }: CommandOf<"copyEntry">,
+  { source, parent }: Copy,
+  context: ContentContext & MayDraft,
 ): DecideResult {
-  const { userId, conflict } = command;
-  const source =
-    levelFault(tables, featureLevels.sharedContent) ?? findAlive(tables, command.entryId, asAccount(userId), "read");
-  if (!source.ok) return source;
-  const { entry } = source.value;
+  const { entryId, entry } = source;
   if (entry.parentId === 0) return invalid("A user's root folder can't be copied");
-  const parentId = command.targetParentId === 0 ? entry.parentId : command.targetParentId;
-  const parent = findAliveFolder(tables, parentId, userId);
-  if (!parent.ok) return parent;
-  if (isWithin(tables, parentId, command.entryId)) {
-    const message = "A folder can't be copied into itself or into a folder inside it. Nothing was changed.";
-    return refused({ kind: "wouldCycle", message });
-  }
-  const name = command.targetName === "" ? entry.name : command.targetName;
-  const top = decideCopyOne(tables, entry, { userId, parentId, name, conflict }, context);
+  if (isWithin(tables, parent.entryId, entryId))
+    return refuse("wouldCycle", "A folder can't be copied into itself or into a folder inside it.");
+  const name = targetName === "" ? entry.name : targetName;
+  const top = checkEtag(tables, source, ifTag) ?? decideCopyOne(tables, entry, { parent, name, conflict }, context);
   if (!top.ok) return top;
-  if (top.value.outcome.entryId === command.entryId) return invalid("A file can't be copied onto itself");
+  if (top.value.outcome.entryId === entryId) return invalid("A file can't be copied onto itself");
   if (entry.kind === entryKind.file) return top;
-  return folderFault(tables, source.value, userId) ?? decideFirstStep(tables, command, top.value);
+  return folderFault(tables, source, context.writer.userId) ?? decideFirstStep(tables, entryId, top.value, context);
 }
 
 function folderFault(tables: TableReader, { entryId, entry }: LocatedEntry, userId: number): DecideResult | undefined {
@@ -54,14 +53,19 @@ function folderFault(tables: TableReader, { entryId, entry }: LocatedEntry, user
   return checkEntryLimit(tables, userId, fileCount + folderCount);
 }
 
-function decideFirstStep(tables: TableReader, command: CommandOf<"copyEntry">, top: Decision): DecideResult {
+function decideFirstStep(
+  tables: TableReader,
+  sourceId: number,
+  top: Decision,
+  context: SaveContext & MayDraft,
+): DecideResult {
   const entryId = must(top.outcome.entryId, "a copy has an id");
-  const draft = createDraft(tables);
+  const draft = createDraft(tables, context);
   draft.add(top.events);
   const refusal = copyStep(draft, {
     entryId,
-    userId: command.userId,
-    cursors: [firstCursor(command.entryId, entryId)],
+    userId: context.writer.userId,
+    cursors: [firstCursor(sourceId, entryId)],
   });
   if (refusal !== undefined) return refused(refusal);
   const isCopying = draft.events.at(-1)?.kind === "copyAdvanced";
@@ -69,19 +73,18 @@ function decideFirstStep(tables: TableReader, command: CommandOf<"copyEntry">, t
 }
 
 /** The next step of one running copy. No events: none is running. */
-export function decideContinueCopy(tables: TableReader, { isDiskLow = false } = {}): Decision {
+export function decideContinueCopy(tables: TableReader, context: Omit<ControllerContext, "atMs">): Decision {
   const [copy] = runningCopies(tables);
   if (copy === undefined) return { events: [], outcome: {} };
-  const { entryId, userId } = copy;
+  const { entryId } = copy;
   // Waiting for room would keep people from deleting the source.
-  if (isDiskLow)
+  if (context.isDiskLow)
     return {
       events: [{ kind: "copyEnded", entryId, failure: "the leading master's disk is nearly full" }],
       outcome: {},
     };
-  const draft = createDraft(tables);
-  const target = findAlive(tables, entryId, asAccount(userId), "add");
-  const refusal = target.ok ? copyStep(draft, copy) : target.error;
+  const draft = createDraft(tables, context);
+  const refusal = mayFill(tables, copy, entryId) ? copyStep(draft, copy) : notFound("The copy").error;
   if (refusal !== undefined) draft.add([{ kind: "copyEnded", entryId, failure: failureOf(refusal) }]);
   return { events: draft.events, outcome: {} };
 }
@@ -92,29 +95,25 @@ function failureOf({ kind }: Refusal): string {
   return kind === "notFound" ? "it was deleted meanwhile" : "its folders would be nested too deeply";
 }
 
-/** The refusal of a decision that moves or deletes what a running copy reads, which would then miss it unnoticed. */
-export function copySourceFault(tables: TableReader, { events }: Decision): DecideResult | undefined {
-  for (const event of events) {
-    if (event.kind !== "entryMoved" && event.kind !== "entryTrashed") continue;
-    for (const copy of runningCopies(tables)) {
-      const { sourceId } = must(copy.cursors[0], "a running copy has a cursor");
-      if (predates(event.entryId, copy) && overlap(tables, event.entryId, sourceId))
-        return notYet("This is being copied right now");
-    }
+/** The refusal to move or delete what a running copy reads, which would then miss it unnoticed. */
+export function checkNotBeingCopied(tables: TableReader, entryId: number): Refused | undefined {
+  for (const copy of runningCopies(tables)) {
+    const { sourceId } = must(copy.cursors[0], "a running copy has a cursor");
+    if (predates(entryId, copy) && overlap(tables, entryId, sourceId)) return notYet("This is being copied right now");
   }
   return undefined;
 }
 
 function isWithin(tables: TableReader, entryId: number, folderId: number): boolean {
-  const found = findAlive(tables, entryId, { kind: "cluster" }, "read");
-  return found.ok && (entryId === folderId || found.value.ancestorIds.includes(folderId));
+  const found = locate(tables, entryId);
+  return found?.isInTrash === false && (entryId === folderId || found.ancestorIds.includes(folderId));
 }
 
 function overlap(tables: TableReader, oneId: number, otherId: number): boolean {
   return isWithin(tables, oneId, otherId) || isWithin(tables, otherId, oneId);
 }
 
-function notYet(reason: string): DecideResult {
+function notYet(reason: string): Refused {
   const message = `${reason}. Nothing was changed; wait until the copy is complete, or delete the copy to stop it.`;
   return refused({ kind: "precondition", message });
 }

@@ -2,14 +2,15 @@ import { must } from "@holdfast/base";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { checkAgreement } from "../../../testing/check-agreement.ts";
 import { commitFile, DomainWorld, moveEntry } from "../../../testing/domain-world.ts";
-import { usersTable } from "../../accounts/users/state.ts";
 import { garbageTable } from "../../cluster/chunks/tables.ts";
-import { decideContinuePurge } from "../entries/decide-purge.ts";
-import { childNamed } from "../entries/children.ts";
-import { childrenSet, entryTable } from "../entries/state.ts";
-import { readVersion } from "../entries/versions.ts";
+import { evolve } from "../../features.ts";
+import { usersTable } from "../../kernel/users.ts";
 import { orderedPage } from "../../store/ordered-index.ts";
 import { idAtEnd } from "../../store/time-key.ts";
+import { childNamed } from "../entries/children.ts";
+import { decideContinuePurge } from "../entries/decide-purge.ts";
+import { childrenSet, entryTable } from "../entries/state.ts";
+import { readVersion } from "../entries/versions.ts";
 import { usedBytes } from "../usage/quota.ts";
 import { decideContinueCopy } from "./decide.ts";
 import { folderCopyTable } from "./state.ts";
@@ -42,7 +43,7 @@ const trash = (entryId: number) => world.run({ kind: "trashEntry", userId, entry
 const failureOf = (entryId: number) => world.tables.get(folderCopyTable, [entryId])?.failure;
 
 function finish(): void {
-  while (world.apply(decideContinueCopy(world.tables)) > 0);
+  while (world.apply(decideContinueCopy(world.tables, { evolve, isDiskLow: false })) > 0);
 }
 
 function purge(entryId: number): void {
@@ -119,7 +120,7 @@ test("the quota refuses a copy at its start, and stops it when the room is taken
 
 test("a nearly full disk stops a copy, so that its source can be deleted", () => {
   const { entryId } = world.must(copy);
-  world.apply(decideContinueCopy(world.tables, { isDiskLow: true }));
+  world.apply(decideContinueCopy(world.tables, { evolve, isDiskLow: true }));
   expect([failureOf(entryId), trash(sourceId)]).toEqual([expect.stringContaining("disk"), { entryId: sourceId }]);
 });
 

@@ -1,11 +1,10 @@
 import { must } from "@holdfast/base";
-import { idPart } from "../../store/key-codec.ts";
-import { blob, listOf, nested, record, text, uint } from "../../store/value-codec.ts";
 import type { EventOf } from "../../kernel/events.ts";
-import type { Evolvers } from "../../kernel/evolve-context.ts";
-import { orderedFamily, orderedInsert, orderedPage, orderedRemove, type OrderedSet } from "../../store/ordered-index.ts";
+import { idPart } from "../../store/key-codec.ts";
+import { orderedFamily, orderedPage, orderedRemove, type OrderedSet } from "../../store/ordered-index.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import { idAtEnd, idKey } from "../../store/time-key.ts";
+import { blob, listOf, nested, record, text, uint } from "../../store/value-codec.ts";
 
 /** The copy of a folder that is not complete yet. */
 export type RunningCopy = Omit<EventOf<"copyAdvanced">, "kind">;
@@ -32,7 +31,8 @@ export const folderCopyTable = defineTable({
   }),
 });
 
-const runningSet: OrderedSet = { family: orderedFamily.runningCopies, group: 0 };
+/** The new folders of running copies; keys by `idKey`. */
+export const runningSet: OrderedSet = { family: orderedFamily.runningCopies, group: 0 };
 
 /** All running copies, those with the fewest steps first. */
 export function runningCopies(tables: TableReader): readonly RunningCopy[] {
@@ -48,16 +48,3 @@ export function forgetCopy(tables: Tables, entryId: number): void {
   tables.delete(folderCopyTable, [entryId]);
   orderedRemove(tables, runningSet, idKey(entryId));
 }
-
-/** Applies the events of folder copies to the tables. */
-export const folderCopyEvolvers = {
-  copyAdvanced: (tables, { entryId, userId, cursors }) => {
-    const stepCount = (tables.get(folderCopyTable, [entryId])?.stepCount ?? 0) + 1;
-    tables.set(folderCopyTable, [entryId], { userId, cursors, stepCount, failure: "" });
-    orderedInsert(tables, runningSet, idKey(entryId));
-  },
-  copyEnded: (tables, { entryId, failure }) => {
-    forgetCopy(tables, entryId);
-    if (failure !== "") tables.set(folderCopyTable, [entryId], { userId: 0, cursors: [], stepCount: 0, failure });
-  },
-} satisfies Partial<Evolvers>;

@@ -1,16 +1,18 @@
 import { asAccount, must } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
-import { findAlive } from "../entries/access.ts";
-import { contentOf } from "../content/content.ts";
 import type { DecideResult, Refusal } from "../../kernel/decision.ts";
-import { decideContent, type ContentContext } from "../entries/decide-commit.ts";
-import { chooseName, decideCreateFolder } from "../entries/decide.ts";
-import { childrenSet, entryKind, entryTable, type EntryRecord } from "../entries/state.ts";
-import { modificationTimeOf, readVersion } from "../entries/versions.ts";
+import type { Draft } from "../../kernel/draft.ts";
 import { orderedPageAfter } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
-import type { Draft } from "../../kernel/draft.ts";
+import { contentOf } from "../content/content.ts";
+import { findFor } from "../entries/access.ts";
+import { decideContent, type ContentContext, type SaveContext } from "../entries/decide-commit.ts";
+import { chooseName, decideCreateFolder } from "../entries/decide.ts";
+import type { EntryRecord } from "../entries/entry-record.ts";
+import { locateFolder, type LocatedEntry } from "../entries/locate.ts";
+import { childrenSet, entryKind, entryTable } from "../entries/state.ts";
+import { modificationTimeOf, readVersion } from "../entries/versions.ts";
 import type { CopyCursor, RunningCopy } from "./state.ts";
 
 /** Entries that one step looks at. Each may bring 4 KiB of content into the log entry. */
@@ -19,8 +21,7 @@ export const stepEntriesMax = 100;
 const stepRowsMax = 800;
 
 interface Target {
-  readonly userId: number;
-  readonly parentId: number;
+  readonly parent: LocatedEntry;
   readonly name: string;
   readonly conflict: number;
 }
@@ -30,17 +31,17 @@ export function decideCopyOne(
   tables: TableReader,
   source: EntryRecord,
   target: Target,
-  context?: ContentContext,
+  context: ContentContext | Pick<SaveContext, "writer">,
 ): DecideResult {
   if (source.kind === entryKind.file) {
     const version = must(readVersion(tables, source.versionId), "a file has a version");
     const modifiedAtMs = modificationTimeOf(version);
     return decideContent(tables, { ...target, ...contentOf(version), modifiedAtMs }, context);
   }
-  const name = chooseName(tables, { ...target, isFolder: true });
+  const name = chooseName(tables, { ...target, parentId: target.parent.entryId, isFolder: true });
   if (!name.ok) return name;
-  const folder = { ...target, name: name.value, keepExisting: false, modifiedAtMs: source.modifiedAtMs };
-  return decideCreateFolder(tables, { kind: "createFolder", ...folder });
+  const folder = { name: name.value, keepExisting: false, modifiedAtMs: source.modifiedAtMs };
+  return decideCreateFolder(tables, target.parent, folder);
 }
 
 /** The cursor before the first child. */
@@ -53,12 +54,17 @@ export function predates(entryId: number, copy: RunningCopy): boolean {
   return entryId < copy.entryId;
 }
 
+/** Whether a folder of a copy is still there for whoever began it. */
+export function mayFill(tables: TableReader, { userId }: RunningCopy, folderId: number): boolean {
+  return findFor(tables, { userId, folderId: 0 }, "add", folderId)?.isInTrash === false;
+}
+
 /** Adds the next entries of a copy to the draft, depth first, and then how far it is. Returns the refusal that stops it. */
 export function copyStep(draft: Draft, copy: RunningCopy): Refusal | undefined {
   const { tables } = draft;
   const { entryId, userId } = copy;
   // What was deleted from the copy meanwhile is not filled any further.
-  const cursors = copy.cursors.filter(({ targetId }) => findAlive(tables, targetId, asAccount(userId), "add").ok);
+  const cursors = copy.cursors.filter(({ targetId }) => mayFill(tables, copy, targetId));
   for (let count = 0; count < stepEntriesMax && draft.rowCount() < stepRowsMax; count++) {
     const cursor = cursors.pop();
     if (cursor === undefined) break;
@@ -68,8 +74,12 @@ export function copyStep(draft: Draft, copy: RunningCopy): Refusal | undefined {
     const childId = idAtEnd(afterKey);
     if (!predates(childId, copy)) continue;
     const child = must(tables.get(entryTable, [childId]), "what lies in a folder is there");
-    const target = { userId, parentId: cursor.targetId, name: child.name, conflict: ConflictPolicy.KEEP_BOTH };
-    const copied = decideCopyOne(tables, child, target);
+    const target = {
+      parent: locateFolder(tables, cursor.targetId),
+      name: child.name,
+      conflict: ConflictPolicy.KEEP_BOTH,
+    };
+    const copied = decideCopyOne(tables, child, target, { writer: asAccount(userId) });
     if (!copied.ok) return copied.error;
     draft.add(copied.value.events);
     if (child.childCount > 0)

@@ -1,10 +1,11 @@
 import { asAccount } from "@holdfast/base";
-import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { commitFile, DomainWorld, moveEntry, startUpload } from "../../../testing/domain-world.ts";
-import { findEntry } from "./access.ts";
+import { rulesOfCommand } from "../../features.ts";
 import type { DomainCommand } from "../../kernel/commands.ts";
-import { outsideFault } from "./within.ts";
+import { grant } from "../../kernel/resources.ts";
+import { anyEntry } from "./access.ts";
+import fc from "fast-check";
 
 describe("an account that is limited to a folder", () => {
   it("finds the folder and all below it, in any tree, but not in the trash", () => {
@@ -27,7 +28,7 @@ describe("an account that is limited to a folder", () => {
         for (const folderId of folders) {
           const chain = [folderId];
           for (let id = parentOf.get(folderId); id !== undefined; id = parentOf.get(id)) chain.push(id);
-          expect(findEntry(world.tables, folderId, asAccount(userId, limitId), "read").ok).toBe(
+          expect(anyEntry("read", folderId)(world.tables, asAccount(userId, limitId)).ok).toBe(
             chain.includes(limitId) && !chain.includes(trashedId),
           );
         }
@@ -36,7 +37,7 @@ describe("an account that is limited to a folder", () => {
   });
 });
 
-describe("outsideFault", () => {
+describe("the commands of an account that is limited to a folder", () => {
   const world = new DomainWorld();
   const { userId, rootId } = world.user();
   const limitId = world.folder(userId, rootId, "limit");
@@ -46,8 +47,11 @@ describe("outsideFault", () => {
   const [insideUpload, outsideUpload] = ["a".repeat(32), "b".repeat(32)];
   world.must(startUpload({ userId, parentId: inside, uploadId: insideUpload }));
   world.must(startUpload({ userId, parentId: outside, uploadId: outsideUpload }));
-  const kindOf = (command: DomainCommand, folderId = limitId): string | undefined =>
-    outsideFault(world.tables, command, folderId)?.error.kind;
+  const kindOf = (command: DomainCommand, folderId = limitId): string | undefined => {
+    const resources = rulesOfCommand(command).access(command, world.tables);
+    const granted = grant(world.tables, asAccount(userId, folderId), resources);
+    return granted.ok ? undefined : granted.error.kind;
+  };
 
   const aboutEntry: readonly [string, (entryId: number) => DomainCommand][] = [
     ["moveEntry", (entryId) => moveEntry({ userId, entryId, targetName: "x" })],

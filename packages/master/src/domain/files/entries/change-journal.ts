@@ -1,11 +1,10 @@
-import { usersTable } from "../../accounts/users/state.ts";
-import { idPart } from "../../store/key-codec.ts";
-import { record, uint } from "../../store/value-codec.ts";
-import type { DomainEvent } from "../../kernel/events.ts";
 import type { EvolveContext } from "../../kernel/evolve-context.ts";
 import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
+import type { JournalChange } from "../../kernel/feature.ts";
 import { counterTable, readCounter } from "../../kernel/state.ts";
+import { idPart } from "../../store/key-codec.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
+import { record, uint } from "../../store/value-codec.ts";
 
 /** One of the two ids is 0. */
 export interface JournalRow {
@@ -38,10 +37,9 @@ export function lastChangeNumber(tables: TableReader): number {
   return readCounter(tables, counter);
 }
 
-/** Adds a row for an event that was just applied, if it needs one, and drops the oldest. */
-export function journalChange(tables: Tables, event: DomainEvent, { index }: EvolveContext): void {
-  const entryId = changedEntryId(tables, event);
-  const emptiedOwnerId = event.kind === "trashEmptied" ? event.ownerId : 0;
+/** Adds a row for an event that was just applied, and drops the oldest. */
+export function journalChange(tables: Tables, change: JournalChange, { index }: EvolveContext): void {
+  const { entryId, emptiedOwnerId } = { entryId: 0, emptiedOwnerId: 0, ...change };
   if ((entryId === 0 && emptiedOwnerId === 0) || !hasLevel(tables, featureLevels.integrity)) return;
   const number = lastChangeNumber(tables) + 1;
   const last = tables.get(changeJournalTable, [number - 1]);
@@ -49,29 +47,4 @@ export function journalChange(tables: Tables, event: DomainEvent, { index }: Evo
   tables.set(changeJournalTable, [number], { entryId, emptiedOwnerId, index });
   tables.set(counterTable, [counter], { value: number });
   if (number > journalRowsMax) tables.delete(changeJournalTable, [number - journalRowsMax]);
-}
-
-function changedEntryId(tables: TableReader, event: DomainEvent): number {
-  switch (event.kind) {
-    case "folderCreated":
-    case "entryMoved":
-    case "entryTrashed":
-    case "entryRestored":
-    case "entryAdopted":
-    case "versionPurged":
-      return event.entryId;
-    case "entryPurged":
-      // Without an owner it is a step below a deleted folder or in an emptied trash, which has a row already.
-      return event.ownerId === 0 ? 0 : event.entryId;
-    case "userRemoved":
-      return event.rootEntryId;
-    // The record of a root folder describes its account.
-    case "userCreated":
-    case "userChanged":
-    case "userReplaced":
-    case "userDisabled":
-      return tables.get(usersTable, [event.userId])?.rootEntryId ?? 0;
-    default:
-      return 0;
-  }
 }

@@ -3,8 +3,8 @@ import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
+import { invalid } from "../../kernel/refusals.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
-import { invalid } from "./lookup.ts";
 import { readVersion, writeVersion } from "./versions.ts";
 
 const versionsMax = 1000;

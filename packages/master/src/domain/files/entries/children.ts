@@ -4,7 +4,8 @@ import { orderedFirstWithPrefix, orderedInsert, orderedRemove } from "../../stor
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
 import { childSortKey, childSortPrefixes } from "./collation.ts";
-import { childrenSet, childTable, entryTable, type EntryRecord } from "./state.ts";
+import type { EntryRecord } from "./entry-record.ts";
+import { childrenSet, childTable, entryTable } from "./state.ts";
 
 interface Child {
   readonly entryId: number;

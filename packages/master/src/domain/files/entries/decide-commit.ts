@@ -1,28 +1,39 @@
-import { assert, crc32OfSmall, modifiedAtFault, must, ok, refused, type Result } from "@holdfast/base";
-import { findAliveFolder } from "./access.ts";
+import {
+  assert,
+  checkName,
+  crc32OfSmall,
+  modifiedAtFault,
+  must,
+  ok,
+  refused,
+  type AccountPrincipal,
+  type Result,
+} from "@holdfast/base";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { trimGranted } from "../../cluster/chunks/decide-replicas.ts";
 import { decideChunksWritten } from "../../cluster/chunks/decide.ts";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { CommandOf, WrittenChunk } from "../../kernel/commands.ts";
+import type { DecideContext, DecideResult, Decision, Refusal } from "../../kernel/decision.ts";
+import type { DomainEvent, EventOf } from "../../kernel/events.ts";
+import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
+import { invalid } from "../../kernel/refusals.ts";
+import { clusterTable, nextIds } from "../../kernel/state.ts";
+import type { TableReader } from "../../store/tables.ts";
 import { contentOf } from "../content/content.ts";
 import { decidePacked } from "../content/decide-packed.ts";
 import { compareContent, type IncomingContent } from "../content/same-content.ts";
-import type { DecideContext, DecideResult, Decision, Refusal, Writer } from "../../kernel/decision.ts";
-import type { DomainEvent, EventOf } from "../../kernel/events.ts";
-import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
-import { clusterTable, nextIds } from "../../kernel/state.ts";
-import type { TableReader } from "../../store/tables.ts";
-import { nameFault } from "./check-name.ts";
-import { checksumOf, clientChecksumsFault } from "./checksums.ts";
-import { changedMeanwhile, chooseName } from "./decide.ts";
-import { purgesOfOneBatch } from "./decide-purge.ts";
 import { checkEntryLimit } from "../usage/limits.ts";
 import { fitsQuota, olderVersionBytes, quotaRefusal } from "../usage/quota.ts";
 import { decideRoom } from "../versions/eviction.ts";
 import { pushedOut, recentVersionsMax } from "../versions/retention.ts";
+import { checksumOf, clientChecksumsFault } from "./checksums.ts";
 import { childNamed } from "./children.ts";
-import { depthFault, invalid } from "./lookup.ts";
-import { entryKind, type EntryRecord } from "./state.ts";
+import { purgesOfOneBatch } from "./decide-purge.ts";
+import { changedMeanwhile, chooseName } from "./decide.ts";
+import type { EntryRecord } from "./entry-record.ts";
+import type { LocatedEntry } from "./locate.ts";
+import { depthFault } from "./lookup.ts";
+import { entryKind } from "./state.ts";
 import { nextFileIds, olderBytesOf, readVersion, versionsOf } from "./versions.ts";
 
 /** Bytes of a file that may travel inside its event. */
@@ -34,7 +45,8 @@ export const commandChunksMax = 4096;
 export function decideCommitFile(
   tables: TableReader,
   command: CommandOf<"commitFile">,
-  context: DecideContext,
+  parent: LocatedEntry,
+  context: DecideContext & ContentContext,
 ): DecideResult {
   const fault = contentFault(tables, command);
   if (fault !== undefined) return fault;
@@ -48,6 +60,7 @@ export function decideCommitFile(
     tables,
     {
       ...command,
+      parent,
       crc32: command.chunks.length === 0 ? crc32OfSmall(command.inlineContent) : checksumOf(command.chunks),
       chunkIds: command.chunks.map((chunk) => chunk.chunkId),
       ...extent,
@@ -66,10 +79,9 @@ export function decideCommitFile(
 
 /** What is to become the content of a file; its chunks are durable already. */
 export interface Content extends IncomingContent {
-  readonly parentId: number;
+  /** The file belongs to the owner of this folder. */
+  readonly parent: LocatedEntry;
   readonly name: string;
-  /** Who writes. The file belongs to the owner of its folder. */
-  readonly userId: number;
   readonly conflict: number;
   /** See `CommitFile`. */
   readonly ifVersionId?: number | undefined;
@@ -77,43 +89,49 @@ export interface Content extends IncomingContent {
   readonly modifiedAtMs: number;
   /** Set if it is the content of an older version of the file that it replaces. */
   readonly restoredVersionId?: number;
+  /** The file that has the content is deleted in the same step, so it needs no room. */
+  readonly isMoved?: boolean;
 }
 
 /** When and by whom something is stored. */
-export type SaveContext = Pick<DecideContext, "atMs" | "writer">;
+export interface SaveContext {
+  readonly atMs: number;
+  /** The limits of their app password decide which older versions may give way. */
+  readonly writer: AccountPrincipal;
+}
 
 /** What `decideContent` needs to replace a file. */
 export type ContentContext = SaveContext & Pick<DecideContext, "comparison" | "writeCopiesMin">;
 
 /**
  * A new file, or a new version of the one that has the name. At a full quota older versions give way. If the outcome has
- * `isUnchanged` or `comparison`, no version takes the content's chunks. `context` is undefined for the files of a folder
+ * `isUnchanged` or `comparison`, no version takes the content's chunks. `context` has only the writer for the files of a folder
  * copy, which are all new, and to which no version gives way.
  */
 export function decideContent(
   tables: TableReader,
   content: Content,
-  context: ContentContext | undefined,
+  context: ContentContext | Pick<SaveContext, "writer">,
 ): Result<Decision, Refusal> {
-  const fault = nameFault(content.name);
+  const fault = checkName(content.name);
   if (fault !== undefined) return invalid(`The file can't be stored: ${fault}`);
-  const parent = findAliveFolder(tables, content.parentId, content.userId);
-  if (!parent.ok) return parent;
-  const unmet = conditionFault(tables, content) ?? clientChecksumsFault(tables, content.clientChecksums);
+  const { parent, sizeBytes, modifiedAtMs, conflict, ifVersionId } = content;
+  const { entryId: parentId, ownerId } = parent;
+  const file = { parentId, name: content.name, conflict, ifVersionId };
+  const unmet = conditionFault(tables, file) ?? clientChecksumsFault(tables, content.clientChecksums);
   if (unmet !== undefined) return unmet;
-  const { sizeBytes, modifiedAtMs, parentId, userId } = content;
-  const { ownerId } = parent.value;
-  const author = authorOf(tables, userId, context?.writer);
+  const author = authorOf(tables, context.writer);
   const version = { kind: "versionCommitted", modifiedAtMs, ...author, ...contentOf(content) } as const;
-  const present = replacedBy(tables, content);
+  const present = replacedBy(tables, file);
   if (present !== undefined) {
-    assert(context !== undefined, "a folder copy replaces no file");
+    assert("atMs" in context, "a folder copy replaces no file");
     const resaved = decideResave(tables, present.entry, content, context);
     if (resaved !== undefined) return ok(resaved);
     const { entryId } = present;
     const { restoredVersionId } = content;
     const [versionId = 0] = nextIds(tables, "version");
-    const save = { ownerId, entry: present.entry, sizeBytes, isRestore: restoredVersionId !== undefined };
+    const needsRoom = restoredVersionId === undefined && content.isMoved !== true;
+    const save = { ownerId, entry: present.entry, sizeBytes, needsRoom };
     const purges = decideRoomForVersion(tables, save, context);
     if (!purges.ok) return purges;
     const restored =
@@ -124,9 +142,9 @@ export function decideContent(
       outcome: { entryId, versionId, name: content.name },
     });
   }
-  const tooDeep = depthFault(parent.value);
+  const tooDeep = depthFault(parent);
   if (tooDeep !== undefined) return tooDeep;
-  const name = chooseName(tables, { parentId, name: content.name, conflict: content.conflict, isFolder: false });
+  const name = chooseName(tables, { ...file, isFolder: false });
   if (!name.ok) return name;
   const purges = decideRoomForFile(tables, ownerId, sizeBytes, context);
   if (!purges.ok) return purges;
@@ -157,7 +175,7 @@ function decideResave(
   const { entryId } = current;
   const { modifiedAtMs, clientChecksums } = incoming;
   const resaved = { kind: "versionResaved", entryId, modifiedAtMs, clientChecksums } as const;
-  const isTakenOver = current.appPasswordId !== undefined && context.writer?.appPasswordId === undefined;
+  const isTakenOver = current.appPasswordId !== undefined && context.writer.appPasswordId === undefined;
   return {
     // Also if the date stays: without an event no outcome is stored, and a late retry could undo a newer save.
     events: isTakenOver ? [{ ...resaved, isTakenOver }, ...pushedOutByTakeover(tables, entry)] : [resaved],
@@ -179,27 +197,23 @@ function mayBeResave(tables: TableReader, entry: EntryRecord, sizeBytes: number)
 /** The fields of a version that say who stored it, as far as the feature level has them. */
 function authorOf(
   tables: TableReader,
-  authorId: number,
-  writer: Writer | undefined,
+  { userId: authorId, appPasswordId }: AccountPrincipal,
 ): Pick<EventOf<"versionCommitted">, "authorId" | "appPasswordId"> {
-  const appPasswordId = writer?.appPasswordId;
   if (appPasswordId !== undefined && hasLevel(tables, featureLevels.integrity)) return { authorId, appPasswordId };
   return hasLevel(tables, featureLevels.sharedContent) ? { authorId } : {};
 }
-
-const withoutLimits: Writer = { folderId: 0 };
 
 function decideRoomForFile(
   tables: TableReader,
   ownerId: number,
   moreBytes: number,
-  context: SaveContext | undefined,
+  context: SaveContext | Pick<SaveContext, "writer">,
 ): Result<readonly DomainEvent[], Refusal> {
   const tooMany = checkEntryLimit(tables, ownerId, 1);
   if (tooMany !== undefined) return tooMany;
-  if (context === undefined)
+  if (!("atMs" in context))
     return fitsQuota(tables, ownerId, moreBytes) ? ok([]) : quotaRefusal(tables, { ownerId, moreBytes });
-  return decideRoom(tables, { ownerId, writer: context.writer ?? withoutLimits, atMs: context.atMs }, moreBytes);
+  return decideRoom(tables, { ownerId, writer: context.writer, atMs: context.atMs }, moreBytes);
 }
 
 interface NewVersion {
@@ -207,25 +221,25 @@ interface NewVersion {
   /** The file before the save. */
   readonly entry: EntryRecord;
   readonly sizeBytes: number;
-  readonly isRestore: boolean;
+  readonly needsRoom: boolean;
 }
 
-/** Deletes the versions that a save pushes out, and those that give way to it. A restore needs no room. */
+/** Deletes the versions that a save pushes out, and those that give way to it. */
 function decideRoomForVersion(
   tables: TableReader,
-  { ownerId, entry, sizeBytes, isRestore }: NewVersion,
-  { atMs, writer = withoutLimits }: SaveContext,
+  { ownerId, entry, sizeBytes, needsRoom }: NewVersion,
+  { atMs, writer }: SaveContext,
 ): Result<readonly DomainEvent[], Refusal> {
-  if (entry.versionCount < recentVersionsMax && (isRestore || fitsQuota(tables, ownerId, sizeBytes))) return ok([]);
+  if (entry.versionCount < recentVersionsMax && (!needsRoom || fitsQuota(tables, ownerId, sizeBytes))) return ok([]);
   const before = [...versionsOf(tables, entry)];
   const current = must(before.at(-1), "a file has a version");
-  const { appPasswordId } = authorOf(tables, ownerId, writer);
+  const { appPasswordId } = authorOf(tables, writer);
   const saved = { ...current, versionId: 0, sizeBytes, createdAtMs: atMs, appPasswordId, contentId: undefined };
   const all = [...before, saved];
   // Masters below feature level 1 can only delete the oldest version.
   const allowed = pushedOut(all).filter((one) => one === all[0] || hasLevel(tables, featureLevels.sharedContent));
   const purges = purgesOfOneBatch(allowed);
-  if (isRestore) return ok(purges);
+  if (!needsRoom) return ok(purges);
   const gone = new Set(allowed.slice(0, purges.length));
   const versions = all.filter((one) => !gone.has(one));
   const moreBytes = sizeBytes - (olderBytesOf(all) - olderBytesOf(versions));
@@ -236,14 +250,14 @@ function decideRoomForVersion(
 /** The refusal if the file of this name does not have the version that the writer expects; otherwise undefined. */
 export function conditionFault(
   tables: TableReader,
-  { parentId, name, ifVersionId }: Pick<Content, "parentId" | "name" | "ifVersionId">,
+  { parentId, name, ifVersionId }: Omit<FilePlace, "conflict">,
 ): { readonly ok: false; readonly error: Refusal } | undefined {
   if (ifVersionId === undefined) return undefined;
   const versionId = childNamed(tables, parentId, name)?.entry.versionId ?? 0;
   return versionId !== 0 && (ifVersionId === 0 || ifVersionId === versionId) ? undefined : changedMeanwhile();
 }
 
-type Destination = Pick<Content, "parentId" | "name" | "conflict" | "ifVersionId">;
+type FilePlace = { readonly parentId: number } & Pick<Content, "name" | "conflict" | "ifVersionId">;
 
 /**
  * The refusal that the quota would give if a file of this size were committed now; otherwise undefined. Versions that
@@ -252,7 +266,7 @@ type Destination = Pick<Content, "parentId" | "name" | "conflict" | "ifVersionId
 export function plannedQuotaFault(
   tables: TableReader,
   ownerId: number,
-  file: Destination & Pick<Content, "sizeBytes">,
+  file: FilePlace & Pick<Content, "sizeBytes">,
   context: SaveContext,
 ): { readonly ok: false; readonly error: Refusal } | undefined {
   const { sizeBytes } = file;
@@ -261,7 +275,7 @@ export function plannedQuotaFault(
   const room =
     entry === undefined
       ? decideRoomForFile(tables, ownerId, sizeBytes, context)
-      : decideRoomForVersion(tables, { ownerId, entry, sizeBytes, isRestore: false }, context);
+      : decideRoomForVersion(tables, { ownerId, entry, sizeBytes, needsRoom: true }, context);
   return room.ok ? undefined : room;
 }
 
@@ -272,8 +286,8 @@ export function plannedQuotaFault(
 export function checkPartialUpload(
   tables: TableReader,
   ownerId: number,
-  file: Destination & Pick<Content, "sizeBytes">,
-  { writer = withoutLimits }: SaveContext,
+  file: FilePlace & Pick<Content, "sizeBytes">,
+  { writer }: SaveContext,
 ): { readonly ok: false; readonly error: Refusal } | undefined {
   const freedBytesMax = olderVersionBytes(tables, ownerId) + (replacedBy(tables, file)?.entry.sizeBytes ?? 0);
   if (fitsQuota(tables, ownerId, file.sizeBytes - freedBytesMax)) return undefined;
@@ -281,7 +295,7 @@ export function checkPartialUpload(
 }
 
 /** The file that gets a new version, if there is one. */
-function replacedBy(tables: TableReader, file: Destination): ReturnType<typeof childNamed> {
+export function replacedBy(tables: TableReader, file: FilePlace): ReturnType<typeof childNamed> {
   if (file.conflict !== ConflictPolicy.REPLACE && file.ifVersionId === undefined) return undefined;
   const present = childNamed(tables, file.parentId, file.name);
   return present?.entry.kind === entryKind.file ? present : undefined;

@@ -1,13 +1,15 @@
-import { asAccount, mayUseOwn, must, ok } from "@holdfast/base";
-import { findEntry } from "./access.ts";
+import { must, ok } from "@holdfast/base";
 import type { CommandOf } from "../../kernel/commands.ts";
-import type { DecideResult, Deciders, Decision } from "../../kernel/decision.ts";
+import type { DecideResult, Decision } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
+import { invalid, notFound } from "../../kernel/refusals.ts";
 import { orderedCount, orderedPage, orderedRank } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd, newestFirstKey } from "../../store/time-key.ts";
+import { checkEtag } from "./decide.ts";
+import type { EntryRecord } from "./entry-record.ts";
 import { ownerOf } from "./heirs.ts";
-import { invalid, notFound } from "./lookup.ts";
+import type { LocatedEntry } from "./locate.ts";
 import {
   childrenSet,
   emptiedSet,
@@ -17,7 +19,6 @@ import {
   purgingSet,
   trashSet,
   versionTable,
-  type EntryRecord,
 } from "./state.ts";
 import { versionsOf, type Version } from "./versions.ts";
 
@@ -27,14 +28,15 @@ export const freedAtOnceMax = 16;
 export const purgeBatchCostMax = 64;
 
 /** For ever. What is below a folder follows in steps of `decideContinuePurge`. */
-export function decidePurgeEntry(tables: TableReader, command: CommandOf<"purgeEntry">): DecideResult {
-  const { entryId, userId } = command;
-  const found = findEntry(tables, entryId, asAccount(userId), "change");
-  if (!found.ok) return found;
-  const { entry, isInTrash } = found.value;
+export function decidePurgeEntry(
+  tables: TableReader,
+  { ifTag }: CommandOf<"purgeEntry">,
+  { found }: { readonly found: LocatedEntry },
+): DecideResult {
+  const { entryId, entry, isInTrash } = found;
   if (isInTrash && entry.trashedAtMs === 0) return notFound("The file or folder");
   if (!isInTrash && entry.parentId === 0) return invalid("A user's root folder can't be deleted");
-  return ok({ events: purgeEvents(tables, entryId, entry), outcome: { entryId } });
+  return checkEtag(tables, found, ifTag) ?? ok({ events: purgeEvents(tables, entryId, entry), outcome: { entryId } });
 }
 
 /** The events that permanently delete an entry other than a root folder. */
@@ -45,9 +47,9 @@ export function purgeEvents(tables: TableReader, entryId: number, entry: EntryRe
 }
 
 /** All that lies in the trash, for ever. Its entries follow in steps of `decideContinuePurge`. */
-export function decideEmptyTrash(tables: TableReader, { userId }: CommandOf<"emptyTrash">): DecideResult {
+export function decideEmptyTrash(tables: TableReader, userId: number): DecideResult {
   // That of a removed account is its heir's.
-  const isOwn = mayUseOwn(userId, "change", ownerOf(tables, { ownerId: userId }));
+  const isOwn = ownerOf(tables, { ownerId: userId }) === userId;
   if (!isOwn || trashCount(tables, userId) === 0) return ok({ events: [], outcome: {} });
   return ok({ events: [{ kind: "trashEmptied", ownerId: userId }], outcome: {} });
 }
@@ -127,9 +129,3 @@ export function purgesOfOneBatch(versions: readonly Version[]): readonly DomainE
   }
   return events;
 }
-
-/** Commands that delete for ever. */
-export const purgeDeciders = {
-  purgeEntry: decidePurgeEntry,
-  emptyTrash: decideEmptyTrash,
-} satisfies Partial<Deciders>;

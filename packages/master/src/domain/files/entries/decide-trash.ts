@@ -1,61 +1,56 @@
-import { asAccount, ok, refused } from "@holdfast/base";
+import { ok } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
-import { findAlive, findAliveFolder, findEntry } from "./access.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
-import type { DecideResult, Deciders } from "../../kernel/decision.ts";
+import type { DecideResult } from "../../kernel/decision.ts";
+import { invalid, notFound, refuse } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { usersTable } from "../../accounts/users/state.ts";
-import { changedMeanwhile, chooseName } from "./decide.ts";
-import { depthFault, invalid, notFound } from "./lookup.ts";
-import { entryKind } from "./state.ts";
-import { tagOf } from "./tags.ts";
+import type { EntryRef } from "./access.ts";
+import { checkEtag, chooseName } from "./decide.ts";
+import { entryKind } from "./entry-record.ts";
+import { locate, type LocatedEntry } from "./locate.ts";
+import { depthFault } from "./lookup.ts";
+import { entryTable } from "./state.ts";
 
 /** Into the trash, with everything below it. */
-export function decideTrashEntry(tables: TableReader, command: CommandOf<"trashEntry">): DecideResult {
-  const found = findAlive(tables, command.entryId, asAccount(command.userId), "change");
-  if (!found.ok) return found;
-  const { entryId, entry } = found.value;
+export function decideTrashEntry(
+  tables: TableReader,
+  command: CommandOf<"trashEntry">,
+  { found }: { readonly found: LocatedEntry },
+): DecideResult {
+  const { entryId, entry } = found;
   if (entry.parentId === 0) return invalid("A user's root folder can't be put into the trash");
-  if (command.ifTag !== undefined && (command.ifTag === "" || command.ifTag !== tagOf(tables, entryId, entry)))
-    return changedMeanwhile();
-  if (command.onlyIfEmpty && entry.childCount > 0) {
-    return refused({ kind: "notEmpty", message: `The folder "${entry.name}" is not empty. Nothing was changed.` });
-  }
+  const unmet = checkEtag(tables, found, command.ifTag);
+  if (unmet !== undefined) return unmet;
+  if (command.onlyIfEmpty && entry.childCount > 0)
+    return refuse("notEmpty", `The folder "${entry.name}" is not empty.`);
   return ok({ events: [{ kind: "entryTrashed", entryId, sourceParentId: entry.parentId }], outcome: { entryId } });
 }
 
-/** Out of the trash: to the named folder, else where it was, else to the root. A taken name gets a number. */
-export function decideRestoreEntry(tables: TableReader, command: CommandOf<"restoreEntry">): DecideResult {
-  const { entryId, userId } = command;
-  const found = findEntry(tables, entryId, asAccount(userId), "change");
-  if (!found.ok || found.value.entry.trashedAtMs === 0) return notFound("The trashed file or folder");
-  const { entry } = found.value;
-  const targetId =
-    command.targetParentId === 0 ? originOrRoot(tables, entry.originParentId, userId) : command.targetParentId;
-  const target = findAliveFolder(tables, targetId, userId);
-  if (!target.ok) return target;
-  const tooDeep = depthFault(target.value);
+/** Out of the trash, into a folder. A taken name gets a number. */
+export function decideRestoreEntry(
+  tables: TableReader,
+  { entryId, entry }: LocatedEntry,
+  parent: LocatedEntry,
+): DecideResult {
+  if (entry.trashedAtMs === 0) return notFound("The trashed file or folder");
+  const tooDeep = depthFault(parent);
   if (tooDeep !== undefined) return tooDeep;
   const name = chooseName(tables, {
-    parentId: targetId,
+    parentId: parent.entryId,
     name: entry.name,
     conflict: ConflictPolicy.KEEP_BOTH,
     isFolder: entry.kind === entryKind.folder,
   });
   if (!name.ok) return name;
   return ok({
-    events: [{ kind: "entryRestored", entryId, targetParentId: targetId, targetName: name.value }],
+    events: [{ kind: "entryRestored", entryId, targetParentId: parent.entryId, targetName: name.value }],
     outcome: { entryId, name: name.value },
   });
 }
 
-function originOrRoot(tables: TableReader, originId: number, userId: number): number {
-  if (findAliveFolder(tables, originId, userId).ok) return originId;
-  return tables.get(usersTable, [userId])?.rootEntryId ?? 0;
+/** Where a trashed entry goes unless a folder is named: where it was, or else to its owner's root. */
+export function restoreTargetOf(tables: TableReader, entryId: number): EntryRef {
+  const entry = tables.get(entryTable, [entryId]);
+  if (entry === undefined) return 0;
+  return locate(tables, entry.originParentId)?.isInTrash === false ? entry.originParentId : { path: "/" };
 }
-
-/** Commands into the trash and out of it. */
-export const trashDeciders = {
-  trashEntry: decideTrashEntry,
-  restoreEntry: decideRestoreEntry,
-} satisfies Partial<Deciders>;

@@ -1,89 +1,63 @@
-import { asAccount, modifiedAtFault, ok, refused, type Result } from "@holdfast/base";
+import { checkName, modifiedAtFault, ok, refused, type Result } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
-import { findAlive, findAliveFolder, type LocatedEntry } from "./access.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
-import type { DecideResult, Deciders, Refusal } from "../../kernel/decision.ts";
+import type { DecideResult, Refusal } from "../../kernel/decision.ts";
+import { createDraft } from "../../kernel/draft.ts";
+import type { MayDraft } from "../../kernel/feature.ts";
+import { invalid, type Refused } from "../../kernel/refusals.ts";
 import { nextIds } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { checkEntryLimit } from "../usage/limits.ts";
-import { nameFault } from "./check-name.ts";
-import { keepBothName } from "./keep-both.ts";
+import type { Destination } from "./access.ts";
 import { childNamed } from "./children.ts";
-import { depthFault, invalid, nameTaken } from "./lookup.ts";
+import { keepBothName } from "./keep-both.ts";
+import { locateFolder, type LocatedEntry } from "./locate.ts";
+import { depthFault, nameTaken } from "./lookup.ts";
 import { entryKind } from "./state.ts";
+import { tagOf } from "./tags.ts";
 
-/** A folder in a folder of the user's. */
-export function decideCreateFolder(tables: TableReader, command: CommandOf<"createFolder">): DecideResult {
-  const fault = nameFault(command.name);
+/** A folder in a folder. */
+export function decideCreateFolder(
+  tables: TableReader,
+  parent: LocatedEntry,
+  { name, keepExisting, modifiedAtMs }: Pick<CommandOf<"createFolder">, "name" | "keepExisting" | "modifiedAtMs">,
+): DecideResult {
+  const fault = checkName(name);
   if (fault !== undefined) return invalid(`The folder can't be made: ${fault}`);
-  const timeFault = modifiedAtFault(command.modifiedAtMs);
+  const timeFault = modifiedAtFault(modifiedAtMs);
   if (timeFault !== undefined) return invalid(timeFault);
-  const parent = findAliveFolder(tables, command.parentId, command.userId);
-  if (!parent.ok) return parent;
-  const present = childNamed(tables, command.parentId, command.name);
+  const { entryId: parentId, ownerId } = parent;
+  const present = childNamed(tables, parentId, name);
   if (present !== undefined) {
-    const isFolder = present.entry.kind === entryKind.folder;
-    if (!command.keepExisting || !isFolder) return nameTaken(command.name);
-    return ok({ events: [], outcome: { entryId: present.entryId, name: command.name } });
+    if (!keepExisting || present.entry.kind !== entryKind.folder) return nameTaken(name);
+    return ok({ events: [], outcome: { entryId: present.entryId, name } });
   }
-  const beyond = depthFault(parent.value) ?? checkEntryLimit(tables, parent.value.ownerId, 1);
+  const beyond = depthFault(parent) ?? checkEntryLimit(tables, ownerId, 1);
   if (beyond !== undefined) return beyond;
   const [entryId = 0] = nextIds(tables, "entry");
-  const { parentId, name, modifiedAtMs } = command;
   return ok({
-    events: [{ kind: "folderCreated", entryId, parentId, name, ownerId: parent.value.ownerId, modifiedAtMs }],
+    events: [{ kind: "folderCreated", entryId, parentId, name, ownerId, modifiedAtMs }],
     outcome: { entryId, name },
   });
 }
 
-/** Another name, another folder, or both. */
-export function decideMoveEntry(tables: TableReader, command: CommandOf<"moveEntry">): DecideResult {
-  const found = findAlive(tables, command.entryId, asAccount(command.userId), "change");
-  if (!found.ok) return found;
-  const { entryId, entry } = found.value;
-  if (entry.parentId === 0) return invalid("A user's root folder can't be moved or renamed");
-  if (command.ifRevision !== 0 && command.ifRevision !== entry.revision) return changedMeanwhile();
-  const wantedName = command.targetName === "" ? entry.name : command.targetName;
-  const fault = nameFault(wantedName);
-  if (fault !== undefined) return invalid(`The name can't be used: ${fault}`);
-  const targetParentId = command.targetParentId === 0 ? entry.parentId : command.targetParentId;
-  const target = checkTarget(tables, { moved: found.value, targetParentId, userId: command.userId });
-  if (!target.ok) return target;
-  if (targetParentId === entry.parentId && wantedName === entry.name) {
-    return ok({ events: [], outcome: { entryId, name: entry.name } });
-  }
-  const isFolder = entry.kind === entryKind.folder;
-  const name = chooseName(tables, { parentId: targetParentId, name: wantedName, conflict: command.conflict, isFolder });
-  if (!name.ok) return name;
-  const moved = {
-    entryId,
-    sourceParentId: entry.parentId,
-    sourceName: entry.name,
-    targetParentId,
-    targetName: name.value,
-  };
-  return ok({ events: [{ kind: "entryMoved", ...moved }], outcome: { entryId, name: name.value } });
-}
-
-interface MoveTarget {
-  readonly moved: LocatedEntry;
-  readonly targetParentId: number;
-  readonly userId: number;
-}
-
-function checkTarget(
+/** Makes the missing folders of a destination, and decides the rest as if they were there. A refusal makes none. */
+export function decideIn(
   tables: TableReader,
-  { moved, targetParentId, userId }: MoveTarget,
-): Result<LocatedEntry, Refusal> {
-  const target = findAliveFolder(tables, targetParentId, userId);
-  if (!target.ok) return target;
-  if (targetParentId === moved.entryId || target.value.ancestorIds.includes(moved.entryId)) {
-    return refused({
-      kind: "wouldCycle",
-      message: "A folder can't be moved into itself or into a folder inside it. Nothing was changed.",
-    });
+  context: MayDraft & { readonly target: Destination },
+  decideRest: (tables: TableReader, folder: LocatedEntry) => DecideResult,
+): DecideResult {
+  let { folder } = context.target;
+  if (context.target.missingNames.length === 0) return decideRest(tables, folder);
+  const draft = createDraft(tables, context);
+  for (const name of context.target.missingNames) {
+    const created = decideCreateFolder(draft.tables, folder, { name, keepExisting: false, modifiedAtMs: 0 });
+    if (!created.ok) return created;
+    draft.add(created.value.events);
+    folder = locateFolder(draft.tables, created.value.outcome.entryId);
   }
-  return depthFault(target.value) ?? target;
+  const rest = decideRest(draft.tables, folder);
+  return rest.ok ? ok({ ...rest.value, events: [...draft.events, ...rest.value.events] }) : rest;
 }
 
 /** The name as wanted when it is free, else what the policy says (replace is for content only and counts as fail). */
@@ -106,8 +80,7 @@ export function changedMeanwhile(): { readonly ok: false; readonly error: Refusa
   });
 }
 
-/** Commands that make and move entries. */
-export const entryDeciders = {
-  createFolder: decideCreateFolder,
-  moveEntry: decideMoveEntry,
-} satisfies Partial<Deciders>;
+/** The refusal if a request states an ETag, and the entry has another. */
+export function checkEtag(tables: TableReader, { entryId, entry }: LocatedEntry, etag?: string): Refused | undefined {
+  return etag === undefined || (etag !== "" && etag === tagOf(tables, entryId, entry)) ? undefined : changedMeanwhile();
+}

@@ -1,12 +1,13 @@
 import { EntryKind, Unreadable, type Entry } from "@holdfast/proto/model/v1/model";
 import type { Availability } from "../../cluster/chunks/availability.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { noSums, sumsOf } from "../usage/sums.ts";
+import type { EntryRecord } from "./entry-record.ts";
 import { ownerOf } from "./heirs.ts";
-import { entryKind, entryTable, type EntryRecord } from "./state.ts";
 import { isGone } from "./lookup.ts";
+import { entryKind, entryTable } from "./state.ts";
 import { tagOf } from "./tags.ts";
 import { readVersion } from "./versions.ts";
-import { noSums, sumsOf } from "../usage/sums.ts";
-import type { TableReader } from "../../store/tables.ts";
 
 /** The message of an entry. Undefined when it does not exist or is being deleted. */
 export function readWireEntry(tables: TableReader, entryId: number): Entry | undefined {

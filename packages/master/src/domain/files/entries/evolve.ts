@@ -1,16 +1,16 @@
-import type { Evolvers } from "../../kernel/evolve-context.ts";
 import { assert, must } from "@holdfast/base";
 import type { EventOf } from "../../kernel/events.ts";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
-import { orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
 import { addToUsage, noteId, readCounter } from "../../kernel/state.ts";
+import { orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
 import type { Tables } from "../../store/tables.ts";
 import { newestFirstKey } from "../../store/time-key.ts";
 import { addToFolders, addToTrash, noSums, noteFileSize, sumsOf } from "../usage/sums.ts";
 import { indexVersion, olderVersionsOf, unindexVersion } from "../versions/eviction-index.ts";
 import { attach, detach } from "./children.ts";
+import type { EntryRecord } from "./entry-record.ts";
 import { ownerOf } from "./heirs.ts";
-import { emptiedTable, entryKind, entryTable, trashSet, type EntryRecord } from "./state.ts";
+import { emptiedTable, entryKind, entryTable, trashSet } from "./state.ts";
 import { touchFolders } from "./tags.ts";
 import { versionsOf } from "./versions.ts";
 
@@ -156,12 +156,3 @@ export function changeOwner(tables: Tables, entryId: number, entry: EntryRecord,
 export function stamp(context: EvolveContext): Pick<EntryRecord, "changedAtMs" | "revision"> {
   return { changedAtMs: dateOf(context), revision: context.index };
 }
-
-/** Applies the events of entries to the tables. */
-export const entryEvolvers = {
-  folderCreated: evolveFolderCreated,
-  fileCreated: evolveFileCreated,
-  entryMoved: evolveEntryMoved,
-  entryTrashed: evolveEntryTrashed,
-  entryRestored: evolveEntryRestored,
-} satisfies Partial<Evolvers>;

@@ -1,9 +1,9 @@
 import { idPart } from "../../store/key-codec.ts";
-import { record, uint } from "../../store/value-codec.ts";
 import { orderedFamily, orderedPage, type OrderedSet } from "../../store/ordered-index.ts";
 import { defineTable, type TableReader } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
-import type { EntryRecord } from "./state.ts";
+import { record, uint } from "../../store/value-codec.ts";
+import type { EntryRecord } from "./entry-record.ts";
 
 /**
  * Who has the files of a removed account; key: the removed account. Its entries keep their `ownerId`, because there may

@@ -1,5 +1,4 @@
-import { utf8Length } from "@holdfast/base";
-import { nameBytesMax } from "./check-name.ts";
+import { nameBytesMax, utf8Length } from "@holdfast/base";
 
 const triedOneByOne = 64;
 const numberMax = 2 ** 40;

@@ -1,20 +1,12 @@
 import { refused, type AccessTarget } from "@holdfast/base";
 import type { Refusal } from "../../kernel/decision.ts";
+import { invalid } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { emptiedTable, entryTable, type EntryRecord } from "./state.ts";
+import type { EntryRecord } from "./entry-record.ts";
+import { emptiedTable, entryTable } from "./state.ts";
 
 /** Maximum number of folders above a new or moved entry, including the root. */
 export const depthMax = 256;
-
-/** The refusal when an entry does not exist or belongs to another user. */
-export function notFound(what: string): { readonly ok: false; readonly error: Refusal } {
-  return refused({ kind: "notFound", message: `${what} does not exist (any more). Nothing was changed.` });
-}
-
-/** The refusal of an invalid command. */
-export function invalid(message: string): { readonly ok: false; readonly error: Refusal } {
-  return refused({ kind: "invalidArgument", message: `${message}. Nothing was changed.` });
-}
 
 /** Whether an entry counts as deleted although its row still exists: it was purged, or its trash was emptied. */
 export function isGone(tables: TableReader, entry: EntryRecord): boolean {
@@ -54,4 +46,24 @@ export function nameTaken(name: string): { readonly ok: false; readonly error: R
     kind: "nameTaken",
     message: `There is already something named "${name}" in this folder. Nothing was changed; choose another name.`,
   });
+}
+
+/** A folder's former path, also through folders in the trash. Empty when one of them was purged. */
+export function formerPath(tables: TableReader, folderId: number): string {
+  const names: string[] = [];
+  for (let id = folderId; ;) {
+    const folder = tables.get(entryTable, [id]);
+    if (folder === undefined || folder.isPurged) return "";
+    const aboveId = folder.trashedAtMs > 0 ? folder.originParentId : folder.parentId;
+    if (aboveId === 0) return `/${names.join("/")}`;
+    names.unshift(folder.name);
+    id = aboveId;
+  }
+}
+
+/** An entry in words for administrators. */
+export function entryName(tables: TableReader, entryId: number): string {
+  const entry = tables.get(entryTable, [entryId]);
+  if (entry === undefined) return `entry ${entryId}`;
+  return entry.name === "" ? "the root folder" : `"${entry.name}"`;
 }

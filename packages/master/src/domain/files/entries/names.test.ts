@@ -1,9 +1,8 @@
-import { compareBytes, decodeUtf8, encodeUtf8, utf8Length } from "@holdfast/base";
-import fc from "fast-check";
+import { checkName, compareBytes, decodeUtf8, encodeUtf8, nameBytesMax, utf8Length } from "@holdfast/base";
 import { describe, expect, it } from "vitest";
-import { nameBytesMax, nameFault } from "./check-name.ts";
 import { nameSortKey } from "./collation.ts";
 import { keepBothName } from "./keep-both.ts";
+import fc from "fast-check";
 
 function sorted(names: readonly string[]): readonly string[] {
   return [...names].sort((left, right) => compareBytes(nameSortKey(left), nameSortKey(right)));
@@ -37,7 +36,7 @@ describe("order of names", () => {
         fc.string({ unit: "grapheme", minLength: 1, maxLength: 40 }),
         fc.string({ unit: fc.constantFrom("a", "é", "-", "9", " ", "."), minLength: 1 }),
         (name, rest) => {
-          fc.pre(nameFault(name) === undefined && !/[0-9]$/.test(name));
+          fc.pre(checkName(name) === undefined && !/[0-9]$/.test(name));
           expect(nameSortKey(name).includes(0)).toBe(false);
           const key = Uint8Array.of(...nameSortKey(name), 0);
           const longer = Uint8Array.of(...nameSortKey((name + rest).normalize("NFC")), 0);
@@ -93,7 +92,7 @@ describe("keep both", () => {
   it("shortens long names without splitting characters", () => {
     for (const name of ["x".repeat(255), "😀".repeat(63), `${"ä".repeat(125)}.txt`]) {
       const free = keepBothName(name, { isFolder: false, isTaken: () => false }) ?? "";
-      expect(nameFault(free)).toBeUndefined();
+      expect(checkName(free)).toBeUndefined();
       expect(utf8Length(free)).toBeLessThanOrEqual(nameBytesMax);
       expect(free).toMatch(/ \(2\)(\.txt)?$/);
     }

@@ -1,50 +1,10 @@
 import { idPart, textPart } from "../../store/key-codec.ts";
-import { blob, flag, later, listOf, optionalText, optionalUint, record, text, uint } from "../../store/value-codec.ts";
 import { orderedFamily, type OrderedSet } from "../../store/ordered-index.ts";
 import { defineTable } from "../../store/tables.ts";
-import { entryCodec, entryKind } from "./entry-codec.ts";
+import { blob, flag, later, listOf, optionalText, optionalUint, record, text, uint } from "../../store/value-codec.ts";
+import { entryCodec, entryKind } from "./entry-record.ts";
 
 export { entryKind };
-
-/** A file or folder, also in the trash. See `holdfast.model.v1.Entry`. */
-export interface EntryRecord {
-  /** 0 for a root folder, for trashed entries, and during deletion. */
-  readonly parentId: number;
-  readonly name: string;
-  readonly kind: number;
-  readonly ownerId: number;
-  readonly createdAtMs: number;
-  /** Leader time of the last change of name, folder or content. */
-  readonly changedAtMs: number;
-  readonly sizeBytes: number;
-  readonly sha256: Uint8Array;
-  /** The current version; 0 for folders, and for files before their first version. */
-  readonly versionId: number;
-  /** Log index of the last change. */
-  readonly revision: number;
-  readonly childCount: number;
-  /** 0 unless the entry itself was trashed; a folder above it may be in the trash. */
-  readonly trashedAtMs: number;
-  readonly originParentId: number;
-  /** Number of versions including the current one. They form a chain from the oldest by `newerVersionId`. */
-  readonly versionCount: number;
-  readonly oldestVersionId: number;
-  /** A deleted folder whose children are still being deleted in steps. */
-  readonly isPurged: boolean;
-  /** Of the current version or the folder, as given by the owner; 0 = not given. */
-  readonly modifiedAtMs: number;
-  /** For a folder: log index of the last change below it, from feature level 1. */
-  readonly treeRevision?: number | undefined;
-  readonly clientChecksums?: string | undefined;
-  /** Set while the file's only version has no row of its own. `readVersion` reads both kinds. */
-  readonly onlyVersion?: OnlyVersion | undefined;
-}
-
-/** The fields of a version that its file's entry does not have anyway. */
-export interface OnlyVersion extends Pick<VersionRecord, "crc32" | "offsetBytes" | "authorId" | "appPasswordId"> {
-  /** 0 for an empty file. */
-  readonly chunkId: number;
-}
 
 /** Files and folders; key: entry id. */
 export const entryTable = defineTable({ name: "entry", tag: 0x07, keyParts: [idPart], value: entryCodec });

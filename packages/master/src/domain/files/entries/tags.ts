@@ -1,7 +1,8 @@
 import type { EvolveContext } from "../../kernel/evolve-context.ts";
 import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
-import { entryKind, entryTable, type EntryRecord } from "./state.ts";
+import type { EntryRecord } from "./entry-record.ts";
+import { entryKind, entryTable } from "./state.ts";
 
 /** See `holdfast.model.v1.Entry.tag`. */
 export function tagOf(tables: TableReader, entryId: number, entry: EntryRecord): string {

@@ -1,13 +1,18 @@
+import { checkName, equalBytes, modifiedAtFault, ok, refused, toHex, type Result } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
-import { equalBytes, mayUseOwn, modifiedAtFault, ok, refused, toHex, type Result } from "@holdfast/base";
-import { findAliveFolder } from "../entries/access.ts";
 import { decideChunksWritten } from "../../cluster/chunks/decide.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
-import type { DecideContext, DecideResult, Deciders, Decision, Refusal } from "../../kernel/decision.ts";
+import type { DecideContext, DecideResult, Decision, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
 import { featureLevels, levelFault } from "../../kernel/feature-level.ts";
-import { nameFault } from "../entries/check-name.ts";
+import { invalid, notFound } from "../../kernel/refusals.ts";
+import { clusterTable } from "../../kernel/state.ts";
+import { orderedPage } from "../../store/ordered-index.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { restOfTimeKey } from "../../store/time-key.ts";
+import type { Destination } from "../entries/access.ts";
 import { checksumOf } from "../entries/checksums.ts";
+import { childNamed } from "../entries/children.ts";
 import {
   checkPartialUpload,
   chunksFault,
@@ -15,14 +20,11 @@ import {
   decideContent,
   notInitialised,
   plannedQuotaFault,
+  type SaveContext,
 } from "../entries/decide-commit.ts";
 import { freedAtOnceMax } from "../entries/decide-purge.ts";
-import { childNamed } from "../entries/children.ts";
-import { invalid, nameTaken, notFound } from "../entries/lookup.ts";
-import { orderedPage } from "../../store/ordered-index.ts";
-import { clusterTable } from "../../kernel/state.ts";
-import type { TableReader } from "../../store/tables.ts";
-import { restOfTimeKey } from "../../store/time-key.ts";
+import type { LocatedEntry } from "../entries/locate.ts";
+import { nameTaken } from "../entries/lookup.ts";
 import { checkUploadLimit } from "../usage/limits.ts";
 import { unfinishedFault } from "../usage/quota.ts";
 import { uploadExpirySet, uploadPartTable, uploadTable, type UploadPartRecord, type UploadRecord } from "./state.ts";
@@ -41,28 +43,35 @@ export const fileChunksMax = 32_768;
 
 const noBytes = new Uint8Array(0);
 
+interface UploadContext extends DecideContext, SaveContext {
+  /** Undefined if the writer has none with that id. */
+  readonly upload: UploadRecord | undefined;
+}
+
 /** An upload in parts; the gateway chose its id. */
 export function decideStartUpload(
   tables: TableReader,
   command: CommandOf<"startUpload">,
-  context: DecideContext,
+  parent: LocatedEntry,
+  context: SaveContext,
 ): DecideResult {
   const fault = startFault(tables, command);
   if (fault !== undefined) return fault;
-  const { uploadId, userId, parentId, name, sizeBytes, partSizeBytes, conflict, modifiedAtMs } = command;
-  const parent = findAliveFolder(tables, parentId, userId);
-  if (!parent.ok) return parent;
+  const { uploadId, name, sizeBytes, partSizeBytes, conflict, modifiedAtMs } = command;
+  const { userId } = context.writer;
+  const parentId = parent.entryId;
+  const file = { ...command, parentId };
   if (tables.get(uploadTable, [uploadId]) !== undefined) {
     return refused({ kind: "precondition", message: "This upload id is in use. Nothing was changed; make a new one." });
   }
   const isFail = conflict === ConflictPolicy.UNSPECIFIED || conflict === ConflictPolicy.FAIL;
   const { ifVersionId } = command;
   if (ifVersionId !== undefined) {
-    const unmet = levelFault(tables, featureLevels.sharedContent) ?? conditionFault(tables, command);
+    const unmet = levelFault(tables, featureLevels.sharedContent) ?? conditionFault(tables, file);
     if (unmet !== undefined) return unmet;
   } else if (isFail && childNamed(tables, parentId, name) !== undefined) return nameTaken(name);
   const tooMuch =
-    plannedQuotaFault(tables, parent.value.ownerId, command, context) ??
+    plannedQuotaFault(tables, parent.ownerId, file, context) ??
     unfinishedFault(tables, userId, 0) ??
     checkUploadLimit(tables, userId);
   if (tooMuch !== undefined) return tooMuch;
@@ -90,7 +99,7 @@ function startFault(
   const cluster = tables.get(clusterTable, []);
   if (cluster === undefined) return notInitialised();
   if (!/^[0-9a-f]{32}$/.test(command.uploadId)) return invalid("An upload id is 32 hex digits");
-  const fault = nameFault(command.name);
+  const fault = checkName(command.name);
   if (fault !== undefined) return invalid(`The file can't be stored: ${fault}`);
   const { partSizeBytes, sizeBytes, conflict } = command;
   if (partSizeBytes < 1 || partSizeBytes > partSizeBytesMax) {
@@ -116,30 +125,29 @@ function tooLarge(): { readonly ok: false; readonly error: Refusal } {
 export function decideStoreUploadPart(
   tables: TableReader,
   command: CommandOf<"storeUploadPart">,
-  context: DecideContext,
+  context: UploadContext,
 ): DecideResult {
   const { uploadId, part, chunks, lengthBytes, sha256 } = command;
-  const found = findUpload(tables, uploadId, command.userId);
-  if (!found.ok) return found;
-  if (found.value.expiresAtMs <= context.atMs) return notFound("The upload");
+  const { upload } = context;
+  if (upload === undefined || upload.expiresAtMs <= context.atMs) return notFound("The upload");
   if (part >= uploadPartsMax) return invalid(`An upload has at most ${uploadPartsMax} parts`);
   if (sha256.length !== 32) return invalid("A part's SHA-256 has 32 bytes");
-  if (lengthBytes > found.value.partSizeBytes) return invalid("The part is longer than the upload's part size");
+  if (lengthBytes > upload.partSizeBytes) return invalid("The part is longer than the upload's part size");
   const fault = chunksFault(tables, { chunks, lengthBytes });
   if (fault !== undefined) return fault;
   const former = tables.get(uploadPartTable, [uploadId, part]);
   if (former !== undefined && former.lengthBytes === lengthBytes && equalBytes(former.sha256, sha256)) {
     return ok({ events: [], outcome: {} });
   }
-  const storedBytes = found.value.storedBytes - (former?.lengthBytes ?? 0);
-  const { partCount, partSizeBytes } = found.value;
+  const storedBytes = upload.storedBytes - (former?.lengthBytes ?? 0);
+  const { partCount, partSizeBytes } = upload;
   const averageBytesMin = Math.min(tinyPartBytes, partSizeBytes / 2);
   if (partCount >= tinyPartsMax && storedBytes + lengthBytes < partCount * averageBytesMin)
     return invalid(`An upload of more than ${tinyPartsMax} parts needs ${averageBytesMin} bytes a part on average`);
-  const { ownerId, isCounted } = found.value;
+  const { ownerId, isCounted } = upload;
   const tooMuch =
-    checkPartialUpload(tables, ownerId, { ...found.value, sizeBytes: storedBytes + lengthBytes }, context) ??
-    unfinishedFault(tables, ownerId, isCounted ? found.value.storedBytes : 0);
+    checkPartialUpload(tables, ownerId, { ...upload, sizeBytes: storedBytes + lengthBytes }, context) ??
+    unfinishedFault(tables, ownerId, isCounted ? upload.storedBytes : 0);
   if (tooMuch !== undefined) return tooMuch;
   const written = decideChunksWritten(tables, chunks, context);
   if (!written.ok) return written;
@@ -163,13 +171,12 @@ export function decideStoreUploadPart(
 export function decideCommitUpload(
   tables: TableReader,
   command: CommandOf<"commitUpload">,
-  context: DecideContext,
+  context: UploadContext & { readonly target: Destination | undefined },
 ): DecideResult {
-  const { uploadId, userId, sizeBytes, sha256 } = command;
-  const found = findUpload(tables, uploadId, userId);
-  if (!found.ok) return found;
-  const upload = found.value;
-  if (upload.expiresAtMs <= context.atMs) return notFound("The upload");
+  const { uploadId, sizeBytes, sha256 } = command;
+  const { upload, target } = context;
+  if (upload === undefined || upload.expiresAtMs <= context.atMs) return notFound("The upload");
+  if (target === undefined) return notFound("The folder");
   if (sha256.length !== 0 && sha256.length !== 32) return invalid("A SHA-256 has 32 bytes");
   const parts = collectParts(tables, command, upload);
   if (!parts.ok) return parts;
@@ -179,13 +186,12 @@ export function decideCommitUpload(
   if (otherParts !== undefined) return otherParts;
   const chunkIds = parts.value.flatMap((part) => part.chunkIds);
   if (chunkIds.length > fileChunksMax) return tooLarge();
-  const { parentId, name, conflict, modifiedAtMs } = upload;
+  const { name, conflict, modifiedAtMs } = upload;
   const committed = decideContent(
     tables,
     {
-      parentId,
+      parent: target.folder,
       name,
-      userId,
       conflict,
       sizeBytes,
       sha256: command.isSha256Verified === true ? sha256 : noBytes,
@@ -245,12 +251,14 @@ function collectParts(
 }
 
 /** Given up; its chunks become garbage, those of a large one in steps of `decideExpireUploads`. */
-export function decideAbortUpload(tables: TableReader, command: CommandOf<"abortUpload">): DecideResult {
-  const { uploadId } = command;
-  const found = findUpload(tables, uploadId, command.userId);
+export function decideAbortUpload(
+  tables: TableReader,
+  { uploadId }: CommandOf<"abortUpload">,
+  { upload }: Pick<UploadContext, "upload">,
+): DecideResult {
   // An upload that was aborted before may still be being freed; there is nothing more to do.
-  if (!found.ok || found.value.expiresAtMs === 0) return ok({ events: [], outcome: {} });
-  return ok({ events: [discarded(tables, uploadId, found.value)], outcome: {} });
+  if (upload === undefined || upload.expiresAtMs === 0) return ok({ events: [], outcome: {} });
+  return ok({ events: [discarded(tables, uploadId, upload)], outcome: {} });
 }
 
 /** The end of an upload whose chunks no file takes. */
@@ -302,16 +310,3 @@ function chunkCountMax(
 function chunkSizeOf(tables: TableReader): number {
   return tables.get(clusterTable, [])?.chunkSizeBytes ?? 0;
 }
-
-function findUpload(tables: TableReader, uploadId: string, userId: number): Result<UploadRecord, Refusal> {
-  const upload = uploadId.includes("\0") ? undefined : tables.get(uploadTable, [uploadId]);
-  return upload === undefined || !mayUseOwn(userId, "change", upload.ownerId) ? notFound("The upload") : ok(upload);
-}
-
-/** Commands about uploads in parts. */
-export const uploadDeciders = {
-  startUpload: decideStartUpload,
-  storeUploadPart: decideStoreUploadPart,
-  commitUpload: decideCommitUpload,
-  abortUpload: decideAbortUpload,
-} satisfies Partial<Deciders>;

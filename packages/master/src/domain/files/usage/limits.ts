@@ -1,8 +1,8 @@
 import { refused } from "@holdfast/base";
-import { usersTable, type UserRecord } from "../../accounts/users/state.ts";
 import type { Refusal } from "../../kernel/decision.ts";
-import { orderedCount } from "../../store/ordered-index.ts";
 import { readCounter } from "../../kernel/state.ts";
+import { usersTable, type UserRecord } from "../../kernel/users.ts";
+import { orderedCount } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { uploadExpirySet, uploadsOfUserSet } from "../uploads/state.ts";
 import { folderSumsTable, trashSumsTable } from "./state.ts";

@@ -1,10 +1,10 @@
 import { distinctBytesFormat, refused } from "@holdfast/base";
-import { usersTable } from "../../accounts/users/state.ts";
-import type { Refusal, Writer } from "../../kernel/decision.ts";
+import type { Refusal } from "../../kernel/decision.ts";
+import { usersTable } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { unfinishedTable } from "../uploads/state.ts";
 import { whereUploadsAre } from "./limits.ts";
-import { folderSumsTable, trashSumsTable, type SumsRecord } from "./state.ts";
+import { folderSumsTable, trashSumsTable, type SumsRecord, type Writer } from "./state.ts";
 import { addSums, noSums } from "./sums.ts";
 
 /** What an account stores: its files, their older versions, and its trash. Costs a few reads, however many they are. */

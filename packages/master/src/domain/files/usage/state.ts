@@ -1,7 +1,8 @@
+import type { AccountPrincipal } from "@holdfast/base";
 import { idPart } from "../../store/key-codec.ts";
-import { flag, later, record, uint } from "../../store/value-codec.ts";
 import { orderedFamily, type OrderedSet } from "../../store/ordered-index.ts";
 import { defineTable, firstDerivedTag } from "../../store/tables.ts";
+import { flag, later, record, uint } from "../../store/value-codec.ts";
 
 /**
  * Totals of many files. They can be computed from the other tables, so masters don't compare them. For tables of an
@@ -49,3 +50,6 @@ export const largeFileBytesMin = 64 * 1024;
 export function largeFilesSet(ownerId: number): OrderedSet {
   return { family: orderedFamily.largeFiles, group: ownerId };
 }
+
+/** The limits of whoever stores something. They decide which older versions may give way to it. */
+export type Writer = Pick<AccountPrincipal, "folderId" | "appPasswordId">;

@@ -1,9 +1,10 @@
-import { isGone } from "../entries/lookup.ts";
-import { entryKind, entryTable, type EntryRecord } from "../entries/state.ts";
-import { olderBytesOf, versionsOf } from "../entries/versions.ts";
 import { orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { newestFirstKey } from "../../store/time-key.ts";
+import type { EntryRecord } from "../entries/entry-record.ts";
+import { isGone } from "../entries/lookup.ts";
+import { entryKind, entryTable } from "../entries/state.ts";
+import { olderBytesOf, versionsOf } from "../entries/versions.ts";
 import { folderSumsTable, largeFileBytesMin, largeFilesSet, trashSumsTable, type SumsRecord } from "./state.ts";
 
 /** Totals of nothing. */

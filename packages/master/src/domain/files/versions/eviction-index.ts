@@ -2,8 +2,6 @@ import { ByteWriter } from "@holdfast/base";
 import type { Decision } from "../../kernel/decision.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
-import { entryTable, type EntryRecord } from "../entries/state.ts";
-import { versionsOf, type Version } from "../entries/versions.ts";
 import {
   orderedFamily,
   orderedHas,
@@ -14,6 +12,9 @@ import {
 } from "../../store/ordered-index.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
+import type { EntryRecord } from "../entries/entry-record.ts";
+import { entryTable } from "../entries/state.ts";
+import { versionsOf, type Version } from "../entries/versions.ts";
 import { rankOf, versionRank, type DatedVersion, type VersionRank } from "./retention.ts";
 
 /**

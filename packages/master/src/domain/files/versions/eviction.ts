@@ -1,17 +1,17 @@
-import { asAccount, concatBytes, must, ok, type Result } from "@holdfast/base";
-import { findEntry } from "../entries/access.ts";
-import type { Decision, Refusal, Writer } from "../../kernel/decision.ts";
+import { concatBytes, must, ok, type Result } from "@holdfast/base";
+import type { Decision, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
-import type { Evolvers } from "../../kernel/evolve-context.ts";
 import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
+import { orderedFamily, orderedPage, type OrderedSet } from "../../store/ordered-index.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { idAtEnd, idKey } from "../../store/time-key.ts";
+import { findFor } from "../entries/access.ts";
 import { purgeBatchCostMax, purgesOfOneBatch } from "../entries/decide-purge.ts";
 import { ownersOf } from "../entries/heirs.ts";
 import { entryTable, versionTable } from "../entries/state.ts";
 import { versionsOf, type Version } from "../entries/versions.ts";
-import { orderedFamily, orderedInsert, orderedPage, orderedRemove, type OrderedSet } from "../../store/ordered-index.ts";
-import type { TableReader } from "../../store/tables.ts";
-import { idAtEnd, idKey } from "../../store/time-key.ts";
 import { bytesOverQuota, fitsQuota, olderVersionBytes, quotaRefusal } from "../usage/quota.ts";
+import type { Writer } from "../usage/state.ts";
 import { evictableByAppSet, evictableSet, indexedVersionIds } from "./eviction-index.ts";
 import { protectedMs, rankOf, versionRank } from "./retention.ts";
 
@@ -41,7 +41,7 @@ interface Candidate {
 const examinedMax = 20_000;
 
 /** Accounts that are over their quota until further versions are deleted; keys by `evictingKey`. */
-const evictingSet: OrderedSet = { family: orderedFamily.evicting, group: 0 };
+export const evictingSet: OrderedSet = { family: orderedFamily.evicting, group: 0 };
 
 /**
  * The events that make room for `moreBytes` in the quota; they belong after those that store the bytes. If the versions
@@ -61,7 +61,13 @@ export function decideRoom(
   if (bytesOf(chosen) < neededBytes) return quotaRefusal(tables, { ownerId, moreBytes, writer });
   const versions = chosen.flatMap((candidate) => candidate.versions);
   const purges = purgesOfOneBatch(versions);
-  return ok(purges.length === versions.length ? purges : [...purges, { kind: "evictionStarted", ownerId, ...writer }]);
+  const started = {
+    kind: "evictionStarted",
+    ownerId,
+    folderId: writer.folderId,
+    appPasswordId: writer.appPasswordId,
+  } as const;
+  return ok(purges.length === versions.length ? purges : [...purges, started]);
 }
 
 /** The next step of deleting the versions that gave way to an upload. No events: nothing is left. For a controller. */
@@ -101,8 +107,8 @@ function bytesOf(chosen: readonly Candidate[]): number {
 /** What may give way and is in the writer's reach, what is missed least first. */
 function* candidates(tables: TableReader, request: RoomRequest): Generator<Candidate, void, undefined> {
   const { save } = request;
-  const principal = asAccount(request.ownerId, request.writer.folderId);
-  const isInReach = memoised((entryId) => findEntry(tables, entryId, principal, "change").ok);
+  const writer = { userId: request.ownerId, folderId: request.writer.folderId };
+  const isInReach = memoised((entryId) => findFor(tables, writer, "change", entryId) !== undefined);
   const versionsOfFile = memoised((entryId) =>
     entryId === save?.entryId
       ? save.versions
@@ -153,12 +159,11 @@ function memoised<T>(compute: (entryId: number) => T): (entryId: number) => T {
   };
 }
 
-function evictingKey({ ownerId, folderId, appPasswordId = 0 }: Writer & { readonly ownerId: number }): Uint8Array {
+/** The key in `evictingSet` of an account and the limits of its writer. */
+export function evictingKey({
+  ownerId,
+  folderId,
+  appPasswordId = 0,
+}: Writer & { readonly ownerId: number }): Uint8Array {
   return concatBytes([ownerId, folderId, appPasswordId].map(idKey));
 }
-
-/** Applies the events of evictions in steps to the tables. */
-export const evictionEvolvers = {
-  evictionStarted: (tables, event) => void orderedInsert(tables, evictingSet, evictingKey(event)),
-  evictionEnded: (tables, event) => void orderedRemove(tables, evictingSet, evictingKey(event)),
-} satisfies Partial<Evolvers>;

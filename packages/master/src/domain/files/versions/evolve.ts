@@ -1,17 +1,15 @@
 import { assert, must } from "@holdfast/base";
-import type { Holding } from "../content/holders.ts";
-import { forgetCopy } from "../copy/state.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
 import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
-import { orderedCount, orderedInsert, orderedPage, orderedRank, orderedRemove } from "../../store/ordered-index.ts";
 import { addToUsage, noteId } from "../../kernel/state.ts";
+import { orderedCount, orderedInsert, orderedPage, orderedRank, orderedRemove } from "../../store/ordered-index.ts";
 import type { Tables } from "../../store/tables.ts";
 import { idAtEnd, idKey, newestFirstKey } from "../../store/time-key.ts";
-import { trashSumsTable, folderSumsTable } from "../usage/state.ts";
-import { addAboveFile, addToTrash, noteFileSize, sumsOf } from "../usage/sums.ts";
-import { indexVersion, olderVersionsOf, unindexVersion } from "./eviction-index.ts";
+import type { Holding } from "../content/holders.ts";
+import { forgetCopy } from "../copy/state.ts";
 import { detach } from "../entries/children.ts";
+import type { EntryRecord } from "../entries/entry-record.ts";
 import { entryOf, stamp } from "../entries/evolve.ts";
 import { isGone } from "../entries/lookup.ts";
 import {
@@ -23,11 +21,13 @@ import {
   purgingSet,
   trashSet,
   versionTable,
-  type EntryRecord,
   type VersionRecord,
 } from "../entries/state.ts";
 import { touchFolders } from "../entries/tags.ts";
 import { olderBytesOf, onlyVersionOf, readVersion, versionsOf, writeVersion } from "../entries/versions.ts";
+import { folderSumsTable, trashSumsTable } from "../usage/state.ts";
+import { addAboveFile, addToTrash, noteFileSize, sumsOf } from "../usage/sums.ts";
+import { indexVersion, olderVersionsOf, unindexVersion } from "./eviction-index.ts";
 
 /** Adds a version to a file. The previous one is kept. */
 export function evolveVersionCommitted(

@@ -1,16 +1,16 @@
 import { must } from "@holdfast/base";
-import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { checkAgreement } from "../../../testing/check-agreement.ts";
 import { commitFile, DomainWorld, startUpload } from "../../../testing/domain-world.ts";
-import type { Writer } from "../../kernel/decision.ts";
 import { childNamed } from "../entries/children.ts";
 import { versionsOf, type Version } from "../entries/versions.ts";
 import { usedBytes } from "../usage/quota.ts";
+import type { Writer } from "../usage/state.ts";
 import { decideIndexVersions } from "./eviction-index.ts";
 import { decideContinueEviction } from "./eviction.ts";
 import { pushedOut, recentVersionsMax, type DatedVersion } from "./retention.ts";
 import { decideThinVersions } from "./thinning.ts";
+import fc from "fast-check";
 
 const [minuteMs, hourMs, dayMs] = [60_000, 3_600_000, 86_400_000];
 const [userId, rootId] = [1, 1];

@@ -6,7 +6,7 @@ import { commitFile, DomainWorld, moveEntry } from "../../../testing/domain-worl
 import { garbageTable } from "../../cluster/chunks/tables.ts";
 import { entryTable, versionTable } from "../entries/state.ts";
 import { readVersion, versionsOf } from "../entries/versions.ts";
-import { keptVersionsMax } from "./decide.ts";
+import { keptVersionsMax } from "./feature.ts";
 import { recentVersionsMax, thinnedOut } from "./retention.ts";
 import { decideThinVersions } from "./thinning.ts";
 

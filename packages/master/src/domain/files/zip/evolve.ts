@@ -1,4 +1,3 @@
-import type { Evolvers } from "../../kernel/evolve-context.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
 import type { Tables } from "../../store/tables.ts";
@@ -19,9 +18,3 @@ export function evolveArchiveEnded(tables: Tables, { archiveId }: EventOf<"archi
   const key = archiveKey(archive.expiresAtMs, archiveId);
   for (const group of [archive.ownerId, 0]) orderedRemove(tables, archivesSet(group), key);
 }
-
-/** Applies the events of archives to the tables. */
-export const archiveEvolvers = {
-  archiveKept: evolveArchiveKept,
-  archiveEnded: evolveArchiveEnded,
-} satisfies Partial<Evolvers>;

@@ -1,12 +1,12 @@
 import { must } from "@holdfast/base";
+import { evolve } from "../../../features.ts";
+import { holdForUpload, holdForVersion, releaseForUpload, releaseForVersions } from "../../../files/content/holders.ts";
 import type { DecideContext, ObservedNode } from "../../../kernel/decision.ts";
 import type { DomainEvent } from "../../../kernel/events.ts";
-import { evolve } from "../../../evolve.ts";
-import { readStandings } from "../../nodes/standing.ts";
 import { clusterTable, readCounter } from "../../../kernel/state.ts";
+import { readStandings } from "../../nodes/standing.ts";
 import { decideCopyReport, type CopyReport } from "../decide-replicas.ts";
 import { decideChunksWritten, decideGrantChunks } from "../decide.ts";
-import { holdForUpload, holdForVersion, releaseForUpload, releaseForVersions } from "../../../files/content/holders.ts";
 import { countHealth, type CountedCopySet } from "../health.ts";
 import { addDigests, bucketOf, copyDigest } from "../inventory-digest.ts";
 import { chunkTable, copySetChunkTable, copySetTable, corruptCounter, isHeld, nodeBucketTable } from "../tables.ts";

@@ -1,0 +1,33 @@
+import { utf8Length } from "./utf8.ts";
+
+/** Maximum length of a name in bytes of UTF-8, as in most file systems. */
+export const nameBytesMax = 255;
+
+/**
+ * Describes what is wrong with the name of a file or folder; undefined if it is valid. Names must be in NFC, so that
+ * equal-looking names are equal; have 1 to 255 bytes of UTF-8; contain no "/", NUL or other control characters; and not
+ * be "." or "..".
+ */
+export function checkName(name: string): string | undefined {
+  if (name.length === 0) return "a name can't be empty";
+  if (!name.isWellFormed()) return "a name must be valid Unicode (it holds half of a surrogate pair)";
+  if (utf8Length(name) > nameBytesMax) return `a name can have at most ${nameBytesMax} bytes of UTF-8`;
+  if (name === "." || name === "..") return `"${name}" can't be a name`;
+  if (name.includes("/")) return 'a name can\'t hold "/"';
+  if (hasControl(name)) return "a name can't hold control characters";
+  if (name.normalize("NFC") !== name) return "a name must be in Unicode form NFC";
+  return undefined;
+}
+
+function hasControl(name: string): boolean {
+  for (let index = 0; index < name.length; index++) {
+    const unit = name.charCodeAt(index);
+    if (unit < 0x20 || (unit >= 0x7f && unit <= 0x9f) || unit === 0x2028 || unit === 0x2029) return true;
+  }
+  return false;
+}
+
+/** A name as it is stored and compared: in NFC. macOS sends "é" as two code points. */
+export function normaliseName(name: string): string {
+  return name.normalize("NFC");
+}

@@ -1,0 +1,74 @@
+import { create } from "@bufbuild/protobuf";
+import {
+  FindDamagedPackResponseSchema,
+  ListSparsePacksResponseSchema,
+  type ChunkLayout,
+  type FindDamagedPackRequest,
+  type FindDamagedPackResponse,
+  type ListSparsePacksRequest,
+  type ListSparsePacksResponse,
+} from "@holdfast/proto/master/v1/master";
+import type { KeyValueStore } from "@holdfast/runtime";
+import { chunkTable, corruptTable } from "../domain/cluster/chunks/tables.ts";
+import { heldExtentsOf, isDamagedPack, planCompaction, type HeldExtent } from "../domain/files/content/compaction.ts";
+import type { InPlacePlan } from "../domain/files/content/in-place.ts";
+import { extentLayout } from "../domain/files/content/layout.ts";
+import { featureLevels, hasLevel } from "../domain/kernel/feature-level.ts";
+import type { RankPlaces } from "../domain/kernel/feature.ts";
+import { requestInteger } from "../domain/kernel/request.ts";
+import { readerOf, type TableReader } from "../domain/store/tables.ts";
+import { tableRange } from "./table-range.ts";
+
+/** The extents that the next compaction should copy. */
+export function listSparsePacks(
+  tables: TableReader,
+  request: ListSparsePacksRequest,
+  {
+    rankPlaces,
+    planInPlace,
+  }: { readonly rankPlaces: RankPlaces; readonly planInPlace: (skippedPackIds: readonly number[]) => InPlacePlan },
+): ListSparsePacksResponse {
+  const { packId, isLowOnSpace } = planInPlace(request.skippedPackIds.map(Number));
+  const isInPlace = request.canUseReserve && packId !== undefined;
+  const planned = isInPlace
+    ? heldExtentsOf(tables, packId).distinct
+    : planCompaction(tables, requestInteger(request.afterChunkId, "after_chunk_id"));
+  return create(ListSparsePacksResponseSchema, {
+    extents: planned.map((held) => heldLayout(tables, held, rankPlaces)),
+    isInPlace,
+    isLowOnSpace,
+  });
+}
+
+/** One call looks at so many damaged chunks. */
+const damagedChunksMax = 500;
+
+/** The extents of the next pack that has only damaged replicas, with the nodes of these as their places. */
+export async function findDamagedPack(
+  store: KeyValueStore,
+  request: FindDamagedPackRequest,
+  rankPlaces: RankPlaces,
+): Promise<FindDamagedPackResponse> {
+  const tables = readerOf(store);
+  const firstChunkId = requestInteger(request.afterChunkId, "after_chunk_id") + 1;
+  const range = { prefix: [firstChunkId], through: [Number.MAX_SAFE_INTEGER], limit: damagedChunksMax } as const;
+  const answer = create(FindDamagedPackResponseSchema);
+  for await (const [[chunkId]] of tableRange(store, corruptTable, range)) {
+    answer.nextAfterChunkId = BigInt(chunkId);
+    const row = tables.get(chunkTable, [chunkId]);
+    if (row === undefined || !isDamagedPack(tables, chunkId, row)) continue;
+    const inQuarantine: RankPlaces = () => rankPlaces(tables, row.corruptNodeIds);
+    answer.extents = heldExtentsOf(tables, chunkId).distinct.map((held) => heldLayout(tables, held, inQuarantine));
+    break;
+  }
+  return answer;
+}
+
+function heldLayout(
+  tables: TableReader,
+  { oldestVersionId, ...extent }: HeldExtent,
+  rankPlaces: RankPlaces,
+): ChunkLayout {
+  const wantsIndex = hasLevel(tables, featureLevels.integrity);
+  return { ...extentLayout(tables, extent, rankPlaces), oldestVersionId: BigInt(wantsIndex ? oldestVersionId : 0) };
+}

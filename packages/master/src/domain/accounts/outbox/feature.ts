@@ -1,0 +1,98 @@
+import { create } from "@bufbuild/protobuf";
+import { ok } from "@holdfast/base";
+import {
+  KeptMessageSchema,
+  ListKeptMessagesResponseSchema,
+  type ListKeptMessagesResponse,
+} from "@holdfast/proto/master/v1/master";
+import type { CommandOf } from "../../kernel/commands.ts";
+import type { DecideContext, DecideResult } from "../../kernel/decision.ts";
+import type { EventOf } from "../../kernel/events.ts";
+import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
+import { defineCommand, defineEvent, defineQuery, unannounced, type QueryContext } from "../../kernel/feature.ts";
+import { invalid } from "../../kernel/refusals.ts";
+import { permittedByGateway } from "../../kernel/resources.ts";
+import { nextIds, noteId, readCounter } from "../../kernel/state.ts";
+import { idPart } from "../../store/key-codec.ts";
+import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
+import { blob, record, uint } from "../../store/value-codec.ts";
+import { accountCommand } from "../users/declarations.ts";
+
+/** A message that could not leave the cluster. */
+export interface KeptMessage {
+  /** See `holdfast.events.v1.MessageKept`. */
+  readonly sealed: Uint8Array;
+  readonly keptAtMs: number;
+  readonly expiresAtMs: number;
+}
+
+/** The outbox; key: message id. */
+export const keptMessagesTable = defineTable({
+  name: "keptMessage",
+  tag: 0x52,
+  keyParts: [idPart],
+  value: record<KeptMessage>({ sealed: blob, keptAtMs: uint, expiresAtMs: uint }),
+});
+
+/** Messages in the outbox; one more deletes the oldest. */
+export const keptMessagesMax = 100;
+const sealedBytesMax = 16_384;
+const lifetimeMsMax = 30 * 24 * 3_600_000;
+
+/** Keeps a message for administrators. */
+export function decideKeepMessage(
+  tables: TableReader,
+  { sealed, lifetimeMs }: CommandOf<"keepMessage">,
+  { atMs }: DecideContext,
+): DecideResult {
+  if (sealed.length === 0 || sealed.length > sealedBytesMax) return invalid("The message is empty or too long");
+  if (lifetimeMs < 1 || lifetimeMs > lifetimeMsMax) return invalid("A message is kept for 1 ms to 30 days");
+  const [messageId = 0] = nextIds(tables, "message");
+  const dropped = keptMessageIds(tables).filter(
+    (id) => id <= messageId - keptMessagesMax || (tables.get(keptMessagesTable, [id])?.expiresAtMs ?? 0) <= atMs,
+  );
+  const expiresAtMs = atMs + lifetimeMs;
+  return ok({ events: [{ kind: "messageKept", messageId, sealed, expiresAtMs, droppedIds: dropped }], outcome: {} });
+}
+
+/** Stores the message, and deletes those that it replaces. */
+export function evolveMessageKept(tables: Tables, event: EventOf<"messageKept">, context: EvolveContext): void {
+  const { messageId, sealed, expiresAtMs, droppedIds } = event;
+  noteId(tables, "message", messageId);
+  for (const id of droppedIds) tables.delete(keptMessagesTable, [id]);
+  tables.set(keptMessagesTable, [messageId], { sealed, keptAtMs: dateOf(context), expiresAtMs });
+}
+
+/** Ids in the outbox, oldest first. */
+export function keptMessageIds(tables: TableReader): readonly number[] {
+  const last = readCounter(tables, "id:message");
+  const first = Math.max(1, last - keptMessagesMax + 1);
+  return Array.from({ length: last - first + 1 }, (_, position) => first + position).filter(
+    (id) => tables.get(keptMessagesTable, [id]) !== undefined,
+  );
+}
+
+/** Messages that could not leave the cluster, newest first. */
+function listKeptMessages(tables: TableReader, _request: unknown, read: QueryContext): ListKeptMessagesResponse {
+  const messages = keptMessageIds(tables).flatMap((id) => {
+    const kept = tables.get(keptMessagesTable, [id]);
+    if (kept === undefined || kept.expiresAtMs <= read.nowMs) return [];
+    const { sealed, keptAtMs, expiresAtMs } = kept;
+    return [create(KeptMessageSchema, { sealed, keptAtMs: BigInt(keptAtMs), expiresAtMs: BigInt(expiresAtMs) })];
+  });
+  return create(ListKeptMessagesResponseSchema, { messages: messages.toReversed() });
+}
+
+/** Messages that could not be sent. */
+export const outboxFeature = [
+  defineCommand("keepMessage", { ...accountCommand, since: "first", decide: decideKeepMessage }),
+
+  defineEvent("messageKept", {
+    ...unannounced,
+    since: "first",
+    evolve: evolveMessageKept,
+    describe: () => "A message was kept in the outbox",
+  }),
+
+  defineQuery("listKeptMessages", { access: permittedByGateway, answer: listKeptMessages, files: "none" }),
+];

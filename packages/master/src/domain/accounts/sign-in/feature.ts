@@ -1,0 +1,127 @@
+import { listWords } from "@holdfast/base";
+import { defineCommand, defineEvent, defineQuery, unannounced } from "../../kernel/feature.ts";
+import { permittedByGateway } from "../../kernel/resources.ts";
+import { userName } from "../../kernel/users.ts";
+import { accountCommand, ofAccount } from "../users/declarations.ts";
+import { getAuthenticator, getSignIn, listPasskeys } from "../users/queries.ts";
+import {
+  authenticatorTable,
+  decideRemoveAuthenticator,
+  decideResealAuthenticator,
+  decideSetAuthenticator,
+} from "./authenticator.ts";
+import { decideSetCodeWays, evolveCodeWaysSet } from "./code-ways.ts";
+import { decideBeginSignIn, decideContinueSignIn, decideIssueCode } from "./decide.ts";
+import { evolveCodeIssued, evolveProofRefused, evolveSignInBegun, evolveSignInEnded } from "./evolve.ts";
+import {
+  decideAddPasskey,
+  decideRemovePasskey,
+  evolvePasskeyAdded,
+  evolvePasskeyRemoved,
+  evolvePasskeyUsed,
+} from "./passkeys.ts";
+
+/** Two-factor authentication and passkeys. */
+export const signInFeature = [
+  defineCommand("beginSignIn", { ...accountCommand, since: "first", decide: decideBeginSignIn }),
+  defineCommand("issueCode", { ...accountCommand, since: "first", decide: decideIssueCode }),
+  defineCommand("continueSignIn", { ...accountCommand, since: "first", decide: decideContinueSignIn }),
+  defineCommand("setCodeWays", { ...accountCommand, since: "first", decide: decideSetCodeWays }),
+  defineCommand("setAuthenticator", { ...accountCommand, since: "first", decide: decideSetAuthenticator }),
+  defineCommand("resealAuthenticator", { ...accountCommand, since: "first", decide: decideResealAuthenticator }),
+  defineCommand("removeAuthenticator", { ...accountCommand, since: "first", decide: decideRemoveAuthenticator }),
+  defineCommand("addPasskey", { ...accountCommand, since: "first", decide: decideAddPasskey }),
+  defineCommand("removePasskey", { ...accountCommand, since: "first", decide: decideRemovePasskey }),
+
+  defineEvent("signInBegun", {
+    ...unannounced,
+    since: "first",
+    evolve: evolveSignInBegun,
+    describe: (event, tables) => `${userName(tables, event.userId)} gave the right password; a second proof is needed`,
+  }),
+  defineEvent("codeIssued", {
+    ...unannounced,
+    since: "first",
+    evolve: evolveCodeIssued,
+    describe: (event) => `A code to sign in was sent by ${event.way === "sms" ? "SMS" : "e-mail"}`,
+  }),
+  defineEvent("proofRefused", {
+    ...unannounced,
+    since: "first",
+    evolve: evolveProofRefused,
+    describe: () => "A wrong code was entered",
+  }),
+  defineEvent("signInEnded", {
+    ...unannounced,
+    since: "first",
+    evolve: evolveSignInEnded,
+    describe: () => "A sign-in with a second proof is over",
+  }),
+  defineEvent("codeWaysSet", {
+    ...unannounced,
+    since: "first",
+    evolve: evolveCodeWaysSet,
+    describe: (event, tables) =>
+      `Codes for ${userName(tables, event.userId)} go by ${listWords(event.channels) || "no way"}`,
+    incident: ofAccount,
+    isClusterEvent: true,
+  }),
+  defineEvent("authenticatorSet", {
+    ...unannounced,
+    since: "first",
+    evolve: (tables, { userId, sealedSeed, lastStep, recoveryCodes }) =>
+      tables.set(authenticatorTable, [userId], { sealedSeed, lastStep, recoveryCodes }),
+    describe: (event, tables) => `Authenticator app of ${userName(tables, event.userId)} set up`,
+    incident: ofAccount,
+  }),
+  defineEvent("authenticatorUsed", {
+    ...unannounced,
+    since: "first",
+    evolve: (tables, { userId, lastStep, recoveryCodes }) => {
+      const authenticator = tables.get(authenticatorTable, [userId]);
+      if (authenticator === undefined) return;
+      tables.set(authenticatorTable, [userId], { ...authenticator, lastStep, recoveryCodes });
+    },
+    describe: (event, tables) => `Authenticator app or recovery code of ${userName(tables, event.userId)} used`,
+  }),
+  defineEvent("authenticatorResealed", {
+    ...unannounced,
+    since: "first",
+    evolve: (tables, { userId, sealedSeed }) => {
+      const authenticator = tables.get(authenticatorTable, [userId]);
+      if (authenticator !== undefined) tables.set(authenticatorTable, [userId], { ...authenticator, sealedSeed });
+    },
+    describe: () => "Authenticator resealed",
+  }),
+  defineEvent("authenticatorRemoved", {
+    ...unannounced,
+    since: "first",
+    evolve: (tables, { userId }) => tables.delete(authenticatorTable, [userId]),
+    describe: (event, tables) => `Authenticator app of ${userName(tables, event.userId)} removed`,
+    incident: ofAccount,
+  }),
+  defineEvent("passkeyAdded", {
+    ...unannounced,
+    since: "first",
+    evolve: evolvePasskeyAdded,
+    describe: () => "Passkey added",
+    incident: ({ userId, name }) => ({ userId, subject: name }),
+  }),
+  defineEvent("passkeyUsed", {
+    ...unannounced,
+    since: "first",
+    evolve: evolvePasskeyUsed,
+    describe: () => "Passkey used",
+  }),
+  defineEvent("passkeyRemoved", {
+    ...unannounced,
+    since: "first",
+    evolve: evolvePasskeyRemoved,
+    describe: () => "Passkey removed",
+    incident: ({ userId, name }) => ({ userId, subject: name }),
+  }),
+
+  defineQuery("getSignIn", { access: permittedByGateway, answer: getSignIn, files: "none" }),
+  defineQuery("getAuthenticator", { access: permittedByGateway, answer: getAuthenticator, files: "none" }),
+  defineQuery("listPasskeys", { access: permittedByGateway, answer: listPasskeys, files: "none" }),
+];

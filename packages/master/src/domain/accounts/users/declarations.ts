@@ -1,0 +1,20 @@
+import type { Incident } from "../../kernel/feature.ts";
+import { permittedByGateway } from "../../kernel/resources.ts";
+
+/** What commands about accounts have in common. Nobody could make room on a full disk without signing in. */
+export const accountCommand = {
+  onFullDisk: "allow",
+  // Hashes and tokens may differ in a retry.
+  identify: (command: {
+    readonly kind: string;
+    readonly userId?: number;
+    readonly email?: string;
+    readonly name?: string | undefined;
+  }) => [command.userId, command.email, command.name],
+  access: permittedByGateway,
+} as const;
+
+/** The `incident` of an event that needs no detail. */
+export function ofAccount({ userId }: { readonly userId: number }): Incident {
+  return { userId };
+}

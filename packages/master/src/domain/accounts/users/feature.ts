@@ -1,0 +1,241 @@
+import { entryName } from "../../files/entries/lookup.ts";
+import {
+  aboutFiles,
+  batchCostMax,
+  defineCommand,
+  defineController,
+  defineEvent,
+  defineQuery,
+  unannounced,
+  type JournalChange,
+} from "../../kernel/feature.ts";
+import { permittedByGateway } from "../../kernel/resources.ts";
+import { userName, usersTable } from "../../kernel/users.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { decideCountAttempts, evolveAttemptsCounted } from "./attempts.ts";
+import { decideChangeUser, decideDisableUser, decideEndUserSessions, decideInviteUser } from "./decide-people.ts";
+import {
+  decideConfirmSession,
+  decideEndSession,
+  decideExpireSessions,
+  decideRecordUse,
+  decideStartSession,
+} from "./decide-sessions.ts";
+import { decideChangePassword, decideCreateUser, decideIssueSetupToken } from "./decide.ts";
+import { accountCommand, ofAccount } from "./declarations.ts";
+import {
+  evolveSessionConfirmed,
+  evolveSessionEnded,
+  evolveSessionStarted,
+  evolveSessionUsed,
+  evolveSetupTokenIssued,
+  evolveUserChanged,
+  evolveUserCreated,
+  evolveUserDisabled,
+  evolveUserPasswordChanged,
+  evolveUserReplaced,
+} from "./evolve.ts";
+import {
+  decideConnectIdentity,
+  decideDisconnectIdentity,
+  decideEndProviderSessions,
+  evolveIdentityConnected,
+  evolveIdentityDisconnected,
+} from "./identities.ts";
+import {
+  decideIssuePasswordLink,
+  decideSetPasswordByLink,
+  evolveAccountLinkEnded,
+  evolveAccountLinkIssued,
+} from "./links.ts";
+import { getSession, getUser, listSessions, listUsers } from "./queries.ts";
+import { decideAdoptTrash, decideRemoveUser, evolveEntryAdopted, evolveUserRemoved } from "./remove-user.ts";
+
+/** Entries of one batch that go to another trash. Each changes about ten rows. */
+const adoptedAtOnceMax = 100;
+
+/** Accounts, their sessions and links, and their identities at providers. */
+export const usersFeature = [
+  defineCommand("createUser", { ...accountCommand, since: "first", decide: decideCreateUser }),
+  defineCommand("changePassword", { ...accountCommand, since: "first", decide: decideChangePassword }),
+  defineCommand("issueSetupToken", { ...accountCommand, since: "first", decide: decideIssueSetupToken }),
+  defineCommand("countAttempts", { ...accountCommand, since: "first", decide: decideCountAttempts }),
+  defineCommand("inviteUser", { ...accountCommand, since: "first", decide: decideInviteUser }),
+  defineCommand("changeUser", { ...accountCommand, since: "first", decide: decideChangeUser }),
+  defineCommand("disableUser", { ...accountCommand, since: "first", decide: decideDisableUser }),
+  defineCommand("removeUser", { ...accountCommand, since: "first", decide: decideRemoveUser }),
+  defineCommand("issuePasswordLink", { ...accountCommand, since: "first", decide: decideIssuePasswordLink }),
+  defineCommand("setPasswordByLink", { ...accountCommand, since: "first", decide: decideSetPasswordByLink }),
+  defineCommand("startSession", { ...accountCommand, since: "first", decide: decideStartSession }),
+  defineCommand("confirmSession", { ...accountCommand, since: "first", decide: decideConfirmSession }),
+  defineCommand("recordUse", { ...accountCommand, since: "first", decide: decideRecordUse }),
+  defineCommand("endSession", { ...accountCommand, since: "first", decide: decideEndSession }),
+  defineCommand("endUserSessions", { ...accountCommand, since: "first", decide: decideEndUserSessions }),
+  defineCommand("connectIdentity", { ...accountCommand, since: "first", decide: decideConnectIdentity }),
+  defineCommand("disconnectIdentity", { ...accountCommand, since: "first", decide: decideDisconnectIdentity }),
+  defineCommand("endProviderSessions", { ...accountCommand, since: "first", decide: decideEndProviderSessions }),
+
+  defineEvent("userCreated", {
+    ...unannounced,
+    since: "first",
+    evolve: evolveUserCreated,
+    describe: (event) => `Account ${event.email} made${event.isAdmin ? " (administrator)" : ""}`,
+    journal: journalRoot,
+    incident: ofAccount,
+    isClusterEvent: true,
+  }),
+  defineEvent("userReplaced", {
+    since: "first",
+    evolve: evolveUserReplaced,
+    describe: (event, tables) => `Account ${userName(tables, event.userId)} set anew`,
+    changes: ({ userId }) => [{ kind: "account", userId }],
+    journal: journalRoot,
+    incident: ofAccount,
+    isClusterEvent: true,
+  }),
+  defineEvent("userChanged", {
+    ...unannounced,
+    since: "first",
+    evolve: evolveUserChanged,
+    describe: (event, tables) =>
+      `Account ${userName(tables, event.userId)} changed${event.isDisabled ? " (disabled)" : ""}`,
+    changes: ({ userId }) => [{ kind: "account", userId }],
+    journal: journalRoot,
+    isClusterEvent: true,
+  }),
+  defineEvent("userLimitsChanged", {
+    ...unannounced,
+    since: "integrity",
+    evolve: evolveUserChanged,
+    describe: (event, tables) => `Limits of account ${userName(tables, event.userId)} changed`,
+    changes: ({ userId }) => [{ kind: "account", userId }],
+    isClusterEvent: true,
+  }),
+  defineEvent("userDisabled", {
+    ...unannounced,
+    since: "first",
+    evolve: evolveUserDisabled,
+    describe: (event, tables) => `Account ${userName(tables, event.userId)} disabled`,
+    changes: ({ userId }) => [{ kind: "account", userId }],
+    journal: journalRoot,
+    isClusterEvent: true,
+  }),
+  defineEvent("userPasswordChanged", {
+    ...unannounced,
+    since: "first",
+    evolve: evolveUserPasswordChanged,
+    describe: (event, tables) => `Password of ${userName(tables, event.userId)} changed`,
+    incident: ofAccount,
+    isClusterEvent: true,
+  }),
+  defineEvent("userRemoved", {
+    ...unannounced,
+    since: "first",
+    evolve: evolveUserRemoved,
+    describe: (event, tables) =>
+      event.heirId === 0
+        ? "Account without files removed"
+        : `Account removed; ${userName(tables, event.heirId)} has "${event.folderName}" now`,
+    changes: ({ rootEntryId }) => [{ kind: "entry", entryId: rootEntryId, sourceParentId: 0 }],
+    journal: ({ rootEntryId }) => ({ entryId: rootEntryId }),
+    isClusterEvent: true,
+  }),
+  defineEvent("entryAdopted", {
+    ...aboutFiles,
+    since: "first",
+    evolve: evolveEntryAdopted,
+    describe: (event, tables) =>
+      `${entryName(tables, event.entryId)} came into the trash of ${userName(tables, event.ownerId)}`,
+    changes: ({ entryId }) => [{ kind: "entry", entryId }],
+    journal: ({ entryId }) => ({ entryId }),
+  }),
+  defineEvent("setupTokenIssued", {
+    ...unannounced,
+    since: "first",
+    evolve: evolveSetupTokenIssued,
+    describe: () => "Set-up link issued",
+    isClusterEvent: true,
+  }),
+  defineEvent("attemptsCounted", {
+    ...unannounced,
+    since: "first",
+    evolve: evolveAttemptsCounted,
+    describe: () => "Attempts to sign in counted",
+  }),
+  defineEvent("sessionStarted", {
+    ...unannounced,
+    since: "first",
+    evolve: evolveSessionStarted,
+    describe: (event, tables) => `${userName(tables, event.userId)} signed in (${event.channel})`,
+    incident: ({ userId, address, client }) => ({ userId, address, subject: client }),
+    isClusterEvent: true,
+  }),
+  defineEvent("sessionConfirmed", {
+    ...unannounced,
+    since: "first",
+    evolve: evolveSessionConfirmed,
+    describe: () => "Password given again in a session",
+    isClusterEvent: true,
+  }),
+  defineEvent("sessionUsed", {
+    ...unannounced,
+    since: "first",
+    evolve: evolveSessionUsed,
+    describe: () => "Session used",
+  }),
+  defineEvent("sessionEnded", {
+    ...unannounced,
+    since: "first",
+    evolve: evolveSessionEnded,
+    describe: () => "A session ended",
+    changes: ({ tokenSha256 }) => [{ kind: "sessionGone", tokenSha256 }],
+    isClusterEvent: true,
+  }),
+  defineEvent("accountLinkIssued", {
+    ...unannounced,
+    since: "first",
+    evolve: evolveAccountLinkIssued,
+    describe: (event, tables) =>
+      `Link for ${event.linkKind === "invitation" ? "the invitation" : "a new password"} of ${userName(tables, event.userId)} made`,
+    incident: ({ userId, linkKind }) => ({ userId, subject: linkKind }),
+  }),
+  defineEvent("accountLinkEnded", {
+    ...unannounced,
+    since: "first",
+    evolve: evolveAccountLinkEnded,
+    describe: () => "Link for a password is over",
+  }),
+  defineEvent("identityConnected", {
+    ...unannounced,
+    since: "first",
+    evolve: evolveIdentityConnected,
+    describe: () => "Identity connected",
+    incident: ({ userId, issuer }) => ({ userId, subject: issuer }),
+  }),
+  defineEvent("identityDisconnected", {
+    ...unannounced,
+    since: "first",
+    evolve: evolveIdentityDisconnected,
+    describe: () => "Identity disconnected",
+    incident: ({ userId, issuer }) => ({ userId, subject: issuer }),
+  }),
+
+  defineQuery("getUser", { access: permittedByGateway, answer: getUser, files: "none" }),
+  defineQuery("listUsers", { access: permittedByGateway, answer: listUsers, files: "none" }),
+  defineQuery("getSession", { access: permittedByGateway, answer: getSession, files: "none" }),
+  defineQuery("listSessions", { access: permittedByGateway, answer: listSessions, files: "none" }),
+
+  defineController("adopted-trash", {
+    interval: "purgeIntervalMs",
+    decide: (tables) => decideAdoptTrash(tables, adoptedAtOnceMax),
+  }),
+  defineController("session-expiry", {
+    interval: "expiryIntervalMs",
+    decide: (tables, { atMs }) => decideExpireSessions(tables, { atMs, eventsMax: batchCostMax }),
+  }),
+];
+
+/** The recovery record of a root folder describes its account. */
+function journalRoot({ userId }: { readonly userId: number }, tables: TableReader): JournalChange {
+  return { entryId: tables.get(usersTable, [userId])?.rootEntryId ?? 0 };
+}

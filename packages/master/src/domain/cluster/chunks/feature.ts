@@ -1,0 +1,95 @@
+import { defineCommand, defineEvent, unannounced } from "../../kernel/feature.ts";
+import { permittedByGateway } from "../../kernel/resources.ts";
+import { byDrill } from "../nodes/drills.ts";
+import { namesOf } from "../nodes/refusals.ts";
+import { evolveReplicaSearchEnded } from "./availability.ts";
+import { decideGrantChunks, decideReleaseChunks, decideReportBadReplica } from "./decide.ts";
+import { onConfirmed, onGranted, onLost, onPlaced, onReplicaPlaced, onTrimmed, onTrimOrdered } from "./evolve.ts";
+
+/** Chunks, and which nodes have replicas of them. */
+export const chunksFeature = [
+  defineCommand("grantChunks", {
+    since: "first",
+    onFullDisk: ({ replacedPackId }) => (replacedPackId === undefined ? "refuse" : "allow"),
+    identify: () => [],
+    access: permittedByGateway,
+    decide: decideGrantChunks,
+  }),
+  defineCommand("releaseChunks", {
+    since: "first",
+    onFullDisk: "allow",
+    identify: () => [],
+    access: permittedByGateway,
+    decide: decideReleaseChunks,
+  }),
+  defineCommand("reportBadReplica", {
+    since: "first",
+    onFullDisk: "allow",
+    identify: () => [],
+    access: permittedByGateway,
+    decide: decideReportBadReplica,
+  }),
+
+  defineEvent("chunksGranted", {
+    ...unannounced,
+    since: "first",
+    evolve: onGranted,
+    describe: (event) => `${event.chunks.length} chunks granted to ${event.gateway}`,
+  }),
+  defineEvent("chunkPlaced", {
+    ...unannounced,
+    since: "first",
+    evolve: onPlaced,
+    describe: (event, tables) => `Chunk ${event.chunkId} placed on ${namesOf(tables, event.nodeIds)}`,
+  }),
+  defineEvent("replicaPlaced", {
+    ...unannounced,
+    since: "first",
+    evolve: (tables, { chunkIds, nodeId, reason }, context) => {
+      for (const chunkId of chunkIds) onReplicaPlaced(tables, { chunkId, nodeId, reason }, context);
+    },
+    describe: (event, tables) =>
+      `${namesOf(tables, [event.nodeId])} to fetch ${chunkCount(event.chunkIds)} (${event.reason})`,
+  }),
+  defineEvent("replicaConfirmed", {
+    ...unannounced,
+    since: "first",
+    evolve: (tables, { chunkIds, nodeId }, context) => {
+      for (const chunkId of chunkIds) onConfirmed(tables, { chunkId, nodeId }, context);
+    },
+    describe: (event, tables) => `${namesOf(tables, [event.nodeId])} holds ${chunkCount(event.chunkIds)}`,
+  }),
+  defineEvent("replicaLost", {
+    ...unannounced,
+    since: "first",
+    evolve: (tables, { chunkIds, nodeId, reason }) => {
+      for (const chunkId of chunkIds) onLost(tables, { chunkId, nodeId, reason });
+    },
+    describe: (event, tables) =>
+      `${namesOf(tables, [event.nodeId])} lost ${chunkCount(event.chunkIds)} (${event.reason})${byDrill(event.drillId)}`,
+    isClusterEvent: true,
+  }),
+  defineEvent("trimOrdered", {
+    ...unannounced,
+    since: "first",
+    evolve: onTrimOrdered,
+    describe: (event, tables) =>
+      `Copy of chunk ${event.chunkId} on ${namesOf(tables, [event.nodeId])} to be removed (${event.reason})`,
+  }),
+  defineEvent("replicaTrimmed", {
+    ...unannounced,
+    since: "first",
+    evolve: onTrimmed,
+    describe: (event, tables) => `Copy of chunk ${event.chunkId} on ${namesOf(tables, [event.nodeId])} removed`,
+  }),
+  defineEvent("replicaSearchEnded", {
+    ...unannounced,
+    since: "integrity",
+    evolve: evolveReplicaSearchEnded,
+    describe: () => "After the recovery, every node was searched for chunks that files lack",
+  }),
+];
+
+function chunkCount(chunkIds: readonly number[]): string {
+  return chunkIds.length === 1 ? `chunk ${chunkIds[0]}` : `${chunkIds.length} chunks`;
+}

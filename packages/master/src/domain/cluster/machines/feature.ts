@@ -1,0 +1,27 @@
+import { aboutCluster, defineEvent, unannounced } from "../../kernel/feature.ts";
+import { noteId } from "../../kernel/state.ts";
+import { backupKeyTable, listAllMachines, machinesTable } from "./state.ts";
+
+/** Machines and their roles. Their reports are decided by `decideReport`, administrators' commands by `decideFleet`. */
+export const machinesFeature = [
+  defineEvent("machineChanged", {
+    ...aboutCluster,
+    since: "first",
+    evolve: (tables, { kind: _kind, change: _change, ...row }) => {
+      noteId(tables, "machine", row.machineId);
+      for (const { id } of row.masters) noteId(tables, "master", id);
+      const others = listAllMachines(tables).filter(({ machineId }) => machineId !== row.machineId);
+      tables.set(machinesTable, [], { rows: [...others, row].sort((left, right) => left.machineId - right.machineId) });
+    },
+    describe: (event) => `Machine ${event.name} ${event.change}`,
+    changes: () => [{ kind: "placement" }],
+    isClusterEvent: true,
+  }),
+  defineEvent("backupKeyChanged", {
+    ...unannounced,
+    since: "first",
+    evolve: (tables, { recipient }) => tables.set(backupKeyTable, [], { recipient }),
+    describe: (event) => `Backups are encrypted for the key ${event.recipient}`,
+    isClusterEvent: true,
+  }),
+];

@@ -1,0 +1,54 @@
+import { asAccount, ok } from "@holdfast/base";
+import { expect, it } from "vitest";
+import { aboutFiles, complete, defineCommand, defineEvent } from "./kernel/feature.ts";
+import { decideTrashEntry } from "./files/entries/decide-trash.ts";
+import { DomainWorld } from "../testing/domain-world.ts";
+import { checkEvents, decide } from "./features.ts";
+import { destination } from "./files/entries/access.ts";
+import { unchanged } from "./kernel/refusals.ts";
+
+const rules = { since: "first", identify: () => [], decide: () => unchanged } as const;
+
+// `npm run check` compiles this file, and fails if one of these errors is gone.
+it("wrong declarations do not compile", () => {
+  const wrong = [
+    // @ts-expect-error -- it does not say what happens on a full disk.
+    defineCommand("emptyTrash", { ...rules, access: () => ({}) }),
+    // @ts-expect-error -- it does not say what open pages are told.
+    defineEvent("trashEmptied", { ...aboutFiles, since: "first", evolve() {}, describe: () => "", journal: "none" }),
+    // @ts-expect-error -- the protocol has no such command.
+    defineCommand("polishEntry", { ...rules, onFullDisk: "allow", access: () => ({}) }),
+    defineCommand("trashEntry", {
+      ...rules,
+      onFullDisk: "allow",
+      access: ({ entryId }) => ({ folder: destination(entryId) }),
+      // @ts-expect-error -- it uses an entry for which it asked no access.
+      decide: decideTrashEntry,
+    }),
+    defineCommand("emptyTrash", {
+      ...rules,
+      onFullDisk: "allow",
+      access: () => ({}),
+      // @ts-expect-error -- a decision does not learn the principal.
+      decide: (_tables, _command, context) => ok({ events: [], outcome: { userId: context.principal.userId } }),
+    }),
+  ];
+  // @ts-expect-error -- most commands and events of the protocol have no declaration here.
+  expect(complete(wrong)).toHaveLength(5);
+});
+
+it("an event waits for its feature level, whichever command leads to it", () => {
+  const events = [{ kind: "evictionEnded", ownerId: 1, folderId: 0, appPasswordId: 0 }] as const;
+  const refusals = [2, 3].map((level) => checkEvents(new DomainWorld(level).tables, { events })?.error.kind);
+  expect(refusals).toEqual(["precondition", undefined]);
+});
+
+it("the principal decides, whatever account a command names", () => {
+  const world = new DomainWorld();
+  const [ann, bob] = [world.user(), world.user("bob@example.org")];
+  const entryId = world.file(ann.userId, ann.rootId, "secret");
+  const trash = { kind: "trashEntry", userId: ann.userId, entryId, onlyIfEmpty: false } as const;
+  const principals = [asAccount(ann.userId), asAccount(bob.userId), { kind: "link", entryId, role: "viewer" }] as const;
+  const results = principals.map((principal) => decide(world.tables, trash, principal, world.context));
+  expect(results.map((result) => result.ok || result.error.kind)).toEqual([true, "notFound", "denied"]);
+});

@@ -1,0 +1,173 @@
+import { assert, featureLevels, must, type Principal } from "@holdfast/base";
+import { appPasswordsFeature } from "./accounts/app-passwords/feature.ts";
+import { outboxFeature } from "./accounts/outbox/feature.ts";
+import { signInFeature } from "./accounts/sign-in/feature.ts";
+import { usersFeature } from "./accounts/users/feature.ts";
+import { chunksFeature } from "./cluster/chunks/feature.ts";
+import { machinesFeature } from "./cluster/machines/feature.ts";
+import { nodesFeature } from "./cluster/nodes/feature.ts";
+import { setupFeature } from "./cluster/setup/feature.ts";
+import { contentFeature } from "./files/content/feature.ts";
+import { checkNotBeingCopied } from "./files/copy/decide.ts";
+import { copyFeature } from "./files/copy/feature.ts";
+import { journalChange } from "./files/entries/change-journal.ts";
+import { entriesFeature } from "./files/entries/feature.ts";
+import { uploadsFeature } from "./files/uploads/feature.ts";
+import { usageFeature } from "./files/usage/feature.ts";
+import { versionsFeature } from "./files/versions/feature.ts";
+import { zipFeature } from "./files/zip/feature.ts";
+import type { DomainCommand } from "./kernel/commands.ts";
+import type { DecideContext, DecideResult, Decision } from "./kernel/decision.ts";
+import { evolveDedup } from "./kernel/dedup.ts";
+import type { DomainEvent, EventBatch } from "./kernel/events.ts";
+import type { EvolveContext } from "./kernel/evolve-context.ts";
+import { levelFault } from "./kernel/feature-level.ts";
+import {
+  complete,
+  type ControllerContext,
+  type ControllerRules,
+  type FeedChange,
+  type KindsOf,
+  type QueryContext,
+  type RulesByRole,
+  type Since,
+  type Slices,
+} from "./kernel/feature.ts";
+import { queryError, unchanged, type Refused } from "./kernel/refusals.ts";
+import { grant } from "./kernel/resources.ts";
+import type { TableReader, Tables } from "./store/tables.ts";
+
+/** Every feature of the master. A new one is a folder with a `feature.ts`, and a line here. */
+const declarations = complete([
+  ...setupFeature,
+  ...chunksFeature,
+  ...nodesFeature,
+  ...machinesFeature,
+  ...entriesFeature,
+  ...contentFeature,
+  ...versionsFeature,
+  ...uploadsFeature,
+  ...copyFeature,
+  ...zipFeature,
+  ...usageFeature,
+  ...usersFeature,
+  ...signInFeature,
+  ...appPasswordsFeature,
+  ...outboxFeature,
+]);
+
+function rulesByKind<R extends keyof RulesByRole>(role: R): ReadonlyMap<string, RulesByRole[R]> {
+  const ofRole = declarations.filter((declaration) => declaration.role === role);
+  const byKind = new Map(ofRole.map(({ kind, rules }) => [kind, rules as RulesByRole[R]]));
+  assert(byKind.size === ofRole.length, `no ${role} is declared twice`);
+  return byKind;
+}
+
+const commandRules = rulesByKind("command");
+
+/** The rules of all events, by kind. */
+export const eventRules = rulesByKind("event");
+
+/** The rules of the queries that features declare, by method. */
+export const queryRules = rulesByKind("query");
+export type DeclaredQuery = KindsOf<(typeof declarations)[number], "query">;
+
+/** The rules of the controllers that features declare, by name. */
+export const controllerRules = rulesByKind("controller");
+
+/** What the feature of a command has declared about it. */
+export function rulesOfCommand({ kind }: DomainCommand): RulesByRole["command"] {
+  return must(commandRules.get(kind), "every command is declared");
+}
+
+/** What the feature of an event has declared about it. */
+export function rulesOfEvent({ kind }: DomainEvent): RulesByRole["event"] {
+  return must(eventRules.get(kind), "every event is declared");
+}
+
+/** What follows from a principal's command as the tables stand: events, or a refusal. Changes nothing. */
+export function decide(
+  tables: TableReader,
+  command: DomainCommand,
+  principal: Principal,
+  context: DecideContext,
+): DecideResult {
+  const rules = rulesOfCommand(command);
+  const granted = checkSince(tables, rules.since) ?? grant(tables, principal, rules.access(command, tables));
+  if (!granted.ok) return granted;
+  const decided = rules.decide(tables, command, { ...context, evolve, ...granted.value });
+  return decided.ok ? (checkEvents(tables, decided.value) ?? decided) : decided;
+}
+
+/** The answer to a principal's query, in slices. Errors: those of its resources and of its `answer`. */
+export function* answerQuery(
+  tables: TableReader,
+  { method, request }: { readonly method: string; readonly request: object },
+  principal: Principal,
+  context: QueryContext,
+): Slices<object> {
+  const rules = must(queryRules.get(method), "the query is declared");
+  const granted = grant(tables, principal, rules.access(request));
+  if (!granted.ok) throw queryError(granted.error);
+  const answer = rules.answer(tables, request, { ...context, ...granted.value });
+  return Symbol.iterator in answer ? yield* answer : answer;
+}
+
+/** The next step of a controller. It has no events while the cluster's feature level does not allow them. */
+export function decideStep(
+  tables: TableReader,
+  rules: ControllerRules,
+  context: Omit<ControllerContext, "evolve">,
+): Decision {
+  const decision = rules.decide(tables, { ...context, evolve });
+  const isTooEarly = decision.events.some((event) => checkSince(tables, rulesOfEvent(event).since) !== undefined);
+  return isTooEarly ? unchanged.value : decision;
+}
+
+function checkSince(tables: TableReader, since: Since): Refused | undefined {
+  return since === "first" ? undefined : levelFault(tables, featureLevels[since]);
+}
+
+/** The rules that hold for events, whichever request leads to them. */
+export function checkEvents(tables: TableReader, decision: Pick<Decision, "events">): Refused | undefined {
+  for (const event of decision.events) {
+    const tooEarly = checkSince(tables, rulesOfEvent(event).since);
+    if (tooEarly !== undefined) return tooEarly;
+    for (const change of changesOfEvent(event, tables)) {
+      const leavesFolder = change.kind === "entry" && (change.sourceParentId ?? 0) !== 0;
+      const inUse = leavesFolder ? checkNotBeingCopied(tables, change.entryId) : undefined;
+      if (inUse !== undefined) return inUse;
+    }
+  }
+  return undefined;
+}
+
+/** What watchers of the change feed are told of an event. */
+export function changesOfEvent(event: DomainEvent, tables: TableReader): readonly FeedChange[] {
+  const { changes } = rulesOfEvent(event);
+  return changes === "none" ? [] : changes(event, tables);
+}
+
+/** Whether a command is refused while the disk of the leading master is nearly full. */
+export function isRefusedOnFullDisk(command: DomainCommand): boolean {
+  const { onFullDisk } = rulesOfCommand(command);
+  return (typeof onFullDisk === "function" ? onFullDisk(command) : onFullDisk) === "refuse";
+}
+
+/**
+ * Folds a committed batch into the tables: the only way in which they change. The same batch on the same tables gives
+ * the same changes on every master; it can't be refused, so what contradicts the tables is a bug and asserts.
+ */
+export function evolveBatch(tables: Tables, batch: EventBatch, context: EvolveContext): void {
+  const { datedAtMs } = batch;
+  const dated = datedAtMs === undefined ? context : { ...context, datedAtMs };
+  for (const event of batch.events) evolve(tables, event, dated);
+  evolveDedup(tables, batch, context);
+}
+
+/** Folds one event. */
+export function evolve(tables: Tables, event: DomainEvent, context: EvolveContext): void {
+  const rules = rulesOfEvent(event);
+  rules.evolve(tables, event, context);
+  if (rules.journal !== "none") journalChange(tables, rules.journal(event, tables), context);
+}

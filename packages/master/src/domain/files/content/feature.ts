@@ -1,0 +1,37 @@
+import { defineCommand, defineEvent, defineQuery, unannounced } from "../../kernel/feature.ts";
+import { permittedByGateway } from "../../kernel/resources.ts";
+import { anyEntry, idOrPath } from "../entries/access.ts";
+import { evolveChunksFreed } from "../versions/evolve.ts";
+import { decideCompactPacks, evolveExtentsMoved } from "./compaction.ts";
+import { releaseForVersions } from "./holders.ts";
+import { getFileLayout } from "./layout.ts";
+
+/** Where the bytes of versions are: in chunks of their own, or in packs that small files share. */
+export const contentFeature = [
+  defineCommand("compactPacks", {
+    since: "sharedContent",
+    onFullDisk: "allow",
+    identify: () => [],
+    access: permittedByGateway,
+    decide: decideCompactPacks,
+  }),
+
+  defineEvent("extentsMoved", {
+    ...unannounced,
+    since: "sharedContent",
+    evolve: evolveExtentsMoved,
+    describe: () => "Extents moved",
+  }),
+  defineEvent("chunksFreed", {
+    ...unannounced,
+    since: "first",
+    evolve: (tables, event, context) => releaseForVersions(tables, evolveChunksFreed(tables, event), context),
+    describe: (event) => `${event.chunkCount} chunks of a deleted file are not needed any more`,
+  }),
+
+  defineQuery("getFileLayout", {
+    access: ({ entryId, path }) => ({ found: anyEntry("read", idOrPath(entryId, path)) }),
+    answer: getFileLayout,
+    files: "none",
+  }),
+];

@@ -1,0 +1,26 @@
+import { worstAvailability } from "../../cluster/chunks/availability.ts";
+import type { FileMessage } from "../../kernel/feature.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { unreadableToWire } from "../entries/entry-message.ts";
+import { readVersion } from "../entries/versions.ts";
+
+/** Chunks read before other work gets a turn. */
+const sliceChunks = 200;
+
+/** Sets `unreadable` in the messages of an answer. It reads the row of every chunk, so it runs in slices. */
+export function* markUnreadable(
+  tables: TableReader,
+  messages: readonly (FileMessage | undefined)[],
+): Generator<undefined, void, undefined> {
+  let readCount = 0;
+  for (const message of messages) {
+    if (message === undefined || message.versionId === 0n) continue;
+    const steps = worstAvailability(tables, readVersion(tables, Number(message.versionId))?.chunkIds ?? []);
+    for (let isDone = false; !isDone;) {
+      const step = steps.next();
+      if (step.done === true) message.unreadable = unreadableToWire[step.value];
+      isDone = step.done === true;
+      if (++readCount % sliceChunks === 0) yield;
+    }
+  }
+}

@@ -1,0 +1,70 @@
+import { HoldfastError } from "@holdfast/base";
+import { GetCopyResponseSchema, type GetCopyResponse } from "@holdfast/proto/master/v1/master";
+import { messageOf } from "@holdfast/proto/plain";
+import { defineCommand, defineController, defineEvent, defineQuery, unannounced } from "../../kernel/feature.ts";
+import { orderedInsert } from "../../store/ordered-index.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { idKey } from "../../store/time-key.ts";
+import { accessToTransfer, anyEntry, idOrPath } from "../entries/access.ts";
+import { decideIn } from "../entries/decide.ts";
+import { identifyTransfer } from "../entries/identify.ts";
+import type { LocatedEntry } from "../entries/locate.ts";
+import { entryName } from "../entries/lookup.ts";
+import { sumsOf } from "../usage/sums.ts";
+import { decideContinueCopy, decideCopyEntry } from "./decide.ts";
+import { folderCopyTable, forgetCopy, runningSet } from "./state.ts";
+
+/** Copies of files and folders, which share the content of their originals. */
+export const copyFeature = [
+  defineCommand("copyEntry", {
+    since: "sharedContent",
+    onFullDisk: "refuse",
+    identify: identifyTransfer,
+    access: (copy) => accessToTransfer("read", copy),
+    decide: (tables, copy, context) =>
+      decideIn(tables, context, (now, parent) =>
+        decideCopyEntry(now, copy, { source: context.source, parent }, context),
+      ),
+  }),
+
+  defineEvent("copyAdvanced", {
+    ...unannounced,
+    since: "sharedContent",
+    evolve: (tables, { entryId, userId, cursors }) => {
+      const stepCount = (tables.get(folderCopyTable, [entryId])?.stepCount ?? 0) + 1;
+      tables.set(folderCopyTable, [entryId], { userId, cursors, stepCount, failure: "" });
+      orderedInsert(tables, runningSet, idKey(entryId));
+    },
+    describe: (event, tables) => `The copy ${entryName(tables, event.entryId)} goes on`,
+  }),
+  defineEvent("copyEnded", {
+    ...unannounced,
+    since: "sharedContent",
+    evolve: (tables, { entryId, failure }) => {
+      forgetCopy(tables, entryId);
+      if (failure !== "") tables.set(folderCopyTable, [entryId], { userId: 0, cursors: [], stepCount: 0, failure });
+    },
+    describe: (event, tables) =>
+      `The copy ${entryName(tables, event.entryId)} is ${event.failure === "" ? "complete" : "incomplete"}`,
+  }),
+
+  defineQuery("getCopy", {
+    access: ({ entryId }) => ({ found: anyEntry("read", idOrPath(entryId)) }),
+    answer: (tables, _request, { found }) => getCopy(tables, found),
+    files: "none",
+  }),
+
+  defineController("folder-copy", { interval: "purgeIntervalMs", decide: decideContinueCopy }),
+];
+
+/** How far the copy is that made a folder. */
+function getCopy(tables: TableReader, { entryId, entry }: LocatedEntry): GetCopyResponse {
+  const copy = tables.get(folderCopyTable, [entryId]);
+  if (copy !== undefined && copy.failure !== "")
+    throw new HoldfastError(
+      "precondition",
+      `The copy "${entry.name}" is incomplete, because ${copy.failure}. The original is unchanged.`,
+    );
+  const { fileCount } = sumsOf(tables, entryId, entry);
+  return messageOf(GetCopyResponseSchema, { isCopying: copy !== undefined, fileCount });
+}

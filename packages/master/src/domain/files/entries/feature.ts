@@ -1,0 +1,182 @@
+import { create } from "@bufbuild/protobuf";
+import { GetEntryResponseSchema, ResolvePathResponseSchema } from "@holdfast/proto/master/v1/master";
+import {
+  aboutFiles,
+  batchCostMax,
+  defineCommand,
+  defineController,
+  defineEvent,
+  defineQuery,
+} from "../../kernel/feature.ts";
+import { wholeAccount } from "../../kernel/resources.ts";
+import { userName } from "../../kernel/users.ts";
+import { releaseForVersions } from "../content/holders.ts";
+import { evolveEntryPurged, evolveTrashEmptied } from "../versions/evolve.ts";
+import { accessToAdd, accessToTransfer, aliveEntry, anyEntry, destination, idOrPath, ownView } from "./access.ts";
+import { decideCommitFile } from "./decide-commit.ts";
+import { decideMoveEntry } from "./decide-move.ts";
+import { decideContinuePurge, decideEmptyTrash, decidePurgeEntry } from "./decide-purge.ts";
+import { decideRestoreEntry, decideTrashEntry, restoreTargetOf } from "./decide-trash.ts";
+import { decideCreateFolder, decideIn } from "./decide.ts";
+import {
+  evolveEntryMoved,
+  evolveEntryRestored,
+  evolveEntryTrashed,
+  evolveFileCreated,
+  evolveFolderCreated,
+} from "./evolve.ts";
+import { identifyContent, identifyPlace, identifyTransfer } from "./identify.ts";
+import { entryName } from "./lookup.ts";
+import { entryWithAncestors, listFolder, listTrash } from "./queries.ts";
+
+/** Files and folders: making, moving, trashing, deleting and listing them. */
+export const entriesFeature = [
+  defineCommand("createFolder", {
+    since: "first",
+    onFullDisk: "refuse",
+    identify: ({ parentId, name, keepExisting, parentPath }) => [parentId, name, keepExisting, parentPath],
+    access: accessToAdd,
+    decide: (tables, folder, context) =>
+      decideIn(tables, context, (now, parent) => decideCreateFolder(now, parent, folder)),
+  }),
+  defineCommand("commitFile", {
+    since: "first",
+    onFullDisk: "refuse",
+    identify: (file) => ({ aspects: [identifyPlace(file), identifyContent(file)] }),
+    access: accessToAdd,
+    decide: (tables, file, context) =>
+      decideIn(tables, context, (now, parent) => decideCommitFile(now, file, parent, context)),
+  }),
+  defineCommand("moveEntry", {
+    since: "first",
+    onFullDisk: "allow",
+    identify: (move) => [move.ifRevision, ...identifyTransfer(move)],
+    access: (move) => accessToTransfer("change", move),
+    decide: (tables, move, context) =>
+      decideIn(tables, context, (now, parent) =>
+        decideMoveEntry(now, move, { source: context.source, parent }, context),
+      ),
+  }),
+  defineCommand("trashEntry", {
+    since: "first",
+    onFullDisk: "allow",
+    identify: ({ entryId, onlyIfEmpty, ifTag, path }) => [entryId, onlyIfEmpty, ifTag, path],
+    access: ({ entryId, path }) => ({ found: aliveEntry("change", idOrPath(entryId, path)) }),
+    decide: decideTrashEntry,
+  }),
+  defineCommand("restoreEntry", {
+    since: "first",
+    onFullDisk: "allow",
+    identify: ({ entryId, targetParentId }) => [entryId, targetParentId],
+    access: ({ entryId, targetParentId }, tables) => ({
+      account: wholeAccount,
+      found: anyEntry("change", entryId),
+      target: destination(targetParentId || restoreTargetOf(tables, entryId)),
+    }),
+    decide: (tables, _restore, { found, target }) => decideRestoreEntry(tables, found, target.folder),
+  }),
+  defineCommand("purgeEntry", {
+    since: "first",
+    onFullDisk: "allow",
+    identify: ({ entryId, ifTag, path }) => [entryId, ifTag, path],
+    access: ({ entryId, path }) => ({ found: anyEntry("change", idOrPath(entryId, path)) }),
+    decide: decidePurgeEntry,
+  }),
+  defineCommand("emptyTrash", {
+    since: "first",
+    onFullDisk: "allow",
+    identify: () => [],
+    access: () => ({ account: wholeAccount }),
+    decide: (tables, _empty, { account }) => decideEmptyTrash(tables, account.userId),
+  }),
+
+  defineEvent("folderCreated", {
+    ...aboutFiles,
+    since: "first",
+    evolve: evolveFolderCreated,
+    describe: (event) => `Folder "${event.name}" made`,
+    changes: ({ entryId }) => [{ kind: "entry", entryId, sourceParentId: 0 }],
+    journal: ({ entryId }) => ({ entryId }),
+  }),
+  // Machines find new files by their version ids.
+  defineEvent("fileCreated", {
+    ...aboutFiles,
+    since: "first",
+    evolve: evolveFileCreated,
+    describe: (event) => `File "${event.name}" made`,
+    changes: ({ entryId }) => [{ kind: "entry", entryId, sourceParentId: 0 }],
+    journal: "none",
+  }),
+  defineEvent("entryMoved", {
+    ...aboutFiles,
+    since: "first",
+    evolve: evolveEntryMoved,
+    describe: (event, tables) =>
+      event.sourceParentId === event.targetParentId
+        ? `"${event.sourceName}" renamed to "${event.targetName}"`
+        : `"${event.sourceName}" moved to ${entryName(tables, event.targetParentId)} as "${event.targetName}"`,
+    changes: ({ entryId, sourceParentId }) => [{ kind: "entry", entryId, sourceParentId }],
+    journal: ({ entryId }) => ({ entryId }),
+  }),
+  defineEvent("entryTrashed", {
+    ...aboutFiles,
+    since: "first",
+    evolve: evolveEntryTrashed,
+    describe: (event, tables) => `${entryName(tables, event.entryId)} put into the trash`,
+    changes: ({ entryId, sourceParentId }) => [{ kind: "entry", entryId, sourceParentId }],
+    journal: ({ entryId }) => ({ entryId }),
+  }),
+  defineEvent("entryRestored", {
+    ...aboutFiles,
+    since: "first",
+    evolve: evolveEntryRestored,
+    describe: (event) => `"${event.targetName}" taken out of the trash`,
+    changes: ({ entryId }) => [{ kind: "entry", entryId, sourceParentId: 0 }],
+    journal: ({ entryId }) => ({ entryId }),
+  }),
+  // Without an owner it is a step below a deleted folder or in an emptied trash, of which everybody has heard already.
+  defineEvent("entryPurged", {
+    ...aboutFiles,
+    since: "first",
+    evolve: (tables, event, context) => releaseForVersions(tables, evolveEntryPurged(tables, event), context),
+    describe: (event) => `Entry ${event.entryId} deleted for ever`,
+    changes: ({ entryId, ownerId }) => (ownerId === 0 ? [] : [{ kind: "entryGone", entryId, ownerId }]),
+    journal: ({ entryId, ownerId }) => ({ entryId: ownerId === 0 ? 0 : entryId }),
+  }),
+  defineEvent("trashEmptied", {
+    ...aboutFiles,
+    since: "first",
+    evolve: evolveTrashEmptied,
+    describe: (event, tables) => `Trash of ${userName(tables, event.ownerId)} emptied`,
+    changes: ({ ownerId }) => [{ kind: "trashGone", ownerId }],
+    journal: ({ ownerId }) => ({ emptiedOwnerId: ownerId }),
+  }),
+
+  defineQuery("getEntry", {
+    access: ({ entryId }) => ({ found: anyEntry("read", idOrPath(entryId)), view: ownView }),
+    answer: (tables, _request, context) =>
+      create(GetEntryResponseSchema, { ...entryWithAncestors(tables, context), index: context.index }),
+    files: ({ entry }) => [entry],
+  }),
+  defineQuery("resolvePath", {
+    access: ({ path }) => ({ found: anyEntry("read", { path }), view: ownView }),
+    answer: (tables, _request, context) =>
+      create(ResolvePathResponseSchema, { ...entryWithAncestors(tables, context), index: context.index }),
+    files: ({ entry }) => [entry],
+  }),
+  defineQuery("listFolder", {
+    access: ({ folderId, path }) => ({ found: anyEntry("read", idOrPath(folderId, path)), view: ownView }),
+    answer: listFolder,
+    files: ({ entries }) => entries,
+  }),
+  defineQuery("listTrash", {
+    access: () => ({ account: wholeAccount, view: ownView }),
+    answer: listTrash,
+    files: ({ entries }) => entries,
+  }),
+
+  defineController("purge", {
+    interval: "purgeIntervalMs",
+    decide: (tables) => decideContinuePurge(tables, batchCostMax),
+  }),
+];

@@ -1,0 +1,36 @@
+import { must, type AccessTarget } from "@holdfast/base";
+import type { TableReader } from "../../store/tables.ts";
+import type { EntryRecord } from "./entry-record.ts";
+import { ownerOf } from "./heirs.ts";
+import { isGone } from "./lookup.ts";
+import { entryTable } from "./state.ts";
+
+/** Moving deep folders into deep folders can exceed `depthMax`, but never this limit. */
+const chainMax = 4096;
+
+export interface LocatedEntry extends AccessTarget {
+  readonly entry: EntryRecord;
+}
+
+/** An entry with the folders above it, whoever may see it. Undefined if it was deleted permanently. */
+export function locate(tables: TableReader, entryId: number): LocatedEntry | undefined {
+  const entry = tables.get(entryTable, [entryId]);
+  if (entry === undefined) return undefined;
+  const ancestorIds: number[] = [];
+  let top = entry;
+  while (top.parentId !== 0) {
+    ancestorIds.push(top.parentId);
+    const parent = tables.get(entryTable, [top.parentId]);
+    if (parent === undefined || ancestorIds.length > chainMax) return undefined;
+    top = parent;
+  }
+  const isInTrash = top.trashedAtMs > 0;
+  // The trash of a removed account is hidden until the heir has adopted it.
+  if (isGone(tables, top) || (isInTrash && ownerOf(tables, top) !== top.ownerId)) return undefined;
+  return { entryId, entry, ancestorIds, ownerId: top.ownerId, isInTrash };
+}
+
+/** The folder that an event of a draft has just made, or that a running copy fills. */
+export function locateFolder(tables: TableReader, folderId: number | undefined): LocatedEntry {
+  return must(locate(tables, folderId ?? 0), "the folder is there");
+}

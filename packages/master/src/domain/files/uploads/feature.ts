@@ -1,0 +1,133 @@
+import type { CommandOf } from "../../kernel/commands.ts";
+import {
+  batchCostMax,
+  defineCommand,
+  defineController,
+  defineEvent,
+  defineQuery,
+  unannounced,
+  type RequestIdentity,
+} from "../../kernel/feature.ts";
+import { optional, ownAccount } from "../../kernel/resources.ts";
+import { holdForUpload, releaseForUpload } from "../content/holders.ts";
+import { accessToAdd, destination, ownView } from "../entries/access.ts";
+import { decideIn } from "../entries/decide.ts";
+import { identifyContent, identifyPlace } from "../entries/identify.ts";
+import { ownUpload, readUpload } from "./access.ts";
+import {
+  decideAbortUpload,
+  decideCommitUpload,
+  decideExpireUploads,
+  decideStartUpload,
+  decideStoreUploadPart,
+} from "./decide.ts";
+import {
+  evolveUploadEnded,
+  evolveUploadGivenUp,
+  evolveUploadPartDropped,
+  evolveUploadPartStored,
+  evolveUploadStarted,
+} from "./evolve.ts";
+import { getUpload, listUploads } from "./queries.ts";
+
+/** Uploads in parts, which go on after any interruption. */
+export const uploadsFeature = [
+  defineCommand("startUpload", {
+    since: "first",
+    onFullDisk: "refuse",
+    identify: (start) => [start.uploadId, start.sizeBytes, ...identifyPlace(start)],
+    access: accessToAdd,
+    decide: (tables, start, context) =>
+      decideIn(tables, context, (now, parent) => decideStartUpload(now, start, parent, context)),
+  }),
+  defineCommand("storeUploadPart", {
+    since: "first",
+    onFullDisk: "refuse",
+    identify: ({ uploadId, part }) => [uploadId, part],
+    access: ({ uploadId }) => ({ writer: ownAccount, upload: ownUpload(uploadId) }),
+    decide: decideStoreUploadPart,
+  }),
+  // Its parts are stored already; refusing it on a full disk would keep them for nothing.
+  defineCommand("commitUpload", {
+    since: "first",
+    onFullDisk: "allow",
+    identify: identifyCommit,
+    access: ({ uploadId }, tables) => ({
+      writer: ownAccount,
+      upload: ownUpload(uploadId),
+      target: optional(destination(readUpload(tables, uploadId)?.parentId ?? 0)),
+    }),
+    decide: decideCommitUpload,
+  }),
+  defineCommand("abortUpload", {
+    since: "first",
+    onFullDisk: "allow",
+    identify: ({ uploadId }) => [uploadId],
+    access: ({ uploadId }) => ({ upload: ownUpload(uploadId) }),
+    decide: decideAbortUpload,
+  }),
+
+  defineEvent("uploadStarted", {
+    ...unannounced,
+    since: "first",
+    evolve: evolveUploadStarted,
+    describe: (event) => `Upload of "${event.name}" started`,
+  }),
+  defineEvent("uploadPartStored", {
+    ...unannounced,
+    since: "first",
+    evolve: (tables, event, context) => {
+      const replaced = evolveUploadPartStored(tables, event);
+      holdForUpload(tables, event);
+      releaseForUpload(tables, replaced, context);
+    },
+    describe: (event) => `Part ${event.part + 1} of an upload stored (${event.lengthBytes} bytes)`,
+  }),
+  defineEvent("uploadPartDropped", {
+    ...unannounced,
+    since: "first",
+    evolve: (tables, event, context) => releaseForUpload(tables, evolveUploadPartDropped(tables, event), context),
+    describe: (event) => `Part ${event.part + 1} of an upload that is over dropped`,
+  }),
+  defineEvent("uploadGivenUp", {
+    ...unannounced,
+    since: "first",
+    evolve: evolveUploadGivenUp,
+    describe: () => "Large upload given up",
+  }),
+  defineEvent("uploadEnded", {
+    ...unannounced,
+    since: "first",
+    evolve: (tables, event, context) => releaseForUpload(tables, evolveUploadEnded(tables, event), context),
+    describe: (event) => (event.isCommitted ? "Upload finished" : "Upload given up"),
+  }),
+
+  defineQuery("getUpload", {
+    access: ({ uploadId }) => ({ upload: ownUpload(uploadId) }),
+    answer: getUpload,
+    files: "none",
+  }),
+  defineQuery("listUploads", {
+    access: () => ({ account: ownAccount, view: ownView }),
+    answer: listUploads,
+    files: "none",
+  }),
+
+  defineController("upload-expiry", {
+    interval: "expiryIntervalMs",
+    decide: (tables, { atMs }) => decideExpireUploads(tables, { atMs, costMax: batchCostMax }),
+  }),
+];
+
+/** A long file has the same identity whether it is committed at once or as an upload. */
+function identifyCommit(commit: CommandOf<"commitUpload">): RequestIdentity {
+  const { wholeFile, sizeBytes, sha256, partSha256s } = commit;
+  return {
+    aspects: [
+      wholeFile === undefined ? undefined : identifyPlace(wholeFile),
+      // A gateway asks for the outcome of an earlier attempt before it has read the file.
+      sizeBytes === 0 && sha256.length === 0 ? undefined : identifyContent(commit),
+      partSha256s.length === 0 ? undefined : partSha256s,
+    ],
+  };
+}

@@ -1,0 +1,83 @@
+import { create } from "@bufbuild/protobuf";
+import { toHex, type AccountPrincipal } from "@holdfast/base";
+import {
+  GetFileLayoutResponseSchema,
+  GetUploadResponseSchema,
+  ListUploadsResponseSchema,
+  StoredPartSchema,
+  type GetUploadRequest,
+  type GetUploadResponse,
+  type ListUploadsRequest,
+  type ListUploadsResponse,
+  type StoredPart,
+} from "@holdfast/proto/master/v1/master";
+import { messageOf } from "@holdfast/proto/plain";
+import type { QueryContext } from "../../kernel/feature.ts";
+import { absent } from "../../kernel/refusals.ts";
+import { pageLimit } from "../../kernel/request.ts";
+import { clusterTable } from "../../kernel/state.ts";
+import { orderedPageAfter } from "../../store/ordered-index.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { restOfTimeKey } from "../../store/time-key.ts";
+import { wholeChunk } from "../content/content.ts";
+import { extentLayout } from "../content/layout.ts";
+import type { View } from "../entries/access.ts";
+import { formerPath } from "../entries/lookup.ts";
+import { uploadLifetimeMs } from "./decide.ts";
+import { uploadPartTable, uploadsOfUserSet, uploadTable, type UploadRecord } from "./state.ts";
+
+/** An upload in progress with its durable parts. */
+export function getUpload(
+  tables: TableReader,
+  request: GetUploadRequest,
+  options: QueryContext & { readonly upload: UploadRecord | undefined },
+): GetUploadResponse {
+  const { uploadId } = request;
+  const { upload } = options;
+  if (upload === undefined || upload.expiresAtMs <= options.nowMs) throw absent("The upload");
+  const parts: StoredPart[] = [];
+  const chunkIds: number[] = [];
+  for (let part = 0; part < upload.partLimit; part++) {
+    const stored = tables.get(uploadPartTable, [uploadId, part]);
+    if (stored === undefined) continue;
+    parts.push(create(StoredPartSchema, { part, lengthBytes: stored.lengthBytes, sha256: stored.sha256 }));
+    if (request.withLayout === true) chunkIds.push(...stored.chunkIds);
+  }
+  const layout = create(GetFileLayoutResponseSchema, {
+    chunks: chunkIds.map((chunkId) => extentLayout(tables, wholeChunk(tables, chunkId), options.rankPlaces)),
+    clusterId: tables.get(clusterTable, [])?.clusterId ?? "",
+  });
+  return create(GetUploadResponseSchema, {
+    parentId: BigInt(upload.parentId),
+    name: upload.name,
+    sizeBytes: BigInt(upload.sizeBytes),
+    partSizeBytes: upload.partSizeBytes,
+    parts,
+    expiresAtMs: BigInt(upload.expiresAtMs),
+    index: options.index,
+    layout: request.withLayout === true ? layout : undefined,
+  });
+}
+
+/** A page of an account's unfinished uploads. */
+export function listUploads(
+  tables: TableReader,
+  request: ListUploadsRequest,
+  { account, view, nowMs }: QueryContext & { readonly account: AccountPrincipal; readonly view: View },
+): ListUploadsResponse {
+  const limit = pageLimit(request.limit, { whenZero: 200, max: 1000 });
+  const set = uploadsOfUserSet(account.userId);
+  const keys = orderedPageAfter(tables, set, { key: request.cursor, limit });
+  const { topId } = view;
+  const topPath = topId === 0 ? "/" : formerPath(tables, topId);
+  const uploads = keys.flatMap((key) => {
+    const uploadId = toHex(restOfTimeKey(key));
+    const upload = tables.get(uploadTable, [uploadId]);
+    if (upload === undefined || upload.expiresAtMs <= nowMs) return [];
+    if (topId !== 0 && view.find(upload.parentId) === undefined) return [];
+    const path = formerPath(tables, upload.parentId);
+    const folderPath = topPath === "/" ? path : path.slice(topPath.length) || "/";
+    return [{ ...upload, uploadId, folderPath, startedAtMs: upload.expiresAtMs - uploadLifetimeMs }];
+  });
+  return messageOf(ListUploadsResponseSchema, { uploads, cursor: keys.length === limit ? keys.at(-1) : undefined });
+}

@@ -1,0 +1,218 @@
+import { HoldfastError, ok, refused } from "@holdfast/base";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ListVersionsResponseSchema, type ListVersionsResponse } from "@holdfast/proto/master/v1/master";
+import { messageOf } from "@holdfast/proto/plain";
+import { chunkAvailability } from "../../cluster/chunks/availability.ts";
+import { chunkTable } from "../../cluster/chunks/tables.ts";
+import type { CommandOf } from "../../kernel/commands.ts";
+import type { DecideResult } from "../../kernel/decision.ts";
+import {
+  aboutFiles,
+  defineCommand,
+  defineController,
+  defineEvent,
+  defineQuery,
+  unannounced,
+  type Resource,
+} from "../../kernel/feature.ts";
+import { invalid, notFound } from "../../kernel/refusals.ts";
+import { ownAccount } from "../../kernel/resources.ts";
+import { userName, usersTable } from "../../kernel/users.ts";
+import { orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { contentOf } from "../content/content.ts";
+import { holdForVersion, releaseForVersions } from "../content/holders.ts";
+import { aliveEntry, anyEntry, destination, idOrPath, type Destination } from "../entries/access.ts";
+import { decideContent, type ContentContext } from "../entries/decide-commit.ts";
+import { versionPurged } from "../entries/decide-purge.ts";
+import { entryKind, type EntryRecord } from "../entries/entry-record.ts";
+import { entryName } from "../entries/lookup.ts";
+import { countedOlder, modificationTimeOf, readVersion, versionsOf, type Version } from "../entries/versions.ts";
+import { evolveVersionsIndexed } from "./eviction-index.ts";
+import { decideContinueEviction, evictingKey, evictingSet } from "./eviction.ts";
+import { evolveVersionCommitted, evolveVersionKept, evolveVersionPurged, evolveVersionResaved } from "./evolve.ts";
+
+/** Well below `recentVersionsMax`, so that recent versions always have room. */
+export const keptVersionsMax = 20;
+const nameLengthMax = 100;
+
+interface FileVersion {
+  readonly entry: EntryRecord;
+  readonly version: Version;
+}
+
+/** A version of a file that the principal may change. */
+function changeableVersion({ entryId, versionId }: Pick<Version, "entryId" | "versionId">): Resource<FileVersion> {
+  return (tables, principal) => {
+    const found = aliveEntry("change", entryId)(tables, principal);
+    if (!found.ok) return found;
+    const version = readVersion(tables, versionId);
+    if (version?.entryId !== entryId) return notFound("The version");
+    return ok({ entry: found.value.entry, version: { ...version, versionId } });
+  };
+}
+
+/** The new version is modified now: programs that compare times must not take it for outdated. */
+function decideRestoreVersion(
+  tables: TableReader,
+  command: CommandOf<"restoreVersion">,
+  context: ContentContext & { readonly file: FileVersion; readonly target: Destination },
+): DecideResult {
+  const { version, entry } = context.file;
+  const { name, versionId } = entry;
+  if (versionId === command.versionId)
+    return ok({ events: [], outcome: { entryId: command.entryId, versionId, name } });
+  if (isLost(tables, version)) {
+    const message =
+      "The content of this version is lost, so it can't be restored. Nothing was changed; choose another one.";
+    return refused({ kind: "precondition", message });
+  }
+  const file = { parent: context.target.folder, name, conflict: ConflictPolicy.REPLACE, modifiedAtMs: 0 };
+  return decideContent(tables, { ...file, ...contentOf(version), restoredVersionId: command.versionId }, context);
+}
+
+function isLost(tables: TableReader, { chunkIds }: Version): boolean {
+  return chunkIds.some((chunkId) => {
+    const row = tables.get(chunkTable, [chunkId]);
+    return row !== undefined && chunkAvailability(tables, chunkId, row) === "lost";
+  });
+}
+
+function decideKeepVersion(
+  tables: TableReader,
+  command: CommandOf<"keepVersion">,
+  { entry, version }: FileVersion,
+): DecideResult {
+  const { entryId, versionId, isKept } = command;
+  const name = isKept ? (command.name ?? version.name) : "";
+  if (name.length > nameLengthMax || /\p{Cc}/u.test(name))
+    return invalid(`The name of a version is one line of at most ${nameLengthMax} characters`);
+  const others = [...versionsOf(tables, entry)].filter((one) => one.isKept && one.versionId !== versionId);
+  if (isKept && others.length >= keptVersionsMax) {
+    const message = `At most ${keptVersionsMax} versions of a file can be kept. Nothing was changed; stop keeping another one first.`;
+    return refused({ kind: "precondition", message });
+  }
+  return ok({ events: [{ kind: "versionKept", entryId, versionId, isKept, name }], outcome: { entryId } });
+}
+
+function decidePurgeVersion({ entry, version }: FileVersion): DecideResult {
+  if (entry.versionId === version.versionId) {
+    const message =
+      "The current version can't be deleted. Nothing was changed; restore another one first, or delete the file.";
+    return refused({ kind: "precondition", message });
+  }
+  return ok({ events: [versionPurged(version)], outcome: { entryId: version.entryId } });
+}
+
+/** A file's versions, newest first. */
+function listVersions(tables: TableReader, entry: EntryRecord): ListVersionsResponse {
+  if (entry.kind !== entryKind.file)
+    throw new HoldfastError("invalidArgument", "A folder has no versions; its files do.");
+  const all = [...versionsOf(tables, entry)];
+  const counted = new Set(countedOlder(all));
+  const versions = all.toReversed().map((version) => ({
+    ...version,
+    modifiedAtMs: modificationTimeOf(version),
+    arrivedAtMs: version.createdAtMs,
+    // In earlier releases only the owner could store a version.
+    authorEmail: tables.get(usersTable, [version.authorId ?? entry.ownerId])?.email ?? "",
+    isCurrent: version.versionId === entry.versionId,
+    isShared: version.versionId !== entry.versionId && !counted.has(version),
+  }));
+  return messageOf(ListVersionsResponseSchema, { versions });
+}
+
+/** The versions of a file. */
+export const versionsFeature = [
+  defineCommand("restoreVersion", {
+    since: "sharedContent",
+    onFullDisk: "refuse",
+    identify: ({ entryId, versionId }) => [entryId, versionId],
+    access: (restore) => ({
+      writer: ownAccount,
+      file: changeableVersion(restore),
+      target: destination({ parentOf: restore.entryId }),
+    }),
+    decide: decideRestoreVersion,
+  }),
+  defineCommand("keepVersion", {
+    since: "sharedContent",
+    onFullDisk: "allow",
+    identify: ({ entryId, versionId, isKept, name }) => [entryId, versionId, isKept, name],
+    access: (pin) => ({ file: changeableVersion(pin) }),
+    decide: (tables, pin, { file }) => decideKeepVersion(tables, pin, file),
+  }),
+  defineCommand("purgeVersion", {
+    since: "sharedContent",
+    onFullDisk: "allow",
+    identify: ({ entryId, versionId }) => [entryId, versionId],
+    access: (purge) => ({ file: changeableVersion(purge) }),
+    decide: (_tables, _purge, { file }) => decidePurgeVersion(file),
+  }),
+
+  defineEvent("versionCommitted", {
+    ...aboutFiles,
+    since: "first",
+    evolve: (tables, event, context) => {
+      evolveVersionCommitted(tables, event, context);
+      holdForVersion(tables, event);
+    },
+    describe: (event, tables) => `${entryName(tables, event.entryId)} has new content of ${event.sizeBytes} bytes`,
+    changes: ({ entryId }) => [{ kind: "entry", entryId }],
+    journal: "none",
+  }),
+  defineEvent("versionResaved", {
+    ...aboutFiles,
+    since: "integrity",
+    evolve: evolveVersionResaved,
+    describe: (event, tables) => `${entryName(tables, event.entryId)} saved again with the same content`,
+    changes: ({ entryId }) => [{ kind: "entry", entryId }],
+    journal: "none",
+  }),
+  defineEvent("versionKept", {
+    ...aboutFiles,
+    since: "sharedContent",
+    evolve: evolveVersionKept,
+    describe: (event, tables) =>
+      `A version of ${entryName(tables, event.entryId)} is ${event.isKept ? "kept" : "no longer kept"}`,
+    changes: ({ entryId }) => [{ kind: "entry", entryId }],
+    journal: "none",
+  }),
+  defineEvent("versionPurged", {
+    ...aboutFiles,
+    since: "first",
+    evolve: (tables, event, context) => releaseForVersions(tables, evolveVersionPurged(tables, event), context),
+    describe: (event, tables) => `An old version of ${entryName(tables, event.entryId)} given up`,
+    changes: ({ entryId }) => [{ kind: "entry", entryId }],
+    journal: ({ entryId }) => ({ entryId }),
+  }),
+  defineEvent("versionsIndexed", {
+    ...unannounced,
+    since: "integrity",
+    evolve: evolveVersionsIndexed,
+    describe: (event, tables) => `Older versions of ${entryName(tables, event.entryId)} indexed`,
+  }),
+  defineEvent("evictionStarted", {
+    ...unannounced,
+    since: "integrity",
+    evolve: (tables, event) => void orderedInsert(tables, evictingSet, evictingKey(event)),
+    describe: (event, tables) => `Many older versions of ${userName(tables, event.ownerId)} give way to an upload`,
+  }),
+  defineEvent("evictionEnded", {
+    ...unannounced,
+    since: "integrity",
+    evolve: (tables, event) => void orderedRemove(tables, evictingSet, evictingKey(event)),
+    describe: (event, tables) => `Older versions of ${userName(tables, event.ownerId)} have given way`,
+  }),
+
+  defineQuery("listVersions", {
+    access: ({ entryId }) => ({ found: anyEntry("read", idOrPath(entryId)) }),
+    answer: (tables, _request, { found }) => listVersions(tables, found.entry),
+    files: ({ versions }) => versions,
+  }),
+
+  defineController("eviction", {
+    interval: "purgeIntervalMs",
+    decide: (tables, { atMs }) => decideContinueEviction(tables, atMs),
+  }),
+];

@@ -1,0 +1,132 @@
+import { mayUseOwn, ok, toHex, type AccountPrincipal } from "@holdfast/base";
+import { GetArchiveResponseSchema } from "@holdfast/proto/master/v1/master";
+import { messageOf } from "@holdfast/proto/plain";
+import type { CommandOf } from "../../kernel/commands.ts";
+import type { DecideResult, Decision } from "../../kernel/decision.ts";
+import type { DomainEvent } from "../../kernel/events.ts";
+import {
+  batchCostMax,
+  defineCommand,
+  defineController,
+  defineEvent,
+  defineQuery,
+  unannounced,
+  type Resource,
+} from "../../kernel/feature.ts";
+import { absent, invalid, notFound } from "../../kernel/refusals.ts";
+import { ownAccount } from "../../kernel/resources.ts";
+import { userName, usersTable } from "../../kernel/users.ts";
+import { orderedCount, orderedPage } from "../../store/ordered-index.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { restOfTimeKey } from "../../store/time-key.ts";
+import { ownView } from "../entries/access.ts";
+import { decideKeepChecksums, evolveVersionChecksummed } from "../entries/checksums.ts";
+import { evolveArchiveEnded, evolveArchiveKept } from "./evolve.ts";
+import { archivesSet, archiveTable, type ArchiveRecord } from "./state.ts";
+import { getTree } from "./tree.ts";
+
+/** How long a download can be taken up again. */
+export const archiveLifetimeMs = 24 * 3_600_000;
+/** Archives that an account has at most; one more ends the oldest. */
+export const archivesMax = 20;
+/** Bytes of a manifest: some 300,000 files. */
+const manifestBytesMax = 6 * 2 ** 20;
+
+/** Fixes what a zip holds. */
+export function decideKeepArchive(
+  tables: TableReader,
+  command: CommandOf<"keepArchive">,
+  context: { readonly atMs: number; readonly account: AccountPrincipal },
+): DecideResult {
+  const { archiveId, manifest } = command;
+  const ownerId = context.account.userId;
+  if (!/^[0-9a-f]{32}$/.test(archiveId)) return invalid("An archive id is 32 hex digits");
+  if (tables.get(archiveTable, [archiveId]) !== undefined) return invalid("The archive id is in use");
+  if (tables.get(usersTable, [ownerId]) === undefined) return notFound("The account");
+  if (manifest.length > manifestBytesMax) return invalid("The archive has too many files; choose fewer");
+  const events: DomainEvent[] = [];
+  const own = archivesSet(ownerId);
+  const excess = Math.max(0, orderedCount(tables, own) + 1 - archivesMax);
+  for (const key of orderedPage(tables, own, { offset: 0, limit: excess }))
+    events.push({ kind: "archiveEnded", archiveId: toHex(restOfTimeKey(key)) });
+  events.push({ kind: "archiveKept", archiveId, ownerId, manifest, expiresAtMs: context.atMs + archiveLifetimeMs });
+  return ok({ events, outcome: {} });
+}
+
+/** The end of archives whose time is over, at most so many. For a controller. */
+export function decideExpireArchives(
+  tables: TableReader,
+  options: { readonly atMs: number; readonly eventsMax: number },
+): Decision {
+  const events: DomainEvent[] = [];
+  for (const key of orderedPage(tables, archivesSet(0), { offset: 0, limit: options.eventsMax })) {
+    const archiveId = toHex(restOfTimeKey(key));
+    const archive = tables.get(archiveTable, [archiveId]);
+    if (archive === undefined || archive.expiresAtMs > options.atMs) break;
+    events.push({ kind: "archiveEnded", archiveId });
+  }
+  return { events, outcome: {} };
+}
+
+/** What a zip holds, for the account that asked for it. Errors: `notFound`. */
+function ownArchive(archiveId: string): Resource<ArchiveRecord> {
+  return (tables, principal) => {
+    const archive = /^[0-9a-f]{32}$/.test(archiveId) ? tables.get(archiveTable, [archiveId]) : undefined;
+    const isOwn =
+      archive !== undefined && principal.kind === "account" && mayUseOwn(principal.userId, "read", archive.ownerId);
+    return isOwn ? ok(archive) : notFound("The archive");
+  };
+}
+
+/** Downloads of several files as one zip. They go on with a full disk, so that people can take their files with them. */
+export const zipFeature = [
+  // These two name no entries: what they store was read by the same principal.
+  defineCommand("keepArchive", {
+    since: "first",
+    onFullDisk: "allow",
+    identify: () => [],
+    access: () => ({ account: ownAccount }),
+    decide: decideKeepArchive,
+  }),
+  defineCommand("keepChecksums", {
+    since: "first",
+    onFullDisk: "allow",
+    identify: () => [],
+    access: () => ({}),
+    decide: decideKeepChecksums,
+  }),
+
+  defineEvent("archiveKept", {
+    ...unannounced,
+    since: "first",
+    evolve: evolveArchiveKept,
+    describe: (event, tables) => `Download of several files by ${userName(tables, event.ownerId)} begun`,
+  }),
+  defineEvent("archiveEnded", {
+    ...unannounced,
+    since: "first",
+    evolve: evolveArchiveEnded,
+    describe: () => "Download of several files is over",
+  }),
+  defineEvent("versionChecksummed", {
+    ...unannounced,
+    since: "first",
+    evolve: evolveVersionChecksummed,
+    describe: () => "Checksum of a file found out",
+  }),
+
+  defineQuery("getTree", { access: () => ({ view: ownView }), answer: getTree, files: ({ entries }) => entries }),
+  defineQuery("getArchive", {
+    access: ({ archiveId }) => ({ archive: ownArchive(archiveId) }),
+    answer: (_tables, _request, { archive, nowMs }) => {
+      if (archive.expiresAtMs <= nowMs) throw absent("The archive");
+      return messageOf(GetArchiveResponseSchema, archive);
+    },
+    files: "none",
+  }),
+
+  defineController("archive-expiry", {
+    interval: "expiryIntervalMs",
+    decide: (tables, { atMs }) => decideExpireArchives(tables, { atMs, eventsMax: batchCostMax }),
+  }),
+];

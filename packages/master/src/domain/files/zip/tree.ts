@@ -1,0 +1,70 @@
+import { create } from "@bufbuild/protobuf";
+import { HoldfastError } from "@holdfast/base";
+import {
+  GetTreeResponseSchema,
+  TreeEntrySchema,
+  type GetTreeRequest,
+  type GetTreeResponse,
+  type TreeEntry,
+} from "@holdfast/proto/master/v1/master";
+import { EntryKind } from "@holdfast/proto/model/v1/model";
+import type { QueryContext, Slices } from "../../kernel/feature.ts";
+import { absent } from "../../kernel/refusals.ts";
+import { requestInteger } from "../../kernel/request.ts";
+import { orderedPage } from "../../store/ordered-index.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { idAtEnd } from "../../store/time-key.ts";
+import type { View } from "../entries/access.ts";
+import { childrenSet, entryKind, entryTable } from "../entries/state.ts";
+import { readVersion } from "../entries/versions.ts";
+
+/** Entries of one answer, which must fit into one message. */
+const entriesMax = 200_000;
+/** Entries read before other work gets a turn. */
+const sliceEntries = 500;
+const pageEntries = 1000;
+
+/** Files and folders with everything below them. */
+export function* getTree(
+  tables: TableReader,
+  request: GetTreeRequest,
+  { index, view }: QueryContext & { readonly view: View },
+): Slices<GetTreeResponse> {
+  const entries: TreeEntry[] = [];
+  for (const wanted of request.entryIds) {
+    const entryId = requestInteger(wanted, "entry_ids");
+    if (view.find(entryId) === undefined) throw absent("One of the files or folders");
+    for (const entry of walk(tables, entryId, 0)) {
+      if (entries.length === entriesMax)
+        throw new HoldfastError(
+          "tooLarge",
+          `More than ${entriesMax} files and folders are too many at once. Choose fewer.`,
+        );
+      entries.push(entry);
+      if (entries.length % sliceEntries === 0) yield;
+    }
+  }
+  return create(GetTreeResponseSchema, { entries, index });
+}
+
+function* walk(tables: TableReader, entryId: number, depth: number): Generator<TreeEntry, void, undefined> {
+  const entry = tables.get(entryTable, [entryId]);
+  if (entry === undefined) return;
+  const isFolder = entry.kind === entryKind.folder;
+  const version = isFolder ? undefined : readVersion(tables, entry.versionId);
+  const modifiedAtMs = entry.modifiedAtMs === 0 ? (version?.createdAtMs ?? entry.createdAtMs) : entry.modifiedAtMs;
+  yield create(TreeEntrySchema, {
+    entryId: BigInt(entryId),
+    depth,
+    name: entry.name,
+    kind: isFolder ? EntryKind.FOLDER : EntryKind.FILE,
+    versionId: BigInt(entry.versionId),
+    sizeBytes: BigInt(entry.sizeBytes),
+    modifiedAtMs: BigInt(modifiedAtMs),
+    ...(version?.crc32 === undefined ? {} : { crc32: version.crc32 }),
+  });
+  if (!isFolder) return;
+  for (let offset = 0; offset < entry.childCount; offset += pageEntries)
+    for (const key of orderedPage(tables, childrenSet(entryId), { offset, limit: pageEntries }))
+      yield* walk(tables, idAtEnd(key), depth + 1);
+}

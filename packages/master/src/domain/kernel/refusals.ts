@@ -1,0 +1,39 @@
+import { HoldfastError, ok, refused, type ErrorKind } from "@holdfast/base";
+import type { Decision, Refusal } from "./decision.ts";
+import type { DomainEvent } from "./events.ts";
+
+/** The result of a check that failed. */
+export type Refused = { readonly ok: false; readonly error: Refusal };
+
+/** Refuses a command. `message` says why and what to do, and ends with a full stop. */
+export function refuse(kind: ErrorKind, message: string): Refused {
+  return refused({ kind, message: `${message} Nothing was changed.` });
+}
+
+/** The refusal when something does not exist, or the principal must not learn that it does. */
+export function notFound(what: string): Refused {
+  return refuse("notFound", `${what} does not exist (any more).`);
+}
+
+/** The refusal of an invalid command. `message` has no full stop. */
+export function invalid(message: string): Refused {
+  return refuse("invalidArgument", `${message}.`);
+}
+
+/** A refusal as the error of a query, which need not say that it changed nothing. */
+export function queryError({ kind, message }: Refusal): HoldfastError {
+  return new HoldfastError(kind, message.replace(" Nothing was changed.", ""));
+}
+
+/** `notFound` as the error of a query. */
+export function absent(what: string): HoldfastError {
+  return queryError(notFound(what).error);
+}
+
+/** The result of a command that changes nothing. */
+export const unchanged: { readonly ok: true; readonly value: Decision } = ok({ events: [], outcome: {} });
+
+/** The result of a command with one event. */
+export function decided(event: DomainEvent): { readonly ok: true; readonly value: Decision } {
+  return ok({ events: [event], outcome: {} });
+}

@@ -1,0 +1,50 @@
+import { ok, type AccountPrincipal, type Principal, type Result } from "@holdfast/base";
+import type { TableReader } from "../store/tables.ts";
+import type { Refusal } from "./decision.ts";
+import type { Granted, Resource, Resources } from "./feature.ts";
+import { refuse } from "./refusals.ts";
+
+const limitedToFolder = refuse("denied", "This app password is limited to one folder and can't do this.");
+const needsAccount = refuse("denied", "Only somebody with an account can do this.");
+
+/** The account that asks, with the limits of its app password. Errors: `denied`. */
+export const ownAccount: Resource<AccountPrincipal> = (_tables, principal) =>
+  principal.kind === "account" ? ok(principal) : needsAccount;
+
+/** As `ownAccount`, for what concerns all of its files, such as the trash. */
+export const wholeAccount: Resource<AccountPrincipal> = (tables, principal) =>
+  principal.kind === "account" && principal.folderId !== 0 ? limitedToFolder : ownAccount(tables, principal);
+
+const unlimited: Resource<unknown> = (tables, principal) =>
+  principal.kind === "cluster" ? ok(undefined) : wholeAccount(tables, principal);
+
+/**
+ * The `access` of what is not about files. The gateway has checked the permission (signed in, administrator); the
+ * masters refuse only links and app passwords for one folder.
+ */
+export function permittedByGateway() {
+  return { unlimited };
+}
+
+/** Undefined instead of a refusal, or of a resource that the request does not name. */
+export function optional<T>(resource: Resource<T> | undefined): Resource<T | undefined> {
+  return (tables, principal) => {
+    const found = resource?.(tables, principal);
+    return ok(found?.ok === true ? found.value : undefined);
+  };
+}
+
+/** Resolves resources in their order, up to the first refusal. Only dispatchers call it. */
+export function grant<R extends Resources>(
+  tables: TableReader,
+  principal: Principal,
+  resources: R,
+): Result<Granted<R>, Refusal> {
+  const granted: Record<string, unknown> = {};
+  for (const [name, resource] of Object.entries(resources)) {
+    const found = resource(tables, principal);
+    if (!found.ok) return found;
+    granted[name] = found.value;
+  }
+  return ok(granted as Granted<R>);
+}

@@ -1,0 +1,95 @@
+import type { Logger } from "@holdfast/observability";
+import type { RaftNode, RaftPorts } from "@holdfast/raft";
+import type { Network } from "@holdfast/rpc";
+import type { KeyValueStore } from "@holdfast/runtime";
+import { CommandHandler } from "./application/command-handler.ts";
+import { CopySetIndex } from "./application/copy-set-index.ts";
+import { LogClock } from "./application/log-clock.ts";
+import { NodeDigests } from "./application/node-digests.ts";
+import { PackIndex } from "./application/pack-index.ts";
+import type { ProjectionsPlace } from "./application/projections-store.ts";
+import { ReadGate } from "./application/read-gate.ts";
+import { StateHashes } from "./application/state-hashes.ts";
+import { ProjectionsStateMachine } from "./application/state-machine.ts";
+import type { StoredTables } from "./application/stored-tables.ts";
+import { StateAuditor } from "./audit/state-auditor.ts";
+import { TableUpkeep } from "./audit/table-upkeep.ts";
+import { ClockComparison } from "./clocks/clock-comparison.ts";
+import { ClusterClock } from "./clocks/cluster-clock.ts";
+import type { MasterConfig } from "./config.ts";
+import { ControllerRunner } from "./controllers/controller.ts";
+import type { PresetInForce } from "./controllers/preset-in-force.ts";
+import { DiskGuard } from "./disk-guard.ts";
+import type { InPlacePlan } from "./domain/files/content/in-place.ts";
+import type { TableReader } from "./domain/store/tables.ts";
+import { RecentHistory } from "./history/recent-history.ts";
+import { FleetObserver } from "./observed/fleet-observer.ts";
+import { leadershipOf } from "./observed/leadership.ts";
+import { MachineObserver } from "./observed/machine-observer.ts";
+import { ChangeFeed } from "./projections/change-feed.ts";
+import { NameIndex } from "./projections/search/name-index.ts";
+import type { BackupPorts } from "./services/backup-service.ts";
+import type { Fleet } from "./services/fleet-service.ts";
+import type { CertificateIssuer } from "./services/join-service.ts";
+
+export interface MasterPorts extends RaftPorts, Pick<ProjectionsPlace, "openStore" | "removeStore"> {
+  /** Issues certificates, and receives the removed nodes. Absent when the cluster does not use TLS. */
+  readonly certificates?: {
+    readonly issuer: CertificateIssuer;
+    readonly refuseNodes: (reasons: ReadonlyMap<string, string>) => void;
+  };
+  /** Secret keys of 32 bytes for gateways; see `GetSealingKeys`. Empty if the cluster has no secret to derive them from. */
+  readonly sealingKeys: readonly Uint8Array[];
+  /** Absent in the simulator, where no backups are made. */
+  readonly backup?: BackupPorts;
+}
+
+/** The opened log and tables of a master, before it serves anything. */
+export interface Core {
+  readonly config: MasterConfig;
+  readonly ports: MasterPorts;
+  readonly tables: StoredTables;
+  /** The tables behind their cache; all reads and writes go through it. */
+  readonly store: KeyValueStore;
+  readonly copySets: CopySetIndex;
+  readonly digests: NodeDigests;
+  readonly packs: PackIndex;
+  readonly hashes: StateHashes;
+  readonly names: NameIndex;
+  readonly stateMachine: ProjectionsStateMachine;
+  readonly raft: RaftNode;
+}
+
+/** Objects that services and controllers share. */
+export interface Common {
+  readonly clusterClock: ClusterClock;
+  readonly clock: LogClock;
+  /** By the applied tables, or by those given. */
+  readonly preset: (tables?: TableReader) => PresetInForce;
+  readonly leadership: ReturnType<typeof leadershipOf>;
+  readonly observer: FleetObserver;
+  readonly machines: MachineObserver;
+  readonly writeCopiesMin: number;
+  readonly submitter: CommandHandler;
+  readonly gate: ReadGate;
+  /** What compaction can do now for nodes that are low on space, without the packs to skip. */
+  readonly planInPlace: (skippedPackIds?: readonly number[]) => InPlacePlan;
+}
+
+/** The components of a master. */
+export interface Parts {
+  readonly services: Parameters<Network["listen"]>[1];
+  readonly controllers: ControllerRunner;
+  readonly fleet: Fleet;
+  readonly feed: ChangeFeed;
+  readonly observer: FleetObserver;
+  readonly machines: MachineObserver;
+  readonly guard: DiskGuard;
+  readonly history: RecentHistory;
+  readonly auditor: StateAuditor;
+  readonly upkeep: TableUpkeep;
+  readonly clocks: ClockComparison;
+  /** See `Master.failed`. */
+  readonly health: { failure?: string };
+  readonly logger: Logger;
+}
