@@ -13,7 +13,7 @@ import { clusterTable, nextIds, noteId } from "../../kernel/state.ts";
 import { orderedPageAfter } from "../../store/ordered-index.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { idAtEnd, idKey } from "../../store/time-key.ts";
-import type { VersionRecord } from "../entries/state.ts";
+import type { VersionRecord } from "../entries/entry-record.ts";
 import { readVersion, writeVersion } from "../entries/versions.ts";
 import { extentsOf, type Extent } from "./content.ts";
 import { changeHolders, holdersOf, holdForVersion, releaseForVersions } from "./holders.ts";

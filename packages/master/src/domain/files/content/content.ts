@@ -1,7 +1,7 @@
 import { must } from "@holdfast/base";
 import { chunkTable, type ChunkRow } from "../../cluster/chunks/tables.ts";
-import type { VersionRecord } from "../entries/state.ts";
 import type { TableReader } from "../../store/tables.ts";
+import type { VersionRecord } from "../entries/entry-record.ts";
 
 /** The bytes of a version, without whose they are. */
 export type VersionContent = Pick<

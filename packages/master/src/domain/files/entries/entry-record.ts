@@ -10,7 +10,35 @@ import {
   uint,
   type ValueCodec,
 } from "../../store/value-codec.ts";
-import type { VersionRecord } from "./state.ts";
+
+/** One version of a file's content. */
+export interface VersionRecord {
+  readonly entryId: number;
+  readonly sizeBytes: number;
+  readonly sha256: Uint8Array;
+  readonly chunkIds: readonly number[];
+  readonly inlineContent: Uint8Array;
+  readonly createdAtMs: number;
+  /** 0 for the current one. */
+  readonly newerVersionId: number;
+  /** As given by the owner; 0 = not given. */
+  readonly modifiedAtMs: number;
+  /** Of the whole content; undefined while unknown. */
+  readonly crc32: number | undefined;
+  /** Set if the version is in a pack: where its bytes begin in its only chunk. */
+  readonly offsetBytes?: number | undefined;
+  /** The account that stored it; undefined if an earlier release did. */
+  readonly authorId?: number | undefined;
+  /** It is never deleted automatically. */
+  readonly isKept: boolean;
+  /** Of a kept version; empty = none. */
+  readonly name: string;
+  readonly clientChecksums?: string | undefined;
+  /** Set if a restricted app password stored it; see `Writer`. */
+  readonly appPasswordId?: number | undefined;
+  /** The same in versions of a file that were restored from each other. The quota counts them once. */
+  readonly contentId?: number | undefined;
+}
 
 /** A file or folder, also in the trash. See `holdfast.model.v1.Entry`. */
 export interface EntryRecord {

@@ -2,7 +2,7 @@ import { idPart, textPart } from "../../store/key-codec.ts";
 import { orderedFamily, type OrderedSet } from "../../store/ordered-index.ts";
 import { defineTable } from "../../store/tables.ts";
 import { blob, flag, later, listOf, optionalText, optionalUint, record, text, uint } from "../../store/value-codec.ts";
-import { entryCodec, entryKind } from "./entry-record.ts";
+import { entryCodec, entryKind, type VersionRecord } from "./entry-record.ts";
 
 export { entryKind };
 
@@ -19,35 +19,6 @@ export const childTable = defineTable({
   keyParts: [idPart, textPart],
   value: record<{ readonly entryId: number }>({ entryId: uint }),
 });
-
-/** One version of a file's content. */
-export interface VersionRecord {
-  readonly entryId: number;
-  readonly sizeBytes: number;
-  readonly sha256: Uint8Array;
-  readonly chunkIds: readonly number[];
-  readonly inlineContent: Uint8Array;
-  readonly createdAtMs: number;
-  /** 0 for the current one. */
-  readonly newerVersionId: number;
-  /** As given by the owner; 0 = not given. */
-  readonly modifiedAtMs: number;
-  /** Of the whole content; undefined while unknown. */
-  readonly crc32: number | undefined;
-  /** Set if the version is in a pack: where its bytes begin in its only chunk. */
-  readonly offsetBytes?: number | undefined;
-  /** The account that stored it; undefined if an earlier release did. */
-  readonly authorId?: number | undefined;
-  /** It is never deleted automatically. */
-  readonly isKept: boolean;
-  /** Of a kept version; empty = none. */
-  readonly name: string;
-  readonly clientChecksums?: string | undefined;
-  /** Set if a restricted app password stored it; see `Writer`. */
-  readonly appPasswordId?: number | undefined;
-  /** The same in versions of a file that were restored from each other. The quota counts them once. */
-  readonly contentId?: number | undefined;
-}
 
 /** Versions of files, except those within their entries; key: version id. Use `readVersion` and `writeVersion`. */
 export const versionTable = defineTable({

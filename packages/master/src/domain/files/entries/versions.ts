@@ -2,8 +2,8 @@ import { must } from "@holdfast/base";
 import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { nextIds } from "../../kernel/state.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
-import type { EntryRecord, OnlyVersion } from "./entry-record.ts";
-import { entryTable, versionTable, type VersionRecord } from "./state.ts";
+import type { EntryRecord, OnlyVersion, VersionRecord } from "./entry-record.ts";
+import { entryTable, versionTable } from "./state.ts";
 
 /** A version with its id. */
 export interface Version extends VersionRecord {

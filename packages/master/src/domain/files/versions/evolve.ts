@@ -9,7 +9,7 @@ import { idAtEnd, idKey, newestFirstKey } from "../../store/time-key.ts";
 import type { Holding } from "../content/holders.ts";
 import { forgetCopy } from "../copy/state.ts";
 import { detach } from "../entries/children.ts";
-import type { EntryRecord } from "../entries/entry-record.ts";
+import type { EntryRecord, VersionRecord } from "../entries/entry-record.ts";
 import { entryOf, stamp } from "../entries/evolve.ts";
 import { isGone } from "../entries/lookup.ts";
 import {
@@ -21,7 +21,6 @@ import {
   purgingSet,
   trashSet,
   versionTable,
-  type VersionRecord,
 } from "../entries/state.ts";
 import { touchFolders } from "../entries/tags.ts";
 import { olderBytesOf, onlyVersionOf, readVersion, versionsOf, writeVersion } from "../entries/versions.ts";
