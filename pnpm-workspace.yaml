@@ -29,6 +29,7 @@ catalog:
   "@noble/hashes": 2.5.0
   "@simplewebauthn/browser": 14.0.0
   "@simplewebauthn/server": 14.0.3
+  "@tanstack/react-query": 5.108.9
   "@tanstack/react-router": 1.170.46
   "@types/oidc-provider": 9.13.1
   "@types/node": 26.6.6

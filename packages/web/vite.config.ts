@@ -7,19 +7,6 @@ import { defineConfig, type Plugin } from "vite";
 import type * as development from "./dev/cluster.ts";
 import { leanDescriptors } from "./build/lean-descriptors.ts";
 
-/**
- * Everything that the first view needs, in one chunk, because a single file compresses better. A test in tests/e2e
- * fails if the chunk gets too large.
- */
-const firstView = new RegExp(
-  [
-    "node_modules/(react|react-dom|scheduler|zustand|use-sync-external-store)/",
-    "node_modules/@(tanstack|connectrpc|bufbuild)/",
-    "packages/(base/src/(?!join-token|address)|proto/src/(?!gen/holdfast/machines))",
-    "packages/web/src/(lib/(?!tab-lock|sha256|passkeys)|app/(main|router|shell|start-failure)|features/auth/session|features/files/(?!archive|trash|versions|details|drive-overlays|folder-tree|folder-picture|picture|preview|file-cell|text-page|empty|live)|ui/(?!menu-host|use-loaded|modal|kelp|empty|tooltip|toasts\\.))",
-  ].join("|"),
-);
-
 /** Writes compressed versions of all text files, which gateways send directly. */
 function compressed(): Plugin {
   return {
@@ -97,7 +84,9 @@ export default defineConfig(({ command }) => {
       sourcemap: false,
       assetsInlineLimit: 0,
       modulePreload: { polyfill: false },
-      rolldownOptions: { output: { codeSplitting: { groups: [{ name: "drive", test: firstView }] } } },
+      // All that the first view imports is one chunk, because a single file compresses better. A test in tests/e2e fails
+      // if it gets too large.
+      rolldownOptions: { output: { codeSplitting: { groups: [{ name: "drive", tags: ["$initial"] }] } } },
     },
   };
 });

@@ -84,7 +84,6 @@ function Sidebar(): ReactNode {
   const rootId = signedIn?.rootId ?? 0;
   const path = useRouterState({ select: (state) => state.location.pathname });
   const currentId = useCurrentFolder();
-  const changes = useDrive((state) => state.tick);
   return (
     <nav className={styles["nav"]} aria-label="Places">
       <Link to="/" className={styles["brand"]}>
@@ -123,7 +122,7 @@ function Sidebar(): ReactNode {
         )}
       </div>
       <Suspense fallback={null}>
-        <UsageNote changes={changes} />
+        <UsageNote />
       </Suspense>
     </nav>
   );

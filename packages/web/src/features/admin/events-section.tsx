@@ -2,7 +2,7 @@ import type { ReactNode } from "react";
 import type { LoggedEvent } from "@holdfast/proto/master/v1/master";
 import { formatClock, formatMoment } from "../../lib/format.ts";
 import styles from "./events-section.module.css";
-import { eventKey, useEvents } from "./use-cluster.ts";
+import { useEvents } from "./use-cluster.ts";
 
 /** Recent events, newest first. Those caused by failure drills are marked. */
 export function EventsSection({ index }: { readonly index: number }): ReactNode {
@@ -15,7 +15,7 @@ export function EventsSection({ index }: { readonly index: number }): ReactNode 
       ) : (
         <ol className={styles["events"]}>
           {events.map((event, position) => (
-            <li key={`${eventKey(event)} ${position}`}>
+            <li key={`${event.index} ${position}`}>
               <time title={formatMoment(Number(event.atMs))}>{formatClock(Number(event.atMs))}</time>
               <code>{event.type}</code>
               <span>

@@ -1,9 +1,9 @@
 import { useContext, useEffect, useState, type ReactNode } from "react";
-import { explainFailure } from "../../lib/failure.ts";
+import { useMutation } from "../../lib/query.ts";
 import { randomHex } from "../../lib/random.ts";
 import { every, nowMs } from "../../lib/time.ts";
 import { Button } from "../../ui/button.tsx";
-import { showToast } from "../../ui/toast-store.ts";
+import { showFailure } from "../../ui/failure-toast.ts";
 import { admin } from "./admin-client.ts";
 import { drillKinds, type Fleet, type FleetDrill } from "./model/fleet.ts";
 import { NodeNames } from "./node-names.ts";
@@ -25,20 +25,13 @@ export function DrillNotices({ fleet }: { readonly fleet: Fleet | undefined }): 
 function DrillNotice({ drill }: { readonly drill: FleetDrill }): ReactNode {
   const nameOf = useContext(NodeNames);
   const [now, setNow] = useState(nowMs());
-  const [isBusy, setBusy] = useState(false);
   useEffect(() => every(500, () => setNow(nowMs())), []);
   const title = drillKinds.find(({ word }) => word === drill.kind)?.title.toLowerCase() ?? drill.kind;
-  const stop = async () => {
-    setBusy(true);
-    try {
-      const command = { command: { case: "stopDrill" as const, value: { drillId: drill.drillId, nodeId: 0 } } };
-      await admin.changeFleet({ requestId: randomHex(), command });
-    } catch (thrown) {
-      const failure = explainFailure(thrown);
-      showToast(failure.title, { detail: failure.advice, isError: true });
-      setBusy(false);
-    }
-  };
+  const command = { command: { case: "stopDrill" as const, value: { drillId: drill.drillId, nodeId: 0 } } };
+  const stop = useMutation({
+    mutationFn: () => admin.changeFleet({ requestId: randomHex(), command }),
+    onError: showFailure,
+  });
   return (
     <li>
       <p>
@@ -48,7 +41,7 @@ function DrillNotice({ drill }: { readonly drill: FleetDrill }): ReactNode {
           {countdown(drill.endsAtMs - now)}
         </span>
       </p>
-      <Button disabled={isBusy} onClick={() => void stop()}>
+      <Button disabled={stop.isPending || stop.isSuccess} onClick={() => stop.mutate()}>
         Stop now
       </Button>
     </li>

@@ -1,12 +1,12 @@
-import { useEffect, useState, type ReactNode } from "react";
+import type { ReactNode } from "react";
 import type { KeptMessage } from "@holdfast/proto/drive/v1/drive";
-import { explainFailure } from "../../lib/failure.ts";
 import { formatClock, formatMoment } from "../../lib/format.ts";
-import { every } from "../../lib/time.ts";
+import { useMutation } from "../../lib/query.ts";
 import { Button } from "../../ui/button.tsx";
-import { showToast } from "../../ui/toast-store.ts";
+import { showFailure } from "../../ui/failure-toast.ts";
 import { admin } from "./admin-client.ts";
 import styles from "./outbox-section.module.css";
+import { usePolled } from "./use-fleet.ts";
 
 const readEveryMs = 5000;
 
@@ -15,17 +15,9 @@ const readEveryMs = 5000;
  * because it may need the password.
  */
 export function OutboxSection(): ReactNode {
-  const messages = useOutbox();
-  const [texts, setTexts] = useState<ReadonlyMap<string, string>>(new Map());
-  const showTexts = () => {
-    admin.listOutbox({ withTexts: true }).then(
-      (answer) => setTexts(new Map(answer.messages.map((message) => [keyOf(message), message.text.trim()]))),
-      (thrown: unknown) => {
-        const { title, advice, kind } = explainFailure(thrown);
-        if (kind !== "passwordNeeded") showToast(title, { detail: advice, isError: true });
-      },
-    );
-  };
+  const messages = usePolled("outbox", readEveryMs, (signal) => admin.listOutbox({}, { signal }))?.messages ?? [];
+  const reveal = useMutation({ mutationFn: () => admin.listOutbox({ withTexts: true }), onError: showFailure });
+  const texts = new Map(reveal.data?.messages.map((message) => [keyOf(message), message.text.trim()]));
   if (messages.length === 0) return null;
   return (
     <section aria-labelledby="outbox">
@@ -45,7 +37,7 @@ export function OutboxSection(): ReactNode {
       </ol>
       {messages.some((message) => !texts.has(keyOf(message))) && (
         <div className={styles["more"]}>
-          <Button onClick={showTexts}>Show what they say</Button>
+          <Button onClick={() => reveal.mutate()}>Show what they say</Button>
         </div>
       )}
     </section>
@@ -53,26 +45,3 @@ export function OutboxSection(): ReactNode {
 }
 
 const keyOf = ({ atMs, to }: KeptMessage): string => `${atMs} ${to}`;
-
-function useOutbox(): readonly KeptMessage[] {
-  const [messages, setMessages] = useState<readonly KeptMessage[]>([]);
-  useEffect(() => {
-    let isShown = true;
-    const read = () => {
-      admin.listOutbox({}).then(
-        (answer) => {
-          if (isShown) setMessages(answer.messages);
-        },
-        // The headline says when the cluster can't be reached; the next reading may succeed.
-        () => undefined,
-      );
-    };
-    read();
-    const stop = every(readEveryMs, read);
-    return () => {
-      isShown = false;
-      stop();
-    };
-  }, []);
-  return messages;
-}

@@ -1,11 +1,11 @@
-import { safeInteger } from "@holdfast/base";
 import type { LoggedEvent } from "@holdfast/proto/master/v1/master";
-import { useEffect, useRef, useState } from "react";
+import { useEffect, useState } from "react";
 import { explainFailure, type Failure } from "../../lib/failure.ts";
 import { fromConnect, reportSignedOut } from "../../lib/rpc.ts";
 import { delay, nowMs } from "../../lib/time.ts";
 import { admin } from "./admin-client.ts";
 import { clusterFromWire, type Cluster } from "./model/cluster.ts";
+import { usePolled } from "./use-fleet.ts";
 
 const eventsShown = 60;
 
@@ -34,33 +34,18 @@ export function useCluster(): ClusterView {
 
 /** Loads new events about the cluster itself when the log has grown, at most every two seconds. */
 export function useEvents(index: number): readonly LoggedEvent[] | undefined {
-  const [events, setEvents] = useState<readonly LoggedEvent[]>();
-  const newest = useRef(index);
-  newest.current = index;
-  useEffect(() => {
-    const stopped = new AbortController();
-    const follow = async () => {
-      for (let readAt = 0; !stopped.signal.aborted; await delay(2000, stopped.signal)) {
-        if (newest.current === readAt) continue;
-        const wanted = newest.current;
-        const page = { limit: eventsShown, isClusterOnly: true, afterIndex: BigInt(readAt) };
-        const answer = await admin.listEvents(page, { signal: stopped.signal }).catch(() => undefined); // Read again in two seconds.
-        if (answer === undefined) continue;
-        readAt = wanted;
-        setEvents((known = []) => {
-          const knownIndex = known[0]?.index ?? -1n;
-          return [...answer.events.filter((event) => event.index > knownIndex), ...known].slice(0, eventsShown);
-        });
-      }
-    };
-    void follow();
-    return () => stopped.abort();
-  }, []);
-  return events;
-}
-
-export function eventKey(event: LoggedEvent): number {
-  return safeInteger(event.index);
+  return usePolled<{ readonly index: number; readonly events: readonly LoggedEvent[] }>(
+    "events",
+    2000,
+    async (signal, known) => {
+      if (known?.index === index) return known;
+      const page = { limit: eventsShown, isClusterOnly: true, afterIndex: BigInt(known?.index ?? 0) };
+      const { events } = await admin.listEvents(page, { signal });
+      const older = known?.events ?? [];
+      const newer = events.filter((event) => event.index > (older[0]?.index ?? -1n));
+      return { index, events: [...newer, ...older].slice(0, eventsShown) };
+    },
+  )?.events;
 }
 
 async function follow(to: {

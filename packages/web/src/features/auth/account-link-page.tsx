@@ -1,8 +1,9 @@
-import { useEffect, useState, type FormEvent, type ReactNode } from "react";
-import type { OpenAccountLinkResponse, SecondStep } from "@holdfast/proto/drive/v1/drive";
+import { useState, type FormEvent, type ReactNode } from "react";
+import type { OpenAccountLinkResponse } from "@holdfast/proto/drive/v1/drive";
 import { basePath } from "../../lib/base-path.ts";
 import { explainFailure, type Failure } from "../../lib/failure.ts";
 import { formText } from "../../lib/form-text.ts";
+import { useMutation, useQuery } from "../../lib/query.ts";
 import { sessions } from "../../lib/rpc.ts";
 import { Button } from "../../ui/button.tsx";
 import { AuthCard, AuthFailure } from "./auth-card.tsx";
@@ -13,12 +14,11 @@ import { CodeStep } from "./code-step.tsx";
 /** `/invite#token` and `/reset#token`: somebody without a session chooses the password of their account. */
 export function AccountLinkPage(): ReactNode {
   const [token] = useState(() => location.hash.slice(1));
-  const [account, setAccount] = useState<OpenAccountLinkResponse | undefined>(undefined);
-  const [failure, setFailure] = useState<Failure | undefined>(undefined);
-  useEffect(() => {
-    sessions.openAccountLink({ token }).then(setAccount, (thrown: unknown) => setFailure(explainFailure(thrown)));
-  }, [token]);
-  if (failure !== undefined) return <LinkFailure failure={failure} />;
+  const { data: account, error } = useQuery({
+    queryKey: ["accountLink", token],
+    queryFn: () => sessions.openAccountLink({ token }),
+  });
+  if (error !== null) return <LinkFailure failure={explainFailure(error)} />;
   return account === undefined ? null : <PasswordForm token={token} account={account} />;
 }
 
@@ -34,28 +34,25 @@ function PasswordForm({
   readonly token: string;
   readonly account: OpenAccountLinkResponse;
 }): ReactNode {
-  const [failure, setFailure] = useState<Failure | undefined>(undefined);
-  const [isBusy, setBusy] = useState(false);
-  const [secondStep, setSecondStep] = useState<SecondStep | undefined>(undefined);
   const { email, name, isInvited } = account;
-  const save = async (password: string) => {
-    setBusy(true);
-    setFailure(undefined);
-    try {
+  const {
+    mutate,
+    data: secondStep,
+    error,
+    isPending,
+    isSuccess,
+  } = useMutation({
+    mutationFn: async (password: string) => {
       await sessions.setPasswordByLink({ token, password });
-    } catch (thrown) {
-      setFailure(explainFailure(thrown));
-      setBusy(false);
-      return;
-    }
-    // The password is set and the link used up: if signing in fails now, the page that opens next asks for the password.
-    const answer = await sessions.signIn({ email, password, channel: "browser" }).catch(() => undefined);
-    if (answer?.secondStep !== undefined) return setSecondStep(answer.secondStep);
-    enter();
-  };
+      // The password is set and the link used up: if signing in fails now, the page that opens next asks for the password.
+      const answer = await sessions.signIn({ email, password, channel: "browser" }).catch(() => undefined);
+      if (answer?.secondStep === undefined) enter();
+      return answer?.secondStep;
+    },
+  });
   const submit = (event: FormEvent<HTMLFormElement>) => {
     event.preventDefault();
-    void save(formText(new FormData(event.currentTarget), "password"));
+    mutate(formText(new FormData(event.currentTarget), "password"));
   };
   if (secondStep !== undefined) return <CodeStep step={secondStep} onSignedIn={async () => enter()} onLeave={enter} />;
   return (
@@ -73,9 +70,9 @@ function PasswordForm({
           <input id="email" name="email" type="email" autoComplete="username" value={email} readOnly />
         </div>
         <NewPasswordField label={isInvited ? "Password" : "New password"} hasFocus />
-        {failure !== undefined && <AuthFailure failure={failure} />}
-        <Button type="submit" look="primary" size="large" disabled={isBusy}>
-          {isBusy ? "Saving…" : isInvited ? "Start" : "Save and sign in"}
+        {error !== null && <AuthFailure failure={explainFailure(error)} />}
+        <Button type="submit" look="primary" size="large" disabled={isPending || isSuccess}>
+          {isPending || isSuccess ? "Saving…" : isInvited ? "Start" : "Save and sign in"}
         </Button>
       </form>
     </AuthCard>

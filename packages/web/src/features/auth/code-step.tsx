@@ -1,7 +1,9 @@
+import { isHoldfastError } from "@holdfast/base";
 import { ArrowLeft, Inbox, KeyRound, Mail, ShieldCheck, Smartphone, type LucideIcon } from "lucide-react";
 import { useRef, useState, type ChangeEvent, type FormEvent, type ReactNode } from "react";
 import type { CodeWay, SecondStep } from "@holdfast/proto/drive/v1/drive";
 import { explainFailure, type Failure } from "../../lib/failure.ts";
+import { failureOf, useMutation } from "../../lib/query.ts";
 import { sessions } from "../../lib/rpc.ts";
 import { Button } from "../../ui/button.tsx";
 import { AuthCard, AuthFailure } from "./auth-card.tsx";
@@ -28,26 +30,24 @@ const icons: Readonly<Record<string, LucideIcon>> = {
 export function CodeStep({ step, onSignedIn, onLeave }: CodeStepProps): ReactNode {
   const [wayKind, setWayKind] = useState(step.sentBy || (step.ways[0]?.kind ?? ""));
   const [code, setCode] = useState("");
-  const [failure, setFailure] = useState<Failure | undefined>(undefined);
-  const [isBusy, setBusy] = useState(false);
   const [secondsLeft, waitMs] = useSecondsLeft(step.nextCodeInMs);
   const field = useRef<HTMLInputElement>(null);
   const isRecovery = wayKind === "recovery";
 
-  const attempt = async (work: () => Promise<void>) => {
-    setBusy(true);
-    setFailure(undefined);
-    try {
-      await work();
-    } catch (thrown) {
-      const told = explainFailure(thrown);
-      if (told.kind === "notFound") return onLeave({ ...told, advice: "" });
-      setFailure({ ...told, advice: told.kind === "unauthenticated" ? "" : told.advice });
-    }
-    setBusy(false);
-    setCode("");
-    field.current?.focus();
-  };
+  const {
+    mutate: attempt,
+    error,
+    isPending,
+  } = useMutation({
+    mutationFn: (request: () => Promise<void>) => request(),
+    onSettled: (_answer, thrown) => {
+      if (isHoldfastError(thrown, "notFound")) return onLeave({ ...explainFailure(thrown), advice: "" });
+      setCode("");
+      field.current?.focus();
+    },
+  });
+  const told = failureOf(error);
+  const failure = told?.kind === "unauthenticated" ? { ...told, advice: "" } : told;
   const enter = (typed: string) =>
     attempt(async () => {
       await sessions.continueSignIn({ ticket: step.ticket, code: typed, way: wayKind });
@@ -63,11 +63,11 @@ export function CodeStep({ step, onSignedIn, onLeave }: CodeStepProps): ReactNod
     const digits = codeDigits(target.value);
     const isAtEnd = target.selectionStart === target.value.length;
     setCode(isAtEnd ? shownCode(digits) : target.value);
-    if (digits.length === 6 && !isBusy) void enter(digits);
+    if (digits.length === 6 && !isPending) enter(digits);
   };
   const submit = (event: FormEvent<HTMLFormElement>) => {
     event.preventDefault();
-    if (!isBusy) void enter(code);
+    if (!isPending) enter(code);
   };
 
   return (
@@ -86,7 +86,7 @@ export function CodeStep({ step, onSignedIn, onLeave }: CodeStepProps): ReactNod
             spellCheck={false}
             value={code}
             onChange={type}
-            readOnly={isBusy}
+            readOnly={isPending}
             aria-invalid={failure !== undefined}
             required
             autoFocus
@@ -94,7 +94,7 @@ export function CodeStep({ step, onSignedIn, onLeave }: CodeStepProps): ReactNod
         </div>
         {failure !== undefined && <AuthFailure failure={failure} />}
         {isRecovery && (
-          <Button type="submit" look="primary" size="large" disabled={isBusy}>
+          <Button type="submit" look="primary" size="large" disabled={isPending}>
             Sign in
           </Button>
         )}
@@ -107,7 +107,7 @@ export function CodeStep({ step, onSignedIn, onLeave }: CodeStepProps): ReactNod
               {way.kind === wayKind && secondsLeft > 0 ? (
                 <span>You can ask for another code in {secondsLeft} s</span>
               ) : (
-                <button type="button" className={styles["link"]} disabled={isBusy} onClick={() => void use(way)}>
+                <button type="button" className={styles["link"]} disabled={isPending} onClick={() => use(way)}>
                   {wayWords(way, way.kind === wayKind)}
                 </button>
               )}

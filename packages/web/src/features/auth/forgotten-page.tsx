@@ -1,7 +1,8 @@
 import { Link } from "@tanstack/react-router";
-import { useState, type FormEvent, type ReactNode } from "react";
-import { explainFailure, type Failure } from "../../lib/failure.ts";
+import type { FormEvent, ReactNode } from "react";
+import { explainFailure } from "../../lib/failure.ts";
 import { formText } from "../../lib/form-text.ts";
+import { useMutation } from "../../lib/query.ts";
 import { sessions } from "../../lib/rpc.ts";
 import { Button } from "../../ui/button.tsx";
 import { AuthCard, AuthFailure } from "./auth-card.tsx";
@@ -9,25 +10,20 @@ import styles from "./auth.module.css";
 
 /** `/forgotten`: asks for a link for a new password. The page never says whether there is such an account. */
 export function ForgottenPage(): ReactNode {
-  const [askedFor, setAskedFor] = useState("");
-  const [failure, setFailure] = useState<Failure | undefined>(undefined);
-  const [isBusy, setBusy] = useState(false);
-  const ask = async (email: string) => {
-    setBusy(true);
-    setFailure(undefined);
-    try {
-      await sessions.requestPasswordLink({ email });
-      setAskedFor(email);
-    } catch (thrown) {
-      setFailure(explainFailure(thrown));
-    }
-    setBusy(false);
-  };
+  const {
+    mutate,
+    variables: askedFor,
+    error,
+    isPending,
+    isSuccess,
+  } = useMutation({
+    mutationFn: (email: string) => sessions.requestPasswordLink({ email }),
+  });
   const submit = (event: FormEvent<HTMLFormElement>) => {
     event.preventDefault();
-    void ask(formText(new FormData(event.currentTarget), "email").trim());
+    mutate(formText(new FormData(event.currentTarget), "email").trim());
   };
-  if (askedFor !== "")
+  if (isSuccess)
     return (
       <AuthCard
         title="Look into your mail"
@@ -45,9 +41,9 @@ export function ForgottenPage(): ReactNode {
           <label htmlFor="email">E-mail</label>
           <input id="email" name="email" type="email" autoComplete="username" required autoFocus />
         </div>
-        {failure !== undefined && <AuthFailure failure={failure} />}
-        <Button type="submit" look="primary" size="large" disabled={isBusy}>
-          {isBusy ? "Asking…" : "Send the link"}
+        {error !== null && <AuthFailure failure={explainFailure(error)} />}
+        <Button type="submit" look="primary" size="large" disabled={isPending}>
+          {isPending ? "Asking…" : "Send the link"}
         </Button>
         <Link to="/signin" className={styles["link"]}>
           Back to signing in

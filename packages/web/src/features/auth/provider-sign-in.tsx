@@ -1,6 +1,7 @@
-import { useEffect, useState, type ReactNode } from "react";
+import type { ReactNode } from "react";
 import { gatewayUrl } from "../../lib/base-path.ts";
 import type { Failure } from "../../lib/failure.ts";
+import { useQuery } from "../../lib/query.ts";
 import { sessions } from "../../lib/rpc.ts";
 import { Button } from "../../ui/button.tsx";
 import styles from "./auth.module.css";
@@ -31,15 +32,10 @@ export function refusalOf(reason: string | undefined): Failure | undefined {
 
 /** "Sign in with PROVIDER", if there is one. */
 export function ProviderSignIn({ next }: { readonly next: string }): ReactNode {
-  const [name, setName] = useState("");
   const providerAddress = useSession((state) => state.providerAddress);
-  useEffect(() => {
-    sessions.getSignInOptions({}).then(
-      ({ providerName }) => setName(providerName),
-      // Without an answer, the password is what is offered; signing in will say what is wrong.
-      () => undefined,
-    );
-  }, []);
+  // Without an answer, the password is what is offered; signing in will say what is wrong.
+  const { data } = useQuery({ queryKey: ["signInOptions"], queryFn: () => sessions.getSignInOptions({}) });
+  const name = data?.providerName ?? "";
   if (name === "") return null;
   return (
     <div className={styles["provider"]}>

@@ -1,7 +1,8 @@
 import { useNavigate } from "@tanstack/react-router";
-import { useState, type FormEvent, type ReactNode } from "react";
-import { explainFailure, type Failure } from "../../lib/failure.ts";
+import type { FormEvent, ReactNode } from "react";
+import { explainFailure } from "../../lib/failure.ts";
 import { formText } from "../../lib/form-text.ts";
+import { useMutation } from "../../lib/query.ts";
 import { sessions } from "../../lib/rpc.ts";
 import { Button } from "../../ui/button.tsx";
 import { AuthCard, AuthFailure } from "./auth-card.tsx";
@@ -14,29 +15,17 @@ export function SetUpPage(): ReactNode {
   // The router's search parameters would convert a token of digits to a number.
   const token = new URLSearchParams(location.search).get("token") ?? "";
   const navigate = useNavigate();
-  const [failure, setFailure] = useState<Failure | undefined>(undefined);
-  const [isBusy, setBusy] = useState(false);
-
-  const setUp = async (form: FormData) => {
-    setBusy(true);
-    setFailure(undefined);
-    try {
-      await sessions.setUp({
-        token: token,
-        email: formText(form, "email"),
-        password: formText(form, "password"),
-      });
+  const { mutate, error, isPending } = useMutation({
+    mutationFn: async (form: FormData) => {
+      await sessions.setUp({ token, email: formText(form, "email"), password: formText(form, "password") });
       forgetSession();
       await loadSession();
       await navigate({ to: "/", replace: true });
-    } catch (thrown) {
-      setFailure(explainFailure(thrown));
-      setBusy(false);
-    }
-  };
+    },
+  });
   const submit = (event: FormEvent<HTMLFormElement>) => {
     event.preventDefault();
-    void setUp(new FormData(event.currentTarget));
+    mutate(new FormData(event.currentTarget));
   };
 
   if (token === "") return <MissingToken />;
@@ -48,9 +37,9 @@ export function SetUpPage(): ReactNode {
           <input id="email" name="email" type="email" autoComplete="username" required autoFocus />
         </div>
         <NewPasswordField label="Password" />
-        {failure !== undefined && <AuthFailure failure={failure} />}
-        <Button type="submit" look="primary" size="large" disabled={isBusy}>
-          {isBusy ? "Creating the account…" : "Create account"}
+        {error !== null && <AuthFailure failure={explainFailure(error)} />}
+        <Button type="submit" look="primary" size="large" disabled={isPending}>
+          {isPending ? "Creating the account…" : "Create account"}
         </Button>
       </form>
     </AuthCard>

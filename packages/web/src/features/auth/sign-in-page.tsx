@@ -4,6 +4,7 @@ import type { SecondStep } from "@holdfast/proto/drive/v1/drive";
 import { explainFailure, type Failure } from "../../lib/failure.ts";
 import { isOwnPath } from "../../lib/own-path.ts";
 import { formText } from "../../lib/form-text.ts";
+import { useMutation } from "../../lib/query.ts";
 import { sessions } from "../../lib/rpc.ts";
 import { Button } from "../../ui/button.tsx";
 import { AuthCard, AuthFailure } from "./auth-card.tsx";
@@ -22,7 +23,6 @@ export function SignInPage(): ReactNode {
   const next = isOwnPath(search.next) ? search.next : "/";
   const navigate = useNavigate();
   const [failure, setFailure] = useState<Failure | undefined>(() => refusalOf(search.refused));
-  const [isBusy, setBusy] = useState(false);
   const [secondStep, setSecondStep] = useState<SecondStep | undefined>(undefined);
 
   const enter = async () => {
@@ -30,10 +30,9 @@ export function SignInPage(): ReactNode {
     await loadSession();
     await navigate({ to: next, replace: true });
   };
-  const signIn = async (form: FormData) => {
-    setBusy(true);
-    setFailure(undefined);
-    try {
+  const { mutate, isPending } = useMutation({
+    onMutate: () => setFailure(undefined),
+    mutationFn: async (form: FormData) => {
       const answer = await sessions.signIn({
         email: formText(form, "email"),
         password: formText(form, "password"),
@@ -45,19 +44,19 @@ export function SignInPage(): ReactNode {
         return offerPasskey((to) => void navigate({ to }));
       }
       setSecondStep(answer.secondStep);
-    } catch (thrown) {
+    },
+    onError: (thrown) => {
       const told = explainFailure(thrown);
       setFailure(
         told.kind === "unauthenticated"
           ? { ...told, title: "E-mail or password is not right.", advice: "Check both and try again." }
           : told,
       );
-    }
-    setBusy(false);
-  };
+    },
+  });
   const submit = (event: FormEvent<HTMLFormElement>) => {
     event.preventDefault();
-    void signIn(new FormData(event.currentTarget));
+    mutate(new FormData(event.currentTarget));
   };
   const lead =
     search.ended === true
@@ -87,8 +86,8 @@ export function SignInPage(): ReactNode {
           Keep me signed in on this device
         </label>
         {failure !== undefined && <AuthFailure failure={failure} />}
-        <Button type="submit" look="primary" size="large" disabled={isBusy}>
-          {isBusy ? "Signing in…" : "Sign in"}
+        <Button type="submit" look="primary" size="large" disabled={isPending}>
+          {isPending ? "Signing in…" : "Sign in"}
         </Button>
         <PasskeySignIn onSignedIn={enter} onFailure={setFailure} />
         <Link to="/forgotten" className={styles["link"]}>

@@ -1,6 +1,7 @@
 import { useRef, useState, type FormEvent, type ReactNode } from "react";
 import { explainFailure } from "../../lib/failure.ts";
 import { formatItems } from "../../lib/format.ts";
+import { useMutation } from "../../lib/query.ts";
 import { Button } from "../../ui/button.tsx";
 import { useChrome } from "../../ui/chrome-store.ts";
 import { Modal } from "../../ui/modal.tsx";
@@ -15,26 +16,24 @@ import { selectOnly } from "./model/selection.ts";
 
 export function NewFolderDialog({ parentId }: { readonly parentId: number }): ReactNode {
   const [problem, setProblem] = useState("");
-  const [isBusy, setBusy] = useState(false);
   const input = useRef<HTMLInputElement>(null);
-  const make = async (name: string) => {
-    setBusy(true);
-    try {
-      const id = await createFolder(parentId, name);
+  const { mutate, isPending } = useMutation({
+    mutationFn: (name: string) => createFolder(parentId, name),
+    onSuccess: (id) => {
       changeSelection(() => selectOnly(id));
       closeDialog();
-    } catch (thrown) {
+    },
+    onError: (thrown) => {
       setProblem(explainFailure(thrown).title);
-      setBusy(false);
       input.current?.select();
-    }
-  };
+    },
+  });
   const submit = (event: FormEvent) => {
     event.preventDefault();
     const name = (input.current?.value ?? "").trim().normalize("NFC");
     if (name === "") setProblem("A name is needed.");
     else if (name.includes("/")) setProblem("A name cannot contain “/”.");
-    else void make(name);
+    else mutate(name);
   };
   return (
     <Modal
@@ -45,7 +44,7 @@ export function NewFolderDialog({ parentId }: { readonly parentId: number }): Re
       footer={
         <>
           <Button onClick={closeDialog}>Cancel</Button>
-          <Button look="primary" type="submit" form="new-folder" disabled={isBusy}>
+          <Button look="primary" type="submit" form="new-folder" disabled={isPending}>
             Create folder
           </Button>
         </>

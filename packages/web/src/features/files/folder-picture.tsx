@@ -1,4 +1,5 @@
-import { useEffect, useState, type ReactNode } from "react";
+import type { ReactNode } from "react";
+import { useQuery } from "../../lib/query.ts";
 import { drive } from "../../lib/rpc.ts";
 import { keepEntries, useDrive } from "./drive-store.ts";
 import { entryFromWire, type DriveEntry } from "./model/entry.ts";
@@ -39,31 +40,27 @@ function InsideCard({ entry }: { readonly entry: DriveEntry }): ReactNode {
   );
 }
 
-const looked = new Map<string, readonly number[]>();
+const cachedMs = 300_000;
 const shownMax = 3;
 /** Subfolders are listed first, so load enough entries to find files after them. */
 const lookAtMax = 24;
 
 /** Loads the first files of a folder; again only if its number of entries has changed. */
 function useShownIds(folder: DriveEntry): readonly number[] {
-  const key = `${folder.id}/${folder.childCount}`;
-  const [, setArrived] = useState("");
-  useEffect(() => {
-    if (folder.childCount === 0 || looked.has(key)) return;
-    looked.set(key, []);
-    drive.listFolder({ folderId: BigInt(folder.id), limit: lookAtMax }).then(
-      (answer) => {
-        const files = answer.entries.map(entryFromWire).filter((entry) => entry.kind === "file");
-        const shown = files.slice(0, shownMax);
-        keepEntries(shown);
-        looked.set(
-          key,
-          shown.map((entry) => entry.id),
-        );
-        setArrived(key);
-      },
-      () => looked.delete(key), // A folder without pictures is still a folder; the next look asks again.
-    );
-  }, [folder.id, folder.childCount, key]);
-  return looked.get(key) ?? [];
+  const { data = [] } = useQuery({
+    queryKey: ["folderPicture", folder.id, folder.childCount],
+    queryFn: async () => {
+      const { entries } = await drive.listFolder({ folderId: BigInt(folder.id), limit: lookAtMax });
+      const shown = entries
+        .map(entryFromWire)
+        .filter(({ kind }) => kind === "file")
+        .slice(0, shownMax);
+      keepEntries(shown);
+      return shown.map(({ id }) => id);
+    },
+    enabled: folder.childCount > 0,
+    staleTime: Infinity,
+    gcTime: cachedMs,
+  });
+  return data;
 }

@@ -1,5 +1,5 @@
-import { useEffect, useLayoutEffect, useMemo, useState } from "react";
-import { after } from "../../lib/time.ts";
+import { useEffect, useLayoutEffect, useMemo } from "react";
+import { useThrottled } from "../../ui/use-throttled.ts";
 import { folderPages, useDrive } from "./drive-store.ts";
 import { loadAllRows, loadIds } from "./load-folder.ts";
 import { comparisonOf, isServerOrder, type EntryOrder } from "./model/entry-order.ts";
@@ -26,7 +26,7 @@ export function useRows(folderId: number, order: EntryOrder): Rows {
     if (isSortedHere && total > 0) void loadAllRows(folderId);
   }, [isSortedHere, folderId, total, pages]);
   const now = useMemo(() => ({ pages, tick }), [pages, tick]);
-  const source = useSettled(now, isSortedHere && total > largeRows ? largeEveryMs : 0);
+  const source = useThrottled(now, isSortedHere && total > largeRows ? largeEveryMs : 0);
   const canSort = isSortedHere && hasAllRows(source.pages);
   const rows = useMemo(() => {
     if (!canSort) return undefined;
@@ -53,11 +53,4 @@ export async function idsOfRows(folderId: number, firstRow: number, lastRow: num
   if (sorted?.folderId !== folderId) return loadIds(folderId, firstRow, lastRow);
   const { rows } = sorted;
   return Array.from({ length: lastRow - firstRow + 1 }, (_, offset) => rows.idAt(firstRow + offset) ?? 0);
-}
-
-/** Delays changes of a value to at most one every `everyMs`; 0 = no delay. */
-function useSettled<Value>(value: Value, everyMs: number): Value {
-  const [settled, setSettled] = useState(value);
-  useEffect(() => (everyMs === 0 ? undefined : after(everyMs, () => setSettled(value))), [value, everyMs]);
-  return everyMs === 0 ? value : settled;
 }

@@ -1,32 +1,22 @@
 import type { AppPasswordInfo } from "@holdfast/proto/drive/v1/drive";
 import { Folder, KeyRound, Plus } from "lucide-react";
 import { useState, type ReactNode } from "react";
-import { explainFailure } from "../../lib/failure.ts";
 import { formatWhen } from "../../lib/format.ts";
+import { problemOf } from "../../lib/query.ts";
 import { security } from "../../lib/rpc.ts";
 import { nowMs } from "../../lib/time.ts";
 import { Button } from "../../ui/button.tsx";
-import { showToast } from "../../ui/toast-store.ts";
 import { NewAppPasswordDialog } from "./new-app-password-dialog.tsx";
-import { SecurityItem, SecuritySection, type SecurityChanges } from "./security-list.tsx";
-import { useLoaded } from "../../ui/use-loaded.ts";
+import { SecurityItem, SecuritySection } from "./security-list.tsx";
 import styles from "./security-page.module.css";
-
-const load = async (): Promise<readonly AppPasswordInfo[]> => (await security.listAppPasswords({})).appPasswords;
+import { followChange, useSecurityQuery } from "./security-queries.ts";
 
 /** Passwords for programs. */
-export function AppPasswords({ changes, onChange }: SecurityChanges): ReactNode {
-  const { value, problem } = useLoaded(load, changes);
+export function AppPasswords(): ReactNode {
+  const { data, error } = useSecurityQuery("appPasswords", () => security.listAppPasswords({}));
   const [isOpen, setOpen] = useState(false);
-  const end = async ({ appPasswordId, name }: AppPasswordInfo) => {
-    try {
-      await security.endAppPassword({ appPasswordId });
-      showToast(`“${name}” gives no access any more`);
-      onChange();
-    } catch (thrown) {
-      showToast(explainFailure(thrown).title, { isError: true });
-    }
-  };
+  const end = ({ appPasswordId, name }: AppPasswordInfo) =>
+    followChange(security.endAppPassword({ appPasswordId }), `“${name}” gives no access any more`);
   return (
     <SecuritySection
       title="App passwords"
@@ -37,12 +27,12 @@ export function AppPasswords({ changes, onChange }: SecurityChanges): ReactNode 
         </Button>
       }
     >
-      {problem !== "" && <p role="alert">{problem}</p>}
-      {value?.length === 0 && (
+      {error !== null && <p role="alert">{problemOf(error)}</p>}
+      {data?.appPasswords.length === 0 && (
         <p className={styles["quiet"]}>Give each program its own password, and end it without changing yours.</p>
       )}
       <ul>
-        {value?.map((appPassword) => (
+        {data?.appPasswords.map((appPassword) => (
           <SecurityItem
             key={appPassword.appPasswordId}
             icon={appPassword.folderId === 0n ? KeyRound : Folder}
@@ -50,14 +40,14 @@ export function AppPasswords({ changes, onChange }: SecurityChanges): ReactNode 
             tags={tagsOf(appPassword)}
             detail={useOf(appPassword)}
             action={
-              <Button onClick={() => void end(appPassword)} aria-label={`End ${appPassword.name}`}>
+              <Button onClick={() => end(appPassword)} aria-label={`End ${appPassword.name}`}>
                 End
               </Button>
             }
           />
         ))}
       </ul>
-      {isOpen && <NewAppPasswordDialog onMade={onChange} onClose={() => setOpen(false)} />}
+      {isOpen && <NewAppPasswordDialog onClose={() => setOpen(false)} />}
     </SecuritySection>
   );
 }

@@ -1,7 +1,7 @@
-import { useRef, useState, type FormEvent, type ReactNode } from "react";
+import { useRef, type FormEvent, type ReactNode } from "react";
 import type { PrepareAuthenticatorResponse } from "@holdfast/proto/drive/v1/drive";
-import { explainFailure } from "../../lib/failure.ts";
 import { formText } from "../../lib/form-text.ts";
+import { failureOf, useMutation } from "../../lib/query.ts";
 import { security } from "../../lib/rpc.ts";
 import { Button } from "../../ui/button.tsx";
 import { Modal } from "../../ui/modal.tsx";
@@ -9,41 +9,31 @@ import styles from "./dialogs.module.css";
 import { Field } from "./field.tsx";
 import { QrCode } from "./qr-code.tsx";
 import { SecretDialog } from "./secret-dialog.tsx";
+import { reloadSecurity } from "./security-queries.ts";
 
 interface AuthenticatorDialogProps {
   readonly prepared: PrepareAuthenticatorResponse;
-  readonly onSet: () => void;
   readonly onClose: () => void;
 }
 
 /** Shows the secret as a QR code, asks for the app's first code, then shows the recovery codes, once. */
-export function AuthenticatorDialog({ prepared, onSet, onClose }: AuthenticatorDialogProps): ReactNode {
-  const [recoveryCodes, setRecoveryCodes] = useState<readonly string[]>([]);
-  const [problem, setProblem] = useState("");
-  const [isBusy, setBusy] = useState(false);
+export function AuthenticatorDialog({ prepared, onClose }: AuthenticatorDialogProps): ReactNode {
   const input = useRef<HTMLInputElement>(null);
-  const set = async (code: string) => {
-    setBusy(true);
-    setProblem("");
-    try {
-      setRecoveryCodes((await security.setAuthenticator({ secret: prepared.secret, code })).recoveryCodes);
-      onSet();
-    } catch (thrown) {
-      setProblem(explainFailure(thrown).title);
-      setBusy(false);
-      input.current?.select();
-    }
-  };
+  const { mutate, data, error, isPending } = useMutation({
+    mutationFn: (code: string) => security.setAuthenticator({ secret: prepared.secret, code }),
+    onSuccess: reloadSecurity,
+    onError: () => input.current?.select(),
+  });
   const submit = (event: FormEvent<HTMLFormElement>) => {
     event.preventDefault();
-    void set(formText(new FormData(event.currentTarget), "code"));
+    mutate(formText(new FormData(event.currentTarget), "code"));
   };
-  if (recoveryCodes.length > 0) {
+  if (data !== undefined) {
     return (
       <SecretDialog
         title="Keep these recovery codes"
         text="Each opens your account once, after the password, when the phone is lost. They are shown only now: print them, or keep them where you keep passwords."
-        lines={recoveryCodes}
+        lines={data.recoveryCodes}
         done="I have kept them"
         onClose={onClose}
       />
@@ -58,7 +48,7 @@ export function AuthenticatorDialog({ prepared, onSet, onClose }: AuthenticatorD
       footer={
         <>
           <Button onClick={onClose}>Cancel</Button>
-          <Button look="primary" type="submit" form="authenticator" disabled={isBusy}>
+          <Button look="primary" type="submit" form="authenticator" disabled={isPending}>
             Set up
           </Button>
         </>
@@ -72,7 +62,7 @@ export function AuthenticatorDialog({ prepared, onSet, onClose }: AuthenticatorD
         <code className={styles["secret"]} data-testid="authenticator-secret" tabIndex={0}>
           {prepared.secret.match(/.{4}/g)?.join(" ")}
         </code>
-        <Field label="The code that the app shows now" problem={problem}>
+        <Field label="The code that the app shows now" problem={failureOf(error)?.title ?? ""}>
           <input ref={input} name="code" inputMode="numeric" autoComplete="one-time-code" required />
         </Field>
       </form>

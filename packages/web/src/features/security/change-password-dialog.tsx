@@ -1,6 +1,6 @@
-import { useRef, useState, type FormEvent, type ReactNode } from "react";
-import { explainFailure } from "../../lib/failure.ts";
+import { useRef, type FormEvent, type ReactNode } from "react";
 import { formText } from "../../lib/form-text.ts";
+import { failureOf, useMutation } from "../../lib/query.ts";
 import { sessions } from "../../lib/rpc.ts";
 import { Button } from "../../ui/button.tsx";
 import { useChrome } from "../../ui/chrome-store.ts";
@@ -8,39 +8,35 @@ import { Modal } from "../../ui/modal.tsx";
 import { showToast } from "../../ui/toast-store.ts";
 import { Field } from "./field.tsx";
 import styles from "./dialogs.module.css";
+import { reloadSecurity } from "./security-queries.ts";
 
-/** `onClose` tells whether the password was changed. */
-export function ChangePasswordDialog({ onClose }: { readonly onClose: (isChanged: boolean) => void }): ReactNode {
+export function ChangePasswordDialog({ onClose }: { readonly onClose: () => void }): ReactNode {
   const email = useChrome((chrome) => chrome.email);
-  const [problem, setProblem] = useState({ old: "", next: "" });
-  const [isBusy, setBusy] = useState(false);
   const first = useRef<HTMLInputElement>(null);
-  const change = async (oldPassword: string, newPassword: string) => {
-    setBusy(true);
-    try {
-      await sessions.changePassword({ oldPassword, newPassword });
+  const { mutate, error, isPending } = useMutation({
+    mutationFn: (form: FormData) =>
+      sessions.changePassword({ oldPassword: formText(form, "old"), newPassword: formText(form, "next") }),
+    onSuccess: () => {
       showToast("The password is changed", { detail: "All other devices were signed out. App passwords go on." });
-      onClose(true);
-    } catch (thrown) {
-      const { kind, title } = explainFailure(thrown);
-      setProblem(kind === "invalidArgument" ? { old: "", next: title } : { old: title, next: "" });
-      setBusy(false);
-    }
-  };
+      reloadSecurity();
+      onClose();
+    },
+  });
+  const { kind, title = "" } = failureOf(error) ?? {};
+  const problem = kind === "invalidArgument" ? { old: "", next: title } : { old: title, next: "" };
   const submit = (event: FormEvent<HTMLFormElement>) => {
     event.preventDefault();
-    const form = new FormData(event.currentTarget);
-    void change(formText(form, "old"), formText(form, "next"));
+    mutate(new FormData(event.currentTarget));
   };
   return (
     <Modal
       title="Change the password"
-      onClose={() => onClose(false)}
+      onClose={onClose}
       initialFocus={first}
       footer={
         <>
-          <Button onClick={() => onClose(false)}>Cancel</Button>
-          <Button look="primary" type="submit" form="change-password" disabled={isBusy}>
+          <Button onClick={onClose}>Cancel</Button>
+          <Button look="primary" type="submit" form="change-password" disabled={isPending}>
             Change the password
           </Button>
         </>

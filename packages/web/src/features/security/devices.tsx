@@ -1,51 +1,40 @@
 import type { SessionInfo } from "@holdfast/proto/drive/v1/drive";
 import { Laptop, Smartphone, SquareTerminal } from "lucide-react";
 import type { ReactNode } from "react";
-import { explainFailure } from "../../lib/failure.ts";
 import { formatWhen } from "../../lib/format.ts";
+import { problemOf } from "../../lib/query.ts";
 import { security, sessions } from "../../lib/rpc.ts";
 import { nowMs } from "../../lib/time.ts";
 import { Button } from "../../ui/button.tsx";
-import { showToast } from "../../ui/toast-store.ts";
 import { capitalised, clientWords, isHandheld } from "./model/client-words.ts";
-import { SecurityItem, SecuritySection, type SecurityChanges } from "./security-list.tsx";
-import { useLoaded } from "../../ui/use-loaded.ts";
+import { SecurityItem, SecuritySection } from "./security-list.tsx";
 import styles from "./security-page.module.css";
-
-const load = async (): Promise<readonly SessionInfo[]> => (await sessions.listSessions({})).sessions;
+import { followChange, useSecurityQuery } from "./security-queries.ts";
 
 /** Where the account is signed in. */
-export function Devices({ changes, onChange }: SecurityChanges): ReactNode {
-  const { value = [], problem } = useLoaded(load, changes);
-  const others = value.filter(({ isCurrent }) => !isCurrent);
-  const own = value.filter(({ isCurrent }) => isCurrent);
-  const end = async (work: Promise<unknown>, done: string) => {
-    try {
-      await work;
-      showToast(done);
-      onChange();
-    } catch (thrown) {
-      showToast(explainFailure(thrown).title, { isError: true });
-    }
-  };
+export function Devices(): ReactNode {
+  const { data, error } = useSecurityQuery("sessions", () => sessions.listSessions({}));
+  const all = data?.sessions ?? [];
+  const others = all.filter(({ isCurrent }) => !isCurrent);
+  const own = all.filter(({ isCurrent }) => isCurrent);
   return (
     <SecuritySection
       title="Signed in on"
       action={
         others.length > 0 && (
-          <Button onClick={() => void end(security.revokeOtherSessions({}), "The others are signed out")}>
+          <Button onClick={() => followChange(security.revokeOtherSessions({}), "The others are signed out")}>
             {others.length === 1 ? "Sign out the other one" : `Sign out the other ${others.length}`}
           </Button>
         )
       }
     >
-      {problem !== "" && <p role="alert">{problem}</p>}
+      {error !== null && <p role="alert">{problemOf(error)}</p>}
       <ul>
         {[...own, ...others].map((session) => (
           <Device
             key={session.sessionId}
             session={session}
-            onEnd={() => void end(sessions.revokeSession({ sessionId: session.sessionId }), "Signed out there")}
+            onEnd={() => followChange(sessions.revokeSession({ sessionId: session.sessionId }), "Signed out there")}
           />
         ))}
       </ul>

@@ -1,12 +1,12 @@
 import { useState, type ReactNode } from "react";
 import { formatItems, formatMoment, formatWhen } from "../../lib/format.ts";
+import { problemOf } from "../../lib/query.ts";
 import { security } from "../../lib/rpc.ts";
 import { nowMs } from "../../lib/time.ts";
 import { Button } from "../../ui/button.tsx";
 import { tellIncidents, type Incident } from "./model/incident-words.ts";
-import type { SecurityChanges } from "./security-list.tsx";
-import { useLoaded } from "../../ui/use-loaded.ts";
 import styles from "./security-page.module.css";
+import { useSecurityQuery } from "./security-queries.ts";
 
 const shownAtFirst = 12;
 
@@ -14,17 +14,17 @@ const load = async (): Promise<readonly Incident[]> =>
   (await security.listHistory({})).incidents.map(({ atMs, ...incident }) => ({ ...incident, atMs: Number(atMs) }));
 
 /** What happened to the account lately. */
-export function Lately({ changes }: Pick<SecurityChanges, "changes">): ReactNode {
-  const { value = [], problem } = useLoaded(load, changes);
+export function Lately(): ReactNode {
+  const { data = [], error } = useSecurityQuery("history", load);
   const [isAll, setAll] = useState(false);
-  const told = tellIncidents(value);
+  const told = tellIncidents(data);
   const shown = isAll ? told : told.slice(0, shownAtFirst);
   return (
     <section className={styles["lately"]} aria-label="Lately">
       <header className={styles["head"]}>
         <h2>Lately</h2>
       </header>
-      {problem !== "" && <p role="alert">{problem}</p>}
+      {error !== null && <p role="alert">{problemOf(error)}</p>}
       <ul>
         {shown.map((incident, position) => (
           <li key={position} className={incident.isWarning ? styles["warning"] : ""}>

@@ -1,5 +1,5 @@
 import { useRef, useState, type FormEvent, type ReactNode } from "react";
-import { explainFailure } from "../../lib/failure.ts";
+import { failureOf, useMutation } from "../../lib/query.ts";
 import { security } from "../../lib/rpc.ts";
 import { Button } from "../../ui/button.tsx";
 import { Modal } from "../../ui/modal.tsx";
@@ -9,6 +9,7 @@ import { FolderTree } from "../files/folder-tree.tsx";
 import { Field } from "./field.tsx";
 import styles from "./dialogs.module.css";
 import { SecretDialog } from "./secret-dialog.tsx";
+import { reloadSecurity } from "./security-queries.ts";
 
 const dayMs = 86_400_000;
 const lifetimes = [
@@ -19,12 +20,11 @@ const lifetimes = [
 ] as const;
 
 interface NewAppPasswordDialogProps {
-  readonly onMade: () => void;
   readonly onClose: () => void;
 }
 
 /** Asks what the program may do, then shows the password, once. */
-export function NewAppPasswordDialog({ onMade, onClose }: NewAppPasswordDialogProps): ReactNode {
+export function NewAppPasswordDialog({ onClose }: NewAppPasswordDialogProps): ReactNode {
   const rootId = useSession((state) => state.signedIn?.rootId ?? 0);
   const [name, setName] = useState("");
   const [folderId, setFolderId] = useState(rootId);
@@ -32,38 +32,28 @@ export function NewAppPasswordDialog({ onMade, onClose }: NewAppPasswordDialogPr
   const [isDeleteChosen, setDeleteChosen] = useState(false);
   const mayDeletePermanently = isDeleteChosen && !isReadOnly;
   const [lifetimeMs, setLifetimeMs] = useState(0);
-  const [problem, setProblem] = useState("");
-  const [isBusy, setBusy] = useState(false);
-  const [password, setPassword] = useState("");
   const first = useRef<HTMLInputElement>(null);
-  const make = async () => {
-    setBusy(true);
-    setProblem("");
-    try {
-      const wish = {
+  const { mutate, data, error, isPending } = useMutation({
+    mutationFn: () =>
+      security.createAppPassword({
         name: name.trim(),
         isReadOnly,
         mayDeletePermanently,
         folderId: BigInt(folderId),
         lifetimeMs: BigInt(lifetimeMs),
-      };
-      setPassword((await security.createAppPassword(wish)).password);
-      onMade();
-    } catch (thrown) {
-      setProblem(explainFailure(thrown).title);
-      setBusy(false);
-    }
-  };
+      }),
+    onSuccess: reloadSecurity,
+  });
   const submit = (event: FormEvent) => {
     event.preventDefault();
-    void make();
+    mutate();
   };
-  if (password !== "") {
+  if (data !== undefined) {
     return (
       <SecretDialog
         title={`The password for ${name}`}
         text="It is shown only now. Type it into the program as its password, with any user name."
-        lines={[password]}
+        lines={[data.password]}
         done="Done"
         onClose={onClose}
       />
@@ -78,14 +68,14 @@ export function NewAppPasswordDialog({ onMade, onClose }: NewAppPasswordDialogPr
       footer={
         <>
           <Button onClick={onClose}>Cancel</Button>
-          <Button look="primary" type="submit" form="new-app-password" disabled={isBusy}>
+          <Button look="primary" type="submit" form="new-app-password" disabled={isPending}>
             Make the password
           </Button>
         </>
       }
     >
       <form id="new-app-password" className={styles["form"]} onSubmit={submit}>
-        <Field label="Name" hint="So that you know it again" problem={problem}>
+        <Field label="Name" hint="So that you know it again" problem={failureOf(error)?.title ?? ""}>
           <input
             ref={first}
             value={name}

@@ -1,6 +1,6 @@
-import { useRef, useState, type FormEvent, type ReactNode } from "react";
-import { explainFailure } from "../../lib/failure.ts";
+import { useRef, type FormEvent, type ReactNode } from "react";
 import { formText } from "../../lib/form-text.ts";
+import { failureOf, useMutation } from "../../lib/query.ts";
 import { security } from "../../lib/rpc.ts";
 import { Button } from "../../ui/button.tsx";
 import { useChrome } from "../../ui/chrome-store.ts";
@@ -13,23 +13,15 @@ import styles from "./dialogs.module.css";
 export function PasswordDialog(): ReactNode {
   const answer = usePasswordQuestion((state) => state.answer);
   const email = useChrome((chrome) => chrome.email);
-  const [problem, setProblem] = useState("");
-  const [isBusy, setBusy] = useState(false);
   const input = useRef<HTMLInputElement>(null);
-  const confirm = async (password: string) => {
-    setBusy(true);
-    try {
-      await security.confirmPassword({ password });
-      answer?.(true);
-    } catch (thrown) {
-      setProblem(explainFailure(thrown).title);
-      setBusy(false);
-      input.current?.select();
-    }
-  };
+  const { mutate, error, isPending } = useMutation({
+    mutationFn: (password: string) => security.confirmPassword({ password }),
+    onSuccess: () => answer?.(true),
+    onError: () => input.current?.select(),
+  });
   const submit = (event: FormEvent<HTMLFormElement>) => {
     event.preventDefault();
-    void confirm(formText(new FormData(event.currentTarget), "password"));
+    mutate(formText(new FormData(event.currentTarget), "password"));
   };
   const cancel = () => answer?.(false);
   return (
@@ -42,7 +34,7 @@ export function PasswordDialog(): ReactNode {
       footer={
         <>
           <Button onClick={cancel}>Cancel</Button>
-          <Button look="primary" type="submit" form="password-again" disabled={isBusy}>
+          <Button look="primary" type="submit" form="password-again" disabled={isPending}>
             Go on
           </Button>
         </>
@@ -50,7 +42,7 @@ export function PasswordDialog(): ReactNode {
     >
       <form id="password-again" className={styles["form"]} onSubmit={submit}>
         <input className="visually-hidden" name="email" autoComplete="username" value={email} readOnly tabIndex={-1} />
-        <Field label="Password" problem={problem}>
+        <Field label="Password" problem={failureOf(error)?.title ?? ""}>
           <input ref={input} name="password" type="password" autoComplete="current-password" required />
         </Field>
       </form>

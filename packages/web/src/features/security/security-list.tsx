@@ -2,14 +2,6 @@ import type { LucideIcon } from "lucide-react";
 import type { ReactNode } from "react";
 import styles from "./security-page.module.css";
 
-/** What the parts of the security page tell each other. */
-export interface SecurityChanges {
-  /** Lists are loaded again when this changes. */
-  readonly changes: number;
-  /** Called after every change of the account. */
-  readonly onChange: () => void;
-}
-
 interface SecuritySectionProps {
   readonly title: string;
   /** A button beside the title. */

@@ -1,4 +1,4 @@
-import { useCallback, useState, type ReactNode } from "react";
+import type { ReactNode } from "react";
 import { Sheet, SheetTitle } from "../../ui/sheet.tsx";
 import { AppPasswords } from "./app-passwords.tsx";
 import { Devices } from "./devices.tsx";
@@ -8,18 +8,16 @@ import styles from "./security-page.module.css";
 
 /** `/security`: where the account is signed in, the passwords of programs, ways to sign in, and what happened lately. */
 export function SecurityPage(): ReactNode {
-  const [changes, setChanges] = useState(0);
-  const onChange = useCallback(() => setChanges((known) => known + 1), []);
   return (
     <Sheet title="Security · Drive" lead={<SheetTitle>Security</SheetTitle>}>
       <div className={styles["page"]} tabIndex={0} role="region" aria-label="Security">
         <div className={styles["columns"]}>
           <div>
-            <Devices changes={changes} onChange={onChange} />
-            <AppPasswords changes={changes} onChange={onChange} />
-            <WaysToSignIn changes={changes} onChange={onChange} />
+            <Devices />
+            <AppPasswords />
+            <WaysToSignIn />
           </div>
-          <Lately changes={changes} />
+          <Lately />
         </div>
       </div>
     </Sheet>

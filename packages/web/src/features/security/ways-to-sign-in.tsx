@@ -5,28 +5,24 @@ import { AuthenticatorItem } from "./authenticator-item.tsx";
 import { ChangePasswordDialog } from "./change-password-dialog.tsx";
 import { Passkeys } from "./passkeys.tsx";
 import { ProviderConnection } from "./provider-connection.tsx";
-import { SecurityItem, SecuritySection, type SecurityChanges } from "./security-list.tsx";
+import { SecurityItem, SecuritySection } from "./security-list.tsx";
 
 /** The account's ways to sign in, a row each. */
-export function WaysToSignIn({ changes, onChange }: SecurityChanges): ReactNode {
+export function WaysToSignIn(): ReactNode {
   return (
     <SecuritySection title="Ways to sign in">
       <ul>
-        <Passkeys changes={changes} onChange={onChange} />
-        <PasswordItem onChange={onChange} />
-        <AuthenticatorItem changes={changes} onChange={onChange} />
-        <ProviderConnection changes={changes} onChange={onChange} />
+        <Passkeys />
+        <PasswordItem />
+        <AuthenticatorItem />
+        <ProviderConnection />
       </ul>
     </SecuritySection>
   );
 }
 
-function PasswordItem({ onChange }: { readonly onChange: () => void }): ReactNode {
+function PasswordItem(): ReactNode {
   const [isOpen, setOpen] = useState(false);
-  const close = (isChanged: boolean) => {
-    setOpen(false);
-    if (isChanged) onChange();
-  };
   return (
     <>
       <SecurityItem
@@ -39,7 +35,7 @@ function PasswordItem({ onChange }: { readonly onChange: () => void }): ReactNod
           </Button>
         }
       />
-      {isOpen && <ChangePasswordDialog onClose={close} />}
+      {isOpen && <ChangePasswordDialog onClose={() => setOpen(false)} />}
     </>
   );
 }

@@ -17,7 +17,7 @@ import { useUsage, type Usage } from "./usage.ts";
 
 /** `/storage`: what uses the space, and the largest files and folders. */
 export function StoragePage(): ReactNode {
-  const usage = useUsage(0);
+  const usage = useUsage();
   const page = useRef<HTMLDivElement>(null);
   return (
     <Sheet title="Storage · Drive" lead={<SheetTitle>Storage</SheetTitle>}>

@@ -1,8 +1,8 @@
 import { formatBytes, safeInteger } from "@holdfast/base";
 import type { UnfinishedUpload } from "@holdfast/proto/master/v1/master";
-import { useEffect, useState, type ReactNode } from "react";
-import { explainFailure, type Failure } from "../../lib/failure.ts";
+import type { ReactNode } from "react";
 import { formatExactDate, formatFolderPath, formatItems } from "../../lib/format.ts";
+import { problemOf, useMutation, useQuery } from "../../lib/query.ts";
 import { drive } from "../../lib/rpc.ts";
 import { Button } from "../../ui/button.tsx";
 import styles from "./storage-page.module.css";
@@ -16,34 +16,30 @@ interface UnfinishedUploadsProps {
 
 /** The account's uploads in parts that are not finished, from any device, with buttons to cancel them. Hidden if none is. */
 export function UnfinishedUploads({ onCancel }: UnfinishedUploadsProps): ReactNode {
-  const [uploads, setUploads] = useState<readonly UnfinishedUpload[]>([]);
-  const [failure, setFailure] = useState<Failure>();
-  const [isBusy, setIsBusy] = useState(false);
-  useEffect(() => {
-    loadUploads().then(setUploads, (thrown: unknown) => setFailure(explainFailure(thrown)));
-  }, []);
-  const cancel = async (chosen: readonly UnfinishedUpload[]): Promise<void> => {
-    onCancel();
-    setIsBusy(true);
-    setFailure(undefined);
-    try {
-      for (let first = 0; first < chosen.length; first += cancelsAtOnce) {
-        const some = chosen.slice(first, first + cancelsAtOnce);
-        await Promise.all(some.map(({ uploadId }) => drive.abortUpload({ uploadId })));
-        setUploads((known) => known.filter((upload) => !some.includes(upload)));
-      }
-    } catch (thrown) {
-      setFailure(explainFailure(thrown));
-    }
-    setIsBusy(false);
-  };
-  if (uploads.length === 0 && failure === undefined) return null;
+  const query = useQuery({ queryKey: ["uploads"], queryFn: loadUploads });
+  const {
+    mutate: cancel,
+    error,
+    isPending,
+  } = useMutation({
+    onMutate: onCancel,
+    mutationFn: async (chosen: readonly UnfinishedUpload[]) => {
+      for (let first = 0; first < chosen.length; first += cancelsAtOnce)
+        await Promise.all(
+          chosen.slice(first, first + cancelsAtOnce).map(({ uploadId }) => drive.abortUpload({ uploadId })),
+        );
+    },
+    onSettled: () => query.refetch(),
+  });
+  const uploads = query.data ?? [];
+  const problem = problemOf(error ?? query.error);
+  if (uploads.length === 0 && problem === "") return null;
   return (
     <section className={styles["uploads"]} aria-label="Unfinished uploads">
       <header className={styles["head"]}>
         <h2>{uploads.length === 0 ? "Unfinished uploads" : formatItems(uploads.length, "unfinished upload")}</h2>
         {uploads.length > 1 && (
-          <Button disabled={isBusy} onClick={() => void cancel(uploads)}>
+          <Button disabled={isPending} onClick={() => cancel(uploads)}>
             Cancel all
           </Button>
         )}
@@ -52,7 +48,7 @@ export function UnfinishedUploads({ onCancel }: UnfinishedUploadsProps): ReactNo
         Some may still be running. To continue one, upload the same file again from the same device. They are deleted a
         week after they began.
       </p>
-      {failure !== undefined && <p role="alert">{`${failure.title}. ${failure.advice}`}</p>}
+      {problem !== "" && <p role="alert">{problem}</p>}
       <ul>
         {uploads.map((upload) => (
           <li key={upload.uploadId}>
@@ -63,8 +59,8 @@ export function UnfinishedUploads({ onCancel }: UnfinishedUploadsProps): ReactNo
             <Button
               look="quiet"
               aria-label={`Cancel ${upload.name}`}
-              disabled={isBusy}
-              onClick={() => void cancel([upload])}
+              disabled={isPending}
+              onClick={() => cancel([upload])}
             >
               Cancel
             </Button>

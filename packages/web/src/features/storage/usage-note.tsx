@@ -5,8 +5,8 @@ import styles from "./usage-note.module.css";
 import { useUsage } from "./usage.ts";
 
 /** Shows the used space at the bottom of the sidebar. */
-export function UsageNote({ changes }: { readonly changes: number }): ReactNode {
-  const usage = useUsage(changes);
+export function UsageNote(): ReactNode {
+  const usage = useUsage();
   if (usage === undefined || usage.totalBytes === 0) return null;
   const percent = Math.min(100, (usage.usedBytes / usage.totalBytes) * 100);
   return (

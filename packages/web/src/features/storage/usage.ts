@@ -1,9 +1,9 @@
 import { safeInteger } from "@holdfast/base";
 import type { GetUsageResponse } from "@holdfast/proto/drive/v1/drive";
-import { useEffect, useState } from "react";
-import { create } from "zustand";
+import { useQuery, useRefetchOnChange } from "../../lib/query.ts";
 import { drive } from "../../lib/rpc.ts";
-import { after } from "../../lib/time.ts";
+import { useThrottled } from "../../ui/use-throttled.ts";
+import { useDrive } from "../files/drive-store.ts";
 
 export interface Usage {
   readonly usedBytes: number;
@@ -19,21 +19,19 @@ export interface Usage {
   readonly entries: { readonly count: number; readonly max: number } | undefined;
 }
 
-const useUsageStore = create<{ readonly usage: Usage | undefined }>(() => ({ usage: undefined }));
-const settleMs = 3000;
+const reloadEveryMs = 3000;
 
-/** Loads the usage, and again shortly after `changes` has increased. Undefined until it is loaded. */
-export function useUsage(changes: number): Usage | undefined {
-  const usage = useUsageStore((state) => state.usage);
-  const [asked, setAsked] = useState(0);
-  useEffect(() => {
-    drive.getUsage({}).then(
-      (answer) => useUsageStore.setState({ usage: usageFromWire(answer) }),
-      () => undefined, // What is known stays on screen; the next change asks again.
-    );
-  }, [asked]);
-  useEffect(() => after(settleMs, () => setAsked(changes)), [changes]);
-  return usage;
+/** Loads the usage, and again after changes of files. Undefined until it is loaded; it stays if loading fails later. */
+export function useUsage(): Usage | undefined {
+  const query = useQuery({ queryKey: ["usage"], queryFn: async () => usageFromWire(await drive.getUsage({})) });
+  useRefetchOnChange(
+    query,
+    useThrottled(
+      useDrive((state) => state.tick),
+      reloadEveryMs,
+    ),
+  );
+  return query.data;
 }
 
 function usageFromWire(wire: GetUsageResponse): Usage {

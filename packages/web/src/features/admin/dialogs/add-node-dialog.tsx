@@ -1,4 +1,5 @@
 import { useState, type FormEvent, type ReactNode } from "react";
+import { problemOf, useMutation } from "../../../lib/query.ts";
 import { Button } from "../../../ui/button.tsx";
 import { Modal } from "../../../ui/modal.tsx";
 import { admin } from "../admin-client.ts";
@@ -7,7 +8,6 @@ import type { Cluster } from "../model/cluster.ts";
 import type { Fleet } from "../model/fleet.ts";
 import styles from "./dialogs.module.css";
 import { JoinCommand, LifetimeField, Problem, type IssuedToken } from "./join-command.tsx";
-import { useWork } from "./use-work.ts";
 import { WhereField } from "./where-field.tsx";
 
 /** Adds a node: on another machine with a command to copy, or on this one. Waits until it has joined. */
@@ -53,13 +53,13 @@ export function AddNodeDialog({
 function MakeToken({ onIssued }: { readonly onIssued: (issued: IssuedToken) => void }): ReactNode {
   const [label, setLabel] = useState("");
   const [lifetimeMs, setLifetimeMs] = useState<number>(3_600_000);
-  const { isBusy, problem, run } = useWork();
+  const { mutate, error, isPending } = useMutation({
+    mutationFn: () => admin.createJoinToken({ label: label.trim(), lifetimeMs: BigInt(lifetimeMs) }),
+    onSuccess: (answer) => onIssued({ ...answer, expiresAtMs: Number(answer.expiresAtMs) }),
+  });
   const make = (event: FormEvent) => {
     event.preventDefault();
-    run(async () => {
-      const answer = await admin.createJoinToken({ label: label.trim(), lifetimeMs: BigInt(lifetimeMs) });
-      onIssued({ ...answer, expiresAtMs: Number(answer.expiresAtMs) });
-    });
+    mutate();
   };
   return (
     <form className={styles["form"]} onSubmit={make}>
@@ -76,17 +76,20 @@ function MakeToken({ onIssued }: { readonly onIssued: (issued: IssuedToken) => v
         <LifetimeField lifetimeMs={lifetimeMs} onChange={setLifetimeMs} />
       </div>
       <div>
-        <Button look="primary" type="submit" disabled={isBusy}>
+        <Button look="primary" type="submit" disabled={isPending}>
           Make a join command
         </Button>
       </div>
-      <Problem text={problem} />
+      <Problem text={problemOf(error)} />
     </form>
   );
 }
 
 function StartHere({ onStarted }: { readonly onStarted: (name: string) => void }): ReactNode {
-  const { isBusy, problem, run } = useWork();
+  const { mutate, error, isPending } = useMutation({
+    mutationFn: () => admin.startLocalNode({}),
+    onSuccess: ({ name }) => onStarted(name),
+  });
   return (
     <div className={styles["form"]}>
       <p className={styles["muted"]}>
@@ -94,15 +97,11 @@ function StartHere({ onStarted }: { readonly onStarted: (name: string) => void }
         more safety.
       </p>
       <div>
-        <Button
-          look="primary"
-          disabled={isBusy}
-          onClick={() => run(async () => onStarted((await admin.startLocalNode({})).name))}
-        >
-          {isBusy ? "Starting…" : "Start a node here"}
+        <Button look="primary" disabled={isPending} onClick={() => mutate()}>
+          {isPending ? "Starting…" : "Start a node here"}
         </Button>
       </div>
-      <Problem text={problem} />
+      <Problem text={problemOf(error)} />
     </div>
   );
 }

@@ -1,12 +1,12 @@
 import type { Machine } from "@holdfast/proto/machines/v1/machines";
 import type { ReactNode } from "react";
+import { problemOf, useMutation } from "../../../lib/query.ts";
 import { randomHex } from "../../../lib/random.ts";
 import { Button } from "../../../ui/button.tsx";
 import { Modal } from "../../../ui/modal.tsx";
 import { admin, type FleetOrder } from "../admin-client.ts";
 import { closeAdminDialog, type MachineChange } from "../admin-store.ts";
 import { Problem } from "./problem.tsx";
-import { useWork } from "./use-work.ts";
 
 interface Question {
   readonly title: string;
@@ -63,7 +63,7 @@ export function MachineDialog({
   readonly machine: Machine;
   readonly change: MachineChange;
 }): ReactNode {
-  const { isBusy, problem, run } = useWork();
+  const { mutate, error, isPending } = useMutation({ mutationFn: () => carryOut() });
   const { title, text, verb, order } = questionsOf(machine)[change];
   const carryOut = async () => {
     await admin.changeFleet({ requestId: randomHex(), command: { command: order } });
@@ -77,13 +77,13 @@ export function MachineDialog({
       footer={
         <>
           <Button onClick={closeAdminDialog}>Cancel</Button>
-          <Button look={change === "remove" ? "danger" : "primary"} disabled={isBusy} onClick={() => run(carryOut)}>
+          <Button look={change === "remove" ? "danger" : "primary"} disabled={isPending} onClick={() => mutate()}>
             {verb}
           </Button>
         </>
       }
     >
-      <Problem text={problem} />
+      <Problem text={problemOf(error)} />
     </Modal>
   );
 }

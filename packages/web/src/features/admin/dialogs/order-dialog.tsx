@@ -1,5 +1,5 @@
 import { useId, useRef, useState, type FormEvent, type ReactNode } from "react";
-import { explainFailure } from "../../../lib/failure.ts";
+import { problemOf, useMutation } from "../../../lib/query.ts";
 import { randomHex } from "../../../lib/random.ts";
 import { Button } from "../../../ui/button.tsx";
 import { Modal } from "../../../ui/modal.tsx";
@@ -9,7 +9,7 @@ import { closeAdminDialog, useAdminDialog } from "../admin-store.ts";
 import { Problem } from "./problem.tsx";
 import styles from "./dialogs.module.css";
 import { PredictionView } from "./prediction-view.tsx";
-import { usePrediction } from "./use-prediction.ts";
+import { textOf, usePrediction } from "./use-prediction.ts";
 
 interface OrderDialogProps {
   readonly title: string;
@@ -38,8 +38,6 @@ interface OrderDialogProps {
  */
 export function OrderDialog(props: OrderDialogProps): ReactNode {
   const { title, text, verb, order, force, children } = props;
-  const [problem, setProblem] = useState("");
-  const [isBusy, setBusy] = useState(false);
   const [typed, setTyped] = useState("");
   const formId = useId();
   const requestId = useRef({ order: "", id: "" });
@@ -49,24 +47,18 @@ export function OrderDialog(props: OrderDialogProps): ReactNode {
   const answer = usePrediction(question);
   const isAllowed = answer.isCurrent && answer.prediction?.refusal === "";
   const isTyped = props.wordToType === undefined || typed.trim() === props.wordToType;
-  const carryOut = async () => {
-    setBusy(true);
-    setProblem("");
-    try {
+  const { mutate, error, isPending } = useMutation({
+    mutationFn: async () => {
       if (props.perform !== undefined) await props.perform();
       else if (order !== undefined)
         await admin.changeFleet({ requestId: idFor(requestId.current, order), command: { command: order } });
       closeAdminDialog();
       showToast(props.done);
-    } catch (thrown) {
-      const failure = explainFailure(thrown);
-      setProblem([failure.title, failure.advice].filter((part) => part !== "").join(" "));
-      setBusy(false);
-    }
-  };
+    },
+  });
   const submit = (event: FormEvent) => {
     event.preventDefault();
-    if (isAllowed && isTyped && !isBusy) void carryOut();
+    if (isAllowed && isTyped && !isPending) mutate();
   };
   return (
     <Modal
@@ -82,7 +74,7 @@ export function OrderDialog(props: OrderDialogProps): ReactNode {
             look={props.isDangerous === true ? "danger" : "primary"}
             type="submit"
             form={formId}
-            disabled={!isAllowed || !isTyped || isBusy}
+            disabled={!isAllowed || !isTyped || isPending}
           >
             {verb}
           </Button>
@@ -110,7 +102,7 @@ export function OrderDialog(props: OrderDialogProps): ReactNode {
             />
           </label>
         )}
-        <Problem text={problem} />
+        <Problem text={problemOf(error)} />
       </form>
     </Modal>
   );
@@ -125,7 +117,7 @@ function withoutReason(order: FleetOrder): FleetOrder {
 
 /** Returns the same request id for retries of the same command, so that it is executed once. */
 function idFor(memory: { order: string; id: string }, order: FleetOrder): string {
-  const text = JSON.stringify(order, (_name, value: unknown) => (typeof value === "bigint" ? String(value) : value));
+  const text = textOf(order);
   if (memory.order !== text) Object.assign(memory, { order: text, id: randomHex() });
   return memory.id;
 }

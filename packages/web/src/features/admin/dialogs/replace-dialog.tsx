@@ -1,4 +1,5 @@
 import { useState, type ReactNode } from "react";
+import { problemOf, useMutation } from "../../../lib/query.ts";
 import { Button } from "../../../ui/button.tsx";
 import { Modal } from "../../../ui/modal.tsx";
 import { admin, type FleetQuestion } from "../admin-client.ts";
@@ -9,7 +10,6 @@ import styles from "./dialogs.module.css";
 import { JoinCommand, LifetimeField, Problem, type IssuedToken } from "./join-command.tsx";
 import { PredictionView } from "./prediction-view.tsx";
 import { usePrediction } from "./use-prediction.ts";
-import { useWork } from "./use-work.ts";
 import { WhereField } from "./where-field.tsx";
 
 interface ReplaceDialogProps {
@@ -36,7 +36,7 @@ export function ReplaceDialog({ node, cluster, fleet, isLocalPossible }: Replace
   const [lifetimeMs, setLifetimeMs] = useState<number>(3_600_000);
   const isDone = issued !== undefined || started !== undefined;
   const answer = usePrediction(isDone ? undefined : questionOf(node.nodeId));
-  const { isBusy, problem, run } = useWork();
+  const { mutate, error, isPending } = useMutation({ mutationFn: () => (isHere ? start() : make()) });
   const isAllowed = answer.isCurrent && answer.prediction?.refusal === "";
   const start = async () => setStarted(await admin.startLocalNode({ replacesNodeId: node.nodeId }));
   const make = async () => {
@@ -57,8 +57,8 @@ export function ReplaceDialog({ node, cluster, fleet, isLocalPossible }: Replace
         ) : (
           <>
             <Button onClick={closeAdminDialog}>Cancel</Button>
-            <Button look="primary" disabled={!isAllowed || isBusy} onClick={() => run(isHere ? start : make)}>
-              {!isHere ? "Make a join command" : isBusy ? "Starting…" : "Start replacement here"}
+            <Button look="primary" disabled={!isAllowed || isPending} onClick={() => mutate()}>
+              {!isHere ? "Make a join command" : isPending ? "Starting…" : "Start replacement here"}
             </Button>
           </>
         )
@@ -83,7 +83,7 @@ export function ReplaceDialog({ node, cluster, fleet, isLocalPossible }: Replace
             <PredictionView answer={answer} />
           </>
         )}
-        <Problem text={problem} />
+        <Problem text={problemOf(error)} />
       </div>
     </Modal>
   );

@@ -1,7 +1,7 @@
-import { useEffect, useState } from "react";
-import { explainFailure, type Failure } from "../../../lib/failure.ts";
-import { delay } from "../../../lib/time.ts";
-import { fleetQueries, type FleetQuestion } from "../admin-client.ts";
+import type { Failure } from "../../../lib/failure.ts";
+import { failureOf, useQuery } from "../../../lib/query.ts";
+import { useThrottled } from "../../../ui/use-throttled.ts";
+import { fleetQueries, type FleetOrder, type FleetQuestion } from "../admin-client.ts";
 import { predictionFromWire, type Prediction } from "../model/prediction.ts";
 
 const typingMs = 250;
@@ -16,38 +16,24 @@ export interface Answer {
 
 /** Requests a prediction, and a new one shortly after the question changes. Undefined requests nothing. */
 export function usePrediction(question: FleetQuestion | undefined): Answer {
-  const [tries, setTries] = useState(0);
-  const key = question === undefined ? "" : `${tries} ${textOf(question)}`;
-  const [answer, setAnswer] = useState<{
-    readonly key: string;
-    readonly prediction?: Prediction;
-    readonly failure?: Failure;
-  }>({ key: "" });
-  useEffect(() => {
-    if (question === undefined) return undefined;
-    const stopped = new AbortController();
-    const ask = async () => {
-      if (answer.key !== "") await delay(typingMs, stopped.signal);
-      if (stopped.signal.aborted) return;
-      try {
-        const wire = await fleetQueries.predict({ question }, { signal: stopped.signal });
-        if (!stopped.signal.aborted) setAnswer({ key, prediction: predictionFromWire(wire) });
-      } catch (thrown) {
-        if (!stopped.signal.aborted) setAnswer({ key, failure: explainFailure(thrown) });
-      }
-    };
-    void ask();
-    return () => stopped.abort();
-  }, [key]);
-  const isCurrent = answer.key === key;
+  const asked = question === undefined ? "" : textOf(question);
+  const isSettled = useThrottled(asked, typingMs) === asked;
+  const { data, error, isSuccess, isFetching, isPlaceholderData, refetch } = useQuery<Prediction>({
+    queryKey: ["admin", "prediction", asked],
+    queryFn: async ({ signal }) =>
+      predictionFromWire(await fleetQueries.predict(question === undefined ? {} : { question }, { signal })),
+    enabled: question !== undefined && isSettled,
+    placeholderData: (previous) => previous,
+  });
   return {
-    prediction: answer.prediction,
-    isCurrent,
-    failure: isCurrent ? answer.failure : undefined,
-    askAgain: () => setTries((count) => count + 1),
+    prediction: error === null ? data : undefined,
+    isCurrent: error !== null || (isSuccess && !isPlaceholderData && !isFetching),
+    failure: failureOf(error),
+    askAgain: () => void refetch(),
   };
 }
 
-function textOf(question: FleetQuestion): string {
-  return JSON.stringify(question, (_name, value: unknown) => (typeof value === "bigint" ? String(value) : value));
+/** Equal for equal questions or commands. */
+export function textOf(message: FleetQuestion | FleetOrder): string {
+  return JSON.stringify(message, (_name, value: unknown) => (typeof value === "bigint" ? String(value) : value));
 }

@@ -4,13 +4,13 @@ import { Copy } from "lucide-react";
 import { useState, type ReactNode } from "react";
 import { copyText } from "../../../lib/copy-text.ts";
 import { formatClock } from "../../../lib/format.ts";
+import { problemOf, useMutation } from "../../../lib/query.ts";
 import { Button } from "../../../ui/button.tsx";
 import { Sheet, SheetTitle } from "../../../ui/sheet.tsx";
 import { showToast } from "../../../ui/toast-store.ts";
 import { admin } from "../admin-client.ts";
 import form from "../dialogs/dialogs.module.css";
 import { Problem } from "../dialogs/problem.tsx";
-import { useWork } from "../dialogs/use-work.ts";
 import { useOverview } from "../use-fleet.ts";
 import styles from "./add-machine.module.css";
 import { JoinProgress } from "./join-progress.tsx";
@@ -21,9 +21,10 @@ export function AddMachinePage(): ReactNode {
   const [zone, setZone] = useState("");
   const [isNodeOnly, setNodeOnly] = useState(false);
   const [issued, setIssued] = useState<CreateJoinTokenResponse>();
-  const { isBusy, problem, run } = useWork();
+  const { mutate, error, isPending } = useMutation({
+    mutationFn: async () => setIssued(await admin.createJoinToken({ givesKeys: !isNodeOnly })),
+  });
   const zones = new Set(overview?.machines.map((machine) => machine.zone).filter((name) => name !== ""));
-  const issue = () => run(async () => setIssued(await admin.createJoinToken({ givesKeys: !isNodeOnly })));
   return (
     <Sheet title="Add a machine · Holdfast admin" lead={<SheetTitle>Add a machine</SheetTitle>}>
       <div className={styles["page"]}>
@@ -63,11 +64,15 @@ export function AddMachinePage(): ReactNode {
           </label>
           {issued !== undefined && <JoinLine issued={issued} zone={zone.trim()} />}
           <div>
-            <Button {...(issued === undefined ? { look: "primary" } : {})} disabled={isBusy} onClick={issue}>
+            <Button
+              {...(issued === undefined ? { look: "primary" } : {})}
+              disabled={isPending}
+              onClick={() => mutate()}
+            >
               {issued === undefined ? "Make the line" : "Make a line for another machine"}
             </Button>
           </div>
-          <Problem text={problem} />
+          <Problem text={problemOf(error)} />
           <details className={form["muted"]}>
             <summary>Nothing happens?</summary>
             The new machine prints why. Most often a firewall is in the way: all machines must reach each other’s inner

@@ -1,18 +1,17 @@
 import { useId, useState, type FormEvent, type ReactNode } from "react";
 import { formText } from "../../../lib/form-text.ts";
+import { problemOf, useMutation } from "../../../lib/query.ts";
 import { Button } from "../../../ui/button.tsx";
 import { Modal } from "../../../ui/modal.tsx";
 import { showToast } from "../../../ui/toast-store.ts";
 import { admin } from "../admin-client.ts";
 import { Problem } from "../dialogs/problem.tsx";
 import styles from "../dialogs/dialogs.module.css";
-import { useWork } from "../dialogs/use-work.ts";
-import { closePeopleDialog, loadPeople } from "./people-store.ts";
+import { closePeopleDialog, reloadPeople } from "./people-store.ts";
 import { shownName, type Person } from "./person.ts";
 
 /** Says how somebody gets codes for signing in, and helps when the phone is lost. */
 export function CodesDialog({ person }: { readonly person: Person }): ReactNode {
-  const { isBusy, problem, run } = useWork();
   const [isBySms, setBySms] = useState(person.channels.includes("sms"));
   const formId = useId();
   const save = async (form: FormData) => {
@@ -22,12 +21,13 @@ export function CodesDialog({ person }: { readonly person: Person }): ReactNode 
     await admin.setCodeWays({ userId: BigInt(person.userId), phone, channels, isAuthenticatorRemoved });
     closePeopleDialog();
     showToast(`${shownName(person)} was changed`);
-    await loadPeople();
+    await reloadPeople();
   };
+  const { mutate, error, isPending } = useMutation({ mutationFn: save });
   const submit = (event: FormEvent<HTMLFormElement>) => {
     event.preventDefault();
     const form = new FormData(event.currentTarget);
-    run(() => save(form));
+    mutate(form);
   };
   return (
     <Modal
@@ -37,7 +37,7 @@ export function CodesDialog({ person }: { readonly person: Person }): ReactNode 
       footer={
         <>
           <Button onClick={closePeopleDialog}>Cancel</Button>
-          <Button look="primary" type="submit" form={formId} disabled={isBusy}>
+          <Button look="primary" type="submit" form={formId} disabled={isPending}>
             Save
           </Button>
         </>
@@ -70,7 +70,7 @@ export function CodesDialog({ person }: { readonly person: Person }): ReactNode 
             The phone with the authenticator app is lost: forget the app
           </label>
         )}
-        <Problem text={problem} />
+        <Problem text={problemOf(error)} />
       </form>
     </Modal>
   );

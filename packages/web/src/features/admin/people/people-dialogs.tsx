@@ -3,6 +3,7 @@ import { useId, useRef, useState, type FormEvent, type ReactNode } from "react";
 import { copyText } from "../../../lib/copy-text.ts";
 import { formText } from "../../../lib/form-text.ts";
 import { formatCount, formatDate } from "../../../lib/format.ts";
+import { problemOf, useMutation } from "../../../lib/query.ts";
 import { after } from "../../../lib/time.ts";
 import { Button } from "../../../ui/button.tsx";
 import { useChrome } from "../../../ui/chrome-store.ts";
@@ -11,17 +12,16 @@ import { showToast } from "../../../ui/toast-store.ts";
 import { admin } from "../admin-client.ts";
 import { Problem } from "../dialogs/problem.tsx";
 import styles from "../dialogs/dialogs.module.css";
-import { useWork } from "../dialogs/use-work.ts";
 import { CodesDialog } from "./codes-dialog.tsx";
 import { RemoveDialog } from "./remove-dialog.tsx";
-import { closePeopleDialog, invite, loadPeople, usePeople, type IssuedLink } from "./people-store.ts";
+import { closePeopleDialog, invite, reloadPeople, usePeopleDialog, type IssuedLink } from "./people-store.ts";
 import { quotaFromText, quotaToText, shownName, type Person } from "./person.ts";
 
 const copiedShownMs = 2000;
 
 /** The open dialog of the page, if any. */
 export function PeopleDialogs(): ReactNode {
-  const dialog = usePeople((state) => state.dialog);
+  const dialog = usePeopleDialog((state) => state.dialog);
   if (dialog === undefined) return null;
   if (dialog.kind === "link") return <LinkDialog issued={dialog.issued} />;
   if (dialog.kind === "codes") return <CodesDialog person={dialog.person} />;
@@ -52,7 +52,7 @@ function ChangeDialog({ person }: { readonly person: Person }): ReactNode {
     });
     closePeopleDialog();
     showToast(`${shownName({ ...person, name })} was changed`);
-    await loadPeople();
+    await reloadPeople();
   };
   return <PersonForm title={shownName(person)} person={person} verb="Save" onSave={save} />;
 }
@@ -95,7 +95,7 @@ function LimitFields({ person }: { readonly person: Person }): ReactNode {
 }
 
 function PersonForm({ title, text, verb, person, onSave }: PersonFormProps): ReactNode {
-  const { isBusy, problem, run } = useWork();
+  const { mutate, error, isPending } = useMutation({ mutationFn: onSave });
   const [quotaProblem, setQuotaProblem] = useState("");
   const first = useRef<HTMLInputElement>(null);
   const isSelf = useChrome((chrome) => chrome.email === person?.email);
@@ -110,7 +110,7 @@ function PersonForm({ title, text, verb, person, onSave }: PersonFormProps): Rea
     const isAdmin = isSelf || formText(form, "admin") === "on";
     const entriesMax = Number(formText(form, "entriesMax"));
     const uploadsMax = Number(formText(form, "uploadsMax"));
-    run(() => onSave({ email, name: formText(form, "name").trim(), isAdmin, quotaBytes, entriesMax, uploadsMax }));
+    mutate({ email, name: formText(form, "name").trim(), isAdmin, quotaBytes, entriesMax, uploadsMax });
   };
   return (
     <Modal
@@ -121,7 +121,7 @@ function PersonForm({ title, text, verb, person, onSave }: PersonFormProps): Rea
       footer={
         <>
           <Button onClick={closePeopleDialog}>Cancel</Button>
-          <Button look="primary" type="submit" form={formId} disabled={isBusy}>
+          <Button look="primary" type="submit" form={formId} disabled={isPending}>
             {verb}
           </Button>
         </>
@@ -168,7 +168,7 @@ function PersonForm({ title, text, verb, person, onSave }: PersonFormProps): Rea
             Administrator: can change the cluster and all accounts
           </label>
         )}
-        <Problem text={problem} />
+        <Problem text={problemOf(error)} />
       </form>
     </Modal>
   );

@@ -1,29 +1,22 @@
 import { CloudAlert, UserPlus } from "lucide-react";
 import { useEffect, useState, type ReactNode } from "react";
-import type { Failure } from "../../../lib/failure.ts";
+import { explainFailure, type Failure } from "../../../lib/failure.ts";
 import { formatItems } from "../../../lib/format.ts";
-import { every } from "../../../lib/time.ts";
 import { Button } from "../../../ui/button.tsx";
 import { Sheet, SheetTitle } from "../../../ui/sheet.tsx";
 import { PeopleDialogs } from "./people-dialogs.tsx";
 import styles from "./people-page.module.css";
-import { closePeopleDialog, loadPeople, openPeopleDialog, usePeople } from "./people-store.ts";
+import { closePeopleDialog, openPeopleDialog, usePeople } from "./people-store.ts";
 import { PeopleTable } from "./people-table.tsx";
 import { matching, type Person } from "./person.ts";
 
-const refreshMs = 30_000;
 const shownAtOnce = 200;
 /** Fewer fit on a screen, and a field to find somebody would be in the way. */
 const findFrom = 12;
 
 /** `/admin/people`: all accounts, and what an administrator can do with them. */
 export function PeoplePage(): ReactNode {
-  const people = usePeople((state) => state.people);
-  const failure = usePeople((state) => state.failure);
-  useEffect(() => {
-    void loadPeople();
-    return every(refreshMs, () => void loadPeople());
-  }, []);
+  const { data: people, error } = usePeople();
   useEffect(() => closePeopleDialog, []);
   return (
     <Sheet
@@ -38,7 +31,7 @@ export function PeoplePage(): ReactNode {
     >
       <div className={styles["scroller"]} tabIndex={0} role="region" aria-label="People">
         {people === undefined
-          ? failure !== undefined && <PeopleFailure failure={failure} />
+          ? error !== null && <PeopleFailure failure={explainFailure(error)} />
           : people.length > 0 && <FoundPeople people={people} />}
       </div>
       <PeopleDialogs />

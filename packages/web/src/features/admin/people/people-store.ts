@@ -1,6 +1,8 @@
+import type { UseQueryResult } from "@tanstack/react-query";
 import { create } from "zustand";
 import { basePath } from "../../../lib/base-path.ts";
-import { explainFailure, type Failure } from "../../../lib/failure.ts";
+import { queryClient, useQuery } from "../../../lib/query.ts";
+import { showFailure } from "../../../ui/failure-toast.ts";
 import { showToast } from "../../../ui/toast-store.ts";
 import { admin } from "../admin-client.ts";
 import { peopleFromWire, type Person } from "./person.ts";
@@ -20,29 +22,30 @@ export type PeopleDialog =
   | { readonly kind: "change" | "codes" | "remove"; readonly person: Person }
   | { readonly kind: "link"; readonly issued: IssuedLink };
 
-interface PeopleState {
-  /** Undefined until they are loaded. */
-  readonly people: readonly Person[] | undefined;
-  readonly failure: Failure | undefined;
-  readonly dialog: PeopleDialog | undefined;
+export const usePeopleDialog = create<{ readonly dialog: PeopleDialog | undefined }>(() => ({ dialog: undefined }));
+
+const queryKey = ["admin", "people"];
+const refreshMs = 30_000;
+
+/** All accounts. */
+export function usePeople(): UseQueryResult<readonly Person[]> {
+  return useQuery({
+    queryKey,
+    queryFn: async () => peopleFromWire(await admin.listUsers({})),
+    refetchInterval: refreshMs,
+  });
 }
 
-export const usePeople = create<PeopleState>(() => ({ people: undefined, failure: undefined, dialog: undefined }));
-
-export async function loadPeople(): Promise<void> {
-  try {
-    usePeople.setState({ people: peopleFromWire(await admin.listUsers({})), failure: undefined });
-  } catch (thrown) {
-    usePeople.setState({ failure: explainFailure(thrown) });
-  }
+export function reloadPeople(): Promise<void> {
+  return queryClient.invalidateQueries({ queryKey });
 }
 
 export function openPeopleDialog(dialog: PeopleDialog): void {
-  usePeople.setState({ dialog });
+  usePeopleDialog.setState({ dialog });
 }
 
 export function closePeopleDialog(): void {
-  usePeople.setState({ dialog: undefined });
+  usePeopleDialog.setState({ dialog: undefined });
 }
 
 /** Changes something, says so and loads the accounts again. `undo` takes it back. */
@@ -54,11 +57,10 @@ export async function carryOut(order: {
   const { work, done, undo } = order;
   try {
     await work();
-    showToast(done, undo === undefined ? {} : { undo: () => undo().then(loadPeople) });
-    await loadPeople();
+    showToast(done, undo === undefined ? {} : { undo: () => undo().then(reloadPeople) });
+    await reloadPeople();
   } catch (thrown) {
-    const { title, advice } = explainFailure(thrown);
-    showToast(title, { detail: advice, isError: true });
+    showFailure(thrown);
   }
 }
 
@@ -72,7 +74,7 @@ export async function invite(invitation: Pick<Person, "email" | "name" | "isAdmi
   const { email, name, isAdmin, quotaBytes } = invitation;
   const issued = await admin.inviteUser({ email, name, isAdmin, quotaBytes: BigInt(quotaBytes), pageUrl: pageUrl() });
   showLink({ ...issued, email, isInvitation: true });
-  await loadPeople();
+  await reloadPeople();
 }
 
 /** Makes a link for a new password and shows it. Errors: those of the server. */

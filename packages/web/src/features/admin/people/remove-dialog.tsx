@@ -1,5 +1,6 @@
 import { useId, useState, type FormEvent, type ReactNode } from "react";
 import { formatBytes } from "@holdfast/base";
+import { problemOf, useMutation } from "../../../lib/query.ts";
 import { Button } from "../../../ui/button.tsx";
 import { useChrome } from "../../../ui/chrome-store.ts";
 import { Modal } from "../../../ui/modal.tsx";
@@ -7,16 +8,14 @@ import { showToast } from "../../../ui/toast-store.ts";
 import { admin } from "../admin-client.ts";
 import { Problem } from "../dialogs/problem.tsx";
 import styles from "../dialogs/dialogs.module.css";
-import { useWork } from "../dialogs/use-work.ts";
-import { closePeopleDialog, loadPeople, usePeople } from "./people-store.ts";
+import { closePeopleDialog, reloadPeople, usePeople } from "./people-store.ts";
 import { shownName, type Person } from "./person.ts";
 
 const suggestedMax = 500;
 
 /** Ends an account and says who gets its files. */
 export function RemoveDialog({ person }: { readonly person: Person }): ReactNode {
-  const { isBusy, problem, run } = useWork();
-  const others = usePeople((state) => state.people ?? []).filter(({ userId }) => userId !== person.userId);
+  const others = (usePeople().data ?? []).filter(({ userId }) => userId !== person.userId);
   const [heirEmail, setHeirEmail] = useState(useChrome.getState().email);
   const [formId, listId] = [useId(), useId()];
   const name = shownName(person);
@@ -28,11 +27,12 @@ export function RemoveDialog({ person }: { readonly person: Person }): ReactNode
     closePeopleDialog();
     const detail = heir === undefined || isEmpty ? "" : `${shownName(heir)} has the files in “${folderName}”.`;
     showToast(`${name} was removed`, { detail });
-    await loadPeople();
+    await reloadPeople();
   };
+  const { mutate, error, isPending } = useMutation({ mutationFn: remove });
   const submit = (event: FormEvent) => {
     event.preventDefault();
-    run(remove);
+    mutate();
   };
   return (
     <Modal
@@ -42,7 +42,7 @@ export function RemoveDialog({ person }: { readonly person: Person }): ReactNode
       footer={
         <>
           <Button onClick={closePeopleDialog}>Cancel</Button>
-          <Button look="danger" type="submit" form={formId} disabled={isBusy || (!isEmpty && heir === undefined)}>
+          <Button look="danger" type="submit" form={formId} disabled={isPending || (!isEmpty && heir === undefined)}>
             Remove
           </Button>
         </>
@@ -75,7 +75,7 @@ export function RemoveDialog({ person }: { readonly person: Person }): ReactNode
             </span>
           </label>
         )}
-        <Problem text={problem} />
+        <Problem text={problemOf(error)} />
       </form>
     </Modal>
   );

@@ -3,6 +3,7 @@ import { formatBytes } from "@holdfast/base";
 import { ArrowLeft, ChevronLeft, ChevronRight, Download } from "lucide-react";
 import { lazy, Suspense, useEffect, useLayoutEffect, useRef, type ReactNode, type TouchEvent } from "react";
 import { formatDate } from "../../../lib/format.ts";
+import { useQuery } from "../../../lib/query.ts";
 import { drive } from "../../../lib/rpc.ts";
 import { Button, IconButton } from "../../../ui/button.tsx";
 import { downloadEntries } from "../download.ts";
@@ -171,14 +172,16 @@ function Strip({
 /** Returns the entry and loads it if necessary, for example after a URL was opened directly. */
 function useEntry(id: number): DriveEntry | undefined {
   const entry = useDrive((state) => state.entries.get(id));
-  const isMissing = entry === undefined;
-  useEffect(() => {
-    if (!isMissing) return;
-    drive.getEntry({ entryId: BigInt(id) }).then(
-      (answer) => answer.entry !== undefined && keepEntries([entryFromWire(answer.entry)]),
-      () => undefined, // The list beneath says what is wrong.
-    );
-  }, [id, isMissing]);
+  // If this fails, the list beneath says what is wrong.
+  useQuery({
+    queryKey: ["entry", id],
+    queryFn: async () => {
+      const answer = await drive.getEntry({ entryId: BigInt(id) });
+      if (answer.entry !== undefined) keepEntries([entryFromWire(answer.entry)]);
+      return answer;
+    },
+    enabled: entry === undefined,
+  });
   return entry;
 }
 

@@ -1,5 +1,5 @@
-import { useEffect, useState } from "react";
 import { tagsUrl } from "../../../lib/addresses.ts";
+import { useQuery } from "../../../lib/query.ts";
 import { isMedia, viewerOf } from "./viewer.ts";
 import type { DriveEntry } from "../model/entry.ts";
 
@@ -15,16 +15,15 @@ export interface Tags {
 
 /** Loads the tags of a file; empty until loaded, and if there are none. */
 export function useTags(entry: DriveEntry): Tags {
-  const url = isMedia(viewerOf(entry)) ? tagsUrl(entry) : undefined;
-  const [known, setKnown] = useState<{ readonly url: string | undefined; readonly tags: Tags }>({ url, tags: {} });
-  useEffect(() => {
-    if (url === undefined) return undefined;
-    const stopped = new AbortController();
-    fetch(url, { signal: stopped.signal })
-      .then((answer) => (answer.ok ? (answer.json() as Promise<Tags>) : {}))
-      .then((tags) => setKnown({ url, tags }))
-      .catch(() => undefined); // The file is shown without them.
-    return () => stopped.abort();
-  }, [url]);
-  return known.url === url ? known.tags : {};
+  const url = tagsUrl(entry);
+  const { data = {} } = useQuery<Tags>({
+    queryKey: ["tags", url],
+    queryFn: async ({ signal }) => {
+      const answer = await fetch(url, { signal });
+      return answer.ok ? ((await answer.json()) as Tags) : {};
+    },
+    enabled: isMedia(viewerOf(entry)),
+    staleTime: Infinity,
+  });
+  return data;
 }

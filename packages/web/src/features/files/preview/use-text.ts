@@ -1,6 +1,6 @@
-import { useCallback, useEffect, useRef, useState } from "react";
-import { explainFailure, type Failure } from "../../../lib/failure.ts";
 import { contentUrl } from "../../../lib/addresses.ts";
+import type { Failure } from "../../../lib/failure.ts";
+import { failureOf, useInfiniteQuery } from "../../../lib/query.ts";
 import type { DriveEntry } from "../model/entry.ts";
 import { openText, type TextSource } from "./text-source.ts";
 
@@ -13,37 +13,23 @@ interface TextPieces {
   readonly readMore: (() => void) | undefined;
 }
 
+const noPieces: readonly string[] = [];
+
 /** Loads the first MiB of a text file, and more on demand. */
 export function useText(entry: DriveEntry): TextPieces {
-  const { id, versionId, sizeBytes } = entry;
-  const source = useRef<TextSource>(undefined);
-  const [known, setKnown] = useState<Omit<TextPieces, "readMore">>({
-    pieces: [],
-    isLoading: true,
-    failure: undefined,
+  const url = contentUrl(entry, true);
+  // The source is the cursor. It only goes forward, so no request may be repeated or cancelled.
+  const { data, error, isFetching, hasNextPage, fetchNextPage } = useInfiniteQuery<string, TextSource>({
+    queryKey: ["text", url],
+    queryFn: ({ pageParam }) => pageParam.readMore(),
+    initialPageParam: openText(url, entry.sizeBytes),
+    getNextPageParam: (_last, _all, source) => (source.isAtEnd() ? undefined : source),
+    staleTime: Infinity,
   });
-  const read = useCallback((from: TextSource) => {
-    setKnown((before) => ({ ...before, isLoading: true }));
-    from.readMore().then(
-      (piece) => {
-        if (source.current !== from) return;
-        setKnown((before) => ({ pieces: [...before.pieces, piece], isLoading: false, failure: undefined }));
-      },
-      (thrown: unknown) => {
-        if (source.current !== from) return;
-        setKnown((before) => ({ ...before, isLoading: false, failure: explainFailure(thrown) }));
-      },
-    );
-  }, []);
-  useEffect(() => {
-    const opened = openText(contentUrl({ id, versionId }, true), sizeBytes);
-    source.current = opened;
-    read(opened);
-    return () => {
-      source.current = undefined;
-    };
-  }, [id, versionId, sizeBytes, read]);
-  const { current } = source;
-  const hasMore = current !== undefined && !current.isAtEnd() && known.pieces.length > 0;
-  return { ...known, readMore: hasMore ? () => read(current) : undefined };
+  return {
+    pieces: data?.pages ?? noPieces,
+    isLoading: isFetching,
+    failure: failureOf(error),
+    readMore: hasNextPage ? () => void fetchNextPage({ cancelRefetch: false }) : undefined,
+  };
 }

@@ -1,13 +1,12 @@
 import { formatBytes } from "@holdfast/base";
 import type { Version } from "@holdfast/proto/model/v1/model";
-import { useCallback, useMemo, useRef, useState, type ReactNode } from "react";
-import { explainFailure } from "../../../lib/failure.ts";
+import { useRef, useState, type ReactNode } from "react";
 import { formatItems } from "../../../lib/format.ts";
+import { failureOf, problemOf, useMutation, useQuery, useRefetchOnChange } from "../../../lib/query.ts";
 import { drive } from "../../../lib/rpc.ts";
 import { Button } from "../../../ui/button.tsx";
 import { Modal } from "../../../ui/modal.tsx";
 import { closeDialog } from "../../../ui/overlay-store.ts";
-import { useLoaded } from "../../../ui/use-loaded.ts";
 import { useDrive } from "../drive-store.ts";
 import { VersionRow } from "./version-row.tsx";
 import styles from "./versions.module.css";
@@ -18,14 +17,14 @@ const shownAtFirstMax = 50;
 /** The versions of a file. They are loaded again whenever the file changes, here or elsewhere. */
 export function VersionsDialog({ entryId }: { readonly entryId: number }): ReactNode {
   const entry = useDrive((state) => state.entries.get(entryId));
-  const [changeCount, setChangeCount] = useState(0);
-  const [isBusy, setBusy] = useState(false);
-  const [refusal, setRefusal] = useState("");
   const [isAllShown, setAllShown] = useState(false);
   const list = useRef<HTMLUListElement>(null);
-  const load = useCallback(async () => (await drive.listVersions({ entryId: BigInt(entryId) })).versions, [entryId]);
-  const changes = useMemo(() => [entry, changeCount], [entry, changeCount]);
-  const { value: versions, problem } = useLoaded(load, changes);
+  const query = useQuery({
+    queryKey: ["versions", entryId],
+    queryFn: () => drive.listVersions({ entryId: BigInt(entryId) }),
+  });
+  useRefetchOnChange(query, entry);
+  const versions = query.data?.versions;
   const shown = versions?.filter(({ isKept }, position) => isAllShown || isKept || position < shownAtFirstMax) ?? [];
   const hiddenCount = (versions?.length ?? 0) - shown.length;
   const focusList = () => list.current?.focus();
@@ -33,18 +32,11 @@ export function VersionsDialog({ entryId }: { readonly entryId: number }): React
     focusList();
     setAllShown(true);
   };
-  const follow = async (change: Promise<unknown>) => {
-    focusList();
-    setBusy(true);
-    setRefusal(
-      await change.then(
-        () => "",
-        (thrown: unknown) => explainFailure(thrown).title,
-      ),
-    );
-    setBusy(false);
-    setChangeCount((count) => count + 1);
-  };
+  const change = useMutation({
+    mutationFn: (request: Promise<unknown>) => request,
+    onMutate: focusList,
+    onSettled: () => void query.refetch(),
+  });
   return (
     <Modal
       isWide
@@ -65,14 +57,14 @@ export function VersionsDialog({ entryId }: { readonly entryId: number }): React
             key={version.versionId}
             entryId={entryId}
             version={version}
-            isBusy={isBusy}
-            onChange={(change) => void follow(change)}
+            isBusy={change.isPending}
+            onChange={change.mutate}
             onFormClosed={focusList}
           />
         ))}
       </ul>
       <p role="alert" className={styles["problem"]}>
-        {refusal || problem}
+        {failureOf(change.error)?.title ?? problemOf(query.error)}
       </p>
       <p className={styles["rule"]}>
         The last 32 saves stay, and for 30 days the last of each hour. After that the last of each day stays, later of

@@ -1,0 +1,63 @@
+/**
+ * TanStack Query, bound to the page's one client. There is no provider at the root, because it would put the library
+ * into the first view.
+ */
+import * as library from "@tanstack/react-query";
+import { useEffect, useRef } from "react";
+import { explainFailure, type Failure } from "./failure.ts";
+
+// By default a timer tells components, and a button would stay enabled for a moment after its click.
+library.notifyManager.setScheduler(queueMicrotask);
+
+export const queryClient = new library.QueryClient({
+  defaultOptions: {
+    // `gcTime`: an answer is dropped with the last component that shows it, so the next account finds none.
+    // `networkMode`: a Drive on this machine also answers when the browser thinks that it is offline.
+    queries: { gcTime: 0, networkMode: "always", retry: false, refetchOnWindowFocus: false },
+    mutations: { gcTime: 0, networkMode: "always" },
+  },
+});
+queryClient.mount();
+
+/** Loads something while a component is shown. A key can't contain a `bigint`. */
+export function useQuery<Data>(options: library.UseQueryOptions<Data>): library.UseQueryResult<Data> {
+  return library.useQuery(options, queryClient);
+}
+
+/** As `useQuery`, for what comes in pages. */
+export function useInfiniteQuery<Page, Cursor>(
+  options: library.UseInfiniteQueryOptions<Page, Error, library.InfiniteData<Page>, library.QueryKey, Cursor>,
+): library.UseInfiniteQueryResult<library.InfiniteData<Page>> {
+  return library.useInfiniteQuery(options, queryClient);
+}
+
+/** Submits something, and tells whether that is pending or has failed. */
+export function useMutation<Data, Input = void>(
+  options: library.UseMutationOptions<Data, Error, Input>,
+): library.UseMutationResult<Data, Error, Input> {
+  return library.useMutation(options, queryClient);
+}
+
+/** Loads a query again after `value` has changed. A running request ends first, since it may have missed the change. */
+export function useRefetchOnChange(
+  { isFetching, refetch }: { readonly isFetching: boolean; readonly refetch: () => Promise<unknown> },
+  value: unknown,
+): void {
+  const seen = useRef(value);
+  useEffect(() => {
+    if (isFetching || seen.current === value) return;
+    seen.current = value;
+    void refetch();
+  }, [isFetching, refetch, value]);
+}
+
+/** The error of a query or a mutation, for the user. */
+export function failureOf(error: Error | null): Failure | undefined {
+  return error === null ? undefined : explainFailure(error);
+}
+
+/** As `failureOf`, in one text; empty without an error. */
+export function problemOf(error: Error | null): string {
+  const failure = failureOf(error);
+  return failure === undefined ? "" : `${failure.title.replace(/\.$/, "")}. ${failure.advice}`.trim();
+}

@@ -1,0 +1,12 @@
+import { useEffect, useRef, useState } from "react";
+import { after } from "../lib/time.ts";
+
+/** Follows a value with at most one change every `everyMs`; 0 = at once. */
+export function useThrottled<Value>(value: Value, everyMs: number): Value {
+  const [shown, setShown] = useState(value);
+  const latest = useRef(value);
+  latest.current = value;
+  const isBehind = shown !== value;
+  useEffect(() => (isBehind ? after(everyMs, () => setShown(latest.current)) : undefined), [isBehind, shown, everyMs]);
+  return everyMs === 0 ? value : shown;
+}
