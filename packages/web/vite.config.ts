@@ -6,6 +6,7 @@ import react from "@vitejs/plugin-react";
 import { defineConfig, type Plugin } from "vite";
 import type * as development from "./dev/cluster.ts";
 import { leanDescriptors } from "./build/lean-descriptors.ts";
+import { withoutJson } from "./build/without-json.ts";
 
 /** Writes compressed versions of all text files, which gateways send directly. */
 function compressed(): Plugin {
@@ -69,6 +70,7 @@ export default defineConfig(({ command }) => {
         ],
         messages: ["holdfast.errors.v1.ErrorDetail"],
       }),
+      withoutJson(),
       react(),
       compressed(),
       proxied(),
