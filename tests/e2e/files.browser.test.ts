@@ -49,13 +49,13 @@ describe.skipIf(mustSkipBrowser("files"))("files on the page", () => {
   test("the search field finds a name as it is typed; Back returns to the results, and Esc leaves them", async () => {
     const { page } = visitor;
     const field = page.getByRole("searchbox");
-    const result = page.getByRole("list", { name: "Results" }).getByRole("link");
+    const result = page.getByRole("grid", { name: "Results" }).getByRole("rowheader");
     await rowOf(page, "notes.md").click();
     await page.keyboard.press("/");
     await page.locator("#search:focus").waitFor();
     await page.keyboard.type("VÉR.ts ser");
     await page.waitForURL(/ser$/);
-    await page.locator("#found[aria-busy=false]").waitFor();
+    await page.locator("[role=grid][aria-busy=false]").waitFor();
     await expect.poll(() => result.allInnerTexts()).toEqual([expect.stringContaining("server.ts")]);
     await page.keyboard.press("ArrowDown");
     await page.keyboard.press("Enter");
@@ -73,14 +73,37 @@ describe.skipIf(mustSkipBrowser("files"))("files on the page", () => {
   test("the menu of a search result downloads it, and leads to its folder", async () => {
     const { page } = visitor;
     await page.getByRole("searchbox").fill("server.ts");
-    const results = page.getByRole("list", { name: "Results" });
-    await results.getByRole("link").click({ button: "right" });
+    const results = page.getByRole("grid", { name: "Results" });
+    await results.getByRole("rowheader").click({ button: "right" });
     const downloading = page.waitForEvent("download");
     await page.getByRole("menuitem", { name: "Download" }).click();
     expect((await downloading).suggestedFilename()).toBe("server.ts");
-    await results.getByRole("button", { name: "Actions on server.ts" }).click();
+    await results.getByRole("button", { name: "Actions for server.ts" }).click();
     await page.getByRole("menuitem", { name: "Go to its folder" }).click();
+    await results.waitFor({ state: "detached" });
     await rowOf(page, "server.ts").waitFor();
+  });
+
+  test("results are sorted, trashed and restored with the same keys and buttons as a folder's entries", async () => {
+    const { page } = visitor;
+    const names = () => page.locator("[role=row] [data-part=name]").allInnerTexts();
+    const photos = ["IMG_2231.jpg", "IMG_2232.jpg"];
+    await page.getByRole("searchbox").fill("IMG_223");
+    await page.locator("[role=grid][aria-busy=false]").getByRole("button", { name: "Name" }).click();
+    await expect.poll(names).toEqual(photos);
+    await page.getByRole("button", { name: "Name", exact: true }).click();
+    await expect.poll(names).toEqual(photos.toReversed());
+    await rowOf(page, "IMG_2231.jpg").click();
+    await page.keyboard.press("Control+a");
+    await page.keyboard.press("Delete");
+    await page.getByText("No name matches").waitFor();
+    await page.getByRole("link", { name: "Trash" }).click();
+    await rowOf(page, "IMG_2231.jpg").getByText("from My files").click();
+    await rowOf(page, "IMG_2232.jpg").click({ modifiers: ["Control"] });
+    await page.getByRole("toolbar").getByRole("button", { name: "Restore" }).click();
+    await expect.poll(names).not.toEqual(expect.arrayContaining([expect.stringContaining("IMG_223")]));
+    await page.getByRole("link", { name: "Holdfast" }).click();
+    for (const name of photos) await rowOf(page, name).waitFor();
   });
 
   test("an existing folder name is reported in the dialog", async () => {

@@ -117,7 +117,7 @@ describe.skipIf(mustSkipBrowser("kinds"))("each kind of file is shown", () => {
   test("the storage page lists large files, and axe finds nothing in it", async () => {
     await client.put("large.txt", Buffer.alloc(100_000, "x"), { conflict: "replace" });
     await page.goto("/storage");
-    await page.getByRole("link", { name: "large.txt" }).waitFor(limits);
+    await page.getByRole("rowheader", { name: "large.txt" }).waitFor(limits);
     await page.getByText("Files below 64 KiB are not listed.").waitFor();
     expect(await axeFindings(page)).toEqual([]);
   });

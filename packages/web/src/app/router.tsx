@@ -24,6 +24,9 @@ const inside = createRoute({
   id: "inside",
   component: Shell,
   errorComponent: StartFailure,
+  // `?preview=ID` shows that file over any list.
+  validateSearch: (search: Record<string, unknown>): { readonly preview?: number } =>
+    Number.isSafeInteger(search["preview"]) ? { preview: Number(search["preview"]) } : {},
   beforeLoad: async ({ location }) => {
     try {
       await loadSession();
@@ -34,15 +37,11 @@ const inside = createRoute({
   },
 });
 
-/** `?preview=ID` shows that file over the list. */
-const validateSearch = (search: Record<string, unknown>): { readonly preview?: number } =>
-  Number.isSafeInteger(search["preview"]) ? { preview: Number(search["preview"]) } : {};
-const home = createRoute({ getParentRoute: () => inside, path: "/", component: HomeView, validateSearch });
+const home = createRoute({ getParentRoute: () => inside, path: "/", component: HomeView });
 const folder = createRoute({
   getParentRoute: () => inside,
   path: "/f/$folderId",
   component: FolderView,
-  validateSearch,
 });
 const trash = createRoute({
   getParentRoute: () => inside,

@@ -1,36 +1,37 @@
 import { formatBytes } from "@holdfast/base";
-import { ArrowDownUp, ClipboardPaste, Download, FolderInput, PencilLine, Trash2, X } from "lucide-react";
+import { ArrowDownUp, ClipboardPaste, X } from "lucide-react";
 import type { MouseEvent, ReactNode } from "react";
 import { formatCount, formatItems } from "../../lib/format.ts";
 import { IconButton } from "../../ui/button.tsx";
-import { openDialog, openMenu } from "../../ui/overlay-store.ts";
+import { openMenu } from "../../ui/overlay-store.ts";
 import styles from "./action-row.module.css";
 import { clearClipboard, paste, useClipboard } from "./clipboard.ts";
-import { downloadEntries } from "./download.ts";
+import { orderWord } from "./column-headers.tsx";
 import { useDrive } from "./drive-store.ts";
-import { orderAfterClick, type EntryOrder } from "./model/entry-order.ts";
-import { clear, selectedCount, type Selection } from "./model/selection.ts";
-import { trashEntries } from "./operations.ts";
-import { withSelected } from "./selected-ids.ts";
-import { changeSelection, startRename, useSelection } from "./selection-store.ts";
-import { changeView, useFolderView } from "./view-store.ts";
+import { orderAfterClick } from "./model/entry-order.ts";
+import { clear, selectedCount } from "./model/selection.ts";
+import type { List, RowSource } from "./row-source.ts";
+import { actionsFor, withSelected } from "./selected-entries.ts";
+import { changeSelection, useSelection } from "./selection-store.ts";
+import { useView } from "./view-store.ts";
 
 /** Shows the number of items, or the actions for the selected ones. */
-export function ActionRow({ folderId }: { readonly folderId: number }): ReactNode {
-  const total = useDrive((state) => state.folders.get(folderId)?.totalCount);
-  const count = useSelection((state) => selectedCount(state.selection, total ?? 0));
+export function ActionRow({ list }: { readonly list: List }): ReactNode {
+  const { source } = list;
+  const total = source.rows.count ?? 0;
+  const count = useSelection((state) => selectedCount(state.selection, total));
   return (
     <>
       <p className="visually-hidden" role="status">
         {count > 0 ? `${formatCount(count)} selected` : ""}
       </p>
       {count > 0 ? (
-        <SelectionBar folderId={folderId} count={count} />
+        <SelectionBar list={list} count={count} />
       ) : (
         <div className={styles["row"]}>
-          <p className={styles["count"]}>{total === undefined || total === 0 ? "" : formatItems(total, "item")}</p>
-          <PasteButtons folderId={folderId} />
-          {total !== undefined && total > 1 && <OrderButton folderId={folderId} />}
+          <p className={styles["count"]}>{source.summary}</p>
+          {source.folderId !== undefined && <PasteButtons folderId={source.folderId} />}
+          {total > 1 && <OrderButton source={source} />}
         </div>
       )}
     </>
@@ -53,20 +54,21 @@ function PasteButtons({ folderId }: { readonly folderId: number }): ReactNode {
   );
 }
 
-const orderWords = { name: "Name", modified: "Modified", size: "Size", kind: "Kind" } as const;
+const orders = ["name", "modified", "size", "kind"] as const;
 
 /** Sort menu for views without column headers. */
-function OrderButton({ folderId }: { readonly folderId: number }): ReactNode {
-  const { order, layout } = useFolderView(folderId);
+function OrderButton({ source }: { readonly source: RowSource }): ReactNode {
+  const { order, sortBy } = source;
+  const { layout } = useView(source.viewKey);
   const open = (event: MouseEvent<HTMLButtonElement>) =>
     openMenu({
       label: "Sort by",
       anchor: event.currentTarget,
       align: "end",
-      items: (Object.keys(orderWords) as EntryOrder["by"][]).map((by) => ({
-        label: orderWords[by],
-        ...(by === order.by ? { shortcut: order.isDescending ? "↓" : "↑" } : {}),
-        onSelect: () => changeView(folderId, { order: orderAfterClick(order, by) }),
+      items: orders.map((by) => ({
+        label: orderWord(source, by),
+        ...(by === order?.by ? { shortcut: order.isDescending ? "↓" : "↑" } : {}),
+        onSelect: () => sortBy(orderAfterClick(order, by)),
       })),
     });
   return (
@@ -78,16 +80,18 @@ function OrderButton({ folderId }: { readonly folderId: number }): ReactNode {
       onClick={open}
     >
       <ArrowDownUp size={14} aria-hidden />
-      {orderWords[order.by]}
+      {order === undefined ? "Sort" : orderWord(source, order.by)}
     </button>
   );
 }
 
-function SelectionBar({ folderId, count }: { readonly folderId: number; readonly count: number }): ReactNode {
+function SelectionBar({ list, count }: { readonly list: List; readonly count: number }): ReactNode {
+  const { source } = list;
   const selection = useSelection((state) => state.selection);
-  const sizeBytes = useDrive((state) => selectedBytes(selection, state.entries));
-  const withIds = (order: (ids: readonly number[]) => void) => () => void withSelected(folderId, selection, order);
-  const isSingle = count === 1 && selection.mode === "some";
+  const ids = selection.mode === "some" ? [...selection.ids] : [];
+  const sizeBytes = useDrive(({ entries }) =>
+    ids.reduce((sum, id) => sum + (source.infoOf?.(id)?.sizeBytes ?? entries.get(id)?.sizeBytes ?? 0), 0),
+  );
   return (
     <div className={styles["bar"]} role="toolbar" aria-label="Selected items">
       <IconButton label="Clear the selection" shortcut="Esc" onClick={() => changeSelection(clear)}>
@@ -95,45 +99,21 @@ function SelectionBar({ folderId, count }: { readonly folderId: number; readonly
       </IconButton>
       <span className={styles["selected"]}>{formatCount(count)} selected</span>
       <span className={styles["bytes"]}>{sizeBytes === 0 ? "" : formatBytes(sizeBytes)}</span>
-      <BarButton label="Download" icon={Download} onClick={withIds((ids) => void downloadEntries(ids))} />
-      {isSingle && <BarButton label="Rename" icon={PencilLine} onClick={withIds(([id]) => startRename(id))} />}
-      <BarButton
-        label="Move to…"
-        icon={FolderInput}
-        onClick={withIds((ids) => openDialog({ kind: "move", ids, fromId: folderId }))}
-      />
-      <BarButton
-        label="Move to the trash"
-        word="Trash"
-        icon={Trash2}
-        onClick={withIds((ids) => void trashEntries(ids))}
-      />
+      {actionsFor(source, ids).map(
+        ({ label, barWord, icon: Icon, run }) =>
+          barWord !== undefined && (
+            <button
+              key={label}
+              type="button"
+              className={styles["action"]}
+              aria-label={label}
+              onClick={() => void withSelected(source, (selected) => run(selected, list, "pointer"))}
+            >
+              <Icon size={18} strokeWidth={1.75} aria-hidden />
+              <span>{barWord}</span>
+            </button>
+          ),
+      )}
     </div>
   );
-}
-
-function BarButton({
-  label,
-  word = label,
-  icon: Icon,
-  onClick,
-}: {
-  readonly label: string;
-  readonly word?: string;
-  readonly icon: typeof Download;
-  readonly onClick: () => void;
-}): ReactNode {
-  return (
-    <button type="button" className={styles["action"]} aria-label={label} onClick={onClick}>
-      <Icon size={18} strokeWidth={1.75} aria-hidden />
-      <span>{word}</span>
-    </button>
-  );
-}
-
-function selectedBytes(selection: Selection, entries: ReadonlyMap<number, { readonly sizeBytes: number }>): number {
-  if (selection.mode === "all") return 0;
-  let sizeBytes = 0;
-  for (const id of selection.ids) sizeBytes += entries.get(id)?.sizeBytes ?? 0;
-  return sizeBytes;
 }

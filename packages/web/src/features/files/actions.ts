@@ -2,88 +2,108 @@ import {
   ClipboardPaste,
   Copy,
   CopyPlus,
-  History,
-  Scissors,
   Download,
   Eye,
   FolderInput,
+  FolderOpen,
+  FolderSearch,
+  History,
   Info,
   PencilLine,
+  Scissors,
   Trash2,
-  FolderOpen,
 } from "lucide-react";
-import type { MenuItem } from "../../ui/overlay-store.ts";
 import { openDialog } from "../../ui/overlay-store.ts";
 import { paste, putOnClipboard, useClipboard } from "./clipboard.ts";
 import { copyEntries } from "./copy-entries.ts";
-import { useDrive } from "./drive-store.ts";
 import { downloadEntries } from "./download.ts";
+import { useDrive } from "./drive-store.ts";
 import { clear } from "./model/selection.ts";
 import { trashEntries } from "./operations.ts";
+import type { EntryAction } from "./row-source.ts";
 import { changeSelection, startRename, toggleDetails, useSelection } from "./selection-store.ts";
 
-/** A selection would hide the button that pastes, and make the next tap select a folder instead of opening it. */
-function clipAndDeselect(ids: readonly number[], mode: "copy" | "cut"): void {
-  putOnClipboard(ids, mode);
-  changeSelection(clear);
+const parentOf = (id: number): number => useDrive.getState().entries.get(id)?.parentId ?? 0;
+
+const open = { label: "Open", shortcut: "Enter", run: ([id], list) => list.open(id) } satisfies Partial<EntryAction>;
+
+function clip(mode: "copy" | "cut"): EntryAction["run"] {
+  return (ids, _list, by) => {
+    putOnClipboard(ids, mode);
+    // A selection would hide the button that pastes, and make the next tap select a folder instead of opening it.
+    if (by === "pointer") changeSelection(clear);
+  };
 }
 
-/** The context menu of the selected entries. */
-export function menuForSelection(
-  ids: readonly number[],
-  context: { readonly folderId: number; readonly open: (id: number) => void },
-): MenuItem[] {
-  const { entries } = useDrive.getState();
-  const single = ids.length === 1 ? entries.get(ids[0] ?? 0) : undefined;
-  const items: MenuItem[] = [];
-  if (single !== undefined)
-    items.push({
-      label: "Open",
-      icon: single.kind === "folder" ? FolderOpen : Eye,
-      shortcut: "Enter",
-      onSelect: () => context.open(single.id),
-    });
-  items.push({ label: "Download", icon: Download, onSelect: () => void downloadEntries(ids) });
-  if (single !== undefined)
-    items.push({ label: "Rename", icon: PencilLine, shortcut: "F2", onSelect: () => startRename(single.id) });
-  items.push({
-    label: "Move to…",
-    icon: FolderInput,
-    onSelect: () => openDialog({ kind: "move", ids, fromId: context.folderId }),
-  });
-  items.push(
-    {
-      label: "Cut",
-      icon: Scissors,
-      shortcut: "Ctrl+X",
-      startsGroup: true,
-      onSelect: () => clipAndDeselect(ids, "cut"),
-    },
-    { label: "Copy", icon: Copy, shortcut: "Ctrl+C", onSelect: () => clipAndDeselect(ids, "copy") },
-    { label: "Duplicate", icon: CopyPlus, shortcut: "Ctrl+D", onSelect: () => void copyEntries(ids, context.folderId) },
-  );
-  if (single?.kind === "folder" && useClipboard.getState().ids.size > 0)
-    items.push({ label: "Paste into this folder", icon: ClipboardPaste, onSelect: () => void paste(single.id) });
-  items.push({
-    label: useSelection.getState().isDetailsOpen ? "Hide details" : "Show details",
+function details(label: string, isOpen: boolean): EntryAction {
+  return {
+    label,
     icon: Info,
     shortcut: "Alt+Enter",
     startsGroup: true,
-    onSelect: toggleDetails,
-  });
-  if (single?.kind === "file")
-    items.push({
-      label: "Versions…",
-      icon: History,
-      onSelect: () => openDialog({ kind: "versions", entryId: single.id }),
-    });
-  items.push({
+    appliesTo: (_single, source) => source.isEmbedded !== true && useSelection.getState().isDetailsOpen === isOpen,
+    run: toggleDetails,
+  };
+}
+
+/** The actions for entries outside the trash, in the order of the menu. */
+export const entryActions: readonly EntryAction[] = [
+  { ...open, icon: Eye, appliesTo: (single) => single?.kind === "file" },
+  { ...open, icon: FolderOpen, appliesTo: (single) => single?.kind === "folder" },
+  {
+    label: "Go to its folder",
+    icon: FolderSearch,
+    appliesTo: (single, source) => single !== undefined && source.folderId === undefined,
+    run: ([id], list) => list.openFolder(parentOf(id)),
+  },
+  { label: "Download", icon: Download, barWord: "Download", run: downloadEntries },
+  {
+    label: "Rename",
+    icon: PencilLine,
+    shortcut: "F2",
+    barWord: "Rename",
+    appliesTo: (single) => single !== undefined,
+    run: ([id]) => startRename(id),
+  },
+  {
+    label: "Move to…",
+    icon: FolderInput,
+    barWord: "Move to…",
+    run: (ids) => {
+      const fromId = parentOf(ids[0]);
+      openDialog({ kind: "move", ids, fromId: ids.every((id) => parentOf(id) === fromId) ? fromId : 0 });
+    },
+  },
+  { label: "Cut", icon: Scissors, shortcut: "Ctrl+X", startsGroup: true, run: clip("cut") },
+  { label: "Copy", icon: Copy, shortcut: "Ctrl+C", run: clip("copy") },
+  {
+    label: "Duplicate",
+    icon: CopyPlus,
+    shortcut: "Ctrl+D",
+    appliesTo: (single, source) => single !== undefined || source.folderId !== undefined,
+    run: (ids) => copyEntries(ids, parentOf(ids[0])),
+  },
+  {
+    label: "Paste into this folder",
+    icon: ClipboardPaste,
+    appliesTo: (single) => single?.kind === "folder" && useClipboard.getState().ids.size > 0,
+    run: ([id]) => paste(id),
+  },
+  details("Show details", false),
+  details("Hide details", true),
+  {
+    label: "Versions…",
+    icon: History,
+    appliesTo: (single) => single?.kind === "file",
+    run: ([entryId]) => openDialog({ kind: "versions", entryId }),
+  },
+  {
     label: "Move to the trash",
     icon: Trash2,
     shortcut: "Del",
+    barWord: "Trash",
     startsGroup: true,
     isDangerous: true,
-    onSelect: () => void trashEntries(ids),
-  });
-  return items;
-}
+    run: trashEntries,
+  },
+];

@@ -2,36 +2,32 @@ import { ArrowDown, ArrowUp } from "lucide-react";
 import type { ReactNode } from "react";
 import styles from "./file-grid.module.css";
 import { orderAfterClick, type EntryOrder } from "./model/entry-order.ts";
-import { changeView } from "./view-store.ts";
+import type { RowSource } from "./row-source.ts";
 
-const columns = [
-  ["name", "Name"],
-  ["modified", "Modified"],
-  ["size", "Size"],
-] as const;
+const columns = ["name", "modified", "size"] as const;
+
+/** What a list calls an order and its column. */
+export function orderWord({ dateTitle = "Modified" }: RowSource, by: EntryOrder["by"]): string {
+  return { name: "Name", modified: dateTitle, size: "Size", kind: "Kind" }[by];
+}
 
 /** Column names; a click sorts by that column. */
-export function ColumnHeaders({
-  folderId,
-  order,
-}: {
-  readonly folderId: number;
-  readonly order: EntryOrder;
-}): ReactNode {
-  const Arrow = order.isDescending ? ArrowDown : ArrowUp;
+export function ColumnHeaders({ source }: { readonly source: RowSource }): ReactNode {
+  const { order, sortBy } = source;
+  const Arrow = order?.isDescending === true ? ArrowDown : ArrowUp;
   return (
     <div role="rowgroup" className={styles["head"]}>
       <div role="row" aria-rowindex={1} className={styles["headRow"]}>
-        {columns.map(([by, label]) => (
+        {columns.map((by) => (
           <div
             key={by}
             role="columnheader"
             data-column={by}
-            {...(order.by === by ? { "aria-sort": order.isDescending ? "descending" : "ascending" } : {})}
+            {...(order?.by === by ? { "aria-sort": order.isDescending ? "descending" : "ascending" } : {})}
           >
-            <button type="button" onClick={() => changeView(folderId, { order: orderAfterClick(order, by) })}>
-              {label}
-              {order.by === by && <Arrow size={14} aria-hidden />}
+            <button type="button" onClick={() => sortBy(orderAfterClick(order, by))}>
+              {orderWord(source, by)}
+              {order?.by === by && <Arrow size={14} aria-hidden />}
             </button>
           </div>
         ))}

@@ -7,7 +7,7 @@ import { drive } from "../../lib/rpc.ts";
 import { after, delay } from "../../lib/time.ts";
 import { closeToast, rewordToast, showToast } from "../../ui/toast-store.ts";
 import { folderName } from "./drag.ts";
-import { useDrive } from "./drive-store.ts";
+import { entriesOf } from "./drive-store.ts";
 import type { DriveEntry } from "./model/entry.ts";
 import { adopt, trashEntries } from "./operations.ts";
 import { carryOut, told } from "./order.ts";
@@ -17,7 +17,7 @@ const pollMs = 400;
 
 /** Copies entries into a folder. If a name exists there, the copy gets a number. Stop and undo trash the copies. */
 export async function copyEntries(ids: readonly number[], targetId: number): Promise<void> {
-  const sources = ids.flatMap((id) => useDrive.getState().entries.get(id) ?? []);
+  const sources = entriesOf(ids);
   const copyIds: number[] = [];
   const copied: DriveEntry[] = [];
   const stop = new AbortController();

@@ -14,13 +14,15 @@ import { kindName } from "../../lib/file-kind.ts";
 import { selectedCount } from "./model/selection.ts";
 import { downloadEntries } from "./download.ts";
 import { Picture } from "./picture.tsx";
+import type { RowSource } from "./row-source.ts";
 import { toggleDetails, useSelection } from "./selection-store.ts";
 import { unreadableTexts } from "../../ui/unreadable-badge.tsx";
 
 /** Details of the selected entry, or of the folder if nothing is selected. */
-export function DetailsPanel({ folderId }: { readonly folderId: number }): ReactNode {
+export function DetailsPanel({ source }: { readonly source: RowSource }): ReactNode {
+  const { folderId } = source;
   const selection = useSelection((state) => state.selection);
-  const total = useDrive((state) => state.folders.get(folderId)?.totalCount ?? 0);
+  const total = source.rows.count ?? 0;
   const count = selectedCount(selection, total);
   const shownId = count === 0 ? folderId : count === 1 && selection.mode === "some" ? [...selection.ids][0] : undefined;
   const entry = useDrive((state) => (shownId === undefined ? undefined : state.entries.get(shownId)));
@@ -37,7 +39,11 @@ export function DetailsPanel({ folderId }: { readonly folderId: number }): React
       {entry === undefined ? (
         <ManySelected count={count} />
       ) : (
-        <EntryDetails entry={entry} total={entry.id === folderId ? total : undefined} />
+        <EntryDetails
+          entry={entry}
+          total={entry.id === folderId ? total : undefined}
+          note={source.infoOf?.(entry.id)?.note}
+        />
       )}
     </aside>
   );
@@ -45,6 +51,7 @@ export function DetailsPanel({ folderId }: { readonly folderId: number }): React
 
 function ManySelected({ count }: { readonly count: number }): ReactNode {
   const selection = useSelection((state) => state.selection);
+  if (count === 0) return <p className={`${styles["body"]} ${styles["muted"]}`}>Select an item to see its details.</p>;
   const { entries } = useDrive.getState();
   const sizeBytes =
     selection.mode === "all"
@@ -58,12 +65,22 @@ function ManySelected({ count }: { readonly count: number }): ReactNode {
   );
 }
 
-function EntryDetails({ entry, total }: { readonly entry: DriveEntry; readonly total: number | undefined }): ReactNode {
+interface EntryDetailsProps {
+  readonly entry: DriveEntry;
+  /** The number of rows, if this is the folder that the list shows. */
+  readonly total: number | undefined;
+  /** Where it is, in the words of a listing. */
+  readonly note: string | undefined;
+}
+
+function EntryDetails({ entry, total, note }: EntryDetailsProps): ReactNode {
+  const isInTrash = entry.trashedAtMs > 0;
   const facts: [string, ReactNode][] = [];
   const unreadable = entry.unreadable && unreadableTexts[entry.unreadable];
   if (unreadable !== undefined) facts.push([unreadable.label, unreadable.advice]);
   if (entry.kind === "file") facts.push(["Size", `${formatCount(entry.sizeBytes)} bytes`]);
-  if (entry.parentId !== 0) facts.push(["In", folderName(entry.parentId)]);
+  if (isInTrash) facts.push(["Deleted", `${formatMoment(entry.trashedAtMs)}, ${note ?? ""}`]);
+  else if (entry.parentId !== 0) facts.push(["In", note ?? folderName(entry.parentId)]);
   facts.push(["Modified", formatMoment(entry.modifiedAtMs)], ["Arrived", formatMoment(entry.arrivedAtMs)]);
   if (entry.sha256 !== "") facts.push(["SHA-256", <Hash key="hash" text={entry.sha256} />]);
   return (
@@ -77,13 +94,13 @@ function EntryDetails({ entry, total }: { readonly entry: DriveEntry; readonly t
           ? formatItems(total ?? entry.childCount, "item")
           : `${formatBytes(entry.sizeBytes)} · ${kindName(entry)}`}
       </p>
-      {entry.parentId !== 0 && (
+      {entry.parentId !== 0 && !isInTrash && (
         <Button className={styles["download"] ?? ""} onClick={() => void downloadEntries([entry.id])}>
           <Download size={18} strokeWidth={1.75} />
           Download
         </Button>
       )}
-      {entry.kind === "file" && (
+      {entry.kind === "file" && !isInTrash && (
         <Button
           className={styles["versions"] ?? ""}
           onClick={() => openDialog({ kind: "versions", entryId: entry.id })}

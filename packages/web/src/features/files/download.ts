@@ -4,13 +4,12 @@ import { explainFailure } from "../../lib/failure.ts";
 import { drive } from "../../lib/rpc.ts";
 import { showToast } from "../../ui/toast-store.ts";
 import { unreadableTexts } from "../../ui/unreadable-badge.tsx";
-import { useDrive } from "./drive-store.ts";
+import { entriesOf } from "./drive-store.ts";
 import type { DriveEntry } from "./model/entry.ts";
 
 /** Downloads a single file directly, and folders or several entries as a zip. The browser shows the progress. */
 export async function downloadEntries(ids: readonly number[]): Promise<void> {
-  const { entries } = useDrive.getState();
-  const [single, ...others] = ids.flatMap((id) => entries.get(id) ?? []);
+  const [single, ...others] = entriesOf(ids);
   try {
     if (single?.kind === "file" && others.length === 0) return await downloadFile(single);
     const { prepareArchive } = await import("./archive.ts");

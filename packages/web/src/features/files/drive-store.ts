@@ -21,8 +21,8 @@ interface DriveState {
   readonly liveIndex: number;
   /** Ids of entries that somebody else has just changed; they are highlighted for a moment. */
   readonly fresh: ReadonlySet<number>;
-  /** Increases with every change of the trash. */
-  readonly trashTick: number;
+  /** Increases with changes on the server, after which listings are loaded again. */
+  readonly changeCount: number;
 }
 
 function initialState(): DriveState {
@@ -35,7 +35,7 @@ function initialState(): DriveState {
     connection: "connecting",
     liveIndex: 0,
     fresh: new Set(),
-    trashTick: 0,
+    changeCount: 0,
   };
 }
 
@@ -44,6 +44,12 @@ export const useDrive = create<DriveState>(initialState);
 
 export function resetDrive(): void {
   useDrive.setState(initialState());
+}
+
+/** The known ones of these entries. */
+export function entriesOf(ids: readonly number[]): DriveEntry[] {
+  const { entries } = useDrive.getState();
+  return ids.flatMap((id) => entries.get(id) ?? []);
 }
 
 export function folderPages(folderId: number): FolderPages {

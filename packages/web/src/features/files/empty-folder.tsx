@@ -12,21 +12,17 @@ export function EmptyFolder({
 }): ReactNode {
   const target = { parentId: folderId, folderName };
   return (
-    <div role="row">
-      <div role="gridcell">
-        <EmptyNote
-          isDropPlace
-          title="Nothing here yet"
-          text="Drop files or folders anywhere on this sheet, or choose them."
-        >
-          <Button look="primary" size="large" onClick={() => chooseFiles(target, "files")}>
-            Upload files
-          </Button>
-          <Button size="large" onClick={() => chooseFiles(target, "folder")}>
-            Upload a folder
-          </Button>
-        </EmptyNote>
-      </div>
-    </div>
+    <EmptyNote
+      isDropPlace
+      title="Nothing here yet"
+      text="Drop files or folders anywhere on this sheet, or choose them."
+    >
+      <Button look="primary" size="large" onClick={() => chooseFiles(target, "files")}>
+        Upload files
+      </Button>
+      <Button size="large" onClick={() => chooseFiles(target, "folder")}>
+        Upload a folder
+      </Button>
+    </EmptyNote>
   );
 }

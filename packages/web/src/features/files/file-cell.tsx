@@ -1,12 +1,11 @@
-import { formatBytes } from "@holdfast/base";
 import { Check } from "lucide-react";
 import { memo, useState, type ReactNode } from "react";
-import { formatContents, formatWhen } from "../../lib/format.ts";
+import { formatWhen } from "../../lib/format.ts";
 import { useNow } from "../../ui/use-now.ts";
 import { useIsCut } from "./clipboard.ts";
 import { useDrive } from "./drive-store.ts";
 import styles from "./file-cell.module.css";
-import { MoreButton, type GridItem } from "./file-row.tsx";
+import { MoreButton, sizeText, type GridItem } from "./file-row.tsx";
 import { FolderPicture } from "./folder-picture.tsx";
 import type { DriveEntry } from "./model/entry.ts";
 import { RenameField } from "./rename-field.tsx";
@@ -18,6 +17,7 @@ import { UnreadableBadge } from "../../ui/unreadable-badge.tsx";
 export const FileCell = memo(function FileCell({
   id,
   row,
+  info,
   column,
   isSelected,
   isTabStop,
@@ -55,7 +55,8 @@ export const FileCell = memo(function FileCell({
       {...shared}
       aria-selected={isSelected}
       data-name={entry.name}
-      draggable={!isRenaming}
+      title={info?.note}
+      draggable={!isRenaming && entry.trashedAtMs === 0}
       onPointerEnter={reach}
       onFocus={reach}
     >
@@ -75,19 +76,18 @@ export const FileCell = memo(function FileCell({
         )}
         {isReached && <MoreButton name={entry.name} />}
       </div>
-      <Facts entry={entry} />
+      <Facts entry={entry} info={info} />
     </div>
   );
 });
 
-function Facts({ entry }: { readonly entry: DriveEntry }): ReactNode {
+function Facts({ entry, info }: Pick<GridItem, "info"> & { readonly entry: DriveEntry }): ReactNode {
   const nowMs = useNow();
   return (
     <div className={styles["facts"]}>
       <UnreadableBadge reason={entry.unreadable} />
-      {entry.kind === "folder"
-        ? formatContents(entry.childCount)
-        : `${formatBytes(entry.sizeBytes)} · ${formatWhen(entry.modifiedAtMs, nowMs)}`}
+      {sizeText(entry, info)}
+      {entry.kind === "file" && ` · ${formatWhen(info?.atMs ?? entry.modifiedAtMs, nowMs)}`}
     </div>
   );
 }

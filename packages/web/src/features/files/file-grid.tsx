@@ -5,42 +5,32 @@ import { ColumnHeaders } from "./column-headers.tsx";
 import { useDrive } from "./drive-store.ts";
 import styles from "./file-grid.module.css";
 import { FileRow } from "./file-row.tsx";
-import { ensureRows } from "./load-folder.ts";
 import { cellLayout, listLayout } from "./model/grid-layout.ts";
-import type { Rows } from "./model/rows.ts";
 import { isSelected, withoutVanished } from "./model/selection.ts";
-import { rowsOf, useRows } from "./rows.ts";
+import type { List, RowSource } from "./row-source.ts";
 import { changeSelection, useSelection } from "./selection-store.ts";
 import { useElementWidth } from "./use-element-width.ts";
 import { useGridKeyboard } from "./use-grid-keyboard.ts";
 import { useGridPointer } from "./use-grid-pointer.ts";
-import { useFolderView } from "./view-store.ts";
+import { useView } from "./view-store.ts";
 
 const FileCell = lazy(() => import("./file-cell.tsx").then((module) => ({ default: module.FileCell })));
-const EmptyFolder = lazy(() => import("./empty-folder.tsx").then((module) => ({ default: module.EmptyFolder })));
-
-interface FileGridProps {
-  readonly folderId: number;
-  readonly folderName: string;
-  readonly onOpen: (id: number) => void;
-  readonly onUp: () => void;
-}
 
 /**
- * Shows a folder as a list or as pictures. It is a virtual ARIA grid that only loads the visible pages, so it can show
- * very large folders.
+ * The rows of a list, as lines or as pictures. It is a virtual ARIA grid that only draws and asks for the visible rows, so
+ * it can show very large folders.
  */
-export function FileGrid({ folderId, folderName, onOpen, onUp }: FileGridProps): ReactNode {
-  const view = useFolderView(folderId);
-  const rows = useRows(folderId, view.order);
-  const folder = useDrive((state) => state.folders.get(folderId));
-  const connection = useDrive((state) => state.connection);
+export function FileGrid({ list }: { readonly list: List }): ReactNode {
+  const { source } = list;
+  const { rows, onVisible, actions } = source;
+  const { layout } = useView(source.viewKey);
+  const hasNotes = source.infoOf !== undefined;
   const selection = useSelection((state) => state.selection);
   const isNarrow = useMedia("(max-width: 639px)");
   const scroller = useRef<HTMLDivElement>(null);
   const width = useElementWidth(scroller);
   const { columns, lineHeightPx } =
-    view.layout === "list" ? listLayout(isNarrow) : cellLayout(width, isNarrow ? "phone" : "wide");
+    layout === "list" ? listLayout(isNarrow, hasNotes) : cellLayout(width, isNarrow ? "phone" : "wide");
   const count = rows.count ?? 0;
   const lines = Math.ceil(count / columns);
   const focusRow = selection.focusId === undefined ? -1 : (rows.rowOf(selection.focusId) ?? -1);
@@ -49,35 +39,34 @@ export function FileGrid({ folderId, folderName, onOpen, onUp }: FileGridProps):
   const { first, last, drawn, showLine } = useVisibleLines(scroller, {
     count: lines,
     lineHeightPx,
-    spare: view.layout === "list" ? 8 : 2,
+    spare: layout === "list" ? 8 : 2,
     pinned: tabLine,
   });
-  useEffect(
-    () => ensureRows(folderId, first * columns - 20, (last + 1) * columns + 20),
-    [folderId, folder, first, last, columns, connection],
-  );
-  useVanishedRows(folderId, focusRow);
+  useEffect(() => onVisible(first * columns - 20, (last + 1) * columns + 20), [onVisible, first, last, columns]);
+  useVanishedRows(source, focusRow);
   const focusAfterRender = useFocusFollowing(scroller, tabRow, selection.focusId);
   const goToRow = (row: number) => {
     showLine(Math.floor(row / columns));
+    // An embedded list does not scroll; the page around it does.
+    if (source.isEmbedded === true)
+      scroller.current?.querySelector(`[data-row="${row}"]`)?.scrollIntoView({ block: "nearest" });
     focusAfterRender();
   };
   const onKeyDown = useGridKeyboard({
-    folderId,
+    list,
     count,
     focusRow,
     columns,
     goToRow,
-    onOpen,
-    onUp,
     pageRows: Math.max(1, last - first - 1) * columns,
   });
-  const { dropRow, handlers } = useGridPointer({ folderId, rows, onOpen });
+  const { dropRow, handlers } = useGridPointer(list);
   const itemAt = (row: number) => {
     const id = rows.idAt(row);
     return {
       id,
       row,
+      info: id === undefined ? undefined : source.infoOf?.(id),
       isSelected: id !== undefined && isSelected(selection, id),
       isTabStop: row === tabRow,
       isDropTarget: dropRow === row,
@@ -86,20 +75,25 @@ export function FileGrid({ folderId, folderName, onOpen, onUp }: FileGridProps):
 
   return (
     <div
-      className={styles["grid"]}
+      className={[
+        styles["grid"],
+        hasNotes ? styles["noted"] : "",
+        actions.some(({ rowLabel }) => rowLabel) ? styles["withButtons"] : "",
+      ].join(" ")}
       role="grid"
-      aria-label={folderName}
+      aria-label={source.label}
+      aria-busy={source.isOutdated}
       aria-multiselectable
-      aria-rowcount={lines + (view.layout === "list" ? 1 : 0)}
-      aria-colcount={view.layout === "list" ? 3 : columns}
+      aria-rowcount={lines + (layout === "list" ? 1 : 0)}
+      aria-colcount={layout === "list" ? 3 : columns}
       onKeyDown={onKeyDown}
     >
-      {view.layout === "list" && count > 0 && <ColumnHeaders folderId={folderId} order={view.order} />}
+      {layout === "list" && count > 0 && <ColumnHeaders source={source} />}
       <div
         ref={scroller}
         className={[
           styles["scroller"],
-          view.layout === "grid" ? styles["pictures"] : "",
+          layout === "grid" ? styles["pictures"] : "",
           dropRow === "folder" ? styles["dropHere"] : "",
         ].join(" ")}
         role="rowgroup"
@@ -107,9 +101,14 @@ export function FileGrid({ folderId, folderName, onOpen, onUp }: FileGridProps):
         data-testid="rows"
       >
         <div className={styles["canvas"]} style={{ height: lines * lineHeightPx }} role="presentation">
-          {view.layout === "list"
+          {layout === "list"
             ? drawn.map((row) => (
-                <FileRow key={rows.idAt(row) ?? `row ${row}`} top={row * lineHeightPx} {...itemAt(row)} />
+                <FileRow
+                  key={rows.idAt(row) ?? `row ${row}`}
+                  top={row * lineHeightPx}
+                  actions={actions}
+                  {...itemAt(row)}
+                />
               ))
             : drawn.map((line) => (
                 <div
@@ -133,39 +132,35 @@ export function FileGrid({ folderId, folderName, onOpen, onUp }: FileGridProps):
               ))}
         </div>
         <Suspense fallback={null}>
-          {rows.count === 0 && <EmptyFolder folderId={folderId} folderName={folderName} />}
+          {rows.count === 0 && (
+            <div role="row">
+              <div role="gridcell">{source.empty}</div>
+            </div>
+          )}
         </Suspense>
       </div>
     </div>
   );
 }
 
-/** Removes deleted entries from the selection and moves the focus to the entry that took their place. */
-function useVanishedRows(folderId: number, focusRow: number): void {
+/** Removes entries that have left the list from the selection, and moves the focus to the entry that took their place. */
+function useVanishedRows(source: RowSource, focusRow: number): void {
   const lastRow = useRef(0);
   if (focusRow >= 0) lastRow.current = focusRow;
   const tick = useDrive((state) => state.tick);
+  const selectedIds = useSelection((state) => state.selection.ids);
   useEffect(() => {
-    const { entries } = useDrive.getState();
-    const rows = rowsOf(folderId);
-    const { selection } = useSelection.getState();
-    const watched = new Set([
-      ...(selection.mode === "some" ? selection.ids : []),
-      ...(selection.focusId === undefined ? [] : [selection.focusId]),
-    ]);
-    for (const id of watched) {
-      if (entries.get(id)?.parentId === folderId) continue;
-      changeSelection((known) => withoutVanished(known, id, nextKnownId(rows, lastRow.current)));
-    }
-  }, [tick, folderId]);
+    const { mode, ids, focusId } = useSelection.getState().selection;
+    for (const id of [...(mode === "some" ? ids : []), ...(focusId === undefined ? [] : [focusId])])
+      if (!source.has(id)) changeSelection((known) => withoutVanished(known, id, nextKnownId(source, lastRow.current)));
+  }, [tick, source.rows, selectedIds]);
 }
 
 /** Returns the entry at a row, or the nearest existing one before it. */
-function nextKnownId(rows: Rows, row: number): number | undefined {
-  const { entries } = useDrive.getState();
+function nextKnownId({ rows, has }: RowSource, row: number): number | undefined {
   for (let candidate = Math.min(row, (rows.count ?? 1) - 1); candidate >= 0; candidate--) {
     const id = rows.idAt(candidate);
-    if (id === undefined || entries.has(id)) return id;
+    if (id === undefined || has(id)) return id;
   }
   return undefined;
 }

@@ -1,13 +1,16 @@
 import { formatBytes } from "@holdfast/base";
 import { Check, Ellipsis } from "lucide-react";
 import { memo, type ReactNode } from "react";
+import { kindOf } from "../../lib/file-kind.ts";
 import { formatContents, formatMoment, formatWhen } from "../../lib/format.ts";
+import { kindColour } from "../../ui/type-tile.tsx";
 import { useNow } from "../../ui/use-now.ts";
 import { useIsCut } from "./clipboard.ts";
 import { useDrive } from "./drive-store.ts";
 import styles from "./file-grid.module.css";
 import type { DriveEntry } from "./model/entry.ts";
 import { RenameField } from "./rename-field.tsx";
+import type { EntryAction, RowInfo } from "./row-source.ts";
 import { useSelection } from "./selection-store.ts";
 import { SmallThumbnail } from "../../ui/thumbnail.tsx";
 import { UnreadableBadge } from "../../ui/unreadable-badge.tsx";
@@ -17,6 +20,7 @@ export interface GridItem {
   /** Undefined while its page is loading. */
   readonly id: number | undefined;
   readonly row: number;
+  readonly info: RowInfo | undefined;
   readonly isSelected: boolean;
   readonly isTabStop: boolean;
   readonly isDropTarget: boolean;
@@ -26,11 +30,13 @@ export interface GridItem {
 export const FileRow = memo(function FileRow({
   id,
   row,
+  info,
   top,
+  actions,
   isSelected,
   isTabStop,
   isDropTarget,
-}: GridItem & { readonly top: number }): ReactNode {
+}: GridItem & { readonly top: number; readonly actions: readonly EntryAction[] }): ReactNode {
   const entry = useDrive((state) => (id === undefined ? undefined : state.entries.get(id)));
   const isFresh = useDrive((state) => id !== undefined && state.fresh.has(id));
   const isCut = useIsCut(id);
@@ -54,7 +60,7 @@ export const FileRow = memo(function FileRow({
       style={style}
       data-row={row}
       data-name={entry.name}
-      draggable={!isRenaming}
+      draggable={!isRenaming && entry.trashedAtMs === 0}
     >
       <div role="rowheader" className={styles["name"]}>
         <span className={styles["mark"]} data-part="check" aria-hidden>
@@ -71,17 +77,51 @@ export const FileRow = memo(function FileRow({
           </span>
         )}
         <UnreadableBadge reason={entry.unreadable} />
+        {info !== undefined && !isRenaming && (
+          <small className={styles["note"]} title={info.note}>
+            {info.note}
+          </small>
+        )}
       </div>
-      <WhenCell entry={entry} />
+      <WhenCell entry={entry} atMs={info?.atMs ?? entry.modifiedAtMs} />
       <div role="gridcell" className={styles["size"]}>
-        {entry.kind === "folder" ? formatContents(entry.childCount) : formatBytes(entry.sizeBytes)}
+        {sizeText(entry, info)}
+        {info?.share !== undefined && <i style={{ width: `${info.share * 100}%`, ...kindColour(kindOf(entry)) }} />}
       </div>
       <div role="gridcell" className={styles["moreCell"]}>
-        <MoreButton name={entry.name} />
+        <RowButtons name={entry.name} actions={actions} />
       </div>
     </div>
   );
 });
+
+/** Of a folder, the number of its entries, unless the source knows its size. */
+export function sizeText(entry: DriveEntry, info: RowInfo | undefined): string {
+  if (entry.kind === "folder" && info?.sizeBytes === undefined) return formatContents(entry.childCount);
+  return formatBytes(info?.sizeBytes ?? entry.sizeBytes);
+}
+
+function RowButtons({ name, actions }: { readonly name: string; readonly actions: readonly EntryAction[] }): ReactNode {
+  const buttons = actions.flatMap(({ label, rowLabel, isDangerous, icon: Icon }) =>
+    rowLabel === undefined ? (
+      []
+    ) : (
+      <button
+        key={label}
+        type="button"
+        tabIndex={-1}
+        className={styles["more"]}
+        data-part={label}
+        data-tip={label}
+        aria-label={rowLabel(name)}
+      >
+        <Icon size={16} />
+        {isDangerous !== true && <span>{label}</span>}
+      </button>
+    ),
+  );
+  return buttons.length > 0 ? buttons : <MoreButton name={name} />;
+}
 
 /** The grid handles the click. */
 export function MoreButton({ name }: { readonly name: string }): ReactNode {
@@ -126,11 +166,11 @@ function PlaceholderRow({
   );
 }
 
-function WhenCell({ entry }: { readonly entry: DriveEntry }): ReactNode {
+function WhenCell({ entry, atMs }: { readonly entry: DriveEntry; readonly atMs: number }): ReactNode {
   const nowMs = useNow();
   return (
-    <div role="gridcell" className={styles["when"]} title={formatMoment(entry.modifiedAtMs)}>
-      {formatWhen(entry.modifiedAtMs, nowMs)}
+    <div role="gridcell" className={styles["when"]} title={formatMoment(atMs)}>
+      {formatWhen(atMs, nowMs)}
       {/* On phones the size is shown here, because there is no column for it. */}
       <small>{entry.kind === "folder" ? "" : ` · ${formatBytes(entry.sizeBytes)}`}</small>
     </div>

@@ -76,7 +76,7 @@ export function takeMessage(message: FeedMessage): void {
             ? withAllStale({ ...folder, changedAtIndex: message.index })
             : withFeedFrom(folder, message.index),
         );
-      return { folders, trashTick: state.trashTick + 1 };
+      return { folders, changeCount: state.changeCount + 1 };
     });
   }
   applyChanges(message.changes, message.index);
@@ -88,19 +88,16 @@ export function takeMessage(message: FeedMessage): void {
 
 function applyChanges(changes: readonly Change[], atIndex: number): void {
   const touched: number[] = [];
-  let hasTrash = false;
   for (const { change } of changes) {
     if (change.case === "entry" && change.value.entry !== undefined) {
       const entry = entryFromWire(change.value.entry);
       applyEntry(entry, { sourceParentId: safeInteger(change.value.sourceParentId), atIndex });
       touched.push(entry.id);
-      hasTrash ||= true;
     } else if (change.case === "entryGone") {
       applyGone({ id: safeInteger(change.value.entryId), parentId: safeInteger(change.value.parentId), atIndex });
-      hasTrash ||= true;
-    } else if (change.case === "trashGone") hasTrash = true;
+    }
   }
-  if (hasTrash) useDrive.setState((state) => ({ trashTick: state.trashTick + 1 }));
+  if (changes.length > 0) useDrive.setState((state) => ({ changeCount: state.changeCount + 1 }));
   const fresh = touched.filter((id) => !takeOwnChange(id));
   if (fresh.length === 0 || fresh.length > 100) return;
   markFresh(fresh);

@@ -3,7 +3,8 @@ import { explainFailure } from "../../lib/failure.ts";
 import { drive } from "../../lib/rpc.ts";
 import { folderPages, keepEntries, setFolderPages, useDrive } from "./drive-store.ts";
 import { entryFromWire } from "./model/entry.ts";
-import { idAtRow, pageRowsMax, pagesToFetch, withPage } from "./model/folder-pages.ts";
+import { pageRowsMax, pagesToFetch, withPage } from "./model/folder-pages.ts";
+import { idsInRange, rowsOfPages } from "./model/rows.ts";
 
 const requestsMax = 3;
 let wanted: { readonly folderId: number; readonly page: number }[] = [];
@@ -37,12 +38,7 @@ export async function loadIds(folderId: number, firstRow: number, lastRow: numbe
   for (let start = 0; start < missing.length; start += 4) {
     await Promise.all(missing.slice(start, start + 4).map((page) => loadPage(folderId, page)));
   }
-  const ids: number[] = [];
-  for (let row = firstRow; row <= lastRow; row++) {
-    const id = idAtRow(folderPages(folderId), row);
-    if (id !== undefined) ids.push(id);
-  }
-  return ids;
+  return idsInRange(rowsOfPages(folderPages(folderId)), firstRow, lastRow);
 }
 
 const lanesMax = 4;

@@ -3,7 +3,7 @@ import { HoldfastError } from "@holdfast/base";
 import { extensionOf } from "../../lib/format.ts";
 import { randomHex } from "../../lib/random.ts";
 import { drive } from "../../lib/rpc.ts";
-import { applyEntry, applyGone, folderPages, setFolderPages, useDrive } from "./drive-store.ts";
+import { applyEntry, applyGone, entriesOf, folderPages, setFolderPages, useDrive } from "./drive-store.ts";
 import { showToast } from "../../ui/toast-store.ts";
 import { expectOwnChange } from "./own-changes.ts";
 import { entryFromWire, type DriveEntry } from "./model/entry.ts";
@@ -31,7 +31,7 @@ export async function renameEntry(entry: DriveEntry, name: string): Promise<void
 /** Moves entries to another folder. If a name exists there, the entry gets a number. */
 export async function moveEntries(ids: readonly number[], targetId: number): Promise<void> {
   const { entries } = useDrive.getState();
-  const moving = ids.flatMap((id) => entries.get(id) ?? []).filter((entry) => entry.parentId !== targetId);
+  const moving = entriesOf(ids).filter((entry) => entry.parentId !== targetId);
   const targetName = entries.get(targetId)?.name;
   const where = targetName === undefined || targetName === "" ? "My files" : targetName;
   await carryOut(moving, {
@@ -48,17 +48,13 @@ export async function moveEntries(ids: readonly number[], targetId: number): Pro
 
 /** Moves entries to the trash and offers to undo it. */
 export async function trashEntries(ids: readonly number[]): Promise<void> {
-  const { entries } = useDrive.getState();
-  await carryOut(
-    ids.flatMap((id) => entries.get(id) ?? []),
-    {
-      done: (what) => `Moved ${what} to the trash`,
-      doing: (what) => `Moving ${what} to the trash`,
-      refused: "could not be deleted",
-      act: trash,
-      undo: (trashed) => restoreEntries(trashed, true),
-    },
-  );
+  await carryOut(entriesOf(ids), {
+    done: (what) => `Moved ${what} to the trash`,
+    doing: (what) => `Moving ${what} to the trash`,
+    refused: "could not be deleted",
+    act: trash,
+    undo: (trashed) => restoreEntries(trashed, true),
+  });
 }
 
 async function trash(entry: DriveEntry): Promise<void> {
@@ -89,7 +85,7 @@ export async function restoreEntries(entries: readonly DriveEntry[], isQuiet = f
     },
   });
   if (strays.length > 0) showToast(`In My files now, because the old folder is gone: ${strays.join(", ")}`);
-  useDrive.setState((state) => ({ trashTick: state.trashTick + 1 }));
+  useDrive.setState((state) => ({ changeCount: state.changeCount + 1 }));
 }
 
 export async function purgeEntries(entries: readonly DriveEntry[]): Promise<void> {
@@ -99,13 +95,13 @@ export async function purgeEntries(entries: readonly DriveEntry[]): Promise<void
     refused: "could not be deleted",
     act: (entry) => drive.purgeEntry({ requestId: randomHex(), entryId: BigInt(entry.id) }),
   });
-  useDrive.setState((state) => ({ trashTick: state.trashTick + 1 }));
+  useDrive.setState((state) => ({ changeCount: state.changeCount + 1 }));
 }
 
 /** Errors: unavailable. */
 export async function emptyTrash(): Promise<void> {
   await drive.emptyTrash({ requestId: randomHex() });
-  useDrive.setState((state) => ({ trashTick: state.trashTick + 1 }));
+  useDrive.setState((state) => ({ changeCount: state.changeCount + 1 }));
 }
 
 async function putBack(changed: readonly DriveEntry[]): Promise<void> {

@@ -2,7 +2,6 @@ import { create } from "zustand";
 import { emptySelection, type Selection } from "./model/selection.ts";
 
 interface SelectionState {
-  readonly folderId: number;
   readonly selection: Selection;
   /** The entry whose name is being edited. */
   readonly renamingId: number | undefined;
@@ -13,7 +12,6 @@ interface SelectionState {
 const key = "holdfast.details";
 
 export const useSelection = create<SelectionState>(() => ({
-  folderId: 0,
   selection: emptySelection,
   renamingId: undefined,
   isDetailsOpen: readDetails(),
@@ -23,10 +21,8 @@ export function changeSelection(change: (selection: Selection) => Selection): vo
   useSelection.setState((state) => ({ selection: change(state.selection) }));
 }
 
-/** Clears the selection when another folder is opened. */
-export function enterFolder(folderId: number): void {
-  if (useSelection.getState().folderId !== folderId)
-    useSelection.setState({ folderId, selection: emptySelection, renamingId: undefined });
+export function resetSelection(): void {
+  useSelection.setState({ selection: emptySelection, renamingId: undefined });
 }
 
 export function startRename(id: number | undefined): void {

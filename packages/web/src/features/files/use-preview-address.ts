@@ -27,14 +27,14 @@ export function usePreviewAddress(): PreviewAddress {
         return;
       }
       if (!isOpen) isOpenedHere.current = true;
-      void navigate({ to: ".", search: { preview: id }, replace: isOpen });
+      void navigate({ to: ".", search: (before) => ({ ...before, preview: id }), replace: isOpen });
     },
     [navigate, isOpen],
   );
   const closePreview = useCallback(() => {
     isClosing.current = true;
     if (isOpenedHere.current) history.back();
-    else void navigate({ to: ".", search: {}, replace: true });
+    else void navigate({ to: ".", search: ({ preview: _closed, ...rest }) => rest, replace: true });
   }, [history, navigate]);
   useEffect(() => {
     if (isOpen) return;

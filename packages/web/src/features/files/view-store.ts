@@ -1,28 +1,31 @@
 import { create } from "zustand";
 import { serverOrder, type EntryOrder } from "./model/entry-order.ts";
 
-export interface FolderView {
+/** The id of a folder, or the name of a listing. */
+type ViewKey = number | string;
+
+interface View {
   readonly layout: "list" | "grid";
   readonly order: EntryOrder;
 }
 
 const key = "holdfast.views";
 const rememberedMax = 300;
-const plainView: FolderView = { layout: "list", order: serverOrder };
+const plainView: View = { layout: "list", order: serverOrder };
 
-/** Views by folder id, newest last; stored in the browser. */
-const useViews = create<{ readonly views: ReadonlyMap<number, FolderView> }>(() => ({ views: storedViews() }));
+/** Newest last; stored in the browser. */
+const useViews = create<{ readonly views: ReadonlyMap<ViewKey, View> }>(() => ({ views: storedViews() }));
 
-/** The chosen view of a folder; by default a list sorted by name. */
-export function useFolderView(folderId: number): FolderView {
-  return useViews((state) => state.views.get(folderId) ?? plainView);
+/** By default a list sorted by name. */
+export function useView(viewKey: ViewKey): View {
+  return useViews((state) => state.views.get(viewKey) ?? plainView);
 }
 
-export function changeView(folderId: number, change: Partial<FolderView>): void {
+export function changeView(viewKey: ViewKey, change: Partial<View>): void {
   const views = new Map(useViews.getState().views);
-  const before = views.get(folderId) ?? plainView;
-  views.delete(folderId);
-  views.set(folderId, { ...before, ...change });
+  const before = views.get(viewKey) ?? plainView;
+  views.delete(viewKey);
+  views.set(viewKey, { ...before, ...change });
   useViews.setState({ views });
   try {
     localStorage.setItem(key, JSON.stringify([...views].slice(-rememberedMax)));
@@ -31,7 +34,7 @@ export function changeView(folderId: number, change: Partial<FolderView>): void 
   }
 }
 
-function storedViews(): ReadonlyMap<number, FolderView> {
+function storedViews(): ReadonlyMap<ViewKey, View> {
   try {
     const parsed: unknown = JSON.parse(localStorage.getItem(key) ?? "[]");
     return new Map(Array.isArray(parsed) ? parsed.filter(isStoredView) : []);
@@ -40,9 +43,9 @@ function storedViews(): ReadonlyMap<number, FolderView> {
   }
 }
 
-function isStoredView(pair: unknown): pair is [number, FolderView] {
-  if (!Array.isArray(pair) || typeof pair[0] !== "number") return false;
-  const view = pair[1] as Partial<FolderView> | null;
+function isStoredView(pair: unknown): pair is [ViewKey, View] {
+  if (!Array.isArray(pair) || !["number", "string"].includes(typeof pair[0])) return false;
+  const view = pair[1] as Partial<View> | null;
   return (
     (view?.layout === "list" || view?.layout === "grid") &&
     ["name", "modified", "size", "kind"].includes(view.order?.by ?? "")

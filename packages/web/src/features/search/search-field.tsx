@@ -19,10 +19,13 @@ export function SearchField(): ReactNode {
     setTyped(q);
     void navigate({ to: "/search", search: { q }, replace: (typed ?? addressed) !== undefined });
   };
+  const currentResult = () =>
+    addressed === undefined ? null : document.querySelector<HTMLElement>("[data-row][tabindex='0']");
   const onKeyDown = (event: KeyboardEvent) => {
     if (event.nativeEvent.isComposing || !["Escape", "ArrowDown", "Enter"].includes(event.key)) return;
     event.preventDefault();
-    if (event.key !== "Escape") document.querySelector<HTMLElement>("#found a")?.focus();
+    // A click selects the result and gives it the focus.
+    if (event.key !== "Escape") currentResult()?.click();
     else if (addressed === undefined) input.current?.blur();
     else if (history.canGoBack()) history.back();
     else void navigate({ to: "/" });

@@ -2,15 +2,13 @@ import { Link } from "@tanstack/react-router";
 import { formatBytes, safeInteger } from "@holdfast/base";
 import { EntryKind } from "@holdfast/proto/model/v1/model";
 import { History, Trash2 } from "lucide-react";
-import { useEffect, useRef, useState, type CSSProperties, type ReactNode } from "react";
-import { explainFailure, type Failure } from "../../lib/failure.ts";
-import { kindOf } from "../../lib/file-kind.ts";
+import { useRef, useState, type ReactNode } from "react";
 import { formatCount, formatFolderPath, formatItems } from "../../lib/format.ts";
 import { drive } from "../../lib/rpc.ts";
 import { Sheet, SheetTitle } from "../../ui/sheet.tsx";
 import { Switch } from "../../ui/switch.tsx";
-import { SmallThumbnail, type Pictured } from "../../ui/thumbnail.tsx";
-import { kindColour } from "../../ui/type-tile.tsx";
+import { FileList, ViewButtons } from "../files/file-list.tsx";
+import { useListing, type ListingPage } from "../files/listing.tsx";
 import styles from "./storage-page.module.css";
 import { UnfinishedUploads } from "./unfinished-uploads.tsx";
 import { useUsage, type Usage } from "./usage.ts";
@@ -72,24 +70,23 @@ function Sum({ usage }: { readonly usage: Usage }): ReactNode {
   );
 }
 
-interface LargeEntry extends Pictured {
-  readonly parentId: number;
-  readonly folderPath: string;
-  /** Size including all content. */
-  readonly allBytes: number;
-  readonly oldVersionBytes: number;
-}
-
 type Kind = "files" | "folders";
 
 function Largest(): ReactNode {
   const [kind, setKind] = useState<Kind>("files");
-  const { entries, failure } = useLargest(kind);
-  const most = entries?.[0]?.allBytes ?? 1;
+  const largest = useListing({
+    viewKey: "storage",
+    label: `Largest ${kind}`,
+    input: kind,
+    load: (_cursor, signal) => loadLargest(kind, signal),
+    order: { by: "size", isDescending: true },
+    empty: <p className={styles["none"]}>Nothing large is here yet.</p>,
+  });
+  const summary = kind === "files" ? "Files below 64 KiB are not listed." : "With everything in them.";
   return (
     <section aria-label="Largest">
       <header className={styles["head"]}>
-        <h2>{kind === "files" ? "Largest files" : "Largest folders"}</h2>
+        <h2>{largest.label}</h2>
         <Switch
           label="What to list"
           value={kind}
@@ -99,38 +96,11 @@ function Largest(): ReactNode {
           ]}
           onChange={setKind}
         />
+        <ViewButtons viewKey={largest.viewKey} isEmbedded />
       </header>
-      {failure !== undefined && <p role="alert">{`${failure.title}. ${failure.advice}`}</p>}
-      {entries?.length === 0 && <p className={styles["quiet"]}>Nothing large is here yet.</p>}
-      <ul className={styles["list"]}>
-        {entries?.map((entry) => (
-          <li key={entry.id}>
-            <Link
-              to="/f/$folderId"
-              params={{ folderId: String(kind === "files" ? entry.parentId : entry.id) }}
-              search={kind === "files" ? { preview: entry.id } : {}}
-            >
-              <SmallThumbnail entry={entry} className={styles["thumbnail"]} />
-              <span className={styles["name"]}>
-                {entry.name}
-                <small>
-                  {entry.oldVersionBytes > 0 && `${formatBytes(entry.oldVersionBytes)} in old versions · `}
-                  {entry.folderPath}
-                </small>
-              </span>
-              <span className={styles["size"]}>
-                {formatBytes(entry.allBytes)}
-                <i
-                  style={{ width: `${(entry.allBytes / most) * 100}%`, ...kindColour(kindOf(entry)) } as CSSProperties}
-                />
-              </span>
-            </Link>
-          </li>
-        ))}
-      </ul>
-      {kind === "files" && entries !== undefined && (
-        <p className={styles["quiet"]}>Files below 64 KiB are not listed.</p>
-      )}
+      <div className={styles["list"]}>
+        <FileList key={kind} source={{ ...largest, summary, isEmbedded: true }} />
+      </div>
     </section>
   );
 }
@@ -163,39 +133,14 @@ function ComesBack({ usage }: { readonly usage: Usage }): ReactNode {
   );
 }
 
-function useLargest(kind: Kind): {
-  readonly entries: readonly LargeEntry[] | undefined;
-  readonly failure: Failure | undefined;
-} {
-  const [known, setKnown] = useState<{
-    readonly kind: Kind;
-    readonly entries?: readonly LargeEntry[];
-    readonly failure?: Failure;
-  }>({ kind });
-  useEffect(() => {
-    let isStopped = false;
-    drive.listLargest({ kind: kind === "files" ? EntryKind.FILE : EntryKind.FOLDER, limit: 30 }).then(
-      (answer) => {
-        const entries = answer.entries.map(({ entry, bytes, oldVersionBytes, folderPath }): LargeEntry => ({
-          id: safeInteger(entry?.entryId ?? 0n),
-          parentId: safeInteger(entry?.parentId ?? 0n),
-          versionId: safeInteger(entry?.versionId ?? 0n),
-          name: entry?.name ?? "",
-          kind: kind === "files" ? "file" : "folder",
-          sizeBytes: safeInteger(entry?.sizeBytes ?? 0n),
-          allBytes: safeInteger(bytes),
-          folderPath: formatFolderPath(folderPath),
-          oldVersionBytes: safeInteger(oldVersionBytes),
-        }));
-        if (!isStopped) setKnown({ kind, entries });
-      },
-      (thrown: unknown) => {
-        if (!isStopped) setKnown({ kind, failure: explainFailure(thrown) });
-      },
-    );
-    return () => {
-      isStopped = true;
-    };
-  }, [kind]);
-  return { entries: known.kind === kind ? known.entries : undefined, failure: known.failure };
+async function loadLargest(kind: Kind, signal: AbortSignal): Promise<ListingPage<never>> {
+  const request = { kind: kind === "files" ? EntryKind.FILE : EntryKind.FOLDER, limit: 30 };
+  const { entries } = await drive.listLargest(request, { signal });
+  const mostBytes = Math.max(1, safeInteger(entries[0]?.bytes ?? 0n));
+  const rows = entries.map(({ entry, bytes, oldVersionBytes, folderPath }) => {
+    const old = oldVersionBytes === 0n ? "" : ` · ${formatBytes(safeInteger(oldVersionBytes))} in old versions`;
+    const sizeBytes = safeInteger(bytes);
+    return { entry, note: `${formatFolderPath(folderPath)}${old}`, sizeBytes, share: sizeBytes / mostBytes };
+  });
+  return { rows };
 }

@@ -1,7 +1,7 @@
 import { compareEntries, type DriveEntry } from "./entry.ts";
 import { kindOf } from "../../../lib/file-kind.ts";
 
-/** How a folder is sorted. Folders always come before files. */
+/** How a list is sorted. Folders always come before files. */
 export interface EntryOrder {
   readonly by: "name" | "modified" | "size" | "kind";
   readonly isDescending: boolean;
@@ -18,8 +18,8 @@ export function isServerOrder(order: EntryOrder): boolean {
  * The order after a click on a column header. The first click shows the newest or largest entries first, the second one
  * reverses the order.
  */
-export function orderAfterClick(order: EntryOrder, by: EntryOrder["by"]): EntryOrder {
-  return { by, isDescending: order.by === by ? !order.isDescending : by === "modified" || by === "size" };
+export function orderAfterClick(order: EntryOrder | undefined, by: EntryOrder["by"]): EntryOrder {
+  return { by, isDescending: order?.by === by ? !order.isDescending : by === "modified" || by === "size" };
 }
 
 /** Comparator for `sort`. Equal entries are sorted by name. */

@@ -12,9 +12,9 @@ const sizes = {
   phone: { paddingPx: 12, belowPx: 62, edgePx: 16 },
 } as const;
 
-/** One entry per line. */
-export function listLayout(isNarrow: boolean): GridLayout {
-  return { columns: 1, lineHeightPx: isNarrow ? 60 : 40 };
+/** One entry per line. `hasNotes`: a second line of text is below each name. */
+export function listLayout(isNarrow: boolean, hasNotes = false): GridLayout {
+  return { columns: 1, lineHeightPx: isNarrow ? 60 : hasNotes ? 52 : 40 };
 }
 
 /** Pictures with a ratio of 4:3, at least two per line. `widthPx`: width of the scrolling area. */

@@ -1,8 +1,8 @@
 import { idAtRow, rowOfId, type FolderPages } from "./folder-pages.ts";
 
-/** The entries of a folder in display order. */
+/** The entries of a list in display order. */
 export interface Rows {
-  /** Undefined until the folder is loaded. */
+  /** Undefined until the first rows are loaded. */
   readonly count: number | undefined;
   /** Undefined if the row is not loaded. */
   idAt(row: number): number | undefined;
@@ -18,7 +18,7 @@ export function rowsOfPages(folder: FolderPages): Rows {
   };
 }
 
-/** Rows that were sorted in the browser; all are loaded. */
+/** Rows that are all loaded. */
 export function rowsOfIds(ids: readonly number[]): Rows {
   const rows = new Map(ids.map((id, row) => [id, row]));
   return {
@@ -26,4 +26,9 @@ export function rowsOfIds(ids: readonly number[]): Rows {
     idAt: (row) => ids[row],
     rowOf: (id) => rows.get(id),
   };
+}
+
+/** The ids of the loaded rows in a range, inclusive. */
+export function idsInRange(rows: Rows, firstRow: number, lastRow: number): number[] {
+  return Array.from({ length: lastRow - firstRow + 1 }, (_, offset) => rows.idAt(firstRow + offset) ?? []).flat();
 }

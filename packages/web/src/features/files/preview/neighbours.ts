@@ -1,7 +1,8 @@
-import { useEffect, useMemo, useState } from "react";
+import { useEffect } from "react";
 import { contentUrl } from "../../../lib/addresses.ts";
-import { useDrive } from "../drive-store.ts";
-import { idsOfRows, rowsOf } from "../rows.ts";
+import { entriesOf, useDrive } from "../drive-store.ts";
+import { idsInRange, type Rows } from "../model/rows.ts";
+import type { RowSource } from "../row-source.ts";
 import { viewerOf } from "./viewer.ts";
 
 /** The files next to the open one, in display order. */
@@ -15,20 +16,15 @@ export interface Neighbours {
 const sideMax = 6;
 
 /** Finds the neighbours of the open file and preloads the next pictures. */
-export function useNeighbours(folderId: number, openId: number): Neighbours {
-  const tick = useDrive((state) => state.tick);
-  const [loaded, setLoaded] = useState(0);
-  const ids = useMemo(() => filesAround(folderId, openId), [folderId, openId, tick, loaded]);
+export function useNeighbours({ rows, loadIds }: RowSource, openId: number): Neighbours {
+  const row = rows.rowOf(openId);
+  const ids = row === undefined ? [openId] : filesAround(rows, row);
   const position = ids.indexOf(openId);
   const previousId = ids[position - 1];
   const nextId = position < 0 ? undefined : ids[position + 1];
   useEffect(() => {
-    const rows = rowsOf(folderId);
-    const row = rows.rowOf(openId);
-    if (row === undefined) return;
-    const last = Math.min((rows.count ?? 1) - 1, row + sideMax);
-    void idsOfRows(folderId, Math.max(0, row - sideMax), last).then(() => setLoaded((count) => count + 1));
-  }, [folderId, openId]);
+    if (row !== undefined) void loadIds(Math.max(0, row - sideMax), Math.min((rows.count ?? 1) - 1, row + sideMax));
+  }, [row]);
   useEffect(() => {
     const { entries } = useDrive.getState();
     for (const id of [nextId, previousId]) {
@@ -39,15 +35,7 @@ export function useNeighbours(folderId: number, openId: number): Neighbours {
   return { ids, previousId, nextId };
 }
 
-function filesAround(folderId: number, openId: number): readonly number[] {
-  const rows = rowsOf(folderId);
-  const row = rows.rowOf(openId);
-  if (row === undefined) return [openId];
-  const { entries } = useDrive.getState();
-  const around: number[] = [];
-  for (let place = Math.max(0, row - sideMax); place <= row + sideMax; place++) {
-    const id = rows.idAt(place);
-    if (id !== undefined && entries.get(id)?.kind === "file") around.push(id);
-  }
-  return around;
+function filesAround(rows: Rows, row: number): readonly number[] {
+  const around = entriesOf(idsInRange(rows, Math.max(0, row - sideMax), row + sideMax));
+  return around.filter(({ kind }) => kind === "file").map(({ id }) => id);
 }

@@ -9,6 +9,7 @@ import { Button, IconButton } from "../../../ui/button.tsx";
 import { downloadEntries } from "../download.ts";
 import { keepEntries, useDrive } from "../drive-store.ts";
 import { entryFromWire, type DriveEntry } from "../model/entry.ts";
+import type { RowSource } from "../row-source.ts";
 import { changeSelection } from "../selection-store.ts";
 import { clear, focusOn } from "../model/selection.ts";
 import { SmallThumbnail } from "../../../ui/thumbnail.tsx";
@@ -28,16 +29,16 @@ const TableView = lazy(() => import("./table-view.tsx").then((module) => ({ defa
 const FontView = lazy(() => import("./font-view.tsx").then((module) => ({ default: module.FontView })));
 
 interface PreviewProps {
-  readonly folderId: number;
+  readonly source: RowSource;
   readonly openId: number;
   readonly onOpen: (id: number) => void;
   readonly onClose: () => void;
 }
 
 /** Shows a file on top of the list. */
-export function Preview({ folderId, openId, onOpen, onClose }: PreviewProps): ReactNode {
+export function Preview({ source, openId, onOpen, onClose }: PreviewProps): ReactNode {
   const entry = useEntry(openId);
-  const neighbours = useNeighbours(folderId, openId);
+  const neighbours = useNeighbours(source, openId);
   const popup = useRef<HTMLDivElement>(null);
   const swipe = useSwipe(neighbours, onOpen);
   useEffect(() => changeSelection((selection) => focusOn(clear(selection), openId)), [openId]);
@@ -149,7 +150,7 @@ function Strip({
 }): ReactNode {
   const { entries } = useDrive.getState();
   return (
-    <nav className={styles["strip"]} aria-label="In this folder">
+    <nav className={styles["strip"]} aria-label="In this list">
       {ids.map((id) => {
         const entry = entries.get(id);
         return entry === undefined ? null : (

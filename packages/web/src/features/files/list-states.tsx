@@ -1,34 +1,32 @@
 import { CloudAlert } from "lucide-react";
-import { useState, type ReactNode } from "react";
+import { useEffect, useState, useTransition, type ReactNode } from "react";
 import type { Failure } from "../../lib/failure.ts";
+import { after } from "../../lib/time.ts";
 import { Button } from "../../ui/button.tsx";
 import gridStyles from "./file-grid.module.css";
-import { loadPage } from "./load-folder.ts";
 import styles from "./state-note.module.css";
 
-/** Explains why a folder cannot be shown, with a button to continue. */
-export function FolderFailure({
-  folderId,
+/** What loads faster than this appears without a placeholder. */
+export const patienceMs = 150;
+
+/** Explains why a list cannot be shown, with a button to continue. */
+export function ListFailure({
   failure,
+  onRetry,
 }: {
-  readonly folderId: number;
   readonly failure: Failure;
+  readonly onRetry: () => Promise<unknown>;
 }): ReactNode {
-  const [isBusy, setBusy] = useState(false);
-  const retry = () => {
-    setBusy(true);
-    void loadPage(folderId, 0).finally(() => setBusy(false));
-  };
-  const isMissing = failure.kind === "notFound";
+  const [isPending, start] = useTransition();
   return (
     <div className={styles["note"]} role="alert">
       <div className={styles["cell"]}>
         <CloudAlert size={40} strokeWidth={1.25} className={styles["icon"]} aria-hidden />
-        <p className={styles["title"]}>{isMissing ? "This folder is not there any more" : failure.title}</p>
+        <p className={styles["title"]}>{failure.title}</p>
         <p className={styles["text"]}>{failure.advice}</p>
-        {!isMissing && (
-          <Button onClick={retry} disabled={isBusy}>
-            {isBusy ? "Trying…" : "Try again"}
+        {failure.kind !== "notFound" && (
+          <Button onClick={() => start(async () => void (await onRetry()))} disabled={isPending}>
+            {isPending ? "Trying…" : "Try again"}
           </Button>
         )}
         {failure.requestId !== "" && <p className={styles["request"]}>Request {failure.requestId}</p>}
@@ -37,10 +35,13 @@ export function FolderFailure({
   );
 }
 
-/** Placeholder rows while a folder is loading. */
-export function FolderSkeleton(): ReactNode {
+/** Placeholder rows while a list is loading. */
+export function ListSkeleton(): ReactNode {
+  const [isShown, setShown] = useState(false);
+  useEffect(() => after(patienceMs, () => setShown(true)), []);
+  if (!isShown) return null;
   return (
-    <div className={gridStyles["skeleton"]} role="status" aria-label="Loading the folder">
+    <div className={gridStyles["skeleton"]} role="status" aria-label="Loading the list">
       {Array.from({ length: 12 }, (_, row) => (
         <div key={row} className={gridStyles["skeletonRow"]}>
           <span className={`${gridStyles["mark"]} ${gridStyles["bone"]}`} />

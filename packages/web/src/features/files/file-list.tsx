@@ -1,0 +1,88 @@
+import { useNavigate } from "@tanstack/react-router";
+import { Info, LayoutGrid, List as ListIcon } from "lucide-react";
+import { lazy, Suspense, useLayoutEffect, type ReactNode } from "react";
+import { IconButton } from "../../ui/button.tsx";
+import { Switch } from "../../ui/switch.tsx";
+import { showToast } from "../../ui/toast-store.ts";
+import { ActionRow } from "./action-row.tsx";
+import { useDrive } from "./drive-store.ts";
+import { FileGrid } from "./file-grid.tsx";
+import styles from "./file-list.module.css";
+import { ListFailure, ListSkeleton } from "./list-states.tsx";
+import type { List, RowSource } from "./row-source.ts";
+import { resetSelection, toggleDetails, useSelection } from "./selection-store.ts";
+import { usePreviewAddress } from "./use-preview-address.ts";
+import { changeView, useView } from "./view-store.ts";
+
+const DetailsPanel = lazy(() => import("./details-panel.tsx").then((module) => ({ default: module.DetailsPanel })));
+const Preview = lazy(() => import("./preview/preview.tsx").then((module) => ({ default: module.Preview })));
+
+/**
+ * The one list of entries, with selection, sorting, grid, preview, details, menu and keyboard. Another `key` starts it at
+ * the top and without a selection.
+ */
+export function FileList({ source }: { readonly source: RowSource }): ReactNode {
+  const navigate = useNavigate();
+  const isDetailsOpen = useSelection((state) => state.isDetailsOpen) && source.isEmbedded !== true;
+  const { previewId, openPreview, closePreview } = usePreviewAddress();
+  useLayoutEffect(() => resetSelection, []);
+  const openFolder = (id: number) => void navigate({ to: "/f/$folderId", params: { folderId: String(id) } });
+  const open = (id: number) => {
+    const entry = useDrive.getState().entries.get(id);
+    if (entry?.kind !== "folder") openPreview(id);
+    else if (entry.trashedAtMs > 0) showToast(`Restore “${entry.name}” to see what is in it`);
+    else openFolder(id);
+  };
+  const list: List = { source, open, openFolder };
+  return (
+    <>
+      <ActionRow list={list} />
+      <div className={styles["content"]}>
+        <div className={styles["list"]}>
+          {source.rows.count !== undefined ? (
+            <FileGrid list={list} />
+          ) : source.failure !== undefined ? (
+            <ListFailure failure={source.failure} onRetry={source.retry} />
+          ) : (
+            <ListSkeleton />
+          )}
+        </div>
+        <Suspense fallback={null}>{isDetailsOpen && <DetailsPanel source={source} />}</Suspense>
+        <Suspense fallback={null}>
+          {previewId !== undefined && (
+            <Preview source={source} openId={previewId} onOpen={openPreview} onClose={closePreview} />
+          )}
+        </Suspense>
+      </div>
+    </>
+  );
+}
+
+/** Switches between list and grid, and shows or hides the details. */
+export function ViewButtons({ viewKey, isEmbedded }: Pick<RowSource, "viewKey" | "isEmbedded">): ReactNode {
+  const { layout } = useView(viewKey);
+  const isDetailsOpen = useSelection((state) => state.isDetailsOpen);
+  return (
+    <>
+      <Switch
+        label="View"
+        value={layout}
+        options={[
+          { value: "list", label: "List", icon: ListIcon },
+          { value: "grid", label: "Grid", icon: LayoutGrid },
+        ]}
+        onChange={(chosen) => changeView(viewKey, { layout: chosen })}
+      />
+      {isEmbedded !== true && (
+        <IconButton
+          label={isDetailsOpen ? "Hide details" : "Show details"}
+          shortcut="Alt+Enter"
+          aria-pressed={isDetailsOpen}
+          onClick={toggleDetails}
+        >
+          <Info size={18} />
+        </IconButton>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,87 @@
+import type { LucideIcon } from "lucide-react";
+import type { ReactNode } from "react";
+import type { Failure } from "../../lib/failure.ts";
+import type { EntryOrder } from "./model/entry-order.ts";
+import type { DriveEntry } from "./model/entry.ts";
+import type { Rows } from "./model/rows.ts";
+
+/**
+ * What `FileList` shows. `useFolderSource` makes one of a folder, `useListing` of any other request. Rows are ids; their
+ * entries are in the drive store.
+ */
+export interface RowSource {
+  /** The choice between list and grid is stored under it. */
+  readonly viewKey: number | string;
+  /** For screen readers. */
+  readonly label: string;
+  readonly rows: Rows;
+  /** Whether an entry belongs to the list now. */
+  readonly has: (id: number) => boolean;
+  /** Returns the ids of a range of rows, inclusive; loads missing ones. Rows that can't be loaded are left out. */
+  readonly loadIds: (firstRow: number, lastRow: number) => Promise<readonly number[]>;
+  /** Told which rows are on screen or near it, and again whenever this function changes. */
+  readonly onVisible: (firstRow: number, lastRow: number) => void;
+  /** Undefined if no column describes the order. */
+  readonly order: EntryOrder | undefined;
+  readonly sortBy: (order: EntryOrder) => void;
+  readonly actions: readonly EntryAction[];
+  /** The line above the rows while none is selected. */
+  readonly summary: ReactNode;
+  /** Shown if there are no rows. */
+  readonly empty: ReactNode;
+  /** Shown if the rows could not be loaded. */
+  readonly failure: Failure | undefined;
+  readonly retry: () => Promise<unknown>;
+  /** The folder whose contents these are. It takes what is dropped or pasted. */
+  readonly folderId?: number;
+  /** If given, rows have a second line. */
+  readonly infoOf?: (id: number) => RowInfo | undefined;
+  /** Default: "Modified". */
+  readonly dateTitle?: string;
+  /** The rows answer an earlier request. */
+  readonly isOutdated?: boolean;
+  /** The list is one part of a page, which has no room for the details panel. */
+  readonly isEmbedded?: boolean;
+  /** Alt+↑. */
+  readonly onUp?: () => void;
+  /** Esc, and ↑ in the first line. */
+  readonly onLeave?: () => void;
+}
+
+/** What a source knows about a row besides its entry. */
+export interface RowInfo {
+  /** The second line, such as the entry's folder. */
+  readonly note: string;
+  /** Shown and sorted by instead of the time of modification. */
+  readonly atMs?: number;
+  /** Shown and sorted by instead of the entry's own size. */
+  readonly sizeBytes?: number;
+  /** 0 to 1: the length of a bar below the size. */
+  readonly share?: number;
+}
+
+/** A list on screen. */
+export interface List {
+  readonly source: RowSource;
+  /** Shows a file over the list, or goes to a folder. */
+  readonly open: (id: number) => void;
+  readonly openFolder: (id: number) => void;
+}
+
+/** What can be done with selected entries. The menu, the bar above the list and the keys all come from these. */
+export interface EntryAction {
+  readonly label: string;
+  readonly icon: LucideIcon;
+  /** Such as "F2", "Del" or "Ctrl+X". */
+  readonly shortcut?: string;
+  readonly startsGroup?: boolean;
+  readonly isDangerous?: boolean;
+  /** If given, the bar of a selection has a button with this word. */
+  readonly barWord?: string;
+  /** If given, each row has a button with this label instead of the one for the menu. */
+  readonly rowLabel?: (name: string) => string;
+  /** `single`: the entry, if exactly one is selected. Default: always. */
+  readonly appliesTo?: (single: DriveEntry | undefined, source: RowSource) => boolean;
+  /** `ids` is not empty. */
+  readonly run: (ids: readonly [number, ...number[]], list: List, by: "key" | "pointer") => unknown;
+}
