@@ -78,7 +78,7 @@ export const AdminCharts = memo(function AdminCharts({ nodeNames }: ChartsProps)
       <Chart
         title="Slowest 5 % of writes, by node"
         samples={samples}
-        series={byNode(({ writeP95Ms }) => (writeP95Ms === 0 ? undefined : writeP95Ms))}
+        series={byNode(({ writeP95TenthMs }) => (writeP95TenthMs === 0 ? undefined : writeP95TenthMs / 10))}
         show={(value) => `${value.toFixed(value < 10 ? 1 : 0)} ms`}
       />
     </div>

@@ -67,9 +67,9 @@ export function DataSection({
 }
 
 function RepairLine({ cluster, fleet }: { readonly cluster: Cluster; readonly fleet: Fleet | undefined }): ReactNode {
-  const { waitingCount, activeCount, bytesPerSecond, remainingMs, stoppedReason } = cluster.repair;
+  const { waitingChunks, activeChunks, bytesPerSecond, remainingMs, stoppedReason } = cluster.repair;
   const isPaused = fleet?.isRepairPaused === true;
-  const isIdle = waitingCount + activeCount === 0;
+  const isIdle = waitingChunks + activeChunks === 0;
   const rate = bytesPerSecond === 0 ? "" : ` · ${formatRate(bytesPerSecond)}`;
   const time = remainingMs === 0 ? "" : ` · about ${formatDuration(remainingMs)} left`;
   return (
@@ -79,7 +79,7 @@ function RepairLine({ cluster, fleet }: { readonly cluster: Cluster; readonly fl
         {isPaused && <span className={styles["paused"]}>paused · </span>}
         {isIdle
           ? "nothing to do"
-          : `${formatItems(activeCount, "chunk")} being copied, ${formatCount(waitingCount)} waiting${rate}${time}`}
+          : `${formatItems(activeChunks, "chunk")} being copied, ${formatCount(waitingChunks)} waiting${rate}${time}`}
         {stoppedReason !== "" && !isPaused && <span className={styles["stopped"]}>◐ {stoppedReason}</span>}
       </dd>
       <dd className={styles["buttons"]}>
@@ -125,9 +125,9 @@ function BalanceLine({ fleet }: { readonly fleet: Fleet | undefined }): ReactNod
 }
 
 function balanceText(balance: Fleet["balance"]): string {
-  const spread = `fullest and emptiest node ${(balance.spread * 100).toFixed(1)} % apart`;
-  if (balance.plannedCount + balance.activeCount === 0) return `nothing to move · ${spread}`;
+  const spread = `fullest and emptiest node ${(balance.spreadPerMille / 10).toFixed(1)} % apart`;
+  if (balance.plannedMoves + balance.activeMoves === 0) return `nothing to move · ${spread}`;
   const rate = balance.bytesPerSecond === 0 ? "" : ` · ${formatRate(balance.bytesPerSecond)}`;
   const time = balance.remainingMs === 0 ? "" : ` · about ${formatDuration(balance.remainingMs)} left`;
-  return `${formatCount(balance.activeCount)} copies moving, ${formatCount(balance.plannedCount)} waiting${rate}${time} · ${spread}`;
+  return `${formatCount(balance.activeMoves)} copies moving, ${formatCount(balance.plannedMoves)} waiting${rate}${time} · ${spread}`;
 }

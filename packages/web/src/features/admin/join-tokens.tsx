@@ -6,12 +6,12 @@ import { nowMs } from "../../lib/time.ts";
 import { Button } from "../../ui/button.tsx";
 import { showToast } from "../../ui/toast-store.ts";
 import { admin } from "./admin-client.ts";
-import type { JoinTokenState } from "./model/fleet.ts";
+import type { Fleet } from "./model/fleet.ts";
 import { NodeNames } from "./node-names.ts";
 import styles from "./nodes-section.module.css";
 
 /** Join tokens that are valid or were used today. */
-export function JoinTokens({ tokens }: { readonly tokens: readonly JoinTokenState[] }): ReactNode {
+export function JoinTokens({ tokens }: { readonly tokens: Fleet["joinTokens"] }): ReactNode {
   const nameOf = useContext(NodeNames);
   if (tokens.length === 0) return null;
   return (

@@ -1,9 +1,9 @@
 import type { ReactNode } from "react";
 import { formatCount } from "../../lib/format.ts";
 import styles from "./masters-table.module.css";
-import type { ClusterMaster } from "./model/cluster.ts";
+import type { Cluster } from "./model/cluster.ts";
 
-export function MastersTable({ masters }: { readonly masters: readonly ClusterMaster[] }): ReactNode {
+export function MastersTable({ masters }: { readonly masters: Cluster["masters"] }): ReactNode {
   const newest = Math.max(0, ...masters.map((master) => master.commitIndex));
   return (
     <div className={styles["frame"]} role="region" aria-label="Table of masters" tabIndex={0}>

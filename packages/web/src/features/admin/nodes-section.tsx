@@ -98,7 +98,7 @@ function NodeRows({ node, task, processName }: NodeRowsProps): ReactNode {
             <span className={styles[node.liveness]}>
               <span aria-hidden>{shapes[node.liveness]}</span> {node.liveness}
             </span>
-            {node.hasDrill && <span className={styles["injected"]}>drill</span>}
+            {node.drillIds.length > 0 && <span className={styles["injected"]}>drill</span>}
           </span>
           <span className={styles["sub"]}>
             {node.liveness === "unknown" ? "not heard yet" : `heard ${ageText(node.heartbeatAgeMs)}`}
@@ -126,8 +126,8 @@ function NodeRows({ node, task, processName }: NodeRowsProps): ReactNode {
           {node.rack !== "" && <span className={styles["sub"]}>rack {node.rack}</span>}
         </td>
         <td role="cell" data-title="Slowest 5 %" className={styles["number"]}>
-          <span>{latencyText("write", node.writeP95Ms)}</span>
-          <span className={styles["sub"]}>{latencyText("read", node.readP95Ms)}</span>
+          <span>{latencyText("write", node.writeP95TenthMs / 10)}</span>
+          <span className={styles["sub"]}>{latencyText("read", node.readP95TenthMs / 10)}</span>
         </td>
         <td role="cell" data-title="Traffic" className={styles["number"]}>
           <span>in {formatRate(node.writeBytesPerSecond)}</span>

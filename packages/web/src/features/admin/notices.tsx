@@ -1,3 +1,4 @@
+import type { DrillKind } from "@holdfast/proto/fleet/v1/fleet";
 import { useContext, useEffect, useState, type ReactNode } from "react";
 import { useMutation } from "../../lib/query.ts";
 import { randomHex } from "../../lib/random.ts";
@@ -5,7 +6,7 @@ import { every, nowMs } from "../../lib/time.ts";
 import { Button } from "../../ui/button.tsx";
 import { showFailure } from "../../ui/failure-toast.ts";
 import { admin } from "./admin-client.ts";
-import { drillKinds, type Fleet, type FleetDrill } from "./model/fleet.ts";
+import { drillKinds, type Fleet } from "./model/fleet.ts";
 import { NodeNames } from "./node-names.ts";
 import styles from "./notices.module.css";
 
@@ -16,18 +17,18 @@ export function DrillNotices({ fleet }: { readonly fleet: Fleet | undefined }): 
   return (
     <ul className={styles["notices"]} aria-label="Failure drills that run">
       {drills.map((drill) => (
-        <DrillNotice key={String(drill.drillId)} drill={drill} />
+        <DrillNotice key={drill.drillId} drill={drill} />
       ))}
     </ul>
   );
 }
 
-function DrillNotice({ drill }: { readonly drill: FleetDrill }): ReactNode {
+function DrillNotice({ drill }: { readonly drill: Fleet["drills"][number] }): ReactNode {
   const nameOf = useContext(NodeNames);
   const [now, setNow] = useState(nowMs());
   useEffect(() => every(500, () => setNow(nowMs())), []);
-  const title = drillKinds.find(({ word }) => word === drill.kind)?.title.toLowerCase() ?? drill.kind;
-  const command = { command: { case: "stopDrill" as const, value: { drillId: drill.drillId, nodeId: 0 } } };
+  const title = drillKinds.find(({ kind }) => kind === (drill.kind as DrillKind))?.title.toLowerCase() ?? "unknown";
+  const command = { command: { case: "stopDrill" as const, value: { drillId: BigInt(drill.drillId), nodeId: 0 } } };
   const stop = useMutation({
     mutationFn: () => admin.changeFleet({ requestId: randomHex(), command }),
     onError: showFailure,

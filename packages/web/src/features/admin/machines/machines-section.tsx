@@ -133,11 +133,18 @@ function MachineCard({
 }
 
 /** The first disk of a supervisor's nodes is that of its data folder, and is shown once. */
-function disksOf({ condition }: Machine, nodes: readonly ClusterNode[]): ClusterNode["disks"] {
-  if (condition === undefined) return nodes.flatMap(({ disks }) => disks);
+function disksOf({ condition }: Machine, nodes: readonly ClusterNode[]): readonly { path: string; fill: number }[] {
+  const disksFrom = (first: number) =>
+    nodes
+      .flatMap(({ disks }) => disks.slice(first))
+      .map(({ path, capacityBytes, freeBytes }) => ({
+        path,
+        fill: (capacityBytes - freeBytes) / Math.max(1, capacityBytes),
+      }));
+  if (condition === undefined) return disksFrom(0);
   const { diskUsedBytes, diskFreeBytes } = condition;
   const fill = Number(diskUsedBytes) / Math.max(1, Number(diskUsedBytes + diskFreeBytes));
-  return [{ path: "The disk of its data folder", fill }, ...nodes.flatMap(({ disks }) => disks.slice(1))];
+  return [{ path: "The disk of its data folder", fill }, ...disksFrom(1)];
 }
 
 function offerChanges(machine: Machine, anchor: HTMLElement): void {

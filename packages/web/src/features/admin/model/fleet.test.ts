@@ -15,8 +15,8 @@ describe("the fleet", () => {
   test("an answer of an older server without balance, and a drill of a newer kind, can be read", () => {
     const wire = create(GetFleetResponseSchema, { drills: [{ drillId: 5n, nodeId: 2, kind: 99 as DrillKind }] });
     const fleet = fleetFromWire(wire);
-    expect(fleet.balance).toMatchObject({ isPaused: false, plannedCount: 0 });
-    expect(fleet.drills).toEqual([{ drillId: 5n, nodeId: 2, kind: "stop", endsAtMs: 0 }]);
+    expect(fleet.balance).toMatchObject({ isPaused: false, plannedMoves: 0 });
+    expect(fleet.drills).toMatchObject([{ drillId: 5, nodeId: 2, kind: 99, endsAtMs: 0 }]);
   });
 
   test("missing weak points are left out", () => {
@@ -63,7 +63,7 @@ describe("history", () => {
   test("missing chunks count as chunks with too few copies, and nodes are found by id", () => {
     const [sample] = wire(5);
     expect(sample).toMatchObject({ atMs: 5, shortCount: 3 });
-    expect(sample?.nodes.get(3)).toEqual({ usedBytes: 8, writeP95Ms: 4.1 });
+    expect(sample?.nodes.get(3)).toMatchObject({ usedBytes: 8, writeP95TenthMs: 41 });
   });
 
   test("overlapping samples are merged, and the oldest are removed", () => {

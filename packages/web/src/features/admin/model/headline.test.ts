@@ -1,41 +1,21 @@
+import { create } from "@bufbuild/protobuf";
+import { must } from "@holdfast/base";
+import { GetClusterStatusResponseSchema } from "@holdfast/proto/master/v1/master";
+import { Liveness } from "@holdfast/proto/model/v1/model";
 import { expect, test } from "vitest";
-import type { Cluster, ClusterNode } from "./cluster.ts";
+import { clusterFromWire } from "./cluster.ts";
 import { headlineOf } from "./headline.ts";
 
-const node: ClusterNode = {
-  nodeId: 1,
-  name: "node-1",
-  liveness: "live",
-  intent: "active",
-  chunkCount: 1,
-  usedBytes: 1,
-  waitingBytes: 0,
-  capacityBytes: 10,
-  diskGroup: 1,
-  ip: "",
-  mac: "",
-  heartbeatAgeMs: 400,
-  zone: "default",
-  rack: "",
-  caution: "",
-  diskState: "ok",
-  disks: [],
-  writeP95Ms: 4,
-  readP95Ms: 1,
-  writeBytesPerSecond: 0,
-  readBytesPerSecond: 0,
-  hasDrill: false,
-};
-const well: Cluster = {
-  masters: [],
-  nodes: [node],
-  replication: 3,
-  index: 100,
-  repair: { waitingCount: 0, activeCount: 0, bytesPerSecond: 0, remainingMs: 0, stoppedReason: "" },
-  chunks: { total: 900, healthy: 900, under: 0, over: 0, missing: 0, corrupt: 0 },
-  files: { total: 12_480, bytes: 5 },
-  cautions: [],
-};
+const well = clusterFromWire(
+  create(GetClusterStatusResponseSchema, {
+    // A clock that is behind is the one negative number in a status.
+    nodes: [{ nodeId: 1, name: "node-1", liveness: Liveness.LIVE, clockAheadMs: -40n }],
+    replication: 3,
+    chunks: { total: 900n, healthy: 900n },
+    files: { total: 12_480n, bytes: 5n },
+  }),
+);
+const node = must(well.nodes[0], "there is a node");
 
 test.each([
   ["all is well", well, "ok", "All 12\u202f480 files have 3 confirmed copies."],

@@ -1,37 +1,27 @@
-import { safeInteger } from "@holdfast/base";
-import type { GetHistoryResponse } from "@holdfast/proto/fleet/v1/fleet";
+import { GetHistoryResponseSchema, type GetHistoryResponse } from "@holdfast/proto/fleet/v1/fleet";
+import { plainOf, type PlainOf } from "@holdfast/proto/plain";
 
-export interface NodeMoment {
-  readonly usedBytes: number;
-  readonly writeP95Ms: number;
-}
+type PlainSample = PlainOf<GetHistoryResponse>["samples"][number];
 
-export interface Sample {
-  readonly atMs: number;
+export type NodeMoment = PlainSample["nodes"][number];
+
+export interface Sample extends Omit<PlainSample, "nodes"> {
   /** Chunks with too few copies, including those with none. */
   readonly shortCount: number;
   readonly repairCount: number;
-  readonly copyBytesPerSecond: number;
-  readonly commandsPerSecond: number;
+  /** By node id. */
   readonly nodes: ReadonlyMap<number, NodeMoment>;
 }
 
 const samplesMax = 360;
 
 /** Oldest first. */
-export function samplesFromWire({ samples }: GetHistoryResponse): readonly Sample[] {
-  return samples.map((sample) => ({
-    atMs: safeInteger(sample.atMs),
-    shortCount: safeInteger(sample.chunksUnder + sample.chunksMissing),
-    repairCount: safeInteger(sample.repairWaiting + sample.repairActive),
-    copyBytesPerSecond: safeInteger(sample.copyBytesPerSecond),
-    commandsPerSecond: sample.commandsPerSecond,
-    nodes: new Map(
-      sample.nodes.map((node) => [
-        node.nodeId,
-        { usedBytes: safeInteger(node.usedBytes), writeP95Ms: node.writeP95TenthMs / 10 },
-      ]),
-    ),
+export function samplesFromWire(wire: GetHistoryResponse): readonly Sample[] {
+  return plainOf(GetHistoryResponseSchema, wire).samples.map((sample) => ({
+    ...sample,
+    shortCount: sample.chunksUnder + sample.chunksMissing,
+    repairCount: sample.repairWaiting + sample.repairActive,
+    nodes: new Map(sample.nodes.map((node) => [node.nodeId, node])),
   }));
 }
 
