@@ -90,14 +90,14 @@ describe.skipIf(mustSkipBrowser("admin"))("the actions of the admin page", () =>
       .getByRole("alert")
       .getByText(/node-4 .*holds/)
       .waitFor();
-    await expect.poll(() => dialog().getByRole("button", { name: "Remove for ever" }).isDisabled()).toBe(true);
+    await expect.poll(() => dialog().getByRole("button", { name: "Remove permanently" }).isDisabled()).toBe(true);
     await page.keyboard.press("Escape");
     await dialog().waitFor({ state: "detached" });
     await row(await startNode()).waitFor();
     await shown.order({ case: "drainNode", value: { nodeId: await shown.nodeId("node-4"), reason: "" } });
     await task("node-4").getByText("Drained: it holds nothing that is needed.").waitFor();
     await choose("node-4", "Remove…");
-    const remove = dialog().getByRole("button", { name: "Remove for ever" });
+    const remove = dialog().getByRole("button", { name: "Remove permanently" });
     const word = dialog().getByLabel("Type node-4 to go on");
     await word.fill("node-3");
     await expect.poll(() => remove.isDisabled()).toBe(true);

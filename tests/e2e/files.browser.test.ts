@@ -170,7 +170,7 @@ describe.skipIf(mustSkipBrowser("files"))("files on the page", () => {
     await expect.poll(childNames).toContain("cover letter.docx");
   });
 
-  test("the trash restores, and deletes for ever only after a question", async () => {
+  test("the trash restores, and deletes permanently only after a question", async () => {
     const { page } = visitor;
     await rowOf(page, "IMG_2231.jpg").click();
     await rowOf(page, "IMG_2232.jpg").click({ modifiers: ["Control"] });
@@ -179,8 +179,8 @@ describe.skipIf(mustSkipBrowser("files"))("files on the page", () => {
     await page.getByRole("link", { name: "Trash" }).click();
     await page.getByRole("button", { name: "Restore IMG_2231.jpg" }).click();
     await expect.poll(childNames).toContain("IMG_2231.jpg");
-    await page.getByRole("button", { name: "Delete IMG_2232.jpg for ever" }).click();
-    await page.getByRole("dialog").getByRole("button", { name: "Delete for ever" }).click();
+    await page.getByRole("button", { name: "Delete IMG_2232.jpg permanently" }).click();
+    await page.getByRole("dialog").getByRole("button", { name: "Delete permanently" }).click();
     await page.getByText("IMG_2232.jpg", { exact: true }).waitFor({ state: "detached" });
     expect(await childNames()).not.toContain("IMG_2232.jpg");
     await page.reload();

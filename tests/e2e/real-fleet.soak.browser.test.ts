@@ -70,7 +70,7 @@ describe.skipIf(mustSkipBrowser("a real fleet"))("the admin page on a real clust
     await task.getByRole("button", { name: "Remove node-2…" }).click();
     await dialog().getByText("All copies can be had again").waitFor();
     await dialog().getByLabel("Type node-2 to go on").fill("node-2");
-    await dialog().getByRole("button", { name: "Remove for ever" }).click();
+    await dialog().getByRole("button", { name: "Remove permanently" }).click();
     await page.locator("[data-node='node-2']").waitFor({ state: "detached" });
     await holdfast.ok(["admin", "health", "--wait", "--timeout", "120s", "--strict"]);
     const { stdout } = await holdfast.ok(["get", "/kept.bin", "-"]);

@@ -63,7 +63,7 @@ describe.skipIf(mustSkipBrowser("security"))("the security page", () => {
     await untilFocused(page.getByRole("button", { name: /^Account/ }));
     await item("Chrome on Linux").getByText("This device").waitFor();
     await page
-      .getByRole("region", { name: "Lately" })
+      .getByRole("region", { name: "Recent activity" })
       .getByText(/sign(ed |-)in with/i)
       .first()
       .waitFor();
@@ -146,6 +146,6 @@ describe.skipIf(mustSkipBrowser("security"))("the security page", () => {
     await change(seedAccount.password, "short");
     await page.getByRole("alert").getByText("at least 8 characters").waitFor();
     await change(seedAccount.password, "a newer password");
-    await page.getByRole("region", { name: "Lately" }).getByText("Password changed").waitFor();
+    await page.getByRole("region", { name: "Recent activity" }).getByText("Password changed").waitFor();
   });
 });

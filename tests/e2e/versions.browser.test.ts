@@ -32,7 +32,7 @@ describe.skipIf(mustSkipBrowser("versions"))("versions on the page", () => {
     await dialog.getByText("No older versions").waitFor();
     await store("second");
     const second = dialog.getByRole("listitem").nth(1);
-    await second.getByRole("button", { name: "Name and keep" }).click();
+    await second.getByRole("button", { name: "Name and pin" }).click();
     await second.getByRole("textbox").fill("As sent");
     await second.getByRole("textbox").press("Enter");
     await second.getByText("As sent").waitFor();
@@ -46,7 +46,7 @@ describe.skipIf(mustSkipBrowser("versions"))("versions on the page", () => {
     expect(String(await shown.read("/Drafts/offer.txt"))).toBe("first");
     await second.getByRole("button", { name: "Delete" }).click();
     expect(await axeFindings(page, "[role=dialog]")).toEqual([]);
-    await second.getByRole("button", { name: "Delete for ever" }).click();
+    await second.getByRole("button", { name: "Delete permanently" }).click();
     await dialog.getByText(/1.older version, using 0/).waitFor();
   });
 

@@ -19,7 +19,8 @@ const advice: Partial<Record<ErrorKind, string>> = {
   denied: "Ask an administrator if you need this.",
   passwordNeeded: "Try again, and give your password when asked.",
   quotaExceeded: "The storage page shows what takes the space.",
-  noSpace: "What is stored is safe. Empty the trash or delete files for ever, or ask an administrator for more space.",
+  noSpace:
+    "What is stored is safe. Empty the trash or delete files permanently, or ask an administrator for more space.",
   tooBusy: "Nothing was lost. Try again in a moment.",
   notLeader: "Your files are safe. The cluster is choosing a leader; try again in a moment.",
   unavailable: "Your files are safe. This page keeps trying.",

@@ -22,7 +22,7 @@ interface NodesProps {
 }
 
 /**
- * Lists all chunkservers. The observed and the ordered state are separate, and both are written out, not only coloured.
+ * Lists all chunkservers. Liveness and intent are separate, and both are written out, not only coloured.
  */
 export function NodesSection({ nodes, fleet, localNodes }: NodesProps): ReactNode {
   return (
@@ -41,7 +41,7 @@ export function NodesSection({ nodes, fleet, localNodes }: NodesProps): ReactNod
           <table className={styles["table"]} role="table" aria-labelledby="nodes">
             <thead role="rowgroup">
               <tr role="row">
-                {["Name", "State", "Order", "Used", "Chunks", "Place", "Slowest 5 %", "Traffic"].map((title) => (
+                {["Name", "State", "Intent", "Used", "Chunks", "Place", "Slowest 5 %", "Traffic"].map((title) => (
                   <th key={title} role="columnheader" scope="col">
                     {title}
                   </th>
@@ -104,8 +104,8 @@ function NodeRows({ node, task, processName }: NodeRowsProps): ReactNode {
             {node.liveness === "unknown" ? "not heard yet" : `heard ${ageText(node.heartbeatAgeMs)}`}
           </span>
         </td>
-        <td role="cell" data-title="Order">
-          <span className={node.intent === "active" ? styles["muted"] : styles["ordered"]}>{node.intent}</span>
+        <td role="cell" data-title="Intent">
+          <span className={node.intent === "active" ? styles["muted"] : styles["intent"]}>{node.intent}</span>
           {(node.caution !== "" || isDiskBad(node)) && (
             <span className={styles["caution"]} data-tip={cautionText(node)}>
               ◐ {cautionText(node)}

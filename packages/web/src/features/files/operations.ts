@@ -90,8 +90,8 @@ export async function restoreEntries(entries: readonly DriveEntry[], isQuiet = f
 
 export async function purgeEntries(entries: readonly DriveEntry[]): Promise<void> {
   await carryOut(entries, {
-    done: (what) => `Deleted ${what} for ever`,
-    doing: (what) => `Deleting ${what} for ever`,
+    done: (what) => `Deleted ${what} permanently`,
+    doing: (what) => `Deleting ${what} permanently`,
     refused: "could not be deleted",
     act: (entry) => drive.purgeEntry({ requestId: randomHex(), entryId: BigInt(entry.id) }),
   });

@@ -23,12 +23,12 @@ const actions: readonly EntryAction[] = [
     run: (ids) => restoreEntries(entriesOf(ids)),
   },
   {
-    label: "Delete for ever",
+    label: "Delete permanently",
     icon: Trash2,
     shortcut: "Del",
     isDangerous: true,
-    barWord: "Delete for ever",
-    rowLabel: (name) => `Delete ${name} for ever`,
+    barWord: "Delete permanently",
+    rowLabel: (name) => `Delete ${name} permanently`,
     run: (ids) => {
       const entries = entriesOf(ids);
       const what = entries.length === 1 ? `“${entries[0]?.name}”` : formatItems(entries.length, "item");
@@ -47,7 +47,7 @@ export function TrashPage(): ReactNode {
     actions,
     order: { by: "modified", isDescending: true },
     dateTitle: "Deleted",
-    empty: <EmptyNote title="The trash is empty" text="What you delete waits here until you delete it for ever." />,
+    empty: <EmptyNote title="The trash is empty" text="What you delete waits here until you delete it permanently." />,
   });
   const count = trash.rows.count ?? 0;
   const askToEmpty = () =>
@@ -55,7 +55,7 @@ export function TrashPage(): ReactNode {
       trash.hasMore ? "everything in the trash" : formatItems(count, "item"),
       () => void emptyTrash().catch(tellFailure),
     );
-  const summary = count > 0 && <>{trash.summary} · kept until deleted for ever</>;
+  const summary = count > 0 && <>{trash.summary} · not yet deleted permanently</>;
   const buttons = count > 0 && <Button onClick={askToEmpty}>Empty the trash</Button>;
   return <ListingSheet title="Trash" source={{ ...trash, summary }} buttons={buttons} />;
 }
@@ -83,9 +83,9 @@ function originText(origin: TrashOrigin | undefined): string {
 function askToDelete(what: string, onConfirm: () => void): void {
   openDialog({
     kind: "confirm",
-    title: `Delete ${what} for ever?`,
+    title: `Delete ${what} permanently?`,
     text: "This cannot be undone.",
-    verb: "Delete for ever",
+    verb: "Delete permanently",
     onConfirm,
   });
 }

@@ -20,9 +20,9 @@ export function Lately(): ReactNode {
   const told = tellIncidents(data);
   const shown = isAll ? told : told.slice(0, shownAtFirst);
   return (
-    <section className={styles["lately"]} aria-label="Lately">
+    <section className={styles["lately"]} aria-label="Recent activity">
       <header className={styles["head"]}>
-        <h2>Lately</h2>
+        <h2>Recent activity</h2>
       </header>
       {error !== null && <p role="alert">{problemOf(error)}</p>}
       <ul>

@@ -6,7 +6,7 @@ import { Lately } from "./lately.tsx";
 import { WaysToSignIn } from "./ways-to-sign-in.tsx";
 import styles from "./security-page.module.css";
 
-/** `/security`: where the account is signed in, the passwords of programs, ways to sign in, and what happened lately. */
+/** `/security`: where the account is signed in, the passwords of programs, sign-in methods, and what happened lately. */
 export function SecurityPage(): ReactNode {
   return (
     <Sheet title="Security · Drive" lead={<SheetTitle>Security</SheetTitle>}>

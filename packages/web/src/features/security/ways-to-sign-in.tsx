@@ -7,10 +7,10 @@ import { Passkeys } from "./passkeys.tsx";
 import { ProviderConnection } from "./provider-connection.tsx";
 import { SecurityItem, SecuritySection } from "./security-list.tsx";
 
-/** The account's ways to sign in, a row each. */
+/** The account's sign-in methods, a row each. */
 export function WaysToSignIn(): ReactNode {
   return (
-    <SecuritySection title="Ways to sign in">
+    <SecuritySection title="Sign-in methods">
       <ul>
         <Passkeys />
         <PasswordItem />

@@ -124,7 +124,7 @@ function ComesBack({ usage }: { readonly usage: Usage }): ReactNode {
           <History size={20} strokeWidth={1.5} aria-hidden />
           <span>
             Old versions
-            <small>{`${formatBytes(usage.oldVersionsBytes)}, thinned out after 30 days unless kept`}</small>
+            <small>{`${formatBytes(usage.oldVersionsBytes)}, thinned out after 30 days unless pinned`}</small>
             {usage.oldVersionsBytes > 0 && <small>To delete some now, choose “Versions…” in a file’s menu.</small>}
           </span>
         </li>

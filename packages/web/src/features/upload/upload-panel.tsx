@@ -74,7 +74,7 @@ function Panel(): ReactNode {
           </IconButton>
         )}
         <IconButton
-          label={isOpen ? "Make small" : "Show the files"}
+          label={isOpen ? "Minimise" : "Show the files"}
           aria-expanded={isOpen}
           onClick={() => setOpen(!isOpen)}
         >

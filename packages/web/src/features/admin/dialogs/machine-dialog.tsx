@@ -47,7 +47,7 @@ function questionsOf({ machineId, name, gatewayUrl }: Machine): Record<MachineCh
       order: roles({ gateway: false }),
     },
     remove: {
-      title: `Remove ${name} for ever?`,
+      title: `Remove ${name} permanently?`,
       text: "Its copies stop counting at once, and are made again from the others where there is a node for them. If it holds the last copy of a file, this is refused; the command holdfast admin fsck lists such files.",
       verb: "Remove",
       order: { case: "removeMachine", value: { machineId, isForced: true } },

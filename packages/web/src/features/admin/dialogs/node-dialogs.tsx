@@ -103,8 +103,8 @@ export function RemoveDialog({ node }: NodeDialogProps): ReactNode {
   return (
     <OrderDialog
       title={`Remove ${node.name}`}
-      text="It leaves the cluster for ever; its directory can never come back."
-      verb="Remove for ever"
+      text="It leaves the cluster permanently; its directory can never come back."
+      verb="Remove permanently"
       isDangerous
       order={{ case: "removeNode", value: { nodeId: node.nodeId, isForced } }}
       done={`${node.name} is no longer part of the cluster`}

@@ -108,7 +108,7 @@ export function OrderDialog(props: OrderDialogProps): ReactNode {
   );
 }
 
-/** The reason text does not affect the prediction, so remove it to avoid a new request for every letter. */
+/** The reason text does not affect the prediction, so remove it to avoid a new request permanentlyy letter. */
 function withoutReason(order: FleetOrder): FleetOrder {
   return order.value !== undefined && "reason" in order.value
     ? ({ ...order, value: { ...order.value, reason: "" } } as FleetOrder)

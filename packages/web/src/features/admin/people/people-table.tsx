@@ -17,7 +17,7 @@ export function PeopleTable({ people }: { readonly people: readonly Person[] }):
       <table className={styles["table"]} role="table" aria-label="Accounts">
         <thead role="rowgroup">
           <tr role="row">
-            {["Name", "Role", "Second step", "Stored", "Signed in"].map((title) => (
+            {["Name", "Role", "Two-factor", "Stored", "Signed in"].map((title) => (
               <th key={title} role="columnheader" scope="col">
                 {title}
               </th>
@@ -67,7 +67,7 @@ function PersonRow({ person }: { readonly person: Person }): ReactNode {
         {person.isAdmin ? "Administrator" : <span className={styles["quiet"]}>Member</span>}
         <Standing person={person} />
       </td>
-      <td role="cell" data-title="Second step">
+      <td role="cell" data-title="Two-factor">
         {secondStepOf(person) || <span className={styles["quiet"]}>none</span>}
       </td>
       <td role="cell" data-title="Stored">

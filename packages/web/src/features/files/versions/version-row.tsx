@@ -52,7 +52,7 @@ export function VersionRow({ entryId, version, isBusy, onChange, onFormClosed }:
             Cancel
           </Button>
           <Button look="danger" onClick={() => send(drive.purgeVersion(which()))}>
-            Delete for ever
+            Delete permanently
           </Button>
         </div>
       )}
@@ -66,11 +66,11 @@ export function VersionRow({ entryId, version, isBusy, onChange, onFormClosed }:
           >
             <Download size={18} />
           </IconButton>
-          <IconButton label="Name and keep" onClick={() => setForm("name")}>
+          <IconButton label="Name and pin" onClick={() => setForm("name")}>
             <PencilLine size={18} />
           </IconButton>
           <IconButton
-            label={isKept ? "Stop keeping" : "Keep"}
+            label={isKept ? "Unpin" : "Pin"}
             onClick={() => send(drive.keepVersion({ ...which(), isKept: !isKept }))}
           >
             {isKept ? <PinOff size={18} /> : <Pin size={18} />}
@@ -95,7 +95,7 @@ function Facts({ version }: { readonly version: Version }): ReactNode {
     <div className={styles["facts"]}>
       <b>{title}</b>
       {version.isCurrent && <span className={styles["badge"]}>Current</span>}
-      {version.isKept && <span className={styles["badge"]}>Kept</span>}
+      {version.isKept && <span className={styles["badge"]}>Pinned</span>}
       <UnreadableBadge reason={unreadableReason(version.unreadable)} />
       <p>{facts.join(" · ")}</p>
     </div>
@@ -124,7 +124,7 @@ function NameForm(props: {
       />
       <Button onClick={props.onCancel}>Cancel</Button>
       <Button look="primary" type="submit">
-        Keep
+        Pin
       </Button>
     </form>
   );

@@ -68,7 +68,7 @@ export function VersionsDialog({ entryId }: { readonly entryId: number }): React
       </p>
       <p className={styles["rule"]}>
         The last 32 saves stay, and for 30 days the last of each hour. After that the last of each day stays, later of
-        each week, then of every four weeks. At a full quota older versions give way to uploads. Those you keep always
+        each week, then of every four weeks. At a full quota older versions give way to uploads. Pinned versions always
         stay.
       </p>
     </Modal>
