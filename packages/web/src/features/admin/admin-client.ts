@@ -9,5 +9,5 @@ export const admin = translated(createClient(AdminService, transport));
 export const overviewQueries = translated(createClient(OverviewService, transport));
 export const fleetQueries = translated(createClient(FleetQueryService, transport));
 
-export type FleetOrder = NonNullable<MessageInitShape<typeof FleetCommandSchema>["command"]>;
+export type FleetCommand = NonNullable<MessageInitShape<typeof FleetCommandSchema>["command"]>;
 export type FleetQuestion = NonNullable<MessageInitShape<typeof PredictRequestSchema>["question"]>;

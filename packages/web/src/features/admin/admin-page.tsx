@@ -110,12 +110,12 @@ function Headline({ cluster, overview, isStale }: OverviewProps): ReactNode {
         </span>
         {headline.text}
       </p>
-      {cluster.cautions.map((caution) => (
-        <p key={caution} className={styles["caution"]} data-testid="caution">
+      {cluster.cautions.map((warning) => (
+        <p key={warning} className={styles["warning"]} data-testid="warning">
           <span className={styles["warn"]} aria-hidden>
             ◐{" "}
           </span>
-          {caution}
+          {warning}
         </p>
       ))}
       <p className={styles["facts"]}>
@@ -134,7 +134,7 @@ function Capacity({ cluster }: { readonly cluster: Cluster }): ReactNode {
   if (capacityBytes === 0) return null;
   const dataBytes = Math.min(cluster.files.bytes, usedBytes);
   const deadPackBytes = Math.min(cluster.deadPackBytes ?? 0, usedBytes - dataBytes);
-  const copiesBytes = usedBytes - dataBytes - deadPackBytes;
+  const replicaBytes = usedBytes - dataBytes - deadPackBytes;
   const [fullest] = [...cluster.nodes]
     .filter((node) => node.capacityBytes > 0)
     .sort((left, right) => right.usedBytes / right.capacityBytes - left.usedBytes / left.capacityBytes);
@@ -153,9 +153,9 @@ function Capacity({ cluster }: { readonly cluster: Cluster }): ReactNode {
           data-tip={`Files, counted once: ${formatBytes(dataBytes)}`}
         />
         <span
-          className={styles["copies"]}
-          style={{ width: percent(copiesBytes) }}
-          data-tip={`Further copies: ${formatBytes(copiesBytes)}`}
+          className={styles["replicas"]}
+          style={{ width: percent(replicaBytes) }}
+          data-tip={`Further copies: ${formatBytes(replicaBytes)}`}
         />
       </div>
       <ul className={styles["legend"]}>
@@ -163,7 +163,7 @@ function Capacity({ cluster }: { readonly cluster: Cluster }): ReactNode {
           <i className={styles["data"]} /> Files {formatBytes(dataBytes)}
         </li>
         <li>
-          <i className={styles["copies"]} /> Further copies {formatBytes(copiesBytes)}
+          <i className={styles["replicas"]} /> Further copies {formatBytes(replicaBytes)}
         </li>
         <li>
           <i className={styles["free"]} /> Free {formatBytes(Math.max(0, capacityBytes - usedBytes - waitingBytes))}

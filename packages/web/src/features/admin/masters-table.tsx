@@ -33,7 +33,7 @@ export function MastersTable({ masters }: { readonly masters: Cluster["masters"]
               <th scope="row">{master.name}</th>
               <td>
                 <Role role={master.role} />
-                {master.caution !== "" && <span className={styles["caution"]}>◐ {master.caution}</span>}
+                {master.caution !== "" && <span className={styles["warning"]}>◐ {master.caution}</span>}
               </td>
               <td className={styles["number"]}>{master.role === "unreachable" ? "–" : formatCount(master.term)}</td>
               <td className={styles["number"]}>

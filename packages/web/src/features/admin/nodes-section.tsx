@@ -107,8 +107,8 @@ function NodeRows({ node, task, processName }: NodeRowsProps): ReactNode {
         <td role="cell" data-title="Intent">
           <span className={node.intent === "active" ? styles["muted"] : styles["intent"]}>{node.intent}</span>
           {(node.caution !== "" || isDiskBad(node)) && (
-            <span className={styles["caution"]} data-tip={cautionText(node)}>
-              ◐ {cautionText(node)}
+            <span className={styles["warning"]} data-tip={warningText(node)}>
+              ◐ {warningText(node)}
             </span>
           )}
         </td>
@@ -167,7 +167,7 @@ function isDiskBad(node: ClusterNode): boolean {
   return node.diskState !== "" && node.diskState !== "ok";
 }
 
-function cautionText(node: ClusterNode): string {
+function warningText(node: ClusterNode): string {
   return isDiskBad(node) ? `disk ${node.diskState}` : node.caution;
 }
 

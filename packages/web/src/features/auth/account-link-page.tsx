@@ -37,7 +37,7 @@ function PasswordForm({
   const { email, name, isInvited } = account;
   const {
     mutate,
-    data: secondStep,
+    data: challenge,
     error,
     isPending,
     isSuccess,
@@ -54,7 +54,7 @@ function PasswordForm({
     event.preventDefault();
     mutate(formText(new FormData(event.currentTarget), "password"));
   };
-  if (secondStep !== undefined) return <CodeStep step={secondStep} onSignedIn={async () => enter()} onLeave={enter} />;
+  if (challenge !== undefined) return <CodeStep step={challenge} onSignedIn={async () => enter()} onLeave={enter} />;
   return (
     <AuthCard
       title={isInvited ? `Welcome${name === "" ? "" : `, ${name}`}` : "New password"}

@@ -15,7 +15,7 @@ interface CodeStepProps {
   readonly step: SecondStep;
   /** Called when the session has started. */
   readonly onSignedIn: () => Promise<void>;
-  /** Called to begin again with the password; `failure` says why if it was not the user's wish. */
+  /** Called to begin again with the password; `failure` says why if the user did not ask for it. */
   readonly onLeave: (failure?: Failure) => void;
 }
 
@@ -26,13 +26,13 @@ const icons: Readonly<Record<string, LucideIcon>> = {
   recovery: KeyRound,
 };
 
-/** The second step of signing in: a code that was sent, one of an authenticator app, or a recovery code. */
+/** Two-factor authentication: a code that was sent, one of an authenticator app, or a recovery code. */
 export function CodeStep({ step, onSignedIn, onLeave }: CodeStepProps): ReactNode {
-  const [wayKind, setWayKind] = useState(step.sentBy || (step.ways[0]?.kind ?? ""));
+  const [factorKind, setFactorKind] = useState(step.sentBy || (step.ways[0]?.kind ?? ""));
   const [code, setCode] = useState("");
   const [secondsLeft, waitMs] = useSecondsLeft(step.nextCodeInMs);
   const field = useRef<HTMLInputElement>(null);
-  const isRecovery = wayKind === "recovery";
+  const isRecovery = factorKind === "recovery";
 
   const {
     mutate: attempt,
@@ -50,13 +50,13 @@ export function CodeStep({ step, onSignedIn, onLeave }: CodeStepProps): ReactNod
   const failure = told?.kind === "unauthenticated" ? { ...told, advice: "" } : told;
   const enter = (typed: string) =>
     attempt(async () => {
-      await sessions.continueSignIn({ ticket: step.ticket, code: typed, way: wayKind });
+      await sessions.continueSignIn({ ticket: step.ticket, code: typed, way: factorKind });
       await onSignedIn();
     });
   const use = ({ kind, sentTo }: CodeWay) =>
     attempt(async () => {
       if (sentTo !== "") waitMs((await sessions.sendCode({ ticket: step.ticket, way: kind })).nextCodeInMs);
-      setWayKind(kind);
+      setFactorKind(kind);
     });
   const type = ({ target }: ChangeEvent<HTMLInputElement>) => {
     if (isRecovery) return setCode(target.value);
@@ -71,7 +71,7 @@ export function CodeStep({ step, onSignedIn, onLeave }: CodeStepProps): ReactNod
   };
 
   return (
-    <AuthCard title="Enter the code" lead={<Lead way={step.ways.find(({ kind }) => kind === wayKind)} />}>
+    <AuthCard title="Enter the code" lead={<Lead factor={step.ways.find(({ kind }) => kind === factorKind)} />}>
       <form className={styles["form"]} onSubmit={submit}>
         <div className={styles["field"]}>
           <label htmlFor="code">{isRecovery ? "Recovery code" : "Code"}</label>
@@ -99,46 +99,46 @@ export function CodeStep({ step, onSignedIn, onLeave }: CodeStepProps): ReactNod
           </Button>
         )}
       </form>
-      <ul className={styles["ways"]}>
+      <ul className={styles["factors"]}>
         {step.ways
-          .filter(({ kind, sentTo }) => kind !== wayKind || sentTo !== "")
-          .map((way) => (
-            <WayItem key={way.kind} icon={icons[way.kind] ?? Mail}>
-              {way.kind === wayKind && secondsLeft > 0 ? (
+          .filter(({ kind, sentTo }) => kind !== factorKind || sentTo !== "")
+          .map((factor) => (
+            <FactorItem key={factor.kind} icon={icons[factor.kind] ?? Mail}>
+              {factor.kind === factorKind && secondsLeft > 0 ? (
                 <span>You can ask for another code in {secondsLeft} s</span>
               ) : (
-                <button type="button" className={styles["link"]} disabled={isPending} onClick={() => use(way)}>
-                  {wayWords(way, way.kind === wayKind)}
+                <button type="button" className={styles["link"]} disabled={isPending} onClick={() => use(factor)}>
+                  {factorWords(factor, factor.kind === factorKind)}
                 </button>
               )}
-            </WayItem>
+            </FactorItem>
           ))}
-        {["email", "sms"].includes(wayKind) && (
-          <WayItem icon={Inbox}>
+        {["email", "sms"].includes(factorKind) && (
+          <FactorItem icon={Inbox}>
             <span>Nothing came? Ask your administrator: codes that can't be sent wait in their outbox.</span>
-          </WayItem>
+          </FactorItem>
         )}
-        <WayItem icon={ArrowLeft}>
+        <FactorItem icon={ArrowLeft}>
           <button type="button" className={styles["link"]} onClick={() => onLeave()}>
             Sign in as somebody else
           </button>
-        </WayItem>
+        </FactorItem>
       </ul>
     </AuthCard>
   );
 }
 
-function Lead({ way }: { readonly way: CodeWay | undefined }): ReactNode {
-  if (way?.kind === "authenticator") return "Your authenticator app shows six digits for Holdfast.";
-  if (way?.kind === "recovery") return "One of the ten codes that you kept. Each works once.";
+function Lead({ factor }: { readonly factor: CodeWay | undefined }): ReactNode {
+  if (factor?.kind === "authenticator") return "Your authenticator app shows six digits for Holdfast.";
+  if (factor?.kind === "recovery") return "One of the ten codes that you kept. Each works once.";
   return (
     <>
-      We sent six digits to <b>{way?.sentTo}</b>
+      We sent six digits to <b>{factor?.sentTo}</b>
     </>
   );
 }
 
-function WayItem({ icon: Icon, children }: { readonly icon: LucideIcon; readonly children: ReactNode }): ReactNode {
+function FactorItem({ icon: Icon, children }: { readonly icon: LucideIcon; readonly children: ReactNode }): ReactNode {
   return (
     <li>
       <Icon size={18} style={{ flex: "none" }} aria-hidden />
@@ -147,7 +147,7 @@ function WayItem({ icon: Icon, children }: { readonly icon: LucideIcon; readonly
   );
 }
 
-function wayWords({ kind, sentTo }: CodeWay, isAgain: boolean): string {
+function factorWords({ kind, sentTo }: CodeWay, isAgain: boolean): string {
   if (kind === "authenticator") return "Use the authenticator app";
   if (kind === "recovery") return "Use a recovery code";
   return isAgain ? "Send another code" : `Send a code to ${sentTo}`;

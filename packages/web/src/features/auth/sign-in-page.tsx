@@ -23,7 +23,7 @@ export function SignInPage(): ReactNode {
   const next = isOwnPath(search.next) ? search.next : "/";
   const navigate = useNavigate();
   const [failure, setFailure] = useState<Failure | undefined>(() => refusalOf(search.refused));
-  const [secondStep, setSecondStep] = useState<SecondStep | undefined>(undefined);
+  const [challenge, setChallenge] = useState<SecondStep | undefined>(undefined);
 
   const enter = async () => {
     forgetSession();
@@ -43,7 +43,7 @@ export function SignInPage(): ReactNode {
         await enter();
         return offerPasskey((to) => void navigate({ to }));
       }
-      setSecondStep(answer.secondStep);
+      setChallenge(answer.secondStep);
     },
     onError: (thrown) => {
       const told = explainFailure(thrown);
@@ -63,12 +63,12 @@ export function SignInPage(): ReactNode {
       ? "Your session ended. Sign in again to go on where you were."
       : "Your files are where you left them.";
 
-  if (secondStep !== undefined) {
+  if (challenge !== undefined) {
     const leave = (reason?: Failure) => {
       setFailure(reason);
-      setSecondStep(undefined);
+      setChallenge(undefined);
     };
-    return <CodeStep step={secondStep} onSignedIn={enter} onLeave={leave} />;
+    return <CodeStep step={challenge} onSignedIn={enter} onLeave={leave} />;
   }
   return (
     <AuthCard title="Sign in" lead={lead}>

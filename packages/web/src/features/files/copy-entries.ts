@@ -10,7 +10,7 @@ import { folderName } from "./drag.ts";
 import { entriesOf } from "./drive-store.ts";
 import type { DriveEntry } from "./model/entry.ts";
 import { adopt, trashEntries } from "./operations.ts";
-import { carryOut, told } from "./order.ts";
+import { runBulkAction, told } from "./bulk-action.ts";
 
 const patienceMs = 300;
 const pollMs = 400;
@@ -26,7 +26,7 @@ export async function copyEntries(ids: readonly number[], targetId: number): Pro
     const action = { label: "Stop", onSelect: () => stop.abort() };
     toastId = showToast(`Copying ${told(sources)}`, { isBusy: true, action });
   });
-  await carryOut(sources, {
+  await runBulkAction(sources, {
     refused: "could not be copied",
     act: async (source) => {
       if (stop.signal.aborted) return;

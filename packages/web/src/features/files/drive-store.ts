@@ -61,7 +61,7 @@ export function setFolderPages(folderId: number, pages: FolderPages): void {
 }
 
 /** Stores entries, unless a newer revision is already known. */
-export function keepEntries(entries: readonly DriveEntry[]): void {
+export function storeEntries(entries: readonly DriveEntry[]): void {
   const known = useDrive.getState().entries;
   for (const entry of entries) {
     const before = known.get(entry.id);

@@ -76,12 +76,12 @@ export const FileCell = memo(function FileCell({
         )}
         {isReached && <MoreButton name={entry.name} />}
       </div>
-      <Facts entry={entry} info={info} />
+      <Summary entry={entry} info={info} />
     </div>
   );
 });
 
-function Facts({ entry, info }: Pick<GridItem, "info"> & { readonly entry: DriveEntry }): ReactNode {
+function Summary({ entry, info }: Pick<GridItem, "info"> & { readonly entry: DriveEntry }): ReactNode {
   const nowMs = useNow();
   return (
     <div className={styles["facts"]}>

@@ -1,7 +1,7 @@
 import type { ReactNode } from "react";
 import { useQuery } from "../../lib/query.ts";
 import { drive } from "../../lib/rpc.ts";
-import { keepEntries, useDrive } from "./drive-store.ts";
+import { storeEntries, useDrive } from "./drive-store.ts";
 import { entryFromWire, type DriveEntry } from "./model/entry.ts";
 import styles from "./folder-picture.module.css";
 import { useThumbnail } from "../../ui/thumbnail.tsx";
@@ -55,7 +55,7 @@ function useShownIds(folder: DriveEntry): readonly number[] {
         .map(entryFromWire)
         .filter(({ kind }) => kind === "file")
         .slice(0, shownMax);
-      keepEntries(shown);
+      storeEntries(shown);
       return shown.map(({ id }) => id);
     },
     enabled: folder.childCount > 0,

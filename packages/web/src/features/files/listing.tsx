@@ -7,7 +7,7 @@ import { failureOf, useInfiniteQuery, useRefetchOnChange } from "../../lib/query
 import { Sheet, SheetTitle } from "../../ui/sheet.tsx";
 import { useThrottled } from "../../ui/use-throttled.ts";
 import { entryActions } from "./actions.ts";
-import { keepEntries, useDrive } from "./drive-store.ts";
+import { storeEntries, useDrive } from "./drive-store.ts";
 import { FileList, ViewButtons } from "./file-list.tsx";
 import { comparisonOf, type EntryOrder } from "./model/entry-order.ts";
 import { entryFromWire } from "./model/entry.ts";
@@ -61,7 +61,7 @@ export function useListing<Cursor>(options: ListingOptions<Cursor>): Listing {
         entry: entryFromWire(must(entry, "a row has its entry")),
         info,
       }));
-      keepEntries(rows.map(({ entry }) => entry));
+      storeEntries(rows.map(({ entry }) => entry));
       return { ...page, rows };
     },
     getNextPageParam: ({ next }) => next,

@@ -1,7 +1,7 @@
 import { safeInteger } from "@holdfast/base";
 import { explainFailure } from "../../lib/failure.ts";
 import { drive } from "../../lib/rpc.ts";
-import { folderPages, keepEntries, setFolderPages, useDrive } from "./drive-store.ts";
+import { folderPages, storeEntries, setFolderPages, useDrive } from "./drive-store.ts";
 import { entryFromWire } from "./model/entry.ts";
 import { pageRowsMax, pagesToFetch, withPage } from "./model/folder-pages.ts";
 import { idsInRange, rowsOfPages } from "./model/rows.ts";
@@ -89,7 +89,7 @@ async function fetchPage(folderId: number, page: number): Promise<void> {
     const entries = answer.entries.map(entryFromWire);
     const ancestors = answer.ancestors.map(entryFromWire);
     const folder = answer.folder === undefined ? [] : [entryFromWire(answer.folder)];
-    keepEntries([...ancestors, ...folder, ...entries]);
+    storeEntries([...ancestors, ...folder, ...entries]);
     const ids = entries.map((entry) => entry.id);
     setFolderPages(
       folderId,

@@ -8,7 +8,7 @@ import { showToast } from "../../ui/toast-store.ts";
 import { expectOwnChange } from "./own-changes.ts";
 import { entryFromWire, type DriveEntry } from "./model/entry.ts";
 import { withAllStale } from "./model/folder-pages.ts";
-import { carryOut } from "./order.ts";
+import { runBulkAction } from "./bulk-action.ts";
 
 /** Returns the id of the new folder. Errors: nameTaken, invalidArgument. */
 export async function createFolder(parentId: number, name: string): Promise<number> {
@@ -20,7 +20,7 @@ export async function createFolder(parentId: number, name: string): Promise<numb
 export async function renameEntry(entry: DriveEntry, name: string): Promise<void> {
   if (name === "" || name === entry.name) return;
   const hasNewExtension = entry.kind === "file" && extensionOf(entry.name) !== extensionOf(name);
-  await carryOut([entry], {
+  await runBulkAction([entry], {
     done: () => (hasNewExtension ? `Renamed, with another extension: ${name}` : `Renamed to ${name}`),
     refused: "could not be renamed",
     act: () => move(entry, { parentId: entry.parentId, name }),
@@ -34,7 +34,7 @@ export async function moveEntries(ids: readonly number[], targetId: number): Pro
   const moving = entriesOf(ids).filter((entry) => entry.parentId !== targetId);
   const targetName = entries.get(targetId)?.name;
   const where = targetName === undefined || targetName === "" ? "My files" : targetName;
-  await carryOut(moving, {
+  await runBulkAction(moving, {
     done: (what) => `Moved ${what} to ${where}`,
     doing: (what) => `Moving ${what} to ${where}`,
     refused: "could not be moved",
@@ -48,7 +48,7 @@ export async function moveEntries(ids: readonly number[], targetId: number): Pro
 
 /** Moves entries to the trash and offers to undo it. */
 export async function trashEntries(ids: readonly number[]): Promise<void> {
-  await carryOut(entriesOf(ids), {
+  await runBulkAction(entriesOf(ids), {
     done: (what) => `Moved ${what} to the trash`,
     doing: (what) => `Moving ${what} to the trash`,
     refused: "could not be deleted",
@@ -73,7 +73,7 @@ async function trash(entry: DriveEntry): Promise<void> {
  */
 export async function restoreEntries(entries: readonly DriveEntry[], isQuiet = false): Promise<void> {
   const strays: string[] = [];
-  await carryOut(entries, {
+  await runBulkAction(entries, {
     ...(isQuiet ? {} : { done: (what: string) => `Restored ${what}` }),
     doing: (what) => `Restoring ${what}`,
     refused: "could not be restored",
@@ -89,7 +89,7 @@ export async function restoreEntries(entries: readonly DriveEntry[], isQuiet = f
 }
 
 export async function purgeEntries(entries: readonly DriveEntry[]): Promise<void> {
-  await carryOut(entries, {
+  await runBulkAction(entries, {
     done: (what) => `Deleted ${what} permanently`,
     doing: (what) => `Deleting ${what} permanently`,
     refused: "could not be deleted",
@@ -105,7 +105,7 @@ export async function emptyTrash(): Promise<void> {
 }
 
 async function putBack(changed: readonly DriveEntry[]): Promise<void> {
-  await carryOut(changed, {
+  await runBulkAction(changed, {
     refused: "could not be put back",
     act: (before) => move(current(before), { parentId: before.parentId, name: before.name }),
   });

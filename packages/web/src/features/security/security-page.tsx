@@ -2,11 +2,11 @@ import type { ReactNode } from "react";
 import { Sheet, SheetTitle } from "../../ui/sheet.tsx";
 import { AppPasswords } from "./app-passwords.tsx";
 import { Devices } from "./devices.tsx";
-import { Lately } from "./lately.tsx";
-import { WaysToSignIn } from "./ways-to-sign-in.tsx";
+import { RecentActivity } from "./recent-activity.tsx";
+import { SignInMethods } from "./sign-in-methods.tsx";
 import styles from "./security-page.module.css";
 
-/** `/security`: where the account is signed in, the passwords of programs, sign-in methods, and what happened lately. */
+/** `/security`: where the account is signed in, the passwords of programs, sign-in methods, and its recent activity. */
 export function SecurityPage(): ReactNode {
   return (
     <Sheet title="Security · Drive" lead={<SheetTitle>Security</SheetTitle>}>
@@ -15,9 +15,9 @@ export function SecurityPage(): ReactNode {
           <div>
             <Devices />
             <AppPasswords />
-            <WaysToSignIn />
+            <SignInMethods />
           </div>
-          <Lately />
+          <RecentActivity />
         </div>
       </div>
     </Sheet>

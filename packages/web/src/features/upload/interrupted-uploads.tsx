@@ -1,7 +1,7 @@
 import { useEffect, useState, type ReactNode } from "react";
 import { formatItems } from "../../lib/format.ts";
 import { Button } from "../../ui/button.tsx";
-import { forgetBatch, interruptedBatches, type InterruptedBatch } from "./kept-batches.ts";
+import { forgetBatch, interruptedBatches, type InterruptedBatch } from "./saved-batches.ts";
 import styles from "./interrupted-uploads.module.css";
 import { resumeBatch } from "./upload-engine.ts";
 

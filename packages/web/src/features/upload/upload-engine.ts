@@ -12,7 +12,7 @@ import { retriesMax, retryPauses, UploadQueue } from "./model/upload-queue.ts";
 import { hasUnfinished, summarize, type UploadSummary } from "./model/upload-summary.ts";
 import { classifyFailure, sendRequest, type ItemEffect, type RequestOutcome } from "./upload-requests.ts";
 import { forgetUpload, recallUpload, rememberUpload, type FileIdentity } from "./upload-memory.ts";
-import { continueBatch, keepBatch, type BatchLog, type InterruptedBatch } from "./kept-batches.ts";
+import { continueBatch, saveBatch, type BatchLog, type InterruptedBatch } from "./saved-batches.ts";
 import { tellShortRoom } from "./short-room.ts";
 import { chunkFiles, join, walkEntries, walkHandles, type WalkChunk } from "./walk-drop.ts";
 
@@ -77,7 +77,7 @@ export async function takeOffer(
       : walkEntries(offer.entries, (name) => unreadable.push(name));
   const { parentId, folderName } = offer;
   const log = offer.handles
-    ?.then((roots) => keepBatch({ account: context.account, parentId, folderName, roots }))
+    ?.then((roots) => saveBatch({ account: context.account, parentId, folderName, roots }))
     .catch(() => undefined); // Storage may be forbidden or full: the upload works, it only cannot go on by itself.
   await queueFiles({ parentId, folderName, chunks, log, unreadable }, context.partSizeBytes);
 }

@@ -11,7 +11,7 @@ import { NodeNames } from "../node-names.ts";
 import { Problem } from "./problem.tsx";
 import styles from "./dialogs.module.css";
 
-/** Shows the history of a chunk's copies. */
+/** Shows the history of a chunk's replicas. */
 export function ChunkDialog(): ReactNode {
   const [text, setText] = useState("");
   const [problem, setProblem] = useState("");

@@ -1,11 +1,11 @@
 import { useState, type ReactNode } from "react";
 import { Button } from "../../../ui/button.tsx";
 import { Modal } from "../../../ui/modal.tsx";
-import type { FleetOrder, FleetQuestion } from "../admin-client.ts";
+import type { FleetCommand, FleetQuestion } from "../admin-client.ts";
 import { closeAdminDialog, useAdminDialog, type HousekeepingChange } from "../admin-store.ts";
 import type { Cluster } from "../model/cluster.ts";
 import styles from "./dialogs.module.css";
-import { OrderDialog } from "./order-dialog.tsx";
+import { CommandDialog } from "./command-dialog.tsx";
 import { PredictionView } from "./prediction-view.tsx";
 import { usePrediction } from "./use-prediction.ts";
 
@@ -17,7 +17,7 @@ const housekeeping: Readonly<
       readonly text: string;
       readonly verb: string;
       readonly done: string;
-      readonly value: Extract<FleetOrder, { case: "setHousekeeping" }>["value"];
+      readonly value: Extract<FleetCommand, { case: "setHousekeeping" }>["value"];
     }
   >
 > = {
@@ -60,17 +60,19 @@ const housekeeping: Readonly<
 
 export function HousekeepingDialog({ change }: { readonly change: HousekeepingChange }): ReactNode {
   const { title, text, verb, done, value } = housekeeping[change];
-  return <OrderDialog title={title} text={text} verb={verb} done={done} order={{ case: "setHousekeeping", value }} />;
+  return (
+    <CommandDialog title={title} text={text} verb={verb} done={done} command={{ case: "setHousekeeping", value }} />
+  );
 }
 
 export function ReplicationDialog({ cluster }: { readonly cluster: Cluster }): ReactNode {
   const [replication, setReplication] = useState(cluster.replication);
   return (
-    <OrderDialog
+    <CommandDialog
       title="Copies of every chunk"
       text="Old chunks are brought to the same number: missing copies are made, extra ones removed once the others are verified."
       verb={`Keep ${replication} ${replication === 1 ? "copy" : "copies"}`}
-      order={{ case: "setReplication", value: { replication } }}
+      command={{ case: "setReplication", value: { replication } }}
       done={`${replication} ${replication === 1 ? "copy" : "copies"} of every chunk`}
     >
       <label className={styles["field"]}>
@@ -87,7 +89,7 @@ export function ReplicationDialog({ cluster }: { readonly cluster: Cluster }): R
           ))}
         </select>
       </label>
-    </OrderDialog>
+    </CommandDialog>
   );
 }
 

@@ -4,7 +4,7 @@ import { problemOf, useMutation } from "../../../lib/query.ts";
 import { randomHex } from "../../../lib/random.ts";
 import { Button } from "../../../ui/button.tsx";
 import { Modal } from "../../../ui/modal.tsx";
-import { admin, type FleetOrder } from "../admin-client.ts";
+import { admin, type FleetCommand } from "../admin-client.ts";
 import { closeAdminDialog, type MachineChange } from "../admin-store.ts";
 import { Problem } from "./problem.tsx";
 
@@ -12,12 +12,12 @@ interface Question {
   readonly title: string;
   readonly text: string;
   readonly verb: string;
-  readonly order: FleetOrder;
+  readonly command: FleetCommand;
 }
 
 function questionsOf({ machineId, name, gatewayUrl }: Machine): Record<MachineChange, Question> {
   const keys = "Whoever controls it then controls the whole cluster.";
-  const roles = (value: { master?: boolean; gateway?: boolean }): FleetOrder => ({
+  const roles = (value: { master?: boolean; gateway?: boolean }): FleetCommand => ({
     case: "setRoles",
     value: { machineId, ...value },
   });
@@ -26,31 +26,31 @@ function questionsOf({ machineId, name, gatewayUrl }: Machine): Record<MachineCh
       title: `Make ${name} a master?`,
       text: `It fetches what the masters know while people go on working. ${keys}`,
       verb: "Make it a master",
-      order: roles({ master: true }),
+      command: roles({ master: true }),
     },
     removeMaster: {
       title: `Take the master from ${name}?`,
       text: "The others take over while people go on working. With fewer than three masters, the cluster stops when the leading one fails.",
       verb: "Take it away",
-      order: roles({ master: false }),
+      command: roles({ master: false }),
     },
     addGateway: {
       title: `Make ${name} a gateway?`,
       text: `It serves this page too. ${keys}`,
       verb: "Make it a gateway",
-      order: roles({ gateway: true }),
+      command: roles({ gateway: true }),
     },
     removeGateway: {
       title: `Take the gateway from ${name}?`,
       text: `${gatewayUrl || "It"} stops answering. People who use it need the address of another gateway.`,
       verb: "Take it away",
-      order: roles({ gateway: false }),
+      command: roles({ gateway: false }),
     },
     remove: {
       title: `Remove ${name} permanently?`,
       text: "Its copies stop counting at once, and are made again from the others where there is a node for them. If it holds the last copy of a file, this is refused; the command holdfast admin fsck lists such files.",
       verb: "Remove",
-      order: { case: "removeMachine", value: { machineId, isForced: true } },
+      command: { case: "removeMachine", value: { machineId, isForced: true } },
     },
   };
 }
@@ -64,9 +64,9 @@ export function MachineDialog({
   readonly change: MachineChange;
 }): ReactNode {
   const { mutate, error, isPending } = useMutation({ mutationFn: () => carryOut() });
-  const { title, text, verb, order } = questionsOf(machine)[change];
+  const { title, text, verb, command } = questionsOf(machine)[change];
   const carryOut = async () => {
-    await admin.changeFleet({ requestId: randomHex(), command: { command: order } });
+    await admin.changeFleet({ requestId: randomHex(), command: { command } });
     closeAdminDialog();
   };
   return (

@@ -1,10 +1,10 @@
 import { useState, type ReactNode } from "react";
-import type { FleetOrder } from "../admin-client.ts";
+import type { FleetCommand } from "../admin-client.ts";
 import { admin } from "../admin-client.ts";
 import type { ClusterNode } from "../model/cluster.ts";
 import { drillKinds } from "../model/fleet.ts";
 import styles from "./dialogs.module.css";
-import { OrderDialog } from "./order-dialog.tsx";
+import { CommandDialog } from "./command-dialog.tsx";
 
 interface NodeDialogProps {
   readonly node: ClusterNode;
@@ -29,15 +29,15 @@ const reasonLengthMax = 200;
 export function DrainDialog({ node }: NodeDialogProps): ReactNode {
   const [reason, setReason] = useState("");
   return (
-    <OrderDialog
+    <CommandDialog
       title={`Drain ${node.name}`}
       text="All its copies move to other nodes, and it takes no new ones. You can cancel at any time."
       verb={`Drain ${node.name}`}
-      order={{ case: "drainNode", value: { nodeId: node.nodeId, reason } }}
+      command={{ case: "drainNode", value: { nodeId: node.nodeId, reason } }}
       done={`${node.name} is draining`}
     >
       <ReasonField reason={reason} onChange={setReason} />
-    </OrderDialog>
+    </CommandDialog>
   );
 }
 
@@ -50,11 +50,11 @@ export function ActivateDialog({ node }: NodeDialogProps): ReactNode {
         ? ["Take back", "Take back", "It counts again as what it is; its copies count as soon as it reports them."]
         : ["Cancel the drain of", "Cancel drain", "It takes copies again; what was moved away stays where it is."];
   return (
-    <OrderDialog
+    <CommandDialog
       title={`${title} ${node.name}`}
       text={text}
       verb={verb}
-      order={{ case: "activateNode", value: { nodeId: node.nodeId } }}
+      command={{ case: "activateNode", value: { nodeId: node.nodeId } }}
       done={`${node.name} is active`}
     />
   );
@@ -66,17 +66,17 @@ export function MaintenanceDialog({ node }: NodeDialogProps): ReactNode {
   const [isForced, setForced] = useState(false);
   const value = { nodeId: node.nodeId, durationMs: BigInt(durationMs), reason, isForced };
   return (
-    <OrderDialog
+    <CommandDialog
       title={`Maintenance of ${node.name}`}
       text="It may be away for this long; nothing is repaired meanwhile."
       verb="Start maintenance"
-      order={{ case: "startMaintenance", value }}
+      command={{ case: "startMaintenance", value }}
       done={`${node.name} is in maintenance`}
       force={{ label: "Do it although some files cannot be read meanwhile", isOn: isForced, onChange: setForced }}
     >
       <TimeField label="For" times={maintenanceTimes} value={durationMs} onChange={setDurationMs} />
       <ReasonField reason={reason} onChange={setReason} />
-    </OrderDialog>
+    </CommandDialog>
   );
 }
 
@@ -84,29 +84,29 @@ export function FailDialog({ node }: NodeDialogProps): ReactNode {
   const [reason, setReason] = useState("");
   const [isForced, setForced] = useState(false);
   return (
-    <OrderDialog
+    <CommandDialog
       title={`Declare ${node.name} dead`}
       text="Its copies do not count from now on, and repair starts at once. You can take it back."
       verb="Declare dead"
       isDangerous
-      order={{ case: "failNode", value: { nodeId: node.nodeId, reason, isForced } }}
+      command={{ case: "failNode", value: { nodeId: node.nodeId, reason, isForced } }}
       done={`${node.name} counts as dead`}
       force={{ label: "Do it although some files cannot be read", isOn: isForced, onChange: setForced }}
     >
       <ReasonField reason={reason} onChange={setReason} />
-    </OrderDialog>
+    </CommandDialog>
   );
 }
 
 export function RemoveDialog({ node }: NodeDialogProps): ReactNode {
   const [isForced, setForced] = useState(false);
   return (
-    <OrderDialog
+    <CommandDialog
       title={`Remove ${node.name}`}
       text="It leaves the cluster permanently; its directory can never come back."
       verb="Remove permanently"
       isDangerous
-      order={{ case: "removeNode", value: { nodeId: node.nodeId, isForced } }}
+      command={{ case: "removeNode", value: { nodeId: node.nodeId, isForced } }}
       done={`${node.name} is no longer part of the cluster`}
       wordToType={node.name}
       force={{ label: "Do it without draining first", isOn: isForced, onChange: setForced }}
@@ -118,13 +118,16 @@ export function RemoveDialog({ node }: NodeDialogProps): ReactNode {
 export function LabelDialog({ node }: NodeDialogProps): ReactNode {
   const [zone, setZone] = useState(node.zone);
   const [rack, setRack] = useState(node.rack);
-  const order: FleetOrder = { case: "labelNode", value: { nodeId: node.nodeId, zone: zone.trim(), rack: rack.trim() } };
+  const command: FleetCommand = {
+    case: "labelNode",
+    value: { nodeId: node.nodeId, zone: zone.trim(), rack: rack.trim() },
+  };
   return (
-    <OrderDialog
+    <CommandDialog
       title={`Where ${node.name} stands`}
       text="Copies of a chunk are spread over zones first. They move only when they must."
       verb="Save"
-      order={order}
+      command={command}
       done={`${node.name} stands in zone ${zone.trim()}`}
     >
       <div className={styles["pair"]}>
@@ -147,7 +150,7 @@ export function LabelDialog({ node }: NodeDialogProps): ReactNode {
           />
         </label>
       </div>
-    </OrderDialog>
+    </CommandDialog>
   );
 }
 
@@ -159,12 +162,12 @@ export function DrillDialog({ node }: NodeDialogProps): ReactNode {
   const drill = drillKinds.find((one) => one.word === word);
   const value = { nodeId: node.nodeId, kind: drill?.kind ?? 0, durationMs: BigInt(durationMs), delayMs };
   return (
-    <OrderDialog
+    <CommandDialog
       title={`Failure drill on ${node.name}`}
       text="Holdfast makes the node fail on purpose, for a time. What it causes is marked as injected; you can stop it at any moment."
       verb="Start the drill"
       isDangerous
-      order={{ case: "startDrill", value }}
+      command={{ case: "startDrill", value }}
       done={`The drill on ${node.name} runs`}
     >
       <fieldset className={styles["group"]}>
@@ -196,18 +199,18 @@ export function DrillDialog({ node }: NodeDialogProps): ReactNode {
           </label>
         )}
       </div>
-    </OrderDialog>
+    </CommandDialog>
   );
 }
 
 export function StopLocalDialog({ node, processName }: NodeDialogProps & { readonly processName: string }): ReactNode {
   return (
-    <OrderDialog
+    <CommandDialog
       title={`Stop ${node.name}`}
       text="Its process on this machine ends and stays stopped until you start it again. Its files stay on the disk."
       verb={`Stop ${node.name}`}
       isDangerous
-      order={undefined}
+      command={undefined}
       question={{ case: "lostNodes", value: { nodeIds: [node.nodeId] } }}
       perform={() => admin.stopLocalNode({ name: processName })}
       done={`${node.name} is stopped`}

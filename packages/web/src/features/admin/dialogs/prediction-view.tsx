@@ -2,7 +2,7 @@ import { useContext, type ReactNode } from "react";
 import { formatCount } from "../../../lib/format.ts";
 import { Button } from "../../../ui/button.tsx";
 import { NodeNames } from "../node-names.ts";
-import { copiesText, type Prediction } from "../model/prediction.ts";
+import { replicasText, type Prediction } from "../model/prediction.ts";
 import styles from "./prediction-view.module.css";
 import type { Answer } from "./use-prediction.ts";
 
@@ -27,14 +27,14 @@ export function PredictionView({ answer }: { readonly answer: Answer }): ReactNo
       ) : prediction === undefined ? (
         <p className={styles["muted"]}>Computing…</p>
       ) : (
-        <Facts prediction={prediction} />
+        <Figures prediction={prediction} />
       )}
     </section>
   );
 }
 
-function Facts({ prediction }: { readonly prediction: Prediction }): ReactNode {
-  const { tone, summary, refusal, facts, filesLostExamples, chunksByCopies, fills } = prediction;
+function Figures({ prediction }: { readonly prediction: Prediction }): ReactNode {
+  const { tone, summary, refusal, facts, filesLostExamples, chunksByReplicas, fills } = prediction;
   const nameOf = useContext(NodeNames);
   return (
     <>
@@ -52,7 +52,7 @@ function Facts({ prediction }: { readonly prediction: Prediction }): ReactNode {
           {summary}
         </p>
       )}
-      <CopiesBar chunksByCopies={chunksByCopies} />
+      <ReplicasBar chunksByReplicas={chunksByReplicas} />
       <dl className={styles["facts"]}>
         {facts.map(([name, value]) => (
           <div key={name}>
@@ -85,24 +85,24 @@ function Facts({ prediction }: { readonly prediction: Prediction }): ReactNode {
   );
 }
 
-/** A bar with the chunks by number of live copies. */
-function CopiesBar({ chunksByCopies }: { readonly chunksByCopies: readonly number[] }): ReactNode {
-  const total = chunksByCopies.reduce((sum, count) => sum + count, 0);
+/** A bar with the chunks by number of live replicas. */
+function ReplicasBar({ chunksByReplicas }: { readonly chunksByReplicas: readonly number[] }): ReactNode {
+  const total = chunksByReplicas.reduce((sum, count) => sum + count, 0);
   if (total === 0) return null;
   return (
-    <div className={styles["copies"]}>
-      <div className={styles["bar"]} role="img" aria-label={`Chunks by copies left: ${copiesText(chunksByCopies)}`}>
-        {chunksByCopies.map((count, copies) => (
+    <div className={styles["replicas"]}>
+      <div className={styles["bar"]} role="img" aria-label={`Chunks by copies left: ${replicasText(chunksByReplicas)}`}>
+        {chunksByReplicas.map((count, copies) => (
           <span
             key={copies}
-            data-copies={Math.min(copies, 3)}
+            data-replicas={Math.min(copies, 3)}
             style={{ flexGrow: count }}
             data-tip={`${formatCount(count)} chunks with ${copies === 0 ? "no copy" : copies === 1 ? "one copy" : `${copies} copies`}`}
             hidden={count === 0}
           />
         ))}
       </div>
-      <p className={styles["muted"]}>Chunks by copies left: {copiesText(chunksByCopies)}</p>
+      <p className={styles["muted"]}>Chunks by copies left: {replicasText(chunksByReplicas)}</p>
     </div>
   );
 }

@@ -1,7 +1,7 @@
 import type { Failure } from "../../../lib/failure.ts";
 import { failureOf, useQuery } from "../../../lib/query.ts";
 import { useThrottled } from "../../../ui/use-throttled.ts";
-import { fleetQueries, type FleetOrder, type FleetQuestion } from "../admin-client.ts";
+import { fleetQueries, type FleetCommand, type FleetQuestion } from "../admin-client.ts";
 import { predictionFromWire, type Prediction } from "../model/prediction.ts";
 
 const typingMs = 250;
@@ -34,6 +34,6 @@ export function usePrediction(question: FleetQuestion | undefined): Answer {
 }
 
 /** Equal for equal questions or commands. */
-export function textOf(message: FleetQuestion | FleetOrder): string {
+export function textOf(message: FleetQuestion | FleetCommand): string {
   return JSON.stringify(message, (_name, value: unknown) => (typeof value === "bigint" ? String(value) : value));
 }

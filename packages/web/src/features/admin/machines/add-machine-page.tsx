@@ -98,8 +98,8 @@ function linesOf(token: string, zone: string) {
 }
 
 function JoinLine({ issued, zone }: { readonly issued: CreateJoinTokenResponse; readonly zone: string }): ReactNode {
-  const [way, setWay] = useState<keyof ReturnType<typeof linesOf>>("Shell");
-  const line = linesOf(issued.joinToken, zone)[way];
+  const [tab, setTab] = useState<keyof ReturnType<typeof linesOf>>("Shell");
+  const line = linesOf(issued.joinToken, zone)[tab];
   const token = decodeJoinToken(issued.joinToken);
   const copy = async (button: Element) =>
     showToast((await copyText(line, button)) ? "Copied" : "Click the line and press Ctrl+C");
@@ -108,7 +108,7 @@ function JoinLine({ issued, zone }: { readonly issued: CreateJoinTokenResponse; 
       <h2 id="line">Type this line on it</h2>
       <p className={form["muted"]}>
         In a copy of this repository
-        {way === "Shell" && (
+        {tab === "Shell" && (
           <>
             , after <code>npm run build</code>
           </>
@@ -116,9 +116,9 @@ function JoinLine({ issued, zone }: { readonly issued: CreateJoinTokenResponse; 
         .
       </p>
       <div className={styles["line"]}>
-        <div className={styles["ways"]}>
+        <div className={styles["tabs"]}>
           {(["Shell", "Docker", "Compose"] as const).map((each) => (
-            <button key={each} type="button" aria-pressed={each === way} onClick={() => setWay(each)}>
+            <button key={each} type="button" aria-pressed={each === tab} onClick={() => setTab(each)}>
               {each}
             </button>
           ))}

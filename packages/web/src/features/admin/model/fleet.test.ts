@@ -9,7 +9,7 @@ import {
 import { describe, expect, test } from "vitest";
 import { fleetFromWire, weaknessesFromWire } from "./fleet.ts";
 import { samplesFromWire, withSamples } from "./history.ts";
-import { copiesText, predictionFromWire } from "./prediction.ts";
+import { replicasText, predictionFromWire } from "./prediction.ts";
 
 describe("the fleet", () => {
   test("an answer of an older server without balance, and a drill of a newer kind, can be read", () => {
@@ -42,8 +42,8 @@ describe("a prediction", () => {
       ["All copies can be had again", "no"],
       ["Writes go on", "yes"],
     ]);
-    expect(copiesText([7, 0, 410])).toBe("7 with none, 410 with 2");
-    expect(copiesText([])).toBe("none");
+    expect(replicasText([7, 0, 410])).toBe("7 with none, 410 with 2");
+    expect(replicasText([])).toBe("none");
   });
 });
 

@@ -6,7 +6,7 @@ type PlainSample = PlainOf<GetHistoryResponse>["samples"][number];
 export type NodeMoment = PlainSample["nodes"][number];
 
 export interface Sample extends Omit<PlainSample, "nodes"> {
-  /** Chunks with too few copies, including those with none. */
+  /** Chunks with too few replicas, including those with none. */
   readonly shortCount: number;
   readonly repairCount: number;
   /** By node id. */

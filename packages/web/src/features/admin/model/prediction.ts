@@ -12,18 +12,18 @@ export interface Prediction {
   /** Name and value, most important first. */
   readonly facts: readonly (readonly [string, string])[];
   readonly filesLostExamples: readonly string[];
-  /** Element n is the number of chunks with n live copies. */
-  readonly chunksByCopies: readonly number[];
+  /** Element n is the number of chunks with n live replicas. */
+  readonly chunksByReplicas: readonly number[];
   readonly fills: readonly { readonly nodeId: number; readonly share: number }[];
 }
 
 const filesCountedMax = 10_000;
 
 export function predictionFromWire(wire: PredictResponse): Prediction {
-  const chunksByCopies = wire.chunksByCopiesLeft.map(safeInteger);
+  const chunksByReplicas = wire.chunksByCopiesLeft.map(safeInteger);
   const filesLost = safeInteger(wire.filesLost);
   const bytesToCopy = safeInteger(wire.bytesToCopy);
-  const isLossy = filesLost > 0 || (chunksByCopies[0] ?? 0) > 0;
+  const isLossy = filesLost > 0 || (chunksByReplicas[0] ?? 0) > 0;
   const time = wire.repairMs === 0n ? "" : `, about ${formatDuration(safeInteger(wire.repairMs))}`;
   return {
     tone: isLossy ? "crit" : wire.isRepairable && wire.isWritable ? "ok" : "warn",
@@ -39,7 +39,7 @@ export function predictionFromWire(wire: PredictResponse): Prediction {
       ["Writes go on", wire.isWritable ? "yes" : "no"],
     ],
     filesLostExamples: wire.filesLostExamples,
-    chunksByCopies,
+    chunksByReplicas,
     fills: wire.fills.map((fill) => ({
       nodeId: fill.nodeId,
       share: fill.capacityBytes === 0n ? 0 : Number(fill.usedBytes) / Number(fill.capacityBytes),
@@ -48,8 +48,8 @@ export function predictionFromWire(wire: PredictResponse): Prediction {
 }
 
 /** For example "7 with none, 410 with 1". */
-export function copiesText(chunksByCopies: readonly number[]): string {
-  const parts = chunksByCopies
+export function replicasText(chunksByReplicas: readonly number[]): string {
+  const parts = chunksByReplicas
     .map((count, copies) => ({ count, copies }))
     .filter(({ count }) => count > 0)
     .map(({ count, copies }) => `${formatCount(count)} with ${copies === 0 ? "none" : copies}`);

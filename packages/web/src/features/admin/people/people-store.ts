@@ -49,12 +49,12 @@ export function closePeopleDialog(): void {
 }
 
 /** Changes something, says so and loads the accounts again. `undo` takes it back. */
-export async function carryOut(order: {
+export async function carryOut(change: {
   readonly work: () => Promise<unknown>;
   readonly done: string;
   readonly undo?: () => Promise<unknown>;
 }): Promise<void> {
-  const { work, done, undo } = order;
+  const { work, done, undo } = change;
   try {
     await work();
     showToast(done, undo === undefined ? {} : { undo: () => undo().then(reloadPeople) });

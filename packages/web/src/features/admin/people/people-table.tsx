@@ -68,7 +68,7 @@ function PersonRow({ person }: { readonly person: Person }): ReactNode {
         <Standing person={person} />
       </td>
       <td role="cell" data-title="Two-factor">
-        {secondStepOf(person) || <span className={styles["quiet"]}>none</span>}
+        {factorsOf(person) || <span className={styles["quiet"]}>none</span>}
       </td>
       <td role="cell" data-title="Stored">
         <Stored person={person} />
@@ -86,10 +86,10 @@ function PersonRow({ person }: { readonly person: Person }): ReactNode {
 }
 
 /** What is asked for after the password. */
-function secondStepOf({ hasAuthenticator, channels }: Person): string {
+function factorsOf({ hasAuthenticator, channels }: Person): string {
   const codes = [channels.includes("email") && "e-mail", channels.includes("sms") && "SMS"].filter(Boolean);
-  const ways = [...(hasAuthenticator ? ["app"] : []), ...codes].join(", ");
-  return ways.charAt(0).toUpperCase() + ways.slice(1);
+  const factors = [...(hasAuthenticator ? ["app"] : []), ...codes].join(", ");
+  return factors.charAt(0).toUpperCase() + factors.slice(1);
 }
 
 function Standing({ person }: { readonly person: Person }): ReactNode {

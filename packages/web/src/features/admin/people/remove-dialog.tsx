@@ -16,16 +16,16 @@ const suggestedMax = 500;
 /** Ends an account and says who gets its files. */
 export function RemoveDialog({ person }: { readonly person: Person }): ReactNode {
   const others = (usePeople().data ?? []).filter(({ userId }) => userId !== person.userId);
-  const [heirEmail, setHeirEmail] = useState(useChrome.getState().email);
+  const [newOwnerEmail, setNewOwnerEmail] = useState(useChrome.getState().email);
   const [formId, listId] = [useId(), useId()];
   const name = shownName(person);
   const isEmpty = person.standing === "invited" && person.usedBytes === 0;
-  const heir = others.find(({ email }) => email === heirEmail.trim().toLowerCase());
+  const newOwner = others.find(({ email }) => email === newOwnerEmail.trim().toLowerCase());
   const remove = async () => {
-    const heirId = BigInt(isEmpty ? 0 : (heir?.userId ?? 0));
+    const heirId = BigInt(isEmpty ? 0 : (newOwner?.userId ?? 0));
     const { folderName } = await admin.removeUser({ userId: BigInt(person.userId), heirId });
     closePeopleDialog();
-    const detail = heir === undefined || isEmpty ? "" : `${shownName(heir)} has the files in “${folderName}”.`;
+    const detail = newOwner === undefined || isEmpty ? "" : `${shownName(newOwner)} has the files in “${folderName}”.`;
     showToast(`${name} was removed`, { detail });
     await reloadPeople();
   };
@@ -42,7 +42,12 @@ export function RemoveDialog({ person }: { readonly person: Person }): ReactNode
       footer={
         <>
           <Button onClick={closePeopleDialog}>Cancel</Button>
-          <Button look="danger" type="submit" form={formId} disabled={isPending || (!isEmpty && heir === undefined)}>
+          <Button
+            look="danger"
+            type="submit"
+            form={formId}
+            disabled={isPending || (!isEmpty && newOwner === undefined)}
+          >
             Remove
           </Button>
         </>
@@ -55,11 +60,11 @@ export function RemoveDialog({ person }: { readonly person: Person }): ReactNode
             <input
               className={styles["input"]}
               type="email"
-              value={heirEmail}
+              value={newOwnerEmail}
               list={listId}
               autoComplete="off"
               required
-              onChange={(event) => setHeirEmail(event.target.value)}
+              onChange={(event) => setNewOwnerEmail(event.target.value)}
             />
             <datalist id={listId}>
               {others.slice(0, suggestedMax).map(({ userId, email, name: label }) => (
@@ -69,9 +74,9 @@ export function RemoveDialog({ person }: { readonly person: Person }): ReactNode
               ))}
             </datalist>
             <span className={styles["muted"]} role="status">
-              {heir === undefined
+              {newOwner === undefined
                 ? "Nobody has an account with this address."
-                : `${shownName(heir)} finds them in a folder “Files of ${name}”.`}
+                : `${shownName(newOwner)} finds them in a folder “Files of ${name}”.`}
             </span>
           </label>
         )}

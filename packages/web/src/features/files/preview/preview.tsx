@@ -7,7 +7,7 @@ import { useQuery } from "../../../lib/query.ts";
 import { drive } from "../../../lib/rpc.ts";
 import { Button, IconButton } from "../../../ui/button.tsx";
 import { downloadEntries } from "../download.ts";
-import { keepEntries, useDrive } from "../drive-store.ts";
+import { storeEntries, useDrive } from "../drive-store.ts";
 import { entryFromWire, type DriveEntry } from "../model/entry.ts";
 import type { RowSource } from "../row-source.ts";
 import { changeSelection } from "../selection-store.ts";
@@ -61,7 +61,7 @@ export function Preview({ source, openId, onOpen, onClose }: PreviewProps): Reac
             </IconButton>
             <div className={styles["words"]}>
               <Dialog.Title className={styles["title"] ?? ""}>{entry?.name ?? ""}</Dialog.Title>
-              {entry !== undefined && <Facts entry={entry} />}
+              {entry !== undefined && <Summary entry={entry} />}
             </div>
             <Button look="primary" aria-label="Download" onClick={() => void downloadEntries([openId])}>
               <Download size={18} strokeWidth={1.75} />
@@ -80,7 +80,7 @@ export function Preview({ source, openId, onOpen, onClose }: PreviewProps): Reac
   );
 }
 
-function Facts({ entry }: { readonly entry: DriveEntry }): ReactNode {
+function Summary({ entry }: { readonly entry: DriveEntry }): ReactNode {
   const { widthPx, heightPx, takenAtMs } = useTags(entry);
   const facts = [formatBytes(entry.sizeBytes), formatDate(takenAtMs ?? entry.modifiedAtMs)];
   if (widthPx !== undefined && heightPx !== undefined) facts.push(`${widthPx} × ${heightPx}`);
@@ -178,7 +178,7 @@ function useEntry(id: number): DriveEntry | undefined {
     queryKey: ["entry", id],
     queryFn: async () => {
       const answer = await drive.getEntry({ entryId: BigInt(id) });
-      if (answer.entry !== undefined) keepEntries([entryFromWire(answer.entry)]);
+      if (answer.entry !== undefined) storeEntries([entryFromWire(answer.entry)]);
       return answer;
     },
     enabled: entry === undefined,

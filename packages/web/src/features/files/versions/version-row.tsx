@@ -37,7 +37,7 @@ export function VersionRow({ entryId, version, isBusy, onChange, onFormClosed }:
   };
   return (
     <li className={styles["row"]}>
-      <Facts version={version} />
+      <Summary version={version} />
       {form === "name" && (
         <NameForm
           before={version.name}
@@ -84,7 +84,7 @@ export function VersionRow({ entryId, version, isBusy, onChange, onFormClosed }:
   );
 }
 
-function Facts({ version }: { readonly version: Version }): ReactNode {
+function Summary({ version }: { readonly version: Version }): ReactNode {
   const [title, ...facts] = [
     version.name,
     formatExactDate(Number(version.arrivedAtMs)),

@@ -7,7 +7,7 @@ import type { DriveEntry } from "./model/entry.ts";
 import { summarizeRefusals } from "./model/refusals.ts";
 
 /** An action for several entries. */
-export interface Order {
+export interface BulkAction {
   /** Message after success, such as "Moved 3 items to Photos"; undefined = only failures are shown. */
   readonly done?: (what: string) => string;
   /** Message while it takes long, such as "Moving 3 items to Photos". */
@@ -27,13 +27,13 @@ const progressEveryMs = 500;
  * Executes an action for several entries. Shows one message with an undo button for the successful ones, and one with
  * names and reasons for the others.
  */
-export async function carryOut(entries: readonly DriveEntry[], order: Order): Promise<void> {
+export async function runBulkAction(entries: readonly DriveEntry[], action: BulkAction): Promise<void> {
   if (entries.length === 0) return;
   const done: DriveEntry[] = [];
   const refusals: Refusal[] = [];
   const work = eachOf(entries, async (entry) => {
     try {
-      await order.act(entry);
+      await action.act(entry);
       done.push(entry);
     } catch (thrown) {
       const { title, advice } = explainFailure(thrown);
@@ -43,27 +43,27 @@ export async function carryOut(entries: readonly DriveEntry[], order: Order): Pr
   // Waits until the action has ended, because the user can press Ctrl+Z earlier.
   const undo = async () => {
     await work;
-    await order.undo?.(done);
+    await action.undo?.(done);
   };
   const toastId =
-    order.done === undefined
+    action.done === undefined
       ? undefined
-      : showToast(order.done(told(entries)), order.undo === undefined ? {} : { undo });
+      : showToast(action.done(told(entries)), action.undo === undefined ? {} : { undo });
   const stopProgress = every(progressEveryMs, () => {
-    if (toastId === undefined || order.doing === undefined || entries.length === 1) return;
-    rewordToast(toastId, `${order.doing(told(entries))}: ${formatCount(done.length + refusals.length)} done`);
+    if (toastId === undefined || action.doing === undefined || entries.length === 1) return;
+    rewordToast(toastId, `${action.doing(told(entries))}: ${formatCount(done.length + refusals.length)} done`);
   });
   await work;
   stopProgress();
   if (toastId !== undefined && done.length === 0) withdrawToast(toastId);
-  else if (toastId !== undefined && order.done !== undefined)
+  else if (toastId !== undefined && action.done !== undefined)
     rewordToast(
       toastId,
-      order.done(
+      action.done(
         refusals.length === 0 ? told(entries) : `${formatCount(done.length)} of ${formatItems(entries.length, "item")}`,
       ),
     );
-  tellRefusals(refusals, order.refused);
+  tellRefusals(refusals, action.refused);
 }
 
 function tellRefusals(refusals: readonly Refusal[], refused: string): void {

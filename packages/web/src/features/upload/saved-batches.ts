@@ -4,7 +4,7 @@ import { heldNames, holdName } from "../../lib/tab-lock.ts";
 import { every, nowMs } from "../../lib/time.ts";
 
 /** Information about an upload that is stored in the browser, so that it can continue after a reload. */
-export interface KeptBatch {
+export interface SavedBatch {
   readonly batchKey: string;
   readonly account: string;
   readonly parentId: number;
@@ -14,7 +14,7 @@ export interface KeptBatch {
 }
 
 /** An upload whose page was closed, with the paths that it had finished. */
-export interface InterruptedBatch extends KeptBatch {
+export interface InterruptedBatch extends SavedBatch {
   readonly donePaths: ReadonlySet<string>;
 }
 
@@ -31,9 +31,9 @@ const writeEveryMs = 500;
 const lockOf = (batchKey: string) => `holdfast.batch.${batchKey}`;
 
 /** Stores an upload until `end` is called. A lock shows other tabs that this page is still open. */
-export async function keepBatch(batch: Omit<KeptBatch, "batchKey" | "startedAtMs">): Promise<BatchLog> {
+export async function saveBatch(batch: Omit<SavedBatch, "batchKey" | "startedAtMs">): Promise<BatchLog> {
   const batchKey = randomHex(8);
-  await set(batchKey, { ...batch, batchKey, startedAtMs: nowMs() } satisfies KeptBatch, store);
+  await set(batchKey, { ...batch, batchKey, startedAtMs: nowMs() } satisfies SavedBatch, store);
   return logOf(batchKey, 0);
 }
 
@@ -45,7 +45,7 @@ export function continueBatch(batch: InterruptedBatch): BatchLog {
 /** Returns uploads of this account whose page was closed, reloaded or has crashed. */
 export async function interruptedBatches(account: string): Promise<readonly InterruptedBatch[]> {
   const alive = await heldNames();
-  const all = await entries<string, KeptBatch | readonly string[]>(store);
+  const all = await entries<string, SavedBatch | readonly string[]>(store);
   const found: InterruptedBatch[] = [];
   for (const [key, value] of all) {
     if (!("roots" in value) || value.account !== account || alive.has(lockOf(key))) continue;

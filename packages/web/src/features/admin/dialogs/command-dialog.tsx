@@ -4,21 +4,21 @@ import { randomHex } from "../../../lib/random.ts";
 import { Button } from "../../../ui/button.tsx";
 import { Modal } from "../../../ui/modal.tsx";
 import { showToast } from "../../../ui/toast-store.ts";
-import { admin, type FleetOrder, type FleetQuestion } from "../admin-client.ts";
+import { admin, type FleetCommand, type FleetQuestion } from "../admin-client.ts";
 import { closeAdminDialog, useAdminDialog } from "../admin-store.ts";
 import { Problem } from "./problem.tsx";
 import styles from "./dialogs.module.css";
 import { PredictionView } from "./prediction-view.tsx";
 import { textOf, usePrediction } from "./use-prediction.ts";
 
-interface OrderDialogProps {
+interface CommandDialogProps {
   readonly title: string;
   readonly text: string;
   /** Label of the button. */
   readonly verb: string;
   readonly isDangerous?: boolean;
   /** The command to predict and execute; undefined while the input is incomplete. */
-  readonly order: FleetOrder | undefined;
+  readonly command: FleetCommand | undefined;
   /** The question for the prediction, if it is not the command itself. */
   readonly question?: FleetQuestion;
   /** Executed instead of the command. */
@@ -36,22 +36,22 @@ interface OrderDialogProps {
  * A dialog that predicts the effect of a command before the user can execute it. If the command would be refused, it
  * shows the reason and disables the button.
  */
-export function OrderDialog(props: OrderDialogProps): ReactNode {
-  const { title, text, verb, order, force, children } = props;
+export function CommandDialog(props: CommandDialogProps): ReactNode {
+  const { title, text, verb, command, force, children } = props;
   const [typed, setTyped] = useState("");
   const formId = useId();
-  const requestId = useRef({ order: "", id: "" });
+  const requestId = useRef({ command: "", id: "" });
   const question =
     props.question ??
-    (order === undefined ? undefined : { case: "command" as const, value: { command: withoutReason(order) } });
+    (command === undefined ? undefined : { case: "command" as const, value: { command: withoutReason(command) } });
   const answer = usePrediction(question);
   const isAllowed = answer.isCurrent && answer.prediction?.refusal === "";
   const isTyped = props.wordToType === undefined || typed.trim() === props.wordToType;
   const { mutate, error, isPending } = useMutation({
     mutationFn: async () => {
       if (props.perform !== undefined) await props.perform();
-      else if (order !== undefined)
-        await admin.changeFleet({ requestId: idFor(requestId.current, order), command: { command: order } });
+      else if (command !== undefined)
+        await admin.changeFleet({ requestId: idFor(requestId.current, command), command: { command } });
       closeAdminDialog();
       showToast(props.done);
     },
@@ -109,15 +109,15 @@ export function OrderDialog(props: OrderDialogProps): ReactNode {
 }
 
 /** The reason text does not affect the prediction, so remove it to avoid a new request permanentlyy letter. */
-function withoutReason(order: FleetOrder): FleetOrder {
-  return order.value !== undefined && "reason" in order.value
-    ? ({ ...order, value: { ...order.value, reason: "" } } as FleetOrder)
-    : order;
+function withoutReason(command: FleetCommand): FleetCommand {
+  return command.value !== undefined && "reason" in command.value
+    ? ({ ...command, value: { ...command.value, reason: "" } } as FleetCommand)
+    : command;
 }
 
 /** Returns the same request id for retries of the same command, so that it is executed once. */
-function idFor(memory: { order: string; id: string }, order: FleetOrder): string {
-  const text = textOf(order);
-  if (memory.order !== text) Object.assign(memory, { order: text, id: randomHex() });
+function idFor(memory: { command: string; id: string }, command: FleetCommand): string {
+  const text = textOf(command);
+  if (memory.command !== text) Object.assign(memory, { command: text, id: randomHex() });
   return memory.id;
 }

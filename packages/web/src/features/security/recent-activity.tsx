@@ -13,14 +13,14 @@ const shownAtFirst = 12;
 const load = async (): Promise<readonly Incident[]> =>
   (await security.listHistory({})).incidents.map(({ atMs, ...incident }) => ({ ...incident, atMs: Number(atMs) }));
 
-/** What happened to the account lately. */
-export function Lately(): ReactNode {
+/** What happened to the account recently. */
+export function RecentActivity(): ReactNode {
   const { data = [], error } = useSecurityQuery("history", load);
   const [isAll, setAll] = useState(false);
   const told = tellIncidents(data);
   const shown = isAll ? told : told.slice(0, shownAtFirst);
   return (
-    <section className={styles["lately"]} aria-label="Recent activity">
+    <section className={styles["activity"]} aria-label="Recent activity">
       <header className={styles["head"]}>
         <h2>Recent activity</h2>
       </header>

@@ -8,7 +8,7 @@ import { ProviderConnection } from "./provider-connection.tsx";
 import { SecurityItem, SecuritySection } from "./security-list.tsx";
 
 /** The account's sign-in methods, a row each. */
-export function WaysToSignIn(): ReactNode {
+export function SignInMethods(): ReactNode {
   return (
     <SecuritySection title="Sign-in methods">
       <ul>
