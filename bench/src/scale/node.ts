@@ -4,7 +4,7 @@ import { AsyncQueue, encodeBucketDigests, isHoldfastError } from "@holdfast/base
 import {
   addDigests,
   bucketOf,
-  copyDigest,
+  replicaDigest,
   scaleCapacityBytes,
   scaleChunkBytes,
   scaleNodeUuid,
@@ -23,7 +23,7 @@ import type { Network } from "@holdfast/rpc";
 const bucketCount = 256;
 const generation = 1;
 const lengthBytes = scaleChunkBytes;
-/** Simulated duration of fetching a copy. */
+/** Simulated duration of fetching a replica. */
 const fetchMs = 200;
 const reportIntervalMs = 1000;
 
@@ -46,7 +46,7 @@ interface Copy {
 
 /** Shared by all nodes of the process. */
 export interface ScaleNodeShared extends NodesPlace {
-  /** Nodes that initially have a copy of a chunk, ascending. */
+  /** Nodes that initially have a replica of a chunk, ascending. */
   readonly nodeIdsOf: (chunkId: number) => readonly number[];
   /** Chunks that a node initially has in a bucket, ascending. */
   readonly chunkIdsIn: (nodeId: number, bucket: number) => readonly number[];
@@ -69,7 +69,7 @@ export interface NodeCounts {
 export class ScaleNode {
   readonly #nodeId: number;
   readonly #shared: ScaleNodeShared;
-  /** Differences from the initial copies: chunk id to whether the node has it. */
+  /** Differences from the initial replicas: chunk id to whether the node has it. */
   readonly #changed = new Map<number, boolean>();
   #requests = new AsyncQueue<HeartbeatRequest>();
   #added: Copy[] = [];
@@ -86,7 +86,7 @@ export class ScaleNode {
     this.#shared = shared;
   }
 
-  /** Joins the cluster without any copies, and disconnects. */
+  /** Joins the cluster without any replicas, and disconnects. */
   async join(network: Network): Promise<void> {
     const requests = new AsyncQueue<HeartbeatRequest>();
     requests.push(this.#request({ joinCredential: this.#shared.joinSecret, bucketDigests: new Uint8Array() }));
@@ -118,7 +118,7 @@ export class ScaleNode {
     this.#requests.end();
   }
 
-  /** Reports damaged copies, as the scrubber does. */
+  /** Reports damaged replicas, as the scrubber does. */
   damage(copiesMax: number): void {
     for (const chunkId of this.#some(copiesMax)) {
       this.#note(chunkId, false);
@@ -126,7 +126,7 @@ export class ScaleNode {
     }
   }
 
-  /** Removes copies without reporting it, so that only the digests show it. */
+  /** Removes replicas without reporting it, so that only the digests show it. */
   lose(copiesMax: number): void {
     for (const chunkId of this.#some(copiesMax)) this.#note(chunkId, false);
   }
@@ -177,7 +177,7 @@ export class ScaleNode {
     }
   }
 
-  /** Selects initial copies in many buckets. No other node selects the same chunks. */
+  /** Selects initial replicas in many buckets. No other node selects the same chunks. */
   #some(copiesMax: number): readonly number[] {
     const { chunkIdsIn, nodeIdsOf } = this.#shared;
     const isChosen = (chunkId: number): boolean =>
@@ -188,15 +188,15 @@ export class ScaleNode {
     return chunkIds.slice(0, copiesMax);
   }
 
-  /** Records that a copy was added or removed. Returns false if nothing has changed. */
+  /** Records that a replica was added or removed. Returns false if nothing has changed. */
   #note(chunkId: number, isThere: boolean): boolean {
     const { digests, copyCounts } = this.#shared;
     const was = this.#changed.get(chunkId);
-    // A chunk without a record has its initial state: only initial copies are removed, and only others are added.
+    // A chunk without a record has its initial state: only initial replicas are removed, and only others are added.
     if ((was ?? !isThere) === isThere) return false;
     this.#changed.set(chunkId, isThere);
     const at = (this.#nodeId - 1) * bucketCount + bucketOf(chunkId);
-    const digest = copyDigest({ chunkId, generation, lengthBytes });
+    const digest = replicaDigest({ chunkId, generation, lengthBytes });
     const before = digests[at] ?? 0;
     digests[at] = isThere ? addDigests(before, digest) : subtractDigest(before, digest);
     copyCounts[at] = (copyCounts[at] ?? 0) + (isThere ? 1 : -1);

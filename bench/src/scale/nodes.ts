@@ -1,4 +1,4 @@
-import { ScaleCopies } from "@holdfast/master/testing/scale";
+import { ScaleReplicas } from "@holdfast/master/testing/scale";
 import { createMetrics, silentLogger } from "@holdfast/observability";
 import { createGrpcNetwork } from "@holdfast/rpc/node";
 import { createNodeClock, createNodeRandom, createNodeTimers } from "@holdfast/runtime/node";
@@ -62,7 +62,7 @@ async function obey(order: NodesOrder): Promise<void> {
 function settle(place: NodesPlace): void {
   for (const node of nodes.values()) node.stop();
   nodes.clear();
-  const copies = new ScaleCopies(place.size);
+  const copies = new ScaleReplicas(place.size);
   const nodeIdsOf = (chunkId: number): readonly number[] => copies.nodeIdsOf(chunkId);
   shared = { ...place, counts, nodeIdsOf, chunkIdsIn: (nodeId, bucket) => copies.chunkIdsIn(nodeId, bucket) };
 }

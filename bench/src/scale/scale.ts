@@ -31,7 +31,7 @@ export interface ScaleBench {
 /** Time until the chunks of a dead node are repaired. The preset's ten minutes would only prolong the benchmark. */
 const repairDelayMs = 15_000;
 /**
- * The initial copies are spread randomly, so nodes differ by up to a fifth. The threshold for balancing is set so that
+ * The initial replicas are spread randomly, so nodes differ by up to a fifth. The threshold for balancing is set so that
  * this causes no moves but an empty node does.
  */
 function settingsOf({ chunkCount, nodeCount }: ScaleSize): Readonly<Record<string, string>> {
@@ -145,7 +145,7 @@ class ScaleRun {
     }
   }
 
-  /** A hundred nodes report ten damaged copies each. */
+  /** A hundred nodes report ten damaged replicas each. */
   async #scrub(): Promise<void> {
     const nodeIds = idsBetween(1, 100);
     await this.#read("", { isQuiet: true });
@@ -153,13 +153,13 @@ class ScaleRun {
     this.#profile("scrub", 20);
     await this.#fleet.tell({ kind: "damage", nodeIds, copiesMax: 10 });
     await this.#until("damage is known", ({ under, corrupt }) => under + corrupt > 0, 60_000);
-    // A chunk that was being moved has enough copies without the damaged one, which then remains listed.
+    // A chunk that was being moved has enough replicas without the damaged one, which then remains listed.
     await this.#until("damage is repaired", ({ under, corrupt }) => under === 0 && corrupt < 5, 120_000);
     this.#note("1,000 damaged copies found by scrubs, replaced after", (performance.now() - fromMs) / 1000, "s");
     await this.#read("1,000 damaged copies are replaced");
   }
 
-  /** A hundred nodes have lost copies without noticing, so that only their digests differ. */
+  /** A hundred nodes have lost replicas without noticing, so that only their digests differ. */
   async #loseSilently(): Promise<void> {
     const fromMs = performance.now();
     this.#profile("lost silently", 60);

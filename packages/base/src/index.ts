@@ -40,7 +40,7 @@ export { parseObject } from "./json-object.ts";
 export { decodeJoinToken, encodeJoinToken, joinTokenPrefix, isOnLoopback } from "./join-token.ts";
 export type { JoinToken } from "./join-token.ts";
 export { listWords } from "./list-words.ts";
-export { keptModifiedAtMs, modifiedAtFault } from "./modification-time.ts";
+export { keptModifiedAtMs, checkModifiedAt } from "./modification-time.ts";
 export { checkName, nameBytesMax, normaliseName } from "./name.ts";
 export { nameCollisionKey, portableName } from "./portable-name.ts";
 export { ok, refused } from "./result.ts";

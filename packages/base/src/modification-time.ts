@@ -4,7 +4,7 @@ const modifiedAtMsMax = 253_402_300_799_999;
 /**
  * Returns what is wrong with a modification time (ms since 1970), for the person who sent it; undefined if it is valid.
  */
-export function modifiedAtFault(atMs: number): string | undefined {
+export function checkModifiedAt(atMs: number): string | undefined {
   if (Number.isSafeInteger(atMs) && atMs >= 0 && atMs <= modifiedAtMsMax) return undefined;
   return `A modification time is a whole number of milliseconds since 1970, at most ${modifiedAtMsMax} (the end of the year 9999)`;
 }

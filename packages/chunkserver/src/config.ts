@@ -29,7 +29,7 @@ export interface ChunkserverConfig {
   /** Name of a failure domain inside the zone. */
   readonly rack: string;
   readonly store: ChunkStoreLimits;
-  /** Once the leader has said how long to keep trimmed copies, that counts instead of `store.trashRetentionMs`. */
+  /** Once the leader has said how long to keep trimmed replicas, that counts instead of `store.trashRetentionMs`. */
   readonly followsLeaderPreset?: boolean;
   readonly forward: ForwardLimits;
   readonly reporter: ReporterIntervals;
@@ -89,7 +89,7 @@ export const chunkserverDefaults = {
   stopGraceMs: 3 * secondMs,
 } as const satisfies Partial<ChunkserverConfig>;
 
-/** Settings for a scrubber that reads every copy once in `periodMs`. */
+/** Settings for a scrubber that reads every replica once in `periodMs`. */
 export function scrubPolicyFor(periodMs: number): ScrubPolicy {
   const { scrub } = chunkserverDefaults;
   return { ...scrub, periodMs, againAfterMs: Math.min(scrub.againAfterMs, periodMs / 2) };

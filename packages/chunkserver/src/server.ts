@@ -17,7 +17,7 @@ import { DataDirectories } from "./identity/data-directories.ts";
 import { openHighestTerm } from "./identity/highest-term.ts";
 import type { HighestTerm } from "./identity/highest-term.ts";
 import { openNodeIdentity, repairNodeIdentity } from "./identity/node-identity.ts";
-import type { NodeFacts, NodeIdentity } from "./identity/node-identity.ts";
+import type { NodeInfo, NodeIdentity } from "./identity/node-identity.ts";
 import { LatencyMeter } from "./measure/latency-meter.ts";
 import { MeasuredStore } from "./measure/measured-store.ts";
 import type { ChunkserverPorts } from "./ports.ts";
@@ -39,7 +39,7 @@ const gaugeIntervalMs = 1000;
 export interface Chunkserver {
   readonly address: string;
   /** The node's identity; it changes when the node joins. */
-  node(): NodeFacts;
+  node(): NodeInfo;
   /** Ready means that a leader has accepted the node and its disk can store new chunks. */
   readiness(): { readonly isReady: boolean; readonly reason?: string };
   status(): StoreStatus;
@@ -79,7 +79,7 @@ async function start(
   const drills = new Drills({ ...realPorts, dataDirectories: dataDirectoriesOf(config) });
   const ports = { ...realPorts, disk: drills.disk, network: drills.network };
   const { directories, identity, term } = await claimDirectories(config, ports, onStop);
-  const node = (): NodeFacts => identity.facts;
+  const node = (): NodeInfo => identity.facts;
   const masterAddresses = mastersOf(config, identity);
   await ports.enrol?.({ nodeUuid: node().nodeUuid, masterAddresses });
   const deltas = new DeltaLog();
@@ -151,7 +151,7 @@ function openStore(
     orderedTrashRetentionMs,
   }: {
     readonly deltas: DeltaLog;
-    readonly node: () => NodeFacts;
+    readonly node: () => NodeInfo;
     readonly orderedTrashRetentionMs: () => number | undefined;
   },
 ): Promise<ChunkStore> {
@@ -200,15 +200,15 @@ async function claimDirectories(
   return { directories, identity, term: await openHighestTerm(directories) };
 }
 
-interface ReplicatorParts {
+interface ReplicatorDeps {
   readonly store: ChunkStore;
-  readonly node: () => NodeFacts;
+  readonly node: () => NodeInfo;
   readonly deltas: DeltaLog;
   readonly leaderAddress: () => string | undefined;
   readonly throttle: CopyThrottle;
 }
 
-function createReplicator(config: ChunkserverConfig, ports: ChunkserverPorts, parts: ReplicatorParts): Replicator {
+function createReplicator(config: ChunkserverConfig, ports: ChunkserverPorts, parts: ReplicatorDeps): Replicator {
   const { store, node, deltas, leaderAddress, throttle } = parts;
   const onBadSource = createBadSourceReporter({ ...ports, leaderAddress, nodeId: () => node().nodeId });
   const clusterId = (): string => node().clusterId;
@@ -274,7 +274,7 @@ function listen(
   ports: ChunkserverPorts,
   parts: {
     readonly store: ChunkStore;
-    readonly node: () => NodeFacts;
+    readonly node: () => NodeInfo;
     readonly address: string;
     readonly backgroundReads: BackgroundReads;
   },

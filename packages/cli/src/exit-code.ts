@@ -1,7 +1,7 @@
 import { ConnectError } from "@connectrpc/connect";
 import { type ErrorKind, errorKindOfStatusCode, errorKinds, HoldfastError } from "@holdfast/base";
 import { ErrorDetailSchema } from "@holdfast/proto/errors/v1/errors";
-import { isLocalFault, localFailure } from "./local/local-failure.ts";
+import { isLocalError, localFailure } from "./local/local-failure.ts";
 
 /** Scripts rely on these numbers, so never change one. */
 export const exitCodes = {
@@ -74,7 +74,7 @@ export function exitCodeOf(thrown: unknown): number {
 /** Converts any error of a call. The gateway's error detail is preferred to the transport's code. */
 export function toHoldfastError(thrown: unknown): HoldfastError {
   if (thrown instanceof HoldfastError) return thrown;
-  if (isLocalFault(thrown)) return localFailure(thrown, thrown.path ?? "A file on this machine", "read");
+  if (isLocalError(thrown)) return localFailure(thrown, thrown.path ?? "A file on this machine", "read");
   const error = ConnectError.from(thrown);
   const detail = error.findDetails(ErrorDetailSchema)[0];
   if (detail !== undefined) {

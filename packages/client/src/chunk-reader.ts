@@ -10,7 +10,7 @@ import type { Network } from "@holdfast/rpc";
 import type { Random, Timer, Timers } from "@holdfast/runtime";
 import { crc32 } from "@node-rs/crc32";
 import type { ChunkRead } from "./chunk-plan.ts";
-import type { LocalCopies } from "./local-copies.ts";
+import type { LocalReplicas } from "./local-replicas.ts";
 import type { MasterClient } from "./master-client.ts";
 import type { OngoingRead, ReplicaChoice } from "./replica-choice.ts";
 import { cancelledError, toHoldfastError } from "./request-scope.ts";
@@ -18,11 +18,11 @@ import type { RequestScope } from "./request-scope.ts";
 
 export interface ReadLimits {
   /**
-   * When to ask a second copy as well. Before the first byte: after four times the node's average, within these limits.
+   * When to ask a second replica as well. Before the first byte: after four times the node's average, within these limits.
    * After it: after `max`.
    */
   readonly hedgeAfterMs: { readonly min: number; readonly max: number };
-  /** When the read of one copy is aborted. */
+  /** When the read of one replica is aborted. */
   readonly tryTimeoutMs: number;
 }
 
@@ -33,9 +33,9 @@ export interface ChunkReaderOptions {
   readonly logger: Logger;
   readonly masters: Pick<MasterClient, "execute">;
   readonly replicas: ReplicaChoice;
-  readonly localCopies: LocalCopies | undefined;
+  readonly localCopies: LocalReplicas | undefined;
   readonly limits: ReadLimits;
-  /** Name of the reader in reports of damaged copies. */
+  /** Name of the reader in reports of damaged replicas. */
   readonly owner: string;
 }
 
@@ -50,7 +50,7 @@ export interface WantedChunk {
 /** The data of a chunk in the frames in which it arrived. */
 export type ChunkFrames = readonly Uint8Array[];
 
-/** Reads chunks from the copy that answers fastest. */
+/** Reads chunks from the replica that answers fastest. */
 export class ChunkReader {
   readonly #options: ChunkReaderOptions;
 
@@ -60,8 +60,8 @@ export class ChunkReader {
 
   /**
    * Reads and verifies data of a chunk. The node verifies every block; whole extents are also verified here by their
-   * checksum. If a copy is slow, the next one is asked as well; damaged copies are reported. Errors: dataLoss,
-   * unavailable (no copy could be read), tooBusy, cancelled.
+   * checksum. If a replica is slow, the next one is asked as well; damaged replicas are reported. Errors: dataLoss,
+   * unavailable (no replica could be read), tooBusy, cancelled.
    */
   read(wanted: WantedChunk, scope: RequestScope): Promise<ChunkFrames> {
     if (scope.signal.aborted) return Promise.reject(cancelledError());
@@ -102,7 +102,7 @@ class HedgedRead {
   #tryNext(): void {
     const place = this.#untried.shift();
     if (place === undefined) {
-      if (this.#tries.size === 0) this.#end(() => this.#reject(noCopy(this.#wanted.layout, this.#lastError)));
+      if (this.#tries.size === 0) this.#end(() => this.#reject(noReplica(this.#wanted.layout, this.#lastError)));
       return;
     }
     const { replicas, limits } = this.#options;
@@ -112,7 +112,7 @@ class HedgedRead {
     void this.#tryPlace(place, ongoing);
   }
 
-  /** Starts a read of the next copy after `ms`, unless there is none left or the newest read has ended by then. */
+  /** Starts a read of the next replica after `ms`, unless there is none left or the newest read has ended by then. */
   #hedgeAfter(ms: number, place: ChunkPlace, onLate: () => void): void {
     this.#hedge?.timer.cancel();
     if (this.#untried.length === 0) return;
@@ -164,7 +164,7 @@ class HedgedRead {
     if (read.isWhole && offsetBytes === 0 && !isFromQuarantine) {
       const copy = { address: place.address, clusterId, chunkId, generation, lengthBytes };
       const pieces = await this.#options.localCopies?.tryRead(copy, options, onFirst);
-      // If they don't match, the node reads them too, finds the damage and sets its copy aside.
+      // If they don't match, the node reads them too, finds the damage and sets its replica aside.
       if (pieces !== undefined && matches(layout, pieces)) return pieces;
     }
     const frames: Uint8Array[] = [];
@@ -229,7 +229,7 @@ function matches(layout: ChunkLayout, frames: ChunkFrames): boolean {
 /** Other errors of a node, such as an unknown chunk, are about that node and not about the file. */
 const passedOnKinds: readonly ErrorKind[] = ["dataLoss", "unavailable", "tooBusy"];
 
-function noCopy({ unreadable }: ChunkLayout, lastError: HoldfastError | undefined): HoldfastError {
+function noReplica({ unreadable }: ChunkLayout, lastError: HoldfastError | undefined): HoldfastError {
   // Nodes that are known to be down are tried too. How that failed says less than that they are down.
   const isAway = unreadableReason(unreadable) === "away";
   if (!isAway && lastError !== undefined && passedOnKinds.includes(lastError.kind)) return lastError;

@@ -16,9 +16,9 @@ const frameBytes = 512 * 1024;
 export interface SendLimits {
   /** The first node is given up if it accepts no frame and sends no acknowledgement for this long. */
   readonly stallMs: number;
-  /** How long to wait for more copies once the minimum is durable. */
+  /** How long to wait for more replicas once the minimum is durable. */
   readonly graceMs: number;
-  /** How long the call may continue in the background for those copies. */
+  /** How long the call may continue in the background for those replicas. */
   readonly lingerMs: number;
 }
 
@@ -54,8 +54,8 @@ export interface SendOutcome {
 }
 
 /**
- * Sends a chunk to its nodes once. Settles when the minimum of copies is durable, after waiting up to `graceMs` for the
- * others, or when the attempt cannot succeed any more. Remaining copies continue in the background. Errors: cancelled.
+ * Sends a chunk to its nodes once. Settles when the minimum of replicas is durable, after waiting up to `graceMs` for the
+ * others, or when the attempt cannot succeed any more. Remaining replicas continue in the background. Errors: cancelled.
  */
 export function sendChunk(
   options: ChunkSenderOptions,
@@ -142,7 +142,7 @@ class SendOnce {
 
   #takeAck(ack: WriteChunkResponse): void {
     this.#noteProgress();
-    // The address may belong to another node by now, whose copy was not granted.
+    // The address may belong to another node by now, whose replica was not granted.
     if (!this.#destination.places.some(({ nodeId }) => nodeId === ack.nodeId)) this.#failSilent(wrongNodeAnswered());
     else if (ack.isDurable) {
       this.#confirmed.add(ack.nodeId);

@@ -15,7 +15,7 @@ import type { ChunkPlace, WrittenChunk } from "@holdfast/proto/master/v1/master"
 import type { Random } from "@holdfast/runtime";
 import { sendChunk } from "./chunk-sender.ts";
 import type { ChunkSenderOptions, SendOutcome } from "./chunk-sender.ts";
-import type { ClusterFacts } from "./cluster-facts.ts";
+import type { ClusterInfo } from "./cluster-info.ts";
 import type { GrantedChunk, GrantPool } from "./grant-pool.ts";
 import type { RequestScope } from "./request-scope.ts";
 
@@ -62,12 +62,12 @@ export class ChunkWriter {
   }
 
   /**
-   * Writes a chunk and waits for the minimum of durable copies on different nodes. If the first node fails or hangs,
-   * the remaining nodes of the grant are tried in another order; existing copies stay valid. After that a new grant is
+   * Writes a chunk and waits for the minimum of durable replicas on different nodes. If the first node fails or hangs,
+   * the remaining nodes of the grant are tried in another order; existing replicas stay valid. After that a new grant is
    * used. Full nodes are tried again while compaction makes room on them. Errors: cancelled, unavailable, noSpace,
    * tooBusy, or those of requesting a grant.
    */
-  async write(content: ChunkContent, facts: ClusterFacts, scope: RequestScope): Promise<WrittenChunk> {
+  async write(content: ChunkContent, facts: ClusterInfo, scope: RequestScope): Promise<WrittenChunk> {
     const { isRoomComing, timers } = this.#options;
     for (let round = 1; ; round++) {
       try {
@@ -80,7 +80,7 @@ export class ChunkWriter {
     }
   }
 
-  async #tryGrants(content: ChunkContent, facts: ClusterFacts, scope: RequestScope): Promise<WrittenChunk> {
+  async #tryGrants(content: ChunkContent, facts: ClusterInfo, scope: RequestScope): Promise<WrittenChunk> {
     const { grants, random, timers } = this.#options;
     let attempt: GrantAttempt | undefined;
     let lastError: HoldfastError | undefined;
@@ -103,7 +103,7 @@ export class ChunkWriter {
         this.release([attempt.granted]);
         attempt = undefined;
       }
-      throw tooFewCopies(lastError);
+      throw tooFewReplicas(lastError);
     } finally {
       if (attempt !== undefined) this.release([attempt.granted]);
     }
@@ -116,7 +116,7 @@ export class ChunkWriter {
   async writeInPlaceOf(
     packId: bigint,
     content: ChunkContent,
-    { clusterId }: ClusterFacts,
+    { clusterId }: ClusterInfo,
     scope: RequestScope,
   ): Promise<WrittenChunk> {
     const granted = await this.#options.grants.takeInPlaceOf(packId, scope.signal);
@@ -127,7 +127,7 @@ export class ChunkWriter {
       const failed = attempt.note(
         await sendChunk(this.#options, chunk, { places, writeCopiesMin: places.length }, scope),
       );
-      if (!attempt.isDone) throw tooFewCopies(failed?.error);
+      if (!attempt.isDone) throw tooFewReplicas(failed?.error);
       return attempt.writtenChunk(content);
     } catch (error) {
       this.release([granted]);
@@ -215,7 +215,7 @@ class GrantAttempt {
 }
 
 /** Turns the last node's error into one for the caller. */
-function tooFewCopies(lastError: HoldfastError | undefined): HoldfastError {
+function tooFewReplicas(lastError: HoldfastError | undefined): HoldfastError {
   // The node's message is about its own disk; the user needs to know about the cluster.
   if (lastError?.kind === "noSpace")
     return new HoldfastError("noSpace", `The cluster is full. Nothing was stored. ${howToMakeRoom}`, {

@@ -12,13 +12,13 @@ import {
 import type { Random } from "@holdfast/runtime";
 import type { ChunkReader, WantedChunk } from "./chunk-reader.ts";
 import { chunkContentOf, type ChunkWriter } from "./chunk-writer.ts";
-import type { ClusterFactsSource } from "./cluster-facts.ts";
+import type { ClusterInfoSource } from "./cluster-info.ts";
 import type { MasterClient } from "./master-client.ts";
 import type { RequestScope } from "./request-scope.ts";
 
 export interface CompactionOptions {
   readonly masters: MasterClient;
-  readonly facts: ClusterFactsSource;
+  readonly facts: ClusterInfoSource;
   readonly reader: ChunkReader;
   /** Must wait for all copies: the masters refuse a pack with fewer than the former ones. */
   readonly writer: ChunkWriter;

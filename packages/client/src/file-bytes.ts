@@ -7,7 +7,7 @@ import { ChunkReader } from "./chunk-reader.ts";
 import type { ReadLimits } from "./chunk-reader.ts";
 import type { SendLimits } from "./chunk-sender.ts";
 import { ChunkWriter } from "./chunk-writer.ts";
-import { ClusterFactsSource } from "./cluster-facts.ts";
+import { ClusterInfoSource } from "./cluster-info.ts";
 import { compactPacks, isCompactionPending, salvagePacks } from "./compact-packs.ts";
 import { checksumOfFile } from "./file-checksum.ts";
 import { readBytes, type LocatedFile } from "./file-reader.ts";
@@ -15,7 +15,7 @@ import { writeBytes, type FileWriterOptions } from "./file-writer.ts";
 import type { WrittenBytes } from "./file-writer.ts";
 import { GrantPool } from "./grant-pool.ts";
 import { GroupWriter } from "./group-writer.ts";
-import { LocalCopies, type OwnMachine } from "./local-copies.ts";
+import { LocalReplicas, type OwnMachine } from "./local-replicas.ts";
 import type { MasterClient } from "./master-client.ts";
 import { ReplicaChoice } from "./replica-choice.ts";
 import type { RequestScope } from "./request-scope.ts";
@@ -80,7 +80,7 @@ const defaultLimits: SendLimits & ReadLimits = {
 export function createFileBytes(options: FileBytesOptions): FileBytes {
   const { network, masters, clock, timers, random, logger, owner } = options;
   const limits = { ...defaultLimits, ...options.limits };
-  const facts = new ClusterFactsSource(masters);
+  const facts = new ClusterInfoSource(masters);
   const grants = new GrantPool({ masters, clock, random, owner });
   const isRoomComing = (scope: RequestScope) => isCompactionPending(masters, scope);
   const chunks = new ChunkWriter({ network, timers, random, logger, grants, limits, isRoomComing });
@@ -88,7 +88,7 @@ export function createFileBytes(options: FileBytesOptions): FileBytes {
   const writer = { facts, chunks };
   const replicas = new ReplicaChoice(clock);
   const { machine } = options;
-  const localCopies = machine && new LocalCopies({ network, clock, timers, machine });
+  const localCopies = machine && new LocalReplicas({ network, clock, timers, machine });
   const reader = {
     masters,
     timers,

@@ -51,7 +51,7 @@ describe("reading", () => {
     }),
   );
 
-  it("hedges a slow copy with another, and asks the slow one last afterwards", () =>
+  it("hedges a slow replica with another, and asks the slow one last afterwards", () =>
     withClient(async ({ bytes, scope, masters, nodes, process }) => {
       const content = sampleBytes(size);
       const layout = masters.layoutOf((await bytes.write(inPieces(content, 100_000), scope)).chunks);
@@ -81,7 +81,7 @@ describe("reading", () => {
       expect(Buffer.compare(Buffer.concat(parts), content)).toBe(0);
     }));
 
-  it("asks the masters again when all copies it knew are gone", () =>
+  it("asks the masters again when all replicas it knew are gone", () =>
     withClient(async ({ bytes, scope, masters, nodes }) => {
       const content = sampleBytes(1000);
       const written = await bytes.write(inPieces(content, 1000), scope);
@@ -126,7 +126,7 @@ describe("reading", () => {
       expect(await bytes.checksum({ layout, userId: 7n }, scope)).toBe(crc32(content));
     }));
 
-  it("fails with unavailable if there is no copy to read, and dataLoss when the last one is damaged", () =>
+  it("fails with unavailable if there is no replica to read, and dataLoss when the last one is damaged", () =>
     withClient(async ({ bytes, scope, masters, nodes }) => {
       const content = sampleBytes(1000);
       const written = await bytes.write(inPieces(content, 1000), scope);
@@ -139,7 +139,7 @@ describe("reading", () => {
         kind: "dataLoss",
       });
       for (const node of nodes.nodes) node.chunks.delete(chunkId);
-      // Each node answers that it has no copy, but the file still exists.
+      // Each node answers that it has no replica, but the file still exists.
       await expect(
         collect(bytes.read({ layout, userId: 7n }, { offsetBytes: 0, lengthBytes: 1000 }, scope)),
       ).rejects.toMatchObject({

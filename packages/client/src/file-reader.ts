@@ -13,7 +13,7 @@ import type { RequestScope } from "./request-scope.ts";
 /** How much is read ahead of the consumer. */
 const readAheadBytesMax = 16 * 1024 * 1024;
 const chunksAheadMax = 8;
-/** How often the masters are asked for new locations after all known copies of a chunk failed. */
+/** How often the masters are asked for new locations after all known replicas of a chunk failed. */
 const layoutRetriesMax = 3;
 const layoutRetryPauses = { minMs: 300, maxMs: 1200 };
 
@@ -31,7 +31,7 @@ export interface LocatedFile {
 }
 
 /**
- * Reads a range in order, several chunks ahead of the consumer. If all known copies of a chunk fail, the masters are
+ * Reads a range in order, several chunks ahead of the consumer. If all known replicas of a chunk fail, the masters are
  * asked for new locations. Errors: dataLoss, unavailable, cancelled, invalidArgument (range beyond the end).
  */
 export async function* readBytes(

@@ -31,7 +31,7 @@ describe("writing", () => {
       }),
   );
 
-  it("succeeds with two durable copies and waits only briefly for the third", () =>
+  it("succeeds with two durable replicas and waits only briefly for the third", () =>
     withClient(async ({ bytes, scope, nodes, process }) => {
       nodes.node(3).delayMs = 5000;
       const beganMs = process.clock.monotonicMs();

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import type { Hash } from "node:crypto";
 import type { WrittenChunk } from "@holdfast/proto/master/v1/master";
 import type { ChunkWriter } from "./chunk-writer.ts";
-import type { ClusterFactsSource } from "./cluster-facts.ts";
+import type { ClusterInfoSource } from "./cluster-info.ts";
 import { assertWanted } from "./request-scope.ts";
 import type { RequestScope } from "./request-scope.ts";
 
@@ -12,7 +12,7 @@ const chunksInFlightMax = 4;
 const firstBufferBytes = 64 * 1024;
 
 export interface WrittenBytes {
-  /** In file order. Each has its minimum of durable copies. */
+  /** In file order. Each has its minimum of durable replicas. */
   readonly chunks: readonly WrittenChunk[];
   readonly sizeBytes: number;
   /** SHA-256 of the whole stream, unless the caller hashes it. */
@@ -21,7 +21,7 @@ export interface WrittenBytes {
 
 export interface FileWriterOptions {
   readonly chunks: ChunkWriter;
-  readonly facts: ClusterFactsSource;
+  readonly facts: ClusterInfoSource;
   /** The caller hashes the stream itself. `sha256` is then that of the chunks' hashes, which saves a pass over the bytes. */
   readonly isHashedByCaller?: boolean;
 }

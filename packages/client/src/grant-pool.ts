@@ -10,7 +10,7 @@ import { cancelledError } from "./request-scope.ts";
 export interface GrantedChunk {
   readonly chunkId: bigint;
   readonly places: readonly ChunkPlace[];
-  /** Copies that must be durable; 0 from masters of earlier versions. */
+  /** Replicas that must be durable; 0 from masters of earlier versions. */
   readonly copiesMin: number;
   /** Monotonic ms. A chunk taken before this time can be written and committed before the grant expires. */
   readonly usableUntilMs: number;

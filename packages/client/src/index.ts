@@ -7,4 +7,4 @@ export type { WrittenBytes } from "./file-writer.ts";
 export { createMasterClient } from "./master-client.ts";
 export type { CommandCase, CommandOptions, MasterClient, MasterClientOptions } from "./master-client.ts";
 export type { RequestScope } from "./request-scope.ts";
-export type { OwnMachine } from "./local-copies.ts";
+export type { OwnMachine } from "./local-replicas.ts";

@@ -167,14 +167,14 @@ function pick({ requestId, signal }: CallOptions): { requestId?: string; signal?
   return { ...(requestId === undefined ? {} : { requestId }), ...(signal === undefined ? {} : { signal }) };
 }
 
-interface WatchParts {
+interface WatchDeps {
   readonly caller: LeaderCaller;
   readonly network: Network;
   readonly fromIndex: bigint;
   readonly signal: AbortSignal;
 }
 
-async function* watchFrom({ caller, network, fromIndex, signal }: WatchParts): AsyncGenerator<WatchResponse> {
+async function* watchFrom({ caller, network, fromIndex, signal }: WatchDeps): AsyncGenerator<WatchResponse> {
   const address = caller.leaderAddress();
   try {
     const request = create(WatchRequestSchema, { fromIndex });

@@ -19,13 +19,13 @@ interface NodeLoad {
 export interface OngoingRead {
   /** The first bytes have arrived. */
   first(): void;
-  /** No data has arrived in time and another copy was asked. The node is asked last until it answers. */
+  /** No data has arrived in time and another replica was asked. The node is asked last until it answers. */
   late(): void;
   /** "givenUp": the reader stopped, which says nothing about the node. */
   end(outcome: "read" | "failed" | "givenUp"): void;
 }
 
-/** Orders the copies of a chunk by the load and speed of their nodes, which it measures with every read. */
+/** Orders the replicas of a chunk by the load and speed of their nodes, which it measures with every read. */
 export class ReplicaChoice {
   readonly #clock: Clock;
   readonly #loads = new Map<number, NodeLoad>();
@@ -69,7 +69,7 @@ export class ReplicaChoice {
     };
   }
 
-  /** How long to wait for the first byte from this node before another copy is asked. */
+  /** How long to wait for the first byte from this node before another replica is asked. */
   lateAfterMs(nodeId: number, limits: { readonly min: number; readonly max: number }): number {
     return Math.min(limits.max, Math.max(limits.min, 4 * this.#loadOf(nodeId).averageFirstMs));
   }

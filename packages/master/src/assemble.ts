@@ -68,7 +68,7 @@ export function assemble(core: Core): Parts {
     progress,
     fleetProgress,
     isDiskLow: () => guard.isLow(),
-    sendOrder: (nodeId, order) => fleet.order(nodeId, order),
+    sendCommand: (nodeId, order) => fleet.order(nodeId, order),
   });
   const search = new ReplicaSearch({ ...ports, ...common, store, copySets });
   const history = keepHistory({ ...ports, store, copySets, stateMachine, leadership, observer, progress });

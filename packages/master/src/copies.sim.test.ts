@@ -31,7 +31,7 @@ const pauseBalance = (isBalancePaused: boolean): Order => ({
   value: create(SetHousekeepingSchema, { isBalancePaused }),
 });
 
-/** Whether every stored chunk has exactly `count` copies on running nodes. */
+/** Whether every stored chunk has exactly `count` replicas on running nodes. */
 const haveAll = (fleet: SimFleet, count: number) => (): boolean =>
   fleet.chunkIds.every((chunkId) => fleet.copiesOf(chunkId) === count);
 
@@ -43,7 +43,7 @@ async function crashLeader(fleet: SimFleet): Promise<void> {
 }
 
 describe("drain", () => {
-  test("every copy is replaced before the old one is removed; then the node can be removed", async () => {
+  test("every replica is replaced before the old one is removed; then the node can be removed", async () => {
     const fleet = new SimFleet(1);
     await fleet.start(5);
     await fleet.store(20);
@@ -62,7 +62,7 @@ describe("drain", () => {
     expect(haveAll(fleet, 3)()).toBe(true);
   });
 
-  test("a new leader continues; a cancelled drain leaves all copies complete", async () => {
+  test("a new leader continues; a cancelled drain leaves all replicas complete", async () => {
     const fleet = new SimFleet(2);
     await fleet.start(5);
     await fleet.store(20);
@@ -100,7 +100,7 @@ describe("drain", () => {
 });
 
 describe("balance", () => {
-  test("a new node gets its share despite a change of leader; no chunk ever has fewer copies than wanted", async () => {
+  test("a new node gets its share despite a change of leader; no chunk ever has fewer replicas than wanted", async () => {
     const fleet = new SimFleet(4);
     await fleet.start(3);
     await fleet.store(40);
@@ -149,7 +149,7 @@ describe("balance", () => {
 });
 
 describe("removal", () => {
-  test("without a drain the copies are replaced from the others, and nothing waits for the node", async () => {
+  test("without a drain the replicas are replaced from the others, and nothing waits for the node", async () => {
     const fleet = new SimFleet(9);
     await fleet.start(5);
     await fleet.store(20);
@@ -165,12 +165,12 @@ describe("removal", () => {
   });
 });
 
-describe("numbers of copies", () => {
-  test("copies are added when the number is raised, and removed after the grace time when it is lowered", async () => {
+describe("numbers of replicas", () => {
+  test("replicas are added when the number is raised, and removed after the grace time when it is lowered", async () => {
     const fleet = new SimFleet(7);
     await fleet.start(4);
     await fleet.store(10);
-    // Balancing would temporarily add copies.
+    // Balancing would temporarily add replicas.
     await fleet.order(pauseBalance(true));
     await fleet.order(copies(4));
     expect(await fleet.until(haveAll(fleet, 4), 10_000)).toBe(true);
@@ -180,7 +180,7 @@ describe("numbers of copies", () => {
     expect(haveAll(fleet, 2)()).toBe(true);
   });
 
-  test("a node that was declared failed is repaired at once; when it comes back, its copies count and surplus ones are removed", async () => {
+  test("a node that was declared failed is repaired at once; when it comes back, its replicas count and surplus ones are removed", async () => {
     const fleet = new SimFleet(8);
     await fleet.start(5);
     await fleet.store(20);

@@ -22,7 +22,7 @@ export interface DiskGuardOptions {
 
 /**
  * Refuses changes while the master's disk is nearly full. A master that can't write its log fails, so commands that
- * make the cluster store more are refused early. The remaining space is for elections, for records of copies and dead
+ * make the cluster store more are refused early. The remaining space is for elections, for records of replicas and dead
  * nodes, and for commands that free space.
  */
 export class DiskGuard {

@@ -133,7 +133,7 @@ test("the history continues after a change of leader, in order and without dupli
   expect((await history(fleet, newest)).samples.map((sample) => sample.atMs)[0]).toBe(times.at(-1));
 });
 
-test("the ledger contains why and by whom a copy was removed, and which other copies existed", async () => {
+test("the ledger contains why and by whom a replica was removed, and which other replicas existed", async () => {
   const fleet = new SimFleet(4);
   await fleet.start(5);
   await fleet.store(10);
@@ -155,7 +155,7 @@ test("the ledger contains why and by whom a copy was removed, and which other co
   expect(kinds.slice(0, 3)).toEqual(["placed", "placed", "placed"]);
   const order = entries.find((entry) => entry.kind === "trimOrdered");
   expect(order).toMatchObject({ nodeId: node.nodeId, reason: "drained", actor: "controller:repair" });
-  // Balancing may have moved copies since, but the evidence is from the time of the removal.
+  // Balancing may have moved replicas since, but the evidence is from the time of the removal.
   const placedNodeIds = entries.filter((entry) => entry.kind === "placed").map((entry) => entry.nodeId);
   expect(placedNodeIds).toEqual(expect.arrayContaining([...(order?.evidenceNodeIds ?? [])]));
   expect(order?.evidenceNodeIds).not.toContain(node.nodeId);

@@ -113,14 +113,14 @@ describe("joining", () => {
     const fleet = new SimFleet(4);
     await fleet.start(1);
     const node = fleet.node(1);
-    const copy = new FakeNode(fleet.cluster, 9);
-    copy.uuid = node.uuid;
-    copy.clusterId = node.clusterId;
+    const replica = new FakeNode(fleet.cluster, 9);
+    replica.uuid = node.uuid;
+    replica.clusterId = node.clusterId;
     const { id } = await fleet.cluster.leader();
     fleet.cluster.crash(id);
-    copy.start();
+    replica.start();
     await fleet.cluster.leader(20_000);
-    expect(await answerOf(fleet, copy)).toMatch(/has a copy of its directory|was at node-1:8000 a moment ago/);
+    expect(await answerOf(fleet, replica)).toMatch(/has a copy of its directory|was at node-1:8000 a moment ago/);
     await fleet.cluster.world.runFor(5000);
     expect(await statusOf(fleet, node)).toMatchObject({ address: node.address, liveness: Liveness.LIVE });
   });
@@ -187,7 +187,7 @@ describe("intents", () => {
 });
 
 describe("slow and unreliable nodes", () => {
-  test("a slow node is marked as gray with a reason and gets no copies while others can take them; later it recovers", async () => {
+  test("a slow node is marked as gray with a reason and gets no replicas while others can take them; later it recovers", async () => {
     const fleet = new SimFleet(8);
     await fleet.start(4);
     for (const node of fleet.nodes) node.latency = { writeP95TenthMs: 200, readP95TenthMs: 100 };
@@ -203,7 +203,7 @@ describe("slow and unreliable nodes", () => {
     expect(await statusOf(fleet, slow)).toMatchObject({ isGray: false, caution: "" });
   });
 
-  test("a flapping node gets no copies for a while, also from the next leader", async () => {
+  test("a flapping node gets no replicas for a while, also from the next leader", async () => {
     const fleet = new SimFleet(9);
     await fleet.start(4);
     const node = fleet.node(3);

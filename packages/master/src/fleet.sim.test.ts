@@ -67,7 +67,7 @@ class Story {
     if (this.living.delete(node)) node.kill();
   }
 
-  /** The node may have lost a copy while it was down. */
+  /** The node may have lost a replica while it was down. */
   returnNode(node: FakeNode): void {
     if (this.living.has(node)) return;
     const lost = [...node.inventory.keys()].at(-1);
@@ -78,9 +78,9 @@ class Story {
   damage(node: FakeNode): void {
     const chunkId = [...node.inventory.keys()].at(-1);
     if (chunkId === undefined || !this.living.has(node)) return;
-    const copy = must(node.inventory.get(chunkId), "a key of the inventory");
+    const replica = must(node.inventory.get(chunkId), "a key of the inventory");
     node.inventory.delete(chunkId);
-    node.reported.corrupt.push(copy);
+    node.reported.corrupt.push(replica);
   }
 
   async changeMasters(): Promise<void> {

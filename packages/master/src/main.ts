@@ -18,7 +18,7 @@ import {
   runMain,
   type SettingsOf,
 } from "@holdfast/runtime/node";
-import { deriveSealingKeys } from "@holdfast/trust";
+import { deriveEncryptionKeys } from "@holdfast/trust";
 import { configFromSettings, masterSettings, type MasterConfig } from "./config.ts";
 import { encryptBackup } from "./node/backup-encryption.ts";
 import { openCertificates } from "./node/certificates.ts";
@@ -42,11 +42,11 @@ async function readJoinSecret(values: SettingsOf<typeof masterSettings>): Promis
 }
 
 /** Errors: `invalidArgument` (the file can't be read, or is damaged). */
-async function readAddedSealingKeys(file: string): Promise<string> {
+async function readAddedEncryptionKeys(file: string): Promise<string> {
   if (file === "") return "";
   const text = await readFile(file, "utf8").catch(() => "");
   if (/^([0-9a-f]{64}\s+)+$/.test(`${text}\n`)) return text;
-  const message = `The sealing keys in ${file} can't be read. Nothing was changed. Restore the file from a backup.`;
+  const message = `The encryption keys in ${file} can't be read. Nothing was changed. Restore the file from a backup.`;
   throw new HoldfastError("invalidArgument", message);
 }
 
@@ -74,7 +74,7 @@ export const program = defineProgram({
     createJsonLogger({ clock, write, levelMin: values.logLevel, fields: { process: values.name } }),
   start: async (values, logger) => {
     const joinSecret = await readJoinSecret(values);
-    const added = await readAddedSealingKeys(values.sealingKeysFile);
+    const added = await readAddedEncryptionKeys(values.sealingKeysFile);
     const config = configFromSettings(values, { absolutePath: (path) => resolve(path), joinSecret });
     const timers = createNodeTimers();
     const random = createNodeRandom();
@@ -108,7 +108,7 @@ export const program = defineProgram({
       metrics,
       openStore: (path: string) => openStoreWithin(ballast, path),
       removeStore: removeLevelStore,
-      sealingKeys: deriveSealingKeys({ added, authority, joinSecret }),
+      sealingKeys: deriveEncryptionKeys({ added, authority, joinSecret }),
       backup: backupPortsOf(config, { authority, joinSecret, sealingKeys: added }),
       ...(certificates === undefined ? {} : { certificates }),
     };

@@ -3,7 +3,7 @@ import { EmptyTrashSchema, PurgeEntrySchema, TrashEntrySchema } from "@holdfast/
 import { expect, test } from "vitest";
 import { clusterOf, userOf, writeFile } from "../test/sim-files.ts";
 
-test("all copies of deleted files are freed, despite a power cut of the leader", async () => {
+test("all replicas of deleted files are freed, despite a power cut of the leader", async () => {
   const { cluster, nodes } = await clusterOf(21, 3);
   const owner = await userOf(cluster);
   const { userId } = owner;

@@ -22,7 +22,7 @@ import { createQueryService } from "./services/query-service.ts";
 import { masterToWire } from "./wire/master.ts";
 
 /** Objects that the query services need. */
-interface QueryParts extends Omit<Common, "submitter"> {
+interface QueryDeps extends Omit<Common, "submitter"> {
   readonly clocks: ClockComparison;
   readonly progress: RepairProgress;
   readonly fleetProgress: FleetProgress;
@@ -39,7 +39,7 @@ interface MasterViews {
 /** Creates the views that queries and controllers share. */
 export function viewMasters(
   { config, ports, store, raft, tables: { repaired } }: Core,
-  { clock, clocks, guard, auditor }: Pick<QueryParts, "clock" | "clocks" | "guard"> & Pick<Parts, "auditor">,
+  { clock, clocks, guard, auditor }: Pick<QueryDeps, "clock" | "clocks" | "guard"> & Pick<Parts, "auditor">,
 ): MasterViews {
   const { self: own, peers } = masterNames(config, raft);
   const tables = readerOf(store);
@@ -59,7 +59,7 @@ export function viewMasters(
 
 function queryService(
   core: Core,
-  parts: QueryParts & MasterViews,
+  parts: QueryDeps & MasterViews,
   clusterStatus: ClusterStatus,
 ): ReturnType<typeof createQueryService> {
   const { config, ports, store, hashes, raft } = core;
@@ -89,7 +89,7 @@ function queryService(
         );
       const usable = nodes.filter((node) => node.isActive && node.isWritable && node.liveness !== "dead");
       const replication = tables.get(clusterTable, [])?.replication ?? config.replication;
-      // While nodes are away or full, uploads go on with fewer copies.
+      // While nodes are away or full, uploads go on with fewer replicas.
       const copies = Math.min(
         replication,
         Math.max(writeCopiesMin, usable.filter((node) => node.freeBytes > 0).length),
@@ -105,7 +105,7 @@ function queryService(
   });
 }
 
-function fleetQueryService(core: Core, parts: QueryParts & MasterViews): ReturnType<typeof createFleetQueryService> {
+function fleetQueryService(core: Core, parts: QueryDeps & MasterViews): ReturnType<typeof createFleetQueryService> {
   const { ports, store, copySets } = core;
   const { gate, clock, leadership, observer, preset, progress, fleetProgress, history, writeCopiesMin } = parts;
   return createFleetQueryService({
@@ -126,7 +126,7 @@ function fleetQueryService(core: Core, parts: QueryParts & MasterViews): ReturnT
 }
 
 /** Creates the query services: for files and accounts, for nodes, and for machines. */
-export function createQueryServices(core: Core, parts: QueryParts & MasterViews): Parts["services"] {
+export function createQueryServices(core: Core, parts: QueryDeps & MasterViews): Parts["services"] {
   const clusterStatus = createClusterStatus({ ...core, ...parts, repair: () => parts.progress.get() });
   return [
     queryService(core, parts, clusterStatus),

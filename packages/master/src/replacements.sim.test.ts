@@ -50,7 +50,7 @@ class Story {
     return (await this.fleet.cluster.status()).nodes.find((node) => node.nodeId === nodeId);
   }
 
-  /** Whether the new node has exactly the copies of the old one, and all others are unchanged. */
+  /** Whether the new node has exactly the replicas of the old one, and all others are unchanged. */
   isTakenOver(): boolean {
     const isSame = this.others.every((node) => node.inventory.size === this.before(node));
     return isSame && this.newcomer.inventory.size === this.before(this.old);
@@ -77,7 +77,7 @@ async function crashLeader({ cluster }: SimFleet): Promise<void> {
 }
 
 describe("replacing a node", () => {
-  test("a live node's copies move to the new node; then it is removed with a reason and can't come back", async () => {
+  test("a live node's replicas move to the new node; then it is removed with a reason and can't come back", async () => {
     const story = new Story(1);
     const { fleet, newcomer } = story;
     await story.begin();
@@ -98,7 +98,7 @@ describe("replacing a node", () => {
     expect(story.old.refusal).toContain("can never come back");
   });
 
-  test("a dead node's copies are repaired onto the new node at once, despite a change of leader; it can't come back", async () => {
+  test("a dead node's replicas are repaired onto the new node at once, despite a change of leader; it can't come back", async () => {
     const story = new Story(2);
     const { fleet, newcomer } = story;
     await story.begin();
@@ -117,7 +117,7 @@ describe("replacing a node", () => {
     expect(story.old.refusal).toContain("was replaced by node-1");
   });
 
-  test("a node that dies during its replacement is repaired from the others; if it returns, its copies are used", async () => {
+  test("a node that dies during its replacement is repaired from the others; if it returns, its replicas are used", async () => {
     const story = new Story(3);
     const { fleet, newcomer } = story;
     await story.begin();

@@ -160,25 +160,25 @@ describe("nodes", () => {
     foreign.clusterId = "f".repeat(32);
     const namesake = new FakeNode(cluster, 1);
     namesake.uuid = "9".repeat(32);
-    const copy = new FakeNode(cluster, 2);
-    copy.address = "elsewhere:8000";
-    for (const node of [foreign, namesake, copy]) node.start();
-    await cluster.world.runUntil(() => [foreign, namesake, copy].every((node) => node.refusal !== undefined), 5000);
+    const replica = new FakeNode(cluster, 2);
+    replica.address = "elsewhere:8000";
+    for (const node of [foreign, namesake, replica]) node.start();
+    await cluster.world.runUntil(() => [foreign, namesake, replica].every((node) => node.refusal !== undefined), 5000);
     expect(foreign.refusal).toContain("belongs to cluster ffff");
     expect(namesake.refusal).toContain('called "node-1"');
-    expect(copy.refusal).toContain("has a copy of its directory");
+    expect(replica.refusal).toContain("has a copy of its directory");
     const status = await cluster.status();
     expect(new Map(status.nodes.map((node) => [node.nodeId, node.address]))).toEqual(
       new Map(nodes.map((node) => [node.nodeId, node.address])),
     );
     must(nodes[1], "there are two nodes").kill();
-    await cluster.world.runUntil(() => copy.nodeId > 0, 8000);
-    expect(copy.nodeId).toBe(nodes[1]?.nodeId);
+    await cluster.world.runUntil(() => replica.nodeId > 0, 8000);
+    expect(replica.nodeId).toBe(nodes[1]?.nodeId);
   });
 });
 
-describe("copies", () => {
-  test("the third copy is confirmed by its node's report; chunks lack a copy while a node is dead", async () => {
+describe("replicas", () => {
+  test("the third replica is confirmed by its node's report; chunks lack a replica while a node is dead", async () => {
     const { cluster, nodes } = await clusterOf(8, 4);
     const user = await userOf(cluster);
     for (let count = 0; count < 10; count++) await writeFile(cluster, nodes, { name: `f${count}`, ...user });
@@ -197,7 +197,7 @@ describe("copies", () => {
     expect((await cluster.status()).chunks).toMatchObject({ healthy: 10n, under: 0n });
   });
 
-  test("copies that a node lost while it was down are detected by digests", async () => {
+  test("replicas that a node lost while it was down are detected by digests", async () => {
     const { cluster, nodes } = await clusterOf(9, 3);
     const user = await userOf(cluster);
     for (let count = 0; count < 20; count++) await writeFile(cluster, nodes, { name: `f${count}`, ...user });
@@ -216,7 +216,7 @@ describe("copies", () => {
     expect(victim.listedBucketCount).toBe(listedCount);
   });
 
-  test("all copies of a deleted file are trimmed, also on a node that was down, despite a change of leader", async () => {
+  test("all replicas of a deleted file are trimmed, also on a node that was down, despite a change of leader", async () => {
     const { cluster, nodes } = await clusterOf(10, 3);
     const user = await userOf(cluster);
     const { entryId, chunkId } = await writeFile(cluster, nodes, { name: "f", ...user });

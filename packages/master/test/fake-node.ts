@@ -9,21 +9,25 @@ import {
   type ReplicateChunk,
 } from "@holdfast/proto/master/v1/master";
 import type { SimProcess } from "@holdfast/runtime/sim";
-import type { HeldCopy } from "../src/domain/cluster/chunks/decide-replicas.ts";
-import { addDigests, bucketOf, copyDigest } from "../src/domain/cluster/chunks/inventory-digest.ts";
+import type { HeldReplica } from "../src/domain/cluster/chunks/decide-replicas.ts";
+import { addDigests, bucketOf, replicaDigest } from "../src/domain/cluster/chunks/inventory-digest.ts";
 import { addressOf, type SimMasters } from "./sim-masters.ts";
 
 /** A simulated chunkserver: it has an inventory, sends reports and obeys orders, but stores no bytes. */
 export class FakeNode {
   readonly name: string;
-  readonly inventory = new Map<number, HeldCopy>();
+  readonly inventory = new Map<number, HeldReplica>();
   /** The latest orders and errors from the masters. */
   nodeId = 0;
   refusal: string | undefined;
   trimmedIds: number[] = [];
   listedBucketCount = 0;
   /** Content of the next reports. */
-  reported: { added: HeldCopy[]; corrupt: HeldCopy[]; trimmed: HeldCopy[] } = { added: [], corrupt: [], trimmed: [] };
+  reported: { added: HeldReplica[]; corrupt: HeldReplica[]; trimmed: HeldReplica[] } = {
+    added: [],
+    corrupt: [],
+    trimmed: [],
+  };
   obeysTrims = true;
   /** Nodes from which it can fetch when it is ordered to. */
   peers: readonly FakeNode[] = [];
@@ -93,9 +97,9 @@ export class FakeNode {
     this.#process?.crash();
   }
 
-  add(copy: HeldCopy): void {
-    this.inventory.set(copy.chunkId, copy);
-    this.reported.added.push(copy);
+  add(replica: HeldReplica): void {
+    this.inventory.set(replica.chunkId, replica);
+    this.reported.added.push(replica);
   }
 
   #obey({ order }: HeartbeatResponse, report: (listed?: readonly number[]) => void): void {
@@ -113,10 +117,10 @@ export class FakeNode {
     if (order.case === "replicate") this.#fetch(order.value);
     if (order.case === "trim" && this.obeysTrims) {
       const { chunkId, generation } = order.value;
-      const copy = this.inventory.get(Number(chunkId)) ?? { chunkId: Number(chunkId), generation, lengthBytes: 0 };
+      const replica = this.inventory.get(Number(chunkId)) ?? { chunkId: Number(chunkId), generation, lengthBytes: 0 };
       this.inventory.delete(Number(chunkId));
       this.trimmedIds.push(Number(chunkId));
-      this.reported.trimmed.push(copy);
+      this.reported.trimmed.push(replica);
     }
   }
 
@@ -140,7 +144,7 @@ export class FakeNode {
     withDigests: boolean;
     listed: readonly number[];
   }): HeartbeatRequest {
-    const wire = ({ chunkId, generation, lengthBytes }: HeldCopy) => ({
+    const wire = ({ chunkId, generation, lengthBytes }: HeldReplica) => ({
       chunkId: BigInt(chunkId),
       generation,
       lengthBytes,
@@ -148,10 +152,11 @@ export class FakeNode {
     const { added, corrupt, trimmed } = this.reported;
     this.reported = { added: [], corrupt: [], trimmed: [] };
     const copies = [...this.inventory.values()];
-    const inBucket = (bucket: number): HeldCopy[] => copies.filter((copy) => bucketOf(copy.chunkId) === bucket);
-    const digestOf = (bucket: number): number => inBucket(bucket).map(copyDigest).reduce(addDigests, 0);
+    const inBucket = (bucket: number): HeldReplica[] =>
+      copies.filter((replica) => bucketOf(replica.chunkId) === bucket);
+    const digestOf = (bucket: number): number => inBucket(bucket).map(replicaDigest).reduce(addDigests, 0);
     const capacityBytes = BigInt(this.capacityBytes);
-    const usedBytes = BigInt(copies.reduce((sum, copy) => sum + copy.lengthBytes, 0));
+    const usedBytes = BigInt(copies.reduce((sum, replica) => sum + replica.lengthBytes, 0));
     const capacity = { capacityBytes, usedBytes, freeBytes: capacityBytes - usedBytes, diskState: "ok" };
     return create(HeartbeatRequestSchema, {
       nodeUuid: this.uuid,

@@ -43,7 +43,7 @@ export async function grant(cluster: SimMasters, count = 1): Promise<Grant> {
   return must(outcome?.grant, "a grant gives a grant");
 }
 
-/** Writes a file with one chunk: two copies are acknowledged, and the third node reports its copy itself. */
+/** Writes a file with one chunk: two replicas are acknowledged, and the third node reports its replica itself. */
 export async function writeFile(
   cluster: SimMasters,
   nodes: readonly FakeNode[],

@@ -18,12 +18,12 @@ const sha256 = new Uint8Array(32).fill(5);
 /** Size of every chunk in a `SimFleet`. */
 export const simChunkBytes = 4 << 20;
 
-/** Masters, files, and nodes that can fetch from each other, for tests of copies. */
+/** Masters, files, and nodes that can fetch from each other, for tests of replicas. */
 export class SimFleet {
   readonly cluster: SimMasters;
   readonly nodes: FakeNode[] = [];
   readonly chunkIds: number[] = [];
-  /** The lowest number of copies on running nodes that any stored chunk has had, checked every 50 ms. */
+  /** The lowest number of replicas on running nodes that any stored chunk has had, checked every 50 ms. */
   copiesMin = 9;
   #user: { userId: bigint; parentId: bigint } | undefined;
   #nameCount = 0;
@@ -49,7 +49,7 @@ export class SimFleet {
     return must(this.nodes[number - 1], "a node of the fleet");
   }
 
-  /** Stores files with one chunk each, and a copy on every granted node. */
+  /** Stores files with one chunk each, and a replica on every granted node. */
   async store(count: number): Promise<void> {
     this.#user ??= await userOf(this.cluster);
     for (let index = 0; index < count; index++) {
@@ -77,13 +77,13 @@ export class SimFleet {
     return this.cluster.world.settle(answer, 25_000);
   }
 
-  /** Number of copies of a chunk on running nodes. */
+  /** Number of replicas of a chunk on running nodes. */
   copiesOf(chunkId: number): number {
     return this.nodes.filter((node) => node.isAlive && node.inventory.has(chunkId)).length;
   }
 
   /**
-   * Runs until a condition is true, and checks the copies of all chunks meanwhile. Returns false after the time limit.
+   * Runs until a condition is true, and checks the replicas of all chunks meanwhile. Returns false after the time limit.
    */
   async until(isTrue: () => boolean, limitMs = 60_000): Promise<boolean> {
     for (let passedMs = 0; passedMs < limitMs; passedMs += 50) {

@@ -15,8 +15,8 @@ import { clusterOfAuthority, ClusterTrust } from "@holdfast/trust";
 
 export type MachineReport = Omit<MessageInitShape<typeof ReportRequestSchema>, "secret" | "$typeName">;
 
-/** Up to where labels are current; see `FetchLabelsRequest`. */
-export interface LabelsPosition {
+/** Up to where recovery records are current; see `FetchLabelsRequest`. */
+export interface RecoveryPosition {
   readonly versionId: number;
   readonly changeNumber?: number | undefined;
 }
@@ -26,7 +26,7 @@ export interface LeaderLink {
   report(report: MachineReport, signal: AbortSignal): Promise<ReportResponse>;
   /** These two ask the master that answered last. */
   fetchBackup(signal: AbortSignal, isWithoutRows?: boolean): AsyncIterable<Uint8Array>;
-  fetchLabels(after: LabelsPosition, signal: AbortSignal): AsyncIterable<FetchLabelsResponse>;
+  fetchLabels(after: RecoveryPosition, signal: AbortSignal): AsyncIterable<FetchLabelsResponse>;
   close(): Promise<void>;
 }
 

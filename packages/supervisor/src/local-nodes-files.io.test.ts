@@ -26,7 +26,7 @@ import { LocalNodes } from "./local-nodes.ts";
 import { openLocalNodesFile } from "./local-nodes-file.ts";
 import { listenForGateway } from "./local-nodes-listener.ts";
 import { openPortRegistry } from "./port-registry.ts";
-import { keepSecretFile, writeSecretFile } from "./secret-file.ts";
+import { saveSecretFile, writeSecretFile } from "./secret-file.ts";
 
 const clusterId = "c1".repeat(16);
 let folder: string;
@@ -38,9 +38,9 @@ afterEach(() => rm(folder, { recursive: true, force: true }));
 describe("a secret file", () => {
   it("is created once, and only this user may read it", async () => {
     const file = path.join(folder, "join.secret");
-    const secret = await keepSecretFile(file);
+    const secret = await saveSecretFile(file);
     expect(secret).toMatch(/^[0-9a-f]{64}$/);
-    expect(await keepSecretFile(file)).toBe(secret);
+    expect(await saveSecretFile(file)).toBe(secret);
     expect((await stat(file)).mode & 0o777).toBe(0o600);
   });
   it("is replaced when written, and private even if the old one was not", async () => {
@@ -53,7 +53,7 @@ describe("a secret file", () => {
   it("with other content is refused and not changed", async () => {
     const file = path.join(folder, "join.secret");
     await writeFile(file, "hunter2");
-    await expect(keepSecretFile(file)).rejects.toMatchObject({ kind: "precondition" });
+    await expect(saveSecretFile(file)).rejects.toMatchObject({ kind: "precondition" });
     expect(await readFile(file, "utf8")).toBe("hunter2");
   });
 });

@@ -8,7 +8,7 @@ import type { JoinFiles } from "./join-files.ts";
 import type { LocalNodes } from "./local-nodes.ts";
 import { createLocalNodesService } from "./local-nodes-service.ts";
 
-export interface LocalNodesListenerParts {
+export interface LocalNodesListenerDeps {
   readonly nodes: LocalNodes;
   /** The gateway reads it from the run directory. */
   readonly secret: string;
@@ -24,7 +24,7 @@ export interface LocalNodesListenerParts {
  */
 export async function listenForGateway(
   address: string,
-  { nodes, secret, nodeIdOf, authority, clusterId }: LocalNodesListenerParts,
+  { nodes, secret, nodeIdOf, authority, clusterId }: LocalNodesListenerDeps,
 ): Promise<{ close(): Promise<void> }> {
   const ports = { clock: createNodeClock(), timers: createNodeTimers(), logger: silentLogger };
   const identity = { clusterId, role: "supervisor", id: "supervisor" } as const;

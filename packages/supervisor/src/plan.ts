@@ -28,7 +28,7 @@ export interface ClusterShape {
   readonly pagePath: string;
   /** Nodes of this machine join with this secret instead of a token; empty = the machine does not have it. */
   readonly joinSecretFile: string;
-  /** Empty = the sealing key was never changed. */
+  /** Empty = the encryption key was never changed. */
   readonly sealingKeysFile: string;
   /** Address for connections between the cluster's processes. */
   readonly innerHost: string;

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { createAuthority } from "@holdfast/trust";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { protectFiles, reconcileSealingKeys, repairFiles, requireSoundKeys } from "./protected-files.ts";
+import { protectFiles, reconcileEncryptionKeys, repairFiles, requireSoundKeys } from "./protected-files.ts";
 
 const [a, b, c] = ["a", "b", "c"].map((digit) => `${digit.repeat(64)}\n`) as [string, string, string];
 const authority = createAuthority("0".repeat(32));
@@ -41,8 +41,8 @@ test.each([
   ["it was cut in a key that was added", c.slice(0, 30), a + b],
   ["another machine's file lacks a key", c + b, c + a + b],
   ["it is missing", "", a + b],
-])("no sealing key is lost or made up when %s", (_, found, wanted) => {
-  expect(reconcileSealingKeys(found, a + b)).toBe(wanted);
+])("no encryption key is lost or made up when %s", (_, found, wanted) => {
+  expect(reconcileEncryptionKeys(found, a + b)).toBe(wanted);
 });
 
 test("a key without a spare copy is refused with its path and a way out", async () => {

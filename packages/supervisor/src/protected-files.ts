@@ -15,7 +15,7 @@ const keyFiles: Readonly<Record<string, (text: string) => boolean>> = {
   "authority.pem": (text) => isSoundAuthorityCertificate(text) && isKeyOf(text, text),
   "authority.crt": isSoundAuthorityCertificate,
   "join.secret": (text) => /^[0-9a-f]{64}$/.test(text.trim()),
-  "sealing.keys": areSealingKeys,
+  "sealing.keys": areEncryptionKeys,
 };
 
 type Report = (line: string) => void;
@@ -38,7 +38,7 @@ async function repair(dataPath: string, names: readonly string[], report: Report
     const file = path.join(dataPath, name);
     const special: Readonly<Record<string, Reconcile>> = {
       "holdfast.json": (found, spare) => reconcileIdentity(file, found, spare),
-      "sealing.keys": reconcileSealingKeys,
+      "sealing.keys": reconcileEncryptionKeys,
     };
     if (await spareCopies.repair(file, special[name]))
       report(
@@ -71,18 +71,18 @@ export async function protectFiles(dataPath: string): Promise<void> {
 }
 
 /**
- * Administrators add sealing keys, and copy the file between machines. So new keys stay, and lost ones come back. A key
+ * Administrators add encryption keys, and copy the file between machines. So new keys stay, and lost ones come back. A key
  * that shares half of its digits with a known one is a damaged copy of it, and no new key.
  */
-export function reconcileSealingKeys(found: string, spare: string): string {
+export function reconcileEncryptionKeys(found: string, spare: string): string {
   const keysIn = (text: string): readonly string[] => text.match(/^[0-9a-f]{64}(?=\s*$)/gm) ?? [];
   const known = keysIn(spare);
-  if (areSealingKeys(found) && known.every((key) => found.includes(key))) return found;
+  if (areEncryptionKeys(found) && known.every((key) => found.includes(key))) return found;
   const isNew = (key: string): boolean =>
     !known.some((other) => other.startsWith(key.slice(0, 32)) || other.endsWith(key.slice(32)));
   return [...keysIn(found).filter(isNew), spare].join("\n");
 }
 
-function areSealingKeys(text: string): boolean {
+function areEncryptionKeys(text: string): boolean {
   return /^([0-9a-f]{64}\s+)+$/.test(`${text}\n`);
 }

@@ -17,7 +17,7 @@ type Restored = BackupHeader &
   Readonly<Record<"fileCount" | "replacedCount" | "movedCount" | "deletedCount" | "damagedCount", number>>;
 
 export interface RestoreOptions {
-  /** The folder of a backup, its file, or the folder of a node with labels. */
+  /** The folder of a backup, its file, or the folder of a node with recovery records. */
   readonly backupPath: string;
   /** Empty = backup.key in the backup's folder, or else in the data directory. */
   readonly keyFile: string;
@@ -54,7 +54,7 @@ export async function restoreBackup(
   const unfinished = path.join(dataPath, "run", "restore");
   await rm(unfinished, { recursive: true, force: true });
   try {
-    const labels = await labelFilesIn(dataPath, keysOfNode === undefined ? undefined : backupPath);
+    const labels = await recoveryFilesIn(dataPath, keysOfNode === undefined ? undefined : backupPath);
     const header = (await askScript(script, [
       "restore",
       unfinished,
@@ -92,7 +92,7 @@ export async function restoreBackup(
     report(describe({ ...header, damagedCount: header.damagedCount + Number(isCut) }));
     if (labels.length === 0)
       report(
-        "This machine has no file labels, so new files, moves and deletions from after the backup are lacking. Other machines may have them (docs/operations/losses.md).",
+        "This machine has no recovery records, so new files, moves and deletions from after the backup are lacking. Other machines may have them (docs/operations/losses.md).",
       );
     if ((await joinedNodesIn(dataPath)).length === 0)
       report(
@@ -159,8 +159,8 @@ async function requireSameCluster(dataPath: string, clusterId: string): Promise<
     if (!(await readFile(file, "utf8")).includes(clusterId)) refuse(`${file} is of another cluster than this backup.`);
 }
 
-/** The files of labels that exist: that of `namedNode` first, then those in the data directory, newest first. */
-async function labelFilesIn(dataPath: string, namedNode: string | undefined): Promise<readonly string[]> {
+/** The files of recovery records that exist: that of `namedNode` first, then those in the data directory, newest first. */
+async function recoveryFilesIn(dataPath: string, namedNode: string | undefined): Promise<readonly string[]> {
   const filesOfNodes = (nodes: readonly string[]) =>
     nodes.map((node) => path.join(node, "labels", "files")).filter(existsSync);
   const own = filesOfNodes((await joinedNodesIn(dataPath)).map((node) => path.join(dataPath, node)));

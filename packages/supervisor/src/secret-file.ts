@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { HoldfastError } from "@holdfast/base";
-import { keepFile, writeFileDurably } from "@holdfast/runtime/node";
+import { saveFile, writeFileDurably } from "@holdfast/runtime/node";
 
 const secretPattern = /^[0-9a-f]{64}$/;
 
@@ -11,8 +11,8 @@ export const newSecret = (): string => randomBytes(32).toString("hex");
  * Returns the secret in a file, which is created at the first call: 64 random hex digits, readable only by this user.
  * Errors: precondition (the file has other content; it is not changed).
  */
-export async function keepSecretFile(file: string): Promise<string> {
-  const text = await keepFile(file, () => `${newSecret()}\n`);
+export async function saveSecretFile(file: string): Promise<string> {
+  const text = await saveFile(file, () => `${newSecret()}\n`);
   if (secretPattern.test(text.trim())) return text.trim();
   throw new HoldfastError(
     "precondition",

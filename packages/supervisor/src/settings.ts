@@ -69,7 +69,7 @@ const gatewaySettings = {
     type: "text",
     default: "",
     isEmptyAllowed: true,
-    help: "print a link that gives the account with this e-mail address a new password and no second step",
+    help: "print a link that gives the account with this e-mail address a new password and no second factor",
   },
 } as const satisfies SettingsTable;
 

@@ -15,7 +15,7 @@ import {
 import { pemOf } from "./pem.ts";
 
 /** Fields of an X.509 certificate (RFC 5280). */
-export interface CertificateFacts {
+export interface CertificateInfo {
   /** 16 random bytes. */
   readonly serialNumber: Uint8Array;
   /** Common names. */
@@ -45,7 +45,7 @@ const clientUsage = "1.3.6.1.5.5.7.3.2";
 const ecdsaWithSha256 = (): Der => sequence(objectId("1.2.840.10045.4.3.2"));
 
 /** Creates a certificate in PEM, signed with the issuer's key (ECDSA on P-256). */
-export function signCertificate(facts: CertificateFacts, issuerKey: KeyObject): string {
+export function signCertificate(facts: CertificateInfo, issuerKey: KeyObject): string {
   const content = sequence(
     // Version 3 is encoded as 2.
     tagged(0xa0, integer(Buffer.from([2]))),
@@ -61,7 +61,7 @@ export function signCertificate(facts: CertificateFacts, issuerKey: KeyObject): 
   return pemOf("CERTIFICATE", sequence(content, ecdsaWithSha256(), bitString(signature)));
 }
 
-function extensionsOf({ purpose, publicKey, issuerPublicKey }: CertificateFacts): readonly Der[] {
+function extensionsOf({ purpose, publicKey, issuerPublicKey }: CertificateInfo): readonly Der[] {
   return [
     ...extensionsFor(purpose),
     extension("2.5.29.14", octetString(keyIdentifier(publicKey))),
@@ -121,7 +121,7 @@ function keyIdentifier(publicKey: Uint8Array): Uint8Array {
   return createHash("sha256").update(publicKey).digest().subarray(0, 20);
 }
 
-/** A public key in the format of `CertificateFacts`. */
+/** A public key in the format of `CertificateInfo`. */
 export function spkiOf(key: KeyObject): Uint8Array {
   return new Uint8Array(key.export({ format: "der", type: "spki" }));
 }

@@ -4,7 +4,7 @@ import { chaosUser } from "./cluster/cluster-plan.ts";
 import { leaderOf } from "./leader-of.ts";
 import { type FaultKind, planFaults } from "./nemesis/fault-plan.ts";
 import { type InjectedFault, Nemesis } from "./nemesis/nemesis.ts";
-import { checkEverything, type FinalFacts } from "./verify/final-check.ts";
+import { checkEverything, type FinalInfo } from "./verify/final-check.ts";
 import { SeededChance } from "./workload/seeded-chance.ts";
 import { type Violation, Violations } from "./workload/violations.ts";
 import { Workload } from "./workload/workload.ts";
@@ -41,7 +41,7 @@ export interface ChaosReport {
   readonly longestOperationMs: number;
   readonly failedAttempts: Readonly<Record<string, number>>;
   readonly unexpectedExits: readonly string[];
-  readonly final: FinalFacts | undefined;
+  readonly final: FinalInfo | undefined;
   readonly violations: readonly Violation[];
 }
 
@@ -80,7 +80,7 @@ export async function runChaos(options: ChaosRunOptions): Promise<ChaosReport> {
     chance: new SeededChance(seed, "nemesis"),
     leader: () => leaderOf(observer),
   });
-  let final: FinalFacts | undefined;
+  let final: FinalInfo | undefined;
   try {
     await workload.start();
     await hurt(cluster, nemesis, options, workload);
@@ -152,7 +152,7 @@ function reportOf(run: {
   readonly nemesis: Nemesis;
   readonly workload: Workload;
   readonly violations: Violations;
-  readonly final: FinalFacts | undefined;
+  readonly final: FinalInfo | undefined;
   readonly skipped: readonly string[];
 }): ChaosReport {
   const { options, cluster, nemesis, workload, violations } = run;

@@ -73,7 +73,7 @@ class World {
     return node;
   }
 
-  /** Checks that the number of copies per node name has not changed. */
+  /** Checks that the number of replicas per node name has not changed. */
   async holdsAs(before: ReadonlyMap<string, NodeSeen>): Promise<void> {
     const counts = (nodes: ReadonlyMap<string, NodeSeen>): string =>
       [...nodes.values()]
@@ -98,7 +98,7 @@ async function started(): Promise<World> {
   return new World(cluster, folder, await signIn(cluster.origin));
 }
 
-it("a live node, then one whose machine is gone, are replaced; the other nodes keep their copies", async () => {
+it("a live node, then one whose machine is gone, are replaced; the other nodes keep their replicas", async () => {
   const content = randomBytes(fileBytes);
   const world = await started();
   await world.begin(content);

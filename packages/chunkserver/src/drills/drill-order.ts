@@ -16,11 +16,11 @@ export interface DrillOrder {
   readonly remainingMs: number;
   /** Only for "slow": added to every disk operation. */
   readonly delayMs: number;
-  /** Only for "corrupt": the copy to damage. */
+  /** Only for "corrupt": the replica to damage. */
   readonly chunk: HeldChunk | undefined;
 }
 
-/** Longer drills are cut to this, whatever the order says. */
+/** Longer drills are cut to this, whatever the command says. */
 export const drillMsMax = 3_600_000;
 const delayMsMax = 60_000;
 
@@ -32,7 +32,7 @@ const nameByKind: Readonly<Record<number, DrillName>> = {
 };
 
 /** Returns undefined for a kind of drill that this version does not know. Errors: invalidArgument. */
-export function drillOrderFromWire(wire: WireDrillOrder): DrillOrder | undefined {
+export function drillCommandFromWire(wire: WireDrillOrder): DrillOrder | undefined {
   const kind = nameByKind[wire.kind];
   if (kind === undefined) return undefined;
   return {

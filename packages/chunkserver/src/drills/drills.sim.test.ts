@@ -178,7 +178,7 @@ describe("a slow drill", () => {
 describe("a corrupt drill", () => {
   const chunk = { chunkId: 1n, generation: 1, lengthBytes: 100_000 };
 
-  it("damages the copy once, and finds the damage at its end", () =>
+  it("damages the replica once, and finds the damage at its end", () =>
     withNode(async (fleet, node) => {
       await sendChunk(fleet.client, { chunkId: 1, bytes: sampleBytes(100_000), nodes: [node] });
       const { disk } = fleet.world.machine("node-1").startProcess();
@@ -198,7 +198,7 @@ describe("a corrupt drill", () => {
       await fleet.until(() => fleet.leader.reports.some(({ corrupt }) => corrupt[0]?.chunkId === 1n), 10_000);
     }));
 
-  it("does nothing if the copy is not here", () =>
+  it("does nothing if the replica is not here", () =>
     withNode(async (fleet, node) => {
       order(fleet, node, [{ kind: DrillKind.CORRUPT, chunk, remainingMs: 2000 }]);
       await fleet.sleep(4000);
@@ -206,7 +206,7 @@ describe("a corrupt drill", () => {
     }));
 });
 
-describe("an order to drill", () => {
+describe("a command to drill", () => {
   it.each([
     ["another node", { nodeId: 77 }],
     ["a term that is over", { term: 0 }],

@@ -6,7 +6,7 @@ import type { Network } from "@holdfast/rpc";
 import type { Disk, Random, Timer, Timers } from "@holdfast/runtime";
 import { MasterSelector } from "../master-selector.ts";
 import type { ChunkStore, HeldChunk } from "../store/chunk-store.ts";
-import { corruptCopy } from "./corrupt-copy.ts";
+import { corruptReplica } from "./corrupt-replica.ts";
 import { createDrillDisk } from "./drill-disk.ts";
 import { DrillGate } from "./drill-gate.ts";
 import { DrillNetwork } from "./drill-network.ts";
@@ -37,11 +37,11 @@ interface Running {
 
 const pollIntervalMs = 1000;
 const pollTimeoutMs = 900;
-/** Ended drills that are remembered, so that a late order does not start one again. */
+/** Ended drills that are remembered, so that a late command does not start one again. */
 const endedMax = 256;
 
 /**
- * Injects failures into this node on an administrator's order. The rest of the node uses `disk` and `network` of
+ * Injects failures into this node on an administrator's command. The rest of the node uses `disk` and `network` of
  * this class and does not know about drills. A drill ends when its time is over, when the leader says so, or when
  * the process ends.
  */
@@ -88,7 +88,7 @@ export class Drills {
     this.#apply();
   }
 
-  /** Ends all drills for good. */
+  /** Ends all drills permanently. */
   stop(): void {
     this.#isStopped = true;
     this.#endOthers(new Set(), "process ends");
@@ -123,7 +123,7 @@ export class Drills {
     if (this.#ended.size > endedMax && oldest !== undefined) this.#ended.delete(oldest);
     const { kind, chunk } = running.order;
     this.#options.logger.warn("drill.ended", { drillId, kind, reason });
-    // Verify the copy now, so that the damage is found and repaired when the drill ends.
+    // Verify the replica now, so that the damage is found and repaired when the drill ends.
     if (kind === "corrupt" && chunk !== undefined && !this.#isStopped) this.#verify(chunk);
   }
 
@@ -181,7 +181,7 @@ export class Drills {
   #corrupt(drillId: number, chunk: HeldChunk): void {
     const { logger } = this.#options;
     const fields = { drillId, chunkId: chunk.chunkId, generation: chunk.generation };
-    corruptCopy(this.#options, chunk).then(
+    corruptReplica(this.#options, chunk).then(
       (isDone) => logger.warn(isDone ? "drill.copy_damaged" : "drill.copy_absent", fields),
       (error: unknown) => logger.warn("drill.damage_failed", { ...fields, reason: String(error) }),
     );

@@ -22,7 +22,7 @@ describe("DeltaLog", () => {
     expect(log.size).toBe(0);
   });
 
-  it("keeps only the last of several changes of a copy", () => {
+  it("keeps only the last of several changes of a replica", () => {
     const log = new DeltaLog();
     log.added(chunk(1));
     log.take(1);
@@ -33,7 +33,7 @@ describe("DeltaLog", () => {
     expect(log.take(2)).toEqual({ added: [], stillHeld: [], trimmed: [chunk(2)], corrupt: [chunk(1)] });
   });
 
-  it("reports a copy as added again when it was written or verified anew", () => {
+  it("reports a replica as added again when it was written or verified anew", () => {
     const log = new DeltaLog();
     log.added(chunk(1));
     log.added(chunk(2));

@@ -6,7 +6,7 @@ export type DeltaKind = "added" | "trimmed" | "corrupt";
 export interface Deltas {
   readonly added: readonly HeldChunk[];
   /**
-   * Copies that an earlier stream already reported as added. Nobody has read them since, so they may be damaged by now.
+   * Replicas that an earlier stream already reported as added. Nobody has read them since, so they may be damaged by now.
    */
   readonly stillHeld: readonly HeldChunk[];
   readonly trimmed: readonly HeldChunk[];
@@ -26,9 +26,9 @@ interface Delta {
 const deltasPerReportMax = 20_000;
 
 /**
- * Changes of the inventory that the leader may not know yet. Only the last change of each copy is kept. A change is
+ * Changes of the inventory that the leader may not know yet. Only the last change of each replica is kept. A change is
  * sent once per stream and forgotten when a later report has certainly arrived. A new stream sends all remaining
- * changes again, which is harmless: they describe the state of a copy.
+ * changes again, which is harmless: they describe the state of a replica.
  */
 export class DeltaLog implements InventoryListener {
   readonly #deltas = new Map<string, Delta>();

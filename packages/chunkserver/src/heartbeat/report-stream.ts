@@ -93,7 +93,7 @@ export class ReportStream {
     this.#isWelcome = true;
   }
 
-  /** The next report lists all copies in these buckets. */
+  /** The next report lists all replicas in these buckets. */
   list(buckets: readonly number[]): void {
     for (const bucket of buckets) if (bucket < bucketCount) this.#bucketsToList.add(bucket);
     this.reportSoon();

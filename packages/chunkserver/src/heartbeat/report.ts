@@ -9,7 +9,7 @@ import {
 import type { HeartbeatRequest, HeldChunk as WireHeldChunk, LatencyReport } from "@holdfast/proto/master/v1/master";
 import { DiskSchema } from "@holdfast/proto/model/v1/model";
 import type { Disk } from "@holdfast/proto/model/v1/model";
-import type { NodeFacts } from "../identity/node-identity.ts";
+import type { NodeInfo } from "../identity/node-identity.ts";
 import type { LatencySummary } from "../measure/latency-meter.ts";
 import type { DiskStatus, HeldChunk, StoreStatus } from "../store/chunk-store.ts";
 import type { Deltas } from "./delta-log.ts";
@@ -28,9 +28,9 @@ export interface ReportSender {
   readonly joinCredential: string;
 }
 
-export interface ReportFacts {
+export interface ReportInfo {
   readonly sender: ReportSender;
-  readonly node: NodeFacts;
+  readonly node: NodeInfo;
   readonly sequence: number;
   readonly term: number;
   /** Wall clock of this machine. */
@@ -38,7 +38,7 @@ export interface ReportFacts {
   readonly status: StoreStatus;
   readonly deltas: Deltas;
   readonly latency: LatencySummary;
-  /** Copies being fetched from other nodes now. */
+  /** Replicas being fetched from other nodes now. */
   readonly activeFetchCount: number;
   readonly drillIds: readonly number[];
   /** Digests of all 256 buckets, or empty in reports that carry none. */
@@ -47,7 +47,7 @@ export interface ReportFacts {
 }
 
 /** Converts a report to its wire format. */
-export function reportToWire(facts: ReportFacts): HeartbeatRequest {
+export function reportToWire(facts: ReportInfo): HeartbeatRequest {
   const { sender, node, status, deltas } = facts;
   const { incarnation, name, address, ip, mac, zone, rack, joinCredential } = sender;
   return create(HeartbeatRequestSchema, {

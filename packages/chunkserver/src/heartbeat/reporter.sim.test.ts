@@ -35,7 +35,7 @@ describe("Reporter", () => {
       expect(reports.at(-1)).toMatchObject({ clusterId: "c1", term: 1n });
     }));
 
-  it("reports a new copy soon, once on a healthy stream, and again to a new leader", () =>
+  it("reports a new replica soon, once on a healthy stream, and again to a new leader", () =>
     inFleet(1, async (fleet, nodes) => {
       await sendChunk(fleet.client, { chunkId: 1, bytes: sampleBytes(10), nodes });
       await fleet.until(() => fleet.leader.reports.some(({ added }) => names(added) === "1"), 300);
@@ -103,7 +103,7 @@ describe("Reporter", () => {
       await fleet.until(() => node.chunkserver.readiness().isReady, 5000);
     }));
 
-  it("carries out a trim and reports it, and reports again when the order is repeated", () =>
+  it("carries out a trim and reports it, and reports again when the command is repeated", () =>
     inFleet(1, async (fleet, nodes) => {
       await sendChunk(fleet.client, { chunkId: 1, bytes: sampleBytes(10), nodes });
       for (const count of [1, 2]) {

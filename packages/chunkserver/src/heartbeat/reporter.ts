@@ -13,7 +13,7 @@ import type { Replicator } from "../replicate/replicator.ts";
 import type { ChunkStore } from "../store/chunk-store.ts";
 import type { DeltaLog } from "./delta-log.ts";
 import { MasterSelector } from "../master-selector.ts";
-import { Orders } from "./orders.ts";
+import { LeaderCommands } from "./leader-commands.ts";
 import { ReportStream, type ReportIntervals } from "./report-stream.ts";
 import type { ReportSender } from "./report.ts";
 
@@ -40,7 +40,7 @@ export interface ReporterOptions {
   readonly deltas: DeltaLog;
   readonly sender: ReportSender;
   readonly intervals: ReporterIntervals;
-  /** Called with the time for which the leader wants trimmed copies kept. */
+  /** Called with the time for which the leader wants trimmed replicas kept. */
   readonly onTrashRetention: (retentionMs: number) => void;
   /** Called each time a leader refuses this node. */
   readonly onRefused: (error: HoldfastError) => void;
@@ -51,13 +51,13 @@ export interface ReporterOptions {
 type StreamEnd = "redirected" | "refused" | "broken";
 
 /**
- * Keeps a heartbeat stream to the leading master open. It finds the leader, sends reports, carries out orders, and
+ * Keeps a heartbeat stream to the leading master open. It finds the leader, sends reports, carries out commands, and
  * reconnects when the stream breaks.
  */
 export class Reporter {
   readonly #options: ReporterOptions;
   readonly #masters: MasterSelector;
-  readonly #orders: Orders;
+  readonly #orders: LeaderCommands;
   readonly #stopping = new AbortController();
   #running: Promise<void> | undefined;
   #stream: ReportStream | undefined;
@@ -68,7 +68,7 @@ export class Reporter {
   constructor(options: ReporterOptions) {
     this.#options = options;
     this.#masters = new MasterSelector(options.masterAddresses);
-    this.#orders = new Orders(options);
+    this.#orders = new LeaderCommands(options);
     options.deltas.onChange(() => this.#stream?.reportSoon());
   }
 
@@ -85,7 +85,7 @@ export class Reporter {
     this.#running = this.#run();
   }
 
-  /** Ends the stream and waits for orders in progress. */
+  /** Ends the stream and waits for commands in progress. */
   async stop(): Promise<void> {
     this.#stopping.abort();
     await this.#running;
@@ -172,7 +172,7 @@ export class Reporter {
       case "refused":
         return this.#refused(order.value, address);
       case undefined:
-        // A newer master may send orders that this version does not know. Ignore them.
+        // A newer master may send commands that this version does not know. Ignore them.
         return undefined;
       default:
         return exhaustive(order);
@@ -187,7 +187,7 @@ export class Reporter {
     return kind === "unavailable" ? "broken" : "refused";
   }
 
-  async #welcome(welcome: Parameters<Orders["welcome"]>[0]): Promise<boolean> {
+  async #welcome(welcome: Parameters<LeaderCommands["welcome"]>[0]): Promise<boolean> {
     try {
       return await this.#orders.welcome(welcome);
     } catch (error) {

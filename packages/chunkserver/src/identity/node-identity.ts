@@ -3,7 +3,7 @@ import type { Random } from "@holdfast/runtime";
 import { lostIdentityAdvice, type DataDirectories } from "./data-directories.ts";
 import { refuseNewer } from "./refuse-newer.ts";
 
-export interface NodeFacts {
+export interface NodeInfo {
   /** 32 hex digits, random, created with the data directory. */
   readonly nodeUuid: string;
   /** Empty until the node has joined. */
@@ -20,7 +20,7 @@ export interface NodeIdentityOptions {
 }
 
 interface SavedIdentity {
-  readonly facts: NodeFacts;
+  readonly facts: NodeInfo;
   /** As of the last time it joined; empty before. */
   readonly name: string;
   readonly masterAddresses: readonly string[];
@@ -41,7 +41,7 @@ export class NodeIdentity {
     this.isNew = isNew;
   }
 
-  get facts(): NodeFacts {
+  get facts(): NodeInfo {
     return this.#saved.facts;
   }
 

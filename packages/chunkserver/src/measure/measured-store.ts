@@ -1,6 +1,6 @@
 import type { Clock } from "@holdfast/runtime";
 import type {
-  CheckedFacts,
+  CheckedInfo,
   ChunkKey,
   ChunkRange,
   ChunkStore,
@@ -22,7 +22,7 @@ export class MeasuredStore implements ChunkStore {
   readonly #clock: Clock;
   readonly #isTimed: boolean;
 
-  /** `isTimed: false` counts only bytes. It is used for copies between nodes. */
+  /** `isTimed: false` counts only bytes. It is used for replicas between nodes. */
   constructor(
     store: ChunkStore,
     {
@@ -88,7 +88,7 @@ export class MeasuredStore implements ChunkStore {
     return located;
   }
 
-  facts(key: ChunkKey): Promise<CheckedFacts | undefined> {
+  facts(key: ChunkKey): Promise<CheckedInfo | undefined> {
     return this.#store.facts(key);
   }
 

@@ -7,7 +7,7 @@ import type { Random } from "@holdfast/runtime";
 
 const answerTimeoutMs = 5000;
 
-/** A copy whose own checksums match but whose SHA-256 differs from the one in the log. */
+/** A replica whose own checksums match but whose SHA-256 differs from the one in the log. */
 export interface BadSource {
   readonly chunkId: number;
   readonly nodeId: number;
@@ -23,8 +23,8 @@ export interface BadSourceReporterOptions {
 }
 
 /**
- * Returns a function that reports a bad copy to the leader. It does not wait or retry: the next reader of the copy
- * reports it again. The masters never delete the last good copy because of such a report.
+ * Returns a function that reports a bad replica to the leader. It does not wait or retry: the next reader of the replica
+ * reports it again. The masters never delete the last good replica because of such a report.
  */
 export function createBadSourceReporter(options: BadSourceReporterOptions): (bad: BadSource) => void {
   const { network, random, logger, nodeId, leaderAddress } = options;

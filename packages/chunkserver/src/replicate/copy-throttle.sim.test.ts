@@ -78,7 +78,7 @@ test("copying slows down at a source whose readers wait long", async () => {
   expect(besideReadersMs).toBeGreaterThan(aloneMs * 1.5);
 });
 
-test("a source serves a limited number of copies at once, and the others wait", () =>
+test("a source serves a limited number of replicas at once, and the others wait", () =>
   inFleet(
     2,
     async (fleet, [source, target]) => {

@@ -53,7 +53,7 @@ export class CopyThrottle {
     }
   }
 
-  /** Marks the start of a copy. Call the returned function at its end. */
+  /** Marks the start of a replica. Call the returned function at its end. */
   begin(): () => void {
     this.#copyingCount++;
     return () => void this.#copyingCount--;

@@ -7,7 +7,7 @@ import { inFleet, sendChunk, type FleetInWorld, type NodeInWorld } from "../test
 const chunkBytes = 600_000;
 const bytes = Uint8Array.from({ length: chunkBytes }, (_, index) => (index * 31) % 251);
 
-interface CopyOrder {
+interface CopyCommand {
   readonly chunkId?: number;
   readonly sources: readonly NodeInWorld[];
   readonly sha256?: Uint8Array;
@@ -15,17 +15,17 @@ interface CopyOrder {
   readonly bytesPerSecondMax?: number;
 }
 
-function order(fleet: FleetInWorld, target: NodeInWorld, copy: CopyOrder): void {
+function order(fleet: FleetInWorld, target: NodeInWorld, replica: CopyCommand): void {
   const { nodeId } = target.chunkserver.node();
   const value = create(ReplicateChunkSchema, {
-    chunkId: BigInt(copy.chunkId ?? 7),
+    chunkId: BigInt(replica.chunkId ?? 7),
     generation: 1,
     lengthBytes: chunkBytes,
     nodeId,
-    sha256: copy.sha256 ?? sha256Of(bytes),
-    term: BigInt(copy.term ?? 1),
-    sources: copy.sources.map(({ address, chunkserver }) => ({ nodeId: chunkserver.node().nodeId, address })),
-    bytesPerSecondMax: BigInt(copy.bytesPerSecondMax ?? 0),
+    sha256: replica.sha256 ?? sha256Of(bytes),
+    term: BigInt(replica.term ?? 1),
+    sources: replica.sources.map(({ address, chunkserver }) => ({ nodeId: chunkserver.node().nodeId, address })),
+    bytesPerSecondMax: BigInt(replica.bytesPerSecondMax ?? 0),
   });
   fleet.leader.order(nodeId, { case: "replicate", value });
 }
@@ -40,8 +40,8 @@ function three(nodes: readonly NodeInWorld[]): readonly [NodeInWorld, NodeInWorl
   return [first, second, third];
 }
 
-describe("an order to fetch a copy", () => {
-  test("creates a copy that is reported and that other nodes can fetch", () =>
+describe("a command to fetch a replica", () => {
+  test("creates a replica that is reported and that other nodes can fetch", () =>
     inFleet(3, async (fleet, nodes) => {
       const [first, second, third] = three(nodes);
       await sendChunk(fleet.client, { chunkId: 7, bytes, nodes: [first] });
@@ -52,7 +52,7 @@ describe("an order to fetch a copy", () => {
       expect(third.chunkserver.status()).toMatchObject({ chunkCount: 1, activeWriteCount: 0 });
     }));
 
-  test("takes the next source when one has no copy, has died, or gives other bytes; other bytes are never kept", () =>
+  test("takes the next source when one has no replica, has died, or gives other bytes; other bytes are never kept", () =>
     inFleet(3, async (fleet, nodes) => {
       const [first, second, third] = three(nodes);
       await sendChunk(fleet.client, { chunkId: 7, bytes: bytes.map((byte) => byte ^ 1), nodes: [first] });
@@ -70,7 +70,7 @@ describe("an order to fetch a copy", () => {
       await fleet.until(() => addedBy(fleet, third).includes(8));
     }));
 
-  test("a damaged source quarantines and reports its copy, and the next one is asked", () =>
+  test("a damaged source quarantines and reports its replica, and the next one is asked", () =>
     inFleet(3, async (fleet, nodes) => {
       const [first, second, third] = three(nodes);
       await sendChunk(fleet.client, { chunkId: 7, bytes, nodes: [first, second] });
@@ -90,7 +90,7 @@ describe("an order to fetch a copy", () => {
       expect(second.chunkserver.status().chunkCount).toBe(0);
     }));
 
-  test("for a copy that exists already only reports it again", () =>
+  test("for a replica that exists already only reports it again", () =>
     inFleet(2, async (fleet, nodes) => {
       const [first, second] = [...nodes] as [NodeInWorld, NodeInWorld];
       await sendChunk(fleet.client, { chunkId: 7, bytes, nodes: [first, second] });
@@ -105,7 +105,7 @@ describe("an order to fetch a copy", () => {
       );
     }));
 
-  test("for a copy that exists with other bytes neither replaces nor confirms it", () =>
+  test("for a replica that exists with other bytes neither replaces nor confirms it", () =>
     inFleet(2, async (fleet, nodes) => {
       const [first, second] = [...nodes] as [NodeInWorld, NodeInWorld];
       await sendChunk(fleet.client, { chunkId: 7, bytes, nodes: [first] });
@@ -120,7 +120,7 @@ describe("an order to fetch a copy", () => {
       expect(fleet.leader.badReplicas).toEqual([]);
     }));
 
-  test("respects its rate limit, and a trim cancels it for good", () =>
+  test("respects its rate limit, and a trim cancels it permanently", () =>
     inFleet(2, async (fleet, nodes) => {
       const [first, second] = [...nodes] as [NodeInWorld, NodeInWorld];
       await sendChunk(fleet.client, { chunkId: 7, bytes, nodes: [first] });

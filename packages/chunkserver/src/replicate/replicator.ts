@@ -4,23 +4,23 @@ import type { Logger, Metrics } from "@holdfast/observability";
 import { ChunkDataService, ReadChunkRequestSchema } from "@holdfast/proto/chunk/v1/chunk";
 import type { Network } from "@holdfast/rpc";
 import { Semaphore, type Clock, type Timers } from "@holdfast/runtime";
-import type { ChunkFacts, ChunkKey, ChunkStore, InventoryListener } from "../store/chunk-store.ts";
+import type { ChunkInfo, ChunkKey, ChunkStore, InventoryListener } from "../store/chunk-store.ts";
 import type { BadSource } from "./bad-source-reporter.ts";
 import { RateLimiter } from "./rate-limiter.ts";
 import type { ThrottlePolicy } from "./policy.ts";
-import type { ReplicaSource, ReplicateOrder } from "./replicate-order.ts";
+import type { ReplicaSource, ReplicateCommand } from "./replicate-command.ts";
 import type { CopyThrottle } from "./copy-throttle.ts";
 
 export interface ReplicateLimits {
-  /** Copies fetched at the same time. */
+  /** Replicas fetched at the same time. */
   readonly pullsMax: number;
-  /** Further orders are dropped; the leader repeats them. */
+  /** Further commands are dropped; the leader repeats them. */
   readonly waitingMax: number;
   /** A source that sends nothing for this long is abandoned. */
   readonly stallMs: number;
-  /** Copies that other nodes may fetch from here at the same time. */
+  /** Replicas that other nodes may fetch from here at the same time. */
   readonly sourceReadsMax: number;
-  /** Rate limit for copying while clients use this node, if no order sets a lower one. */
+  /** Rate limit for copying while clients use this node, if no command sets a lower one. */
   readonly bytesPerSecondMax: number;
   readonly throttle: ThrottlePolicy;
 }
@@ -32,11 +32,11 @@ export interface ReplicatorOptions {
   readonly timers: Timers;
   readonly logger: Logger;
   readonly metrics: Metrics;
-  /** Gets a second report for a copy that exists already. */
+  /** Gets a second report for a replica that exists already. */
   readonly listener: InventoryListener;
   readonly clusterId: () => string;
   readonly throttle: CopyThrottle;
-  /** Called when a source sent bytes that do not match the SHA-256 in the order. */
+  /** Called when a source sent bytes that do not match the SHA-256 in the command. */
   readonly onBadSource: (bad: BadSource) => void;
   readonly limits: ReplicateLimits;
 }
@@ -49,9 +49,9 @@ interface Pull {
 }
 
 /**
- * Fetches copies that the leader ordered. It asks the sources in turn, verifies length and SHA-256, and stores the
- * chunk like any other write. The store's listener reports the copy. A failure is only logged: the leader repeats
- * the order with up-to-date sources.
+ * Fetches replicas that the leader ordered. It asks the sources in turn, verifies length and SHA-256, and stores the
+ * chunk like any other write. The store's listener reports the replica. A failure is only logged: the leader repeats
+ * the command with up-to-date sources.
  */
 export class Replicator {
   readonly #options: ReplicatorOptions;
@@ -72,8 +72,8 @@ export class Replicator {
     return this.#runningCount;
   }
 
-  /** Queues a fetch. Does nothing if the copy is already being fetched. Never throws. */
-  order(order: ReplicateOrder): void {
+  /** Queues a fetch. Does nothing if the replica is already being fetched. Never throws. */
+  order(order: ReplicateCommand): void {
     const key = keyOf(order.chunk);
     this.#bytesPerSecondMax = order.bytesPerSecondMax;
     if (this.#isStopped || this.#pulls.has(key) || this.#pulls.size >= this.#options.limits.waitingMax) return;
@@ -84,7 +84,7 @@ export class Replicator {
     });
   }
 
-  /** Cancels the fetch of a copy and waits until it has ended. */
+  /** Cancels the fetch of a replica and waits until it has ended. */
   async cancel(chunk: ChunkKey): Promise<void> {
     const key = keyOf(chunk);
     const pull = this.#pulls.get(key);
@@ -104,7 +104,7 @@ export class Replicator {
   }
 
   /** Never rejects. */
-  #run(order: ReplicateOrder, pull: Pull): Promise<void> {
+  #run(order: ReplicateCommand, pull: Pull): Promise<void> {
     const { signal } = pull.stop;
     return this.#semaphore.run(async () => {
       if (signal.aborted) return;
@@ -121,7 +121,7 @@ export class Replicator {
     });
   }
 
-  async #fetch(order: ReplicateOrder, signal: AbortSignal): Promise<void> {
+  async #fetch(order: ReplicateCommand, signal: AbortSignal): Promise<void> {
     const { logger } = this.#options;
     const { chunk } = order;
     if (await this.#isHere(chunk)) return;
@@ -145,8 +145,8 @@ export class Replicator {
     throw new HoldfastError("unavailable", "No source could give the copy. It will be ordered again.");
   }
 
-  /** Verifies and reports the copy if it exists already. Errors: precondition if it has other bytes. */
-  async #isHere(chunk: ChunkFacts): Promise<boolean> {
+  /** Verifies and reports the replica if it exists already. Errors: precondition if it has other bytes. */
+  async #isHere(chunk: ChunkInfo): Promise<boolean> {
     const { store, listener } = this.#options;
     if (!store.has(chunk)) return false;
     const facts = await store.facts(chunk);
@@ -157,7 +157,7 @@ export class Replicator {
     return true;
   }
 
-  async #fetchFrom(source: ReplicaSource, { chunk }: ReplicateOrder, signal: AbortSignal): Promise<void> {
+  async #fetchFrom(source: ReplicaSource, { chunk }: ReplicateCommand, signal: AbortSignal): Promise<void> {
     const { store, metrics } = this.#options;
     const write = await store.beginWrite(chunk);
     try {
@@ -179,7 +179,7 @@ export class Replicator {
   }
 
   /**
-   * Reads the copy from a source. Errors: those of the call, and unavailable when the source sends nothing for
+   * Reads the replica from a source. Errors: those of the call, and unavailable when the source sends nothing for
    * `stallMs`.
    */
   async *#read(source: ReplicaSource, chunk: ChunkKey, signal: AbortSignal): AsyncGenerator<Uint8Array> {
@@ -223,6 +223,6 @@ function keyOf({ chunkId, generation }: ChunkKey): string {
   return `${chunkId}.${generation}`;
 }
 
-function keyFields({ chunk }: ReplicateOrder): ChunkKey {
+function keyFields({ chunk }: ReplicateCommand): ChunkKey {
   return { chunkId: chunk.chunkId, generation: chunk.generation };
 }

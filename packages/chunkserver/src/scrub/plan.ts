@@ -9,7 +9,7 @@ export interface ScrubView {
 }
 
 export interface ScrubPolicy {
-  /** Time in which every copy is read once. */
+  /** Time in which every replica is read once. */
   readonly periodMs: number;
   /** Minimum speed, also if `periodMs` would allow less. */
   readonly bytesPerSecondMin: number;

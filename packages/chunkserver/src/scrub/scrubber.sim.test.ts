@@ -3,7 +3,7 @@ import { sampleBytes } from "../store/chunk-store.contract.ts";
 import { inFleet, sendChunk } from "../testing/fleet-in-world.ts";
 
 describe("Scrubber", () => {
-  it("finds damage in copies that nobody reads, reports it, and keeps its progress over a restart", () =>
+  it("finds damage in replicas that nobody reads, reports it, and keeps its progress over a restart", () =>
     inFleet(1, async (fleet, nodes) => {
       for (const chunkId of [1, 2, 300])
         await sendChunk(fleet.client, { chunkId, bytes: sampleBytes(1_000_000), nodes });

@@ -20,7 +20,7 @@ export interface ScrubberOptions {
 }
 
 /**
- * Reads all copies regularly to find damage, oldest verification first. It is slow, and pauses while clients are
+ * Reads all replicas regularly to find damage, oldest verification first. It is slow, and pauses while clients are
  * active.
  */
 export class Scrubber {
@@ -128,7 +128,7 @@ export class Scrubber {
         Array.isArray(times) && times.length === bucketCount && times.every((time) => typeof time === "number");
       if (areTimes) this.#verifiedAtMs = times.map(Number);
     } catch (error) {
-      // The file is damaged. Start from zero, which only means that all copies are verified again.
+      // The file is damaged. Start from zero, which only means that all replicas are verified again.
       if (!(error instanceof SyntaxError)) throw error;
     }
   }

@@ -3,13 +3,13 @@ import { isHoldfastError } from "@holdfast/base";
 import { GetNodeStatusResponseSchema, StatChunkResponseSchema } from "@holdfast/proto/chunk/v1/chunk";
 import type { ChunkControlService } from "@holdfast/proto/chunk/v1/chunk";
 import type { ServiceHandlers } from "@holdfast/rpc";
-import type { NodeFacts } from "../identity/node-identity.ts";
-import type { CheckedFacts, ChunkKey, ChunkStore } from "../store/chunk-store.ts";
+import type { NodeInfo } from "../identity/node-identity.ts";
+import type { CheckedInfo, ChunkKey, ChunkStore } from "../store/chunk-store.ts";
 import { checkCluster, chunkKeyFromWire } from "../wire/chunk-requests-from-wire.ts";
 
 export interface ChunkControlServiceOptions {
   readonly store: ChunkStore;
-  readonly node: () => NodeFacts;
+  readonly node: () => NodeInfo;
 }
 
 /** Handlers of `ChunkControlService`: status questions and other small calls. */
@@ -20,7 +20,7 @@ export function createChunkControlService(
   return {
     async statChunk(request) {
       checkCluster(node().clusterId, request.clusterId);
-      const facts = await undamagedFacts(store, chunkKeyFromWire(request));
+      const facts = await undamagedInfo(store, chunkKeyFromWire(request));
       if (facts === undefined) return create(StatChunkResponseSchema, { isPresent: false });
       const { lengthBytes, sha256, crc32 } = facts;
       return create(StatChunkResponseSchema, { isPresent: true, lengthBytes, sha256, crc32 });
@@ -39,7 +39,7 @@ export function createChunkControlService(
   };
 }
 
-async function undamagedFacts(store: ChunkStore, key: ChunkKey): Promise<CheckedFacts | undefined> {
+async function undamagedInfo(store: ChunkStore, key: ChunkKey): Promise<CheckedInfo | undefined> {
   try {
     return await store.facts(key);
   } catch (error) {

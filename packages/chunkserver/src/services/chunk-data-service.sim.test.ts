@@ -104,7 +104,7 @@ describe("ChunkDataService", () => {
     }),
   );
 
-  it("reports a dead middle node and the nodes behind it as not durable, and still acknowledges its own copy", () =>
+  it("reports a dead middle node and the nodes behind it as not durable, and still acknowledges its own replica", () =>
     inFleet(3, async ({ client, world }, nodes) => {
       world.machine("node-2").processes()[0]?.crash();
       const acks = await sendChunk(client, { chunkId: 1, bytes: sampleBytes(mebibyte), nodes });
@@ -151,7 +151,7 @@ describe("ChunkDataService", () => {
       expect(again.sort()).toEqual([`1 ${errorKindToWire("diskFailed")}`, "2 durable", "3 durable"]);
     }));
 
-  it("answers dataLoss for a damaged copy and never its bytes", () =>
+  it("answers dataLoss for a damaged replica and never its bytes", () =>
     inFleet(1, async (fleet, nodes) => {
       const { client, world, leader } = fleet;
       await sendChunk(client, { chunkId: 1, bytes: sampleBytes(200_000), nodes });
@@ -165,7 +165,7 @@ describe("ChunkDataService", () => {
       );
     }));
 
-  it("answers which copies it has", () =>
+  it("answers which replicas it has", () =>
     inFleet(1, async ({ client }, nodes) => {
       const bytes = sampleBytes(1000);
       await sendChunk(client, { chunkId: 7, bytes, nodes });

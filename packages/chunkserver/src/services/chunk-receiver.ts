@@ -7,7 +7,7 @@ import type { WriteChunkRequest, WriteChunkResponse, WriteHeader } from "@holdfa
 import { errorKindToWire } from "@holdfast/rpc";
 import type { CallContext, Network } from "@holdfast/rpc";
 import type { Timer, Timers } from "@holdfast/runtime";
-import type { NodeFacts } from "../identity/node-identity.ts";
+import type { NodeInfo } from "../identity/node-identity.ts";
 import type { ChunkStore, ChunkWrite, NewChunk } from "../store/chunk-store.ts";
 import { toHoldfastError } from "../wire/to-holdfast-error.ts";
 import { ChunkForwarder } from "./chunk-forwarder.ts";
@@ -25,7 +25,7 @@ export interface ChunkReceiverOptions {
   readonly network: Network;
   readonly timers: Timers;
   readonly logger: Logger;
-  readonly node: () => NodeFacts;
+  readonly node: () => NodeInfo;
   readonly forwardLimits: ForwardLimits;
 }
 

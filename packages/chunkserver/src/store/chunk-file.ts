@@ -3,7 +3,7 @@ import { assert, equalBytes, ok, refused } from "@holdfast/base";
 import type { Result } from "@holdfast/base";
 import { blockSizeBytes } from "./block-checksums.ts";
 import { chunkLengthBytesMax } from "./chunk-store.ts";
-import type { ChunkFacts, ChunkKey } from "./chunk-store.ts";
+import type { ChunkInfo, ChunkKey } from "./chunk-store.ts";
 
 /** The byte format of chunk files is specified in docs/reference/formats/chunk-file.md. */
 export const footerSizeBytes = 128;
@@ -11,7 +11,7 @@ const magic = Buffer.from("HFCHUNK\n", "ascii");
 const formatVersion = 1;
 const clusterIdSizeBytes = 48;
 
-export interface ChunkFooter extends ChunkFacts {
+export interface ChunkFooter extends ChunkInfo {
   readonly clusterId: string;
   /** CRC-32 of the checksum table, which precedes the footer. */
   readonly tableCrc: number;

@@ -1,10 +1,10 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { ChunkIndex, copyDigest } from "./chunk-index.ts";
+import { ChunkIndex, replicaDigest } from "./chunk-index.ts";
 
 describe("ChunkIndex", () => {
   it("computes digests as docs/reference/formats/chunk-file.md specifies", () => {
-    expect(copyDigest({ chunkId: 1, generation: 1, lengthBytes: 4_194_304 })).toBe(55_737_133_733_294);
+    expect(replicaDigest({ chunkId: 1, generation: 1, lengthBytes: 4_194_304 })).toBe(55_737_133_733_294);
   });
 
   it("behaves like a plain map under random changes", () => {

@@ -10,8 +10,8 @@ const generationUnit = 2 ** 27;
 const slotsMin = 1024;
 const scratch = Buffer.alloc(16);
 
-/** Digest of one copy, 48 bits (docs/reference/formats/chunk-file.md, "Digest of the inventory"). */
-export function copyDigest(chunk: HeldChunk): number {
+/** Digest of one replica, 48 bits (docs/reference/formats/chunk-file.md, "Digest of the inventory"). */
+export function replicaDigest(chunk: HeldChunk): number {
   scratch.writeUInt32BE(Math.floor(chunk.chunkId / 2 ** 32), 0);
   scratch.writeUInt32BE(chunk.chunkId >>> 0, 4);
   scratch.writeUInt32BE(chunk.generation, 8);
@@ -25,7 +25,7 @@ export function bucketOf(chunkId: number): number {
 }
 
 /**
- * The inventory in memory, about 24 bytes per copy: an open-addressing hash table in typed arrays, with linear
+ * The inventory in memory, about 24 bytes per replica: an open-addressing hash table in typed arrays, with linear
  * probing. It also maintains the bucket digests.
  */
 export class ChunkIndex {
@@ -41,7 +41,7 @@ export class ChunkIndex {
     return this.#count;
   }
 
-  /** Sum of the lengths of all copies. */
+  /** Sum of the lengths of all replicas. */
   get usedBytes(): number {
     return this.#usedBytes;
   }
@@ -51,7 +51,7 @@ export class ChunkIndex {
     return slot === undefined ? undefined : this.#valueAt(slot) % generationUnit;
   }
 
-  /** Returns false if the copy exists already. */
+  /** Returns false if the replica exists already. */
   add(chunk: HeldChunk): boolean {
     assert(chunk.chunkId > 0, "chunk ids start at 1");
     assert(chunk.lengthBytes < generationUnit, "a length fits the index");
@@ -63,7 +63,7 @@ export class ChunkIndex {
     return true;
   }
 
-  /** Returns the removed copy, or undefined if there was none. */
+  /** Returns the removed replica, or undefined if there was none. */
   remove(key: ChunkKey): HeldChunk | undefined {
     const slot = this.#find(key);
     if (slot === undefined) return undefined;
@@ -73,7 +73,7 @@ export class ChunkIndex {
     return removed;
   }
 
-  /** All copies in any order. Do not change the index while iterating. */
+  /** All replicas in any order. Do not change the index while iterating. */
   *all(): Generator<HeldChunk> {
     for (let slot = 0; slot < this.#ids.length; slot++) if (this.#ids[slot] !== 0) yield this.#chunkAt(slot);
   }
@@ -95,7 +95,7 @@ export class ChunkIndex {
 
   #account(chunk: HeldChunk, sign: 1 | -1): void {
     const bucket = bucketOf(chunk.chunkId);
-    const digest = (this.#digests[bucket] ?? 0) + sign * copyDigest(chunk);
+    const digest = (this.#digests[bucket] ?? 0) + sign * replicaDigest(chunk);
     this.#digests[bucket] = (digest + digestModulus) % digestModulus;
     this.#counts[bucket] = (this.#counts[bucket] ?? 0) + sign;
     this.#count += sign;

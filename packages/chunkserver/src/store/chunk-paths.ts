@@ -28,7 +28,7 @@ export class ChunkPaths {
   }
 }
 
-/** File name of a copy: chunk id in hex, a dot, the generation. */
+/** File name of a replica: chunk id in hex, a dot, the generation. */
 export function chunkFileName(key: ChunkKey): string {
   return `${key.chunkId.toString(16).padStart(16, "0")}.${key.generation}`;
 }
@@ -44,7 +44,7 @@ export function chunkKeyFromFileName(name: string): ChunkKey | undefined {
 }
 
 /**
- * File name of a copy in the trash. It records when the copy was deleted, by the node's clock, and the term of the
+ * File name of a replica in the trash. It records when the replica was deleted, by the node's clock, and the term of the
  * order.
  */
 export function trashName(key: ChunkKey, order: { readonly term: number; readonly trashedAtMs: number }): string {

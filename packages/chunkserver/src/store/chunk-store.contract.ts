@@ -22,7 +22,7 @@ export class RecordingInventory implements InventoryListener {
 export interface StoreUnderTest {
   readonly store: ChunkStore;
   readonly inventory: RecordingInventory;
-  /** Flips a bit of a stored copy without telling the store. */
+  /** Flips a bit of a stored replica without telling the store. */
   damage(chunk: HeldChunk, offsetBytes: number): Promise<void>;
 }
 
@@ -174,7 +174,7 @@ export function describeChunkStore(
         expect(outcomes.map((outcome) => outcome.status).sort()).toEqual(["fulfilled", "rejected"]);
       }));
 
-    it("trims a copy, and accepts the same order twice", () =>
+    it("trims a replica, and accepts the same order twice", () =>
       run(async ({ store, inventory }) => {
         const chunk = await writeChunk(store, 5, sampleBytes(100));
         await store.trim(chunk, 3);
@@ -211,7 +211,7 @@ export function describeChunkStore(
         expect(inventory.events.at(-1)).toBe("corrupt 8.1");
       }));
 
-    it("returns digests and lists of its copies", () =>
+    it("returns digests and lists of its replicas", () =>
       run(async ({ store }) => {
         const empty = store.bucketDigests();
         const chunks = [];

@@ -1,10 +1,10 @@
-/** Identifies a copy on a node. */
+/** Identifies a replica on a node. */
 export interface ChunkKey {
   readonly chunkId: number;
   readonly generation: number;
 }
 
-/** A copy in the inventory. */
+/** A replica in the inventory. */
 export interface HeldChunk extends ChunkKey {
   readonly lengthBytes: number;
 }
@@ -13,7 +13,7 @@ export interface LocatedChunk extends HeldChunk {
   readonly path: string;
 }
 
-/** A range of a copy's bytes. `lengthBytes` undefined = to the end. */
+/** A range of a replica's bytes. `lengthBytes` undefined = to the end. */
 export interface ChunkRange extends ChunkKey {
   readonly offsetBytes: number;
   readonly lengthBytes: number | undefined;
@@ -25,12 +25,12 @@ export interface NewChunk extends HeldChunk {
   readonly reserveReplicaCount?: number;
 }
 
-/** Facts from the footer of a copy's file. */
-export interface ChunkFacts extends HeldChunk {
+/** Facts from the footer of a replica's file. */
+export interface ChunkInfo extends HeldChunk {
   readonly sha256: Uint8Array;
 }
 
-export interface CheckedFacts extends ChunkFacts {
+export interface CheckedInfo extends ChunkInfo {
   /** CRC-32 of all data, computed from the checksums of the blocks. */
   readonly crc32: number;
 }
@@ -48,7 +48,7 @@ export interface DiskStatus {
   readonly capacityBytes: number;
   /** Size of all chunks in the inventory. */
   readonly usedBytes: number;
-  /** Size of deleted copies that are still in the trash. */
+  /** Size of deleted replicas that are still in the trash. */
   readonly waitingBytes: number;
   readonly freeBytes: number;
 }
@@ -85,18 +85,18 @@ export interface ChunkWrite {
    */
   append(bytes: Uint8Array): Promise<void>;
   /**
-   * Verifies the data and stores the copy durably. Returns the CRC-32 of all data. Errors: invalidArgument (less
+   * Verifies the data and stores the replica durably. Returns the CRC-32 of all data. Errors: invalidArgument (less
    * data than announced), checksumMismatch (the data does not match `sha256`, or the chunk exists with other data),
    * noSpace, diskFailed.
    */
   commit(sha256: Uint8Array): Promise<number>;
-  /** Deletes the unfinished copy. Idempotent; does nothing after a successful `commit`. */
+  /** Deletes the unfinished replica. Idempotent; does nothing after a successful `commit`. */
   abort(): Promise<void>;
 }
 
 /**
- * Port to the copies on a node. Copies are immutable; writing the same copy again succeeds. Only `trim` removes a copy,
- * and it may only be called for a committed TrimOrdered event. Damaged copies are moved to quarantine, never deleted.
+ * Port to the replicas on a node. Replicas are immutable; writing the same replica again succeeds. Only `trim` removes a replica,
+ * and it may only be called for a committed TrimOrdered event. Damaged replicas are moved to quarantine, never deleted.
  */
 export interface ChunkStore {
   /**
@@ -106,37 +106,37 @@ export interface ChunkStore {
   beginWrite(chunk: NewChunk): Promise<ChunkWrite>;
   /**
    * Reads a range in pieces of at most 512 KiB. Every 64 KiB block is verified before its piece is returned.
-   * Errors: notFound, invalidArgument (range), dataLoss (the copy is damaged and was moved to quarantine), tooBusy.
+   * Errors: notFound, invalidArgument (range), dataLoss (the replica is damaged and was moved to quarantine), tooBusy.
    */
   read(range: ChunkRange): AsyncIterable<Uint8Array>;
   /** Reads a range of a quarantined replica, unverified, and less if its file is too short. Errors: notFound. */
   readQuarantined(range: ChunkRange): AsyncIterable<Uint8Array>;
-  /** Finds the file of a copy, and verifies its first block. Errors: those of `read`. */
+  /** Finds the file of a replica, and verifies its first block. Errors: those of `read`. */
   locate(key: ChunkKey): Promise<LocatedChunk>;
-  /** Reads a copy's footer. Returns undefined if there is no such copy. Errors: dataLoss. */
-  facts(key: ChunkKey): Promise<CheckedFacts | undefined>;
+  /** Reads a replica's footer. Returns undefined if there is no such replica. Errors: dataLoss. */
+  facts(key: ChunkKey): Promise<CheckedInfo | undefined>;
   /** Looks in memory only. */
   has(key: ChunkKey): boolean;
   /**
-   * Reads and verifies a whole copy. Returns false if it was damaged and moved to quarantine, true also if there is
-   * no such copy.
+   * Reads and verifies a whole replica. Returns false if it was damaged and moved to quarantine, true also if there is
+   * no such replica.
    */
   verify(key: ChunkKey): Promise<boolean>;
   /**
-   * Moves a copy to the trash durably. Succeeds also if there is no such copy. `term` becomes part of the file
+   * Moves a replica to the trash durably. Succeeds also if there is no such replica. `term` becomes part of the file
    * name. Errors: diskFailed.
    */
   trim(key: ChunkKey, term: number): Promise<void>;
-  /** The trimmed copies that are not deleted yet, in any order. */
+  /** The trimmed replicas that are not deleted yet, in any order. */
   listTrash(): readonly HeldChunk[];
   /**
-   * Verifies a trimmed copy and puts it back durably. Does nothing if the trash has no intact one; `has` tells. Errors:
+   * Verifies a trimmed replica and puts it back durably. Does nothing if the trash has no intact one; `has` tells. Errors:
    * those of the disk.
    */
   restore(key: ChunkKey): Promise<void>;
   /** Digests of all 256 buckets in order, from memory (docs/reference/formats/chunk-file.md). */
   bucketDigests(): readonly number[];
-  /** The copies in a bucket, in any order. */
+  /** The replicas in a bucket, in any order. */
   listBucket(bucket: number): readonly HeldChunk[];
   status(): StoreStatus;
   /** Aborts writes in progress and waits until commits have ended. Idempotent. */

@@ -5,7 +5,7 @@ import { sampleBytes, writeChunk } from "./chunk-store.contract.ts";
 
 const mebibyte = 1024 * 1024;
 
-describe("copies in the trash", () => {
+describe("replicas in the trash", () => {
   it("can be restored after a restart unless they are damaged, and then outlast their time in the trash", async () => {
     const world = createSimWorld("restore");
     const settle = <T>(promise: Promise<T>) => world.settle(promise, 1000);
@@ -26,7 +26,7 @@ describe("copies in the trash", () => {
     expect([store.status().waitingBytes, store.listTrash()]).toEqual([0, []]);
   });
 
-  it("keep their age over a restart; copies from an earlier release are deleted too", async () => {
+  it("keep their age over a restart; replicas from an earlier release are deleted too", async () => {
     const world = createSimWorld("age");
     const before = await openStoreInWorld(world, { trashRetentionMs: 60_000 });
     await world.settle(
@@ -62,7 +62,7 @@ describe("copies in the trash", () => {
     expect(store.status().waitingBytes).toBe(0);
   });
 
-  it("are deleted early, oldest first, when new copies need the space", () =>
+  it("are deleted early, oldest first, when new replicas need the space", () =>
     inWorld(
       async ({ store, process }) => {
         const chunks = [];

@@ -15,7 +15,7 @@ export interface ChunkTrashOptions {
   readonly retentionMs: () => number;
 }
 
-interface TrashedCopy {
+interface TrashedReplica {
   readonly name: string;
   /** 0 once it was restored. */
   sizeBytes: number;
@@ -30,14 +30,14 @@ const statsMax = 64;
 const sweepIntervalMsMax = 60_000;
 
 /**
- * Copies that a master ordered to delete. They are kept for a while in case the order was a mistake. When the disk
+ * Replicas that a master ordered to delete. They are kept for a while in case the order was a mistake. When the disk
  * needs space, the oldest are deleted earlier.
  */
 export class ChunkTrash {
   readonly #options: ChunkTrashOptions;
-  readonly #copies: TrashedCopy[] = [];
-  /** The copies that can be restored, by `chunkFileName`. */
-  readonly #restorable = new Map<string, TrashedCopy>();
+  readonly #copies: TrashedReplica[] = [];
+  /** The replicas that can be restored, by `chunkFileName`. */
+  readonly #restorable = new Map<string, TrashedReplica>();
   #waitingBytes = 0;
   #timer: Timer | undefined;
   #unlinking: Promise<void> = Promise.resolve();
@@ -78,40 +78,41 @@ export class ChunkTrash {
     const ageMs = trashedAtMs === undefined ? 0 : Math.max(0, clock.wallMs() - trashedAtMs);
     const lengthBytes = chunkLengthFromFileSize(sizeBytes);
     const chunk = key === undefined || lengthBytes === undefined ? undefined : { ...key, lengthBytes };
-    const copy = { name, sizeBytes, chunk, trashedAtMs: clock.monotonicMs() - ageMs };
-    this.#copies.push(copy);
-    if (chunk !== undefined) this.#restorable.set(chunkFileName(chunk), copy);
+    const replica = { name, sizeBytes, chunk, trashedAtMs: clock.monotonicMs() - ageMs };
+    this.#copies.push(replica);
+    if (chunk !== undefined) this.#restorable.set(chunkFileName(chunk), replica);
     this.#waitingBytes += sizeBytes;
   }
 
-  /** The copies that `restore` can try. */
+  /** The replicas that `restore` can try. */
   list(): readonly HeldChunk[] {
     return Array.from(this.#restorable.values()).flatMap(({ chunk }) => chunk ?? []);
   }
 
   /**
-   * Lets `moveOut` take the file of a copy away; it returns whether it did. Nothing is deleted meanwhile. Errors: those of
+   * Lets `moveOut` take the file of a replica away; it returns whether it did. Nothing is deleted meanwhile. Errors: those of
    * `moveOut`.
    */
   restore(key: ChunkKey, moveOut: (path: string, chunk: HeldChunk) => Promise<boolean>): Promise<void> {
     const restoring = this.#unlinking.then(async () => {
-      const copy = this.#restorable.get(chunkFileName(key));
-      if (copy?.chunk === undefined || !(await moveOut(`${this.#options.folder}/${copy.name}`, copy.chunk))) return;
-      this.#forget(copy);
+      const replica = this.#restorable.get(chunkFileName(key));
+      if (replica?.chunk === undefined || !(await moveOut(`${this.#options.folder}/${replica.name}`, replica.chunk)))
+        return;
+      this.#forget(replica);
     });
     this.#unlinking = restoring.catch(() => undefined);
     return restoring;
   }
 
-  #forget(copy: TrashedCopy): void {
-    const fileName = copy.chunk === undefined ? "" : chunkFileName(copy.chunk);
-    if (this.#restorable.get(fileName) === copy) this.#restorable.delete(fileName);
-    this.#waitingBytes -= copy.sizeBytes;
-    copy.sizeBytes = 0;
+  #forget(replica: TrashedReplica): void {
+    const fileName = replica.chunk === undefined ? "" : chunkFileName(replica.chunk);
+    if (this.#restorable.get(fileName) === replica) this.#restorable.delete(fileName);
+    this.#waitingBytes -= replica.sizeBytes;
+    replica.sizeBytes = 0;
   }
 
   /**
-   * Deletes copies whose time is over. Never rejects: files that cannot be deleted are logged and stay until the
+   * Deletes replicas whose time is over. Never rejects: files that cannot be deleted are logged and stay until the
    * next start.
    */
   async sweep(): Promise<void> {
@@ -119,7 +120,7 @@ export class ChunkTrash {
     await this.#unlinkWhile((oldest) => oldest.trashedAtMs + retentionMs() <= clock.monotonicMs());
   }
 
-  /** Deletes the oldest copies until `bytes` are free. Returns the size of the deleted files. Never rejects. */
+  /** Deletes the oldest replicas until `bytes` are free. Returns the size of the deleted files. Never rejects. */
   async freeSpace(bytes: number): Promise<number> {
     let givenBytes = 0;
     await this.#unlinkWhile(({ sizeBytes }) => {
@@ -132,7 +133,7 @@ export class ChunkTrash {
   }
 
   /** Calls wait for each other, so that no file is deleted twice. */
-  #unlinkWhile(isWanted: (oldest: TrashedCopy) => boolean): Promise<void> {
+  #unlinkWhile(isWanted: (oldest: TrashedReplica) => boolean): Promise<void> {
     this.#unlinking = this.#unlinking.then(async () => {
       for (let oldest = this.#copies[0]; oldest !== undefined && isWanted(oldest); oldest = this.#copies[0]) {
         this.#copies.shift();
@@ -142,8 +143,8 @@ export class ChunkTrash {
     return this.#unlinking;
   }
 
-  async #unlink(copy: TrashedCopy): Promise<void> {
-    const { name } = copy;
+  async #unlink(replica: TrashedReplica): Promise<void> {
+    const { name } = replica;
     const { disk, logger, folder } = this.#options;
     try {
       await disk.remove(`${folder}/${name}`);
@@ -151,6 +152,6 @@ export class ChunkTrash {
       if (!isHoldfastError(error, "notFound"))
         logger.warn("chunkserver.unlink_failed", { name, reason: String(error) });
     }
-    this.#forget(copy);
+    this.#forget(replica);
   }
 }

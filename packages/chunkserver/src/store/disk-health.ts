@@ -147,7 +147,7 @@ export class DiskHealth {
     }
   }
 
-  /** A copy was moved to the trash. It is deleted at once if space is short. */
+  /** A replica was moved to the trash. It is deleted at once if space is short. */
   noteTrashed(): void {
     if (isLowOnSpace({ ...this.#space, freeBytes: this.#freeOnDiskBytes() })) void this.#lookQuietly();
   }

@@ -9,17 +9,17 @@ export interface EvacuationOptions {
   readonly logger: Logger;
   /** The store on the failed disk. */
   readonly source: FileChunkStore;
-  /** Whether another, working disk of this node has the copy. */
+  /** Whether another, working disk of this node has the replica. */
   readonly isElsewhere: (key: ChunkKey) => boolean;
   /** Starts a write on a working disk. Errors: noSpace, diskFailed (no disk works), tooBusy. */
   readonly beginWrite: (chunk: HeldChunk) => Promise<ChunkWrite>;
-  /** Called for each copy that cannot be read any more. */
+  /** Called for each replica that cannot be read any more. */
   readonly onLost: (chunk: HeldChunk) => void;
 }
 
 /** Pause when the other disks are full or busy. */
 const retryMs = 10_000;
-/** Pause between two copies, so that clients' requests are not delayed. */
+/** Pause between two replicas, so that clients' requests are not delayed. */
 const restMs = 5;
 
 type Outcome = "done" | "lost" | "later";
@@ -76,14 +76,14 @@ export class Evacuation {
       source.removeFromInventory(chunk);
       return "done";
     }
-    const outcome = await this.#copy(chunk);
+    const outcome = await this.#replica(chunk);
     if (outcome === "later") return outcome;
     source.removeFromInventory(chunk);
     if (outcome === "lost") onLost(chunk);
     return outcome;
   }
 
-  async #copy(chunk: HeldChunk): Promise<Outcome> {
+  async #replica(chunk: HeldChunk): Promise<Outcome> {
     const { source, beginWrite } = this.#options;
     let isReading = true;
     let write: ChunkWrite | undefined;
@@ -103,7 +103,7 @@ export class Evacuation {
       return "done";
     } catch (error) {
       if (!isHoldfastError(error)) throw error;
-      // The store has already reported the damaged copy.
+      // The store has already reported the damaged replica.
       if (error.kind === "dataLoss" || error.kind === "notFound") return "done";
       return isReading && error.kind === "diskFailed" ? "lost" : "later";
     } finally {

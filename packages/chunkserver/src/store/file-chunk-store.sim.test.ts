@@ -17,7 +17,7 @@ describeChunkStore("FileChunkStore", (body) =>
 );
 
 describe("FileChunkStore", () => {
-  it("has all acknowledged copies after a power cut, and no partial ones", async () => {
+  it("has all acknowledged replicas after a power cut, and no partial ones", async () => {
     const world = createSimWorld(3);
     const before = await openStoreInWorld(world);
     const bytes = sampleBytes(200_000);
@@ -39,7 +39,7 @@ describe("FileChunkStore", () => {
     expect(after.store.bucketDigests()).toEqual(before.store.bucketDigests());
   });
 
-  it("never acknowledges a copy that a power cut can remove, at any moment", async () => {
+  it("never acknowledges a replica that a power cut can remove, at any moment", async () => {
     for (let seed = 0; seed < 30; seed++) {
       const world = createSimWorld(`cut ${seed}`);
       const before = await openStoreInWorld(world);
@@ -64,7 +64,7 @@ describe("FileChunkStore", () => {
     }
   });
 
-  it("marks its disk as failed for good after a failed sync, and still reads from it", () =>
+  it("marks its disk as failed permanently after a failed sync, and still reads from it", () =>
     inWorld(async ({ store, machine }) => {
       const chunk = await writeChunk(store, 1, sampleBytes(1000));
       machine.disk.failingSyncCount = 1;
@@ -131,7 +131,7 @@ describe("FileChunkStore", () => {
       await write.abort();
     }));
 
-  it("keeps trimmed copies for a while and then unlinks them", () =>
+  it("keeps trimmed replicas for a while and then unlinks them", () =>
     inWorld(async ({ store, process }) => {
       const chunk = await writeChunk(store, 1, sampleBytes(10));
       await store.trim(chunk, 42);
@@ -162,7 +162,7 @@ describe("FileChunkStore", () => {
     expect(await world.settle(process.disk.list("/data/chunks/00/00"), 1000)).toEqual(["notes.txt"]);
   });
 
-  it("replaces a damaged copy that nobody had read yet", () =>
+  it("replaces a damaged replica that nobody had read yet", () =>
     inWorld(async ({ store, machine, inventory }) => {
       const chunk = await store.beginWrite({ chunkId: 1, generation: 1, lengthBytes: 100_000 });
       await writeChunk(store, 1, sampleBytes(100_000));
@@ -174,7 +174,7 @@ describe("FileChunkStore", () => {
       expect(store.has({ chunkId: 1, generation: 1 })).toBe(true);
     }));
 
-  it("finds damage in the footer of a copy that was read a moment ago", () =>
+  it("finds damage in the footer of a replica that was read a moment ago", () =>
     inWorld(async ({ store, machine, inventory }) => {
       const chunk = await writeChunk(store, 1, sampleBytes(100_000));
       await readAll(store, wholeOf(chunk));
@@ -183,7 +183,7 @@ describe("FileChunkStore", () => {
       expect(inventory.events).toEqual(["added 1.1", "corrupt 1.1"]);
     }));
 
-  it("keeps nothing of a copy that is trimmed while it is written", () =>
+  it("keeps nothing of a replica that is trimmed while it is written", () =>
     inWorld(async ({ store, process, inventory }) => {
       const write = await store.beginWrite({ chunkId: 1, generation: 1, lengthBytes: 1000 });
       await write.append(sampleBytes(1000));

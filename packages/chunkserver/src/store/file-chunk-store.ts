@@ -6,8 +6,8 @@ import { ChunkIndex } from "./chunk-index.ts";
 import { chunkFileName, ChunkPaths, trashName } from "./chunk-paths.ts";
 import { checkNewChunk, checkRange } from "./chunk-requests.ts";
 import type {
-  CheckedFacts,
-  ChunkFacts,
+  CheckedInfo,
+  ChunkInfo,
   ChunkKey,
   ChunkRange,
   ChunkStore,
@@ -26,9 +26,9 @@ import { HashOnlyWrite, storedWithOtherBytes } from "./hash-only-write.ts";
 import { KeyedMutex } from "./keyed-mutex.ts";
 import { loadInventory } from "./load-inventory.ts";
 import { Quarantine } from "./quarantine.ts";
-import { removalUncertain, noSuchCopy } from "./store-errors.ts";
-import { StoredCopies } from "./stored-copies.ts";
-import { trimmedMeanwhile, WritingCopies } from "./writing-copies.ts";
+import { removalUncertain, noSuchReplica } from "./store-errors.ts";
+import { StoredReplicas } from "./stored-replicas.ts";
+import { trimmedMeanwhile, WritingReplicas } from "./writing-replicas.ts";
 
 /**
  * Stores each chunk in a file of its own (docs/reference/formats/chunk-file.md). Create it with `openFileChunkStore`.
@@ -39,17 +39,17 @@ export class FileChunkStore implements ChunkStore {
   readonly #index = new ChunkIndex();
   readonly #serial = new KeyedMutex();
   readonly #buffered: { bytes: number; readonly bytesMax: number };
-  readonly #writing = new WritingCopies();
+  readonly #writing = new WritingReplicas();
   readonly #writes = new Set<ChunkWrite>();
   readonly #syncs: Semaphore;
   readonly #syncer: DirectorySyncer;
   readonly #folders: ChunkFolders;
-  /** File names of copies that are not in the inventory but may still be on disk. */
+  /** File names of replicas that are not in the inventory but may still be on disk. */
   readonly #orphanedFiles = new Set<string>();
   readonly #health: DiskHealth;
   readonly #trash: ChunkTrash;
   readonly #quarantine: Quarantine;
-  readonly #copies: StoredCopies;
+  readonly #copies: StoredReplicas;
   #activeReadCount = 0;
   #onIdle: (() => void) | undefined;
   #isClosed = false;
@@ -87,7 +87,7 @@ export class FileChunkStore implements ChunkStore {
     });
     const syncFolder = (folder: string): Promise<void> => this.#syncFolder(folder);
     this.#quarantine = new Quarantine({ ...options, folder: this.#paths.quarantine });
-    this.#copies = new StoredCopies({
+    this.#copies = new StoredReplicas({
       ...options,
       quarantine: this.#quarantine,
       paths: this.#paths,
@@ -154,7 +154,7 @@ export class FileChunkStore implements ChunkStore {
 
   async *read(range: ChunkRange): AsyncGenerator<Uint8Array, void, undefined> {
     const lengthBytes = this.#index.lengthOf(range);
-    if (lengthBytes === undefined) throw noSuchCopy(range);
+    if (lengthBytes === undefined) throw noSuchReplica(range);
     const { startBytes, endBytes } = checkRange(range, lengthBytes);
     if (this.#activeReadCount >= this.#options.limits.activeReadsMax) throw tooBusy("reads");
     this.#activeReadCount++;
@@ -175,12 +175,12 @@ export class FileChunkStore implements ChunkStore {
 
   async locate(key: ChunkKey): Promise<LocatedChunk> {
     const lengthBytes = this.#index.lengthOf(key);
-    if (lengthBytes === undefined) throw noSuchCopy(key);
+    if (lengthBytes === undefined) throw noSuchReplica(key);
     for await (const _piece of this.read({ ...key, offsetBytes: 0, lengthBytes: 1 })) void _piece;
     return { ...key, lengthBytes, path: this.#paths.file(key) };
   }
 
-  async facts(key: ChunkKey): Promise<CheckedFacts | undefined> {
+  async facts(key: ChunkKey): Promise<CheckedInfo | undefined> {
     const lengthBytes = this.#index.lengthOf(key);
     if (lengthBytes === undefined) return undefined;
     const { footer, table } = await this.#copies.tailOf({ ...key, lengthBytes });
@@ -219,13 +219,13 @@ export class FileChunkStore implements ChunkStore {
     });
   }
 
-  /** Deletes damaged copies of a trimmed chunk from quarantine. Never rejects. */
+  /** Deletes damaged replicas of a trimmed chunk from quarantine. Never rejects. */
   removeDamaged(key: ChunkKey): Promise<void> {
     return this.#quarantine.remove(key);
   }
 
   /**
-   * Errors: those of the disk; diskFailed if the disk failed and the copy is not in the inventory, because then its
+   * Errors: those of the disk; diskFailed if the disk failed and the replica is not in the inventory, because then its
    * file may still exist.
    */
   async #moveToTrash(key: ChunkKey, term: number): Promise<void> {
@@ -280,18 +280,18 @@ export class FileChunkStore implements ChunkStore {
     });
   }
 
-  /** All copies. Do not change the inventory while iterating. */
+  /** All replicas. Do not change the inventory while iterating. */
   held(): Iterable<HeldChunk> {
     return this.#index.all();
   }
 
-  /** Removes a copy from the inventory but leaves its file, because another disk has the copy or this disk failed. */
+  /** Removes a replica from the inventory but leaves its file, because another disk has the replica or this disk failed. */
   removeFromInventory(key: ChunkKey): void {
     this.#orphanedFiles.add(chunkFileName(key));
     this.#copies.forget(key);
   }
 
-  /** Whether the file of a removed copy may still be on this disk, so that a restart would find it. */
+  /** Whether the file of a removed replica may still be on this disk, so that a restart would find it. */
   mayReturn(key: ChunkKey): boolean {
     return this.#orphanedFiles.has(chunkFileName(key));
   }
@@ -337,10 +337,10 @@ export class FileChunkStore implements ChunkStore {
     if (this.#writes.size > 0) await new Promise<void>((resolve) => (this.#onIdle = resolve));
   }
 
-  async #publish(facts: ChunkFacts, temporaryPath: string): Promise<void> {
+  async #publish(facts: ChunkInfo, temporaryPath: string): Promise<void> {
     await this.#folders.ensure(facts.chunkId);
     for (;;) {
-      const stored = await this.#undamagedFacts(facts);
+      const stored = await this.#undamagedInfo(facts);
       if (stored !== undefined) {
         await this.#options.disk.remove(temporaryPath);
         if (!equalBytes(stored.sha256, facts.sha256)) throw storedWithOtherBytes(facts);
@@ -350,11 +350,11 @@ export class FileChunkStore implements ChunkStore {
     }
   }
 
-  /** Moves the finished file to its final name. Returns false if another write of the same copy was faster. */
+  /** Moves the finished file to its final name. Returns false if another write of the same replica was faster. */
   async #moveToFinalName(facts: HeldChunk, temporaryPath: string): Promise<boolean> {
     if (this.has(facts)) return false;
     if (this.#writing.isTrimmed(chunkFileName(facts))) throw trimmedMeanwhile(facts);
-    // If the sync fails, the file may exist although the copy is not in the inventory.
+    // If the sync fails, the file may exist although the replica is not in the inventory.
     this.#orphanedFiles.add(chunkFileName(facts));
     await this.#options.disk.rename(temporaryPath, this.#paths.file(facts));
     await this.#syncFolder(this.#paths.folder(facts.chunkId));
@@ -365,8 +365,8 @@ export class FileChunkStore implements ChunkStore {
     return true;
   }
 
-  /** As `facts`, but returns undefined for a damaged copy, which is then in quarantine. */
-  async #undamagedFacts(key: ChunkKey): Promise<CheckedFacts | undefined> {
+  /** As `facts`, but returns undefined for a damaged replica, which is then in quarantine. */
+  async #undamagedInfo(key: ChunkKey): Promise<CheckedInfo | undefined> {
     try {
       return await this.facts(key);
     } catch (error) {

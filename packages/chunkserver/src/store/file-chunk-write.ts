@@ -4,7 +4,7 @@ import { assert, concatBytes, equalBytes, HoldfastError, must } from "@holdfast/
 import type { Disk, DiskFile, Semaphore } from "@holdfast/runtime";
 import { BlockChecksums, crc32OfTable } from "./block-checksums.ts";
 import { chunkFileSizeBytes, encodeFooter } from "./chunk-file.ts";
-import type { ChunkFacts, ChunkWrite, NewChunk } from "./chunk-store.ts";
+import type { ChunkInfo, ChunkWrite, NewChunk } from "./chunk-store.ts";
 import type { DiskHealth } from "./disk-health.ts";
 
 /**
@@ -30,7 +30,7 @@ export interface ChunkWriteHost {
   readonly clusterId: string;
   readonly temporaryPath: string;
   /** Moves the synced file to its final name; settles when the name is durable. */
-  publish(facts: ChunkFacts, temporaryPath: string): Promise<void>;
+  publish(facts: ChunkInfo, temporaryPath: string): Promise<void>;
   /** Called once, when the write has succeeded, failed or was aborted. */
   ended(): void;
 }
@@ -110,7 +110,7 @@ export class FileChunkWrite implements ChunkWrite {
   }
 
   /** A small chunk has not reached the disk yet, and is written in one step. */
-  async #createFile(facts: ChunkFacts): Promise<void> {
+  async #createFile(facts: ChunkInfo): Promise<void> {
     const { disk, health, syncs, temporaryPath } = this.#host;
     const bytes = concatBytes(this.#queued);
     assert(bytes.length === chunkFileSizeBytes(this.#chunk.lengthBytes), "the whole file is written at once");
@@ -125,7 +125,7 @@ export class FileChunkWrite implements ChunkWrite {
     await this.#host.publish(facts, temporaryPath);
   }
 
-  async #finishFile(facts: ChunkFacts): Promise<void> {
+  async #finishFile(facts: ChunkInfo): Promise<void> {
     await this.#flush();
     if (this.#failure !== undefined) throw this.#failure.error;
     assert(

@@ -5,7 +5,7 @@ import { FailingFolders } from "../testing/failing-folders.ts";
 import { openStoreInWorld } from "../testing/store-in-world.ts";
 import { sampleBytes, writeChunk } from "./chunk-store.contract.ts";
 
-describe("a trimmed or quarantined copy", () => {
+describe("a trimmed or quarantined replica", () => {
   it.each([1, 2, 3, 4, 5])("never comes back after a power cut (run %i)", async (run) => {
     const world = createSimWorld(`gone-${run}`);
     const before = await openStoreInWorld(world);

@@ -1,16 +1,16 @@
 import { createHash } from "node:crypto";
 import { equalBytes, HoldfastError } from "@holdfast/base";
-import type { CheckedFacts, ChunkWrite, HeldChunk } from "./chunk-store.ts";
+import type { CheckedInfo, ChunkWrite, HeldChunk } from "./chunk-store.ts";
 import { differentBytes, tooFewBytes, tooManyBytes } from "./file-chunk-write.ts";
 
 export interface HashOnlyWriteHost {
-  /** The existing copy, or undefined if it was removed meanwhile. */
-  stored(): Promise<CheckedFacts | undefined>;
+  /** The existing replica, or undefined if it was removed meanwhile. */
+  stored(): Promise<CheckedInfo | undefined>;
   /** Called once, when the write ends. */
   ended(): void;
 }
 
-/** A repeated write of a copy that exists. It stores nothing and only compares the SHA-256 of the data. */
+/** A repeated write of a replica that exists. It stores nothing and only compares the SHA-256 of the data. */
 export class HashOnlyWrite implements ChunkWrite {
   readonly #chunk: HeldChunk;
   readonly #host: HashOnlyWriteHost;

@@ -102,7 +102,7 @@ describeChunkStore("MultiDiskStore", async (body) => {
 });
 
 describe("a node of two disks", () => {
-  it("uses both disks, and has all copies after a restart", () =>
+  it("uses both disks, and has all replicas after a restart", () =>
     new TwoDisks().run(async (disks) => {
       await write(await disks.open(), 20);
       expect(await onDisk(disks, "/a")).toBeGreaterThan(4);
@@ -119,7 +119,7 @@ describe("a node of two disks", () => {
       expect((await onDisk(disks, "/a")) + (await onDisk(disks, "/b"))).toBe(1);
     }));
 
-  it("survives a failed sync of one disk: its copies move to the other disk and it gets no new ones", () =>
+  it("survives a failed sync of one disk: its replicas move to the other disk and it gets no new ones", () =>
     new TwoDisks().run(async (disks) => {
       const store = await disks.open();
       await write(store, 20);
@@ -136,7 +136,7 @@ describe("a node of two disks", () => {
       await writeChunk(store, 99, sampleBytes(1000));
     }));
 
-  it("reports only the copies of a dead disk as lost, and serves the others", () =>
+  it("reports only the replicas of a dead disk as lost, and serves the others", () =>
     new TwoDisks().run(async (disks) => {
       const store = await disks.open();
       await write(store, 20);
@@ -171,7 +171,7 @@ describe("a node of two disks", () => {
       expect(await onDisk(disks, "/b")).toBe(1);
     }));
 
-  it("counts a copy once if it is on both disks, and trims it from both", () =>
+  it("counts a replica once if it is on both disks, and trims it from both", () =>
     new TwoDisks().run(async (disks) => {
       await write(await disks.open(), 4);
       disks.folders.failures.set("/b", "all");
@@ -187,7 +187,7 @@ describe("a node of two disks", () => {
       expect((await disks.open()).status().chunkCount).toBe(0);
     }));
 
-  it("keeps nothing of a copy that is trimmed while it is written, by a client or from a failed disk", () =>
+  it("keeps nothing of a replica that is trimmed while it is written, by a client or from a failed disk", () =>
     new TwoDisks().run(async (disks) => {
       const store = await disks.open();
       const write = await store.beginWrite({ chunkId: 1, generation: 1, lengthBytes: 1000 });
@@ -197,7 +197,7 @@ describe("a node of two disks", () => {
       expect(store.status()).toMatchObject({ chunkCount: 0, activeWriteCount: 0 });
     }));
 
-  it("serves copies from a failed disk if the other one has no space for them", () =>
+  it("serves replicas from a failed disk if the other one has no space for them", () =>
     new TwoDisks().run(async (disks) => {
       const store = await disks.open({ capacityBytesMax: 700_000 });
       await write(store, 20);

@@ -4,7 +4,7 @@ import type { Timers } from "@holdfast/runtime";
 import { ChunkIndex } from "./chunk-index.ts";
 import { chunkFileName } from "./chunk-paths.ts";
 import type {
-  CheckedFacts,
+  CheckedInfo,
   ChunkKey,
   ChunkRange,
   ChunkStore,
@@ -18,7 +18,7 @@ import type {
 } from "./chunk-store.ts";
 import { Evacuation } from "./evacuation.ts";
 import type { FileChunkStore } from "./file-chunk-store.ts";
-import { removalUncertain, noSuchCopy } from "./store-errors.ts";
+import { removalUncertain, noSuchReplica } from "./store-errors.ts";
 
 export interface StoreDisk {
   readonly path: string;
@@ -33,8 +33,8 @@ export interface MultiDiskStoreOptions {
 }
 
 /**
- * One store on several disks. New copies go to the working disk with the most free space. If a disk fails, its
- * readable copies are copied to the other disks and the rest is reported as lost, so that other nodes only repair
+ * One store on several disks. New replicas go to the working disk with the most free space. If a disk fails, its
+ * readable replicas are copied to the other disks and the rest is reported as lost, so that other nodes only repair
  * those. Create it with `openMultiDiskStore`.
  */
 export class MultiDiskStore implements ChunkStore {
@@ -117,7 +117,7 @@ export class MultiDiskStore implements ChunkStore {
 
   async *read(range: ChunkRange): AsyncGenerator<Uint8Array, void, undefined> {
     const store = this.#holderOf(range);
-    if (store === undefined) throw noSuchCopy(range);
+    if (store === undefined) throw noSuchReplica(range);
     try {
       yield* store.read(range);
     } catch (error) {
@@ -127,13 +127,13 @@ export class MultiDiskStore implements ChunkStore {
 
   async *readQuarantined(range: ChunkRange): AsyncGenerator<Uint8Array, void, undefined> {
     const store = this.#disks.find((disk) => disk.store?.hasQuarantined(range) === true)?.store;
-    if (store === undefined) throw noSuchCopy(range);
+    if (store === undefined) throw noSuchReplica(range);
     yield* store.readQuarantined(range);
   }
 
   async locate(key: ChunkKey): Promise<LocatedChunk> {
     const store = this.#holderOf(key);
-    if (store === undefined) throw noSuchCopy(key);
+    if (store === undefined) throw noSuchReplica(key);
     try {
       return await store.locate(key);
     } catch (error) {
@@ -141,7 +141,7 @@ export class MultiDiskStore implements ChunkStore {
     }
   }
 
-  async facts(key: ChunkKey): Promise<CheckedFacts | undefined> {
+  async facts(key: ChunkKey): Promise<CheckedInfo | undefined> {
     const store = this.#holderOf(key);
     try {
       return await store?.facts(key);
@@ -161,14 +161,14 @@ export class MultiDiskStore implements ChunkStore {
       return await store.verify(key);
     } catch (error) {
       this.#noteReadError(store, error);
-      // The evacuation checks each copy of a failed disk anyway.
+      // The evacuation checks each replica of a failed disk anyway.
       if (isHoldfastError(error, "diskFailed")) return true;
       throw error;
     }
   }
 
   async trim(key: ChunkKey, term: number): Promise<void> {
-    // Include a disk to which the chunk is just being written, so that the copy does not appear after the trim.
+    // Include a disk to which the chunk is just being written, so that the replica does not appear after the trim.
     const writer = this.#writing.get(chunkFileName(key))?.store;
     const holders = this.#stores().filter((store) => store.has(key) || store === writer || store.mayReturn(key));
     for (const store of this.#working()) await store.removeDamaged(key);
@@ -247,13 +247,13 @@ export class MultiDiskStore implements ChunkStore {
     return this.#stores().filter((store) => store.status().diskState !== "failed");
   }
 
-  /** The disk to read a copy from; working disks first. */
+  /** The disk to read a replica from; working disks first. */
   #holderOf(key: ChunkKey): FileChunkStore | undefined {
     return this.#working().find((store) => store.has(key)) ?? this.#stores().find((store) => store.has(key));
   }
 
   /**
-   * Disks for a new copy, best first: the one that has or gets the same chunk, otherwise by free space per write in
+   * Disks for a new replica, best first: the one that has or gets the same chunk, otherwise by free space per write in
    * progress.
    */
   #storesFor(chunk: HeldChunk): readonly FileChunkStore[] {

@@ -3,7 +3,7 @@ import type { Logger } from "@holdfast/observability";
 import type { Disk, Random } from "@holdfast/runtime";
 import { chunkFileName } from "./chunk-paths.ts";
 import type { ChunkKey, ChunkRange } from "./chunk-store.ts";
-import { noSuchCopy } from "./store-errors.ts";
+import { noSuchReplica } from "./store-errors.ts";
 import { pieceBytesMax } from "./verified-reader.ts";
 
 export interface QuarantineOptions {
@@ -13,7 +13,7 @@ export interface QuarantineOptions {
   readonly folder: string;
 }
 
-/** Damaged copies. They are kept, so that what is intact can be salvaged, until their chunk is trimmed from this node. */
+/** Damaged replicas. They are kept, so that what is intact can be salvaged, until their chunk is trimmed from this node. */
 export class Quarantine {
   readonly #options: QuarantineOptions;
   /** File names in quarantine, by the original file name. */
@@ -40,11 +40,11 @@ export class Quarantine {
     return this.#names.has(chunkFileName(key));
   }
 
-  /** Reads a range of a damaged copy without any check, as far as its file goes. Errors: notFound, those of the disk. */
+  /** Reads a range of a damaged replica without any check, as far as its file goes. Errors: notFound, those of the disk. */
   async *read(range: ChunkRange): AsyncGenerator<Uint8Array, void, undefined> {
     const { disk, folder } = this.#options;
     const name = this.#names.get(chunkFileName(range))?.at(-1);
-    if (name === undefined) throw noSuchCopy(range);
+    if (name === undefined) throw noSuchReplica(range);
     const file = await disk.open(`${folder}/${name}`, "read");
     try {
       const endBytes = range.offsetBytes + (range.lengthBytes ?? Infinity);
@@ -59,7 +59,7 @@ export class Quarantine {
   }
 
   /**
-   * Deletes the damaged copies of a trimmed chunk. Never rejects; files that cannot be deleted stay until the next
+   * Deletes the damaged replicas of a trimmed chunk. Never rejects; files that cannot be deleted stay until the next
    * start.
    */
   async remove(key: ChunkKey): Promise<void> {

@@ -1,8 +1,8 @@
 import { HoldfastError } from "@holdfast/base";
 import type { ChunkKey } from "./chunk-store.ts";
 
-/** Error for a copy that is not in the inventory. */
-export function noSuchCopy(key: ChunkKey): HoldfastError {
+/** Error for a replica that is not in the inventory. */
+export function noSuchReplica(key: ChunkKey): HoldfastError {
   const message = `This node has no copy of chunk ${key.chunkId}.${key.generation}. Ask another node.`;
   return new HoldfastError("notFound", message);
 }

@@ -11,7 +11,7 @@ import { withRetries } from "../transfer/retry.ts";
 import { isLossy, predictionText } from "./prediction.ts";
 
 /** A command for a node or the cluster, as the generated types accept it. */
-export type FleetOrder = NonNullable<MessageInitShape<typeof FleetCommandSchema>["command"]>;
+export type AdminCommand = NonNullable<MessageInitShape<typeof FleetCommandSchema>["command"]>;
 
 /** What to predict and to ask before a command is executed. */
 export interface Consent {
@@ -51,7 +51,7 @@ export async function requireConsent(
 /** Executes a command exactly once, also if the connection breaks. Errors: those of the command. */
 export async function order(
   session: Session,
-  command: FleetOrder,
+  command: AdminCommand,
   { signal }: Pick<CommandContext, "signal">,
 ): Promise<ChangeFleetResponse> {
   const requestId = randomBytes(16).toString("hex");

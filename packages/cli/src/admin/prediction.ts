@@ -4,7 +4,7 @@ import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/master"
 import { formatDuration } from "../output.ts";
 import { nodeName } from "./find-node.ts";
 
-/** Whether the command would leave data without a readable copy. */
+/** Whether the command would leave data without a readable replica. */
 export function isLossy({ filesLost, chunksByCopiesLeft }: PredictResponse): boolean {
   return filesLost > 0n || (chunksByCopiesLeft[0] ?? 0n) > 0n;
 }

@@ -22,7 +22,7 @@ export function taskDocument(task: NodeTask): Record<string, unknown> {
 /** The same as one line of text. */
 export function taskSentence(task: NodeTask): string {
   const why = task.reason === "" ? "" : ` (${task.reason})`;
-  const end = task.replacedByNodeId === 0 ? "safe to switch off for ever" : "is removed in a moment";
+  const end = task.replacedByNodeId === 0 ? "safe to switch off permanently" : "is removed in a moment";
   const safe = task.isSafeToRemove ? `; ${end}` : "";
   const blocked = task.blockedReasons.length === 0 ? "" : `; waits: ${task.blockedReasons.join(" ")}`;
   if (task.kind !== "drain") {

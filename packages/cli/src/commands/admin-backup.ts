@@ -4,7 +4,7 @@ import path from "node:path";
 import { formatBytes, HoldfastError } from "@holdfast/base";
 import { parseWords } from "../arguments.ts";
 import type { Command } from "../command.ts";
-import { isLocalFault, localFailure, locally } from "../local/local-failure.ts";
+import { isLocalError, localFailure, locally } from "../local/local-failure.ts";
 import { openSession, withPasswordAgain } from "../session.ts";
 import { sendBytes } from "../transfer/http-bytes.ts";
 import { withRetries } from "../transfer/retry.ts";
@@ -40,7 +40,7 @@ export const adminBackup: Command = {
     await locally(folder, "written", () => mkdir(folder, { recursive: true, mode: 0o700 }));
     try {
       await writeFile(unfinished, response, secretFile).catch((cause: unknown) => {
-        if (isLocalFault(cause) && cause.syscall !== "read") throw localFailure(cause, file, "written");
+        if (isLocalError(cause) && cause.syscall !== "read") throw localFailure(cause, file, "written");
         throw new HoldfastError("unavailable", "The backup broke off, and was not kept. Try again.", { cause });
       });
       await verify(unfinished, key);

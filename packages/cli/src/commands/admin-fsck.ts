@@ -89,7 +89,7 @@ function nextSteps(findings: Findings, status: GetFsckStatusResponse): readonly 
 function awayStep({ awayNodes }: GetFsckStatusResponse): string {
   if (awayNodes.length === 0) return "Not every node was searched since the restore; an upgrade may be unfinished.";
   const names = listWords(awayNodes.map(({ name }) => name));
-  return `Bring back ${names}. What is gone for good is given up with \`holdfast admin fsck --give-up --include-away\`.`;
+  return `Bring back ${names}. What is gone permanently is given up with \`holdfast admin fsck --give-up --include-away\`.`;
 }
 
 /** Gives up what was listed, and nothing that came since. Returns what is left to do. */

@@ -1,5 +1,5 @@
 import { formatBytes } from "@holdfast/base";
-import { order, requireConsent, type FleetOrder } from "../admin/carry-out.ts";
+import { order, requireConsent, type AdminCommand } from "../admin/carry-out.ts";
 import { nodeName } from "../admin/find-node.ts";
 import { readStatus, repairSentence } from "../admin/status-view.ts";
 import { parseWords } from "../arguments.ts";
@@ -90,7 +90,7 @@ export const adminReplication: Command = {
     const replication = copiesOf(parsed.positionals[0] ?? "", adminReplication.usage);
     const session = await openSession();
     const status = await readStatus(session);
-    const command: FleetOrder = { case: "setReplication", value: { replication } };
+    const command: AdminCommand = { case: "setReplication", value: { replication } };
     const question = { case: "command", value: { command } } as const;
     const consent = { question, deed: `keep ${replication} copies`, isYes: parsed.flag("yes") };
     await requireConsent(session, consent, { context, status });

@@ -67,7 +67,7 @@ export const adminMachineSet: Command = {
 export const adminMachineRemove: Command = {
   usage: "admin machine remove NAME [--force] [--yes] [--timeout 5m]",
   summary:
-    "remove a machine for ever; --force if its nodes are not drained (last copies are given up only by admin fsck)",
+    "remove a machine permanently; --force if its nodes are not drained (last copies are given up only by admin fsck)",
   async run(words, context) {
     const parsed = parseWords(
       words,
@@ -78,7 +78,7 @@ export const adminMachineRemove: Command = {
     const { machineId, name } = findMachine(await readOverview(session), parsed.positionals[0] ?? "");
     if (!parsed.flag("yes")) {
       if (!context.terminal.isInteractive) throw new UsageError("Nothing was changed. Add --yes to go on.");
-      if (!/^y(es)?$/i.test((await context.terminal.ask(`Really remove ${name} for ever? [y/N] `)).trim()))
+      if (!/^y(es)?$/i.test((await context.terminal.ask(`Really remove ${name} permanently? [y/N] `)).trim()))
         throw new ExitSignal(exitCodes.other, "Nothing was changed.");
     }
     await order(session, { case: "removeMachine", value: { machineId, isForced: parsed.flag("force") } }, context);

@@ -1,4 +1,4 @@
-import { order, requireConsent, type FleetOrder } from "../admin/carry-out.ts";
+import { order, requireConsent, type AdminCommand } from "../admin/carry-out.ts";
 import { waitForDrain } from "../admin/drain-wait.ts";
 import { findNode } from "../admin/find-node.ts";
 import { predictionDocument } from "../admin/prediction.ts";
@@ -16,7 +16,7 @@ interface NodeOrder {
   readonly summary: string;
   readonly verb: string;
   readonly rules: Readonly<Record<string, OptionRule>>;
-  readonly commandFor: (nodeId: number, parsed: Parsed) => FleetOrder;
+  readonly commandFor: (nodeId: number, parsed: Parsed) => AdminCommand;
   readonly done: (name: string) => string;
   readonly afterwards?: (
     session: Session,
@@ -108,11 +108,11 @@ export const adminNodeFail: Command = nodeOrder({
   done: (name) => `${name} counts as dead. Take it back with: holdfast admin node undrain ${name}`,
 });
 
-/** Removes a node from the cluster for good. */
+/** Removes a node from the cluster permanently. */
 export const adminNodeRemove: Command = nodeOrder({
   usage: "admin node remove NODE [--force] [--yes]",
-  summary: "it leaves the cluster for ever (drain it first)",
-  verb: "remove for ever",
+  summary: "it leaves the cluster permanently (drain it first)",
+  verb: "remove permanently",
   rules: forceRule,
   commandFor: (nodeId, parsed) => ({ case: "removeNode", value: { nodeId, isForced: parsed.flag("force") } }),
   done: (name) => `${name} is no longer part of the cluster. Its directory cannot come back.`,
@@ -125,7 +125,7 @@ export const adminNodeUndrain: Command = {
     const parsed = parseWords(words, {}, { min: 1, max: 1, usage: adminNodeUndrain.usage });
     const session = await openSession();
     const node = findNode(await readStatus(session), parsed.positionals[0] ?? "");
-    const command: FleetOrder = { case: "activateNode", value: { nodeId: node.nodeId } };
+    const command: AdminCommand = { case: "activateNode", value: { nodeId: node.nodeId } };
     const { index } = await order(session, command, context);
     context.output.document({ node: node.name, nodeId: node.nodeId, order: command.case, index });
     context.output.line(`${node.name} is active.`);

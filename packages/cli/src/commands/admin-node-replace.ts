@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { requireConsent, type FleetOrder } from "../admin/carry-out.ts";
+import { requireConsent, type AdminCommand } from "../admin/carry-out.ts";
 import { findNode } from "../admin/find-node.ts";
 import { joinTokenDocument, showJoinCommand } from "../admin/join-command.ts";
 import { predictionDocument } from "../admin/prediction.ts";
@@ -34,7 +34,7 @@ export const adminNodeReplace: Command = {
     const request = { lifetimeMs, replacesNodeId: nodeId };
     // The prediction needs a complete command. The random hash only fills the field; the gateway creates the actual
     // token.
-    const command: FleetOrder = { case: "issueJoinToken", value: { ...request, tokenSha256: randomBytes(32) } };
+    const command: AdminCommand = { case: "issueJoinToken", value: { ...request, tokenSha256: randomBytes(32) } };
     const question = { case: "command", value: { command } } as const;
     const consent = { question, deed: `replace ${name}`, isYes: parsed.flag("yes") };
     const prediction = await requireConsent(session, consent, { context, status });

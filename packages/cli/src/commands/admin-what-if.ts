@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { listWords } from "@holdfast/base";
-import { type FleetOrder } from "../admin/carry-out.ts";
+import { type AdminCommand } from "../admin/carry-out.ts";
 import { findNode, nodeName } from "../admin/find-node.ts";
 import { predictionDocument, predictionText } from "../admin/prediction.ts";
 import { readStatus } from "../admin/status-view.ts";
@@ -46,7 +46,7 @@ function questionOf(parsed: Parsed, status: GetClusterStatusResponse) {
 function orderOf(
   request: { readonly verb: string; readonly subject: string; readonly parsed: Parsed },
   status: GetClusterStatusResponse,
-): FleetOrder {
+): AdminCommand {
   if (request.verb === "replication")
     return { case: "setReplication", value: { replication: copiesOf(request.subject, adminWhatIf.usage) } };
   if (!["drain", "fail", "remove", "replace", "maintenance"].includes(request.verb))
@@ -63,7 +63,7 @@ function orderOf(
   return { case: "startMaintenance", value: { nodeId, durationMs } };
 }
 
-/** Parses a number of copies. Errors: `UsageError`. */
+/** Parses a number of replicas. Errors: `UsageError`. */
 export function copiesOf(text: string, usage: string): number {
   if (!/^[1-9]$/.test(text)) throw new UsageError(`The number of copies is 1 to 9.\nusage: holdfast ${usage}`);
   return Number(text);

@@ -51,7 +51,7 @@ export const mkdir: Command = {
 
 export const rm: Command = {
   usage: "rm [-r] [--forever] PATH...",
-  summary: "move to the trash, or delete for ever",
+  summary: "move to the trash, or delete permanently",
   async run(words, { output }) {
     const rules = { recursive: { type: "boolean", short: "r" }, forever: { type: "boolean" } } as const;
     const parsed = parseWords(words, rules, { min: 1, max: 10_000, usage: rm.usage });

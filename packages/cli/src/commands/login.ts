@@ -58,7 +58,7 @@ async function signIn({ server, email }: AccountAtServer, context: CommandContex
   const { secondStep } = answer;
   if (secondStep === undefined) return answer;
   if (context.terminal.isInteractive) return askForCode(server, secondStep, context);
-  const { kind, sentTo } = usedWay(secondStep);
+  const { kind, sentTo } = usedFactor(secondStep);
   await saveHalfSignIn({ server, email, ticket: secondStep.ticket, way: kind });
   throw new ExitSignal(
     exitCodes.denied,
@@ -73,7 +73,7 @@ async function goOn({ server, email }: AccountAtServer, code: string): Promise<S
   if (half === undefined) throw new UsageError("No code was asked for. Run the same line without --code first.");
   return edgeClient(SessionService, { server }).continueSignIn({
     ticket: half.ticket,
-    way: wayOf(code, half.way),
+    way: factorOf(code, half.way),
     code,
   });
 }
@@ -86,14 +86,14 @@ async function askForCode(
   const client = edgeClient(SessionService, { server });
   const { ticket, ways } = secondStep;
   const sentWays = ways.filter(({ sentTo }) => sentTo !== "");
-  let way = usedWay(secondStep).kind;
+  let way = usedFactor(secondStep).kind;
   output.note(whereTheCodeIs(secondStep));
   if (sentWays.length > 0) output.note(`For another one, type ${sentWays.map(({ kind }) => kind).join(" or ")}.`);
   for (;;) {
     const typed = (await terminal.ask("Code: ")).trim();
     const wanted = sentWays.find(({ kind }) => kind === typed.toLowerCase());
     try {
-      if (wanted === undefined) return await client.continueSignIn({ ticket, way: wayOf(typed, way), code: typed });
+      if (wanted === undefined) return await client.continueSignIn({ ticket, way: factorOf(typed, way), code: typed });
       await client.sendCode({ ticket, way: wanted.kind });
       way = wanted.kind;
       output.note(`A code was sent to ${wanted.sentTo}.`);
@@ -105,15 +105,15 @@ async function askForCode(
 }
 
 /** Only recovery codes have letters, so they can be given in place of any other code. */
-function wayOf(code: string, way: string): string {
+function factorOf(code: string, way: string): string {
   return /[a-z]/i.test(code) ? "recovery" : way;
 }
 
-function usedWay({ ways, sentBy }: SecondStep): Pick<CodeWay, "kind" | "sentTo"> {
+function usedFactor({ ways, sentBy }: SecondStep): Pick<CodeWay, "kind" | "sentTo"> {
   return ways.find(({ kind }) => kind === sentBy) ?? ways[0] ?? { kind: sentBy, sentTo: "" };
 }
 
 function whereTheCodeIs(secondStep: SecondStep): string {
-  const { kind, sentTo } = usedWay(secondStep);
+  const { kind, sentTo } = usedFactor(secondStep);
   return kind === "authenticator" ? "Your authenticator app shows a code." : `A code was sent to ${sentTo}.`;
 }

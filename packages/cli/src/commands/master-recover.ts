@@ -23,7 +23,8 @@ interface Knowledge {
 
 export const masterRecover: Command = {
   usage: "master recover --data DIR [--dry-run] [--yes]",
-  summary: "after most masters, or the log of the only one, were lost for good: let the stopped one in DIR lead alone",
+  summary:
+    "after most masters, or the log of the only one, were lost permanently: let the stopped one in DIR lead alone",
   async run(words, { output, terminal }) {
     const parsed = parseWords(words, rules, { min: 0, max: 0, usage: masterRecover.usage });
     const folder = parsed.text("data");
@@ -71,7 +72,7 @@ function describe({
       : [
           `Whatever only ${others} knew is lost, even if their folders turn up again:`,
           "later uploads, renames, deletions, new passwords and ended sessions.",
-          "Go on only if they are lost for good. Of several survivors, recover the one with the highest term, then entry.",
+          "Go on only if they are lost permanently. Of several survivors, recover the one with the highest term, then entry.",
         ]),
   ];
 }

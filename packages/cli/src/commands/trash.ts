@@ -108,7 +108,7 @@ export const trashRestore: Command = {
 
 export const trashPurge: Command = {
   usage: "trash purge [ID-OR-NAME...]",
-  summary: "delete for ever: the named ones, or all",
+  summary: "delete permanently: the named ones, or all",
   async run(words, { output }) {
     const parsed = parseWords(words, {}, { min: 0, max: 10_000, usage: trashPurge.usage });
     const session = await openSession();
@@ -125,6 +125,6 @@ export const trashPurge: Command = {
       await withRetries(() => session.drive.purgeEntry(request));
       output.record({ entryId: String(entry.entryId), name: entry.name });
     }
-    output.line(`${doomed.length} deleted for ever.`);
+    output.line(`${doomed.length} deleted permanently.`);
   },
 };

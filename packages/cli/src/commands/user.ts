@@ -189,7 +189,7 @@ export const userEnable: Command = {
 
 export const userRemove: Command = {
   usage: "user remove EMAIL [--files-to EMAIL] [--yes]",
-  summary: "end an account for good; somebody else gets its files as a folder",
+  summary: "end an account permanently; somebody else gets its files as a folder",
   async run(words, { output, terminal }) {
     const rules = { "files-to": { type: "string" }, yes: { type: "boolean", short: "y" } } as const;
     const parsed = parseWords(words, rules, { min: 1, max: 1, usage: userRemove.usage });

@@ -111,7 +111,7 @@ export const versionsKeep: Command = {
     const rules = { name: { type: "string" }, off: { type: "boolean" } } as const;
     const parsed = parseWords(words, rules, { min: 2, max: 2, usage: versionsKeep.usage });
     const [isKept, name] = [!parsed.flag("off"), parsed.text("name")];
-    if (!isKept && name !== undefined) throw new UsageError("Only kept versions have names: use --name or --off.");
+    if (!isKept && name !== undefined) throw new UsageError("Only pinned versions have names: use --name or --off.");
     const { session, remote, id, request } = await namedVersion(parsed);
     await withRetries(() => session.drive.keepVersion({ ...request, isKept, name }));
     output.document({ path: remote, versionId: id, isKept });
@@ -121,7 +121,7 @@ export const versionsKeep: Command = {
 
 export const versionsRm: Command = {
   usage: "versions rm PATH ID",
-  summary: "delete an older version for ever",
+  summary: "delete an older version permanently",
   async run(words, { output }) {
     const parsed = parseWords(words, {}, { min: 2, max: 2, usage: versionsRm.usage });
     const { session, remote, id, version, request } = await namedVersion(parsed);
@@ -131,6 +131,6 @@ export const versionsRm: Command = {
     }
     await withRetries(() => session.drive.purgeVersion(request));
     output.document({ path: remote, versionId: id });
-    output.line(`Version ${id} is deleted for ever.`);
+    output.line(`Version ${id} is deleted permanently.`);
   },
 };

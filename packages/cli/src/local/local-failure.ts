@@ -20,7 +20,7 @@ const meanings: Readonly<Record<string, readonly [ErrorKind, string]>> = {
 };
 
 /** Whether the error comes from this machine's system calls and not from the server. */
-export function isLocalFault(thrown: unknown): thrown is NodeJS.ErrnoException {
+export function isLocalError(thrown: unknown): thrown is NodeJS.ErrnoException {
   return thrown instanceof Error && "syscall" in thrown && "code" in thrown && typeof thrown.code === "string";
 }
 
@@ -30,7 +30,7 @@ export function isLocalFault(thrown: unknown): thrown is NodeJS.ErrnoException {
  */
 export function localFailure(thrown: unknown, path: Uint8Array | string, verb: "read" | "written"): HoldfastError {
   if (isHoldfastError(thrown)) return thrown;
-  const code = isLocalFault(thrown) ? thrown.code : undefined;
+  const code = isLocalError(thrown) ? thrown.code : undefined;
   const [kind, reason] = meanings[code ?? ""] ?? ["internal", code ?? String(thrown)];
   const shown = displayPath(typeof path === "string" ? Buffer.from(path) : path);
   return new HoldfastError(kind, `${shown} cannot be ${verb}: ${reason}.`, { cause: thrown });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { chooseLocal, isUnchanged, type LocalFacts } from "./plan.ts";
+import { chooseLocal, isUnchanged, type LocalInfo } from "./plan.ts";
 
-const none: LocalFacts = { isFolder: false, isFile: false, isLink: false, isPipe: false, isSocket: false };
+const none: LocalInfo = { isFolder: false, isFile: false, isLink: false, isPipe: false, isSocket: false };
 
 describe("which local files are uploaded", () => {
   it.each([

@@ -1,7 +1,7 @@
 /** What to do with symbolic links inside an uploaded folder. Links named on the command line are always followed. */
 export type LinkPolicy = "report" | "follow" | "skip";
 
-export interface LocalFacts {
+export interface LocalInfo {
   readonly isFolder: boolean;
   readonly isFile: boolean;
   readonly isLink: boolean;
@@ -14,7 +14,7 @@ export type LocalChoice =
   | { readonly kind: "leaveOut"; readonly reason: string };
 
 /** Decides whether something in a local folder is uploaded. */
-export function chooseLocal(facts: LocalFacts, links: LinkPolicy): LocalChoice {
+export function chooseLocal(facts: LocalInfo, links: LinkPolicy): LocalChoice {
   if (facts.isFolder) return { kind: "folder" };
   if (facts.isFile) return { kind: "file" };
   if (facts.isLink && links === "follow") return { kind: "follow" };

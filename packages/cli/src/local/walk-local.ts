@@ -2,7 +2,7 @@ import type { BigIntStats, Dir, Dirent } from "node:fs";
 import { lstat, opendir, stat } from "node:fs/promises";
 import { HoldfastError, keptModifiedAtMs } from "@holdfast/base";
 import { displayPath, escapeName, escapeNameWhole, unescapeName } from "./escaped-name.ts";
-import { isLocalFault, localFailure } from "./local-failure.ts";
+import { isLocalError, localFailure } from "./local-failure.ts";
 import { chooseLocal, remoteNameBytesMax, type LinkPolicy } from "./plan.ts";
 
 /** A local folder that is uploaded. */
@@ -63,7 +63,7 @@ export async function* walkLocal(start: WalkStart): AsyncGenerator<Found, void, 
       yield* lookAt(folder, entry, links);
     }
   } catch (thrown) {
-    if (!isLocalFault(thrown)) throw thrown;
+    if (!isLocalError(thrown)) throw thrown;
     yield { kind: "leftOut", path, failure: localFailure(thrown, path, "read") };
   }
 }
@@ -81,7 +81,7 @@ async function* lookAt(
     choice = chooseLocal(factsOf(isTyped ? entry : await lstat(path)), links);
     if (choice.kind === "follow") choice = chooseLocal(factsOf(await stat(path)), links);
   } catch (thrown) {
-    const isDangling = entry.isSymbolicLink() && isLocalFault(thrown) && thrown.code === "ENOENT";
+    const isDangling = entry.isSymbolicLink() && isLocalError(thrown) && thrown.code === "ENOENT";
     if (isDangling) return yield leftOut(path, "is a link that leads nowhere");
     return yield { kind: "leftOut", path, failure: localFailure(thrown, path, "read") };
   }

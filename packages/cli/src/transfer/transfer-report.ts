@@ -1,6 +1,6 @@
 import { HoldfastError, isHoldfastError, type ErrorKind } from "@holdfast/base";
 import { displayPath } from "../local/escaped-name.ts";
-import { isLocalFault } from "../local/local-failure.ts";
+import { isLocalError } from "../local/local-failure.ts";
 import type { CommandContext } from "../command.ts";
 import { exitCodes, ExitSignal, toHoldfastError } from "../exit-code.ts";
 import { Progress, type FileProgress } from "../progress.ts";
@@ -60,7 +60,7 @@ export class TransferReport {
     const { output, signal } = this.#context;
     const error = toHoldfastError(thrown);
     const { kind, message } = error;
-    const isReadOnly = isLocalFault(error.cause) && error.cause.code === "EROFS";
+    const isReadOnly = isLocalError(error.cause) && error.cause.code === "EROFS";
     const isEnding = isHoldfastError(error, ...endingKinds) && !(error instanceof FinalError);
     if (signal.aborted || isReadOnly || isEnding) throw error;
     this.#progress.counts.errorCount++;

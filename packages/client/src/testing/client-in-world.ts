@@ -26,7 +26,7 @@ export interface ClientInWorld {
   readonly abort: () => void;
 }
 
-/** Runs a test with four nodes; chunks have three copies, of which two must be durable. */
+/** Runs a test with four nodes; chunks have three replicas, of which two must be durable. */
 export async function withClient(
   body: (client: ClientInWorld) => Promise<void>,
   seed: number | string = 1,

@@ -60,7 +60,7 @@ export class MemoryMasters implements Pick<MasterClient, "execute" | "queries"> 
     return this.#grant(command.value);
   }
 
-  /** Builds the layout of a version from its chunks, with all copies that exist. */
+  /** Builds the layout of a version from its chunks, with all replicas that exist. */
   layoutOf(chunks: readonly WrittenChunk[], versionId = 1n): GetFileLayoutResponse {
     const layouts = chunks.map((chunk) => {
       const { chunkId, generation, lengthBytes, sha256 } = chunk;

@@ -1,4 +1,4 @@
-import { fromHex, HoldfastError, isHoldfastError, keptModifiedAtMs, modifiedAtFault, toHex } from "@holdfast/base";
+import { fromHex, HoldfastError, isHoldfastError, keptModifiedAtMs, checkModifiedAt, toHex } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { Gateway } from "../build-gateway.ts";
 import { parseRequestId } from "../drive/request-id.ts";
@@ -106,7 +106,7 @@ function announcedModifiedAtMs({ request }: Exchange): bigint | undefined {
   const text = header(request, "x-modified-at-ms");
   if (text === undefined) return undefined;
   const atMs = /^[0-9]{1,15}$/.test(text) ? Number(text) : Number.NaN;
-  const fault = modifiedAtFault(atMs);
+  const fault = checkModifiedAt(atMs);
   if (fault !== undefined)
     throw new HoldfastError("invalidArgument", `X-Modified-At-Ms: ${fault}. Nothing was stored.`);
   return BigInt(keptModifiedAtMs(atMs));

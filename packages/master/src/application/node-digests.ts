@@ -46,7 +46,7 @@ export class NodeDigests {
     }
   }
 
-  /** The expected digest of a node's bucket; 0 = no copy is expected. Errors: those of the store. */
+  /** The expected digest of a node's bucket; 0 = no replica is expected. Errors: those of the store. */
   digestOf(nodeId: number, bucket: number): number {
     let digests = this.#byNode.get(nodeId);
     if (digests === undefined) this.#byNode.set(nodeId, (digests = this.#read(nodeId)));

@@ -1,7 +1,7 @@
 import { HoldfastError } from "@holdfast/base";
 import type { RaftNode } from "@holdfast/raft";
 
-export interface ReadWish {
+export interface ReadRequest {
   /** 0 = linearizable. Otherwise this master may answer as soon as it has applied that index. */
   readonly atLeastIndex: number;
   readonly signal: AbortSignal;
@@ -21,14 +21,14 @@ export class ReadGate {
   }
 
   /** Resolves when the applied state is new enough. Errors: `notLeader`, `unavailable`, `deadline`, `cancelled`. */
-  async pass(wish: ReadWish): Promise<void> {
-    if (wish.signal.aborted) throw givenUp();
-    if (wish.atLeastIndex > 0) {
-      if (this.raft.status().appliedIndex >= wish.atLeastIndex) return;
-      await this.raft.waitApplied(wish.atLeastIndex as Parameters<RaftNode["waitApplied"]>[0], wish.signal);
+  async pass(request: ReadRequest): Promise<void> {
+    if (request.signal.aborted) throw givenUp();
+    if (request.atLeastIndex > 0) {
+      if (this.raft.status().appliedIndex >= request.atLeastIndex) return;
+      await this.raft.waitApplied(request.atLeastIndex as Parameters<RaftNode["waitApplied"]>[0], request.signal);
       return;
     }
-    await untilAborted(this.round(), wish.signal);
+    await untilAborted(this.round(), request.signal);
   }
 
   private round(): Promise<number> {

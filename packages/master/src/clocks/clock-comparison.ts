@@ -5,7 +5,7 @@ import { GetMasterStatusRequestSchema, QueryService } from "@holdfast/proto/mast
 import type { Network } from "@holdfast/rpc";
 import { RecurringWork, type Clock, type Timers } from "@holdfast/runtime";
 import type { ClusterClock } from "./cluster-clock.ts";
-import { agreedOffsetMs, clockCaution } from "./plan.ts";
+import { agreedOffsetMs, clockWarning } from "./plan.ts";
 
 export interface ClockComparisonOptions {
   readonly self: number;
@@ -78,7 +78,7 @@ export class ClockComparison {
     clusterClock.set(rightMs);
     const all = [{ id: self, offsetMs: 0 }, ...known];
     this.#aheadMs = new Map(all.map(({ id, offsetMs }) => [id, Math.round(offsetMs - rightMs)]));
-    this.#tell(clockCaution(-rightMs));
+    this.#tell(clockWarning(-rightMs));
   }
 
   #tell(caution: string): void {

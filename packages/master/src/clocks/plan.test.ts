@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { agreedOffsetMs, clockCaution } from "./plan.ts";
+import { agreedOffsetMs, clockWarning } from "./plan.ts";
 
 const dayMs = 86_400_000;
 
@@ -22,8 +22,8 @@ describe("agreedOffsetMs", () => {
   });
 
   it("a warning appears only when a clock is off by more than a few seconds", () => {
-    expect([0, 4999, -4000].map(clockCaution)).toEqual(["", "", ""]);
-    expect([5000, -61_000, 3_500_000, dayMs - 300, -2.2 * dayMs].map(clockCaution)).toEqual([
+    expect([0, 4999, -4000].map(clockWarning)).toEqual(["", "", ""]);
+    expect([5000, -61_000, 3_500_000, dayMs - 300, -2.2 * dayMs].map(clockWarning)).toEqual([
       "its clock is 5 seconds ahead",
       "its clock is 1 minute behind",
       "its clock is 1 hour ahead",

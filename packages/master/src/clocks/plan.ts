@@ -20,7 +20,7 @@ export function agreedOffsetMs(othersMs: readonly number[], mastersCount: number
 }
 
 /** A warning about a clock that is this far ahead of the correct time; empty for small differences. */
-export function clockCaution(aheadMs: number): string {
+export function clockWarning(aheadMs: number): string {
   const offMs = Math.abs(aheadMs);
   if (offMs < tellingMs) return "";
   return `its clock is ${spanText(offMs)} ${aheadMs > 0 ? "ahead" : "behind"}`;

@@ -7,7 +7,7 @@ import { clusterTable, type ClusterRecord } from "../domain/kernel/state.ts";
 import { readerOf } from "../domain/store/tables.ts";
 import type { FleetObserver } from "../observed/fleet-observer.ts";
 import type { Controller } from "./controller.ts";
-import { createCopiesController, type CopiesControllerOptions } from "./copies-controller.ts";
+import { createReplicationController, type ReplicationControllerOptions } from "./replication-controller.ts";
 import { createDamagedController } from "./damaged/controller.ts";
 import { createFeatureLevelController, type FeatureLevelControllerOptions } from "./feature-level/controller.ts";
 import type { FleetProgress } from "./fleet-progress.ts";
@@ -25,7 +25,7 @@ export interface ControllersOptions
   extends
     MastersControllerOptions,
     Pick<FeatureLevelControllerOptions, "masters">,
-    Pick<CopiesControllerOptions, "copySets" | "leadership" | "progress" | "sendOrder"> {
+    Pick<ReplicationControllerOptions, "copySets" | "leadership" | "progress" | "sendCommand"> {
   readonly config: ClusterRecord;
   readonly preset: () => PresetInForce;
   readonly store: KeyValueStore;
@@ -51,7 +51,7 @@ export function createControllers(options: ControllersOptions): readonly Control
     createInitialiser(options),
     createGauges({ store, copySets, observer, metrics }),
     createLivenessController({ store, submitter, observer, clock, logger }),
-    createCopiesController(options),
+    createReplicationController(options),
     createMastersController(options),
     createFeatureLevelController(options),
     createGarbageController({ ...steps, intervalMs: preset.garbageIntervalMs }),

@@ -1,8 +1,8 @@
 import { beforeEach, describe, expect, it } from "vitest";
 import { chunksPerBatchMax } from "./garbage/controller.ts";
-import { flushCopiesMax } from "../services/fleet/copy-report-buffer.ts";
+import { flushReplicasMax } from "../services/fleet/replica-report-buffer.ts";
 import { commitFile, DomainWorld, moveEntry, testChunkSizeBytes } from "../testing/domain-world.ts";
-import { decideCopyReport, decideTrimGarbage } from "../domain/cluster/chunks/decide-replicas.ts";
+import { decideReplicaReport, decideTrimGarbage } from "../domain/cluster/chunks/decide-replicas.ts";
 import { chunkTable, garbageTable, trimTable } from "../domain/cluster/chunks/tables.ts";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { parseTableKey } from "../domain/store/tables.ts";
@@ -30,7 +30,7 @@ function chunkedFile(parentId: number, name: string, chunkCount: number): number
     .entryId;
 }
 
-/** Carries out everything that follows a purge, as the leader's duties and the nodes would. */
+/** Carries out everything that follows a purge, as the leader's controllers and the nodes would. */
 function freeAll(): void {
   while (world.apply(decideContinuePurge(world.tables, costMax)) > 0);
   for (;;) {
@@ -42,11 +42,11 @@ function freeAll(): void {
   for (const nodeId of [1, 2, 3]) {
     const chunkIds = ordered.filter(([orderedNodeId]) => orderedNodeId === nodeId).map(([, chunkId]) => chunkId);
     const nothing = { added: [], corrupt: [], listed: [], missingChunkIds: [] };
-    for (let first = 0; first < chunkIds.length; first += flushCopiesMax) {
+    for (let first = 0; first < chunkIds.length; first += flushReplicasMax) {
       const trimmed = chunkIds
-        .slice(first, first + flushCopiesMax)
+        .slice(first, first + flushReplicasMax)
         .map((chunkId) => ({ chunkId, generation: 1, lengthBytes: testChunkSizeBytes }));
-      world.fold(decideCopyReport(world.tables, { nodeId, trimmed, ...nothing }, world.context));
+      world.fold(decideReplicaReport(world.tables, { nodeId, trimmed, ...nothing }, world.context));
     }
   }
 }

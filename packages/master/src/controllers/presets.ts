@@ -1,15 +1,15 @@
 import type { PresetName } from "@holdfast/base";
-import type { CautionLimits } from "../observed/liveness/cautions.ts";
+import type { WarningLimits } from "../observed/liveness/warnings.ts";
 import type { LivenessLimits } from "../observed/liveness/plan.ts";
 import type { BalancePace } from "./balance/balancer.ts";
 import type { BalanceLimits } from "./balance/plan.ts";
-import type { YieldLimits } from "./copies/reader-pace.ts";
+import type { YieldLimits } from "./replication/reader-pace.ts";
 import type { RepairLimits } from "./repair/copy-loads.ts";
 
 /** Times and rates that differ between trying the product out and running it. */
 export interface Preset {
   readonly liveness: LivenessLimits;
-  readonly caution: CautionLimits;
+  readonly caution: WarningLimits;
   readonly garbageIntervalMs: number;
   readonly expiryIntervalMs: number;
   readonly purgeIntervalMs: number;

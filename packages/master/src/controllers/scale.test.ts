@@ -3,9 +3,9 @@ import type { CountedSet } from "../domain/cluster/chunks/counted-set.ts";
 import { planBalance } from "./balance/plan.ts";
 import { planDrains } from "./drain/plan.ts";
 import { presets } from "./presets.ts";
-import { classifySets } from "./copies/classify-sets.ts";
-import type { CopyNode } from "./copies/copy-node.ts";
-import { copyNode, dead, leaving } from "./testing/copy-node.ts";
+import { classifySets } from "./replication/classify-sets.ts";
+import type { ReplicaNode } from "./replication/replica-node.ts";
+import { replicaNode, dead, leaving } from "./testing/replica-node.ts";
 import { withoutNodes } from "./what-if/change-nodes.ts";
 import { forecast } from "./what-if/forecast.ts";
 import { whole } from "./testing/whole.ts";
@@ -32,10 +32,10 @@ function manySets(): readonly CountedSet[] {
 
 test("a thousand nodes and ten million chunks are planned by their copy sets, not by their chunks", () => {
   const sets = manySets();
-  const nodes = Array.from({ length: nodeCount }, (_, index): CopyNode => {
+  const nodes = Array.from({ length: nodeCount }, (_, index): ReplicaNode => {
     const fields = index === 0 ? dead : index === 1 ? leaving : {};
     const room = { capacityBytes: 2 ** 40, freeBytes: 2 ** 39 };
-    return copyNode(index + 1, { zone: `zone-${index % 20}`, ...room, ...fields });
+    return replicaNode(index + 1, { zone: `zone-${index % 20}`, ...room, ...fields });
   });
   const started = process.cpuUsage();
   const classes = classifySets(sets, { nodes, replication: 3 });

@@ -21,7 +21,7 @@ import type { DecideContext, DecideResult, Decision } from "./kernel/decision.ts
 import { evolveDedup } from "./kernel/dedup.ts";
 import type { DomainEvent, EventBatch } from "./kernel/events.ts";
 import type { EvolveContext } from "./kernel/evolve-context.ts";
-import { levelFault } from "./kernel/feature-level.ts";
+import { checkFeatureLevel } from "./kernel/feature-level.ts";
 import {
   complete,
   type ControllerContext,
@@ -125,7 +125,7 @@ export function decideStep(
 }
 
 function checkSince(tables: TableReader, since: Since): Refused | undefined {
-  return since === "first" ? undefined : levelFault(tables, featureLevels[since]);
+  return since === "first" ? undefined : checkFeatureLevel(tables, featureLevels[since]);
 }
 
 /** The rules that hold for events, whichever request leads to them. */

@@ -20,7 +20,7 @@ import { decideAdoptTrash } from "./accounts/users/remove-user.ts";
 import { decide, evolve, evolveBatch } from "./features.ts";
 import { decideContinueCopy } from "./files/copy/decide.ts";
 import { decideContinuePurge } from "./files/entries/decide-purge.ts";
-import { ownerOf } from "./files/entries/heirs.ts";
+import { ownerOf } from "./files/entries/new-owners.ts";
 import { entryKind, entryTable, versionTable } from "./files/entries/state.ts";
 import { readVersion } from "./files/entries/versions.ts";
 import { decideExpireUploads } from "./files/uploads/decide.ts";

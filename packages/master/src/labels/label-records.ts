@@ -12,8 +12,8 @@ function keyOf(joinSecret: string): Uint8Array {
   return new Uint8Array(hkdfSync("sha256", joinSecret, "", "holdfast labels 1", 32));
 }
 
-/** Encrypts labels into one record of docs/reference/formats/labels.md. */
-export function sealLabels(labels: Label[], joinSecret: string, random: Random): Uint8Array {
+/** Encrypts recovery records into one record of docs/reference/formats/labels.md. */
+export function encryptRecoveryRecords(labels: Label[], joinSecret: string, random: Random): Uint8Array {
   const nonce = random.bytes(nonceBytes);
   const cipher = createCipheriv("aes-256-gcm", keyOf(joinSecret), nonce);
   const encrypted = cipher.update(toBinary(LabelsSchema, create(LabelsSchema, { labels })));
@@ -22,8 +22,8 @@ export function sealLabels(labels: Label[], joinSecret: string, random: Random):
   return record;
 }
 
-/** Reads a file of labels. Yields undefined for a record that is damaged or cut short, and goes on after it. */
-export async function* openLabels(
+/** Reads a file of recovery records. Yields undefined for a record that is damaged or cut short, and goes on after it. */
+export async function* decryptRecoveryRecords(
   file: AsyncIterable<Uint8Array>,
   joinSecret: string,
 ): AsyncGenerator<Label | undefined> {

@@ -5,11 +5,11 @@ import { versionsOf } from "../domain/files/entries/versions.ts";
 import { idFloorCounter, readCounter } from "../domain/kernel/state.ts";
 import type { TableReader } from "../domain/store/tables.ts";
 
-/** The account in a label. */
-export type LabelledOwner = Pick<Label, "ownerEmail" | "isOwnerAdmin" | "isOwnerDisabled">;
+/** The account in a recovery record. */
+export type RecordedOwner = Pick<Label, "ownerEmail" | "isOwnerAdmin" | "isOwnerDisabled">;
 
-/** Where an entry was according to its last label. */
-export interface Place extends LabelledOwner {
+/** Where an entry was according to its last recovery record. */
+export interface Place extends RecordedOwner {
   /** With `isTrashed`, the former folder. 0 for a root folder. */
   readonly parentId: number;
   readonly name: string;
@@ -19,26 +19,26 @@ export interface Place extends LabelledOwner {
   readonly modifiedAtMs: number;
 }
 
-/** Where an entry was at the time of the last label. */
+/** Where an entry was at the time of the last recovery record. */
 export interface Location {
   readonly state: "alive" | "trashed" | "deleted";
   /** The folders below the owner's root. Only if it is alive. */
   readonly folders: readonly string[];
-  readonly owner: LabelledOwner;
+  readonly owner: RecordedOwner;
 }
 
 /**
- * What a file of labels says about the time after a backup. Give it all labels in order with `add` before anything is asked
+ * What a file of recovery records says about the time after a backup. Give it all recovery records in order with `add` before anything is asked
  * or the tables change. It holds all folders and the files that changed, but of other files only one bit.
  */
-export class LabelledTree {
-  /** Records of labels that could not be read. */
+export class RecoveryTree {
+  /** Records of recovery records that could not be read. */
   damagedCount = 0;
   /** By version, the last compaction since the backup. */
   readonly compactions = new Map<bigint, Label>();
-  /** For files with newer content than in the backup: the position of their last label in the file, from 0. */
+  /** For files with newer content than in the backup: the position of their last recovery record in the file, from 0. */
   readonly newestLabelPositions = new Map<bigint, number>();
-  /** Entries of the backup that have a label from after it. */
+  /** Entries of the backup that have a recovery record from after it. */
   readonly changedIds = new Set<number>();
   readonly deletedIds = new Set<number>();
   /** By account, the log index at which it last emptied its trash. */
@@ -63,7 +63,7 @@ export class LabelledTree {
     this.#backupEntryId = readCounter(backup, "id:entry");
   }
 
-  /** Takes the next label; undefined stands for a damaged record. */
+  /** Takes the next recovery record; undefined stands for a damaged record. */
   add(label: Label | undefined): void {
     const position = this.#labelCount++;
     if (label === undefined) return void this.damagedCount++;
@@ -81,7 +81,7 @@ export class LabelledTree {
       if (isNewer) this.deletedIds.add(Number(label.entryId));
     } else {
       if (label.versionId > this.#backupVersionId) this.newestLabelPositions.set(label.entryId, position);
-      // Labels of earlier releases know only the content and the path.
+      // Recovery records of earlier releases know only the content and the path.
       if (label.revision > 0n) this.#addEntry(label, isNewer);
     }
   }
@@ -100,7 +100,7 @@ export class LabelledTree {
   }
 
   /**
-   * Versions of the backup that their files had lost. Labels from another log prove nothing by what they lack: that log may
+   * Versions of the backup that their files had lost. Recovery records from another log prove nothing by what they lack: that log may
    * have begun with an older backup.
    */
   deletedVersionIds(): Iterable<number> {
@@ -113,7 +113,7 @@ export class LabelledTree {
     return entryId <= this.#completeThroughEntryId && !this.#labelledIds.has(entryId);
   }
 
-  /** Up to which version the backup and the labels lack nothing. Another machine's labels that go further know more. */
+  /** Up to which version the backup and the recovery records lack nothing. Another machine's recovery records that go further know more. */
   knownVersionId(): number {
     const isWhole = this.damagedCount === 0 && this.#completeThroughEntryId > 0;
     return Math.max(this.#backupVersionId, isWhole ? this.#throughVersionId : 0);
@@ -124,7 +124,7 @@ export class LabelledTree {
     return this.#places.get(entryId);
   }
 
-  /** Follows the folders' own labels upwards. Undefined if one of them is lacking. */
+  /** Follows the folders' own recovery records upwards. Undefined if one of them is lacking. */
   locate(entryId: number, place: Place): Location | undefined {
     const folders: string[] = [];
     const passedIds = new Set<number>();
@@ -145,7 +145,7 @@ export class LabelledTree {
     return undefined;
   }
 
-  /** Where a file was. If the label of a folder is lacking, the path in the file's own label counts, which may be older. */
+  /** Where a file was. If the recovery record of a folder is lacking, the path in the file's own recovery record counts, which may be older. */
   locateFile(label: Label): Location {
     const located = label.revision === 0n ? undefined : this.locate(Number(label.entryId), placeOf(label));
     if (located !== undefined) return located;

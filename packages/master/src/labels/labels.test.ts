@@ -8,13 +8,13 @@ import type { DomainCommand } from "../domain/kernel/commands.ts";
 import type { DomainEvent } from "../domain/kernel/events.ts";
 import { newestFeatureLevel, readLevel } from "../domain/kernel/feature-level.ts";
 import { entryTable } from "../domain/files/entries/state.ts";
-import { tagOf } from "../domain/files/entries/tags.ts";
+import { etagOf } from "../domain/files/entries/etags.ts";
 import { applyWithoutLog, recoverFiles } from "../recovery/recover-files.ts";
 import { commitFile, DomainWorld } from "../testing/domain-world.ts";
 import { commitPacked, compactInto, packedFileBytes } from "../testing/pack-commands.ts";
 import { createFolder, TestMaster } from "../testing/test-master.ts";
-import { openLabels, sealLabels } from "./label-records.ts";
-import { listLabels } from "./list-labels.ts";
+import { decryptRecoveryRecords, encryptRecoveryRecords } from "./label-records.ts";
+import { listRecoveryRecords } from "./list-labels.ts";
 
 async function* each<T>(items: readonly T[]): AsyncGenerator<T> {
   yield* items;
@@ -27,7 +27,7 @@ async function all<T>(items: AsyncIterable<T>): Promise<T[]> {
 }
 
 async function labelsAfter(store: KeyValueStore, versionId: number): Promise<Label[]> {
-  return (await all(listLabels(store, { versionId, changeNumber: undefined }, async () => undefined))).flat();
+  return (await all(listRecoveryRecords(store, { versionId, changeNumber: undefined }, async () => undefined))).flat();
 }
 
 const isFile = ({ name, isFolder }: Label): boolean => name !== "" && !isFolder;
@@ -47,7 +47,7 @@ async function backedUp() {
       .filter(isFile)
       .map(({ folders, name, inlineContent }) => `${[...folders, name].join("/")}=${inlineContent.join()}`);
   };
-  const rootTag = () => tagOf(master.tables, rootId, must(master.tables.get(entryTable, [rootId]), "the root exists"));
+  const rootTag = () => etagOf(master.tables, rootId, must(master.tables.get(entryTable, [rootId]), "the root exists"));
   return { userId, rootId, run, file, labels, recover, rootTag };
 }
 
@@ -131,7 +131,7 @@ it.each([
   ]);
 });
 
-it("keeps the feature level of a backup, unless newer labels are used", async () => {
+it("keeps the feature level of a backup, unless newer recovery records are used", async () => {
   const { store, tables, stateMachine: machine } = new TestMaster();
   await applyWithoutLog({ store, machine }, new DomainWorld().history.slice(0, 1), 1);
   await recoverFiles({ store, machine }, () => each([]), Date.UTC(2027, 0));
@@ -142,7 +142,7 @@ it("keeps the feature level of a backup, unless newer labels are used", async ()
 
 it("hides names without the secret; a damaged or torn record costs only itself", async () => {
   const { random } = createSimWorld(1).machine("master").startProcess();
-  const seal = (name: string) => sealLabels([label(1n, 1n, name)], "secret", random);
+  const seal = (name: string) => encryptRecoveryRecords([label(1n, 1n, name)], "secret", random);
   const file = concatBytes([
     seal("first name"),
     seal("damaged").fill(0, 20, 30),
@@ -150,7 +150,9 @@ it("hides names without the secret; a damaged or torn record costs only itself",
     seal("torn").subarray(0, 30),
   ]);
   const read = async (secret: string) =>
-    (await all(openLabels(each([...file].map((byte) => Uint8Array.of(byte))), secret))).map((found) => found?.name);
+    (await all(decryptRecoveryRecords(each([...file].map((byte) => Uint8Array.of(byte))), secret))).map(
+      (found) => found?.name,
+    );
   expect(await read("secret")).toEqual(["first name", undefined, "third", undefined]);
   expect((await read("other")).join("")).toBe("");
   expect(new TextDecoder().decode(file)).not.toContain("first name");

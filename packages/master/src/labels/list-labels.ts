@@ -9,7 +9,7 @@ import { holdersOf } from "../domain/files/content/holders.ts";
 import { compactedTable } from "../domain/files/content/state.ts";
 import { changeJournalTable, journalRowsMax, lastChangeNumber } from "../domain/files/entries/change-journal.ts";
 import type { EntryRecord } from "../domain/files/entries/entry-record.ts";
-import { ownerOf } from "../domain/files/entries/heirs.ts";
+import { ownerOf } from "../domain/files/entries/new-owners.ts";
 import { isGone, lineageOf, type NumberedEntry } from "../domain/files/entries/lookup.ts";
 import { entryKind, entryTable, versionTable } from "../domain/files/entries/state.ts";
 import { modificationTimeOf, readVersion, versionsOf } from "../domain/files/entries/versions.ts";
@@ -21,8 +21,8 @@ import { readerOf, type TableReader } from "../domain/store/tables.ts";
 /** After this many rows, the leader's other work gets a turn. */
 const stepRowsMax = 200;
 
-/** Up to where a machine's labels are current. Version 0 without a change number stands for no labels at all. */
-export interface LabelsPosition {
+/** Up to where a machine's recovery records are current. Version 0 without a change number stands for no recovery records at all. */
+export interface RecoveryPosition {
   readonly versionId: number;
   /** The last row of the change journal that they cover; undefined if they don't follow it. */
   readonly changeNumber: number | undefined;
@@ -31,11 +31,11 @@ export interface LabelsPosition {
 type Snapshot = Pick<KeyValueSnapshot, "get" | "range">;
 type LabelFields = MessageInitShape<typeof LabelSchema>;
 
-/** Where `listLabels` leads from a position, and whether that position is too old to follow the journal. */
+/** Where `listRecoveryRecords` leads from a position, and whether that position is too old to follow the journal. */
 export function positionAfter(
   tables: TableReader,
-  from: LabelsPosition,
-): LabelsPosition & { readonly needsFullListing: boolean } {
+  from: RecoveryPosition,
+): RecoveryPosition & { readonly needsFullListing: boolean } {
   const hasJournal = hasLevel(tables, featureLevels.integrity);
   const last = lastChangeNumber(tables);
   const isCovered = from.changeNumber === undefined ? isEmpty(from) : from.changeNumber >= last - journalRowsMax;
@@ -46,17 +46,17 @@ export function positionAfter(
   };
 }
 
-function isEmpty({ versionId, changeNumber }: LabelsPosition): boolean {
+function isEmpty({ versionId, changeNumber }: RecoveryPosition): boolean {
   return versionId === 0 && changeNumber === undefined;
 }
 
 /**
- * Yields, in groups, the labels that bring a position up to the state of a snapshot; nothing if it is there already. Unless
+ * Yields, in groups, the recovery records that bring a position up to the state of a snapshot; nothing if it is there already. Unless
  * the position is empty, the cost follows the number of changes and not the number of files.
  */
-export async function* listLabels(
+export async function* listRecoveryRecords(
   snapshot: Snapshot,
-  from: LabelsPosition,
+  from: RecoveryPosition,
   pause: () => Promise<void>,
 ): AsyncGenerator<Label[]> {
   const group: Label[] = [];
@@ -71,14 +71,14 @@ export async function* listLabels(
   if (group.length > 0) yield group;
 }
 
-/** Yields undefined for a row that was read and gives no label, so that it counts as work. */
-async function* labelsAfter(snapshot: Snapshot, from: LabelsPosition): AsyncGenerator<LabelFields | undefined> {
+/** Yields undefined for a row that was read and gives no recovery record, so that it counts as work. */
+async function* labelsAfter(snapshot: Snapshot, from: RecoveryPosition): AsyncGenerator<LabelFields | undefined> {
   const tables = readerOf(snapshot);
   const to = positionAfter(tables, from);
   const isFull = isEmpty(from);
   const hasChanges = !isFull && to.changeNumber !== undefined && to.changeNumber !== from.changeNumber;
   if (!isFull && !hasChanges && from.versionId >= to.versionId) return;
-  const labeller = new EntryLabeller(tables);
+  const labeller = new RecoveryRecordBuilder(tables);
   const ids = { prefix: [from.versionId + 1], through: [Math.max(from.versionId + 1, to.versionId)] } as const;
   if (isFull)
     for await (const [[entryId], entry] of tableRange(snapshot, entryTable)) yield* labeller.label(entryId, entry);
@@ -98,7 +98,7 @@ async function* labelsAfter(snapshot: Snapshot, from: LabelsPosition): AsyncGene
 /** Labels the files whose current version is in a range. A version is within its entry or has a row of its own. */
 async function* newVersions(
   snapshot: Snapshot,
-  labeller: EntryLabeller,
+  labeller: RecoveryRecordBuilder,
   ids: TableRange<readonly [number]>,
 ): AsyncGenerator<LabelFields | undefined> {
   for await (const [[entryId], entry] of tableRange(snapshot, entryTable, ids))
@@ -112,7 +112,7 @@ async function* newVersions(
 /** Deletions come last: if the stream breaks, a deleted folder must not take along what was moved out of it before. */
 async function* changesAfter(
   snapshot: Snapshot,
-  labeller: EntryLabeller,
+  labeller: RecoveryRecordBuilder,
   changeNumber: number,
 ): AsyncGenerator<LabelFields | undefined> {
   const tables = readerOf(snapshot);
@@ -151,8 +151,8 @@ function labelledChunk(tables: TableReader, chunkId: number): LabelledChunk {
   return create(LabelledChunkSchema, { chunkId: BigInt(chunkId), generation, lengthBytes, sha256 });
 }
 
-/** Makes the labels of entries. Remembers the latest folders and owner, because neighbouring entries tend to share them. */
-class EntryLabeller {
+/** Makes the recovery records of entries. Remembers the latest folders and owner, because neighbouring entries tend to share them. */
+class RecoveryRecordBuilder {
   readonly #tables: TableReader;
   readonly #lineages = new Map<number, readonly NumberedEntry[]>();
   #lastOwner: { readonly ownerId: number; readonly row: UserRecord | undefined } | undefined;
@@ -166,7 +166,7 @@ class EntryLabeller {
     return isGone(this.#tables, entry) || (entry.parentId !== 0 && this.#lineageOf(entry.parentId).length === 0);
   }
 
-  /** Yields undefined for each row that it reads, and then the label, unless the entry was deleted. */
+  /** Yields undefined for each row that it reads, and then the recovery record, unless the entry was deleted. */
   *label(entryId: number, entry: EntryRecord): Generator<LabelFields | undefined> {
     const tables = this.#tables;
     if (this.isDeleted(entry)) return yield undefined;

@@ -49,7 +49,7 @@ export function* planRecovered(tables: TableReader, label: Label): Steps<void> {
   ];
 }
 
-/** The events that give a file of the backup the newer content of its label. The former content becomes an older version. */
+/** The events that give a file of the backup the newer content of its recovery record. The former content becomes an older version. */
 export function planReplaced(tables: TableReader, label: Label): readonly DomainEvent[] {
   if (!areChunksUsable(tables, label)) return [];
   const [versionId = 0] = nextIds(tables, "version");
@@ -117,7 +117,7 @@ function contentEvents(
   ];
 }
 
-/** The events that repeat one compaction, given by its labels, for the versions that a backup has. */
+/** The events that repeat one compaction, given by its recovery records, for the versions that a backup has. */
 export function planMoved(tables: TableReader, moves: readonly Label[]): readonly DomainEvent[] {
   const pack = moves[0]?.chunks[0];
   const extents = moves

@@ -15,11 +15,11 @@ import { trashSumsTable } from "../domain/files/usage/state.ts";
 import { applyWithoutLog, recoverFiles } from "../recovery/recover-files.ts";
 import { commitFile, DomainWorld, moveEntry } from "../testing/domain-world.ts";
 import { TestMaster } from "../testing/test-master.ts";
-import { listLabels, positionAfter, type LabelsPosition } from "./list-labels.ts";
+import { listRecoveryRecords, positionAfter, type RecoveryPosition } from "./list-labels.ts";
 
-const nothing: LabelsPosition = { versionId: 0, changeNumber: undefined };
+const nothing: RecoveryPosition = { versionId: 0, changeNumber: undefined };
 
-/** A cluster, and a machine that follows its labels. */
+/** A cluster, and a machine that follows its recovery records. */
 class History {
   readonly world = new DomainWorld();
   readonly account = this.world.user();
@@ -48,7 +48,8 @@ class History {
   async fetch({ isRewrite = false } = {}): Promise<void> {
     const { store, tables } = await this.leader();
     if (isRewrite) [this.labels, this.#position] = [[], nothing];
-    for await (const group of listLabels(store, this.#position, async () => undefined)) this.labels.push(...group);
+    for await (const group of listRecoveryRecords(store, this.#position, async () => undefined))
+      this.labels.push(...group);
     this.#position = positionAfter(tables, this.#position);
   }
 

@@ -1,7 +1,7 @@
 import { must } from "@holdfast/base";
 import { runningCopies } from "../domain/files/copy/state.ts";
 import { purgeEvents, trashCount, versionPurged } from "../domain/files/entries/decide-purge.ts";
-import { ownerOf } from "../domain/files/entries/heirs.ts";
+import { ownerOf } from "../domain/files/entries/new-owners.ts";
 import { lineageOf, type NumberedEntry } from "../domain/files/entries/lookup.ts";
 import { entryKind, entryTable, trashSet } from "../domain/files/entries/state.ts";
 import { readVersion } from "../domain/files/entries/versions.ts";
@@ -10,12 +10,12 @@ import { usersTable } from "../domain/kernel/users.ts";
 import { orderedPage } from "../domain/store/ordered-index.ts";
 import type { TableReader } from "../domain/store/tables.ts";
 import { idAtEnd } from "../domain/store/time-key.ts";
-import type { LabelledTree, Place } from "./labelled-tree.ts";
+import type { RecoveryTree, Place } from "./labelled-tree.ts";
 import { freeName, planRecoveredFolder, type Steps } from "./plan.ts";
 
 interface Replay {
   readonly tables: TableReader;
-  readonly tree: LabelledTree;
+  readonly tree: RecoveryTree;
   readonly deletedIds: ReadonlySet<number>;
 }
 
@@ -29,10 +29,10 @@ interface Move {
  * Yields the events that repeat, in the tables of a backup, the moves since it was made. What was deleted goes to the trash
  * for now. Returns the number of moved entries.
  *
- * Labels know where entries ended up, not in which order they got there. So all that moved is first taken out of the tree,
+ * Recovery records know where entries ended up, not in which order they got there. So all that moved is first taken out of the tree,
  * by way of the trash; then no name is in the way, and a deleted folder has only what was deleted with it.
  */
-export function* replayMoves(tables: TableReader, tree: LabelledTree, deletedIds: ReadonlySet<number>): Steps<number> {
+export function* replayMoves(tables: TableReader, tree: RecoveryTree, deletedIds: ReadonlySet<number>): Steps<number> {
   const moves: Move[] = [];
   for (const entryId of tree.changedIds) {
     const place = must(tree.placeOf(entryId), "a changed entry has a place");
@@ -54,8 +54,8 @@ export function* replayMoves(tables: TableReader, tree: LabelledTree, deletedIds
   return moves.length;
 }
 
-/** The entries of a backup that were deleted permanently since, given those for which `LabelledTree.isAbsent` holds. */
-export function findDeleted(tables: TableReader, tree: LabelledTree, absentIds: readonly number[]): Set<number> {
+/** The entries of a backup that were deleted permanently since, given those for which `RecoveryTree.isAbsent` holds. */
+export function findDeleted(tables: TableReader, tree: RecoveryTree, absentIds: readonly number[]): Set<number> {
   const movedIntoDeletedIds = [...tree.changedIds].filter((entryId) => {
     const place = must(tree.placeOf(entryId), "a changed entry has a place");
     return tree.locate(entryId, place)?.state === "deleted";
@@ -75,7 +75,7 @@ export function findDeleted(tables: TableReader, tree: LabelledTree, absentIds: 
  */
 export function* replayDeletions(
   tables: TableReader,
-  tree: LabelledTree,
+  tree: RecoveryTree,
   deletedIds: ReadonlySet<number>,
 ): Steps<number> {
   let deletedCount = 0;
@@ -95,7 +95,7 @@ export function* replayDeletions(
 }
 
 /** What the backup has in a trash that was emptied later, and that was not taken out before. */
-function emptiedIds(tables: TableReader, tree: LabelledTree): readonly number[] {
+function emptiedIds(tables: TableReader, tree: RecoveryTree): readonly number[] {
   return [...tree.emptiedAt.keys()]
     .flatMap((ownerId) => orderedPage(tables, trashSet(ownerId), { offset: 0, limit: trashCount(tables, ownerId) }))
     .map(idAtEnd)
@@ -139,7 +139,7 @@ function* putBack(replay: Replay, { entryId, place }: Move): Steps<void> {
 }
 
 /**
- * Returns the id of a folder, which is made from its label if the backup lacks it. Undefined if it was deleted, has no label,
+ * Returns the id of a folder, which is made from its recovery record if the backup lacks it. Undefined if it was deleted, has no recovery record,
  * is another account's (as after the removal of an account), or lies in one of `belowIds`, which are to go into it.
  */
 function* provideFolder(

@@ -74,12 +74,12 @@ describe("FleetObserver", () => {
   test("a second process with the same identity is refused until the first one is silent", () => {
     const { clock, observer, open } = observerOf();
     open();
-    const copy = { ...claim, incarnation: "b", address: "host:2" };
-    expect(observer.openStream(copy)).toMatchObject({ ok: false, error: { kind: "precondition" } });
+    const replica = { ...claim, incarnation: "b", address: "host:2" };
+    expect(observer.openStream(replica)).toMatchObject({ ok: false, error: { kind: "precondition" } });
     clock.nowMs += 2999;
-    expect(observer.openStream(copy).ok).toBe(false);
+    expect(observer.openStream(replica).ok).toBe(false);
     clock.nowMs += 1;
-    expect(observer.openStream(copy).ok).toBe(true);
+    expect(observer.openStream(replica).ok).toBe(true);
   });
 
   test("decisions see the nodes that reported, with their liveness; a new leader starts with none", () => {

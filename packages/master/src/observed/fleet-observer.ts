@@ -2,12 +2,12 @@ import { must, ok, refused, type Result } from "@holdfast/base";
 import type { Clock } from "@holdfast/runtime";
 import {
   livenessOf,
-  type LivenessFacts,
+  type LivenessInfo,
   type LivenessLimits,
   type LivenessView,
   type ObservedLiveness,
 } from "./liveness/plan.ts";
-import { planCautions, type Caution, type CautionLimits, type StreamBreaks } from "./liveness/cautions.ts";
+import { planWarnings, type NodeWarning, type WarningLimits, type StreamBreaks } from "./liveness/warnings.ts";
 import { planSlowness, type Slowness } from "./liveness/slowness.ts";
 import type { ObservedNode, Refusal } from "../domain/kernel/decision.ts";
 import { shareDisks } from "../domain/cluster/nodes/shared-disks.ts";
@@ -67,13 +67,13 @@ export class FleetObserver {
   readonly #clock: Clock;
   readonly #dateMs: () => number;
   readonly #limits: LivenessLimits;
-  readonly #cautionLimits: CautionLimits;
+  readonly #cautionLimits: WarningLimits;
   readonly #observed = new Map<number, Observed>();
   readonly #comparedNodeIds = new Set<number>();
   #watchingSinceMs: number;
   #streamCount = 0;
   #slowness: ReadonlyMap<number, Slowness> = new Map();
-  #cautions: ReadonlyMap<number, Caution> = new Map();
+  #cautions: ReadonlyMap<number, NodeWarning> = new Map();
   /** By node id: when its streams broke recently, oldest first. */
   readonly #breaksMs = new Map<number, number[]>();
   #cache: { readonly atMs: number; readonly nodes: ReadonlyMap<number, ObservedNode> } | undefined;
@@ -81,7 +81,7 @@ export class FleetObserver {
   /** `dateMs`: the correct time, because `clock` may be ahead of it. */
   constructor(
     clock: Clock,
-    limits: { readonly liveness: LivenessLimits; readonly caution: CautionLimits },
+    limits: { readonly liveness: LivenessLimits; readonly caution: WarningLimits },
     dateMs = () => clock.wallMs(),
   ) {
     this.#clock = clock;
@@ -195,12 +195,12 @@ export class FleetObserver {
     );
     this.#slowness = planSlowness(this.#slowness, { nowMs, samples, limits });
     const breaksOf = (nodeId: number): StreamBreaks => this.#breaksOf(nodeId, nowMs);
-    this.#cautions = planCautions(tables, rows, { atMs, slowness: this.#slowness, breaksOf, limits });
+    this.#cautions = planWarnings(tables, rows, { atMs, slowness: this.#slowness, breaksOf, limits });
     this.#cache = undefined;
   }
 
   /** Why a node is used only when no other one can be; undefined for most nodes. */
-  cautionOf(nodeId: number): Caution | undefined {
+  cautionOf(nodeId: number): NodeWarning | undefined {
     return this.#cautions.get(nodeId);
   }
 
@@ -264,7 +264,7 @@ export class FleetObserver {
     return { nowMs: this.#clock.monotonicMs(), watchingSinceMs: this.#watchingSinceMs, limits: this.#limits };
   }
 
-  #factsOf(row: NodeRow): LivenessFacts {
+  #factsOf(row: NodeRow): LivenessInfo {
     const observed = this.#observed.get(row.nodeId);
     return {
       nodeId: row.nodeId,

@@ -1,7 +1,7 @@
 import { decodeBucketDigests, HoldfastError } from "@holdfast/base";
 import type { HeartbeatRequest, HeldChunk, LatencyReport } from "@holdfast/proto/master/v1/master";
 import type { Disk } from "@holdfast/proto/model/v1/model";
-import type { HeldCopy } from "../domain/cluster/chunks/decide-replicas.ts";
+import type { HeldReplica } from "../domain/cluster/chunks/decide-replicas.ts";
 import { inventoryBucketCount } from "../domain/cluster/chunks/tables.ts";
 import type { NodeIntroduction } from "../domain/cluster/nodes/decide-admission.ts";
 
@@ -20,12 +20,12 @@ export interface NodeReport {
   readonly drillIds: readonly number[];
   /** Digests of all buckets in order; empty in most reports. */
   readonly digests: readonly number[];
-  readonly added: readonly HeldCopy[];
+  readonly added: readonly HeldReplica[];
   /** Already reported as added on an earlier stream, and not verified since. */
-  readonly stillHeld: readonly HeldCopy[];
-  readonly trimmed: readonly HeldCopy[];
-  readonly corrupt: readonly HeldCopy[];
-  readonly listed: readonly { readonly bucket: number; readonly copies: readonly HeldCopy[] }[];
+  readonly stillHeld: readonly HeldReplica[];
+  readonly trimmed: readonly HeldReplica[];
+  readonly corrupt: readonly HeldReplica[];
+  readonly listed: readonly { readonly bucket: number; readonly copies: readonly HeldReplica[] }[];
 }
 
 /** Properties that change all the time, so they are not stored as events. */
@@ -33,7 +33,7 @@ export interface NodeLoad {
   readonly usedBytes: number;
   readonly freeBytes: number;
   readonly capacityBytes: number;
-  /** Bytes of copies that were trimmed and are not deleted from the disks yet. */
+  /** Bytes of replicas that were trimmed and are not deleted from the disks yet. */
   readonly waitingBytes: number;
   readonly chunkCount: number;
   readonly diskState: "ok" | "full" | "failed";
@@ -109,13 +109,13 @@ export function reportFromWire(request: HeartbeatRequest): NodeReport {
     },
     drillIds: request.drillIds.map((drillId) => numberOf(drillId, "drill id")),
     digests: digestsFromWire(request.bucketDigests),
-    added: request.added.map(copyFromWire),
-    stillHeld: request.stillHeld.map(copyFromWire),
-    trimmed: request.trimmed.map(copyFromWire),
-    corrupt: request.corrupt.map(copyFromWire),
+    added: request.added.map(replicaFromWire),
+    stillHeld: request.stillHeld.map(replicaFromWire),
+    trimmed: request.trimmed.map(replicaFromWire),
+    corrupt: request.corrupt.map(replicaFromWire),
     listed: request.listed.map(({ bucket, chunks }) => ({
       bucket: bucketOf(bucket),
-      copies: chunks.map(copyFromWire),
+      copies: chunks.map(replicaFromWire),
     })),
   };
 }
@@ -151,7 +151,7 @@ function credentialOf(credential: string): string {
   throw new HoldfastError("invalidArgument", "A node's join credential is too long.");
 }
 
-function copyFromWire(chunk: HeldChunk): HeldCopy {
+function replicaFromWire(chunk: HeldChunk): HeldReplica {
   return { chunkId: numberOf(chunk.chunkId, "chunk id"), generation: chunk.generation, lengthBytes: chunk.lengthBytes };
 }
 
@@ -173,7 +173,7 @@ function bucketOf(bucket: number): number {
   return bucket;
 }
 
-/** An unknown state counts as failed, so that no new copies are placed there. */
+/** An unknown state counts as failed, so that no new replicas are placed there. */
 function diskStateOf(word: string): NodeLoad["diskState"] {
   return word === "ok" || word === "full" ? word : "failed";
 }

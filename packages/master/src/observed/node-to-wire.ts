@@ -1,6 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { DiskSchema, Liveness, NodeSchema, type Intent, type Node } from "@holdfast/proto/model/v1/model";
-import { clockCaution } from "../clocks/plan.ts";
+import { clockWarning } from "../clocks/plan.ts";
 import type { ObservedLiveness } from "./liveness/plan.ts";
 import { drillsOf } from "../domain/cluster/nodes/drills.ts";
 import type { NodeRow } from "../domain/cluster/nodes/tables.ts";
@@ -57,7 +57,7 @@ export function nodeToWire(row: NodeRow, tables: TableReader, observer: FleetObs
       }),
     ),
     isGray: caution?.isGray ?? false,
-    caution: [caution?.reason ?? "", clockCaution(last?.clockAheadMs ?? 0)].filter((part) => part !== "").join("; "),
+    caution: [caution?.reason ?? "", clockWarning(last?.clockAheadMs ?? 0)].filter((part) => part !== "").join("; "),
     clockAheadMs: BigInt(last?.clockAheadMs ?? 0),
     writeP95TenthMs: latency?.writeP95TenthMs ?? 0,
     readP95TenthMs: latency?.readP95TenthMs ?? 0,

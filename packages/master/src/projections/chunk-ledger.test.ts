@@ -19,7 +19,7 @@ const trim = (chunkId: number): DomainEvent => {
   return { kind: "trimOrdered", chunkId, generation: 1, nodeId: 9, ...evidence };
 };
 
-test("a trim order is stored with its evidence; batches without copies add no row", () => {
+test("a trim order is stored with its evidence; batches without replicas add no row", () => {
   const { fold, view } = ledger();
   fold(1, { kind: "nodeUp", nodeId: 1 });
   fold(2, { kind: "replicaConfirmed", chunkIds: [5, 6], nodeId: 1 }, trim(5));
@@ -33,7 +33,7 @@ test("a trim order is stored with its evidence; batches without copies add no ro
   });
 });
 
-test("the oldest rows are deleted, and new copies don't displace removals", () => {
+test("the oldest rows are deleted, and new replicas don't displace removals", () => {
   const { fold, view } = ledger();
   fold(1, trim(1));
   const chunkIds = Array.from({ length: ledgerFactsMax / 2 }, (_, index) => index + 1);

@@ -12,14 +12,14 @@ export const ledgerFactsMax = 200_000;
 /** Kinds of facts. Rows store the position in this list. */
 export const ledgerKinds = ["placed", "confirmed", "lost", "trimOrdered", "trimmed"] as const;
 
-/** Something that happened to copies of some chunks on some nodes. */
+/** Something that happened to replicas of some chunks on some nodes. */
 export interface LedgerFact {
   /** Position in `ledgerKinds`. */
   readonly kind: number;
   readonly chunkIds: readonly number[];
   readonly nodeIds: readonly number[];
   readonly reason: string;
-  /** For trim orders: nodes with a confirmed copy at that time. */
+  /** For trim orders: nodes with a confirmed replica at that time. */
   readonly evidenceNodeIds: readonly number[];
   /** For trim orders. */
   readonly term: number;
@@ -66,12 +66,12 @@ function defineRing(name: string, tag: number): LedgerRing {
   };
 }
 
-/** How copies were added. Separate from removals, which are far fewer and can therefore be kept much longer. */
+/** How replicas were added. Separate from removals, which are far fewer and can therefore be kept much longer. */
 export const arrivalsRing = defineRing("ledgerArrivals", 0x62);
-/** How copies were removed. */
+/** How replicas were removed. */
 export const removalsRing = defineRing("ledgerRemovals", 0x64);
 
-/** Stores why copies were added and removed, one row per batch. A query for a chunk reads the whole rings. */
+/** Stores why replicas were added and removed, one row per batch. A query for a chunk reads the whole rings. */
 export const chunkLedgerProjection: Projection = (view, { index, batch }) => {
   const facts = batch.events.flatMap(factsOf);
   if (facts.length === 0) return;

@@ -12,7 +12,7 @@ import { recoveryPosition } from "../domain/cluster/setup/recovery.ts";
 import { usageTable } from "../domain/kernel/state.ts";
 import { readerOf } from "../domain/store/tables.ts";
 import { encodeBatch } from "../event-codec/event-codec.ts";
-import { LabelledTree } from "../labels/labelled-tree.ts";
+import { RecoveryTree } from "../labels/labelled-tree.ts";
 import { planMoved, planRecovered, planReplaced, type Steps } from "../labels/plan.ts";
 import { findDeleted, replayDeletions, replayMoves } from "../labels/replay-changes.ts";
 
@@ -30,7 +30,7 @@ export interface RecoveredFiles {
   readonly deletedCount: number;
   /** Records of labels that could not be read. */
   readonly damagedCount: number;
-  /** See `LabelledTree.knownVersionId`. */
+  /** See `RecoveryTree.knownVersionId`. */
   readonly knownVersionId: number;
 }
 
@@ -64,7 +64,7 @@ export async function recoverFiles(
   nowMs: number,
 ): Promise<RecoveredFiles> {
   const tables = readerOf(state.store);
-  const tree = new LabelledTree(tables);
+  const tree = new RecoveryTree(tables);
   for await (const label of labels()) tree.add(label);
   const absentIds: number[] = [];
   for await (const [[entryId]] of tableRange(state.store, entryTable))
@@ -129,7 +129,7 @@ export async function recoverFiles(
 }
 
 /** The last label of each file that has newer content than the backup, with the place where compaction left that. */
-async function* newestLabels(labels: AsyncIterable<Label | undefined>, tree: LabelledTree): AsyncGenerator<Label> {
+async function* newestLabels(labels: AsyncIterable<Label | undefined>, tree: RecoveryTree): AsyncGenerator<Label> {
   let position = 0;
   for await (const label of labels) {
     if (label !== undefined && tree.newestLabelPositions.get(label.entryId) === position) {

@@ -25,7 +25,7 @@ import { recoveryPosition } from "../domain/cluster/setup/recovery.ts";
 import { readCounter, usageTable } from "../domain/kernel/state.ts";
 import { readerOf } from "../domain/store/tables.ts";
 import { encodeBatch } from "../event-codec/event-codec.ts";
-import { openLabels } from "../labels/label-records.ts";
+import { decryptRecoveryRecords } from "../labels/label-records.ts";
 import { allProjections } from "../projections/all-projections.ts";
 import { listBatches } from "../projections/event-log.ts";
 import { applyWithoutLog, recoverFiles, type RecoveredFiles } from "./recover-files.ts";
@@ -185,7 +185,7 @@ export async function restoreMaster(
       nowMs,
     );
   }
-  const recovered = await recoverFiles(state, () => openLabels(labels(), joinSecret), nowMs);
+  const recovered = await recoverFiles(state, () => decryptRecoveryRecords(labels(), joinSecret), nowMs);
   const place = { clusterId, peer: 1, directory: `${options.data}/raft` };
   const survivor = await openSurvivor(place, options, state.machine);
   cleanup.defer(() => survivor.close());

@@ -9,7 +9,7 @@ export function diskOfMasters(masters: readonly Master[]): string | undefined {
 }
 
 /** Warnings about risks for the whole cluster, the most urgent first. */
-export function cautionsOf(masters: readonly Master[], nodes: readonly Node[]): readonly string[] {
+export function warningsOf(masters: readonly Master[], nodes: readonly Node[]): readonly string[] {
   const cautions: string[] = [];
   const missing = masters.filter((master) => !isReachable(master));
   if (missing.length > 0) {

@@ -13,7 +13,7 @@ import { readProgress } from "../application/fold-entry.ts";
 import type { PackIndex } from "../application/pack-index.ts";
 import type { ReadGate } from "../application/read-gate.ts";
 import { cached } from "./cached.ts";
-import { cautionsOf } from "./cluster-cautions.ts";
+import { warningsOf } from "./cluster-cautions.ts";
 import { pausedReason } from "../controllers/repair/plan.ts";
 import type { RepairNumbers } from "../controllers/repair/progress.ts";
 import { listNodes } from "../domain/cluster/nodes/tables.ts";
@@ -71,7 +71,7 @@ export function createClusterStatus(options: ClusterStatusOptions): ClusterStatu
       repair: repairToWire(options.repair(), readHousekeeping(tables).isRepairPaused),
       writeCopiesMin: Math.min(options.writeCopiesMin, cluster?.replication ?? options.writeCopiesMin),
       ...(deadPackBytes === undefined ? {} : { deadPackBytes: BigInt(deadPackBytes) }),
-      cautions: [...cautionsOf(masters, nodes)],
+      cautions: [...warningsOf(masters, nodes)],
     });
   };
 }

@@ -29,7 +29,7 @@ import { prepareFleetCommand } from "./prepare-fleet-command.ts";
 
 const actorLengthMax = 128;
 
-/** Nodes may only report damaged copies, and only under their own name. */
+/** Nodes may only report damaged replicas, and only under their own name. */
 function requireOwnReport({ actor, command }: ExecuteRequest, nodeId: number | undefined): void {
   if (command?.command.case === "reportBadReplica" && nodeId !== undefined && actor === `node:${nodeId}`) return;
   throw new HoldfastError("denied", "A node may only report damaged copies, and only as itself. Nothing was changed.");

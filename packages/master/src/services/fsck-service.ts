@@ -28,7 +28,7 @@ import { decideFreeOrphans, isOrphan, isUnexplained } from "../domain/cluster/ch
 import { inventoryBucketCount } from "../domain/cluster/chunks/tables.ts";
 import { listMachines } from "../domain/cluster/machines/state.ts";
 import { findNode } from "../domain/cluster/nodes/refusals.ts";
-import { copiesCount } from "../domain/cluster/nodes/standing.ts";
+import { replicasCount } from "../domain/cluster/nodes/standing.ts";
 import { listNodes, type NodeRow } from "../domain/cluster/nodes/tables.ts";
 import { knownVersionCounter } from "../domain/cluster/setup/recovery.ts";
 import { checkEvents } from "../domain/features.ts";
@@ -108,7 +108,7 @@ async function getStatus(options: FsckServiceOptions, includeAway: boolean): Pro
   const named = ({ nodeId, name }: NodeRow) => ({ nodeId, name });
   return create(GetFsckStatusResponseSchema, {
     checkingNodes: [...checkingNodeNames],
-    runningNodes: nodes.filter(copiesCount).map(named),
+    runningNodes: nodes.filter(replicasCount).map(named),
     awayNodes: nodes.filter(isAway).map(named),
     orphansKeptReason: whyOrphansAreKept(view, includeAway),
   });

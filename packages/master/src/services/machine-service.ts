@@ -19,8 +19,8 @@ import { decideReport, findMachine } from "../domain/cluster/machines/decide-rep
 import { backupKeyTable, isReachableUrl, listAllMachines, type MachineRow } from "../domain/cluster/machines/state.ts";
 import { clusterTable, idFloorCounter, readCounter } from "../domain/kernel/state.ts";
 import { readerOf, type TableReader } from "../domain/store/tables.ts";
-import { sealLabels } from "../labels/label-records.ts";
-import { listLabels, positionAfter } from "../labels/list-labels.ts";
+import { encryptRecoveryRecords } from "../labels/label-records.ts";
+import { listRecoveryRecords, positionAfter } from "../labels/list-labels.ts";
 import { notLeader, type Leadership } from "../observed/leadership.ts";
 import type { MachineObserver } from "../observed/machine-observer.ts";
 import { messageOf } from "@holdfast/proto/plain";
@@ -109,8 +109,8 @@ async function* streamLabels(
       needsFullListing,
     });
     yield reached;
-    for await (const labels of listLabels(snapshot, from, () => timers.sleep(0, signal))) {
-      const record = sealLabels(labels, joinSecret, random);
+    for await (const labels of listRecoveryRecords(snapshot, from, () => timers.sleep(0, signal))) {
+      const record = encryptRecoveryRecords(labels, joinSecret, random);
       for (let at = 0; at < record.length; at += pieceBytes)
         yield { ...reached, data: record.subarray(at, at + pieceBytes) };
     }

@@ -5,7 +5,7 @@ import { MasterSchema, type Master } from "@holdfast/proto/model/v1/model";
 import type { Network } from "@holdfast/rpc";
 import type { Clock } from "@holdfast/runtime";
 import { cached } from "./cached.ts";
-import { clockCaution } from "../clocks/plan.ts";
+import { clockWarning } from "../clocks/plan.ts";
 
 /** A master that takes longer is shown as unreachable. */
 const peerTimeoutMs = 500;
@@ -38,7 +38,7 @@ export function createMasterList({ network, clock, self, peers, clockAheadMs }: 
       .toSorted((left, right) => left.masterId - right.masterId)
       .map((master) => {
         const aheadMs = clockAheadMs(master.masterId);
-        return create(MasterSchema, { ...master, caution: clockCaution(aheadMs), clockAheadMs: BigInt(aheadMs) });
+        return create(MasterSchema, { ...master, caution: clockWarning(aheadMs), clockAheadMs: BigInt(aheadMs) });
       });
 }
 

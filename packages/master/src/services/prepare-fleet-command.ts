@@ -11,7 +11,7 @@ const setsMax = 32;
 const chunksPerSetMax = 4;
 
 /**
- * Adds data that a decision can't search for, because it can only read single rows: for a drill that damages a copy,
+ * Adds data that a decision can't search for, because it can only read single rows: for a drill that damages a replica,
  * chunks that may be suitable. The decision checks them again. Other commands are returned unchanged.
  */
 export async function prepareFleetCommand(store: KeyValueStore, command: DomainCommand): Promise<DomainCommand> {

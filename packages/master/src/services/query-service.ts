@@ -127,7 +127,7 @@ export function createQueryService(options: QueryServiceOptions): ServedService 
       return eventsToWire(await inSlices(found, { pause: options.pause, signal: context.signal }));
     },
     getSealingKeys: async () => {
-      if (options.sealingKeys.length === 0) throw noSealingKeys();
+      if (options.sealingKeys.length === 0) throw noEncryptionKeys();
       return create(GetSealingKeysResponseSchema, { keys: [...options.sealingKeys] });
     },
     getClusterStatus: (_request, context) => options.clusterStatus(context.signal),
@@ -178,7 +178,7 @@ async function markFiles(
   if (await hasUnreadableChunks()) await inSlices(markUnreadable(readerOf(store), files), { pause, signal });
 }
 
-function noSealingKeys(): HoldfastError {
+function noEncryptionKeys(): HoldfastError {
   const message =
     "This cluster has no secret of its own, so it can't keep codes and keys of people safe. Nothing was changed. Start the masters with --authority-file or --join-secret-file.";
   return new HoldfastError("precondition", message);

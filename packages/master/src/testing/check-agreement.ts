@@ -5,7 +5,7 @@ import { sparsePacksSet } from "../domain/files/content/state.ts";
 import { childNamed } from "../domain/files/entries/children.ts";
 import { childSortKey } from "../domain/files/entries/collation.ts";
 import type { EntryRecord } from "../domain/files/entries/entry-record.ts";
-import { ownerOf } from "../domain/files/entries/heirs.ts";
+import { ownerOf } from "../domain/files/entries/new-owners.ts";
 import { isGone } from "../domain/files/entries/lookup.ts";
 import {
   childrenSet,

@@ -1,6 +1,6 @@
 import type { DomainEvent } from "../domain/kernel/events.ts";
 
-/** A kept version, and the copy of a folder. See the rules at `sampleEvents`. */
+/** A pinned version, and the copy of a folder. See the rules at `sampleEvents`. */
 export const versionSampleEvents: readonly DomainEvent[] = [
   { kind: "versionKept", entryId: 2000, versionId: 2000, isKept: true, name: "As signed" },
   {

@@ -4,7 +4,7 @@ import { MasterSchema, type Master } from "@holdfast/proto/model/v1/model";
 import type { RaftStatus } from "@holdfast/raft";
 
 /** Properties of a master that Raft does not know. */
-export interface MasterFacts {
+export interface MasterInfo {
   readonly name: string;
   readonly address: string;
   readonly appliedIndex: number;
@@ -16,7 +16,7 @@ export interface MasterFacts {
 }
 
 /** How a master describes itself. */
-export function masterToWire(status: RaftStatus, self: MasterFacts): Master {
+export function masterToWire(status: RaftStatus, self: MasterInfo): Master {
   const isLearner = status.learners.includes(status.id) || status.joinState !== "member";
   return create(MasterSchema, {
     masterId: status.id,

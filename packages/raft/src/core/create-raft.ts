@@ -21,7 +21,7 @@ import { createState, emptyOutbox, knownLeader, tell, type RaftState } from "./s
 import { onTick } from "./tick.ts";
 import { onTransfer, resolveTransfers } from "./transfer.ts";
 import { nobody, type LogIndex, type Random } from "./types.ts";
-import { findFault, isChange } from "./validate.ts";
+import { checkMessage, isChange } from "./validate.ts";
 import { viewOf } from "./view.ts";
 
 /** Creates a core with the state from the disk. It starts as a follower. `random` returns numbers in [0, 1). */
@@ -105,7 +105,7 @@ function take(state: RaftState, input: Input): void {
 }
 
 function onReceive(state: RaftState, message: Message): void {
-  const fault = findFault(message, state.config);
+  const fault = checkMessage(message, state.config);
   if (fault === undefined) receive(state, message);
   else tell(state, { kind: "inputDropped", reason: fault });
 }

@@ -44,7 +44,7 @@ export type Input =
    * ignored.
    */
   | { readonly kind: "persisted"; readonly token: number }
-  /** A write has failed. The core stops for good, because nobody knows what is on the disk. */
+  /** A write has failed. The core stops permanently, because nobody knows what is on the disk. */
   | { readonly kind: "persistFailed"; readonly token: number }
   /**
    * The state machine has applied all entries up to this index. Configuration entries up to it take effect now at the

@@ -6,7 +6,7 @@ import type { Message } from "./messages.ts";
  * Checks a decoded message from a peer. Returns what is wrong; undefined if it is valid. After this check all numbers
  * are safe integers, all kinds are known, and entries have no gaps. The fields are read as `unknown` on purpose.
  */
-export function findFault(message: Message, config: Config): string | undefined {
+export function checkMessage(message: Message, config: Config): string | undefined {
   const raw: unknown = message;
   if (!isRecord(raw)) return "not a message";
   if (!isPeer(raw["from"]) || raw["to"] !== config.id) return "wrong sender or receiver";

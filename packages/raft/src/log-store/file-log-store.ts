@@ -13,7 +13,7 @@ import { segmentHeaderBytes, type LogIdentity } from "./segment-header.ts";
 import { splitChange } from "./split-change.ts";
 
 /** Parameters of a file log store. Use `openFileLogStore` to create one. */
-export interface FileLogStoreParts {
+export interface FileLogStoreDeps {
   readonly disk: Disk;
   readonly clock: Clock;
   readonly directory: string;
@@ -37,7 +37,7 @@ interface QueuedChange {
 export class FileLogStore implements LogStore {
   readonly boot: LogBoot;
   readonly intent: SnapshotMeta | undefined;
-  readonly #parts: FileLogStoreParts;
+  readonly #parts: FileLogStoreDeps;
   readonly #files: SegmentFiles;
   readonly #map: LogMap;
   readonly #salt: number;
@@ -57,7 +57,7 @@ export class FileLogStore implements LogStore {
   #failure: HoldfastError | undefined;
   #closing: Promise<void> | undefined;
 
-  constructor(parts: FileLogStoreParts) {
+  constructor(parts: FileLogStoreDeps) {
     this.#parts = parts;
     this.boot = parts.recovered.boot;
     this.intent = parts.recovered.intent;

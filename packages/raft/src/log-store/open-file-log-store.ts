@@ -2,7 +2,7 @@ import { assert, HoldfastError } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import type { Clock, Disk, Random } from "@holdfast/runtime";
 import type { SnapshotMeta } from "../core/entries.ts";
-import { FileLogStore, type FileLogStoreParts } from "./file-log-store.ts";
+import { FileLogStore, type FileLogStoreDeps } from "./file-log-store.ts";
 import { drawIdentity, readIdentity, writeIdentity, type LogPlace } from "./identity.ts";
 import { chainBytes } from "./record.ts";
 import { recoverLog } from "./recover.ts";
@@ -24,7 +24,7 @@ export interface FileLogStoreOptions extends LogPlace {
    * is safe.
    */
   readonly isRepairable?: boolean;
-  readonly onSynced?: NonNullable<FileLogStoreParts["onSynced"]>;
+  readonly onSynced?: NonNullable<FileLogStoreDeps["onSynced"]>;
 }
 
 export interface OpenedLog {

@@ -45,10 +45,10 @@ export interface OpenedNode {
  * The components that the loop uses. Each has one task, uses only components created before it, and sends inputs to the
  * loop with `post`.
  */
-export type NodeParts = ReturnType<typeof createNodeParts>;
+export type NodeDeps = ReturnType<typeof createNodeDeps>;
 
 /** Creates the components without starting them. `core` returns the current core of the node. */
-export function createNodeParts(opened: OpenedNode, post: Post, core: () => RaftCore) {
+export function createNodeDeps(opened: OpenedNode, post: Post, core: () => RaftCore) {
   const { config, settings, ports, store, stateMachine, incarnation } = opened;
   const { id, peers } = config;
   const applied = new AppliedIndex(appliedIndexOf(opened));
@@ -78,14 +78,14 @@ export function createNodeParts(opened: OpenedNode, post: Post, core: () => Raft
     hasSnapshots: stateMachine.snapshots !== undefined,
     confirmationTicksMax: settings.electionTicksMin,
   });
-  const snapshots = createSnapshotParts(opened, post, { applied, applier, members, core });
+  const snapshots = createSnapshotDeps(opened, post, { applied, applier, members, core });
   const writer = new LogWriter({ ...ports, store, installer: snapshots.installer, members });
   const listener = new PeerListener({ ...ports, members, bootstrap, confChanges, post });
   const transport = createTransport(opened, { listener, bootstrap, receiver: snapshots.receiver, core });
   return { applied, applier, members, confChanges, bootstrap, ...snapshots, writer, listener, transport };
 }
 
-function createSnapshotParts(
+function createSnapshotDeps(
   { config, settings, ports, store, stateMachine, incarnation }: OpenedNode,
   post: Post,
   known: {

@@ -10,7 +10,7 @@ import type { LogIndex, PeerId } from "../core/types.ts";
 import { logEvent, toRaftEvent } from "./events.ts";
 import { joiningStart } from "./membership/bootstrap.ts";
 import type { NodeInput } from "./node-input.ts";
-import { appliedIndexOf, createNodeParts, type NodeParts, type OpenedNode } from "./node-parts.ts";
+import { appliedIndexOf, createNodeDeps, type NodeDeps, type OpenedNode } from "./node-parts.ts";
 import { Proposals } from "./proposals.ts";
 import type { ReceivedSnapshot } from "./snapshot/received-snapshot.ts";
 
@@ -23,7 +23,7 @@ export const writeFailed = "the log could not be written";
  * A turn never waits; results arrive as later inputs.
  */
 export class RaftLoop {
-  readonly parts: NodeParts;
+  readonly parts: NodeDeps;
   readonly #opened: OpenedNode;
   readonly #onEvent: (event: RaftEvent) => void;
   readonly #timers: Timer[] = [];
@@ -48,7 +48,7 @@ export class RaftLoop {
   constructor(opened: OpenedNode, onEvent: (event: RaftEvent) => void) {
     this.#opened = opened;
     this.#onEvent = onEvent;
-    this.parts = createNodeParts(
+    this.parts = createNodeDeps(
       opened,
       (input) => this.post(input),
       () => this.#core,

@@ -11,7 +11,7 @@ import { fromWireError, toWireError } from "../errors/wire-error.ts";
 import { brokenConnection, createLane, type SimLane, type SimLinks } from "./sim-links.ts";
 import { SimPipe, type PipeItem } from "./sim-pipe.ts";
 
-export interface SimCallParts {
+export interface SimCallDeps {
   readonly links: SimLinks;
   readonly client: SimProcess;
   readonly targetMachine: string;
@@ -41,7 +41,7 @@ export class SimCall {
   #isServerOver = false;
   #release: (() => void)[] = [];
 
-  constructor(parts: SimCallParts) {
+  constructor(parts: SimCallDeps) {
     const { client, targetMachine, open } = parts;
     this.client = client;
     this.targetMachine = targetMachine;

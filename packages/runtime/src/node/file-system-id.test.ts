@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { fileSystemIdFrom, type MountFacts } from "./file-system-id.ts";
+import { fileSystemIdFrom, type MountInfo } from "./file-system-id.ts";
 
 const mounts = `22 28 0:21 / /proc rw - proc proc rw
 28 1 254:0 / / rw,relatime - ext4 /dev/vda1 rw
@@ -12,7 +12,7 @@ const mounts = `22 28 0:21 / /proc rw - proc proc rw
 37 28 0:43 / /nas rw - nfs4 nas:/export rw
 `;
 
-function idOf(path: string, facts: Partial<MountFacts> = {}): string {
+function idOf(path: string, facts: Partial<MountInfo> = {}): string {
   return fileSystemIdFrom({ path, device: 7, mounts, machineId: "m1", ...facts });
 }
 

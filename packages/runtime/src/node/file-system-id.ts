@@ -1,7 +1,7 @@
 import { readFile, realpath, stat } from "node:fs/promises";
 import { hostname } from "node:os";
 
-export interface MountFacts {
+export interface MountInfo {
   /** Absolute, with symbolic links resolved. */
   readonly path: string;
   /** `dev` of `stat`. */
@@ -23,7 +23,7 @@ interface Mount {
  * device get the same id. A network file system has the same id on all machines. The writable layer of a container
  * counts as a separate file system.
  */
-export function fileSystemIdFrom({ path, device, mounts, machineId }: MountFacts): string {
+export function fileSystemIdFrom({ path, device, mounts, machineId }: MountInfo): string {
   const isAbove = ({ point }: Mount): boolean => point === "/" || path === point || path.startsWith(`${point}/`);
   const above = mounts.split("\n").flatMap(parseMount).filter(isAbove);
   // Of several mounts on the same path, the last one is visible.

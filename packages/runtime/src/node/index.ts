@@ -17,7 +17,7 @@ export { defineSettings, environmentOf, flagOf } from "./settings.ts";
 export type { ParsedSettings, Settings, SettingSpec, SettingsOf, SettingsSource, SettingsTable } from "./settings.ts";
 export { answerParent, askScript } from "./ask-script.ts";
 export { spareCopies } from "./node-spare-copies.ts";
-export { keepFile } from "./keep-file.ts";
+export { saveFile } from "./save-file.ts";
 export { followAddresses, readAddresses } from "./addresses-file.ts";
 export type { ClusterAddresses } from "./addresses-file.ts";
 export { readVersion } from "./version.ts";

@@ -91,7 +91,7 @@ export class SimMachine {
 /** Wall clock at the start of every world: 2026-01-01T00:00:00Z. */
 const worldEpochMs = 1_767_225_600_000;
 
-interface SimProcessParts {
+interface SimProcessDeps {
   readonly machine: SimMachine;
   readonly scheduler: Scheduler;
   readonly random: SeededRandom;
@@ -120,7 +120,7 @@ export class SimProcess {
   #isAlive = true;
   #isPaused = false;
 
-  constructor(parts: SimProcessParts) {
+  constructor(parts: SimProcessDeps) {
     this.machine = parts.machine;
     this.name = `${parts.machine.name}#${parts.ordinal}`;
     this.#timerLabel = `timer ${this.name}`;

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { mkdir, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { HoldfastError } from "@holdfast/base";
-import { keepFile, syncFolder } from "@holdfast/runtime/node";
+import { saveFile, syncFolder } from "@holdfast/runtime/node";
 import { whileSpareRoom } from "../full-disk.ts";
 import { isBackupDamaged, writeBackupChecksum } from "./backup-checksum.ts";
 import { backupName, backupTimeMs, planPruning } from "./plan.ts";
@@ -96,7 +96,7 @@ export class Backups {
 
   async #makeKey(): Promise<void> {
     const age = await import("age-encryption");
-    const text = await keepFile(this.#keyFile, async () => `${await age.generateIdentity()}\n`);
+    const text = await saveFile(this.#keyFile, async () => `${await age.generateIdentity()}\n`);
     this.newRecipient = await recipientOf(text);
     if (this.newRecipient === "")
       throw new HoldfastError("dataLoss", `${this.#keyFile} is damaged. Delete it, and a new key is made.`);

@@ -4,7 +4,7 @@ import path from "node:path";
 import { create } from "@bufbuild/protobuf";
 import { FetchLabelsResponseSchema } from "@holdfast/proto/machines/v1/machines";
 import { expect, it, onTestFinished, vi } from "vitest";
-import type { LabelsPosition } from "../leader-link.ts";
+import type { RecoveryPosition } from "../leader-link.ts";
 import { Labels } from "./labels.ts";
 
 it("appends changes while a rewrite takes long, and the new file has them too", async () => {
@@ -13,7 +13,7 @@ it("appends changes while a rewrite takes long, and the new file has them too", 
   await mkdir(path.join(dataPath, "node-1"));
   await writeFile(path.join(dataPath, "node-1/node.json"), "{}");
   const leader = { lastChange: 1, listing: Promise.resolve(), listingCount: 0 };
-  async function* fetchLabels({ changeNumber }: LabelsPosition) {
+  async function* fetchLabels({ changeNumber }: RecoveryPosition) {
     const through = leader.lastChange;
     if (changeNumber === undefined) {
       leader.listingCount++;

@@ -5,17 +5,17 @@ import { type ErrorKind, isHoldfastError, parseObject } from "@holdfast/base";
 import { Semaphore } from "@holdfast/runtime";
 import { writeFileDurably } from "@holdfast/runtime/node";
 import { requireSpareRoom } from "../full-disk.ts";
-import type { LabelsPosition, LeaderLink } from "../leader-link.ts";
+import type { RecoveryPosition, LeaderLink } from "../leader-link.ts";
 import { backupName } from "./plan.ts";
 
-/** A rewrite drops the labels that are out of date. It may take one part in 200 of the time. */
+/** A rewrite drops the recovery records that are out of date. It may take one part in 200 of the time. */
 const rewriting = { restFactor: 200, restMsMin: 30_000, restMsMax: 86_400_000 };
 
 /** These errors accompany every change of leader, so they are not reported. */
 const transientKinds: readonly ErrorKind[] = ["notLeader", "unavailable", "deadline", "cancelled", "tooBusy"];
 
-/** What the first `sizeBytes` of a file of labels cover. */
-interface Written extends LabelsPosition {
+/** What the first `sizeBytes` of a file of recovery records cover. */
+interface Written extends RecoveryPosition {
   readonly sizeBytes: number;
 }
 
@@ -29,15 +29,15 @@ interface Position extends Written {
   readonly idFloor: number;
 }
 
-type LabelsSource = Pick<LeaderLink, "fetchLabels" | "fetchBackup">;
+type RecoverySource = Pick<LeaderLink, "fetchLabels" | "fetchBackup">;
 
 /**
- * Keeps the labels of all files beside the chunks of this machine's first node (docs/reference/formats/labels.md). New
- * labels are appended also while a rewrite fills a second file, which can take long.
+ * Keeps the recovery records of all files beside the chunks of this machine's first node (docs/reference/formats/labels.md). New
+ * recovery records are appended also while a rewrite fills a second file, which can take long.
  */
 export class Labels {
   readonly #node: string;
-  readonly #link: LabelsSource;
+  readonly #link: RecoverySource;
   readonly #report: (line: string) => void;
   #latest = { index: 0n, recipient: "", idFloor: 0 };
   #appendedIndex = 0n;
@@ -50,7 +50,7 @@ export class Labels {
   /** For `files` and `position.json`. */
   readonly #lock = new Semaphore(1);
 
-  constructor(dataPath: string, link: LabelsSource, report: (line: string) => void) {
+  constructor(dataPath: string, link: RecoverySource, report: (line: string) => void) {
     this.#node = path.join(dataPath, "node-1");
     this.#link = link;
     this.#report = report;
@@ -64,7 +64,7 @@ export class Labels {
   }
 
   /**
-   * The newest version that this machine's labels from before a recovery know of; 0 if it has none. Undefined until the
+   * The newest version that this machine's recovery records from before a recovery know of; 0 if it has none. Undefined until the
    * leader has answered, or if the folder can't be read.
    */
   async earlierVersionId(): Promise<number | undefined> {
@@ -76,7 +76,7 @@ export class Labels {
       const text = await readFile(path.join(this.#node, name, "position.json"), "utf8").catch(() => "");
       const { versionId, idFloor = this.#latest.idFloor } = parseObject(text) ?? {};
       if (name === "labels" && idFloor === this.#latest.idFloor) continue;
-      // Labels without a position may know anything.
+      // Recovery records without a position may know anything.
       newest = Math.max(
         newest,
         Number.isSafeInteger(versionId) ? Math.abs(Number(versionId)) : Number.MAX_SAFE_INTEGER,
@@ -126,7 +126,7 @@ export class Labels {
     let position = await this.#readPosition();
     if (position === undefined) return true;
     if (position.idFloor !== idFloor) {
-      // These labels may know files that the restored masters lack.
+      // These recovery records may know files that the restored masters lack.
       await rename(this.#at(""), `${this.#at("")}-before-${backupName(Date.now())}`);
       return true;
     }
@@ -213,7 +213,7 @@ export class Labels {
   }
 }
 
-/** Whether a file of labels is shorter than its `position.json` says. A cut between two records shows in no other way. */
+/** Whether a file of recovery records is shorter than its `position.json` says. A cut between two records shows in no other way. */
 export async function isCutShort(file: string): Promise<boolean> {
   const text = await readFile(path.join(path.dirname(file), "position.json"), "utf8").catch(() => "");
   return (await stat(file)).size < Number(parseObject(text)?.["sizeBytes"] ?? 0);

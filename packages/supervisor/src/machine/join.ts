@@ -6,7 +6,7 @@ import { spareCopies } from "@holdfast/runtime/node";
 import { fetchAuthority } from "@holdfast/trust/node";
 import { writeJoinedIdentity } from "../data-directory.ts";
 import { choosePorts, requireOwnAddress } from "../ports.ts";
-import { keepSecretFile } from "../secret-file.ts";
+import { saveSecretFile } from "../secret-file.ts";
 import type { ClusterSettings } from "../settings.ts";
 import { openLeaderLink } from "../leader-link.ts";
 import { withPreset, writeAddresses, writeMachineState } from "./machine-file.ts";
@@ -55,7 +55,7 @@ export async function joinCluster(
       "The token names no address that another machine can reach. Start the first one with --advertise-host ADDRESS, and make a new token.";
     throw new HoldfastError("unavailable", message, { cause });
   });
-  const secret = await keepSecretFile(inData("run/joining.secret"));
+  const secret = await saveSecretFile(inData("run/joining.secret"));
   const link = openLeaderLink(authority, secret, () => token.masterAddresses);
   const roles = { wantsMaster: wishes[values.master], wantsGateway: wishes[values.gateway] };
   const answer = await link

@@ -4,7 +4,7 @@ import path from "node:path";
 import { HoldfastError, splitAddress } from "@holdfast/base";
 import { makeFilesPrivate, spareCopies, type EnvironmentSettings } from "@holdfast/runtime/node";
 import { openAuthority, type CertificateAuthority } from "@holdfast/trust";
-import { keepAuthorityFile } from "@holdfast/trust/node";
+import { saveAuthorityFile } from "@holdfast/trust/node";
 import { Backups } from "../backups/backups.ts";
 import { Labels } from "../backups/labels.ts";
 import type { DataDirectory } from "../data-directory.ts";
@@ -13,7 +13,7 @@ import { portNamesOf } from "../plan.ts";
 import { openPortRegistry } from "../port-registry.ts";
 import { createProcessMaker } from "../process-maker.ts";
 import { protectFiles, requireSoundKeys } from "../protected-files.ts";
-import { keepSecretFile, newSecret } from "../secret-file.ts";
+import { saveSecretFile, newSecret } from "../secret-file.ts";
 import { gatewayFlags, type ClusterSettings } from "../settings.ts";
 import type { Supervised } from "../supervised-process.ts";
 import { describeMachine } from "./condition.ts";
@@ -77,7 +77,7 @@ export async function startMachine(
   });
   const hasAuthority = state.isFirst || existsSync(path.join(dataPath, "authority.pem"));
   const authority = hasAuthority ? await keepAuthority(data) : undefined;
-  if (state.isFirst) await keepSecretFile(path.join(dataPath, "join.secret"));
+  if (state.isFirst) await saveSecretFile(path.join(dataPath, "join.secret"));
   // The masters come first, so that master-1 has the base port.
   await portRegistry.take(state.masterIds.flatMap((id) => portNamesOf(`master-${id}`)));
   const supervisorAddress = state.isFirst ? `127.0.0.1:${(await portRegistry.take(["supervisor"]))["supervisor"]}` : "";
@@ -227,7 +227,7 @@ function shapeOf(
 /** Creates the cluster's authority at the first start. Only masters get its private key; all processes get its certificate. */
 async function keepAuthority(data: DataDirectory): Promise<CertificateAuthority> {
   const authority = openAuthority(
-    await keepAuthorityFile(path.join(data.path, "authority.pem"), data.identity.clusterId),
+    await saveAuthorityFile(path.join(data.path, "authority.pem"), data.identity.clusterId),
   );
   await spareCopies.write(path.join(data.path, "authority.crt"), authority.certificate);
   return authority;

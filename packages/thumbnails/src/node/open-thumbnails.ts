@@ -1,9 +1,9 @@
 import { availableParallelism } from "node:os";
 import type { Thumbnails } from "../thumbnails.ts";
 import { DiskCache } from "./disk-cache.ts";
-import { ThumbnailMaker, type MakerLimits, type MakerParts } from "./thumbnail-maker.ts";
+import { ThumbnailMaker, type MakerLimits, type MakerDeps } from "./thumbnail-maker.ts";
 
-export interface ThumbnailsOptions extends Omit<MakerParts, "cache" | "limits"> {
+export interface ThumbnailsOptions extends Omit<MakerDeps, "cache" | "limits"> {
   /** Folder of the cache; created if missing. */
   readonly directory: string;
   readonly cacheBytesMax: number;

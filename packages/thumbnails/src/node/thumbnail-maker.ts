@@ -21,7 +21,7 @@ export interface MakerLimits extends WorkerLimits {
   readonly idleMsMax: number;
 }
 
-export interface MakerParts {
+export interface MakerDeps {
   readonly clock: Clock;
   readonly timers: Timers;
   readonly logger: Logger;
@@ -38,7 +38,7 @@ const unavailableMs = 300_000;
 
 /** Creates thumbnails in worker processes, newest request first, and caches them on disk. */
 export class ThumbnailMaker implements Thumbnails {
-  readonly #parts: MakerParts;
+  readonly #parts: MakerDeps;
   readonly #meter: ThumbnailMeter;
   readonly #waiting: NewestFirstQueue<ThumbnailRequest>;
   /** Queued and running requests by key. */
@@ -50,7 +50,7 @@ export class ThumbnailMaker implements Thumbnails {
   #workCount = 0;
   #unavailableUntilMs = -Infinity;
 
-  constructor(parts: MakerParts) {
+  constructor(parts: MakerDeps) {
     this.#parts = parts;
     this.#meter = new ThumbnailMeter(parts.metrics);
     this.#waiting = new NewestFirstQueue(parts.limits.waitingMax);

@@ -2,4 +2,4 @@ export { readCertificateFiles, writeCertificateFiles } from "./certificate-files
 export { enroll, enrollWithRetries } from "./enroll.ts";
 export type { EnrolmentPorts, EnrolmentRequest } from "./enroll.ts";
 export { fetchAuthority } from "./fetch-authority.ts";
-export { keepAuthorityFile } from "./authority-file.ts";
+export { saveAuthorityFile } from "./authority-file.ts";

@@ -24,7 +24,7 @@ import { ClusterTrust } from "../cluster-trust.ts";
 import { fingerprintOf } from "../fingerprint.ts";
 import { renewalAtMs } from "../renewal.ts";
 import { createCertificateRequest } from "../certificate-request.ts";
-import { keepAuthorityFile } from "./authority-file.ts";
+import { saveAuthorityFile } from "./authority-file.ts";
 import { readCertificateFiles, writeCertificateFiles } from "./certificate-files.ts";
 import { fetchAuthority } from "./fetch-authority.ts";
 
@@ -262,8 +262,8 @@ describe("joining", () => {
     const folder = await mkdtemp(path.join(tmpdir(), "holdfast-trust-"));
     cleanups.push(() => rm(folder, { recursive: true }));
     const file = path.join(folder, "authority.pem");
-    const text = await keepAuthorityFile(file, clusterId);
-    expect(await keepAuthorityFile(file, clusterId)).toBe(text);
+    const text = await saveAuthorityFile(file, clusterId);
+    expect(await saveAuthorityFile(file, clusterId)).toBe(text);
     const world = new World(openAuthority(text));
     const credentials = await world.credentials("node", nodeUuid);
     expect(await readCertificateFiles([folder])).toBeUndefined();

@@ -8,7 +8,7 @@ import { ChaosCluster } from "../cluster/chaos-cluster.ts";
 import { chaosUser } from "../cluster/cluster-plan.ts";
 import { statusOf } from "../leader-of.ts";
 import { listChunkFiles, surveyDisks } from "../verify/chunk-walker.ts";
-import { findMissingCopies, type WantedChunk } from "../verify/copies-check.ts";
+import { findMissingReplicas, type WantedChunk } from "../verify/copies-check.ts";
 import { factsOf, makeContent } from "../workload/contents.ts";
 import { EdgeSession } from "../workload/edge-session.ts";
 import { SeededChance } from "../workload/seeded-chance.ts";
@@ -42,7 +42,7 @@ const fileBytes = 3 * chunkSizeBytes;
 const quietMs = 10_000;
 
 /**
- * Kills a chunkserver for good while clients read, and watches the other nodes' disks until all copies are restored.
+ * Kills a chunkserver permanently while clients read, and watches the other nodes' disks until all replicas are restored.
  */
 export async function measureRepair(options: RepairOptions): Promise<FigureReport> {
   const cluster = await ChaosCluster.start({ chunkSizeBytes });
@@ -67,7 +67,7 @@ export async function measureRepair(options: RepairOptions): Promise<FigureRepor
     const killedAtMs = performance.now();
     await cluster.kill(victim);
     if (options.isDeclared) await declareDead(session);
-    const copied = await watchCopies({
+    const copied = await watchReplicas({
       cluster,
       survivors,
       bytesBefore,
@@ -76,7 +76,7 @@ export async function measureRepair(options: RepairOptions): Promise<FigureRepor
       report: options.report,
     });
     const nodes = survivors.map((node) => ({ node, path: cluster.dataPath(node) }));
-    const missing = findMissingCopies(await surveyDisks(nodes, cluster.shape.clusterId), wanted, 3);
+    const missing = findMissingReplicas(await surveyDisks(nodes, cluster.shape.clusterId), wanted, 3);
     violations.push(...missing);
     await delay(quietMs);
     cutOff.abort();
@@ -112,7 +112,7 @@ async function store(
   options.report(`${files.length} files stored; waiting for the third copies`);
   const nodes = cluster.ofRole("node").map((node) => ({ node, path: cluster.dataPath(node) }));
   for (let round = 0; ; round++) {
-    const missing = findMissingCopies(await surveyDisks(nodes, cluster.shape.clusterId), wanted, 3);
+    const missing = findMissingReplicas(await surveyDisks(nodes, cluster.shape.clusterId), wanted, 3);
     if (missing.length === 0) return { files, wanted };
     if (round > 60) throw new Error(`copies did not become complete before the kill: ${missing[0]}`);
     await delay(1_000);
@@ -167,7 +167,7 @@ async function chunkBytes(cluster: ChaosCluster, nodes: readonly string[]): Prom
 }
 
 /** Waits until as many bytes were added as were lost. There must be no other writes. */
-async function watchCopies(options: {
+async function watchReplicas(options: {
   readonly cluster: ChaosCluster;
   readonly survivors: readonly string[];
   readonly bytesBefore: number;
@@ -180,7 +180,7 @@ async function watchCopies(options: {
   for (;;) {
     const beforeLookMs = performance.now();
     const copiedBytes = (await chunkBytes(cluster, survivors)) - bytesBefore;
-    // The first copy appeared after the previous look, so use that earlier time.
+    // The first replica appeared after the previous look, so use that earlier time.
     if (copiedBytes === 0) firstCopyAtMs = beforeLookMs;
     if (copiedBytes >= lostBytes) return { firstCopyAtMs, lastCopyAtMs: performance.now() };
     if (performance.now() - killedAtMs > 120_000) {

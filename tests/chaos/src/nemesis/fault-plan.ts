@@ -60,7 +60,7 @@ const networkKinds: ReadonlySet<FaultKind> = new Set(["cutPair", "cutOneWay", "i
 /**
  * Yields an endless sequence of faults, reproducible by its seed: every kind once in random order, then again. About
  * every third step has two faults at once, which affect different roles, so that a majority of masters and enough
- * copies remain.
+ * replicas remain.
  */
 export function* planFaults(seed: number, world: FaultWorld): Generator<FaultStep, never> {
   const chance = new SeededChance(seed, "faults");

@@ -7,7 +7,7 @@ import type { SeededChance } from "../workload/seeded-chance.ts";
 const copiesMax = 6;
 
 /**
- * Flips a bit in several chunk files of a node. Damages at most one copy of each chunk, because three copies do not
+ * Flips a bit in several chunk files of a node. Damages at most one replica of each chunk, because three replicas do not
  * protect from more. Returns a description; undefined if there was nothing to damage.
  */
 export async function flipBytes(

@@ -2,24 +2,24 @@ import { readdir, readFile } from "node:fs/promises";
 import path from "node:path";
 import { parseChunkFile } from "./chunk-file-parser.ts";
 
-export interface FoundCopy {
+export interface FoundReplica {
   readonly node: string;
   readonly chunkId: string;
   readonly generation: number;
   readonly sizeBytes: number;
 }
 
-/** A file under `chunks/` that is not a valid copy. */
-export interface BadCopy {
+/** A file under `chunks/` that is not a valid replica. */
+export interface BadReplica {
   readonly node: string;
   readonly file: string;
   readonly fault: string;
 }
 
 export interface DiskSurvey {
-  /** Valid copies by the SHA-256 of their data. */
-  readonly copies: ReadonlyMap<string, readonly FoundCopy[]>;
-  readonly bad: readonly BadCopy[];
+  /** Valid replicas by the SHA-256 of their data. */
+  readonly copies: ReadonlyMap<string, readonly FoundReplica[]>;
+  readonly bad: readonly BadReplica[];
   readonly fileCount: number;
   readonly checkedBytes: number;
   readonly quarantinedCount: number;
@@ -33,8 +33,8 @@ export interface NodeDirectory {
 
 /** Reads and verifies all chunk files of all nodes. Files that are deleted meanwhile are ignored. */
 export async function surveyDisks(nodes: readonly NodeDirectory[], clusterId: string): Promise<DiskSurvey> {
-  const copies = new Map<string, FoundCopy[]>();
-  const bad: BadCopy[] = [];
+  const copies = new Map<string, FoundReplica[]>();
+  const bad: BadReplica[] = [];
   let [fileCount, checkedBytes, quarantinedCount] = [0, 0, 0];
   for (const node of nodes) {
     quarantinedCount += (await listFolder(path.join(node.path, "quarantine"))).length;

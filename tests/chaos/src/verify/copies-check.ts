@@ -7,8 +7,8 @@ export interface WantedChunk {
   readonly sha256: string;
 }
 
-/** Describes all chunks that have too few valid copies on different nodes. */
-export function findMissingCopies(
+/** Describes all chunks that have too few valid replicas on different nodes. */
+export function findMissingReplicas(
   survey: DiskSurvey,
   wanted: readonly WantedChunk[],
   replication: number,
@@ -16,7 +16,7 @@ export function findMissingCopies(
   const findings: string[] = [];
   for (const { what, sha256 } of wanted) {
     const copies = survey.copies.get(sha256) ?? [];
-    // Only copies of the same chunk and generation count together; equal data written twice has different chunk ids.
+    // Only replicas of the same chunk and generation count together; equal data written twice has different chunk ids.
     const byChunk = new Map<string, Set<string>>();
     for (const { chunkId, generation, node } of copies) {
       const key = `${chunkId}.${generation}`;

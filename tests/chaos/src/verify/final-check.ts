@@ -8,10 +8,10 @@ import type { Violations } from "../workload/violations.ts";
 import type { Workload } from "../workload/workload.ts";
 import { type DiskSurvey, surveyDisks } from "./chunk-walker.ts";
 import { findStateDisputes } from "./master-states.ts";
-import { findMissingCopies, type WantedChunk } from "./copies-check.ts";
+import { findMissingReplicas, type WantedChunk } from "./copies-check.ts";
 
 /** Figures of the final check. */
-export interface FinalFacts {
+export interface FinalInfo {
   readonly files: number;
   readonly hashedBytes: number;
   readonly foldersGone: number;
@@ -23,7 +23,7 @@ export interface FinalFacts {
   readonly copies: number;
   readonly walkedBytes: number;
   readonly quarantined: number;
-  /** Time from the end of all faults until all copies existed. */
+  /** Time from the end of all faults until all replicas existed. */
   readonly healedMs: number;
 }
 
@@ -32,15 +32,15 @@ export interface FinalCheckOptions {
   readonly workload: Workload;
   readonly violations: Violations;
   readonly report: (line: string) => void;
-  /** Time limit for restoring all copies. */
+  /** Time limit for restoring all replicas. */
   readonly healTimeoutMs: number;
 }
 
 /**
  * Checks a cluster after all faults have ended: every file can be listed and has the right content, deleted folders are
- * gone, the history is linearizable, every chunk has its copies on disk, and the masters' tables are equal.
+ * gone, the history is linearizable, every chunk has its replicas on disk, and the masters' tables are equal.
  */
-export async function checkEverything(options: FinalCheckOptions): Promise<FinalFacts> {
+export async function checkEverything(options: FinalCheckOptions): Promise<FinalInfo> {
   const { workload, violations, report } = options;
   const session = workload.newSession();
   const wanted: WantedChunk[] = [];
@@ -60,11 +60,11 @@ export async function checkEverything(options: FinalCheckOptions): Promise<Final
   }
   report(`${files} files read back (${(hashedBytes / 2 ** 20).toFixed(0)} MiB); looking for what should be gone`);
   await checkPurged(session, workload, violations);
-  const fault = await workload.wide?.findFault(session);
+  const fault = await workload.wide?.checkMessage(session);
   if (fault !== undefined) violations.add("listed wrongly", `the folder that only grows: ${fault}`);
   const { operations, steps } = checkHistory(workload, violations);
   report(`history of ${operations} operations checked in ${steps} steps; waiting for all copies`);
-  const { survey, healedMs } = await waitForCopies(options, wanted);
+  const { survey, healedMs } = await waitForReplicas(options, wanted);
   for (const line of await findStateDisputes(options.cluster, session)) violations.add("masters' tables differ", line);
   return {
     files,
@@ -99,7 +99,7 @@ async function checkPurged(session: EdgeSession, workload: Workload, violations:
   for (const folder of workload.folders.purged) {
     try {
       const entries = await session.list(folder.folderId);
-      violations.add("resurrected", `${folder.name} was deleted for ever and lists ${entries.length} files`);
+      violations.add("resurrected", `${folder.name} was deleted permanently and lists ${entries.length} files`);
     } catch (error) {
       if (!(error instanceof Refused) || error.reason !== "notFound") throw error;
     }
@@ -114,7 +114,7 @@ function checkHistory(workload: Workload, violations: Violations): { operations:
   return { operations: history.length, steps: verdict.kind === "linearizable" ? verdict.steps : 0 };
 }
 
-async function waitForCopies(
+async function waitForReplicas(
   options: FinalCheckOptions,
   wanted: readonly WantedChunk[],
 ): Promise<{ readonly survey: DiskSurvey; readonly healedMs: number }> {
@@ -123,7 +123,7 @@ async function waitForCopies(
   const startedAtMs = performance.now();
   for (;;) {
     const survey = await surveyDisks(nodes, cluster.shape.clusterId);
-    const missing = findMissingCopies(survey, wanted, cluster.shape.replication);
+    const missing = findMissingReplicas(survey, wanted, cluster.shape.replication);
     const healedMs = performance.now() - startedAtMs;
     if (missing.length === 0 && survey.bad.length === 0) return { survey, healedMs };
     if (healedMs > healTimeoutMs) {

@@ -8,7 +8,7 @@ export interface Content {
 }
 
 /** What must be on disk for a content. */
-export interface ContentFacts {
+export interface ContentInfo {
   readonly sizeBytes: number;
   /** Hex, in order; empty for inline content. */
   readonly chunkSha256s: readonly string[];
@@ -29,7 +29,7 @@ export function sha256Of(bytes: Uint8Array): string {
 const inlineBytesMax = 4096;
 
 /** Splits content into chunks of equal size; the last one can be shorter. */
-export function factsOf(bytes: Buffer, chunkSizeBytes: number): ContentFacts {
+export function factsOf(bytes: Buffer, chunkSizeBytes: number): ContentInfo {
   const chunkSha256s: string[] = [];
   if (bytes.length > inlineBytesMax) {
     for (let at = 0; at < bytes.length; at += chunkSizeBytes)

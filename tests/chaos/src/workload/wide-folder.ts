@@ -35,7 +35,7 @@ export class WideFolder {
    * Lists the folder page by page and compares it with the acknowledged entries. Returns the difference; undefined if
    * there is none.
    */
-  async findFault(session: EdgeSession): Promise<string | undefined> {
+  async checkMessage(session: EdgeSession): Promise<string | undefined> {
     const listed: string[] = [];
     let total = 0;
     let cursor: Uint8Array = new Uint8Array();

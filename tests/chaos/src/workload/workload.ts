@@ -1,7 +1,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { HistoryRecorder, type History, type OpenOperation } from "@holdfast/tests-linearizability";
 import type { Entry } from "@holdfast/proto/model/v1/model";
-import { type ContentFacts, factsOf, makeContent } from "./contents.ts";
+import { type ContentInfo, factsOf, makeContent } from "./contents.ts";
 import { EdgeSession, Refused } from "./edge-session.ts";
 import type { FileRow, FolderInput, FolderOutput } from "./folder-model.ts";
 import { SeededChance } from "./seeded-chance.ts";
@@ -43,7 +43,7 @@ const lostAnswersShare = 0.05;
 export class Workload {
   readonly #options: WorkloadOptions;
   readonly #recorder = new HistoryRecorder<FolderInput, FolderOutput>();
-  readonly #contents = new Map<string, ContentFacts>();
+  readonly #contents = new Map<string, ContentInfo>();
   readonly #abort = new AbortController();
   readonly #sessions: EdgeSession[] = [];
   readonly #folders: WorkFolder[] = [];
@@ -106,7 +106,7 @@ export class Workload {
     return this.#recorder.history();
   }
 
-  factsOf(sha256: string): ContentFacts | undefined {
+  factsOf(sha256: string): ContentInfo | undefined {
     return this.#contents.get(sha256);
   }
 

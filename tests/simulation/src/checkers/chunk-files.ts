@@ -3,8 +3,8 @@ import { crc32 } from "node:zlib";
 import { toHex } from "@holdfast/base";
 import type { SimMachine } from "@holdfast/runtime/sim";
 
-/** A copy that should exist. */
-export interface ExpectedCopy {
+/** A replica that should exist. */
+export interface ExpectedReplica {
   readonly chunkId: number;
   readonly generation: number;
   readonly lengthBytes: number;
@@ -25,15 +25,15 @@ const footerBytes = 128;
 export class ChunkFiles {
   readonly #known = new WeakMap<Inode, { readonly changeCount: number; readonly sha256: string | undefined }>();
 
-  /** Whether the copy would survive a power cut completely. */
-  isDurable(machine: SimMachine, copy: ExpectedCopy): boolean {
-    const inode = machine.disk.data.durableFile(pathOf(copy));
-    return inode !== undefined && this.#contentOf(inode, copy.lengthBytes) === copy.sha256;
+  /** Whether the replica would survive a power cut completely. */
+  isDurable(machine: SimMachine, replica: ExpectedReplica): boolean {
+    const inode = machine.disk.data.durableFile(pathOf(replica));
+    return inode !== undefined && this.#contentOf(inode, replica.lengthBytes) === replica.sha256;
   }
 
-  /** Whether a file with this copy's name exists, regardless of its content. */
-  isThere(machine: SimMachine, copy: Pick<ExpectedCopy, "chunkId" | "generation">): boolean {
-    return machine.disk.data.stat(pathOf(copy)) !== undefined;
+  /** Whether a file with this replica's name exists, regardless of its content. */
+  isThere(machine: SimMachine, replica: Pick<ExpectedReplica, "chunkId" | "generation">): boolean {
+    return machine.disk.data.stat(pathOf(replica)) !== undefined;
   }
 
   #contentOf(inode: Inode, lengthBytes: number): string | undefined {
@@ -45,8 +45,8 @@ export class ChunkFiles {
   }
 }
 
-/** Path of a copy's file. */
-export function pathOf({ chunkId, generation }: Pick<ExpectedCopy, "chunkId" | "generation">): string {
+/** Path of a replica's file. */
+export function pathOf({ chunkId, generation }: Pick<ExpectedReplica, "chunkId" | "generation">): string {
   const byte = (value: number): string => (value % 256).toString(16).padStart(2, "0");
   const folder = `${byte(Math.floor(chunkId / 65_536))}/${byte(Math.floor(chunkId / 256))}`;
   return `${chunksFolder}${folder}/${chunkId.toString(16).padStart(16, "0")}.${generation}`;

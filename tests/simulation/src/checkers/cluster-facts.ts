@@ -1,20 +1,20 @@
 import { toHex } from "@holdfast/base";
 import type { DomainEvent } from "@holdfast/master";
 import { machineOfNode } from "../world/process-configs.ts";
-import type { ExpectedCopy } from "./chunk-files.ts";
+import type { ExpectedReplica } from "./chunk-files.ts";
 
 /** State of a chunk according to the committed events. */
-export interface ChunkFacts extends ExpectedCopy {
-  /** Nodes with a confirmed copy. */
+export interface ChunkInfo extends ExpectedReplica {
+  /** Nodes with a confirmed replica. */
   readonly confirmed: Set<number>;
-  /** Nodes that were ordered to delete their copy, with the term of the order. */
+  /** Nodes that were ordered to delete their replica, with the term of the order. */
   readonly trims: Map<number, number>;
   /** What uses the chunk: "entry/version" or an upload's id. */
   readonly holders: Set<string>;
 }
 
 /** State of a node according to the committed events. */
-export interface NodeFacts {
+export interface NodeInfo {
   readonly nodeId: number;
   /** Name of its machine. */
   readonly machine: string;
@@ -25,30 +25,30 @@ export interface NodeFacts {
  * Derives the cluster's state from the committed events, independently of the product's code, to check the product
  * against it.
  */
-export class ClusterFacts {
-  readonly chunks = new Map<number, ChunkFacts>();
-  readonly nodes = new Map<number, NodeFacts>();
+export class ClusterInfo {
+  readonly chunks = new Map<number, ChunkInfo>();
+  readonly nodes = new Map<number, NodeInfo>();
   /** Highest chunk id that was granted. */
   grantedMax = 0;
   /** Terms of all trim orders, by "node/chunk". */
   readonly ordered = new Map<string, Set<number>>();
-  /** Copies that repair or balancing has placed and that are not confirmed yet, as "node/chunk". */
+  /** Replicas that repair or balancing has placed and that are not confirmed yet, as "node/chunk". */
   readonly #beingCopied = new Set<string>();
   readonly #versions = new Map<string, readonly number[]>();
   readonly #uploads = new Map<string, number[]>();
 
   /** All chunks that are in use. */
-  *held(): Generator<ChunkFacts> {
+  *held(): Generator<ChunkInfo> {
     for (const chunk of this.chunks.values()) if (chunk.holders.size > 0) yield chunk;
   }
 
-  /** Whether copies are being created by repair or balancing. */
+  /** Whether replicas are being created by repair or balancing. */
   get isRepairing(): boolean {
     return this.#beingCopied.size > 0;
   }
 
   /** The node that joined last from a machine. */
-  nodeOn(machine: string): NodeFacts | undefined {
+  nodeOn(machine: string): NodeInfo | undefined {
     return [...this.nodes.values()].findLast((node) => node.machine === machine);
   }
 
@@ -175,7 +175,7 @@ export class ClusterFacts {
   }
 }
 
-/** Key of `ClusterFacts.ordered`. */
+/** Key of `ClusterInfo.ordered`. */
 export function orderKey(nodeId: number, chunkId: number): string {
   return `${nodeId}/${chunkId}`;
 }

@@ -1,44 +1,44 @@
 import type { AppliedBatch, DomainEvent } from "@holdfast/master";
 import type { SimMachine, SimWorld } from "@holdfast/runtime/sim";
-import type { CopyHarm } from "../faults/fault-injector.ts";
+import type { ReplicaHarm } from "../faults/fault-injector.ts";
 import { copies } from "../world/process-configs.ts";
 import { ChunkFiles, chunkIdOf, pathOf } from "./chunk-files.ts";
-import { type ChunkFacts, ClusterFacts, orderKey } from "./cluster-facts.ts";
+import { type ChunkInfo, ClusterInfo, orderKey } from "./cluster-facts.ts";
 
 type EventOf<K extends DomainEvent["kind"]> = Extract<DomainEvent, { readonly kind: K }>;
 
-export interface CopyCheckerOptions {
+export interface ReplicaCheckerOptions {
   readonly world: SimWorld;
   /** Machines with chunkservers. */
   readonly machines: readonly SimMachine[];
   readonly report: (violation: string) => void;
-  /** Called when a fault has damaged a copy. */
+  /** Called when a fault has damaged a replica. */
   readonly onDamaged?: (machine: string, chunkId: number) => void;
 }
 
 /**
- * Checks the disks at every step: acknowledged data must be durable on enough disks, confirmed copies must exist and be
- * valid, and copies may only be removed by a committed order that left enough others. It takes into account what faults
+ * Checks the disks at every step: acknowledged data must be durable on enough disks, confirmed replicas must exist and be
+ * valid, and replicas may only be removed by a committed order that left enough others. It takes into account what faults
  * have damaged.
  */
-export class CopyChecker implements CopyHarm {
-  readonly facts = new ClusterFacts();
+export class ReplicaChecker implements ReplicaHarm {
+  readonly facts = new ClusterInfo();
   readonly files = new ChunkFiles();
-  readonly #options: CopyCheckerOptions;
+  readonly #options: ReplicaCheckerOptions;
   readonly #machines: ReadonlyMap<string, SimMachine>;
-  /** Copies that were damaged by faults, as "machine/chunk". */
+  /** Replicas that were damaged by faults, as "machine/chunk". */
   readonly #damaged = new Set<string>();
   /** Ids of nodes whose disk was replaced. */
   readonly #wiped = new Set<number>();
   readonly #wipedMachines = new Set<string>();
   /**
-   * Virtual ms at which a copy was last created (by "machine/chunk") and last ordered to be deleted (by `orderKey`).
+   * Virtual ms at which a replica was last created (by "machine/chunk") and last ordered to be deleted (by `orderKey`).
    */
   readonly #cameAtMs = new Map<string, number>();
   readonly #orderedAtMs = new Map<string, number>();
   #lastIndex = 0;
 
-  constructor(options: CopyCheckerOptions) {
+  constructor(options: ReplicaCheckerOptions) {
     this.#options = options;
     this.#machines = new Map(options.machines.map((machine) => [machine.name, machine]));
     for (const machine of options.machines) this.#watchDisk(machine);
@@ -86,7 +86,7 @@ export class CopyChecker implements CopyHarm {
   noteRemoved(machineName: string): void {
     const node = this.facts.nodeOn(machineName);
     if (node !== undefined) this.#wiped.add(node.nodeId);
-    for (const copy of this.#damaged) if (copy.startsWith(`${machineName}/`)) this.#damaged.delete(copy);
+    for (const replica of this.#damaged) if (replica.startsWith(`${machineName}/`)) this.#damaged.delete(replica);
   }
 
   /**
@@ -110,8 +110,8 @@ export class CopyChecker implements CopyHarm {
     return wrong;
   }
 
-  /** Machines with a valid and durable copy of a chunk. */
-  #wholeCopies(chunk: ChunkFacts): readonly string[] {
+  /** Machines with a valid and durable replica of a chunk. */
+  #wholeCopies(chunk: ChunkInfo): readonly string[] {
     return [...this.#machines.values()]
       .filter((machine) => this.files.isDurable(machine, chunk))
       .map((machine) => machine.name);
@@ -129,7 +129,7 @@ export class CopyChecker implements CopyHarm {
         for (const chunkId of event.chunkIds) this.#checkConfirmed(chunkId, event.nodeId);
         return;
       case "replicaLost":
-        // The damage was found, so the copy only counts again when it is valid.
+        // The damage was found, so the replica only counts again when it is valid.
         for (const chunkId of event.chunkIds)
           this.#damaged.delete(`${this.facts.nodes.get(event.nodeId)?.machine ?? ""}/${chunkId}`);
         return;
@@ -148,8 +148,8 @@ export class CopyChecker implements CopyHarm {
     const { chunkId } = event;
     if (this.facts.chunks.has(chunkId)) this.#report(`chunk id ${chunkId} was used a second time`);
     const sha256 = Buffer.from(event.sha256).toString("hex");
-    const copy = { chunkId, generation: event.generation, lengthBytes: event.lengthBytes, sha256 };
-    const durable = event.confirmedNodeIds.filter((nodeId) => this.#isDurableOn(nodeId, copy));
+    const replica = { chunkId, generation: event.generation, lengthBytes: event.lengthBytes, sha256 };
+    const durable = event.confirmedNodeIds.filter((nodeId) => this.#isDurableOn(nodeId, replica));
     if (durable.length < copies.durableMin) {
       this.#report(
         `chunk ${chunkId} was committed with ${durable.length} durable copies (said to be on nodes ${event.confirmedNodeIds.join(", ") || "none"})`,
@@ -194,15 +194,15 @@ export class CopyChecker implements CopyHarm {
     if (machine === undefined) return;
     const chunk = this.facts.chunks.get(event.chunkId);
     if (chunk === undefined || !this.files.isThere(machine, chunk)) return;
-    // Delayed data can arrive after the trim. The leader learns of the copy and orders another trim.
+    // Delayed data can arrive after the trim. The leader learns of the replica and orders another trim.
     const cameAtMs = this.#cameAtMs.get(`${machine.name}/${event.chunkId}`) ?? 0;
     if (cameAtMs < (this.#orderedAtMs.get(orderKey(event.nodeId, event.chunkId)) ?? Infinity))
       this.#report(`node ${event.nodeId} said that chunk ${event.chunkId} is trimmed, and its file is there`);
   }
 
-  /** The simulation never forces a removal, so all of the node's chunks must have enough other copies. */
+  /** The simulation never forces a removal, so all of the node's chunks must have enough other replicas. */
   #checkRemoved({ nodeId }: EventOf<"nodeRemoved">): void {
-    // From now on its copies do not count, even if they are still on its disk.
+    // From now on its replicas do not count, even if they are still on its disk.
     this.#wiped.add(nodeId);
     for (const chunk of this.facts.held()) {
       if (!chunk.confirmed.has(nodeId)) continue;
@@ -212,11 +212,11 @@ export class CopyChecker implements CopyHarm {
     }
   }
 
-  /** Copies that were damaged by faults count as durable, because the product cannot know of the damage yet. */
-  #isDurableOn(nodeId: number, copy: Omit<ChunkFacts, "confirmed" | "trims" | "holders">): boolean {
+  /** Replicas that were damaged by faults count as durable, because the product cannot know of the damage yet. */
+  #isDurableOn(nodeId: number, replica: Omit<ChunkInfo, "confirmed" | "trims" | "holders">): boolean {
     const machine = this.#machineOf(nodeId);
     if (machine === undefined) return this.#wiped.has(nodeId);
-    return this.#damaged.has(`${machine.name}/${copy.chunkId}`) || this.files.isDurable(machine, copy);
+    return this.#damaged.has(`${machine.name}/${replica.chunkId}`) || this.files.isDurable(machine, replica);
   }
 
   /** Undefined if the node's disk was replaced. */
@@ -225,7 +225,7 @@ export class CopyChecker implements CopyHarm {
     return this.#machines.get(this.facts.nodes.get(nodeId)?.machine ?? "");
   }
 
-  /** Whether a copy of the chunk is damaged and not replaced yet. */
+  /** Whether a replica of the chunk is damaged and not replaced yet. */
   #isHarmed(chunkId: number): boolean {
     const chunk = this.facts.chunks.get(chunkId);
     return [...this.#machines.values()].some((machine) => {

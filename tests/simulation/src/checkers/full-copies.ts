@@ -1,19 +1,19 @@
 import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/master";
 import type { SimWorld } from "@holdfast/runtime/sim";
 import { type Awaited, awaitStatus } from "../run/cluster-watcher.ts";
-import type { CopyChecker } from "./copy-checker.ts";
+import type { ReplicaChecker } from "./copy-checker.ts";
 
-export interface FullCopiesOptions extends Omit<Awaited, "until"> {
-  readonly checker: CopyChecker;
-  /** A machine that is gone for good. */
+export interface FullReplicasOptions extends Omit<Awaited, "until"> {
+  readonly checker: ReplicaChecker;
+  /** A machine that is gone permanently. */
   readonly without?: string;
 }
 
 /**
- * Waits until the leader reports no chunk with too few copies and every chunk is valid on enough disks. The disks are
+ * Waits until the leader reports no chunk with too few replicas and every chunk is valid on enough disks. The disks are
  * checked independently of the leader's report. Returns what is missing after the time limit; undefined if nothing is.
  */
-export async function awaitFullCopies(world: SimWorld, options: FullCopiesOptions): Promise<string | undefined> {
+export async function awaitFullReplicas(world: SimWorld, options: FullReplicasOptions): Promise<string | undefined> {
   const { checker, without } = options;
   const until = (status: GetClusterStatusResponse): boolean =>
     shortageOf(status) === undefined && checker.flaws(without).length === 0;

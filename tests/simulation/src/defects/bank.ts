@@ -64,7 +64,7 @@ export const defectBank: readonly PlantedDefect[] = [
       inDomain(
         "cluster/chunks/evolve.ts",
         "{ ...row, placedNodeIds }",
-        "{ ...row, placedNodeIds, confirmedNodeIds: withNode(row.confirmedNodeIds, copy.nodeId) }",
+        "{ ...row, placedNodeIds, confirmedNodeIds: withNode(row.confirmedNodeIds, replica.nodeId) }",
       ),
     ],
   },
@@ -74,10 +74,14 @@ export const defectBank: readonly PlantedDefect[] = [
     patches: [
       inDomain(
         "cluster/chunks/decide-replicas.ts",
-        "!row.confirmedNodeIds.includes(nodeId) && tables.get(trimTable, [nodeId, copy.chunkId]) === undefined",
+        "!row.confirmedNodeIds.includes(nodeId) && tables.get(trimTable, [nodeId, replica.chunkId]) === undefined",
         "!row.confirmedNodeIds.includes(nodeId)",
       ),
-      inDomain("cluster/chunks/evolve.ts", "tables.get(trimTable, [copy.nodeId, copy.chunkId]) !== undefined", "false"),
+      inDomain(
+        "cluster/chunks/evolve.ts",
+        "tables.get(trimTable, [replica.nodeId, replica.chunkId]) !== undefined",
+        "false",
+      ),
     ],
   },
   {
@@ -95,7 +99,7 @@ export const defectBank: readonly PlantedDefect[] = [
     name: "lostCopyCounts",
     what: "a copy that its node or a reader called damaged goes on counting",
     patches: [
-      inDomain("cluster/chunks/evolve.ts", "withoutNode(row.confirmedNodeIds, copy.nodeId)", "row.confirmedNodeIds"),
+      inDomain("cluster/chunks/evolve.ts", "withoutNode(row.confirmedNodeIds, replica.nodeId)", "row.confirmedNodeIds"),
     ],
   },
   {
@@ -150,10 +154,10 @@ export const defectBank: readonly PlantedDefect[] = [
     name: "staleRead",
     what: "masters answer reads without asking whether they still lead",
     patches: [
-      inFolder("packages/master/src/application")("read-gate.ts", "wish.atLeastIndex > 0", "true"),
+      inFolder("packages/master/src/application")("read-gate.ts", "request.atLeastIndex > 0", "true"),
       inFolder("packages/master/src/application")(
         "read-gate.ts",
-        "this.raft.status().appliedIndex >= wish.atLeastIndex",
+        "this.raft.status().appliedIndex >= request.atLeastIndex",
         "true",
       ),
     ],

@@ -5,11 +5,11 @@ import { activeTables } from "../checkers/stored-rows.ts";
 import type { Running, SimulatedHost } from "../world/simulated-host.ts";
 import { describeFault, type Fault, type FaultKind, type PlannedFault } from "./fault-plan.ts";
 
-/** Faults that damage data. Each returns false if it would destroy the last copy of something. */
-export interface CopyHarm {
-  /** Flips a bit in a copy whose chunk has another valid one. */
+/** Faults that damage data. Each returns false if it would destroy the last replica of something. */
+export interface ReplicaHarm {
+  /** Flips a bit in a replica whose chunk has another valid one. */
   rot(machine: string, position: number): boolean;
-  /** Whether everything on this machine has valid copies elsewhere. */
+  /** Whether everything on this machine has valid replicas elsewhere. */
   mayWipe(machine: string): boolean;
   noteWiped(machine: string): void;
   /** The node on this machine was removed; the next one there is a different node. */
@@ -28,7 +28,7 @@ export interface FaultInjectorOptions {
   readonly world: SimWorld;
   readonly network: SimNetwork;
   readonly hosts: readonly SimulatedHost<Running>[];
-  readonly harm: CopyHarm;
+  readonly harm: ReplicaHarm;
   readonly steering: Steering;
   /** Called at the start and the end of each fault. */
   readonly onFault?: (what: string, phase: "begins" | "ends", fault: Fault) => void;

@@ -26,13 +26,13 @@ export type Fault =
   | { readonly kind: "failSync"; readonly machine: string }
   /** Fills the disk except for `leftBytes`. */
   | { readonly kind: "fillDisk"; readonly machine: string; readonly leftBytes: number }
-  /** Flips a bit in a chunk file if there is another valid copy. */
+  /** Flips a bit in a chunk file if there is another valid replica. */
   | { readonly kind: "rot"; readonly machine: string; readonly position: number }
   /** The wall clock jumps. */
   | { readonly kind: "clockJump"; readonly machine: string; readonly byMs: number }
   /** Adds a node. */
   | { readonly kind: "addNode"; readonly machine: string }
-  /** Replaces a node's disk by an empty one if no other copy is missing. */
+  /** Replaces a node's disk by an empty one if no other replica is missing. */
   | { readonly kind: "replaceDisk"; readonly machine: string }
   /** An administrator drains a node and activates it again at the end. */
   | { readonly kind: "drain"; readonly machine: string }

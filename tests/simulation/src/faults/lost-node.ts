@@ -1,6 +1,6 @@
 import type { SimWorld } from "@holdfast/runtime/sim";
-import type { CopyChecker } from "../checkers/copy-checker.ts";
-import { awaitFullCopies } from "../checkers/full-copies.ts";
+import type { ReplicaChecker } from "../checkers/copy-checker.ts";
+import { awaitFullReplicas } from "../checkers/full-copies.ts";
 import { type Awaited, awaitStatus } from "../run/cluster-watcher.ts";
 import { copiesVanishedWindowMs } from "../world/process-configs.ts";
 import type { SimulatedCluster } from "../world/simulated-cluster.ts";
@@ -11,13 +11,13 @@ const livenessDead = 3;
 const leaderAwayMs = 1_500;
 
 export interface LostNodeOptions extends Omit<Awaited, "until"> {
-  readonly checker: CopyChecker;
+  readonly checker: ReplicaChecker;
   readonly report: (violation: string) => void;
 }
 
 /**
- * Kills a node for good, and sometimes the leader during the repair. All chunks must get their full number of copies on
- * the other nodes. `bringBack` restarts the node, whose copies are then superfluous and must be deleted.
+ * Kills a node permanently, and sometimes the leader during the repair. All chunks must get their full number of replicas on
+ * the other nodes. `bringBack` restarts the node, whose replicas are then superfluous and must be deleted.
  */
 export async function loseNode(
   world: SimWorld,
@@ -44,7 +44,7 @@ export async function loseNode(
   });
   if (!isDead.isReached) report(`${host.name} was killed and nobody noticed`);
   if (random.chance(0.5)) killLeader(world, cluster, random.between(0, 3_000));
-  const shortage = await awaitFullCopies(world, { ...options, without: host.name });
+  const shortage = await awaitFullReplicas(world, { ...options, without: host.name });
   if (shortage !== undefined) report(`without ${host.name} not every chunk got its full number of copies: ${shortage}`);
   return {
     bringBack: async () => {

@@ -1,5 +1,5 @@
 import type { DomainEvent } from "@holdfast/master";
-import type { CopyChange } from "./recording.ts";
+import type { ReplicaChange } from "./recording.ts";
 
 /** Describes a committed event by its name and its short fields. */
 export function describeEvent(event: DomainEvent): string {
@@ -20,10 +20,10 @@ function wordOf(value: unknown): string {
   return isPlain ? value.slice(0, 12).join(" ") : `${value.length}`;
 }
 
-/** Returns the changes of copies in an event. `nodeId` 0 = about the chunk itself. */
+/** Returns the changes of replicas in an event. `nodeId` 0 = about the chunk itself. */
 export function copyChangesOf(
   event: DomainEvent,
-): readonly { readonly chunkId: number; readonly nodeId: number; readonly change: CopyChange }[] {
+): readonly { readonly chunkId: number; readonly nodeId: number; readonly change: ReplicaChange }[] {
   switch (event.kind) {
     case "chunkPlaced": {
       const { chunkId } = event;

@@ -5,8 +5,8 @@ export interface MachineState {
   readonly term: number;
 }
 
-/** A change of a copy, or the start of a node. */
-export type CopyChange = "placed" | "confirmed" | "lost" | "trimOrdered" | "trimmed" | "damaged" | "joined";
+/** A change of a replica, or the start of a node. */
+export type ReplicaChange = "placed" | "confirmed" | "lost" | "trimOrdered" | "trimmed" | "damaged" | "joined";
 
 /** A recorded run for the viewer. Times are ms of virtual time. */
 export interface Recording {
@@ -32,7 +32,7 @@ export interface Recording {
     readonly atMs: number;
     readonly chunkId: number;
     readonly machine: string;
-    readonly change: CopyChange;
+    readonly change: ReplicaChange;
   }[];
   readonly steps: readonly {
     readonly who: string;

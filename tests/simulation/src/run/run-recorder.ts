@@ -6,7 +6,7 @@ import type { SimulatedCluster } from "../world/simulated-cluster.ts";
 import { copyChangesOf, describeEvent } from "./event-words.ts";
 import type { MachineState, Recording } from "./recording.ts";
 
-export interface RecordedParts {
+export interface RecordedDeps {
   readonly world: SimWorld;
   readonly cluster: SimulatedCluster;
   readonly meter: WorkloadMeter;
@@ -19,11 +19,11 @@ export class RunRecorder {
   readonly #states: Recording["states"][number][] = [];
   readonly #copies: Recording["copies"][number][] = [];
   readonly #lastState = new Map<string, string>();
-  #parts: RecordedParts | undefined;
+  #parts: RecordedDeps | undefined;
   #lastIndex = 0;
 
   /** Starts the recording. */
-  attach(parts: RecordedParts): void {
+  attach(parts: RecordedDeps): void {
     this.#parts = parts;
     parts.cluster.onApplied((batch, master) => this.#onApplied(batch, master));
   }
@@ -107,7 +107,7 @@ export class RunRecorder {
     this.#events.push({ atMs: this.#nowMs(), kind, machine, text });
   }
 
-  #must(): RecordedParts {
+  #must(): RecordedDeps {
     if (this.#parts === undefined) throw new Error("the recorder is attached before it is asked");
     return this.#parts;
   }

@@ -1,14 +1,14 @@
 import { createSimWorld, type SimWorld } from "@holdfast/runtime/sim";
 import type { Caller } from "@holdfast/gateway";
-import { CopyChecker } from "../checkers/copy-checker.ts";
-import { awaitFullCopies } from "../checkers/full-copies.ts";
+import { ReplicaChecker } from "../checkers/copy-checker.ts";
+import { awaitFullReplicas } from "../checkers/full-copies.ts";
 import { RaftChecker } from "../checkers/raft-checker.ts";
 import { awaitEqualRows } from "../checkers/stored-rows.ts";
 import { FaultInjector } from "../faults/fault-injector.ts";
 import { type PlannedFault, planFaults } from "../faults/fault-plan.ts";
 import { loseNode } from "../faults/lost-node.ts";
 import { Administrator } from "../workload/administrator.ts";
-import { type Gateways, PatientCaller, type PatientCallerParts } from "../workload/patient-caller.ts";
+import { type Gateways, PatientCaller, type PatientCallerDeps } from "../workload/patient-caller.ts";
 import { SessionProbe, signInAtLast } from "../workload/session-probe.ts";
 import { SharedNames } from "../workload/shared-names.ts";
 import { SimulatedClient } from "../workload/simulated-client.ts";
@@ -54,7 +54,7 @@ class SeedRun {
   readonly #shape: WorldShape;
   readonly #cluster: SimulatedCluster;
   readonly #raftChecker = new RaftChecker();
-  readonly #copyChecker: CopyChecker;
+  readonly #replicaChecker: ReplicaChecker;
   readonly #shared: SharedNames;
   readonly #meter: WorkloadMeter;
   readonly #violations: string[] = [];
@@ -70,15 +70,15 @@ class SeedRun {
     const cluster = new SimulatedCluster(world, this.#shape);
     this.#cluster = cluster;
     const machines = cluster.nodes.map((node) => node.machine);
-    this.#copyChecker = new CopyChecker({
+    this.#replicaChecker = new ReplicaChecker({
       world,
       machines,
       report: (violation) => this.report(violation),
       onDamaged: (machine, chunkId) => options.recorder?.damaged(machine, chunkId),
     });
-    cluster.onApplied((batch) => this.#copyChecker.onApplied(batch));
+    cluster.onApplied((batch) => this.#replicaChecker.onApplied(batch));
     this.#shared = new SharedNames(world);
-    this.#meter = new WorkloadMeter(world, () => this.#copyChecker.facts.isRepairing);
+    this.#meter = new WorkloadMeter(world, () => this.#replicaChecker.facts.isRepairing);
     options.recorder?.attach({ world, cluster, meter: this.#meter });
     this.#watch();
   }
@@ -100,7 +100,7 @@ class SeedRun {
       return;
     }
     await started;
-    const nodeIdOn = (machine: string): number | undefined => this.#copyChecker.facts.nodeOn(machine)?.nodeId;
+    const nodeIdOn = (machine: string): number | undefined => this.#replicaChecker.facts.nodeOn(machine)?.nodeId;
     const administrator = new Administrator({ ...setup, caller, nodeIdOn });
     const clients = this.#startClients(caller);
     const probe = new SessionProbe(world, this.#callerParts("probe"));
@@ -140,14 +140,14 @@ class SeedRun {
     };
   }
 
-  /** Checks after all faults that the cluster works, all data is readable, all copies exist, and the masters agree. */
+  /** Checks after all faults that the cluster works, all data is readable, all replicas exist, and the masters agree. */
   async #verify(clients: readonly SimulatedClient[], caller: Caller, probe: SessionProbe): Promise<void> {
     const world = this.#world;
-    const calm = { caller, gateways: this.#gateways, limitMs: calmLimitMs, checker: this.#copyChecker };
+    const calm = { caller, gateways: this.#gateways, limitMs: calmLimitMs, checker: this.#replicaChecker };
     const served = Promise.all(clients.map((client) => client.writeAndRead()));
     await this.#settle("writing and reading after everything was healed", served, serviceLimitMs);
     await this.#settle("reading everything back", Promise.all(clients.map((client) => client.verifyAll())));
-    const shortage = await awaitFullCopies(world, calm);
+    const shortage = await awaitFullReplicas(world, calm);
     if (shortage !== undefined) this.report(`not every chunk got its full number of copies back: ${shortage}`);
     if (this.#shape.losesNode) {
       const report = (violation: string): void => this.report(violation);
@@ -188,7 +188,7 @@ class SeedRun {
       world: this.#world,
       network: this.#cluster.network,
       hosts: this.#cluster.hosts(),
-      harm: this.#copyChecker,
+      harm: this.#replicaChecker,
       steering: administrator,
       onFault: (what, phase, fault) => {
         log?.(`${this.#world.nowMs().toFixed(1)} ${phase === "begins" ? "fault" : "undo"} ${what}`);
@@ -207,7 +207,7 @@ class SeedRun {
       running === undefined || process === undefined ? [] : [{ gateway: running, process }],
     );
 
-  #callerParts(name: string): PatientCallerParts {
+  #callerParts(name: string): PatientCallerDeps {
     return {
       process: this.#world.machine("clients").startProcess(),
       random: this.#world.random.fork(name),

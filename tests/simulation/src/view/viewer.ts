@@ -1,6 +1,6 @@
 /// <reference lib="dom" />
 /// <reference lib="dom.iterable" />
-import type { CopyChange, MachineState, Recording } from "../run/recording.ts";
+import type { ReplicaChange, MachineState, Recording } from "../run/recording.ts";
 
 // Runs in the page. `view-page.ts` removes the types and inserts the code into a script element.
 
@@ -99,12 +99,12 @@ function drawTimeline(): void {
   });
 }
 
-/** State of all copies: by chunk, then by node. */
+/** State of all replicas: by chunk, then by node. */
 function copiesAt(ms: number): {
-  readonly chunks: Map<number, Map<string, CopyChange>>;
+  readonly chunks: Map<number, Map<string, ReplicaChange>>;
   readonly nodes: Map<string, string>;
 } {
-  const chunks = new Map<number, Map<string, CopyChange>>();
+  const chunks = new Map<number, Map<string, ReplicaChange>>();
   const nodes = new Map<string, string>();
   for (const { atMs, chunkId, machine, change } of recording.copies) {
     if (atMs > ms) break;
@@ -114,7 +114,7 @@ function copiesAt(ms: number): {
       continue;
     }
     const name = nodes.get(machine) ?? machine;
-    const copies = chunks.get(chunkId) ?? new Map<string, CopyChange>();
+    const copies = chunks.get(chunkId) ?? new Map<string, ReplicaChange>();
     chunks.set(chunkId, copies);
     if (change === "lost" || change === "trimmed") copies.delete(name);
     else if (!(change === "placed" && copies.has(name))) copies.set(name, change);

@@ -2,13 +2,13 @@ import { create } from "@bufbuild/protobuf";
 import type { Caller } from "@holdfast/gateway";
 import { FleetCommandSchema, type FleetCommand } from "@holdfast/proto/fleet/v1/fleet";
 import type { Steering } from "../faults/fault-injector.ts";
-import { type Outcome, PatientCaller, type PatientCallerParts } from "./patient-caller.ts";
+import { type Outcome, PatientCaller, type PatientCallerDeps } from "./patient-caller.ts";
 
 /** Interval and maximum number of checks whether a node is empty. */
 const emptyCheckMs = 400;
 const emptyChecksMax = 12;
 
-export interface AdministratorParts extends PatientCallerParts {
+export interface AdministratorDeps extends PatientCallerDeps {
   readonly caller: Caller;
   /** Id of the node that currently runs on a machine. */
   readonly nodeIdOn: (machine: string) => number | undefined;
@@ -16,7 +16,7 @@ export interface AdministratorParts extends PatientCallerParts {
 
 /** Drains, removes and activates nodes. Refusals are ignored, because they are legitimate. */
 export class Administrator implements Steering {
-  readonly #parts: AdministratorParts;
+  readonly #parts: AdministratorDeps;
   readonly #patient: PatientCaller;
   readonly #orders: Promise<void>[] = [];
   /** Removed nodes. A repeated command for the same node also succeeds, so it must be recognised. */
@@ -24,7 +24,7 @@ export class Administrator implements Steering {
   /** Machines whose node is being removed. */
   readonly #removing = new Set<string>();
 
-  constructor(parts: AdministratorParts) {
+  constructor(parts: AdministratorDeps) {
     this.#parts = parts;
     this.#patient = new PatientCaller(parts);
   }

@@ -11,7 +11,7 @@ export interface GatewayAccess {
 /** Returns the gateways that can be called now. */
 export type Gateways = () => readonly GatewayAccess[];
 
-export interface PatientCallerParts {
+export interface PatientCallerDeps {
   /** Its timers are used for timeouts. */
   readonly process: SimProcess;
   readonly random: SeededRandom;
@@ -31,10 +31,10 @@ const retryDelayMs = 100;
 
 /** Repeats a request with the same request id at all gateways until it is answered. */
 export class PatientCaller {
-  readonly #parts: PatientCallerParts;
+  readonly #parts: PatientCallerDeps;
   #attemptCount = 0;
 
-  constructor(parts: PatientCallerParts) {
+  constructor(parts: PatientCallerDeps) {
     this.#parts = parts;
   }
 

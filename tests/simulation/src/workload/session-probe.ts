@@ -2,7 +2,7 @@ import { isHoldfastError } from "@holdfast/base";
 import type { StartedSession } from "@holdfast/gateway";
 import type { SimWorld } from "@holdfast/runtime/sim";
 import { sessionStaleMsMax, simulatedUser } from "../world/process-configs.ts";
-import { PatientCaller, type PatientCallerParts } from "./patient-caller.ts";
+import { PatientCaller, type PatientCallerDeps } from "./patient-caller.ts";
 
 async function signIn(patient: PatientCaller): Promise<StartedSession | undefined> {
   const origin = { ip: "10.0.0.99", client: "simulation" };
@@ -12,7 +12,7 @@ async function signIn(patient: PatientCaller): Promise<StartedSession | undefine
 }
 
 /** Signs in; retries until the account exists. */
-export async function signInAtLast(patient: PatientCaller, { process }: PatientCallerParts): Promise<StartedSession> {
+export async function signInAtLast(patient: PatientCaller, { process }: PatientCallerDeps): Promise<StartedSession> {
   for (;;) {
     const session = await signIn(patient);
     if (session !== undefined) return session;
@@ -26,12 +26,12 @@ export async function signInAtLast(patient: PatientCaller, { process }: PatientC
  */
 export class SessionProbe {
   readonly #world: SimWorld;
-  readonly #parts: PatientCallerParts;
+  readonly #parts: PatientCallerDeps;
   readonly #patient: PatientCaller;
   readonly #ended: { readonly token: string; readonly atMs: number }[] = [];
   #isWanted = true;
 
-  constructor(world: SimWorld, parts: PatientCallerParts) {
+  constructor(world: SimWorld, parts: PatientCallerDeps) {
     this.#world = world;
     this.#parts = parts;
     this.#patient = new PatientCaller(parts);

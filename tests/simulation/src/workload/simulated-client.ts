@@ -4,11 +4,11 @@ import type { Caller, Gateway, RequestScope } from "@holdfast/gateway";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { type Content, ModelDrive } from "./model-drive.ts";
-import { type Outcome, PatientCaller, type PatientCallerParts } from "./patient-caller.ts";
+import { type Outcome, PatientCaller, type PatientCallerDeps } from "./patient-caller.ts";
 import type { SharedNames } from "./shared-names.ts";
 import type { WorkloadMeter } from "./workload-meter.ts";
 
-export interface SimulatedClientParts extends PatientCallerParts {
+export interface SimulatedClientDeps extends PatientCallerDeps {
   readonly label: string;
   readonly caller: Caller;
   readonly chunkSizeBytes: number;
@@ -31,12 +31,12 @@ const sharedNames = ["s-0", "s-1"] as const;
 export class SimulatedClient {
   readonly model = new ModelDrive();
   stepCount = 0;
-  readonly #parts: SimulatedClientParts;
+  readonly #parts: SimulatedClientDeps;
   readonly #patient: PatientCaller;
   #isWanted = true;
   #nextName = 0;
 
-  constructor(parts: SimulatedClientParts) {
+  constructor(parts: SimulatedClientDeps) {
     this.#parts = parts;
     this.#patient = new PatientCaller(parts);
   }

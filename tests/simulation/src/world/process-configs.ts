@@ -12,7 +12,7 @@ import type { WorldShape } from "./world-shape.ts";
 
 const clusterId = "5".repeat(32);
 
-/** Number of copies per chunk, and how many must be durable before a write is acknowledged. */
+/** Number of replicas per chunk, and how many must be durable before a write is acknowledged. */
 export const copies = { wanted: 3, durableMin: 2 } as const;
 
 /** The account of all simulated clients. */

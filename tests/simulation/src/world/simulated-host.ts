@@ -103,7 +103,7 @@ export class SimulatedHost<R extends Running> {
     this.machine.powerCut();
   }
 
-  /** Stops the machine for good. */
+  /** Stops the machine permanently. */
   remove(): void {
     this.#isRemoved = true;
     this.kill();

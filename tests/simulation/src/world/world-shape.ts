@@ -23,7 +23,7 @@ export interface WorldShape {
   readonly diskMsPerMiB: number;
   /** Maximum relative error of the clocks' speed. */
   readonly clockDriftMax: number;
-  /** Whether a node dies for good at the end. */
+  /** Whether a node dies permanently at the end. */
   readonly losesNode: boolean;
   /** Default: every node may join. */
   readonly joinSecret?: string;

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { HoldfastError } from "@holdfast/base";
-import { keepFile, spareCopies, writeFileDurably } from "@holdfast/runtime/node";
+import { saveFile, spareCopies, writeFileDurably } from "@holdfast/runtime/node";
 import acme from "acme-client";
 import {
   certificateFault,
@@ -40,7 +40,7 @@ export function createAcmeSource(options: AcmeOptions, { clock, logger }: Certif
     intervalMs: 3_600_000,
     async next(current) {
       if (current === undefined) {
-        const stored = pairOf(await keepFile(file, obtain));
+        const stored = pairOf(await saveFile(file, obtain));
         if (certificateFault(stored) === undefined) return stored;
       } else if (!isRenewalDue(current, clock.wallMs())) return current;
       const text = await obtain();
@@ -63,7 +63,7 @@ async function order({ url, hosts, directory, challenges }: AcmeOptions): Promis
   const createKey = async (): Promise<string> => String(await acme.crypto.createPrivateEcdsaKey());
   const accountFile = join(directory, "account.pem");
   await spareCopies.repair(accountFile);
-  const accountKey = await keepFile(accountFile, createKey);
+  const accountKey = await saveFile(accountFile, createKey);
   const key = await createKey();
   const pathOf = ({ token }: { readonly token: string }): string => `/.well-known/acme-challenge/${token}`;
   try {

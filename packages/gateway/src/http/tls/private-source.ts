@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { HoldfastError } from "@holdfast/base";
 import type { Clock } from "@holdfast/runtime";
 import { createSiteAuthority, isKeyOf, isSoundAuthorityCertificate, issueSiteCertificate } from "@holdfast/trust";
-import { keepFile, spareCopies } from "@holdfast/runtime/node";
+import { saveFile, spareCopies } from "@holdfast/runtime/node";
 import { isRenewalDue, type CertificateSource, type ServerCertificate } from "./served-certificate.ts";
 
 /**
@@ -17,7 +17,7 @@ export async function openPrivateSource(
   const file = join(directory, "site-authority.pem");
   const isSound = (text: string): boolean => isSoundAuthorityCertificate(text) && isKeyOf(text, text);
   await spareCopies.repair(file, (found, spare) => (isSound(found) ? found : spare));
-  const text = await keepFile(file, () => createSiteAuthority(hosts, clock.wallMs()));
+  const text = await saveFile(file, () => createSiteAuthority(hosts, clock.wallMs()));
   if (!isSound(text))
     throw new HoldfastError(
       "invalidArgument",

@@ -4,11 +4,11 @@ import type { Submitter } from "../../application/submission.ts";
 import { decideCancelMoves } from "../../domain/cluster/chunks/decide-moves.ts";
 import { readHousekeeping } from "../../domain/kernel/state.ts";
 import type { TableReader } from "../../domain/store/tables.ts";
-import type { CopyNode } from "../copies/copy-node.ts";
-import type { Look } from "../copies/look.ts";
-import type { SentCopy } from "../copies/memory.ts";
-import { listChunksOf } from "../copies/read-copies.ts";
-import type { PlannedCopy } from "../copies/copy-order.ts";
+import type { ReplicaNode } from "../replication/replica-node.ts";
+import type { ClusterView } from "../replication/cluster-view.ts";
+import type { SentCopy } from "../replication/memory.ts";
+import { listChunksOf } from "../replication/read-replicas.ts";
+import type { PlannedCopy } from "../replication/copy-command.ts";
 import type { FleetProgress } from "../fleet-progress.ts";
 import type { RepairPlan } from "../repair/plan.ts";
 import { planBalance, type ActiveMove, type BalanceLimits, type BalancePlan } from "./plan.ts";
@@ -30,7 +30,7 @@ export interface BalancerOptions {
   readonly fleetProgress: FleetProgress;
 }
 
-/** A copy that is ordered for balance. */
+/** A replica that is ordered for balance. */
 export type PlannedMove = PlannedCopy & { readonly leavesId: number };
 
 /** The leader's side of moves: what `planBalance` wants, chunk by chunk, and the moves that are under way. */
@@ -46,7 +46,7 @@ export class Balancer {
   }
 
   /** Orders that go out now: moves that nobody answered for, those that an earlier leader began, and new ones. */
-  async plan(look: Look, repairs: RepairPlan): Promise<readonly PlannedMove[]> {
+  async plan(look: ClusterView, repairs: RepairPlan): Promise<readonly PlannedMove[]> {
     const { clock, limits } = this.#options;
     this.#restReason = this.#reasonToRest(look, repairs);
     const nowMs = clock.monotonicMs();
@@ -65,7 +65,7 @@ export class Balancer {
   }
 
   /** Orders away the places of moves that came to nothing. */
-  async cancelLost({ nodes, moves, memory }: Look, givenUp: readonly SentCopy[]): Promise<void> {
+  async cancelLost({ nodes, moves, memory }: ClusterView, givenUp: readonly SentCopy[]): Promise<void> {
     const givenUpChunkIds = givenUp.filter(({ purpose }) => purpose === "balance").map(({ chunkId }) => chunkId);
     const usable = new Set(
       nodes.filter((node) => node.isActive && node.liveness !== "dead").map((node) => node.nodeId),
@@ -85,7 +85,7 @@ export class Balancer {
     });
   }
 
-  showProgress({ moves, memory }: Look): void {
+  showProgress({ moves, memory }: ClusterView): void {
     const restReason = this.#restReason;
     const { fleetProgress, clock } = this.#options;
     const bytesPerSecond = memory.bytesPerSecond(clock.monotonicMs(), ["balance"]);
@@ -104,15 +104,15 @@ export class Balancer {
     });
   }
 
-  #reasonToRest({ nodes, memory, nowMs }: Look, repairs: RepairPlan): string {
+  #reasonToRest({ nodes, memory, nowMs }: ClusterView, repairs: RepairPlan): string {
     if (readHousekeeping(this.#options.tables).isBalancePaused) return "An administrator paused balancing.";
     if (repairs.stoppedReason !== "") return repairs.stoppedReason;
     const isRepairing = repairs.copies.length > 0 || memory.active(nowMs).some(({ purpose }) => purpose !== "balance");
     return isRepairing ? "Balancing waits until repair and draining are done." : replacingReason(nodes);
   }
 
-  #again({ nodes, moves, memory }: Look, nowMs: number): readonly PlannedMove[] {
-    const sent = new Map(memory.active(nowMs).map((copy) => [`${copy.chunkId}/${copy.targetId}`, copy]));
+  #again({ nodes, moves, memory }: ClusterView, nowMs: number): readonly PlannedMove[] {
+    const sent = new Map(memory.active(nowMs).map((replica) => [`${replica.chunkId}/${replica.targetId}`, replica]));
     const live = liveNodes(nodes);
     return moves.flatMap(({ chunkId, row, move }) => {
       const targetId = move.targetNodeId;
@@ -128,9 +128,9 @@ export class Balancer {
     });
   }
 
-  /** A move lasts until its source gave its copy up. Which one that will be, a new leader guesses: the fullest. */
-  #activeMoves({ nodes, moves, memory }: Look, nowMs: number): readonly ActiveMove[] {
-    const leaves = new Map(memory.active(nowMs).map((copy) => [copy.chunkId, copy.leavesId]));
+  /** A move lasts until its source gave its replica up. Which one that will be, a new leader guesses: the fullest. */
+  #activeMoves({ nodes, moves, memory }: ClusterView, nowMs: number): readonly ActiveMove[] {
+    const leaves = new Map(memory.active(nowMs).map((replica) => [replica.chunkId, replica.leavesId]));
     const fill = new Map(nodes.map((node) => [node.nodeId, node.heldBytes / Math.max(1, node.capacityBytes)]));
     return moves.map(({ chunkId, row, move }) => {
       const { targetNodeId: targetId } = move;
@@ -144,7 +144,7 @@ export class Balancer {
     });
   }
 
-  async #choose({ nodes, moves, memory }: Look): Promise<readonly PlannedMove[]> {
+  async #choose({ nodes, moves, memory }: ClusterView): Promise<readonly PlannedMove[]> {
     const { store, tables, clock } = this.#options;
     const live = liveNodes(nodes);
     const busy = new Set([
@@ -160,19 +160,19 @@ export class Balancer {
       );
       for (const { chunkId, row } of free.slice(0, count)) {
         busy.add(chunkId);
-        // The node that gives its copy up has it read for the last time: the others are spared.
+        // The node that gives its replica up has it read for the last time: the others are spared.
         const sourceIds = row.confirmedNodeIds
           .filter((nodeId) => live.has(nodeId))
           .toSorted((left, right) => Number(right === sourceId) - Number(left === sourceId));
         chosen.push({ chunkId, targetId, sourceIds, isNewPlace: true, purpose: "balance", leavesId: sourceId });
       }
     }
-    return chosen.filter((copy) => copy.sourceIds.length > 0);
+    return chosen.filter((replica) => replica.sourceIds.length > 0);
   }
 }
 
 /** A newcomer gets what the node before it held, not a part of what everybody else holds. */
-function replacingReason(nodes: readonly CopyNode[]): string {
+function replacingReason(nodes: readonly ReplicaNode[]): string {
   const replaced = nodes.find(
     ({ successorId }) =>
       successorId !== undefined &&
@@ -181,6 +181,6 @@ function replacingReason(nodes: readonly CopyNode[]): string {
   return replaced === undefined ? "" : `Balancing waits until ${replaced.name} has been replaced.`;
 }
 
-function liveNodes(nodes: readonly CopyNode[]): ReadonlySet<number> {
+function liveNodes(nodes: readonly ReplicaNode[]): ReadonlySet<number> {
   return new Set(nodes.filter((node) => node.liveness === "live").map((node) => node.nodeId));
 }

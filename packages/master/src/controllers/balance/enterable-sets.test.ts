@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { CountedSet } from "../../domain/cluster/chunks/counted-set.ts";
 import { placementPartners } from "../../domain/cluster/chunks/placement/plan.ts";
-import { copyNode, dead } from "../testing/copy-node.ts";
+import { replicaNode, dead } from "../testing/replica-node.ts";
 import { EnterableSets } from "./enterable-sets.ts";
 
 test("finds the copy sets that a node may join, and no set with a removed or dead node", () => {
@@ -17,7 +17,7 @@ test("finds the copy sets that a node may join, and no set with a removed or dea
       replications,
       fc.array(fc.array(fc.nat(29), { minLength: 3, maxLength: 3 })),
       (all, replication, some) => {
-        const nodes = all.map(({ zone, isDead }, index) => copyNode(index + 1, { zone, ...(isDead ? dead : {}) }));
+        const nodes = all.map(({ zone, isDead }, index) => replicaNode(index + 1, { zone, ...(isDead ? dead : {}) }));
         const sets = some.map((ids): CountedSet => {
           const nodeIds = [...new Set(ids.map((id) => 1 + (id % nodes.length)))].toSorted(
             (left, right) => left - right,

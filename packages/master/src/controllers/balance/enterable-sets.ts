@@ -2,10 +2,10 @@ import type { CountedSet } from "../../domain/cluster/chunks/counted-set.ts";
 import { NodeSums } from "../../domain/cluster/chunks/node-sums.ts";
 import { PartnerOrder } from "../../domain/cluster/chunks/placement/partner-order.ts";
 import { scatterWidthNodesMax } from "../../domain/cluster/chunks/placement/plan.ts";
-import type { CopyNode } from "../copies/copy-node.ts";
+import type { ReplicaNode } from "../replication/replica-node.ts";
 
 export interface EnterableView {
-  readonly nodes: readonly CopyNode[];
+  readonly nodes: readonly ReplicaNode[];
   readonly sets: readonly CountedSet[];
   readonly replication: number;
   readonly order?: PartnerOrder | undefined;
@@ -20,8 +20,8 @@ export interface EnterableSet {
 /**
  * Finds the copy sets in which a node may replace another one. The new node must be a partner (`PartnerOrder`) of the
  * first node that remains in the set, as when chunks are placed. This keeps the number of different copy sets small, so
- * a few dozen sets must be examined for each node, not all. Only sets are considered that have all their copies, on
- * nodes where copies stay (`CopyNode.stays`).
+ * a few dozen sets must be examined for each node, not all. Only sets are considered that have all their replicas, on
+ * nodes where replicas stay (`ReplicaNode.stays`).
  */
 export class EnterableSets {
   /** The partners of each node that can be the first to remain in a set. */

@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { CountedSet } from "../../domain/cluster/chunks/counted-set.ts";
-import type { CopyNode } from "../copies/copy-node.ts";
-import { copyNode, dead, leaving } from "../testing/copy-node.ts";
+import type { ReplicaNode } from "../replication/replica-node.ts";
+import { replicaNode, dead, leaving } from "../testing/replica-node.ts";
 import { planBalance, type BalanceView } from "./plan.ts";
 
 const limits = {
@@ -15,8 +15,8 @@ const limits = {
 };
 const chunkBytes = 10;
 
-function node(nodeId: number, fields: Partial<CopyNode> = {}): CopyNode {
-  return copyNode(nodeId, { capacityBytes: 100_000, freeBytes: 90_000, ...fields });
+function node(nodeId: number, fields: Partial<ReplicaNode> = {}): ReplicaNode {
+  return replicaNode(nodeId, { capacityBytes: 100_000, freeBytes: 90_000, ...fields });
 }
 
 function set(nodeIds: readonly number[], heldCount: number): CountedSet {
@@ -29,7 +29,7 @@ function view(fields: Partial<BalanceView>): BalanceView {
 
 /** Chunks as lists of nodes, moved as planned until the plan wants nothing more; gives the number of rounds. */
 function run(
-  nodes: readonly CopyNode[],
+  nodes: readonly ReplicaNode[],
   chunks: number[][],
   onMove: (before: readonly number[], after: readonly number[]) => void,
 ): number {
@@ -73,7 +73,7 @@ describe("planBalance", () => {
     const nodes = [node(1), node(2), node(3), node(4, { capacityBytes: 300_000 }), node(5, { capacityBytes: 300_000 })];
     const chunks = Array.from({ length: 90 }, () => [1, 2, 3]);
     run(nodes, chunks, () => undefined);
-    // 270 copies over nine parts.
+    // 270 replicas over nine parts.
     for (const nodeId of [1, 2, 3]) expect(levelOf(chunks, nodeId)).toBeLessThanOrEqual(33);
     for (const nodeId of [4, 5]) expect(levelOf(chunks, nodeId)).toBeGreaterThanOrEqual(81);
   });
@@ -91,7 +91,7 @@ describe("planBalance", () => {
     expect(planBalance(view({ nodes, sets, active: there })).plannedMoves).toBeLessThan(100);
   });
 
-  test("only chunks with all copies on nodes that stay move, and only to nodes that can take them", () => {
+  test("only chunks with all replicas on nodes that stay move, and only to nodes that can take them", () => {
     const sets = [set([1, 2, 3], 100), set([1, 2], 50)];
     for (const flaw of [
       dead,
@@ -141,7 +141,7 @@ describe("planBalance", () => {
     expect(partners.size).toBeLessThan(45);
   });
 
-  test("whatever the cluster: it ends, comes nearer with every move, and keeps copies, zones and racks apart", () => {
+  test("whatever the cluster: it ends, comes nearer with every move, and keeps replicas, zones and racks apart", () => {
     const someNode = fc.record({
       zone: fc.constantFrom("a", "b", "c"),
       rack: fc.constantFrom("x", "y"),
@@ -158,7 +158,7 @@ describe("planBalance", () => {
             const state = kind === "leaving" ? leaving : kind === "suspect" ? { liveness: "suspect" as const } : {};
             return node(index + 1, { zone, rack, capacityBytes, freeBytes: capacityBytes, ...state });
           });
-          const domain = (ids: readonly number[], of: (one: CopyNode) => string): number =>
+          const domain = (ids: readonly number[], of: (one: ReplicaNode) => string): number =>
             new Set(ids.map((id) => nodes[id - 1]).map((one) => (one === undefined ? "" : of(one)))).size;
           const chunks = some.map((ids) => ids.toSorted((left, right) => left - right));
           const rounds = run(nodes, chunks, (before, after) => {

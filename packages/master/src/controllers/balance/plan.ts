@@ -2,10 +2,10 @@ import type { PartnerOrder } from "../../domain/cluster/chunks/placement/partner
 import { placementObstacle } from "../../domain/cluster/chunks/placement/plan.ts";
 import { NodeSums } from "../../domain/cluster/chunks/node-sums.ts";
 import type { CountedSet } from "../../domain/cluster/chunks/counted-set.ts";
-import type { CopyNode } from "../copies/copy-node.ts";
+import type { ReplicaNode } from "../replication/replica-node.ts";
 import { EnterableSets } from "./enterable-sets.ts";
 
-/** When copies are moved for balance, and how fast. */
+/** When replicas are moved for balance, and how fast. */
 export interface BalanceLimits {
   /** A node is out of balance beyond this share of its capacity ... */
   readonly toleranceOfCapacity: number;
@@ -19,20 +19,20 @@ export interface BalanceLimits {
   readonly bytesPerSecondMax: number;
 }
 
-/** A move that was begun: its target has no confirmed copy yet, or its source still has one. */
+/** A move that was begun: its target has no confirmed replica yet, or its source still has one. */
 export interface ActiveMove {
   readonly chunkId: number;
   readonly lengthBytes: number;
-  /** Gives its copy up. */
+  /** Gives its replica up. */
   readonly sourceId: number;
   readonly targetId: number;
-  /** The target's copy is confirmed; the source's was not ordered away yet. */
+  /** The target's replica is confirmed; the source's was not ordered away yet. */
   readonly isThere: boolean;
 }
 
 /** One look at how full the nodes are. */
 export interface BalanceView {
-  readonly nodes: readonly CopyNode[];
+  readonly nodes: readonly ReplicaNode[];
   readonly sets: readonly CountedSet[];
   readonly active: readonly ActiveMove[];
   readonly replication: number;
@@ -63,7 +63,7 @@ export interface BalancePlan {
 }
 
 interface Level {
-  readonly node: CopyNode;
+  readonly node: ReplicaNode;
   /** Bytes there once the moves under way are over. */
   bytes: number;
   readonly fairBytes: number;
@@ -73,9 +73,9 @@ interface Level {
 }
 
 /**
- * Moves copies from nodes that hold more than their fair share (by capacity) to those that hold less, until all are within
- * the tolerance. A function of where the copies are: a leader that takes over plans the same. Each move brings the cluster
- * nearer to its fair shares, so it comes to an end; none gives up a zone, a rack or a disk; only chunks with all their copies on
+ * Moves replicas from nodes that hold more than their fair share (by capacity) to those that hold less, until all are within
+ * the tolerance. A function of where the replicas are: a leader that takes over plans the same. Each move brings the cluster
+ * nearer to its fair shares, so it comes to an end; none gives up a zone, a rack or a disk; only chunks with all their replicas on
  * nodes that stay are moved.
  */
 export function planBalance(view: BalanceView): BalancePlan {
@@ -139,7 +139,7 @@ class Planning {
   readonly #view: BalanceView;
   readonly #levels: readonly Level[];
   readonly #byId: ReadonlyMap<number, Level>;
-  readonly #nodes: ReadonlyMap<number, CopyNode>;
+  readonly #nodes: ReadonlyMap<number, ReplicaNode>;
   readonly #enterable: EnterableSets;
   /** A node is so full that it gives to any that holds less than its share. */
   readonly #isSourceOut: boolean;
@@ -222,13 +222,13 @@ class Planning {
     return best;
   }
 
-  #keepsDomains(set: CountedSet, source: CopyNode, target: CopyNode): boolean {
+  #keepsDomains(set: CountedSet, source: ReplicaNode, target: ReplicaNode): boolean {
     const before = set.nodeIds.map((nodeId) => this.#nodes.get(nodeId)).filter((node) => node !== undefined);
     const after = [...before.filter((node) => node !== source), target];
-    const zones = (nodes: readonly CopyNode[]): number => new Set(nodes.map((node) => node.zone)).size;
-    const racks = (nodes: readonly CopyNode[]): number =>
+    const zones = (nodes: readonly ReplicaNode[]): number => new Set(nodes.map((node) => node.zone)).size;
+    const racks = (nodes: readonly ReplicaNode[]): number =>
       new Set(nodes.map((node) => `${node.zone}\0${node.rack}`)).size;
-    const disks = (nodes: readonly CopyNode[]): number => new Set(nodes.map((node) => node.diskGroup)).size;
+    const disks = (nodes: readonly ReplicaNode[]): number => new Set(nodes.map((node) => node.diskGroup)).size;
     const gain = zones(after) - zones(before) || racks(after) - racks(before) || disks(after) - disks(before);
     return gain >= 0;
   }

@@ -1,9 +1,9 @@
 import { placementObstacle } from "../../domain/cluster/chunks/placement/plan.ts";
-import type { CopyNode } from "../copies/copy-node.ts";
+import type { ReplicaNode } from "../replication/replica-node.ts";
 import type { BalancePlan, BalanceView, SetMove } from "./plan.ts";
 
 /**
- * Moves copies that share a machine to machines that have none, however full the nodes are compared with each other: files
+ * Moves replicas that share a machine to machines that have none, however full the nodes are compared with each other: files
  * from the time of one machine would otherwise be lost with it. Each move gains a rack, so balancing never undoes it.
  * Undefined if there is nothing to spread.
  */
@@ -47,6 +47,6 @@ export function planSpread(
   return plan.plannedMoves === 0 ? undefined : plan;
 }
 
-function isSameRack(one: CopyNode, other: CopyNode): boolean {
+function isSameRack(one: ReplicaNode, other: ReplicaNode): boolean {
   return one.zone === other.zone && one.rack === other.rack;
 }

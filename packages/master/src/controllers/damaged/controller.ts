@@ -16,8 +16,8 @@ export interface DamagedControllerOptions {
 }
 
 /**
- * Usually a damaged copy is replaced on its node. If the chunk got its copies on other nodes meanwhile (because it was
- * moved or the node was drained), nobody replaces it. This controller then removes the damaged copy's place, so that
+ * Usually a damaged replica is replaced on its node. If the chunk got its replicas on other nodes meanwhile (because it was
+ * moved or the node was drained), nobody replaces it. This controller then removes the damaged replica's place, so that
  * the chunk does not count as damaged for ever.
  */
 export function createDamagedController({ intervalMs, store, submitter }: DamagedControllerOptions): Controller {

@@ -1,10 +1,10 @@
 import { ok } from "@holdfast/base";
 import type { Submitter } from "../../application/submission.ts";
-import { countHeldCopies } from "../../domain/cluster/chunks/node-copy-sets.ts";
+import { countHeldReplicas } from "../../domain/cluster/chunks/node-copy-sets.ts";
 import { nodeIntent, nodeTable } from "../../domain/cluster/nodes/tables.ts";
 import type { TableReader } from "../../domain/store/tables.ts";
-import type { CopyNode } from "../copies/copy-node.ts";
-import type { Look } from "../copies/look.ts";
+import type { ReplicaNode } from "../replication/replica-node.ts";
+import type { ClusterView } from "../replication/cluster-view.ts";
 import type { FleetProgress } from "../fleet-progress.ts";
 import { planDrains } from "./plan.ts";
 
@@ -14,7 +14,7 @@ export interface DrainerOptions {
   readonly fleetProgress: FleetProgress;
 }
 
-/** The end of a drain, and its progress for people; the copies themselves are planned with repair's. */
+/** The end of a drain, and its progress for people; the replicas themselves are planned with repair's. */
 export class Drainer {
   readonly #options: DrainerOptions;
 
@@ -23,10 +23,10 @@ export class Drainer {
   }
 
   /** Commits NodeDrained for nodes that hold nothing any more that is needed, and that nobody writes to at present. */
-  async finish(nodes: readonly CopyNode[]): Promise<void> {
+  async finish(nodes: readonly ReplicaNode[]): Promise<void> {
     const { tables, submitter } = this.#options;
     const isDone = (reader: TableReader, nodeId: number): boolean =>
-      reader.get(nodeTable, [nodeId])?.intent === nodeIntent.draining && countHeldCopies(reader, nodeId) === 0;
+      reader.get(nodeTable, [nodeId])?.intent === nodeIntent.draining && countHeldReplicas(reader, nodeId) === 0;
     const done = nodes.filter((node) => node.isLeaving && node.activeWriteCount === 0 && isDone(tables, node.nodeId));
     if (done.length === 0) return;
     await submitter.submit({
@@ -41,7 +41,7 @@ export class Drainer {
   }
 
   /** `stoppedReason`: why nothing is copied at all, or empty. */
-  showProgress({ nodes, sets, cluster, memory, nowMs }: Look, stoppedReason: string): void {
+  showProgress({ nodes, sets, cluster, memory, nowMs }: ClusterView, stoppedReason: string): void {
     const nodeIds = nodes.filter((node) => node.isLeaving).map((node) => node.nodeId);
     const { replication, chunkSizeBytes } = cluster;
     const bytesPerSecond = memory.bytesPerSecond(nowMs, ["drain"]);

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { copyNode as node, dead, leaving } from "../testing/copy-node.ts";
+import { replicaNode as node, dead, leaving } from "../testing/replica-node.ts";
 import { planDrains, type DrainView } from "./plan.ts";
 
 const set = (nodeIds: readonly number[], heldCount: number): DrainView["sets"][number] => {
@@ -12,7 +12,7 @@ function view(fields: Partial<DrainView>): DrainView {
 
 const drained = { nodeId: 5, copiesLeft: 0, bytesLeft: 0, blockedReasons: [] };
 
-test("counts the remaining copies; nothing is blocked while a node can take them", () => {
+test("counts the remaining replicas; nothing is blocked while a node can take them", () => {
   const nodes = [node(1), node(2), node(3), node(5, leaving)];
   expect(planDrains(view({ nodes, sets: [set([1, 2, 3], 4)] }), [5])).toEqual([drained]);
   const sets = [set([1, 2, 5], 4), set([1, 3, 5], 2), set([5], 0)];
@@ -36,7 +36,7 @@ test("the reasons name how many chunks wait, and for what", () => {
   ]);
 });
 
-test("replaced copies stay until the other nodes are live; a stopped repair is named first", () => {
+test("replaced replicas stay until the other nodes are live; a stopped repair is named first", () => {
   const sets = [set([1, 2, 3, 5], 2)];
   const unsure = [node(1), node(2), node(3, { liveness: "suspect" }), node(5, leaving)];
   expect(planDrains(view({ nodes: unsure, sets }), [5])[0]?.blockedReasons).toEqual([

@@ -1,12 +1,12 @@
 import { listWords } from "@holdfast/base";
 import { livenessWords, placementObstacle } from "../../domain/cluster/chunks/placement/plan.ts";
 import type { CountedSet } from "../../domain/cluster/chunks/counted-set.ts";
-import { CopyScales, type CopyNode } from "../copies/copy-node.ts";
+import { ReplicaCounter, type ReplicaNode } from "../replication/replica-node.ts";
 import { DrainZones } from "./zones.ts";
 
-/** One look at the nodes that give their copies away. */
+/** One look at the nodes that give their replicas away. */
 export interface DrainView {
-  readonly nodes: readonly CopyNode[];
+  readonly nodes: readonly ReplicaNode[];
   readonly sets: readonly CountedSet[];
   readonly replication: number;
   readonly chunkSizeBytes: number;
@@ -14,10 +14,10 @@ export interface DrainView {
   readonly stoppedReason: string;
 }
 
-/** How far a node is with giving its copies away. */
+/** How far a node is with giving its replicas away. */
 export interface DrainProgress {
   readonly nodeId: number;
-  /** Copies of needed chunks that are still there. */
+  /** Replicas of needed chunks that are still there. */
   readonly copiesLeft: number;
   readonly bytesLeft: number;
   /** In words; empty while everything can go on. */
@@ -29,7 +29,7 @@ const namedNodesMax = 5;
 /** Reasons told of one node. */
 const reasonsMax = 8;
 
-/** Progress of each of these nodes, and why some copies can't leave at present. Cost: the number of copy sets. */
+/** Progress of each of these nodes, and why some replicas can't leave at present. Cost: the number of copy sets. */
 export function planDrains(view: DrainView, nodeIds: readonly number[]): readonly DrainProgress[] {
   const explaining = new Explaining(view);
   const setsOf = new Map<number, CountedSet[]>(nodeIds.map((nodeId) => [nodeId, []]));
@@ -54,16 +54,16 @@ export function planDrains(view: DrainView, nodeIds: readonly number[]): readonl
 
 class Explaining {
   readonly #view: DrainView;
-  readonly #nodes: ReadonlyMap<number, CopyNode>;
-  readonly #scales: CopyScales;
+  readonly #nodes: ReadonlyMap<number, ReplicaNode>;
+  readonly #scales: ReplicaCounter;
   readonly #drainZones: DrainZones;
-  /** Nodes that take copies now. */
-  readonly #usable: readonly CopyNode[];
+  /** Nodes that take replicas now. */
+  readonly #usable: readonly ReplicaNode[];
 
   constructor(view: DrainView) {
     this.#view = view;
     this.#nodes = new Map(view.nodes.map((node) => [node.nodeId, node]));
-    this.#scales = new CopyScales(view.nodes, view.replication);
+    this.#scales = new ReplicaCounter(view.nodes, view.replication);
     this.#drainZones = new DrainZones(view.nodes);
     this.#usable = view.nodes.filter((node) => placementObstacle(node, view.chunkSizeBytes) === undefined);
   }
@@ -80,8 +80,8 @@ class Explaining {
     return this.#reasonNoTarget(holders, towards);
   }
 
-  /** Enough copies are elsewhere, but not all of them are proof enough to remove one. */
-  #reasonNotTrimmed(holders: readonly CopyNode[], leavingId: number): string {
+  /** Enough replicas are elsewhere, but not all of them are proof enough to remove one. */
+  #reasonNotTrimmed(holders: readonly ReplicaNode[], leavingId: number): string {
     const others = holders.filter((node) => node.nodeId !== leavingId);
     const solid = others.filter((node) => node.isActive && node.liveness === "live");
     if (solid.length >= this.#view.replication) return "";
@@ -89,14 +89,14 @@ class Explaining {
     return `wait for other copies to be sure: ${listed(unsure.map(doubtOf))}`;
   }
 
-  #reasonNoTarget(holders: readonly CopyNode[], towards: number): string {
+  #reasonNoTarget(holders: readonly ReplicaNode[], towards: number): string {
     const { nodes, chunkSizeBytes } = this.#view;
     const staying = holders.filter((node) => node.stays).map((node) => node.nodeId);
     const isZoneAllowed = this.#drainZones.allowed(
       staying,
       holders.map((node) => node.nodeId),
     );
-    const isCandidate = (node: CopyNode): boolean => !holders.includes(node) && isZoneAllowed?.(node.zone) !== false;
+    const isCandidate = (node: ReplicaNode): boolean => !holders.includes(node) && isZoneAllowed?.(node.zone) !== false;
     if (this.#usable.some(isCandidate)) return "";
     const candidates = nodes
       .filter(isCandidate)
@@ -109,7 +109,7 @@ class Explaining {
   }
 }
 
-function doubtOf(node: CopyNode): string {
+function doubtOf(node: ReplicaNode): string {
   if (node.liveness !== "live") return `${node.name} ${livenessWords(node)}`;
   return node.stays ? `${node.name} is in maintenance` : `${node.name} gives its copies away, too`;
 }

@@ -1,19 +1,19 @@
-import type { CopyNode } from "../copies/copy-node.ts";
+import type { ReplicaNode } from "../replication/replica-node.ts";
 
-/** Which zones copies that leave nodes by order may go to; one look at the nodes for many chunks. */
+/** Which zones replicas that leave nodes by order may go to; one look at the nodes for many chunks. */
 export class DrainZones {
   readonly #zones: ReadonlyMap<number, string>;
   /** Zones with a node that is to stay, full, slow or silent as it may be now. */
   readonly #lasting: ReadonlySet<string>;
 
-  constructor(nodes: readonly CopyNode[]) {
+  constructor(nodes: readonly ReplicaNode[]) {
     this.#zones = new Map(nodes.map((node) => [node.nodeId, node.zone]));
     this.#lasting = new Set(nodes.filter((node) => node.isActive && node.liveness !== "dead").map((node) => node.zone));
   }
 
   /**
-   * Which zones a copy may go to, or undefined for any: when some node that is to stay stands in a zone without a copy, the
-   * copy waits for such a node rather than to give up a zone. Nothing is at risk meanwhile: the leaving copy counts until
+   * Which zones a replica may go to, or undefined for any: when some node that is to stay stands in a zone without a replica, the
+   * replica waits for such a node rather than to give up a zone. Nothing is at risk meanwhile: the leaving replica counts until
    * it is replaced.
    */
   allowed(

@@ -1,6 +1,6 @@
 import { ok } from "@holdfast/base";
 import { expect, test } from "vitest";
-import { levelFault, newestFeatureLevel } from "../../domain/kernel/feature-level.ts";
+import { checkFeatureLevel, newestFeatureLevel } from "../../domain/kernel/feature-level.ts";
 import { machineChanged } from "../../domain/cluster/machines/state.ts";
 import { describeFeatureLevel } from "../../services/overview/feature-level.ts";
 import { TestMaster } from "../../testing/test-master.ts";
@@ -62,7 +62,7 @@ test.each([
   const index = stateMachine.appliedIndex();
   expect(await afterStep()).toMatchObject({ level: 0, waitingFor: [name], sentence: expect.stringContaining(name) });
   expect(stateMachine.appliedIndex()).toBe(index);
-  expect(levelFault(tables, newestFeatureLevel)?.error.kind).toBe("precondition");
+  expect(checkFeatureLevel(tables, newestFeatureLevel)?.error.kind).toBe("precondition");
 
   said.set(name, { featureLevel: newestFeatureLevel });
   expect(await afterStep()).toMatchObject({ level: newestFeatureLevel, waitingFor: [] });

@@ -1,7 +1,7 @@
 import { ok } from "@holdfast/base";
 import type { KeyValueStore } from "@holdfast/runtime";
 import type { Submitter } from "../../application/submission.ts";
-import { decideForgetCopies } from "../../domain/cluster/chunks/decide-forget.ts";
+import { decideForgetReplicas } from "../../domain/cluster/chunks/decide-forget.ts";
 import { copySetsOfNode } from "../../domain/cluster/chunks/node-copy-sets.ts";
 import { copySetChunkTable, trimTable } from "../../domain/cluster/chunks/tables.ts";
 import { listAllNodes, nodeIntent } from "../../domain/cluster/nodes/tables.ts";
@@ -9,7 +9,7 @@ import { readerOf, type TableReader } from "../../domain/store/tables.ts";
 import { tableRange } from "../../application/table-range.ts";
 import type { Controller } from "../controller.ts";
 
-const copiesPerBatchMax = 256;
+const replicasPerBatchMax = 256;
 
 export interface RemovedControllerOptions {
   readonly intervalMs: number;
@@ -18,7 +18,7 @@ export interface RemovedControllerOptions {
 }
 
 /**
- * Cleans up after removed nodes, which never report again: their trim orders count as carried out and their copies as
+ * Cleans up after removed nodes, which never report again: their trim orders count as carried out and their replicas as
  * lost. Otherwise chunks would wait for them, and the number of copy sets would grow.
  */
 export function createRemovedController({ intervalMs, store, submitter }: RemovedControllerOptions): Controller {
@@ -34,7 +34,7 @@ export function createRemovedController({ intervalMs, store, submitter }: Remove
           if (found.trimChunkIds.length === 0 && found.copyChunkIds.length === 0) break;
           await submitter.submit({
             actor: "controller:removed",
-            decide: (now) => ok({ events: decideForgetCopies(now, { nodeId, ...found }), outcome: {} }),
+            decide: (now) => ok({ events: decideForgetReplicas(now, { nodeId, ...found }), outcome: {} }),
           });
         }
       }
@@ -48,7 +48,7 @@ async function observe(
   nodeId: number,
 ): Promise<{ readonly trimChunkIds: readonly number[]; readonly copyChunkIds: readonly number[] }> {
   const trimChunkIds: number[] = [];
-  const limit = copiesPerBatchMax;
+  const limit = replicasPerBatchMax;
   for await (const [[, chunkId]] of tableRange(store, trimTable, { prefix: [nodeId], limit }))
     trimChunkIds.push(chunkId);
   const copyChunkIds: number[] = [];

@@ -1,20 +1,20 @@
-import type { ActiveCopy } from "../copies/copy-order.ts";
+import type { ActiveCopy } from "../replication/copy-command.ts";
 
-/** When and how fast copies are made and removed. */
+/** When and how fast replicas are made and removed. */
 export interface RepairLimits {
-  /** A chunk with two or more copies left is short for so long before it is copied: a restart causes no copying. */
+  /** A chunk with two or more replicas left is short for so long before it is copied: a restart causes no copying. */
   readonly delayMs: number;
-  /** A chunk has too many copies for so long before one is ordered away. */
+  /** A chunk has too many replicas for so long before one is ordered away. */
   readonly extraGraceMs: number;
-  /** Copies that one node fetches at once. */
+  /** Replicas that one node fetches at once. */
   readonly inPerTargetMax: number;
-  /** Copies that one node gives at once. */
+  /** Replicas that one node gives at once. */
   readonly outPerSourceMax: number;
-  /** Orders that are out for each of those, so that a node is never idle between two looks. */
+  /** Commands that are out for each of those, so that a node is never idle between two looks. */
   readonly ordersPerPullMax: number;
-  /** An order that was not answered is sent again. */
+  /** A command that was not answered is sent again. */
   readonly resendAfterMs: number;
-  /** A copy that was not confirmed goes to another node. */
+  /** A replica that was not confirmed goes to another node. */
   readonly giveUpAfterMs: number;
   /** This share of the nodes gone together is a fault of something else: nothing is copied. */
   readonly vanishedShareMax: number;
@@ -22,7 +22,7 @@ export interface RepairLimits {
   readonly vanishedWindowMs: number;
 }
 
-/** Number of copy orders in progress for each node, as target and as source. */
+/** Number of copy commands in progress for each node, as target and as source. */
 export class CopyLoads {
   readonly #limits: RepairLimits;
   readonly #taken = new Map<number, number>();
@@ -33,7 +33,7 @@ export class CopyLoads {
     for (const { sourceId, targetId } of active) this.note(sourceId, targetId);
   }
 
-  /** Orders that name the node as their first source. */
+  /** Commands that name the node as their first source. */
   givenBy(nodeId: number): number {
     return this.#given.get(nodeId) ?? 0;
   }
@@ -46,7 +46,7 @@ export class CopyLoads {
     return (this.#taken.get(nodeId) ?? 0) < this.#limits.inPerTargetMax * this.#limits.ordersPerPullMax;
   }
 
-  /** Counts a new order. */
+  /** Counts a new command. */
   note(sourceId: number, targetId: number): void {
     this.#given.set(sourceId, this.givenBy(sourceId) + 1);
     this.#taken.set(targetId, (this.#taken.get(targetId) ?? 0) + 1);

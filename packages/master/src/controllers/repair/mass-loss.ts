@@ -1,4 +1,4 @@
-import type { CopyNode } from "../copies/copy-node.ts";
+import type { ReplicaNode } from "../replication/replica-node.ts";
 import type { RepairLimits } from "./copy-loads.ts";
 
 /**
@@ -6,7 +6,7 @@ import type { RepairLimits } from "./copy-loads.ts";
  * within one window and are still away. That is a switch, a power line or a partition, not so many deaths: copying
  * everything would make it worse. Nodes that are away by an administrator's order do not count.
  */
-export function explainMassLoss(nodes: readonly CopyNode[], limits: RepairLimits): string {
+export function explainMassLoss(nodes: readonly ReplicaNode[], limits: RepairLimits): string {
   const downAtMs = nodes.map((node) => node.downAtMs).filter((atMs) => atMs !== undefined);
   downAtMs.sort((left, right) => left - right);
   let together = 0;

@@ -1,9 +1,9 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { presets } from "../presets.ts";
-import { copyNode as node, dead, failed, leaving } from "../testing/copy-node.ts";
-import type { CopyNode } from "../copies/copy-node.ts";
-import type { ActiveCopy } from "../copies/copy-order.ts";
+import { replicaNode as node, dead, failed, leaving } from "../testing/replica-node.ts";
+import type { ReplicaNode } from "../replication/replica-node.ts";
+import type { ActiveCopy } from "../replication/copy-command.ts";
 import { planRepair, type RepairView, type ShortChunk } from "./plan.ts";
 
 const limits = { ...presets.demo.repair, ordersPerPullMax: 1 };
@@ -35,25 +35,27 @@ function active(chunkId: number, targetId: number, fields: Partial<ActiveCopy> =
 }
 
 describe("planRepair", () => {
-  test("a copy that died is made anew where none is, from those that are left", () => {
+  test("a replica that died is made anew where none is, from those that are left", () => {
     const { copies } = planRepair(view({ chunks: [chunk(7, [1, 2, 5])] }));
     expect(copies).toHaveLength(1);
     expect(copies[0]).toMatchObject({ chunkId: 7, isNewPlace: true, sourceIds: [1, 2] });
     expect([3, 4]).toContain(copies[0]?.targetId);
   });
 
-  test("a short absence causes no copying, unless one copy is all that is left", () => {
+  test("a short absence causes no copying, unless one replica is all that is left", () => {
     const young = { shortForMs: 4999 };
     expect(planRepair(view({ chunks: [chunk(7, [1, 2, 5], young)] })).copies).toEqual([]);
-    expect(planRepair(view({ chunks: [chunk(7, [1, 5], young)] })).copies.map((copy) => copy.chunkId)).toEqual([7, 7]);
+    expect(planRepair(view({ chunks: [chunk(7, [1, 5], young)] })).copies.map((replica) => replica.chunkId)).toEqual([
+      7, 7,
+    ]);
   });
 
   test("most urgent first: what the limits leave over waits", () => {
     const chunks = Array.from({ length: 20 }, (_, index) => chunk(index + 1, [1, 2, 5]));
     const { copies } = planRepair(view({ chunks }));
-    expect(copies.map((copy) => copy.chunkId)).toEqual([1, 2, 3, 4]);
-    expect(copies.filter((copy) => copy.targetId === 3)).toHaveLength(limits.inPerTargetMax);
-    expect(copies.filter((copy) => copy.targetId === 4)).toHaveLength(limits.inPerTargetMax);
+    expect(copies.map((replica) => replica.chunkId)).toEqual([1, 2, 3, 4]);
+    expect(copies.filter((replica) => replica.targetId === 3)).toHaveLength(limits.inPerTargetMax);
+    expect(copies.filter((replica) => replica.targetId === 4)).toHaveLength(limits.inPerTargetMax);
   });
 
   test("a source gives no more than its limit, and the least burdened comes first", () => {
@@ -62,8 +64,8 @@ describe("planRepair", () => {
     const only = planRepair(view({ nodes, chunks })).copies;
     expect(only).toHaveLength(limits.outPerSourceMax);
     const two = planRepair(view({ nodes, chunks: chunks.map(({ chunkId }) => chunk(chunkId, [1, 2, 20])) })).copies;
-    expect(two.filter((copy) => copy.sourceIds[0] === 1)).toHaveLength(limits.outPerSourceMax);
-    expect(two.filter((copy) => copy.sourceIds[0] === 2)).toHaveLength(limits.outPerSourceMax);
+    expect(two.filter((replica) => replica.sourceIds[0] === 1)).toHaveLength(limits.outPerSourceMax);
+    expect(two.filter((replica) => replica.sourceIds[0] === 2)).toHaveLength(limits.outPerSourceMax);
   });
 
   test("orders that are out count, are not doubled, and are repeated when nobody answers", () => {
@@ -83,7 +85,7 @@ describe("planRepair", () => {
     expect(planRepair(view({ chunks, isAvoided })).copies).toMatchObject([{ targetId: 3, isNewPlace: true }]);
   });
 
-  test("who took a node's place gets its copies, at once; the others' stay where they are", () => {
+  test("who took a node's place gets its replicas, at once; the others' stay where they are", () => {
     const gone = node(5, { ...dead, successorId: 6 });
     const live = node(5, { ...leaving, successorId: 6 });
     const chunks = [7, 8, 9].map((chunkId) => chunk(chunkId, [1, 2, 5], { shortForMs: 0 }));
@@ -98,11 +100,11 @@ describe("planRepair", () => {
     }
   });
 
-  test("a newcomer that is silent for a moment is waited for, one that can't take copies is not; a last copy waits for nobody", () => {
+  test("a newcomer that is silent for a moment is waited for, one that can't take replicas is not; a last replica waits for nobody", () => {
     const gone = node(5, { ...dead, downAtMs: undefined, successorId: 6 });
-    const targetsWith = (newcomer: Partial<CopyNode>, holders: readonly number[]): (number | undefined)[] => {
+    const targetsWith = (newcomer: Partial<ReplicaNode>, holders: readonly number[]): (number | undefined)[] => {
       const nodes = [node(1), node(2), node(3), gone, node(6, newcomer)];
-      return planRepair(view({ nodes, chunks: [chunk(7, holders)] })).copies.map((copy) => copy.targetId);
+      return planRepair(view({ nodes, chunks: [chunk(7, holders)] })).copies.map((replica) => replica.targetId);
     };
     expect(targetsWith({ liveness: "suspect" }, [1, 2, 5])).toEqual([]);
     expect(targetsWith(dead, [1, 2, 5])).toEqual([3]);
@@ -131,7 +133,7 @@ describe("planRepair", () => {
 
   test("30 % of the nodes gone together stop everything and say so; one after another, or one alone, does not", () => {
     const chunks = [chunk(7, [1, 5, 6])];
-    const gone = (first: number, second: number): CopyNode[] => [
+    const gone = (first: number, second: number): ReplicaNode[] => [
       ...[node(1), node(2), node(3), node(4)],
       ...[node(5, { ...dead, downAtMs: first }), node(6, { ...dead, downAtMs: second })],
     ];
@@ -168,7 +170,7 @@ describe("planRepair", () => {
     expect(planRepair(view({ nodes: both, chunks: [chunk(7, [1, 2, 5])] })).copies).toHaveLength(2);
   });
 
-  test("more copies than before are made at once, one after another when nodes are few", () => {
+  test("more replicas than before are made at once, one after another when nodes are few", () => {
     const young = { shortForMs: 0 };
     const nodes = [node(1), node(2), node(3), node(4), node(6)];
     const more = planRepair(view({ nodes, chunks: [chunk(7, [1, 2, 3], young)], replication: 5 }));
@@ -180,7 +182,7 @@ describe("planRepair", () => {
     expect(few.copies.map(({ targetId }) => targetId)).toEqual([4]);
   });
 
-  test("a leaving copy waits for a node in its zone's stead; a lost one goes wherever it can", () => {
+  test("a leaving replica waits for a node in its zone's stead; a lost one goes wherever it can", () => {
     const zoned = [node(1, { zone: "a" }), node(2, { zone: "b" }), node(3, { zone: "b" })];
     const full = node(4, { zone: "c", freeBytes: 0 });
     const holders = [chunk(7, [1, 2, 5])];
@@ -205,7 +207,7 @@ describe("planRepair", () => {
     ]);
   });
 
-  test("whatever the situation: never two copies on a node, never more than wanted, never over a limit", () => {
+  test("whatever the situation: never two replicas on a node, never more than wanted, never over a limit", () => {
     const someNode = fc.record({
       liveness: fc.constantFrom("live" as const, "suspect" as const, "dead" as const),
       zone: fc.constantFrom("a", "b"),
@@ -230,16 +232,16 @@ describe("planRepair", () => {
         );
         const { copies } = planRepair(view({ nodes, chunks, active: out }));
         for (const { chunkId, confirmedNodeIds } of chunks) {
-          const targets = copies.filter((copy) => copy.chunkId === chunkId).map((copy) => copy.targetId);
-          const ordered = out.filter((copy) => copy.chunkId === chunkId).map((copy) => copy.targetId);
+          const targets = copies.filter((replica) => replica.chunkId === chunkId).map((replica) => replica.targetId);
+          const ordered = out.filter((replica) => replica.chunkId === chunkId).map((replica) => replica.targetId);
           const holders = [...confirmedNodeIds, ...ordered, ...targets];
           expect(new Set(holders).size).toBe(holders.length);
           const alive = confirmedNodeIds.filter((nodeId) => nodes[nodeId - 1]?.liveness !== "dead");
           if (targets.length > 0) expect(alive.length + ordered.length + targets.length).toBeLessThanOrEqual(3);
         }
         for (const { nodeId } of nodes) {
-          const taken = copies.filter((copy) => copy.targetId === nodeId).length;
-          const before = out.filter((copy) => copy.targetId === nodeId).length;
+          const taken = copies.filter((replica) => replica.targetId === nodeId).length;
+          const before = out.filter((replica) => replica.targetId === nodeId).length;
           if (taken > 0) expect(before + taken).toBeLessThanOrEqual(limits.inPerTargetMax);
         }
       }),

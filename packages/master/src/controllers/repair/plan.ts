@@ -1,16 +1,16 @@
 import { OneMorePlan } from "../../domain/cluster/chunks/placement/one-more.ts";
 import type { PartnerOrder } from "../../domain/cluster/chunks/placement/partner-order.ts";
-import { CopyScales, type CopyNode } from "../copies/copy-node.ts";
-import type { ActiveCopy, CopyPurpose, PlannedCopy } from "../copies/copy-order.ts";
+import { ReplicaCounter, type ReplicaNode } from "../replication/replica-node.ts";
+import type { ActiveCopy, CopyPurpose, PlannedCopy } from "../replication/copy-command.ts";
 import { DrainZones } from "../drain/zones.ts";
 import { CopyLoads, type RepairLimits } from "./copy-loads.ts";
 import { explainMassLoss } from "./mass-loss.ts";
 
-/** A chunk that somebody needs and that has too few copies, or too few on nodes that stay. */
+/** A chunk that somebody needs and that has too few replicas, or too few on nodes that stay. */
 export interface ShortChunk {
   readonly chunkId: number;
   readonly lengthBytes: number;
-  /** Where copies should be. */
+  /** Where replicas should be. */
   readonly placedNodeIds: readonly number[];
   readonly confirmedNodeIds: readonly number[];
   /** Placed, not confirmed, and not being ordered away: these may be asked without another event. */
@@ -20,11 +20,11 @@ export interface ShortChunk {
 
 /** One look at the work. */
 export interface RepairView {
-  readonly nodes: readonly CopyNode[];
+  readonly nodes: readonly ReplicaNode[];
   /** Most urgent first. */
   readonly chunks: readonly ShortChunk[];
   readonly active: readonly ActiveCopy[];
-  /** Copies that were given up not long ago. */
+  /** Replicas that were given up not long ago. */
   readonly isAvoided: (chunkId: number, nodeId: number) => boolean;
   readonly replication: number;
   readonly chunkSizeBytes: number;
@@ -37,12 +37,12 @@ export interface RepairView {
   readonly isMassLossAccepted: boolean;
 }
 
-/** One copy more of a chunk. */
-interface Wish {
+/** One replica more of a chunk. */
+interface ReplicaRequest {
   readonly purpose: CopyPurpose;
-  /** Targets of the copies that are on their way. */
+  /** Targets of the replicas that are on their way. */
   readonly takenIds: readonly number[];
-  /** At most one copy is left. */
+  /** At most one replica is left. */
   readonly isUrgent: boolean;
 }
 
@@ -66,21 +66,21 @@ export function planRepair(view: RepairView): RepairPlan {
 
 class Planning {
   readonly #view: RepairView;
-  readonly #nodes: ReadonlyMap<number, CopyNode>;
+  readonly #nodes: ReadonlyMap<number, ReplicaNode>;
   readonly #loads: CopyLoads;
   readonly #active: ReadonlyMap<number, readonly ActiveCopy[]>;
-  readonly #scales: CopyScales;
+  readonly #scales: ReplicaCounter;
   readonly #places: OneMorePlan;
   readonly #zones: DrainZones;
 
   constructor(view: RepairView) {
     this.#view = view;
     this.#nodes = new Map(view.nodes.map((node) => [node.nodeId, node]));
-    this.#scales = new CopyScales(view.nodes, view.replication);
+    this.#scales = new ReplicaCounter(view.nodes, view.replication);
     this.#places = new OneMorePlan(view);
     this.#zones = new DrainZones(view.nodes);
     this.#loads = new CopyLoads(view.active, view.limits);
-    this.#active = Map.groupBy(view.active, (copy) => copy.chunkId);
+    this.#active = Map.groupBy(view.active, (replica) => replica.chunkId);
   }
 
   planChunk(chunk: ShortChunk): readonly PlannedCopy[] {
@@ -91,33 +91,33 @@ class Planning {
     if (sourceIds.length === 0 || (isPaused && purpose !== "drain")) return [];
     const active = this.#active.get(chunk.chunkId) ?? [];
     const copies: PlannedCopy[] = active
-      .filter((copy) => copy.sentAgoMs >= limits.resendAfterMs)
+      .filter((replica) => replica.sentAgoMs >= limits.resendAfterMs)
       .map(({ chunkId, targetId }) => ({ chunkId, targetId, sourceIds, isNewPlace: false, purpose }));
     const isDue = counted <= 1 || purpose !== "repair" || chunk.shortForMs >= limits.delayMs || this.#isOrdered(chunk);
-    const takenIds = active.map((copy) => copy.targetId);
+    const takenIds = active.map((replica) => replica.targetId);
     for (let open = replication - towards - active.length; isDue && open > 0; open--) {
-      const copy = this.#planCopy(chunk, { purpose, takenIds, isUrgent: counted <= 1 });
-      if (copy === undefined) break;
-      takenIds.push(copy.targetId);
-      copies.push(copy);
+      const replica = this.#planCopy(chunk, { purpose, takenIds, isUrgent: counted <= 1 });
+      if (replica === undefined) break;
+      takenIds.push(replica.targetId);
+      copies.push(replica);
     }
     return copies;
   }
 
-  /** Enough copies count: some of them leave. Fewer places than wanted are known: more are wanted than before. */
+  /** Enough replicas count: some of them leave. Fewer places than wanted are known: more are wanted than before. */
   #purposeOf(chunk: ShortChunk, counted: number): CopyPurpose {
     if (counted >= this.#view.replication) return "drain";
     return chunk.placedNodeIds.length < this.#view.replication ? "replication" : "repair";
   }
 
-  /** A node with a copy was declared dead or replaced: nobody waits for it. */
+  /** A node with a replica was declared dead or replaced: nobody waits for it. */
   #isOrdered(chunk: ShortChunk): boolean {
     return chunk.confirmedNodeIds
       .map((nodeId) => this.#nodes.get(nodeId))
       .some((node) => node !== undefined && (node.isFailed || node.successorId !== undefined));
   }
 
-  #planCopy(chunk: ShortChunk, { purpose, takenIds, isUrgent }: Wish): PlannedCopy | undefined {
+  #planCopy(chunk: ShortChunk, { purpose, takenIds, isUrgent }: ReplicaRequest): PlannedCopy | undefined {
     const { chunkId } = chunk;
     const sourceIds = this.#sourcesOf(chunk);
     const [sourceId] = sourceIds;
@@ -134,19 +134,19 @@ class Planning {
   }
 
   /**
-   * Who took the place of a node with a copy comes before any draw, so that the others' shares stay as they are. It is waited
-   * for while it is busy or silent for a moment, unless one copy is all that is left.
+   * Who took the place of a node with a replica comes before any draw, so that the others' shares stay as they are. It is waited
+   * for while it is busy or silent for a moment, unless one replica is all that is left.
    */
-  #chooseTarget(chunk: ShortChunk, wish: Wish): number | undefined {
-    const successors = this.#successorsOf(chunk, wish.takenIds);
+  #chooseTarget(chunk: ShortChunk, request: ReplicaRequest): number | undefined {
+    const successors = this.#successorsOf(chunk, request.takenIds);
     const free = successors.find((node) => this.#isUsable(chunk, node.nodeId) && this.#loads.mayTake(node.nodeId));
     if (free !== undefined) return free.nodeId;
-    const isWaitedFor = (node: CopyNode): boolean =>
+    const isWaitedFor = (node: ReplicaNode): boolean =>
       this.#isUsable(chunk, node.nodeId) || (node.isActive && node.liveness !== "live" && node.liveness !== "dead");
-    return !wish.isUrgent && successors.some(isWaitedFor) ? undefined : this.#drawTarget(chunk, wish);
+    return !request.isUrgent && successors.some(isWaitedFor) ? undefined : this.#drawTarget(chunk, request);
   }
 
-  #successorsOf({ chunkId, placedNodeIds, confirmedNodeIds }: ShortChunk, takenIds: readonly number[]): CopyNode[] {
+  #successorsOf({ chunkId, placedNodeIds, confirmedNodeIds }: ShortChunk, takenIds: readonly number[]): ReplicaNode[] {
     const holderIds = new Set([...confirmedNodeIds, ...placedNodeIds]);
     return [...holderIds]
       .map((nodeId) => this.#nodes.get(nodeId)?.successorId)
@@ -156,7 +156,7 @@ class Planning {
       .filter((node) => node !== undefined);
   }
 
-  #drawTarget(chunk: ShortChunk, { purpose, takenIds }: Wish): number | undefined {
+  #drawTarget(chunk: ShortChunk, { purpose, takenIds }: ReplicaRequest): number | undefined {
     const { isAvoided } = this.#view;
     const { chunkId, placedNodeIds, confirmedNodeIds } = chunk;
     const staying = confirmedNodeIds.filter((nodeId) => this.#nodes.get(nodeId)?.stays === true);
@@ -170,13 +170,13 @@ class Planning {
     return this.#places.draw({ chunkId, holderNodeIds, isExcluded, isZoneAllowed });
   }
 
-  /** Live nodes with a copy, the least burdened first; one that was declared dead or is slow only after all others. */
+  /** Live nodes with a replica, the least burdened first; one that was declared dead or is slow only after all others. */
   #sourcesOf(chunk: ShortChunk): readonly number[] {
     const live = chunk.confirmedNodeIds
       .map((nodeId) => this.#nodes.get(nodeId))
       .filter((node) => node !== undefined)
       .filter((node) => node.liveness === "live");
-    const rank = (node: CopyNode): number => (node.isFailed ? 2 : Number(node.isCautioned));
+    const rank = (node: ReplicaNode): number => (node.isFailed ? 2 : Number(node.isCautioned));
     return live
       .toSorted(
         (left, right) =>

@@ -4,10 +4,10 @@ import type { Submitter } from "../../application/submission.ts";
 import { decideHousekeeping } from "../../domain/cluster/nodes/decide-settings.ts";
 import { readHousekeeping } from "../../domain/kernel/state.ts";
 import type { TableReader } from "../../domain/store/tables.ts";
-import { countHeld } from "../copies/classify-sets.ts";
-import type { CopyNode } from "../copies/copy-node.ts";
-import type { Look } from "../copies/look.ts";
-import { openPlaces, type SeenChunk } from "../copies/read-copies.ts";
+import { countHeld } from "../replication/classify-sets.ts";
+import type { ReplicaNode } from "../replication/replica-node.ts";
+import type { ClusterView } from "../replication/cluster-view.ts";
+import { openPlaces, type SeenChunk } from "../replication/read-replicas.ts";
 import type { RepairLimits } from "./copy-loads.ts";
 import { planRepair, type RepairPlan, type ShortChunk } from "./plan.ts";
 import type { RepairProgress } from "./progress.ts";
@@ -21,7 +21,7 @@ export interface RepairerOptions {
   readonly progress: RepairProgress;
 }
 
-/** Copies for chunks that have too few, or too few on nodes that stay. */
+/** Replicas for chunks that have too few, or too few on nodes that stay. */
 export class Repairer {
   readonly #options: RepairerOptions;
   #stoppedReason = "";
@@ -30,7 +30,7 @@ export class Repairer {
     this.#options = options;
   }
 
-  plan({ nodes, order, wanting, memory, nowMs, cluster, ageMs }: Look): RepairPlan {
+  plan({ nodes, order, wanting, memory, nowMs, cluster, ageMs }: ClusterView): RepairPlan {
     const { replication, chunkSizeBytes } = cluster;
     const { isRepairPaused, isMassLossAccepted } = readHousekeeping(this.#options.tables);
     const down = new Map(nodes.filter(({ downAtMs }) => downAtMs !== undefined).map((node) => [node.nodeId, node]));
@@ -51,7 +51,7 @@ export class Repairer {
   }
 
   /** An administrator's acceptance of a mass loss ends when nothing is short any more. */
-  async endAcceptance({ classes }: Look): Promise<void> {
+  async endAcceptance({ classes }: ClusterView): Promise<void> {
     const { tables, submitter } = this.#options;
     if (classes.short.length > 0 || !readHousekeeping(tables).isMassLossAccepted) return;
     await submitter.submit({
@@ -60,7 +60,7 @@ export class Repairer {
     });
   }
 
-  showProgress({ classes, memory, nowMs }: Look): void {
+  showProgress({ classes, memory, nowMs }: ClusterView): void {
     const { progress } = this.#options;
     const active = memory.active(nowMs).filter(({ purpose }) => purpose !== "balance" && purpose !== "drain");
     const activeChunks = new Set(active.map(({ chunkId }) => chunkId)).size;
@@ -75,7 +75,7 @@ export class Repairer {
 
   #shortChunk(
     chunk: SeenChunk,
-    { down, ageMs }: { readonly down: ReadonlyMap<number, CopyNode>; readonly ageMs: number },
+    { down, ageMs }: { readonly down: ReadonlyMap<number, ReplicaNode>; readonly ageMs: number },
   ): ShortChunk {
     const { placedNodeIds, confirmedNodeIds, lengthBytes } = chunk.row;
     const wallMs = this.#options.clock.wallMs();

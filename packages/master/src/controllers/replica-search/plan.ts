@@ -1,6 +1,6 @@
 import { equalBytes } from "@holdfast/base";
 import { chunkAvailability } from "../../domain/cluster/chunks/availability.ts";
-import type { HeldCopy } from "../../domain/cluster/chunks/decide-replicas.ts";
+import type { HeldReplica } from "../../domain/cluster/chunks/decide-replicas.ts";
 import { isOrphan } from "../../domain/cluster/chunks/orphans.ts";
 import { chunkTable, isHeld, trimTable } from "../../domain/cluster/chunks/tables.ts";
 import { holdersOf } from "../../domain/files/content/holders.ts";
@@ -10,7 +10,7 @@ import { nextIds } from "../../domain/kernel/state.ts";
 import type { TableReader } from "../../domain/store/tables.ts";
 
 /** A pack that a node has and the log does not know, with what the node found in it. */
-export interface FoundPack extends HeldCopy {
+export interface FoundPack extends HeldReplica {
   readonly nodeId: number;
   readonly sha256: Uint8Array;
   readonly extents: readonly {
@@ -22,7 +22,7 @@ export interface FoundPack extends HeldCopy {
 }
 
 /** Whether a replica in a node's trash is of a chunk that is needed and can't be read. */
-export function isWantedBack(tables: TableReader, nodeId: number, replica: HeldCopy): boolean {
+export function isWantedBack(tables: TableReader, nodeId: number, replica: HeldReplica): boolean {
   const { chunkId, generation, lengthBytes } = replica;
   const row = tables.get(chunkTable, [chunkId]);
   if (row === undefined || !isHeld(row) || row.generation !== generation || row.lengthBytes !== lengthBytes)
@@ -47,7 +47,7 @@ export function planAdoptPack(tables: TableReader, pack: FoundPack): readonly Do
     if (version?.offsetBytes === undefined || former === undefined) continue;
     if (version.sizeBytes !== extent.lengthBytes || !equalBytes(version.sha256, extent.sha256)) continue;
     if (chunkAvailability(tables, formerId, former) === "readable") continue;
-    // Copies of the file share its bytes.
+    // Replicas of the file share its bytes.
     for (const holderId of holdersOf(tables, formerId))
       if (readVersion(tables, holderId)?.offsetBytes === version.offsetBytes)
         offsetByVersion.set(holderId, extent.offsetBytes);

@@ -14,12 +14,12 @@ import type { KeyValueStore, Timers } from "@holdfast/runtime";
 import type { CopySetSource } from "../../application/copy-set-index.ts";
 import type { Submission, Submitter } from "../../application/submission.ts";
 import { isAway, isSearchPending, unreadableSets } from "../../domain/cluster/chunks/availability.ts";
-import { decideCopyReport, type HeldCopy } from "../../domain/cluster/chunks/decide-replicas.ts";
+import { decideReplicaReport, type HeldReplica } from "../../domain/cluster/chunks/decide-replicas.ts";
 import { isOrphan } from "../../domain/cluster/chunks/orphans.ts";
 import { inventoryBucketCount } from "../../domain/cluster/chunks/tables.ts";
 import type { DomainEvent } from "../../domain/kernel/events.ts";
 import { featureLevels, hasLevel } from "../../domain/kernel/feature-level.ts";
-import { copiesCount } from "../../domain/cluster/nodes/standing.ts";
+import { replicasCount } from "../../domain/cluster/nodes/standing.ts";
 import { listNodes, type NodeRow } from "../../domain/cluster/nodes/tables.ts";
 import { clusterTable, idFloorCounter, readCounter } from "../../domain/kernel/state.ts";
 import { readerOf, type TableReader } from "../../domain/store/tables.ts";
@@ -91,19 +91,19 @@ export class ReplicaSearch implements Controller {
   }
 
   /** The replicas in a bucket of a node. Other work gets turns in between. Errors: those of the call. */
-  async *listReplicas(node: NodeRow, bucket: number): AsyncGenerator<HeldCopy> {
+  async *listReplicas(node: NodeRow, bucket: number): AsyncGenerator<HeldReplica> {
     const request = create(ListReplicasRequestSchema, { clusterId: this.#clusterId(), bucket });
     const { replicas } = await this.#client(node).listReplicas(request, { timeoutMs: callTimeoutMs });
     for (const [position, replica] of replicas.entries()) {
       if (position > 0 && position % sliceReplicasMax === 0) await this.#options.timers.sleep(0);
-      yield heldCopyOf(replica);
+      yield heldReplicaOf(replica);
     }
   }
 
   async #observe(): Promise<Situation> {
     const sets = unreadableSets(this.#tables, await this.#options.copySets.sets());
     const observed = this.#options.observer.observedNodes();
-    const nodes = listNodes(this.#tables).filter(copiesCount);
+    const nodes = listNodes(this.#tables).filter(replicasCount);
     return {
       nodes,
       uncheckedNodes: nodes.filter(({ nodeId }) => observed.get(nodeId)?.isCompared !== true),
@@ -145,14 +145,14 @@ export class ReplicaSearch implements Controller {
     const [client, clusterId] = [this.#client(node), this.#clusterId()];
     const listing = client.listTrash(create(ListTrashRequestSchema, { clusterId }), { timeoutMs: trashTimeoutMs });
     for await (const { replicas } of listing) {
-      const restored: HeldCopy[] = [];
+      const restored: HeldReplica[] = [];
       for (const replica of replicas) {
         if (!isLeading()) return;
-        if (!isWantedBack(this.#tables, node.nodeId, heldCopyOf(replica))) continue;
+        if (!isWantedBack(this.#tables, node.nodeId, heldReplicaOf(replica))) continue;
         const { chunkId, generation } = replica;
         const request = create(RestoreReplicaRequestSchema, { clusterId, chunkId, generation });
         const { isPresent } = await client.restoreReplica(request, { timeoutMs: callTimeoutMs });
-        if (isPresent) restored.push(heldCopyOf(replica));
+        if (isPresent) restored.push(heldReplicaOf(replica));
       }
       if (restored.length === 0) await this.#options.timers.sleep(0);
       else {
@@ -188,9 +188,9 @@ export class ReplicaSearch implements Controller {
       }
   }
 
-  #confirm({ nodeId }: NodeRow, added: readonly HeldCopy[]): Promise<void> {
+  #confirm({ nodeId }: NodeRow, added: readonly HeldReplica[]): Promise<void> {
     const report = { nodeId, added, corrupt: [], trimmed: [], listed: [], missingChunkIds: [] };
-    return this.#submit((tables, context) => decideCopyReport(tables, report, context));
+    return this.#submit((tables, context) => decideReplicaReport(tables, report, context));
   }
 
   async #submit(decide: (...parameters: Parameters<Submission["decide"]>) => readonly DomainEvent[]): Promise<void> {
@@ -209,6 +209,6 @@ export class ReplicaSearch implements Controller {
   }
 }
 
-function heldCopyOf({ chunkId, generation, lengthBytes }: Replica): HeldCopy {
+function heldReplicaOf({ chunkId, generation, lengthBytes }: Replica): HeldReplica {
   return { chunkId: Number(chunkId), generation, lengthBytes };
 }

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { copyNode as node, dead, leaving } from "../testing/copy-node.ts";
+import { replicaNode as node, dead, leaving } from "../testing/replica-node.ts";
 import { planTrims, type OverChunk, type TrimView } from "./plan.ts";
 
 function chunk(chunkId: number, confirmedNodeIds: readonly number[], fields: Partial<OverChunk> = {}): OverChunk {
@@ -14,7 +14,7 @@ function view(fields: Partial<TrimView>): TrimView {
   return { nodes, chunks, ...rest, ...fields };
 }
 
-test("removes the copy in a zone with two copies, then in a rack with two, then on the fullest node", () => {
+test("removes the replica in a zone with two replicas, then in a rack with two, then on the fullest node", () => {
   const fuller = [
     node(1, { zone: "a" }),
     node(2, { zone: "b" }),
@@ -38,7 +38,7 @@ test("removes the copy in a zone with two copies, then in a rack with two, then 
   expect(planTrims(view({ nodes: racks }))).toMatchObject([{ nodeId: 4 }]);
 });
 
-test("removes surplus copies only after the grace time, only when all nodes are live, and a limited number per round", () => {
+test("removes surplus replicas only after the grace time, only when all nodes are live, and a limited number per round", () => {
   expect(planTrims(view({ chunks: [chunk(7, [1, 2, 3, 4], { overForMs: 999 })] }))).toEqual([]);
   const silent = [node(1), node(2), node(3), node(4, { liveness: "suspect" })];
   expect(planTrims(view({ nodes: silent }))).toEqual([]);
@@ -47,7 +47,7 @@ test("removes surplus copies only after the grace time, only when all nodes are 
   expect(planTrims(view({ isReplicationLowered: true }))).toMatchObject([{ reason: "replication" }]);
 });
 
-test("a replaced copy is removed at once, even from a dead node, but never while other nodes are suspect", () => {
+test("a replaced replica is removed at once, even from a dead node, but never while other nodes are suspect", () => {
   const chunks = [chunk(7, [1, 2, 3, 4], { overForMs: 0 })];
   const drained = [{ chunkId: 7, nodeId: 4, reason: "drained" }];
   expect(planTrims(view({ chunks, nodes: [node(1), node(2), node(3), node(4, leaving)] }))).toEqual(drained);
@@ -59,14 +59,14 @@ test("a replaced copy is removed at once, even from a dead node, but never while
   expect(planTrims(view({ chunks, nodes: [node(1), node(2), inMaintenance, node(4, leaving)] }))).toEqual([]);
 });
 
-test("a move removes the copy on the fullest node, never the new one", () => {
+test("a move removes the replica on the fullest node, never the new one", () => {
   const nodes = [node(1, { heldBytes: 500 }), node(2), node(3), node(4, { heldBytes: 900 })];
   const moved = [chunk(7, [1, 2, 3, 4], { overForMs: 0, moveTargetId: 4 })];
   expect(planTrims(view({ chunks: moved, nodes }))).toEqual([{ chunkId: 7, nodeId: 1, reason: "balanced" }]);
   expect(planTrims(view({ chunks: [chunk(7, [1, 2, 3], { moveTargetId: 4 })], nodes }))).toEqual([]);
 });
 
-test("for any state: the wanted number of copies remains on live, active nodes, and at most one per chunk is removed", () => {
+test("for any state: the wanted number of replicas remains on live, active nodes, and at most one per chunk is removed", () => {
   const someNode = fc.record({
     liveness: fc.constantFrom("live" as const, "live" as const, "suspect" as const, "dead" as const),
     kind: fc.constantFrom("active", "active", "leaving", "maintenance"),

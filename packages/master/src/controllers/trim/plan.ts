@@ -1,31 +1,31 @@
-import type { CopyNode } from "../copies/copy-node.ts";
+import type { ReplicaNode } from "../replication/replica-node.ts";
 
-/** A chunk that somebody needs and that has more copies than it should, or copies on nodes that give theirs away. */
+/** A chunk that somebody needs and that has more replicas than it should, or replicas on nodes that give theirs away. */
 export interface OverChunk {
   readonly chunkId: number;
   readonly confirmedNodeIds: readonly number[];
   /** Since it was first seen so. */
   readonly overForMs: number;
-  /** The node that got a copy for balance, if one did: another one gives its copy up for it. */
+  /** The node that got a replica for balance, if one did: another one gives its replica up for it. */
   readonly moveTargetId: number | undefined;
 }
 
-/** One look at the extra copies. */
+/** One look at the extra replicas. */
 export interface TrimView {
-  readonly nodes: readonly CopyNode[];
+  readonly nodes: readonly ReplicaNode[];
   readonly chunks: readonly OverChunk[];
   readonly replication: number;
-  /** Fewer copies are wanted than before: what is too many goes for that reason. */
+  /** Fewer replicas are wanted than before: what is too many goes for that reason. */
   readonly isReplicationLowered: boolean;
   readonly extraGraceMs: number;
   /** Orders of one round. */
   readonly trimsMax: number;
 }
 
-/** Why a copy goes, as the log says it. */
+/** Why a replica goes, as the log says it. */
 export type TrimReason = "extra" | "drained" | "balanced" | "replication";
 
-/** A copy to order away. */
+/** A replica to order away. */
 export interface PlannedTrim {
   readonly chunkId: number;
   readonly nodeId: number;
@@ -33,8 +33,8 @@ export interface PlannedTrim {
 }
 
 /**
- * At most one copy a chunk to order away. What remains must be as many copies as wanted on active nodes that talk at this
- * moment; the decision itself is made anew against the tables. A copy on a node that gives its copies away goes at once,
+ * At most one replica a chunk to order away. What remains must be as many replicas as wanted on active nodes that talk at this
+ * moment; the decision itself is made anew against the tables. A replica on a node that gives its replicas away goes at once,
  * and so does the one that a move made superfluous; any other extra one after the grace, because a node that came back may
  * go again.
  */
@@ -50,7 +50,7 @@ export function planTrims(view: TrimView): readonly PlannedTrim[] {
   return trims;
 }
 
-function planTrim(chunk: OverChunk, holders: readonly CopyNode[], view: TrimView): PlannedTrim | undefined {
+function planTrim(chunk: OverChunk, holders: readonly ReplicaNode[], view: TrimView): PlannedTrim | undefined {
   const { chunkId, moveTargetId } = chunk;
   const solid = holders.filter((node) => node.isActive && node.liveness === "live");
   if (solid.length < view.replication) return undefined;
@@ -66,11 +66,11 @@ function planTrim(chunk: OverChunk, holders: readonly CopyNode[], view: TrimView
 }
 
 /** The one without which most zones, then most racks, then most disks are left; then the fullest. */
-function chooseVictim(holders: readonly CopyNode[], keptId: number | undefined): CopyNode | undefined {
-  const zone = (node: CopyNode): string => node.zone;
-  const rack = (node: CopyNode): string => `${node.zone}\0${node.rack}`;
-  const disk = (node: CopyNode): number => node.diskGroup;
-  const left = (victim: CopyNode, domain: (node: CopyNode) => string | number): number =>
+function chooseVictim(holders: readonly ReplicaNode[], keptId: number | undefined): ReplicaNode | undefined {
+  const zone = (node: ReplicaNode): string => node.zone;
+  const rack = (node: ReplicaNode): string => `${node.zone}\0${node.rack}`;
+  const disk = (node: ReplicaNode): number => node.diskGroup;
+  const left = (victim: ReplicaNode, domain: (node: ReplicaNode) => string | number): number =>
     new Set(holders.filter((node) => node !== victim).map(domain)).size;
   const [victim] = holders
     .filter((node) => node.nodeId !== keptId)
@@ -86,6 +86,6 @@ function chooseVictim(holders: readonly CopyNode[], keptId: number | undefined):
 }
 
 /** By the log and not by the node's disk, so that every choice is seen in the next one. */
-function fill(node: CopyNode): number {
+function fill(node: ReplicaNode): number {
   return node.heldBytes / Math.max(1, node.capacityBytes);
 }

@@ -3,11 +3,11 @@ import type { Submitter } from "../../application/submission.ts";
 import { decideTrimExtra } from "../../domain/cluster/chunks/decide-replicas.ts";
 import { readHousekeeping } from "../../domain/kernel/state.ts";
 import type { TableReader } from "../../domain/store/tables.ts";
-import type { Look } from "../copies/look.ts";
+import type { ClusterView } from "../replication/cluster-view.ts";
 import type { RepairPlan } from "../repair/plan.ts";
 import { planTrims, type PlannedTrim } from "./plan.ts";
 
-/** Extra copies ordered away in one step. */
+/** Extra replicas ordered away in one step. */
 const trimsPerStepMax = 128;
 
 export interface TrimmerOptions {
@@ -16,7 +16,7 @@ export interface TrimmerOptions {
   readonly submitter: Submitter;
 }
 
-/** Orders copies away that are too many, or that their node gave to others. */
+/** Orders replicas away that are too many, or that their node gave to others. */
 export class Trimmer {
   readonly #options: TrimmerOptions;
   #replication = 0;
@@ -26,27 +26,27 @@ export class Trimmer {
     this.#options = options;
   }
 
-  /** Gives the number of copies ordered away. */
-  async trim(look: Look, repairs: RepairPlan): Promise<number> {
+  /** Gives the number of replicas ordered away. */
+  async trim(look: ClusterView, repairs: RepairPlan): Promise<number> {
     this.#noteReplication(look.cluster.replication);
     const trims = this.#plan(look, repairs);
     if (trims.length === 0) return 0;
     await this.#options.submitter.submit({
       actor: "controller:repair",
       decide: (tables, context) =>
-        ok({ events: trims.flatMap((copy) => decideTrimExtra(tables, copy, context)), outcome: {} }),
+        ok({ events: trims.flatMap((replica) => decideTrimExtra(tables, replica, context)), outcome: {} }),
     });
     return trims.length;
   }
 
-  /** Whether fewer copies are wanted than this leader saw before; raising the number again ends it. */
+  /** Whether fewer replicas are wanted than this leader saw before; raising the number again ends it. */
   #noteReplication(replication: number): void {
     if (this.#replication !== 0 && replication !== this.#replication)
       this.#isReplicationLowered = replication < this.#replication;
     this.#replication = replication;
   }
 
-  #plan({ nodes, over, moves, cluster, ageMs }: Look, repairs: RepairPlan): readonly PlannedTrim[] {
+  #plan({ nodes, over, moves, cluster, ageMs }: ClusterView, repairs: RepairPlan): readonly PlannedTrim[] {
     // Many nodes vanished together: what seems too many may be all that is left.
     if (repairs.stoppedReason !== "" && !readHousekeeping(this.#options.tables).isRepairPaused) return [];
     const targets = new Map(moves.map(({ chunkId, move }) => [chunkId, move.targetNodeId]));

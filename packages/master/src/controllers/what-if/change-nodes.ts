@@ -1,20 +1,26 @@
-import type { FleetOrder } from "../../domain/kernel/commands.ts";
-import type { CopyNode } from "../copies/copy-node.ts";
+import type { AdminCommand } from "../../domain/kernel/commands.ts";
+import type { ReplicaNode } from "../replication/replica-node.ts";
 import type { Scenario } from "./forecast.ts";
 
 /** Some nodes are gone from one moment to the next. */
 export function withoutNodes(scenario: Scenario, nodeIds: readonly number[]): Scenario {
-  const gone: Partial<CopyNode> = { counts: false, stays: false, isActive: false, liveness: "dead", isExcused: false };
+  const gone: Partial<ReplicaNode> = {
+    counts: false,
+    stays: false,
+    isActive: false,
+    liveness: "dead",
+    isExcused: false,
+  };
   return { ...scenario, nodes: inheritRoom(changed(scenario.nodes, nodeIds, gone), nodeIds) };
 }
 
 /** Gives a lost node's share of a disk to the other nodes on that disk. */
-function inheritRoom(nodes: readonly CopyNode[], lostIds: readonly number[]): readonly CopyNode[] {
+function inheritRoom(nodes: readonly ReplicaNode[], lostIds: readonly number[]): readonly ReplicaNode[] {
   const lost = Map.groupBy(
     nodes.filter(({ nodeId }) => lostIds.includes(nodeId)),
     ({ diskGroup }) => diskGroup,
   );
-  const isHeir = ({ liveness, diskGroup }: CopyNode): boolean => liveness === "live" && lost.has(diskGroup);
+  const isHeir = ({ liveness, diskGroup }: ReplicaNode): boolean => liveness === "live" && lost.has(diskGroup);
   const heirs = Map.groupBy(nodes.filter(isHeir), ({ diskGroup }) => diskGroup);
   return nodes.map((node) => {
     const heirCount = heirs.get(node.diskGroup)?.length ?? 0;
@@ -25,16 +31,16 @@ function inheritRoom(nodes: readonly CopyNode[], lostIds: readonly number[]): re
   });
 }
 
-/** The cluster as an order would leave it. Orders that say nothing about copies change nothing. */
-export function withOrder(scenario: Scenario, order: FleetOrder): Scenario {
+/** The cluster as an order would leave it. Orders that say nothing about replicas change nothing. */
+export function withCommand(scenario: Scenario, order: AdminCommand): Scenario {
   const { nodes } = scenario;
   switch (order.case) {
     case "drainNode": {
-      const leaving: Partial<CopyNode> = { stays: false, isActive: false, isLeaving: true };
+      const leaving: Partial<ReplicaNode> = { stays: false, isActive: false, isLeaving: true };
       return { ...scenario, nodes: changed(nodes, [order.value.nodeId], leaving) };
     }
     case "startMaintenance": {
-      const away: Partial<CopyNode> = {
+      const away: Partial<ReplicaNode> = {
         counts: false,
         stays: false,
         isActive: false,
@@ -49,7 +55,13 @@ export function withOrder(scenario: Scenario, order: FleetOrder): Scenario {
     case "activateNode": {
       const { nodeId } = order.value;
       const isUp = nodes.some((node) => node.nodeId === nodeId && node.liveness !== "dead");
-      const back: Partial<CopyNode> = { counts: isUp, stays: isUp, isActive: true, isLeaving: false, isExcused: false };
+      const back: Partial<ReplicaNode> = {
+        counts: isUp,
+        stays: isUp,
+        isActive: true,
+        isLeaving: false,
+        isExcused: false,
+      };
       return { ...scenario, nodes: changed(nodes, [nodeId], { ...back, isFailed: false }) };
     }
     case "issueJoinToken":
@@ -73,8 +85,8 @@ function withReplacement(scenario: Scenario, nodeId: number): Scenario {
   if (old === undefined) return scenario;
   const fresh = { counts: true, stays: true, isLeaving: false, isExcused: false, isFailed: false, downAtMs: undefined };
   const ready = { isActive: true, liveness: "live", isWritable: true, isCautioned: false } as const;
-  const newcomer: CopyNode = { ...old, ...fresh, ...ready, freeBytes: old.capacityBytes, heldBytes: 0 };
-  const retired: Partial<CopyNode> = { stays: false, isActive: false, isLeaving: true, isExcused: false };
+  const newcomer: ReplicaNode = { ...old, ...fresh, ...ready, freeBytes: old.capacityBytes, heldBytes: 0 };
+  const retired: Partial<ReplicaNode> = { stays: false, isActive: false, isLeaving: true, isExcused: false };
   const nodes = scenario.nodes.map((node) => (node === old ? newcomer : node));
   const sets = scenario.sets.map((set) => {
     return { ...set, nodeIds: set.nodeIds.map((holder) => (holder === nodeId ? retiredNodeId : holder)) };
@@ -88,10 +100,10 @@ function withReplacement(scenario: Scenario, nodeId: number): Scenario {
 }
 
 function changed(
-  nodes: readonly CopyNode[],
+  nodes: readonly ReplicaNode[],
   nodeIds: readonly number[],
-  change: Partial<CopyNode>,
-): readonly CopyNode[] {
+  change: Partial<ReplicaNode>,
+): readonly ReplicaNode[] {
   const ids = new Set(nodeIds);
   return nodes.map((node) => (ids.has(node.nodeId) ? { ...node, ...change } : node));
 }

@@ -1,15 +1,15 @@
 import { placementFillMax } from "../../domain/cluster/chunks/placement/plan.ts";
 import type { CountedSet } from "../../domain/cluster/chunks/counted-set.ts";
-import { CopyScales, type CopyNode } from "../copies/copy-node.ts";
+import { ReplicaCounter, type ReplicaNode } from "../replication/replica-node.ts";
 
-/** A cluster as it would be: the nodes as they would stand, and where the copies are. */
+/** A cluster as it would be: the nodes as they would stand, and where the replicas are. */
 export interface Scenario {
-  readonly nodes: readonly CopyNode[];
+  readonly nodes: readonly ReplicaNode[];
   readonly sets: readonly CountedSet[];
   readonly replication: number;
-  /** Copies that must be durable before a write counts. */
+  /** Replicas that must be durable before a write counts. */
   readonly writeCopiesMin: number;
-  /** Only these get what is copied; absent = whoever can take copies. */
+  /** Only these get what is copied; absent = whoever can take replicas. */
   readonly targetNodeIds?: readonly number[];
   /** Copied bytes a second as last measured; 0 = nothing was copied lately. */
   readonly measuredBytesPerSecond: number;
@@ -18,16 +18,16 @@ export interface Scenario {
 }
 
 export interface Forecast {
-  /** Chunks by copies that count: element n has n. */
+  /** Chunks by replicas that count: element n has n. */
   readonly chunksByCopiesLeft: readonly number[];
-  /** Without any copy that counts. */
+  /** Without any replica that counts. */
   readonly lostSets: readonly CountedSet[];
   readonly chunksLost: number;
   readonly chunksAtOne: number;
   readonly bytesToCopy: number;
   /** 0 = nothing to copy, or nobody to copy to. */
   readonly repairMs: number;
-  /** Nodes that keep copies, afterwards. */
+  /** Nodes that keep replicas, afterwards. */
   readonly fills: readonly { readonly nodeId: number; readonly usedBytes: number; readonly capacityBytes: number }[];
   readonly isRepairable: boolean;
   readonly isWritable: boolean;
@@ -36,7 +36,7 @@ export interface Forecast {
 /** Predicts the effect of a scenario. Cost: the number of copy sets and nodes, whatever the number of chunks. */
 export function forecast(scenario: Scenario): Forecast {
   const { nodes, sets, replication, writeCopiesMin } = scenario;
-  const scales = new CopyScales(nodes, replication);
+  const scales = new ReplicaCounter(nodes, replication);
   const chunksByCopiesLeft = Array.from({ length: replication + 1 }, () => 0);
   const lostSets: CountedSet[] = [];
   let bytesToCopy = 0;
@@ -68,13 +68,13 @@ export function forecast(scenario: Scenario): Forecast {
 }
 
 /** Bytes that a node takes before it counts as full. */
-function roomOf(node: CopyNode): number {
+function roomOf(node: ReplicaNode): number {
   const reserve = node.capacityBytes * (1 - placementFillMax);
   return Math.max(0, node.freeBytes - reserve);
 }
 
-/** New copies spread as placement spreads them: by free bytes, no node beyond its room. */
-function filledBy(targets: readonly CopyNode[], bytes: number): ReadonlyMap<number, number> {
+/** New replicas spread as placement spreads them: by free bytes, no node beyond its room. */
+function filledBy(targets: readonly ReplicaNode[], bytes: number): ReadonlyMap<number, number> {
   const filled = new Map<number, number>();
   let left = bytes;
   let open = targets.filter((node) => roomOf(node) > 0);

@@ -1,20 +1,20 @@
 import { formatBytes } from "@holdfast/base";
-import type { CopyNode } from "../copies/copy-node.ts";
+import type { ReplicaNode } from "../replication/replica-node.ts";
 import type { Forecast } from "./forecast.ts";
 
-export interface SummaryFacts {
+export interface SummaryInfo {
   /** "Without node-1 and node-2", "Draining node-1": the beginning of a sentence that ends with a colon. */
   readonly subject: string;
   readonly forecast: Forecast;
   /** Distinct, counted up to the limit of the count. */
   readonly filesLost: number;
-  readonly nodes: readonly CopyNode[];
+  readonly nodes: readonly ReplicaNode[];
   /** Why an order would be refused; empty when it would be carried out. */
   readonly refusal: string;
 }
 
 /** The forecast in a paragraph for people. */
-export function summarise({ subject, forecast, filesLost, nodes, refusal }: SummaryFacts): string {
+export function summarise({ subject, forecast, filesLost, nodes, refusal }: SummaryInfo): string {
   const sentences = [`${subject}: ${lossWords(forecast, filesLost)}.`, copyWords(forecast)];
   const fullest = fullestWords(forecast, nodes);
   if (fullest !== "") sentences.push(fullest);
@@ -36,7 +36,7 @@ function copyWords({ bytesToCopy, repairMs }: Forecast): string {
   return `${formatBytes(bytesToCopy)} would be copied${time}.`;
 }
 
-function fullestWords({ fills }: Forecast, nodes: readonly CopyNode[]): string {
+function fullestWords({ fills }: Forecast, nodes: readonly ReplicaNode[]): string {
   const known = fills.filter((fill) => fill.capacityBytes > 0);
   const [fullest] = known.toSorted(
     (left, right) => right.usedBytes / right.capacityBytes - left.usedBytes / left.capacityBytes,

@@ -1,13 +1,13 @@
 import { must } from "@holdfast/base";
 import type { CountedSet } from "../../domain/cluster/chunks/counted-set.ts";
-import type { CopyNode } from "../copies/copy-node.ts";
+import type { ReplicaNode } from "../replication/replica-node.ts";
 
 /** Nodes whose loss together would hurt, and how much. */
 export interface WeakSpot {
   readonly nodeIds: readonly number[];
   /** The zone that they make up; undefined when they are just nodes. */
   readonly zone: string | undefined;
-  /** Chunks that would have no copy that counts. */
+  /** Chunks that would have no replica that counts. */
   readonly chunksLost: number;
   /** Chunks that would have one. */
   readonly chunksAtOne: number;
@@ -22,19 +22,19 @@ export interface WeakSpots {
   readonly disk: WeakSpot | undefined;
 }
 
-/** Copy sets as the copies that count now, with their chunks. */
+/** Copy sets as the replicas that count now, with their chunks. */
 interface LiveSet {
   readonly nodeIds: readonly number[];
   readonly heldCount: number;
 }
 
 /**
- * Where the cluster would lose most: by chunks lost, then by chunks left with one copy. All nodes, pairs and zones count;
+ * Where the cluster would lose most: by chunks lost, then by chunks left with one replica. All nodes, pairs and zones count;
  * the cost follows the number of copy sets, and is paid in steps, because a large cluster has tens of thousands.
  * `mastersGroup`: the disk group with all masters, if there is one; nothing outlasts it.
  */
 export function* findWeakest(
-  nodes: readonly CopyNode[],
+  nodes: readonly ReplicaNode[],
   sets: readonly CountedSet[],
   mastersGroup?: number,
 ): Generator<undefined, WeakSpots, undefined> {
@@ -56,7 +56,7 @@ export function* findWeakest(
   return { node, pair, zone, disk: weakestDisk(counting, live, mastersGroup) };
 }
 
-function weakestNode(nodes: readonly CopyNode[], live: readonly LiveSet[]): WeakSpot | undefined {
+function weakestNode(nodes: readonly ReplicaNode[], live: readonly LiveSet[]): WeakSpot | undefined {
   const alone = new Map<number, number>();
   const inPairs = new Map<number, number>();
   let singles = 0;
@@ -73,14 +73,14 @@ function weakestNode(nodes: readonly CopyNode[], live: readonly LiveSet[]): Weak
   return worst(spots);
 }
 
-function weakestZone(nodes: readonly CopyNode[], live: readonly LiveSet[]): WeakSpot | undefined {
+function weakestZone(nodes: readonly ReplicaNode[], live: readonly LiveSet[]): WeakSpot | undefined {
   const spots = spotsOf(nodes, live, ({ zone }) => zone);
   return spots.length < 2 ? undefined : worst(spots.map((spot) => ({ ...spot, zone: spot.domain })));
 }
 
 /** Without masters, only disks that several nodes share: the others are as weak as their nodes. */
 function weakestDisk(
-  nodes: readonly CopyNode[],
+  nodes: readonly ReplicaNode[],
   live: readonly LiveSet[],
   mastersGroup: number | undefined,
 ): WeakSpot | undefined {
@@ -90,11 +90,11 @@ function weakestDisk(
   );
 }
 
-/** What each domain loses alone, and what it leaves with one copy because one is outside of it. */
+/** What each domain loses alone, and what it leaves with one replica because one is outside of it. */
 function spotsOf<D extends string | number>(
-  nodes: readonly CopyNode[],
+  nodes: readonly ReplicaNode[],
   live: readonly LiveSet[],
-  domainOf: (node: CopyNode) => D,
+  domainOf: (node: ReplicaNode) => D,
 ): readonly (Omit<WeakSpot, "zone"> & { readonly domain: D })[] {
   const domains = Map.groupBy(nodes, domainOf);
   const domainById = new Map(nodes.map((node) => [node.nodeId, domainOf(node)]));
@@ -107,7 +107,7 @@ function spotsOf<D extends string | number>(
     if (others.length === 0) {
       singles += heldCount;
       add(lost, only, heldCount);
-      // It is not left with one copy where it is lost.
+      // It is not left with one replica where it is lost.
       add(atOne, only, -heldCount);
       continue;
     }
@@ -124,12 +124,12 @@ function spotsOf<D extends string | number>(
 }
 
 /**
- * For a pair only sets of at most three copies matter. With single[n] = chunks whose one copy is on n, double[n, m] those
- * with exactly these two, and so on, losing n and m loses single[n] + single[m] + double[n, m] and leaves with one copy:
+ * For a pair only sets of at most three replicas matter. With single[n] = chunks whose one replica is on n, double[n, m] those
+ * with exactly these two, and so on, losing n and m loses single[n] + single[m] + double[n, m] and leaves with one replica:
  * all other singles, the doubles with exactly one of both, and the triples with both. Of the pairs that share no set the
  * worst is that of the two nodes that are worst alone, so the others need not be looked at.
  */
-function weakestPair(nodes: readonly CopyNode[], counts: PairCounts): WeakSpot | undefined {
+function weakestPair(nodes: readonly ReplicaNode[], counts: PairCounts): WeakSpot | undefined {
   if (nodes.length < 2) return undefined;
   const [first, second] = nodes
     .map(({ nodeId }) => nodeId)
@@ -165,7 +165,7 @@ interface PairCounts {
   readonly sharing: () => [number, number][];
 }
 
-function countByPairs(nodes: readonly CopyNode[], live: readonly LiveSet[]): PairCounts {
+function countByPairs(nodes: readonly ReplicaNode[], live: readonly LiveSet[]): PairCounts {
   // A pair's key is a small integer in all but the largest clusters: maps are fastest with those.
   const pairFactor = nodes.reduce((idMax, { nodeId }) => Math.max(idMax, nodeId), 0) + 1;
   const single = new Map<number, number>();

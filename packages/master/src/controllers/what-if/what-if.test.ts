@@ -1,9 +1,9 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { CountedSet } from "../../domain/cluster/chunks/counted-set.ts";
-import type { CopyNode } from "../copies/copy-node.ts";
-import { copyNode as node, dead, leaving } from "../testing/copy-node.ts";
-import { withOrder, withoutNodes } from "./change-nodes.ts";
+import type { ReplicaNode } from "../replication/replica-node.ts";
+import { replicaNode as node, dead, leaving } from "../testing/replica-node.ts";
+import { withCommand, withoutNodes } from "./change-nodes.ts";
 import { forecast, type Scenario } from "./forecast.ts";
 import { summarise } from "./summary.ts";
 import { whole } from "../testing/whole.ts";
@@ -54,18 +54,21 @@ describe("forecast", () => {
     expect(forecast(withoutNodes(scenario({ nodes: tight, sets, replication: 2 }), [1])).isRepairable).toBe(false);
   });
 
-  test("orders: a drain copies at no risk, maintenance copies nothing, more copies cost room", () => {
-    const drained = withOrder(scenario({}), { case: "drainNode", value: { nodeId: 1, reason: "" } });
+  test("orders: a drain copies at no risk, maintenance copies nothing, more replicas cost room", () => {
+    const drained = withCommand(scenario({}), { case: "drainNode", value: { nodeId: 1, reason: "" } });
     expect(forecast(drained)).toMatchObject({ chunksByCopiesLeft: [0, 0, 0, 6], bytesToCopy: 60, isRepairable: true });
     const away = {
       case: "startMaintenance",
       value: { nodeId: 1, durationMs: 1, reason: "", isForced: false },
     } as const;
-    expect(forecast(withOrder(scenario({}), away))).toMatchObject({ chunksByCopiesLeft: [0, 0, 6, 0], bytesToCopy: 0 });
+    expect(forecast(withCommand(scenario({}), away))).toMatchObject({
+      chunksByCopiesLeft: [0, 0, 6, 0],
+      bytesToCopy: 0,
+    });
     const more = { case: "setReplication", value: { replication: 4 } } as const;
-    expect(forecast(withOrder(scenario({}), more))).toMatchObject({ bytesToCopy: 60, isRepairable: true });
+    expect(forecast(withCommand(scenario({}), more))).toMatchObject({ bytesToCopy: 60, isRepairable: true });
     const nodes = [node(1, leaving), node(2), node(3), node(4)];
-    const back = withOrder(scenario({ nodes }), { case: "activateNode", value: { nodeId: 1 } });
+    const back = withCommand(scenario({ nodes }), { case: "activateNode", value: { nodeId: 1 } });
     expect(forecast(back)).toMatchObject({ bytesToCopy: 0 });
   });
 
@@ -74,7 +77,7 @@ describe("forecast", () => {
     const order = { case: "issueJoinToken", value } as const;
     for (const old of [node(1), node(1, dead)]) {
       const nodes = [old, node(2), node(3), node(4)];
-      const after = forecast(withOrder(scenario({ nodes }), order));
+      const after = forecast(withCommand(scenario({ nodes }), order));
       expect(after).toMatchObject({ bytesToCopy: 60, repairMs: 6000, isRepairable: true, isWritable: true });
       expect(after.chunksByCopiesLeft).toEqual(old.counts ? [0, 0, 0, 6] : [0, 0, 6, 0]);
       expect(after.fills.map(({ nodeId, usedBytes }) => [nodeId, usedBytes])).toEqual([
@@ -85,7 +88,7 @@ describe("forecast", () => {
       ]);
     }
     const plain = { case: "issueJoinToken", value: { ...value, replacesNodeId: 0 } } as const;
-    expect(forecast(withOrder(scenario({}), plain))).toEqual(forecast(scenario({})));
+    expect(forecast(withCommand(scenario({}), plain))).toEqual(forecast(scenario({})));
   });
 
   test("the paragraph says it in words", () => {
@@ -167,7 +170,7 @@ describe("findWeakest", () => {
             if (lost === found.chunksLost) expect(one).toBeLessThanOrEqual(found.chunksAtOne);
           }
         };
-        const ids = (some: readonly CopyNode[]): number[] => some.map((one) => one.nodeId);
+        const ids = (some: readonly ReplicaNode[]): number[] => some.map((one) => one.nodeId);
         check(
           weakest.node,
           ids(alive).map((id) => [id]),

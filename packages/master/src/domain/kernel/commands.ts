@@ -18,15 +18,15 @@ export type WrittenChunk = CommandOf<"commitFile">["chunks"][number];
 export type CommandOutcome = Partial<PlainOf<WireOutcome>>;
 
 /** What administrators order: the cases of `holdfast.fleet.v1.FleetCommand` as plain data, explained in the proto. */
-export type FleetOrder = PlainOf<Exclude<WireCommand["command"], { case: undefined }>>;
+export type AdminCommand = PlainOf<Exclude<WireCommand["command"], { case: undefined }>>;
 
 /** The value of one order. */
-export type FleetOrderOf<C extends FleetOrder["case"]> = Extract<FleetOrder, { readonly case: C }>["value"];
+export type AdminCommandOf<C extends AdminCommand["case"]> = Extract<AdminCommand, { readonly case: C }>["value"];
 
 /** A fleet order as a command. */
 export interface FleetCommand {
   readonly kind: "fleet";
-  readonly order: FleetOrder;
-  /** Of a drill that damages a copy: chunks that looked fit for it; decided anew. See `prepareFleetCommand`. */
+  readonly order: AdminCommand;
+  /** Of a drill that damages a replica: chunks that looked fit for it; decided anew. See `prepareFleetCommand`. */
   readonly candidateChunkIds: readonly number[];
 }

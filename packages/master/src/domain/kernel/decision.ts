@@ -24,7 +24,7 @@ export interface DecideContext {
   readonly actor: string;
   /** See `ExecuteRequest.comparison`. */
   readonly comparison?: CommandOutcome["comparison"];
-  /** Copies that must be durable before a write counts. */
+  /** Replicas that must be durable before a write counts. */
   readonly writeCopiesMin: number;
   /** What the leader observes of the nodes now, by node id; nodes it has not heard of in its term are absent. */
   readonly nodes: ReadonlyMap<number, ObservedNode>;
@@ -33,7 +33,7 @@ export interface DecideContext {
 /** A node as the leader's heartbeats show it. */
 export interface ObservedNode {
   readonly nodeId: number;
-  /** This leader has seen that the node holds every copy that the tables expect of it. */
+  /** This leader has seen that the node holds every replica that the tables expect of it. */
   readonly isCompared?: boolean;
   /** Unknown until it was heard in this term. */
   readonly liveness: "unknown" | "live" | "suspect" | "dead";
@@ -42,7 +42,7 @@ export interface ObservedNode {
   readonly freeBytes: number;
   /** Used, waiting and free. */
   readonly capacityBytes: number;
-  /** Of copies that were ordered away and are still on its disks. */
+  /** Of replicas that were ordered away and are still on its disks. */
   readonly waitingBytes: number;
   /** See `RoomShare`. */
   readonly diskGroup: number;

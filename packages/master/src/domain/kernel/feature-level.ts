@@ -24,7 +24,7 @@ export function hasLevel(tables: TableReader, level: number): boolean {
 }
 
 /** The refusal of a command that needs a level which the cluster has not reached; otherwise undefined. */
-export function levelFault(
+export function checkFeatureLevel(
   tables: TableReader,
   level: number,
 ): { readonly ok: false; readonly error: Refusal } | undefined {

@@ -3,7 +3,7 @@ import { idPart, textPart } from "../store/key-codec.ts";
 import { blob, flag, record, text, uint } from "../store/value-codec.ts";
 import { defineTable, type TableReader, type Tables } from "../store/tables.ts";
 
-/** The cluster's fixed properties, and the wanted number of copies. */
+/** The cluster's fixed properties, and the wanted number of replicas. */
 export interface ClusterRecord {
   readonly clusterId: string;
   readonly chunkSizeBytes: number;

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { ChunkWorld } from "../../domain/cluster/chunks/testing/chunk-world.ts";
 import { listNodes } from "../../domain/cluster/nodes/tables.ts";
 import { presets } from "../../controllers/presets.ts";
-import { planCautions, type StreamBreaks } from "./cautions.ts";
+import { planWarnings, type StreamBreaks } from "./warnings.ts";
 
 const seldom: StreamBreaks = { count: 0, lastAgoMs: Number.POSITIVE_INFINITY };
 
@@ -18,11 +18,11 @@ class World extends ChunkWorld {
 
   caution(nodeId: number, breaks: StreamBreaks = seldom): string {
     const seen = { atMs: this.atMs, slowness: new Map(), breaksOf: () => breaks, limits: presets.demo.caution };
-    return planCautions(this.tables, listNodes(this.tables), seen).get(nodeId)?.reason ?? "";
+    return planWarnings(this.tables, listNodes(this.tables), seen).get(nodeId)?.reason ?? "";
   }
 }
 
-describe("planCautions", () => {
+describe("planWarnings", () => {
   test("a node that went down three times gets a caution, longer with every further failure, until it is stable", () => {
     const world = new World();
     world.flap(1, 2);
@@ -54,7 +54,7 @@ describe("planCautions", () => {
     const gray = { isGray: true, otherwiseSinceMs: undefined, idleSinceMs: undefined, reason: "writes take 500 ms" };
     const reasons = (): readonly (string | undefined)[] => {
       const seen = { atMs: world.atMs, slowness: new Map([[1, gray]]), breaksOf: () => seldom };
-      const cautions = planCautions(world.tables, listNodes(world.tables), { ...seen, limits: presets.demo.caution });
+      const cautions = planWarnings(world.tables, listNodes(world.tables), { ...seen, limits: presets.demo.caution });
       return [cautions.get(1)?.reason, cautions.get(2)?.reason];
     };
     expect(reasons()).toEqual(["writes take 500 ms", undefined]);

@@ -1,13 +1,13 @@
 import { describe, expect, test } from "vitest";
-import { livenessOf, planLiveness, type LivenessFacts, type LivenessView } from "./plan.ts";
+import { livenessOf, planLiveness, type LivenessInfo, type LivenessView } from "./plan.ts";
 
 const limits = { suspectAfterMs: 3000, deadAfterMs: 10_000 };
 
-function facts(fields: Partial<LivenessFacts>): LivenessFacts {
+function facts(fields: Partial<LivenessInfo>): LivenessInfo {
   return { nodeId: 1, name: "node-1", isDown: false, lastHeartbeatMs: undefined, isStreamOpen: true, ...fields };
 }
 
-function view(nowMs: number, nodes: readonly LivenessFacts[], watchingSinceMs = 0): LivenessView {
+function view(nowMs: number, nodes: readonly LivenessInfo[], watchingSinceMs = 0): LivenessView {
   return { nowMs, watchingSinceMs, limits, nodes };
 }
 

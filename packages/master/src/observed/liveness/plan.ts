@@ -1,7 +1,7 @@
 /** Computed from heartbeats. `unknown`: a new leader has not heard from the node yet and is still waiting. */
 export type ObservedLiveness = "unknown" | "live" | "suspect" | "dead";
 
-export interface LivenessFacts {
+export interface LivenessInfo {
   readonly nodeId: number;
   readonly name: string;
   /** The last committed event was NodeDown, not NodeUp. */
@@ -22,7 +22,7 @@ export interface LivenessView {
   /** Since when this leader could receive heartbeats. Reset after an election and after a pause of the process. */
   readonly watchingSinceMs: number;
   readonly limits: LivenessLimits;
-  readonly nodes: readonly LivenessFacts[];
+  readonly nodes: readonly LivenessInfo[];
 }
 
 /** Events to commit. */
@@ -32,7 +32,7 @@ export interface LivenessPlan {
 }
 
 /** The current liveness of a node. */
-export function livenessOf(node: LivenessFacts, view: Omit<LivenessView, "nodes">): ObservedLiveness {
+export function livenessOf(node: LivenessInfo, view: Omit<LivenessView, "nodes">): ObservedLiveness {
   const { nowMs, watchingSinceMs, limits } = view;
   const isWithinGrace = nowMs - watchingSinceMs < limits.deadAfterMs;
   if (node.lastHeartbeatMs === undefined) {
@@ -46,7 +46,7 @@ export function livenessOf(node: LivenessFacts, view: Omit<LivenessView, "nodes"
 }
 
 /**
- * Nodes whose committed state differs from the observed one. Suspect nodes change nothing; their copies still count.
+ * Nodes whose committed state differs from the observed one. Suspect nodes change nothing; their replicas still count.
  */
 export function planLiveness(view: LivenessView): LivenessPlan {
   const down: { nodeId: number; reason: string }[] = [];
@@ -59,7 +59,7 @@ export function planLiveness(view: LivenessView): LivenessPlan {
   return { down, up };
 }
 
-function reasonOf(node: LivenessFacts, view: LivenessView): string {
+function reasonOf(node: LivenessInfo, view: LivenessView): string {
   const limitSeconds = Math.round(view.limits.deadAfterMs / 100) / 10;
   if (node.lastHeartbeatMs === undefined) return `not heard since this leader began to listen, limit ${limitSeconds} s`;
   const ageSeconds = Math.round((view.nowMs - node.lastHeartbeatMs) / 100) / 10;

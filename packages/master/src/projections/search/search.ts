@@ -9,7 +9,7 @@ import {
 } from "@holdfast/proto/master/v1/master";
 import { ownView } from "../../domain/files/entries/access.ts";
 import { entryToWire } from "../../domain/files/entries/entry-message.ts";
-import { ownerOf } from "../../domain/files/entries/heirs.ts";
+import { ownerOf } from "../../domain/files/entries/new-owners.ts";
 import { entryTable } from "../../domain/files/entries/state.ts";
 import type { Granted } from "../../domain/kernel/feature.ts";
 import { pageLimit, requestInteger } from "../../domain/kernel/request.ts";

@@ -23,7 +23,7 @@ import type { FleetRead } from "./fleet-read.ts";
 /** Maximum number of entries in an answer. */
 const entriesMax = 200;
 
-/** Why copies of a chunk were added and removed. Errors: `notFound`, `invalidArgument`, `cancelled`. */
+/** Why replicas of a chunk were added and removed. Errors: `notFound`, `invalidArgument`, `cancelled`. */
 export async function getChunkLedger(request: GetChunkLedgerRequest, read: FleetRead): Promise<GetChunkLedgerResponse> {
   const chunkId = requestInteger(request.chunkId, "chunk_id");
   const found = [

@@ -40,9 +40,9 @@ function taskOf(
   const losses = countLosses(tables, nodeId, { isLeft: standings.stays, wanted });
   const isDrain = kind === "drain";
   const replacedByNodeId = tables.get(replacementTable, [nodeId])?.byNodeId ?? 0;
-  // A node that is down can't be drained. What counts is how many copies the other nodes still lack.
+  // A node that is down can't be drained. What counts is how many replicas the other nodes still lack.
   const isGone = replacedByNodeId !== 0 && !standings.counts(nodeId);
-  const copiesLeft = isGone ? losses.shortCount : losses.copiesCount;
+  const copiesLeft = isGone ? losses.shortCount : losses.replicasCount;
   return create(NodeTaskSchema, {
     nodeId,
     kind,

@@ -7,12 +7,12 @@ import {
   type PredictRequest,
   type PredictResponse,
 } from "@holdfast/proto/fleet/v1/fleet";
-import type { CopyNode } from "../../controllers/copies/copy-node.ts";
-import { withOrder, withoutNodes } from "../../controllers/what-if/change-nodes.ts";
+import type { ReplicaNode } from "../../controllers/replication/replica-node.ts";
+import { withCommand, withoutNodes } from "../../controllers/what-if/change-nodes.ts";
 import { forecast, type Scenario } from "../../controllers/what-if/forecast.ts";
 import { summarise } from "../../controllers/what-if/summary.ts";
 import { decide } from "../../domain/features.ts";
-import type { FleetOrder } from "../../domain/kernel/commands.ts";
+import type { AdminCommand } from "../../domain/kernel/commands.ts";
 import { fleetFromWire } from "../../wire/command.ts";
 import { prepareFleetCommand } from "../prepare-fleet-command.ts";
 import { countFiles, examplesMax, pathOf } from "./files-at-risk.ts";
@@ -95,10 +95,10 @@ async function askCommand(wire: FleetCommand, now: Scenario, read: FleetRead): P
   if (!decided.ok && (decided.error.kind === "notFound" || decided.error.kind === "invalidArgument"))
     throw new HoldfastError(decided.error.kind, decided.error.message);
   const refusal = decided.ok ? "" : decided.error.message;
-  return { subject: subjectOf(command.order, now.nodes), scenario: withOrder(now, command.order), refusal };
+  return { subject: subjectOf(command.order, now.nodes), scenario: withCommand(now, command.order), refusal };
 }
 
-function subjectOf(order: FleetOrder, nodes: readonly CopyNode[]): string {
+function subjectOf(order: AdminCommand, nodes: readonly ReplicaNode[]): string {
   const name = (nodeId: number): string => nodes.find((node) => node.nodeId === nodeId)?.name ?? `node ${nodeId}`;
   switch (order.case) {
     case "drainNode":
@@ -124,7 +124,7 @@ function subjectOf(order: FleetOrder, nodes: readonly CopyNode[]): string {
   }
 }
 
-function nodeOf(nodes: readonly CopyNode[], nodeId: number): CopyNode {
+function nodeOf(nodes: readonly ReplicaNode[], nodeId: number): ReplicaNode {
   const found = nodes.find((node) => node.nodeId === nodeId);
   if (found === undefined) throw new HoldfastError("notFound", `There is no node ${nodeId}.`);
   return found;

@@ -1,5 +1,5 @@
 import type { Scenario } from "../../controllers/what-if/forecast.ts";
-import { readCopyNodes } from "../../controllers/copies/read-copies.ts";
+import { readReplicaNodes } from "../../controllers/replication/read-replicas.ts";
 import { clusterTable } from "../../domain/kernel/state.ts";
 import type { FleetRead } from "./fleet-read.ts";
 
@@ -7,7 +7,7 @@ import type { FleetRead } from "./fleet-read.ts";
 export async function readScenario(read: FleetRead): Promise<Scenario> {
   const { copySets, tables, observer, preset, writeCopiesMin, copyBytesPerSecond } = read;
   const sets = await copySets.sets();
-  const nodes = readCopyNodes(tables, { nodes: observer.observedNodes(), sets });
+  const nodes = readReplicaNodes(tables, { nodes: observer.observedNodes(), sets });
   return {
     nodes,
     sets,

@@ -23,7 +23,7 @@ export class DrillSender {
     this.#options = options;
   }
 
-  /** Call it after a report. Repeats orders that were lost. */
+  /** Call it after a report. Repeats commands that were lost. */
   compare(reportedIds: readonly number[]): void {
     const tables = readerOf(this.#options.store);
     const wanted = this.#running(tables);

@@ -11,7 +11,7 @@ import type { Clock, KeyValueStore, Timer, Timers } from "@holdfast/runtime";
 import type { NodeDigests } from "../../application/node-digests.ts";
 import type { OneAtATime } from "../../application/one-at-a-time.ts";
 import type { Submitter } from "../../application/submission.ts";
-import type { HeldCopy } from "../../domain/cluster/chunks/decide-replicas.ts";
+import type { HeldReplica } from "../../domain/cluster/chunks/decide-replicas.ts";
 import { decideIntroduction } from "../../domain/cluster/nodes/decide.ts";
 import { chunkTable } from "../../domain/cluster/chunks/tables.ts";
 import { readRefusedNodes } from "../../domain/cluster/nodes/refused-nodes.ts";
@@ -19,7 +19,7 @@ import { explainRemoval } from "../../domain/cluster/nodes/replacements.ts";
 import { nodeByUuidTable, nodeTable } from "../../domain/cluster/nodes/tables.ts";
 import { clusterTable } from "../../domain/kernel/state.ts";
 import { readerOf, type TableReader } from "../../domain/store/tables.ts";
-import { CopyReportBuffer } from "./copy-report-buffer.ts";
+import { ReplicaReportBuffer } from "./replica-report-buffer.ts";
 import { DrillSender } from "./drill-sender.ts";
 import type { FleetObserver, StreamClaim } from "../../observed/fleet-observer.ts";
 import { BucketChecker } from "./inventory/bucket-checker.ts";
@@ -32,8 +32,8 @@ import { TrimSender } from "./trim-sender.ts";
 const waitingOrdersMax = 2000;
 /** Trim orders that were not carried out are sent again at this interval. */
 const trimRoundMs = 2000;
-/** Maximum number of remembered copies whose chunk was not committed yet. */
-const earlyCopiesMax = 20_000;
+/** Maximum number of remembered replicas whose chunk was not committed yet. */
+const earlyReplicasMax = 20_000;
 
 type Order = NonNullable<MessageInitShape<typeof HeartbeatResponseSchema>["order"]>;
 
@@ -57,7 +57,7 @@ interface Joined {
   readonly nodeId: number;
   readonly nodeUuid: string;
   readonly streamNumber: number;
-  readonly copies: CopyReportBuffer;
+  readonly copies: ReplicaReportBuffer;
   readonly buckets: BucketChecker;
   readonly trims: TrimSender;
   readonly drills: DrillSender;
@@ -76,8 +76,8 @@ export class HeartbeatSession {
   readonly #caller: PeerIdentity | undefined;
   #joined: Joined | undefined;
   #isComparing = false;
-  /** Copies that were reported before their chunk was committed, in order of arrival. */
-  readonly #early = new Map<number, HeldCopy>();
+  /** Replicas that were reported before their chunk was committed, in order of arrival. */
+  readonly #early = new Map<number, HeldReplica>();
 
   /**
    * `caller`: the node's identity according to its certificate; undefined without TLS. `onJoined` is called once, when
@@ -131,14 +131,14 @@ export class HeartbeatSession {
 
   /**
    * Call it when a chunk was committed with a place on this node that is not confirmed yet. The node may have reported
-   * its copy earlier.
+   * its replica earlier.
    */
   onPlaced(chunkId: number): void {
-    const copy = this.#early.get(chunkId);
-    if (copy !== undefined) this.#joined?.copies.note("held", copy);
+    const replica = this.#early.get(chunkId);
+    if (replica !== undefined) this.#joined?.copies.note("held", replica);
   }
 
-  /** Call it when these copies were not found on the node. Earlier reports about them are not valid any more. */
+  /** Call it when these replicas were not found on the node. Earlier reports about them are not valid any more. */
   onMissing(chunkIds: readonly number[]): void {
     for (const chunkId of chunkIds) this.#early.delete(chunkId);
     this.#joined?.copies.forget(chunkIds);
@@ -160,7 +160,7 @@ export class HeartbeatSession {
     if (row !== undefined) this.#refuse("precondition", `${explainRemoval(tables, row)} Its copies are not needed.`);
   }
 
-  /** Tells the node how long to keep trimmed copies. */
+  /** Tells the node how long to keep trimmed replicas. */
   onTrashRetention(retentionMs: number): void {
     this.#push({ case: "trashRetention", value: { retentionMs: BigInt(retentionMs) } });
   }
@@ -218,7 +218,7 @@ export class HeartbeatSession {
 
   #start({ nodeId, nodeUuid, streamNumber }: Pick<Joined, "nodeId" | "nodeUuid" | "streamNumber">): Joined {
     const { store, digests, listings, submitter, clock, timers, logger } = this.#options;
-    const copies = new CopyReportBuffer({ nodeId, submitter, timers, logger });
+    const copies = new ReplicaReportBuffer({ nodeId, submitter, timers, logger });
     const buckets = new BucketChecker({
       nodeId,
       store,
@@ -227,7 +227,7 @@ export class HeartbeatSession {
       order: (wanted) => this.#push({ case: "listBuckets", value: { buckets: [...wanted] } }),
       onMatched: () => this.#options.observer.noteCompared(nodeId),
       note: (found, whenCommitted) => {
-        for (const copy of found.unexpected) copies.note("listed", copy);
+        for (const replica of found.unexpected) copies.note("listed", replica);
         for (const chunkId of found.missingChunkIds) copies.note("missing", { chunkId, generation: 0, lengthBytes: 0 });
         if (found.missingChunkIds.length > 0)
           logger.warn("fleet.copies_missing", { nodeId, count: found.missingChunkIds.length });
@@ -263,11 +263,11 @@ export class HeartbeatSession {
     if (outcome === "stale") return true;
     joined.drills.compare(report.drillIds);
     if (!(await this.#introduce(report))) return false;
-    for (const copy of report.added) this.#noteHeld(joined, "added", copy);
-    // These copies may have been found damaged since they were written, so this does not clear the damage.
-    for (const copy of report.stillHeld) this.#noteHeld(joined, "listed", copy);
-    for (const copy of report.corrupt) joined.copies.note("corrupt", copy);
-    for (const copy of report.trimmed) joined.copies.note("trimmed", copy);
+    for (const replica of report.added) this.#noteHeld(joined, "added", replica);
+    // These replicas may have been found damaged since they were written, so this does not clear the damage.
+    for (const replica of report.stillHeld) this.#noteHeld(joined, "listed", replica);
+    for (const replica of report.corrupt) joined.copies.note("corrupt", replica);
+    for (const replica of report.trimmed) joined.copies.note("trimmed", replica);
     for (const { bucket, copies } of report.listed) await joined.buckets.take(bucket, copies);
     if (report.digests.length > 0) this.#compare(joined, report.digests);
     return true;
@@ -287,14 +287,14 @@ export class HeartbeatSession {
     );
   }
 
-  #noteHeld(joined: Joined, kind: "added" | "listed", copy: HeldCopy): void {
-    const row = readerOf(this.#options.store).get(chunkTable, [copy.chunkId]);
-    // If the damage is already known, the copy was written or verified after it.
+  #noteHeld(joined: Joined, kind: "added" | "listed", replica: HeldReplica): void {
+    const row = readerOf(this.#options.store).get(chunkTable, [replica.chunkId]);
+    // If the damage is already known, the replica was written or verified after it.
     const isKnownDamaged = row?.corruptNodeIds.includes(joined.nodeId) === true;
-    joined.copies.note(kind === "added" && !isKnownDamaged ? "held" : kind, copy);
+    joined.copies.note(kind === "added" && !isKnownDamaged ? "held" : kind, replica);
     if (row !== undefined) return;
-    this.#early.set(copy.chunkId, copy);
-    if (this.#early.size <= earlyCopiesMax) return;
+    this.#early.set(replica.chunkId, replica);
+    if (this.#early.size <= earlyReplicasMax) return;
     for (const oldest of this.#early.keys()) {
       this.#early.delete(oldest);
       return;

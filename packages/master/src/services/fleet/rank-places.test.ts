@@ -18,12 +18,12 @@ test("slow nodes come after busy ones, and before silent ones", () => {
   expect(ranked(world, { 1: gray, 2: { activeReadCount: 5000 }, 3: { liveness: "suspect" } })).toEqual([2, 1, 3]);
 });
 
-test("a flapping node, which gets no new copies, is used for reads as usual", () => {
+test("a flapping node, which gets no new replicas, is used for reads as usual", () => {
   const world = new ChunkWorld();
   expect(ranked(world, { 1: heldBack, 2: { activeReadCount: 8 }, 3: { activeReadCount: 16 } })).toEqual([1, 2, 3]);
 });
 
-test("a node that was declared failed is included only when no other node has a copy", () => {
+test("a node that was declared failed is included only when no other node has a replica", () => {
   const world = new ChunkWorld();
   world.fold({ kind: "nodeFailed", nodeId: 1, reason: "smoke" });
   expect(ranked(world)).not.toContain(1);

@@ -1,15 +1,15 @@
 import { create } from "@bufbuild/protobuf";
 import { ChunkPlaceSchema, type ChunkPlace } from "@holdfast/proto/master/v1/master";
 import type { ObservedNode } from "../../domain/kernel/decision.ts";
-import { copiesCount } from "../../domain/cluster/nodes/standing.ts";
+import { replicasCount } from "../../domain/cluster/nodes/standing.ts";
 import { nodeTable, type NodeRow } from "../../domain/cluster/nodes/tables.ts";
 import type { TableReader } from "../../domain/store/tables.ts";
 
-/** Sorts the nodes with copies of a chunk for a reader. */
+/** Sorts the nodes with replicas of a chunk for a reader. */
 export type PlaceRanker = (tables: TableReader, nodeIds: readonly number[]) => readonly ChunkPlace[];
 
 /**
- * Sorts the nodes whose copies count: live ones first, of these slow ones last, otherwise by load. Equally good nodes
+ * Sorts the nodes whose replicas count: live ones first, of these slow ones last, otherwise by load. Equally good nodes
  * take turns, because loads are reported only once a second. If all are down, they are returned anyway, because a node
  * may be wrongly considered dead.
  */
@@ -18,7 +18,7 @@ export function createPlaceRanker(observedNodes: () => ReadonlyMap<number, Obser
   return (tables, nodeIds) => {
     const observed = observedNodes();
     const rows = nodeIds.map((nodeId) => tables.get(nodeTable, [nodeId])).filter((row) => row !== undefined);
-    const up = rows.filter((row) => copiesCount(row));
+    const up = rows.filter((row) => replicasCount(row));
     turn += 1;
     const ranked = (up.length > 0 ? up : rows).map((row, position) => ({
       row,

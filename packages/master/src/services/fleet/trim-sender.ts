@@ -4,13 +4,13 @@ import type { KeyValueStore } from "@holdfast/runtime";
 import { trimTable } from "../../domain/cluster/chunks/tables.ts";
 import { tableRange } from "../../application/table-range.ts";
 
-/** Maximum number of orders per round. The others follow in later rounds. */
+/** Maximum number of commands per round. The others follow in later rounds. */
 const ordersPerRoundMax = 1000;
 
 export interface TrimSenderOptions {
   readonly nodeId: number;
   /**
-   * The current term, which is sent with the orders because nodes refuse outdated leaders. The orders themselves may
+   * The current term, which is sent with the commands because nodes refuse outdated leaders. The commands themselves may
    * have been committed in earlier terms.
    */
   readonly term: number;
@@ -19,20 +19,20 @@ export interface TrimSenderOptions {
   readonly send: (order: HeartbeatResponse) => boolean;
 }
 
-/** Sends a node its committed trim orders, and repeats them until they are carried out. */
+/** Sends a node its committed trim commands, and repeats them until they are carried out. */
 export class TrimSender {
   readonly #options: TrimSenderOptions;
   #isSending = false;
-  /** Number of orders committed since the stream began. */
+  /** Number of commands committed since the stream began. */
   #orderCount = 0;
-  /** Value of `#orderCount` when a round found no orders. Until it changes, another round is unnecessary. */
+  /** Value of `#orderCount` when a round found no commands. Until it changes, another round is unnecessary. */
   #settledAt = -1;
 
   constructor(options: TrimSenderOptions) {
     this.#options = options;
   }
 
-  /** Sends all open orders. Does nothing while another call is running. */
+  /** Sends all open commands. Does nothing while another call is running. */
   async sendAll(): Promise<void> {
     if (this.#isSending || this.#settledAt === this.#orderCount) return;
     this.#isSending = true;
@@ -53,7 +53,7 @@ export class TrimSender {
     }
   }
 
-  /** Sends an order that was just committed. */
+  /** Sends a command that was just committed. */
   send(chunkId: number, generation: number): void {
     this.#orderCount += 1;
     this.#send(chunkId, generation);

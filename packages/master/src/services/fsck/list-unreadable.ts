@@ -16,7 +16,7 @@ import { bucketOf } from "../../domain/cluster/chunks/inventory-digest.ts";
 import { chunkTable, copySetChunkTable } from "../../domain/cluster/chunks/tables.ts";
 import { holdersFrom } from "../../domain/files/content/holders.ts";
 import { unreadableToWire } from "../../domain/files/entries/entry-message.ts";
-import { ownerOf } from "../../domain/files/entries/heirs.ts";
+import { ownerOf } from "../../domain/files/entries/new-owners.ts";
 import { lineageOf, type NumberedEntry } from "../../domain/files/entries/lookup.ts";
 import { readVersion } from "../../domain/files/entries/versions.ts";
 import { uploadTable } from "../../domain/files/uploads/state.ts";

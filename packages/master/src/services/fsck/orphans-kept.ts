@@ -22,7 +22,7 @@ export function whyOrphansAreKept(view: OrphansView, includeAway: boolean): stri
     return "Some files can't be read, and their content may be among these chunks. Give up those files first.";
   const away = [...view.machines.filter(({ isAway }) => isAway).map(({ name }) => name), ...view.awayNodeNames];
   if (away.length > 0 && !includeAway)
-    return `What is away may know the files of these chunks: ${listWords([...new Set(away)])}. Bring it back, or add --include-away if it is lost for good.`;
+    return `What is away may know the files of these chunks: ${listWords([...new Set(away)])}. Bring it back, or add --include-away if it is lost permanently.`;
   for (const { name, isAway, earlierLabelsVersionId } of view.machines) {
     if (isAway) continue;
     if (earlierLabelsVersionId === undefined)

@@ -7,7 +7,7 @@ import type { CountedSet } from "../../domain/cluster/chunks/counted-set.ts";
 import { machineOfNode, type MachineRow } from "../../domain/cluster/machines/state.ts";
 import type { MachineObserver } from "../../observed/machine-observer.ts";
 
-export interface ClusterView {
+export interface OverviewInput {
   readonly status: GetClusterStatusResponse;
   readonly machines: readonly Machine[];
   readonly voterIds: readonly number[];

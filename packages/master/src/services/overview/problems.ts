@@ -2,9 +2,9 @@ import { create } from "@bufbuild/protobuf";
 import { describeOneDisk, describeOpenKeyFiles, formatBytes, listWords, spanText } from "@holdfast/base";
 import { ProblemSchema, type Machine, type MachineCondition, type Problem } from "@holdfast/proto/machines/v1/machines";
 import { Intent, Liveness, type Master } from "@holdfast/proto/model/v1/model";
-import { clockCaution } from "../../clocks/plan.ts";
+import { clockWarning } from "../../clocks/plan.ts";
 import { diskOfMasters } from "../cluster-cautions.ts";
-import type { ClusterView } from "./machines.ts";
+import type { OverviewInput } from "./machines.ts";
 
 const severities = ["critical", "warning", "notice"] as const;
 const repairShownMs = 7 * 86_400_000;
@@ -18,7 +18,7 @@ type Found = Generator<
 >;
 
 /** Everything that needs an administrator, the most urgent first. docs/operations/health.md lists the kinds. */
-export function findProblems(view: ClusterView): Problem[] {
+export function findProblems(view: OverviewInput): Problem[] {
   const found = [...ofCopies(view), ...ofOneDisk(view), ...ofBackups(view)];
   for (const machine of view.machines) {
     const { name, host, liveness, condition, masterIds, hasGateway } = machine;
@@ -29,7 +29,7 @@ export function findProblems(view: ClusterView): Problem[] {
         subject: name,
         title: `${name} is away`,
         cause: `Nothing answers at ${host}.`,
-        action: "Start it again. If it is lost for good, remove it.",
+        action: "Start it again. If it is lost permanently, remove it.",
       });
     else
       found.push(
@@ -45,7 +45,7 @@ export function findProblems(view: ClusterView): Problem[] {
     .map((problem) => create(ProblemSchema, problem));
 }
 
-function* ofCopies({ status: { chunks, repair, nodes, replication } }: ClusterView): Found {
+function* ofCopies({ status: { chunks, repair, nodes, replication } }: OverviewInput): Found {
   const counted = (count: bigint): string => (count === 1n ? "1 chunk has" : `${count} chunks have`);
   if (chunks === undefined) return;
   const awayNames = nodes
@@ -87,7 +87,7 @@ export function isBehind(
   return standing !== "member" || index - appliedIndex > behindEntriesMax;
 }
 
-function* ofMasters({ status }: ClusterView, machine: Machine): Found {
+function* ofMasters({ status }: OverviewInput, machine: Machine): Found {
   for (const { masterId, name, role, address, appliedIndex, standing } of status.masters) {
     if (!machine.masterIds.includes(masterId)) continue;
     if (role === "unreachable")
@@ -111,7 +111,7 @@ function* ofMasters({ status }: ClusterView, machine: Machine): Found {
   }
 }
 
-function* ofTables({ status, nowMs }: ClusterView, machine: Machine): Found {
+function* ofTables({ status, nowMs }: OverviewInput, machine: Machine): Found {
   for (const { masterId, name, repairedAtMs, repairedDamage, isStateDisputed } of status.masters) {
     if (!machine.masterIds.includes(masterId)) continue;
     if (isStateDisputed)
@@ -136,7 +136,7 @@ function* ofTables({ status, nowMs }: ClusterView, machine: Machine): Found {
   }
 }
 
-function* ofNodes({ status }: ClusterView, machine: Machine): Found {
+function* ofNodes({ status }: OverviewInput, machine: Machine): Found {
   for (const { nodeId, name, liveness, intent, disks } of status.nodes) {
     if (!machine.nodeIds.includes(nodeId) || intent !== Intent.ACTIVE) continue;
     if (liveness === Liveness.DEAD)
@@ -182,12 +182,12 @@ function* ofDisk(subject: string, usedBytes: bigint, freeBytes: bigint): Found {
   };
 }
 
-function* ofClock({ status }: ClusterView, { name, masterIds, nodeIds }: Machine): Found {
+function* ofClock({ status }: OverviewInput, { name, masterIds, nodeIds }: Machine): Found {
   const caution = [
     ...status.masters.filter(({ masterId }) => masterIds.includes(masterId)),
     ...status.nodes.filter(({ nodeId }) => nodeIds.includes(nodeId)),
   ]
-    .map(({ clockAheadMs }) => clockCaution(Number(clockAheadMs)))
+    .map(({ clockAheadMs }) => clockWarning(Number(clockAheadMs)))
     .find((text) => text !== "");
   if (caution === undefined) return;
   yield {
@@ -200,7 +200,7 @@ function* ofClock({ status }: ClusterView, { name, masterIds, nodeIds }: Machine
   };
 }
 
-function* ofCondition({ nowMs }: ClusterView, subject: string, condition: MachineCondition): Found {
+function* ofCondition({ nowMs }: OverviewInput, subject: string, condition: MachineCondition): Found {
   yield* ofDisk(subject, condition.diskUsedBytes, condition.diskFreeBytes);
   for (const { name, reason } of condition.failing)
     yield {
@@ -255,7 +255,7 @@ function* ofCondition({ nowMs }: ClusterView, subject: string, condition: Machin
 }
 
 /** Backups lie beside the masters. A node that has not reported may be on another disk. */
-function* ofOneDisk({ status: { masters, nodes, replication }, machines }: ClusterView): Found {
+function* ofOneDisk({ status: { masters, nodes, replication }, machines }: OverviewInput): Found {
   const disk = diskOfMasters(masters);
   const isOnIt = nodes.every(
     ({ disks }) => disks.length > 0 && disks.every(({ fileSystemId }) => fileSystemId === disk),
@@ -264,7 +264,7 @@ function* ofOneDisk({ status: { masters, nodes, replication }, machines }: Clust
   yield { kind: "one_disk", severity: "notice", subject: "", ...describeOneDisk(Math.min(replication, nodes.length)) };
 }
 
-function* ofBackups({ machines }: ClusterView): Found {
+function* ofBackups({ machines }: OverviewInput): Found {
   if (!machines.every(({ condition }) => condition?.backupIntervalMs === 0n)) return;
   yield {
     kind: "backup_off",
@@ -276,7 +276,7 @@ function* ofBackups({ machines }: ClusterView): Found {
   };
 }
 
-function* ofDifferences({ machines }: ClusterView): Found {
+function* ofDifferences({ machines }: OverviewInput): Found {
   const live = machines.flatMap(({ name, liveness, condition }) =>
     liveness === "live" && condition !== undefined ? [{ name, condition }] : [],
   );

@@ -4,11 +4,11 @@ import { ToleranceSchema, type Machine, type Tolerance } from "@holdfast/proto/m
 import { Intent, Liveness } from "@holdfast/proto/model/v1/model";
 import { machinesWanted } from "../../domain/cluster/machines/decide-report.ts";
 import { isReachableUrl } from "../../domain/cluster/machines/state.ts";
-import type { ClusterView } from "./machines.ts";
+import type { OverviewInput } from "./machines.ts";
 import { isBehind } from "./problems.ts";
 
 /** Why files could not be read or written without a machine; only for those where that is so. */
-export function findMustStay({ status, machines, voterIds, sets }: ClusterView): ReadonlyMap<Machine, string> {
+export function findMustStay({ status, machines, voterIds, sets }: OverviewInput): ReadonlyMap<Machine, string> {
   const voters = status.masters.filter(
     (master) => voterIds.includes(master.masterId) && master.role !== "unreachable" && !isBehind(master, status.index),
   );
@@ -53,7 +53,7 @@ function servingGateways(machines: readonly Machine[]): readonly Machine[] {
 }
 
 /** Says what can fail now, and what would improve that. */
-export function describeTolerance(view: ClusterView, mustStay: ReadonlyMap<Machine, string>): Tolerance {
+export function describeTolerance(view: OverviewInput, mustStay: ReadonlyMap<Machine, string>): Tolerance {
   const [first] = mustStay;
   if (first === undefined)
     return create(ToleranceSchema, { canLoseAny: true, sentence: "Any one machine can fail now." });
@@ -67,12 +67,12 @@ export function describeTolerance(view: ClusterView, mustStay: ReadonlyMap<Machi
 }
 
 function nextStepOf(
-  { machines, status }: ClusterView,
+  { machines, status }: OverviewInput,
   present: readonly Machine[],
 ): Partial<Pick<Tolerance, "nextStep" | "action" | "machineId">> {
   const away = machines.filter((machine) => !present.includes(machine)).map(({ name }) => name);
   if (away.length > 0)
-    return { nextStep: `Start ${listWords(away)} again. What is lost for good, remove and replace.` };
+    return { nextStep: `Start ${listWords(away)} again. What is lost permanently, remove and replace.` };
   const supervised = present.filter(({ machineId }) => machineId !== 0);
   const lacking =
     machinesWanted.master - present.filter(({ machineId, masterRole }) => machineId !== 0 || masterRole !== "").length;

@@ -9,7 +9,7 @@ import {
   nodeBucketTable,
 } from "../../domain/cluster/chunks/tables.ts";
 import { tableKey, type Tables } from "../../domain/store/tables.ts";
-import type { ScaleCopies, ScaleInventories, ScaleSets } from "./scale-copies.ts";
+import type { ScaleReplicas, ScaleInventories, ScaleSets } from "./scale-copies.ts";
 import { scaleChunkBytes, scaleSha256 } from "./scale-size.ts";
 
 const generation = 1;
@@ -17,7 +17,7 @@ const lengthBytes = scaleChunkBytes;
 
 /** Rows of all chunks, by id. */
 export function* chunkRows(
-  copies: ScaleCopies,
+  copies: ScaleReplicas,
   holderOf: (chunkId: number) => { readonly holderEntryId: number; readonly holderVersionId: number },
 ): Generator<KeyValueChange, void, undefined> {
   for (let chunkId = 1; chunkId <= copies.size.chunkCount; chunkId++) {

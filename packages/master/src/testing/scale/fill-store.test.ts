@@ -9,7 +9,7 @@ import type { DomainEvent } from "../../domain/kernel/events.ts";
 import { readerOf, tablesOf } from "../../domain/store/tables.ts";
 import { chunkIdsOf, entryIdOf, folderIdOf, nameOf } from "./fill-files.ts";
 import { fillStore } from "./fill-store.ts";
-import { ScaleCopies } from "./scale-copies.ts";
+import { ScaleReplicas } from "./scale-copies.ts";
 import { scaleChunkBytes, scaleNodeUuid, scaleSha256, scaleZone, type ScaleSize } from "./scale-size.ts";
 
 const size: ScaleSize = { nodeCount: 15, chunkCount: 2145, chunksPerFile: 2, zoneCount: 4 };
@@ -35,7 +35,7 @@ function joins(): readonly DomainEvent[] {
 /** The events that would lead to the state that `fillStore` writes. */
 function life(): readonly DomainEvent[] {
   const files = { ownerId: 1, count: 1073, size, firstFolderId: 2, context };
-  const copies = new ScaleCopies(size);
+  const copies = new ScaleReplicas(size);
   const numbers = Array.from({ length: files.count }, (_, index) => index + 1);
   const user = { userId: 1, email: "scale@example.org", passwordHash: "$argon2id$x", isAdmin: false, rootEntryId: 1 };
   const folders = [1, 2].map((number): DomainEvent => {

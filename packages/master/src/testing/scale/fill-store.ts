@@ -20,7 +20,7 @@ import {
   versionRows,
   type ScaleFiles,
 } from "./fill-files.ts";
-import { ScaleCopies, type ScaleInventories } from "./scale-copies.ts";
+import { ScaleReplicas, type ScaleInventories } from "./scale-copies.ts";
 import { scaleChunkBytes, type ScaleSize } from "./scale-size.ts";
 
 /** Rows written in one batch. */
@@ -39,7 +39,7 @@ export interface FilledStore {
  * events of ten million files takes more than an hour.
  */
 export async function fillStore(store: KeyValueStore, size: ScaleSize): Promise<FilledStore> {
-  const copies = new ScaleCopies(size);
+  const copies = new ScaleReplicas(size);
   const sets = copies.sets();
   const inventories = copies.inventories();
   const { appliedIndex, atMs } = readProgress(readerOf(store));

@@ -1,4 +1,4 @@
-import { addDigests, bucketOf, copyDigest } from "../../domain/cluster/chunks/inventory-digest.ts";
+import { addDigests, bucketOf, replicaDigest } from "../../domain/cluster/chunks/inventory-digest.ts";
 import { mix } from "../../domain/cluster/chunks/placement/draw.ts";
 import { placementPartners } from "../../domain/cluster/chunks/placement/plan.ts";
 import { copySetKey, inventoryBucketCount } from "../../domain/cluster/chunks/tables.ts";
@@ -12,8 +12,8 @@ export interface ScaleInventories {
   readonly counts: Uint32Array;
 }
 
-/** Places the copies of a large cluster: three per chunk, on a node and two of its partners, as placement does. */
-export class ScaleCopies {
+/** Places the replicas of a large cluster: three per chunk, on a node and two of its partners, as placement does. */
+export class ScaleReplicas {
   readonly size: ScaleSize;
   readonly #partners: readonly (readonly number[])[];
 
@@ -23,7 +23,7 @@ export class ScaleCopies {
     this.#partners = nodes.map((node) => placementPartners(node, nodes).map((partner) => partner.nodeId));
   }
 
-  /** Nodes with a copy of a chunk, in ascending order. */
+  /** Nodes with a replica of a chunk, in ascending order. */
   nodeIdsOf(chunkId: number): readonly number[] {
     const first = 1 + (mix(chunkId, 1) % this.size.nodeCount);
     const partners = this.#partners[first - 1] ?? [];
@@ -69,7 +69,7 @@ export class ScaleCopies {
     const digests = new Float64Array(nodeCount * inventoryBucketCount);
     const counts = new Uint32Array(nodeCount * inventoryBucketCount);
     for (let chunkId = 1; chunkId <= chunkCount; chunkId++) {
-      const digest = copyDigest({ chunkId, generation: 1, lengthBytes: scaleChunkBytes });
+      const digest = replicaDigest({ chunkId, generation: 1, lengthBytes: scaleChunkBytes });
       for (const nodeId of this.nodeIdsOf(chunkId)) {
         const at = (nodeId - 1) * inventoryBucketCount + bucketOf(chunkId);
         digests[at] = addDigests(digests[at] ?? 0, digest);

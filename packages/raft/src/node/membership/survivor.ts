@@ -13,7 +13,7 @@ import { joiningStart } from "./bootstrap.ts";
 import { encodeFacts } from "./member-facts.ts";
 
 /**
- * The log of a stopped member whose group has lost its majority for good. Raft's guarantees end here: entries that only
+ * The log of a stopped member whose group has lost its majority permanently. Raft's guarantees end here: entries that only
  * the lost members had are gone, and entries that were never committed take effect.
  */
 export interface Survivor {

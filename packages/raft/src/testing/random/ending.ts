@@ -9,7 +9,7 @@ import { isQuorum } from "../commit-checker.ts";
 import type { RandomOrders } from "./random-orders.ts";
 import type { TestNode } from "../test-node.ts";
 
-export interface EndingParts {
+export interface EndingDeps {
   readonly cluster: TestCluster;
   readonly checker: ClusterChecker;
   readonly orders: RandomOrders;
@@ -43,9 +43,9 @@ const struggleTicksMax = 100;
  * others must work. Finally everything is repaired, and all members must agree.
  */
 export class Ending {
-  readonly #parts: EndingParts;
+  readonly #parts: EndingDeps;
 
-  constructor(parts: EndingParts) {
+  constructor(parts: EndingDeps) {
     this.#parts = parts;
   }
 

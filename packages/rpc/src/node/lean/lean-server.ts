@@ -142,7 +142,7 @@ function refuseUnknown(stream: ServerHttp2Stream): void {
   stream.resume();
 }
 
-interface CallFacts {
+interface CallInfo {
   readonly requestId: string;
   readonly timers: Timers;
   readonly caller: PeerIdentity | undefined;
@@ -161,7 +161,7 @@ class LeanServerCall implements ServerByteCall {
   #isEnded = false;
   #trailers: Record<string, string> = { "grpc-status": "0" };
 
-  constructor(stream: ServerHttp2Stream, headers: IncomingHttpHeaders, given: CallFacts) {
+  constructor(stream: ServerHttp2Stream, headers: IncomingHttpHeaders, given: CallInfo) {
     this.#stream = stream;
     this.caller = given.caller;
     this.requestId = given.requestId;

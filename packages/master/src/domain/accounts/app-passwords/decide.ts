@@ -2,13 +2,13 @@ import { ok, refused, utf8Length } from "@holdfast/base";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult } from "../../kernel/decision.ts";
 import type { EventOf } from "../../kernel/events.ts";
-import { featureLevels, levelFault } from "../../kernel/feature-level.ts";
+import { featureLevels, checkFeatureLevel } from "../../kernel/feature-level.ts";
 import { invalid, notFound } from "../../kernel/refusals.ts";
 import { usersTable } from "../../kernel/users.ts";
 import { orderedPage } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { restOfTimeKey } from "../../store/time-key.ts";
-import { tokenFault } from "../users/checks.ts";
+import { checkToken } from "../users/checks.ts";
 import { appPasswordsSet, appPasswordTable } from "./state.ts";
 
 /** App passwords that one account may have, with expired ones. */
@@ -23,14 +23,14 @@ export function decideCreateAppPassword(
   context: DecideContext,
 ): DecideResult {
   const { tokenSha256, userId, name, isReadOnly, lifetimeMs } = command;
-  const fault = tokenFault(tokenSha256) ?? nameFault(name);
+  const fault = checkToken(tokenSha256) ?? checkName(name);
   if (fault !== undefined) return invalid(`The app password can't be made: ${fault}`);
   if (lifetimeMs > lifetimeMsMax) return invalid("An app password lasts at most 10 years, or without a limit");
   // Absent unless it is given, because masters below the feature level don't know the field.
   const permission = command.mayDeletePermanently === true ? { mayDeletePermanently: true } : undefined;
   if (permission !== undefined) {
     if (isReadOnly) return invalid("An app password that can only read can't delete permanently");
-    const tooEarly = levelFault(tables, featureLevels.integrity);
+    const tooEarly = checkFeatureLevel(tables, featureLevels.integrity);
     if (tooEarly !== undefined) return tooEarly;
   }
   const user = tables.get(usersTable, [userId]);
@@ -59,7 +59,7 @@ export function decideCreateAppPassword(
   });
 }
 
-function nameFault(name: string): string | undefined {
+function checkName(name: string): string | undefined {
   if (name.trim() === "" || name !== name.trim()) return "it needs a name without blanks at its ends";
   if (!name.isWellFormed() || /\p{Cc}/u.test(name)) return "its name has characters that can't be shown";
   return utf8Length(name) > nameBytesMax ? `its name is longer than ${nameBytesMax} bytes` : undefined;
@@ -73,7 +73,7 @@ export function appPasswordsOf(tables: TableReader, userId: number): readonly Ui
 /** No more access with it. */
 export function decideEndAppPassword(tables: TableReader, command: CommandOf<"endAppPassword">): DecideResult {
   const { tokenSha256, userId } = command;
-  const fault = tokenFault(tokenSha256);
+  const fault = checkToken(tokenSha256);
   if (fault !== undefined) return invalid(`The app password can't be ended: ${fault}`);
   const present = tables.get(appPasswordTable, [tokenSha256]);
   if (present?.userId !== userId) return notFound("The app password");

@@ -40,7 +40,7 @@ const sealedBytesMax = 16_384;
 const lifetimeMsMax = 30 * 24 * 3_600_000;
 
 /** Keeps a message for administrators. */
-export function decideKeepMessage(
+export function decideSaveMessage(
   tables: TableReader,
   { sealed, lifetimeMs }: CommandOf<"keepMessage">,
   { atMs }: DecideContext,
@@ -56,7 +56,7 @@ export function decideKeepMessage(
 }
 
 /** Stores the message, and deletes those that it replaces. */
-export function evolveMessageKept(tables: Tables, event: EventOf<"messageKept">, context: EvolveContext): void {
+export function evolveMessageSaved(tables: Tables, event: EventOf<"messageKept">, context: EvolveContext): void {
   const { messageId, sealed, expiresAtMs, droppedIds } = event;
   noteId(tables, "message", messageId);
   for (const id of droppedIds) tables.delete(keptMessagesTable, [id]);
@@ -85,12 +85,12 @@ function listKeptMessages(tables: TableReader, _request: unknown, read: QueryCon
 
 /** Messages that could not be sent. */
 export const outboxFeature = [
-  defineCommand("keepMessage", { ...accountCommand, since: "first", decide: decideKeepMessage }),
+  defineCommand("keepMessage", { ...accountCommand, since: "first", decide: decideSaveMessage }),
 
   defineEvent("messageKept", {
     ...unannounced,
     since: "first",
-    evolve: evolveMessageKept,
+    evolve: evolveMessageSaved,
     describe: () => "A message was kept in the outbox",
   }),
 

@@ -6,7 +6,7 @@ import { invalid } from "../../kernel/refusals.ts";
 import { orderedPage } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { restOfTimeKey } from "../../store/time-key.ts";
-import { cutText, tokenFault } from "../users/checks.ts";
+import { cutText, checkToken } from "../users/checks.ts";
 import { clientBytesMax, decideStartSession } from "../users/decide-sessions.ts";
 import { authenticatorTable, type AuthenticatorRecord } from "./authenticator.ts";
 import {
@@ -88,7 +88,7 @@ export function decideContinueSignIn(
   context: DecideContext,
 ): DecideResult {
   const { ticketSha256, tokenSha256, successfulAttempts, address } = command;
-  const fault = tokenFault(tokenSha256) ?? tokenFault(ticketSha256);
+  const fault = checkToken(tokenSha256) ?? checkToken(ticketSha256);
   if (fault !== undefined) return invalid(`The sign-in can't go on: ${fault}`);
   const signIn = tables.get(signInTable, [ticketSha256]);
   const authenticator = signIn === undefined ? undefined : tables.get(authenticatorTable, [signIn.userId]);

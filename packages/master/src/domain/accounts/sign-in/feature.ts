@@ -10,7 +10,7 @@ import {
   decideResealAuthenticator,
   decideSetAuthenticator,
 } from "./authenticator.ts";
-import { decideSetCodeWays, evolveCodeWaysSet } from "./code-ways.ts";
+import { decideSetFactors, evolveFactorsSet } from "./factors.ts";
 import { decideBeginSignIn, decideContinueSignIn, decideIssueCode } from "./decide.ts";
 import { evolveCodeIssued, evolveProofRefused, evolveSignInBegun, evolveSignInEnded } from "./evolve.ts";
 import {
@@ -26,7 +26,7 @@ export const signInFeature = [
   defineCommand("beginSignIn", { ...accountCommand, since: "first", decide: decideBeginSignIn }),
   defineCommand("issueCode", { ...accountCommand, since: "first", decide: decideIssueCode }),
   defineCommand("continueSignIn", { ...accountCommand, since: "first", decide: decideContinueSignIn }),
-  defineCommand("setCodeWays", { ...accountCommand, since: "first", decide: decideSetCodeWays }),
+  defineCommand("setCodeWays", { ...accountCommand, since: "first", decide: decideSetFactors }),
   defineCommand("setAuthenticator", { ...accountCommand, since: "first", decide: decideSetAuthenticator }),
   defineCommand("resealAuthenticator", { ...accountCommand, since: "first", decide: decideResealAuthenticator }),
   defineCommand("removeAuthenticator", { ...accountCommand, since: "first", decide: decideRemoveAuthenticator }),
@@ -60,7 +60,7 @@ export const signInFeature = [
   defineEvent("codeWaysSet", {
     ...unannounced,
     since: "first",
-    evolve: evolveCodeWaysSet,
+    evolve: evolveFactorsSet,
     describe: (event, tables) =>
       `Codes for ${userName(tables, event.userId)} go by ${listWords(event.channels) || "no way"}`,
     incident: ofAccount,

@@ -56,7 +56,7 @@ type Limit = { readonly code: number } &
 const accountLimit: Limit = { code: 1, freeCount: 3, waits: { minMs: 1000, maxMs: minuteMs } };
 
 /**
- * What may be tried how often; nothing is ever locked for good. A browser that signed in to an account before has its own
+ * What may be tried how often; nothing is ever locked permanently. A browser that signed in to an account before has its own
  * "device" key, so that guessers elsewhere can't keep the owner out. Source: OWASP Authentication Cheat Sheet.
  */
 const limits: Readonly<Record<string, Limit | undefined>> = {

@@ -6,7 +6,7 @@ export function normaliseEmail(email: string): string {
 }
 
 /** Describes what is wrong with a normalised e-mail address; undefined if it is valid. */
-export function emailFault(email: string): string | undefined {
+export function checkEmail(email: string): string | undefined {
   if (!email.isWellFormed()) return "the e-mail address is not valid Unicode";
   if (utf8Length(email) > 254) return "the e-mail address is longer than 254 bytes";
   // Exactly one "@" with something on both sides. The mail server checks the rest.
@@ -16,19 +16,19 @@ export function emailFault(email: string): string | undefined {
 const personNameBytesMax = 200;
 
 /** Describes what is wrong with a person's name; undefined if it is valid. It can be empty. */
-export function personNameFault(name: string): string | undefined {
+export function checkPersonName(name: string): string | undefined {
   if (!name.isWellFormed() || /\p{Cc}/u.test(name)) return "the name holds characters that can't be shown";
   return utf8Length(name) > personNameBytesMax ? `the name is longer than ${personNameBytesMax} bytes` : undefined;
 }
 
 /** Describes what is wrong with a password hash, without quoting it. */
-export function passwordHashFault(hash: string): string | undefined {
+export function checkPasswordHash(hash: string): string | undefined {
   if (hash.length > 512) return "the password hash is longer than 512 characters";
   return /^\$[a-z0-9-]+\$[\x21-\x7e]+$/.test(hash) ? undefined : "the password hash is not a PHC string";
 }
 
 /** Describes what is wrong with a telephone number, or with the channels for one-time codes. */
-export function contactFault(phone: string, channels: readonly string[]): string | undefined {
+export function checkContact(phone: string, channels: readonly string[]): string | undefined {
   if (phone !== "" && !isPhoneNumber(phone)) return "the telephone number is not in the form +123456789";
   if (!channels.every(isContactChannel)) return 'a channel is "email" or "sms"';
   if (new Set(channels).size !== channels.length) return "a channel is named twice";
@@ -36,7 +36,7 @@ export function contactFault(phone: string, channels: readonly string[]): string
 }
 
 /** Describes what is wrong with the hash of a token. */
-export function tokenFault(tokenSha256: Uint8Array): string | undefined {
+export function checkToken(tokenSha256: Uint8Array): string | undefined {
   return tokenSha256.length === 32 ? undefined : "the SHA-256 of a token has 32 bytes";
 }
 

@@ -5,16 +5,16 @@ import { entryTable } from "../../files/entries/state.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
-import { featureLevels, levelFault } from "../../kernel/feature-level.ts";
+import { featureLevels, checkFeatureLevel } from "../../kernel/feature-level.ts";
 import { invalid, notFound } from "../../kernel/refusals.ts";
 import { clusterTable, nextIds } from "../../kernel/state.ts";
 import { usersTable, type UserRecord } from "../../kernel/users.ts";
 import { orderedCount, orderedPage } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
-import { emailFault, normaliseEmail, personNameFault } from "./checks.ts";
+import { checkEmail, normaliseEmail, checkPersonName } from "./checks.ts";
 import { endSessions } from "./decide-sessions.ts";
-import { linkFault } from "./links.ts";
+import { checkLink } from "./links.ts";
 import { userByEmailTable, usersSet } from "./state.ts";
 
 /** An account whose owner chooses the password by a link. */
@@ -26,7 +26,7 @@ export function decideInviteUser(
   if (tables.get(clusterTable, []) === undefined) return notInitialised();
   const email = normaliseEmail(command.email);
   const name = command.name.trim();
-  const fault = emailFault(email) ?? personNameFault(name) ?? linkFault(command);
+  const fault = checkEmail(email) ?? checkPersonName(name) ?? checkLink(command);
   if (fault !== undefined) return invalid(`The person can't be invited: ${fault}`);
   const present = tables.get(userByEmailTable, [email]);
   const user = present === undefined ? undefined : tables.get(usersTable, [present.userId]);
@@ -77,16 +77,16 @@ export function decideChangeUser(tables: TableReader, command: CommandOf<"change
   const user = tables.get(usersTable, [userId]);
   if (user === undefined) return notFound("The account");
   const name = command.name?.trim() ?? user.name;
-  const fault = personNameFault(name);
+  const fault = checkPersonName(name);
   if (fault !== undefined) return invalid(`The account can't be changed: ${fault}`);
   const { isAdmin = user.isAdmin, isDisabled = user.isDisabled, quotaBytes = user.quotaBytes } = command;
-  const lastOne = lastAdministratorFault(tables, userId, { isAdmin, isDisabled });
+  const lastOne = checkLastAdministrator(tables, userId, { isAdmin, isDisabled });
   if (lastOne !== undefined) return lastOne;
   const hasOtherRights = isAdmin !== user.isAdmin || isDisabled !== user.isDisabled;
   const events: DomainEvent[] = [];
   const { entriesMax = user.entriesMax, uploadsMax = user.uploadsMax } = command;
   if (entriesMax !== user.entriesMax || uploadsMax !== user.uploadsMax) {
-    const tooEarly = levelFault(tables, featureLevels.integrity);
+    const tooEarly = checkFeatureLevel(tables, featureLevels.integrity);
     if (tooEarly !== undefined) return tooEarly;
     events.push({ kind: "userLimitsChanged", userId, entriesMax, uploadsMax });
   }
@@ -108,7 +108,7 @@ export function decideEndUserSessions(tables: TableReader, { userId }: CommandOf
 }
 
 /** The refusal when nobody could administer the cluster after a change of this account; otherwise undefined. */
-export function lastAdministratorFault(
+export function checkLastAdministrator(
   tables: TableReader,
   userId: number,
   change: Pick<UserRecord, "isAdmin" | "isDisabled">,

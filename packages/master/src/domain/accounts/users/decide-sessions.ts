@@ -11,7 +11,7 @@ import { appPasswordTable } from "../app-passwords/state.ts";
 import { usePasskey } from "../sign-in/passkeys.ts";
 import { signInExpirySet, signInTable } from "../sign-in/state.ts";
 import { countFailed, forgetAttempts } from "./attempts.ts";
-import { cutText, tokenFault } from "./checks.ts";
+import { cutText, checkToken } from "./checks.ts";
 import { sessionExpirySet, sessionsSet, sessionTable, type SessionRecord } from "./state.ts";
 
 /** Sessions that one account may have; one more ends the oldest. */
@@ -30,7 +30,7 @@ export function decideStartSession(
   context: DecideContext,
 ): DecideResult {
   const { tokenSha256, userId, channel, lifetimeMs } = command;
-  const fault = tokenFault(tokenSha256);
+  const fault = checkToken(tokenSha256);
   if (fault !== undefined) return invalid(`The session can't be started: ${fault}`);
   if (channel !== "browser" && channel !== "cli") return invalid('A session\'s channel is "browser" or "cli"');
   if (lifetimeMs < 1 || lifetimeMs > sessionLifetimeMsMax) return invalid("The life of a session is 1 ms to 400 days");
@@ -91,7 +91,7 @@ export function decideConfirmSession(
   context: DecideContext,
 ): DecideResult {
   const { tokenSha256, userId } = command;
-  const fault = tokenFault(tokenSha256);
+  const fault = checkToken(tokenSha256);
   if (fault !== undefined) return invalid(`The session can't be confirmed: ${fault}`);
   if (tables.get(sessionTable, [tokenSha256])?.userId !== userId) return notFound("The session");
   const forgotten = forgetAttempts(tables, command.successfulAttempts, context);
@@ -105,7 +105,7 @@ export function decideRecordUse(
   { atMs }: DecideContext,
 ): DecideResult {
   const { tokenSha256 } = command;
-  const fault = tokenFault(tokenSha256);
+  const fault = checkToken(tokenSha256);
   if (fault !== undefined) return invalid(`The use can't be recorded: ${fault}`);
   const session = tables.get(sessionTable, [tokenSha256]);
   const used = session ?? tables.get(appPasswordTable, [tokenSha256]);
@@ -117,7 +117,7 @@ export function decideRecordUse(
 /** Signed out or revoked. */
 export function decideEndSession(tables: TableReader, command: CommandOf<"endSession">): DecideResult {
   const { tokenSha256, userId } = command;
-  const fault = tokenFault(tokenSha256);
+  const fault = checkToken(tokenSha256);
   if (fault !== undefined) return invalid(`The session can't be ended: ${fault}`);
   const session = tables.get(sessionTable, [tokenSha256]);
   if (userId !== 0 && session?.userId !== userId) return notFound("The session");

@@ -8,8 +8,8 @@ import { clusterTable, nextIds } from "../../kernel/state.ts";
 import { usersTable, type UserRecord } from "../../kernel/users.ts";
 import { orderedCount } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { contactFault, emailFault, normaliseEmail, passwordHashFault, tokenFault } from "./checks.ts";
-import { lastAdministratorFault } from "./decide-people.ts";
+import { checkContact, checkEmail, normaliseEmail, checkPasswordHash, checkToken } from "./checks.ts";
+import { checkLastAdministrator } from "./decide-people.ts";
 import { endSessions } from "./decide-sessions.ts";
 import { endLinks } from "./links.ts";
 import { setupTable, userByEmailTable, usersSet } from "./state.ts";
@@ -23,7 +23,7 @@ export function decideCreateUser(
   if (tables.get(clusterTable, []) === undefined) return notInitialised();
   const email = normaliseEmail(command.email);
   const fault =
-    emailFault(email) ?? passwordHashFault(command.passwordHash) ?? contactFault(command.phone, command.channels);
+    checkEmail(email) ?? checkPasswordHash(command.passwordHash) ?? checkContact(command.phone, command.channels);
   if (fault !== undefined) return invalid(`The account can't be made: ${fault}`);
   const isSetup = command.setupTokenSha256.length > 0;
   const allowed = isSetup ? checkSetupToken(tables, command.setupTokenSha256, context) : ok(undefined);
@@ -57,7 +57,7 @@ function decidePresentUser(
     });
   }
   const { passwordHash, isAdmin, phone, channels } = command;
-  const lastOne = lastAdministratorFault(tables, userId, { isAdmin, isDisabled: false });
+  const lastOne = checkLastAdministrator(tables, userId, { isAdmin, isDisabled: false });
   if (lastOne !== undefined) return lastOne;
   const replaced = { kind: "userReplaced", userId, passwordHash, isAdmin, phone, channels } as const;
   return ok({ events: [replaced, ...endLinks(tables, userId), ...endSessions(tables, userId)], outcome });
@@ -85,7 +85,7 @@ function checkSetupToken(
 /** Another password; other sessions of the account end. */
 export function decideChangePassword(tables: TableReader, command: CommandOf<"changePassword">): DecideResult {
   const { userId, passwordHash, keepTokenSha256 } = command;
-  const fault = passwordHashFault(passwordHash);
+  const fault = checkPasswordHash(passwordHash);
   if (fault !== undefined) return invalid(`The password can't be changed: ${fault}`);
   if (tables.get(usersTable, [userId]) === undefined) return notFound("The account");
   const events: DomainEvent[] = [{ kind: "userPasswordChanged", userId, passwordHash }, ...endLinks(tables, userId)];
@@ -106,7 +106,7 @@ export function decideIssueSetupToken(
 ): DecideResult {
   if (tables.get(clusterTable, []) === undefined) return notInitialised();
   const { tokenSha256, lifetimeMs } = command;
-  const fault = tokenFault(tokenSha256);
+  const fault = checkToken(tokenSha256);
   if (fault !== undefined) return invalid(`The set-up link can't be made: ${fault}`);
   if (lifetimeMs < 1 || lifetimeMs > setupLifetimeMsMax) return invalid("The life of a set-up link is 1 ms to 30 days");
   if (orderedCount(tables, usersSet) > 0) {

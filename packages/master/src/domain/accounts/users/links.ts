@@ -7,8 +7,8 @@ import { usersTable } from "../../kernel/users.ts";
 import { blobPart, idPart, textPart } from "../../store/key-codec.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import { blob, record, text, uint } from "../../store/value-codec.ts";
-import { endSecondStep } from "../sign-in/code-ways.ts";
-import { passwordHashFault, tokenFault } from "./checks.ts";
+import { endTwoFactor } from "../sign-in/factors.ts";
+import { checkPasswordHash, checkToken } from "./checks.ts";
 import { endSessions } from "./decide-sessions.ts";
 
 /** A link with which somebody can set the password of an account, once. */
@@ -52,7 +52,7 @@ export function userOfLink(
   tables: TableReader,
   link: { readonly tokenSha256: Uint8Array; readonly atMs: number },
 ): number | undefined {
-  if (tokenFault(link.tokenSha256) !== undefined) return undefined;
+  if (checkToken(link.tokenSha256) !== undefined) return undefined;
   const found = tables.get(accountLinkTable, [link.tokenSha256]);
   if (found === undefined || found.expiresAtMs <= link.atMs) return undefined;
   const user = tables.get(usersTable, [found.userId]);
@@ -62,9 +62,9 @@ export function userOfLink(
 }
 
 /** Describes what is wrong with a new link. */
-export function linkFault(link: { readonly tokenSha256: Uint8Array; readonly lifetimeMs: number }): string | undefined {
+export function checkLink(link: { readonly tokenSha256: Uint8Array; readonly lifetimeMs: number }): string | undefined {
   if (link.lifetimeMs < 1 || link.lifetimeMs > lifetimeMsMax) return "the life of a link is 1 ms to 30 days";
-  return tokenFault(link.tokenSha256);
+  return checkToken(link.tokenSha256);
 }
 
 /** A link for a new password. */
@@ -74,7 +74,7 @@ export function decideIssuePasswordLink(
   context: DecideContext,
 ): DecideResult {
   const { userId, tokenSha256, lifetimeMs } = command;
-  const fault = linkFault(command);
+  const fault = checkLink(command);
   if (fault !== undefined) return invalid(`The link can't be made: ${fault}`);
   const user = tables.get(usersTable, [userId]);
   if (user === undefined) return notFound("The account");
@@ -95,7 +95,7 @@ export function decideSetPasswordByLink(
   context: DecideContext,
 ): DecideResult {
   const { tokenSha256, passwordHash } = command;
-  const fault = passwordHashFault(passwordHash);
+  const fault = checkPasswordHash(passwordHash);
   if (fault !== undefined) return invalid(`The password can't be set: ${fault}`);
   const userId = userOfLink(tables, { tokenSha256, atMs: context.atMs });
   if (userId === undefined) {
@@ -110,7 +110,7 @@ export function decideSetPasswordByLink(
       { kind: "userPasswordChanged", userId, passwordHash },
       ...endLinks(tables, userId),
       ...endSessions(tables, userId),
-      ...(isRecovery ? endSecondStep(tables, userId) : []),
+      ...(isRecovery ? endTwoFactor(tables, userId) : []),
     ],
     outcome: { userId },
   });

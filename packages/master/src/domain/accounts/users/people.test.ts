@@ -222,7 +222,7 @@ describe("a removed account", () => {
   const remove = (userId: number, heirId: number): CommandOutcome | string =>
     world.run({ kind: "removeUser", userId, heirId });
 
-  it("leaves its files to one heir as a folder, and its trash to the heir's", () => {
+  it("leaves its files to one heir as a folder, and its trash to the new owner's", () => {
     const [ann, bob] = [world.user(), world.user("bob@example.org")];
     const fileId = world.file(ann.userId, world.folder(ann.userId, ann.rootId, "f"), "a");
     const trashedId = world.file(ann.userId, ann.rootId, "b");
@@ -246,7 +246,7 @@ describe("a removed account", () => {
     expect(world.run(createUser())).not.toEqual({ userId: ann.userId, entryId: ann.rootId });
   });
 
-  it("with 5,000 folders changes few rows, and its heir can be removed as well", () => {
+  it("with 5,000 folders changes few rows, and its new owner can be removed as well", () => {
     const [ann, bob, cat] = ["ann", "bob", "cat"].map((name) => world.user(`${name}@example.org`)) as [
       ReturnType<DomainWorld["user"]>,
       ReturnType<DomainWorld["user"]>,

@@ -4,9 +4,9 @@ import { attach } from "../../files/entries/children.ts";
 import { trashCount } from "../../files/entries/decide-purge.ts";
 import { chooseName } from "../../files/entries/decide.ts";
 import { changeOwner, entryOf, stamp } from "../../files/entries/evolve.ts";
-import { adoptingSet, heirTable, inheritedSet, ownerOf } from "../../files/entries/heirs.ts";
+import { adoptingSet, newOwnerTable, inheritedSet, ownerOf } from "../../files/entries/new-owners.ts";
 import { emptiedTable, entryTable, trashSet } from "../../files/entries/state.ts";
-import { touchFolders } from "../../files/entries/tags.ts";
+import { touchFolders } from "../../files/entries/etags.ts";
 import { addToFolders, addToTrash, sumsOf } from "../../files/usage/sums.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult, Decision, Refusal } from "../../kernel/decision.ts";
@@ -21,7 +21,7 @@ import { endAppPasswords } from "../app-passwords/decide.ts";
 import { authenticatorTable } from "../sign-in/authenticator.ts";
 import { removePasskeys } from "../sign-in/passkeys.ts";
 import { cutText } from "./checks.ts";
-import { hasFiles, lastAdministratorFault } from "./decide-people.ts";
+import { hasFiles, checkLastAdministrator } from "./decide-people.ts";
 import { endSessions } from "./decide-sessions.ts";
 import { disconnectIdentities } from "./identities.ts";
 import { endLinks } from "./links.ts";
@@ -37,7 +37,7 @@ export function decideRemoveUser(tables: TableReader, { userId, heirId }: Comman
   const user = tables.get(usersTable, [userId]);
   if (user === undefined) return notFound("The account");
   if (heirId === userId) return invalid("Somebody else must get the files");
-  const lastOne = lastAdministratorFault(tables, userId, { isAdmin: false, isDisabled: true });
+  const lastOne = checkLastAdministrator(tables, userId, { isAdmin: false, isDisabled: true });
   if (lastOne !== undefined) return lastOne;
   const folder = heirId === 0 ? withoutFiles(tables, userId, user) : folderFor(tables, user, heirId);
   if (!folder.ok) return folder;
@@ -75,7 +75,7 @@ function folderFor(tables: TableReader, user: UserRecord, heirId: number): Resul
 }
 
 /**
- * The next step of moving what lay in the trash of removed accounts to the trash of their heirs. No events: nothing is left.
+ * The next step of moving what lay in the trash of removed accounts to the trash of their new owners. No events: nothing is left.
  * Cost, which `costMax` bounds: one for each entry and older version. For a controller.
  */
 export function decideAdoptTrash(tables: TableReader, costMax: number): Decision {
@@ -95,7 +95,7 @@ export function decideAdoptTrash(tables: TableReader, costMax: number): Decision
   return { events, outcome: {} };
 }
 
-/** No account any more; its files are a folder of the heir's. */
+/** No account any more; its files are a folder of the new owner's. */
 export function evolveUserRemoved(tables: Tables, event: EventOf<"userRemoved">, context: EvolveContext): void {
   const { userId, heirId, rootEntryId, folderName } = event;
   const { email } = must(tables.get(usersTable, [userId]), "an event removes an account that is there");
@@ -110,12 +110,12 @@ export function evolveUserRemoved(tables: Tables, event: EventOf<"userRemoved">,
   attach(tables, rootEntryId, folder);
   touchFolders(tables, heir.rootEntryId, context);
   addToFolders(tables, heir.rootEntryId, sumsOf(tables, rootEntryId, folder));
-  tables.set(heirTable, [userId], { heirId });
+  tables.set(newOwnerTable, [userId], { heirId });
   orderedInsert(tables, inheritedSet(heirId), idKey(userId));
   if (trashCount(tables, userId) > 0) orderedInsert(tables, adoptingSet, idKey(userId));
 }
 
-/** From the trash of a removed account to that of its heir, where it is visible whatever was emptied before. */
+/** From the trash of a removed account to that of its new owner, where it is visible whatever was emptied before. */
 export function evolveEntryAdopted(tables: Tables, event: EventOf<"entryAdopted">, context: EvolveContext): void {
   const { entryId, ownerId } = event;
   const entry = entryOf(tables, entryId);

@@ -1,4 +1,4 @@
-import { copiesCount, readStandings, standingsIn } from "../nodes/standing.ts";
+import { replicasCount, readStandings, standingsIn } from "../nodes/standing.ts";
 import { nodeIntent, nodeTable, type NodeRow } from "../nodes/tables.ts";
 import { counterTable, idFloorCounter, readCounter } from "../../kernel/state.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
@@ -42,7 +42,7 @@ export function* worstAvailability(
 
 /** Whether a node is a member whose replicas don't count: it is down, or declared failed. */
 export function isAway(node: NodeRow): boolean {
-  return !copiesCount(node) && node.intent !== nodeIntent.removed;
+  return !replicasCount(node) && node.intent !== nodeIntent.removed;
 }
 
 /** The copy sets with needed chunks that can't be read. */

@@ -27,7 +27,7 @@ const anyStep = fc.record({
 
 function take(world: ChunkWorld, step: { what: string; nodeId: number; chunkId: number }): void {
   const { nodeId, chunkId } = step;
-  const copies = [world.copy(chunkId)];
+  const copies = [world.replica(chunkId)];
   const row = world.tables.get(chunkTable, [chunkId]);
   world.atMs += 1;
   if (step.what === "store") world.store(2 + (chunkId % 2));
@@ -58,7 +58,7 @@ describe("chunk tables", () => {
     );
   });
 
-  test("no trim order ever removes the last readable copy of a needed chunk", () => {
+  test("no trim order ever removes the last readable replica of a needed chunk", () => {
     fc.assert(
       fc.property(fc.array(anyStep, { maxLength: 60 }), (steps) => {
         const world = new ChunkWorld();

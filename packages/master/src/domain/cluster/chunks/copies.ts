@@ -1,7 +1,7 @@
 import { assert } from "@holdfast/base";
 import { addToCounter } from "../../kernel/state.ts";
 import type { Tables } from "../../store/tables.ts";
-import { addDigests, bucketOf, copyDigest, subtractDigest } from "./inventory-digest.ts";
+import { addDigests, bucketOf, replicaDigest, subtractDigest } from "./inventory-digest.ts";
 import { forgetCopySet, noteCopySet } from "./node-copy-sets.ts";
 import {
   chunkTable,
@@ -103,7 +103,7 @@ function addToBucket(tables: Tables, { nodeId, chunkId, row }: Copy): void {
   const bucket = tables.get(nodeBucketTable, key) ?? { digest: 0, chunkCount: 0 };
   const digest = addDigests(
     bucket.digest,
-    copyDigest({ chunkId, generation: row.generation, lengthBytes: row.lengthBytes }),
+    replicaDigest({ chunkId, generation: row.generation, lengthBytes: row.lengthBytes }),
   );
   tables.set(nodeBucketTable, key, { digest, chunkCount: bucket.chunkCount + 1 });
 }
@@ -114,7 +114,7 @@ function takeFromBucket(tables: Tables, { nodeId, chunkId, row }: Copy): void {
   assert(bucket !== undefined && bucket.chunkCount > 0, "a confirmed copy is in its node's expected inventory");
   const digest = subtractDigest(
     bucket.digest,
-    copyDigest({ chunkId, generation: row.generation, lengthBytes: row.lengthBytes }),
+    replicaDigest({ chunkId, generation: row.generation, lengthBytes: row.lengthBytes }),
   );
   if (bucket.chunkCount === 1) tables.delete(nodeBucketTable, key);
   else tables.set(nodeBucketTable, key, { digest, chunkCount: bucket.chunkCount - 1 });

@@ -1,4 +1,4 @@
-/** A copy set: the chunks whose confirmed copies are on exactly the same nodes. */
+/** A copy set: the chunks whose confirmed replicas are on exactly the same nodes. */
 export interface CountedSet {
   /** The set's key in `copySetTable`. */
   readonly key: string;

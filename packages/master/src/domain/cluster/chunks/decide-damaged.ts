@@ -2,12 +2,12 @@ import type { DecideContext } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
 import { clusterTable } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { solidCopies, trimOf } from "./decide-replicas.ts";
+import { reliableReplicas, trimOf } from "./decide-replicas.ts";
 import { chunkTable, isHeld, trimTable } from "./tables.ts";
 
 /**
- * Removes the places of damaged copies of chunks that have enough copies on other nodes. These must be confirmed on
- * active, live nodes that stay, as for every removal of a needed copy. Idempotent.
+ * Removes the places of damaged replicas of chunks that have enough replicas on other nodes. These must be confirmed on
+ * active, live nodes that stay, as for every removal of a needed replica. Idempotent.
  */
 export function decideDropDamaged(
   tables: TableReader,
@@ -19,7 +19,7 @@ export function decideDropDamaged(
   return chunkIds.flatMap((chunkId) => {
     const row = tables.get(chunkTable, [chunkId]);
     if (row === undefined || !isHeld(row)) return [];
-    const confirmedNodeIds = solidCopies(tables, row, context);
+    const confirmedNodeIds = reliableReplicas(tables, row, context);
     if (confirmedNodeIds.length < replication) return [];
     return row.corruptNodeIds
       .filter((nodeId) => !row.confirmedNodeIds.includes(nodeId))

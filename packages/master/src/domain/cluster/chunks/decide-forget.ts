@@ -8,15 +8,15 @@ export interface ExpectedOfNode {
   readonly nodeId: number;
   /** Chunks with a trim order for the node. */
   readonly trimChunkIds: readonly number[];
-  /** Chunks with a confirmed copy on the node. */
+  /** Chunks with a confirmed replica on the node. */
   readonly copyChunkIds: readonly number[];
 }
 
 /**
- * Cleans up after a removed node: its trim orders count as carried out, its needed copies as lost, and its other copies
+ * Cleans up after a removed node: its trim orders count as carried out, its needed replicas as lost, and its other replicas
  * as trimmed. Otherwise garbage would wait for the node for ever.
  */
-export function decideForgetCopies(tables: TableReader, expected: ExpectedOfNode): readonly DomainEvent[] {
+export function decideForgetReplicas(tables: TableReader, expected: ExpectedOfNode): readonly DomainEvent[] {
   const { nodeId, trimChunkIds, copyChunkIds } = expected;
   if (tables.get(nodeTable, [nodeId])?.intent !== nodeIntent.removed) return [];
   const gone = trimChunkIds.filter((chunkId) => tables.get(trimTable, [nodeId, chunkId]) !== undefined);

@@ -3,12 +3,12 @@ import type { DomainEvent } from "../../kernel/events.ts";
 import { standingsIn } from "../nodes/standing.ts";
 import { clusterTable } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { solidCopies } from "./decide-replicas.ts";
-import { decidePlaceReplicas, type WantedCopy } from "./decide-placed.ts";
+import { reliableReplicas } from "./decide-replicas.ts";
+import { decidePlaceReplicas, type WantedReplica } from "./decide-placed.ts";
 import { chunkTable, isHeld, moveTable } from "./tables.ts";
 
-/** Begins balancing moves by adding places, for chunks that have all their copies and no move in progress. */
-export function decideBeginMoves(tables: TableReader, wanted: readonly WantedCopy[]): readonly DomainEvent[] {
+/** Begins balancing moves by adding places, for chunks that have all their replicas and no move in progress. */
+export function decideBeginMoves(tables: TableReader, wanted: readonly WantedReplica[]): readonly DomainEvent[] {
   const replication = tables.get(clusterTable, [])?.replication;
   if (replication === undefined) return [];
   const { stays } = standingsIn(tables);
@@ -21,8 +21,8 @@ export function decideBeginMoves(tables: TableReader, wanted: readonly WantedCop
 }
 
 /**
- * Cancels moves whose target has no copy, by removing its place. Does nothing if the copy arrived meanwhile, or if the
- * chunk lacks copies, because repair can use the place then.
+ * Cancels moves whose target has no replica, by removing its place. Does nothing if the replica arrived meanwhile, or if the
+ * chunk lacks replicas, because repair can use the place then.
  */
 export function decideCancelMoves(
   tables: TableReader,
@@ -35,7 +35,7 @@ export function decideCancelMoves(
     const row = tables.get(chunkTable, [chunkId]);
     if (move === undefined || row === undefined || !isHeld(row)) return [];
     const nodeId = move.targetNodeId;
-    const confirmedNodeIds = solidCopies(tables, row, context).filter((other) => other !== nodeId);
+    const confirmedNodeIds = reliableReplicas(tables, row, context).filter((other) => other !== nodeId);
     if (row.confirmedNodeIds.includes(nodeId) || confirmedNodeIds.length < replication) return [];
     const { generation } = row;
     const evidence = { term: context.term, reason: "extra", confirmedNodeIds };

@@ -11,7 +11,7 @@ function spareNode(world: ChunkWorld, chunkId: number): number {
   return [1, 2, 3, 4, 5].find((nodeId) => !placed(world, chunkId).includes(nodeId)) ?? 0;
 }
 
-test("a new place counts only after the node has confirmed its copy; placing it again has no effect", () => {
+test("a new place counts only after the node has confirmed its replica; placing it again has no effect", () => {
   const world = new ChunkWorld();
   const chunkId = world.store();
   const nodeId = spareNode(world, chunkId);
@@ -28,7 +28,7 @@ test("a new place counts only after the node has confirmed its copy; placing it 
   expect(placed(world, chunkId)).toContain(nodeId);
   expect(world.confirmed(chunkId)).not.toContain(nodeId);
   expect(decidePlaceReplicas(world.tables, [{ chunkId, nodeId }], "repair")).toEqual([]);
-  world.report(nodeId, { added: [world.copy(chunkId)] });
+  world.report(nodeId, { added: [world.replica(chunkId)] });
   expect(world.confirmed(chunkId)).toContain(nodeId);
   expect(world.incremental()).toEqual(world.recomputed());
 });
@@ -56,7 +56,7 @@ test("nothing is placed on a node that is down or unknown, or for a chunk that i
   expect(placed(world, chunkId)).not.toContain(nodeId);
 });
 
-test("a copy is not placed on a node with a trim order for it", () => {
+test("a replica is not placed on a node with a trim order for it", () => {
   const world = new ChunkWorld();
   const chunkId = world.store();
   const nodeId = spareNode(world, chunkId);

@@ -3,18 +3,18 @@ import { nodeIntent, nodeTable } from "../nodes/tables.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { chunkTable, isHeld, trimTable } from "./tables.ts";
 
-export interface WantedCopy {
+export interface WantedReplica {
   readonly chunkId: number;
   readonly nodeId: number;
 }
 
 /**
- * Adds places for new copies, with one event per node. Skips what the current tables don't allow: chunks that are not
- * needed any more, nodes that are down or not active, places that exist, and copies with a trim order for that node.
+ * Adds places for new replicas, with one event per node. Skips what the current tables don't allow: chunks that are not
+ * needed any more, nodes that are down or not active, places that exist, and replicas with a trim order for that node.
  */
 export function decidePlaceReplicas(
   tables: TableReader,
-  wanted: readonly WantedCopy[],
+  wanted: readonly WantedReplica[],
   reason: string,
 ): readonly DomainEvent[] {
   const byNode = new Map<number, number[]>();
@@ -27,7 +27,7 @@ export function decidePlaceReplicas(
   return [...byNode].map(([nodeId, chunkIds]) => ({ kind: "replicaPlaced", chunkIds, nodeId, reason }));
 }
 
-function mayPlace(tables: TableReader, { chunkId, nodeId }: WantedCopy): boolean {
+function mayPlace(tables: TableReader, { chunkId, nodeId }: WantedReplica): boolean {
   const row = tables.get(chunkTable, [chunkId]);
   const node = tables.get(nodeTable, [nodeId]);
   if (row === undefined || !isHeld(row) || row.placedNodeIds.includes(nodeId)) return false;

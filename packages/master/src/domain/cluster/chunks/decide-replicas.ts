@@ -7,35 +7,35 @@ import { clusterTable, idFloorCounter, readCounter } from "../../kernel/state.ts
 import type { TableReader } from "../../store/tables.ts";
 import { chunkTable, grantedTable, isHeld, trimTable, type ChunkRow } from "./tables.ts";
 
-/** A copy as a node reports it. */
-export interface HeldCopy {
+/** A replica as a node reports it. */
+export interface HeldReplica {
   readonly chunkId: number;
   readonly generation: number;
   readonly lengthBytes: number;
 }
 
-export interface CopyReport {
+export interface ReplicaReport {
   readonly nodeId: number;
   /** Durable and verified since the last report. */
-  readonly added: readonly HeldCopy[];
+  readonly added: readonly HeldReplica[];
   /** Found damaged and put aside. */
-  readonly corrupt: readonly HeldCopy[];
+  readonly corrupt: readonly HeldReplica[];
   /** Trim orders carried out (or without anything to carry out). */
-  readonly trimmed: readonly HeldCopy[];
-  /** Seen in a full listing; proves that a copy is there, not that it was verified anew. */
-  readonly listed: readonly HeldCopy[];
+  readonly trimmed: readonly HeldReplica[];
+  /** Seen in a full listing; proves that a replica is there, not that it was verified anew. */
+  readonly listed: readonly HeldReplica[];
   /** Expected, and not in a full listing. */
   readonly missingChunkIds: readonly number[];
 }
 
 /**
- * The facts in a node's report: only what differs from the tables, so a repeated report gives no events. Copies of
- * chunks the log never gave out are left alone, copies of chunks that are over are ordered away; copies that were ordered
+ * The facts in a node's report: only what differs from the tables, so a repeated report gives no events. Replicas of
+ * chunks the log never gave out are left alone, replicas of chunks that are over are ordered away; replicas that were ordered
  * away do not count again; a removed node's do not at all.
  */
-export function decideCopyReport(
+export function decideReplicaReport(
   tables: TableReader,
-  report: CopyReport,
+  report: ReplicaReport,
   context: Pick<DecideContext, "term">,
 ): readonly DomainEvent[] {
   const { nodeId } = report;
@@ -43,32 +43,32 @@ export function decideCopyReport(
   const events: DomainEvent[] = [];
   const confirmed = new Set<number>();
   const leftOver = new Map<number, number>();
-  const take = (copy: HeldCopy, wasRewritten: boolean): void => {
-    const row = tables.get(chunkTable, [copy.chunkId]);
+  const take = (replica: HeldReplica, wasRewritten: boolean): void => {
+    const row = tables.get(chunkTable, [replica.chunkId]);
     if (row === undefined) {
-      if (isLeftOver(tables, nodeId, copy.chunkId)) leftOver.set(copy.chunkId, copy.generation);
+      if (isLeftOver(tables, nodeId, replica.chunkId)) leftOver.set(replica.chunkId, replica.generation);
       return;
     }
-    // A copy called damaged counts again only when the node wrote it anew, which comes as `added`.
+    // A replica called damaged counts again only when the node wrote it anew, which comes as `added`.
     if (!wasRewritten && row.corruptNodeIds.includes(nodeId)) return;
-    if (isNewCopy(tables, row, { nodeId, copy })) confirmed.add(copy.chunkId);
+    if (isNewReplica(tables, row, { nodeId, replica })) confirmed.add(replica.chunkId);
   };
-  for (const copy of report.added) take(copy, true);
-  for (const copy of report.listed) take(copy, false);
+  for (const replica of report.added) take(replica, true);
+  for (const replica of report.listed) take(replica, false);
   const corrupt = report.corrupt
-    .map((copy) => copy.chunkId)
+    .map((replica) => replica.chunkId)
     .filter((chunkId) => !isKnownDamaged(tables, { nodeId, chunkId }));
   const counts = (chunkId: number): boolean =>
     tables.get(chunkTable, [chunkId])?.confirmedNodeIds.includes(nodeId) === true;
   const missing = report.missingChunkIds.filter((chunkId) => counts(chunkId) && !corrupt.includes(chunkId));
   for (const chunkId of corrupt) confirmed.delete(chunkId);
   if (confirmed.size > 0) events.push({ kind: "replicaConfirmed", chunkIds: [...confirmed], nodeId });
-  events.push(...damagedCopies(tables, nodeId, corrupt));
+  events.push(...damagedReplicas(tables, nodeId, corrupt));
   if (missing.length > 0)
     events.push({ kind: "replicaLost", chunkIds: missing, nodeId, reason: "missing", drillId: 0 });
-  for (const copy of report.trimmed) {
-    if (tables.get(trimTable, [nodeId, copy.chunkId]) === undefined) continue;
-    events.push({ kind: "replicaTrimmed", chunkId: copy.chunkId, nodeId });
+  for (const replica of report.trimmed) {
+    if (tables.get(trimTable, [nodeId, replica.chunkId]) === undefined) continue;
+    events.push({ kind: "replicaTrimmed", chunkId: replica.chunkId, nodeId });
   }
   for (const [chunkId, generation] of leftOver) {
     const order = { chunkId, generation, nodeId, term: context.term, reason: "left-over", confirmedNodeIds: [] };
@@ -78,7 +78,7 @@ export function decideCopyReport(
 }
 
 /**
- * Whether a copy whose chunk has no row came after its chunk was over: its bytes were held up on the way to the node while
+ * Whether a replica whose chunk has no row came after its chunk was over: its bytes were held up on the way to the node while
  * the chunk was committed elsewhere, purged and trimmed everywhere. Ids are given once, so nobody can ever want it. An id
  * that this log did not give out proves nothing: the log may be the one that is wrong.
  */
@@ -88,8 +88,8 @@ function isLeftOver(tables: TableReader, nodeId: number, chunkId: number): boole
   return tables.get(trimTable, [nodeId, chunkId]) === undefined;
 }
 
-/** ReplicaLost for damaged copies; those that a drill damaged are a fact of their own, which names it. */
-export function damagedCopies(
+/** ReplicaLost for damaged replicas; those that a drill damaged are a fact of their own, which names it. */
+export function damagedReplicas(
   tables: TableReader,
   nodeId: number,
   chunkIds: readonly number[],
@@ -100,7 +100,7 @@ export function damagedCopies(
   });
 }
 
-/** Orders away every copy of chunks that nobody needs: garbage, and granted ids whose time ran out. */
+/** Orders away every replica of chunks that nobody needs: garbage, and granted ids whose time ran out. */
 export function decideTrimGarbage(
   tables: TableReader,
   chunkIds: readonly number[],
@@ -126,7 +126,7 @@ export function trimGranted(
   return nodeIds.flatMap((nodeId) => trimOf(tables, { ...order, nodeId }));
 }
 
-/** An order; for a node that was removed also that it is carried out: its copies went with it. */
+/** An order; for a node that was removed also that it is carried out: its replicas went with it. */
 export function trimOf(tables: TableReader, order: EventOf<"trimOrdered">): readonly DomainEvent[] {
   const { chunkId, nodeId } = order;
   if (tables.get(nodeTable, [nodeId])?.intent !== nodeIntent.removed) return [order];
@@ -134,21 +134,21 @@ export function trimOf(tables: TableReader, order: EventOf<"trimOrdered">): read
 }
 
 /**
- * Orders one copy away of a chunk that is needed, or nothing when that is not safe: as many other copies as the cluster
+ * Orders one replica away of a chunk that is needed, or nothing when that is not safe: as many other replicas as the cluster
  * keeps must be confirmed on nodes that are heard now and shall stay, and not be ordered away themselves. `reason` is that of
  * the event: "extra" (the default), "drained", "balanced", "replication".
  */
 export function decideTrimExtra(
   tables: TableReader,
-  copy: { readonly chunkId: number; readonly nodeId: number; readonly reason?: string },
+  replica: { readonly chunkId: number; readonly nodeId: number; readonly reason?: string },
   context: DecideContext,
 ): readonly DomainEvent[] {
-  const { chunkId, nodeId } = copy;
+  const { chunkId, nodeId } = replica;
   const row = tables.get(chunkTable, [chunkId]);
   const replication = tables.get(clusterTable, [])?.replication;
   if (row === undefined || replication === undefined || !isHeld(row) || !row.confirmedNodeIds.includes(nodeId))
     return [];
-  const confirmedNodeIds = solidCopies(tables, row, context).filter((other) => other !== nodeId);
+  const confirmedNodeIds = reliableReplicas(tables, row, context).filter((other) => other !== nodeId);
   if (confirmedNodeIds.length < replication) return [];
   return [
     {
@@ -157,16 +157,16 @@ export function decideTrimExtra(
       generation: row.generation,
       nodeId,
       term: context.term,
-      reason: copy.reason ?? "extra",
+      reason: replica.reason ?? "extra",
       confirmedNodeIds,
     },
   ];
 }
 
-/** Nodes whose copy is proof enough to remove another one: up and active in the log, and heard at this moment. */
-export function solidCopies(tables: TableReader, row: ChunkRow, context: DecideContext): readonly number[] {
+/** Nodes whose replica is proof enough to remove another one: up and active in the log, and heard at this moment. */
+export function reliableReplicas(tables: TableReader, row: ChunkRow, context: DecideContext): readonly number[] {
   const { isSolid } = standingsIn(tables);
-  // The lost masters may have removed copies that these tables still count.
+  // The lost masters may have removed replicas that these tables still count.
   const isRecovered = readCounter(tables, idFloorCounter) > 0;
   return row.confirmedNodeIds.filter((nodeId) => {
     const node = context.nodes.get(nodeId);
@@ -193,13 +193,13 @@ function trimEverywhere(
     });
 }
 
-function isNewCopy(
+function isNewReplica(
   tables: TableReader,
   row: ChunkRow,
-  { nodeId, copy }: { readonly nodeId: number; readonly copy: HeldCopy },
+  { nodeId, replica }: { readonly nodeId: number; readonly replica: HeldReplica },
 ): boolean {
-  if (row.generation !== copy.generation || row.lengthBytes !== copy.lengthBytes) return false;
-  return !row.confirmedNodeIds.includes(nodeId) && tables.get(trimTable, [nodeId, copy.chunkId]) === undefined;
+  if (row.generation !== replica.generation || row.lengthBytes !== replica.lengthBytes) return false;
+  return !row.confirmedNodeIds.includes(nodeId) && tables.get(trimTable, [nodeId, replica.chunkId]) === undefined;
 }
 
 function isKnownDamaged(

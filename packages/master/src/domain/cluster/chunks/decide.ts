@@ -21,7 +21,7 @@ export const grantChunksMax = 256;
 
 /**
  * Proves that written chunks may be committed: each one granted and not expired by leader time, of a sound length and
- * hash, on known nodes, with the minimum of durable copies on different nodes, and not in use by anybody. Gives one
+ * hash, on known nodes, with the minimum of durable replicas on different nodes, and not in use by anybody. Gives one
  * ChunkPlaced each; who holds them is said by the events that follow. Errors: `invalidArgument`, `precondition`.
  */
 export function decideChunksWritten(
@@ -64,7 +64,7 @@ export function decideGrantChunks(
   }
   const nodes = placementNodes(tables, context);
   const chunkIds = nextIds(tables, "chunk", command.count);
-  const copiesMin = copiesNeeded(cluster, context);
+  const copiesMin = replicasNeeded(cluster, context);
   const planned =
     command.replacedPackId === undefined
       ? planPlacement({
@@ -126,8 +126,8 @@ export function decideReleaseChunks(
 }
 
 /**
- * A reader found a copy missing or damaged. Nothing to do when the copy does not count anyway. A reader's word alone
- * does not take away the last copy that counts: its node has to say so itself. Errors: `notFound`, `invalidArgument`.
+ * A reader found a replica missing or damaged. Nothing to do when the replica does not count anyway. A reader's word alone
+ * does not take away the last replica that counts: its node has to say so itself. Errors: `notFound`, `invalidArgument`.
  */
 export function decideReportBadReplica(
   tables: TableReader,
@@ -147,8 +147,8 @@ export function decideReportBadReplica(
   return ok({ events: [{ kind: "replicaLost", chunkIds: [chunkId], nodeId, reason, drillId }], outcome: {} });
 }
 
-/** Durable copies a write needs; never more than the cluster keeps. */
-export function copiesNeeded(cluster: ClusterRecord, context: Pick<DecideContext, "writeCopiesMin">): number {
+/** Durable replicas a write needs; never more than the cluster keeps. */
+export function replicasNeeded(cluster: ClusterRecord, context: Pick<DecideContext, "writeCopiesMin">): number {
   return Math.max(1, Math.min(context.writeCopiesMin, cluster.replication));
 }
 
@@ -176,7 +176,7 @@ function flawOf(
   // A node that was declared failed or removed while the bytes were on their way proves nothing.
   const confirmed = new Set(chunk.confirmedNodeIds.filter((nodeId) => isTrusted(tables, nodeId)));
   const replication = tables.get(clusterTable, [])?.replication ?? 1;
-  // A grant has fewer places if it was made before the number of copies was raised.
+  // A grant has fewer places if it was made before the number of replicas was raised.
   const placeCount = tables.get(grantedTable, [chunk.chunkId])?.nodeIds.length ?? replication;
   const needed = Math.max(1, Math.min(limits.writeCopiesMin, replication, placeCount));
   if (confirmed.size < needed) {

@@ -46,51 +46,55 @@ export function onPlaced(tables: Tables, event: EventOf<"chunkPlaced">): void {
   });
 }
 
-/** A place more. Not for a chunk that nobody needs: its copies are being ordered away, and this place would be forgotten. */
+/** A place more. Not for a chunk that nobody needs: its replicas are being ordered away, and this place would be forgotten. */
 export function onReplicaPlaced(
   tables: Tables,
-  copy: { chunkId: number; nodeId: number; reason: string },
+  replica: { chunkId: number; nodeId: number; reason: string },
   context: EvolveContext,
 ): void {
-  const row = tables.get(chunkTable, [copy.chunkId]);
+  const row = tables.get(chunkTable, [replica.chunkId]);
   if (row === undefined || !isHeld(row)) return;
-  const placedNodeIds = withNode(row.placedNodeIds, copy.nodeId);
-  changeChunk(tables, copy.chunkId, { ...row, placedNodeIds });
-  if (copy.reason !== "balance") return;
-  tables.set(moveTable, [copy.chunkId], { targetNodeId: copy.nodeId, sinceMs: context.atMs });
+  const placedNodeIds = withNode(row.placedNodeIds, replica.nodeId);
+  changeChunk(tables, replica.chunkId, { ...row, placedNodeIds });
+  if (replica.reason !== "balance") return;
+  tables.set(moveTable, [replica.chunkId], { targetNodeId: replica.nodeId, sinceMs: context.atMs });
 }
 
 /** A node has a durable, verified replica. */
-export function onConfirmed(tables: Tables, copy: { chunkId: number; nodeId: number }, context: EvolveContext): void {
-  const row = tables.get(chunkTable, [copy.chunkId]);
-  // A copy that was ordered away does not count again, whatever the node says before it carries the order out.
-  const isOrderedAway = tables.get(trimTable, [copy.nodeId, copy.chunkId]) !== undefined;
+export function onConfirmed(
+  tables: Tables,
+  replica: { chunkId: number; nodeId: number },
+  context: EvolveContext,
+): void {
+  const row = tables.get(chunkTable, [replica.chunkId]);
+  // A replica that was ordered away does not count again, whatever the node says before it carries the order out.
+  const isOrderedAway = tables.get(trimTable, [replica.nodeId, replica.chunkId]) !== undefined;
   if (row === undefined || isOrderedAway) return;
-  changeChunk(tables, copy.chunkId, {
+  changeChunk(tables, replica.chunkId, {
     ...row,
-    confirmedNodeIds: withNode(row.confirmedNodeIds, copy.nodeId),
-    corruptNodeIds: withoutNode(row.corruptNodeIds, copy.nodeId),
+    confirmedNodeIds: withNode(row.confirmedNodeIds, replica.nodeId),
+    corruptNodeIds: withoutNode(row.corruptNodeIds, replica.nodeId),
   });
-  if (!isHeld(row)) tables.set(garbageTable, [copy.chunkId], { reason: "extra", sinceMs: context.atMs });
+  if (!isHeld(row)) tables.set(garbageTable, [replica.chunkId], { reason: "extra", sinceMs: context.atMs });
 }
 
 /** A node no longer has a replica that it had confirmed. */
-export function onLost(tables: Tables, copy: { chunkId: number; nodeId: number; reason: string }): void {
-  const row = tables.get(chunkTable, [copy.chunkId]);
+export function onLost(tables: Tables, replica: { chunkId: number; nodeId: number; reason: string }): void {
+  const row = tables.get(chunkTable, [replica.chunkId]);
   if (row === undefined) return;
-  tables.delete(moveTable, [copy.chunkId]);
-  const isDamaged = copy.reason === "corrupt";
+  tables.delete(moveTable, [replica.chunkId]);
+  const isDamaged = replica.reason === "corrupt";
   // A node that was removed is no place for the chunk any more.
-  const isRemoved = copy.reason === "removed";
-  changeChunk(tables, copy.chunkId, {
+  const isRemoved = replica.reason === "removed";
+  changeChunk(tables, replica.chunkId, {
     ...row,
-    confirmedNodeIds: withoutNode(row.confirmedNodeIds, copy.nodeId),
-    placedNodeIds: isRemoved ? withoutNode(row.placedNodeIds, copy.nodeId) : row.placedNodeIds,
-    corruptNodeIds: isDamaged ? withNode(row.corruptNodeIds, copy.nodeId) : row.corruptNodeIds,
+    confirmedNodeIds: withoutNode(row.confirmedNodeIds, replica.nodeId),
+    placedNodeIds: isRemoved ? withoutNode(row.placedNodeIds, replica.nodeId) : row.placedNodeIds,
+    corruptNodeIds: isDamaged ? withNode(row.corruptNodeIds, replica.nodeId) : row.corruptNodeIds,
   });
 }
 
-/** The copy stops counting when its removal is ordered, not when it is carried out. */
+/** The replica stops counting when its removal is ordered, not when it is carried out. */
 export function onTrimOrdered(tables: Tables, event: EventOf<"trimOrdered">, context: EvolveContext): void {
   const { generation, term, reason } = event;
   tables.set(trimTable, [event.nodeId, event.chunkId], { generation, term, reason, orderedAtMs: context.atMs });
@@ -119,7 +123,7 @@ export function onTrimmed(tables: Tables, event: EventOf<"replicaTrimmed">): voi
   if (isGone) tables.delete(garbageTable, [event.chunkId]);
 }
 
-/** Forgets that a chunk was granted. Its copies stay. */
+/** Forgets that a chunk was granted. Its replicas stay. */
 export function endGrant(tables: Tables, chunkId: number): void {
   const granted = tables.get(grantedTable, [chunkId]);
   if (granted === undefined) return;

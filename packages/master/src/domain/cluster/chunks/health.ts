@@ -1,6 +1,6 @@
 import { parseCopySetKey } from "./tables.ts";
 
-/** Needed chunks by state, computed from confirmed copies on nodes that are up. */
+/** Needed chunks by state, computed from confirmed replicas on nodes that are up. */
 export interface ChunkHealthCounts {
   readonly total: number;
   readonly healthy: number;
@@ -19,7 +19,7 @@ export interface CountedCopySet {
 
 export interface HealthView {
   readonly replication: number;
-  /** Whether copies on this node count. */
+  /** Whether replicas on this node count. */
   readonly isUp: (nodeId: number) => boolean;
 }
 

@@ -23,16 +23,16 @@ export function subtractDigest(sum: number, digest: number): number {
  * docs/reference/formats/chunk-file.md. Implemented here because `evolve` computes it and may not use host APIs. The
  * input fits into one block, so this is one compression (FIPS 180-4, section 6.2.2).
  */
-export function copyDigest(copy: {
+export function replicaDigest(replica: {
   readonly chunkId: number;
   readonly generation: number;
   readonly lengthBytes: number;
 }): number {
-  const { chunkId, generation, lengthBytes } = copy;
+  const { chunkId, generation, lengthBytes } = replica;
   // All places of a chunk are recorded one after another and have the same digest.
   if (chunkId === latest.chunkId && generation === latest.generation && lengthBytes === latest.lengthBytes)
     return latest.digest;
-  const digest = computeDigest(copy);
+  const digest = computeDigest(replica);
   latest = { chunkId, generation, lengthBytes, digest };
   return digest;
 }
@@ -40,12 +40,12 @@ export function copyDigest(copy: {
 // A cache of a pure function, so it does not affect results.
 let latest = { chunkId: -1, generation: 0, lengthBytes: 0, digest: 0 };
 
-function computeDigest(copy: Parameters<typeof copyDigest>[0]): number {
+function computeDigest(replica: Parameters<typeof replicaDigest>[0]): number {
   words.fill(0);
-  words[0] = Math.floor(copy.chunkId / 0x1_0000_0000);
-  words[1] = copy.chunkId % 0x1_0000_0000;
-  words[2] = copy.generation;
-  words[3] = copy.lengthBytes;
+  words[0] = Math.floor(replica.chunkId / 0x1_0000_0000);
+  words[1] = replica.chunkId % 0x1_0000_0000;
+  words[2] = replica.generation;
+  words[3] = replica.lengthBytes;
   words[4] = 0x8000_0000;
   words[15] = 128;
   for (let t = 16; t < 64; t++) {

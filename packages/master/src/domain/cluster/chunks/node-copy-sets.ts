@@ -20,8 +20,8 @@ export function copySetsOfNode(tables: TableReader, nodeId: number): readonly No
   });
 }
 
-/** Number of needed chunks with a confirmed copy on the node. */
-export function countHeldCopies(tables: TableReader, nodeId: number): number {
+/** Number of needed chunks with a confirmed replica on the node. */
+export function countHeldReplicas(tables: TableReader, nodeId: number): number {
   return copySetsOfNode(tables, nodeId).reduce((sum, set) => sum + set.heldCount, 0);
 }
 

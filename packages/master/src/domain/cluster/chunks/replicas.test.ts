@@ -29,39 +29,39 @@ describe("garbage", () => {
     world.fold(...orders);
     expect(decideTrimGarbage(world.tables, [chunkId], world.context)).toEqual([]);
     expect(world.confirmed(chunkId)).toEqual([]);
-    for (let nodeId = 1; nodeId <= nodeCount; nodeId++) world.report(nodeId, { trimmed: [world.copy(chunkId)] });
+    for (let nodeId = 1; nodeId <= nodeCount; nodeId++) world.report(nodeId, { trimmed: [world.replica(chunkId)] });
     for (const table of [chunkTable, garbageTable, trimTable, copySetTable, nodeBucketTable, grantedTable]) {
       expect(world.memory.rows(table as typeof chunkTable), table.name).toEqual([]);
     }
   });
 
-  test("a copy with a trim order does not count again when its node comes back", () => {
+  test("a replica with a trim order does not count again when its node comes back", () => {
     const world = new ChunkWorld();
     const chunkId = world.store();
     world.release([chunkId], "purged");
     world.fold(...decideTrimGarbage(world.tables, [chunkId], world.context));
     for (const nodeId of [1, 2, 3, 4, 5]) {
       if (world.tables.get(trimTable, [nodeId, chunkId]) === undefined) continue;
-      expect(world.report(nodeId, { added: [world.copy(chunkId)], listed: [world.copy(chunkId)] })).toEqual([]);
+      expect(world.report(nodeId, { added: [world.replica(chunkId)], listed: [world.replica(chunkId)] })).toEqual([]);
     }
   });
 
-  test("a late copy of a deleted chunk is trimmed on that node only; copies with unknown ids stay", () => {
+  test("a late replica of a deleted chunk is trimmed on that node only; replicas with unknown ids stay", () => {
     const world = new ChunkWorld();
     const chunkId = world.store();
     world.release([chunkId], "purged");
     world.fold(...decideTrimGarbage(world.tables, [chunkId], world.context));
-    for (const nodeId of [1, 2, 3, 4, 5]) world.report(nodeId, { trimmed: [world.copy(chunkId)] });
+    for (const nodeId of [1, 2, 3, 4, 5]) world.report(nodeId, { trimmed: [world.replica(chunkId)] });
     expect(world.tables.get(chunkTable, [chunkId])).toBeUndefined();
-    const late = world.copy(chunkId);
+    const late = world.replica(chunkId);
     const order = { kind: "trimOrdered", chunkId, nodeId: 2, term: world.context.term, reason: "left-over" };
     expect(world.report(2, { added: [late], listed: [late] })).toMatchObject([order]);
     expect(world.report(2, { listed: [late] })).toEqual([]);
     expect(world.report(2, { trimmed: [late] })).toMatchObject([{ kind: "replicaTrimmed", chunkId, nodeId: 2 }]);
     expect(world.memory.count(trimTable)).toBe(0);
     const [granted] = world.grant(1);
-    const waiting = world.copy(granted?.chunkId ?? 0);
-    const foreign = world.copy(1_000_000);
+    const waiting = world.replica(granted?.chunkId ?? 0);
+    const foreign = world.replica(1_000_000);
     expect(world.report(2, { added: [waiting, foreign], listed: [waiting, foreign] })).toEqual([]);
   });
 
@@ -70,15 +70,15 @@ describe("garbage", () => {
     const grantedChunkIds = world.grant(2).map(({ chunkId }) => chunkId);
     world.fold({ kind: "clusterRecovered", idFloor: 1000, grantedChunkIds });
     expect(world.grant(1)).toMatchObject([{ chunkId: 1001 }]);
-    const listed = [...grantedChunkIds, 500].map((chunkId) => world.copy(chunkId));
+    const listed = [...grantedChunkIds, 500].map((chunkId) => world.replica(chunkId));
     expect(world.report(2, { listed })).toEqual([]);
     expect(decideTrimGarbage(world.tables, grantedChunkIds, { ...world.context, atMs: Infinity })).toEqual([]);
   });
 
-  test("after a recovery, only nodes whose inventory has matched justify the removal of a copy", () => {
+  test("after a recovery, only nodes whose inventory has matched justify the removal of a replica", () => {
     const world = new ChunkWorld();
     const chunkId = world.store();
-    for (const nodeId of [1, 2, 3, 4, 5]) world.report(nodeId, { added: [world.copy(chunkId)] });
+    for (const nodeId of [1, 2, 3, 4, 5]) world.report(nodeId, { added: [world.replica(chunkId)] });
     world.fold({ kind: "clusterRecovered", idFloor: 1000, grantedChunkIds: [] });
     expect(decideTrimExtra(world.tables, { chunkId, nodeId: 1 }, world.context)).toEqual([]);
     const nodes = new Map([...world.context.nodes].map(([nodeId, node]) => [nodeId, { ...node, isCompared: true }]));
@@ -134,7 +134,7 @@ describe("garbage", () => {
     expect(world.memory.count(garbageTable)).toBe(0);
   });
 
-  test("a surplus copy is removed only if the wanted number of others is on nodes that are up", () => {
+  test("a surplus replica is removed only if the wanted number of others is on nodes that are up", () => {
     const world = new ChunkWorld();
     const chunkId = world.store();
     const spare = must(
@@ -145,7 +145,7 @@ describe("garbage", () => {
       [],
     );
     const others = world.confirmed(chunkId);
-    world.report(spare, { added: [world.copy(chunkId)] });
+    world.report(spare, { added: [world.replica(chunkId)] });
     expect(decideTrimExtra(world.tables, { chunkId, nodeId: spare }, world.context)).toMatchObject([
       { kind: "trimOrdered", reason: "extra", confirmedNodeIds: others, term: 4 },
     ]);
@@ -162,25 +162,27 @@ describe("reports", () => {
       world.memory.rows(chunkTable)[0]?.placedNodeIds.find((nodeId) => !world.confirmed(chunkId).includes(nodeId)),
       "three places, two copies",
     );
-    expect(world.report(third, { added: [{ ...world.copy(chunkId), lengthBytes: 1 }, world.copy(500)] })).toEqual([]);
-    expect(world.report(third, { added: [world.copy(chunkId)] })).toEqual([
+    expect(world.report(third, { added: [{ ...world.replica(chunkId), lengthBytes: 1 }, world.replica(500)] })).toEqual(
+      [],
+    );
+    expect(world.report(third, { added: [world.replica(chunkId)] })).toEqual([
       { kind: "replicaConfirmed", chunkIds: [chunkId], nodeId: third },
     ]);
-    expect(world.report(third, { added: [world.copy(chunkId)], trimmed: [world.copy(chunkId)] })).toEqual([]);
+    expect(world.report(third, { added: [world.replica(chunkId)], trimmed: [world.replica(chunkId)] })).toEqual([]);
   });
 
-  test("a damaged copy counts again only after it was rewritten, not because it is listed", () => {
+  test("a damaged replica counts again only after it was rewritten, not because it is listed", () => {
     const world = new ChunkWorld();
     const chunkId = world.store();
     const nodeId = must(world.confirmed(chunkId)[0], "a stored chunk has copies");
-    world.report(nodeId, { corrupt: [world.copy(chunkId)] });
+    world.report(nodeId, { corrupt: [world.replica(chunkId)] });
     expect(world.health()).toMatchObject({ under: 1, corrupt: 1 });
-    expect(world.report(nodeId, { listed: [world.copy(chunkId)], corrupt: [world.copy(chunkId)] })).toEqual([]);
-    world.report(nodeId, { added: [world.copy(chunkId)] });
+    expect(world.report(nodeId, { listed: [world.replica(chunkId)], corrupt: [world.replica(chunkId)] })).toEqual([]);
+    world.report(nodeId, { added: [world.replica(chunkId)] });
     expect(world.health()).toMatchObject({ healthy: 1, corrupt: 0 });
   });
 
-  test("a reader's report does not remove the last readable copy", () => {
+  test("a reader's report does not remove the last readable replica", () => {
     const world = new ChunkWorld();
     const chunkId = world.store(2);
     const [first = 0, second = 0] = world.confirmed(chunkId);
@@ -203,13 +205,13 @@ describe("reports", () => {
   });
 });
 
-describe("a damaged copy of a chunk with enough other copies", () => {
+describe("a damaged replica of a chunk with enough other replicas", () => {
   test("is removed, and the chunk does not count as damaged any more", () => {
     const world = new ChunkWorld();
     const chunkId = world.store();
     world.hold([chunkId], { entryId: 1 });
     const [damagedId = 0, ...others] = world.confirmed(chunkId);
-    world.report(damagedId, { corrupt: [world.copy(chunkId)] });
+    world.report(damagedId, { corrupt: [world.replica(chunkId)] });
     expect(decideDropDamaged(world.tables, [chunkId], world.context), "two copies are too few").toEqual([]);
     const spareId = must(
       [1, 2, 3, 4, 5].find((nodeId) => nodeId !== damagedId && !others.includes(nodeId)),
@@ -217,14 +219,14 @@ describe("a damaged copy of a chunk with enough other copies", () => {
     );
     world.fold({ kind: "replicaPlaced", chunkIds: [chunkId], nodeId: spareId, reason: "balance" });
     expect(decideDropDamaged(world.tables, [chunkId], world.context), "an expected copy proves nothing").toEqual([]);
-    world.report(spareId, { added: [world.copy(chunkId)] });
+    world.report(spareId, { added: [world.replica(chunkId)] });
     expect(world.health()).toMatchObject({ healthy: 1, corrupt: 1 });
     const orders = decideDropDamaged(world.tables, [chunkId, 999], world.context);
     const evidence = [...others, spareId].sort((left, right) => left - right);
     expect(orders).toMatchObject([{ nodeId: damagedId, reason: "damaged", confirmedNodeIds: evidence }]);
     world.fold(...orders);
     expect(decideDropDamaged(world.tables, [chunkId], world.context), "once").toEqual([]);
-    world.report(damagedId, { trimmed: [world.copy(chunkId)] });
+    world.report(damagedId, { trimmed: [world.replica(chunkId)] });
     expect(world.health()).toMatchObject({ healthy: 1, corrupt: 0 });
     expect(world.tables.get(chunkTable, [chunkId])?.placedNodeIds).not.toContain(damagedId);
   });

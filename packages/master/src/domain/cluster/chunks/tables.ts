@@ -3,8 +3,8 @@ import { blob, later, listOf, optionalIds, optionalUint, record, text, uint } fr
 import { defineTable } from "../../store/tables.ts";
 
 /**
- * A committed chunk. Copies in `confirmedNodeIds` count if the node is not down; `placedNodeIds` are the nodes that
- * should have a copy. A chunk that no upload or file needs is garbage, and its row is removed after all copies were
+ * A committed chunk. Replicas in `confirmedNodeIds` count if the node is not down; `placedNodeIds` are the nodes that
+ * should have a replica. A chunk that no upload or file needs is garbage, and its row is removed after all replicas were
  * trimmed.
  */
 export interface ChunkRow {
@@ -15,7 +15,7 @@ export interface ChunkRow {
   readonly placedNodeIds: readonly number[];
   /** In ascending order. */
   readonly confirmedNodeIds: readonly number[];
-  /** Nodes whose copy is damaged and was not replaced yet, in ascending order. */
+  /** Nodes whose replica is damaged and was not replaced yet, in ascending order. */
   readonly corruptNodeIds: readonly number[];
   /** The upload that needs it, or "". */
   readonly holderUploadId: string;
@@ -84,7 +84,7 @@ export const grantExpiryTable = defineTable({
 });
 
 /**
- * A copy set: chunks counted by the exact set of nodes with a confirmed copy. The key lists the nodes in ascending
+ * A copy set: chunks counted by the exact set of nodes with a confirmed replica. The key lists the nodes in ascending
  * order ("1,2,3"; "" = none). The health of the whole cluster can be computed from these few rows and the states of the
  * nodes, however many chunks there are.
  */
@@ -137,7 +137,7 @@ export const nodeBucketTable = defineTable({
   value: record<NodeBucketRow>({ digest: uint, chunkCount: uint }),
 });
 
-/** An order to delete a copy. The copy stopped counting when this was committed. */
+/** An order to delete a replica. The replica stopped counting when this was committed. */
 export interface TrimRow {
   readonly generation: number;
   readonly term: number;
@@ -153,7 +153,7 @@ export const trimTable = defineTable({
   value: record<TrimRow>({ generation: uint, term: uint, reason: text, orderedAtMs: uint }),
 });
 
-/** Garbage chunks whose copies have no trim orders yet. */
+/** Garbage chunks whose replicas have no trim orders yet. */
 export const garbageTable = defineTable({
   name: "garbage",
   tag: 0x27,
@@ -161,7 +161,7 @@ export const garbageTable = defineTable({
   value: record<{ readonly reason: string; readonly sinceMs: number }>({ reason: text, sinceMs: uint }),
 });
 
-/** Needed chunks with a damaged copy that was not replaced yet. */
+/** Needed chunks with a damaged replica that was not replaced yet. */
 export const corruptTable = defineTable({
   name: "corrupt",
   tag: 0x28,
@@ -169,7 +169,7 @@ export const corruptTable = defineTable({
   value: record<object>({}),
 });
 
-/** A copy that is being moved for balancing. When the target has its copy, another one is removed. */
+/** A replica that is being moved for balancing. When the target has its replica, another one is removed. */
 export interface MoveRow {
   readonly targetNodeId: number;
   /** Leader time at which the move began. */
@@ -177,7 +177,7 @@ export interface MoveRow {
 }
 
 /**
- * Balancing moves in progress, by chunk. A move begins with a new place and ends when a copy of the chunk is trimmed or
+ * Balancing moves in progress, by chunk. A move begins with a new place and ends when a replica of the chunk is trimmed or
  * lost. Because the moves are in the log, a new leader continues them.
  */
 export const moveTable = defineTable({
@@ -205,7 +205,7 @@ export function parseCopySetKey(key: string): readonly number[] {
 
 /**
  * The bytes of a held pack that no version needs any more; 0 for other chunks. Too low when files in the pack were
- * copied, because each copy counts as held bytes.
+ * copied, because each replica counts as held bytes.
  */
 export function deadBytesOf(row: ChunkRow): number {
   return isHeld(row) && row.packedBytes !== undefined ? Math.max(0, row.lengthBytes - row.packedBytes) : 0;

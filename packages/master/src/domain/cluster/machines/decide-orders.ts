@@ -1,18 +1,18 @@
 import { listWords, ok, type Result } from "@holdfast/base";
-import type { FleetOrderOf } from "../../kernel/commands.ts";
+import type { AdminCommandOf } from "../../kernel/commands.ts";
 import type { DecideResult, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
 import { refuse, unchanged } from "../../kernel/refusals.ts";
 import { nextIds } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { decideRemove, lastCopiesAdvice } from "../nodes/decide-intents.ts";
+import { decideRemove, lastReplicasAdvice } from "../nodes/decide-intents.ts";
 import { countLosses } from "../nodes/losses.ts";
 import { standingsIn } from "../nodes/standing.ts";
 import { nodeTable } from "../nodes/tables.ts";
 import { foundingMasterIdMax, listAllMachines, listMachines, machineChanged, type MachineRow } from "./state.ts";
 
 /** Errors: `notFound`, `precondition`. */
-export function decideSetRoles(tables: TableReader, order: FleetOrderOf<"setRoles">): DecideResult {
+export function decideSetRoles(tables: TableReader, order: AdminCommandOf<"setRoles">): DecideResult {
   const changed = withRoles(tables, order);
   if (!changed.ok) return changed;
   const { before, after } = changed.value;
@@ -26,7 +26,7 @@ export function decideSetRoles(tables: TableReader, order: FleetOrderOf<"setRole
 /** Errors: `notFound`, `precondition`. */
 export function decideRemoveMachine(
   tables: TableReader,
-  { machineId, isForced }: FleetOrderOf<"removeMachine">,
+  { machineId, isForced }: AdminCommandOf<"removeMachine">,
 ): DecideResult {
   const changed = withRoles(tables, { machineId, master: false, gateway: false });
   if (!changed.ok) return changed;
@@ -38,7 +38,7 @@ export function decideRemoveMachine(
     if (countLosses(tables, nodeId, { isLeft, wanted: 1 }).lastCopiesCount > 0)
       return refuse(
         "precondition",
-        `${row.name} holds the last copies of some files. ${lastCopiesAdvice(counts(nodeId) ? "its nodes" : row.name, !counts(nodeId))}`,
+        `${row.name} holds the last copies of some files. ${lastReplicasAdvice(counts(nodeId) ? "its nodes" : row.name, !counts(nodeId))}`,
       );
     const removal = decideRemove(tables, { nodeId, isForced });
     if (!removal.ok) return removal;
@@ -49,7 +49,7 @@ export function decideRemoveMachine(
 
 function withRoles(
   tables: TableReader,
-  { machineId, master, gateway }: FleetOrderOf<"setRoles">,
+  { machineId, master, gateway }: AdminCommandOf<"setRoles">,
 ): Result<{ readonly before: MachineRow; readonly after: MachineRow }, Refusal> {
   const before = listMachines(tables).find((row) => row.machineId === machineId);
   if (before === undefined) return refuse("notFound", `There is no machine ${machineId}.`);

@@ -97,7 +97,7 @@ it("believes a machine that joined as a node nothing about masters, gateways, ke
   expect(world.tables.get(backupKeyTable, [])).toBeUndefined();
 });
 
-it("raises the number of copies with the nodes, up to the goal", () => {
+it("raises the number of replicas with the nodes, up to the goal", () => {
   const { world, report } = founded({ replicationGoal: 3 });
   world.fold({ kind: "replicationChanged", replication: 1 });
   const counts = [2, 3, 4].map((number) => {
@@ -117,7 +117,7 @@ it("keeps the last running master and gateway", () => {
   expect([take("master"), take("gateway")]).toEqual([1, 1]);
 });
 
-it("keeps a machine whose nodes together hold every copy of a chunk, even by force", () => {
+it("keeps a machine whose nodes together hold every replica of a chunk, even by force", () => {
   const { world, report, apply } = founded({ nodeUuids: uuids(1, 2, 3, 4, 5) });
   report(2, { gatewayUrl: "http://attic" });
   world.store();

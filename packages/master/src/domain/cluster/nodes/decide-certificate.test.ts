@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { ChunkWorld } from "../chunks/testing/chunk-world.ts";
-import { decideCertificate, type CertificateWish } from "./decide-certificate.ts";
+import { decideCertificate, type CertificateInput } from "./decide-certificate.ts";
 import { decideFleet } from "./decide-fleet.ts";
 import { readRefusedNodes } from "./refused-nodes.ts";
 
@@ -22,7 +22,11 @@ function world(): ChunkWorld {
   return made;
 }
 
-const wish = (role: string, id: string, caller?: CertificateWish["caller"]): CertificateWish => ({ role, id, caller });
+const wish = (role: string, id: string, caller?: CertificateInput["caller"]): CertificateInput => ({
+  role,
+  id,
+  caller,
+});
 const itself = { role: "node", id: uuidOf(1) };
 
 describe("decideCertificate", () => {

@@ -6,7 +6,7 @@ import { admitByToken, type JoinProof } from "./decide-admission.ts";
 import { explainRemoval } from "./replacements.ts";
 import { nodeByUuidTable, nodeIntent, nodeTable } from "./tables.ts";
 
-export interface CertificateWish {
+export interface CertificateInput {
   /** "node" or "gateway". */
   readonly role: string;
   /** A node's uuid, or a gateway's name. */
@@ -25,7 +25,7 @@ const gatewayNamePattern = /^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/;
  */
 export function decideCertificate(
   tables: TableReader,
-  { role, id, caller }: CertificateWish,
+  { role, id, caller }: CertificateInput,
   { proof, atMs }: { readonly proof: JoinProof; readonly atMs: number },
 ): Result<undefined, Refusal> {
   const isNamed = role === "node" ? uuidPattern.test(id) : role === "gateway" && gatewayNamePattern.test(id);

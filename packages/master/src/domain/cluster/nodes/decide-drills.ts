@@ -1,5 +1,5 @@
 import { ok } from "@holdfast/base";
-import type { FleetOrderOf } from "../../kernel/commands.ts";
+import type { AdminCommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Decision } from "../../kernel/decision.ts";
 import { refuse, unchanged, type Refused } from "../../kernel/refusals.ts";
 import { clusterTable, nextIds } from "../../kernel/state.ts";
@@ -22,7 +22,7 @@ const durationMsMin = 5000;
 const durationMsMax = 3_600_000;
 const delayMsMax = 10_000;
 
-type StartDrill = FleetOrderOf<"startDrill">;
+type StartDrill = AdminCommandOf<"startDrill">;
 
 /** A drill to start, with chunks that looked fit to be damaged. */
 export interface WantedDrill extends StartDrill {
@@ -31,7 +31,7 @@ export interface WantedDrill extends StartDrill {
 
 /**
  * Errors: `notFound`, `invalidArgument`, `precondition`: another drill runs there or cuts off another node, chunks would
- * be without a live copy, writes would stop, or no copy can be damaged without harm.
+ * be without a live replica, writes would stop, or no replica can be damaged without harm.
  */
 export function decideStartDrill(tables: TableReader, wanted: WantedDrill, context: DecideContext): DecideResult {
   const { nodeId, durationMs, delayMs } = wanted;
@@ -121,7 +121,7 @@ function obstacleOf(
   );
 }
 
-/** The candidate with most other live copies; undefined when none has one. */
+/** The candidate with most other live replicas; undefined when none has one. */
 function pickVictim(tables: TableReader, wanted: WantedDrill, context: DecideContext): number | undefined {
   let best: { readonly chunkId: number; readonly others: number } | undefined;
   for (const chunkId of wanted.candidateChunkIds) {
@@ -135,7 +135,7 @@ function pickVictim(tables: TableReader, wanted: WantedDrill, context: DecideCon
   return best?.chunkId;
 }
 
-/** A copy there can be read now and will be while the drill runs. */
+/** A replica there can be read now and will be while the drill runs. */
 function isHeardAndCounts(tables: TableReader, nodeId: number, context: DecideContext): boolean {
   if (!standingsIn(tables).counts(nodeId) || context.nodes.get(nodeId)?.liveness !== "live") return false;
   return !drillsOf(tables, nodeId).some(cutsOff);

@@ -1,21 +1,21 @@
 import { must } from "@holdfast/base";
 import { describe, expect, test } from "vitest";
-import type { FleetOrder } from "../../kernel/commands.ts";
+import type { AdminCommand } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, ObservedNode } from "../../kernel/decision.ts";
 import { clusterTable, readCounter, readHousekeeping } from "../../kernel/state.ts";
 import { decideGrantChunks } from "../chunks/decide.ts";
-import { countHeldCopies } from "../chunks/node-copy-sets.ts";
+import { countHeldReplicas } from "../chunks/node-copy-sets.ts";
 import { chunkTable } from "../chunks/tables.ts";
 import { ChunkWorld, nodeCount } from "../chunks/testing/chunk-world.ts";
 import { decideFleetExpiry } from "./decide-expiry.ts";
 import { decideFleet } from "./decide-fleet.ts";
 import { decideNodesDown } from "./decide.ts";
 import { drillTable, listDrills } from "./drills.ts";
-import { copiesCount, isExcused, readStandings } from "./standing.ts";
+import { replicasCount, isExcused, readStandings } from "./standing.ts";
 import { nodeIntent, nodeOrderTable, nodeTable } from "./tables.ts";
 import fc from "fast-check";
 
-/** Five nodes with three copies of every chunk. Orders take effect at once. */
+/** Five nodes with three replicas of every chunk. Orders take effect at once. */
 class World extends ChunkWorld {
   liveness = new Map<number, ObservedNode["liveness"]>();
 
@@ -26,13 +26,13 @@ class World extends ChunkWorld {
     return { ...super.context, nodes };
   }
 
-  order(order: FleetOrder, candidateChunkIds: readonly number[] = []): DecideResult {
+  order(order: AdminCommand, candidateChunkIds: readonly number[] = []): DecideResult {
     const decided = decideFleet(this.tables, { kind: "fleet", order, candidateChunkIds }, this.context);
     if (decided.ok) this.fold(...decided.value.events);
     return decided;
   }
 
-  refusal(order: FleetOrder): string {
+  refusal(order: AdminCommand): string {
     const decided = this.order(order);
     return decided.ok ? "" : `${decided.error.kind}: ${decided.error.message}`;
   }
@@ -51,39 +51,42 @@ class World extends ChunkWorld {
     this.fold(...nodeIds.map((nodeId) => ({ kind: "nodeDown" as const, nodeId, reason: "test", drillId: 0 })));
   }
 
-  /** Creates a chunk with confirmed copies on exactly these nodes. */
+  /** Creates a chunk with confirmed replicas on exactly these nodes. */
   chunkOn(...nodeIds: readonly number[]): number {
     const chunkId = this.store(3);
     for (const nodeId of this.confirmed(chunkId))
       if (!nodeIds.includes(nodeId)) this.report(nodeId, { missingChunkIds: [chunkId] });
-    for (const nodeId of nodeIds) this.report(nodeId, { added: [this.copy(chunkId)] });
+    for (const nodeId of nodeIds) this.report(nodeId, { added: [this.replica(chunkId)] });
     expect(this.confirmed(chunkId)).toEqual(nodeIds);
     return chunkId;
   }
 }
 
-const drain = (nodeId: number): FleetOrder => ({ case: "drainNode", value: { nodeId, reason: "old" } });
-const activate = (nodeId: number): FleetOrder => ({ case: "activateNode", value: { nodeId } });
-const fail = (nodeId: number, isForced = false): FleetOrder => ({
+const drain = (nodeId: number): AdminCommand => ({ case: "drainNode", value: { nodeId, reason: "old" } });
+const activate = (nodeId: number): AdminCommand => ({ case: "activateNode", value: { nodeId } });
+const fail = (nodeId: number, isForced = false): AdminCommand => ({
   case: "failNode",
   value: { nodeId, reason: "smoke", isForced },
 });
-const remove = (nodeId: number, isForced = false): FleetOrder => ({ case: "removeNode", value: { nodeId, isForced } });
-const maintain = (nodeId: number, isForced = false, durationMs = 60_000): FleetOrder => ({
+const remove = (nodeId: number, isForced = false): AdminCommand => ({
+  case: "removeNode",
+  value: { nodeId, isForced },
+});
+const maintain = (nodeId: number, isForced = false, durationMs = 60_000): AdminCommand => ({
   case: "startMaintenance",
   value: { nodeId, durationMs, reason: "fan", isForced },
 });
-const drill = (nodeId: number, kind: number, change: { durationMs?: number; delayMs?: number } = {}): FleetOrder => ({
+const drill = (nodeId: number, kind: number, change: { durationMs?: number; delayMs?: number } = {}): AdminCommand => ({
   case: "startDrill",
   value: { nodeId, kind, durationMs: 10_000, delayMs: 0, ...change },
 });
 const [stop, partition, slow, corrupt] = [1, 2, 3, 4];
 
 describe("intents", () => {
-  test("a drain records the number of copies, is idempotent, and is cancelled by activating", () => {
+  test("a drain records the number of replicas, is idempotent, and is cancelled by activating", () => {
     const world = new World();
     for (let count = 0; count < 10; count++) world.store();
-    const copiesTotal = countHeldCopies(world.tables, 1);
+    const copiesTotal = countHeldReplicas(world.tables, 1);
     expect(world.order(drain(1))).toMatchObject({
       value: { events: [{ kind: "nodeDraining", nodeId: 1, reason: "old", copiesTotal }] },
     });
@@ -104,7 +107,7 @@ describe("intents", () => {
     expect(world.intent(1)).toBe(nodeIntent.active);
   });
 
-  test("maintenance ends by itself; meanwhile copies count while the node is up, and are not replaced while it is down", () => {
+  test("maintenance ends by itself; meanwhile replicas count while the node is up, and are not replaced while it is down", () => {
     const world = new World();
     world.chunkOn(1, 2, 3);
     expect(world.order(maintain(1)).ok).toBe(true);
@@ -112,14 +115,14 @@ describe("intents", () => {
     world.down(1);
     expect(world.health()).toMatchObject({ under: 1 });
     const row = must(world.tables.get(nodeTable, [1]), "a node");
-    expect([copiesCount(row), isExcused(row)]).toEqual([false, true]);
+    expect([replicasCount(row), isExcused(row)]).toEqual([false, true]);
     world.pass(59_000);
     expect(world.intent(1)).toBe(nodeIntent.maintenance);
     world.pass(2_000);
     expect(world.intent(1)).toBe(nodeIntent.active);
   });
 
-  test("maintenance is refused when chunks would be unreadable, also if the other copy is on a suspect node or one in maintenance", () => {
+  test("maintenance is refused when chunks would be unreadable, also if the other replica is on a suspect node or one in maintenance", () => {
     const world = new World();
     world.chunkOn(1, 2);
     world.liveness.set(2, "suspect");
@@ -133,7 +136,7 @@ describe("intents", () => {
     expect(world.refusal(maintain(3, false, 25 * 3_600_000))).toContain("at most 24 hours");
   });
 
-  test("copies on a node that is declared failed don't count until it is activated again", () => {
+  test("replicas on a node that is declared failed don't count until it is activated again", () => {
     const world = new World();
     world.chunkOn(1, 2, 3);
     expect(world.order(fail(1)).ok).toBe(true);
@@ -147,7 +150,7 @@ describe("intents", () => {
     expect(world.health()).toMatchObject({ healthy: 1, under: 0 });
   });
 
-  test("declaring a node with a last copy failed needs force", () => {
+  test("declaring a node with a last replica failed needs force", () => {
     const world = new World();
     world.chunkOn(1, 2);
     world.down(2);
@@ -155,14 +158,14 @@ describe("intents", () => {
     expect(world.order(fail(1, true)).ok).toBe(true);
   });
 
-  test("a node can be removed when it is drained, or by force, but never with a last copy", () => {
+  test("a node can be removed when it is drained, or by force, but never with a last replica", () => {
     const world = new World();
     const chunkId = world.chunkOn(1, 2, 3);
     expect(world.refusal(remove(1))).toContain("copies of 1 chunk that would have fewer copies than wanted");
     world.down(2, 3);
     expect(world.refusal(remove(1, true))).toContain("A last copy is never given up");
     world.fold({ kind: "nodeUp", nodeId: 2 }, { kind: "nodeUp", nodeId: 3 });
-    world.report(4, { added: [world.copy(chunkId)] });
+    world.report(4, { added: [world.replica(chunkId)] });
     expect(world.order(remove(1))).toMatchObject({ value: { events: [{ kind: "nodeRemoved", copiesLeft: 1 }] } });
     expect(world.order(remove(1))).toMatchObject({ ok: true, value: { events: [] } });
     expect(world.refusal(activate(1))).toContain("was removed");
@@ -170,21 +173,21 @@ describe("intents", () => {
     expect(world.refusal(remove(99))).toContain("notFound");
   });
 
-  test("a removed node's copies don't count, and its reports are ignored", () => {
+  test("a removed node's replicas don't count, and its reports are ignored", () => {
     const world = new World();
     const chunkId = world.chunkOn(1, 2, 3);
     world.order(remove(1, true));
     expect(world.health()).toMatchObject({ under: 1 });
     const other = world.chunkOn(2, 3, 4);
-    expect(world.report(1, { added: [world.copy(other)], missingChunkIds: [chunkId] })).toEqual([]);
+    expect(world.report(1, { added: [world.replica(other)], missingChunkIds: [chunkId] })).toEqual([]);
   });
 });
 
 describe("settings", () => {
-  test("the number of copies changes for existing chunks too, and can't exceed the number of active nodes", () => {
+  test("the number of replicas changes for existing chunks too, and can't exceed the number of active nodes", () => {
     const world = new World();
     world.store();
-    const set = (replication: number): FleetOrder => ({ case: "setReplication", value: { replication } });
+    const set = (replication: number): AdminCommand => ({ case: "setReplication", value: { replication } });
     expect(world.refusal(set(6))).toContain("There are 5 active nodes");
     expect(world.refusal(set(0))).toContain("1 to 9");
     expect(world.order(set(5)).ok).toBe(true);
@@ -232,7 +235,7 @@ describe("drills", () => {
     expect(world.refusal(drill(5, slow ?? 0))).toContain("1 ms to 10 s");
   });
 
-  test("damages only a copy of a chunk with others; the node's later report names the drill", () => {
+  test("damages only a replica of a chunk with others; the node's later report names the drill", () => {
     const world = new World();
     const alone = world.chunkOn(1);
     const shared = world.chunkOn(1, 2, 3);
@@ -242,7 +245,7 @@ describe("drills", () => {
     });
     world.pass(20_000);
     expect(listDrills(world.tables)).toEqual([]);
-    const found = world.report(1, { corrupt: [world.copy(alone), world.copy(shared)] });
+    const found = world.report(1, { corrupt: [world.replica(alone), world.replica(shared)] });
     expect(found).toEqual([
       { kind: "replicaLost", chunkIds: [alone], nodeId: 1, reason: "corrupt", drillId: 0 },
       { kind: "replicaLost", chunkIds: [shared], nodeId: 1, reason: "corrupt", drillId: 1 },
@@ -273,7 +276,7 @@ describe("drills", () => {
   });
 });
 
-test("for any orders and events: no removal deletes a last copy, no unforced order makes a chunk unreadable", () => {
+test("for any orders and events: no removal deletes a last replica, no unforced order makes a chunk unreadable", () => {
   const anyStep = fc.record({
     what: fc.constantFrom(
       "store",
@@ -311,7 +314,7 @@ test("for any orders and events: no removal deletes a last copy, no unforced ord
           remove: remove(nodeId, isForced),
           drill: drill(nodeId, stop ?? 0),
         };
-        const order: FleetOrder | undefined = Object.entries({ ...orders, ...more }).find(
+        const order: AdminCommand | undefined = Object.entries({ ...orders, ...more }).find(
           ([name]) => name === what,
         )?.[1];
         if (
@@ -324,7 +327,7 @@ test("for any orders and events: no removal deletes a last copy, no unforced ord
           ).ok
         )
           world.store(2);
-        if (what === "added" && isStored) world.report(nodeId, { added: [world.copy(chunkId)] });
+        if (what === "added" && isStored) world.report(nodeId, { added: [world.replica(chunkId)] });
         if (what === "missing" && isStored) world.report(nodeId, { missingChunkIds: [chunkId] });
         if (what === "down" && world.tables.get(nodeTable, [nodeId])?.isDown === false) world.down(nodeId);
         if (what === "up" && world.tables.get(nodeTable, [nodeId])?.isDown === true)
@@ -353,6 +356,6 @@ test("after any history a node's copy sets equal those in the table", () => {
     const held = world.memory
       .rows(chunkTable)
       .filter((row) => row.holderEntryId !== 0 && row.confirmedNodeIds.includes(nodeId)).length;
-    expect(countHeldCopies(world.tables, nodeId)).toBe(held);
+    expect(countHeldReplicas(world.tables, nodeId)).toBe(held);
   }
 });

@@ -1,13 +1,13 @@
-import type { FleetOrderOf } from "../../kernel/commands.ts";
+import type { AdminCommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Decision } from "../../kernel/decision.ts";
 import { decided, refuse, unchanged } from "../../kernel/refusals.ts";
 import { clusterTable } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { countHeldCopies } from "../chunks/node-copy-sets.ts";
+import { countHeldReplicas } from "../chunks/node-copy-sets.ts";
 import { countLosses, type NodeLosses } from "./losses.ts";
 import { chunksText, findNode, flawOfText, namesOf } from "./refusals.ts";
 import { replacementTable } from "./replacements.ts";
-import { copiesAreSolid, copiesCount, standingsIn } from "./standing.ts";
+import { replicasAreReliable, replicasCount, standingsIn } from "./standing.ts";
 import { listNodes, nodeIntent, nodeOrderTable, nodeTable, type NodeRow } from "./tables.ts";
 
 const minuteMs = 60_000;
@@ -17,7 +17,7 @@ const maintenanceMsMax = 24 * 60 * minuteMs;
 /** Starts draining a node. Errors: `notFound`, `invalidArgument`, `precondition` (removed, or too few other nodes). */
 export function decideDrain(
   tables: TableReader,
-  order: FleetOrderOf<"drainNode">,
+  order: AdminCommandOf<"drainNode">,
   _context: DecideContext,
 ): DecideResult {
   const found = findNode(tables, order.nodeId);
@@ -33,7 +33,7 @@ export function decideDrain(
     );
   }
   const replication = replicationOf(tables);
-  const others = listNodes(tables).filter((other) => other.nodeId !== row.nodeId && copiesAreSolid(other));
+  const others = listNodes(tables).filter((other) => other.nodeId !== row.nodeId && replicasAreReliable(other));
   if (others.length < replication) {
     return refuse(
       "precondition",
@@ -42,12 +42,12 @@ export function decideDrain(
         "Add a node, activate one, or lower the number of copies first.",
     );
   }
-  const copiesTotal = countHeldCopies(tables, row.nodeId);
+  const copiesTotal = countHeldReplicas(tables, row.nodeId);
   return decided({ kind: "nodeDraining", nodeId: row.nodeId, reason: order.reason, copiesTotal });
 }
 
 /** Makes a node active again. Errors: `notFound`, `precondition` (removed or replaced). */
-export function decideActivate(tables: TableReader, order: FleetOrderOf<"activateNode">): DecideResult {
+export function decideActivate(tables: TableReader, order: AdminCommandOf<"activateNode">): DecideResult {
   const found = findNode(tables, order.nodeId);
   if (!found.ok) return found;
   const { nodeId, intent, name } = found.value;
@@ -70,7 +70,7 @@ export function decideActivate(tables: TableReader, order: FleetOrderOf<"activat
  */
 export function decideMaintenance(
   tables: TableReader,
-  order: FleetOrderOf<"startMaintenance">,
+  order: AdminCommandOf<"startMaintenance">,
   context: DecideContext,
 ): DecideResult {
   const found = findNode(tables, order.nodeId);
@@ -100,9 +100,9 @@ export function decideMaintenance(
 
 /**
  * Declares a node failed. Errors: `notFound`, `invalidArgument`, `precondition` (removed, or chunks would have no other
- * copy).
+ * replica).
  */
-export function decideFail(tables: TableReader, order: FleetOrderOf<"failNode">): DecideResult {
+export function decideFail(tables: TableReader, order: AdminCommandOf<"failNode">): DecideResult {
   const found = findNode(tables, order.nodeId);
   if (!found.ok) return found;
   const row = found.value;
@@ -120,10 +120,10 @@ export function decideFail(tables: TableReader, order: FleetOrderOf<"failNode">)
 }
 
 /**
- * Removes a node. Errors: `notFound`, `precondition` (it has needed copies; with `isForced` only if one is the last
- * copy). Removing a removed node changes nothing.
+ * Removes a node. Errors: `notFound`, `precondition` (it has needed replicas; with `isForced` only if one is the last
+ * replica). Removing a removed node changes nothing.
  */
-export function decideRemove(tables: TableReader, order: FleetOrderOf<"removeNode">): DecideResult {
+export function decideRemove(tables: TableReader, order: AdminCommandOf<"removeNode">): DecideResult {
   const found = findNode(tables, order.nodeId);
   if (!found.ok) return found.error.kind === "precondition" ? unchanged : found;
   const row = found.value;
@@ -131,7 +131,7 @@ export function decideRemove(tables: TableReader, order: FleetOrderOf<"removeNod
   const losses = countLosses(tables, row.nodeId, { isLeft: standings.stays, wanted: replicationOf(tables) });
   const last = countLosses(tables, row.nodeId, { isLeft: standings.counts, wanted: 1 });
   if (last.lastCopiesCount > 0) {
-    const advice = lastCopiesAdvice(row.name, !copiesCount(row));
+    const advice = lastReplicasAdvice(row.name, !replicasCount(row));
     return refuse(
       "precondition",
       `${explainLast(tables, row, last)} A last copy is never given up by a removal. ${advice}`,
@@ -144,13 +144,13 @@ export function decideRemove(tables: TableReader, order: FleetOrderOf<"removeNod
         "Drain it first and wait until it is drained, or force it: repair makes the copies anew from the others.",
     );
   }
-  return decided({ kind: "nodeRemoved", nodeId: row.nodeId, copiesLeft: losses.copiesCount });
+  return decided({ kind: "nodeRemoved", nodeId: row.nodeId, copiesLeft: losses.replicasCount });
 }
 
 /** What to do about a node or machine that can't be removed because it has the last replicas of some chunks. */
-export function lastCopiesAdvice(name: string, isAway: boolean): string {
+export function lastReplicasAdvice(name: string, isAway: boolean): string {
   return isAway
-    ? `Bring ${name} back. If it is lost for good, \`holdfast admin fsck\` lists the files with their owners, and \`holdfast admin fsck --give-up --include-away\` gives them up.`
+    ? `Bring ${name} back. If it is lost permanently, \`holdfast admin fsck\` lists the files with their owners, and \`holdfast admin fsck --give-up --include-away\` gives them up.`
     : `Drain ${name} first.`;
 }
 
@@ -163,10 +163,10 @@ export function decideEndMaintenance(tables: TableReader, atMs: number): Decisio
   return { events, outcome: {} };
 }
 
-/** Whether copies on this node are readable now and will be for a while: it is up, live, and not in maintenance. */
+/** Whether replicas on this node are readable now and will be for a while: it is up, live, and not in maintenance. */
 function isReliable(tables: TableReader, nodeId: number, context: DecideContext): boolean {
   const row = tables.get(nodeTable, [nodeId]);
-  if (row === undefined || !copiesCount(row) || row.intent === nodeIntent.maintenance) return false;
+  if (row === undefined || !replicasCount(row) || row.intent === nodeIntent.maintenance) return false;
   const liveness = context.nodes.get(nodeId)?.liveness;
   return liveness === "live" || liveness === "unknown";
 }

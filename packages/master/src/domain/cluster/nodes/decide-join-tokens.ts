@@ -1,5 +1,5 @@
 import { ok } from "@holdfast/base";
-import type { FleetOrderOf } from "../../kernel/commands.ts";
+import type { AdminCommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Decision } from "../../kernel/decision.ts";
 import { refuse, unchanged } from "../../kernel/refusals.ts";
 import { nextIds } from "../../kernel/state.ts";
@@ -18,7 +18,7 @@ const lifetimeMsMax = 7 * 24 * 60 * minuteMs;
  */
 export function decideIssueJoinToken(
   tables: TableReader,
-  order: FleetOrderOf<"issueJoinToken">,
+  order: AdminCommandOf<"issueJoinToken">,
   context: DecideContext,
 ): DecideResult {
   const { tokenSha256, lifetimeMs, label, replacesNodeId, givesKeys } = order;
@@ -53,7 +53,7 @@ export function decideIssueJoinToken(
 }
 
 /** Never refused: what is unknown, used or over stays so. */
-export function decideRevokeJoinToken(tables: TableReader, order: FleetOrderOf<"revokeJoinToken">): DecideResult {
+export function decideRevokeJoinToken(tables: TableReader, order: AdminCommandOf<"revokeJoinToken">): DecideResult {
   const outIds = outJoinTokenIds(tables);
   const ids = order.isAll ? outIds : outIds.filter((id) => id === order.joinTokenId);
   if (ids.length === 0) return unchanged;

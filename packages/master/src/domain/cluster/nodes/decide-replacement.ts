@@ -4,7 +4,7 @@ import type { DomainEvent } from "../../kernel/events.ts";
 import { refuse } from "../../kernel/refusals.ts";
 import { clusterTable } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { countHeldCopies } from "../chunks/node-copy-sets.ts";
+import { countHeldReplicas } from "../chunks/node-copy-sets.ts";
 import { outJoinTokenIds } from "./join-tokens.ts";
 import { countLosses } from "./losses.ts";
 import { findNode } from "./refusals.ts";
@@ -55,19 +55,19 @@ export function takePlace(
   const isGone = row.intent === nodeIntent.removed || tables.get(replacementTable, [nodeId]) !== undefined;
   if (isGone) return { place, events: [] };
   const retiredName = freeNameAfter(tables, name);
-  const copiesTotal = countHeldCopies(tables, nodeId);
+  const copiesTotal = countHeldReplicas(tables, nodeId);
   return { place, events: [{ kind: "nodeReplaced", nodeId, byNodeId, retiredName, copiesTotal }] };
 }
 
 /**
  * Removes replaced nodes that are not needed any more. Called by a controller. A node that is up is removed when it is
- * drained. One that is down is removed when all its chunks have enough copies without it.
+ * drained. One that is down is removed when all its chunks have enough replicas without it.
  */
 export function decideRetire(tables: TableReader): Decision {
   const events = listNodes(tables)
     .filter((row) => row.intent !== nodeIntent.active && tables.get(replacementTable, [row.nodeId]) !== undefined)
     .filter((row) => isSuperfluous(tables, row))
-    .map(({ nodeId }) => ({ kind: "nodeRemoved" as const, nodeId, copiesLeft: countHeldCopies(tables, nodeId) }));
+    .map(({ nodeId }) => ({ kind: "nodeRemoved" as const, nodeId, copiesLeft: countHeldReplicas(tables, nodeId) }));
   return { events, outcome: {} };
 }
 

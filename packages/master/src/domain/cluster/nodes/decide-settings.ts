@@ -1,4 +1,4 @@
-import type { FleetOrderOf } from "../../kernel/commands.ts";
+import type { AdminCommandOf } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
 import { decided, refuse, unchanged } from "../../kernel/refusals.ts";
 import { clusterTable, readHousekeeping } from "../../kernel/state.ts";
@@ -9,7 +9,7 @@ import { listNodes, nodeIntent } from "./tables.ts";
 const labelPattern = /^[A-Za-z0-9._-]{0,63}$/;
 
 /** Changes a node's zone and rack. Errors: `notFound`, `precondition` (removed), `invalidArgument`. */
-export function decideLabel(tables: TableReader, order: FleetOrderOf<"labelNode">): DecideResult {
+export function decideLabel(tables: TableReader, order: AdminCommandOf<"labelNode">): DecideResult {
   const found = findNode(tables, order.nodeId);
   if (!found.ok) return found;
   const { nodeId, zone, rack } = order;
@@ -21,10 +21,10 @@ export function decideLabel(tables: TableReader, order: FleetOrderOf<"labelNode"
 }
 
 /**
- * Changes the wanted number of copies. Errors: `unavailable` (no cluster yet), `invalidArgument` (not 1 to 9, or more
+ * Changes the wanted number of replicas. Errors: `unavailable` (no cluster yet), `invalidArgument` (not 1 to 9, or more
  * than there are active nodes).
  */
-export function decideReplication(tables: TableReader, order: FleetOrderOf<"setReplication">): DecideResult {
+export function decideReplication(tables: TableReader, order: AdminCommandOf<"setReplication">): DecideResult {
   const cluster = tables.get(clusterTable, []);
   if (cluster === undefined) return refuse("unavailable", "The cluster is not initialised yet; try again in a moment.");
   const { replication } = order;
@@ -42,7 +42,7 @@ export function decideReplication(tables: TableReader, order: FleetOrderOf<"setR
 }
 
 /** Pauses or resumes balancing and repair. Changes only the given settings. */
-export function decideHousekeeping(tables: TableReader, order: FleetOrderOf<"setHousekeeping">): DecideResult {
+export function decideHousekeeping(tables: TableReader, order: AdminCommandOf<"setHousekeeping">): DecideResult {
   const now = readHousekeeping(tables);
   const wanted = {
     isBalancePaused: order.isBalancePaused ?? now.isBalancePaused,

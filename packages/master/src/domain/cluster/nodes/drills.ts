@@ -79,7 +79,7 @@ export function drillBehindSilence(tables: TableReader, nodeId: number, atMs: nu
   return cause?.drillId ?? 0;
 }
 
-/** The drill that damaged this copy; 0 = none. It may have ended, because damage shows only when the copy is read. */
+/** The drill that damaged this replica; 0 = none. It may have ended, because damage shows only when the replica is read. */
 export function drillBehindDamage(tables: TableReader, nodeId: number, chunkId: number): number {
   const { runningIds, endedIds } = drillList(tables);
   const cause = rowsOf(tables, [...runningIds, ...endedIds.toReversed()]).find(

@@ -29,7 +29,7 @@ function orderOf(
   return { sinceMs: atMs, actor, endsAtMs: 0, copiesTotal: 0, ...order };
 }
 
-/** Its name goes to the newcomer, which joins in the same batch; it gives its copies away under another one. */
+/** Its name goes to the newcomer, which joins in the same batch; it gives its replicas away under another one. */
 function onReplaced(tables: Tables, event: EventOf<"nodeReplaced">, { atMs, actor }: EvolveContext): void {
   const { nodeId, byNodeId, retiredName, copiesTotal } = event;
   const { name, intent } = nodeOf(tables, nodeId);
@@ -37,7 +37,7 @@ function onReplaced(tables: Tables, event: EventOf<"nodeReplaced">, { atMs, acto
   tables.delete(nodeByNameTable, [name]);
   tables.set(nodeByNameTable, [retiredName], { nodeId });
   changeNode(tables, nodeId, { name: retiredName });
-  // A failed node is not drained, because its copies would count again.
+  // A failed node is not drained, because its replicas would count again.
   if (intent === nodeIntent.failed) return;
   const order = { reason: `replaced by ${name}`, sinceMs: atMs, endsAtMs: 0, copiesTotal, actor };
   changeIntent(tables, nodeId, { intent: nodeIntent.draining, order });

@@ -21,7 +21,7 @@ export const flapTable = defineTable({
 
 /** After this time without a failure the count restarts. Not a setting, because all masters must count the same. */
 const windowMs = 10 * 60_000;
-/** When a flapping node gets no new copies, and for how long. */
+/** When a flapping node gets no new replicas, and for how long. */
 export interface FlapLimits {
   /** Number of failures, each within ten minutes of the previous one. */
   readonly flapsMin: number;
@@ -38,7 +38,7 @@ export function noteFlap(tables: Tables, nodeId: number, atMs: number): void {
 }
 
 /**
- * Why a node that is up again gets no new copies yet; empty when it does. The duration doubles with every further
+ * Why a node that is up again gets no new replicas yet; empty when it does. The duration doubles with every further
  * failure.
  */
 export function explainFlapping(

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { FleetOrder } from "../../kernel/commands.ts";
+import type { AdminCommand } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
 import { ChunkWorld } from "../chunks/testing/chunk-world.ts";
 import type { JoinProof, NodeIntroduction } from "./decide-admission.ts";
@@ -23,7 +23,7 @@ const newNode: NodeIntroduction = {
 };
 
 class World extends ChunkWorld {
-  order(order: FleetOrder): DecideResult {
+  order(order: AdminCommand): DecideResult {
     const decided = decideFleet(this.tables, { kind: "fleet", order, candidateChunkIds: [] }, this.context);
     if (decided.ok) this.fold(...decided.value.events);
     return decided;
@@ -103,7 +103,7 @@ describe("join tokens", () => {
     const world = new World();
     for (const number of [1, 2, 3]) world.issue(number);
     world.join({ credentialSha256: hash(2) });
-    const all: FleetOrder = { case: "revokeJoinToken", value: { joinTokenId: 0, isAll: true } };
+    const all: AdminCommand = { case: "revokeJoinToken", value: { joinTokenId: 0, isAll: true } };
     expect(world.order(all)).toMatchObject({ value: { events: [{ joinTokenId: 1 }, { joinTokenId: 3 }] } });
     expect(world.order(all)).toMatchObject({ value: { events: [] } });
     expect(decideFleetExpiry(world.tables, world.atMs + 99 * minuteMs).events).toEqual([]);
@@ -114,7 +114,7 @@ describe("join tokens", () => {
     for (let number = 1; number <= 100; number++) expect(world.issue(number).ok).toBe(true);
     expect(world.issue(101)).toMatchObject({ ok: false, error: { kind: "tooBusy" } });
     expect(world.issue(5)).toMatchObject({ ok: true, value: { events: [], outcome: { fleet: { joinTokenId: 5 } } } });
-    const all: FleetOrder = { case: "revokeJoinToken", value: { joinTokenId: 0, isAll: true } };
+    const all: AdminCommand = { case: "revokeJoinToken", value: { joinTokenId: 0, isAll: true } };
     world.order(all);
     expect(world.issue(5)).toMatchObject({ ok: false, error: { kind: "invalidArgument" } });
     for (let number = 101; number <= 201; number++) {
@@ -133,7 +133,7 @@ describe("join tokens", () => {
     { what: "a label with a line break", value: { tokenSha256: hash(1), lifetimeMs: minuteMs, label: "a\nb" } },
     { what: "a long label", value: { tokenSha256: hash(1), lifetimeMs: minuteMs, label: "x".repeat(201) } },
   ])("refuses to issue one with $what", ({ value }) => {
-    const order: FleetOrder = { case: "issueJoinToken", value: { ...value, givesKeys: false, replacesNodeId: 0 } };
+    const order: AdminCommand = { case: "issueJoinToken", value: { ...value, givesKeys: false, replacesNodeId: 0 } };
     expect(new World().order(order)).toMatchObject({
       ok: false,
       error: { kind: "invalidArgument" },

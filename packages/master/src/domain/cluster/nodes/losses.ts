@@ -3,23 +3,23 @@ import type { TableReader } from "../../store/tables.ts";
 
 /** What the loss of a node would mean for its chunks, counted by copy sets. */
 export interface NodeLosses {
-  /** Needed chunks with a confirmed copy on the node. */
-  readonly copiesCount: number;
-  /** Those without another copy on a node that `isLeft` accepts. */
+  /** Needed chunks with a confirmed replica on the node. */
+  readonly replicasCount: number;
+  /** Those without another replica on a node that `isLeft` accepts. */
   readonly lastCopiesCount: number;
-  /** Those with too few such copies. */
+  /** Those with too few such replicas. */
   readonly shortCount: number;
-  /** Nodes with other copies of the chunks in `lastCopiesCount`, which `isLeft` did not accept; in ascending order. */
+  /** Nodes with other replicas of the chunks in `lastCopiesCount`, which `isLeft` did not accept; in ascending order. */
   readonly unusableNodeIds: readonly number[];
 }
 
-/** Counts which copies would remain without the node. `isLeft` decides which other nodes' copies count. */
+/** Counts which replicas would remain without the node. `isLeft` decides which other nodes' replicas count. */
 export function countLosses(
   tables: TableReader,
   nodeId: number,
   question: { readonly isLeft: (nodeId: number) => boolean; readonly wanted: number },
 ): NodeLosses {
-  let copiesCount = 0;
+  let replicasCount = 0;
   let lastCopiesCount = 0;
   let shortCount = 0;
   const unusable = new Set<number>();
@@ -27,12 +27,12 @@ export function countLosses(
     if (heldCount === 0) continue;
     const others = nodeIds.filter((other) => other !== nodeId);
     const leftCount = others.filter(question.isLeft).length;
-    copiesCount += heldCount;
+    replicasCount += heldCount;
     if (leftCount < question.wanted) shortCount += heldCount;
     if (leftCount > 0) continue;
     lastCopiesCount += heldCount;
     for (const other of others) unusable.add(other);
   }
   const unusableNodeIds = [...unusable].toSorted((left, right) => left - right);
-  return { copiesCount, lastCopiesCount, shortCount, unusableNodeIds };
+  return { replicasCount, lastCopiesCount, shortCount, unusableNodeIds };
 }

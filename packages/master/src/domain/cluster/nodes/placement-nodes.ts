@@ -23,7 +23,7 @@ export interface PlacementNode {
   /** The node does not report a failed disk. */
   readonly isWritable: boolean;
   readonly activeWriteCount: number;
-  /** Slow, or just recovered. Gets copies only when no other node can take them. */
+  /** Slow, or just recovered. Gets replicas only when no other node can take them. */
   readonly isCautioned: boolean;
 }
 

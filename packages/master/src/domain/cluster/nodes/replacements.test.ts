@@ -1,6 +1,6 @@
 import { must } from "@holdfast/base";
 import { describe, expect, test } from "vitest";
-import type { FleetOrder } from "../../kernel/commands.ts";
+import type { AdminCommand } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
 import { ChunkWorld } from "../chunks/testing/chunk-world.ts";
 import { decideFleet } from "./decide-fleet.ts";
@@ -13,7 +13,7 @@ import { nodeByNameTable, nodeIntent, nodeOrderTable, nodeTable, type NodeRow } 
 const hash = (number: number): Uint8Array => new Uint8Array(32).fill(number);
 
 class World extends ChunkWorld {
-  order(order: FleetOrder): DecideResult {
+  order(order: AdminCommand): DecideResult {
     const decided = decideFleet(this.tables, { kind: "fleet", order, candidateChunkIds: [] }, this.context);
     if (decided.ok) this.fold(...decided.value.events);
     return decided;
@@ -93,7 +93,7 @@ describe("replacing a node", () => {
     expect(successorOf(world.tables, holderId)?.nodeId).toBe(6);
   });
 
-  test("a live node is removed when it is drained, a dead one when its copies were replaced; neither can come back", () => {
+  test("a live node is removed when it is drained, a dead one when its replicas were replaced; neither can come back", () => {
     const world = new World();
     const chunkId = world.store();
     const [live = 0, dead = 0] = world.confirmed(chunkId);
@@ -105,7 +105,7 @@ describe("replacing a node", () => {
     world.join(dead, "b");
     world.down(dead);
     expect(world.retire()).toEqual([]);
-    for (const nodeId of others) world.report(nodeId, { added: [world.copy(chunkId)] });
+    for (const nodeId of others) world.report(nodeId, { added: [world.replica(chunkId)] });
     expect(world.retire()).toEqual([{ kind: "nodeRemoved", nodeId: dead, copiesLeft: 1 }]);
     world.fold({ kind: "nodeDrained", nodeId: live });
     expect(world.retire()).toEqual([{ kind: "nodeRemoved", nodeId: live, copiesLeft: 1 }]);
@@ -120,7 +120,7 @@ describe("replacing a node", () => {
     expect(explainRemoval(world.tables, world.row(live))).toContain("this directory can never come back");
   });
 
-  test("a dead node with a last copy is not removed, whether it was declared failed or not", () => {
+  test("a dead node with a last replica is not removed, whether it was declared failed or not", () => {
     for (const isFailed of [false, true]) {
       const world = new World();
       const chunkId = world.store(2);
@@ -186,7 +186,7 @@ describe("replacing a node", () => {
     expect(world.tables.get(replacementTable, [2])).toBeUndefined();
   });
 
-  test("the replacement of a replacement gets all copies; a removed one gets none", () => {
+  test("the replacement of a replacement gets all replicas; a removed one gets none", () => {
     const world = new World();
     world.replace(1, 1);
     world.join(1, "a");

@@ -27,7 +27,7 @@ export const tokenReplacesTable = defineTable({
 });
 
 /**
- * The node that gets the copies of a replaced node: its replacement, or if that was replaced too, the last one of the
+ * The node that gets the replicas of a replaced node: its replacement, or if that was replaced too, the last one of the
  * chain. Undefined when the node was not replaced, or when the last one was removed. The loop ends because a
  * replacement always has a higher id.
  */

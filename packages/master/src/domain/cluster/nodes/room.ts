@@ -1,6 +1,6 @@
 /**
- * How many bytes of files can still be stored with this number of copies on different nodes. If no node has more free
- * space than all free space divided by the copies, that quotient is the result. Free space of a node beyond that can't
+ * How many bytes of files can still be stored with this number of replicas on different nodes. If no node has more free
+ * space than all free space divided by the replicas, that quotient is the result. Free space of a node beyond that can't
  * be used.
  */
 export function roomForFiles(freeBytesOfNodes: readonly number[], copies: number): number {

@@ -1,22 +1,22 @@
 import type { TableReader } from "../../store/tables.ts";
 import { listAllNodes, nodeIntent, nodeTable, type NodeRow } from "./tables.ts";
 
-/** Whether copies on the node count: it is not down, declared failed, or removed. */
-export function copiesCount(row: NodeRow): boolean {
+/** Whether replicas on the node count: it is not down, declared failed, or removed. */
+export function replicasCount(row: NodeRow): boolean {
   return !row.isDown && row.intent !== nodeIntent.failed && row.intent !== nodeIntent.removed;
 }
 
-/** Whether copies on the node count towards the wanted number: they count, and the node is not being drained. */
-export function copiesStay(row: NodeRow): boolean {
-  return copiesCount(row) && row.intent !== nodeIntent.draining && row.intent !== nodeIntent.drained;
+/** Whether replicas on the node count towards the wanted number: they count, and the node is not being drained. */
+export function replicasStay(row: NodeRow): boolean {
+  return replicasCount(row) && row.intent !== nodeIntent.draining && row.intent !== nodeIntent.drained;
 }
 
-/** Whether copies on the node are reliable enough to remove another copy: it is up and active. */
-export function copiesAreSolid(row: NodeRow): boolean {
+/** Whether replicas on the node are reliable enough to remove another replica: it is up and active. */
+export function replicasAreReliable(row: NodeRow): boolean {
   return !row.isDown && row.intent === nodeIntent.active;
 }
 
-/** Whether the node is down for maintenance, so that its copies are not replaced while enough others are left. */
+/** Whether the node is down for maintenance, so that its replicas are not replaced while enough others are left. */
 export function isExcused(row: NodeRow): boolean {
   return row.isDown && row.intent === nodeIntent.maintenance;
 }
@@ -47,8 +47,8 @@ function standingsOf(rowOf: (nodeId: number) => NodeRow | undefined): Standings 
       return row !== undefined && question(row);
     };
   return {
-    counts: ask(copiesCount),
-    stays: ask(copiesStay),
-    isSolid: ask(copiesAreSolid),
+    counts: ask(replicasCount),
+    stays: ask(replicasStay),
+    isSolid: ask(replicasAreReliable),
   };
 }

@@ -18,7 +18,7 @@ export interface NodeRow {
   readonly zone: string;
   /** One of `nodeIntent`. */
   readonly intent: number;
-  /** The last event was NodeDown, not NodeUp. Its copies don't count. */
+  /** The last event was NodeDown, not NodeUp. Its replicas don't count. */
   readonly isDown: boolean;
   readonly downReason: string;
   /** Leader time of the last NodeJoined, NodeDown or NodeUp. */
@@ -93,7 +93,7 @@ export interface NodeOrderRow {
   readonly sinceMs: number;
   /** For maintenance, in leader time; otherwise 0. */
   readonly endsAtMs: number;
-  /** For a drain: number of copies when it began. */
+  /** For a drain: number of replicas when it began. */
   readonly copiesTotal: number;
   readonly actor: string;
 }

@@ -41,7 +41,7 @@ it("keeps holders and garbage right in any order of deletions, also between plan
   );
 });
 
-it("refuses a new pack with other bytes, or with fewer copies", () => {
+it("refuses a new pack with other bytes, or with fewer replicas", () => {
   const { world, compaction } = packed(2);
   const command = compaction();
   const extents = command.extents.map((extent) => ({ ...extent, sha256: new Uint8Array(32).fill(9) }));
@@ -64,7 +64,7 @@ it("keeps a chunk until the last of more holders than its row takes has let go",
   const content = contentOf(must(readVersion(world.tables, first.versionId), "the version"));
   const entryIds = [first.entryId];
   for (let number = 0; number < 140; number++) {
-    const copy = decideContent(
+    const replica = decideContent(
       world.tables,
       {
         ...content,
@@ -75,7 +75,7 @@ it("keeps a chunk until the last of more holders than its row takes has let go",
       },
       { writer: asAccount(userId) },
     );
-    if (copy.ok && world.apply(copy.value) > 0) entryIds.push(copy.value.outcome.entryId ?? 0);
+    if (replica.ok && world.apply(replica.value) > 0) entryIds.push(replica.value.outcome.entryId ?? 0);
   }
   expect(holdersOf(world.tables, chunks[0]?.chunkId ?? 0)).toHaveLength(141);
   for (let step = 0; step < entryIds.length; step++) {

@@ -83,11 +83,11 @@ export function decideCompactPacks(
       return refused({ kind: "precondition", message: "The new pack has fewer copies than a former one." });
     for (const versionId of holdersOf(tables, sourceId)) {
       const { offsetBytes, sizeBytes, sha256 } = versionOf(tables, versionId);
-      const copy = copied.find((one) => one.sourceChunkId === sourceId && one.sourceOffsetBytes === offsetBytes);
-      if (copy === undefined) continue;
-      if (!equalBytes(copy.sha256, sha256) || copy.offsetBytes + sizeBytes > pack.lengthBytes)
+      const replica = copied.find((one) => one.sourceChunkId === sourceId && one.sourceOffsetBytes === offsetBytes);
+      if (replica === undefined) continue;
+      if (!equalBytes(replica.sha256, sha256) || replica.offsetBytes + sizeBytes > pack.lengthBytes)
         return refused({ kind: "checksumMismatch", message: `The new pack lacks the bytes of version ${versionId}.` });
-      extents.push({ versionId, offsetBytes: copy.offsetBytes });
+      extents.push({ versionId, offsetBytes: replica.offsetBytes });
     }
   }
   if (extents.length === 0)
@@ -98,13 +98,13 @@ export function decideCompactPacks(
   return ok({ events: [...placed.value, hasIndex ? { ...moved, indexBytes } : moved], outcome: {} });
 }
 
-/** Copies that count, up to the wanted number. */
+/** Replicas that count, up to the wanted number. */
 function copyCount(tables: TableReader, chunk: { readonly confirmedNodeIds: readonly number[] }): number {
   const counted = new Set(chunk.confirmedNodeIds.filter(standingsIn(tables).counts));
   return Math.min(counted.size, tables.get(clusterTable, [])?.replication ?? 1);
 }
 
-/** Points the versions to the new pack. Their ids, and so the tags of their files, stay. */
+/** Points the versions to the new pack. Their ids, and so the ETags of their files, stay. */
 export function evolveExtentsMoved(
   tables: Tables,
   { chunkId, extents, compactionId, indexBytes = 0 }: EventOf<"extentsMoved">,

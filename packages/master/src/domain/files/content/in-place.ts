@@ -1,5 +1,5 @@
 import { fitsInReserve } from "@holdfast/base";
-import { copiesNeeded } from "../../cluster/chunks/decide.ts";
+import { replicasNeeded } from "../../cluster/chunks/decide.ts";
 import { isNearlyFull } from "../../cluster/chunks/placement/plan.ts";
 import type { DecideContext, ObservedNode } from "../../kernel/decision.ts";
 import { readStandings } from "../../cluster/nodes/standing.ts";
@@ -51,7 +51,7 @@ export function planInPlace(tables: TableReader, context: InPlaceContext): InPla
     const nodeIds = pack.confirmedNodeIds.filter(counts);
     const write = { lengthBytes: pack.heldBytes, replicaCount: nodeIds.length };
     const fits = nodeIds.every((nodeId) => fitsInReserve(write, freeBytesById.get(nodeId) ?? 0));
-    if (!fits || nodeIds.length < copiesNeeded(cluster, context)) blockedBytes += lowCount * pack.deadBytes;
+    if (!fits || nodeIds.length < replicasNeeded(cluster, context)) blockedBytes += lowCount * pack.deadBytes;
     else if (next === undefined || isBefore(pack, next)) next = pack;
   }
   return { isLowOnSpace: true, packId: next?.chunkId, blockedBytes };

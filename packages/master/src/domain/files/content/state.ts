@@ -13,7 +13,7 @@ export const sparsePacksSet: OrderedSet = { family: orderedFamily.sparsePacks, g
 
 /**
  * Packs that were made by compaction, while they are held. The key is drawn from the version ids, because machines ask
- * for the file labels after a version id and must learn of the move.
+ * for the recovery records after a version id and must learn of the move.
  */
 export const compactedTable = defineTable({
   name: "compacted",

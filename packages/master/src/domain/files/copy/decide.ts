@@ -39,10 +39,10 @@ export function decideCopyEntry(
   if (!top.ok) return top;
   if (top.value.outcome.entryId === entryId) return invalid("A file can't be copied onto itself");
   if (entry.kind === entryKind.file) return top;
-  return folderFault(tables, source, context.writer.userId) ?? decideFirstStep(tables, entryId, top.value, context);
+  return checkFolder(tables, source, context.writer.userId) ?? decideFirstStep(tables, entryId, top.value, context);
 }
 
-function folderFault(tables: TableReader, { entryId, entry }: LocatedEntry, userId: number): DecideResult | undefined {
+function checkFolder(tables: TableReader, { entryId, entry }: LocatedEntry, userId: number): DecideResult | undefined {
   const running = runningCopies(tables);
   if (running.some(({ cursors }) => cursors.some(({ targetId }) => overlap(tables, entryId, targetId))))
     return notYet(`A copy is still filling "${entry.name}"`);

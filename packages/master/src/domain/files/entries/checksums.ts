@@ -18,7 +18,7 @@ export function checksumOf(
 }
 
 /** Stores the CRC-32 that was computed for versions without one. */
-export function decideKeepChecksums(tables: TableReader, { versions }: CommandOf<"keepChecksums">): DecideResult {
+export function decideSaveChecksums(tables: TableReader, { versions }: CommandOf<"keepChecksums">): DecideResult {
   if (versions.length > versionsMax) return invalid(`At most ${versionsMax} checksums can be kept at once`);
   const events: DomainEvent[] = [];
   for (const { versionId, crc32 } of versions) {
@@ -36,14 +36,14 @@ export function evolveVersionChecksummed(tables: Tables, event: EventOf<"version
 }
 
 /** The refusal of checksums that can't be kept; otherwise undefined. The form is that of ownCloud's `OC-Checksum`. */
-export function clientChecksumsFault(
+export function checkClientChecksums(
   tables: TableReader,
   checksums: string | undefined,
 ): { readonly ok: false; readonly error: Refusal } | undefined {
   if (checksums === undefined) return undefined;
   if (checksums.length > 512 || !checksums.split(" ").every((one) => /^[\w-]+:[\w+/=-]+$/.test(one)))
     return invalid('Checksums are written as "SHA1:value MD5:value", in at most 512 characters');
-  // Not `levelFault`: gateways take a `precondition` of a commit for an expired grant, and ask for the bytes again.
+  // Not `checkFeatureLevel`: gateways take a `precondition` of a commit for an expired grant, and ask for the bytes again.
   return hasLevel(tables, featureLevels.sharedContent)
     ? undefined
     : invalid("Checksums can be kept once every machine of the cluster has been upgraded");

@@ -2,7 +2,7 @@ import {
   assert,
   checkName,
   crc32OfSmall,
-  modifiedAtFault,
+  checkModifiedAt,
   must,
   ok,
   refused,
@@ -26,13 +26,13 @@ import { checkEntryLimit } from "../usage/limits.ts";
 import { fitsQuota, olderVersionBytes, quotaRefusal } from "../usage/quota.ts";
 import { decideRoom } from "../versions/eviction.ts";
 import { pushedOut, recentVersionsMax } from "../versions/retention.ts";
-import { checksumOf, clientChecksumsFault } from "./checksums.ts";
+import { checksumOf, checkClientChecksums } from "./checksums.ts";
 import { childNamed } from "./children.ts";
 import { purgesOfOneBatch } from "./decide-purge.ts";
 import { changedMeanwhile, chooseName } from "./decide.ts";
 import type { EntryRecord } from "./entry-record.ts";
 import type { LocatedEntry } from "./locate.ts";
-import { depthFault } from "./lookup.ts";
+import { checkDepth } from "./lookup.ts";
 import { entryKind } from "./state.ts";
 import { nextFileIds, olderBytesOf, readVersion, versionsOf } from "./versions.ts";
 
@@ -48,7 +48,7 @@ export function decideCommitFile(
   parent: LocatedEntry,
   context: DecideContext & ContentContext,
 ): DecideResult {
-  const fault = contentFault(tables, command);
+  const fault = checkContent(tables, command);
   if (fault !== undefined) return fault;
   const { extent } = command;
   const written =
@@ -118,7 +118,7 @@ export function decideContent(
   const { parent, sizeBytes, modifiedAtMs, conflict, ifVersionId } = content;
   const { entryId: parentId, ownerId } = parent;
   const file = { parentId, name: content.name, conflict, ifVersionId };
-  const unmet = conditionFault(tables, file) ?? clientChecksumsFault(tables, content.clientChecksums);
+  const unmet = checkCondition(tables, file) ?? checkClientChecksums(tables, content.clientChecksums);
   if (unmet !== undefined) return unmet;
   const author = authorOf(tables, context.writer);
   const version = { kind: "versionCommitted", modifiedAtMs, ...author, ...contentOf(content) } as const;
@@ -142,7 +142,7 @@ export function decideContent(
       outcome: { entryId, versionId, name: content.name },
     });
   }
-  const tooDeep = depthFault(parent);
+  const tooDeep = checkDepth(parent);
   if (tooDeep !== undefined) return tooDeep;
   const name = chooseName(tables, { ...file, isFolder: false });
   if (!name.ok) return name;
@@ -248,7 +248,7 @@ function decideRoomForVersion(
 }
 
 /** The refusal if the file of this name does not have the version that the writer expects; otherwise undefined. */
-export function conditionFault(
+export function checkCondition(
   tables: TableReader,
   { parentId, name, ifVersionId }: Omit<FilePlace, "conflict">,
 ): { readonly ok: false; readonly error: Refusal } | undefined {
@@ -263,7 +263,7 @@ type FilePlace = { readonly parentId: number } & Pick<Content, "name" | "conflic
  * The refusal that the quota would give if a file of this size were committed now; otherwise undefined. Versions that
  * would give way stay until the commit. What may turn out to be the current content again is let through.
  */
-export function plannedQuotaFault(
+export function checkPlannedQuota(
   tables: TableReader,
   ownerId: number,
   file: FilePlace & Pick<Content, "sizeBytes">,
@@ -301,13 +301,13 @@ export function replacedBy(tables: TableReader, file: FilePlace): ReturnType<typ
   return present?.entry.kind === entryKind.file ? present : undefined;
 }
 
-function contentFault(
+function checkContent(
   tables: TableReader,
   command: CommandOf<"commitFile">,
 ): { readonly ok: false; readonly error: Refusal } | undefined {
   if (command.sha256.length !== 0 && command.sha256.length !== 32) return invalid("A SHA-256 has 32 bytes");
-  const timeFault = modifiedAtFault(command.modifiedAtMs);
-  if (timeFault !== undefined) return invalid(timeFault);
+  const timeError = checkModifiedAt(command.modifiedAtMs);
+  if (timeError !== undefined) return invalid(timeError);
   if (command.chunks.length === 0) {
     const { length } = command.inlineContent;
     if (length > inlineContentBytesMax)
@@ -316,11 +316,11 @@ function contentFault(
   }
   if (command.inlineContent.length > 0) return invalid("A file has chunks or inline content, not both");
   if (command.extent !== undefined) return undefined;
-  return chunksFault(tables, { chunks: command.chunks, lengthBytes: command.sizeBytes });
+  return checkFileChunks(tables, { chunks: command.chunks, lengthBytes: command.sizeBytes });
 }
 
 /** What is wrong with chunks that should make up `lengthBytes`: all full but the last, none twice. */
-export function chunksFault(
+export function checkFileChunks(
   tables: TableReader,
   written: { readonly chunks: readonly WrittenChunk[]; readonly lengthBytes: number },
 ): { readonly ok: false; readonly error: Refusal } | undefined {

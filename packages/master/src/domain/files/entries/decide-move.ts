@@ -2,7 +2,7 @@ import { checkName, featureLevels, must, ok } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
-import { levelFault } from "../../kernel/feature-level.ts";
+import { checkFeatureLevel } from "../../kernel/feature-level.ts";
 import { invalid, refuse } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { contentOf } from "../content/content.ts";
@@ -11,7 +11,7 @@ import { purgeEvents } from "./decide-purge.ts";
 import { changedMeanwhile, checkEtag, chooseName } from "./decide.ts";
 import { entryKind } from "./entry-record.ts";
 import type { LocatedEntry } from "./locate.ts";
-import { depthFault } from "./lookup.ts";
+import { checkDepth } from "./lookup.ts";
 import { modificationTimeOf, readVersion } from "./versions.ts";
 
 interface Move {
@@ -35,7 +35,7 @@ export function decideMoveEntry(
   const targetParentId = parent.entryId;
   if (targetParentId === entryId || parent.ancestorIds.includes(entryId))
     return refuse("wouldCycle", "A folder can't be moved into itself or into a folder inside it.");
-  const unmet = checkEtag(tables, source, command.ifTag) ?? depthFault(parent);
+  const unmet = checkEtag(tables, source, command.ifTag) ?? checkDepth(parent);
   if (unmet !== undefined) return unmet;
   if (targetParentId === entry.parentId && wantedName === entry.name)
     return ok({ events: [], outcome: { entryId, name: entry.name } });
@@ -62,7 +62,7 @@ function decideMoveOntoFile(
   name: string,
   context: ContentContext,
 ): DecideResult {
-  const tooEarly = levelFault(tables, featureLevels.sharedContent);
+  const tooEarly = checkFeatureLevel(tables, featureLevels.sharedContent);
   if (tooEarly !== undefined) return tooEarly;
   const { entryId, entry } = source;
   const version = must(readVersion(tables, entry.versionId), "a file has a version");

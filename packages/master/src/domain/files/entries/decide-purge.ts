@@ -8,7 +8,7 @@ import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd, newestFirstKey } from "../../store/time-key.ts";
 import { checkEtag } from "./decide.ts";
 import type { EntryRecord } from "./entry-record.ts";
-import { ownerOf } from "./heirs.ts";
+import { ownerOf } from "./new-owners.ts";
 import type { LocatedEntry } from "./locate.ts";
 import {
   childrenSet,
@@ -27,7 +27,7 @@ export const freedAtOnceMax = 16;
 /** Older versions, and chunks that become garbage with them, that one command or step deletes. */
 export const purgeBatchCostMax = 64;
 
-/** For ever. What is below a folder follows in steps of `decideContinuePurge`. */
+/** Permanently. What is below a folder follows in steps of `decideContinuePurge`. */
 export function decidePurgeEntry(
   tables: TableReader,
   { ifTag }: CommandOf<"purgeEntry">,
@@ -46,9 +46,9 @@ export function purgeEvents(tables: TableReader, entryId: number, entry: EntryRe
   return entry.trashedAtMs > 0 ? [purged] : [{ kind: "entryTrashed", entryId, sourceParentId: entry.parentId }, purged];
 }
 
-/** All that lies in the trash, for ever. Its entries follow in steps of `decideContinuePurge`. */
+/** All that lies in the trash, permanently. Its entries follow in steps of `decideContinuePurge`. */
 export function decideEmptyTrash(tables: TableReader, userId: number): DecideResult {
-  // That of a removed account is its heir's.
+  // That of a removed account is its new owner's.
   const isOwn = ownerOf(tables, { ownerId: userId }) === userId;
   if (!isOwn || trashCount(tables, userId) === 0) return ok({ events: [], outcome: {} });
   return ok({ events: [{ kind: "trashEmptied", ownerId: userId }], outcome: {} });

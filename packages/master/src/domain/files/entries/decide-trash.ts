@@ -8,7 +8,7 @@ import type { EntryRef } from "./access.ts";
 import { checkEtag, chooseName } from "./decide.ts";
 import { entryKind } from "./entry-record.ts";
 import { locate, type LocatedEntry } from "./locate.ts";
-import { depthFault } from "./lookup.ts";
+import { checkDepth } from "./lookup.ts";
 import { entryTable } from "./state.ts";
 
 /** Into the trash, with everything below it. */
@@ -33,7 +33,7 @@ export function decideRestoreEntry(
   parent: LocatedEntry,
 ): DecideResult {
   if (entry.trashedAtMs === 0) return notFound("The trashed file or folder");
-  const tooDeep = depthFault(parent);
+  const tooDeep = checkDepth(parent);
   if (tooDeep !== undefined) return tooDeep;
   const name = chooseName(tables, {
     parentId: parent.entryId,

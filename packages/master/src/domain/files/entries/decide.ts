@@ -1,4 +1,4 @@
-import { checkName, modifiedAtFault, ok, refused, type Result } from "@holdfast/base";
+import { checkName, checkModifiedAt, ok, refused, type Result } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult, Refusal } from "../../kernel/decision.ts";
@@ -12,9 +12,9 @@ import type { Destination } from "./access.ts";
 import { childNamed } from "./children.ts";
 import { keepBothName } from "./keep-both.ts";
 import { locateFolder, type LocatedEntry } from "./locate.ts";
-import { depthFault, nameTaken } from "./lookup.ts";
+import { checkDepth, nameTaken } from "./lookup.ts";
 import { entryKind } from "./state.ts";
-import { tagOf } from "./tags.ts";
+import { etagOf } from "./etags.ts";
 
 /** A folder in a folder. */
 export function decideCreateFolder(
@@ -24,15 +24,15 @@ export function decideCreateFolder(
 ): DecideResult {
   const fault = checkName(name);
   if (fault !== undefined) return invalid(`The folder can't be made: ${fault}`);
-  const timeFault = modifiedAtFault(modifiedAtMs);
-  if (timeFault !== undefined) return invalid(timeFault);
+  const timeError = checkModifiedAt(modifiedAtMs);
+  if (timeError !== undefined) return invalid(timeError);
   const { entryId: parentId, ownerId } = parent;
   const present = childNamed(tables, parentId, name);
   if (present !== undefined) {
     if (!keepExisting || present.entry.kind !== entryKind.folder) return nameTaken(name);
     return ok({ events: [], outcome: { entryId: present.entryId, name } });
   }
-  const beyond = depthFault(parent) ?? checkEntryLimit(tables, ownerId, 1);
+  const beyond = checkDepth(parent) ?? checkEntryLimit(tables, ownerId, 1);
   if (beyond !== undefined) return beyond;
   const [entryId = 0] = nextIds(tables, "entry");
   return ok({
@@ -82,5 +82,7 @@ export function changedMeanwhile(): { readonly ok: false; readonly error: Refusa
 
 /** The refusal if a request states an ETag, and the entry has another. */
 export function checkEtag(tables: TableReader, { entryId, entry }: LocatedEntry, etag?: string): Refused | undefined {
-  return etag === undefined || (etag !== "" && etag === tagOf(tables, entryId, entry)) ? undefined : changedMeanwhile();
+  return etag === undefined || (etag !== "" && etag === etagOf(tables, entryId, entry))
+    ? undefined
+    : changedMeanwhile();
 }

@@ -3,10 +3,10 @@ import type { Availability } from "../../cluster/chunks/availability.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { noSums, sumsOf } from "../usage/sums.ts";
 import type { EntryRecord } from "./entry-record.ts";
-import { ownerOf } from "./heirs.ts";
+import { ownerOf } from "./new-owners.ts";
 import { isGone } from "./lookup.ts";
 import { entryKind, entryTable } from "./state.ts";
-import { tagOf } from "./tags.ts";
+import { etagOf } from "./etags.ts";
 import { readVersion } from "./versions.ts";
 
 /** The message of an entry. Undefined when it does not exist or is being deleted. */
@@ -39,7 +39,7 @@ export function entryToWire(tables: TableReader, entryId: number, entry: EntryRe
     arrivedAtMs: BigInt(arrivedAtMs),
     treeFileCount: BigInt(below.fileCount),
     treeBytes: BigInt(below.bytes),
-    tag: tagOf(tables, entryId, entry),
+    tag: etagOf(tables, entryId, entry),
     clientChecksums: entry.clientChecksums,
     unreadable: Unreadable.UNSPECIFIED,
   };

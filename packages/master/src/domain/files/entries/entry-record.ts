@@ -31,7 +31,7 @@ export interface VersionRecord {
   readonly authorId?: number | undefined;
   /** It is never deleted automatically. */
   readonly isKept: boolean;
-  /** Of a kept version; empty = none. */
+  /** Of a pinned version; empty = none. */
   readonly name: string;
   readonly clientChecksums?: string | undefined;
   /** Set if a restricted app password stored it; see `Writer`. */

@@ -9,9 +9,9 @@ import { addToFolders, addToTrash, noSums, noteFileSize, sumsOf } from "../usage
 import { indexVersion, olderVersionsOf, unindexVersion } from "../versions/eviction-index.ts";
 import { attach, detach } from "./children.ts";
 import type { EntryRecord } from "./entry-record.ts";
-import { ownerOf } from "./heirs.ts";
+import { ownerOf } from "./new-owners.ts";
 import { emptiedTable, entryKind, entryTable, trashSet } from "./state.ts";
-import { touchFolders } from "./tags.ts";
+import { touchFolders } from "./etags.ts";
 import { versionsOf } from "./versions.ts";
 
 const noBytes = new Uint8Array(0);

@@ -1,7 +1,7 @@
 import { must, type AccessTarget } from "@holdfast/base";
 import type { TableReader } from "../../store/tables.ts";
 import type { EntryRecord } from "./entry-record.ts";
-import { ownerOf } from "./heirs.ts";
+import { ownerOf } from "./new-owners.ts";
 import { isGone } from "./lookup.ts";
 import { entryTable } from "./state.ts";
 
@@ -25,7 +25,7 @@ export function locate(tables: TableReader, entryId: number): LocatedEntry | und
     top = parent;
   }
   const isInTrash = top.trashedAtMs > 0;
-  // The trash of a removed account is hidden until the heir has adopted it.
+  // The trash of a removed account is hidden until the new owner has adopted it.
   if (isGone(tables, top) || (isInTrash && ownerOf(tables, top) !== top.ownerId)) return undefined;
   return { entryId, entry, ancestorIds, ownerId: top.ownerId, isInTrash };
 }

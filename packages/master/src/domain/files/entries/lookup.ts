@@ -35,7 +35,7 @@ export function lineageOf(tables: TableReader, entryId: number): readonly Number
 }
 
 /** The refusal when a new folder here would be nested too deeply; otherwise undefined. */
-export function depthFault(folder: AccessTarget): { readonly ok: false; readonly error: Refusal } | undefined {
+export function checkDepth(folder: AccessTarget): { readonly ok: false; readonly error: Refusal } | undefined {
   if (folder.ancestorIds.length + 1 < depthMax) return undefined;
   return invalid(`Folders can be nested at most ${depthMax} deep`);
 }

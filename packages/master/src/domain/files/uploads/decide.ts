@@ -1,10 +1,10 @@
-import { checkName, equalBytes, modifiedAtFault, ok, refused, toHex, type Result } from "@holdfast/base";
+import { checkName, equalBytes, checkModifiedAt, ok, refused, toHex, type Result } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { decideChunksWritten } from "../../cluster/chunks/decide.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Decision, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
-import { featureLevels, levelFault } from "../../kernel/feature-level.ts";
+import { featureLevels, checkFeatureLevel } from "../../kernel/feature-level.ts";
 import { invalid, notFound } from "../../kernel/refusals.ts";
 import { clusterTable } from "../../kernel/state.ts";
 import { orderedPage } from "../../store/ordered-index.ts";
@@ -15,18 +15,18 @@ import { checksumOf } from "../entries/checksums.ts";
 import { childNamed } from "../entries/children.ts";
 import {
   checkPartialUpload,
-  chunksFault,
-  conditionFault,
+  checkFileChunks,
+  checkCondition,
   decideContent,
   notInitialised,
-  plannedQuotaFault,
+  checkPlannedQuota,
   type SaveContext,
 } from "../entries/decide-commit.ts";
 import { freedAtOnceMax } from "../entries/decide-purge.ts";
 import type { LocatedEntry } from "../entries/locate.ts";
 import { nameTaken } from "../entries/lookup.ts";
 import { checkUploadLimit } from "../usage/limits.ts";
-import { unfinishedFault } from "../usage/quota.ts";
+import { checkUnfinishedUploads } from "../usage/quota.ts";
 import { uploadExpirySet, uploadPartTable, uploadTable, type UploadPartRecord, type UploadRecord } from "./state.ts";
 
 /** Parts of one upload. */
@@ -55,7 +55,7 @@ export function decideStartUpload(
   parent: LocatedEntry,
   context: SaveContext,
 ): DecideResult {
-  const fault = startFault(tables, command);
+  const fault = checkUploadStart(tables, command);
   if (fault !== undefined) return fault;
   const { uploadId, name, sizeBytes, partSizeBytes, conflict, modifiedAtMs } = command;
   const { userId } = context.writer;
@@ -67,12 +67,12 @@ export function decideStartUpload(
   const isFail = conflict === ConflictPolicy.UNSPECIFIED || conflict === ConflictPolicy.FAIL;
   const { ifVersionId } = command;
   if (ifVersionId !== undefined) {
-    const unmet = levelFault(tables, featureLevels.sharedContent) ?? conditionFault(tables, file);
+    const unmet = checkFeatureLevel(tables, featureLevels.sharedContent) ?? checkCondition(tables, file);
     if (unmet !== undefined) return unmet;
   } else if (isFail && childNamed(tables, parentId, name) !== undefined) return nameTaken(name);
   const tooMuch =
-    plannedQuotaFault(tables, parent.ownerId, file, context) ??
-    unfinishedFault(tables, userId, 0) ??
+    checkPlannedQuota(tables, parent.ownerId, file, context) ??
+    checkUnfinishedUploads(tables, userId, 0) ??
     checkUploadLimit(tables, userId);
   if (tooMuch !== undefined) return tooMuch;
   const expiresAtMs = context.atMs + uploadLifetimeMs;
@@ -92,7 +92,7 @@ export function decideStartUpload(
   return ok({ events: [started], outcome: { partSizeBytes } });
 }
 
-function startFault(
+function checkUploadStart(
   tables: TableReader,
   command: CommandOf<"startUpload">,
 ): { readonly ok: false; readonly error: Refusal } | undefined {
@@ -112,8 +112,8 @@ function startFault(
   }
   if (sizeBytes > cluster.chunkSizeBytes * fileChunksMax) return tooLarge();
   if (conflict > ConflictPolicy.KEEP_BOTH) return invalid("The conflict policy is unknown");
-  const timeFault = modifiedAtFault(command.modifiedAtMs);
-  if (timeFault !== undefined) return invalid(timeFault);
+  const timeError = checkModifiedAt(command.modifiedAtMs);
+  if (timeError !== undefined) return invalid(timeError);
   return undefined;
 }
 
@@ -133,7 +133,7 @@ export function decideStoreUploadPart(
   if (part >= uploadPartsMax) return invalid(`An upload has at most ${uploadPartsMax} parts`);
   if (sha256.length !== 32) return invalid("A part's SHA-256 has 32 bytes");
   if (lengthBytes > upload.partSizeBytes) return invalid("The part is longer than the upload's part size");
-  const fault = chunksFault(tables, { chunks, lengthBytes });
+  const fault = checkFileChunks(tables, { chunks, lengthBytes });
   if (fault !== undefined) return fault;
   const former = tables.get(uploadPartTable, [uploadId, part]);
   if (former !== undefined && former.lengthBytes === lengthBytes && equalBytes(former.sha256, sha256)) {
@@ -147,7 +147,7 @@ export function decideStoreUploadPart(
   const { ownerId, isCounted } = upload;
   const tooMuch =
     checkPartialUpload(tables, ownerId, { ...upload, sizeBytes: storedBytes + lengthBytes }, context) ??
-    unfinishedFault(tables, ownerId, isCounted ? upload.storedBytes : 0);
+    checkUnfinishedUploads(tables, ownerId, isCounted ? upload.storedBytes : 0);
   if (tooMuch !== undefined) return tooMuch;
   const written = decideChunksWritten(tables, chunks, context);
   if (!written.ok) return written;

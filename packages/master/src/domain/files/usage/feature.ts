@@ -24,10 +24,10 @@ import { orderedPage } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
 import { destination, idOrPath, ownView, type Destination, type View } from "../entries/access.ts";
-import { plannedQuotaFault } from "../entries/decide-commit.ts";
+import { checkPlannedQuota } from "../entries/decide-commit.ts";
 import { entryToWire } from "../entries/entry-message.ts";
 import type { EntryRecord } from "../entries/entry-record.ts";
-import { ownersOf } from "../entries/heirs.ts";
+import { ownersOf } from "../entries/new-owners.ts";
 import { childrenSet, entryKind, entryTable } from "../entries/state.ts";
 import { limitsOf } from "./limits.ts";
 import { largeFilesSet, trashSumsTable } from "./state.ts";
@@ -69,7 +69,7 @@ function requireQuota(tables: TableReader, request: GetUsageRequest, { account, 
   // In a folder that is yet to be made, no file is replaced.
   const parentId = target.missingNames.length === 0 ? target.folder.entryId : 0;
   const file = { ...plainOf(CommitFileSchema, plannedFile), parentId };
-  const fault = plannedQuotaFault(tables, target.folder.ownerId, file, { atMs: nowMs, writer: account });
+  const fault = checkPlannedQuota(tables, target.folder.ownerId, file, { atMs: nowMs, writer: account });
   if (fault !== undefined) throw new HoldfastError(fault.error.kind, fault.error.message);
 }
 

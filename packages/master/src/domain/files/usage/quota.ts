@@ -87,7 +87,7 @@ function whyVersionsStay(writer: Writer | undefined): string {
  * The refusal when an account's unfinished uploads, besides `exceptBytes` of the one that asks, hold more than its quota;
  * otherwise undefined. They don't count as used, so that an abandoned attempt does not block the next one.
  */
-export function unfinishedFault(
+export function checkUnfinishedUploads(
   tables: TableReader,
   userId: number,
   exceptBytes: number,

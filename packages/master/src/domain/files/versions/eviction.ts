@@ -7,7 +7,7 @@ import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd, idKey } from "../../store/time-key.ts";
 import { findFor } from "../entries/access.ts";
 import { purgeBatchCostMax, purgesOfOneBatch } from "../entries/decide-purge.ts";
-import { ownersOf } from "../entries/heirs.ts";
+import { ownersOf } from "../entries/new-owners.ts";
 import { entryTable, versionTable } from "../entries/state.ts";
 import { versionsOf, type Version } from "../entries/versions.ts";
 import { bytesOverQuota, fitsQuota, olderVersionBytes, quotaRefusal } from "../usage/quota.ts";

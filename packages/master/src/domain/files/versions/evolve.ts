@@ -22,7 +22,7 @@ import {
   trashSet,
   versionTable,
 } from "../entries/state.ts";
-import { touchFolders } from "../entries/tags.ts";
+import { touchFolders } from "../entries/etags.ts";
 import { olderBytesOf, onlyVersionOf, readVersion, versionsOf, writeVersion } from "../entries/versions.ts";
 import { folderSumsTable, trashSumsTable } from "../usage/state.ts";
 import { addAboveFile, addToTrash, noteFileSize, sumsOf } from "../usage/sums.ts";
@@ -117,7 +117,10 @@ function shareContent(tables: Tables, versionId: number): number {
 }
 
 /** Stores whether a version is kept, and its name. */
-export function evolveVersionKept(tables: Tables, { entryId, versionId, isKept, name }: EventOf<"versionKept">): void {
+export function evolveVersionPinned(
+  tables: Tables,
+  { entryId, versionId, isKept, name }: EventOf<"versionKept">,
+): void {
   const version = must(readVersion(tables, versionId), "an event keeps a version that is there");
   writeVersion(tables, versionId, { ...version, isKept, name });
   const next = tables.get(versionTable, [version.newerVersionId]);

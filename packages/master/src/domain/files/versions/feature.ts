@@ -30,10 +30,10 @@ import { entryName } from "../entries/lookup.ts";
 import { countedOlder, modificationTimeOf, readVersion, versionsOf, type Version } from "../entries/versions.ts";
 import { evolveVersionsIndexed } from "./eviction-index.ts";
 import { decideContinueEviction, evictingKey, evictingSet } from "./eviction.ts";
-import { evolveVersionCommitted, evolveVersionKept, evolveVersionPurged, evolveVersionResaved } from "./evolve.ts";
+import { evolveVersionCommitted, evolveVersionPinned, evolveVersionPurged, evolveVersionResaved } from "./evolve.ts";
 
 /** Well below `recentVersionsMax`, so that recent versions always have room. */
-export const keptVersionsMax = 20;
+export const pinnedVersionsMax = 20;
 const nameLengthMax = 100;
 
 interface FileVersion {
@@ -78,7 +78,7 @@ function isLost(tables: TableReader, { chunkIds }: Version): boolean {
   });
 }
 
-function decideKeepVersion(
+function decidePinVersion(
   tables: TableReader,
   command: CommandOf<"keepVersion">,
   { entry, version }: FileVersion,
@@ -88,8 +88,8 @@ function decideKeepVersion(
   if (name.length > nameLengthMax || /\p{Cc}/u.test(name))
     return invalid(`The name of a version is one line of at most ${nameLengthMax} characters`);
   const others = [...versionsOf(tables, entry)].filter((one) => one.isKept && one.versionId !== versionId);
-  if (isKept && others.length >= keptVersionsMax) {
-    const message = `At most ${keptVersionsMax} versions of a file can be kept. Nothing was changed; stop keeping another one first.`;
+  if (isKept && others.length >= pinnedVersionsMax) {
+    const message = `At most ${pinnedVersionsMax} versions of a file can be kept. Nothing was changed; stop keeping another one first.`;
     return refused({ kind: "precondition", message });
   }
   return ok({ events: [{ kind: "versionKept", entryId, versionId, isKept, name }], outcome: { entryId } });
@@ -140,7 +140,7 @@ export const versionsFeature = [
     onFullDisk: "allow",
     identify: ({ entryId, versionId, isKept, name }) => [entryId, versionId, isKept, name],
     access: (pin) => ({ file: changeableVersion(pin) }),
-    decide: (tables, pin, { file }) => decideKeepVersion(tables, pin, file),
+    decide: (tables, pin, { file }) => decidePinVersion(tables, pin, file),
   }),
   defineCommand("purgeVersion", {
     since: "sharedContent",
@@ -172,7 +172,7 @@ export const versionsFeature = [
   defineEvent("versionKept", {
     ...aboutFiles,
     since: "sharedContent",
-    evolve: evolveVersionKept,
+    evolve: evolveVersionPinned,
     describe: (event, tables) =>
       `A version of ${entryName(tables, event.entryId)} is ${event.isKept ? "kept" : "no longer kept"}`,
     changes: ({ entryId }) => [{ kind: "entry", entryId }],

@@ -6,7 +6,7 @@ import { commitFile, DomainWorld, moveEntry } from "../../../testing/domain-worl
 import { garbageTable } from "../../cluster/chunks/tables.ts";
 import { entryTable, versionTable } from "../entries/state.ts";
 import { readVersion, versionsOf } from "../entries/versions.ts";
-import { keptVersionsMax } from "./feature.ts";
+import { pinnedVersionsMax } from "./feature.ts";
 import { recentVersionsMax, thinnedOut } from "./retention.ts";
 import { decideThinVersions } from "./thinning.ts";
 
@@ -77,8 +77,8 @@ test("storing a file again mends a false SHA-256 that an earlier release took fr
 
 test("only so many versions can be kept", () => {
   store(recentVersionsMax);
-  for (let number = 1; number <= keptVersionsMax; number++) expect(keep(idOf(number))).toEqual({ entryId: 2 });
-  expect([keep(idOf(keptVersionsMax + 1)), keep(idOf(1))]).toEqual(["precondition", { entryId: 2 }]);
+  for (let number = 1; number <= pinnedVersionsMax; number++) expect(keep(idOf(number))).toEqual({ entryId: 2 });
+  expect([keep(idOf(pinnedVersionsMax + 1)), keep(idOf(1))]).toEqual(["precondition", { entryId: 2 }]);
 });
 
 test("somebody else's version can't be reached, not through one's own file either", () => {

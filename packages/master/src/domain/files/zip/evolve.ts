@@ -4,7 +4,7 @@ import type { Tables } from "../../store/tables.ts";
 import { archiveKey, archivesSet, archiveTable } from "./state.ts";
 
 /** Stores the list of a zip's contents. */
-export function evolveArchiveKept(tables: Tables, event: EventOf<"archiveKept">): void {
+export function evolveArchiveSaved(tables: Tables, event: EventOf<"archiveKept">): void {
   const { archiveId, ownerId, manifest, expiresAtMs } = event;
   tables.set(archiveTable, [archiveId], { ownerId, manifest, expiresAtMs });
   for (const group of [ownerId, 0]) orderedInsert(tables, archivesSet(group), archiveKey(expiresAtMs, archiveId));

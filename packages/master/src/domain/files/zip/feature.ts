@@ -20,8 +20,8 @@ import { orderedCount, orderedPage } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { restOfTimeKey } from "../../store/time-key.ts";
 import { ownView } from "../entries/access.ts";
-import { decideKeepChecksums, evolveVersionChecksummed } from "../entries/checksums.ts";
-import { evolveArchiveEnded, evolveArchiveKept } from "./evolve.ts";
+import { decideSaveChecksums, evolveVersionChecksummed } from "../entries/checksums.ts";
+import { evolveArchiveEnded, evolveArchiveSaved } from "./evolve.ts";
 import { archivesSet, archiveTable, type ArchiveRecord } from "./state.ts";
 import { getTree } from "./tree.ts";
 
@@ -33,7 +33,7 @@ export const archivesMax = 20;
 const manifestBytesMax = 6 * 2 ** 20;
 
 /** Fixes what a zip holds. */
-export function decideKeepArchive(
+export function decideSaveArchive(
   tables: TableReader,
   command: CommandOf<"keepArchive">,
   context: { readonly atMs: number; readonly account: AccountPrincipal },
@@ -86,20 +86,20 @@ export const zipFeature = [
     onFullDisk: "allow",
     identify: () => [],
     access: () => ({ account: ownAccount }),
-    decide: decideKeepArchive,
+    decide: decideSaveArchive,
   }),
   defineCommand("keepChecksums", {
     since: "first",
     onFullDisk: "allow",
     identify: () => [],
     access: () => ({}),
-    decide: decideKeepChecksums,
+    decide: decideSaveChecksums,
   }),
 
   defineEvent("archiveKept", {
     ...unannounced,
     since: "first",
-    evolve: evolveArchiveKept,
+    evolve: evolveArchiveSaved,
     describe: (event, tables) => `Download of several files by ${userName(tables, event.ownerId)} begun`,
   }),
   defineEvent("archiveEnded", {

@@ -1,7 +1,7 @@
 import type { KeyValueStore } from "@holdfast/runtime";
 import type { NodeDigests } from "../../../application/node-digests.ts";
 import type { OneAtATime } from "../../../application/one-at-a-time.ts";
-import type { HeldCopy } from "../../../domain/cluster/chunks/decide-replicas.ts";
+import type { HeldReplica } from "../../../domain/cluster/chunks/decide-replicas.ts";
 import { copySetsOfNode } from "../../../domain/cluster/chunks/node-copy-sets.ts";
 import { chunkTable, copySetChunkTable, type CopySetChunkRow } from "../../../domain/cluster/chunks/tables.ts";
 import { readerOf } from "../../../domain/store/tables.ts";
@@ -15,7 +15,7 @@ export interface BucketCheckerOptions {
   readonly nodeId: number;
   readonly store: KeyValueStore;
   readonly digests: NodeDigests;
-  /** Shared by all nodes, so that the expected copies of only one node are read at a time. */
+  /** Shared by all nodes, so that the expected replicas of only one node are read at a time. */
   readonly listings: OneAtATime;
   /** Asks the node to list these buckets. */
   readonly order: (buckets: readonly number[]) => void;
@@ -23,7 +23,7 @@ export interface BucketCheckerOptions {
   readonly onMatched: () => void;
   /** Receives the differences that a listing showed. Must call back when they are committed. */
   readonly note: (
-    found: { readonly unexpected: readonly HeldCopy[]; readonly missingChunkIds: readonly number[] },
+    found: { readonly unexpected: readonly HeldReplica[]; readonly missingChunkIds: readonly number[] },
     whenCommitted: () => void,
   ) => void;
 }
@@ -34,7 +34,7 @@ export class BucketChecker {
   #states: ReadonlyMap<number, BucketState> = new Map();
   /** Buckets that differ and were not requested yet. */
   readonly #waiting = new Set<number>();
-  /** Requested buckets, with the copies that were expected before the request. */
+  /** Requested buckets, with the replicas that were expected before the request. */
   readonly #asked = new Map<number, ReadonlyMap<number, CopySetChunkRow>>();
   #isAsking = false;
   /** Buckets whose digest has never been the expected one; undefined before the first digests. */
@@ -64,12 +64,12 @@ export class BucketChecker {
   }
 
   /** Compares a listed bucket. Ignores it if this stream did not request it. */
-  async take(bucket: number, copies: readonly HeldCopy[]): Promise<void> {
+  async take(bucket: number, copies: readonly HeldReplica[]): Promise<void> {
     const expected = this.#asked.get(bucket);
     if (expected === undefined) return;
     this.#asked.delete(bucket);
     this.#options.note(reconcileBucket(expected, copies), () => {
-      const state = stateAfterListing(copies, (copy) => this.#counts(copy), this.#expectedDigest(bucket));
+      const state = stateAfterListing(copies, (replica) => this.#counts(replica), this.#expectedDigest(bucket));
       this.#states = new Map(this.#states).set(bucket, state);
     });
     await this.#askNext();
@@ -92,10 +92,11 @@ export class BucketChecker {
     }
   }
 
-  /** Whether a listed copy is part of the expected inventory. */
-  #counts(copy: HeldCopy): boolean {
-    const row = readerOf(this.#options.store).get(chunkTable, [copy.chunkId]);
-    if (row === undefined || row.generation !== copy.generation || row.lengthBytes !== copy.lengthBytes) return false;
+  /** Whether a listed replica is part of the expected inventory. */
+  #counts(replica: HeldReplica): boolean {
+    const row = readerOf(this.#options.store).get(chunkTable, [replica.chunkId]);
+    if (row === undefined || row.generation !== replica.generation || row.lengthBytes !== replica.lengthBytes)
+      return false;
     return row.confirmedNodeIds.includes(this.#options.nodeId);
   }
 

@@ -1,10 +1,10 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { addDigests, copyDigest } from "../../../domain/cluster/chunks/inventory-digest.ts";
+import { addDigests, replicaDigest } from "../../../domain/cluster/chunks/inventory-digest.ts";
 import { bucketRuns, planBucketChecks, reconcileBucket, stateAfterListing, type BucketState } from "./plan.ts";
 
 const none: ReadonlyMap<number, BucketState> = new Map();
-const copy = (chunkId: number, lengthBytes = 10): { chunkId: number; generation: number; lengthBytes: number } => ({
+const replica = (chunkId: number, lengthBytes = 10): { chunkId: number; generation: number; lengthBytes: number } => ({
   chunkId,
   generation: 1,
   lengthBytes,
@@ -40,10 +40,12 @@ describe("planBucketChecks", () => {
     expect(planBucketChecks(states, compare(7, 7)).toList).toEqual([]);
   });
 
-  test("extra copies that are left alone cause no further listing until something changes", () => {
-    const expectedDigest = copyDigest(copy(1));
-    const nodeDigest = addDigests(expectedDigest, copyDigest(copy(257)));
-    const states = new Map([[3, stateAfterListing([copy(1), copy(257)], (one) => one.chunkId === 1, expectedDigest)]]);
+  test("extra replicas that are left alone cause no further listing until something changes", () => {
+    const expectedDigest = replicaDigest(replica(1));
+    const nodeDigest = addDigests(expectedDigest, replicaDigest(replica(257)));
+    const states = new Map([
+      [3, stateAfterListing([replica(1), replica(257)], (one) => one.chunkId === 1, expectedDigest)],
+    ]);
     expect(planBucketChecks(states, compare(nodeDigest, expectedDigest)).toList).toEqual([]);
     expect(planBucketChecks(states, compare(expectedDigest, expectedDigest)).toList).toEqual([]);
     const other = planBucketChecks(states, compare(nodeDigest + 1, expectedDigest));
@@ -52,10 +54,12 @@ describe("planBucketChecks", () => {
 });
 
 describe("stateAfterListing", () => {
-  test("a missing expected copy causes another listing, even if the node has extra copies", () => {
-    const expectedDigest = addDigests(copyDigest(copy(1)), copyDigest(copy(257)));
-    const nodeDigest = addDigests(copyDigest(copy(1)), copyDigest(copy(513)));
-    const states = new Map([[3, stateAfterListing([copy(1), copy(513)], (one) => one.chunkId === 1, expectedDigest)]]);
+  test("a missing expected replica causes another listing, even if the node has extra replicas", () => {
+    const expectedDigest = addDigests(replicaDigest(replica(1)), replicaDigest(replica(257)));
+    const nodeDigest = addDigests(replicaDigest(replica(1)), replicaDigest(replica(513)));
+    const states = new Map([
+      [3, stateAfterListing([replica(1), replica(513)], (one) => one.chunkId === 1, expectedDigest)],
+    ]);
     expect(planBucketChecks(states, compare(nodeDigest, expectedDigest)).toList).toEqual([3]);
   });
 });
@@ -68,7 +72,7 @@ describe("reconcileBucket", () => {
         const expected = new Map(expectedIds.map((chunkId) => [chunkId, { generation: 1, lengthBytes: 10 }]));
         const { unexpected, missingChunkIds } = reconcileBucket(
           expected,
-          listedIds.map((chunkId) => copy(chunkId)),
+          listedIds.map((chunkId) => replica(chunkId)),
         );
         expect(new Set(missingChunkIds)).toEqual(new Set(expectedIds.filter((id) => !listedIds.includes(id))));
         expect(new Set(unexpected.map((one) => one.chunkId))).toEqual(
@@ -78,9 +82,9 @@ describe("reconcileBucket", () => {
     );
   });
 
-  test("a copy with a wrong length counts as missing", () => {
+  test("a replica with a wrong length counts as missing", () => {
     const expected = new Map([[1, { generation: 1, lengthBytes: 10 }]]);
-    expect(reconcileBucket(expected, [copy(1, 9)])).toEqual({ unexpected: [], missingChunkIds: [1] });
+    expect(reconcileBucket(expected, [replica(1, 9)])).toEqual({ unexpected: [], missingChunkIds: [1] });
   });
 });
 

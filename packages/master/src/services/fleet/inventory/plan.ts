@@ -1,11 +1,11 @@
-import type { HeldCopy } from "../../../domain/cluster/chunks/decide-replicas.ts";
-import { addDigests, copyDigest } from "../../../domain/cluster/chunks/inventory-digest.ts";
+import type { HeldReplica } from "../../../domain/cluster/chunks/decide-replicas.ts";
+import { addDigests, replicaDigest } from "../../../domain/cluster/chunks/inventory-digest.ts";
 
 /** The state of a bucket at its last digest. */
 export interface BucketState {
   readonly nodeDigest: number;
   readonly expectedDigest: number;
-  /** Digest of additional copies on the node that are left alone: uncommitted writes, unknown and damaged copies. */
+  /** Digest of additional replicas on the node that are left alone: uncommitted writes, unknown and damaged replicas. */
   readonly extraDigest: number;
   /** Number of consecutive digests that differed while one side was changing. */
   readonly unsettledCount: number;
@@ -49,39 +49,40 @@ export function planBucketChecks(
 }
 
 /**
- * The state of a bucket after its listing was processed. Listed copies that still don't count are left alone from now
- * on. An expected copy that was not listed is not compensated, so the bucket will be listed again.
+ * The state of a bucket after its listing was processed. Listed replicas that still don't count are left alone from now
+ * on. An expected replica that was not listed is not compensated, so the bucket will be listed again.
  */
 export function stateAfterListing(
-  listed: readonly HeldCopy[],
-  counts: (copy: HeldCopy) => boolean,
+  listed: readonly HeldReplica[],
+  counts: (replica: HeldReplica) => boolean,
   expectedDigest: number,
 ): BucketState {
   let nodeDigest = 0;
   let extraDigest = 0;
-  for (const copy of listed) {
-    const digest = copyDigest(copy);
+  for (const replica of listed) {
+    const digest = replicaDigest(replica);
     nodeDigest = addDigests(nodeDigest, digest);
-    if (!counts(copy)) extraDigest = addDigests(extraDigest, digest);
+    if (!counts(replica)) extraDigest = addDigests(extraDigest, digest);
   }
   return { nodeDigest, expectedDigest, extraDigest, unsettledCount: 0 };
 }
 
 /**
- * Compares a listing with the copies that were expected before the node was asked. Expected copies that are not listed,
- * or have another length or generation, are missing. Unexpected copies are returned as they are; the decision checks
+ * Compares a listing with the replicas that were expected before the node was asked. Expected replicas that are not listed,
+ * or have another length or generation, are missing. Unexpected replicas are returned as they are; the decision checks
  * whether their chunks exist.
  */
 export function reconcileBucket(
   expected: ReadonlyMap<number, { readonly generation: number; readonly lengthBytes: number }>,
-  listed: readonly HeldCopy[],
-): { readonly unexpected: readonly HeldCopy[]; readonly missingChunkIds: readonly number[] } {
+  listed: readonly HeldReplica[],
+): { readonly unexpected: readonly HeldReplica[]; readonly missingChunkIds: readonly number[] } {
   const present = new Set<number>();
-  const unexpected: HeldCopy[] = [];
-  for (const copy of listed) {
-    const row = expected.get(copy.chunkId);
-    if (row === undefined) unexpected.push(copy);
-    else if (row.generation === copy.generation && row.lengthBytes === copy.lengthBytes) present.add(copy.chunkId);
+  const unexpected: HeldReplica[] = [];
+  for (const replica of listed) {
+    const row = expected.get(replica.chunkId);
+    if (row === undefined) unexpected.push(replica);
+    else if (row.generation === replica.generation && row.lengthBytes === replica.lengthBytes)
+      present.add(replica.chunkId);
   }
   const missingChunkIds = [...expected.keys()].filter((chunkId) => !present.has(chunkId));
   return { unexpected, missingChunkIds };

@@ -2,12 +2,12 @@ import type { PlacementNode } from "../../nodes/placement-nodes.ts";
 import { PartnerOrder } from "./partner-order.ts";
 import { drawOne, farthest, placementObstacle, scatterWidthNodesMax } from "./plan.ts";
 
-/** A chunk that needs another copy. */
+/** A chunk that needs another replica. */
 export interface OneMoreRequest {
   readonly chunkId: number;
-  /** Nodes with a readable copy. The new copy should be in another zone. */
+  /** Nodes with a readable replica. The new replica should be in another zone. */
   readonly holderNodeIds: readonly number[];
-  /** Nodes that can't be used: they have or will have a copy, failed to fetch it, or are busy. */
+  /** Nodes that can't be used: they have or will have a replica, failed to fetch it, or are busy. */
   readonly isExcluded: (nodeId: number) => boolean;
   /** Only these zones are allowed; absent = all. */
   readonly isZoneAllowed?: ((zone: string) => boolean) | undefined;
@@ -21,13 +21,13 @@ export interface OneMoreView {
 }
 
 /**
- * Chooses places for additional copies of many chunks, given one state of the nodes. Each chunk costs a look at a few
+ * Chooses places for additional replicas of many chunks, given one state of the nodes. Each chunk costs a look at a few
  * nodes.
  */
 export class OneMorePlan {
   readonly #order: PartnerOrder;
   readonly #byId: ReadonlyMap<number, PlacementNode>;
-  /** Nodes that can take a copy now. */
+  /** Nodes that can take a replica now. */
   readonly #usable: ReadonlyMap<number, PlacementNode>;
 
   constructor({ nodes, chunkSizeBytes, order }: OneMoreView) {
@@ -37,13 +37,13 @@ export class OneMorePlan {
     this.#usable = new Map(usable.map((node) => [node.nodeId, node]));
   }
 
-  /** Whether the node can take a copy now, judged by its own state. */
+  /** Whether the node can take a replica now, judged by its own state. */
   isUsable(nodeId: number): boolean {
     return this.#usable.has(nodeId);
   }
 
   /**
-   * Chooses a node for one more copy: a partner of the first node with a copy, preferably in another zone, then in
+   * Chooses a node for one more replica: a partner of the first node with a replica, preferably in another zone, then in
    * another rack. Nodes with a caution are used only when there are no others. Undefined when no node can take it.
    */
   draw(request: OneMoreRequest): number | undefined {

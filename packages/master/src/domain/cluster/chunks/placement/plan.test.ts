@@ -81,7 +81,7 @@ describe("planPlacement", () => {
     );
   });
 
-  test("a node with three times the free bytes gets about three times the copies", () => {
+  test("a node with three times the free bytes gets about three times the replicas", () => {
     const nodes = [1, 2, 3, 4, 5, 6].map((id) => node(id, { freeBytes: (id <= 3 ? 60 : 20) * gibibyte }));
     const planned = planPlacement(request(nodes, { chunkIds: chunkIds(6000), copies: 1, copiesMin: 1 }));
     const counts = countByNode(planned.ok ? planned.value : []);
@@ -108,7 +108,7 @@ describe("planPlacement", () => {
     expect(sets.size).toBeLessThanOrEqual(60 * 45);
   });
 
-  test("copies are on different disks if there are several", () => {
+  test("replicas are on different disks if there are several", () => {
     const shared = (diskGroups: readonly number[]): PlacementNode[] =>
       diskGroups.map((diskGroup, index) => node(index + 1, { diskGroup }));
     const several = planPlacement(request(shared([1, 1, 1, 4, 4, 6]), { chunkIds: chunkIds(50) }));

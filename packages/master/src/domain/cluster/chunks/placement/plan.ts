@@ -10,7 +10,7 @@ export interface PlacementRequest {
   readonly copies: number;
   /** Fewer places are refused. */
   readonly copiesMin: number;
-  /** Maximum size of a copy. */
+  /** Maximum size of a replica. */
   readonly chunkSizeBytes: number;
   /** Used only when there are fewer than `copiesMin` others. */
   readonly avoidNodeIds: readonly number[];
@@ -22,7 +22,7 @@ export interface PlacementRefusal {
   readonly message: string;
 }
 
-/** Nodes that are fuller than this take no new copies. */
+/** Nodes that are fuller than this take no new replicas. */
 export const placementFillMax = 0.9;
 
 /**
@@ -36,7 +36,7 @@ export function livenessWords({ liveness }: Pick<PlacementNode, "liveness">): st
   return liveness === "unknown" ? "has not reported yet" : `is ${liveness}`;
 }
 
-/** Why a node can't take a new copy now; undefined when it can. */
+/** Why a node can't take a new replica now; undefined when it can. */
 export function placementObstacle(node: PlacementNode, chunkSizeBytes: number): string | undefined {
   if (!node.isActive) return "takes no new copies (not active)";
   if (node.liveness !== "live") return livenessWords(node);
@@ -88,7 +88,7 @@ function chooseCandidates(request: PlacementRequest): readonly PlacementNode[] {
     .toSorted((left, right) => left.nodeId - right.nodeId);
   const preferred = usable.filter((node) => !request.avoidNodeIds.includes(node.nodeId));
   const trusted = preferred.filter((node) => !node.isCautioned);
-  // Slow nodes are left out only if the others suffice for all copies, because fewer copies are worse than slow ones.
+  // Slow nodes are left out only if the others suffice for all replicas, because fewer replicas are worse than slow ones.
   if (trusted.length >= request.copies) return trusted;
   return preferred.length >= request.copiesMin ? preferred : usable;
 }
@@ -144,7 +144,7 @@ function weightOf(node: PlacementNode): number {
   return Math.max(1, node.freeBytes) / (1 + node.activeWriteCount / 8);
 }
 
-/** Whether a node is too full for new copies. */
+/** Whether a node is too full for new replicas. */
 export function isNearlyFull(
   node: Pick<PlacementNode, "freeBytes" | "capacityBytes">,
   chunkSizeBytes: number,

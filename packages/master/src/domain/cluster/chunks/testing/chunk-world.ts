@@ -5,10 +5,10 @@ import type { DecideContext, ObservedNode } from "../../../kernel/decision.ts";
 import type { DomainEvent } from "../../../kernel/events.ts";
 import { clusterTable, readCounter } from "../../../kernel/state.ts";
 import { readStandings } from "../../nodes/standing.ts";
-import { decideCopyReport, type CopyReport } from "../decide-replicas.ts";
+import { decideReplicaReport, type ReplicaReport } from "../decide-replicas.ts";
 import { decideChunksWritten, decideGrantChunks } from "../decide.ts";
 import { countHealth, type CountedCopySet } from "../health.ts";
-import { addDigests, bucketOf, copyDigest } from "../inventory-digest.ts";
+import { addDigests, bucketOf, replicaDigest } from "../inventory-digest.ts";
 import { chunkTable, copySetChunkTable, copySetTable, corruptCounter, isHeld, nodeBucketTable } from "../tables.ts";
 import { MemoryTables } from "./memory-tables.ts";
 
@@ -103,14 +103,14 @@ export class ChunkWorld {
     return chunkId;
   }
 
-  report(nodeId: number, report: Partial<CopyReport>): readonly DomainEvent[] {
+  report(nodeId: number, report: Partial<ReplicaReport>): readonly DomainEvent[] {
     const nothing = { added: [], corrupt: [], trimmed: [], listed: [], missingChunkIds: [] };
-    const events = decideCopyReport(this.tables, { nodeId, ...nothing, ...report }, this.context);
+    const events = decideReplicaReport(this.tables, { nodeId, ...nothing, ...report }, this.context);
     this.fold(...events);
     return events;
   }
 
-  copy(chunkId: number): { chunkId: number; generation: number; lengthBytes: number } {
+  replica(chunkId: number): { chunkId: number; generation: number; lengthBytes: number } {
     return { chunkId, generation: 1, lengthBytes: 100 + chunkId };
   }
 
@@ -148,7 +148,7 @@ export class ChunkWorld {
       for (const nodeId of row.confirmedNodeIds) {
         const key = `${nodeId}/${bucketOf(chunkId)}`;
         const bucket = buckets.get(key) ?? { digest: 0, chunkCount: 0 };
-        const digest = addDigests(bucket.digest, copyDigest({ ...row, chunkId }));
+        const digest = addDigests(bucket.digest, replicaDigest({ ...row, chunkId }));
         buckets.set(key, { digest, chunkCount: bucket.chunkCount + 1 });
       }
       if (!isHeld(row)) continue;

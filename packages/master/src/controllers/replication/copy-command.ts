@@ -1,7 +1,7 @@
-/** What a copy is made for; the reason in the log. */
+/** What a replica is made for; the reason in the log. */
 export type CopyPurpose = "repair" | "replication" | "drain" | "balance";
 
-/** An order to one node. */
+/** A command to one node. */
 export interface PlannedCopy {
   readonly chunkId: number;
   readonly targetId: number;
@@ -12,12 +12,12 @@ export interface PlannedCopy {
   readonly purpose: CopyPurpose;
 }
 
-/** A copy that was ordered and not confirmed yet. */
+/** A replica that was ordered and not confirmed yet. */
 export interface ActiveCopy {
   readonly chunkId: number;
   readonly targetId: number;
   /** The first source named. */
   readonly sourceId: number;
-  /** Since the last order. */
+  /** Since the last command. */
   readonly sentAgoMs: number;
 }

@@ -1,11 +1,11 @@
-import type { ActiveCopy, CopyPurpose } from "./copy-order.ts";
+import type { ActiveCopy, CopyPurpose } from "./copy-command.ts";
 
 /** Over which the rate of copying is told. */
 const rateWindowMs = 10_000;
 /** A node that failed to fetch a chunk is not asked for it again for so many times the time it had. */
 const avoidFactor = 4;
 
-/** An order that goes out. */
+/** A command that goes out. */
 export interface SentCopy {
   readonly chunkId: number;
   readonly targetId: number;
@@ -13,7 +13,7 @@ export interface SentCopy {
   readonly sourceId: number;
   readonly lengthBytes: number;
   readonly purpose: CopyPurpose;
-  /** Of a move for balance: the node that gives its copy up; else 0. */
+  /** Of a move for balance: the node that gives its replica up; else 0. */
   readonly leavesId: number;
 }
 
@@ -23,12 +23,12 @@ interface Sent extends Omit<SentCopy, "sourceId"> {
   lastSentMs: number;
 }
 
-/** Why an order is out no longer. */
+/** Why a command is out no longer. */
 export type CopyEnd = "confirmed" | "obsolete" | "failed";
 
 /**
- * What the leader remembers of its orders: convenience, not truth. What counts is in the log (placed and not confirmed);
- * a new leader starts with nothing and orders the same copies again, which nodes that are at it already ignore.
+ * What the leader remembers of its commands: convenience, not truth. What counts is in the log (placed and not confirmed);
+ * a new leader starts with nothing and orders the same replicas again, which nodes that are at it already ignore.
  */
 export class CopyMemory {
   readonly #active = new Map<string, Sent>();
@@ -37,7 +37,7 @@ export class CopyMemory {
   #sinceMs = new Map<number, number>();
   #doneMoves = 0;
 
-  /** Orders that are out. */
+  /** Commands that are out. */
   active(nowMs: number): readonly (ActiveCopy & Pick<SentCopy, "lengthBytes" | "purpose" | "leavesId">)[] {
     return [...this.#active.values()].map((sent) => ({ ...sent, sentAgoMs: nowMs - sent.lastSentMs }));
   }
@@ -47,17 +47,17 @@ export class CopyMemory {
     return this.#doneMoves;
   }
 
-  /** An order went out, the first time or again. */
-  noteSent(copy: SentCopy, nowMs: number): void {
-    const key = keyOf(copy.chunkId, copy.targetId);
+  /** A command went out, the first time or again. */
+  noteSent(replica: SentCopy, nowMs: number): void {
+    const key = keyOf(replica.chunkId, replica.targetId);
     const sent = this.#active.get(key);
-    if (sent === undefined) this.#active.set(key, { ...copy, firstSentMs: nowMs, lastSentMs: nowMs });
-    else Object.assign(sent, { sourceId: copy.sourceId, lastSentMs: nowMs });
+    if (sent === undefined) this.#active.set(key, { ...replica, firstSentMs: nowMs, lastSentMs: nowMs });
+    else Object.assign(sent, { sourceId: replica.sourceId, lastSentMs: nowMs });
   }
 
-  /** Looks at every order that is out: `judge` says how it ended, undefined while it goes on. Gives those that took too long. */
+  /** Looks at every command that is out: `judge` says how it ended, undefined while it goes on. Gives those that took too long. */
   review(
-    judge: (copy: { readonly chunkId: number; readonly targetId: number }) => CopyEnd | undefined,
+    judge: (replica: { readonly chunkId: number; readonly targetId: number }) => CopyEnd | undefined,
     { nowMs, giveUpAfterMs }: { readonly nowMs: number; readonly giveUpAfterMs: number },
   ): readonly SentCopy[] {
     const givenUp: SentCopy[] = [];

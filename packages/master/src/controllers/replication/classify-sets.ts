@@ -1,34 +1,34 @@
 import type { CountedSet } from "../../domain/cluster/chunks/counted-set.ts";
 import { NodeSums } from "../../domain/cluster/chunks/node-sums.ts";
-import { CopyScales, type CopyNode } from "./copy-node.ts";
+import { ReplicaCounter, type ReplicaNode } from "./replica-node.ts";
 
 /** Copy sets by what is to be done about them. */
 export interface ClassifiedSets {
-  /** Too few copies and at least one to copy from; fewest copies first. */
+  /** Too few replicas and at least one to copy from; fewest replicas first. */
   readonly short: readonly CountedSet[];
-  /** Enough copies that count, too few of them on nodes that stay. */
+  /** Enough replicas that count, too few of them on nodes that stay. */
   readonly departing: readonly CountedSet[];
-  /** More copies that count than wanted, or a copy that its node gives away and that was replaced. */
+  /** More replicas that count than wanted, or a replica that its node gives away and that was replaced. */
   readonly over: readonly CountedSet[];
-  /** No copy that counts. */
+  /** No replica that counts. */
   readonly missing: readonly CountedSet[];
 }
 
 /**
- * Sorts copy sets into kinds of work, those with equally many copies as they come. Its cost follows the number of sets, not
+ * Sorts copy sets into kinds of work, those with equally many replicas as they come. Its cost follows the number of sets, not
  * that of chunks.
  */
 export function classifySets(
   sets: Iterable<CountedSet>,
-  view: { readonly nodes: readonly CopyNode[]; readonly replication: number },
+  view: { readonly nodes: readonly ReplicaNode[]; readonly replication: number },
 ): ClassifiedSets {
-  /** By copies that count. */
+  /** By replicas that count. */
   const short: CountedSet[][] = [];
   const departing: CountedSet[] = [];
   const over: CountedSet[] = [];
   const missing: CountedSet[] = [];
   const { nodes, replication } = view;
-  const scales = new CopyScales(nodes, replication);
+  const scales = new ReplicaCounter(nodes, replication);
   for (const set of sets) {
     if (set.heldCount === 0) continue;
     const { counted, towards, leaving } = scales.weigh(set.nodeIds);
@@ -40,7 +40,7 @@ export function classifySets(
   return { short: short.flat(), departing, over, missing };
 }
 
-/** Bytes of needed copies on every node, by the log. */
+/** Bytes of needed replicas on every node, by the log. */
 export function heldBytesByNode(
   sets: readonly CountedSet[],
   nodes: readonly { readonly nodeId: number }[],

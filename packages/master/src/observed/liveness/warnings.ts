@@ -5,7 +5,7 @@ import type { TableReader } from "../../domain/store/tables.ts";
 import type { Slowness, SlownessLimits } from "./slowness.ts";
 
 /** Why a live node is used only when no other one can be. */
-export interface Caution {
+export interface NodeWarning {
   /** The node is slow. */
   readonly isGray: boolean;
   /** A message for people. */
@@ -19,7 +19,7 @@ export interface StreamBreaks {
 }
 
 /** When a node gets a caution. */
-export interface CautionLimits extends SlownessLimits, FlapLimits {
+export interface WarningLimits extends SlownessLimits, FlapLimits {
   /** Number of broken streams within five minutes. */
   readonly breaksMin: number;
   /** Duration after the last broken stream. */
@@ -27,17 +27,17 @@ export interface CautionLimits extends SlownessLimits, FlapLimits {
 }
 
 /** The nodes with a caution. If a node has several reasons, slowness comes first. */
-export function planCautions(
+export function planWarnings(
   tables: TableReader,
   rows: readonly NodeRow[],
   seen: {
     readonly atMs: number;
     readonly slowness: ReadonlyMap<number, Slowness>;
     readonly breaksOf: (nodeId: number) => StreamBreaks;
-    readonly limits: CautionLimits;
+    readonly limits: WarningLimits;
   },
-): ReadonlyMap<number, Caution> {
-  const cautions = new Map<number, Caution>();
+): ReadonlyMap<number, NodeWarning> {
+  const cautions = new Map<number, NodeWarning>();
   for (const row of rows) {
     const slowness = seen.slowness.get(row.nodeId);
     const isGray = slowness?.isGray === true;
@@ -59,7 +59,7 @@ function injected(tables: TableReader, nodeId: number): string {
   return drill === undefined ? "" : ` (drill ${drill.drillId})`;
 }
 
-function explainBreaks({ count, lastAgoMs }: StreamBreaks, limits: CautionLimits): string {
+function explainBreaks({ count, lastAgoMs }: StreamBreaks, limits: WarningLimits): string {
   if (count < limits.breaksMin || lastAgoMs >= limits.breakHoldMs) return "";
   return `its connection broke ${count} times within five minutes: it gets new copies only when no other node can take them`;
 }

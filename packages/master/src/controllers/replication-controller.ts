@@ -6,10 +6,10 @@ import { readerOf, type TableReader } from "../domain/store/tables.ts";
 import type { Leadership } from "../observed/leadership.ts";
 import { Balancer } from "./balance/balancer.ts";
 import type { Controller } from "./controller.ts";
-import { takeLook, type Look, type LookSources } from "./copies/look.ts";
-import { CopyMemory, type CopyEnd, type SentCopy } from "./copies/memory.ts";
-import { OrderSender, type OrderRound, type OrderSenderOptions } from "./copies/order-sender.ts";
-import { ReaderPace } from "./copies/reader-pace.ts";
+import { readClusterView, type ClusterView, type ClusterViewSources } from "./replication/cluster-view.ts";
+import { CopyMemory, type CopyEnd, type SentCopy } from "./replication/memory.ts";
+import { CommandSender, type CommandRound, type CommandSenderOptions } from "./replication/command-sender.ts";
+import { ReaderPace } from "./replication/reader-pace.ts";
 import { Drainer } from "./drain/drainer.ts";
 import type { FleetProgress } from "./fleet-progress.ts";
 import type { PresetInForce } from "./preset-in-force.ts";
@@ -21,8 +21,8 @@ import { Trimmer } from "./trim/trimmer.ts";
 /** Between two looks when the last one found nothing to do. */
 const idleLookMs = 1000;
 
-export interface CopiesControllerOptions
-  extends Omit<LookSources, "tables">, Pick<OrderSenderOptions, "sendOrder" | "submitter"> {
+export interface ReplicationControllerOptions
+  extends Omit<ClusterViewSources, "tables">, Pick<CommandSenderOptions, "sendCommand" | "submitter"> {
   readonly preset: () => PresetInForce;
   readonly leadership: Leadership;
   readonly logger: Logger;
@@ -30,10 +30,10 @@ export interface CopiesControllerOptions
   readonly fleetProgress: FleetProgress;
 }
 
-/** Gives every chunk its copies, on nodes that stay and evenly spread, and takes away what is too many. */
-export function createCopiesController(options: CopiesControllerOptions): Controller {
+/** Gives every chunk its replicas, on nodes that stay and evenly spread, and takes away what is too many. */
+export function createReplicationController(options: ReplicationControllerOptions): Controller {
   let preset = options.preset();
-  let copies = new Copies({ ...options, preset });
+  let copies = new Replication({ ...options, preset });
   return {
     name: "copies",
     get intervalMs() {
@@ -43,20 +43,20 @@ export function createCopiesController(options: CopiesControllerOptions): Contro
       // With another preset it begins as a new leader does: from the tables.
       if (options.preset().name !== preset.name) {
         preset = options.preset();
-        copies = new Copies({ ...options, preset });
+        copies = new Replication({ ...options, preset });
       }
       return copies.step(isLeading);
     },
   };
 }
 
-type CopiesOptions = Omit<CopiesControllerOptions, "preset"> & { readonly preset: Preset };
+type ReplicationOptions = Omit<ReplicationControllerOptions, "preset"> & { readonly preset: Preset };
 
-/** One look, then each duty in turn: what they order loads the same disks and lines. */
-class Copies {
-  readonly #options: CopiesOptions;
+/** One cluster view, then each planner in turn: what they order loads the same disks and lines. */
+class Replication {
+  readonly #options: ReplicationOptions;
   readonly #tables: TableReader;
-  readonly #sender: OrderSender;
+  readonly #sender: CommandSender;
   readonly #repairer: Repairer;
   readonly #balancer: Balancer;
   readonly #drainer: Drainer;
@@ -68,13 +68,13 @@ class Copies {
   #term = 0;
   #idleUntilMs = 0;
 
-  constructor(options: CopiesOptions) {
+  constructor(options: ReplicationOptions) {
     this.#options = options;
     this.#tables = readerOf(options.store);
     this.#pace = new ReaderPace(options.preset.yield);
     const shared = { ...options, tables: this.#tables };
     const { resendAfterMs, giveUpAfterMs, extraGraceMs } = options.preset.repair;
-    this.#sender = new OrderSender(shared);
+    this.#sender = new CommandSender(shared);
     this.#repairer = new Repairer({ ...shared, limits: options.preset.repair });
     this.#balancer = new Balancer({ ...shared, resendAfterMs, giveUpAfterMs, limits: options.preset.balance });
     this.#drainer = new Drainer(shared);
@@ -87,7 +87,7 @@ class Copies {
     const cluster = this.#tables.get(clusterTable, []);
     if (cluster === undefined || clock.monotonicMs() < this.#idleUntilMs) return;
     const sources = { ...this.#options, tables: this.#tables };
-    const look = await takeLook(sources, { cluster, memory: this.#memory, order: this.#order });
+    const look = await readClusterView(sources, { cluster, memory: this.#memory, order: this.#order });
     this.#order = look.order;
     const givenUp = this.#review(look);
     const repairs = this.#repairer.plan(look);
@@ -119,7 +119,7 @@ class Copies {
   }
 
   /** Which orders are over, and gives those that took too long. */
-  #review({ nodes, nowMs }: Look): readonly SentCopy[] {
+  #review({ nodes, nowMs }: ClusterView): readonly SentCopy[] {
     const live = new Set(nodes.filter((node) => node.liveness === "live").map((node) => node.nodeId));
     const judge = ({ chunkId, targetId }: { chunkId: number; targetId: number }): CopyEnd | undefined => {
       const row = this.#tables.get(chunkTable, [chunkId]);
@@ -135,7 +135,7 @@ class Copies {
   }
 
   /** Sends the orders, each with the rate that the readers of both ends can bear. */
-  #send({ nodes, nowMs }: Look, orders: Pick<OrderRound, "copies" | "isLeading">): Promise<number> {
+  #send({ nodes, nowMs }: ClusterView, orders: Pick<CommandRound, "copies" | "isLeading">): Promise<number> {
     const { preset, observer } = this.#options;
     const busy = new Set(this.#memory.active(nowMs).flatMap(({ sourceId, targetId }) => [sourceId, targetId]));
     const samples = nodes.map(({ nodeId }) => ({
@@ -144,14 +144,14 @@ class Copies {
       isCopying: busy.has(nodeId),
     }));
     this.#pace.look(samples, nowMs);
-    const rateOf: OrderRound["rateOf"] = (targetId, sourceIds, purpose) => {
+    const rateOf: CommandRound["rateOf"] = (targetId, sourceIds, purpose) => {
       const { bytesPerSecondMax } = purpose === "balance" ? preset.balance : preset.repair;
       return Math.max(1, Math.floor(bytesPerSecondMax * this.#pace.shareOf([targetId, ...sourceIds.slice(0, 1)])));
     };
     return this.#sender.send({ ...orders, nodes, term: this.#term, memory: this.#memory, rateOf });
   }
 
-  #showProgress(look: Look, repairStoppedReason: string): void {
+  #showProgress(look: ClusterView, repairStoppedReason: string): void {
     this.#repairer.showProgress(look);
     this.#balancer.showProgress(look);
     // Draining goes on while an administrator keeps repair at rest.

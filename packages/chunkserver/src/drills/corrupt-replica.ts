@@ -3,19 +3,19 @@ import type { Disk, Random } from "@holdfast/runtime";
 import { ChunkPaths } from "../store/chunk-paths.ts";
 import type { HeldChunk } from "../store/chunk-store.ts";
 
-export interface CorruptCopyOptions {
+export interface CorruptReplicaOptions {
   readonly disk: Disk;
   readonly random: Random;
-  /** All data directories of the node; the copy is searched in each. */
+  /** All data directories of the node; the replica is searched in each. */
   readonly dataDirectories: readonly string[];
 }
 
 /**
- * Flips one random bit of a copy's data on disk without telling the store. Returns false if there is no such copy.
+ * Flips one random bit of a replica's data on disk without telling the store. Returns false if there is no such replica.
  * Errors: those of the disk.
  */
-export async function corruptCopy(
-  { disk, random, dataDirectories }: CorruptCopyOptions,
+export async function corruptReplica(
+  { disk, random, dataDirectories }: CorruptReplicaOptions,
   chunk: HeldChunk,
 ): Promise<boolean> {
   for (const directory of dataDirectories) {

@@ -1,7 +1,7 @@
-import type { CopyNode } from "../copies/copy-node.ts";
+import type { ReplicaNode } from "../replication/replica-node.ts";
 
 /** A live, active node for tests of plans, in no zone; `fields` say what is different. */
-export function copyNode(nodeId: number, fields: Partial<CopyNode> = {}): CopyNode {
+export function replicaNode(nodeId: number, fields: Partial<ReplicaNode> = {}): ReplicaNode {
   const names = {
     nodeId,
     name: `node-${nodeId}`,
@@ -24,10 +24,10 @@ export function copyNode(nodeId: number, fields: Partial<CopyNode> = {}): CopyNo
 }
 
 /** What a vanished node differs in. */
-export const dead: Partial<CopyNode> = { liveness: "dead", downAtMs: 0, counts: false, stays: false };
+export const dead: Partial<ReplicaNode> = { liveness: "dead", downAtMs: 0, counts: false, stays: false };
 
-/** What a node that gives its copies away differs in. */
-export const leaving: Partial<CopyNode> = { isActive: false, stays: false, isLeaving: true };
+/** What a node that gives its replicas away differs in. */
+export const leaving: Partial<ReplicaNode> = { isActive: false, stays: false, isLeaving: true };
 
 /** What a node that an administrator declared dead differs in. */
-export const failed: Partial<CopyNode> = { isActive: false, counts: false, stays: false, isFailed: true };
+export const failed: Partial<ReplicaNode> = { isActive: false, counts: false, stays: false, isFailed: true };

@@ -3,24 +3,24 @@ import { GetClusterStatusRequestSchema } from "@holdfast/proto/master/v1/master"
 import type { MasterClient } from "./master-client.ts";
 
 /** Settings of the cluster that never change while it runs. */
-export interface ClusterFacts {
+export interface ClusterInfo {
   readonly clusterId: string;
   readonly chunkSizeBytes: number;
-  /** Copies that must be durable before a write succeeds, unless its grant says it. */
+  /** Replicas that must be durable before a write succeeds, unless its grant says it. */
   readonly writeCopiesMin: number;
 }
 
 /** Asks the masters once and caches the answer. Failures are not cached. */
-export class ClusterFactsSource {
+export class ClusterInfoSource {
   readonly #masters: Pick<MasterClient, "queries">;
-  #facts: Promise<ClusterFacts> | undefined;
+  #facts: Promise<ClusterInfo> | undefined;
 
   constructor(masters: Pick<MasterClient, "queries">) {
     this.#masters = masters;
   }
 
   /** Errors: those of a query. */
-  get(): Promise<ClusterFacts> {
+  get(): Promise<ClusterInfo> {
     this.#facts ??= this.#ask().catch((error: unknown) => {
       this.#facts = undefined;
       throw error;
@@ -28,7 +28,7 @@ export class ClusterFactsSource {
     return this.#facts;
   }
 
-  async #ask(): Promise<ClusterFacts> {
+  async #ask(): Promise<ClusterInfo> {
     const { clusterId, chunkSizeBytes, writeCopiesMin } = await this.#masters.queries.getClusterStatus(
       create(GetClusterStatusRequestSchema),
     );

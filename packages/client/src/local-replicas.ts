@@ -22,7 +22,7 @@ export interface OwnMachine {
   readonly hasAddress: (address: string) => Promise<boolean>;
 }
 
-export interface LocalCopiesOptions {
+export interface LocalReplicasOptions {
   readonly network: Network;
   readonly clock: Clock;
   readonly timers: Timers;
@@ -30,7 +30,7 @@ export interface LocalCopiesOptions {
 }
 
 /** A whole chunk on one node. */
-export interface WantedCopy {
+export interface WantedReplica {
   readonly address: string;
   readonly clusterId: string;
   readonly chunkId: bigint;
@@ -46,13 +46,13 @@ interface ChunkFile {
 
 type ReadCall = CallOptions & { readonly signal: AbortSignal };
 
-/** Reads the copies of nodes on the same machine straight from their files (ADR 28). */
-export class LocalCopies {
-  readonly #options: LocalCopiesOptions;
+/** Reads the replicas of nodes on the same machine straight from their files (ADR 28). */
+export class LocalReplicas {
+  readonly #options: LocalReplicasOptions;
   readonly #byAddress = new Map<string, { readonly isLocal: Promise<boolean>; readonly untilMs: number }>();
   readonly #reads = new Semaphore(readsMax);
 
-  constructor(options: LocalCopiesOptions) {
+  constructor(options: LocalReplicasOptions) {
     this.#options = options;
   }
 
@@ -60,7 +60,7 @@ export class LocalCopies {
    * Returns the bytes unverified, or undefined if they have to be asked from the node. `onLocated` is called when the
    * node has answered. Errors: those of `LocateChunk`, cancelled.
    */
-  async tryRead(wanted: WantedCopy, call: ReadCall, onLocated: () => void): Promise<Uint8Array[] | undefined> {
+  async tryRead(wanted: WantedReplica, call: ReadCall, onLocated: () => void): Promise<Uint8Array[] | undefined> {
     const { address, lengthBytes } = wanted;
     if (lengthBytes < chunkBytesMin || !(await this.#isLocal(address))) return undefined;
     const path = await this.#locate(wanted, call);
@@ -72,7 +72,10 @@ export class LocalCopies {
   }
 
   /** Returns undefined if the node is of a release that does not know the call. */
-  async #locate({ address, clusterId, chunkId, generation }: WantedCopy, call: ReadCall): Promise<string | undefined> {
+  async #locate(
+    { address, clusterId, chunkId, generation }: WantedReplica,
+    call: ReadCall,
+  ): Promise<string | undefined> {
     const request = create(LocateChunkRequestSchema, { clusterId, chunkId, generation });
     try {
       return (await this.#options.network.client(ChunkFileService, address).locateChunk(request, call)).path;

@@ -8,7 +8,7 @@ const keyBytes = 32;
  * are never in the log, and every master derives the same ones. The first one encrypts, the others only decrypt: a
  * cluster that got an authority later still reads what it encrypted before. Empty if there is no secret at all.
  */
-export function deriveSealingKeys(secrets: {
+export function deriveEncryptionKeys(secrets: {
   /** Content of the file of `holdfast admin new-sealing-key`: a secret a line, the newest first. */
   readonly added?: string;
   /** Content of the authority's file; empty = none. */

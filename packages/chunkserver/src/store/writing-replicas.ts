@@ -1,8 +1,8 @@
 import { HoldfastError } from "@holdfast/base";
 import type { ChunkKey } from "./chunk-store.ts";
 
-/** Tracks which copies are being written, and which of them were trimmed meanwhile: those must not be stored. */
-export class WritingCopies {
+/** Tracks which replicas are being written, and which of them were trimmed meanwhile: those must not be stored. */
+export class WritingReplicas {
   /** Number of writes in progress, by file name. */
   readonly #counts = new Map<string, number>();
   readonly #trimmed = new Set<string>();
@@ -21,18 +21,18 @@ export class WritingCopies {
     };
   }
 
-  /** The copy was trimmed: writes of it in progress must not be stored. */
+  /** The replica was trimmed: writes of it in progress must not be stored. */
   noteTrimmed(name: string): void {
     if (this.#counts.has(name)) this.#trimmed.add(name);
   }
 
-  /** Whether the copy was trimmed since the write began. */
+  /** Whether the replica was trimmed since the write began. */
   isTrimmed(name: string): boolean {
     return this.#trimmed.has(name);
   }
 }
 
-/** Error for a write whose copy was trimmed meanwhile. */
+/** Error for a write whose replica was trimmed meanwhile. */
 export function trimmedMeanwhile({ chunkId }: ChunkKey): HoldfastError {
   const message = `Chunk ${chunkId} was ordered away from this node while it was written; nothing was kept.`;
   return new HoldfastError("precondition", message);

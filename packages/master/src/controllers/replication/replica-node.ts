@@ -1,36 +1,36 @@
 import type { PlacementNode } from "../../domain/cluster/nodes/placement-nodes.ts";
 
-/** A node as the plans of copies see it: where it stands, how it is, and what its copies are worth. */
-export interface CopyNode extends PlacementNode {
+/** A node as the plans of replicas see it: where it stands, how it is, and what its replicas are worth. */
+export interface ReplicaNode extends PlacementNode {
   /** Leader time of its NodeDown when it vanished by itself; undefined while it is up or away by an administrator's order. */
   readonly downAtMs: number | undefined;
-  /** Copies there count. */
+  /** Replicas there count. */
   readonly counts: boolean;
-  /** Copies there count towards the number wanted: the node is not giving them away. */
+  /** Replicas there count towards the number wanted: the node is not giving them away. */
   readonly stays: boolean;
-  /** It gives its copies away or has done so. */
+  /** It gives its replicas away or has done so. */
   readonly isLeaving: boolean;
-  /** Away with leave: its copies are waited for. */
+  /** Away with leave: its replicas are waited for. */
   readonly isExcused: boolean;
   /** Declared dead by an administrator: nothing of it is waited for. */
   readonly isFailed: boolean;
-  /** The node that replaces this one and gets its copies; undefined if there is none any more. */
+  /** The node that replaces this one and gets its replicas; undefined if there is none any more. */
   readonly successorId: number | undefined;
-  /** Bytes of needed copies there, by the log. */
+  /** Bytes of needed replicas there, by the log. */
   readonly heldBytes: number;
 }
 
-/** What a chunk's copies are worth now. */
-export interface CopyWorth {
-  /** Copies that count. */
+/** What a chunk's replicas are worth now. */
+export interface ReplicaCounts {
+  /** Replicas that count. */
   readonly counted: number;
-  /** Copies that count towards the number wanted, those that are waited for included. */
+  /** Replicas that count towards the number wanted, those that are waited for included. */
   readonly towards: number;
-  /** Copies on nodes that give theirs away. */
+  /** Replicas on nodes that give theirs away. */
   readonly leaving: number;
 }
 
-/** Other copies that must be left while one is waited for. */
+/** Other replicas that must be left while one is waited for. */
 const othersMin = 2;
 
 const countsFlag = 1;
@@ -39,15 +39,15 @@ const excusedFlag = 4;
 const leavingFlag = 8;
 
 /**
- * Weighs sets of copies, tens of thousands against one look at the nodes. Copies on a node in maintenance that is away are
+ * Weighs sets of replicas, tens of thousands against one look at the nodes. Replicas on a node in maintenance that is away are
  * waited for, as long as two others (one, when only one is wanted) count.
  */
-export class CopyScales {
-  /** What copies on a node are worth, by its id. */
+export class ReplicaCounter {
+  /** What replicas on a node are worth, by its id. */
   readonly #flags: Uint8Array;
   readonly #bearableMin: number;
 
-  constructor(nodes: readonly CopyNode[], replication: number) {
+  constructor(nodes: readonly ReplicaNode[], replication: number) {
     this.#bearableMin = Math.min(othersMin, replication);
     this.#flags = new Uint8Array(nodes.reduce((idMax, { nodeId }) => Math.max(idMax, nodeId), 0) + 1);
     for (const { nodeId, counts, stays, isExcused, isLeaving } of nodes) {
@@ -59,7 +59,7 @@ export class CopyScales {
     }
   }
 
-  weigh(nodeIds: readonly number[]): CopyWorth {
+  weigh(nodeIds: readonly number[]): ReplicaCounts {
     let counted = 0;
     let staying = 0;
     let excused = 0;

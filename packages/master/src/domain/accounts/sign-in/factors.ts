@@ -5,14 +5,14 @@ import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import { invalid, notFound } from "../../kernel/refusals.ts";
 import { usersTable } from "../../kernel/users.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
-import { contactFault } from "../users/checks.ts";
+import { checkContact } from "../users/checks.ts";
 import { authenticatorTable } from "./authenticator.ts";
 
 /** An administrator says how an account gets its codes, or helps somebody who lost their phone. */
-export function decideSetCodeWays(tables: TableReader, command: CommandOf<"setCodeWays">): DecideResult {
+export function decideSetFactors(tables: TableReader, command: CommandOf<"setCodeWays">): DecideResult {
   const { userId, phone, channels } = command;
   if (tables.get(usersTable, [userId]) === undefined) return notFound("The account");
-  const fault = contactFault(phone, channels);
+  const fault = checkContact(phone, channels);
   if (fault !== undefined) return invalid(`The account can't be changed: ${fault}`);
   if (channels.includes("sms") && phone === "")
     return refused({ kind: "invalidArgument", message: "SMS need a telephone number. Nothing was changed." });
@@ -20,7 +20,7 @@ export function decideSetCodeWays(tables: TableReader, command: CommandOf<"setCo
 }
 
 /** The events after which the password alone opens an account. */
-export function endSecondStep(tables: TableReader, userId: number): readonly DomainEvent[] {
+export function endTwoFactor(tables: TableReader, userId: number): readonly DomainEvent[] {
   return changesTo(tables, { userId, phone: "", channels: [], isAuthenticatorRemoved: true });
 }
 
@@ -36,7 +36,7 @@ function changesTo(tables: TableReader, wanted: Omit<CommandOf<"setCodeWays">, "
 }
 
 /** Codes go another way from now on. */
-export function evolveCodeWaysSet(tables: Tables, { userId, phone, channels }: EventOf<"codeWaysSet">): void {
+export function evolveFactorsSet(tables: Tables, { userId, phone, channels }: EventOf<"codeWaysSet">): void {
   const user = tables.get(usersTable, [userId]);
   if (user !== undefined) tables.set(usersTable, [userId], { ...user, phone, channels });
 }

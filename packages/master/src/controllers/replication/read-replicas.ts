@@ -10,14 +10,14 @@ import {
 } from "../../domain/cluster/chunks/tables.ts";
 import type { DecideContext } from "../../domain/kernel/decision.ts";
 import { placementNodes } from "../../domain/cluster/nodes/placement-nodes.ts";
-import { copiesCount, copiesStay, isExcused } from "../../domain/cluster/nodes/standing.ts";
+import { replicasCount, replicasStay, isExcused } from "../../domain/cluster/nodes/standing.ts";
 import { successorOf } from "../../domain/cluster/nodes/replacements.ts";
 import { nodeIntent, nodeTable } from "../../domain/cluster/nodes/tables.ts";
 import type { TableReader } from "../../domain/store/tables.ts";
 import { tableRange } from "../../application/table-range.ts";
 import type { CountedSet } from "../../domain/cluster/chunks/counted-set.ts";
 import { heldBytesByNode } from "./classify-sets.ts";
-import type { CopyNode } from "./copy-node.ts";
+import type { ReplicaNode } from "./replica-node.ts";
 
 /**
  * Chunks looked at in one step, and of one copy set: so that a set that can't be helped does not hide the others, and that
@@ -41,10 +41,10 @@ export interface SeenMove extends SeenChunk {
 }
 
 /** All nodes that were not removed: what the log orders them to do, and what the leader sees of them. */
-export function readCopyNodes(
+export function readReplicaNodes(
   tables: TableReader,
   context: Pick<DecideContext, "nodes"> & { readonly sets: readonly CountedSet[] },
-): readonly CopyNode[] {
+): readonly ReplicaNode[] {
   const nodes = placementNodes(tables, context);
   const heldBytesOf = heldBytesByNode(context.sets, nodes);
   return nodes.flatMap((node) => {
@@ -58,8 +58,8 @@ export function readCopyNodes(
     return {
       ...node,
       downAtMs: row.isDown && !isByOrder ? row.changedAtMs : undefined,
-      counts: copiesCount(row),
-      stays: copiesStay(row),
+      counts: replicasCount(row),
+      stays: replicasStay(row),
       isLeaving,
       isExcused: isExcused(row),
       isFailed: intent === nodeIntent.failed,
@@ -110,7 +110,7 @@ export async function readMoves(store: KeyValueStore, tables: TableReader): Prom
   return moves;
 }
 
-/** Where a copy is expected, not confirmed, and not being ordered away. */
+/** Where a replica is expected, not confirmed, and not being ordered away. */
 export function openPlaces(tables: TableReader, { chunkId, row }: SeenChunk): readonly number[] {
   return row.placedNodeIds.filter(
     (nodeId) => !row.confirmedNodeIds.includes(nodeId) && tables.get(trimTable, [nodeId, chunkId]) === undefined,

@@ -2,18 +2,22 @@ import { isHoldfastError, ok } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import type { Timer, Timers } from "@holdfast/runtime";
 import type { Submitter } from "../../application/submission.ts";
-import { decideCopyReport, type CopyReport, type HeldCopy } from "../../domain/cluster/chunks/decide-replicas.ts";
+import {
+  decideReplicaReport,
+  type ReplicaReport,
+  type HeldReplica,
+} from "../../domain/cluster/chunks/decide-replicas.ts";
 
 /** Reports are collected for this time, so that many small ones become few events. */
 const flushDelayMs = 200;
 /** Delay before a failed commit is retried. */
 const retryDelayMs = 1000;
-/** Maximum number of copies per commit. Each changes three rows. */
-export const flushCopiesMax = 256;
+/** Maximum number of replicas per commit. Each changes three rows. */
+export const flushReplicasMax = 256;
 /** Further reports are dropped. The next comparison of digests finds them again. */
-const waitingCopiesMax = 100_000;
+const waitingReplicasMax = 100_000;
 
-export interface CopyReportBufferOptions {
+export interface ReplicaReportBufferOptions {
   readonly nodeId: number;
   readonly submitter: Submitter;
   readonly timers: Timers;
@@ -24,32 +28,32 @@ export interface CopyReportBufferOptions {
 type Kind = "added" | "held" | "corrupt" | "trimmed" | "listed" | "missing";
 
 /**
- * Collects a node's reports about copies and commits them in batches. Of several reports about one copy the last one
+ * Collects a node's reports about replicas and commits them in batches. Of several reports about one replica the last one
  * counts.
  */
-export class CopyReportBuffer {
-  readonly #options: CopyReportBufferOptions;
-  readonly #waiting = new Map<number, { readonly kind: Kind; readonly copy: HeldCopy }>();
+export class ReplicaReportBuffer {
+  readonly #options: ReplicaReportBufferOptions;
+  readonly #waiting = new Map<number, { readonly kind: Kind; readonly replica: HeldReplica }>();
   #timer: Timer | undefined;
   #isCommitting = false;
   #isStopped = false;
   /** Called once, after everything that is waiting now was committed. */
   #afterFlush: (() => void)[] = [];
 
-  constructor(options: CopyReportBufferOptions) {
+  constructor(options: ReplicaReportBufferOptions) {
     this.#options = options;
   }
 
-  /** Adds a report about a copy. A listing does not overwrite other reports, which are newer or more exact. */
-  note(kind: Kind, copy: HeldCopy): void {
-    if (this.#isStopped || this.#waiting.size >= waitingCopiesMax) return;
-    const present = this.#waiting.get(copy.chunkId);
+  /** Adds a report about a replica. A listing does not overwrite other reports, which are newer or more exact. */
+  note(kind: Kind, replica: HeldReplica): void {
+    if (this.#isStopped || this.#waiting.size >= waitingReplicasMax) return;
+    const present = this.#waiting.get(replica.chunkId);
     if (present !== undefined && (kind === "listed" || kind === "missing")) return;
-    this.#waiting.set(copy.chunkId, { kind, copy });
+    this.#waiting.set(replica.chunkId, { kind, replica });
     this.#schedule(flushDelayMs);
   }
 
-  /** Drops waiting reports that these copies exist. Reports of damage and trims are kept. */
+  /** Drops waiting reports that these replicas exist. Reports of damage and trims are kept. */
   forget(chunkIds: readonly number[]): void {
     for (const chunkId of chunkIds) {
       const kind = this.#waiting.get(chunkId)?.kind;
@@ -81,7 +85,7 @@ export class CopyReportBuffer {
 
   /** Never rejects. */
   async #flush(): Promise<void> {
-    const taken = [...this.#waiting].slice(0, flushCopiesMax);
+    const taken = [...this.#waiting].slice(0, flushReplicasMax);
     for (const [chunkId] of taken) this.#waiting.delete(chunkId);
     this.#isCommitting = true;
     const isCommitted = await this.#commit(taken.map(([, entry]) => entry));
@@ -93,7 +97,7 @@ export class CopyReportBuffer {
       return;
     }
     if (this.#waiting.size > 0) {
-      this.#schedule(taken.length === flushCopiesMax ? 0 : flushDelayMs);
+      this.#schedule(taken.length === flushReplicasMax ? 0 : flushDelayMs);
       return;
     }
     const callbacks = this.#afterFlush;
@@ -101,21 +105,22 @@ export class CopyReportBuffer {
     for (const callback of callbacks) callback();
   }
 
-  async #commit(entries: readonly { readonly kind: Kind; readonly copy: HeldCopy }[]): Promise<boolean> {
+  async #commit(entries: readonly { readonly kind: Kind; readonly replica: HeldReplica }[]): Promise<boolean> {
     const { nodeId, submitter, logger } = this.#options;
-    const of = (kind: Kind): HeldCopy[] => entries.filter((entry) => entry.kind === kind).map((entry) => entry.copy);
-    const report: CopyReport = {
+    const of = (kind: Kind): HeldReplica[] =>
+      entries.filter((entry) => entry.kind === kind).map((entry) => entry.replica);
+    const report: ReplicaReport = {
       nodeId,
       added: of("added"),
       corrupt: of("corrupt"),
       trimmed: of("trimmed"),
       listed: [...of("held"), ...of("listed")],
-      missingChunkIds: of("missing").map((copy) => copy.chunkId),
+      missingChunkIds: of("missing").map((replica) => replica.chunkId),
     };
     try {
       await submitter.submit({
         actor: `node:${nodeId}`,
-        decide: (tables, context) => ok({ events: decideCopyReport(tables, report, context), outcome: {} }),
+        decide: (tables, context) => ok({ events: decideReplicaReport(tables, report, context), outcome: {} }),
       });
       return true;
     } catch (error) {

@@ -9,7 +9,7 @@ import type { EntryRecord } from "./entry-record.ts";
  * Who has the files of a removed account; key: the removed account. Its entries keep their `ownerId`, because there may
  * be any number of them, so ask `ownerOf` whose they are.
  */
-export const heirTable = defineTable({
+export const newOwnerTable = defineTable({
   name: "heir",
   tag: 0x58,
   keyParts: [idPart],
@@ -27,7 +27,8 @@ export const adoptingSet: OrderedSet = { family: orderedFamily.adopting, group: 
 /** The account to which an entry belongs. */
 export function ownerOf(tables: TableReader, { ownerId }: Pick<EntryRecord, "ownerId">): number {
   let id = ownerId;
-  for (let heir = tables.get(heirTable, [id]); heir !== undefined; heir = tables.get(heirTable, [id])) id = heir.heirId;
+  for (let heir = tables.get(newOwnerTable, [id]); heir !== undefined; heir = tables.get(newOwnerTable, [id]))
+    id = heir.heirId;
   return id;
 }
 

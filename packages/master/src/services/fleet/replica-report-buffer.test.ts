@@ -6,7 +6,7 @@ import type { Submission } from "../../application/submission.ts";
 import { MemoryTables } from "../../domain/cluster/chunks/testing/memory-tables.ts";
 import { chunkTable, type ChunkRow } from "../../domain/cluster/chunks/tables.ts";
 import type { DomainEvent } from "../../domain/kernel/events.ts";
-import { CopyReportBuffer, flushCopiesMax } from "./copy-report-buffer.ts";
+import { ReplicaReportBuffer, flushReplicasMax } from "./replica-report-buffer.ts";
 
 const chunk: ChunkRow = {
   generation: 1,
@@ -19,14 +19,14 @@ const chunk: ChunkRow = {
   holderEntryId: 7,
   holderVersionId: 1,
 };
-const copy = (chunkId: number): { chunkId: number; generation: number; lengthBytes: number } => ({
+const replica = (chunkId: number): { chunkId: number; generation: number; lengthBytes: number } => ({
   chunkId,
   generation: 1,
   lengthBytes: 10,
 });
 
 function bufferOf(chunkCount: number): {
-  buffer: CopyReportBuffer;
+  buffer: ReplicaReportBuffer;
   world: ReturnType<typeof createSimWorld>;
   batches: DomainEvent[][];
   refusals: HoldfastError[];
@@ -50,31 +50,31 @@ function bufferOf(chunkCount: number): {
     if (decided.ok) batches.push([...decided.value.events]);
     return { index: 1, outcome: {}, events: [] };
   };
-  const buffer = new CopyReportBuffer({ nodeId: 1, submitter: { submit }, timers, logger: silentLogger });
+  const buffer = new ReplicaReportBuffer({ nodeId: 1, submitter: { submit }, timers, logger: silentLogger });
   return { buffer, world, batches, refusals };
 }
 
-describe("CopyReportBuffer", () => {
-  test("when a copy is missing, earlier reports that it exists are dropped, but not that it is damaged", async () => {
+describe("ReplicaReportBuffer", () => {
+  test("when a replica is missing, earlier reports that it exists are dropped, but not that it is damaged", async () => {
     const { buffer, world, batches } = bufferOf(4);
-    buffer.note("added", copy(1));
-    buffer.note("held", copy(2));
-    buffer.note("listed", copy(3));
-    buffer.note("added", copy(4));
+    buffer.note("added", replica(1));
+    buffer.note("held", replica(2));
+    buffer.note("listed", replica(3));
+    buffer.note("added", replica(4));
     buffer.forget([1, 2, 3, 99]);
     await world.runFor(1000);
     expect(batches).toMatchObject([[{ kind: "replicaConfirmed", chunkIds: [4] }]]);
-    buffer.note("corrupt", copy(1));
+    buffer.note("corrupt", replica(1));
     buffer.forget([1]);
     await world.runFor(1000);
     expect(batches.at(-1)).toMatchObject([{ kind: "replicaLost", chunkIds: [1] }]);
   });
 
-  test("several reports become one commit after a delay; the last one about a copy counts, but listings never overwrite", async () => {
+  test("several reports become one commit after a delay; the last one about a replica counts, but listings never overwrite", async () => {
     const { buffer, world, batches } = bufferOf(4);
-    for (const chunkId of [1, 2, 3, 4]) buffer.note("added", copy(chunkId));
-    buffer.note("corrupt", copy(3));
-    buffer.note("missing", copy(4));
+    for (const chunkId of [1, 2, 3, 4]) buffer.note("added", replica(chunkId));
+    buffer.note("corrupt", replica(3));
+    buffer.note("missing", replica(4));
     await world.runFor(150);
     expect(batches).toEqual([]);
     await world.runFor(100);
@@ -89,13 +89,13 @@ describe("CopyReportBuffer", () => {
   test("a failed commit is retried; newer reports take precedence", async () => {
     const { buffer, world, batches, refusals } = bufferOf(2);
     refusals.push(new HoldfastError("tooBusy", "busy"));
-    buffer.note("added", copy(1));
-    buffer.note("added", copy(2));
+    buffer.note("added", replica(1));
+    buffer.note("added", replica(2));
     let committedCount = 0;
     buffer.whenCommitted(() => (committedCount += 1));
     await world.runFor(300);
     expect([batches.length, committedCount]).toEqual([0, 0]);
-    buffer.note("corrupt", copy(2));
+    buffer.note("corrupt", replica(2));
     await world.runFor(3000);
     const kinds = batches.flat().map((event) => event.kind);
     expect(kinds.toSorted((left, right) => left.localeCompare(right))).toEqual(["replicaConfirmed", "replicaLost"]);
@@ -104,16 +104,16 @@ describe("CopyReportBuffer", () => {
 
   test("large reports are committed in limited batches, one after another", async () => {
     const { buffer, world, batches } = bufferOf(10_000);
-    for (let chunkId = 1; chunkId <= 10_000; chunkId++) buffer.note("added", copy(chunkId));
+    for (let chunkId = 1; chunkId <= 10_000; chunkId++) buffer.note("added", replica(chunkId));
     await world.runFor(1000);
     const sizes = batches.flat().map((event) => (event.kind === "replicaConfirmed" ? event.chunkIds.length : 0));
-    expect(Math.max(...sizes)).toBe(flushCopiesMax);
+    expect(Math.max(...sizes)).toBe(flushReplicasMax);
     expect(sizes.reduce((sum, size) => sum + size, 0)).toBe(10_000);
   });
 
   test("nothing is committed or called back after stop", async () => {
     const { buffer, world, batches } = bufferOf(1);
-    buffer.note("added", copy(1));
+    buffer.note("added", replica(1));
     buffer.whenCommitted(() => batches.push([]));
     buffer.stop();
     await world.runFor(5000);

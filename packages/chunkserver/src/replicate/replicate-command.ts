@@ -2,9 +2,9 @@ import { safeInteger } from "@holdfast/base";
 import type { ReplicateChunk } from "@holdfast/proto/master/v1/master";
 import { chunkKeyFromWire, invalid } from "../wire/chunk-requests-from-wire.ts";
 import { checkNewChunk } from "../store/chunk-requests.ts";
-import type { ChunkFacts } from "../store/chunk-store.ts";
+import type { ChunkInfo } from "../store/chunk-store.ts";
 
-/** A chunk never has more copies than this. */
+/** A chunk never has more replicas than this. */
 const sourcesMax = 16;
 
 export interface ReplicaSource {
@@ -12,16 +12,16 @@ export interface ReplicaSource {
   readonly address: string;
 }
 
-export interface ReplicateOrder {
-  readonly chunk: ChunkFacts;
+export interface ReplicateCommand {
+  readonly chunk: ChunkInfo;
   /** The best source comes first. */
   readonly sources: readonly ReplicaSource[];
-  /** Shared by all copies this node fetches; 0 = no limit. */
+  /** Shared by all replicas this node fetches; 0 = no limit. */
   readonly bytesPerSecondMax: number;
 }
 
-/** Converts an order from its wire format. Errors: invalidArgument. */
-export function replicateOrderFromWire(wire: ReplicateChunk): ReplicateOrder {
+/** Converts a command from its wire format. Errors: invalidArgument. */
+export function replicateCommandFromWire(wire: ReplicateChunk): ReplicateCommand {
   const chunk = { ...chunkKeyFromWire(wire), lengthBytes: wire.lengthBytes, sha256: wire.sha256 };
   checkNewChunk(chunk);
   if (chunk.sha256.length !== 32) throw invalid("a SHA-256 has 32 bytes");

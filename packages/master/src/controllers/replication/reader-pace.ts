@@ -3,7 +3,7 @@ export interface ReaderSample {
   readonly nodeId: number;
   /** 95th percentile until a read's first byte, in 0.1 ms; 0 = nobody read. */
   readonly readP95TenthMs: number;
-  /** Copies are fetched from it or by it at present. */
+  /** Replicas are fetched from it or by it at present. */
   readonly isCopying: boolean;
 }
 
@@ -21,7 +21,7 @@ export interface YieldLimits {
   readonly slowdownMax: number;
   /** Waits below this are never too long, in 0.1 ms: tiny ones double by chance. */
   readonly bearableTenthMs: number;
-  /** Copying never gets less than this part: a chunk with too few copies is at risk as long as it lasts. */
+  /** Copying never gets less than this part: a chunk with too few replicas is at risk as long as it lasts. */
   readonly shareMin: number;
   /** The part comes back so fast, a look. */
   readonly shareStep: number;
@@ -75,7 +75,7 @@ export class ReaderPace {
     );
   }
 
-  /** The part of the rate that a copy between these nodes may use: what the worse one of both can bear. */
+  /** The part of the rate that a replica between these nodes may use: what the worse one of both can bear. */
   shareOf(nodeIds: readonly number[]): number {
     return Math.min(1, ...nodeIds.map((nodeId) => this.#states.get(nodeId)?.share ?? 1));
   }

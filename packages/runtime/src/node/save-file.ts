@@ -3,7 +3,7 @@ import { dirname } from "node:path";
 import { writeFileDurably } from "./write-file-durably.ts";
 
 /** Reads a secret file; the first call makes it with the result of `create`. Errors: those of the file system. */
-export async function keepFile(file: string, create: () => Promise<string> | string): Promise<string> {
+export async function saveFile(file: string, create: () => Promise<string> | string): Promise<string> {
   try {
     return await readFile(file, "utf8");
   } catch (thrown) {

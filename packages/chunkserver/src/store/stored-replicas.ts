@@ -8,11 +8,11 @@ import type { ChunkPaths } from "./chunk-paths.ts";
 import type { ChunkKey, HeldChunk, InventoryListener } from "./chunk-store.ts";
 import type { Quarantine } from "./quarantine.ts";
 import type { KeyedMutex } from "./keyed-mutex.ts";
-import { noSuchCopy } from "./store-errors.ts";
+import { noSuchReplica } from "./store-errors.ts";
 import { TailCache } from "./tail-cache.ts";
 import { readTail, readVerified } from "./verified-reader.ts";
 
-export interface StoredCopiesOptions {
+export interface StoredReplicasOptions {
   readonly disk: Disk;
   readonly quarantine: Quarantine;
   readonly logger: Logger;
@@ -23,20 +23,20 @@ export interface StoredCopiesOptions {
   readonly listener: InventoryListener;
   readonly clusterId: () => string;
   readonly syncFolder: (folder: string) => Promise<void>;
-  /** Called for a damaged copy that could not be moved to quarantine. */
+  /** Called for a damaged replica that could not be moved to quarantine. */
   readonly onOrphaned: (key: ChunkKey) => void;
 }
 
-/** Reads the files of copies. Checks all data, and moves a damaged copy to quarantine. */
-export class StoredCopies {
-  readonly #options: StoredCopiesOptions;
+/** Reads the files of replicas. Checks all data, and moves a damaged replica to quarantine. */
+export class StoredReplicas {
+  readonly #options: StoredReplicasOptions;
   readonly #tails = new TailCache();
 
-  constructor(options: StoredCopiesOptions) {
+  constructor(options: StoredReplicasOptions) {
     this.#options = options;
   }
 
-  /** Returns verified pieces of a copy. Errors: dataLoss, notFound (trimmed meanwhile), those of the disk. */
+  /** Returns verified pieces of a replica. Errors: dataLoss, notFound (trimmed meanwhile), those of the disk. */
   async *pieces(chunk: HeldChunk, startBytes: number, endBytes: number): AsyncGenerator<Uint8Array, void, undefined> {
     const file = await this.#open(chunk);
     try {
@@ -51,7 +51,7 @@ export class StoredCopies {
     }
   }
 
-  /** Returns the verified footer and checksum table of a copy. Errors: as `pieces`. */
+  /** Returns the verified footer and checksum table of a replica. Errors: as `pieces`. */
   async tailOf(chunk: HeldChunk, openFile?: DiskFile): Promise<ChunkTail> {
     const cached = this.#tails.get(chunk);
     if (cached !== undefined) return cached;
@@ -98,7 +98,7 @@ export class StoredCopies {
     this.#tails.delete(key);
   }
 
-  /** Removes a copy from the inventory and the cache. */
+  /** Removes a replica from the inventory and the cache. */
   forget(key: ChunkKey): void {
     this.#options.index.remove(key);
     this.#tails.delete(key);
@@ -110,13 +110,13 @@ export class StoredCopies {
       return await disk.open(paths.file(chunk), "read");
     } catch (error) {
       if (!isHoldfastError(error, "notFound")) throw error;
-      // Either a trim has just removed the copy, or somebody deleted its file; only the second is data loss.
-      if (index.lengthOf(chunk) === undefined) throw noSuchCopy(chunk);
+      // Either a trim has just removed the replica, or somebody deleted its file; only the second is data loss.
+      if (index.lengthOf(chunk) === undefined) throw noSuchReplica(chunk);
       throw await this.#moveAside(chunk, "the file is gone");
     }
   }
 
-  /** Removes a damaged copy from the inventory, moves its file to quarantine, and returns the error for the caller. */
+  /** Removes a damaged replica from the inventory, moves its file to quarantine, and returns the error for the caller. */
   async #moveAside(chunk: HeldChunk, reason: string): Promise<HoldfastError> {
     const { index, listener, logger } = this.#options;
     const { chunkId, generation, lengthBytes } = chunk;
@@ -132,13 +132,13 @@ export class StoredCopies {
 
   async #quarantine(chunk: HeldChunk): Promise<void> {
     const { paths, quarantine, logger, syncFolder, onOrphaned } = this.#options;
-    // While this waited, a new copy may have replaced the damaged file.
+    // While this waited, a new replica may have replaced the damaged file.
     if (this.#options.index.lengthOf(chunk) !== undefined) return;
     try {
       await quarantine.take(paths.file(chunk), chunkFileName(chunk));
       await Promise.all([syncFolder(paths.folder(chunk.chunkId)), syncFolder(paths.quarantine)]);
     } catch (error) {
-      // The copy is reported and not in the inventory any more. A restart would find the file and check it again.
+      // The replica is reported and not in the inventory any more. A restart would find the file and check it again.
       onOrphaned(chunk);
       logger.warn("chunkserver.quarantine_failed", { chunkId: chunk.chunkId, reason: String(error) });
     }

@@ -2,19 +2,19 @@ import { isHoldfastError, safeInteger } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import type { ReplicateChunk, RunDrills, TrimChunk, Welcome } from "@holdfast/proto/master/v1/master";
 import { Semaphore } from "@holdfast/runtime";
-import { drillOrderFromWire } from "../drills/drill-order.ts";
+import { drillCommandFromWire } from "../drills/drill-order.ts";
 import type { Drills } from "../drills/drills.ts";
 import type { HighestTerm } from "../identity/highest-term.ts";
 import type { NodeIdentity } from "../identity/node-identity.ts";
 import type { Replicator } from "../replicate/replicator.ts";
-import { replicateOrderFromWire } from "../replicate/replicate-order.ts";
+import { replicateCommandFromWire } from "../replicate/replicate-command.ts";
 import { chunkKeyFromWire } from "../wire/chunk-requests-from-wire.ts";
 import type { ChunkStore } from "../store/chunk-store.ts";
 import type { ReportSender } from "./report.ts";
 
 const trimsMax = 4;
 
-export interface OrdersOptions {
+export interface LeaderCommandsOptions {
   readonly store: ChunkStore;
   readonly identity: NodeIdentity;
   readonly term: HighestTerm;
@@ -27,12 +27,12 @@ export interface OrdersOptions {
   readonly logger: Logger;
 }
 
-/** Carries out the leader's orders. Orders of a deposed leader or for another node are refused. */
-export class Orders {
-  readonly #options: OrdersOptions;
+/** Carries out the leader's commands. Commands of a deposed leader or for another node are refused. */
+export class LeaderCommands {
+  readonly #options: LeaderCommandsOptions;
   readonly #trims = new Semaphore(trimsMax);
 
-  constructor(options: OrdersOptions) {
+  constructor(options: LeaderCommandsOptions) {
     this.#options = options;
   }
 
@@ -63,14 +63,14 @@ export class Orders {
     await identity.join({ ...identity.facts, name: identity.name, masterAddresses });
   }
 
-  /** Starts to fetch a copy. Never rejects. */
+  /** Starts to fetch a replica. Never rejects. */
   async replicate(order: ReplicateChunk): Promise<void> {
     const { identity, term, replicator, logger } = this.#options;
     const { nodeId } = order;
     try {
       const orderTerm = safeInteger(order.term);
       const isCurrent = orderTerm === term.term || (await term.observe(orderTerm));
-      if (nodeId === identity.facts.nodeId && isCurrent) replicator.order(replicateOrderFromWire(order));
+      if (nodeId === identity.facts.nodeId && isCurrent) replicator.order(replicateCommandFromWire(order));
       else logger.warn("chunkserver.fetch_refused", { nodeId, term: orderTerm, highestTerm: term.term });
     } catch (error) {
       logger.warn("chunkserver.fetch_refused", { reason: isHoldfastError(error) ? error.message : String(error) });
@@ -88,13 +88,13 @@ export class Orders {
         logger.warn("drill.refused", { nodeId, term: orderTerm, highestTerm: term.term });
         return;
       }
-      drills.run(order.drills.map(drillOrderFromWire).filter((drill) => drill !== undefined));
+      drills.run(order.drills.map(drillCommandFromWire).filter((drill) => drill !== undefined));
     } catch (error) {
       logger.warn("drill.refused", { reason: isHoldfastError(error) ? error.message : String(error) });
     }
   }
 
-  /** Moves a copy to the trash. The store's listener reports it when done. Never rejects. */
+  /** Moves a replica to the trash. The store's listener reports it when done. Never rejects. */
   async trim(order: TrimChunk): Promise<void> {
     const { store, identity, term, replicator, logger } = this.#options;
     try {
@@ -109,11 +109,11 @@ export class Orders {
         });
         return;
       }
-      // Cancel a fetch of this copy first; it would bring the copy back after the removal.
+      // Cancel a fetch of this replica first; it would bring the replica back after the removal.
       await replicator.cancel(key);
       await this.#trims.run(() => store.trim(key, orderTerm));
     } catch (error) {
-      // No retry here: the leader repeats the order as long as the copy is reported.
+      // No retry here: the leader repeats the command as long as the replica is reported.
       logger.warn("chunkserver.trim_failed", { reason: isHoldfastError(error) ? error.message : String(error) });
     }
   }
