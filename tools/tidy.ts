@@ -44,7 +44,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
     "audit",
     "controllers",
     "history",
-    "labels",
+    "recovery-records",
     "services",
     "node",
     "recovery",

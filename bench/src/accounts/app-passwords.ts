@@ -11,8 +11,8 @@ export async function measureAppPasswords(): Promise<readonly Measurement[]> {
   const { caller } = await signIn();
   const tokens: string[] = [];
   for (let count = 0; count < programs; count++) {
-    const wish = { name: `program ${count}`, isReadOnly: false, folderId: 0n, lifetimeMs: 0n };
-    tokens.push(await settle(gateway.appPasswords.create(caller, wish, scope())));
+    const request = { name: `program ${count}`, isReadOnly: false, folderId: 0n, lifetimeMs: 0n };
+    tokens.push(await settle(gateway.appPasswords.create(caller, request, scope())));
   }
   const ask = async (token: string): Promise<void> => {
     await gateway.sessions.authorise({ token, ip: "192.0.2.1", need: "write" }, scope());

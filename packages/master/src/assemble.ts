@@ -25,7 +25,7 @@ import { listMembers, masterNames } from "./master-names.ts";
 import { FleetObserver } from "./observed/fleet-observer.ts";
 import { leadershipOf } from "./observed/leadership.ts";
 import { MachineObserver } from "./observed/machine-observer.ts";
-import type { Common, Core, Parts } from "./parts.ts";
+import type { Common, Core, MasterDeps } from "./deps.ts";
 import { ChangeFeed } from "./projections/change-feed.ts";
 import { createQueryServices, viewMasters } from "./query-services.ts";
 import { createBackupService } from "./services/backup-service.ts";
@@ -38,7 +38,7 @@ import { createMachineService } from "./services/machine-service.ts";
 import { createWatchService } from "./services/watch-service.ts";
 
 /** Creates the components and connects them. Starts nothing. */
-export function assemble(core: Core): Parts {
+export function assemble(core: Core): MasterDeps {
   const { config, ports, store, copySets, digests, stateMachine, raft } = core;
   const { timers, logger, metrics } = ports;
   const common = createCommon(core);

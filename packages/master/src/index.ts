@@ -7,4 +7,4 @@ export type { DomainEvent } from "./domain/kernel/events.ts";
 export { buildMaster } from "./server.ts";
 export type { Master, MasterReadiness } from "./server.ts";
 
-export type { MasterPorts } from "./parts.ts";
+export type { MasterPorts } from "./deps.ts";

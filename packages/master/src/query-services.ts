@@ -11,7 +11,7 @@ import { clusterTable } from "./domain/kernel/state.ts";
 import { readerOf } from "./domain/store/tables.ts";
 import type { RecentHistory } from "./history/recent-history.ts";
 import { masterNames } from "./master-names.ts";
-import type { Common, Core, Parts } from "./parts.ts";
+import type { Common, Core, MasterDeps } from "./deps.ts";
 import { cached } from "./services/cached.ts";
 import { createClusterStatus, type ClusterStatus } from "./services/cluster-status.ts";
 import { createFleetQueryService } from "./services/fleet-query-service.ts";
@@ -39,7 +39,7 @@ interface MasterViews {
 /** Creates the views that queries and controllers share. */
 export function viewMasters(
   { config, ports, store, raft, tables: { repaired } }: Core,
-  { clock, clocks, guard, auditor }: Pick<QueryDeps, "clock" | "clocks" | "guard"> & Pick<Parts, "auditor">,
+  { clock, clocks, guard, auditor }: Pick<QueryDeps, "clock" | "clocks" | "guard"> & Pick<MasterDeps, "auditor">,
 ): MasterViews {
   const { self: own, peers } = masterNames(config, raft);
   const tables = readerOf(store);
@@ -59,11 +59,11 @@ export function viewMasters(
 
 function queryService(
   core: Core,
-  parts: QueryDeps & MasterViews,
+  deps: QueryDeps & MasterViews,
   clusterStatus: ClusterStatus,
 ): ReturnType<typeof createQueryService> {
   const { config, ports, store, hashes, raft } = core;
-  const { gate, clock, self, observer, writeCopiesMin } = parts;
+  const { gate, clock, self, observer, writeCopiesMin } = deps;
   return createQueryService({
     raft,
     gate,
@@ -73,7 +73,7 @@ function queryService(
     names: core.names,
     machine: ports.clock,
     self,
-    planInPlace: parts.planInPlace,
+    planInPlace: deps.planInPlace,
     rankPlaces: createPlaceRanker(() => observer.observedNodes()),
     hasUnreadableChunks: cached(
       ports.clock,
@@ -105,9 +105,9 @@ function queryService(
   });
 }
 
-function fleetQueryService(core: Core, parts: QueryDeps & MasterViews): ReturnType<typeof createFleetQueryService> {
+function fleetQueryService(core: Core, deps: QueryDeps & MasterViews): ReturnType<typeof createFleetQueryService> {
   const { ports, store, copySets } = core;
-  const { gate, clock, leadership, observer, preset, progress, fleetProgress, history, writeCopiesMin } = parts;
+  const { gate, clock, leadership, observer, preset, progress, fleetProgress, history, writeCopiesMin } = deps;
   return createFleetQueryService({
     store,
     copySets,
@@ -121,16 +121,16 @@ function fleetQueryService(core: Core, parts: QueryDeps & MasterViews): ReturnTy
     copyBytesPerSecond: () => progress.copyBytesPerSecond(),
     pause: () => ports.timers.sleep(0),
     history,
-    masters: parts.masters,
+    masters: deps.masters,
   });
 }
 
 /** Creates the query services: for files and accounts, for nodes, and for machines. */
-export function createQueryServices(core: Core, parts: QueryDeps & MasterViews): Parts["services"] {
-  const clusterStatus = createClusterStatus({ ...core, ...parts, repair: () => parts.progress.get() });
+export function createQueryServices(core: Core, deps: QueryDeps & MasterViews): MasterDeps["services"] {
+  const clusterStatus = createClusterStatus({ ...core, ...deps, repair: () => deps.progress.get() });
   return [
-    queryService(core, parts, clusterStatus),
-    fleetQueryService(core, parts),
-    createOverviewService({ ...core, ...parts, clusterStatus }),
+    queryService(core, deps, clusterStatus),
+    fleetQueryService(core, deps),
+    createOverviewService({ ...core, ...deps, clusterStatus }),
   ];
 }

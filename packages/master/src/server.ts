@@ -14,7 +14,7 @@ import { assemble } from "./assemble.ts";
 import type { MasterConfig } from "./config.ts";
 import { clusterTable } from "./domain/kernel/state.ts";
 import { readerOf } from "./domain/store/tables.ts";
-import type { Core, MasterPorts, Parts } from "./parts.ts";
+import type { Core, MasterPorts, MasterDeps } from "./deps.ts";
 import { allProjections } from "./projections/all-projections.ts";
 import { NameIndex } from "./projections/search/name-index.ts";
 import { repairLoneMaster } from "./recovery/recover.ts";
@@ -126,38 +126,38 @@ async function startMaster(
   const { tables, store, stateMachine } = state;
   await refuseEmptyLoneMaster(config, ports, state);
   const raft = await openRaftNode(raftConfigOf(config), ports, stateMachine);
-  const parts = assemble({ config, ports, ...state, raft });
+  const deps = assemble({ config, ports, ...state, raft });
   let listener: Listener;
   try {
     // The log fits the tables, or the other masters have a leader: damaged rows are of no further use.
     await tables.projections.removeInactive();
-    listener = await ports.network.listen(config.listen, [...raft.services, ...parts.services]);
+    listener = await ports.network.listen(config.listen, [...raft.services, ...deps.services]);
   } catch (error) {
     await raft.stop();
     throw error;
   }
-  const unsubscribe = followLeadership(raft, parts);
-  const failed = untilFailed(raft, tables, parts);
-  await parts.guard.start();
+  const unsubscribe = followLeadership(raft, deps);
+  const failed = untilFailed(raft, tables, deps);
+  await deps.guard.start();
   raft.start();
-  parts.history.start();
-  parts.auditor.start();
-  parts.upkeep.start();
-  parts.clocks.start();
+  deps.history.start();
+  deps.auditor.start();
+  deps.upkeep.start();
+  deps.clocks.start();
   let stopping: Promise<void> | undefined;
   const stop = async (): Promise<void> => {
     unsubscribe();
-    parts.controllers.stop();
-    parts.fleet.endLeadership();
-    parts.feed.close();
-    parts.guard.stop();
-    await parts.history.stop();
-    await parts.auditor.stop();
-    await parts.upkeep.stop();
-    await parts.clocks.stop();
+    deps.controllers.stop();
+    deps.fleet.endLeadership();
+    deps.feed.close();
+    deps.guard.stop();
+    await deps.history.stop();
+    await deps.auditor.stop();
+    await deps.upkeep.stop();
+    await deps.clocks.stop();
     await raft.stop();
     await listener.close(stopGraceMs);
-    await parts.controllers.settled();
+    await deps.controllers.settled();
     await state.names.stop();
     state.packs.forget();
     await store.close();
@@ -171,9 +171,9 @@ async function startMaster(
     onApplied: (listener) => stateMachine.onApplied(listener),
     setAddresses: (peers) => {
       raft.setAddresses(raftConfigOf({ ...config, peers }).peers);
-      parts.fleet.onMastersChanged();
+      deps.fleet.onMastersChanged();
     },
-    readiness: () => readinessOf(raft, store, parts),
+    readiness: () => readinessOf(raft, store, deps),
     stop: () => (stopping ??= stop()),
   };
 }
@@ -190,7 +190,7 @@ async function refuseEmptyLoneMaster(
 }
 
 /** See `Master.failed`. */
-function untilFailed(raft: RaftNode, tables: Core["tables"], { health, logger }: Parts): Promise<HoldfastError> {
+function untilFailed(raft: RaftNode, tables: Core["tables"], { health, logger }: MasterDeps): Promise<HoldfastError> {
   return new Promise((resolve) => {
     const fail = (error: HoldfastError): void => {
       health.failure ??= error.message;
@@ -226,7 +226,7 @@ function raftConfigOf(config: MasterConfig): Parameters<typeof openRaftNode>[0] 
 }
 
 /** Starts and stops the work that only the leader does. */
-function followLeadership(raft: RaftNode, { controllers, fleet, observer, machines, logger }: Parts): () => void {
+function followLeadership(raft: RaftNode, { controllers, fleet, observer, machines, logger }: MasterDeps): () => void {
   let isLeading = false;
   return raft.subscribe((event) => {
     if (event.kind === "membershipChanged") fleet.onMastersChanged();
@@ -250,7 +250,7 @@ function followLeadership(raft: RaftNode, { controllers, fleet, observer, machin
 const applyLagMax = 10_000;
 
 /** Whether a master can work, and if not, why. */
-function readinessOf(raft: RaftNode, store: KeyValueStore, { guard, health }: Parts): MasterReadiness {
+function readinessOf(raft: RaftNode, store: KeyValueStore, { guard, health }: MasterDeps): MasterReadiness {
   if (health.failure !== undefined)
     return { isReady: false, reason: `this master takes part no more: ${health.failure}` };
   if (guard.isLow()) return { isReady: false, reason: "the disk is nearly full; changes are refused" };

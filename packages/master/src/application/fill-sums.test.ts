@@ -34,8 +34,8 @@ describe("sums of used space", () => {
     const other = world.folder(userId, rootId, "c");
     const file = (parentId: number, name: string, sizeBytes: number): number => {
       const chunks = world.written(sizeBytes);
-      const wish = { userId, parentId, name, sizeBytes, chunks, conflict: ConflictPolicy.REPLACE };
-      return world.must(commitFile(wish)).entryId;
+      const request = { userId, parentId, name, sizeBytes, chunks, conflict: ConflictPolicy.REPLACE };
+      return world.must(commitFile(request)).entryId;
     };
     const large = file(inner, "large", largeFileBytesMin);
     file(inner, "large", 1000);

@@ -87,21 +87,21 @@ class Replication {
     const cluster = this.#tables.get(clusterTable, []);
     if (cluster === undefined || clock.monotonicMs() < this.#idleUntilMs) return;
     const sources = { ...this.#options, tables: this.#tables };
-    const look = await readClusterView(sources, { cluster, memory: this.#memory, order: this.#order });
-    this.#order = look.order;
-    const givenUp = this.#review(look);
-    const repairs = this.#repairer.plan(look);
-    const moves = await this.#balancer.plan(look, repairs);
+    const clusterView = await readClusterView(sources, { cluster, memory: this.#memory, order: this.#order });
+    this.#order = clusterView.order;
+    const givenUp = this.#review(clusterView);
+    const repairs = this.#repairer.plan(clusterView);
+    const moves = await this.#balancer.plan(clusterView, repairs);
     if (!isLeading()) return;
-    const sentCount = await this.#send(look, { copies: [...repairs.copies, ...moves], isLeading });
-    this.#showProgress(look, repairs.stoppedReason);
-    const trimCount = isLeading() ? await this.#trimmer.trim(look, repairs) : 0;
+    const sentCount = await this.#send(clusterView, { copies: [...repairs.copies, ...moves], isLeading });
+    this.#showProgress(clusterView, repairs.stoppedReason);
+    const trimCount = isLeading() ? await this.#trimmer.trim(clusterView, repairs) : 0;
     if (isLeading()) {
-      await this.#balancer.cancelLost(look, givenUp);
-      await this.#drainer.finish(look.nodes);
-      await this.#repairer.endAcceptance(look);
+      await this.#balancer.cancelLost(clusterView, givenUp);
+      await this.#drainer.finish(clusterView.nodes);
+      await this.#repairer.endAcceptance(clusterView);
     }
-    const isBusy = sentCount > 0 || trimCount > 0 || this.#memory.active(look.nowMs).length > 0;
+    const isBusy = sentCount > 0 || trimCount > 0 || this.#memory.active(clusterView.nowMs).length > 0;
     const { intervalMs } = preset.repair;
     if (!isBusy) this.#idleUntilMs = clock.monotonicMs() + Math.max(idleLookMs, intervalMs) - intervalMs;
   }
@@ -151,11 +151,11 @@ class Replication {
     return this.#sender.send({ ...orders, nodes, term: this.#term, memory: this.#memory, rateOf });
   }
 
-  #showProgress(look: ClusterView, repairStoppedReason: string): void {
-    this.#repairer.showProgress(look);
-    this.#balancer.showProgress(look);
+  #showProgress(clusterView: ClusterView, repairStoppedReason: string): void {
+    this.#repairer.showProgress(clusterView);
+    this.#balancer.showProgress(clusterView);
     // Draining goes on while an administrator keeps repair at rest.
     const stoppedReason = readHousekeeping(this.#tables).isRepairPaused ? "" : repairStoppedReason;
-    this.#drainer.showProgress(look, stoppedReason);
+    this.#drainer.showProgress(clusterView, stoppedReason);
   }
 }

@@ -39,7 +39,7 @@ const uploads = ["a".repeat(32), "b".repeat(32)];
  * A random command in abstract form. It is made concrete when it is run, so that most commands refer to existing
  * entries.
  */
-type Wish = {
+type Operation = {
   readonly what: string;
   readonly user: number;
   readonly pick: number;
@@ -48,7 +48,7 @@ type Wish = {
   readonly conflict: number;
 };
 
-const wish: fc.Arbitrary<Wish> = fc.noBias(
+const operation: fc.Arbitrary<Operation> = fc.noBias(
   fc.record({
     what: fc.constantFrom(
       ...[
@@ -99,7 +99,7 @@ interface Stage {
 
 function commandOf(
   { tables, written }: Stage,
-  { what, user: userId, pick, other, name, conflict }: Wish,
+  { what, user: userId, pick, other, name, conflict }: Operation,
 ): DomainCommand | undefined {
   const uploadId = uploads[userId - 1] ?? "";
   const partSizeBytes = 2 * testChunkSizeBytes;
@@ -154,7 +154,10 @@ function commandOf(
   }
 }
 
-function versionCommandOf({ tables, written }: Stage, { what, pick, name, conflict }: Wish): DomainCommand | undefined {
+function versionCommandOf(
+  { tables, written }: Stage,
+  { what, pick, name, conflict }: Operation,
+): DomainCommand | undefined {
   const versionId = 1 + (pick % Math.max(1, readCounter(tables, "id:version")));
   const entryId = readVersion(tables, versionId)?.entryId ?? 0;
   const entry = tables.get(entryTable, [entryId]);
@@ -167,8 +170,8 @@ function versionCommandOf({ tables, written }: Stage, { what, pick, name, confli
   return commitFile({ ...file, conflict: 2, sizeBytes: 1500, chunks: written(1500) });
 }
 
-function play(wishes: readonly Wish[], world = startedWorld()): DomainWorld {
-  for (const each of wishes) {
+function play(operations: readonly Operation[], world = startedWorld()): DomainWorld {
+  for (const each of operations) {
     const command = commandOf({ tables: world.tables, written: (lengthBytes) => world.written(lengthBytes) }, each);
     if (command !== undefined) world.run(command);
     else if (world.apply(decideContinuePurge(world.tables, 2)) === 0) world.apply(decideAdoptTrash(world.tables, 1));
@@ -184,14 +187,14 @@ function startedWorld(): DomainWorld {
   return world;
 }
 
-const wishesOf = (maxLength: number): fc.Arbitrary<Wish[]> =>
-  fc.array(wish, { minLength: maxLength / 4, maxLength, size: "max" });
+const operationsOf = (maxLength: number): fc.Arbitrary<Operation[]> =>
+  fc.array(operation, { minLength: maxLength / 4, maxLength, size: "max" });
 
 describe("random commands", () => {
   it("cause every kind of file event", () => {
     const kinds = new Set<string>();
-    const seen = fc.sample(wishesOf(120), { numRuns: 60, seed: 7 });
-    for (const wishes of seen) for (const event of play(wishes).history) kinds.add(event.kind);
+    const seen = fc.sample(operationsOf(120), { numRuns: 60, seed: 7 });
+    for (const operations of seen) for (const event of play(operations).history) kinds.add(event.kind);
     const expected = [
       "folderCreated",
       "fileCreated",
@@ -219,8 +222,8 @@ describe("random commands", () => {
 
   it("keep folders, paths, sums and chunks consistent", () => {
     fc.assert(
-      fc.property(wishesOf(120), (wishes) => {
-        checkAgreement(play(wishes));
+      fc.property(operationsOf(120), (operations) => {
+        checkAgreement(play(operations));
       }),
       { numRuns: 80 },
     );
@@ -228,7 +231,7 @@ describe("random commands", () => {
 
   it("keep them consistent while the files of a removed account go to another, which can delete them all", () => {
     fc.assert(
-      fc.property(wishesOf(80), wishesOf(80), fc.boolean(), (before, after, isAdoptedFirst) => {
+      fc.property(operationsOf(80), operationsOf(80), fc.boolean(), (before, after, isAdoptedFirst) => {
         const world = play(before);
         const [of1 = 0, of2 = 0] = [1, 2].map((userId) => usedBytes(world.tables, userId));
         const adoptAll = (): void => {
@@ -256,8 +259,8 @@ describe("random commands", () => {
 
   it("leave only the account when everything is purged", () => {
     fc.assert(
-      fc.property(wishesOf(60), (wishes) => {
-        const world = play(wishes);
+      fc.property(operationsOf(60), (operations) => {
+        const world = play(operations);
         for (const uploadId of uploads)
           for (const userId of [1, 2]) world.run({ kind: "abortUpload", uploadId, userId });
         for (const key of rows(world, entryTable.tag)) {
@@ -276,7 +279,10 @@ describe("random commands", () => {
 });
 
 /** The same commands as a log of batches, decided through an overlay with up to four batches in flight. */
-function logOf(wishes: readonly Wish[]): { readonly batches: readonly EventBatch[]; readonly base: MemoryView } {
+function logOf(operations: readonly Operation[]): {
+  readonly batches: readonly EventBatch[];
+  readonly base: MemoryView;
+} {
   const world = new DomainWorld();
   world.user("ann@example.org");
   world.user("bob@example.org");
@@ -313,7 +319,7 @@ function logOf(wishes: readonly Wish[]): { readonly batches: readonly EventBatch
   };
   const written = (lengthBytes: number): readonly WrittenChunk[] => writtenChunks(run, lengthBytes);
   for (const email of ["ann@example.org", "bob@example.org"]) run(createUser({ email }));
-  for (const each of wishes) {
+  for (const each of operations) {
     const command = commandOf({ tables: readerOf(overlay), written }, each);
     if (command !== undefined) run(command);
   }
@@ -330,10 +336,10 @@ describe("replicas", () => {
   it("reach the same state as the leader's overlay, however the entries are batched", () => {
     fc.assert(
       fc.property(
-        wishesOf(60),
+        operationsOf(60),
         fc.array(fc.integer({ min: 1, max: 9 }), { minLength: 1, maxLength: 8 }),
-        (wishes, cuts) => {
-          const { batches, base } = logOf(wishes);
+        (operations, cuts) => {
+          const { batches, base } = logOf(operations);
           const [first, second] = [new MemoryView(), new MemoryView()];
           for (const batch of batches) foldEntry(first, entryOf(batch));
           let position = 0;
@@ -360,12 +366,12 @@ function entryOf(batch: EventBatch): Parameters<typeof foldEntry>[1] {
 
 it("a batch changes the same bytes in the same order as its events one by one, as earlier releases folded them", () => {
   fc.assert(
-    fc.property(wishesOf(80), (wishes) => {
+    fc.property(operationsOf(80), (operations) => {
       const batch = {
         requestId: "",
         actor: "test",
         atMs: 1000,
-        events: play(wishes).history,
+        events: play(operations).history,
         outcome: Uint8Array.of(),
         sequence: 1,
       };

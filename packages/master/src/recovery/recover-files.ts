@@ -12,9 +12,9 @@ import { recoveryPosition } from "../domain/cluster/setup/recovery.ts";
 import { usageTable } from "../domain/kernel/state.ts";
 import { readerOf } from "../domain/store/tables.ts";
 import { encodeBatch } from "../event-codec/event-codec.ts";
-import { RecoveryTree } from "../labels/labelled-tree.ts";
-import { planMoved, planRecovered, planReplaced, type Steps } from "../labels/plan.ts";
-import { findDeleted, replayDeletions, replayMoves } from "../labels/replay-changes.ts";
+import { RecoveryTree } from "../recovery-records/recovery-tree.ts";
+import { planMoved, planRecovered, planReplaced, type Steps } from "../recovery-records/plan.ts";
+import { findDeleted, replayDeletions, replayMoves } from "../recovery-records/replay-changes.ts";
 
 interface State {
   readonly store: KeyValueStore;

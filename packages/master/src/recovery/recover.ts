@@ -25,7 +25,7 @@ import { recoveryPosition } from "../domain/cluster/setup/recovery.ts";
 import { readCounter, usageTable } from "../domain/kernel/state.ts";
 import { readerOf } from "../domain/store/tables.ts";
 import { encodeBatch } from "../event-codec/event-codec.ts";
-import { decryptRecoveryRecords } from "../labels/label-records.ts";
+import { decryptRecoveryRecords } from "../recovery-records/record-file.ts";
 import { allProjections } from "../projections/all-projections.ts";
 import { listBatches } from "../projections/event-log.ts";
 import { applyWithoutLog, recoverFiles, type RecoveredFiles } from "./recover-files.ts";

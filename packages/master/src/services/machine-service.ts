@@ -19,8 +19,8 @@ import { decideReport, findMachine } from "../domain/cluster/machines/decide-rep
 import { backupKeyTable, isReachableUrl, listAllMachines, type MachineRow } from "../domain/cluster/machines/state.ts";
 import { clusterTable, idFloorCounter, readCounter } from "../domain/kernel/state.ts";
 import { readerOf, type TableReader } from "../domain/store/tables.ts";
-import { encryptRecoveryRecords } from "../labels/label-records.ts";
-import { listRecoveryRecords, positionAfter } from "../labels/list-labels.ts";
+import { encryptRecoveryRecords } from "../recovery-records/record-file.ts";
+import { listRecoveryRecords, positionAfter } from "../recovery-records/list-records.ts";
 import { notLeader, type Leadership } from "../observed/leadership.ts";
 import type { MachineObserver } from "../observed/machine-observer.ts";
 import { messageOf } from "@holdfast/proto/plain";

@@ -8,7 +8,7 @@ import type { LogBoot, LogStore } from "../log-store/log-store.ts";
 import { writtenByNewerVersion } from "../log-store/newer-version.ts";
 import { orderRenewal } from "../log-store/set-aside.ts";
 import { hexOf } from "../transport/hello-codec.ts";
-import { areFactsNewer } from "./membership/member-facts.ts";
+import { isMemberInfoNewer } from "./membership/member-info.ts";
 import { arePromisesNewer } from "./membership/promises.ts";
 import { NodeMetrics } from "./node-metrics.ts";
 import { openOrRenewLog } from "./open-or-renew-log.ts";
@@ -125,7 +125,7 @@ function refuseNewer(directory: string, boot: LogBoot, promises: Uint8Array | un
   const changes = boot.configurationEntries.flatMap(({ payload }) =>
     payload.kind === "configuration" ? [payload.change.context] : [],
   );
-  if ([boot.logStart.context ?? new Uint8Array(), ...changes].some(areFactsNewer))
+  if ([boot.logStart.context ?? new Uint8Array(), ...changes].some(isMemberInfoNewer))
     throw writtenByNewerVersion(directory, "facts about members of a later format");
 }
 

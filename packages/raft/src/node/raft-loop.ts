@@ -10,7 +10,7 @@ import type { LogIndex, PeerId } from "../core/types.ts";
 import { logEvent, toRaftEvent } from "./events.ts";
 import { joiningStart } from "./membership/bootstrap.ts";
 import type { NodeInput } from "./node-input.ts";
-import { appliedIndexOf, createNodeDeps, type NodeDeps, type OpenedNode } from "./node-parts.ts";
+import { appliedIndexOf, createNodeDeps, type NodeDeps, type OpenedNode } from "./node-deps.ts";
 import { Proposals } from "./proposals.ts";
 import type { ReceivedSnapshot } from "./snapshot/received-snapshot.ts";
 

@@ -6,7 +6,7 @@ import { compactableIndex } from "./compaction.ts";
 import { promisesKeptMs } from "./membership/promises.ts";
 import { changeOfRequests } from "./membership/requested-change.ts";
 import { isSuperseded } from "./membership/survivor.ts";
-import type { OpenedNode } from "./node-parts.ts";
+import type { OpenedNode } from "./node-deps.ts";
 import { RaftLoop, writeFailed } from "./raft-loop.ts";
 import { changeIndexOf, mustBeTransferred, notLeader, readIndexOf } from "./replies.ts";
 import { statusOf } from "./status.ts";

@@ -14,7 +14,7 @@ import { addressTowards, smallShape, type GivenSettings } from "./resolve-settin
 
 /** The first inner port of a machine that joins, so that one rule in a firewall fits all. */
 const basePort = 7300;
-const wishes = { auto: undefined, yes: true, no: false } as const;
+const choices = { auto: undefined, yes: true, no: false } as const;
 
 /** Undefined without a token. Errors: `invalidArgument`. */
 export function tokenOf({ join }: ClusterSettings): JoinToken | undefined {
@@ -57,7 +57,7 @@ export async function joinCluster(
   });
   const secret = await saveSecretFile(inData("run/joining.secret"));
   const link = openLeaderLink(authority, secret, () => token.masterAddresses);
-  const roles = { wantsMaster: wishes[values.master], wantsGateway: wishes[values.gateway] };
+  const roles = { wantsMaster: choices[values.master], wantsGateway: choices[values.gateway] };
   const answer = await link
     .report({ ...roles, credential: token.secret, name: values.name, host }, signal)
     .finally(() => link.close());

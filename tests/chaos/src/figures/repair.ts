@@ -8,7 +8,7 @@ import { ChaosCluster } from "../cluster/chaos-cluster.ts";
 import { chaosUser } from "../cluster/cluster-plan.ts";
 import { statusOf } from "../leader-of.ts";
 import { listChunkFiles, surveyDisks } from "../verify/chunk-walker.ts";
-import { findMissingReplicas, type WantedChunk } from "../verify/copies-check.ts";
+import { findMissingReplicas, type WantedChunk } from "../verify/replicas-check.ts";
 import { factsOf, makeContent } from "../workload/contents.ts";
 import { EdgeSession } from "../workload/edge-session.ts";
 import { SeededChance } from "../workload/seeded-chance.ts";

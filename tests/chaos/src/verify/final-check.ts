@@ -8,7 +8,7 @@ import type { Violations } from "../workload/violations.ts";
 import type { Workload } from "../workload/workload.ts";
 import { type DiskSurvey, surveyDisks } from "./chunk-walker.ts";
 import { findStateDisputes } from "./master-states.ts";
-import { findMissingReplicas, type WantedChunk } from "./copies-check.ts";
+import { findMissingReplicas, type WantedChunk } from "./replicas-check.ts";
 
 /** Figures of the final check. */
 export interface FinalInfo {

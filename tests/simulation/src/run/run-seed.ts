@@ -1,7 +1,7 @@
 import { createSimWorld, type SimWorld } from "@holdfast/runtime/sim";
 import type { Caller } from "@holdfast/gateway";
-import { ReplicaChecker } from "../checkers/copy-checker.ts";
-import { awaitFullReplicas } from "../checkers/full-copies.ts";
+import { ReplicaChecker } from "../checkers/replica-checker.ts";
+import { awaitFullReplicas } from "../checkers/full-replicas.ts";
 import { RaftChecker } from "../checkers/raft-checker.ts";
 import { awaitEqualRows } from "../checkers/stored-rows.ts";
 import { FaultInjector } from "../faults/fault-injector.ts";

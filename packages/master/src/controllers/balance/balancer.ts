@@ -46,22 +46,22 @@ export class Balancer {
   }
 
   /** Orders that go out now: moves that nobody answered for, those that an earlier leader began, and new ones. */
-  async plan(look: ClusterView, repairs: RepairPlan): Promise<readonly PlannedMove[]> {
+  async plan(clusterView: ClusterView, repairs: RepairPlan): Promise<readonly PlannedMove[]> {
     const { clock, limits } = this.#options;
-    this.#restReason = this.#reasonToRest(look, repairs);
+    this.#restReason = this.#reasonToRest(clusterView, repairs);
     const nowMs = clock.monotonicMs();
-    const again = this.#again(look, nowMs);
+    const again = this.#again(clusterView, nowMs);
     // A new leader has not heard all nodes yet: with half of them the fair shares would be others.
-    const isUnsure = look.nodes.some((node) => node.liveness === "unknown");
+    const isUnsure = clusterView.nodes.some((node) => node.liveness === "unknown");
     if (nowMs < this.#nextLookMs || isUnsure) return again;
     this.#nextLookMs = nowMs + limits.intervalMs;
-    const active = this.#activeMoves(look, nowMs);
-    const { nodes, sets, order, cluster } = look;
+    const active = this.#activeMoves(clusterView, nowMs);
+    const { nodes, sets, order, cluster } = clusterView;
     const { replication, chunkSizeBytes } = cluster;
     const view = { nodes, sets, order, active, replication, chunkSizeBytes, limits };
     const spread = planSpread(view);
     this.#plan = { ...planBalance(view), ...(spread === undefined ? {} : { ...spread, isStuck: false }) };
-    return this.#restReason === "" ? [...again, ...(await this.#choose(look))] : again;
+    return this.#restReason === "" ? [...again, ...(await this.#choose(clusterView))] : again;
   }
 
   /** Orders away the places of moves that came to nothing. */

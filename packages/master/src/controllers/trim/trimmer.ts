@@ -27,9 +27,9 @@ export class Trimmer {
   }
 
   /** Gives the number of replicas ordered away. */
-  async trim(look: ClusterView, repairs: RepairPlan): Promise<number> {
-    this.#noteReplication(look.cluster.replication);
-    const trims = this.#plan(look, repairs);
+  async trim(clusterView: ClusterView, repairs: RepairPlan): Promise<number> {
+    this.#noteReplication(clusterView.cluster.replication);
+    const trims = this.#plan(clusterView, repairs);
     if (trims.length === 0) return 0;
     await this.#options.submitter.submit({
       actor: "controller:repair",

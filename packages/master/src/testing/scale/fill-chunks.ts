@@ -9,7 +9,7 @@ import {
   nodeBucketTable,
 } from "../../domain/cluster/chunks/tables.ts";
 import { tableKey, type Tables } from "../../domain/store/tables.ts";
-import type { ScaleReplicas, ScaleInventories, ScaleSets } from "./scale-copies.ts";
+import type { ScaleReplicas, ScaleInventories, ScaleSets } from "./scale-replicas.ts";
 import { scaleChunkBytes, scaleSha256 } from "./scale-size.ts";
 
 const generation = 1;

@@ -9,7 +9,7 @@ import type { DomainEvent } from "../../domain/kernel/events.ts";
 import { readerOf, tablesOf } from "../../domain/store/tables.ts";
 import { chunkIdsOf, entryIdOf, folderIdOf, nameOf } from "./fill-files.ts";
 import { fillStore } from "./fill-store.ts";
-import { ScaleReplicas } from "./scale-copies.ts";
+import { ScaleReplicas } from "./scale-replicas.ts";
 import { scaleChunkBytes, scaleNodeUuid, scaleSha256, scaleZone, type ScaleSize } from "./scale-size.ts";
 
 const size: ScaleSize = { nodeCount: 15, chunkCount: 2145, chunksPerFile: 2, zoneCount: 4 };

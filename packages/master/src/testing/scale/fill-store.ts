@@ -20,7 +20,7 @@ import {
   versionRows,
   type ScaleFiles,
 } from "./fill-files.ts";
-import { ScaleReplicas, type ScaleInventories } from "./scale-copies.ts";
+import { ScaleReplicas, type ScaleInventories } from "./scale-replicas.ts";
 import { scaleChunkBytes, type ScaleSize } from "./scale-size.ts";
 
 /** Rows written in one batch. */

@@ -3,7 +3,7 @@ import { membersOf } from "../../core/membership.ts";
 import type { RaftView } from "../../core/raft-core.ts";
 import { nobody, type PeerId } from "../../core/types.ts";
 import { CatchUp } from "./catch-up.ts";
-import { encodeFacts, type MemberFact } from "./member-facts.ts";
+import { encodeMemberInfo, type MemberInfo } from "./member-info.ts";
 import type { Members } from "./members.ts";
 
 /** How long a new leader waits, in election timeouts, so that it can register several members with one change. */
@@ -129,7 +129,7 @@ export class ConfChanges {
     return undefined;
   }
 
-  #factOf(peer: PeerId, incarnation: string): MemberFact {
+  #factOf(peer: PeerId, incarnation: string): MemberInfo {
     const known = this.#members.memberFacts.get(peer);
     return {
       peer,
@@ -142,7 +142,7 @@ export class ConfChanges {
 }
 
 /** A configuration change with facts about members. */
-export function changeOf(steps: readonly MemberStep[], facts: readonly MemberFact[]): ConfigurationChange {
+export function changeOf(steps: readonly MemberStep[], facts: readonly MemberInfo[]): ConfigurationChange {
   const version = steps.length === 1 ? 1 : 2;
-  return { version, transition: "auto", steps, context: encodeFacts(facts) };
+  return { version, transition: "auto", steps, context: encodeMemberInfo(facts) };
 }

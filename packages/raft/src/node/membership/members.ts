@@ -6,7 +6,7 @@ import type { LogIndex, PeerId } from "../../core/types.ts";
 import type { RaftPeer } from "../../api.ts";
 import type { LogBoot } from "../../log-store/log-store.ts";
 import type { PeerHello, PeerStatus } from "../../transport/transport.ts";
-import { MemberFactsHistory, type MemberFacts } from "./member-facts.ts";
+import { MemberInfoHistory, type MemberInfoMap } from "./member-info.ts";
 import { PromiseMemory } from "./promises.ts";
 
 /** The members of the group, their addresses, and their promises: the votes and acknowledgements that they gave. */
@@ -14,7 +14,7 @@ export class Members {
   readonly #self: PeerId;
   #configured: readonly RaftPeer[];
   readonly #promises: PromiseMemory;
-  #factsHistory: MemberFactsHistory;
+  #factsHistory: MemberInfoHistory;
   /** Configuration entries that are being applied. */
   #applying: Entry[] = [];
 
@@ -29,13 +29,13 @@ export class Members {
     this.#self = options.self;
     this.#configured = options.configured;
     this.#promises = new PromiseMemory(options.self, options.promises);
-    this.#factsHistory = new MemberFactsHistory(options.boot.logStart);
+    this.#factsHistory = new MemberInfoHistory(options.boot.logStart);
     for (const entry of options.boot.configurationEntries)
       if (entry.index <= options.appliedIndex) this.#factsHistory.take(entry);
   }
 
   /** The latest facts about the members. */
-  get memberFacts(): MemberFacts {
+  get memberFacts(): MemberInfoMap {
     return this.#factsHistory.current;
   }
 

@@ -6,7 +6,7 @@ import { decodePosition, encodePosition } from "../../transport/position-codec.t
 import type { PeerAnswer, PeerHello } from "../../transport/transport.ts";
 import { Admission } from "./admission.ts";
 import { CatchUp } from "./catch-up.ts";
-import { decodeFacts, encodeFacts, MemberFactsHistory, type MemberFact } from "./member-facts.ts";
+import { decodeMemberInfo, encodeMemberInfo, MemberInfoHistory, type MemberInfo } from "./member-info.ts";
 import { changeOf } from "./conf-changes.ts";
 import { Members } from "./members.ts";
 import { PromiseMemory } from "./promises.ts";
@@ -14,7 +14,7 @@ import { PromiseMemory } from "./promises.ts";
 const id = (peer: number): PeerId => peer as PeerId;
 const at = (index: number): LogIndex => index as LogIndex;
 const noContext = { voters: [id(1)], votersOutgoing: [], learners: [], learnersNext: [], autoLeave: false };
-const fact = (peer: number, over: Partial<MemberFact> = {}): MemberFact => ({
+const fact = (peer: number, over: Partial<MemberInfo> = {}): MemberInfo => ({
   peer: id(peer),
   address: `m${peer}:7000`,
   incarnation: "ab".repeat(16),
@@ -236,7 +236,7 @@ describe("PromiseMemory", () => {
 
 describe("members", () => {
   it("uses configured addresses, and those in the log for other members", () => {
-    const context = encodeFacts([fact(1), fact(2), fact(4), fact(5, { address: "" })]);
+    const context = encodeMemberInfo([fact(1), fact(2), fact(4), fact(5, { address: "" })]);
     const logStart = { index: at(10), term: 1 as Term, membership: noContext, context };
     const [self, moved] = [1, 2].map((peer) => ({ id: id(peer), address: `elsewhere-${peer}:7000` }));
     if (self === undefined || moved === undefined) throw new Error("there are two");
@@ -257,8 +257,8 @@ describe("members", () => {
 
 describe("member factsHistory", () => {
   it("contain the facts at every index", () => {
-    const start = { index: at(10), term: 1 as Term, membership: noContext, context: encodeFacts([fact(1)]) };
-    const factsHistory = new MemberFactsHistory(start);
+    const start = { index: at(10), term: 1 as Term, membership: noContext, context: encodeMemberInfo([fact(1)]) };
+    const factsHistory = new MemberInfoHistory(start);
     const entry = (index: number, change: ReturnType<typeof changeOf>) =>
       ({ index: at(index), term: 1 as Term, payload: { kind: "configuration", change } }) as const;
     const wanted = fact(4, { isVoterWanted: true, replaces: id(1) });
@@ -270,7 +270,7 @@ describe("member factsHistory", () => {
     expect(factsHistory.at(at(14)).get(id(4))).toEqual(wanted);
     expect([...factsHistory.current.values()]).toEqual([fact(4)]);
     const compacted = factsHistory.compact({ index: at(14), term: 1 as Term, membership: noContext });
-    expect(decodeFacts(compacted.context ?? new Uint8Array())).toEqual([fact(1), wanted]);
+    expect(decodeMemberInfo(compacted.context ?? new Uint8Array())).toEqual([fact(1), wanted]);
     expect(decodePosition(encodePosition(compacted))).toEqual(compacted);
     expect([...factsHistory.current.keys()]).toEqual([4]);
     factsHistory.restart(start);
@@ -290,12 +290,14 @@ describe("member factsHistory", () => {
     );
     fc.assert(
       fc.property(facts, (list) => {
-        expect(decodeFacts(encodeFacts(list))).toEqual(list.toSorted((left, right) => left.peer - right.peer));
+        expect(decodeMemberInfo(encodeMemberInfo(list))).toEqual(
+          list.toSorted((left, right) => left.peer - right.peer),
+        );
       }),
     );
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 60 }), (garbage) => {
-        expect(Array.isArray(decodeFacts(garbage))).toBe(true);
+        expect(Array.isArray(decodeMemberInfo(garbage))).toBe(true);
         const position = decodePosition(garbage);
         expect(position === undefined || Number.isInteger(position.index)).toBe(true);
       }),

@@ -3,7 +3,7 @@ import type { MembershipRequest } from "../../api.ts";
 import type { ConfigurationChange, Membership, MemberStep } from "../../core/entries.ts";
 import { changeMembership, isJoint, membersOf } from "../../core/membership.ts";
 import { nobody, type PeerId } from "../../core/types.ts";
-import type { MemberFacts, MemberFact } from "./member-facts.ts";
+import type { MemberInfoMap, MemberInfo } from "./member-info.ts";
 import { changeOf } from "./conf-changes.ts";
 
 /**
@@ -12,13 +12,13 @@ import { changeOf } from "./conf-changes.ts";
  */
 export function changeOfRequests(
   requests: readonly MembershipRequest[],
-  present: { readonly membership: Membership; readonly memberFacts: MemberFacts },
+  present: { readonly membership: Membership; readonly memberFacts: MemberInfoMap },
 ): ConfigurationChange {
   const { membership, memberFacts } = present;
   if (requests.length === 0) throw refusal("nothing was asked for");
   if (isJoint(membership)) throw refusal("another change is under way");
   const steps: MemberStep[] = [];
-  const facts: MemberFact[] = [];
+  const facts: MemberInfo[] = [];
   for (const request of requests) {
     const { step, fact } = stepOf(request, membership, memberFacts);
     steps.push(step);
@@ -32,10 +32,10 @@ export function changeOfRequests(
 
 interface RequestedStep {
   readonly step: MemberStep;
-  readonly fact?: MemberFact;
+  readonly fact?: MemberInfo;
 }
 
-function stepOf(request: MembershipRequest, membership: Membership, memberFacts: MemberFacts): RequestedStep {
+function stepOf(request: MembershipRequest, membership: Membership, memberFacts: MemberInfoMap): RequestedStep {
   switch (request.kind) {
     case "addLearner":
     case "addVoter":

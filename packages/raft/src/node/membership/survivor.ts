@@ -10,7 +10,7 @@ import { endRenewal, isRenewalOrdered, setLogAside } from "../../log-store/set-a
 import { toCommitted } from "../applier.ts";
 import { resolveSettings } from "../settings.ts";
 import { joiningStart } from "./bootstrap.ts";
-import { encodeFacts } from "./member-facts.ts";
+import { encodeMemberInfo } from "./member-info.ts";
 
 /**
  * The log of a stopped member whose group has lost its majority permanently. Raft's guarantees end here: entries that only
@@ -152,5 +152,10 @@ function membersAtEnd({ logStart: { membership }, configurationEntries }: LogBoo
 function startOf({ index, term }: CommittedEntry, self: PeerId, members: readonly PeerId[]): SnapshotMeta {
   const learners = members.filter((peer) => peer !== self).sort((left, right) => left - right);
   const facts = learners.map((peer) => ({ peer, address: "", incarnation: "", isVoterWanted: true, replaces: nobody }));
-  return { index, term, membership: { ...emptyMembership, voters: [self], learners }, context: encodeFacts(facts) };
+  return {
+    index,
+    term,
+    membership: { ...emptyMembership, voters: [self], learners },
+    context: encodeMemberInfo(facts),
+  };
 }

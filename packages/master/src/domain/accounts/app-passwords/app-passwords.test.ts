@@ -16,8 +16,8 @@ beforeEach(() => {
 
 function createAppPassword(change: Partial<CommandOf<"createAppPassword">> = {}): DomainCommand {
   const tokenSha256 = world.token();
-  const wish = { userId, name: "Photo frame", isReadOnly: true, folderId: 0, lifetimeMs: 0 };
-  return { kind: "createAppPassword", tokenSha256, ...wish, ...change };
+  const request = { userId, name: "Photo frame", isReadOnly: true, folderId: 0, lifetimeMs: 0 };
+  return { kind: "createAppPassword", tokenSha256, ...request, ...change };
 }
 
 describe("an app password", () => {

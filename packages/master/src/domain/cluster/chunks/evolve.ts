@@ -2,7 +2,7 @@ import type { EventOf } from "../../kernel/events.ts";
 import type { EvolveContext } from "../../kernel/evolve-context.ts";
 import { noteId } from "../../kernel/state.ts";
 import type { Tables } from "../../store/tables.ts";
-import { changeChunk, withNode, withoutNode } from "./copies.ts";
+import { changeChunk, withNode, withoutNode } from "./replicas.ts";
 import {
   chunkTable,
   garbageTable,

@@ -1,5 +1,5 @@
 import { must } from "@holdfast/base";
-import { changeChunk } from "../../cluster/chunks/copies.ts";
+import { changeChunk } from "../../cluster/chunks/replicas.ts";
 import { chunkTable, garbageTable, isHeld, type ChunkRow } from "../../cluster/chunks/tables.ts";
 import type { EvolveContext } from "../../kernel/evolve-context.ts";
 import { orderedInsert, orderedPage, orderedRemove } from "../../store/ordered-index.ts";

@@ -89,7 +89,7 @@ function decidePinVersion(
     return invalid(`The name of a version is one line of at most ${nameLengthMax} characters`);
   const others = [...versionsOf(tables, entry)].filter((one) => one.isKept && one.versionId !== versionId);
   if (isKept && others.length >= pinnedVersionsMax) {
-    const message = `At most ${pinnedVersionsMax} versions of a file can be kept. Nothing was changed; stop keeping another one first.`;
+    const message = `At most ${pinnedVersionsMax} versions of a file can be pinned. Nothing was changed; unpin another one first.`;
     return refused({ kind: "precondition", message });
   }
   return ok({ events: [{ kind: "versionKept", entryId, versionId, isKept, name }], outcome: { entryId } });

@@ -75,7 +75,7 @@ test("storing a file again mends a false SHA-256 that an earlier release took fr
   expect(versions().at(-1)?.sha256[0]).toBe(1);
 });
 
-test("only so many versions can be kept", () => {
+test("only so many versions can be pinned", () => {
   store(recentVersionsMax);
   for (let number = 1; number <= pinnedVersionsMax; number++) expect(keep(idOf(number))).toEqual({ entryId: 2 });
   expect([keep(idOf(pinnedVersionsMax + 1)), keep(idOf(1))]).toEqual(["precondition", { entryId: 2 }]);

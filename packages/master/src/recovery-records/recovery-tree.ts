@@ -32,7 +32,7 @@ export interface Location {
  * or the tables change. It holds all folders and the files that changed, but of other files only one bit.
  */
 export class RecoveryTree {
-  /** Records of recovery records that could not be read. */
+  /** Records of the file that could not be read. */
   damagedCount = 0;
   /** By version, the last compaction since the backup. */
   readonly compactions = new Map<bigint, Label>();

@@ -1,7 +1,7 @@
 import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/master";
 import type { SimWorld } from "@holdfast/runtime/sim";
 import { type Awaited, awaitStatus } from "../run/cluster-watcher.ts";
-import type { ReplicaChecker } from "./copy-checker.ts";
+import type { ReplicaChecker } from "./replica-checker.ts";
 
 export interface FullReplicasOptions extends Omit<Awaited, "until"> {
   readonly checker: ReplicaChecker;

@@ -3,7 +3,7 @@ import type { SimMachine, SimWorld } from "@holdfast/runtime/sim";
 import type { ReplicaHarm } from "../faults/fault-injector.ts";
 import { copies } from "../world/process-configs.ts";
 import { ChunkFiles, chunkIdOf, pathOf } from "./chunk-files.ts";
-import { type ChunkInfo, ClusterInfo, orderKey } from "./cluster-facts.ts";
+import { type ChunkInfo, ClusterInfo, orderKey } from "./cluster-info.ts";
 
 type EventOf<K extends DomainEvent["kind"]> = Extract<DomainEvent, { readonly kind: K }>;
 

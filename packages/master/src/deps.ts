@@ -77,7 +77,7 @@ export interface Common {
 }
 
 /** The components of a master. */
-export interface Parts {
+export interface MasterDeps {
   readonly services: Parameters<Network["listen"]>[1];
   readonly controllers: ControllerRunner;
   readonly fleet: Fleet;

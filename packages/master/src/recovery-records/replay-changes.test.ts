@@ -15,7 +15,7 @@ import { trashSumsTable } from "../domain/files/usage/state.ts";
 import { applyWithoutLog, recoverFiles } from "../recovery/recover-files.ts";
 import { commitFile, DomainWorld, moveEntry } from "../testing/domain-world.ts";
 import { TestMaster } from "../testing/test-master.ts";
-import { listRecoveryRecords, positionAfter, type RecoveryPosition } from "./list-labels.ts";
+import { listRecoveryRecords, positionAfter, type RecoveryPosition } from "./list-records.ts";
 
 const nothing: RecoveryPosition = { versionId: 0, changeNumber: undefined };
 

@@ -10,7 +10,7 @@ import { usersTable } from "../domain/kernel/users.ts";
 import { orderedPage } from "../domain/store/ordered-index.ts";
 import type { TableReader } from "../domain/store/tables.ts";
 import { idAtEnd } from "../domain/store/time-key.ts";
-import type { RecoveryTree, Place } from "./labelled-tree.ts";
+import type { RecoveryTree, Place } from "./recovery-tree.ts";
 import { freeName, planRecoveredFolder, type Steps } from "./plan.ts";
 
 interface Replay {

@@ -13,8 +13,8 @@ import { applyWithoutLog, recoverFiles } from "../recovery/recover-files.ts";
 import { commitFile, DomainWorld } from "../testing/domain-world.ts";
 import { commitPacked, compactInto, packedFileBytes } from "../testing/pack-commands.ts";
 import { createFolder, TestMaster } from "../testing/test-master.ts";
-import { decryptRecoveryRecords, encryptRecoveryRecords } from "./label-records.ts";
-import { listRecoveryRecords } from "./list-labels.ts";
+import { decryptRecoveryRecords, encryptRecoveryRecords } from "./record-file.ts";
+import { listRecoveryRecords } from "./list-records.ts";
 
 async function* each<T>(items: readonly T[]): AsyncGenerator<T> {
   yield* items;

@@ -12,7 +12,7 @@ function keyOf(joinSecret: string): Uint8Array {
   return new Uint8Array(hkdfSync("sha256", joinSecret, "", "holdfast labels 1", 32));
 }
 
-/** Encrypts recovery records into one record of docs/reference/formats/labels.md. */
+/** Encrypts recovery records as one record of docs/reference/formats/labels.md. */
 export function encryptRecoveryRecords(labels: Label[], joinSecret: string, random: Random): Uint8Array {
   const nonce = random.bytes(nonceBytes);
   const cipher = createCipheriv("aes-256-gcm", keyOf(joinSecret), nonce);

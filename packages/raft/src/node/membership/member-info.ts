@@ -5,7 +5,7 @@ import { readFlag, readPeer } from "../../transport/entry-codec.ts";
 import { bytesOfHex, hexOf } from "../../transport/hello-codec.ts";
 
 /** What the log says about a member, besides its role. */
-export interface MemberFact {
+export interface MemberInfo {
   readonly peer: PeerId;
   /** The host:port at which the others reach it; empty = use the configuration. */
   readonly address: string;
@@ -17,14 +17,14 @@ export interface MemberFact {
   readonly replaces: PeerId;
 }
 
-export type MemberFacts = ReadonlyMap<PeerId, MemberFact>;
+export type MemberInfoMap = ReadonlyMap<PeerId, MemberInfo>;
 
 const formatVersion = 1;
 /** Peer, address, incarnation, flag and replaced peer take at least one byte each. */
 const factBytesMin = 5;
 
 /** Encodes facts for a configuration entry or the start of the log. */
-export function encodeFacts(facts: Iterable<MemberFact>): Uint8Array {
+export function encodeMemberInfo(facts: Iterable<MemberInfo>): Uint8Array {
   const list = [...facts].sort((left, right) => left.peer - right.peer);
   const writer = new ByteWriter(64 + 64 * list.length);
   writer.byte(formatVersion);
@@ -40,15 +40,15 @@ export function encodeFacts(facts: Iterable<MemberFact>): Uint8Array {
 }
 
 /** Whether these facts have a newer format. */
-export function areFactsNewer(bytes: Uint8Array): boolean {
+export function isMemberInfoNewer(bytes: Uint8Array): boolean {
   return (bytes[0] ?? 0) > formatVersion;
 }
 
-/** Decodes the output of `encodeFacts`. Returns nothing for other bytes. */
-export function decodeFacts(bytes: Uint8Array): readonly MemberFact[] {
+/** Decodes the output of `encodeMemberInfo`. Returns nothing for other bytes. */
+export function decodeMemberInfo(bytes: Uint8Array): readonly MemberInfo[] {
   const reader = new ByteReader(bytes);
   if (bytes.length === 0 || reader.byte() !== formatVersion) return [];
-  const facts: MemberFact[] = [];
+  const facts: MemberInfo[] = [];
   const count = reader.count(factBytesMin);
   for (let position = 0; position < count && !reader.isFailed; position++) {
     facts.push({
@@ -63,21 +63,21 @@ export function decodeFacts(bytes: Uint8Array): readonly MemberFact[] {
 }
 
 /** The facts about members at every index, computed from the start of the log and the applied configuration entries. */
-export class MemberFactsHistory {
+export class MemberInfoHistory {
   /** In ascending order. The first element belongs to the start of the log. */
-  #history: { readonly index: LogIndex; readonly memberFacts: MemberFacts }[];
+  #history: { readonly index: LogIndex; readonly memberFacts: MemberInfoMap }[];
 
   constructor(start: SnapshotMeta) {
-    this.#history = [{ index: start.index, memberFacts: memberFactsOf(start) }];
+    this.#history = [{ index: start.index, memberFacts: memberInfoOf(start) }];
   }
 
   /** The latest facts. */
-  get current(): MemberFacts {
+  get current(): MemberInfoMap {
     return this.#history.at(-1)?.memberFacts ?? new Map();
   }
 
   /** The facts at an applied index. */
-  at(index: LogIndex): MemberFacts {
+  at(index: LogIndex): MemberInfoMap {
     return this.#history.findLast((known) => known.index <= index)?.memberFacts ?? new Map();
   }
 
@@ -86,7 +86,7 @@ export class MemberFactsHistory {
     if (entry.payload.kind !== "configuration" || entry.index <= (this.#history.at(-1)?.index ?? 0)) return false;
     const { change } = entry.payload;
     const memberFacts = new Map(this.current);
-    for (const fact of decodeFacts(change.context)) memberFacts.set(fact.peer, fact);
+    for (const fact of decodeMemberInfo(change.context)) memberFacts.set(fact.peer, fact);
     for (const { action, peer } of change.steps) {
       const fact = memberFacts.get(peer);
       if (action === "remove") memberFacts.delete(peer);
@@ -106,22 +106,22 @@ export class MemberFactsHistory {
 
   /** Call it when a snapshot replaced the log. */
   restart(start: SnapshotMeta): void {
-    this.#history = [{ index: start.index, memberFacts: memberFactsOf(start) }];
+    this.#history = [{ index: start.index, memberFacts: memberInfoOf(start) }];
   }
 
   /** Returns the new start of the log with the facts at its index, and deletes older facts. */
   compact(start: SnapshotMeta): SnapshotMeta {
     const memberFacts = this.at(start.index);
     this.#history = [{ index: start.index, memberFacts }, ...this.#history.filter(({ index }) => index > start.index)];
-    return { ...start, context: encodeFacts(memberFacts.values()) };
+    return { ...start, context: encodeMemberInfo(memberFacts.values()) };
   }
 
   /** Adds the facts at its index to a position. */
   describe(meta: SnapshotMeta): SnapshotMeta {
-    return { ...meta, context: encodeFacts(this.at(meta.index).values()) };
+    return { ...meta, context: encodeMemberInfo(this.at(meta.index).values()) };
   }
 }
 
-function memberFactsOf(start: SnapshotMeta): MemberFacts {
-  return new Map(decodeFacts(start.context ?? new Uint8Array(0)).map((fact) => [fact.peer, fact]));
+function memberInfoOf(start: SnapshotMeta): MemberInfoMap {
+  return new Map(decodeMemberInfo(start.context ?? new Uint8Array(0)).map((fact) => [fact.peer, fact]));
 }
