@@ -5,6 +5,7 @@ import { startPageCluster } from "../../packages/web/dev/cluster.ts";
 import { axeFindings } from "./src/accessibility.ts";
 import { launchBrowser, mustSkipBrowser, openVisitor, signIn, untilFocused } from "./src/browser.ts";
 import { ensureBuiltPage } from "./src/built-page.ts";
+import { apiOf } from "../../packages/gateway/src/testing/calls.ts";
 
 const account = { email: "mirte@example.org", password: "a long passphrase" } as const;
 
@@ -16,7 +17,7 @@ describe.skipIf(mustSkipBrowser("authenticator apps"))("an authenticator app", (
     cluster = await startPageCluster();
     const { gateway, caller, scope } = cluster;
     const facts = { isAdmin: false, phone: "", channels: [], isForced: false };
-    await gateway.admin.createUser(caller, { ...account, ...facts }, scope());
+    await apiOf(gateway, caller, scope()).createUser({ ...account, ...facts });
     browser = await launchBrowser();
   });
   afterAll(async () => {

@@ -13,6 +13,7 @@ import {
   type Visitor,
 } from "./src/browser.ts";
 import { ensureBuiltPage } from "./src/built-page.ts";
+import { apiOf } from "../../packages/gateway/src/testing/calls.ts";
 
 const eva = { email: "eva@example.org", password: "kelp and barnacles" };
 const phone = { width: 390, height: 844, isTouch: true };
@@ -127,7 +128,9 @@ describe.skipIf(mustSkipBrowser("people"))("people", () => {
     await page.keyboard.press("Enter");
     await page.getByText(`If ${eva.email} has an account here`).waitFor();
     const linkInOutbox = async (): Promise<string | undefined> => {
-      const messages = await cluster.gateway.admin.listOutbox(cluster.caller, cluster.scope());
+      const messages = await apiOf(cluster.gateway, cluster.caller, cluster.scope())
+        .listOutbox({ withTexts: true })
+        .then(({ messages }) => messages);
       return messages.flatMap(({ text }) => /\/reset#\S+/.exec(text)?.[0] ?? [])[0];
     };
     await expect.poll(linkInOutbox).toBeDefined();

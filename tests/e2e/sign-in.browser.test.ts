@@ -12,6 +12,7 @@ import {
   type Visitor,
 } from "./src/browser.ts";
 import { ensureBuiltPage } from "./src/built-page.ts";
+import { apiOf } from "../../packages/gateway/src/testing/calls.ts";
 
 type Cluster = Awaited<ReturnType<typeof startPageCluster>>;
 
@@ -37,7 +38,7 @@ describe.skipIf(mustSkipBrowser("signing in with a code"))("signing in with a co
   ): Promise<Visitor> {
     const { gateway, caller, scope } = cluster;
     const account = { email, password, isAdmin: false, phone: "+4915112345678", channels: ["email", "sms"] };
-    await gateway.admin.createUser(caller, { ...account, isForced: false }, scope());
+    await apiOf(gateway, caller, scope()).createUser({ ...account, isForced: false });
     const visitor = await openVisitor(browser, { url: cluster.origin, ...options });
     const { page } = visitor;
     await page.goto("/signin");
@@ -49,7 +50,9 @@ describe.skipIf(mustSkipBrowser("signing in with a code"))("signing in with a co
   }
   /** The newest code for an address, as an administrator sees it. */
   async function codeFor(to: string): Promise<string> {
-    const messages = await cluster.gateway.admin.listOutbox(cluster.caller, cluster.scope());
+    const messages = await apiOf(cluster.gateway, cluster.caller, cluster.scope())
+      .listOutbox({ withTexts: true })
+      .then(({ messages }) => messages);
     const text = messages.find((message) => message.to === to)?.text;
     return must(/^\d{3} \d{3}/.exec(text ?? "")?.[0], "a message begins with its code");
   }

@@ -8,6 +8,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } fr
 import { axeFindings } from "./src/accessibility.ts";
 import { dropFiles, dropPaths, launchBrowser, mustSkipBrowser, rowOf, signIn, type Visitor } from "./src/browser.ts";
 import { limitUploads, seedAccount, startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
+import { apiOf } from "../../packages/gateway/src/testing/calls.ts";
 
 const sha256 = (bytes: Uint8Array | undefined) =>
   createHash("sha256")
@@ -178,11 +179,15 @@ describe.skipIf(mustSkipBrowser("uploads"))("uploads on the page", () => {
 
   test("unfinished uploads are listed on the storage page, and can be cancelled there", async () => {
     const { gateway, caller, scope } = shown.cluster;
-    const { uploads } = gateway.drive;
     const file = { parentId: 0n, sizeBytes: 50_000_000n, conflict: ConflictPolicy.FAIL, modifiedAtMs: 0n };
     for (const digit of ["1", "2", "3"])
-      await uploads.start(caller, { ...file, uploadId: digit.repeat(32), name: `film ${digit}.mp4` }, scope());
-    const left = async () => (await uploads.list(caller, { limit: 0, cursor: new Uint8Array() }, scope())).uploads;
+      await apiOf(gateway, caller, scope()).startUpload({
+        ...file,
+        uploadId: digit.repeat(32),
+        name: `film ${digit}.mp4`,
+      });
+    const left = async () =>
+      (await gateway.files(caller, scope()).uploads.list({ limit: 0, cursor: new Uint8Array() })).uploads;
     const { page } = visitor;
     await page.goto("/storage");
     const list = page.getByRole("region", { name: "Unfinished uploads" });

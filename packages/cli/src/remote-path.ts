@@ -4,6 +4,7 @@ import { HoldfastError, isHoldfastError } from "@holdfast/base";
 import { UsageError } from "./exit-code.ts";
 import type { Session } from "./session.ts";
 import { withRetries } from "./transfer/retry.ts";
+import { normaliseName } from "@holdfast/base";
 
 /** Normalises a remote path. It must be absolute and must not contain "." or "..". Errors: `UsageError`. */
 export function remotePath(text: string): string {
@@ -11,7 +12,7 @@ export function remotePath(text: string): string {
   const parts = text.split("/").filter((part) => part !== "");
   if (parts.some((part) => part === "." || part === ".."))
     throw new UsageError(`The remote path "${text}" must not contain "." or "..".`);
-  return `/${parts.join("/").normalize("NFC")}`;
+  return `/${normaliseName(parts.join("/"))}`;
 }
 
 /** Splits a path into its folder and its last name. Not for the root. */

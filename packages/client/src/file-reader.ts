@@ -115,6 +115,7 @@ async function findAgain(
     entryId,
     versionId: layout.versionId,
     userId,
+    principal: { kind: { case: "account", value: { userId } } },
   });
   const fresh = await options.masters.queries.getFileLayout(request, lost.scope);
   return fresh.chunks[lost.read.chunkIndex];

@@ -20,6 +20,7 @@ import type {
   ExecuteRequest,
   ExecuteResponse,
   GroupedAnswer,
+  Principal,
   WatchResponse,
   WrittenChunk,
 } from "@holdfast/proto/master/v1/master";
@@ -32,9 +33,10 @@ export type CommandCase = Exclude<Command["command"], { case: undefined }>;
 export interface CommandOptions extends RequestScope {
   /** "user:7", "gateway:gateway-1" or "setup". */
   readonly actor: string;
-  /** If set, the command may only touch what is in this folder. */
+  /** Who asks. Absent = the gateway itself. */
+  readonly principal?: Principal;
+  /** For masters before 0.1.0; see `ExecuteRequest`. */
   readonly withinFolderId?: bigint;
-  /** See `ExecuteRequest`. */
   readonly appPasswordId?: bigint | undefined;
   /** See `ExecuteRequest`. */
   readonly comparison?: ContentComparison;
@@ -128,10 +130,11 @@ export function createMasterClient(options: MasterClientOptions): MasterClient {
 }
 
 function requestOf(command: CommandCase, options: CommandOptions): ExecuteRequest {
-  const { requestId, actor, withinFolderId = 0n, appPasswordId, comparison } = options;
+  const { requestId, actor, principal, withinFolderId = 0n, appPasswordId, comparison } = options;
   return create(ExecuteRequestSchema, {
     requestId,
     actor,
+    principal,
     withinFolderId,
     appPasswordId,
     comparison,

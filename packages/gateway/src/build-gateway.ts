@@ -2,20 +2,17 @@ import { isHoldfastError, type ContactChannel } from "@holdfast/base";
 import type { Logger, Metrics } from "@holdfast/observability";
 import type { Clock, Random, Timers } from "@holdfast/runtime";
 import { noThumbnails, type Thumbnails } from "@holdfast/thumbnails";
-import { createAdmin, type Admin } from "./admin/admin.ts";
-import { createArchives, type Archives } from "./archive/archives.ts";
-import { createFillChecksums } from "./archive/fill-checksums.ts";
-import { createClusterMetrics, type ClusterMetrics } from "./admin/cluster-metrics.ts";
-import { createFleet, type Fleet } from "./admin/fleet.ts";
-import type { LocalNodes } from "./admin/local-nodes.ts";
-import { createOutbox, type Outbox, type OutboxFile } from "./admin/outbox.ts";
-import { createPeople, type People } from "./admin/people.ts";
-import { createReplacementStart, type StartReplacement } from "./admin/start-replacement.ts";
-import { StatusFeed } from "./admin/status-feed.ts";
-import { createAuthenticators, type Authenticators } from "./auth/authenticators.ts";
-import { createAppPasswords, type AppPasswords } from "./auth/app-passwords.ts";
-import { CredentialUses } from "./auth/credential-uses.ts";
+import { createClusterMetrics, type ClusterMetrics } from "./api/admin/cluster-metrics.ts";
+import { createFleet, type Fleet } from "./api/admin/fleet.ts";
+import type { LocalNodes } from "./api/admin/local-nodes.ts";
+import { createOutbox, type Outbox, type OutboxFile } from "./api/admin/outbox.ts";
+import { createReplacementStart, type StartReplacement } from "./api/admin/start-replacement.ts";
+import { StatusFeed } from "./api/admin/status-feed.ts";
 import { createAccountLinks, type AccountLinks } from "./auth/account-links.ts";
+import { createAppPasswords, type AppPasswords } from "./auth/app-passwords.ts";
+import { createAttempts } from "./auth/attempts.ts";
+import { createAuthenticators, type Authenticators } from "./auth/authenticators.ts";
+import { CredentialUses } from "./auth/credential-uses.ts";
 import {
   followSetUp,
   persistently,
@@ -24,29 +21,30 @@ import {
   type FirstAccountsParts,
   type SetupLink,
 } from "./auth/first-accounts.ts";
-import { createAttempts } from "./auth/attempts.ts";
 import { createPasskeys, type Passkeys } from "./auth/passkeys.ts";
 import type { PasswordHasher } from "./auth/password-hasher.ts";
 import { resealSeeds } from "./auth/reseal.ts";
 import { createSealer, type Sealer } from "./auth/sealer.ts";
 import { SessionCache } from "./auth/session-cache.ts";
-import { createSingleSignOn, type SignInProvider, type SingleSignOn } from "./auth/single-sign-on/single-sign-on.ts";
 import { createSessions, type Sessions } from "./auth/sessions.ts";
 import { SignInPace } from "./auth/sign-in-pace.ts";
-import { ByteBudget } from "./drive/byte-budget.ts";
-import { ChangeFeed } from "./drive/change-feed.ts";
-import { startCompaction } from "./drive/compaction.ts";
-import { createDrive, type Drive } from "./drive/drive.ts";
-import type { FileBytes, Masters } from "./drive/ports.ts";
+import { createSingleSignOn, type SignInProvider, type SingleSignOn } from "./auth/single-sign-on/single-sign-on.ts";
+import { createArchives, type Archives } from "./fs/archive/archives.ts";
+import { ByteBudget } from "./fs/byte-budget.ts";
+import { ChangeFeed } from "./fs/change-feed.ts";
+import { startCompaction } from "./fs/compaction.ts";
+import { FileSystem } from "./fs/file-system.ts";
+import type { Caller, FileBytes, Masters, RequestScope } from "./fs/ports.ts";
 import type { GatewayConfig } from "./gateway-config.ts";
 import { createMessages, type Messages, type MessageTransport } from "./messages/messages.ts";
 import { Readiness } from "./readiness.ts";
 
-/** The use-cases of a gateway, independent of HTTP and Connect. */
-export interface Gateway {
+/** What the mounts of a gateway work with, independent of HTTP and Connect. */
+export interface Gateway extends Pick<GatewayParts, "masters" | "clock" | "random" | "passwordHasher"> {
   readonly config: GatewayConfig;
   readonly addresses: GatewayParts["addresses"];
-  readonly drive: Drive;
+  /** The files of a caller, for one request. */
+  readonly files: (caller: Caller, scope: RequestScope) => FileSystem;
   readonly archives: Archives;
   readonly sessions: Sessions;
   /** Undefined if people only sign in here. */
@@ -55,8 +53,9 @@ export interface Gateway {
   readonly authenticators: Authenticators;
   readonly passkeys: Passkeys;
   readonly accountLinks: AccountLinks;
-  readonly admin: Admin;
-  readonly people: People;
+  readonly statusFeed: StatusFeed;
+  readonly messages: Messages;
+  readonly outbox: Outbox;
   readonly clusterMetrics: ClusterMetrics;
   readonly fleet: Fleet;
   readonly localNodes: LocalNodes;
@@ -107,9 +106,9 @@ export function assembleGateway(config: GatewayConfig, parts: GatewayParts): Gat
     if (message.isReset || message.changes.some(({ change }) => change.case === "node" || change.case === "placement"))
       parts.bytes.dropGrants();
   });
-  const { isTransferring, ...files } = assembleDrive(config, parts, feed);
+  const { isTransferring, ...files } = assembleFiles(config, parts, feed);
   const pace = new SignInPace(config.signInPace, clock, isTransferring);
-  const { messages, outbox, sealer, ...signIn } = createSignIn(config, parts, cache, pace);
+  const { sealer, ...signIn } = createSignIn(config, parts, cache, pace);
   const readiness = new Readiness(masters, clock);
   const stopping = new AbortController();
   feed.start();
@@ -132,13 +131,16 @@ export function assembleGateway(config: GatewayConfig, parts: GatewayParts): Gat
   });
   return {
     config,
+    masters,
+    clock,
+    random,
+    passwordHasher: parts.passwordHasher,
     addresses: parts.addresses,
     ...files,
     ...signIn,
     appPasswords: createAppPasswords({ masters, cache, random }),
-    admin: createAdmin({ masters, hasher: parts.passwordHasher, statusFeed, messages, outbox, clock }),
+    statusFeed,
     clusterMetrics: createClusterMetrics(masters, sealer),
-    people: createPeople({ masters, messages, random, clock }),
     fleet,
     localNodes,
     startReplacement: createReplacementStart({ fleet, localNodes, random }),
@@ -146,7 +148,7 @@ export function assembleGateway(config: GatewayConfig, parts: GatewayParts): Gat
     thumbnails,
     async stop() {
       stopping.abort();
-      messages.stop();
+      signIn.messages.stop();
       await thumbnails.stop();
       statusFeed.stop();
       await feed.stop();
@@ -162,9 +164,10 @@ function createSignIn(
   parts: GatewayParts,
   cache: SessionCache,
   pace: SignInPace,
-): Pick<Gateway, "sessions" | "authenticators" | "passkeys" | "accountLinks" | "singleSignOn"> & {
-  readonly messages: Messages;
-  readonly outbox: Outbox;
+): Pick<
+  Gateway,
+  "sessions" | "authenticators" | "passkeys" | "accountLinks" | "singleSignOn" | "messages" | "outbox"
+> & {
   readonly sealer: Sealer;
 } {
   const { masters, clock, timers, random, logger, passwordHasher: hasher, outboxFile: file } = parts;
@@ -188,23 +191,20 @@ function createSignIn(
 }
 
 /** What reads and writes files, with the limits of its memory. */
-function assembleDrive(
+function assembleFiles(
   config: GatewayConfig,
   { masters, bytes, timers, random, logger }: GatewayParts,
   feed: ChangeFeed,
-): Pick<Gateway, "drive" | "archives" | "isReceiving"> & { readonly isTransferring: () => boolean } {
+): Pick<Gateway, "files" | "archives" | "isReceiving"> & { readonly isTransferring: () => boolean } {
   const waiting = { waitingMax: config.uploadsWaitingMax, waitMsMax: config.uploadsWaitMsMax };
   const budget = new ByteBudget({ ...waiting, heldBytesMax: config.uploadsHeldBytesMax }, timers);
   const readBudget = new ByteBudget({ ...waiting, heldBytesMax: config.downloadsHeldBytesMax }, timers);
   const { inlineBytesMax, partSizeBytes, segmentBytes, uploadHeldBytesMax, downloadHeldBytesMax } = config;
   const held = { uploadHeldBytesMax, downloadHeldBytesMax, budget, readBudget };
-  const options = { inlineBytesMax, partSizeBytes, segmentBytes, ...held, random, logger };
-  const drive = createDrive({ masters, bytes, feed, timers, options });
-  const fillChecksums = createFillChecksums(masters, { bytes, random });
-  const archives = createArchives(masters, { openFile: drive.openFile, fillChecksums, random });
+  const deps = { masters, bytes, feed, timers, random, logger, inlineBytesMax, partSizeBytes, segmentBytes, ...held };
   return {
-    drive,
-    archives,
+    files: (caller, scope) => new FileSystem(deps, caller, scope),
+    archives: createArchives(deps),
     isReceiving: () => budget.heldBytes > 0,
     isTransferring: () => budget.heldBytes + readBudget.heldBytes > 0,
   };

@@ -1,7 +1,7 @@
 import type { FirstAccounts } from "./auth/first-accounts.ts";
 import type { SessionCacheLimits } from "./auth/session-cache.ts";
 import type { SignInPaceLimits } from "./auth/sign-in-pace.ts";
-import type { ChangeFeedLimits } from "./drive/change-feed.ts";
+import type { ChangeFeedLimits } from "./fs/change-feed.ts";
 
 /** Configuration; constant while the gateway runs. */
 export interface GatewayConfig {

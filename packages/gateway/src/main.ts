@@ -8,31 +8,31 @@ import {
   createNodeClock,
   createNodeRandom,
   createNodeTimers,
-  followAddresses,
   defineProgram,
+  followAddresses,
   readVersion,
   runMain,
   shownHost,
 } from "@holdfast/runtime/node";
 import { openThumbnails } from "@holdfast/thumbnails/node";
-import type { Supervisor } from "./admin/local-nodes.ts";
-import type { FirstAccounts, SetupLink } from "./auth/first-accounts.ts";
+import type { Supervisor } from "./api/admin/local-nodes.ts";
+import { createOutboxFile } from "./api/admin/node/outbox-file.ts";
 import { createArgon2PasswordHasher } from "./auth/argon2-password-hasher.ts";
+import type { FirstAccounts, SetupLink } from "./auth/first-accounts.ts";
+import { createFileRecovery, createFileSetupLink } from "./auth/node/file-setup-link.ts";
+import { readFirstAccounts } from "./auth/node/first-accounts-from-disk.ts";
+import { openSignInProvider } from "./auth/single-sign-on/node/sign-in-provider.ts";
 import type { Gateway } from "./build-gateway.ts";
 import { gatewaySettings, type GatewaySettings } from "./config.ts";
 import { defaultGatewayConfig, type GatewayConfig } from "./gateway-config.ts";
-import { createFileRecovery, createFileSetupLink } from "./http/file-setup-link.ts";
-import { readFirstAccounts } from "./http/first-accounts-from-disk.ts";
 import { defaultHttpConfig, type HttpConfig } from "./http/http-config.ts";
-import { createHttpHandler } from "./http/http-handler.ts";
 import { startHttpServer } from "./http/http-server.ts";
-import { createOutboxFile } from "./http/outbox-file.ts";
 import { linkTo, parsePublicUrl } from "./http/public-address.ts";
 import { openTls } from "./http/tls/open-tls.ts";
-import { createOwnMachine } from "./node/own-machine.ts";
 import { openMessageTransports } from "./messages/node/message-transports.ts";
-import { openSignInProvider } from "./auth/single-sign-on/node/sign-in-provider.ts";
+import { createHttpHandler } from "./mounts.ts";
 import { openEnrolment, type Enrolment } from "./node/enrolment.ts";
+import { createOwnMachine } from "./node/own-machine.ts";
 import { buildGateway } from "./server.ts";
 
 const clock = createNodeClock();

@@ -3,7 +3,7 @@ import { HoldfastError } from "@holdfast/base";
 import { Intent, Liveness } from "@holdfast/proto/model/v1/model";
 import { GetClusterStatusRequestSchema, type GetClusterStatusResponse } from "@holdfast/proto/master/v1/master";
 import type { Clock } from "@holdfast/runtime";
-import type { Masters } from "./drive/ports.ts";
+import type { Masters } from "./fs/ports.ts";
 
 export interface ReadinessAnswer {
   readonly isReady: boolean;

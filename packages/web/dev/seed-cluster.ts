@@ -1,5 +1,6 @@
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { HttpGateway } from "../../gateway/src/testing/http-gateway.ts";
+import { apiOf, storeFile } from "../../gateway/src/testing/calls.ts";
 
 /** An account that is no administrator. */
 export const guest = { email: "guest@example.org", password: "correct horse" } as const;
@@ -27,9 +28,9 @@ const hourMs = 3_600_000;
 /** Fills a cluster with what a person might have. */
 export async function seed({ caller, gateway, process, scope }: HttpGateway): Promise<void> {
   const account = { ...guest, isAdmin: false, phone: "", channels: [], isForced: false };
-  await gateway.admin.createUser(caller, account, scope());
+  await apiOf(gateway, caller, scope()).createUser(account);
   const makeFolder = (name: string, parentId = 0n) =>
-    gateway.drive.createFolder(caller, { parentId, name, keepExisting: true }, scope());
+    gateway.files(caller, scope()).mkdir({ parent: { id: parentId }, name }, { keepExisting: true });
   const made = await Promise.all(folders.map((name) => makeFolder(name)));
   const nowMs = process.clock.wallMs();
   await Promise.all(
@@ -39,11 +40,11 @@ export async function seed({ caller, gateway, process, scope }: HttpGateway): Pr
       }
       const modifiedAtMs = BigInt(nowMs - position ** 3 * hourMs);
       const file = { parentId: 0n, name, conflict: ConflictPolicy.FAIL, modifiedAtMs, source: source() };
-      await gateway.drive.writeFile(caller, file, scope());
+      await storeFile(gateway.files(caller, scope()), file);
     }),
   );
   const { entryId } = await makeFolder("2026", made[folders.indexOf("Design")]?.entryId);
   await makeFolder("Drafts", entryId);
   const draft = await makeFolder("Old drafts");
-  await gateway.drive.trashEntry(caller, { entryId: draft.entryId, onlyIfEmpty: false }, scope());
+  await gateway.files(caller, scope()).remove({ id: draft.entryId });
 }

@@ -53,12 +53,12 @@ export async function startClusterPage({ browser: given }: { readonly browser?: 
   await ensureBuiltPage();
   const cluster = await startPageCluster();
   const { caller, scope } = cluster;
-  const { drive } = cluster.gateway;
+  const { gateway } = cluster;
   const browser = given ?? (await launchBrowser());
   const visit: ClusterPage["visit"] = (options = {}) => openVisitor(browser, { url: cluster.origin, ...options });
   const find: ClusterPage["find"] = async (path) => {
     try {
-      return (await drive.getEntry(caller, { entryId: 0n, path }, scope())).entry;
+      return (await gateway.files(caller, scope()).stat({ path })).entry;
     } catch (thrown) {
       if (isHoldfastError(thrown, "notFound")) return undefined;
       throw thrown;
@@ -70,8 +70,7 @@ export async function startClusterPage({ browser: given }: { readonly browser?: 
     find,
     names: async (path) => {
       const folderId = (await find(path))?.entryId ?? 0n;
-      const page = { folderId, offset: 0, limit: 0, cursor: new Uint8Array() };
-      return (await drive.listFolder(caller, page, scope())).entries.map(({ name }) => name);
+      return (await gateway.files(caller, scope()).listPage({ id: folderId })).entries.map(({ name }) => name);
     },
     read: async (path) => {
       const entry = await find(path);
@@ -79,7 +78,7 @@ export async function startClusterPage({ browser: given }: { readonly browser?: 
       return Buffer.from(await (await cluster.get(String(entry.entryId))).arrayBuffer());
     },
     makeFolder: async (name, parentId = 0n) =>
-      (await drive.createFolder(caller, { parentId, name, keepExisting: true }, scope())).entryId,
+      (await gateway.files(caller, scope()).mkdir({ parent: { id: parentId }, name }, { keepExisting: true })).entryId,
     order: async (command) => {
       await cluster.gateway.fleet.change(caller, create(FleetCommandSchema, { command }), scope());
     },
@@ -94,7 +93,7 @@ export async function startClusterPage({ browser: given }: { readonly browser?: 
     freeDisks: () => {
       for (const disk of nodeDisks(cluster)) disk.foreignBytes = 0;
     },
-    fleet: () => cluster.gateway.fleet.queries(caller).getFleet(create(GetFleetRequestSchema)),
+    fleet: () => cluster.masters.fleet.getFleet(create(GetFleetRequestSchema)),
     endOtherSessions: async () => {
       const { sessions } = cluster.gateway;
       for (const { sessionId, isCurrent } of await sessions.list(caller, scope()))

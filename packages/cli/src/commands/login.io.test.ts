@@ -5,6 +5,7 @@ import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { startHttpGateway, type HttpGateway } from "../../../gateway/src/testing/http-gateway.ts";
 import { recordedContext } from "../testing/recorded-context.ts";
 import { login } from "./login.ts";
+import { apiOf } from "../../../gateway/src/testing/calls.ts";
 
 const account = { email: "kim@example.org", password: "a long passphrase" };
 const texts: string[] = [];
@@ -17,7 +18,7 @@ beforeEach(async () => {
   const transport = { send: async ({ text }: { text: string }) => void texts.push(text), close: () => undefined };
   edge = await startHttpGateway({ messageTransports: { email: transport, sms: transport } });
   const contact = { isAdmin: false, phone: "+4915112345678", channels: ["email", "sms"], isForced: false };
-  await edge.gateway.admin.createUser(edge.caller, { ...account, ...contact }, edge.scope());
+  await apiOf(edge.gateway, edge.caller, edge.scope()).createUser({ ...account, ...contact });
 });
 afterEach(async () => {
   vi.unstubAllEnvs();

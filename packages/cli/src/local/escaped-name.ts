@@ -1,3 +1,5 @@
+import { normaliseName } from "@holdfast/base";
+
 /**
  * File names on Unix are bytes; names in Holdfast are NFC text without control characters. Other bytes are escaped as
  * "‛" and two hex digits, as rclone does: "a\xff" becomes "a‛FF". Downloads restore them.
@@ -21,7 +23,7 @@ export function escapeName(local: Uint8Array): string {
     name += isKept ? character : escapeBytes(local.subarray(at, next));
     at = next;
   }
-  return name.normalize("NFC");
+  return normaliseName(name);
 }
 
 /**

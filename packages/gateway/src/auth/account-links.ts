@@ -8,7 +8,7 @@ import {
   type User,
 } from "@holdfast/proto/master/v1/master";
 import type { Clock, Random } from "@holdfast/runtime";
-import type { Masters, RequestScope } from "../drive/ports.ts";
+import type { Masters, RequestScope } from "../fs/ports.ts";
 import type { Messages } from "../messages/messages.ts";
 import { findUser } from "./account-lookup.ts";
 import { linkAttempts, type Attempts } from "./attempts.ts";

@@ -1,7 +1,7 @@
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import { isHoldfastError } from "@holdfast/base";
 import { GetUserRequestSchema, type User } from "@holdfast/proto/master/v1/master";
-import type { Masters, RequestScope } from "../drive/ports.ts";
+import type { Masters, RequestScope } from "../fs/ports.ts";
 
 /** Returns the account with its password hash; undefined if it does not exist. */
 export async function findUser(

@@ -7,7 +7,7 @@ import {
   EndAppPasswordSchema,
 } from "@holdfast/proto/master/v1/master";
 import { expect, test } from "vitest";
-import type { CommandCase } from "../drive/ports.ts";
+import type { CommandCase } from "../fs/ports.ts";
 import { ada, startSimulatedGateway, type SimulatedGateway } from "../testing/simulated-gateway.ts";
 import { plainAppPassword, tokenSha256 } from "./token.ts";
 

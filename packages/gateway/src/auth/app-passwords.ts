@@ -7,8 +7,8 @@ import {
   type AppPassword,
 } from "@holdfast/proto/master/v1/master";
 import type { Random } from "@holdfast/runtime";
-import { onBehalfOf } from "../drive/actor.ts";
-import type { Caller, Masters, RequestScope } from "../drive/ports.ts";
+import { onBehalfOf } from "../fs/requester.ts";
+import type { Caller, Masters, RequestScope } from "../fs/ports.ts";
 import type { SessionCache } from "./session-cache.ts";
 import { newAppPassword, plainAppPassword, tokenSha256 } from "./token.ts";
 

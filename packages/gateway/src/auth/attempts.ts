@@ -2,9 +2,9 @@ import { create } from "@bufbuild/protobuf";
 import { HoldfastError, toHex } from "@holdfast/base";
 import { AttemptKeySchema, CountAttemptsSchema, type AttemptKey } from "@holdfast/proto/master/v1/master";
 import type { Random, Timers } from "@holdfast/runtime";
-import type { Masters, RequestScope } from "../drive/ports.ts";
+import type { Masters, RequestScope } from "../fs/ports.ts";
 import { ownsDevice } from "./device-token.ts";
-import type { SessionsParts } from "./session-parts.ts";
+import type { Sealer } from "./sealer.ts";
 import { tokenSha256 } from "./token.ts";
 
 /** Short waits are waited here instead of being refused, so that several devices can sign in at the same time. */
@@ -34,7 +34,7 @@ export function keysOf(attempts: readonly Attempt[]): AttemptKey[] {
 
 /** What an attempt to sign in to an account counts for. */
 export async function attemptsOf(
-  parts: Pick<SessionsParts, "sealer">,
+  parts: { readonly sealer: Sealer },
   {
     email,
     ip,
@@ -49,7 +49,7 @@ export async function attemptsOf(
 
 /** A code that is sent. The owner's own browsers have their own number, which nobody else can use up. */
 export async function codeAttemptOf(
-  parts: Pick<SessionsParts, "sealer">,
+  parts: { readonly sealer: Sealer },
   client: { readonly email: string; readonly deviceToken?: string | undefined },
   scope: RequestScope,
 ): Promise<Attempt> {

@@ -1,7 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { HoldfastError, isHoldfastError } from "@holdfast/base";
 import { GetAppPasswordRequestSchema, GetSessionRequestSchema } from "@holdfast/proto/master/v1/master";
-import type { Caller, RequestScope } from "../drive/ports.ts";
+import type { Caller, RequestScope } from "../fs/ports.ts";
 import { sessionIdleMs } from "./policy.ts";
 import { callerOf, callerOfApp, type SessionsParts } from "./session-parts.ts";
 import { isTokenShaped, plainAppPassword, tokenSha256 } from "./token.ts";

@@ -5,8 +5,8 @@ import {
   RemoveAuthenticatorSchema,
   SetAuthenticatorSchema,
 } from "@holdfast/proto/master/v1/master";
-import { onBehalfOf } from "../drive/actor.ts";
-import type { Caller, RequestScope } from "../drive/ports.ts";
+import { onBehalfOf } from "../fs/requester.ts";
+import type { Caller, RequestScope } from "../fs/ports.ts";
 import { findUser } from "./account-lookup.ts";
 import { authenticatorSeedBytes, parseSeed, shownSeed, stepOfCode } from "./authenticator-code.ts";
 import { codeWaysOf } from "./code-ways.ts";

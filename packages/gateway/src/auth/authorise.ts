@@ -1,5 +1,5 @@
 import { HoldfastError } from "@holdfast/base";
-import type { Caller, RequestScope } from "../drive/ports.ts";
+import type { Caller, RequestScope } from "../fs/ports.ts";
 import { authenticate } from "./authenticate.ts";
 import { accessFault, type Need } from "./policy.ts";
 import type { SessionsParts } from "./session-parts.ts";

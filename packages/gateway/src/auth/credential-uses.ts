@@ -3,8 +3,8 @@ import { toHex } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { RecordUseSchema } from "@holdfast/proto/master/v1/master";
 import type { Clock, Random } from "@holdfast/runtime";
-import { onBehalfOf } from "../drive/actor.ts";
-import type { Caller, Masters } from "../drive/ports.ts";
+import { actorOf } from "../fs/requester.ts";
+import type { Caller, Masters } from "../fs/ports.ts";
 
 export interface CredentialUsesParts {
   readonly masters: Masters;
@@ -49,6 +49,7 @@ export class CredentialUses {
     const value = create(RecordUseSchema, { tokenSha256: caller.tokenSha256, address });
     // The request that it belongs to may end first. The masters' client has its own deadline.
     const scope = { requestId: toHex(random.bytes(16)), signal: new AbortController().signal };
-    await masters.execute({ case: "recordUse", value }, { ...onBehalfOf(caller, scope), withinFolderId: 0n });
+    // The gateway's own command: an app password for one folder may not change accounts.
+    await masters.execute({ case: "recordUse", value }, { ...scope, actor: actorOf(caller) });
   }
 }

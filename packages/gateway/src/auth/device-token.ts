@@ -1,6 +1,7 @@
 import { timingSafeEqual } from "node:crypto";
 import { encodeUtf8, isHoldfastError, toHex } from "@holdfast/base";
-import type { SessionsParts } from "./session-parts.ts";
+import type { Random } from "@holdfast/runtime";
+import type { Sealer } from "./sealer.ts";
 
 const purpose = "device";
 const nonceBytes = 16;
@@ -11,7 +12,7 @@ const nonceBytes = 16;
  * the cluster has no secret. Source: OWASP, "Slow down online guessing attacks with device cookies".
  */
 export async function issueDeviceToken(
-  { random, sealer }: Pick<SessionsParts, "random" | "sealer">,
+  { random, sealer }: { readonly random: Random; readonly sealer: Sealer },
   email: string,
   signal: AbortSignal,
 ): Promise<string | undefined> {
@@ -26,7 +27,7 @@ export async function issueDeviceToken(
 
 /** Whether this account has signed in with this browser before. */
 export async function ownsDevice(
-  { sealer }: Pick<SessionsParts, "sealer">,
+  { sealer }: { readonly sealer: Sealer },
   { email, deviceToken }: { readonly email: string; readonly deviceToken: string },
   signal: AbortSignal,
 ): Promise<boolean> {

@@ -9,7 +9,7 @@ import {
   type CreateUser,
 } from "@holdfast/proto/master/v1/master";
 import { linkAbort, type Random, type Timers } from "@holdfast/runtime";
-import type { Masters } from "../drive/ports.ts";
+import type { Masters } from "../fs/ports.ts";
 import { findUser } from "./account-lookup.ts";
 import type { PasswordHasher } from "./password-hasher.ts";
 import { newToken, tokenSha256 } from "./token.ts";

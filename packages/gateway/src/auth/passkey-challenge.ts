@@ -1,5 +1,5 @@
 import { decodeUtf8, encodeUtf8, HoldfastError, isHoldfastError } from "@holdfast/base";
-import type { RequestScope } from "../drive/ports.ts";
+import type { RequestScope } from "../fs/ports.ts";
 import type { SessionsParts } from "./session-parts.ts";
 
 /** What a browser needs, and what it has to send back with its answer. */

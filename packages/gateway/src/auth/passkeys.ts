@@ -16,13 +16,13 @@ import {
   type RegistrationResponseJSON,
   type WebAuthnCredential,
 } from "@simplewebauthn/server";
-import { onBehalfOf } from "../drive/actor.ts";
-import type { Caller, RequestScope } from "../drive/ports.ts";
+import type { Caller, RequestScope } from "../fs/ports.ts";
+import { onBehalfOf } from "../fs/requester.ts";
 import { findUser } from "./account-lookup.ts";
 import { addressAttempts } from "./attempts.ts";
 import { challengeOf, requestOf, type PasskeyRequest } from "./passkey-challenge.ts";
-import type { SessionsParts } from "./session-parts.ts";
-import { startSession, type SignInOrigin, type StartedSession } from "./sign-in.ts";
+import type { SessionsParts, SignInOrigin, StartedSession } from "./session-parts.ts";
+import { startSession } from "./sign-in.ts";
 
 export interface PasskeyAnswer {
   readonly state: Uint8Array;

@@ -1,7 +1,7 @@
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import { HoldfastError, isHoldfastError } from "@holdfast/base";
 import { GetAuthenticatorRequestSchema, type ContinueSignInSchema, type User } from "@holdfast/proto/master/v1/master";
-import type { RequestScope } from "../drive/ports.ts";
+import type { RequestScope } from "../fs/ports.ts";
 import type { Attempt } from "./attempts.ts";
 import { stepOfCode } from "./authenticator-code.ts";
 import { seedPurpose } from "./authenticators.ts";

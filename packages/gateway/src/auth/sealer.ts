@@ -3,7 +3,7 @@ import { create } from "@bufbuild/protobuf";
 import { concatBytes, encodeUtf8, equalBytes, HoldfastError, plainBytes } from "@holdfast/base";
 import { GetSealingKeysRequestSchema } from "@holdfast/proto/master/v1/master";
 import type { Random } from "@holdfast/runtime";
-import type { Masters } from "../drive/ports.ts";
+import type { Masters } from "../fs/ports.ts";
 
 const keyIdBytes = 4;
 const nonceBytes = 12;

@@ -12,6 +12,7 @@ import { SessionCache } from "./session-cache.ts";
 import { createSessions, type Sessions } from "./sessions.ts";
 import { SignInPace } from "./sign-in-pace.ts";
 import type { SecondStep } from "./second-step.ts";
+import { apiOf } from "../testing/calls.ts";
 
 const bob = { email: "bob@example.org", password: "battery staple" };
 const origin = { ip: "10.0.0.1", client: "Firefox" };
@@ -24,7 +25,7 @@ beforeEach(async () => {
   edge = await startSimulatedGateway({}, { messageTransports: { email: transport, sms: transport } });
   const { caller } = await edge.signIn(ada);
   const account = { ...bob, isAdmin: false, phone: "+4915112345678", channels: ["email", "sms"], isForced: false };
-  await edge.settle(edge.gateway.admin.createUser(caller, account, edge.scope()));
+  await edge.settle(apiOf(edge.gateway, caller, edge.scope()).createUser(account));
 });
 
 async function passwordGiven(deviceToken?: string, account = bob): Promise<SecondStep> {
@@ -161,7 +162,7 @@ describe("an account with an authenticator app", () => {
     const { caller } = await edge.signIn(ada);
     const renewed = { ...bob, password: "another password" };
     const account = { ...renewed, isAdmin: false, phone: "", channels: [], isForced: true };
-    await edge.settle(edge.gateway.admin.createUser(caller, account, edge.scope()));
+    await edge.settle(apiOf(edge.gateway, caller, edge.scope()).createUser(account));
     const { ticket } = await passwordGiven(undefined, renewed);
     await edge.world.runFor(61_000);
     expect(await enter(ticket, shown(secret), { way })).toHaveLength(43);

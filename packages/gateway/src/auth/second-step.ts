@@ -8,15 +8,14 @@ import {
   type GetSignInResponse,
   type User,
 } from "@holdfast/proto/master/v1/master";
-import type { RequestScope } from "../drive/ports.ts";
+import type { RequestScope } from "../fs/ports.ts";
 import { attemptsOf, codeAttemptOf, keysOf, withAuthenticatorAttempt } from "./attempts.ts";
 import { codeWaysOf, type CodeWay } from "./code-ways.ts";
 import { issueDeviceToken } from "./device-token.ts";
 import { codeMessage, newCode } from "./one-time-code.ts";
-import { codeMacOf, readProof } from "./proof.ts";
 import { sessionIdleMs, sessionLifetime, type SessionChannel } from "./policy.ts";
-import { callerOf, type SessionsParts } from "./session-parts.ts";
-import type { SignInOrigin, StartedSession } from "./sign-in.ts";
+import { codeMacOf, readProof } from "./proof.ts";
+import { callerOf, type SessionsParts, type SignInOrigin, type StartedSession } from "./session-parts.ts";
 import { isTokenShaped, newToken, tokenSha256 } from "./token.ts";
 
 /** The password was right, and a code is needed. */

@@ -1,6 +1,6 @@
 import type { Clock, Random } from "@holdfast/runtime";
 import type { AppPassword, User } from "@holdfast/proto/master/v1/master";
-import type { Access, Caller, Masters } from "../drive/ports.ts";
+import type { Access, Caller, Masters } from "../fs/ports.ts";
 import type { CredentialUses } from "./credential-uses.ts";
 import type { Messages } from "../messages/messages.ts";
 import type { Attempts } from "./attempts.ts";
@@ -8,6 +8,7 @@ import type { PasswordHasher } from "./password-hasher.ts";
 import type { SessionCache } from "./session-cache.ts";
 import type { Sealer } from "./sealer.ts";
 import type { SignInPace } from "./sign-in-pace.ts";
+import type { SessionChannel } from "./policy.ts";
 
 export interface SessionsParts {
   readonly masters: Masters;
@@ -20,6 +21,22 @@ export interface SessionsParts {
   readonly uses: CredentialUses;
   readonly clock: Clock;
   readonly random: Random;
+}
+
+export interface SignInOrigin {
+  /** The client's address, for counting attempts; undefined if a proxy hides it. */
+  readonly ip: string | undefined;
+  /** User agent, shown in the list of sessions. */
+  readonly client: string;
+}
+
+/** A new session. Its token is not stored anywhere. */
+export interface StartedSession {
+  readonly caller: Caller;
+  readonly channel: SessionChannel;
+  readonly token: string;
+  /** For the next sign-in of the same browser; undefined if the cluster has no secret to make one. */
+  readonly deviceToken: string | undefined;
 }
 
 const fullAccess: Access = { isApp: false, isReadOnly: false, mayDeletePermanently: true, folderId: 0n };

@@ -10,16 +10,16 @@ import {
   type AttemptKey,
   type Session,
 } from "@holdfast/proto/master/v1/master";
-import { onBehalfOf } from "../drive/actor.ts";
-import type { Caller, RequestScope } from "../drive/ports.ts";
+import type { Caller, RequestScope } from "../fs/ports.ts";
+import { onBehalfOf } from "../fs/requester.ts";
 import { findUser } from "./account-lookup.ts";
 import { keysOf } from "./attempts.ts";
 import { authenticate } from "./authenticate.ts";
 import { authorise, type AccessRequest } from "./authorise.ts";
 import { requirePassword } from "./credentials.ts";
 import { continueSignIn, sendCode, type CodeProof, type CodeRequest, type SecondStep } from "./second-step.ts";
-import type { SessionsParts } from "./session-parts.ts";
-import { setUp, signIn, type SignInAttempt, type SignInOrigin, type StartedSession } from "./sign-in.ts";
+import type { SessionsParts, SignInOrigin, StartedSession } from "./session-parts.ts";
+import { setUp, signIn, type SignInAttempt } from "./sign-in.ts";
 
 /** A session in the list that users see of their own ones. */
 export interface OwnSession {

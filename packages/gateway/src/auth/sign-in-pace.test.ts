@@ -1,6 +1,7 @@
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { expect, test } from "vitest";
 import { ada, startSimulatedGateway } from "../testing/simulated-gateway.ts";
+import { storeFile } from "../testing/calls.ts";
 
 test("during an upload new browsers sign in at a limited rate, first tries before others, and known ones always", async () => {
   const edge = await startSimulatedGateway({ signInPace: { burstMax: 6, perSecond: 0.1 } });
@@ -27,7 +28,7 @@ test("during an upload new browsers sign in at a limited rate, first tries befor
     await end.promise;
   }
   const file = { parentId: 0n, name: "film", conflict: ConflictPolicy.FAIL, modifiedAtMs: 0n, source: source() };
-  const upload = edge.gateway.drive.writeFile(caller, file, edge.scope());
+  const upload = storeFile(edge.gateway.files(caller, edge.scope()), file);
   await edge.world.runFor(100);
 
   expect(await signIn(4)).toEqual(["ok", "ok", "ok", "tooBusy"]);

@@ -2,11 +2,11 @@ import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import { HoldfastError, must, toHex } from "@holdfast/base";
 import {
   CreateUserSchema,
-  type PasskeyProofSchema,
   StartSessionSchema,
+  type PasskeyProofSchema,
   type User,
 } from "@holdfast/proto/master/v1/master";
-import type { Caller, RequestScope } from "../drive/ports.ts";
+import type { RequestScope } from "../fs/ports.ts";
 import { findUser } from "./account-lookup.ts";
 import { addressAttempts, attemptsOf, keysOf, type Attempt } from "./attempts.ts";
 import { codeWaysOf } from "./code-ways.ts";
@@ -14,17 +14,10 @@ import { requireEmail, requirePassword } from "./credentials.ts";
 import { issueDeviceToken } from "./device-token.ts";
 import { normalisedEmail, sessionLifetime, type SessionChannel } from "./policy.ts";
 import { beginSecondStep, type SecondStep } from "./second-step.ts";
-import { callerOf, type SessionsParts } from "./session-parts.ts";
+import { callerOf, type SessionsParts, type SignInOrigin, type StartedSession } from "./session-parts.ts";
 import { isTokenShaped, newToken, tokenSha256 } from "./token.ts";
 
 const clientCharactersMax = 200;
-
-export interface SignInOrigin {
-  /** The client's address, for counting attempts; undefined if a proxy hides it. */
-  readonly ip: string | undefined;
-  /** User agent, shown in the list of sessions. */
-  readonly client: string;
-}
 
 export interface SignInAttempt extends SignInOrigin {
   readonly email: string;
@@ -33,15 +26,6 @@ export interface SignInAttempt extends SignInOrigin {
   readonly keepSignedIn: boolean;
   /** From an earlier sign-in of the same browser; see `issueDeviceToken`. */
   readonly deviceToken?: string | undefined;
-}
-
-/** A new session. Its token is not stored anywhere. */
-export interface StartedSession {
-  readonly caller: Caller;
-  readonly channel: SessionChannel;
-  readonly token: string;
-  /** For the next sign-in of the same browser; undefined if the cluster has no secret to make one. */
-  readonly deviceToken: string | undefined;
 }
 
 /** Implements `Sessions.signIn`. */

@@ -4,6 +4,7 @@ import { expect, test } from "vitest";
 import type { Gateway } from "../build-gateway.ts";
 import type { Message } from "../messages/messages.ts";
 import { startSimulatedGateway, type SimulatedGateway } from "../testing/simulated-gateway.ts";
+import { apiOf } from "../testing/calls.ts";
 
 const bob = { email: "bob@example.org", password: "battery staple" };
 const mallory = { email: "mallory@example.org", password: "battery staple" };
@@ -24,7 +25,7 @@ async function countSuccesses(
 async function addAccount(edge: SimulatedGateway, person: typeof bob, channels: string[]): Promise<bigint> {
   const { caller } = await edge.signIn();
   const account = { ...person, isAdmin: false, phone: "", channels, isForced: false };
-  return edge.settle(edge.gateway.admin.createUser(caller, account, edge.scope()));
+  return (await edge.settle(apiOf(edge.gateway, caller, edge.scope()).createUser(account))).userId;
 }
 
 async function ticketOf({ gateway, settle, scope }: SimulatedGateway, person: typeof bob): Promise<string> {
@@ -67,7 +68,7 @@ test("a link sets one password", async () => {
   const userId = await addAccount(edge, bob, []);
   const { caller } = await edge.signIn();
   const account = { userId, pageUrl: "https://drive.example.org" };
-  const { link } = await edge.settle(edge.gateway.people.issuePasswordLink(caller, account, edge.scope()));
+  const { link } = await edge.settle(apiOf(edge.gateway, caller, edge.scope()).createPasswordLink(account));
   const token = link.slice(link.indexOf("#") + 1);
   const use = ({ accountLinks }: Gateway, time: number) =>
     accountLinks.setPassword({ token, password: `battery staple ${time}` }, edge.scope());

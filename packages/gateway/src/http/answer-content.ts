@@ -1,5 +1,5 @@
 import { HoldfastError } from "@holdfast/base";
-import type { ByteRange, RequestScope } from "../drive/ports.ts";
+import type { ByteRange, RequestScope } from "../fs/ports.ts";
 import { evaluateConditions, isRangeWanted } from "./conditional.ts";
 import { sendJson } from "./error-response.ts";
 import { header, type Exchange } from "./exchange.ts";

@@ -27,13 +27,13 @@ export function isRangeWanted(conditions: ReadConditions, tag: string): boolean 
   return conditions.ifRange === undefined || conditions.ifRange.trim() === tag;
 }
 
-/** The conditions of a PUT as fields of its file. Errors: invalidArgument, precondition (a tag that no version has). */
+/** The conditions of a PUT as rules for `FileSystem.write`. Errors: invalidArgument, precondition (a tag that no version has). */
 export function writeConditionOf(
   ifMatch: string | undefined,
   ifNoneMatch: string | undefined,
-): { readonly ifVersionId: bigint } | { readonly conflict: ConflictPolicy } | undefined {
+): { readonly ifVersionId: bigint } | { readonly onConflict: ConflictPolicy } | undefined {
   if (ifMatch === undefined && ifNoneMatch === undefined) return undefined;
-  if (ifMatch === undefined && ifNoneMatch === "*") return { conflict: ConflictPolicy.FAIL };
+  if (ifMatch === undefined && ifNoneMatch === "*") return { onConflict: ConflictPolicy.FAIL };
   if (ifMatch === undefined || ifNoneMatch !== undefined || ifMatch.includes(","))
     throw new HoldfastError(
       "invalidArgument",

@@ -1,6 +1,6 @@
 import type { ServerResponse } from "node:http";
 import { HoldfastError, type ErrorKind } from "@holdfast/base";
-import { internalError } from "../services/connect-errors.ts";
+import type { Logger } from "@holdfast/observability";
 
 /** HTTP status of each error kind; a missing kind is a type error. docs/reference/http-api.md lists them. */
 export const statusByKind = {
@@ -32,6 +32,22 @@ export const statusByKind = {
 /** Converts any error to one for clients. Unexpected errors become `internal` without details. */
 export function outsideError(thrown: unknown): HoldfastError {
   return thrown instanceof HoldfastError ? thrown : internalError(thrown);
+}
+
+/** The error that clients get for a bug: a request id to search for in the log. */
+function internalError(cause: unknown): HoldfastError {
+  return new HoldfastError(
+    "internal",
+    "Something went wrong on our side. What was stored is safe. Try again; if it stays, tell the request id to your administrator.",
+    { cause },
+  );
+}
+
+/** Logs an error unless it is an expected refusal. */
+export function logUnexpected(logger: Logger, thrown: unknown, requestId: string): void {
+  if (thrown instanceof HoldfastError && thrown.kind !== "internal") return;
+  const reason = thrown instanceof Error ? (thrown.stack ?? thrown.message) : String(thrown);
+  logger.error("gateway.request_failed", { requestId, reason });
 }
 
 /** Sends an error as `{kind, message, requestId}`. Does nothing if a response was already started. */

@@ -1,7 +1,7 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { HoldfastError } from "@holdfast/base";
-import type { Caller, RequestScope } from "../drive/ports.ts";
-import type { RequestFacts } from "../services/request-facts.ts";
+import type { Caller, RequestScope } from "../fs/ports.ts";
+import type { RequestFacts } from "./request-facts.ts";
 import type { PausedReaders } from "./paused-readers.ts";
 
 /** An HTTP request with its response. */
@@ -14,7 +14,7 @@ export interface Exchange {
   /** All paused downloads of this gateway. */
   readonly readers: PausedReaders;
   /**
-   * Returns who makes the request, which is checked again each time. Not for routes that need nobody (`needs.ts`).
+   * Returns who makes the request, which is checked again each time. Not for what is open to everybody.
    * Errors: unauthenticated, denied, unavailable.
    */
   readonly caller: () => Promise<Caller>;
@@ -71,4 +71,31 @@ export function contentLengthOf(request: IncomingMessage): number | undefined {
 export function idOf(text: string): bigint {
   if (/^[0-9]{1,19}$/.test(text)) return BigInt(text);
   throw new HoldfastError("invalidArgument", "An id is a decimal number. Nothing was changed.");
+}
+
+/** Decodes a query parameter and refuses invalid UTF-8 instead of replacing it. Errors: invalidArgument. */
+export function queryText(url: URL, name: string): string | undefined {
+  for (const pair of url.search.slice(1).split("&")) {
+    const equals = pair.indexOf("=");
+    if ((equals < 0 ? pair : pair.slice(0, equals)) !== name) continue;
+    try {
+      return decodeURIComponent((equals < 0 ? "" : pair.slice(equals + 1)).replaceAll("+", " "));
+    } catch (cause) {
+      throw new HoldfastError(
+        "invalidArgument",
+        `The query's ${name} is not percent-encoded UTF-8. Nothing was stored.`,
+        { cause },
+      );
+    }
+  }
+  return undefined;
+}
+
+/** Answers 405. */
+export function refuseMethod({ response, facts }: Exchange, methods: readonly string[]): void {
+  response.setHeader("Allow", methods.join(", "));
+  response.statusCode = 405;
+  response.setHeader("Content-Length", 0);
+  response.setHeader("X-Request-Id", facts.requestId);
+  response.end();
 }

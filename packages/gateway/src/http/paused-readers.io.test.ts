@@ -4,6 +4,8 @@ import { get, type IncomingMessage } from "node:http";
 import { connect } from "node:net";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { ada, startHttpGateway, type HttpGateway } from "../testing/http-gateway.ts";
+import type { OpenFile } from "../fs/read-file.ts";
+import type { Ref } from "../fs/refs.ts";
 
 /** More than the socket buffers of both sides can hold. */
 const bytes = randomBytes(24_000_000);
@@ -16,17 +18,19 @@ beforeAll(async () => {
   });
   path = `/api/v1/files/${await edge.store("film.bin", Buffer.from("film"))}/content`;
   // The content does not come from the nodes: on a busy machine they would take longer than the idle timeout.
-  const { drive } = edge.gateway;
-  const { openFile } = drive;
-  const openFilm: typeof openFile = async (...request) => ({
-    ...(await openFile(...request)),
+  const film: Pick<OpenFile, "sizeBytes" | "read"> = {
     sizeBytes: bytes.length,
     read: async function* ({ offsetBytes, lengthBytes }) {
       const end = offsetBytes + lengthBytes;
       for (let at = offsetBytes; at < end; at += 65_536) yield bytes.subarray(at, Math.min(end, at + 65_536));
     },
+  };
+  const { files } = edge.gateway;
+  Object.assign(edge.gateway, {
+    files: (...request: Parameters<typeof files>) => ({
+      open: async (file: Ref) => ({ ...(await files(...request).open(file)), ...film }),
+    }),
   });
-  Object.assign(drive, { openFile: openFilm });
 });
 afterAll(async () => edge.stop());
 

@@ -1,4 +1,4 @@
-import type { ByteRange } from "../drive/ports.ts";
+import type { ByteRange } from "../fs/ports.ts";
 
 export type RequestedRange =
   | { readonly kind: "whole" }

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import type { ServerResponse } from "node:http";
 import { linkAbort } from "@holdfast/runtime";
-import type { ByteRange } from "../drive/ports.ts";
+import type { ByteRange } from "../fs/ports.ts";
 import type { PausedReaders } from "./paused-readers.ts";
 
 /** Size of the send buffer. With less, the connection would be idle while the next data is fetched. */

@@ -1,7 +1,7 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { HoldfastError } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
-import type { RequestFacts } from "../services/request-facts.ts";
+import type { RequestFacts } from "./request-facts.ts";
 import { credentialOf } from "./authorization.ts";
 import { sessionCookies, type SessionCookies } from "./cookies.ts";
 import { header } from "./exchange.ts";

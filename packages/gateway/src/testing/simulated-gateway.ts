@@ -1,19 +1,19 @@
 import { create } from "@bufbuild/protobuf";
-import { createFileBytes, createMasterClient, type OwnMachine } from "@holdfast/client";
 import { assert, concatBytes } from "@holdfast/base";
+import { createFileBytes, createMasterClient, type OwnMachine } from "@holdfast/client";
 import { createMetrics, silentLogger, type Logger, type Metrics } from "@holdfast/observability";
 import { GetClusterStatusRequestSchema } from "@holdfast/proto/master/v1/master";
 import { Liveness } from "@holdfast/proto/model/v1/model";
 import { createSimWorld, followRealTime, type RealTime, type SimProcess, type SimWorld } from "@holdfast/runtime/sim";
 import type { Thumbnails } from "@holdfast/thumbnails";
 import { SimulatedCluster } from "../../../../tests/simulation/src/world/simulated-cluster.ts";
-import type { OutboxFile } from "../admin/outbox.ts";
-import { createLocalNodes, type LocalNodes } from "../admin/local-nodes.ts";
+import { createLocalNodes, type LocalNodes } from "../api/admin/local-nodes.ts";
+import type { OutboxFile } from "../api/admin/outbox.ts";
 import { createMemoryPasswordHasher } from "../auth/memory-password-hasher.ts";
+import type { StartedSession } from "../auth/session-parts.ts";
 import type { SignInProvider } from "../auth/single-sign-on/single-sign-on.ts";
-import type { StartedSession } from "../auth/sign-in.ts";
 import { assembleGateway, type Gateway, type GatewayParts } from "../build-gateway.ts";
-import type { FileBytes, Masters, RequestScope } from "../drive/ports.ts";
+import type { FileBytes, Masters, RequestScope } from "../fs/ports.ts";
 import { defaultGatewayConfig, type GatewayConfig } from "../gateway-config.ts";
 
 /** The account that exists in these clusters. */

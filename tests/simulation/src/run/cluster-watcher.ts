@@ -2,6 +2,8 @@ import type { Caller } from "@holdfast/gateway";
 import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/master";
 import type { SimWorld } from "@holdfast/runtime/sim";
 import type { Gateways } from "../workload/patient-caller.ts";
+import { must } from "@holdfast/base";
+import { apiOf } from "../../../../packages/gateway/src/testing/calls.ts";
 
 const askIntervalMs = 250;
 
@@ -29,11 +31,14 @@ export async function awaitStatus(
       return;
     }
     const scope = { requestId: "6".repeat(32), signal: new AbortController().signal };
-    access.gateway.admin.getStatus(caller, scope).then((status) => {
-      latest = status;
-      isSatisfied = until(status);
-      again();
-    }, again);
+    apiOf(access.gateway, caller, scope)
+      .getStatus({})
+      .then((answer) => {
+        const status = must(answer.status, "the answer has a status");
+        latest = status;
+        isSatisfied = until(status);
+        again();
+      }, again);
   };
   ask();
   const isReached = await world.runUntil(() => isSatisfied, limitMs);

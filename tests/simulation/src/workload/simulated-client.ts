@@ -20,6 +20,7 @@ export interface SimulatedClientDeps extends PatientCallerDeps {
   readonly stepsMax: number;
 }
 
+const top = { id: 0n };
 const namesMax = 6;
 const packedBytes = 1200;
 const sharedNames = ["s-0", "s-1"] as const;
@@ -96,9 +97,8 @@ export class SimulatedClient {
     const { caller } = this.#parts;
     const bytes = this.#draw();
     this.model.begin(new Map([[name, sha256(bytes)]]));
-    const file = { parentId: caller.rootEntryId, name, conflict, lengthBytes: bytes.length };
-    await this.#change(`write ${name}`, bytes.length, ({ drive }, scope) =>
-      drive.writeFile(caller, { ...file, source: inPieces(bytes) }, scope),
+    await this.#change(`write ${name}`, bytes.length, (gateway, scope) =>
+      gateway.files(caller, scope).write({ parent: top, name }, bodyOf(bytes), { onConflict: conflict }),
     );
   }
 
@@ -107,29 +107,24 @@ export class SimulatedClient {
     const { caller, random } = this.#parts;
     const bytes = this.#draw(1);
     const uploadId = toHex(random.bytes(16));
-    const upload = {
-      uploadId,
-      parentId: 0n,
-      name,
-      sizeBytes: BigInt(bytes.length),
-      conflict: ConflictPolicy.FAIL,
-      modifiedAtMs: 0n,
-    };
-    const started = await this.#patient.call(({ drive }, scope) => drive.uploads.start(caller, upload, scope));
+    const upload = { uploadId, sizeBytes: BigInt(bytes.length) };
+    const started = await this.#patient.call((gateway, scope) =>
+      gateway.files(caller, scope).uploads.start({ parent: top, name }, upload),
+    );
     if (started.kind === "refused") return this.#refused(`start of upload ${name}`, started.error);
     const partBytes = started.value;
     for (let part = 0; part * partBytes < bytes.length; part++) {
       const source = bytes.subarray(part * partBytes, (part + 1) * partBytes);
-      const stored = await this.#patient.call(({ drive }, scope) =>
-        drive.uploads.storePart(caller, { uploadId, part, source: inPieces(source) }, scope),
+      const stored = await this.#patient.call((gateway, scope) =>
+        gateway.files(caller, scope).uploads.storePart({ uploadId, part, source: inPieces(source) }),
       );
       if (stored.kind === "refused") return this.#refused(`part ${part} of upload ${name}`, stored.error);
     }
     await this.#verify(name);
     this.model.begin(new Map([[name, sha256(bytes)]]));
     const commit = { uploadId, sizeBytes: BigInt(bytes.length), sha256: fromHex(sha256(bytes)) };
-    await this.#change(`upload ${name}`, bytes.length, ({ drive }, scope) =>
-      drive.uploads.commit(caller, commit, scope),
+    await this.#change(`upload ${name}`, bytes.length, (gateway, scope) =>
+      gateway.files(caller, scope).uploads.commit(commit),
     );
   }
 
@@ -138,11 +133,10 @@ export class SimulatedClient {
     const { caller, random } = this.#parts;
     const files = Array.from({ length: 4 }, () => ({ name: this.#newName(), bytes: random.bytes(packedBytes) }));
     this.model.begin(new Map(files.map(({ name, bytes }) => [name, sha256(bytes)])));
-    const file = { parentId: 0n, conflict: ConflictPolicy.FAIL, lengthBytes: packedBytes };
-    await this.#change("write together", files.length * packedBytes, ({ drive }, { requestId, signal }) =>
+    await this.#change("write together", files.length * packedBytes, (gateway, { requestId, signal }) =>
       Promise.all(
         files.map(({ name, bytes }) =>
-          drive.writeFile(caller, { ...file, name, source: inPieces(bytes) }, { requestId: requestId + name, signal }),
+          gateway.files(caller, { requestId: requestId + name, signal }).write({ parent: top, name }, bodyOf(bytes)),
         ),
       ),
     );
@@ -154,9 +148,8 @@ export class SimulatedClient {
     if (entry === undefined) return;
     const targetName = this.#newName();
     this.model.begin(new Map([[targetName, toHex(entry.sha256)]]));
-    const copy = { entryId: entry.entryId, targetParentId: 0n, targetName, conflict: ConflictPolicy.FAIL };
-    await this.#change(`copy ${name} to ${targetName}`, 0, ({ drive }, scope) =>
-      drive.copyEntry(this.#parts.caller, copy, scope),
+    await this.#change(`copy ${name} to ${targetName}`, 0, (gateway, scope) =>
+      gateway.files(this.#parts.caller, scope).copy({ id: entry.entryId }, { name: targetName }),
     );
   }
 
@@ -172,25 +165,18 @@ export class SimulatedClient {
         [target, content],
       ]),
     );
-    const move = {
-      entryId: entry.entryId,
-      targetParentId: 0n,
-      targetName: target,
-      ifRevision: 0n,
-      conflict: ConflictPolicy.FAIL,
-    };
-    await this.#change(`rename ${name} to ${target}`, 0, ({ drive }, scope) => drive.moveEntry(caller, move, scope));
+    await this.#change(`rename ${name} to ${target}`, 0, (gateway, scope) =>
+      gateway.files(caller, scope).move({ path: `/${name}` }, { name: target }),
+    );
   }
 
-  async #remove(name: string, isForever: boolean): Promise<void> {
+  async #remove(name: string, isPermanent: boolean): Promise<void> {
     const { caller } = this.#parts;
     const entry = await this.#find(name);
     if (entry === undefined) return;
     this.model.begin(new Map([[name, undefined]]));
-    await this.#change(`${isForever ? "purge" : "trash"} ${name}`, 0, ({ drive }, scope) =>
-      isForever
-        ? drive.purgeEntry(caller, entry.entryId, scope)
-        : drive.trashEntry(caller, { entryId: entry.entryId, onlyIfEmpty: false }, scope),
+    await this.#change(`${isPermanent ? "purge" : "trash"} ${name}`, 0, (gateway, scope) =>
+      gateway.files(caller, scope).remove({ id: entry.entryId }, { isPermanent }),
     );
   }
 
@@ -199,11 +185,10 @@ export class SimulatedClient {
     const bytes = this.#draw();
     const onlyIfAbsent = random.chance(0.3);
     const conflict = onlyIfAbsent ? ConflictPolicy.FAIL : ConflictPolicy.REPLACE;
-    const file = { parentId: caller.rootEntryId, name, conflict, lengthBytes: bytes.length };
     const open = shared.begin(label, { kind: "write", path: name, content: sha256(bytes), onlyIfAbsent });
     const done = meter.begin(label, `${onlyIfAbsent ? "create" : "write"} ${name}`, bytes.length);
-    const outcome = await this.#patient.call(({ drive }, scope) =>
-      drive.writeFile(caller, { ...file, source: inPieces(bytes) }, scope),
+    const outcome = await this.#patient.call((gateway, scope) =>
+      gateway.files(caller, scope).write({ parent: top, name }, bodyOf(bytes), { onConflict: conflict }),
     );
     done(outcome.kind);
     if (outcome.kind === "done") shared.end(open, { kind: "done" });
@@ -229,8 +214,8 @@ export class SimulatedClient {
     if (entry === undefined) return;
     const open = shared.begin(label, { kind: "delete", path: name });
     const done = meter.begin(label, `trash ${name}`, 0);
-    const outcome = await this.#patient.call(({ drive }, scope) =>
-      drive.trashEntry(caller, { entryId: entry.entryId, onlyIfEmpty: false }, scope),
+    const outcome = await this.#patient.call((gateway, scope) =>
+      gateway.files(caller, scope).remove({ id: entry.entryId }),
     );
     done(outcome.kind);
     // The entry that was found does not exist any more. There can be a new one with the same name, which was not
@@ -269,8 +254,8 @@ export class SimulatedClient {
   }
 
   async #find(name: string): Promise<Entry | undefined> {
-    const outcome = await this.#patient.call(({ drive }, scope) =>
-      drive.getEntry(this.#parts.caller, { entryId: 0n, path: `/${name}` }, scope),
+    const outcome = await this.#patient.call((gateway, scope) =>
+      gateway.files(this.#parts.caller, scope).stat({ path: `/${name}` }),
     );
     return outcome.kind === "done" ? outcome.value.entry : this.#absent(outcome);
   }
@@ -286,8 +271,8 @@ export class SimulatedClient {
     const { meter, label, caller } = this.#parts;
     const done = meter.begin(label, `read ${entry.name}`, Number(entry.sizeBytes));
     const { entryId, versionId } = entry;
-    const outcome = await this.#patient.call(async ({ drive }, scope) => {
-      const file = await drive.openFile(caller, { entryId, versionId }, scope);
+    const outcome = await this.#patient.call(async (gateway, scope) => {
+      const file = await gateway.files(caller, scope).open({ id: entryId }, versionId);
       const hash = createHash("sha256");
       for await (const part of file.read({ offsetBytes: 0, lengthBytes: file.sizeBytes }, scope)) hash.update(part);
       return hash.digest("hex");
@@ -314,6 +299,10 @@ function sha256(bytes: Uint8Array): string {
 
 function fromHex(text: string): Uint8Array {
   return new Uint8Array(Buffer.from(text, "hex"));
+}
+
+function bodyOf(bytes: Uint8Array) {
+  return { source: inPieces(bytes), lengthBytes: bytes.length };
 }
 
 async function* inPieces(bytes: Uint8Array): AsyncIterable<Uint8Array> {

@@ -11,10 +11,10 @@ import {
   type Identity,
   type User,
 } from "@holdfast/proto/master/v1/master";
-import type { Caller, CommandCase, RequestScope } from "../../drive/ports.ts";
+import type { Caller, CommandCase, RequestScope } from "../../fs/ports.ts";
 import { findUser } from "../account-lookup.ts";
-import type { SessionsParts } from "../session-parts.ts";
-import { startSession, type SignInOrigin, type StartedSession } from "../sign-in.ts";
+import type { SessionsParts, SignInOrigin, StartedSession } from "../session-parts.ts";
+import { startSession } from "../sign-in.ts";
 import { newToken } from "../token.ts";
 import type { OpenidProvider, RoundTrip } from "./openid-provider.ts";
 import { admit, type AdmissionRules, type RefusalReason } from "./policy.ts";

@@ -1,11 +1,10 @@
 import { create, type DescMethod, type DescService } from "@bufbuild/protobuf";
 import type { ConnectRouter } from "@connectrpc/connect";
 import { must } from "@holdfast/base";
+import { connectRoutes, needOfMethod } from "../../api/connect-routes.ts";
+import { apiRoutes } from "../../api/routes/mount.ts";
 import type { Need } from "../../auth/policy.ts";
 import type { Gateway } from "../../build-gateway.ts";
-import { apiRoutes } from "../../http/http-handler.ts";
-import { connectRoutes } from "../../services/connect-routes.ts";
-import { needOfMethod, needOfRoute } from "../../services/needs.ts";
 import { callMethod, sendRequest, type RawAnswer, type RawRequest } from "./raw-call.ts";
 import { canName, requestsNaming, type FieldValues } from "./requests-naming.ts";
 import { victimFileName, type Victim } from "./victim.ts";
@@ -54,7 +53,7 @@ function methodTarget(method: DescMethod, { ids, others }: Victim): Target {
 }
 
 /** Puts the victim's ids wherever an address has one. */
-function routeTarget({ name, methods, pattern }: (typeof apiRoutes)[number], victim: Victim): Target {
+function routeTarget({ name, requires, methods, pattern }: (typeof apiRoutes)[number], victim: Victim): Target {
   const addressOf = (id: string): string =>
     pattern.source
       .slice(1, -1)
@@ -74,7 +73,7 @@ function routeTarget({ name, methods, pattern }: (typeof apiRoutes)[number], vic
       }
   return {
     name,
-    need: needOfRoute(name),
+    need: requires,
     isAboutThings: pattern.source.includes("("),
     requests: [...requests.values()],
   };

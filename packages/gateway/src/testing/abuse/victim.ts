@@ -2,6 +2,7 @@ import { must, toHex } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { ada, type HttpGateway } from "../http-gateway.ts";
 import type { FieldValues } from "./requests-naming.ts";
+import { apiOf } from "../calls.ts";
 
 /** An account with something of everything, which nobody else may see or change. */
 export interface Victim {
@@ -31,15 +32,11 @@ export const victimFileName = `${canary}.txt`;
 export async function createVictim(edge: HttpGateway, usedSecrets: readonly string[]): Promise<Victim> {
   const { gateway, scope } = edge;
   const { caller, token } = await edge.signIn();
-  const { drive, appPasswords, sessions } = gateway;
+  const { appPasswords, sessions } = gateway;
   const requestId = "ab".repeat(16);
   const folder = async (name: string, options = scope()): Promise<bigint> =>
-    (await drive.createFolder(caller, { parentId: 0n, name, keepExisting: false }, options)).entryId;
-  const { index } = await drive.listFolder(
-    caller,
-    { folderId: 0n, offset: 0, limit: 1, cursor: new Uint8Array() },
-    scope(),
-  );
+    (await gateway.files(caller, options).mkdir({ parent: { id: 0n }, name })).entryId;
+  const { index } = await gateway.files(caller, scope()).listPage({ id: 0n });
   const folderId = await folder(folderName, { ...scope(), requestId });
   const store = async (name: string, content: string): Promise<bigint> => {
     const response = await edge.put(name, Buffer.from(content), {
@@ -54,10 +51,10 @@ export async function createVictim(edge: HttpGateway, usedSecrets: readonly stri
     await store(`${canary} in the trash`, canary),
   ];
   const trashedId = must(fileIds.at(-1), "three files are stored");
-  await drive.trashEntry(caller, { entryId: trashedId, onlyIfEmpty: false }, scope());
+  await gateway.files(caller, scope()).remove({ id: trashedId });
   const uploadId = "cd".repeat(16);
   const upload = { uploadId, parentId: folderId, name: canary, sizeBytes: 0n, conflict: ConflictPolicy.FAIL };
-  await drive.uploads.start(caller, { ...upload, modifiedAtMs: 0n }, scope());
+  await apiOf(gateway, caller, scope()).startUpload({ ...upload, modifiedAtMs: 0n });
   const { archiveId } = await gateway.archives.make(caller, { entryIds: [folderId], name: canary }, scope());
   const wish = { name: canary, isReadOnly: false, folderId: 0n, lifetimeMs: 0n };
   await appPasswords.create(caller, wish, scope());

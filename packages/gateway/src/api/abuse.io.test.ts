@@ -1,0 +1,223 @@
+import { create } from "@bufbuild/protobuf";
+import { must, toHex } from "@holdfast/base";
+import { StartSessionSchema } from "@holdfast/proto/master/v1/master";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import type { AppPasswordWish } from "../auth/app-passwords.ts";
+import { newToken, tokenSha256 } from "../auth/token.ts";
+import { sendRequest, type RawAnswer } from "../testing/abuse/raw-call.ts";
+import { everyTarget, type Target } from "../testing/abuse/targets.ts";
+import { createVictim, type Victim } from "../testing/abuse/victim.ts";
+import { ada, startHttpGateway, type HttpGateway } from "../testing/http-gateway.ts";
+import { startSimulatedGateway } from "../testing/simulated-gateway.ts";
+import { apiOf } from "../testing/calls.ts";
+
+const mallory = { email: "mallory@example.org", password: "battery staple" };
+const eve = { email: "eve@example.org", password: "battery staple" };
+
+/** Somebody who tries to get at the victim's things. */
+interface Intruder {
+  readonly name: string;
+  /** Asked before each method, because some end the session. */
+  readonly credential: () => Promise<string | undefined>;
+  /** Whether anything may be served that needs somebody. */
+  readonly isSomebody?: boolean;
+  /** What answers may not contain. */
+  readonly secrets?: readonly string[];
+  /** The victim's own program: it may change something in its folder. */
+  readonly hasFolder?: boolean;
+}
+
+let edge: HttpGateway;
+let origins: readonly string[];
+let victim: Victim;
+let targets: readonly Target[];
+/** Of the victim's browser. */
+let deviceToken: string | undefined;
+/** What was committed since the last attack. */
+const batches: { readonly actor: string; readonly events: readonly object[] }[] = [];
+const ended = { session: "", appPassword: "", expiredSession: "", expiredAppPassword: "", ticket: "", foreign: "" };
+
+/** Signs in. Returns the token, or the ticket if a code is needed. */
+async function signIn(account: typeof ada, browser?: string): Promise<string> {
+  const origin = { ip: "10.0.0.1", client: "", deviceToken: browser };
+  const attempt = { ...account, ...origin, channel: "cli", keepSignedIn: false } as const;
+  const answer = await edge.gateway.sessions.signIn(attempt, edge.scope());
+  return "token" in answer ? answer.token : answer.ticket;
+}
+
+const newAppPassword = (wish: Partial<AppPasswordWish>): Promise<string> => {
+  const full = { isReadOnly: false, folderId: 0n, lifetimeMs: 0n, name: `of a program ${Math.random()}`, ...wish };
+  return edge.gateway.appPasswords.create(edge.caller, full, edge.scope());
+};
+
+beforeAll(async () => {
+  const elsewhere = await startSimulatedGateway();
+  // Otherwise both clusters would draw the same tokens.
+  elsewhere.process.random.bytes(1);
+  ended.foreign = (await elsewhere.signIn()).token;
+  await elsewhere.gateway.stop();
+  edge = await startHttpGateway({ http: { trustedProxies: ["127.0.0.1"] } });
+  for (const account of [mallory, { ...eve, channels: ["email"] }])
+    await apiOf(edge.gateway, edge.caller, edge.scope()).createUser({
+      isAdmin: false,
+      phone: "",
+      channels: [],
+      isForced: false,
+      ...account,
+    });
+  ended.expiredSession = newToken(edge.process.random);
+  const { userId } = edge.caller;
+  const session = { tokenSha256: tokenSha256(ended.expiredSession), userId, channel: "cli", lifetimeMs: 1n };
+  const value = create(StartSessionSchema, session);
+  await edge.masters.execute({ case: "startSession", value }, { ...edge.scope(), actor: "test" });
+  ended.expiredAppPassword = await newAppPassword({ lifetimeMs: 1n });
+  origins = [edge.origin, await edge.serveSecond()];
+  const last = await edge.signIn();
+  ended.session = last.token;
+  deviceToken = last.deviceToken;
+  ended.appPassword = await newAppPassword({});
+  await endEverywhere();
+  ended.ticket = await signIn(eve);
+  victim = await createVictim(edge, [ended.session, ended.ticket]);
+  targets = everyTarget(edge.gateway, victim);
+  edge.cluster.onApplied((batch) => void batches.push(batch));
+});
+afterAll(async () => edge.stop());
+
+/** Ends the session and the app password after both gateways have seen them. */
+async function endEverywhere(): Promise<void> {
+  const credentials = [ended.session, ended.appPassword];
+  const served = async (): Promise<number> => {
+    const answers = credentials.flatMap((credential) =>
+      origins.map(async (origin) => sendRequest({ origin, credential, ip: "10.0.0.2" }, "/api/v1/files/1/content", {})),
+    );
+    return (await Promise.all(answers)).filter(({ body }) => !body.includes('"unauthenticated"')).length;
+  };
+  expect(await served()).toBe(4);
+  const { sessions, appPasswords } = edge.gateway;
+  const caller = await sessions.authenticate(ended.session, edge.scope());
+  const [own] = await appPasswords.list(caller, edge.scope());
+  await appPasswords.end(caller, must(own, "the app password exists").appPasswordId, edge.scope());
+  await sessions.signOut(caller, edge.scope());
+  while ((await served()) > 0) await edge.process.timers.sleep(5);
+}
+
+let addressCount = 0;
+
+/** Sends everything to both gateways at once. Returns what succeeded, and prints the counts. */
+async function attack(intruder: Intruder): Promise<readonly string[]> {
+  const secrets = intruder.secrets ?? victim.secrets;
+  const successes: string[] = [];
+  let requestCount = 0;
+  for (const { name, need, requests } of targets) {
+    const credential = await intruder.credential();
+    // Where only the credential counts, one request is enough.
+    const isKnown = credential === undefined || intruder.isSomebody === true;
+    if (need === "nobody" && !isKnown) continue;
+    batches.splice(0);
+    const answers = await Promise.all(
+      (isKnown ? requests : requests.slice(-1)).flatMap((send) =>
+        origins.map((origin) => send({ origin, credential, ip: `10.1.${addressCount >> 8}.${addressCount++ & 255}` })),
+      ),
+    );
+    requestCount += answers.length;
+    for (const { isServed, text } of answers) {
+      if (isServed && need !== "nobody" && intruder.isSomebody !== true) successes.push(`${name} was served`);
+      for (const secret of secrets) if (text.includes(secret)) successes.push(`${name} tells ${secret}`);
+    }
+    // Anybody can make a gateway count attempts, and send a link for a new password to the owner.
+    const changes = batches.filter(({ actor }) => actor !== "sign-in");
+    for (const event of changes.flatMap(({ events }) => events))
+      if (touches(event, intruder)) successes.push(`${name} led to ${JSON.stringify(event)}`);
+  }
+  console.log(`${intruder.name}: ${requestCount} requests, ${successes.length} successes`);
+  return [...new Set(successes)];
+}
+
+/** Notes a use, or is the list of a zip file that is kept for a day. */
+const isHarmless = (event: object): boolean =>
+  "kind" in event && ["appPasswordUsed", "archiveKept", "archiveEnded"].includes(String(event.kind));
+
+/** Whether an event is about something of the victim's, by the names of its fields. */
+function touches(event: object, { hasFolder = false }: Pick<Intruder, "hasFolder">): boolean {
+  if (isHarmless(event)) return false;
+  const fields = Object.entries(event);
+  const isInFolder = hasFolder && fields.some(([name]) => /^(entry|parent|upload)Id$/.test(name));
+  return fields.some(([name, value]: readonly [string, unknown]) => {
+    if (typeof value === "number") {
+      if (/(entry|folder|parent)Id$/i.test(name)) return victim.entryIds.includes(BigInt(value));
+      return /^(user|heir|owner)Id$/.test(name) && BigInt(value) === victim.userId && !isInFolder;
+    }
+    if (value instanceof Uint8Array) return victim.tokenHashes.has(toHex(value));
+    return value === victim.uploadId;
+  });
+}
+
+const asNobody = (name: string, credential: string | undefined): Intruder => ({
+  name,
+  credential: async () => credential,
+});
+
+test(
+  "nobody gets in without a valid credential, and others don't get at an account",
+  { timeout: 120_000 },
+  async () => {
+    const hash = Buffer.from(tokenSha256(await signIn(ada, deviceToken))).toString("base64url");
+    const intruders: readonly Intruder[] = [
+      asNobody("nobody", undefined),
+      asNobody("an expired session", ended.expiredSession),
+      asNobody("an expired app password", ended.expiredAppPassword),
+      asNobody("an ended session", ended.session),
+      asNobody("an ended app password", ended.appPassword),
+      asNobody("a session of another cluster", ended.foreign),
+      asNobody("a half-finished sign-in", ended.ticket),
+      asNobody("the hash of a session, which is in the log", hash),
+      asNobody("the cookie of a browser that was signed in", deviceToken),
+      { name: "another person", credential: async () => signIn(mallory), isSomebody: true },
+    ];
+    const successes: string[] = [];
+    for (const intruder of intruders)
+      successes.push(...(await attack(intruder)).map((what) => `${intruder.name}: ${what}`));
+    expect(successes).toEqual([]);
+  },
+);
+
+test("app passwords keep to their limits", { timeout: 120_000 }, async () => {
+  const readOnly = await newAppPassword({ isReadOnly: true });
+  const limited = await newAppPassword({ folderId: victim.limitFolderId });
+  const name = "an app password";
+  const intruders: readonly Intruder[] = [
+    { name: `${name} for reading`, credential: async () => readOnly, isSomebody: true, secrets: [] },
+    {
+      name: `${name} for a folder`,
+      credential: async () => limited,
+      isSomebody: true,
+      secrets: victim.secrets.filter((secret) => secret !== ada.email),
+      hasFolder: true,
+    },
+  ];
+  for (const intruder of intruders) expect(await attack(intruder)).toEqual([]);
+});
+
+test("the same requests get the owner further, so they are no empty threat", { timeout: 120_000 }, async () => {
+  const answersFor = async (credential: string, { requests }: Target): Promise<readonly RawAnswer[]> =>
+    Promise.all(requests.map((send) => send({ origin: edge.origin, credential, ip: "10.2.0.1" })));
+  const inClear = ({ body }: RawAnswer): string => body.replaceAll(/"requestId":"\w+"/g, "");
+  const worthless: string[] = [];
+  const unnoticed: string[] = [];
+  for (const target of targets) {
+    if (!target.isAboutThings || target.need === "nobody" || target.need.endsWith("dministrator")) continue;
+    const others = (await answersFor(await signIn(mallory), target)).map(inClear);
+    // The attacks on the password have not locked out the owner's own browser.
+    const credential = await signIn(ada, deviceToken);
+    victim.tokenHashes.add(toHex(tokenSha256(credential)));
+    batches.splice(0);
+    const owners = await answersFor(credential, target);
+    if (!owners.some((answer, position) => answer.isServed || inClear(answer) !== others[position]))
+      worthless.push(target.name);
+    for (const { actor, events } of batches)
+      if (actor === `user:${victim.userId}` && !events.some((event) => touches(event, {}) || isHarmless(event)))
+        unnoticed.push(`${target.name}: ${JSON.stringify(events)}`);
+  }
+  expect({ worthless, unnoticed }).toEqual({ worthless: [], unnoticed: [] });
+});

@@ -1,0 +1,143 @@
+import { create } from "@bufbuild/protobuf";
+import { HoldfastError, safeInteger } from "@holdfast/base";
+import type { AdminService, SendTestMessageRequest } from "@holdfast/proto/drive/v1/drive";
+import { FleetCommandSchema, type FleetCommand } from "@holdfast/proto/fleet/v1/fleet";
+import {
+  GetClusterStatusRequestSchema,
+  ListEventsRequestSchema,
+  ListUsersRequestSchema,
+} from "@holdfast/proto/master/v1/master";
+import type { Need } from "../auth/policy.ts";
+import { channelOf } from "../messages/policy.ts";
+import { createPasswordLink, createUser, inviteUser } from "./admin/accounts.ts";
+import type { Call, Handlers } from "./call.ts";
+
+const testMessageLifetimeMs = 10 * 60 * 1000;
+
+/** What administrators do to accounts and nodes. */
+export const adminHandlers: Handlers<typeof AdminService> = {
+  getStatus: {
+    requires: "administrator",
+    handle: async (_request, { gateway, scope }) => ({
+      status: await gateway.masters.queries.getClusterStatus(create(GetClusterStatusRequestSchema), scope),
+    }),
+  },
+  watchStatus: {
+    requires: "administrator",
+    async *handle(_request, { gateway, scope }) {
+      for await (const status of gateway.statusFeed.watch(scope.signal)) yield { status };
+    },
+  },
+  listEvents: {
+    requires: "administrator",
+    handle: ({ $typeName: _type, ...page }, { gateway, scope }) =>
+      gateway.masters.queries.listEvents(create(ListEventsRequestSchema, page), scope),
+  },
+
+  listUsers: {
+    requires: "administrator",
+    handle: (_request, { gateway, scope }) =>
+      gateway.masters.queries.listUsers(create(ListUsersRequestSchema, { withActivity: true }), scope),
+  },
+  // A thief would make an administrator, or take over somebody else's account.
+  createUser: { requires: ({ isAdmin, isForced }) => confirmedIf(isAdmin || isForced), handle: createUser },
+  inviteUser: { requires: ({ isAdmin }) => confirmedIf(isAdmin), handle: inviteUser },
+  changeUser: {
+    requires: ({ isAdmin }) => confirmedIf(isAdmin === true),
+    handle: (request, { execute }) => execute("changeUser", request),
+  },
+  setCodeWays: {
+    requires: "confirmedAdministrator",
+    handle: (request, { execute }) => execute("setCodeWays", request),
+  },
+  removeUser: {
+    requires: "confirmedAdministrator",
+    handle: async (request, { execute }) => ({
+      folderName: (await execute("removeUser", request)).outcome?.name ?? "",
+    }),
+  },
+  endUserSessions: { requires: "administrator", handle: (request, { execute }) => execute("endUserSessions", request) },
+  createPasswordLink: { requires: "confirmedAdministrator", handle: createPasswordLink },
+
+  sendTestMessage: { requires: "administrator", handle: sendTestMessage },
+  listOutbox: {
+    // With a link from there anybody's password can be changed.
+    requires: ({ withTexts }) => confirmedIf(withTexts),
+    async handle({ withTexts }, { gateway, scope }) {
+      const messages = await gateway.outbox.list(scope.signal);
+      return { messages: messages.map((message) => (withTexts ? message : { ...message, subject: "", text: "" })) };
+    },
+  },
+
+  changeFleet: {
+    requires: ({ command }) => confirmedIf(isForced(command) || givesKeys(command)),
+    handle: ({ command = create(FleetCommandSchema) }, { gateway, caller, scope }) =>
+      gateway.fleet.change(caller, command, scope),
+  },
+  createJoinToken: {
+    requires: (request) => confirmedIf(request.givesKeys),
+    async handle(request, { gateway, caller, scope }) {
+      const options = { ...request, lifetimeMs: safeInteger(request.lifetimeMs) };
+      const issued = await gateway.fleet.createJoinToken(caller, options, scope);
+      return { ...issued, expiresAtMs: BigInt(issued.expiresAtMs) };
+    },
+  },
+  listLocalNodes: {
+    requires: "administrator",
+    async handle(_request, { gateway, caller, scope }) {
+      const nodes = await gateway.localNodes.list(caller, scope);
+      return { isAvailable: nodes !== undefined, nodes: [...(nodes ?? [])] };
+    },
+  },
+  startLocalNode: {
+    requires: "administrator",
+    async handle({ name, replacesNodeId }, { gateway, caller, scope }) {
+      if (replacesNodeId === 0)
+        return { name: await gateway.localNodes.start(caller, { name, joinSecret: "" }, scope) };
+      if (name !== "")
+        throw new HoldfastError("invalidArgument", "Only a new node takes another one's place. Nothing was changed.");
+      return gateway.startReplacement({ caller, replacesNodeId }, scope);
+    },
+  },
+  stopLocalNode: {
+    requires: "administrator",
+    handle: ({ name }, { gateway, caller, scope }) => gateway.localNodes.stop(caller, name, scope),
+  },
+};
+
+function confirmedIf(isDangerous: boolean): Need {
+  return isDangerous ? "confirmedAdministrator" : "administrator";
+}
+
+/** Forced commands are carried out although files may be lost, or unreadable for some time. */
+function isForced(fleet: FleetCommand | undefined): boolean {
+  const value = fleet?.command.value;
+  return value !== undefined && "isForced" in value && value.isForced;
+}
+
+/** Whoever controls a master's or a gateway's machine controls the cluster. */
+function givesKeys(fleet: FleetCommand | undefined): boolean {
+  const command = fleet?.command;
+  if (command?.case === "setRoles") return command.value.master === true || command.value.gateway === true;
+  return command?.case === "issueJoinToken" && command.value.givesKeys;
+}
+
+/** Waits until the message was taken. `isKept`: no transport is set for it, so it is in the outbox. */
+async function sendTestMessage({ address }: SendTestMessageRequest, { gateway, caller }: Call) {
+  const to = address.trim();
+  const channel = channelOf(to);
+  if (channel === undefined) {
+    throw new HoldfastError(
+      "invalidArgument",
+      `"${to}" is neither an e-mail address nor a telephone number such as +4915112345678. Nothing was sent.`,
+    );
+  }
+  const outcome = await gateway.messages.sendNow({
+    channel,
+    to,
+    subject: "Test message from Holdfast",
+    text: `This is a test message from Holdfast. ${caller.email} asked for it; there is nothing to do.`,
+    expiresAtMs: gateway.clock.wallMs() + testMessageLifetimeMs,
+  });
+  return { isKept: outcome === "kept" };
+}

@@ -1,0 +1,70 @@
+import { HoldfastError, isContactChannel, isPhoneNumber, must } from "@holdfast/base";
+import type { CreatePasswordLinkRequest, CreateUserRequest, InviteUserRequest } from "@holdfast/proto/drive/v1/drive";
+import { requireEmail, requirePassword } from "../../auth/credentials.ts";
+import { invitationMessage } from "../../auth/link-messages.ts";
+import { normalisedEmail } from "../../auth/policy.ts";
+import { newToken, tokenSha256 } from "../../auth/token.ts";
+import type { Call } from "../call.ts";
+
+// A link with which somebody chooses a password is shown once, because only its hash is stored.
+
+const hourMs = 3_600_000;
+const invitationLifetimeMs = 7 * 24 * hourMs;
+/** A link that an administrator hands over by hand takes longer than one that is sent. */
+const handedLinkLifetimeMs = 24 * hourMs;
+
+/** Handles `CreateUser`. */
+export async function createUser(request: CreateUserRequest, { gateway, caller, execute }: Call) {
+  const { password, isAdmin, phone, channels, isForced } = request;
+  requireEmail(request.email);
+  requirePassword(password);
+  if (phone !== "" && !isPhoneNumber(phone))
+    throw new HoldfastError("invalidArgument", "A phone number looks like +4915112345678. Nothing was changed.");
+  if (!channels.every(isContactChannel))
+    throw new HoldfastError("invalidArgument", "A channel is 'email' or 'sms'. Nothing was changed.");
+  const email = normalisedEmail(request.email);
+  // So that nobody loses the role by resetting the own password.
+  if (isForced && !isAdmin && email === caller.email) {
+    throw new HoldfastError(
+      "precondition",
+      "You would no longer be an administrator. Nothing was changed; add --admin to stay one.",
+    );
+  }
+  const passwordHash = await gateway.passwordHasher.hash(password);
+  const done = await execute("createUser", { email, passwordHash, isAdmin, phone, channels, isForced });
+  return { userId: must(done.outcome, "a created account has an outcome").userId };
+}
+
+/** Handles `InviteUser`. The link is also sent by e-mail; `isSent` is false if that waits in the outbox. */
+export async function inviteUser(request: InviteUserRequest, { gateway, caller, execute }: Call) {
+  const { name, isAdmin, quotaBytes } = request;
+  requireEmail(request.email);
+  const email = normalisedEmail(request.email);
+  const page = requirePageUrl(request.pageUrl);
+  const token = newToken(gateway.random);
+  const expiresAtMs = gateway.clock.wallMs() + invitationLifetimeMs;
+  const secret = { tokenSha256: tokenSha256(token), lifetimeMs: BigInt(invitationLifetimeMs) };
+  const done = await execute("inviteUser", { email, name, isAdmin, quotaBytes, ...secret });
+  const { userId } = must(done.outcome, "an invitation has an outcome");
+  const link = `${page}/invite#${token}`;
+  const message = invitationMessage({ name: name.trim(), invitedBy: caller.email, link });
+  gateway.messages.send({ ...message, to: email, expiresAtMs });
+  return { userId, link, expiresAtMs: BigInt(expiresAtMs), isSent: gateway.messages.isSet("email") };
+}
+
+/** Handles `CreatePasswordLink`. */
+export async function createPasswordLink({ userId, pageUrl }: CreatePasswordLinkRequest, { gateway, execute }: Call) {
+  const page = requirePageUrl(pageUrl);
+  const token = newToken(gateway.random);
+  const expiresAtMs = BigInt(gateway.clock.wallMs() + handedLinkLifetimeMs);
+  const secret = { tokenSha256: tokenSha256(token), lifetimeMs: BigInt(handedLinkLifetimeMs) };
+  await execute("issuePasswordLink", { userId, ...secret, isHanded: true });
+  return { link: `${page}/reset#${token}`, expiresAtMs };
+}
+
+/** Without a slash at the end. */
+function requirePageUrl(text: string): string {
+  const url = URL.canParse(text) ? new URL(text) : undefined;
+  if (url !== undefined && /^https?:$/.test(url.protocol)) return `${url.origin}${url.pathname.replace(/\/+$/, "")}`;
+  throw new HoldfastError("invalidArgument", "The address of the page is missing. Nothing was changed.");
+}

@@ -1,0 +1,71 @@
+import { timingSafeEqual } from "node:crypto";
+import { create } from "@bufbuild/protobuf";
+import { HoldfastError, toHex } from "@holdfast/base";
+import { createMetrics } from "@holdfast/observability";
+import { GetOverviewRequestSchema, type GetOverviewResponse } from "@holdfast/proto/machines/v1/machines";
+import { GetClusterStatusRequestSchema, type GetClusterStatusResponse } from "@holdfast/proto/master/v1/master";
+import type { Sealer } from "../../auth/sealer.ts";
+import { tokenSha256 } from "../../auth/token.ts";
+import type { Caller, Masters, RequestScope } from "../../fs/ports.ts";
+import { requireAdmin } from "./require-admin.ts";
+
+/** The state of the whole cluster for Prometheus. It names machines, so it needs a token, which is good for nothing else. */
+export interface ClusterMetrics {
+  /** The same at every gateway, until the sealing key is changed. Errors: denied, unavailable. */
+  token(caller: Caller, scope: RequestScope): Promise<string>;
+  /** Prometheus text. Errors: unauthenticated, unavailable. */
+  render(token: string | undefined, scope: RequestScope): Promise<string>;
+}
+
+/** Implements `ClusterMetrics` with the leader's status and overview. */
+export function createClusterMetrics(masters: Masters, sealer: Sealer): ClusterMetrics {
+  const tokenOf = async ({ signal }: RequestScope): Promise<string> =>
+    `hfm_${toHex(await sealer.mac("metrics token", [], signal))}`;
+  return {
+    async token(caller, scope) {
+      requireAdmin(caller);
+      return tokenOf(scope);
+    },
+    async render(token, scope) {
+      if (!timingSafeEqual(tokenSha256(token ?? ""), tokenSha256(await tokenOf(scope))))
+        throw new HoldfastError("unauthenticated", "These metrics need the token of `holdfast admin metrics-token`.");
+      const status = await masters.queries.getClusterStatus(create(GetClusterStatusRequestSchema), scope);
+      return textOf(status, await masters.overview.getOverview(create(GetOverviewRequestSchema), scope));
+    },
+  };
+}
+
+function textOf(
+  { files, chunks, nodes }: GetClusterStatusResponse,
+  { machines, tolerance, problems }: GetOverviewResponse,
+): string {
+  const metrics = createMetrics();
+  const show = (
+    name: string,
+    help: string,
+    value: number | bigint | boolean = 0,
+    labels: Record<string, string> = {},
+  ): void => metrics.gauge({ name: `holdfast_${name}`, help, labels }).set(Number(value));
+  show("cluster_can_lose_any_machine", "1 if any one machine can fail now.", tolerance?.canLoseAny);
+  show("cluster_files", "Files.", files?.total);
+  show("cluster_file_bytes", "Size of all files, counted once.", files?.bytes);
+  for (const state of ["healthy", "under", "over", "missing"] as const)
+    show("cluster_chunks", "Chunks by their copies.", chunks?.[state], { state });
+  for (const { kind, severity, subject } of problems)
+    show("cluster_problem", "1 for each thing that needs somebody.", 1, { kind, severity, subject });
+  for (const { name: node, readBytesPerSecond, writeBytesPerSecond } of nodes) {
+    show("node_read_bytes_per_second", "What a node reads.", readBytesPerSecond, { node });
+    show("node_written_bytes_per_second", "What a node writes.", writeBytesPerSecond, { node });
+  }
+  for (const { name: machine, liveness, condition } of machines) {
+    show("machine_up", "0 while a machine is away.", liveness !== "away", { machine });
+    if (condition === undefined) continue;
+    const { version, diskUsedBytes, diskFreeBytes, backupAtMs } = condition;
+    show("machine_info", "The version that a machine runs.", 1, { machine, version });
+    show("machine_disk_used_bytes", "Used on the disk of its data folder.", diskUsedBytes, { machine });
+    show("machine_disk_free_bytes", "Free on the disk of its data folder.", diskFreeBytes, { machine });
+    if (backupAtMs > 0n)
+      show("machine_backup_timestamp_seconds", "Time of its newest backup.", backupAtMs / 1000n, { machine });
+  }
+  return metrics.render();
+}

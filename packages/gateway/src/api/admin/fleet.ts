@@ -1,0 +1,109 @@
+import { create } from "@bufbuild/protobuf";
+import { encodeJoinToken, HoldfastError, must, toHex } from "@holdfast/base";
+import {
+  FleetCommandSchema,
+  FleetOutcomeSchema,
+  IssueJoinTokenSchema,
+  type FleetCommand,
+  type FleetOutcome,
+} from "@holdfast/proto/fleet/v1/fleet";
+import { GetClusterStatusRequestSchema } from "@holdfast/proto/master/v1/master";
+import type { Clock, Random } from "@holdfast/runtime";
+import { tokenSha256 } from "../../auth/token.ts";
+import type { Caller, Masters, RequestScope } from "../../fs/ports.ts";
+import { onBehalfOf } from "../../fs/requester.ts";
+import { requireAdmin } from "./require-admin.ts";
+
+/** A join token for one new node. It is shown once, because the cluster only stores its hash. */
+export interface IssuedJoinToken {
+  readonly joinTokenId: number;
+  /** The encoded token, with the masters' addresses and the cluster's id. */
+  readonly joinToken: string;
+  /** The command for the new machine. */
+  readonly command: string;
+  /** By this gateway's clock. */
+  readonly expiresAtMs: number;
+}
+
+/** Management of nodes by administrators. Other users get `denied`. */
+export interface Fleet {
+  /** Executes a command once per request id. Errors: denied, those of the command. */
+  change(
+    caller: Caller,
+    command: FleetCommand,
+    scope: RequestScope,
+  ): Promise<{ readonly index: bigint; readonly outcome: FleetOutcome }>;
+  /**
+   * Creates a join token. With `replacesNodeId` the new node takes the place of that one; 0 = of none. Errors: denied,
+   * invalidArgument (lifetime not within 1 min to 7 days), tooBusy (100 unused tokens), notFound and precondition (of
+   * the node to be replaced).
+   */
+  createJoinToken(
+    caller: Caller,
+    options: {
+      readonly lifetimeMs: number;
+      readonly label: string;
+      readonly replacesNodeId: number;
+      readonly givesKeys?: boolean;
+    },
+    scope: RequestScope,
+  ): Promise<IssuedJoinToken>;
+}
+
+export interface FleetParts {
+  readonly masters: Masters;
+  readonly masterAddresses: () => readonly string[];
+  /** Undefined in a cluster without certificates. */
+  readonly authorityFingerprint: string | undefined;
+  readonly random: Random;
+  readonly clock: Clock;
+}
+
+const joinTokenLifetimeMs = 3_600_000;
+const joinSecretBytes = 32;
+
+/** Implements `Fleet` with the masters' services. */
+export function createFleet({ masters, masterAddresses, authorityFingerprint, random, clock }: FleetParts): Fleet {
+  const change: Fleet["change"] = async (caller, command, scope) => {
+    requireAdmin(caller);
+    if (command.command.case === undefined)
+      throw new HoldfastError("invalidArgument", "The order is empty or of a newer kind. Nothing was changed.");
+    const done = await masters.execute({ case: "fleet", value: command }, onBehalfOf(caller, scope));
+    return { index: done.index, outcome: done.outcome?.fleet ?? create(FleetOutcomeSchema) };
+  };
+  return {
+    change,
+
+    async createJoinToken(caller, options, scope) {
+      requireAdmin(caller);
+      const secret = toHex(random.bytes(joinSecretBytes));
+      const lifetimeMs = options.lifetimeMs === 0 ? joinTokenLifetimeMs : options.lifetimeMs;
+      const { clusterId, nodes } = await masters.queries.getClusterStatus(create(GetClusterStatusRequestSchema), scope);
+      const replaced = nodes.find(({ nodeId }) => nodeId === options.replacesNodeId);
+      const value = create(IssueJoinTokenSchema, {
+        tokenSha256: tokenSha256(secret),
+        lifetimeMs: BigInt(lifetimeMs),
+        label: options.label === "" && replaced !== undefined ? `replaces ${replaced.name}` : options.label,
+        replacesNodeId: options.replacesNodeId,
+        givesKeys: options.givesKeys ?? false,
+      });
+      const expiresAtMs = clock.wallMs() + lifetimeMs;
+      const command = create(FleetCommandSchema, { command: { case: "issueJoinToken", value } });
+      const { outcome } = await change(caller, command, scope);
+      const joinToken = encodeJoinToken({
+        masterAddresses: masterAddresses().slice(0, 9),
+        clusterId,
+        secret,
+        authorityFingerprint,
+      });
+      return {
+        joinTokenId: must(outcome.joinTokenId || undefined, "an issued join token has an id"),
+        joinToken,
+        command: value.givesKeys
+          ? `npx holdfast join ${joinToken}`
+          : `HOLDFAST_JOIN=${joinToken} npx holdfast node start --data ./holdfast-node`,
+        expiresAtMs,
+      };
+    },
+  };
+}

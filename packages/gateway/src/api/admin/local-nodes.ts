@@ -1,0 +1,89 @@
+import { create } from "@bufbuild/protobuf";
+import { HoldfastError } from "@holdfast/base";
+import {
+  ListNodesRequestSchema,
+  LocalNodesService,
+  StartNodeRequestSchema,
+  StopNodeRequestSchema,
+} from "@holdfast/proto/supervisor/v1/supervisor";
+import type { Network, ServiceClient } from "@holdfast/rpc";
+import type { Caller, RequestScope } from "../../fs/ports.ts";
+import { requireAdmin } from "./require-admin.ts";
+
+/** A chunkserver on the machine of `npm start`. */
+export interface LocalNode {
+  readonly name: string;
+  /** "running", "stopped" or "restarting". */
+  readonly state: string;
+  /** Id in the cluster, where the node can have another name; 0 if it has not joined. */
+  readonly nodeId: number;
+}
+
+export interface LocalNodeStart {
+  /** Name of a stopped node; empty = a new node. */
+  readonly name: string;
+  /** Only for a new node: the secret of its join token. Empty = it uses this machine's join secret. */
+  readonly joinSecret: string;
+}
+
+/** Starts and stops chunkservers on the machine of `npm start`. Other users than administrators get `denied`. */
+export interface LocalNodes {
+  /** Undefined if the cluster was not started by `npm start`. Errors: denied, unavailable. */
+  list(caller: Caller, scope: RequestScope): Promise<readonly LocalNode[] | undefined>;
+  /** Starts a stopped or a new node and returns its name. Errors: denied, precondition, notFound, tooBusy. */
+  start(caller: Caller, node: LocalNodeStart, scope: RequestScope): Promise<string>;
+  /** The node stays stopped until it is started again. Errors: denied, precondition, notFound. */
+  stop(caller: Caller, name: string, scope: RequestScope): Promise<void>;
+}
+
+/** The supervisor of `npm start` on this machine. */
+export interface Supervisor {
+  /** host:port on loopback. */
+  readonly address: string;
+  /** Reads the supervisor's secret, which changes with every start. */
+  readonly readSecret: () => Promise<string>;
+}
+
+export interface LocalNodesParts {
+  readonly network: Pick<Network, "client">;
+  readonly supervisor: Supervisor;
+}
+
+const timeoutMs = 20_000;
+
+/** Implements `LocalNodes` with the supervisor's service. Without a supervisor, changes are refused. */
+export function createLocalNodes(parts: LocalNodesParts | undefined): LocalNodes {
+  const open = async (): Promise<{ client: ServiceClient<typeof LocalNodesService>; secret: string }> => {
+    if (parts === undefined) throw noLocalNodes();
+    const { network, supervisor } = parts;
+    return { client: network.client(LocalNodesService, supervisor.address), secret: await supervisor.readSecret() };
+  };
+  const optionsOf = ({ requestId, signal }: RequestScope) => ({ requestId, signal, timeoutMs });
+  return {
+    async list(caller, scope) {
+      requireAdmin(caller);
+      if (parts === undefined) return undefined;
+      const { client, secret } = await open();
+      const { nodes } = await client.listNodes(create(ListNodesRequestSchema, { secret }), optionsOf(scope));
+      return nodes.map(({ name, state, nodeId }) => ({ name, state, nodeId }));
+    },
+    async start(caller, node, scope) {
+      requireAdmin(caller);
+      const { client, secret } = await open();
+      return (await client.startNode(create(StartNodeRequestSchema, { secret, ...node }), optionsOf(scope))).name;
+    },
+    async stop(caller, name, scope) {
+      requireAdmin(caller);
+      const { client, secret } = await open();
+      await client.stopNode(create(StopNodeRequestSchema, { secret, name }), optionsOf(scope));
+    },
+  };
+}
+
+/** The error if there is no supervisor. */
+export function noLocalNodes(): HoldfastError {
+  return new HoldfastError(
+    "precondition",
+    "This cluster was not started by npm start, so nodes cannot be started or stopped from here. Nothing was changed; add a node with a join token instead.",
+  );
+}

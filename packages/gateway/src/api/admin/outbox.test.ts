@@ -1,0 +1,44 @@
+import { expect, test } from "vitest";
+import { startSimulatedGateway } from "../../testing/simulated-gateway.ts";
+import { apiOf } from "../../testing/calls.ts";
+
+test("without a way to send, administrators find messages in the outbox until they expire", async () => {
+  const written: string[][] = [];
+  const outboxFile = {
+    write: async (messages: readonly { readonly text: string }[]) =>
+      void written.push(messages.map(({ text }) => text)),
+  };
+  const { gateway, world, settle, scope, signIn } = await startSimulatedGateway({}, { outboxFile });
+  const { caller } = await signIn();
+  const send = (address: string) => settle(apiOf(gateway, caller, scope()).sendTestMessage({ address }));
+  expect((await send(" +4915112345678 ")).isKept).toBe(true);
+  const [kept, ...others] = await settle(
+    apiOf(gateway, caller, scope())
+      .listOutbox({ withTexts: true })
+      .then(({ messages }) => messages),
+  );
+  expect(others).toEqual([]);
+  expect(kept).toMatchObject({ channel: "sms", to: "+4915112345678", text: expect.stringContaining("test message") });
+  expect(written).toEqual([[kept?.text]]);
+  await world.runFor(600_000);
+  expect(written.at(-1)).toEqual([]);
+  expect(
+    await settle(
+      apiOf(gateway, caller, scope())
+        .listOutbox({ withTexts: true })
+        .then(({ messages }) => messages),
+    ),
+  ).toEqual([]);
+  await expect(send("nobody")).rejects.toMatchObject({
+    kind: "invalidArgument",
+  });
+  await expect(
+    settle(
+      apiOf(gateway, { ...caller, isAdmin: false }, scope())
+        .listOutbox({ withTexts: true })
+        .then(({ messages }) => messages),
+    ),
+  ).rejects.toMatchObject({
+    kind: "denied",
+  });
+});

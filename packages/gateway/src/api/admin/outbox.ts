@@ -1,0 +1,91 @@
+import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
+import { isHoldfastError, toHex } from "@holdfast/base";
+import { KeptMessageSchema, type KeptMessage } from "@holdfast/proto/drive/v1/drive";
+import { KeepMessageSchema, ListKeptMessagesRequestSchema } from "@holdfast/proto/master/v1/master";
+import type { Logger } from "@holdfast/observability";
+import type { Clock, Random, Timer, Timers } from "@holdfast/runtime";
+import type { Sealer } from "../../auth/sealer.ts";
+import type { Masters } from "../../fs/ports.ts";
+import type { MessageTransport } from "../../messages/messages.ts";
+
+/** Port that shows the outbox to whoever runs this machine, because administrators may wait for a code themselves. */
+export interface OutboxFile {
+  /** Replaces the content. Newest first; empty = nothing is waiting. */
+  write(messages: readonly KeptMessage[]): Promise<void>;
+}
+
+/** Keeps messages that can't leave the cluster, encrypted in the log, for administrators. */
+export interface Outbox extends MessageTransport {
+  /** Newest first, without expired ones. */
+  list(signal: AbortSignal): Promise<readonly KeptMessage[]>;
+}
+
+export interface OutboxParts {
+  readonly masters: Masters;
+  readonly sealer: Sealer;
+  readonly file: OutboxFile | undefined;
+  readonly clock: Clock;
+  readonly timers: Timers;
+  readonly random: Random;
+  readonly logger: Logger;
+}
+
+const purpose = "outbox";
+
+/** Implements `Outbox` with the masters. */
+export function createOutbox({ masters, sealer, file, clock, timers, random, logger }: OutboxParts): Outbox {
+  const stopping = new AbortController();
+  let written = Promise.resolve();
+  let nextExpiry: Timer | undefined;
+
+  const list = async (signal: AbortSignal): Promise<readonly KeptMessage[]> => {
+    const { messages } = await masters.queries.listKeptMessages(create(ListKeptMessagesRequestSchema), { signal });
+    const readable: KeptMessage[] = [];
+    for (const { sealed, keptAtMs, expiresAtMs } of messages) {
+      try {
+        const message = fromBinary(KeptMessageSchema, await sealer.openStored(purpose, sealed, signal));
+        readable.push({ ...message, atMs: keptAtMs, expiresAtMs });
+      } catch (thrown) {
+        // A message whose key is gone must not hide the newer ones.
+        if (!isHoldfastError(thrown, "precondition")) throw thrown;
+      }
+    }
+    return readable;
+  };
+
+  /** Writes the file now, and again when the next message expires. */
+  const writeFile = async (): Promise<void> => {
+    if (file === undefined || stopping.signal.aborted) return;
+    const messages = await list(stopping.signal);
+    await file.write(messages);
+    nextExpiry?.cancel();
+    if (messages.length === 0) return;
+    const expiresAtMs = Math.min(...messages.map((message) => Number(message.expiresAtMs)));
+    nextExpiry = timers.after(Math.max(1000, expiresAtMs - clock.wallMs()), refresh);
+  };
+  const refresh = (): void => {
+    written = written.then(writeFile).catch((thrown: unknown) => {
+      const reason = thrown instanceof Error ? thrown.message : String(thrown);
+      if (!stopping.signal.aborted) logger.warn("gateway.outbox_file_failed", { reason });
+    });
+  };
+
+  return {
+    list,
+    async send({ channel, to, subject, text, expiresAtMs }) {
+      const clear = toBinary(KeptMessageSchema, create(KeptMessageSchema, { channel, to, subject, text }));
+      const value = create(KeepMessageSchema, {
+        sealed: await sealer.seal(purpose, clear, stopping.signal),
+        lifetimeMs: BigInt(Math.max(1, expiresAtMs - clock.wallMs())),
+      });
+      const requestId = toHex(random.bytes(16));
+      await masters.execute({ case: "keepMessage", value }, { requestId, signal: stopping.signal, actor: "messages" });
+      refresh();
+      await written;
+    },
+    close() {
+      stopping.abort();
+      nextExpiry?.cancel();
+    },
+  };
+}

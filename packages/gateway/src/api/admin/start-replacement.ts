@@ -1,0 +1,53 @@
+import { create } from "@bufbuild/protobuf";
+import { decodeJoinToken, HoldfastError, isHoldfastError, toHex } from "@holdfast/base";
+import { FleetCommandSchema } from "@holdfast/proto/fleet/v1/fleet";
+import type { Random } from "@holdfast/runtime";
+import type { Caller, RequestScope } from "../../fs/ports.ts";
+import type { Fleet } from "./fleet.ts";
+import { noLocalNodes, type LocalNodes } from "./local-nodes.ts";
+
+export interface StartedReplacement {
+  /** Local name. In the cluster the node gets the name of the one it replaces. */
+  readonly name: string;
+  /** Id of the token that the new node joins with. */
+  readonly joinTokenId: number;
+}
+
+/**
+ * Starts a node on this machine that replaces another one. It creates a join token and passes it to the new node. The
+ * old node is retired once the new one has joined. Errors: those of `Fleet.createJoinToken` and `LocalNodes.start`;
+ * then no node was started and the token is revoked.
+ */
+export type StartReplacement = (
+  order: { readonly caller: Caller; readonly replacesNodeId: number },
+  scope: RequestScope,
+) => Promise<StartedReplacement>;
+
+export interface ReplacementParts {
+  readonly fleet: Pick<Fleet, "createJoinToken" | "change">;
+  readonly localNodes: Pick<LocalNodes, "list" | "start">;
+  readonly random: Random;
+}
+
+/** Implements `StartReplacement`. */
+export function createReplacementStart({ fleet, localNodes, random }: ReplacementParts): StartReplacement {
+  return async ({ caller, replacesNodeId }, scope) => {
+    // Check this first, because creating a token revokes an existing one for the same node.
+    if ((await localNodes.list(caller, scope)) === undefined) throw noLocalNodes();
+    const options = { lifetimeMs: 0, label: "", replacesNodeId };
+    const { joinToken, joinTokenId } = await fleet.createJoinToken(caller, options, scope);
+    const token = decodeJoinToken(joinToken);
+    if (!token.ok) throw new HoldfastError("internal", token.error);
+    try {
+      const name = await localNodes.start(caller, { name: "", joinSecret: token.value.secret }, scope);
+      return { name, joinTokenId };
+    } catch (error) {
+      // The node may have been started although the answer was lost, and then it needs the token.
+      if (isHoldfastError(error, "unavailable", "deadline", "cancelled", "internal")) throw error;
+      const command = { case: "revokeJoinToken", value: { joinTokenId, isAll: false } } as const;
+      const requestId = toHex(random.bytes(16));
+      await fleet.change(caller, create(FleetCommandSchema, { command }), { ...scope, requestId });
+      throw error;
+    }
+  };
+}

@@ -1,0 +1,85 @@
+import { Code, ConnectError, type Interceptor } from "@connectrpc/connect";
+import { errorKinds, type HoldfastError, type ErrorKind } from "@holdfast/base";
+import type { Logger } from "@holdfast/observability";
+import { ErrorDetailSchema, type ErrorDetail, type ErrorKind as WireErrorKind } from "@holdfast/proto/errors/v1/errors";
+import { logUnexpected, outsideError } from "../http/error-response.ts";
+import { requestFactsKey } from "./call.ts";
+
+/** Connect's status code for each error kind; a missing kind is a type error. */
+export const connectCodeByKind = {
+  invalidArgument: Code.InvalidArgument,
+  notFound: Code.NotFound,
+  nameTaken: Code.AlreadyExists,
+  wouldCycle: Code.FailedPrecondition,
+  versionConflict: Code.Aborted,
+  notEmpty: Code.FailedPrecondition,
+  unauthenticated: Code.Unauthenticated,
+  denied: Code.PermissionDenied,
+  quotaExceeded: Code.ResourceExhausted,
+  noSpace: Code.ResourceExhausted,
+  tooBusy: Code.ResourceExhausted,
+  notLeader: Code.Unavailable,
+  unavailable: Code.Unavailable,
+  deadline: Code.DeadlineExceeded,
+  cancelled: Code.Canceled,
+  checksumMismatch: Code.DataLoss,
+  dataLoss: Code.DataLoss,
+  wrongCluster: Code.FailedPrecondition,
+  precondition: Code.FailedPrecondition,
+  tooLarge: Code.ResourceExhausted,
+  diskFailed: Code.Unavailable,
+  internal: Code.Internal,
+  passwordNeeded: Code.PermissionDenied,
+} as const satisfies Record<ErrorKind, Code>;
+
+/** The kind and the message of an error as clients get them. */
+export function errorDetailOf(
+  { kind, message }: HoldfastError,
+  requestId: string,
+): Pick<ErrorDetail, "kind" | "message" | "requestId"> {
+  // `errorKinds` has the same order as the enum, whose 0 means "unspecified".
+  return { kind: (errorKinds.indexOf(kind) + 1) as WireErrorKind, message, requestId };
+}
+
+/** Converts an error for clients: a status code, the message, and the kind in an `ErrorDetail`. */
+export function toConnectError(thrown: unknown, requestId: string): ConnectError {
+  if (thrown instanceof ConnectError) return thrown;
+  const error = outsideError(thrown);
+  const value = errorDetailOf(error, requestId);
+  return new ConnectError(
+    error.message,
+    connectCodeByKind[error.kind],
+    undefined,
+    [{ desc: ErrorDetailSchema, value }],
+    thrown,
+  );
+}
+
+/** Converts errors of handlers to `ConnectError`, and logs bugs. */
+export function errorInterceptor(logger: Logger): Interceptor {
+  return (next) => async (request) => {
+    const requestId = request.contextValues.get(requestFactsKey)?.requestId ?? "";
+    const mapped = (thrown: unknown): ConnectError => {
+      if (!(thrown instanceof ConnectError)) logUnexpected(logger, thrown, requestId);
+      return toConnectError(thrown, requestId);
+    };
+    try {
+      const response = await next(request);
+      if (!response.stream) return response;
+      return { ...response, message: mappedStream(response.message, mapped) };
+    } catch (thrown) {
+      throw mapped(thrown);
+    }
+  };
+}
+
+async function* mappedStream<T>(
+  messages: AsyncIterable<T>,
+  mapped: (thrown: unknown) => ConnectError,
+): AsyncIterable<T> {
+  try {
+    yield* messages;
+  } catch (thrown) {
+    throw mapped(thrown);
+  }
+}

@@ -1,0 +1,73 @@
+import { createContextValues, type Interceptor } from "@connectrpc/connect";
+import { connectNodeAdapter } from "@connectrpc/connect-node";
+import { HoldfastError, must } from "@holdfast/base";
+import type { Logger } from "@holdfast/observability";
+import type { Gateway } from "../build-gateway.ts";
+import { sendError } from "../http/error-response.ts";
+import { header } from "../http/exchange.ts";
+import type { HttpConfig } from "../http/http-config.ts";
+import type { Mount } from "../http/http-handler.ts";
+import type { RequestFacts } from "../http/request-facts.ts";
+import { callerKey, requestFactsKey } from "./call.ts";
+import { errorInterceptor } from "./connect-errors.ts";
+import { connectRoutes, methodPaths, needOfMethod } from "./connect-routes.ts";
+
+/** Serves the Connect services. */
+export function createConnectMount(gateway: Gateway, config: HttpConfig, logger: Logger): Mount {
+  const factsByRequest = new WeakMap<object, RequestFacts>();
+  const handler = connectNodeAdapter({
+    routes: connectRoutes(gateway),
+    interceptors: [errorInterceptor(logger), accessInterceptor(gateway)],
+    readMaxBytes: config.messageBytesMax,
+    contextValues: (request) => createContextValues().set(requestFactsKey, factsByRequest.get(request)),
+  });
+  return {
+    nameOf: (path) => (methodPaths.has(path) ? path.slice(path.lastIndexOf(".") + 1) : "unknown"),
+    // The permission can depend on the message, so `accessInterceptor` checks it when that has been read.
+    authenticate: async () => undefined,
+
+    async serve({ request, response, facts }) {
+      if (header(request, "expect") !== undefined) response.writeContinue();
+      factsByRequest.set(request, facts);
+      response.setHeader("Cache-Control", "no-store");
+      await new Promise<void>((resolve) => {
+        response.once("close", resolve);
+        handler(request, response);
+      });
+    },
+
+    sendError,
+  };
+}
+
+/**
+ * Lets only those calls through whose caller has the method's permission, and passes the caller to the handler. Streams
+ * end when that is over: it is checked again before every message, mostly in the cache, and heartbeats guarantee a
+ * regular check.
+ */
+function accessInterceptor(gateway: Gateway): Interceptor {
+  return (next) => async (request) => {
+    const path = `/${request.service.typeName}/${request.method.name}`;
+    const need = needOfMethod(path, request.stream ? undefined : request.message);
+    if (need === undefined) throw new HoldfastError("denied", `Nobody may call ${path}. Nothing was changed.`);
+    if (need === "nobody") return next(request);
+    const facts = must(request.contextValues.get(requestFactsKey), "the HTTP layer sets the facts of every call");
+    const { token, ip, requestId } = facts;
+    const authorise = () => gateway.sessions.authorise({ token, ip, need }, { requestId, signal: request.signal });
+    const caller = await authorise();
+    facts.onSignedIn(caller);
+    request.contextValues.set(callerKey, caller);
+    const response = await next(request);
+    const { gateways } = gateway.addresses();
+    // Clients move on to one of these when this gateway is away.
+    if (gateways.length > 0) response.header.set("Holdfast-Gateways", gateways.join(" "));
+    return response.stream ? { ...response, message: whileAllowed(response.message, authorise) } : response;
+  };
+}
+
+async function* whileAllowed<T>(messages: AsyncIterable<T>, authorise: () => Promise<unknown>): AsyncGenerator<T> {
+  for await (const message of messages) {
+    await authorise();
+    yield message;
+  }
+}

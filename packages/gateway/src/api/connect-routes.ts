@@ -1,0 +1,78 @@
+import type { DescMethod, DescService, Message } from "@bufbuild/protobuf";
+import type { ConnectRouter, HandlerContext, ServiceImpl } from "@connectrpc/connect";
+import { must } from "@holdfast/base";
+import { AdminService, DriveService, SecurityService, SessionService } from "@holdfast/proto/drive/v1/drive";
+import { FleetQueryService } from "@holdfast/proto/fleet/v1/fleet";
+import { FsckService } from "@holdfast/proto/fsck/v1/fsck";
+import { OverviewService } from "@holdfast/proto/machines/v1/machines";
+import type { Need } from "../auth/policy.ts";
+import type { Gateway } from "../build-gateway.ts";
+import { parseRequestId } from "../fs/request-id.ts";
+import { adminHandlers } from "./admin-service.ts";
+import { Call, callerKey, requestFactsKey, type Handlers } from "./call.ts";
+import { fleetQueryHandlers, fsckHandlers, overviewHandlers } from "./cluster-services.ts";
+import { driveHandlers } from "./drive-service.ts";
+import { securityHandlers } from "./security-service.ts";
+import { sessionHandlers } from "./session-service.ts";
+
+interface AnyHandler {
+  readonly requires: Need | ((request: Message) => Need);
+  readonly handle: (request: Message, call: Call) => unknown;
+}
+
+/** A method with its handler. */
+export interface ServedMethod extends AnyHandler {
+  readonly method: DescMethod;
+}
+
+function methodsOf<S extends DescService>(service: S, handlers: Handlers<S>): readonly ServedMethod[] {
+  // A handler only gets requests of its own method.
+  const byName = handlers as unknown as Readonly<Record<string, AnyHandler>>;
+  return service.methods.map((method) => ({ method, ...must(byName[method.localName], "a method has a handler") }));
+}
+
+/** All methods of all Connect services. */
+export const servedMethods: readonly ServedMethod[] = [
+  ...methodsOf(SessionService, sessionHandlers),
+  ...methodsOf(SecurityService, securityHandlers),
+  ...methodsOf(DriveService, driveHandlers),
+  ...methodsOf(AdminService, adminHandlers),
+  ...methodsOf(FleetQueryService, fleetQueryHandlers),
+  ...methodsOf(FsckService, fsckHandlers),
+  ...methodsOf(OverviewService, overviewHandlers),
+];
+
+const methodByPath = new Map(servedMethods.map((one) => [`/${one.method.parent.typeName}/${one.method.name}`, one]));
+
+/** Paths of all Connect methods. */
+export const methodPaths: ReadonlySet<string> = new Set(methodByPath.keys());
+
+/** How they begin, such as "/holdfast.drive.v1.". */
+export const connectPrefixes = [...new Set([...methodPaths].map((path) => path.slice(0, path.lastIndexOf(".") + 1)))];
+
+/** What a Connect method requires; undefined = nobody may call it. `request`: undefined for a stream. */
+export function needOfMethod(path: string, request: Message | undefined): Need | undefined {
+  const requires = methodByPath.get(path)?.requires;
+  if (typeof requires !== "function") return requires;
+  return request === undefined ? undefined : requires(request);
+}
+
+/** Registers all Connect services of a gateway. */
+export function connectRoutes(gateway: Gateway): (router: ConnectRouter) => void {
+  const callOf = (request: Message, context: HandlerContext): Call => {
+    const facts = must(context.values.get(requestFactsKey), "the HTTP layer sets the facts of every call");
+    const ownId = "requestId" in request ? parseRequestId(String(request.requestId)) : undefined;
+    const scope = { requestId: ownId ?? facts.requestId, signal: context.signal };
+    return new Call(gateway, context.values.get(callerKey), scope, context);
+  };
+  const implementationOf = ({ method, handle }: ServedMethod) =>
+    method.methodKind === "unary"
+      ? async (request: Message, context: HandlerContext) => (await handle(request, callOf(request, context))) ?? {}
+      : (request: Message, context: HandlerContext) => handle(request, callOf(request, context));
+  return (router) => {
+    for (const [service, methods] of Map.groupBy(servedMethods, ({ method }) => method.parent)) {
+      const byName = Object.fromEntries(methods.map((one) => [one.method.localName, implementationOf(one)]));
+      router.service(service, byName as unknown as ServiceImpl<DescService>);
+    }
+  };
+}

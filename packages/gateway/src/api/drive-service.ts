@@ -1,0 +1,113 @@
+import { HoldfastError } from "@holdfast/base";
+import type { CopyEntryRequest, DriveService } from "@holdfast/proto/drive/v1/drive";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { entryAfter } from "../fs/entry-after.ts";
+import type { Target } from "../fs/refs.ts";
+import type { Handlers } from "./call.ts";
+import { putFiles } from "./put-files.ts";
+
+const pageRowsMax = 1000;
+
+/** Files and folders. What other protocols do as well goes through `files`; the rest goes straight to the leader. */
+export const driveHandlers: Handlers<typeof DriveService> = {
+  getEntry: {
+    requires: "read",
+    handle: ({ entryId, path }, { files }) => files.stat(entryId === 0n ? { path } : { id: entryId }),
+  },
+  listFolder: {
+    requires: "read",
+    handle({ folderId, offset, limit, cursor }, { files }) {
+      if (limit > pageRowsMax)
+        throw new HoldfastError("invalidArgument", `A page has at most ${pageRowsMax} rows. Ask for fewer.`);
+      return files.listPage({ id: folderId }, { offset, limit, cursor });
+    },
+  },
+  getFileHashes: {
+    requires: "read",
+    handle: async ({ entryId, versionId }, { files }) => ({
+      ranges: (await files.open({ id: entryId }, versionId)).hashedRanges(),
+    }),
+  },
+  search: { requires: "read", handle: (request, { query }) => query("search", request) },
+  getUsage: { requires: "read", handle: (_request, { files }) => files.usage() },
+  listLargest: { requires: "readAll", handle: (request, { query }) => query("listLargest", request) },
+  watch: { requires: "read", handle: ({ fromIndex }, { files }) => files.watch(fromIndex) },
+
+  createFolder: {
+    requires: "write",
+    handle: async ({ parentId, name, keepExisting, modifiedAtMs }, { files }) => ({
+      entry: await files.mkdir({ parent: { id: parentId }, name }, { keepExisting, modifiedAtMs }),
+    }),
+  },
+  moveEntry: {
+    requires: "write",
+    async handle(request, { files }) {
+      const { entryId, ifRevision, conflict } = request;
+      // This method never replaces a file.
+      const onConflict = conflict === ConflictPolicy.REPLACE ? ConflictPolicy.FAIL : conflict;
+      return { entry: await files.move({ id: entryId }, targetOf(request), { ifRevision, onConflict }) };
+    },
+  },
+  copyEntry: {
+    requires: "write",
+    handle: (request, { files }) =>
+      files.copy({ id: request.entryId }, targetOf(request), { onConflict: request.conflict }),
+  },
+  getCopy: { requires: "read", handle: (request, { query }) => query("getCopy", request) },
+
+  trashEntry: {
+    requires: "write",
+    handle: ({ entryId, onlyIfEmpty, ifTag }, { files }) =>
+      files.remove({ id: entryId }, { onlyIfEmpty, ifEtag: ifTag }),
+  },
+  purgeEntry: {
+    requires: "purge",
+    handle: ({ entryId }, { files }) => files.remove({ id: entryId }, { isPermanent: true }),
+  },
+  listTrash: { requires: "readAll", handle: (request, { query }) => query("listTrash", request) },
+  restoreEntry: {
+    requires: "writeAll",
+    handle: async (request, { execute, requester }) => ({
+      entry: await entryAfter(requester, await execute("restoreEntry", request)),
+    }),
+  },
+  emptyTrash: { requires: "purgeAll", handle: (_request, { execute }) => execute("emptyTrash", {}) },
+
+  listVersions: { requires: "read", handle: (request, { query }) => query("listVersions", request) },
+  restoreVersion: {
+    requires: "write",
+    handle: async ({ entryId, versionId }, { files }) => ({ entry: await files.restoreVersion(entryId, versionId) }),
+  },
+  keepVersion: {
+    // A version that is not pinned can be pushed out.
+    requires: ({ isKept }) => (isKept ? "write" : "purge"),
+    handle: (request, { execute }) => execute("keepVersion", request),
+  },
+  purgeVersion: { requires: "purge", handle: (request, { execute }) => execute("purgeVersion", request) },
+
+  putFiles: { requires: "write", handle: putFiles },
+  startUpload: {
+    requires: "write",
+    async handle(request, { files }) {
+      const { parentId, name, conflict, ifVersionId } = request;
+      const to = { parent: { id: parentId }, name };
+      return { partSizeBytes: await files.uploads.start(to, request, { onConflict: conflict, ifVersionId }) };
+    },
+  },
+  getUpload: {
+    requires: "write",
+    handle: async ({ uploadId }, { files }) => ({ upload: await files.uploads.get(uploadId) }),
+  },
+  listUploads: { requires: "write", handle: (request, { files }) => files.uploads.list(request) },
+  commitUpload: {
+    requires: "write",
+    handle: async (request, { files }) => ({ entry: await files.uploads.commit(request) }),
+  },
+  abortUpload: { requires: "write", handle: ({ uploadId }, { files }) => files.uploads.abort(uploadId) },
+};
+
+/** In a request, 0 is the same folder and "" the same name. */
+function targetOf(request: Pick<CopyEntryRequest, "targetParentId" | "targetName">): Partial<Target> {
+  const { targetParentId: id, targetName: name } = request;
+  return { ...(id === 0n ? {} : { parent: { id } }), ...(name === "" ? {} : { name }) };
+}

@@ -1,0 +1,36 @@
+import type { Gateway } from "../build-gateway.ts";
+import { sendError } from "../http/error-response.ts";
+import { refuseMethod } from "../http/exchange.ts";
+import type { HttpConfig } from "../http/http-config.ts";
+import type { HttpParts, Mount } from "../http/http-handler.ts";
+import { passkeyDocuments, sendDocument } from "../http/public-documents.ts";
+import { StaticRoute } from "../http/static-route.ts";
+import { trustDocuments } from "../http/tls/trust-page.ts";
+import { serveHealth } from "./routes/health-routes.ts";
+
+const healthPaths: readonly string[] = ["/healthz", "/readyz", "/metrics"];
+
+/** Serves what everybody may read: the page's own files, health, and documents that follow from the settings. */
+export function createPageMount(gateway: Gateway, config: HttpConfig, { clock, metrics }: HttpParts): Mount {
+  const { publicAddress, tls } = config;
+  const page = new StaticRoute(config.webDirectory, clock);
+  const documents = new Map([...passkeyDocuments(publicAddress), ...trustDocuments(tls?.authority, publicAddress)]);
+  return {
+    nameOf: (path) => (healthPaths.includes(path) ? path : "page"),
+    authenticate: async () => undefined,
+
+    async serve(exchange) {
+      const { request, response, url } = exchange;
+      const path = url.pathname;
+      if (request.method !== "GET" && request.method !== "HEAD") return refuseMethod(exchange, ["GET", "HEAD"]);
+      // Relative URLs in the page depend on the slash at the end.
+      if (`${path}/` === publicAddress?.basePath)
+        return void response.writeHead(308, { Location: `${path}/`, "Content-Length": 0 }).end();
+      if (healthPaths.includes(path)) return serveHealth(gateway, metrics, { path, response });
+      const document = documents.get(path);
+      return document === undefined ? page.serve(exchange) : sendDocument(request, response, document);
+    },
+
+    sendError,
+  };
+}

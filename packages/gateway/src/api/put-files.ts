@@ -1,0 +1,47 @@
+import { HoldfastError, isHoldfastError } from "@holdfast/base";
+import type { PutFilesRequest, SmallFile } from "@holdfast/proto/drive/v1/drive";
+import type { FileBody } from "../fs/file-commit.ts";
+import { once } from "../fs/incoming-bytes.ts";
+import { parseRequestId } from "../fs/request-id.ts";
+import type { Call } from "./call.ts";
+import { errorDetailOf } from "./connect-errors.ts";
+
+const itemsMax = 256;
+
+/** Handles `PutFiles`. Files and folders are written at the same time, so that they share chunks and log entries. */
+export async function putFiles({ files, folders }: PutFilesRequest, { gateway, caller, scope }: Call) {
+  const ids = [...files, ...folders].map(
+    ({ requestId }, position) => parseRequestId(requestId) ?? `${scope.requestId}-${position}`,
+  );
+  if (ids.length > itemsMax || new Set(ids).size < ids.length)
+    throw new HoldfastError(
+      "invalidArgument",
+      `A request has at most ${itemsMax} files and folders, each with its own request id. Nothing was stored.`,
+    );
+  const filesAt = (position: number) => gateway.files(caller, { ...scope, requestId: ids[position] ?? "" });
+  const refusalOf = (error: unknown) => {
+    if (!isHoldfastError(error)) throw error;
+    return { error: errorDetailOf(error, scope.requestId) };
+  };
+  const created = folders.map(({ parentId, name, keepExisting, modifiedAtMs }, position) =>
+    filesAt(files.length + position)
+      .mkdir({ parent: { id: parentId }, name }, { keepExisting, modifiedAtMs })
+      .then((entry) => ({ entry }), refusalOf),
+  );
+  const stored = files.map((file, position) =>
+    filesAt(position)
+      .write({ parent: { id: file.parentId }, name: file.name }, bodyOf(file), { onConflict: file.conflict })
+      .then(({ entryId, versionId, name }) => ({ entryId, versionId, name }), refusalOf),
+  );
+  const [folderResults, results] = await Promise.all([Promise.all(created), Promise.all(stored)]);
+  return { results, folderResults };
+}
+
+function bodyOf({ modifiedAtMs, content, sha256 }: SmallFile): FileBody {
+  return {
+    modifiedAtMs,
+    source: once(content),
+    lengthBytes: content.length,
+    sha256: sha256.length === 0 ? undefined : sha256,
+  };
+}

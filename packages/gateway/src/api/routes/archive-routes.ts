@@ -1,0 +1,58 @@
+import { HoldfastError, parseObject } from "@holdfast/base";
+import type { Selection } from "../../fs/archive/archives.ts";
+import type { Gateway } from "../../build-gateway.ts";
+import { answerContent } from "../../http/answer-content.ts";
+import { contentDisposition } from "../../http/content-disposition.ts";
+import { sendJson } from "../../http/error-response.ts";
+import { bodyOf, idOf, type Exchange } from "../../http/exchange.ts";
+
+/** Enough for the maximum number of selected entries. */
+const selectionBytesMax = 512 * 1024;
+
+/** `POST /api/v1/archives`: creates a zip of files and folders, and returns its URL, which is valid for a day. */
+export async function postArchive(gateway: Gateway, exchange: Exchange): Promise<void> {
+  const caller = await exchange.caller();
+  const selection = await readSelection(exchange);
+  const archive = await gateway.archives.make(caller, selection, exchange.scope);
+  const fileName = `${archive.name}.zip`;
+  sendJson(exchange.response, 201, {
+    address: `/api/v1/archives/${archive.archiveId}/${encodeURIComponent(fileName)}`,
+    sizeBytes: archive.sizeBytes,
+    name: fileName,
+    leftOut: archive.leftOut,
+  });
+}
+
+/** `GET|HEAD /api/v1/archives/<id>/<name>.zip`: downloads a zip or a range of it. */
+export async function getArchive(
+  gateway: Gateway,
+  exchange: Exchange,
+  [archiveId = ""]: readonly string[],
+): Promise<void> {
+  const { response, scope } = exchange;
+  const caller = await exchange.caller();
+  const archive = await gateway.archives.open(caller, archiveId, scope);
+  response.setHeader("Content-Type", "application/zip");
+  response.setHeader("Content-Disposition", contentDisposition("attachment", `${archive.name}.zip`));
+  await answerContent(exchange, { ...archive, userId: caller.userId });
+}
+
+async function readSelection(exchange: Exchange): Promise<Selection> {
+  const parts: Uint8Array[] = [];
+  let bytes = 0;
+  for await (const part of bodyOf(exchange)) {
+    bytes += part.length;
+    if (bytes > selectionBytesMax)
+      throw new HoldfastError("tooLarge", "The list of files is too long. Nothing was made.");
+    parts.push(part);
+  }
+  const selection = parseObject(Buffer.concat(parts).toString("utf8")) ?? {};
+  const { entryIds, name = "", skipUnreadable = false } = selection;
+  const areIds = Array.isArray(entryIds) && entryIds.every((id) => typeof id === "string");
+  if (!areIds || typeof name !== "string" || typeof skipUnreadable !== "boolean")
+    throw new HoldfastError(
+      "invalidArgument",
+      'The body is {"entryIds": ["1", "2"], "name"?: "...", "skipUnreadable"?: true}. Nothing was made.',
+    );
+  return { entryIds: entryIds.map(idOf), name, skipUnreadable };
+}

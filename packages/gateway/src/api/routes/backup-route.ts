@@ -1,0 +1,18 @@
+import { once } from "node:events";
+import type { Gateway } from "../../build-gateway.ts";
+import type { Exchange } from "../../http/exchange.ts";
+import { create } from "@bufbuild/protobuf";
+import { GetClusterStatusRequestSchema } from "@holdfast/proto/master/v1/master";
+
+/** Serves `POST /api/v1/backups?recipient=age1...`. An error after the first bytes breaks the connection. */
+export async function postBackup({ masters }: Gateway, exchange: Exchange): Promise<void> {
+  const { response, url, scope } = exchange;
+  // A stream is not redirected to the leader, so an ordinary question finds it first.
+  await masters.queries.getClusterStatus(create(GetClusterStatusRequestSchema), scope);
+  for await (const data of masters.backup(url.searchParams.get("recipient") ?? "", scope.signal)) {
+    if (!response.headersSent)
+      response.writeHead(200, { "Content-Type": "application/octet-stream", "Cache-Control": "no-store" });
+    if (!response.write(data)) await once(response, "drain", { signal: scope.signal });
+  }
+  response.end();
+}

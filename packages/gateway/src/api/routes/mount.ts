@@ -1,0 +1,136 @@
+import { HoldfastError } from "@holdfast/base";
+import type { Need } from "../../auth/policy.ts";
+import type { Gateway } from "../../build-gateway.ts";
+import { sendError } from "../../http/error-response.ts";
+import { refuseMethod, type Exchange } from "../../http/exchange.ts";
+import type { Mount } from "../../http/http-handler.ts";
+import { getArchive, postArchive } from "./archive-routes.ts";
+import { postBackup } from "./backup-route.ts";
+import { getContent } from "./download-route.ts";
+import { getClusterMetrics, getMetricsToken } from "./health-routes.ts";
+import { beginSingleSignOn, endProviderSessions, finishSingleSignOn } from "./single-sign-on-routes.ts";
+import { getTags, getThumbnail } from "./thumbnail-route.ts";
+import { putFile, putPart } from "./upload-routes.ts";
+
+interface Route {
+  readonly name: string;
+  readonly requires: Need;
+  readonly methods: readonly string[];
+  readonly pattern: RegExp;
+  /** `groups`: those of the pattern. */
+  readonly serve: (gateway: Gateway, exchange: Exchange, groups: readonly string[]) => Promise<void>;
+}
+
+/** All plain HTTP routes. */
+export const apiRoutes: readonly Route[] = [
+  { name: "PutFile", requires: "write", methods: ["PUT"], pattern: /^\/api\/v1\/files$/, serve: putFile },
+  {
+    name: "PutPart",
+    requires: "write",
+    methods: ["PUT"],
+    pattern: /^\/api\/v1\/uploads\/([^/]+)\/parts\/([^/]+)$/,
+    serve: putPart,
+  },
+  { name: "PostArchive", requires: "read", methods: ["POST"], pattern: /^\/api\/v1\/archives$/, serve: postArchive },
+  {
+    name: "GetArchive",
+    requires: "read",
+    methods: ["GET", "HEAD"],
+    pattern: /^\/api\/v1\/archives\/([0-9a-f]{32})(?:\/[^/]*)?$/,
+    serve: getArchive,
+  },
+  {
+    name: "GetContent",
+    requires: "read",
+    methods: ["GET", "HEAD"],
+    pattern: /^\/api\/v1\/files\/([^/]+)\/content$/,
+    serve: getContent,
+  },
+  {
+    name: "GetThumbnail",
+    requires: "read",
+    methods: ["GET", "HEAD"],
+    pattern: /^\/api\/v1\/files\/([^/]+)\/thumbnail$/,
+    serve: getThumbnail,
+  },
+  {
+    name: "BeginSingleSignOn",
+    requires: "nobody",
+    methods: ["GET"],
+    pattern: /^\/api\/v1\/sign-in$/,
+    serve: beginSingleSignOn,
+  },
+  {
+    name: "FinishSingleSignOn",
+    requires: "nobody",
+    methods: ["GET"],
+    pattern: /^\/api\/v1\/sign-in\/callback$/,
+    serve: finishSingleSignOn,
+  },
+  {
+    name: "EndProviderSessions",
+    requires: "nobody",
+    methods: ["POST"],
+    pattern: /^\/api\/v1\/sign-in\/ended$/,
+    serve: endProviderSessions,
+  },
+  {
+    name: "GetTags",
+    requires: "read",
+    methods: ["GET", "HEAD"],
+    pattern: /^\/api\/v1\/files\/([^/]+)\/tags$/,
+    serve: getTags,
+  },
+  {
+    name: "PostBackup",
+    requires: "confirmedAdministrator",
+    methods: ["POST"],
+    pattern: /^\/api\/v1\/backups$/,
+    serve: postBackup,
+  },
+  // It checks a token of its own.
+  {
+    name: "GetClusterMetrics",
+    requires: "nobody",
+    methods: ["GET"],
+    pattern: /^\/api\/v1\/metrics$/,
+    serve: getClusterMetrics,
+  },
+  {
+    name: "GetMetricsToken",
+    requires: "administrator",
+    methods: ["GET"],
+    pattern: /^\/api\/v1\/metrics\/token$/,
+    serve: getMetricsToken,
+  },
+];
+
+/** Serves the plain HTTP routes. */
+export function createRoutesMount(gateway: Gateway): Mount {
+  const routeAt = (path: string) => apiRoutes.find(({ pattern }) => pattern.test(path));
+  return {
+    nameOf: (path) => routeAt(path)?.name ?? "unknown",
+
+    async authenticate({ request, url, facts, scope }) {
+      const route = routeAt(url.pathname);
+      if (route === undefined || route.requires === "nobody" || !route.methods.includes(request.method ?? ""))
+        return undefined;
+      const caller = await gateway.sessions.authorise(
+        { token: facts.token, ip: facts.ip, need: route.requires },
+        scope,
+      );
+      facts.onSignedIn(caller);
+      return caller;
+    },
+
+    async serve(exchange) {
+      const { request, url } = exchange;
+      const route = routeAt(url.pathname);
+      if (route === undefined) throw new HoldfastError("notFound", "There is nothing at this address.");
+      if (!route.methods.includes(request.method ?? "")) return refuseMethod(exchange, route.methods);
+      return route.serve(gateway, exchange, route.pattern.exec(url.pathname)?.slice(1) ?? []);
+    },
+
+    sendError,
+  };
+}

@@ -1,0 +1,77 @@
+import { HoldfastError, isHoldfastError } from "@holdfast/base";
+import { callbackAddress, singleSignOnOf } from "../sign-in-provider.ts";
+import type { Gateway } from "../../build-gateway.ts";
+import { bodyOf, type Exchange } from "../../http/exchange.ts";
+
+const logoutTokenBytesMax = 64 * 1024;
+
+/** `GET /api/v1/sign-in?next=/f/7`: sends the browser to the provider. */
+export async function beginSingleSignOn(gateway: Gateway, exchange: Exchange): Promise<void> {
+  const { url, response, facts, scope } = exchange;
+  const next = ownPage(url.searchParams.get("next"));
+  const start = { next, redirectUri: callbackAddress(facts.address), connecting: undefined };
+  const { location, journey } = await singleSignOnOf(gateway).begin(start, scope);
+  response.setHeader("Set-Cookie", facts.journeyCookie(journey));
+  response.writeHead(303, { Location: location, "Cache-Control": "no-store", "Content-Length": 0 }).end();
+}
+
+/** `GET /api/v1/sign-in/callback`: the provider sends the browser back with its answer. */
+export async function finishSingleSignOn(gateway: Gateway, exchange: Exchange): Promise<void> {
+  const { url, response, facts, scope } = exchange;
+  const cookies = [facts.journeyCookie("")];
+  try {
+    const result = await singleSignOnOf(gateway).finish(
+      {
+        ...facts,
+        // The provider compares it with the address that it was given, so a proxy's inner address would not do.
+        callbackUrl: new URL(`${callbackAddress(facts.address)}${url.search}`),
+        journey: facts.journey ?? "",
+      },
+      scope,
+    );
+    if (result.kind === "signedIn") cookies.push(...facts.cookiesFor(result.started));
+    response.setHeader("Set-Cookie", cookies);
+    const next = result.kind === "refused" ? `/signin?refused=${result.reason}` : result.next;
+    openPage(exchange, next);
+  } catch (thrown) {
+    if (!isHoldfastError(thrown)) throw thrown;
+    response.setHeader("Set-Cookie", cookies);
+    openPage(exchange, `/signin?refused=${thrown.kind === "unauthenticated" ? "provider" : "unavailable"}`);
+  }
+}
+
+/** `POST /api/v1/sign-in/ended`: the provider has signed a person out (OpenID Connect Back-Channel Logout 1.0). */
+export async function endProviderSessions(gateway: Gateway, exchange: Exchange): Promise<void> {
+  const pieces: Uint8Array[] = [];
+  let length = 0;
+  for await (const piece of bodyOf(exchange)) {
+    length += piece.length;
+    if (length > logoutTokenBytesMax)
+      throw new HoldfastError("tooLarge", "This message is too long for a logout token.");
+    pieces.push(piece);
+  }
+  const form = new URLSearchParams(Buffer.concat(pieces).toString("utf8"));
+  await singleSignOnOf(gateway).endSessions(form.get("logout_token") ?? "", exchange.scope);
+  exchange.response.writeHead(200, { "Cache-Control": "no-store", "Content-Length": 0 }).end();
+}
+
+/** Only pages of the Drive itself, so that a link can't send somebody elsewhere after signing in. */
+function ownPage(next: string | null): string {
+  return next !== null && /^\/(?![/\\])[\x21-\x7e]*$/.test(next) ? next : "/";
+}
+
+/**
+ * Opens a page by a document of our own. The browser sends no `SameSite=Strict` cookie along with a redirect that began at
+ * the provider, so the person would seem not to be signed in.
+ */
+function openPage({ response, facts }: Exchange, page: string): void {
+  const target = `${facts.address.slice(0, -1)}${page}`.replaceAll("&", "&amp;").replaceAll('"', "&quot;");
+  const body = `<!doctype html><html lang="en"><meta charset="utf-8"><title>Holdfast</title><meta http-equiv="refresh" content="0; url=${target}"><p><a href="${target}">Go on to your files</a></p></html>\n`;
+  response.writeHead(200, {
+    "Content-Type": "text/html; charset=utf-8",
+    "Cache-Control": "no-store",
+    "Content-Security-Policy": "default-src 'none'; frame-ancestors 'none'",
+    "Content-Length": Buffer.byteLength(body),
+  });
+  response.end(body);
+}

@@ -1,0 +1,227 @@
+import { createServer, type Server } from "node:http";
+import type { AddressInfo } from "node:net";
+import { silentLogger } from "@holdfast/observability";
+import { exportJWK, generateKeyPair, SignJWT, type CryptoKey, type JWK } from "jose";
+import { Provider } from "oidc-provider";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { createOpenidProvider } from "../../auth/single-sign-on/openid-provider.ts";
+import type { Caller } from "../../fs/ports.ts";
+import { ada, startHttpGateway, type HttpGateway } from "../../testing/http-gateway.ts";
+
+/** The provider's people, by the name with which they sign in there. */
+const people: Readonly<Record<string, Readonly<Record<string, unknown>>>> = {
+  ada: { email: ada.email, email_verified: true, groups: ["/admins"] },
+  bob: { email: "bob@example.org", email_verified: true, groups: ["/staff"] },
+  impostor: { email: ada.email, email_verified: false },
+  dan: { email: "dan@example.org", email_verified: true, groups: ["/admins"] },
+  eve: { email: "eve@example.org", email_verified: true },
+  fay: { email: ada.email, email_verified: true, groups: ["/staff"] },
+};
+const clientId = "holdfast";
+const clientSecret = "a secret of this test, long enough";
+
+let edge: HttpGateway;
+let server: Server;
+let issuer = "";
+let providerKey: CryptoKey;
+/** Who sits at the browser. */
+let person = "";
+
+beforeAll(async () => {
+  const keys = await generateKeyPair("RS256", { extractable: true });
+  providerKey = keys.privateKey;
+  server = createServer((request, response) => handle(request, response));
+  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+  issuer = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const settings = {
+    issuer,
+    clientId,
+    clientSecret,
+    clientAuthentication: "basic",
+    scopes: "openid email groups",
+  } as const;
+  const provider = createOpenidProvider({ ...settings, groupsClaim: "groups" }, silentLogger);
+  edge = await startHttpGateway({
+    signInProvider: { provider, providerName: "Home", makesAccounts: true, adminGroup: "admins" },
+  });
+  const handle = startProvider(`${edge.origin}/api/v1/sign-in/callback`, await exportJWK(keys.privateKey));
+});
+
+afterAll(async () => {
+  await edge.stop();
+  server.close();
+});
+
+/** A real provider, at which `person` is signed in without a page. */
+function startProvider(redirectUri: string, key: JWK): ReturnType<Provider["callback"]> {
+  const provider = new Provider(issuer, {
+    clients: [{ client_id: clientId, client_secret: clientSecret, redirect_uris: [redirectUri] }],
+    claims: { openid: ["sub"], email: ["email", "email_verified"], groups: ["groups"] },
+    cookies: { keys: ["test"] },
+    jwks: { keys: [{ ...key, use: "sig", alg: "RS256" }] },
+    features: { devInteractions: { enabled: false } },
+    findAccount: (_context, id) => ({ accountId: id, claims: async () => ({ sub: id, ...people[id] }) }),
+    interactions: { url: (_context, { uid }) => `/interaction/${uid}` },
+    loadExistingGrant: async ({ oidc }) => {
+      const grant = new provider.Grant({ clientId, accountId: oidc.session?.accountId ?? "" });
+      grant.addOIDCScope("openid email groups");
+      await grant.save();
+      return grant;
+    },
+  });
+  const callback = provider.callback();
+  return async (request, response) => {
+    if (request.url?.startsWith("/interaction/") !== true) return callback(request, response);
+    return provider.interactionFinished(request, response, { login: { accountId: person } });
+  };
+}
+
+/** A browser without pages: it keeps cookies and follows redirects. */
+class Browser {
+  readonly #cookies = new Map<string, string>();
+
+  async open(address: string): Promise<Response> {
+    const cookie = [...this.#cookies].map(([name, value]) => `${name}=${value}`).join("; ");
+    const response = this.keep(await fetch(address, { redirect: "manual", headers: { cookie } }));
+    const location = response.headers.get("location");
+    return location === null ? response : this.open(new URL(location, address).href);
+  }
+
+  /** Keeps the cookies of an answer. */
+  keep(response: Response): Response {
+    for (const set of response.headers.getSetCookie()) {
+      const [, name = "", value = ""] = /^([^=]+)=([^;]*)/.exec(set) ?? [];
+      if (value === "") this.#cookies.delete(name);
+      else this.#cookies.set(name, value);
+    }
+    return response;
+  }
+
+  /** Signs in, and returns the page that is opened then. */
+  async signIn(as: string, next = "/"): Promise<string> {
+    person = as;
+    return pageOf(await this.open(`${edge.origin}/api/v1/sign-in?next=${encodeURIComponent(next)}`));
+  }
+
+  /** The signed-in account; the status if there is none. */
+  async whoAmI(): Promise<unknown> {
+    const answer = await this.call("WhoAmI");
+    return typeof answer === "number" ? answer : (answer as { readonly account: unknown }).account;
+  }
+
+  /** The answer of a method about sessions, or the status of a refusal. */
+  async call(method: string, service = "SessionService"): Promise<unknown> {
+    const cookie = `holdfast-sid=${this.#cookies.get("holdfast-sid")}`;
+    const headers = { cookie, "Content-Type": "application/json", "Sec-Fetch-Site": "same-origin" };
+    const url = `${edge.origin}/holdfast.drive.v1.${service}/${method}`;
+    const response = await fetch(url, { method: "POST", headers, body: "{}" });
+    return response.ok ? response.json() : response.status;
+  }
+}
+
+async function pageOf(response: Response): Promise<string> {
+  const [, page = "none"] = /url=([^"]+)"/.exec(await response.text()) ?? [];
+  return page.replace(edge.origin, "");
+}
+
+describe("signing in with a provider", () => {
+  test("makes an account, connects one by its verified address, and gives roles by groups", async () => {
+    const [bob, adasBrowser] = [new Browser(), new Browser()];
+    expect(await bob.signIn("bob", "/f/7")).toBe("/f/7");
+    expect(await bob.whoAmI()).toMatchObject({ email: "bob@example.org" });
+    expect(await bob.whoAmI()).not.toHaveProperty("isAdmin");
+    expect(await adasBrowser.signIn("ada", "//elsewhere.example")).toBe("/");
+    expect(await adasBrowser.whoAmI()).toMatchObject({ email: ada.email, isAdmin: true });
+  });
+
+  test("does not open an account whose address somebody only claims to have", async () => {
+    const browser = new Browser();
+    expect(await browser.signIn("impostor")).toBe("/signin?refused=unverified-email");
+    expect(await browser.whoAmI()).toBe(401);
+  });
+
+  test("does not take the role from the last administrator, and says why it ends there", async () => {
+    const browser = new Browser();
+    expect(await browser.signIn("fay")).toBe("/signin?refused=last-administrator");
+    expect(await browser.whoAmI()).toBe(401);
+    expect((await edge.signIn()).caller.isAdmin).toBe(true);
+  });
+
+  test("is added to an account by its owner, unless the session has ended before the provider's answer", async () => {
+    const connect = async (as: string, meanwhile: (caller: Caller) => Promise<void>): Promise<string> => {
+      const { token, caller } = await edge.signIn();
+      const headers = { Authorization: `Bearer ${token}`, "Content-Type": "application/json" };
+      const url = `${edge.origin}/holdfast.drive.v1.SecurityService/ConnectProvider`;
+      const browser = new Browser();
+      const begun = browser.keep(await fetch(url, { method: "POST", headers, body: "{}" }));
+      const { address } = (await begun.json()) as { readonly address: string };
+      await meanwhile(caller);
+      person = as;
+      return pageOf(await browser.open(address));
+    };
+    const accountOf = async (as: string): Promise<unknown> => {
+      const browser = new Browser();
+      await browser.signIn(as);
+      return browser.whoAmI();
+    };
+    expect(await connect("dan", async () => undefined)).toBe("/security");
+    expect(await accountOf("dan")).toMatchObject({ email: ada.email });
+    const signOut = (caller: Caller): Promise<void> => edge.gateway.sessions.signOut(caller, edge.scope());
+    expect(await connect("eve", signOut)).toBe("/signin?refused=provider");
+    expect(await accountOf("eve")).toMatchObject({ email: "eve@example.org" });
+  });
+
+  test("refuses an answer that comes twice, or to another browser", async () => {
+    person = "bob";
+    const browser = new Browser();
+    const answers: string[] = [];
+    const { open } = browser;
+    browser.open = async (address) => {
+      if (address.includes("/callback?")) answers.push(address);
+      return open.call(browser, address);
+    };
+    await browser.signIn("bob");
+    expect(answers).toHaveLength(1);
+    for (const other of [browser, new Browser()])
+      expect(await pageOf(await other.open(answers[0] ?? ""))).toBe("/signin?refused=provider");
+  });
+
+  test("ends here, and says where to end it at the provider", async () => {
+    const browser = new Browser();
+    await browser.signIn("bob");
+    expect(await browser.call("SignOut")).toMatchObject({ providerAddress: expect.stringContaining(issuer) });
+    expect(await browser.whoAmI()).toBe(401);
+    const { token } = await edge.signIn();
+    const headers = { Authorization: `Bearer ${token}`, "Content-Type": "application/json" };
+    const url = `${edge.origin}/holdfast.drive.v1.SessionService/SignOut`;
+    expect(await (await fetch(url, { method: "POST", headers, body: "{}" })).json()).toEqual({});
+  });
+
+  test("ends in all other browsers when the owner disconnects the provider", async () => {
+    const [owner, other] = [new Browser(), new Browser()];
+    for (const browser of [owner, other]) await browser.signIn("bob");
+    expect(await owner.call("DisconnectProvider", "SecurityService")).toEqual({});
+    await expect.poll(() => other.whoAmI()).toBe(401);
+    expect(await owner.whoAmI()).toMatchObject({ email: "bob@example.org" });
+  });
+
+  test("ends when the provider says so, and nobody else can", async () => {
+    const browser = new Browser();
+    await browser.signIn("bob");
+    const end = async (key: CryptoKey): Promise<number> => {
+      const token = await new SignJWT({ events: { "http://schemas.openid.net/event/backchannel-logout": {} } })
+        .setProtectedHeader({ alg: "RS256", typ: "logout+jwt" })
+        .setIssuer(issuer)
+        .setAudience(clientId)
+        .setSubject("bob")
+        .setIssuedAt()
+        .sign(key);
+      const body = new URLSearchParams({ logout_token: token });
+      return (await fetch(`${edge.origin}/api/v1/sign-in/ended`, { method: "POST", body })).status;
+    };
+    expect(await end((await generateKeyPair("RS256")).privateKey)).toBe(403);
+    expect(await browser.whoAmI()).toMatchObject({ email: "bob@example.org" });
+    expect(await end(providerKey)).toBe(200);
+    await expect.poll(() => browser.whoAmI()).toBe(401);
+  });
+});

@@ -1,0 +1,55 @@
+import { afterAll, beforeAll, expect, test } from "vitest";
+import type { Outcome, Thumbnails } from "@holdfast/thumbnails";
+import { startHttpGateway, type HttpGateway } from "../../testing/http-gateway.ts";
+
+/** A fake that reads the whole file and answers depending on its name. */
+const thumbnails: Thumbnails = {
+  async get(source, wanted, signal): Promise<Outcome> {
+    let text = `${wanted} `;
+    const range = { offsetBytes: 0, lengthBytes: source.sizeBytes };
+    for await (const bytes of source.read(range, signal)) text += Buffer.from(bytes).toString();
+    if (source.name === "damaged.jpg") return { kind: "failed", reason: "damaged" };
+    return source.name.endsWith(".jpg") ? { kind: "made", bytes: Buffer.from(text) } : { kind: "none" };
+  },
+  stop: async () => undefined,
+};
+
+let edge: HttpGateway;
+beforeAll(async () => {
+  edge = await startHttpGateway({ thumbnails });
+});
+afterAll(async () => edge.stop());
+
+const ask = (entryId: string, query = "", headers: Record<string, string> = edge.bearer): Promise<Response> =>
+  fetch(`${edge.origin}/api/v1/files/${entryId}/thumbnail${query}`, { headers });
+
+test("a URL with a version is cached for ever, one without is revalidated", async () => {
+  const stored = (await (await edge.put("a.jpg", Buffer.from("one"))).json()) as Record<string, string>;
+  const [id, version] = [stored["entryId"] ?? "", stored["versionId"] ?? ""];
+  const first = await ask(id, `?version=${version}&size=large`);
+  expect(first.headers.get("cache-control")).toBe("private, max-age=31536000, immutable");
+  expect(first.headers.get("content-type")).toBe("image/webp");
+  expect(await first.text()).toBe("large one");
+
+  await edge.put("a.jpg", Buffer.from("two"), { conflict: "replace" });
+  expect(await (await ask(id, `?version=${version}`)).text()).toBe("small one");
+  const newest = await ask(id);
+  expect(newest.headers.get("cache-control")).toBe("private, no-cache");
+  expect(await newest.text()).toBe("small two");
+  const tag = newest.headers.get("etag") ?? "";
+  expect((await ask(id, "", { ...edge.bearer, "If-None-Match": tag })).status).toBe(304);
+});
+
+test("files without a thumbnail, failures, and missing permission", async () => {
+  const text = await edge.store("a.txt", Buffer.from("x"));
+  const damaged = await edge.store("damaged.jpg", Buffer.from("x"));
+  expect((await ask(text)).status).toBe(404);
+  const failed = await ask(damaged);
+  expect({ status: failed.status, body: await failed.json() }).toMatchObject({
+    status: 422,
+    body: { reason: "damaged", message: expect.stringContaining("damaged") },
+  });
+  expect((await ask(damaged, "?size=huge")).status).toBe(400);
+  expect((await ask("999999")).status).toBe(404);
+  expect((await ask(damaged, "", {})).status).toBe(401);
+});

@@ -1,0 +1,113 @@
+import { fromHex, HoldfastError, isHoldfastError, keptModifiedAtMs, checkModifiedAt, toHex } from "@holdfast/base";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import type { Gateway } from "../../build-gateway.ts";
+import { parseRequestId } from "../../fs/request-id.ts";
+import { versionTag, writeConditionOf } from "../../http/conditional.ts";
+import { sendJson } from "../../http/error-response.ts";
+import { bodyOf, contentLengthOf, header, idOf, type Exchange } from "../../http/exchange.ts";
+import { queryText } from "../../http/exchange.ts";
+
+const conflictByWord: Readonly<Record<string, ConflictPolicy>> = {
+  fail: ConflictPolicy.FAIL,
+  replace: ConflictPolicy.REPLACE,
+  keepBoth: ConflictPolicy.KEEP_BOTH,
+  "keep-both": ConflictPolicy.KEEP_BOTH,
+};
+
+/** `PUT /api/v1/files?parent=&name=&conflict=`: uploads a whole file as the request body. */
+export async function putFile(gateway: Gateway, exchange: Exchange): Promise<void> {
+  const { request, response, url, scope } = exchange;
+  requireWholeBody(exchange);
+  const caller = await exchange.caller();
+  const name = queryText(url, "name");
+  if (name === undefined)
+    throw new HoldfastError("invalidArgument", "The query must name the file (name=...). Nothing was stored.");
+  const requestId = parseRequestId(header(request, "idempotency-key") ?? "") ?? scope.requestId;
+  const condition = writeConditionOf(header(request, "if-match"), header(request, "if-none-match"));
+  const to = { parent: { id: idOf(queryText(url, "parent") ?? "0") }, name };
+  const rules = { onConflict: conflictOf(queryText(url, "conflict") ?? "fail"), ...condition };
+  const body = {
+    lengthBytes: contentLengthOf(request),
+    sha256: announcedSha256(exchange),
+    modifiedAtMs: announcedModifiedAtMs(exchange),
+    clientChecksums: header(request, "x-checksums"),
+    source: bodyOf(exchange),
+  };
+  const files = gateway.files(caller, { ...scope, requestId });
+  const stored = await files.write(to, body, rules).catch((cause: unknown) => {
+    const isUnmet = condition !== undefined && isHoldfastError(cause, "nameTaken", "versionConflict");
+    throw isUnmet ? new HoldfastError("precondition", cause.message, { cause }) : cause;
+  });
+  response.setHeader("ETag", versionTag(stored.versionId));
+  sendJson(response, 201, {
+    entryId: String(stored.entryId),
+    parentId: String(stored.parentId),
+    versionId: String(stored.versionId),
+    name: stored.name,
+    sizeBytes: stored.sizeBytes,
+    sha256: toHex(stored.sha256),
+    index: String(stored.index),
+  });
+}
+
+/** `PUT /api/v1/uploads/<uploadId>/parts/<n>`: uploads a part as the request body. */
+export async function putPart(
+  gateway: Gateway,
+  exchange: Exchange,
+  [uploadId = "", partText = ""]: readonly string[],
+): Promise<void> {
+  requireWholeBody(exchange);
+  const caller = await exchange.caller();
+  const part = Number(partText);
+  if (!/^[0-9]{1,7}$/.test(partText))
+    throw new HoldfastError("invalidArgument", "A part is a number from 0. Nothing was stored.");
+  const lengthBytes = contentLengthOf(exchange.request);
+  if (lengthBytes !== undefined && lengthBytes > gateway.config.partSizeBytes) {
+    throw new HoldfastError(
+      "tooLarge",
+      `A part has at most ${gateway.config.partSizeBytes} bytes. Nothing was stored.`,
+    );
+  }
+  const incoming = { uploadId, part, lengthBytes, sha256: announcedSha256(exchange), source: bodyOf(exchange) };
+  const stored = await gateway.files(caller, exchange.scope).uploads.storePart(incoming);
+  sendJson(exchange.response, 200, {
+    part: stored.part,
+    lengthBytes: stored.lengthBytes,
+    sha256: toHex(stored.sha256),
+  });
+}
+
+/** By RFC 9110, 14.5, a server that does not support partial uploads must refuse them. */
+function requireWholeBody({ request }: Exchange): void {
+  if (header(request, "content-range") === undefined) return;
+  throw new HoldfastError(
+    "invalidArgument",
+    "This request brings a piece of a file (Content-Range). Nothing was stored. Send the whole file, or use an upload in parts.",
+  );
+}
+
+function conflictOf(word: string): ConflictPolicy {
+  const policy = Object.hasOwn(conflictByWord, word) ? conflictByWord[word] : undefined;
+  if (policy === undefined)
+    throw new HoldfastError("invalidArgument", "conflict is fail, replace or keepBoth. Nothing was stored.");
+  return policy;
+}
+
+function announcedSha256({ request }: Exchange): Uint8Array | undefined {
+  const text = header(request, "x-content-sha256");
+  if (text === undefined) return undefined;
+  const bytes = fromHex(text);
+  if (bytes?.length !== 32)
+    throw new HoldfastError("invalidArgument", "X-Content-SHA256 is 64 hex digits. Nothing was stored.");
+  return bytes;
+}
+
+function announcedModifiedAtMs({ request }: Exchange): bigint | undefined {
+  const text = header(request, "x-modified-at-ms");
+  if (text === undefined) return undefined;
+  const atMs = /^[0-9]{1,15}$/.test(text) ? Number(text) : Number.NaN;
+  const fault = checkModifiedAt(atMs);
+  if (fault !== undefined)
+    throw new HoldfastError("invalidArgument", `X-Modified-At-Ms: ${fault}. Nothing was stored.`);
+  return BigInt(keptModifiedAtMs(atMs));
+}

@@ -1,0 +1,118 @@
+import type { SecurityService } from "@holdfast/proto/drive/v1/drive";
+import type { Handlers } from "./call.ts";
+import { callbackAddress, singleSignOnOf } from "./sign-in-provider.ts";
+
+/** How people protect their own account. */
+export const securityHandlers: Handlers<typeof SecurityService> = {
+  confirmPassword: {
+    requires: "person",
+    handle: ({ password }, { gateway, caller, scope }) => gateway.sessions.confirm(caller, password, scope),
+  },
+  revokeOtherSessions: {
+    requires: "person",
+    handle: async (_request, { gateway, caller, scope }) => ({
+      count: await gateway.sessions.revokeOthers(caller, scope),
+    }),
+  },
+  listHistory: {
+    requires: "person",
+    handle: async (_request, { gateway, caller, scope }) => ({
+      incidents: [...(await gateway.sessions.listHistory(caller, scope))],
+    }),
+  },
+
+  createAppPassword: {
+    requires: "confirmedPerson",
+    handle: async ({ $typeName: _type, $unknown: _unknown, ...request }, { gateway, caller, scope }) => ({
+      password: await gateway.appPasswords.create(caller, request, scope),
+    }),
+  },
+  listAppPasswords: {
+    requires: "person",
+    async handle(_request, { gateway, caller, scope }) {
+      const own = await gateway.appPasswords.list(caller, scope);
+      const appPasswords = own.map(({ appPasswordId, appPassword }) => {
+        const { $typeName: _type, $unknown: _unknown, tokenSha256: _hash, userId: _user, ...shown } = appPassword;
+        return { ...shown, appPasswordId };
+      });
+      return { appPasswords };
+    },
+  },
+  endAppPassword: {
+    requires: "person",
+    handle: ({ appPasswordId }, { gateway, caller, scope }) => gateway.appPasswords.end(caller, appPasswordId, scope),
+  },
+
+  getAuthenticator: {
+    requires: "person",
+    async handle(_request, { gateway, caller, scope }) {
+      const recoveryCodesLeft = await gateway.authenticators.find(caller, scope);
+      const codesSentTo = await gateway.authenticators.codesSentTo(caller, scope);
+      return { isSet: recoveryCodesLeft !== undefined, recoveryCodesLeft: recoveryCodesLeft ?? 0, codesSentTo };
+    },
+  },
+  prepareAuthenticator: {
+    requires: "confirmedPerson",
+    handle: (_request, { gateway, caller }) => gateway.authenticators.prepare(caller),
+  },
+  setAuthenticator: {
+    requires: "confirmedPerson",
+    handle: async ({ secret, code }, { gateway, caller, scope }) => ({
+      recoveryCodes: [...(await gateway.authenticators.set(caller, { secret, code }, scope))],
+    }),
+  },
+  removeAuthenticator: {
+    requires: "confirmedPerson",
+    handle: (_request, { gateway, caller, scope }) => gateway.authenticators.remove(caller, scope),
+  },
+
+  listPasskeys: {
+    requires: "person",
+    async handle(_request, { gateway, caller, scope }) {
+      const own = await gateway.passkeys.list(caller, scope);
+      return {
+        passkeys: own.map(({ credentialId, name, createdAtMs, lastUsedAtMs }) => ({
+          credentialId,
+          name,
+          createdAtMs,
+          lastUsedAtMs,
+        })),
+      };
+    },
+  },
+  preparePasskey: {
+    requires: "confirmedPerson",
+    handle: (_request, { gateway, caller, scope, facts }) => gateway.passkeys.prepare(caller, facts.address, scope),
+  },
+  addPasskey: {
+    requires: "confirmedPerson",
+    handle: ({ state, response, name }, { gateway, caller, scope, facts }) =>
+      gateway.passkeys.add(caller, { state, response, name, address: facts.address }, scope),
+  },
+  removePasskey: {
+    requires: "confirmedPerson",
+    handle: ({ credentialId }, { gateway, caller, scope }) => gateway.passkeys.remove(caller, credentialId, scope),
+  },
+
+  getProviderConnection: {
+    requires: "person",
+    handle: async (_request, { gateway, caller, scope }) => ({
+      providerName: gateway.singleSignOn?.providerName ?? "",
+      isConnected: (await gateway.singleSignOn?.isConnected(caller.userId, scope)) ?? false,
+    }),
+  },
+  connectProvider: {
+    requires: "confirmedPerson",
+    async handle(_request, call) {
+      const { gateway, caller, scope, facts } = call;
+      const journey = { next: "/security", redirectUri: callbackAddress(facts.address), connecting: caller };
+      const begun = await singleSignOnOf(gateway).begin(journey, scope);
+      call.addCookie(facts.journeyCookie(begun.journey));
+      return { address: begun.location };
+    },
+  },
+  disconnectProvider: {
+    requires: "confirmedPerson",
+    handle: (_request, { gateway, caller, scope }) => gateway.singleSignOn?.disconnect(caller, scope),
+  },
+};

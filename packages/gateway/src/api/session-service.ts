@@ -1,0 +1,121 @@
+import type { SessionService } from "@holdfast/proto/drive/v1/drive";
+import type { StartedSession } from "../auth/session-parts.ts";
+import type { OwnSession } from "../auth/sessions.ts";
+import type { Caller } from "../fs/ports.ts";
+import type { Call, Handlers } from "./call.ts";
+
+/** Signing in and out. */
+export const sessionHandlers: Handlers<typeof SessionService> = {
+  getSignInOptions: {
+    requires: "nobody",
+    handle: (_request, { gateway }) => ({ providerName: gateway.singleSignOn?.providerName ?? "" }),
+  },
+  signIn: {
+    requires: "nobody",
+    async handle({ email, password, keepSignedIn, ...request }, call) {
+      const { ip, client, deviceToken } = call.facts;
+      const channel = request.channel === "cli" ? "cli" : "browser";
+      const attempt = { email, password, keepSignedIn, channel, ip, client, deviceToken } as const;
+      const answer = await call.gateway.sessions.signIn(attempt, call.scope);
+      if (!("ticket" in answer)) return signedIn(call, answer);
+      return { secondStep: { ...answer, ways: answer.ways.map(({ kind, sentTo }) => ({ kind, sentTo })) } };
+    },
+  },
+  sendCode: {
+    requires: "nobody",
+    handle: async ({ ticket, way }, { gateway, scope, facts }) => ({
+      nextCodeInMs: await gateway.sessions.sendCode({ ticket, way, deviceToken: facts.deviceToken }, scope),
+    }),
+  },
+  continueSignIn: {
+    requires: "nobody",
+    async handle({ ticket, code, way }, call) {
+      const { ip, deviceToken } = call.facts;
+      const proof = { ticket, code, way, ip, deviceToken };
+      return signedIn(call, await call.gateway.sessions.continueSignIn(proof, call.scope));
+    },
+  },
+  beginPasskeySignIn: {
+    requires: "nobody",
+    handle: (_request, { gateway, scope, facts }) => gateway.passkeys.beginSignIn(facts.address, scope),
+  },
+  finishPasskeySignIn: {
+    requires: "nobody",
+    async handle({ state, response, keepSignedIn }, call) {
+      const { ip, client, address } = call.facts;
+      const answer = { state, response, keepSignedIn, ip, client, address };
+      return signedIn(call, await call.gateway.passkeys.finishSignIn(answer, call.scope));
+    },
+  },
+  setUp: {
+    requires: "nobody",
+    async handle({ token, email, password }, call) {
+      const { ip, client } = call.facts;
+      return signedIn(call, await call.gateway.sessions.setUp({ token, email, password, ip, client }, call.scope));
+    },
+  },
+
+  requestPasswordLink: {
+    requires: "nobody",
+    handle: ({ email }, { gateway, scope, facts }) => gateway.accountLinks.request({ email, ip: facts.ip }, scope),
+  },
+  openAccountLink: {
+    requires: "nobody",
+    handle: ({ token }, { gateway, scope }) => gateway.accountLinks.open(token, scope),
+  },
+  setPasswordByLink: {
+    requires: "nobody",
+    handle: ({ token, password }, { gateway, scope }) => gateway.accountLinks.setPassword({ token, password }, scope),
+  },
+
+  whoAmI: {
+    requires: "read",
+    handle: (_request, { gateway: { config }, caller }) => ({
+      account: accountOf(caller),
+      partSizeBytes: config.partSizeBytes,
+      version: config.version,
+    }),
+  },
+  signOut: {
+    requires: "person",
+    async handle(_request, call) {
+      const { gateway, caller, scope, facts } = call;
+      // Signing out here must not fail because the provider is away.
+      const providerAddress = await gateway.singleSignOn?.signOutAddress(caller, scope).catch(() => "");
+      await gateway.sessions.signOut(caller, scope);
+      call.setCookies(facts.cookiesGone());
+      return { providerAddress: providerAddress ?? "" };
+    },
+  },
+  listSessions: {
+    requires: "person",
+    handle: async (_request, { gateway, caller, scope }) => ({
+      sessions: (await gateway.sessions.list(caller, scope)).map(sessionInfoOf),
+    }),
+  },
+  revokeSession: {
+    requires: "person",
+    handle: ({ sessionId }, { gateway, caller, scope }) => gateway.sessions.revoke(caller, sessionId, scope),
+  },
+  changePassword: {
+    requires: "person",
+    handle: (request, { gateway, caller, scope }) => gateway.sessions.changePassword(caller, request, scope),
+  },
+};
+
+/** A command line gets the token, a browser a cookie. */
+function signedIn(call: Call, started: StartedSession) {
+  const account = accountOf(started.caller);
+  if (started.channel === "cli") return { account, token: started.token };
+  call.setCookies(call.facts.cookiesFor(started));
+  return { account, token: "" };
+}
+
+function sessionInfoOf({ sessionId, session, isCurrent }: OwnSession) {
+  const { channel, client, startedAtMs, expiresAtMs, address, lastUsedAtMs, lastAddress } = session;
+  return { sessionId, isCurrent, channel, client, startedAtMs, expiresAtMs, address, lastUsedAtMs, lastAddress };
+}
+
+function accountOf({ userId, email, isAdmin, rootEntryId }: Caller) {
+  return { userId, email, isAdmin, rootEntryId };
+}

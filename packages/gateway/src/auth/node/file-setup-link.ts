@@ -1,0 +1,25 @@
+import { rm } from "node:fs/promises";
+import { join } from "node:path";
+import { writeFileDurably } from "@holdfast/runtime/node";
+import type { AccountRecovery, SetupLink } from "../first-accounts.ts";
+import { normalisedEmail } from "../policy.ts";
+
+/**
+ * Writes the set-up link to `<runDirectory>/setup-url`, readable only by its owner, and deletes it when it is not
+ * needed any more.
+ */
+export function createFileSetupLink(runDirectory: string, origin: string): SetupLink {
+  const path = join(runDirectory, "setup-url");
+  return {
+    publish: (token) => writeFileDurably(path, `${origin}/setup?token=${token}\n`),
+    withdraw: () => rm(path, { force: true }),
+  };
+}
+
+/** Writes the recovery link of an account to `<runDirectory>/recovery-url`, readable only by its owner. */
+export function createFileRecovery(runDirectory: string, origin: string, email: string): AccountRecovery {
+  return {
+    email: normalisedEmail(email),
+    publish: (token) => writeFileDurably(join(runDirectory, "recovery-url"), `${origin}/reset#${token}\n`),
+  };
+}

@@ -1,0 +1,73 @@
+import { readFile } from "node:fs/promises";
+import { HoldfastError } from "@holdfast/base";
+import type { FirstAccounts } from "../first-accounts.ts";
+import { emailFault, normalisedEmail, passwordFault } from "../policy.ts";
+import { parseUserStore, type ImportedAccount } from "../user-store.ts";
+
+export interface FirstAccountsSource {
+  /** Path of the accounts file; can be empty. */
+  readonly userStore: string;
+  /** Needs a password or a password file; can be empty. */
+  readonly defaultUserEmail: string;
+  readonly defaultUserPassword: string;
+  /** Path of a file that contains only the password; can be empty. */
+  readonly defaultUserPasswordFile: string;
+}
+
+/**
+ * Reads the accounts to create at the start. A missing accounts file is ignored. Errors: invalidArgument with all
+ * mistakes, so that the gateway does not start with wrong accounts.
+ */
+export async function readFirstAccounts(source: FirstAccountsSource): Promise<FirstAccounts> {
+  return {
+    defaultUser: defaultUserOf(source.defaultUserEmail, await readPassword(source)),
+    imported: source.userStore === "" ? [] : await readUserStore(source.userStore),
+  };
+}
+
+async function readPassword({ defaultUserPassword, defaultUserPasswordFile }: FirstAccountsSource): Promise<string> {
+  if (defaultUserPasswordFile === "") return defaultUserPassword;
+  try {
+    return (await readFile(defaultUserPasswordFile, "utf8")).replace(/\r?\n$/, "");
+  } catch (cause) {
+    const message = `The password's file ${defaultUserPasswordFile} cannot be read. Nothing was started; check DFS_DEFAULT_USER_PASSWORD_FILE.`;
+    throw new HoldfastError("invalidArgument", message, { cause });
+  }
+}
+
+function defaultUserOf(defaultUserEmail: string, defaultUserPassword: string): FirstAccounts["defaultUser"] {
+  if (defaultUserEmail === "" && defaultUserPassword === "") return undefined;
+  if (defaultUserEmail === "" || defaultUserPassword === "") {
+    throw new HoldfastError(
+      "invalidArgument",
+      "DFS_DEFAULT_USER_EMAIL and DFS_DEFAULT_USER_PASSWORD go together. Nothing was started; set both or none.",
+    );
+  }
+  const fault = emailFault(defaultUserEmail) ?? passwordFault(defaultUserPassword);
+  if (fault !== undefined)
+    throw new HoldfastError(
+      "invalidArgument",
+      `DFS_DEFAULT_USER_EMAIL or DFS_DEFAULT_USER_PASSWORD: ${fault} Nothing was started.`,
+    );
+  return { email: normalisedEmail(defaultUserEmail), password: defaultUserPassword };
+}
+
+async function readUserStore(path: string): Promise<readonly ImportedAccount[]> {
+  let text: string;
+  try {
+    text = await readFile(path, "utf8");
+  } catch (cause) {
+    if ((cause as NodeJS.ErrnoException).code === "ENOENT") return [];
+    throw new HoldfastError(
+      "invalidArgument",
+      `The accounts file ${path} cannot be read. Nothing was started; check DFS_USER_STORE.`,
+      { cause },
+    );
+  }
+  const parsed = parseUserStore(text);
+  if (parsed.ok) return parsed.value;
+  throw new HoldfastError(
+    "invalidArgument",
+    `The accounts file ${path} is not valid: ${parsed.error.join("; ")}. Nothing was started and no account was changed; mend the file.`,
+  );
+}

@@ -1,0 +1,182 @@
+import { createHash } from "node:crypto";
+import { promisify } from "node:util";
+import { deflateRaw, inflateRaw } from "node:zlib";
+import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
+import {
+  HoldfastError,
+  mayUseOwn,
+  toHex,
+  unreadableReason,
+  unreadableWords,
+  type UnreadableReason,
+} from "@holdfast/base";
+import { ArchiveManifestSchema, type ArchiveManifest } from "@holdfast/proto/drive/v1/drive";
+import type { TreeEntry } from "@holdfast/proto/master/v1/master";
+import type { FileSystemDeps } from "../deps.ts";
+import type { ByteRange, Caller, RequestScope } from "../ports.ts";
+import { openFile } from "../read-file.ts";
+import { Requester } from "../requester.ts";
+import { archiveEntries } from "./archive-entries.ts";
+import { fillChecksums } from "./fill-checksums.ts";
+import { readZip } from "./read-zip.ts";
+import { ZipLayout } from "./zip-layout.ts";
+
+const deflate = promisify(deflateRaw);
+const inflate = promisify(inflateRaw);
+/** Maximum number of entries selected for a zip, without their content. */
+const chosenMax = 10_000;
+/** Maximum size of a manifest, which is enough for about 200,000 files. */
+const manifestBytesMax = 64 * 2 ** 20;
+/** Zip layouts cached in memory, because browsers request the same one repeatedly. */
+const openArchivesMax = 8;
+
+export interface Archive {
+  readonly archiveId: string;
+  /** Without ".zip". */
+  readonly name: string;
+  readonly sizeBytes: number;
+}
+
+export interface Selection {
+  readonly entryIds: readonly bigint[];
+  /** Empty = that of the only entry. */
+  readonly name: string;
+  /** Leave out files that can't be read, instead of refusing. */
+  readonly skipUnreadable?: boolean;
+}
+
+/** A file that is not in a zip, with its path from the selected entry on. */
+export interface LeftOut {
+  readonly path: string;
+  readonly reason: UnreadableReason;
+}
+
+/** A zip whose content never changes. */
+export interface OpenArchive extends Archive {
+  /** Changes with any name, time, size or checksum. */
+  readonly tag: string;
+  /** Errors (while iterating): notFound (a file was purged), dataLoss, unavailable, cancelled. */
+  read(range: ByteRange, scope: RequestScope): AsyncIterable<Uint8Array>;
+}
+
+/**
+ * Downloads of folders and selections as one zip. The list of files is fixed when the zip is created and kept for a
+ * day, so that every gateway returns the same bytes.
+ */
+export interface Archives {
+  /** Errors: notFound, invalidArgument, tooLarge, dataLoss and unavailable (a file can't be read). */
+  make(
+    caller: Caller,
+    selection: Selection,
+    scope: RequestScope,
+  ): Promise<Archive & { readonly leftOut: readonly LeftOut[] }>;
+  /** Errors: notFound (it has expired). */
+  open(caller: Caller, archiveId: string, scope: RequestScope): Promise<OpenArchive>;
+}
+
+/** Implements `Archives`. */
+export function createArchives(deps: FileSystemDeps): Archives {
+  const opened = new Map<string, LaidOutArchive>();
+  const remember = (archiveId: string, archive: LaidOutArchive): LaidOutArchive => {
+    opened.delete(archiveId);
+    opened.set(archiveId, archive);
+    const [oldest] = opened.keys();
+    if (opened.size > openArchivesMax && oldest !== undefined) opened.delete(oldest);
+    return archive;
+  };
+  const load = async (caller: Caller, archiveId: string, scope: RequestScope): Promise<LaidOutArchive> => {
+    const { manifest } = await new Requester(deps.masters, caller, scope).query("getArchive", { archiveId });
+    const bytes = await inflate(manifest, { maxOutputLength: manifestBytesMax });
+    return new LaidOutArchive(caller.userId, fromBinary(ArchiveManifestSchema, bytes), bytes);
+  };
+
+  return {
+    async make(caller, { entryIds, name, skipUnreadable = false }, scope) {
+      if (entryIds.length === 0 || entryIds.length > chosenMax)
+        throw new HoldfastError("invalidArgument", `Choose 1 to ${chosenMax} files and folders. Nothing was made.`);
+      const requester = new Requester(deps.masters, caller, scope);
+      const tree = await requester.query("getTree", { entryIds: [...entryIds] });
+      const leftOut = unreadableIn(tree.entries);
+      if (!skipUnreadable) requireNone(leftOut);
+      const readable = tree.entries.filter(({ unreadable }) => unreadableReason(unreadable) === undefined);
+      const entries = archiveEntries(await fillChecksums(deps, requester, readable));
+      const manifest = create(ArchiveManifestSchema, {
+        entries,
+        name: name === "" ? nameOf(tree.entries) : name,
+        folderId: caller.access.folderId,
+      });
+      const bytes = toBinary(ArchiveManifestSchema, manifest);
+      const archiveId = toHex(deps.random.bytes(16));
+      await requester.execute("keepArchive", { archiveId, manifest: await deflate(bytes) });
+      const archive = remember(archiveId, new LaidOutArchive(caller.userId, manifest, bytes));
+      return { archiveId, name: manifest.name, sizeBytes: archive.layout.sizeBytes, leftOut };
+    },
+
+    async open(caller, archiveId, scope) {
+      const known = opened.get(archiveId);
+      const isOwn = known !== undefined && mayUseOwn(Number(caller.userId), "read", Number(known.ownerId));
+      const { layout, manifest, tag } = remember(archiveId, isOwn ? known : await load(caller, archiveId, scope));
+      // The names in it may come from all of the account's files.
+      if (caller.access.folderId !== 0n && caller.access.folderId !== manifest.folderId)
+        throw new HoldfastError("notFound", "There is no such download (any more). Start it again.");
+      return {
+        archiveId,
+        tag,
+        name: manifest.name,
+        sizeBytes: layout.sizeBytes,
+        read: (range, readScope) => {
+          const open = async (entryIndex: number, openScope: RequestScope) => {
+            const { entryId = 0n, versionId = 0n } = manifest.entries[entryIndex] ?? {};
+            return openFile(deps, new Requester(deps.masters, caller, openScope), { entryId, versionId });
+          };
+          return readZip({ layout, open }, range, readScope);
+        },
+      };
+    },
+  };
+}
+
+class LaidOutArchive {
+  readonly ownerId: bigint;
+  readonly manifest: ArchiveManifest;
+  readonly layout: ZipLayout;
+  readonly tag: string;
+
+  constructor(ownerId: bigint, manifest: ArchiveManifest, bytes: Uint8Array) {
+    this.ownerId = ownerId;
+    this.manifest = manifest;
+    this.layout = new ZipLayout(
+      manifest.entries.map(({ path, sizeBytes, crc32, modifiedAtS }) => ({
+        path,
+        sizeBytes: Number(sizeBytes),
+        crc32,
+        modifiedAtS: Number(modifiedAtS),
+      })),
+    );
+    this.tag = `"z${createHash("sha256").update(bytes).digest("hex").slice(0, 32)}"`;
+  }
+}
+
+function unreadableIn(tree: readonly TreeEntry[]): readonly LeftOut[] {
+  const names: string[] = [];
+  return tree.flatMap(({ depth, name, unreadable }) => {
+    names.splice(depth, Infinity, name);
+    const reason = unreadableReason(unreadable);
+    return reason === undefined ? [] : [{ path: names.filter(Boolean).join("/"), reason }];
+  });
+}
+
+function requireNone(unreadable: readonly LeftOut[]): void {
+  const example = unreadable.find(({ reason }) => reason === "lost") ?? unreadable[0];
+  if (example === undefined) return;
+  const { path, reason } = example;
+  throw new HoldfastError(
+    reason === "lost" ? "dataLoss" : "unavailable",
+    `${unreadable.length} of the files can't be read, such as "${path}" (${unreadableWords[reason].label}). No zip was made; with "skipUnreadable" they are left out.`,
+  );
+}
+
+function nameOf(tree: readonly TreeEntry[]): string {
+  const [only, another] = tree.filter(({ depth }) => depth === 0);
+  return only === undefined || another !== undefined || only.name === "" ? "Files" : only.name;
+}

@@ -1,0 +1,39 @@
+import { toHex } from "@holdfast/base";
+import type { TreeEntry, VersionChecksum } from "@holdfast/proto/master/v1/master";
+import { EntryKind } from "@holdfast/proto/model/v1/model";
+import type { FileSystemDeps } from "../deps.ts";
+import type { Requester } from "../requester.ts";
+
+/** Checksums computed at the same time. */
+const filesAtOnce = 8;
+/** Checksums stored by one command. */
+const keptAtOnce = 500;
+
+/**
+ * Adds missing CRC-32 checksums to the files in a tree. Files from early releases have none. The nodes compute it from
+ * their block checksums, and the masters store it, so that this happens once per file. Errors: notFound, unavailable,
+ * dataLoss.
+ */
+export async function fillChecksums(
+  { bytes, random }: FileSystemDeps,
+  requester: Requester,
+  tree: readonly TreeEntry[],
+): Promise<readonly TreeEntry[]> {
+  const { query, caller, scope } = requester;
+  const missing = tree.filter(({ kind, crc32 }) => kind === EntryKind.FILE && crc32 === undefined);
+  for (let first = 0; first < missing.length; first += keptAtOnce) {
+    const batch = missing.slice(first, first + keptAtOnce);
+    const versions: VersionChecksum[] = [];
+    const work = async (): Promise<void> => {
+      for (let entry = batch.pop(); entry !== undefined; entry = batch.pop()) {
+        const { entryId, versionId } = entry;
+        const layout = await query("getFileLayout", { readsExtents: true, entryId, versionId });
+        entry.crc32 = await bytes.checksum({ layout, userId: caller.userId }, scope);
+        versions.push({ $typeName: "holdfast.master.v1.VersionChecksum", versionId, crc32: entry.crc32 });
+      }
+    };
+    await Promise.all(Array.from({ length: filesAtOnce }, work));
+    await requester.with({ requestId: toHex(random.bytes(16)) }).execute("keepChecksums", { versions });
+  }
+  return tree;
+}

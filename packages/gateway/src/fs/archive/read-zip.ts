@@ -1,0 +1,89 @@
+import { HoldfastError, must } from "@holdfast/base";
+import type { ByteRange, RequestScope } from "../ports.ts";
+import type { ZipLayout, ZipPiece } from "./zip-layout.ts";
+
+/** Pieces that are prepared in advance. Otherwise many small files would be read one after another. */
+const piecesAheadMax = 24;
+const readAheadBytesMax = 128 * 1024;
+/** Small pieces are joined to at least this size. */
+const joinedBytesMin = 64 * 1024;
+
+export interface ReadableEntry {
+  read(range: ByteRange, scope: RequestScope): AsyncIterable<Uint8Array>;
+}
+
+/** Opens the content of an entry. */
+export type OpenEntry = (entryIndex: number, scope: RequestScope) => Promise<ReadableEntry>;
+
+/**
+ * Yields a range of a zip. Errors: those of the files; `dataLoss` if a file has fewer or more bytes than the zip's
+ * layout says.
+ */
+export async function* readZip(
+  zip: { readonly layout: ZipLayout; readonly open: OpenEntry },
+  range: ByteRange,
+  scope: RequestScope,
+): AsyncGenerator<Uint8Array> {
+  let joined: Uint8Array[] = [];
+  let joinedBytes = 0;
+  for await (const bytes of contents(zip, range, scope)) {
+    joined.push(bytes);
+    joinedBytes += bytes.length;
+    if (joinedBytes < joinedBytesMin) continue;
+    yield joined.length === 1 ? bytes : Buffer.concat(joined);
+    joined = [];
+    joinedBytes = 0;
+  }
+  if (joinedBytes > 0) yield Buffer.concat(joined);
+}
+
+async function* contents(
+  { layout, open }: { readonly layout: ZipLayout; readonly open: OpenEntry },
+  range: ByteRange,
+  scope: RequestScope,
+): AsyncGenerator<Uint8Array> {
+  const pieces = layout.pieces(range);
+  const ahead: Promise<AsyncIterable<Uint8Array> | readonly Uint8Array[]>[] = [];
+  const fill = (): void => {
+    while (ahead.length < piecesAheadMax) {
+      const next = pieces.next();
+      if (next.done === true) return;
+      const source = prepare(next.value, open, scope);
+      // The loop below awaits this promise. If the reader stops earlier, its error does not matter.
+      source.catch(() => undefined);
+      ahead.push(source);
+    }
+  };
+  for (fill(); ahead.length > 0; fill()) yield* await must(ahead.shift(), "something is ahead");
+}
+
+async function prepare(
+  piece: ZipPiece,
+  open: OpenEntry,
+  scope: RequestScope,
+): Promise<AsyncIterable<Uint8Array> | readonly Uint8Array[]> {
+  if (piece.kind === "bytes") return [piece.bytes];
+  const entry = await open(piece.entryIndex, scope);
+  const content = exactly(entry.read(piece.range, scope), piece.range.lengthBytes);
+  return piece.range.lengthBytes <= readAheadBytesMax ? collected(content) : content;
+}
+
+async function collected(source: AsyncIterable<Uint8Array>): Promise<readonly Uint8Array[]> {
+  const parts: Uint8Array[] = [];
+  for await (const part of source) parts.push(part);
+  return parts;
+}
+
+/**
+ * Checks the length of a file. The zip's layout is already fixed, so a wrong length would corrupt everything after it.
+ */
+async function* exactly(source: AsyncIterable<Uint8Array>, lengthBytes: number): AsyncGenerator<Uint8Array> {
+  let leftBytes = lengthBytes;
+  for await (const bytes of source) {
+    leftBytes -= bytes.length;
+    if (leftBytes < 0) break;
+    yield bytes;
+  }
+  if (leftBytes !== 0)
+    throw new HoldfastError("dataLoss", "A file has not the length that was promised. The download ends here.");
+}

@@ -1,0 +1,243 @@
+import type { ByteRange } from "../ports.ts";
+
+/** A folder's path ends in "/"; its size and CRC-32 are 0. */
+export interface ZipEntry {
+  readonly path: string;
+  readonly sizeBytes: number;
+  readonly crc32: number;
+  /** Seconds since 1970. */
+  readonly modifiedAtS: number;
+}
+
+/** A part of a zip: either headers, or a range of a file's content. */
+export type ZipPiece =
+  | { readonly kind: "bytes"; readonly bytes: Uint8Array }
+  | { readonly kind: "content"; readonly entryIndex: number; readonly range: ByteRange };
+
+/** Larger values are stored in Zip64 fields, and the normal field is set to all ones. */
+const wide = 0xffffffff;
+const wideCount = 0xffff;
+const timeSecondsMax = 0x7fffffff;
+const localBytes = 30;
+const centralBytes = 46;
+const timeExtraBytes = 9;
+const zip64EndBytes = 76;
+const endBytes = 22;
+/** Central headers are returned in pieces of about this size. */
+const directoryPieceBytes = 64 * 1024;
+
+/**
+ * Computes the bytes of an uncompressed zip from names, sizes, times and checksums. So its length is known in advance,
+ * and every gateway can return any range. It uses full local headers and Zip64 only where needed, which most programs
+ * can read, even from a pipe. Source: APPNOTE.TXT 6.3.10.
+ */
+export class ZipLayout {
+  readonly sizeBytes: number;
+  readonly #entries: readonly ZipEntry[];
+  /** Offset of each local header; the last value is the start of the directory. */
+  readonly #starts: Float64Array;
+  /** Offset of each central header; the last value is the end of the directory. */
+  readonly #centralStarts: Float64Array;
+
+  constructor(entries: readonly ZipEntry[]) {
+    this.#entries = entries;
+    this.#starts = new Float64Array(entries.length + 1);
+    this.#centralStarts = new Float64Array(entries.length + 1);
+    let at = 0;
+    for (const [index, entry] of entries.entries()) {
+      this.#starts[index] = at;
+      at += localHeaderBytes(entry) + entry.sizeBytes;
+    }
+    this.#starts[entries.length] = at;
+    for (const [index, entry] of entries.entries()) {
+      this.#centralStarts[index] = at;
+      at += centralBytes + Buffer.byteLength(entry.path) + centralExtraBytes(entry, this.#startOf(index));
+    }
+    this.#centralStarts[entries.length] = at;
+    this.sizeBytes = at + this.#end().length;
+  }
+
+  /** Yields the pieces of a range in order. */
+  *pieces({ offsetBytes, lengthBytes }: ByteRange): Generator<ZipPiece, void, undefined> {
+    const range = { from: offsetBytes, to: offsetBytes + lengthBytes };
+    const count = this.#entries.length;
+    for (let index = lastNotAfter(this.#starts, range.from); index < count && this.#startOf(index) < range.to; index++)
+      yield* this.#file(index, range);
+    for (let index = lastNotAfter(this.#centralStarts, range.from); index < count;) {
+      const start = this.#centralStarts[index] ?? 0;
+      if (start >= range.to) return;
+      const headers: Uint8Array[] = [];
+      for (let bytes = 0; index < count && bytes < directoryPieceBytes; index++) {
+        const header = this.#centralHeader(index);
+        headers.push(header);
+        bytes += header.length;
+      }
+      yield* cut(Buffer.concat(headers), start, range);
+    }
+    yield* cut(this.#end(), this.#centralStarts[count] ?? 0, range);
+  }
+
+  *#file(index: number, range: Span): Generator<ZipPiece, void, undefined> {
+    const entry = this.#entries[index];
+    if (entry === undefined) return;
+    const start = this.#startOf(index);
+    const contentStart = start + localHeaderBytes(entry);
+    if (range.from < contentStart) yield* cut(localHeader(entry), start, range);
+    const from = Math.max(range.from, contentStart) - contentStart;
+    const to = Math.min(range.to, contentStart + entry.sizeBytes) - contentStart;
+    if (from < to) yield { kind: "content", entryIndex: index, range: { offsetBytes: from, lengthBytes: to - from } };
+  }
+
+  #startOf(index: number): number {
+    return this.#starts[index] ?? 0;
+  }
+
+  #centralHeader(index: number): Uint8Array {
+    const entry = this.#entries[index];
+    if (entry === undefined) return new Uint8Array(0);
+    const start = this.#startOf(index);
+    const isFar = start >= wide;
+    const isFolder = entry.path.endsWith("/");
+    const name = Buffer.from(entry.path);
+    const header = Buffer.alloc(centralBytes + name.length + centralExtraBytes(entry, start));
+    header.writeUInt32LE(0x02014b50, 0);
+    // "Made on Unix", so that the attributes below are Unix permissions.
+    header.writeUInt16LE((3 << 8) | versionNeeded(entry, isFar), 4);
+    writeCommon(header, 6, entry, versionNeeded(entry, isFar));
+    header.writeUInt16LE(header.length - centralBytes - name.length, 30);
+    header.writeUInt32LE((isFolder ? 0o40755 : 0o100644) * 0x10000 + (isFolder ? 0x10 : 0), 38);
+    header.writeUInt32LE(isFar ? wide : start, 42);
+    name.copy(header, centralBytes);
+    const sizes = entry.sizeBytes >= wide ? [entry.sizeBytes, entry.sizeBytes] : [];
+    writeExtra(header, centralBytes + name.length, { entry, wideNumbers: isFar ? [...sizes, start] : sizes });
+    return header;
+  }
+
+  /** The records after the directory. */
+  #end(): Uint8Array {
+    const count = this.#entries.length;
+    const directoryStart = this.#startOf(count);
+    const directoryEnd = this.#centralStarts[count] ?? 0;
+    const directoryBytes = directoryEnd - directoryStart;
+    const isWide = count >= wideCount || directoryStart >= wide || directoryBytes >= wide;
+    const bytes = Buffer.alloc((isWide ? zip64EndBytes : 0) + endBytes);
+    if (isWide) {
+      bytes.writeUInt32LE(0x06064b50, 0);
+      bytes.writeBigUInt64LE(44n, 4);
+      bytes.writeUInt16LE((3 << 8) | 45, 12);
+      bytes.writeUInt16LE(45, 14);
+      for (const [position, value] of [count, count, directoryBytes, directoryStart].entries())
+        bytes.writeBigUInt64LE(BigInt(value), 24 + 8 * position);
+      bytes.writeUInt32LE(0x07064b50, 56);
+      bytes.writeBigUInt64LE(BigInt(directoryEnd), 64);
+      bytes.writeUInt32LE(1, 72);
+    }
+    const plain = bytes.subarray(bytes.length - endBytes);
+    plain.writeUInt32LE(0x06054b50, 0);
+    plain.writeUInt16LE(Math.min(count, wideCount), 8);
+    plain.writeUInt16LE(Math.min(count, wideCount), 10);
+    plain.writeUInt32LE(Math.min(directoryBytes, wide), 12);
+    plain.writeUInt32LE(Math.min(directoryStart, wide), 16);
+    return bytes;
+  }
+}
+
+interface Span {
+  readonly from: number;
+  readonly to: number;
+}
+
+/** Yields the part of `bytes` within a range; `start` is their offset in the zip. */
+function* cut(bytes: Uint8Array, start: number, range: Span): Generator<ZipPiece, void, undefined> {
+  const from = Math.max(range.from - start, 0);
+  const to = Math.min(range.to - start, bytes.length);
+  if (from < to) yield { kind: "bytes", bytes: bytes.subarray(from, to) };
+}
+
+/** Index of the last start that is <= `position`. */
+function lastNotAfter(starts: Float64Array, position: number): number {
+  let low = 0;
+  let high = starts.length - 1;
+  while (low < high) {
+    const middle = Math.ceil((low + high) / 2);
+    if ((starts[middle] ?? 0) <= position) low = middle;
+    else high = middle - 1;
+  }
+  return low;
+}
+
+function localHeaderBytes(entry: ZipEntry): number {
+  return localBytes + Buffer.byteLength(entry.path) + (entry.sizeBytes >= wide ? 20 : 0) + timeBytes(entry);
+}
+
+function localHeader(entry: ZipEntry): Uint8Array {
+  const name = Buffer.from(entry.path);
+  const header = Buffer.alloc(localHeaderBytes(entry));
+  header.writeUInt32LE(0x04034b50, 0);
+  writeCommon(header, 4, entry, versionNeeded(entry, false));
+  header.writeUInt16LE(header.length - localBytes - name.length, 28);
+  name.copy(header, localBytes);
+  const wideNumbers = entry.sizeBytes >= wide ? [entry.sizeBytes, entry.sizeBytes] : [];
+  writeExtra(header, localBytes + name.length, { entry, wideNumbers });
+  return header;
+}
+
+/** Writes the 24 bytes that local and central headers have in common. */
+function writeCommon(header: Buffer, at: number, entry: ZipEntry, version: number): void {
+  const { date, time } = dosTime(entry.modifiedAtS);
+  header.writeUInt16LE(version, at);
+  // Flags: UTF-8 names, no data descriptor.
+  header.writeUInt16LE(0x0800, at + 2);
+  header.writeUInt16LE(time, at + 6);
+  header.writeUInt16LE(date, at + 8);
+  header.writeUInt32LE(entry.crc32, at + 10);
+  header.writeUInt32LE(Math.min(entry.sizeBytes, wide), at + 14);
+  header.writeUInt32LE(Math.min(entry.sizeBytes, wide), at + 18);
+  header.writeUInt16LE(Buffer.byteLength(entry.path), at + 22);
+}
+
+/** Writes Zip64 values, and the time in UTC, because the normal time field is local and has only even seconds. */
+function writeExtra(
+  header: Buffer,
+  start: number,
+  { entry, wideNumbers }: { readonly entry: ZipEntry; readonly wideNumbers: readonly number[] },
+): void {
+  let at = start;
+  if (wideNumbers.length > 0) {
+    header.writeUInt16LE(0x0001, at);
+    header.writeUInt16LE(8 * wideNumbers.length, at + 2);
+    for (const [position, value] of wideNumbers.entries())
+      header.writeBigUInt64LE(BigInt(value), at + 4 + 8 * position);
+    at += 4 + 8 * wideNumbers.length;
+  }
+  if (timeBytes(entry) === 0) return;
+  header.writeUInt16LE(0x5455, at);
+  header.writeUInt16LE(5, at + 2);
+  header.writeUInt8(1, at + 4);
+  header.writeInt32LE(entry.modifiedAtS, at + 5);
+}
+
+function timeBytes(entry: ZipEntry): number {
+  return entry.modifiedAtS > timeSecondsMax ? 0 : timeExtraBytes;
+}
+
+function centralExtraBytes(entry: ZipEntry, start: number): number {
+  const wideBytes = (entry.sizeBytes >= wide ? 16 : 0) + (start >= wide ? 8 : 0);
+  return (wideBytes === 0 ? 0 : 4 + wideBytes) + timeBytes(entry);
+}
+
+function versionNeeded(entry: ZipEntry, isFar: boolean): number {
+  if (entry.sizeBytes >= wide || isFar) return 45;
+  return entry.path.endsWith("/") ? 20 : 10;
+}
+
+/** Formats a time in the DOS format: years 1980 to 2107, even seconds. */
+function dosTime(seconds: number): { readonly date: number; readonly time: number } {
+  const at = new Date(seconds * 1000);
+  const year = at.getUTCFullYear() - 1980;
+  if (year < 0) return { date: (1 << 5) | 1, time: 0 };
+  return {
+    date: (Math.min(year, 127) << 9) | ((at.getUTCMonth() + 1) << 5) | at.getUTCDate(),
+    time: (at.getUTCHours() << 11) | (at.getUTCMinutes() << 5) | (at.getUTCSeconds() >> 1),
+  };
+}

@@ -1,0 +1,93 @@
+import { create } from "@bufbuild/protobuf";
+import { isHoldfastError, must } from "@holdfast/base";
+import { ChangeSchema, type Change, type WatchResponse } from "@holdfast/proto/master/v1/master";
+import { EntryKind } from "@holdfast/proto/model/v1/model";
+import type { Requester } from "./requester.ts";
+
+const knownMax = 10_000;
+
+type FeedMessage = Pick<WatchResponse, "index" | "isReset" | "changes">;
+
+/**
+ * Shows an account's changes to a caller who is limited to one folder: only what is in the folder, and what leaves it as
+ * gone. One object serves one watch, and must get all of the account's messages in order.
+ *
+ * The masters only know where a folder is now, and a change may be old. So a change is shown only if its folder has not
+ * been moved since.
+ */
+export class ChangesWithin {
+  readonly #requester: Requester;
+  readonly #folderId: bigint;
+  /** The results of `#insideSince`. Asked again after any folder was moved. */
+  readonly #known = new Map<bigint, bigint | undefined>();
+
+  constructor(requester: Requester) {
+    this.#requester = requester;
+    this.#folderId = requester.caller.access.folderId;
+  }
+
+  /**
+   * The part of a message that the caller may see; a reset if it is unknown where a change happened. Errors: unavailable,
+   * cancelled.
+   */
+  async visible({ index, isReset, changes }: FeedMessage): Promise<FeedMessage> {
+    if (isReset || changes.some(movesFolder)) this.#known.clear();
+    const insideIds = new Set<bigint>();
+    for (const folderId of changes.flatMap(foldersOf)) {
+      const sinceIndex = await this.#insideSince(folderId, index);
+      if (sinceIndex === undefined) continue;
+      if (sinceIndex > index) return { index, isReset: true, changes: [] };
+      insideIds.add(folderId);
+    }
+    return { index, isReset, changes: changes.flatMap((change) => this.#shown(change, insideIds) ?? []) };
+  }
+
+  #shown(whole: Change, insideIds: ReadonlySet<bigint>): Change | undefined {
+    const { change } = whole;
+    if (change.case === "entryGone") return insideIds.has(change.value.parentId) ? whole : undefined;
+    if (change.case !== "entry" || change.value.entry === undefined) return undefined;
+    const { entry, sourceParentId } = change.value;
+    const { entryId, ownerId, parentId, trashedAtMs } = entry;
+    const isTop = entryId === this.#folderId;
+    const wasInside = insideIds.has(sourceParentId);
+    if (trashedAtMs === 0n && (isTop || insideIds.has(parentId))) {
+      const shown = isTop ? { ...entry, parentId: 0n } : entry;
+      const value = { entry: shown, sourceParentId: wasInside ? sourceParentId : 0n };
+      return create(ChangeSchema, { change: { case: "entry", value } });
+    }
+    if (!wasInside && !isTop) return undefined;
+    const value = { entryId, ownerId, parentId: isTop ? 0n : sourceParentId };
+    return create(ChangeSchema, { change: { case: "entryGone", value } });
+  }
+
+  /** A log index since which a folder has been in the caller's folder; undefined if it is not there. */
+  async #insideSince(folderId: bigint, atLeastIndex: bigint): Promise<bigint | undefined> {
+    if (folderId === 0n) return undefined;
+    if (this.#known.has(folderId)) return this.#known.get(folderId);
+    const sinceIndex = await this.#requester.query("getEntry", { entryId: folderId, atLeastIndex }).then(
+      ({ entry, ancestors }) =>
+        [...ancestors, must(entry, "a found entry is in the answer")]
+          .filter(({ entryId }) => entryId !== this.#folderId)
+          .reduce((latest, { revision }) => (revision > latest ? revision : latest), 0n),
+      (thrown: unknown) => {
+        if (isHoldfastError(thrown, "notFound")) return undefined;
+        throw thrown;
+      },
+    );
+    if (this.#known.size >= knownMax) this.#known.clear();
+    this.#known.set(folderId, sinceIndex);
+    return sinceIndex;
+  }
+}
+
+function movesFolder({ change }: Change): boolean {
+  if (change.case !== "entry") return false;
+  const { entry, sourceParentId } = change.value;
+  return entry?.kind === EntryKind.FOLDER && entry.parentId !== sourceParentId;
+}
+
+/** The folders in which a change happened; 0 = none. */
+function foldersOf({ change }: Change): readonly bigint[] {
+  if (change.case === "entry") return [change.value.sourceParentId, change.value.entry?.parentId ?? 0n];
+  return change.case === "entryGone" ? [change.value.parentId] : [];
+}

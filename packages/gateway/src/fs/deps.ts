@@ -1,0 +1,30 @@
+import type { Logger } from "@holdfast/observability";
+import type { Random, Timers } from "@holdfast/runtime";
+import type { ByteBudget } from "./byte-budget.ts";
+import type { ChangeFeed } from "./change-feed.ts";
+import type { FileBytes, Masters } from "./ports.ts";
+
+/** What all requests for files at one gateway share. */
+export interface FileSystemDeps {
+  readonly masters: Masters;
+  readonly bytes: FileBytes;
+  readonly feed: ChangeFeed;
+  readonly timers: Timers;
+  readonly random: Random;
+  readonly logger: Logger;
+  /** Memory for all uploads, and for all downloads. */
+  readonly budget: ByteBudget;
+  readonly readBudget: ByteBudget;
+  /** Maximum memory for one upload, and for one download. */
+  readonly uploadHeldBytesMax: number;
+  readonly downloadHeldBytesMax: number;
+  /** Smaller files are stored in their event instead of in chunks. */
+  readonly inlineBytesMax: number;
+  /** Largest size of a part of an upload; a multiple of the chunk size. */
+  readonly partSizeBytes: number;
+  /**
+   * Longer files are stored as an upload in parts, because chunk grants expire after minutes and a long upload can take
+   * hours. A multiple of the chunk size.
+   */
+  readonly segmentBytes: number;
+}

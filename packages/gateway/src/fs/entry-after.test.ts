@@ -1,0 +1,41 @@
+import { expect, test } from "vitest";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { startSimulatedGateway } from "../testing/simulated-gateway.ts";
+import { once } from "./incoming-bytes.ts";
+import { apiOf, storeFile } from "../testing/calls.ts";
+
+test("a repeated rename succeeds even if the file was deleted meanwhile", async () => {
+  const { settle, scope, gateway, signIn } = await startSimulatedGateway();
+  const { caller } = await signIn();
+  const { entryId } = await settle(gateway.files(caller, scope()).mkdir({ parent: { id: 0n }, name: "before" }));
+  const once = scope();
+  expect(await settle(gateway.files(caller, once).move({ id: entryId }, { name: "after" }))).toMatchObject({
+    entryId,
+    name: "after",
+  });
+  await settle(gateway.files(caller, scope()).remove({ id: entryId }, { isPermanent: true }));
+  expect(await settle(gateway.files(caller, once).move({ id: entryId }, { name: "after" }))).toMatchObject({ entryId });
+});
+
+test("a change needs no second question to the leader", async () => {
+  const { settle, scope, gateway, signIn, masters } = await startSimulatedGateway();
+  const { caller } = await signIn();
+  masters.queries = { ...masters.queries, getEntry: () => Promise.reject(new Error("asked again")) };
+  expect(await settle(gateway.files(caller, scope()).mkdir({ parent: { id: 0n }, name: "new" }))).toMatchObject({
+    parentId: caller.rootEntryId,
+  });
+});
+
+test("a repeated commit answers with its own version, not with what somebody stored since", async () => {
+  const { settle, scope, gateway, signIn } = await startSimulatedGateway();
+  const { caller } = await signIn();
+  const uploadId = "a".repeat(32);
+  const file = { parentId: 0n, name: "a", conflict: ConflictPolicy.REPLACE, modifiedAtMs: 0n };
+  await settle(apiOf(gateway, caller, scope()).startUpload({ ...file, uploadId, sizeBytes: 1n }));
+  await settle(gateway.files(caller, scope()).uploads.storePart({ uploadId, part: 0, source: once(Uint8Array.of(1)) }));
+  const commit = () =>
+    settle(gateway.files(caller, scope()).uploads.commit({ uploadId, sizeBytes: 1n, sha256: new Uint8Array() }));
+  const { entryId, versionId, tag, revision, sizeBytes, sha256 } = await commit();
+  await settle(storeFile(gateway.files(caller, scope()), { ...file, source: once(Uint8Array.of(2, 2)) }));
+  expect(await commit()).toMatchObject({ entryId, versionId, tag, revision, sizeBytes, sha256 });
+});

@@ -1,0 +1,68 @@
+import { HoldfastError, isHoldfastError, must } from "@holdfast/base";
+import type { CommitFile, ExecuteResponse } from "@holdfast/proto/master/v1/master";
+import type { WrittenBytes } from "./ports.ts";
+import type { Requester } from "./requester.ts";
+
+/** The content of a whole file, and what the client says about it. */
+export interface FileBody {
+  readonly source: AsyncIterable<Uint8Array>;
+  /** Length stated by the client, if any. */
+  readonly lengthBytes?: number | undefined;
+  /** If given, it is verified before the file becomes visible. */
+  readonly sha256?: Uint8Array | undefined;
+  /** Modification time on the client, if known. */
+  readonly modifiedAtMs?: bigint | undefined;
+  /** See `CommitFile`. */
+  readonly clientChecksums?: string | undefined;
+}
+
+export interface StoredFile {
+  readonly entryId: bigint;
+  /** 0 if the folder was named by its path. */
+  readonly parentId: bigint;
+  readonly versionId: bigint;
+  /** The actual name, which can differ with the policy "keep both". */
+  readonly name: string;
+  readonly sizeBytes: number;
+  readonly sha256: Uint8Array;
+  /** Log index of the commit. */
+  readonly index: bigint;
+}
+
+/** Builds the result from a commit and its outcome. The masters give an earlier outcome only to the same file. */
+export function storedFileOf(commit: CommitFile, done: ExecuteResponse): StoredFile {
+  const outcome = must(done.outcome, "a committed file has an outcome");
+  return {
+    entryId: outcome.entryId,
+    parentId: commit.parentId,
+    versionId: outcome.versionId,
+    name: outcome.name === "" ? commit.name : outcome.name,
+    sizeBytes: Number(commit.sizeBytes),
+    sha256: commit.sha256,
+    index: done.index,
+  };
+}
+
+/** Registers a part of an upload that is durable on the nodes. Errors: notFound, unavailable (send it again). */
+export async function commitPart(
+  { execute }: Requester,
+  which: { readonly uploadId: string; readonly part: number },
+  { chunks, sizeBytes, sha256 }: WrittenBytes,
+): Promise<void> {
+  await placing(execute("storeUploadPart", { ...which, sha256, chunks: [...chunks], lengthBytes: sizeBytes }));
+}
+
+/**
+ * Awaits a command with newly written chunks. If the masters refuse the chunks, for example because their grant has
+ * expired, sending the data again will succeed, so `precondition` is converted to `unavailable`.
+ */
+export async function placing(execution: Promise<ExecuteResponse>): Promise<ExecuteResponse> {
+  try {
+    return await execution;
+  } catch (cause) {
+    if (!isHoldfastError(cause, "precondition")) throw cause;
+    const message =
+      "The upload took longer than its places in the cluster were kept. Nothing was stored of it. Send it again.";
+    throw new HoldfastError("unavailable", message, { cause });
+  }
+}

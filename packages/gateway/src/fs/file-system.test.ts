@@ -1,0 +1,138 @@
+import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import type { Entry } from "@holdfast/proto/model/v1/model";
+import { beforeEach, expect, test } from "vitest";
+import { apiOf } from "../testing/calls.ts";
+import { startSimulatedGateway, type SimulatedGateway } from "../testing/simulated-gateway.ts";
+import type { FileSystem } from "./file-system.ts";
+import { once } from "./incoming-bytes.ts";
+import type { Caller, CommandOptions, Masters } from "./ports.ts";
+
+const segmentBytes = 2 * 65_536;
+const top = { path: "/" };
+const replace = { onConflict: ConflictPolicy.REPLACE };
+
+let simulated: SimulatedGateway;
+let caller: Caller;
+/** What was sent to the leader in a caller's name. */
+let sent: string[];
+/** The leader then gets no principal and names no ancestors, as before 0.1.0. */
+let isLeaderOld: boolean;
+
+beforeEach(async () => {
+  simulated = await startSimulatedGateway({ segmentBytes });
+  ({ caller } = await simulated.signIn());
+  [sent, isLeaderOld] = [[], false];
+  const { masters } = simulated;
+  const { execute, queries } = masters;
+  const note = <T extends Pick<CommandOptions, "principal">>(name: string, request: T): T => {
+    if (request.principal !== undefined) sent.push(name);
+    return isLeaderOld ? { ...request, principal: undefined } : request;
+  };
+  masters.execute = (command, options) => execute(command, note(command.case, options));
+  const byName = queries as unknown as Record<string, (request: object, options: unknown) => Promise<object>>;
+  const noted = Object.entries(byName).map(([name, ask]) => [
+    name,
+    async (request: object, options: unknown) => {
+      const answer = await ask(note(name, request), options);
+      return isLeaderOld && name !== "getEntry" ? { ...answer, ancestors: [] } : answer;
+    },
+  ]);
+  masters.queries = Object.fromEntries(noted) as Masters["queries"];
+});
+
+const run = <T>(work: (files: FileSystem) => Promise<T>, who = caller): Promise<T> =>
+  simulated.settle(work(simulated.gateway.files(who, simulated.scope())));
+const api = () => apiOf(simulated.gateway, caller, simulated.scope());
+const body = (lengthBytes: number) => ({ lengthBytes, source: once(new Uint8Array(lengthBytes).fill(7)) });
+const namesOf = (entries: readonly Entry[]) => entries.map(({ name }) => name);
+
+async function listed(files: FileSystem, path: string, pageEntries = 100): Promise<string[]> {
+  const names = [];
+  for await (const { name } of files.list({ path }, { pageEntries })) names.push(name);
+  return names;
+}
+
+test("each call by path is one request to the leader", async () => {
+  const createParents = true;
+  const calls: [string, (files: FileSystem) => Promise<unknown>][] = [
+    ["createFolder", (files) => files.mkdir({ parent: { path: "/a/b" }, name: "c" }, { createParents })],
+    ["commitFile", (files) => files.write({ parent: { path: "/a/new" }, name: "f" }, body(9), { createParents })],
+    ["commitFile", (files) => files.write({ parent: { path: "/a/b" }, name: "packed" }, body(5000))],
+    ["resolvePath", (files) => files.stat({ path: "/a/new/f" })],
+    ["listFolder", (files) => listed(files, "/a/b")],
+    ["getFileLayout", (files) => files.open({ path: "/a/new/f" })],
+    ["moveEntry", (files) => files.move({ path: "/a/new/f" }, { parent: { path: "/x" } }, { createParents })],
+    ["copyEntry", (files) => files.copy({ path: "/x/f" }, { name: "g" })],
+    ["trashEntry", (files) => files.remove({ path: "/x/f" })],
+    ["purgeEntry", (files) => files.remove({ path: "/a" }, { isPermanent: true })],
+    ["getUsage", (files) => files.usage()],
+  ];
+  for (const [request, call] of calls) {
+    await run(call);
+    expect(sent.splice(0)).toEqual([request]);
+  }
+  expect(await run(async (files) => [await listed(files, "/"), await listed(files, "/x")])).toEqual([["x"], ["g"]]);
+});
+
+test.each([9, 5000, 2 * segmentBytes + 1])("files of %i bytes that arrive together make their folder", async (size) => {
+  const write = (name: string) =>
+    simulated.gateway
+      .files(caller, simulated.scope())
+      .write({ parent: { path: "/new/deep" }, name }, body(size), { createParents: true });
+  await simulated.settle(Promise.all(["a", "b", "c"].map(write)));
+  expect(await run((files) => listed(files, "/new/deep"))).toEqual(["a", "b", "c"]);
+});
+
+test("a decomposed name is stored in NFC, on every way in", async () => {
+  const { settle } = simulated;
+  const typed = (way: number) => `e\u0301${way}`;
+  const { entryId } = await run((files) => files.write({ parent: top, name: typed(0) }, body(1)));
+  await settle(api().createFolder({ name: typed(1) }));
+  await settle(api().putFiles({ files: [{ name: typed(2) }], folders: [{ name: typed(3) }] }));
+  await settle(api().copyEntry({ entryId, targetName: typed(4) }));
+  const { entry } = await settle(api().copyEntry({ entryId, targetName: "moved" }));
+  await settle(api().moveEntry({ entryId: entry?.entryId ?? 0n, targetName: typed(5) }));
+  await settle(api().startUpload({ uploadId: "a".repeat(32), name: typed(6) }));
+  await settle(api().commitUpload({ uploadId: "a".repeat(32) }));
+  const names = await run((files) => listed(files, "/"));
+  expect(names.toSorted()).toEqual([0, 1, 2, 3, 4, 5, 6].map((way) => `\u00e9${way}`));
+});
+
+test("a name that the masters would refuse is refused before a byte is sent", async () => {
+  const writing = run((files) => files.write({ parent: top, name: "a\nb" }, body(100_000)));
+  await expect(writing).rejects.toMatchObject({ kind: "invalidArgument" });
+  expect(sent).toEqual([]);
+});
+
+test("a move onto a file makes a version of it, at the stated ETag only, and not through the public API", async () => {
+  const file = await run((files) => files.write({ parent: top, name: "file" }, body(1)));
+  const { entryId, versionId } = await run((files) => files.write({ parent: top, name: "tmp" }, body(2)));
+  const byApi = api().moveEntry({ entryId, targetName: "file", conflict: ConflictPolicy.REPLACE });
+  await expect(simulated.settle(byApi)).rejects.toMatchObject({ kind: "nameTaken" });
+  const move = (ifEtag: string) =>
+    run((files) => files.move({ path: "/tmp" }, { name: "file" }, { ...replace, ifEtag }));
+  await expect(move("v0")).rejects.toMatchObject({ kind: "versionConflict" });
+  expect(await move(`v${versionId}`)).toMatchObject({ entryId: file.entryId, sizeBytes: 2n });
+});
+
+test("a list of several pages shows one moment, or fails", async () => {
+  for (const name of ["b", "c", "d"]) await run((files) => files.mkdir({ parent: top, name }));
+  expect(await run((files) => listed(files, "/", 2))).toEqual(["b", "c", "d"]);
+  const entries = simulated.gateway.files(caller, simulated.scope()).list(top, { pageEntries: 1 });
+  await simulated.settle(entries.next());
+  await run((files) => files.move({ path: "/d" }, { name: "a" }));
+  await expect(simulated.settle(entries.next())).rejects.toMatchObject({ kind: "versionConflict" });
+});
+
+test("a leader before 0.1.0 learns who asks and their folder, and is asked for the ancestors", async () => {
+  isLeaderOld = true;
+  const { entryId: folderId } = await run((files) => files.mkdir({ parent: { id: 0n }, name: "reach" }));
+  const { entryId: outsideId } = await run((files) => files.mkdir({ parent: { id: 0n }, name: "outside" }));
+  const app = { ...caller, rootEntryId: folderId, access: { ...caller.access, folderId } };
+  const { entryId } = await run((files) => files.mkdir({ parent: { id: 0n }, name: "inner" }), app);
+  expect(namesOf((await run((files) => files.stat({ path: "/reach/inner" }))).ancestors)).toEqual(["", "reach"]);
+  expect(namesOf((await run((files) => files.listPage({ id: entryId }), app)).ancestors)).toEqual(["reach"]);
+  const outside = { id: outsideId };
+  await expect(run((files) => files.stat(outside), app)).rejects.toMatchObject({ kind: "notFound" });
+  await expect(run((files) => files.remove(outside), app)).rejects.toMatchObject({ kind: "notFound" });
+});

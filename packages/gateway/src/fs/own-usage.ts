@@ -1,0 +1,24 @@
+import { create } from "@bufbuild/protobuf";
+import { UsageSchema, type GetUsageResponse } from "@holdfast/proto/master/v1/master";
+import type { Requester } from "./requester.ts";
+
+/** See `holdfast.drive.v1.GetUsageResponse`. */
+export type OwnUsage = Omit<GetUsageResponse, "$typeName" | "$unknown" | "index"> & { readonly usedBytes: bigint };
+
+/**
+ * Space used by the caller's files, and what is left for more: in the cluster, or of the caller's quota. For access to one
+ * folder: only what is in it.
+ */
+export async function readOwnUsage({ query, caller }: Requester): Promise<OwnUsage> {
+  const usage = await query("getUsage", {});
+  const { files, oldVersions, trash, quotaBytes, limits } = usage;
+  const usedBytes = [files, oldVersions, trash].reduce((sum, part) => sum + (part?.bytes ?? 0n), 0n);
+  const leftBytes = quotaBytes > usedBytes ? quotaBytes - usedBytes : 0n;
+  const isLimited = quotaBytes > 0n && leftBytes < usage.freeBytes;
+  const freeBytes = isLimited ? leftBytes : usage.freeBytes;
+  const { folderId } = caller.access;
+  if (folderId === 0n) return { files, oldVersions, trash, quotaBytes, usedBytes, freeBytes, limits };
+  const { treeFileCount = 0n, treeBytes = 0n } = (await query("getEntry", { entryId: folderId })).entry ?? {};
+  const inFolder = create(UsageSchema, { fileCount: treeFileCount, bytes: treeBytes });
+  return { files: inFolder, usedBytes: treeBytes, quotaBytes: 0n, freeBytes };
+}

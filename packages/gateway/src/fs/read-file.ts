@@ -1,0 +1,108 @@
+import { createHash } from "node:crypto";
+import { assert, equalBytes, HoldfastError, must } from "@holdfast/base";
+import type { GetFileLayoutResponse } from "@holdfast/proto/master/v1/master";
+import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
+import type { FileSystemDeps } from "./deps.ts";
+import type { ByteRange, LocatedFile, RequestScope } from "./ports.ts";
+import type { Requester } from "./requester.ts";
+
+/** A version of a file. Its content does not change, even if the file gets a new version. */
+export interface OpenFile {
+  readonly entry: Entry;
+  readonly versionId: bigint;
+  readonly sizeBytes: number;
+  /** Modification time of this version, or the time of its upload if unknown. */
+  readonly modifiedAtMs: number;
+  /**
+   * Identifies the content for caches: the same for equal content of one owner. It differs between owners, because
+   * otherwise response times would reveal what files others have. Hex digits.
+   */
+  contentKey(): string;
+  /** The SHA-256 of each chunk, or of the whole content if it has none. */
+  hashedRanges(): { readonly lengthBytes: number; readonly sha256: Uint8Array }[];
+  /** The range must be within the file. Errors (while iterating): dataLoss, unavailable, cancelled. */
+  read(range: ByteRange, scope: RequestScope): AsyncIterable<Uint8Array>;
+}
+
+/** Implements `FileSystem.open`. */
+export async function openFile(
+  deps: FileSystemDeps,
+  { query, caller }: Requester,
+  which: { readonly entryId: bigint; readonly path?: string; readonly versionId: bigint },
+): Promise<OpenFile> {
+  const layout = await query("getFileLayout", { readsExtents: true, ...which });
+  const entry = must(layout.entry, "a layout names its file");
+  if (entry.kind !== EntryKind.FILE)
+    throw new HoldfastError("invalidArgument", "A folder has no content of its own. Open one of its files.");
+  verifyInlineContent(layout);
+  const sizeBytes = layoutSizeBytes(layout);
+  return {
+    entry,
+    versionId: which.versionId === 0n ? entry.versionId : which.versionId,
+    sizeBytes,
+    modifiedAtMs: Number(layout.modifiedAtMs),
+    contentKey: () => contentKeyOf(entry.ownerId, layout),
+    hashedRanges: () =>
+      layout.chunks.length === 0
+        ? [{ lengthBytes: sizeBytes, sha256: createHash("sha256").update(layout.inlineContent).digest() }]
+        : layout.chunks.map(({ lengthBytes, sha256 }) => ({ lengthBytes, sha256 })),
+    read(range, readScope) {
+      assert(range.offsetBytes >= 0 && range.lengthBytes >= 0, "a range is not negative");
+      assert(range.offsetBytes + range.lengthBytes <= sizeBytes, "a range ends within its file");
+      return layout.chunks.length === 0
+        ? inlineRange(layout.inlineContent, range)
+        : boundedRead(deps, { file: { layout, userId: caller.userId }, range }, readScope);
+    },
+  };
+}
+
+/**
+ * If the memory limit is reached, downloads continue with one small piece of this size at a time instead of being
+ * refused.
+ */
+const leanPieceBytes = 1024 * 1024;
+
+/** Reads a range of chunks within the gateway's memory limit. Errors: dataLoss, unavailable, cancelled. */
+export async function* boundedRead(
+  deps: FileSystemDeps,
+  { file, range }: { readonly file: LocatedFile; readonly range: ByteRange },
+  scope: RequestScope,
+): AsyncGenerator<Uint8Array> {
+  const endBytes = range.offsetBytes + range.lengthBytes;
+  for (let offsetBytes = range.offsetBytes; offsetBytes < endBytes;) {
+    const leftBytes = endBytes - offsetBytes;
+    const release = deps.readBudget.tryAcquire(Math.min(leftBytes, deps.downloadHeldBytesMax));
+    const lengthBytes = release === undefined ? Math.min(leftBytes, leanPieceBytes) : leftBytes;
+    try {
+      yield* deps.bytes.read(file, { offsetBytes, lengthBytes }, scope);
+    } finally {
+      release?.();
+    }
+    offsetBytes += lengthBytes;
+  }
+}
+
+/** Chunks are verified by whoever reads them. A very small file has none, and comes with the master's answer. */
+function verifyInlineContent({ inlineContent, inlineSha256 }: GetFileLayoutResponse): void {
+  if (inlineSha256.length === 0 || equalBytes(createHash("sha256").update(inlineContent).digest(), inlineSha256))
+    return;
+  throw new HoldfastError(
+    "dataLoss",
+    "This file is damaged, so it is not sent. Restore an earlier version or upload it again, and tell your administrator.",
+  );
+}
+
+function contentKeyOf(ownerId: bigint, { chunks, inlineContent }: GetFileLayoutResponse): string {
+  const hash = createHash("sha256").update(`${ownerId}:${chunks.length}:`);
+  for (const { sha256 } of chunks) hash.update(sha256);
+  return hash.update(inlineContent).digest("hex");
+}
+
+function layoutSizeBytes(layout: GetFileLayoutResponse): number {
+  if (layout.chunks.length === 0) return layout.inlineContent.length;
+  return layout.chunks.reduce((total, chunk) => total + chunk.lengthBytes, 0);
+}
+
+async function* inlineRange(content: Uint8Array, range: ByteRange): AsyncGenerator<Uint8Array> {
+  if (range.lengthBytes > 0) yield content.subarray(range.offsetBytes, range.offsetBytes + range.lengthBytes);
+}

@@ -1,0 +1,94 @@
+import { checkName, HoldfastError, normaliseName } from "@holdfast/base";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import type { Caller } from "./ports.ts";
+
+/**
+ * A file or folder. A path begins with "/", the caller's top folder. Where only a folder can be meant, the id 0 is that
+ * folder, too.
+ */
+export type Ref = { readonly id: bigint } | { readonly path: string };
+
+/** Where something goes. The name is stored in NFC. */
+export interface Target {
+  readonly parent: Ref;
+  readonly name: string;
+}
+
+export interface TargetRules {
+  /** What to do if the name is taken. Default: fail. */
+  readonly onConflict?: ConflictPolicy;
+  /** Missing folders of the parent's path are made in the same step. */
+  readonly createParents?: boolean;
+}
+
+export interface WriteRules extends TargetRules {
+  /** Replace the file only if this is its version, which is what its ETag names; 0 = any. Overrides `onConflict`. */
+  readonly ifVersionId?: bigint | undefined;
+}
+
+export interface TransferRules extends TargetRules {
+  /** Otherwise versionConflict. It is the ETag of the source. */
+  readonly ifEtag?: string | undefined;
+}
+
+const pathLengthMax = 16_384;
+/** For a move or copy, a master before 0.1.0 would ignore the path and read the id 0 as "the same folder". */
+const noFolderId = 2n ** 48n - 1n;
+
+/** The fields of a request that name an entry. Errors: invalidArgument. */
+export function entryFields(at: Ref): { readonly entryId: bigint; readonly path?: string } {
+  return "id" in at ? { entryId: at.id } : { entryId: 0n, path: validPath(at.path) };
+}
+
+/** The same for a folder. */
+export function folderFields(caller: Caller, at: Ref): { readonly folderId: bigint; readonly path?: string } {
+  return "id" in at ? { folderId: at.id || caller.rootEntryId } : { folderId: 0n, path: validPath(at.path) };
+}
+
+/** The fields of a command that makes an entry. Errors: invalidArgument. */
+export function targetFields(caller: Caller, to: Target, rules: TargetRules) {
+  const { folderId, path } = folderFields(caller, to.parent);
+  const createParents = path === undefined ? undefined : rules.createParents;
+  return { parentId: folderId, parentPath: path, createParents, name: validName(to.name) };
+}
+
+/** The fields of a command that stores a file. Errors: invalidArgument. */
+export function writeFields(caller: Caller, to: Target, rules: WriteRules) {
+  const { onConflict = ConflictPolicy.FAIL, ifVersionId } = rules;
+  // A master of an earlier release ignores the condition. With FAIL it refuses instead of replacing the file.
+  const conflict = ifVersionId === undefined ? onConflict : ConflictPolicy.FAIL;
+  return { ...targetFields(caller, to, rules), conflict, ifVersionId };
+}
+
+/** The fields of a move or a copy. What `to` leaves out stays as it is. Errors: invalidArgument. */
+export function transferFields(caller: Caller, from: Ref, to: Partial<Target>, rules: TransferRules) {
+  const { folderId = 0n, path } = to.parent === undefined ? {} : folderFields(caller, to.parent);
+  return {
+    ...entryFields(from),
+    targetParentId: path === undefined ? folderId : noFolderId,
+    targetParentPath: path,
+    createParents: path === undefined ? undefined : rules.createParents,
+    targetName: to.name === undefined ? "" : validName(to.name),
+    conflict: rules.onConflict ?? ConflictPolicy.FAIL,
+    ifTag: rules.ifEtag,
+  };
+}
+
+/** Checked here too, so that the masters do not refuse it after a long upload. */
+function validName(typed: string): string {
+  const name = normaliseName(typed);
+  const reason = checkName(name);
+  if (reason === undefined) return name;
+  throw new HoldfastError("invalidArgument", `The name can't be used: ${reason}. Nothing was changed.`);
+}
+
+/** Returns the path. Errors: invalidArgument. */
+export function validPath(path: string): string {
+  if (!path.startsWith("/"))
+    throw new HoldfastError("invalidArgument", "A path begins with '/'. Nothing was looked up.");
+  if (path.length > pathLengthMax)
+    throw new HoldfastError("invalidArgument", "The path is too long. Nothing was looked up.");
+  if (path.includes("\0"))
+    throw new HoldfastError("invalidArgument", "A path has no NUL character. Nothing was looked up.");
+  return path;
+}

@@ -1,0 +1,19 @@
+import { expect, test } from "vitest";
+import { startSimulatedGateway } from "../testing/simulated-gateway.ts";
+import { apiOf } from "../testing/calls.ts";
+
+test("a request id brings back the outcome of one's own request, and of nobody else's", async () => {
+  const { gateway, settle, signIn, scope } = await startSimulatedGateway();
+  const { caller: ada } = await signIn();
+  const mallory = { email: "mallory@example.org", password: "battery staple" };
+  const account = { ...mallory, isAdmin: false, phone: "", channels: [], isForced: false };
+  await settle(apiOf(gateway, ada, scope()).createUser(account));
+  const { caller: other } = await signIn(mallory);
+  const repeated = { ...scope(), requestId: "ab".repeat(16) };
+  const makeFolder = async (caller: typeof ada, name: string): Promise<string> => {
+    return (await settle(gateway.files(caller, repeated).mkdir({ parent: { id: 0n }, name }))).name;
+  };
+  expect(await makeFolder(ada, "plans")).toBe("plans");
+  expect(await makeFolder(ada, "plans")).toBe("plans");
+  expect(await makeFolder(other, "mine")).toBe("mine");
+});

@@ -1,0 +1,98 @@
+import { hash } from "node:crypto";
+import { create, type DescMessage, type Message } from "@bufbuild/protobuf";
+import { must } from "@holdfast/base";
+import { CommandSchema, PrincipalSchema, QueryService, type ExecuteResponse } from "@holdfast/proto/master/v1/master";
+import type { Caller, CommandCase, CommandOptions, Masters, RequestScope } from "./ports.ts";
+
+/** Another message with fields of the same names will do, such as a request of the public API. */
+type Fields<M> = Partial<Omit<M, "$typeName" | "$unknown">>;
+
+export type CommandKind = CommandCase["case"];
+type CommandOf<K extends CommandKind> = Extract<CommandCase, { case: K }>;
+export type CommandFields<K extends CommandKind> = Fields<CommandOf<K>["value"]>;
+
+type Queries = Masters["queries"];
+type RequestOf<N extends keyof Queries> = Parameters<Queries[N]>[0];
+/** The queries that say who asks. */
+type FileQuery = { [N in keyof Queries]: "principal" extends keyof RequestOf<N> ? N : never }[keyof Queries];
+
+const commandSchemas = new Map(CommandSchema.fields.map(({ localName, message }) => [localName, message]));
+
+/**
+ * Sends commands and queries to the leader for one caller and one request. The masters judge what the caller may reach.
+ *
+ * Masters before 0.1.0 don't read the `Principal`. This file, and no other, also fills the fields that they read.
+ */
+export class Requester {
+  readonly caller: Caller;
+  readonly scope: RequestScope;
+  readonly #masters: Masters;
+
+  constructor(masters: Masters, caller: Caller, scope: RequestScope) {
+    this.#masters = masters;
+    this.caller = caller;
+    this.scope = scope;
+  }
+
+  /** The same caller with another request id or signal. */
+  with(changes: Partial<RequestScope>): Requester {
+    return new Requester(this.#masters, this.caller, { ...this.scope, ...changes });
+  }
+
+  /** Builds a command. Its `userId` is the caller's, unless `fields` names the account that the command is about. */
+  command<K extends CommandKind>(kind: K, fields: CommandFields<K>): CommandOf<K> {
+    const schema = must(commandSchemas.get(kind), "every command is a message");
+    return { case: kind, value: create(schema, { userId: this.caller.userId, ...fields }) } as unknown as CommandOf<K>;
+  }
+
+  /** Settles when the command is committed. Idempotent by the request id. Errors: those of the command. */
+  readonly execute = <K extends CommandKind>(kind: K, fields: CommandFields<K>): Promise<ExecuteResponse> =>
+    this.#masters.execute(this.command(kind, fields), onBehalfOf(this.caller, this.scope));
+
+  /** Asks about files. What the caller may not see is `notFound`. */
+  readonly query = <N extends FileQuery>(name: N, fields: Fields<RequestOf<N>>): ReturnType<Queries[N]> => {
+    const { principal, withinFolderId, appPasswordId } = identify(this.caller);
+    const schema: DescMessage = QueryService.method[name as FileQuery].input;
+    // A query ignores the fields that it does not have.
+    const request = create(schema, {
+      ...fields,
+      principal,
+      userId: this.caller.userId,
+      withinFolderId,
+      plannedWithinFolderId: withinFolderId,
+      plannedAppPasswordId: appPasswordId,
+    });
+    const ask = this.#masters.queries[name] as unknown as (request: Message, scope: RequestScope) => unknown;
+    return ask(request, this.scope) as ReturnType<Queries[N]>;
+  };
+}
+
+/** The options of a command for a caller. */
+export function onBehalfOf(caller: Caller, { requestId, signal }: RequestScope): CommandOptions {
+  return { requestId: ownRequestId(caller, requestId), signal, actor: actorOf(caller), ...identify(caller) };
+}
+
+/** How the event log names a caller. */
+export function actorOf({ userId }: Caller): string {
+  return `user:${userId}`;
+}
+
+/**
+ * The masters answer a known request id with its first outcome. Ids are no secrets, so each caller has their own: nobody
+ * learns the outcome of somebody else's request.
+ */
+export function ownRequestId({ userId, access }: Caller, requestId: string): string {
+  return hash("sha256", `${userId}:${access.folderId}:${requestId}`).slice(0, 32);
+}
+
+function identify(caller: Caller) {
+  const account = { userId: caller.userId, folderId: caller.access.folderId, appPasswordId: restrictedId(caller) };
+  const principal = create(PrincipalSchema, { kind: { case: "account", value: account } });
+  return { principal, withinFolderId: account.folderId, appPasswordId: account.appPasswordId };
+}
+
+/** Identifies an app password that may not delete permanently, by the first six bytes of its hash. Never 0. */
+function restrictedId({ access, tokenSha256 }: Caller): bigint | undefined {
+  if (access.mayDeletePermanently) return undefined;
+  return BigInt(tokenSha256.subarray(0, 6).reduce((id, byte) => id * 0x100 + byte, 0) + 1);
+}

@@ -1,0 +1,102 @@
+import { create } from "@bufbuild/protobuf";
+import { must } from "@holdfast/base";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { GetClusterStatusRequestSchema } from "@holdfast/proto/master/v1/master";
+import { expect, test } from "vitest";
+import { startSimulatedGateway } from "../testing/simulated-gateway.ts";
+import { backUp } from "../testing/simulated-restore.ts";
+import type { StoredFile } from "./file-commit.ts";
+import { once } from "./incoming-bytes.ts";
+import { storeFile } from "../testing/calls.ts";
+
+const sizeBytes = 5000;
+const contentOf = (name: string) => Uint8Array.from({ length: sizeBytes }, (_, at) => at * name.charCodeAt(0));
+
+async function start() {
+  const simulated = await startSimulatedGateway({}, { wallMs: Date.UTC(2027, 0) });
+  const { gateway, settle, scope, cluster } = simulated;
+  const { caller } = await simulated.signIn();
+  // A gateway is ready with two nodes. The backup is to know all three.
+  while (cluster.nodes.some(({ running }) => !running?.node().nodeId)) await simulated.world.runFor(100);
+  await simulated.world.runFor(1000);
+  const eventKinds: string[] = [];
+  cluster.onApplied(({ events }) => void eventKinds.push(...events.map(({ kind }) => kind)));
+  const write = (name: string) => {
+    const file = { parentId: 0n, name, conflict: ConflictPolicy.FAIL, lengthBytes: sizeBytes };
+    return storeFile(gateway.files(caller, scope()), { ...file, source: once(contentOf(name)) });
+  };
+  return {
+    ...simulated,
+    caller,
+    count: (kind: string) => eventKinds.filter((one) => one === kind).length,
+    /** The first file gets a chunk of its own, and the others share a pack. */
+    writeAll: (names: string) => settle(Promise.all(names.split("").map(write))),
+    purge: (files: readonly StoredFile[]) =>
+      settle(
+        Promise.all(
+          files.map(({ entryId }) => gateway.files(caller, scope()).remove({ id: entryId }, { isPermanent: true })),
+        ),
+      ),
+    /** For each file its name if its content is right, or else the kind of the error. */
+    async readEach(files: readonly StoredFile[]) {
+      const outcomes: string[] = [];
+      for (const { entryId, name } of files)
+        try {
+          const file = await settle(gateway.files(caller, scope()).open({ id: entryId }));
+          const bytes = await simulated.readAll(file.read({ offsetBytes: 0, lengthBytes: sizeBytes }, scope()));
+          outcomes.push(Buffer.from(bytes).equals(contentOf(name)) ? name : "other bytes");
+        } catch (error) {
+          outcomes.push((error as { kind: string }).kind);
+        }
+      return outcomes;
+    },
+    async emptyNodeTrashes() {
+      for (const node of cluster.nodes) {
+        const { disk } = must(node.process, "the node runs");
+        for (const name of await settle(disk.list("/data/trash"))) await settle(disk.remove(`/data/trash/${name}`));
+      }
+    },
+  };
+}
+
+test("a backup alone finds the files that were compacted twice since, and their copies", async () => {
+  const simulated = await start();
+  const { world, purge, count, gateway, caller, scope, masters } = simulated;
+  const [, ...files] = await simulated.writeAll("_abcdefghi");
+  const [original] = files.slice(-1);
+  const copy = await simulated.settle(
+    gateway.files(caller, scope()).copy({ id: original?.entryId ?? 0n }, { name: "i2" }),
+  );
+  const restore = await backUp(simulated);
+  await purge(files.slice(0, 6));
+  const [, ...later] = await simulated.writeAll("-stuvwxyz");
+  await purge(later.slice(0, 5));
+  await world.runFor(30_000);
+  await purge([...later.slice(5), ...files.slice(6, 8)]);
+  await world.runFor(30_000);
+  expect(count("extentsMoved")).toBeGreaterThanOrEqual(2);
+  await simulated.emptyNodeTrashes();
+
+  await restore();
+  await world.runFor(30_000);
+  const untouched = [
+    must(original, "there are files"),
+    { ...must(original, "it is there"), entryId: copy.entry?.entryId ?? 0n },
+  ];
+  expect(await simulated.readEach(untouched)).toEqual(["i", "i"]);
+  const { chunks } = await simulated.settle(masters.queries.getClusterStatus(create(GetClusterStatusRequestSchema)));
+  expect(chunks).toMatchObject({ missing: 1n, under: 0n });
+  expect(count("replicaSearchEnded")).toBe(1);
+});
+
+test("nodes bring back from their trash what a backup needs", async () => {
+  const simulated = await start();
+  const files = await simulated.writeAll("abc");
+  const restore = await backUp(simulated);
+  await simulated.purge(files);
+  await simulated.world.runFor(5000);
+  expect(simulated.count("replicaTrimmed")).toBe(6);
+  await restore();
+  await simulated.world.runFor(20_000);
+  expect(await simulated.readEach(files)).toEqual(["a", "b", "c"]);
+});

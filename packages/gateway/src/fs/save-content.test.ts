@@ -1,0 +1,119 @@
+import { crc32 } from "node:zlib";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { beforeEach, expect, test } from "vitest";
+import { startSimulatedGateway, type SimulatedGateway } from "../testing/simulated-gateway.ts";
+import { once } from "./incoming-bytes.ts";
+import type { Caller } from "./ports.ts";
+import { apiOf, storeFile } from "../testing/calls.ts";
+import { create } from "@bufbuild/protobuf";
+import { GetClusterStatusRequestSchema } from "@holdfast/proto/master/v1/master";
+
+const conflict = ConflictPolicy.REPLACE;
+let simulated: SimulatedGateway;
+let caller: Caller;
+let uploadCount = 0;
+
+beforeEach(async () => {
+  simulated = await startSimulatedGateway();
+  ({ caller } = await simulated.signIn());
+});
+
+const contentOf = (lengthBytes: number, seed = 1) =>
+  Uint8Array.from({ length: lengthBytes }, (_, at) => (at * seed) % 251);
+
+function put(name: string, bytes: Uint8Array, modifiedAtMs = 0n) {
+  const file = { parentId: 0n, name, conflict, modifiedAtMs, lengthBytes: bytes.length, source: once(bytes) };
+  return storeFile(simulated.gateway.files(caller, simulated.scope()), file);
+}
+
+async function putInParts(name: string, bytes: Uint8Array, partBytes: number) {
+  const { scope, gateway } = simulated;
+  const uploadId = (++uploadCount).toString(16).padStart(32, "e");
+  const sizeBytes = BigInt(bytes.length);
+  await apiOf(gateway, caller, scope()).startUpload({
+    uploadId,
+    parentId: 0n,
+    name,
+    conflict,
+    sizeBytes,
+    modifiedAtMs: 0n,
+  });
+  for (let part = 0; part * partBytes < bytes.length; part++) {
+    const source = once(bytes.subarray(part * partBytes, (part + 1) * partBytes));
+    await gateway.files(caller, scope()).uploads.storePart({ uploadId, part, source });
+  }
+  return gateway.files(caller, scope()).uploads.commit({ uploadId, sizeBytes, sha256: new Uint8Array(0) });
+}
+
+/** The chunks that the nodes keep, once those that nobody needs are gone. */
+async function chunkCount(): Promise<number> {
+  await simulated.world.runFor(10_000);
+  const { nodes } = await simulated.settle(
+    simulated.gateway.masters.queries.getClusterStatus(create(GetClusterStatusRequestSchema), simulated.scope()),
+  );
+  return Math.max(...nodes.map((node) => Number(node.chunkCount)));
+}
+
+test.each([100, 10_000, 150_000])(
+  "%i equal bytes make no version and fit a full quota, however they come",
+  async (size) => {
+    const { settle, scope, gateway } = simulated;
+    const bytes = contentOf(size);
+    const source = await settle(putInParts("source", bytes, 0.7 * size));
+    const { entryId, versionId } = await settle(put("a", bytes, 1000n));
+    const chunksBefore = await chunkCount();
+    await settle(apiOf(gateway, caller, scope()).changeUser({ userId: caller.userId, quotaBytes: BigInt(2 * size) }));
+    const versionIds = [
+      (await settle(putInParts("a", bytes, size))).versionId,
+      (await settle(putInParts("a", bytes, 0.4 * size))).versionId,
+      (
+        await settle(
+          gateway.files(caller, scope()).copy({ id: source.entryId }, { name: "a" }, { onConflict: conflict }),
+        )
+      ).entry.versionId,
+      ...(await settle(Promise.all([1, 2, 3].map(() => put("a", bytes, 2000n))))).map((stored) => stored.versionId),
+    ];
+    expect(versionIds).toEqual(versionIds.map(() => versionId));
+    const together = await settle(Promise.all([1, 2, 3].map(() => put("source", bytes))));
+    expect(together.map((stored) => stored.versionId)).toEqual(together.map(() => source.versionId));
+    const versions = await settle(
+      apiOf(gateway, caller, scope())
+        .listVersions({ entryId })
+        .then(({ versions }) => versions),
+    );
+    expect(versions).toMatchObject([{ versionId, modifiedAtMs: 2000n }]);
+    expect(await chunkCount()).toBe(chunksBefore);
+  },
+);
+
+test("other bytes with the same size and CRC-32 are a new version, also in other parts", async () => {
+  const { settle, scope, gateway } = simulated;
+  // Whatever ends with its own CRC-32 has the same CRC-32.
+  const [one, other] = [1, 2].map((seed) => {
+    const bytes = contentOf(100_000, seed);
+    new DataView(bytes.buffer).setUint32(bytes.length - 4, crc32(bytes.subarray(0, -4)), true);
+    return bytes;
+  }) as [Uint8Array, Uint8Array];
+  expect(crc32(one)).toBe(crc32(other));
+  const { entryId } = await settle(put("a", one));
+  await settle(put("a", other));
+  await settle(putInParts("a", one, 30_000));
+  expect(
+    await settle(
+      apiOf(gateway, caller, scope())
+        .listVersions({ entryId })
+        .then(({ versions }) => versions),
+    ),
+  ).toHaveLength(3);
+});
+
+test("content that could not be compared, because the version can't be read, is stored", async () => {
+  const { settle } = simulated;
+  const bytes = contentOf(100_000);
+  const first = await settle(put("a", bytes));
+  simulated.bytes.read = async function* (_file, _range, { signal }) {
+    await simulated.process.timers.sleep(3_600_000, signal);
+    yield bytes;
+  };
+  expect((await settle(putInParts("a", bytes, 30_000))).versionId).not.toBe(first.versionId);
+});

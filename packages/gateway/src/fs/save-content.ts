@@ -1,0 +1,91 @@
+import { createHash } from "node:crypto";
+import { create } from "@bufbuild/protobuf";
+import { equalBytes, HoldfastError, isHoldfastError } from "@holdfast/base";
+import {
+  ContentComparisonSchema,
+  type ContentComparison,
+  type ExecuteResponse,
+  type HashedPiece,
+} from "@holdfast/proto/master/v1/master";
+import { linkAbort } from "@holdfast/runtime";
+import type { FileSystemDeps } from "./deps.ts";
+import type { CommandOptions } from "./ports.ts";
+import { openFile } from "./read-file.ts";
+import { onBehalfOf, type CommandFields, type CommandKind, type Requester } from "./requester.ts";
+
+/** The page waits 15 s for a copy or a restore. After this time the content counts as different, and becomes a version. */
+const comparisonMsMax = 12_000;
+const questionsMax = 3;
+
+/** Says that this gateway answers questions. */
+const noAnswerYet = create(ContentComparisonSchema);
+
+/**
+ * Executes a command that gives a file content: a commit, a move, a copy or a restore. The masters make no new version of
+ * equal content. Errors: those of the command, and tooBusy if the file keeps changing.
+ */
+export function saveContent<K extends CommandKind>(
+  deps: FileSystemDeps,
+  requester: Requester,
+  kind: K,
+  fields: CommandFields<K>,
+): Promise<ExecuteResponse> {
+  const command = requester.command(kind, fields);
+  return answerComparisons(deps, requester, (options) => deps.masters.execute(command, options));
+}
+
+/**
+ * As `saveContent`, with another way to send the command. Where the masters can't tell by their checksums whether content
+ * is equal they ask, and get the command again with the answer.
+ */
+export async function answerComparisons(
+  deps: FileSystemDeps,
+  requester: Requester,
+  send: (options: CommandOptions) => Promise<ExecuteResponse>,
+): Promise<ExecuteResponse> {
+  let comparison = noAnswerYet;
+  for (let questionCount = 0; questionCount <= questionsMax; questionCount++) {
+    const done = await send({ ...onBehalfOf(requester.caller, requester.scope), comparison });
+    const question = done.outcome?.comparison;
+    if (question === undefined) return done;
+    comparison = { ...question, isEqual: await isEqual(deps, requester, question) };
+  }
+  throw new HoldfastError("tooBusy", "The file keeps changing. Nothing was stored; retry in a moment.");
+}
+
+async function isEqual(deps: FileSystemDeps, requester: Requester, question: ContentComparison): Promise<boolean> {
+  const stop = linkAbort(requester.scope.signal);
+  const timer = deps.timers.after(comparisonMsMax, () => stop.abort());
+  const inner = requester.with({ signal: stop.signal });
+  try {
+    const file = await openFile(deps, inner, { entryId: question.entryId, versionId: question.versionId });
+    return await hasPieces(file.read({ offsetBytes: 0, lengthBytes: file.sizeBytes }, inner.scope), question.pieces);
+  } catch (thrown) {
+    // A version that can't be read does not stand in for the new bytes.
+    if (requester.scope.signal.aborted || !isHoldfastError(thrown)) throw thrown;
+    return false;
+  } finally {
+    timer.cancel();
+    stop.release();
+  }
+}
+
+/** Whether a stream consists of exactly these pieces. Stops reading at the first that differs. */
+async function hasPieces(source: AsyncIterable<Uint8Array>, pieces: readonly HashedPiece[]): Promise<boolean> {
+  let position = 0;
+  let hashedBytes = 0;
+  let hash = createHash("sha256");
+  for await (const bytes of source)
+    for (let rest = bytes; rest.length > 0;) {
+      const piece = pieces[position];
+      if (piece === undefined) return false;
+      const taken = rest.subarray(0, piece.lengthBytes - hashedBytes);
+      hash.update(taken);
+      hashedBytes += taken.length;
+      rest = rest.subarray(taken.length);
+      if (hashedBytes < piece.lengthBytes) continue;
+      if (!equalBytes(hash.digest(), piece.sha256)) return false;
+      [position, hashedBytes, hash] = [position + 1, 0, createHash("sha256")];
+    }
+  return position === pieces.length;
+}

@@ -1,0 +1,164 @@
+import { createHash } from "node:crypto";
+import { create } from "@bufbuild/protobuf";
+import { HoldfastError, must } from "@holdfast/base";
+import type {
+  ExecuteResponse,
+  GetUploadResponse,
+  ListUploadsRequest,
+  ListUploadsResponse,
+} from "@holdfast/proto/master/v1/master";
+import { EntryKind, EntrySchema, type Entry } from "@holdfast/proto/model/v1/model";
+import type { FileSystemDeps } from "./deps.ts";
+import { entryAfter } from "./entry-after.ts";
+import { commitPart } from "./file-commit.ts";
+import { writeGuarded } from "./guarded-write.ts";
+import { atMost, requireCaller, requireSha256 } from "./incoming-bytes.ts";
+import type { RequestScope, WrittenBytes } from "./ports.ts";
+import { writeFields, type Target, type WriteRules } from "./refs.ts";
+import type { Requester } from "./requester.ts";
+import { saveContent } from "./save-content.ts";
+import { verifyUpload, type WholeUpload } from "./verify-upload.ts";
+
+export interface IncomingPart {
+  readonly uploadId: string;
+  /** 0-based. */
+  readonly part: number;
+  readonly source: AsyncIterable<Uint8Array>;
+  /** Length stated by the client, if any. */
+  readonly lengthBytes?: number | undefined;
+  /** SHA-256 of the part. If given, it is verified. */
+  readonly sha256?: Uint8Array | undefined;
+}
+
+export interface StoredUploadPart {
+  readonly part: number;
+  readonly lengthBytes: number;
+  readonly sha256: Uint8Array;
+}
+
+export interface UploadStart {
+  /** 32 random hex digits; also used as the request id. */
+  readonly uploadId: string;
+  /** 0 = unknown. */
+  readonly sizeBytes: bigint;
+  /** The largest request body that proxies accept; 0 = unlimited. */
+  readonly bodyBytesMax?: number;
+  /** Modification time on the client; 0 = unknown. */
+  readonly modifiedAtMs?: bigint;
+}
+
+const bodyBytesMin = 64 * 1024;
+
+/** Halves the usual size until it fits through the client's proxy. */
+function partSizeFor(usualBytes: number, bodyBytesMax: number): number {
+  if (bodyBytesMax === 0) return usualBytes;
+  if (bodyBytesMax < bodyBytesMin)
+    throw new HoldfastError("invalidArgument", `Parts have at least ${bodyBytesMin} bytes. Nothing was stored.`);
+  let partSizeBytes = usualBytes;
+  while (partSizeBytes > bodyBytesMax) partSizeBytes = Math.floor(partSizeBytes / 2);
+  return partSizeBytes;
+}
+
+/** Resumable uploads in parts. Any gateway can continue them. The file becomes visible with `commit`. */
+export class Uploads {
+  readonly #deps: FileSystemDeps;
+  readonly #requester: Requester;
+
+  constructor(deps: FileSystemDeps, requester: Requester) {
+    this.#deps = deps;
+    this.#requester = requester;
+  }
+
+  /**
+   * Returns the largest size of a part, which an earlier attempt may have set. Errors: notFound, nameTaken,
+   * invalidArgument.
+   */
+  async start(to: Target, upload: UploadStart, rules: WriteRules = {}): Promise<number> {
+    const { sizeBytes, modifiedAtMs = 0n, bodyBytesMax = 0 } = upload;
+    const target = writeFields(this.#requester.caller, to, rules);
+    const uploadId = checkedId(upload.uploadId);
+    const partSizeBytes = partSizeFor(this.#deps.partSizeBytes, bodyBytesMax);
+    const { execute } = this.#requester.with({ requestId: uploadId });
+    const { outcome } = await execute("startUpload", { ...target, uploadId, sizeBytes, modifiedAtMs, partSizeBytes });
+    return outcome?.partSizeBytes ?? partSizeBytes;
+  }
+
+  /** Returns the parts that are stored. Errors: notFound. */
+  async get(uploadId: string): Promise<GetUploadResponse> {
+    return this.#requester.query("getUpload", { uploadId: checkedId(uploadId) });
+  }
+
+  /** Returns a page of the caller's uploads, oldest first. */
+  list({ limit, cursor }: Pick<ListUploadsRequest, "limit" | "cursor">): Promise<ListUploadsResponse> {
+    return this.#requester.query("listUploads", { limit, cursor });
+  }
+
+  /** Stores a part, or replaces it. Errors: notFound, tooLarge, checksumMismatch, tooBusy, cancelled, unavailable. */
+  async storePart({ part, source, lengthBytes, sha256, ...upload }: IncomingPart): Promise<StoredUploadPart> {
+    const [deps, requester, uploadId] = [this.#deps, this.#requester, checkedId(upload.uploadId)];
+    const check = async (inner: RequestScope): Promise<void> => {
+      await requester.with(inner).query("getUpload", { uploadId });
+    };
+    let chunks: WrittenBytes["chunks"] = [];
+    const write = async (inner: RequestScope): Promise<WrittenBytes> => {
+      const written = await deps.bytes.write(atMost(source, deps.partSizeBytes), inner);
+      ({ chunks } = written);
+      return written;
+    };
+    try {
+      const written = await writeGuarded(deps, { write, lengthBytes, check }, requester.scope);
+      if (written.sizeBytes === 0)
+        throw new HoldfastError("invalidArgument", "A part has at least one byte. Nothing was stored.");
+      requireSha256(sha256, written.sha256);
+      requireCaller(requester.scope.signal);
+      await commitPart(requester, { uploadId, part }, written);
+      return { part, lengthBytes: written.sizeBytes, sha256: written.sha256 };
+    } finally {
+      deps.bytes.release(chunks);
+    }
+  }
+
+  /** Idempotent. Errors: notFound, precondition (parts missing), checksumMismatch, nameTaken, invalidArgument. */
+  async commit(whole: WholeUpload): Promise<Entry> {
+    const requester = this.#requester.with({ requestId: commitRequestId(checkedId(whole.uploadId)) });
+    const verified = await verifyUpload(this.#deps, this.#requester, whole);
+    const { uploadId, sizeBytes, sha256, clientChecksums, partSha256s = [] } = whole;
+    const fields = { uploadId, sizeBytes, sha256, clientChecksums, partSha256s, ...verified };
+    const done = await saveContent(this.#deps, requester, "commitUpload", fields);
+    return asCommitted(await entryAfter(this.#requester, done), done, sizeBytes);
+  }
+
+  /** Deletes an upload; does nothing if it does not exist. */
+  async abort(uploadId: string): Promise<void> {
+    await this.#requester.execute("abortUpload", { uploadId: checkedId(uploadId) });
+  }
+}
+
+/**
+ * Describes the version that a commit made, also if the file was replaced or deleted since. With a newer tag the client
+ * would overwrite content that it never saw.
+ */
+function asCommitted(entry: Entry, done: ExecuteResponse, sizeBytes: bigint): Entry {
+  const { versionId } = must(done.outcome, "a committed upload has an outcome");
+  if (entry.versionId === versionId) return entry;
+  return create(EntrySchema, {
+    entryId: entry.entryId,
+    parentId: entry.parentId,
+    name: entry.name,
+    kind: EntryKind.FILE,
+    sizeBytes,
+    versionId,
+    tag: `v${versionId}`,
+    revision: done.index,
+  });
+}
+
+function checkedId(uploadId: string): string {
+  if (/^[0-9a-f]{32}$/.test(uploadId)) return uploadId;
+  throw new HoldfastError("invalidArgument", "An upload id has 32 lower-case hex digits. Nothing was stored.");
+}
+
+/** Clients use the same id to start and to commit an upload, but the masters need a different request id for each. */
+function commitRequestId(uploadId: string): string {
+  return createHash("sha256").update(`commit:${uploadId}`).digest("hex").slice(0, 32);
+}

@@ -1,0 +1,55 @@
+import { createHash } from "node:crypto";
+import { equalBytes, HoldfastError, isHoldfastError } from "@holdfast/base";
+import type { CommitUpload, GetUploadResponse } from "@holdfast/proto/master/v1/master";
+import type { FileSystemDeps } from "./deps.ts";
+import { boundedRead } from "./read-file.ts";
+import type { Requester } from "./requester.ts";
+
+/** Reading more would take longer than clients and proxies wait for the answer to a commit. */
+const verifiedBytesMax = 2n ** 30n;
+
+/** What is only known when all parts were sent. */
+export interface WholeUpload extends Pick<CommitUpload, "uploadId" | "sizeBytes" | "sha256" | "clientChecksums"> {
+  /** See `CommitUpload`. */
+  readonly partSha256s?: Uint8Array[];
+}
+
+/**
+ * Reads the stored parts back and compares them with the SHA-256 that the client states for the whole file. Returns the
+ * fields that tell the masters so; they name the parts, so that none can be replaced before the commit. Undefined if
+ * nothing was verified: the masters then drop the SHA-256, or refuse the commit. Errors: checksumMismatch, unavailable.
+ */
+export async function verifyUpload(
+  deps: FileSystemDeps,
+  requester: Requester,
+  stated: WholeUpload,
+): Promise<Pick<CommitUpload, "isSha256Verified" | "partSha256s"> | undefined> {
+  if (stated.sha256.length !== 32 || stated.sizeBytes > verifiedBytesMax) return undefined;
+  const { parts = [], layout } = (await findUpload(requester, stated.uploadId)) ?? {};
+  const lengthBytes = parts.reduce((sum, part) => sum + part.lengthBytes, 0);
+  const isComplete = BigInt(lengthBytes) === stated.sizeBytes && parts.every(({ part }, number) => part === number);
+  if (layout === undefined || !isComplete) return undefined;
+  const hash = createHash("sha256");
+  const whole = { file: { layout, userId: requester.caller.userId }, range: { offsetBytes: 0, lengthBytes } };
+  for await (const bytes of boundedRead(deps, whole, requester.scope)) hash.update(bytes);
+  if (!equalBytes(hash.digest(), stated.sha256))
+    throw new HoldfastError(
+      "checksumMismatch",
+      "The stored parts do not have the SHA-256 that was stated. No file was stored; send the wrong parts again, or cancel the upload.",
+    );
+  const partSha256s = parts.map((part) => part.sha256);
+  const statedParts = stated.partSha256s ?? [];
+  const areSame = (one: Uint8Array, number: number) => equalBytes(one, partSha256s[number] ?? new Uint8Array(0));
+  const isAgreed = statedParts.length === 0 || (statedParts.length === parts.length && statedParts.every(areSame));
+  return isAgreed ? { isSha256Verified: true, partSha256s } : undefined;
+}
+
+/** Undefined if it is unknown, as it is when an earlier attempt has committed it. */
+async function findUpload({ query }: Requester, uploadId: string): Promise<GetUploadResponse | undefined> {
+  try {
+    return await query("getUpload", { uploadId, withLayout: true });
+  } catch (thrown) {
+    if (isHoldfastError(thrown, "notFound")) return undefined;
+    throw thrown;
+  }
+}

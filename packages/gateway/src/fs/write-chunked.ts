@@ -1,0 +1,138 @@
+import { isHoldfastError, toHex } from "@holdfast/base";
+import type { CommitFile } from "@holdfast/proto/master/v1/master";
+import type { FileSystemDeps } from "./deps.ts";
+import { commitPart, placing, storedFileOf, type FileBody, type StoredFile } from "./file-commit.ts";
+import { writeGuarded } from "./guarded-write.ts";
+import { requireCaller, requireSha256 } from "./incoming-bytes.ts";
+import type { RequestScope, WrittenBytes } from "./ports.ts";
+import { ownRequestId, type Requester } from "./requester.ts";
+import { saveContent } from "./save-content.ts";
+import { SegmentedSource } from "./segmented-source.ts";
+import { writeSegments, type OnSegment } from "./write-segments.ts";
+
+/** For larger files, the masters are asked in advance whether they would accept them. */
+const earlyCheckBytesMin = 1024 * 1024;
+
+/**
+ * Writes a file as chunks and commits it: with one command, or as an upload in parts if it is longer than a segment.
+ * `commit` comes without the content.
+ */
+export async function writeChunked(
+  deps: FileSystemDeps,
+  requester: Requester,
+  commit: CommitFile,
+  body: FileBody,
+): Promise<StoredFile> {
+  const { lengthBytes } = body;
+  const statedBytes = BigInt(lengthBytes ?? 0);
+  const isMaybeLong = (lengthBytes ?? Infinity) > deps.segmentBytes;
+  const source = new SegmentedSource(body.source, { segmentBytes: deps.segmentBytes, isHashed: isMaybeLong });
+  const long = new LongUpload(deps, requester, commit, statedBytes);
+  const onSegment: OnSegment = async ({ number, isOnly, written }) => {
+    if (!isOnly) return long.store(number, written);
+    commit.chunks = [...written.chunks];
+    commit.sha256 = written.sha256;
+  };
+  const isWorthACheck = (lengthBytes ?? Infinity) >= earlyCheckBytesMin;
+  const check = (inner: RequestScope) =>
+    requireAcceptable(requester.with(inner), { ...commit, sizeBytes: statedBytes });
+  const write = (inner: RequestScope): Promise<void> => writeSegments({ bytes: deps.bytes, source, onSegment }, inner);
+  try {
+    await writeGuarded(deps, { write, lengthBytes, ...(isWorthACheck ? { check } : {}) }, requester.scope);
+    commit.sizeBytes = BigInt(source.sizeBytes);
+    commit.sha256 = source.sha256() ?? commit.sha256;
+    requireSha256(body.sha256, commit.sha256);
+    requireCaller(requester.scope.signal);
+    if (long.isBegun) return await long.commit();
+    return storedFileOf(commit, await placing(saveContent(deps, requester, "commitFile", commit)));
+  } finally {
+    deps.bytes.release(commit.chunks);
+    // After a successful commit there is nothing to delete, unless an earlier attempt of the same request had already
+    // committed the file.
+    long.forget();
+  }
+}
+
+/** Refuses a file that the masters would refuse after it was sent. Errors: notFound (its folder), quotaExceeded. */
+async function requireAcceptable({ query, caller, scope }: Requester, plannedFile: CommitFile): Promise<void> {
+  const { parentId, parentPath, createParents } = plannedFile;
+  if (parentPath === undefined) await query("getEntry", { entryId: parentId });
+  else if (createParents !== true) await query("resolvePath", { path: parentPath });
+  await query("getUsage", { plannedFile, plannedRequestId: ownRequestId(caller, scope.requestId) });
+}
+
+/**
+ * The upload in parts for a long file. Each attempt has a new upload id, but the commit always uses the file's request
+ * id.
+ */
+class LongUpload {
+  readonly #deps: FileSystemDeps;
+  readonly #requester: Requester;
+  readonly #file: CommitFile;
+  /** 0 = unknown. */
+  readonly #statedBytes: bigint;
+  readonly #uploadId: string;
+  #begun: Promise<void> | undefined;
+  /** An earlier attempt of this request has committed the file. */
+  #isRepeated = false;
+
+  constructor(deps: FileSystemDeps, requester: Requester, file: CommitFile, statedBytes: bigint) {
+    this.#deps = deps;
+    this.#requester = requester;
+    this.#file = file;
+    this.#statedBytes = statedBytes;
+    this.#uploadId = toHex(deps.random.bytes(16));
+  }
+
+  get isBegun(): boolean {
+    return this.#begun !== undefined;
+  }
+
+  /** Stores a segment; the first one creates the upload. */
+  async store(part: number, written: WrittenBytes): Promise<void> {
+    try {
+      await (this.#begun ??= this.#begin());
+      if (!this.#isRepeated) await commitPart(this.#once(), { uploadId: this.#uploadId, part }, written);
+    } finally {
+      this.#deps.bytes.release(written.chunks);
+    }
+  }
+
+  /** Makes the file visible. */
+  async commit(): Promise<StoredFile> {
+    const wholeFile = this.#file;
+    const { sizeBytes, sha256, clientChecksums } = wholeFile;
+    const whole = { uploadId: this.#uploadId, sizeBytes, sha256, clientChecksums, wholeFile, isSha256Verified: true };
+    return storedFileOf(wholeFile, await saveContent(this.#deps, this.#requester, "commitUpload", whole));
+  }
+
+  /** Deletes the stored parts without waiting. If that fails, the upload expires by itself. */
+  forget(): void {
+    if (this.#begun === undefined) return;
+    // The request may have ended already. The masters' client has its own deadline.
+    const { execute } = this.#once().with({ signal: new AbortController().signal });
+    execute("abortUpload", { uploadId: this.#uploadId }).catch((thrown: unknown) => {
+      const { requestId } = this.#requester.scope;
+      this.#deps.logger.warn("gateway.upload_not_forgotten", { requestId, reason: String(thrown) });
+    });
+  }
+
+  async #begin(): Promise<void> {
+    const upload = { uploadId: this.#uploadId, partSizeBytes: this.#deps.segmentBytes, sizeBytes: this.#statedBytes };
+    try {
+      await this.#once().execute("startUpload", { ...this.#file, ...upload });
+    } catch (refusal) {
+      if (!isHoldfastError(refusal, "nameTaken", "versionConflict", "quotaExceeded", "notFound")) throw refusal;
+      // The file in the way may be this one. Without an upload, a commit only succeeds if its request id has an outcome.
+      await this.commit().catch((thrown: unknown) => {
+        throw isHoldfastError(thrown, "notFound") ? refusal : thrown;
+      });
+      this.#isRepeated = true;
+    }
+  }
+
+  /** With a new request id, for a command of this attempt only. */
+  #once(): Requester {
+    return this.#requester.with({ requestId: toHex(this.#deps.random.bytes(16)) });
+  }
+}

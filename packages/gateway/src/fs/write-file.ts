@@ -1,0 +1,40 @@
+import type { FileSystemDeps } from "./deps.ts";
+import { placing, storedFileOf, type FileBody, type StoredFile } from "./file-commit.ts";
+import { peekBytes, requireSha256, sha256Of } from "./incoming-bytes.ts";
+import type { CommandOptions } from "./ports.ts";
+import type { CommandFields, Requester } from "./requester.ts";
+import { answerComparisons } from "./save-content.ts";
+import { writeChunked } from "./write-chunked.ts";
+
+/** Implements `FileSystem.write`: inline, in a pack with other small files, or in chunks of its own. */
+export async function writeFile(
+  deps: FileSystemDeps,
+  requester: Requester,
+  target: CommandFields<"commitFile">,
+  body: FileBody,
+): Promise<StoredFile> {
+  const { lengthBytes = 0, modifiedAtMs = 0n, clientChecksums } = body;
+  const command = requester.command("commitFile", { ...target, modifiedAtMs, clientChecksums });
+  const commit = command.value;
+  const { groups } = deps.bytes;
+  // A command that makes parents can't share a log entry or a pack with others.
+  const isAlone = commit.createParents === true;
+  const store = async (whole: Uint8Array): Promise<StoredFile> => {
+    const isInline = whole.length <= deps.inlineBytesMax;
+    if (isInline) commit.inlineContent = whole;
+    commit.sizeBytes = BigInt(whole.length);
+    commit.sha256 = sha256Of(whole);
+    requireSha256(body.sha256, commit.sha256);
+    const send = (options: CommandOptions) =>
+      isAlone ? deps.masters.execute(command, options) : groups.execute(command, options, isInline ? undefined : whole);
+    return storedFileOf(commit, await placing(answerComparisons(deps, requester, send)));
+  };
+  const isPacked = !isAlone && lengthBytes > deps.inlineBytesMax && (await groups.isSmall(lengthBytes));
+  const release = isPacked ? await deps.budget.acquire(lengthBytes, requester.scope.signal) : undefined;
+  try {
+    const { whole, source } = await peekBytes(body.source, isPacked ? lengthBytes : deps.inlineBytesMax);
+    return await (whole === undefined ? writeChunked(deps, requester, commit, { ...body, source }) : store(whole));
+  } finally {
+    release?.();
+  }
+}

@@ -1,0 +1,28 @@
+import type { StartedSession } from "../auth/session-parts.ts";
+import type { Caller } from "../fs/ports.ts";
+
+/** What the headers of a request say. */
+export interface RequestFacts {
+  /** 32 hex digits; sent back as `X-Request-Id`. */
+  readonly requestId: string;
+  /** A session's token or an app password, from the `Authorization` header or the cookie. */
+  readonly token: string | undefined;
+  /** Address of the client; undefined if a proxy on this machine hides it. */
+  readonly ip: string | undefined;
+  /** User agent; can be empty. */
+  readonly client: string;
+  /** The Drive's URL for this client, with a slash at the end. */
+  readonly address: string;
+  /** What a browser brings back from a sign-in provider; see `SingleSignOn.begin`. */
+  readonly journey: string | undefined;
+  /** Returns the `Set-Cookie` value that stores it; empty = delete it. */
+  readonly journeyCookie: (journey: string) => string;
+  /** From an earlier sign-in of the same browser; see `issueDeviceToken`. */
+  readonly deviceToken: string | undefined;
+  /** Returns the `Set-Cookie` values that store a session in the browser. */
+  readonly cookiesFor: (started: StartedSession) => readonly string[];
+  /** Returns the `Set-Cookie` values that delete the session cookies. */
+  readonly cookiesGone: () => readonly string[];
+  /** Renews the session cookie, so that its idle limit starts again. */
+  readonly onSignedIn: (caller: Caller) => void;
+}

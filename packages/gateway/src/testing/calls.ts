@@ -1,0 +1,52 @@
+import { create, type DescService, type MessageInitShape, type MessageShape } from "@bufbuild/protobuf";
+import { HoldfastError } from "@holdfast/base";
+import { AdminService, DriveService } from "@holdfast/proto/drive/v1/drive";
+import type { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { Call } from "../api/call.ts";
+import { servedMethods } from "../api/connect-routes.ts";
+import { accessFault } from "../auth/policy.ts";
+import type { Gateway } from "../build-gateway.ts";
+import type { FileBody, StoredFile } from "../fs/file-commit.ts";
+import type { FileSystem } from "../fs/file-system.ts";
+import type { Caller, RequestScope } from "../fs/ports.ts";
+
+type ClientOf<S extends DescService> = {
+  readonly [Name in keyof S["method"]]: (
+    request: MessageInitShape<S["method"][Name]["input"]>,
+  ) => Promise<MessageShape<S["method"][Name]["output"]>>;
+};
+
+type Api = Omit<ClientOf<typeof DriveService> & ClientOf<typeof AdminService>, "watch" | "watchStatus">;
+
+const methods = servedMethods.filter(({ method }) => [DriveService, AdminService].some((one) => one === method.parent));
+
+/** Calls the handlers for files and administration without HTTP, as a caller who has just given the password. */
+export function apiOf(gateway: Gateway, caller: Caller, scope: RequestScope): Api {
+  const entries = methods.map(({ method, requires, handle }) => {
+    const call = async (fields: Record<string, unknown>) => {
+      const request = create(method.input, fields);
+      const need = typeof requires === "function" ? requires(request) : requires;
+      const refusal = accessFault(need, caller, caller.confirmedAtMs);
+      if (refusal !== undefined) throw new HoldfastError(refusal.kind, refusal.message);
+      const answer = await handle(request, new Call(gateway, caller, scope));
+      return create(method.output, answer as Record<string, unknown> | undefined);
+    };
+    return [method.localName, call];
+  });
+  return Object.fromEntries(entries) as Api;
+}
+
+/** The arguments of `FileSystem.write` as one object, which tests vary field by field. */
+export interface TestFile extends FileBody {
+  /** 0 = the caller's top folder. */
+  readonly parentId: bigint;
+  readonly name: string;
+  readonly conflict: ConflictPolicy;
+  readonly ifVersionId?: bigint | undefined;
+}
+
+/** Calls `FileSystem.write`. */
+export function storeFile(files: FileSystem, file: TestFile): Promise<StoredFile> {
+  const { parentId, name, conflict, ifVersionId } = file;
+  return files.write({ parent: { id: parentId }, name }, file, { onConflict: conflict, ifVersionId });
+}
