@@ -15,7 +15,7 @@ export async function measureAppPasswords(): Promise<readonly Measurement[]> {
     tokens.push(await settle(gateway.appPasswords.create(caller, request, scope())));
   }
   const ask = async (token: string): Promise<void> => {
-    await gateway.sessions.authorise({ token, ip: "192.0.2.1", need: "write" }, scope());
+    await gateway.sessions.authorise({ token, ip: "192.0.2.1", permission: "write" }, scope());
   };
   for (const token of tokens) await settle(ask(token));
   const durationsMs: number[] = [];

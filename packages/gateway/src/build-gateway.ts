@@ -18,7 +18,7 @@ import {
   persistently,
   seedFirstAccounts,
   type FirstAccounts,
-  type FirstAccountsParts,
+  type FirstAccountsDeps,
   type SetupLink,
 } from "./auth/first-accounts.ts";
 import { createPasskeys, type Passkeys } from "./auth/passkeys.ts";
@@ -40,9 +40,9 @@ import { createMessages, type Messages, type MessageTransport } from "./messages
 import { Readiness } from "./readiness.ts";
 
 /** What the mounts of a gateway work with, independent of HTTP and Connect. */
-export interface Gateway extends Pick<GatewayParts, "masters" | "clock" | "random" | "passwordHasher"> {
+export interface Gateway extends Pick<GatewayDeps, "masters" | "clock" | "random" | "passwordHasher"> {
   readonly config: GatewayConfig;
-  readonly addresses: GatewayParts["addresses"];
+  readonly addresses: GatewayDeps["addresses"];
   /** The files of a caller, for one request. */
   readonly files: (caller: Caller, scope: RequestScope) => FileSystem;
   readonly archives: Archives;
@@ -69,7 +69,7 @@ export interface Gateway extends Pick<GatewayParts, "masters" | "clock" | "rando
 }
 
 /** Like `GatewayPorts`, but with clients for masters and nodes instead of a network. */
-export interface GatewayParts {
+export interface GatewayDeps {
   readonly masters: Masters;
   readonly bytes: FileBytes;
   /** Where the masters (host:port) and the gateways (URLs) are now. */
@@ -95,7 +95,7 @@ export interface GatewayParts {
 }
 
 /** Creates a gateway from its parts and starts to follow the masters' changes. */
-export function assembleGateway(config: GatewayConfig, parts: GatewayParts): Gateway {
+export function assembleGateway(config: GatewayConfig, parts: GatewayDeps): Gateway {
   const { masters, clock, timers, random, logger, thumbnails = noThumbnails } = parts;
   const feed = new ChangeFeed({ masters, timers, random, logger, limits: config.changeFeed });
   const cache = new SessionCache(clock, config.sessionCache);
@@ -161,7 +161,7 @@ export function assembleGateway(config: GatewayConfig, parts: GatewayParts): Gat
 /** Sessions, and how codes for them reach people. */
 function createSignIn(
   { pageUrl, passkeyDomain }: GatewayConfig,
-  parts: GatewayParts,
+  parts: GatewayDeps,
   cache: SessionCache,
   pace: SignInPace,
 ): Pick<
@@ -176,14 +176,14 @@ function createSignIn(
   const messages = createMessages({ ...parts, transports: parts.messageTransports ?? {}, outbox });
   const attempts = createAttempts({ masters, timers, random });
   const uses = new CredentialUses({ masters, clock, random, logger });
-  const sessionsParts = { masters, hasher, attempts, pace, sealer, messages, cache, uses, clock, random };
+  const sessionsDeps = { masters, hasher, attempts, pace, sealer, messages, cache, uses, clock, random };
   const { signInProvider } = parts;
   return {
-    sessions: createSessions(sessionsParts),
-    passkeys: createPasskeys({ ...sessionsParts, passkeyDomain }),
+    sessions: createSessions(sessionsDeps),
+    passkeys: createPasskeys({ ...sessionsDeps, passkeyDomain }),
     authenticators: createAuthenticators({ masters, sealer, clock, random }),
-    accountLinks: createAccountLinks({ ...sessionsParts, logger, pageUrl }),
-    singleSignOn: signInProvider === undefined ? undefined : createSingleSignOn(sessionsParts, signInProvider),
+    accountLinks: createAccountLinks({ ...sessionsDeps, logger, pageUrl }),
+    singleSignOn: signInProvider === undefined ? undefined : createSingleSignOn(sessionsDeps, signInProvider),
     messages,
     outbox,
     sealer,
@@ -193,7 +193,7 @@ function createSignIn(
 /** What reads and writes files, with the limits of its memory. */
 function assembleFiles(
   config: GatewayConfig,
-  { masters, bytes, timers, random, logger }: GatewayParts,
+  { masters, bytes, timers, random, logger }: GatewayDeps,
   feed: ChangeFeed,
 ): Pick<Gateway, "files" | "archives" | "isReceiving"> & { readonly isTransferring: () => boolean } {
   const waiting = { waitingMax: config.uploadsWaitingMax, waitMsMax: config.uploadsWaitMsMax };
@@ -212,7 +212,7 @@ function assembleFiles(
 
 /** Creates the first accounts, then reseals. Never rejects: a failure is logged, and without accounts the gateway is not ready. */
 async function runFirstAccounts(
-  parts: FirstAccountsParts & { readonly sealer: Sealer },
+  parts: FirstAccountsDeps & { readonly sealer: Sealer },
   run: { readonly accounts: FirstAccounts; readonly signal: AbortSignal; readonly onSeeded: () => void },
 ): Promise<void> {
   try {

@@ -225,7 +225,7 @@ export const gatewaySettings = defineSettings({
     type: "text",
     default: "",
     isEmptyAllowed: true,
-    help: "E-mail address of an account. A link that gives it a new password and no second step is written to the run directory.",
+    help: "E-mail address of an account. A link that gives it a new password and no second factor is written to the run directory.",
   },
   userStore: {
     type: "text",

@@ -1,7 +1,7 @@
 export { buildGateway } from "./server.ts";
 export type { GatewayPorts } from "./server.ts";
 export { assembleGateway } from "./build-gateway.ts";
-export type { Gateway, GatewayParts } from "./build-gateway.ts";
+export type { Gateway, GatewayDeps } from "./build-gateway.ts";
 export { createMemoryPasswordHasher } from "./auth/memory-password-hasher.ts";
 export type { PasswordHasher } from "./auth/password-hasher.ts";
 export type { FirstAccounts, SetupLink } from "./auth/first-accounts.ts";
@@ -10,6 +10,6 @@ export type { GatewayConfig } from "./gateway-config.ts";
 export type { ByteRange, Caller, RequestScope } from "./fs/ports.ts";
 export type { FileSystem } from "./fs/file-system.ts";
 export type { Sessions } from "./auth/sessions.ts";
-export type { StartedSession } from "./auth/session-parts.ts";
+export type { StartedSession } from "./auth/session-deps.ts";
 export type { Fleet, IssuedJoinToken } from "./api/admin/fleet.ts";
 export type { LocalNode, LocalNodes, Supervisor } from "./api/admin/local-nodes.ts";

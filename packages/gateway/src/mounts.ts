@@ -4,11 +4,11 @@ import { createPageMount } from "./api/page-mount.ts";
 import { createRoutesMount } from "./api/routes/mount.ts";
 import type { Gateway } from "./build-gateway.ts";
 import type { HttpConfig } from "./http/http-config.ts";
-import { serveMounts, type HttpParts, type Mounts } from "./http/http-handler.ts";
+import { serveMounts, type HttpDeps, type Mounts } from "./http/http-handler.ts";
 import type { HttpHandler } from "./http/http-server.ts";
 
 /** Creates the handler for all requests. Another protocol is another line here. Errors: invalidArgument (configuration). */
-export function createHttpHandler(gateway: Gateway, config: HttpConfig, parts: HttpParts): HttpHandler {
+export function createHttpHandler(gateway: Gateway, config: HttpConfig, parts: HttpDeps): HttpHandler {
   const connect = createConnectMount(gateway, config, parts.logger);
   const mounts: Mounts = [
     ["/api/", createRoutesMount(gateway)],

@@ -9,7 +9,7 @@ import type { OutboxFile } from "./api/admin/outbox.ts";
 import type { SetupLink } from "./auth/first-accounts.ts";
 import type { SignInProvider } from "./auth/single-sign-on/single-sign-on.ts";
 import type { PasswordHasher } from "./auth/password-hasher.ts";
-import { assembleGateway, type Gateway, type GatewayParts } from "./build-gateway.ts";
+import { assembleGateway, type Gateway, type GatewayDeps } from "./build-gateway.ts";
 import type { GatewayConfig } from "./gateway-config.ts";
 import type { MessageTransport } from "./messages/messages.ts";
 
@@ -31,7 +31,7 @@ export interface GatewayPorts {
   /** Undefined if the gateway was not started by `npm start`. */
   readonly supervisor?: Supervisor;
   /** Undefined = the masters stay those of the configuration, and no other gateways are known. */
-  readonly addresses?: GatewayParts["addresses"];
+  readonly addresses?: GatewayDeps["addresses"];
   /** Undefined = the copies of nodes on this machine come over the network, too. */
   readonly machine?: OwnMachine;
   /** Undefined = no thumbnails. */

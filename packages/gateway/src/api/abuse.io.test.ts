@@ -2,7 +2,7 @@ import { create } from "@bufbuild/protobuf";
 import { must, toHex } from "@holdfast/base";
 import { StartSessionSchema } from "@holdfast/proto/master/v1/master";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { AppPasswordWish } from "../auth/app-passwords.ts";
+import type { AppPasswordRequest } from "../auth/app-passwords.ts";
 import { newToken, tokenSha256 } from "../auth/token.ts";
 import { sendRequest, type RawAnswer } from "../testing/abuse/raw-call.ts";
 import { everyTarget, type Target } from "../testing/abuse/targets.ts";
@@ -45,7 +45,7 @@ async function signIn(account: typeof ada, browser?: string): Promise<string> {
   return "token" in answer ? answer.token : answer.ticket;
 }
 
-const newAppPassword = (wish: Partial<AppPasswordWish>): Promise<string> => {
+const newAppPassword = (wish: Partial<AppPasswordRequest>): Promise<string> => {
   const full = { isReadOnly: false, folderId: 0n, lifetimeMs: 0n, name: `of a program ${Math.random()}`, ...wish };
   return edge.gateway.appPasswords.create(edge.caller, full, edge.scope());
 };
@@ -109,11 +109,11 @@ async function attack(intruder: Intruder): Promise<readonly string[]> {
   const secrets = intruder.secrets ?? victim.secrets;
   const successes: string[] = [];
   let requestCount = 0;
-  for (const { name, need, requests } of targets) {
+  for (const { name, permission, requests } of targets) {
     const credential = await intruder.credential();
     // Where only the credential counts, one request is enough.
     const isKnown = credential === undefined || intruder.isSomebody === true;
-    if (need === "nobody" && !isKnown) continue;
+    if (permission === "nobody" && !isKnown) continue;
     batches.splice(0);
     const answers = await Promise.all(
       (isKnown ? requests : requests.slice(-1)).flatMap((send) =>
@@ -122,7 +122,7 @@ async function attack(intruder: Intruder): Promise<readonly string[]> {
     );
     requestCount += answers.length;
     for (const { isServed, text } of answers) {
-      if (isServed && need !== "nobody" && intruder.isSomebody !== true) successes.push(`${name} was served`);
+      if (isServed && permission !== "nobody" && intruder.isSomebody !== true) successes.push(`${name} was served`);
       for (const secret of secrets) if (text.includes(secret)) successes.push(`${name} tells ${secret}`);
     }
     // Anybody can make a gateway count attempts, and send a link for a new password to the owner.
@@ -206,7 +206,7 @@ test("the same requests get the owner further, so they are no empty threat", { t
   const worthless: string[] = [];
   const unnoticed: string[] = [];
   for (const target of targets) {
-    if (!target.isAboutThings || target.need === "nobody" || target.need.endsWith("dministrator")) continue;
+    if (!target.isAboutThings || target.permission === "nobody" || target.permission.endsWith("dministrator")) continue;
     const others = (await answersFor(await signIn(mallory), target)).map(inClear);
     // The attacks on the password have not locked out the owner's own browser.
     const credential = await signIn(ada, deviceToken);

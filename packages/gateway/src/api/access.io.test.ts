@@ -6,11 +6,11 @@ import { AdminService, DriveService, SecurityService } from "@holdfast/proto/dri
 import { ErrorDetailSchema, ErrorKind } from "@holdfast/proto/errors/v1/errors";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { AppPasswordWish } from "../auth/app-passwords.ts";
-import { accessFault, type Permitted } from "../auth/policy.ts";
+import type { AppPasswordRequest } from "../auth/app-passwords.ts";
+import { checkPermission, type Permitted } from "../auth/policy.ts";
 import { apiOf } from "../testing/calls.ts";
 import { startHttpGateway, type HttpGateway } from "../testing/http-gateway.ts";
-import { connectRoutes, methodPaths, needOfMethod } from "./connect-routes.ts";
+import { connectRoutes, methodPaths, permissionOfMethod } from "./connect-routes.ts";
 
 let edge: HttpGateway;
 beforeAll(async () => {
@@ -47,7 +47,7 @@ async function outcomeOf(client: object, method: string, request: object = {}): 
   }
 }
 
-async function makeAppPassword(wish: Partial<AppPasswordWish>): Promise<string> {
+async function makeAppPassword(wish: Partial<AppPasswordRequest>): Promise<string> {
   const full = { isReadOnly: false, folderId: 0n, lifetimeMs: 0n, name: `test ${Math.random()}`, ...wish };
   return edge.gateway.appPasswords.create(edge.caller, full, edge.scope());
 }
@@ -86,10 +86,14 @@ describe("every method that is served", () => {
     let refusals = 0;
     for (const service of servedServices()) {
       for (const { name, localName, input } of service.methods) {
-        const need = must(needOfMethod(`/${service.typeName}/${name}`, create(input)), `${name} says what it needs`);
-        if (need === "nobody") continue;
+        const permission = must(
+          permissionOfMethod(`/${service.typeName}/${name}`, create(input)),
+          `${name} says what it needs`,
+        );
+        if (permission === "nobody") continue;
         for (const { credential, permitted } of callers) {
-          const expected = permitted === undefined ? "unauthenticated" : accessFault(need, permitted, Date.now())?.kind;
+          const expected =
+            permitted === undefined ? "unauthenticated" : checkPermission(permission, permitted, Date.now())?.kind;
           if (expected === undefined) continue;
           expect(`${name}: ${await outcomeOf(clientOf(service, credential), localName)}`).toBe(`${name}: ${expected}`);
           refusals++;
@@ -100,35 +104,35 @@ describe("every method that is served", () => {
   });
 
   test("is closed to app passwords, except for files and the question whose they are", () => {
-    const isOpen = (path: string): boolean => /^(read|write|purge)/.test(needOfMethod(path, undefined) ?? "");
+    const isOpen = (path: string): boolean => /^(read|write|purge)/.test(permissionOfMethod(path, undefined) ?? "");
     const others = [...methodPaths].filter((path) => isOpen(path) && !path.includes("DriveService"));
     expect(others).toEqual(["/holdfast.drive.v1.SessionService/WhoAmI"]);
   });
 });
 
 test("an order that may lose files needs the administrator's password again, others do not", () => {
-  const needOf = (isForced: boolean) => {
+  const permissionOf = (isForced: boolean) => {
     const command = { case: "removeNode", value: { nodeId: 1, isForced } } as const;
     const request = create(AdminService.method.changeFleet.input, { command: { command } });
-    return needOfMethod("/holdfast.drive.v1.AdminService/ChangeFleet", request);
+    return permissionOfMethod("/holdfast.drive.v1.AdminService/ChangeFleet", request);
   };
-  expect([needOf(true), needOf(false)]).toEqual(["confirmedAdministrator", "administrator"]);
+  expect([permissionOf(true), permissionOf(false)]).toEqual(["confirmedAdministrator", "administrator"]);
 });
 
 test("giving up files and chunks needs the password again", () => {
   const needs = ["GiveUp", "FreeOrphans"].map((name) =>
-    needOfMethod(`/holdfast.fsck.v1.FsckService/${name}`, undefined),
+    permissionOfMethod(`/holdfast.fsck.v1.FsckService/${name}`, undefined),
   );
   expect(needs).toEqual(["confirmedAdministrator", "confirmedAdministrator"]);
 });
 
 test("whoever finds an administrator's open session can't make an administrator or take over an account", () => {
-  const needOf = (change: { readonly isAdmin?: boolean; readonly isForced?: boolean }) =>
-    needOfMethod(
+  const permissionOf = (change: { readonly isAdmin?: boolean; readonly isForced?: boolean }) =>
+    permissionOfMethod(
       "/holdfast.drive.v1.AdminService/CreateUser",
       create(AdminService.method.createUser.input, { email: "grace@example.org", ...change }),
     );
-  expect([needOf({}), needOf({ isAdmin: true }), needOf({ isForced: true })]).toEqual([
+  expect([permissionOf({}), permissionOf({ isAdmin: true }), permissionOf({ isForced: true })]).toEqual([
     "administrator",
     "confirmedAdministrator",
     "confirmedAdministrator",
@@ -142,7 +146,7 @@ test("codes and links in the outbox are only read with the password", async () =
     (await admin.listOutbox({ withTexts })).messages.map(({ to, subject, text }) => to !== "" && subject + text !== "");
   expect([await textsOf(false), await textsOf(true)]).toEqual([[false], [true]]);
   const request = create(AdminService.method.listOutbox.input, { withTexts: true });
-  expect(needOfMethod("/holdfast.drive.v1.AdminService/ListOutbox", request)).toBe("confirmedAdministrator");
+  expect(permissionOfMethod("/holdfast.drive.v1.AdminService/ListOutbox", request)).toBe("confirmedAdministrator");
 });
 
 test("an app password destroys nothing unless it was given that permission", async () => {

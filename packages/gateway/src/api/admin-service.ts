@@ -7,7 +7,7 @@ import {
   ListEventsRequestSchema,
   ListUsersRequestSchema,
 } from "@holdfast/proto/master/v1/master";
-import type { Need } from "../auth/policy.ts";
+import type { Permission } from "../auth/policy.ts";
 import { channelOf } from "../messages/policy.ts";
 import { createPasswordLink, createUser, inviteUser } from "./admin/accounts.ts";
 import type { Call, Handlers } from "./call.ts";
@@ -105,7 +105,7 @@ export const adminHandlers: Handlers<typeof AdminService> = {
   },
 };
 
-function confirmedIf(isDangerous: boolean): Need {
+function confirmedIf(isDangerous: boolean): Permission {
   return isDangerous ? "confirmedAdministrator" : "administrator";
 }
 

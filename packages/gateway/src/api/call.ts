@@ -1,19 +1,19 @@
 import type { DescMethod, DescService, MessageInitShape, MessageShape } from "@bufbuild/protobuf";
 import { createContextKey, type HandlerContext } from "@connectrpc/connect";
 import { must } from "@holdfast/base";
-import type { Need } from "../auth/policy.ts";
+import type { Permission } from "../auth/policy.ts";
 import type { Gateway } from "../build-gateway.ts";
 import type { FileSystem } from "../fs/file-system.ts";
 import type { Caller, RequestScope } from "../fs/ports.ts";
 import { Requester } from "../fs/requester.ts";
-import type { RequestFacts } from "../http/request-facts.ts";
+import type { RequestInfo } from "../http/request-info.ts";
 
 /** A handler for each method of a service. A method or a permission that is missing is a type error. */
 export type Handlers<S extends DescService> = { readonly [Name in keyof S["method"]]: Handler<S["method"][Name]> };
 
 interface Handler<M extends DescMethod> {
   /** Checked before `handle` is called. For a stream it can't depend on the request. */
-  readonly requires: Need | ((request: MessageShape<M["input"]>) => Need);
+  readonly requires: Permission | ((request: MessageShape<M["input"]>) => Permission);
   readonly handle: (
     request: MessageShape<M["input"]>,
     call: Call,
@@ -25,7 +25,7 @@ type Answer<M extends DescMethod> = keyof ResponseFields<M> extends never ? obje
 type ResponseFields<M extends DescMethod> = Omit<MessageInitShape<M["output"]>, "$typeName" | "$unknown">;
 
 /** Passes what the headers say from the HTTP layer to Connect. */
-export const requestFactsKey = createContextKey<RequestFacts | undefined>(undefined);
+export const requestInfoKey = createContextKey<RequestInfo | undefined>(undefined);
 
 /** Passes the caller, whose permission was checked. */
 export const callerKey = createContextKey<Caller | undefined>(undefined);
@@ -67,8 +67,8 @@ export class Call {
     return this.requester.query;
   }
 
-  get facts(): RequestFacts {
-    return must(this.#context?.values.get(requestFactsKey), "the HTTP layer sets the facts of every call");
+  get info(): RequestInfo {
+    return must(this.#context?.values.get(requestInfoKey), "the HTTP layer sets the info of every call");
   }
 
   /** Replaces the cookies of the response; the check of the caller may have renewed one. */

@@ -3,7 +3,7 @@ import { errorKinds, type HoldfastError, type ErrorKind } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { ErrorDetailSchema, type ErrorDetail, type ErrorKind as WireErrorKind } from "@holdfast/proto/errors/v1/errors";
 import { logUnexpected, outsideError } from "../http/error-response.ts";
-import { requestFactsKey } from "./call.ts";
+import { requestInfoKey } from "./call.ts";
 
 /** Connect's status code for each error kind; a missing kind is a type error. */
 export const connectCodeByKind = {
@@ -58,7 +58,7 @@ export function toConnectError(thrown: unknown, requestId: string): ConnectError
 /** Converts errors of handlers to `ConnectError`, and logs bugs. */
 export function errorInterceptor(logger: Logger): Interceptor {
   return (next) => async (request) => {
-    const requestId = request.contextValues.get(requestFactsKey)?.requestId ?? "";
+    const requestId = request.contextValues.get(requestInfoKey)?.requestId ?? "";
     const mapped = (thrown: unknown): ConnectError => {
       if (!(thrown instanceof ConnectError)) logUnexpected(logger, thrown, requestId);
       return toConnectError(thrown, requestId);

@@ -7,28 +7,28 @@ import { sendError } from "../http/error-response.ts";
 import { header } from "../http/exchange.ts";
 import type { HttpConfig } from "../http/http-config.ts";
 import type { Mount } from "../http/http-handler.ts";
-import type { RequestFacts } from "../http/request-facts.ts";
-import { callerKey, requestFactsKey } from "./call.ts";
+import type { RequestInfo } from "../http/request-info.ts";
+import { callerKey, requestInfoKey } from "./call.ts";
 import { errorInterceptor } from "./connect-errors.ts";
-import { connectRoutes, methodPaths, needOfMethod } from "./connect-routes.ts";
+import { connectRoutes, methodPaths, permissionOfMethod } from "./connect-routes.ts";
 
 /** Serves the Connect services. */
 export function createConnectMount(gateway: Gateway, config: HttpConfig, logger: Logger): Mount {
-  const factsByRequest = new WeakMap<object, RequestFacts>();
+  const infoByRequest = new WeakMap<object, RequestInfo>();
   const handler = connectNodeAdapter({
     routes: connectRoutes(gateway),
     interceptors: [errorInterceptor(logger), accessInterceptor(gateway)],
     readMaxBytes: config.messageBytesMax,
-    contextValues: (request) => createContextValues().set(requestFactsKey, factsByRequest.get(request)),
+    contextValues: (request) => createContextValues().set(requestInfoKey, infoByRequest.get(request)),
   });
   return {
     nameOf: (path) => (methodPaths.has(path) ? path.slice(path.lastIndexOf(".") + 1) : "unknown"),
     // The permission can depend on the message, so `accessInterceptor` checks it when that has been read.
     authenticate: async () => undefined,
 
-    async serve({ request, response, facts }) {
+    async serve({ request, response, info }) {
       if (header(request, "expect") !== undefined) response.writeContinue();
-      factsByRequest.set(request, facts);
+      infoByRequest.set(request, info);
       response.setHeader("Cache-Control", "no-store");
       await new Promise<void>((resolve) => {
         response.once("close", resolve);
@@ -48,14 +48,15 @@ export function createConnectMount(gateway: Gateway, config: HttpConfig, logger:
 function accessInterceptor(gateway: Gateway): Interceptor {
   return (next) => async (request) => {
     const path = `/${request.service.typeName}/${request.method.name}`;
-    const need = needOfMethod(path, request.stream ? undefined : request.message);
-    if (need === undefined) throw new HoldfastError("denied", `Nobody may call ${path}. Nothing was changed.`);
-    if (need === "nobody") return next(request);
-    const facts = must(request.contextValues.get(requestFactsKey), "the HTTP layer sets the facts of every call");
-    const { token, ip, requestId } = facts;
-    const authorise = () => gateway.sessions.authorise({ token, ip, need }, { requestId, signal: request.signal });
+    const permission = permissionOfMethod(path, request.stream ? undefined : request.message);
+    if (permission === undefined) throw new HoldfastError("denied", `Nobody may call ${path}. Nothing was changed.`);
+    if (permission === "nobody") return next(request);
+    const info = must(request.contextValues.get(requestInfoKey), "the HTTP layer sets the info of every call");
+    const { token, ip, requestId } = info;
+    const authorise = () =>
+      gateway.sessions.authorise({ token, ip, permission }, { requestId, signal: request.signal });
     const caller = await authorise();
-    facts.onSignedIn(caller);
+    info.onSignedIn(caller);
     request.contextValues.set(callerKey, caller);
     const response = await next(request);
     const { gateways } = gateway.addresses();

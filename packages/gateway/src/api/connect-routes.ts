@@ -5,18 +5,18 @@ import { AdminService, DriveService, SecurityService, SessionService } from "@ho
 import { FleetQueryService } from "@holdfast/proto/fleet/v1/fleet";
 import { FsckService } from "@holdfast/proto/fsck/v1/fsck";
 import { OverviewService } from "@holdfast/proto/machines/v1/machines";
-import type { Need } from "../auth/policy.ts";
+import type { Permission } from "../auth/policy.ts";
 import type { Gateway } from "../build-gateway.ts";
 import { parseRequestId } from "../fs/request-id.ts";
 import { adminHandlers } from "./admin-service.ts";
-import { Call, callerKey, requestFactsKey, type Handlers } from "./call.ts";
+import { Call, callerKey, requestInfoKey, type Handlers } from "./call.ts";
 import { fleetQueryHandlers, fsckHandlers, overviewHandlers } from "./cluster-services.ts";
 import { driveHandlers } from "./drive-service.ts";
 import { securityHandlers } from "./security-service.ts";
 import { sessionHandlers } from "./session-service.ts";
 
 interface AnyHandler {
-  readonly requires: Need | ((request: Message) => Need);
+  readonly requires: Permission | ((request: Message) => Permission);
   readonly handle: (request: Message, call: Call) => unknown;
 }
 
@@ -51,7 +51,7 @@ export const methodPaths: ReadonlySet<string> = new Set(methodByPath.keys());
 export const connectPrefixes = [...new Set([...methodPaths].map((path) => path.slice(0, path.lastIndexOf(".") + 1)))];
 
 /** What a Connect method requires; undefined = nobody may call it. `request`: undefined for a stream. */
-export function needOfMethod(path: string, request: Message | undefined): Need | undefined {
+export function permissionOfMethod(path: string, request: Message | undefined): Permission | undefined {
   const requires = methodByPath.get(path)?.requires;
   if (typeof requires !== "function") return requires;
   return request === undefined ? undefined : requires(request);
@@ -60,9 +60,9 @@ export function needOfMethod(path: string, request: Message | undefined): Need |
 /** Registers all Connect services of a gateway. */
 export function connectRoutes(gateway: Gateway): (router: ConnectRouter) => void {
   const callOf = (request: Message, context: HandlerContext): Call => {
-    const facts = must(context.values.get(requestFactsKey), "the HTTP layer sets the facts of every call");
+    const info = must(context.values.get(requestInfoKey), "the HTTP layer sets the info of every call");
     const ownId = "requestId" in request ? parseRequestId(String(request.requestId)) : undefined;
-    const scope = { requestId: ownId ?? facts.requestId, signal: context.signal };
+    const scope = { requestId: ownId ?? info.requestId, signal: context.signal };
     return new Call(gateway, context.values.get(callerKey), scope, context);
   };
   const implementationOf = ({ method, handle }: ServedMethod) =>

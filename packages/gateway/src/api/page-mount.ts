@@ -2,7 +2,7 @@ import type { Gateway } from "../build-gateway.ts";
 import { sendError } from "../http/error-response.ts";
 import { refuseMethod } from "../http/exchange.ts";
 import type { HttpConfig } from "../http/http-config.ts";
-import type { HttpParts, Mount } from "../http/http-handler.ts";
+import type { HttpDeps, Mount } from "../http/http-handler.ts";
 import { passkeyDocuments, sendDocument } from "../http/public-documents.ts";
 import { StaticRoute } from "../http/static-route.ts";
 import { trustDocuments } from "../http/tls/trust-page.ts";
@@ -11,7 +11,7 @@ import { serveHealth } from "./routes/health-routes.ts";
 const healthPaths: readonly string[] = ["/healthz", "/readyz", "/metrics"];
 
 /** Serves what everybody may read: the page's own files, health, and documents that follow from the settings. */
-export function createPageMount(gateway: Gateway, config: HttpConfig, { clock, metrics }: HttpParts): Mount {
+export function createPageMount(gateway: Gateway, config: HttpConfig, { clock, metrics }: HttpDeps): Mount {
   const { publicAddress, tls } = config;
   const page = new StaticRoute(config.webDirectory, clock);
   const documents = new Map([...passkeyDocuments(publicAddress), ...trustDocuments(tls?.authority, publicAddress)]);

@@ -82,12 +82,12 @@ export const securityHandlers: Handlers<typeof SecurityService> = {
   },
   preparePasskey: {
     requires: "confirmedPerson",
-    handle: (_request, { gateway, caller, scope, facts }) => gateway.passkeys.prepare(caller, facts.address, scope),
+    handle: (_request, { gateway, caller, scope, info }) => gateway.passkeys.prepare(caller, info.address, scope),
   },
   addPasskey: {
     requires: "confirmedPerson",
-    handle: ({ state, response, name }, { gateway, caller, scope, facts }) =>
-      gateway.passkeys.add(caller, { state, response, name, address: facts.address }, scope),
+    handle: ({ state, response, name }, { gateway, caller, scope, info }) =>
+      gateway.passkeys.add(caller, { state, response, name, address: info.address }, scope),
   },
   removePasskey: {
     requires: "confirmedPerson",
@@ -104,10 +104,10 @@ export const securityHandlers: Handlers<typeof SecurityService> = {
   connectProvider: {
     requires: "confirmedPerson",
     async handle(_request, call) {
-      const { gateway, caller, scope, facts } = call;
-      const journey = { next: "/security", redirectUri: callbackAddress(facts.address), connecting: caller };
+      const { gateway, caller, scope, info } = call;
+      const journey = { next: "/security", redirectUri: callbackAddress(info.address), connecting: caller };
       const begun = await singleSignOnOf(gateway).begin(journey, scope);
-      call.addCookie(facts.journeyCookie(begun.journey));
+      call.addCookie(info.journeyCookie(begun.journey));
       return { address: begun.location };
     },
   },

@@ -1,5 +1,5 @@
 import type { SessionService } from "@holdfast/proto/drive/v1/drive";
-import type { StartedSession } from "../auth/session-parts.ts";
+import type { StartedSession } from "../auth/session-deps.ts";
 import type { OwnSession } from "../auth/sessions.ts";
 import type { Caller } from "../fs/ports.ts";
 import type { Call, Handlers } from "./call.ts";
@@ -13,7 +13,7 @@ export const sessionHandlers: Handlers<typeof SessionService> = {
   signIn: {
     requires: "nobody",
     async handle({ email, password, keepSignedIn, ...request }, call) {
-      const { ip, client, deviceToken } = call.facts;
+      const { ip, client, deviceToken } = call.info;
       const channel = request.channel === "cli" ? "cli" : "browser";
       const attempt = { email, password, keepSignedIn, channel, ip, client, deviceToken } as const;
       const answer = await call.gateway.sessions.signIn(attempt, call.scope);
@@ -23,26 +23,26 @@ export const sessionHandlers: Handlers<typeof SessionService> = {
   },
   sendCode: {
     requires: "nobody",
-    handle: async ({ ticket, way }, { gateway, scope, facts }) => ({
-      nextCodeInMs: await gateway.sessions.sendCode({ ticket, way, deviceToken: facts.deviceToken }, scope),
+    handle: async ({ ticket, way }, { gateway, scope, info }) => ({
+      nextCodeInMs: await gateway.sessions.sendCode({ ticket, way, deviceToken: info.deviceToken }, scope),
     }),
   },
   continueSignIn: {
     requires: "nobody",
     async handle({ ticket, code, way }, call) {
-      const { ip, deviceToken } = call.facts;
+      const { ip, deviceToken } = call.info;
       const proof = { ticket, code, way, ip, deviceToken };
       return signedIn(call, await call.gateway.sessions.continueSignIn(proof, call.scope));
     },
   },
   beginPasskeySignIn: {
     requires: "nobody",
-    handle: (_request, { gateway, scope, facts }) => gateway.passkeys.beginSignIn(facts.address, scope),
+    handle: (_request, { gateway, scope, info }) => gateway.passkeys.beginSignIn(info.address, scope),
   },
   finishPasskeySignIn: {
     requires: "nobody",
     async handle({ state, response, keepSignedIn }, call) {
-      const { ip, client, address } = call.facts;
+      const { ip, client, address } = call.info;
       const answer = { state, response, keepSignedIn, ip, client, address };
       return signedIn(call, await call.gateway.passkeys.finishSignIn(answer, call.scope));
     },
@@ -50,14 +50,14 @@ export const sessionHandlers: Handlers<typeof SessionService> = {
   setUp: {
     requires: "nobody",
     async handle({ token, email, password }, call) {
-      const { ip, client } = call.facts;
+      const { ip, client } = call.info;
       return signedIn(call, await call.gateway.sessions.setUp({ token, email, password, ip, client }, call.scope));
     },
   },
 
   requestPasswordLink: {
     requires: "nobody",
-    handle: ({ email }, { gateway, scope, facts }) => gateway.accountLinks.request({ email, ip: facts.ip }, scope),
+    handle: ({ email }, { gateway, scope, info }) => gateway.accountLinks.request({ email, ip: info.ip }, scope),
   },
   openAccountLink: {
     requires: "nobody",
@@ -79,11 +79,11 @@ export const sessionHandlers: Handlers<typeof SessionService> = {
   signOut: {
     requires: "person",
     async handle(_request, call) {
-      const { gateway, caller, scope, facts } = call;
+      const { gateway, caller, scope, info } = call;
       // Signing out here must not fail because the provider is away.
       const providerAddress = await gateway.singleSignOn?.signOutAddress(caller, scope).catch(() => "");
       await gateway.sessions.signOut(caller, scope);
-      call.setCookies(facts.cookiesGone());
+      call.setCookies(info.cookiesGone());
       return { providerAddress: providerAddress ?? "" };
     },
   },
@@ -107,7 +107,7 @@ export const sessionHandlers: Handlers<typeof SessionService> = {
 function signedIn(call: Call, started: StartedSession) {
   const account = accountOf(started.caller);
   if (started.channel === "cli") return { account, token: started.token };
-  call.setCookies(call.facts.cookiesFor(started));
+  call.setCookies(call.info.cookiesFor(started));
   return { account, token: "" };
 }
 

@@ -34,7 +34,7 @@ export interface AccountLinks {
   ): Promise<Pick<User, "email">>;
 }
 
-export interface AccountLinksParts {
+export interface AccountLinksDeps {
   readonly masters: Masters;
   readonly hasher: PasswordHasher;
   readonly attempts: Attempts;
@@ -52,7 +52,7 @@ export interface AccountLinksParts {
 const passwordLinkLifetimeMs = 3_600_000;
 
 /** Implements `AccountLinks` with the masters' services. */
-export function createAccountLinks(parts: AccountLinksParts): AccountLinks {
+export function createAccountLinks(parts: AccountLinksDeps): AccountLinks {
   const { masters, hasher, random, clock } = parts;
   const sendPasswordLink = async (email: string): Promise<void> => {
     // The request has ended already. The masters' client has its own deadline.

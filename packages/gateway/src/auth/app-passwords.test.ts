@@ -35,7 +35,7 @@ async function withApp(lifetimeMs = 0): Promise<WithApp> {
     hash: tokenSha256(plainAppPassword(token) ?? ""),
     ask: (ip) =>
       settle(
-        gateway.sessions.authorise({ token, ip, need: "write" }, scope()).then(
+        gateway.sessions.authorise({ token, ip, permission: "write" }, scope()).then(
           () => "in",
           (thrown: { kind: string }) => thrown.kind,
         ),
@@ -101,7 +101,7 @@ test("dangerous changes need the password again after 10 minutes, and any gatewa
   const { caller, token } = await signIn();
   const { tokenSha256: hash, userId } = caller;
   const change = (): Promise<unknown> =>
-    settle(gateway.sessions.authorise({ token, ip: undefined, need: "confirmedPerson" }, scope()));
+    settle(gateway.sessions.authorise({ token, ip: undefined, permission: "confirmedPerson" }, scope()));
   await change();
   await world.runFor(11 * 60_000);
   await expect(change()).rejects.toMatchObject({ kind: "passwordNeeded" });

@@ -13,7 +13,7 @@ import type { SessionCache } from "./session-cache.ts";
 import { newAppPassword, plainAppPassword, tokenSha256 } from "./token.ts";
 
 /** What a new app password may be used for. */
-export interface AppPasswordWish {
+export interface AppPasswordRequest {
   readonly name: string;
   readonly isReadOnly: boolean;
   /** Default false. */
@@ -36,7 +36,7 @@ export interface AppPasswords {
    * Returns the password, which is not stored anywhere. Errors: invalidArgument, nameTaken, notFound (folder),
    * precondition (100 exist).
    */
-  create(caller: Caller, wish: AppPasswordWish, scope: RequestScope): Promise<string>;
+  create(caller: Caller, wish: AppPasswordRequest, scope: RequestScope): Promise<string>;
   /** Newest first, with expired ones. */
   list(caller: Caller, scope: RequestScope): Promise<readonly OwnAppPassword[]>;
   /** It gives no access any more, at any gateway. Errors: notFound. */

@@ -3,20 +3,20 @@ import { HoldfastError, isHoldfastError } from "@holdfast/base";
 import { GetAppPasswordRequestSchema, GetSessionRequestSchema } from "@holdfast/proto/master/v1/master";
 import type { Caller, RequestScope } from "../fs/ports.ts";
 import { sessionIdleMs } from "./policy.ts";
-import { callerOf, callerOfApp, type SessionsParts } from "./session-parts.ts";
+import { callerOf, callerOfApp, type SessionsDeps } from "./session-deps.ts";
 import { isTokenShaped, plainAppPassword, tokenSha256 } from "./token.ts";
 
 /** How the owner of a session's token or of an app password is found. */
 interface Credential {
   readonly hash: Uint8Array;
   /** Returns undefined, or throws notFound, if it gives no access. */
-  readonly ask: (parts: SessionsParts, hash: Uint8Array, scope: RequestScope) => Promise<Caller | undefined>;
+  readonly ask: (parts: SessionsDeps, hash: Uint8Array, scope: RequestScope) => Promise<Caller | undefined>;
   readonly overMessage: string;
 }
 
 /** Implements `Sessions.authenticate`. */
 export async function authenticate(
-  parts: SessionsParts,
+  parts: SessionsDeps,
   token: string | undefined,
   scope: RequestScope,
 ): Promise<Caller> {
@@ -57,7 +57,7 @@ function credentialOf(token: string): Credential {
 }
 
 async function askForSession(
-  { masters, clock }: SessionsParts,
+  { masters, clock }: SessionsDeps,
   hash: Uint8Array,
   scope: RequestScope,
 ): Promise<Caller | undefined> {
@@ -75,7 +75,7 @@ async function askForSession(
 }
 
 async function askForApp(
-  { masters }: SessionsParts,
+  { masters }: SessionsDeps,
   hash: Uint8Array,
   scope: RequestScope,
 ): Promise<Caller | undefined> {

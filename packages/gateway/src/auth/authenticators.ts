@@ -9,9 +9,9 @@ import { onBehalfOf } from "../fs/requester.ts";
 import type { Caller, RequestScope } from "../fs/ports.ts";
 import { findUser } from "./account-lookup.ts";
 import { authenticatorSeedBytes, parseSeed, shownSeed, stepOfCode } from "./authenticator-code.ts";
-import { codeWaysOf } from "./code-ways.ts";
+import { factorsOf } from "./code-ways.ts";
 import { typedCode } from "./one-time-code.ts";
-import type { SessionsParts } from "./session-parts.ts";
+import type { SessionsDeps } from "./session-deps.ts";
 import { newRecoveryCode, plainRecoveryCode, tokenSha256 } from "./token.ts";
 
 /** Authenticator apps of accounts. */
@@ -40,7 +40,7 @@ export const seedPurpose = "authenticator";
 
 /** Implements `Authenticators` with the masters. */
 export function createAuthenticators(
-  parts: Pick<SessionsParts, "masters" | "sealer" | "clock" | "random">,
+  parts: Pick<SessionsDeps, "masters" | "sealer" | "clock" | "random">,
 ): Authenticators {
   const { masters, sealer, clock, random } = parts;
   return {
@@ -56,7 +56,7 @@ export function createAuthenticators(
 
     async codesSentTo({ userId }, scope) {
       const user = await findUser(masters, { userId }, scope);
-      return (user === undefined ? [] : codeWaysOf(user)).map(({ to }) => to).filter((to) => to !== "");
+      return (user === undefined ? [] : factorsOf(user)).map(({ to }) => to).filter((to) => to !== "");
     },
 
     prepare: ({ email }) => shownSeed(random.bytes(authenticatorSeedBytes), email),

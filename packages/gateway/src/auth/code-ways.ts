@@ -1,7 +1,7 @@
 import type { ContactChannel } from "@holdfast/base";
 
 /** How the owner of an account can prove who they are after the password. */
-export interface CodeWay {
+export interface Factor {
   /** A code that is sent, the code of an authenticator app, or a recovery code. */
   readonly kind: ContactChannel | "authenticator" | "recovery";
   /** Where to send it; empty if nothing is sent. */
@@ -11,24 +11,24 @@ export interface CodeWay {
 }
 
 /** The ways of an account, the best first; none if its password is enough. */
-export function codeWaysOf(account: {
+export function factorsOf(account: {
   readonly email: string;
   readonly phone: string;
   readonly channels: readonly string[];
   readonly hasAuthenticator: boolean;
-}): readonly CodeWay[] {
-  const sent = sentWaysOf(account);
+}): readonly Factor[] {
+  const sent = sentFactorsOf(account);
   if (!account.hasAuthenticator) return sent;
   return [{ kind: "authenticator", to: "", sentTo: "" }, ...sent, { kind: "recovery", to: "", sentTo: "" }];
 }
 
-function sentWaysOf({
+function sentFactorsOf({
   email,
   phone,
   channels,
-}: Omit<Parameters<typeof codeWaysOf>[0], "hasAuthenticator">): readonly CodeWay[] {
-  const byEmail: CodeWay = { kind: "email", to: email, sentTo: shortenedEmail(email) };
-  const bySms: CodeWay = { kind: "sms", to: phone, sentTo: shortenedPhone(phone) };
+}: Omit<Parameters<typeof factorsOf>[0], "hasAuthenticator">): readonly Factor[] {
+  const byEmail: Factor = { kind: "email", to: email, sentTo: shortenedEmail(email) };
+  const bySms: Factor = { kind: "sms", to: phone, sentTo: shortenedPhone(phone) };
   const ways = [
     ...(channels.includes("email") ? [byEmail] : []),
     ...(channels.includes("sms") && phone ? [bySms] : []),

@@ -6,7 +6,7 @@ test("a session shows where it was used last, and costs no command while it stay
   const { caller, token } = await signIn();
   const home = caller.lastUse.address;
   const useFrom = async (ip: string): Promise<unknown> => {
-    await settle(gateway.sessions.authorise({ token, ip, need: "read" }, scope()));
+    await settle(gateway.sessions.authorise({ token, ip, permission: "read" }, scope()));
     await world.runFor(100);
     const [own] = await settle(gateway.sessions.list(caller, scope()));
     return [own?.session.address, own?.session.lastAddress, commands.filter((name) => name === "recordUse").length];

@@ -6,7 +6,7 @@ import type { Clock, Random } from "@holdfast/runtime";
 import { actorOf } from "../fs/requester.ts";
 import type { Caller, Masters } from "../fs/ports.ts";
 
-export interface CredentialUsesParts {
+export interface CredentialUsesDeps {
   readonly masters: Masters;
   readonly clock: Clock;
   readonly random: Random;
@@ -22,11 +22,11 @@ const notedMax = 10_000;
  * address changes. Requests do not wait for it.
  */
 export class CredentialUses {
-  readonly #parts: CredentialUsesParts;
+  readonly #parts: CredentialUsesDeps;
   /** Monotonic ms of the last record, by hash. */
   readonly #notedAtMs = new Map<string, number>();
 
-  constructor(parts: CredentialUsesParts) {
+  constructor(parts: CredentialUsesDeps) {
     this.#parts = parts;
   }
 

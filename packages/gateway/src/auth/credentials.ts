@@ -1,14 +1,14 @@
 import { HoldfastError } from "@holdfast/base";
-import { emailFault, passwordFault } from "./policy.ts";
+import { checkEmail, checkPassword } from "./policy.ts";
 
 /** Checks a new password. Errors: invalidArgument. */
 export function requirePassword(password: string): void {
-  const fault = passwordFault(password);
+  const fault = checkPassword(password);
   if (fault !== undefined) throw new HoldfastError("invalidArgument", `${fault} Nothing was changed.`);
 }
 
 /** Checks an e-mail address. Errors: invalidArgument. */
 export function requireEmail(email: string): void {
-  const fault = emailFault(email);
+  const fault = checkEmail(email);
   if (fault !== undefined) throw new HoldfastError("invalidArgument", `${fault} Nothing was changed.`);
 }

@@ -39,7 +39,7 @@ export interface AccountRecovery {
   publish(token: string): Promise<void>;
 }
 
-export interface FirstAccountsParts {
+export interface FirstAccountsDeps {
   readonly gatewayName: string;
   readonly masters: Masters;
   readonly hasher: PasswordHasher;
@@ -62,7 +62,7 @@ const passingKinds = ["unavailable", "notLeader", "deadline", "tooBusy", "cancel
  * account at all, a set-up token is issued. Returns whether that was the case. Errors: cancelled.
  */
 export async function seedFirstAccounts(
-  parts: FirstAccountsParts,
+  parts: FirstAccountsDeps,
   accounts: FirstAccounts,
   signal: AbortSignal,
 ): Promise<boolean> {
@@ -87,7 +87,7 @@ export async function seedFirstAccounts(
 }
 
 /** Renews the set-up link until there is an account, and then removes it. */
-export async function followSetUp(parts: FirstAccountsParts, signal: AbortSignal): Promise<void> {
+export async function followSetUp(parts: FirstAccountsDeps, signal: AbortSignal): Promise<void> {
   const checkIntervalMs = 2000;
   let waitedMs = 0;
   while (await persistently(parts, signal, (inner) => needsSetUp(parts.masters, inner))) {
@@ -101,7 +101,7 @@ export async function followSetUp(parts: FirstAccountsParts, signal: AbortSignal
   parts.logger.info("gateway.setup_done");
 }
 
-async function issueSetupToken(parts: FirstAccountsParts, signal: AbortSignal): Promise<void> {
+async function issueSetupToken(parts: FirstAccountsDeps, signal: AbortSignal): Promise<void> {
   const token = newToken(parts.random);
   const value = create(IssueSetupTokenSchema, {
     tokenSha256: tokenSha256(token),
@@ -125,7 +125,7 @@ async function issueSetupToken(parts: FirstAccountsParts, signal: AbortSignal): 
 }
 
 async function createIfAbsent(
-  parts: FirstAccountsParts,
+  parts: FirstAccountsDeps,
   account: Pick<CreateUser, "email" | "passwordHash" | "isAdmin"> & Partial<Pick<CreateUser, "phone" | "channels">>,
   signal: AbortSignal,
 ): Promise<void> {
@@ -135,7 +135,7 @@ async function createIfAbsent(
 }
 
 async function issueRecoveryLink(
-  parts: FirstAccountsParts,
+  parts: FirstAccountsDeps,
   recovery: AccountRecovery,
   signal: AbortSignal,
 ): Promise<void> {
@@ -160,7 +160,7 @@ async function needsSetUp(masters: Masters, signal: AbortSignal): Promise<boolea
 
 /** Retries after temporary errors until it succeeds or the signal aborts. */
 export async function persistently<T>(
-  parts: FirstAccountsParts,
+  parts: FirstAccountsDeps,
   signal: AbortSignal,
   work: (signal: AbortSignal) => Promise<T>,
 ): Promise<T> {
@@ -181,6 +181,6 @@ export async function persistently<T>(
   }
 }
 
-function actorOf(parts: FirstAccountsParts): string {
+function actorOf(parts: FirstAccountsDeps): string {
   return `gateway:${parts.gatewayName}`;
 }

@@ -1,5 +1,5 @@
 import type { Random } from "@holdfast/runtime";
-import type { CodeWay } from "./code-ways.ts";
+import type { Factor } from "./code-ways.ts";
 
 const codeCount = 1_000_000;
 const fourBytes = 2 ** 32;
@@ -21,7 +21,7 @@ export function typedCode(text: string): string | undefined {
 }
 
 /** The message with a code. */
-export function codeMessage(way: CodeWay["kind"], code: string): { readonly subject: string; readonly text: string } {
+export function codeMessage(way: Factor["kind"], code: string): { readonly subject: string; readonly text: string } {
   const shown = `${code.slice(0, 3)} ${code.slice(3)}`;
   const text = `${shown} is your code to sign in to Holdfast. It works for 5 minutes.`;
   const warning =

@@ -1,6 +1,6 @@
 import { decodeUtf8, encodeUtf8, HoldfastError, isHoldfastError } from "@holdfast/base";
 import type { RequestScope } from "../fs/ports.ts";
-import type { SessionsParts } from "./session-parts.ts";
+import type { SessionsDeps } from "./session-deps.ts";
 
 /** What a browser needs, and what it has to send back with its answer. */
 export interface PasskeyRequest {
@@ -24,7 +24,7 @@ export type ChallengePurpose = "passkey sign-in" | "new passkey";
 
 /** Encrypts the challenge in the options. */
 export async function requestOf(
-  { sealer, clock }: SessionsParts,
+  { sealer, clock }: SessionsDeps,
   asked: { readonly purpose: ChallengePurpose; readonly options: { readonly challenge: string } },
   scope: RequestScope,
 ): Promise<PasskeyRequest> {
@@ -36,7 +36,7 @@ export async function requestOf(
 
 /** Decrypts a challenge. Errors: unauthenticated if it is not one of this cluster, or older than five minutes. */
 export async function challengeOf(
-  { sealer, clock }: SessionsParts,
+  { sealer, clock }: SessionsDeps,
   { purpose, state }: { readonly purpose: ChallengePurpose; readonly state: Uint8Array },
   scope: RequestScope,
 ): Promise<Challenge> {

@@ -21,7 +21,7 @@ import { onBehalfOf } from "../fs/requester.ts";
 import { findUser } from "./account-lookup.ts";
 import { addressAttempts } from "./attempts.ts";
 import { challengeOf, requestOf, type PasskeyRequest } from "./passkey-challenge.ts";
-import type { SessionsParts, SignInOrigin, StartedSession } from "./session-parts.ts";
+import type { SessionsDeps, SignInOrigin, StartedSession } from "./session-deps.ts";
 import { startSession } from "./sign-in.ts";
 
 export interface PasskeyAnswer {
@@ -52,14 +52,14 @@ export interface Passkeys {
   remove(caller: Caller, credentialId: Uint8Array, scope: RequestScope): Promise<void>;
 }
 
-type PasskeysParts = SessionsParts & { readonly passkeyDomain: string };
+type PasskeysDeps = SessionsDeps & { readonly passkeyDomain: string };
 
 const challengeBytes = 32;
 /** Ed25519, ES256 and RS256. Newer ones can't be checked by every Node.js that may run the gateway. */
 const algorithms = [-8, -7, -257];
 
 /** Implements `Passkeys` with the masters. */
-export function createPasskeys(parts: PasskeysParts): Passkeys {
+export function createPasskeys(parts: PasskeysDeps): Passkeys {
   return {
     async beginSignIn(address, scope) {
       const options = await generateAuthenticationOptions({
@@ -111,7 +111,7 @@ export function createPasskeys(parts: PasskeysParts): Passkeys {
 }
 
 async function listPasskeys(
-  { masters }: SessionsParts,
+  { masters }: SessionsDeps,
   wanted: { readonly userId?: bigint; readonly credentialId?: Uint8Array },
   scope: RequestScope,
 ): Promise<readonly Passkey[]> {
@@ -119,7 +119,7 @@ async function listPasskeys(
 }
 
 async function finishSignIn(
-  parts: SessionsParts,
+  parts: SessionsDeps,
   answer: Parameters<Passkeys["finishSignIn"]>[0],
   scope: RequestScope,
 ): Promise<StartedSession> {
@@ -139,7 +139,7 @@ async function finishSignIn(
 
 /** Checks a new passkey. */
 async function verifiedCredential(
-  parts: PasskeysParts,
+  parts: PasskeysDeps,
   { state, response, address }: PasskeyAnswer,
   scope: RequestScope,
 ): Promise<WebAuthnCredential> {
@@ -183,7 +183,7 @@ async function verifiedCounter(
   }
 }
 
-function rpIdOf({ passkeyDomain }: PasskeysParts, address: string): string {
+function rpIdOf({ passkeyDomain }: PasskeysDeps, address: string): string {
   const { hostname } = siteOf(address);
   return passkeyDomain === "" ? hostname : passkeyDomain;
 }

@@ -1,5 +1,12 @@
 import { describe, expect, test } from "vitest";
-import { accessFault, emailFault, passwordFault, sessionIdleMs, sessionLifetime, type Need } from "./policy.ts";
+import {
+  checkPermission,
+  checkEmail,
+  checkPassword,
+  sessionIdleMs,
+  sessionLifetime,
+  type Permission,
+} from "./policy.ts";
 
 const hourMs = 3_600_000;
 
@@ -23,23 +30,23 @@ describe("lifetimes", () => {
 });
 
 test("valid passwords and addresses", () => {
-  expect([passwordFault("1234567"), passwordFault("x".repeat(257))].every((fault) => fault !== undefined)).toBe(true);
-  expect([passwordFault("12345678"), passwordFault("🚀".repeat(8)), passwordFault("x".repeat(256))]).toEqual([
+  expect([checkPassword("1234567"), checkPassword("x".repeat(257))].every((fault) => fault !== undefined)).toBe(true);
+  expect([checkPassword("12345678"), checkPassword("🚀".repeat(8)), checkPassword("x".repeat(256))]).toEqual([
     undefined,
     undefined,
     undefined,
   ]);
   expect(
     ["", "ada", "@", "a@", "@b", "a b@c", "a@b@c", `${"x".repeat(260)}@b`].filter(
-      (email) => emailFault(email) === undefined,
+      (email) => checkEmail(email) === undefined,
     ),
   ).toEqual([]);
-  expect(["a@b", " Ada@Example.org ", "jörg@exämple.de"].filter((email) => emailFault(email) !== undefined)).toEqual(
+  expect(["a@b", " Ada@Example.org ", "jörg@exämple.de"].filter((email) => checkEmail(email) !== undefined)).toEqual(
     [],
   );
 });
 
-describe("accessFault", () => {
+describe("checkPermission", () => {
   const nowMs = 100 * hourMs;
   const session = { isApp: false, isReadOnly: false, mayDeletePermanently: true, folderId: 0n };
   const app = { ...session, isApp: true, mayDeletePermanently: false };
@@ -54,7 +61,7 @@ describe("accessFault", () => {
   };
   const [yes, no, late] = [undefined, "denied", "passwordNeeded"];
 
-  test.each<[Need, readonly (string | undefined)[]]>([
+  test.each<[Permission, readonly (string | undefined)[]]>([
     // person, latePerson, admin, lateAdmin, app, reader, folder
     ["nobody", [yes, yes, yes, yes, yes, yes, yes]],
     ["read", [yes, yes, yes, yes, yes, yes, yes]],
@@ -67,13 +74,13 @@ describe("accessFault", () => {
     ["confirmedPerson", [yes, late, yes, late, no, no, no]],
     ["administrator", [no, no, yes, yes, no, no, no]],
     ["confirmedAdministrator", [no, no, yes, late, no, no, no]],
-  ])("%s", (need, expected) => {
-    expect(Object.values(callers).map((caller) => accessFault(need, caller, nowMs)?.kind)).toEqual(expected);
+  ])("%s", (permission, expected) => {
+    expect(Object.values(callers).map((caller) => checkPermission(permission, caller, nowMs)?.kind)).toEqual(expected);
   });
 
   test("the permission to delete permanently does not widen a folder's reach", () => {
     const permitted = { ...callers.folder, access: { ...callers.folder.access, mayDeletePermanently: true } };
     const needs = ["purge", "purgeAll"] as const;
-    expect(needs.map((need) => accessFault(need, permitted, nowMs)?.kind)).toEqual([yes, no]);
+    expect(needs.map((permission) => checkPermission(permission, permitted, nowMs)?.kind)).toEqual([yes, no]);
   });
 });

@@ -51,7 +51,7 @@ const passwordCharactersMax = 256;
  * Why a password is not allowed; undefined if it is. There are no rules about characters. Source: OWASP ASVS 6.2.1 to
  * 6.2.12.
  */
-export function passwordFault(password: string): string | undefined {
+export function checkPassword(password: string): string | undefined {
   const characters = Array.from(password).length;
   if (characters < passwordCharactersMin) return `A password has at least ${passwordCharactersMin} characters.`;
   if (characters > passwordCharactersMax) return `A password has at most ${passwordCharactersMax} characters.`;
@@ -61,7 +61,7 @@ export function passwordFault(password: string): string | undefined {
 const emailCharactersMax = 254;
 
 /** Why a text is no e-mail address; undefined if it can be one. Only obvious mistakes are refused. */
-export function emailFault(email: string): string | undefined {
+export function checkEmail(email: string): string | undefined {
   const trimmed = email.trim();
   if (trimmed.length > emailCharactersMax) return "The e-mail address is too long.";
   if (!/^[^\s@]+@[^\s@]+$/.test(trimmed) || hasControlCharacter(trimmed)) return "This is not an e-mail address.";
@@ -83,7 +83,7 @@ function hasControlCharacter(text: string): boolean {
  * the same, but not for programs that are limited to a folder. `person`: no program.
  * `confirmedPerson`: a person who gave the password a short time ago, for changes that a thief would make first.
  */
-export type Need =
+export type Permission =
   | "nobody"
   | "read"
   | "write"
@@ -111,30 +111,31 @@ export interface Permitted {
 
 const confirmedMsMax = 10 * minuteMs;
 
-/** Why a caller may not do something that has this need; undefined if it is allowed. */
-export function accessFault(
-  need: Need,
+/** Why a caller may not do something that requires this permission; undefined if it is allowed. */
+export function checkPermission(
+  permission: Permission,
   caller: Permitted,
   nowMs: number,
 ): { readonly kind: "denied" | "passwordNeeded"; readonly message: string } | undefined {
   const denied = (message: string) => ({ kind: "denied", message: `${message} Nothing was changed.` }) as const;
   const { isApp, isReadOnly, mayDeletePermanently, folderId } = caller.access;
-  const isPurge = need === "purge" || need === "purgeAll";
-  const isWrite = need === "write" || need === "writeAll" || isPurge;
-  if (need === "nobody" || need === "read") return undefined;
+  const isPurge = permission === "purge" || permission === "purgeAll";
+  const isWrite = permission === "write" || permission === "writeAll" || isPurge;
+  if (permission === "nobody" || permission === "read") return undefined;
   if (isWrite && isReadOnly) return denied("This app password can only read.");
   if (isPurge && !mayDeletePermanently) {
     return denied(
       "This app password may not delete permanently, empty the trash, or delete or unpin versions. Sign in with your own password for this, or make an app password with that permission.",
     );
   }
-  if (need === "write" || need === "purge") return undefined;
-  if (need === "readAll" || need === "writeAll" || need === "purgeAll")
+  if (permission === "write" || permission === "purge") return undefined;
+  if (permission === "readAll" || permission === "writeAll" || permission === "purgeAll")
     return folderId === 0n ? undefined : denied("This app password is limited to one folder and can't do this.");
   if (isApp) return denied("App passwords are only for files. Sign in with your own password for this.");
-  const isForAdmin = need === "administrator" || need === "confirmedAdministrator";
+  const isForAdmin = permission === "administrator" || permission === "confirmedAdministrator";
   if (isForAdmin && !caller.isAdmin) return denied("Only administrators may do this.");
-  if (need === "person" || need === "administrator" || nowMs - caller.confirmedAtMs <= confirmedMsMax) return undefined;
+  if (permission === "person" || permission === "administrator" || nowMs - caller.confirmedAtMs <= confirmedMsMax)
+    return undefined;
   return {
     kind: "passwordNeeded",
     message: "Give your password again for this: the last time was more than 10 minutes ago. Nothing was changed.",

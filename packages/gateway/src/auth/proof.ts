@@ -6,13 +6,13 @@ import type { Attempt } from "./attempts.ts";
 import { stepOfCode } from "./authenticator-code.ts";
 import { seedPurpose } from "./authenticators.ts";
 import { typedCode } from "./one-time-code.ts";
-import type { SessionsParts } from "./session-parts.ts";
+import type { SessionsDeps } from "./session-deps.ts";
 import { plainRecoveryCode, tokenSha256 } from "./token.ts";
 
 /** What somebody typed after the password. */
 export interface TypedProof {
   readonly code: string;
-  /** See `CodeWay.kind`. */
+  /** See `Factor.kind`. */
   readonly way: string;
   readonly user: User;
   readonly ticketSha256: Uint8Array;
@@ -25,7 +25,7 @@ type Proof = Pick<MessageInitShape<typeof ContinueSignInSchema>, "codeMac" | "au
  * Converts what was typed to what the masters compare. Errors: invalidArgument (it can't be such a code; that is not
  * counted), tooBusy.
  */
-export async function readProof(parts: SessionsParts, typed: TypedProof, scope: RequestScope): Promise<Proof> {
+export async function readProof(parts: SessionsDeps, typed: TypedProof, scope: RequestScope): Promise<Proof> {
   const { code, way, user, ticketSha256, attempts } = typed;
   if (way === "recovery") {
     const plain = plainRecoveryCode(code);
@@ -44,7 +44,7 @@ export async function readProof(parts: SessionsParts, typed: TypedProof, scope: 
 
 /** What is stored of a code that is sent. */
 export function codeMacOf(
-  { sealer }: Pick<SessionsParts, "sealer">,
+  { sealer }: Pick<SessionsDeps, "sealer">,
   { ticketSha256, code }: { readonly ticketSha256: Uint8Array; readonly code: string },
   scope: RequestScope,
 ): Promise<Uint8Array> {
@@ -52,7 +52,7 @@ export function codeMacOf(
 }
 
 async function findSeed(
-  { masters, sealer }: SessionsParts,
+  { masters, sealer }: SessionsDeps,
   { userId }: User,
   scope: RequestScope,
 ): Promise<Uint8Array | undefined> {

@@ -7,15 +7,15 @@ import {
   ResealAuthenticatorSchema,
 } from "@holdfast/proto/master/v1/master";
 import { seedPurpose } from "./authenticators.ts";
-import type { SessionsParts } from "./session-parts.ts";
+import type { SessionsDeps } from "./session-deps.ts";
 
-type ResealParts = Pick<SessionsParts, "masters" | "sealer" | "random"> & { readonly logger: Logger };
+type ResealDeps = Pick<SessionsDeps, "masters" | "sealer" | "random"> & { readonly logger: Logger };
 
 /**
- * Encrypts the seeds of all authenticator apps with the newest sealing key, so that older keys can be given up. It may be
+ * Encrypts the seeds of all authenticator apps with the newest encryption key, so that older keys can be given up. It may be
  * interrupted, repeated, and run by several gateways at once. Errors: unavailable, cancelled.
  */
-export async function resealSeeds(parts: ResealParts, signal: AbortSignal): Promise<void> {
+export async function resealSeeds(parts: ResealDeps, signal: AbortSignal): Promise<void> {
   const { users } = await parts.masters.queries.listUsers(create(ListUsersRequestSchema), { signal });
   const counts = { resealedCount: 0, unreadableCount: 0 };
   for (const { userId } of users.filter(({ hasAuthenticator }) => hasAuthenticator)) {
@@ -31,7 +31,7 @@ export async function resealSeeds(parts: ResealParts, signal: AbortSignal): Prom
 
 /** Returns whether it was necessary. */
 async function resealSeed(
-  { masters, sealer, random }: ResealParts,
+  { masters, sealer, random }: ResealDeps,
   userId: bigint,
   signal: AbortSignal,
 ): Promise<boolean> {

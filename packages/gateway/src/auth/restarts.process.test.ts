@@ -50,7 +50,7 @@ test("an account that does not exist gets no recovery link", () => {
   expect(cluster.output()).toContain("There is no account nobody@example.org");
 });
 
-test("an authenticator app works on after the sealing key was changed, and the one before was given up", async () => {
+test("an authenticator app works on after the encryption key was changed, and the one before was given up", async () => {
   const log = (): Promise<string> => readFile(path.join(dataPath, "run/gateway-1.log"), "utf8");
   for (const count of [1, 2]) {
     await new CommandLine(path.join(dataPath, "run")).ok(["admin", "new-sealing-key", "--data", dataPath]);

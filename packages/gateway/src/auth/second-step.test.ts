@@ -11,7 +11,7 @@ import { createSealer } from "./sealer.ts";
 import { SessionCache } from "./session-cache.ts";
 import { createSessions, type Sessions } from "./sessions.ts";
 import { SignInPace } from "./sign-in-pace.ts";
-import type { SecondStep } from "./second-step.ts";
+import type { TwoFactorChallenge } from "./second-step.ts";
 import { apiOf } from "../testing/calls.ts";
 
 const bob = { email: "bob@example.org", password: "battery staple" };
@@ -28,7 +28,7 @@ beforeEach(async () => {
   await edge.settle(apiOf(edge.gateway, caller, edge.scope()).createUser(account));
 });
 
-async function passwordGiven(deviceToken?: string, account = bob): Promise<SecondStep> {
+async function passwordGiven(deviceToken?: string, account = bob): Promise<TwoFactorChallenge> {
   const attempt = { ...account, ...origin, channel: "browser", keepSignedIn: false, deviceToken } as const;
   const answer = await edge.settle(edge.gateway.sessions.signIn(attempt, edge.scope()));
   if (!("ticket" in answer)) throw new Error("nobody is signed in by the password alone");

@@ -10,20 +10,20 @@ import {
 } from "@holdfast/proto/master/v1/master";
 import type { RequestScope } from "../fs/ports.ts";
 import { attemptsOf, codeAttemptOf, keysOf, withAuthenticatorAttempt } from "./attempts.ts";
-import { codeWaysOf, type CodeWay } from "./code-ways.ts";
+import { factorsOf, type Factor } from "./code-ways.ts";
 import { issueDeviceToken } from "./device-token.ts";
 import { codeMessage, newCode } from "./one-time-code.ts";
 import { sessionIdleMs, sessionLifetime, type SessionChannel } from "./policy.ts";
 import { codeMacOf, readProof } from "./proof.ts";
-import { callerOf, type SessionsParts, type SignInOrigin, type StartedSession } from "./session-parts.ts";
+import { callerOf, type SessionsDeps, type SignInOrigin, type StartedSession } from "./session-deps.ts";
 import { isTokenShaped, newToken, tokenSha256 } from "./token.ts";
 
 /** The password was right, and a code is needed. */
-export interface SecondStep {
+export interface TwoFactorChallenge {
   /** A secret for the next steps. */
   readonly ticket: string;
   /** The best first. */
-  readonly ways: readonly CodeWay[];
+  readonly ways: readonly Factor[];
   /** How the code was sent; empty = none was sent, because the best way needs none. */
   readonly sentBy: ContactChannel | "";
   /** Time until another code can be sent the same way. */
@@ -33,7 +33,7 @@ export interface SecondStep {
 /** Asks for another code. */
 export interface CodeRequest {
   readonly ticket: string;
-  /** See `CodeWay.kind`. */
+  /** See `Factor.kind`. */
   readonly way: string;
   readonly deviceToken?: string | undefined;
 }
@@ -42,22 +42,22 @@ export interface CodeRequest {
 export interface CodeProof extends Omit<SignInOrigin, "client"> {
   readonly ticket: string;
   readonly code: string;
-  /** See `CodeWay.kind`; empty = a code that was sent. */
+  /** See `Factor.kind`; empty = a code that was sent. */
   readonly way: string;
   readonly deviceToken?: string | undefined;
 }
 
-type SentWay = CodeWay & { readonly kind: ContactChannel };
+type SentFactor = Factor & { readonly kind: ContactChannel };
 
-function isSent(way: CodeWay): way is SentWay {
+function isSent(way: Factor): way is SentFactor {
   return way.kind === "email" || way.kind === "sms";
 }
 
 const codeLifetimeMs = 5 * 60_000;
 
-/** Begins the second step of an account that has ways for codes, and sends the first code. */
-export async function beginSecondStep(
-  parts: SessionsParts,
+/** Begins two-factor authentication, and sends the first code. */
+export async function beginTwoFactor(
+  parts: SessionsDeps,
   start: {
     readonly user: User;
     readonly channel: SessionChannel;
@@ -66,10 +66,10 @@ export async function beginSecondStep(
     readonly deviceToken?: string | undefined;
   },
   scope: RequestScope,
-): Promise<SecondStep> {
+): Promise<TwoFactorChallenge> {
   const { user, channel, keepSignedIn, client, deviceToken } = start;
-  const ways = codeWaysOf(user);
-  const way = must(ways[0], "an account with a second step has a way for codes");
+  const ways = factorsOf(user);
+  const way = must(ways[0], "an account with two-factor authentication has a factor");
   const ticket = newToken(parts.random);
   const { absoluteMs } = sessionLifetime({ isAdmin: user.isAdmin, channel, keepSignedIn });
   const value = create(BeginSignInSchema, {
@@ -87,9 +87,9 @@ export async function beginSecondStep(
 }
 
 /** Implements `Sessions.sendCode`. */
-export async function sendCode(parts: SessionsParts, request: CodeRequest, scope: RequestScope): Promise<number> {
+export async function sendCode(parts: SessionsDeps, request: CodeRequest, scope: RequestScope): Promise<number> {
   const user = must((await findSignIn(parts, request.ticket, scope)).user, "a sign-in has an account");
-  const way = codeWaysOf(user).find(({ kind }) => kind === request.way);
+  const way = factorsOf(user).find(({ kind }) => kind === request.way);
   if (way === undefined || !isSent(way))
     throw new HoldfastError("invalidArgument", "This account gets no codes that way. Nothing was sent.");
   return issueCode(parts, { ...request, user, way }, scope);
@@ -97,11 +97,11 @@ export async function sendCode(parts: SessionsParts, request: CodeRequest, scope
 
 /** Stores a new code and sends it. Returns the time until another one can be sent the same way. */
 async function issueCode(
-  parts: SessionsParts,
+  parts: SessionsDeps,
   issue: {
     readonly ticket: string;
     readonly user: User;
-    readonly way: SentWay;
+    readonly way: SentFactor;
     readonly deviceToken?: string | undefined;
   },
   scope: RequestScope,
@@ -125,7 +125,7 @@ async function issueCode(
 
 /** Implements `Sessions.continueSignIn`. */
 export async function continueSignIn(
-  parts: SessionsParts,
+  parts: SessionsDeps,
   request: CodeProof,
   scope: RequestScope,
 ): Promise<StartedSession> {
@@ -167,7 +167,7 @@ function wrongCode(way: string, triesLeft: number): HoldfastError {
   return new HoldfastError("unauthenticated", `This code is wrong. You have ${tries}.`);
 }
 
-async function findSignIn(parts: SessionsParts, ticket: string, scope: RequestScope): Promise<GetSignInResponse> {
+async function findSignIn(parts: SessionsDeps, ticket: string, scope: RequestScope): Promise<GetSignInResponse> {
   const over = new HoldfastError("notFound", "This took too long. Begin again with your password.");
   if (!isTokenShaped(ticket)) throw over;
   try {
@@ -180,7 +180,7 @@ async function findSignIn(parts: SessionsParts, ticket: string, scope: RequestSc
 
 /** Each command has its own request id, because one request of a client leads to several. */
 function optionsFor(
-  { random }: SessionsParts,
+  { random }: SessionsDeps,
   { userId }: User,
   { signal }: RequestScope,
 ): { readonly requestId: string; readonly signal: AbortSignal; readonly actor: string } {

@@ -17,8 +17,8 @@ import { keysOf } from "./attempts.ts";
 import { authenticate } from "./authenticate.ts";
 import { authorise, type AccessRequest } from "./authorise.ts";
 import { requirePassword } from "./credentials.ts";
-import { continueSignIn, sendCode, type CodeProof, type CodeRequest, type SecondStep } from "./second-step.ts";
-import type { SessionsParts, SignInOrigin, StartedSession } from "./session-parts.ts";
+import { continueSignIn, sendCode, type CodeProof, type CodeRequest, type TwoFactorChallenge } from "./second-step.ts";
+import type { SessionsDeps, SignInOrigin, StartedSession } from "./session-deps.ts";
 import { setUp, signIn, type SignInAttempt } from "./sign-in.ts";
 
 /** A session in the list that users see of their own ones. */
@@ -30,17 +30,17 @@ export interface OwnSession {
 
 export interface Sessions {
   /**
-   * Starts a session, or its second step if the account has one. Errors: unauthenticated (same message and duration for
+   * Starts a session, or two-factor authentication if the account has it. Errors: unauthenticated (same message and duration for
    * unknown accounts), tooBusy, unavailable.
    */
-  signIn(attempt: SignInAttempt, scope: RequestScope): Promise<StartedSession | SecondStep>;
+  signIn(attempt: SignInAttempt, scope: RequestScope): Promise<StartedSession | TwoFactorChallenge>;
   /**
    * Sends another code, and returns the ms until the next one can be sent the same way. Errors: notFound (begin again),
    * precondition (too early), tooBusy (too many codes), invalidArgument, unavailable.
    */
   sendCode(request: CodeRequest, scope: RequestScope): Promise<number>;
   /**
-   * Ends the second step with a code. Errors: unauthenticated (wrong), precondition (another code is needed), notFound
+   * Ends two-factor authentication with a code. Errors: unauthenticated (wrong), precondition (another code is needed), notFound
    * (begin again), invalidArgument, tooBusy, unavailable.
    */
   continueSignIn(proof: CodeProof, scope: RequestScope): Promise<StartedSession>;
@@ -82,7 +82,7 @@ export interface Sessions {
 const sessionIdBytes = 8;
 
 /** Implements `Sessions` with the masters' services. */
-export function createSessions(parts: SessionsParts): Sessions {
+export function createSessions(parts: SessionsDeps): Sessions {
   const { masters, cache } = parts;
   const list = async (caller: Caller, scope: RequestScope): Promise<readonly OwnSession[]> => {
     const answer = await masters.queries.listSessions(
@@ -156,7 +156,7 @@ export function createSessions(parts: SessionsParts): Sessions {
 
 /** Checks the password of somebody who is signed in. Returns the attempts that succeeded. Errors: denied, tooBusy. */
 async function requireOwnPassword(
-  parts: SessionsParts,
+  parts: SessionsDeps,
   { caller, password }: { readonly caller: Caller; readonly password: string },
   scope: RequestScope,
 ): Promise<readonly AttemptKey[]> {

@@ -9,12 +9,12 @@ import {
 import type { RequestScope } from "../fs/ports.ts";
 import { findUser } from "./account-lookup.ts";
 import { addressAttempts, attemptsOf, keysOf, type Attempt } from "./attempts.ts";
-import { codeWaysOf } from "./code-ways.ts";
+import { factorsOf } from "./code-ways.ts";
 import { requireEmail, requirePassword } from "./credentials.ts";
 import { issueDeviceToken } from "./device-token.ts";
 import { normalisedEmail, sessionLifetime, type SessionChannel } from "./policy.ts";
-import { beginSecondStep, type SecondStep } from "./second-step.ts";
-import { callerOf, type SessionsParts, type SignInOrigin, type StartedSession } from "./session-parts.ts";
+import { beginTwoFactor, type TwoFactorChallenge } from "./second-step.ts";
+import { callerOf, type SessionsDeps, type SignInOrigin, type StartedSession } from "./session-deps.ts";
 import { isTokenShaped, newToken, tokenSha256 } from "./token.ts";
 
 const clientCharactersMax = 200;
@@ -30,10 +30,10 @@ export interface SignInAttempt extends SignInOrigin {
 
 /** Implements `Sessions.signIn`. */
 export async function signIn(
-  parts: SessionsParts,
+  parts: SessionsDeps,
   attempt: SignInAttempt,
   scope: RequestScope,
-): Promise<StartedSession | SecondStep> {
+): Promise<StartedSession | TwoFactorChallenge> {
   const email = normalisedEmail(attempt.email);
   const attempts = await attemptsOf(parts, { ...attempt, email }, scope);
   const admit = (): Promise<void> => parts.attempts.admit(attempts, scope.signal);
@@ -44,13 +44,13 @@ export async function signIn(
   const isRight = await parts.hasher.verify(attempt.password, user?.passwordHash ?? parts.hasher.dummyHash);
   if (!isRight || user === undefined || user.isDisabled)
     throw new HoldfastError("unauthenticated", "The e-mail address or the password is wrong. Try again.");
-  if (codeWaysOf(user).length > 0) return beginSecondStep(parts, { ...attempt, user }, scope);
+  if (factorsOf(user).length > 0) return beginTwoFactor(parts, { ...attempt, user }, scope);
   return startSession(parts, { ...attempt, user, attempts }, scope);
 }
 
 /** Implements `Sessions.setUp`. */
 export async function setUp(
-  parts: SessionsParts,
+  parts: SessionsDeps,
   request: SignInOrigin & { readonly token: string; readonly email: string; readonly password: string },
   scope: RequestScope,
 ): Promise<StartedSession> {
@@ -78,7 +78,7 @@ export async function setUp(
 
 /** Starts a session for somebody who has proven who they are. */
 export async function startSession(
-  parts: SessionsParts,
+  parts: SessionsDeps,
   start: SignInOrigin & {
     readonly user: User;
     readonly channel: SessionChannel;

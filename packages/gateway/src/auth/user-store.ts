@@ -1,6 +1,6 @@
 import { isContactChannel, isPhoneNumber, ok, refused, type Result } from "@holdfast/base";
 import { parseArgon2idHash } from "./phc.ts";
-import { emailFault, normalisedEmail } from "./policy.ts";
+import { checkEmail, normalisedEmail } from "./policy.ts";
 
 export interface ImportedAccount {
   readonly email: string;
@@ -43,7 +43,7 @@ function accountOf(user: unknown, place: string, faults: string[]): ImportedAcco
     return { email: "", passwordHash: "", phone: "", channels: [], isAdmin: false };
   }
   const email = typeof user["email"] === "string" ? user["email"] : "";
-  if (emailFault(email) !== undefined) faults.push(`${place}.email must be an e-mail address`);
+  if (checkEmail(email) !== undefined) faults.push(`${place}.email must be an e-mail address`);
   const passwordHash = typeof user["passwordHash"] === "string" ? user["passwordHash"] : "";
   if (parseArgon2idHash(passwordHash) === undefined)
     faults.push(`${place}.passwordHash must be an argon2id hash ($argon2id$v=19$...)`);

@@ -20,7 +20,7 @@ export interface ChangeFeedLimits {
   readonly silenceMsMax: number;
 }
 
-export interface ChangeFeedParts {
+export interface ChangeFeedDeps {
   readonly masters: Masters;
   readonly timers: Timers;
   readonly random: Random;
@@ -35,7 +35,7 @@ const resubscribing = { minMs: 100, maxMs: 2000 };
  * continues from the last index. It keeps recent messages for watchers that reconnect, and never waits for slow ones.
  */
 export class ChangeFeed {
-  readonly #parts: ChangeFeedParts;
+  readonly #parts: ChangeFeedDeps;
   readonly #stop = new AbortController();
   readonly #watchers = new Map<Mailbox<WatchResponse>, (message: WatchResponse) => boolean>();
   readonly #listeners = new Set<(message: WatchResponse) => void>();
@@ -45,7 +45,7 @@ export class ChangeFeed {
   #lastIndex: bigint | undefined;
   #running: Promise<void> | undefined;
 
-  constructor(parts: ChangeFeedParts) {
+  constructor(parts: ChangeFeedDeps) {
     this.#parts = parts;
   }
 

@@ -18,7 +18,7 @@ export interface TaggedContent {
 
 /** Answers `GET` and `HEAD` with conditions and ranges. The caller sets the content type before. Source: RFC 9110. */
 export async function answerContent(exchange: Exchange, content: TaggedContent): Promise<void> {
-  const { request, response, scope, facts, readers } = exchange;
+  const { request, response, scope, info, readers } = exchange;
   const { tag, sizeBytes, userId } = content;
   response.setHeader("ETag", tag);
   response.setHeader("Accept-Ranges", "bytes");
@@ -46,7 +46,7 @@ export async function answerContent(exchange: Exchange, content: TaggedContent):
     sendJson(response, 416, {
       kind: "invalidArgument",
       message: "The range lies outside the file.",
-      requestId: facts.requestId,
+      requestId: info.requestId,
     });
     return;
   }

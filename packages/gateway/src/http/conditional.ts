@@ -8,7 +8,7 @@ export interface ReadConditions {
 }
 
 /** The strong `ETag` of a version. */
-export function versionTag(versionId: bigint): string {
+export function versionEtag(versionId: bigint): string {
   return `"v${versionId}"`;
 }
 

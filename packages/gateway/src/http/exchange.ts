@@ -1,7 +1,7 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { HoldfastError } from "@holdfast/base";
 import type { Caller, RequestScope } from "../fs/ports.ts";
-import type { RequestFacts } from "./request-facts.ts";
+import type { RequestInfo } from "./request-info.ts";
 import type { PausedReaders } from "./paused-readers.ts";
 
 /** An HTTP request with its response. */
@@ -9,7 +9,7 @@ export interface Exchange {
   readonly request: IncomingMessage;
   readonly response: ServerResponse;
   readonly url: URL;
-  readonly facts: RequestFacts;
+  readonly info: RequestInfo;
   readonly scope: RequestScope;
   /** All paused downloads of this gateway. */
   readonly readers: PausedReaders;
@@ -92,10 +92,10 @@ export function queryText(url: URL, name: string): string | undefined {
 }
 
 /** Answers 405. */
-export function refuseMethod({ response, facts }: Exchange, methods: readonly string[]): void {
+export function refuseMethod({ response, info }: Exchange, methods: readonly string[]): void {
   response.setHeader("Allow", methods.join(", "));
   response.statusCode = 405;
   response.setHeader("Content-Length", 0);
-  response.setHeader("X-Request-Id", facts.requestId);
+  response.setHeader("X-Request-Id", info.requestId);
   response.end();
 }

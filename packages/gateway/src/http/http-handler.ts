@@ -14,7 +14,7 @@ import { setCommonHeaders } from "./security-headers.ts";
 import { Site } from "./site.ts";
 import { endUnreadBody } from "./unread-body.ts";
 
-export interface HttpParts {
+export interface HttpDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -39,7 +39,7 @@ export interface Mount {
 export type Mounts = readonly (readonly [prefix: string, mount: Mount])[];
 
 /** Does what all requests have in common, and hands each to its mount. Errors: invalidArgument (wrong configuration). */
-export function serveMounts(mounts: Mounts, config: HttpConfig, parts: HttpParts): HttpHandler {
+export function serveMounts(mounts: Mounts, config: HttpConfig, parts: HttpDeps): HttpHandler {
   const site = new Site(config, parts.logger);
   const readers = new PausedReaders(config.pausedReaders, parts.metrics);
   const log = new RequestLog(parts.logger, parts.metrics, parts.clock);
@@ -50,7 +50,7 @@ export function serveMounts(mounts: Mounts, config: HttpConfig, parts: HttpParts
     });
     const exchange: Exchange = {
       ...raw,
-      scope: { requestId: raw.facts.requestId, signal: gone.signal },
+      scope: { requestId: raw.info.requestId, signal: gone.signal },
       caller: async () => must(await mount.authenticate(exchange), "what is open to everybody has no caller"),
     };
     site.requireOwnPage(raw.request);
@@ -68,7 +68,7 @@ export function serveMounts(mounts: Mounts, config: HttpConfig, parts: HttpParts
     const work =
       url === undefined || mount === undefined
         ? Promise.reject(badAddress())
-        : dispatch(mount, { request, response, url, readers, facts: site.factsOf(request, response, requestId) });
+        : dispatch(mount, { request, response, url, readers, info: site.infoOf(request, response, requestId) });
     work
       .catch((thrown: unknown) => {
         // The client has disconnected, which can cause errors that are not bugs.

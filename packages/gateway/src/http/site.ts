@@ -1,7 +1,7 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { HoldfastError } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
-import type { RequestFacts } from "./request-facts.ts";
+import type { RequestInfo } from "./request-info.ts";
 import { credentialOf } from "./authorization.ts";
 import { sessionCookies, type SessionCookies } from "./cookies.ts";
 import { header } from "./exchange.ts";
@@ -38,7 +38,7 @@ export class Site {
   }
 
   /** Reads session, client address and origin from a request's headers. */
-  factsOf(request: IncomingMessage, response: ServerResponse, requestId: string): RequestFacts {
+  infoOf(request: IncomingMessage, response: ServerResponse, requestId: string): RequestInfo {
     const credential = credentialOf(header(request, "authorization"));
     const brought = this.#cookies.read(header(request, "cookie"));
     const way = this.#wayOf(request);

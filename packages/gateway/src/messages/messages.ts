@@ -43,7 +43,7 @@ export interface Messages {
   stop(): void;
 }
 
-export interface MessagesParts {
+export interface MessagesDeps {
   /** Of the channels that are set. */
   readonly transports: Partial<Readonly<Record<ContactChannel, MessageTransport>>>;
   /** Takes what has no transport, and what was refused for good. */
@@ -58,7 +58,7 @@ export interface MessagesParts {
 export const waitingMessagesMax = 1000;
 
 /** Implements `Messages` with a bounded queue in memory. */
-export function createMessages({ transports, outbox, clock, timers, logger, metrics }: MessagesParts): Messages {
+export function createMessages({ transports, outbox, clock, timers, logger, metrics }: MessagesDeps): Messages {
   const stopping = new AbortController();
   let waitingCount = 0;
   const count = (channel: ContactChannel, result: "sent" | "failed"): void =>

@@ -4,7 +4,7 @@ import { AdminService, DriveService } from "@holdfast/proto/drive/v1/drive";
 import type { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { Call } from "../api/call.ts";
 import { servedMethods } from "../api/connect-routes.ts";
-import { accessFault } from "../auth/policy.ts";
+import { checkPermission } from "../auth/policy.ts";
 import type { Gateway } from "../build-gateway.ts";
 import type { FileBody, StoredFile } from "../fs/file-commit.ts";
 import type { FileSystem } from "../fs/file-system.ts";
@@ -25,8 +25,8 @@ export function apiOf(gateway: Gateway, caller: Caller, scope: RequestScope): Ap
   const entries = methods.map(({ method, requires, handle }) => {
     const call = async (fields: Record<string, unknown>) => {
       const request = create(method.input, fields);
-      const need = typeof requires === "function" ? requires(request) : requires;
-      const refusal = accessFault(need, caller, caller.confirmedAtMs);
+      const permission = typeof requires === "function" ? requires(request) : requires;
+      const refusal = checkPermission(permission, caller, caller.confirmedAtMs);
       if (refusal !== undefined) throw new HoldfastError(refusal.kind, refusal.message);
       const answer = await handle(request, new Call(gateway, caller, scope));
       return create(method.output, answer as Record<string, unknown> | undefined);

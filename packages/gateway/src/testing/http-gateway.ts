@@ -14,7 +14,7 @@ import {
   startSimulatedGateway,
   type ConnectedGateway,
   type SimulatedGateway,
-  type SimulatedGatewayParts,
+  type SimulatedGatewayDeps,
 } from "./simulated-gateway.ts";
 
 export { ada } from "./simulated-gateway.ts";
@@ -49,7 +49,7 @@ export interface PutOptions {
   readonly headers?: Record<string, string>;
 }
 
-export interface HttpGatewayOptions extends SimulatedGatewayParts {
+export interface HttpGatewayOptions extends SimulatedGatewayDeps {
   readonly http?: Partial<HttpConfig>;
   readonly gateway?: Partial<GatewayConfig>;
   readonly logger?: Logger;

@@ -10,16 +10,16 @@ import { SimulatedCluster } from "../../../../tests/simulation/src/world/simulat
 import { createLocalNodes, type LocalNodes } from "../api/admin/local-nodes.ts";
 import type { OutboxFile } from "../api/admin/outbox.ts";
 import { createMemoryPasswordHasher } from "../auth/memory-password-hasher.ts";
-import type { StartedSession } from "../auth/session-parts.ts";
+import type { StartedSession } from "../auth/session-deps.ts";
 import type { SignInProvider } from "../auth/single-sign-on/single-sign-on.ts";
-import { assembleGateway, type Gateway, type GatewayParts } from "../build-gateway.ts";
+import { assembleGateway, type Gateway, type GatewayDeps } from "../build-gateway.ts";
 import type { FileBytes, Masters, RequestScope } from "../fs/ports.ts";
 import { defaultGatewayConfig, type GatewayConfig } from "../gateway-config.ts";
 
 /** The account that exists in these clusters. */
 export const ada = { email: "ada@example.org", password: "correct horse" };
 
-export interface SimulatedGatewayParts {
+export interface SimulatedGatewayDeps {
   /** Default 3. */
   readonly nodeCount?: number;
   /** Default 64 KiB. */
@@ -28,7 +28,7 @@ export interface SimulatedGatewayParts {
   readonly metrics?: Metrics;
   readonly thumbnails?: Thumbnails;
   readonly signInProvider?: SignInProvider;
-  readonly messageTransports?: NonNullable<GatewayParts["messageTransports"]>;
+  readonly messageTransports?: NonNullable<GatewayDeps["messageTransports"]>;
   readonly outboxFile?: OutboxFile;
   /** Default: the cluster was not started by `npm start`. */
   readonly createLocalNodes?: (world: SimWorld, cluster: SimulatedCluster) => LocalNodes;
@@ -101,7 +101,7 @@ const shape = {
  */
 export async function startSimulatedGateway(
   config: Partial<GatewayConfig> = {},
-  parts: SimulatedGatewayParts = {},
+  parts: SimulatedGatewayDeps = {},
 ): Promise<SimulatedGateway> {
   const simulated = createSimulatedGateway(config, parts);
   await simulated.untilReady();
@@ -127,7 +127,7 @@ async function startNodes(
 /** The same, without letting time pass and without starting the nodes. */
 export function createSimulatedGateway(
   config: Partial<GatewayConfig> = {},
-  parts: SimulatedGatewayParts = {},
+  parts: SimulatedGatewayDeps = {},
 ): SimulatedGateway {
   const { world, cluster, process } = startMachines(parts);
   const setupTokens: string[] = [];
@@ -181,7 +181,7 @@ export function createSimulatedGateway(
 function connectGateway(
   place: Pick<SimulatedGateway, "world" | "cluster" | "process" | "setupTokens"> & { readonly name: string },
   config: Partial<GatewayConfig>,
-  parts: SimulatedGatewayParts,
+  parts: SimulatedGatewayDeps,
 ): ConnectedGateway {
   const { world, cluster, process, setupTokens, name } = place;
   const { clock, timers, random } = process;
@@ -210,7 +210,7 @@ function connectGateway(
   return { gateway, process, masters, bytes, commands };
 }
 
-function startMachines(parts: SimulatedGatewayParts): Pick<SimulatedGateway, "world" | "cluster" | "process"> {
+function startMachines(parts: SimulatedGatewayDeps): Pick<SimulatedGateway, "world" | "cluster" | "process"> {
   const world = createSimWorld(7);
   const { nodeCount = shape.nodeCount, chunkSizeBytes = shape.chunkSizeBytes } = parts;
   const cluster = new SimulatedCluster(world, { ...shape, nodeCount, chunkSizeBytes });

@@ -11,7 +11,7 @@ import { requireAdmin } from "./require-admin.ts";
 
 /** The state of the whole cluster for Prometheus. It names machines, so it needs a token, which is good for nothing else. */
 export interface ClusterMetrics {
-  /** The same at every gateway, until the sealing key is changed. Errors: denied, unavailable. */
+  /** The same at every gateway, until the encryption key is changed. Errors: denied, unavailable. */
   token(caller: Caller, scope: RequestScope): Promise<string>;
   /** Prometheus text. Errors: unauthenticated, unavailable. */
   render(token: string | undefined, scope: RequestScope): Promise<string>;

@@ -50,7 +50,7 @@ export interface Fleet {
   ): Promise<IssuedJoinToken>;
 }
 
-export interface FleetParts {
+export interface FleetDeps {
   readonly masters: Masters;
   readonly masterAddresses: () => readonly string[];
   /** Undefined in a cluster without certificates. */
@@ -63,7 +63,7 @@ const joinTokenLifetimeMs = 3_600_000;
 const joinSecretBytes = 32;
 
 /** Implements `Fleet` with the masters' services. */
-export function createFleet({ masters, masterAddresses, authorityFingerprint, random, clock }: FleetParts): Fleet {
+export function createFleet({ masters, masterAddresses, authorityFingerprint, random, clock }: FleetDeps): Fleet {
   const change: Fleet["change"] = async (caller, command, scope) => {
     requireAdmin(caller);
     if (command.command.case === undefined)

@@ -44,7 +44,7 @@ export interface Supervisor {
   readonly readSecret: () => Promise<string>;
 }
 
-export interface LocalNodesParts {
+export interface LocalNodesDeps {
   readonly network: Pick<Network, "client">;
   readonly supervisor: Supervisor;
 }
@@ -52,7 +52,7 @@ export interface LocalNodesParts {
 const timeoutMs = 20_000;
 
 /** Implements `LocalNodes` with the supervisor's service. Without a supervisor, changes are refused. */
-export function createLocalNodes(parts: LocalNodesParts | undefined): LocalNodes {
+export function createLocalNodes(parts: LocalNodesDeps | undefined): LocalNodes {
   const open = async (): Promise<{ client: ServiceClient<typeof LocalNodesService>; secret: string }> => {
     if (parts === undefined) throw noLocalNodes();
     const { network, supervisor } = parts;

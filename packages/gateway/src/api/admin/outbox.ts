@@ -20,7 +20,7 @@ export interface Outbox extends MessageTransport {
   list(signal: AbortSignal): Promise<readonly KeptMessage[]>;
 }
 
-export interface OutboxParts {
+export interface OutboxDeps {
   readonly masters: Masters;
   readonly sealer: Sealer;
   readonly file: OutboxFile | undefined;
@@ -33,7 +33,7 @@ export interface OutboxParts {
 const purpose = "outbox";
 
 /** Implements `Outbox` with the masters. */
-export function createOutbox({ masters, sealer, file, clock, timers, random, logger }: OutboxParts): Outbox {
+export function createOutbox({ masters, sealer, file, clock, timers, random, logger }: OutboxDeps): Outbox {
   const stopping = new AbortController();
   let written = Promise.resolve();
   let nextExpiry: Timer | undefined;

@@ -23,14 +23,14 @@ export type StartReplacement = (
   scope: RequestScope,
 ) => Promise<StartedReplacement>;
 
-export interface ReplacementParts {
+export interface ReplacementDeps {
   readonly fleet: Pick<Fleet, "createJoinToken" | "change">;
   readonly localNodes: Pick<LocalNodes, "list" | "start">;
   readonly random: Random;
 }
 
 /** Implements `StartReplacement`. */
-export function createReplacementStart({ fleet, localNodes, random }: ReplacementParts): StartReplacement {
+export function createReplacementStart({ fleet, localNodes, random }: ReplacementDeps): StartReplacement {
   return async ({ caller, replacesNodeId }, scope) => {
     // Check this first, because creating a token revokes an existing one for the same node.
     if ((await localNodes.list(caller, scope)) === undefined) throw noLocalNodes();

@@ -1,7 +1,7 @@
 import type { Gateway } from "../../build-gateway.ts";
 import type { OpenFile } from "../../fs/read-file.ts";
 import { answerContent } from "../../http/answer-content.ts";
-import { versionTag } from "../../http/conditional.ts";
+import { versionEtag } from "../../http/conditional.ts";
 import { contentDisposition } from "../../http/content-disposition.ts";
 import { contentTypeOf, inlinePolicyOf } from "../../http/content-type.ts";
 import { idOf, queryText, type Exchange } from "../../http/exchange.ts";
@@ -17,7 +17,7 @@ export async function getContent(
   const versionId = idOf(queryText(url, "version") ?? "0");
   const file = await gateway.files(caller, scope).open({ id: idOf(entryId) }, versionId);
   setFileHeaders(exchange, file, queryText(url, "inline") === "1");
-  await answerContent(exchange, { ...file, tag: versionTag(file.versionId), userId: caller.userId });
+  await answerContent(exchange, { ...file, tag: versionEtag(file.versionId), userId: caller.userId });
 }
 
 function setFileHeaders({ response }: Exchange, file: OpenFile, isInline: boolean): void {

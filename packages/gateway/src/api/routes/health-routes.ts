@@ -20,9 +20,9 @@ export async function serveHealth(
 /** Serves `GET /api/v1/metrics`. */
 export async function getClusterMetrics(
   { clusterMetrics }: Gateway,
-  { response, facts, scope }: Exchange,
+  { response, info, scope }: Exchange,
 ): Promise<void> {
-  sendText(response, 200, await clusterMetrics.render(facts.token, scope), metricsType);
+  sendText(response, 200, await clusterMetrics.render(info.token, scope), metricsType);
 }
 
 /** Serves `GET /api/v1/metrics/token`. */

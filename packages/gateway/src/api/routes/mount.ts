@@ -1,5 +1,5 @@
 import { HoldfastError } from "@holdfast/base";
-import type { Need } from "../../auth/policy.ts";
+import type { Permission } from "../../auth/policy.ts";
 import type { Gateway } from "../../build-gateway.ts";
 import { sendError } from "../../http/error-response.ts";
 import { refuseMethod, type Exchange } from "../../http/exchange.ts";
@@ -14,7 +14,7 @@ import { putFile, putPart } from "./upload-routes.ts";
 
 interface Route {
   readonly name: string;
-  readonly requires: Need;
+  readonly requires: Permission;
   readonly methods: readonly string[];
   readonly pattern: RegExp;
   /** `groups`: those of the pattern. */
@@ -111,15 +111,15 @@ export function createRoutesMount(gateway: Gateway): Mount {
   return {
     nameOf: (path) => routeAt(path)?.name ?? "unknown",
 
-    async authenticate({ request, url, facts, scope }) {
+    async authenticate({ request, url, info, scope }) {
       const route = routeAt(url.pathname);
       if (route === undefined || route.requires === "nobody" || !route.methods.includes(request.method ?? ""))
         return undefined;
       const caller = await gateway.sessions.authorise(
-        { token: facts.token, ip: facts.ip, need: route.requires },
+        { token: info.token, ip: info.ip, permission: route.requires },
         scope,
       );
-      facts.onSignedIn(caller);
+      info.onSignedIn(caller);
       return caller;
     },
 

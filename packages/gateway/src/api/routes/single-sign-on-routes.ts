@@ -7,29 +7,29 @@ const logoutTokenBytesMax = 64 * 1024;
 
 /** `GET /api/v1/sign-in?next=/f/7`: sends the browser to the provider. */
 export async function beginSingleSignOn(gateway: Gateway, exchange: Exchange): Promise<void> {
-  const { url, response, facts, scope } = exchange;
+  const { url, response, info, scope } = exchange;
   const next = ownPage(url.searchParams.get("next"));
-  const start = { next, redirectUri: callbackAddress(facts.address), connecting: undefined };
+  const start = { next, redirectUri: callbackAddress(info.address), connecting: undefined };
   const { location, journey } = await singleSignOnOf(gateway).begin(start, scope);
-  response.setHeader("Set-Cookie", facts.journeyCookie(journey));
+  response.setHeader("Set-Cookie", info.journeyCookie(journey));
   response.writeHead(303, { Location: location, "Cache-Control": "no-store", "Content-Length": 0 }).end();
 }
 
 /** `GET /api/v1/sign-in/callback`: the provider sends the browser back with its answer. */
 export async function finishSingleSignOn(gateway: Gateway, exchange: Exchange): Promise<void> {
-  const { url, response, facts, scope } = exchange;
-  const cookies = [facts.journeyCookie("")];
+  const { url, response, info, scope } = exchange;
+  const cookies = [info.journeyCookie("")];
   try {
     const result = await singleSignOnOf(gateway).finish(
       {
-        ...facts,
+        ...info,
         // The provider compares it with the address that it was given, so a proxy's inner address would not do.
-        callbackUrl: new URL(`${callbackAddress(facts.address)}${url.search}`),
-        journey: facts.journey ?? "",
+        callbackUrl: new URL(`${callbackAddress(info.address)}${url.search}`),
+        journey: info.journey ?? "",
       },
       scope,
     );
-    if (result.kind === "signedIn") cookies.push(...facts.cookiesFor(result.started));
+    if (result.kind === "signedIn") cookies.push(...info.cookiesFor(result.started));
     response.setHeader("Set-Cookie", cookies);
     const next = result.kind === "refused" ? `/signin?refused=${result.reason}` : result.next;
     openPage(exchange, next);
@@ -64,8 +64,8 @@ function ownPage(next: string | null): string {
  * Opens a page by a document of our own. The browser sends no `SameSite=Strict` cookie along with a redirect that began at
  * the provider, so the person would seem not to be signed in.
  */
-function openPage({ response, facts }: Exchange, page: string): void {
-  const target = `${facts.address.slice(0, -1)}${page}`.replaceAll("&", "&amp;").replaceAll('"', "&quot;");
+function openPage({ response, info }: Exchange, page: string): void {
+  const target = `${info.address.slice(0, -1)}${page}`.replaceAll("&", "&amp;").replaceAll('"', "&quot;");
   const body = `<!doctype html><html lang="en"><meta charset="utf-8"><title>Holdfast</title><meta http-equiv="refresh" content="0; url=${target}"><p><a href="${target}">Go on to your files</a></p></html>\n`;
   response.writeHead(200, {
     "Content-Type": "text/html; charset=utf-8",

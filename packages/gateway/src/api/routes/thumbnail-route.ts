@@ -35,7 +35,7 @@ export async function getTags(gateway: Gateway, exchange: Exchange, [entryId = "
 
 async function answer(
   gateway: Gateway,
-  { request, response, url, scope, facts, caller }: Exchange,
+  { request, response, url, scope, info, caller }: Exchange,
   options: { readonly entryId: string; readonly wanted: Wanted; readonly contentType: string },
 ): Promise<void> {
   const versionId = idOf(queryText(url, "version") ?? "0");
@@ -59,7 +59,7 @@ async function answer(
   };
   const outcome = await gateway.thumbnails.get(source, options.wanted, scope.signal);
   if (outcome.kind !== "made") {
-    const { requestId } = facts;
+    const { requestId } = info;
     const isNone = outcome.kind === "none";
     const body = isNone
       ? { kind: "notFound", message: "Files of this kind have none.", requestId }

@@ -2,7 +2,7 @@ import { fromHex, HoldfastError, isHoldfastError, keptModifiedAtMs, checkModifie
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { Gateway } from "../../build-gateway.ts";
 import { parseRequestId } from "../../fs/request-id.ts";
-import { versionTag, writeConditionOf } from "../../http/conditional.ts";
+import { versionEtag, writeConditionOf } from "../../http/conditional.ts";
 import { sendJson } from "../../http/error-response.ts";
 import { bodyOf, contentLengthOf, header, idOf, type Exchange } from "../../http/exchange.ts";
 import { queryText } from "../../http/exchange.ts";
@@ -38,7 +38,7 @@ export async function putFile(gateway: Gateway, exchange: Exchange): Promise<voi
     const isUnmet = condition !== undefined && isHoldfastError(cause, "nameTaken", "versionConflict");
     throw isUnmet ? new HoldfastError("precondition", cause.message, { cause }) : cause;
   });
-  response.setHeader("ETag", versionTag(stored.versionId));
+  response.setHeader("ETag", versionEtag(stored.versionId));
   sendJson(response, 201, {
     entryId: String(stored.entryId),
     parentId: String(stored.parentId),

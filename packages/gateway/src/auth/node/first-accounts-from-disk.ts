@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { HoldfastError } from "@holdfast/base";
 import type { FirstAccounts } from "../first-accounts.ts";
-import { emailFault, normalisedEmail, passwordFault } from "../policy.ts";
+import { checkEmail, normalisedEmail, checkPassword } from "../policy.ts";
 import { parseUserStore, type ImportedAccount } from "../user-store.ts";
 
 export interface FirstAccountsSource {
@@ -43,7 +43,7 @@ function defaultUserOf(defaultUserEmail: string, defaultUserPassword: string): F
       "DFS_DEFAULT_USER_EMAIL and DFS_DEFAULT_USER_PASSWORD go together. Nothing was started; set both or none.",
     );
   }
-  const fault = emailFault(defaultUserEmail) ?? passwordFault(defaultUserPassword);
+  const fault = checkEmail(defaultUserEmail) ?? checkPassword(defaultUserPassword);
   if (fault !== undefined)
     throw new HoldfastError(
       "invalidArgument",

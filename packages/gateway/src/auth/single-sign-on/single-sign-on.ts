@@ -13,7 +13,7 @@ import {
 } from "@holdfast/proto/master/v1/master";
 import type { Caller, CommandCase, RequestScope } from "../../fs/ports.ts";
 import { findUser } from "../account-lookup.ts";
-import type { SessionsParts, SignInOrigin, StartedSession } from "../session-parts.ts";
+import type { SessionsDeps, SignInOrigin, StartedSession } from "../session-deps.ts";
 import { startSession } from "../sign-in.ts";
 import { newToken } from "../token.ts";
 import type { OpenidProvider, RoundTrip } from "./openid-provider.ts";
@@ -81,7 +81,7 @@ export interface SignInProvider extends AdmissionRules {
 
 /** Implements `SingleSignOn`. */
 export function createSingleSignOn(
-  parts: SessionsParts,
+  parts: SessionsDeps,
   { provider, providerName, ...rules }: SignInProvider,
 ): SingleSignOn {
   const { clock, random, sealer } = parts;
@@ -156,7 +156,7 @@ export function createSingleSignOn(
   };
 }
 
-async function openJourney({ sealer, clock }: SessionsParts, text: string, scope: RequestScope): Promise<Journey> {
+async function openJourney({ sealer, clock }: SessionsDeps, text: string, scope: RequestScope): Promise<Journey> {
   const over = new HoldfastError("unauthenticated", "Signing in took too long, or cookies are off. Begin again.");
   const sealed = fromHex(text);
   if (sealed === undefined) throw over;
@@ -172,7 +172,7 @@ async function openJourney({ sealer, clock }: SessionsParts, text: string, scope
 
 /** Errors: unauthenticated if the session has ended meanwhile, so that no thief who was signed out finishes this. */
 async function connectingUser(
-  { masters }: SessionsParts,
+  { masters }: SessionsDeps,
   { connectingSession }: Journey,
   scope: RequestScope,
 ): Promise<bigint> {
@@ -188,7 +188,7 @@ async function connectingUser(
 
 /** Finds, connects or creates the person's account, and gives it the role that the provider says. */
 async function admitted(
-  parts: SessionsParts,
+  parts: SessionsDeps,
   { identity, rules }: { readonly identity: ProviderIdentity; readonly rules: AdmissionRules },
   scope: RequestScope,
 ): Promise<User | RefusalReason> {
@@ -225,7 +225,7 @@ async function admitted(
 }
 
 async function connect(
-  parts: SessionsParts,
+  parts: SessionsDeps,
   { userId, identity }: { readonly userId: bigint; readonly identity: ProviderIdentity },
   scope: RequestScope,
 ): Promise<void> {
@@ -234,11 +234,11 @@ async function connect(
   await execute(parts, { case: "connectIdentity", value }, scope);
 }
 
-async function userById(parts: SessionsParts, userId: bigint, scope: RequestScope): Promise<User> {
+async function userById(parts: SessionsDeps, userId: bigint, scope: RequestScope): Promise<User> {
   return must(await findUser(parts.masters, { userId }, scope), "an account that was just changed is there");
 }
 
 /** Each command has its own request id, because one request of the browser leads to several. */
-function execute({ masters, random }: SessionsParts, command: CommandCase, { signal }: RequestScope) {
+function execute({ masters, random }: SessionsDeps, command: CommandCase, { signal }: RequestScope) {
   return masters.execute(command, { requestId: toHex(random.bytes(16)), signal, actor });
 }

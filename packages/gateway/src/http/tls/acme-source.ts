@@ -3,7 +3,7 @@ import { HoldfastError } from "@holdfast/base";
 import { saveFile, spareCopies, writeFileDurably } from "@holdfast/runtime/node";
 import acme from "acme-client";
 import {
-  certificateFault,
+  checkCertificate,
   isRenewalDue,
   type CertificatePorts,
   type CertificateSource,
@@ -41,7 +41,7 @@ export function createAcmeSource(options: AcmeOptions, { clock, logger }: Certif
     async next(current) {
       if (current === undefined) {
         const stored = pairOf(await saveFile(file, obtain));
-        if (certificateFault(stored) === undefined) return stored;
+        if (checkCertificate(stored) === undefined) return stored;
       } else if (!isRenewalDue(current, clock.wallMs())) return current;
       const text = await obtain();
       // On a full disk it is served all the same. Ordering again every hour would use up the authority's limit.

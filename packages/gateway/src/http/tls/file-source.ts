@@ -1,6 +1,6 @@
 import { readFile } from "node:fs/promises";
 import { HoldfastError } from "@holdfast/base";
-import { certificateFault, type CertificateSource } from "./served-certificate.ts";
+import { checkCertificate, type CertificateSource } from "./served-certificate.ts";
 
 /**
  * Reads a certificate that another program renews. The files are read again and again instead of being watched, because
@@ -12,7 +12,7 @@ export function createFileSource(certificateFile: string, keyFile: string): Cert
     async next(current) {
       const found = { certificate: await read(certificateFile), key: await read(keyFile) };
       if (found.certificate === current?.certificate) return current;
-      const fault = certificateFault(found);
+      const fault = checkCertificate(found);
       if (fault === undefined) return found;
       throw new HoldfastError(
         "invalidArgument",

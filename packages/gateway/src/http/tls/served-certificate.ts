@@ -31,7 +31,7 @@ export function isRenewalDue({ certificate }: ServerCertificate, nowMs: number):
 }
 
 /** Says why a server can't use the pair; undefined if it can. */
-export function certificateFault({ certificate, key }: ServerCertificate): string | undefined {
+export function checkCertificate({ certificate, key }: ServerCertificate): string | undefined {
   try {
     if (!new X509Certificate(certificate).checkPrivateKey(createPrivateKey(key)))
       return "the key belongs to another certificate";

@@ -1,9 +1,9 @@
 import { create, type DescMethod, type DescService } from "@bufbuild/protobuf";
 import type { ConnectRouter } from "@connectrpc/connect";
 import { must } from "@holdfast/base";
-import { connectRoutes, needOfMethod } from "../../api/connect-routes.ts";
+import { connectRoutes, permissionOfMethod } from "../../api/connect-routes.ts";
 import { apiRoutes } from "../../api/routes/mount.ts";
-import type { Need } from "../../auth/policy.ts";
+import type { Permission } from "../../auth/policy.ts";
 import type { Gateway } from "../../build-gateway.ts";
 import { callMethod, sendRequest, type RawAnswer, type RawRequest } from "./raw-call.ts";
 import { canName, requestsNaming, type FieldValues } from "./requests-naming.ts";
@@ -12,7 +12,7 @@ import { victimFileName, type Victim } from "./victim.ts";
 /** A method or route, with requests that name what is the victim's. */
 export interface Target {
   readonly name: string;
-  readonly need: Need;
+  readonly permission: Permission;
   /** Whether it is about something that has an id or a path. */
   readonly isAboutThings: boolean;
   readonly requests: readonly ((to: RawRequest) => Promise<RawAnswer>)[];
@@ -42,11 +42,11 @@ const ownValues: FieldValues = [
 
 function methodTarget(method: DescMethod, { ids, others }: Victim): Target {
   const path = `/${method.parent.typeName}/${method.name}`;
-  const need = must(needOfMethod(path, create(method.input)), "every method says what it needs");
+  const permission = must(permissionOfMethod(path, create(method.input)), "every method says what it needs");
   const requests = requestsNaming(method.input, [...ids, ...others], ownValues);
   return {
     name: method.name,
-    need,
+    permission,
     isAboutThings: canName(method.input, ids),
     requests: requests.map((request) => (to: RawRequest) => callMethod(to, method, request)),
   };
@@ -73,7 +73,7 @@ function routeTarget({ name, requires, methods, pattern }: (typeof apiRoutes)[nu
       }
   return {
     name,
-    need: requires,
+    permission: requires,
     isAboutThings: pattern.source.includes("("),
     requests: [...requests.values()],
   };

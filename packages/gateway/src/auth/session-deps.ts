@@ -10,7 +10,7 @@ import type { Sealer } from "./sealer.ts";
 import type { SignInPace } from "./sign-in-pace.ts";
 import type { SessionChannel } from "./policy.ts";
 
-export interface SessionsParts {
+export interface SessionsDeps {
   readonly masters: Masters;
   readonly hasher: PasswordHasher;
   readonly attempts: Attempts;

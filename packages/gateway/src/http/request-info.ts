@@ -1,8 +1,8 @@
-import type { StartedSession } from "../auth/session-parts.ts";
+import type { StartedSession } from "../auth/session-deps.ts";
 import type { Caller } from "../fs/ports.ts";
 
 /** What the headers of a request say. */
-export interface RequestFacts {
+export interface RequestInfo {
   /** 32 hex digits; sent back as `X-Request-Id`. */
   readonly requestId: string;
   /** A session's token or an app password, from the `Authorization` header or the cookie. */
