@@ -14,7 +14,9 @@ const blockPorts = 400;
 const clusterPorts = 100;
 
 let block: Promise<number> | undefined;
+/** The latest ports of `freePort`. Earlier ones are used again if they are free, or a long run would use up the block. */
 const given: number[] = [];
+const givenMax = 200;
 
 async function holdBlock(): Promise<number> {
   const start = randomInt(blockCount);
@@ -34,14 +36,14 @@ export async function clusterBasePort(): Promise<number> {
   return (await (block ??= holdBlock())) + 1;
 }
 
-/** A TCP port on loopback that is free, and that no other call and no other process of tests gets. */
+/** A TCP port on loopback that is free, and that no other recent call and no other process of tests gets. */
 export async function freePort(): Promise<number> {
   const basePort = (await clusterBasePort()) + clusterPorts;
   for (;;) {
     const { port = 0 } = await choosePorts(["port"], { previous: {}, basePort, taken: given });
     // Another call may have got it meanwhile.
     if (given.includes(port)) continue;
-    given.push(port);
+    if (given.push(port) > givenMax) given.shift();
     return port;
   }
 }
