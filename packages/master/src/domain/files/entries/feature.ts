@@ -49,7 +49,7 @@ export const entriesFeature = [
   }),
   defineCommand("moveEntry", {
     since: "first",
-    onFullDisk: "allow",
+    onFullDisk: ({ createParents }) => (createParents === true ? "refuse" : "allow"),
     identify: (move) => [move.ifRevision, ...identifyTransfer(move)],
     access: (move) => accessToTransfer("change", move),
     decide: (tables, move, context) =>
