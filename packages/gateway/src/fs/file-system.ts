@@ -42,13 +42,11 @@ export interface MkdirOptions {
   readonly modifiedAtMs?: bigint;
 }
 
-export interface RemoveOptions {
-  readonly ifEtag?: string | undefined;
-  /** Only for the trash. Otherwise notEmpty. */
-  readonly onlyIfEmpty?: boolean;
-  /** Instead of moving it to the trash. */
-  readonly isPermanent?: boolean;
-}
+/** `isPermanent`: instead of moving it to the trash. That can't be limited to empty folders; state their ETag. */
+export type RemoveOptions = { readonly ifEtag?: string | undefined } & (
+  | { readonly isPermanent?: false; readonly onlyIfEmpty?: boolean }
+  | { readonly isPermanent: true; readonly onlyIfEmpty?: never }
+);
 
 /** The masters' limit. */
 const pageEntriesMax = 16_000;
