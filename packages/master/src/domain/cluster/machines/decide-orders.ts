@@ -44,7 +44,10 @@ export function decideRemoveMachine(
     if (!removal.ok) return removal;
     events.push(...removal.value.events);
   }
-  return ok({ events: [...events, machineChanged({ ...row, isRemoved: true }, "was removed for ever")], outcome: {} });
+  return ok({
+    events: [...events, machineChanged({ ...row, isRemoved: true }, "was removed permanently")],
+    outcome: {},
+  });
 }
 
 function withRoles(

@@ -19,8 +19,8 @@ const summaries: readonly (readonly [DomainEvent, string])[] = [
     "Node node-1 is in maintenance until 2027-01-15T08:00:00.000Z",
   ],
   [{ kind: "nodeFailed", nodeId: 3, reason: "smoke" }, "Node node-3 declared failed: its copies do not count: smoke"],
-  [{ kind: "nodeRemoved", nodeId: 3, copiesLeft: 0 }, "Node node-3 removed for ever"],
-  [{ kind: "nodeRemoved", nodeId: 3, copiesLeft: 5 }, "Node node-3 removed for ever, with 5 copies on it"],
+  [{ kind: "nodeRemoved", nodeId: 3, copiesLeft: 0 }, "Node node-3 removed permanently"],
+  [{ kind: "nodeRemoved", nodeId: 3, copiesLeft: 5 }, "Node node-3 removed permanently, with 5 copies on it"],
   [{ kind: "nodeLabelled", nodeId: 3, zone: "a", rack: "b" }, 'Node node-3 is in zone "a", rack "b"'],
   [{ kind: "replicationChanged", replication: 1 }, "1 copy of every chunk wanted from now on"],
   [

@@ -88,8 +88,10 @@ const aboutNode = {
   changes: ({ nodeId }: { readonly nodeId: number }) => [{ kind: "node", nodeId } as const],
 };
 
-/** Nodes, and what administrators tell them to do. No event touches chunks: which replicas count follows from the node's row
- * when it is asked (`standing.ts`), so the death of a node costs one row however much it holds. */
+/**
+ * Nodes, and what administrators tell them to do. No event touches chunks: which replicas count follows from the node's
+ * row when it is asked (`standing.ts`), so the death of a node costs one row however much it holds.
+ */
 export const nodesFeature = [
   defineCommand("fleet", {
     since: "first",
@@ -194,7 +196,7 @@ export const nodesFeature = [
       changeIntent(tables, nodeId, { intent: nodeIntent.removed, order: undefined });
     },
     describe: (event, tables) =>
-      `Node ${nodeName(tables, event)} removed for ever${event.copiesLeft === 0 ? "" : `, with ${event.copiesLeft} copies on it`}`,
+      `Node ${nodeName(tables, event)} removed permanently${event.copiesLeft === 0 ? "" : `, with ${event.copiesLeft} copies on it`}`,
   }),
   defineEvent("nodeReplaced", {
     ...aboutNode,

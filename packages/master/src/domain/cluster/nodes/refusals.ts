@@ -9,7 +9,7 @@ export function findNode(tables: TableReader, nodeId: number): Result<NodeRow, R
   const row = tables.get(nodeTable, [nodeId]);
   if (row === undefined) return refuse("notFound", `There is no node ${nodeId}.`);
   if (row.intent === nodeIntent.removed) {
-    return refuse("precondition", `${row.name} was removed from the cluster, which is for ever.`);
+    return refuse("precondition", `${row.name} was removed from the cluster permanently.`);
   }
   return ok(row);
 }

@@ -139,7 +139,7 @@ export const entriesFeature = [
     ...aboutFiles,
     since: "first",
     evolve: (tables, event, context) => releaseForVersions(tables, evolveEntryPurged(tables, event), context),
-    describe: (event) => `Entry ${event.entryId} deleted for ever`,
+    describe: (event) => `Entry ${event.entryId} deleted permanently`,
     changes: ({ entryId, ownerId }) => (ownerId === 0 ? [] : [{ kind: "entryGone", entryId, ownerId }]),
     journal: ({ entryId, ownerId }) => ({ entryId: ownerId === 0 ? 0 : entryId }),
   }),
