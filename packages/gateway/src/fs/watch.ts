@@ -66,6 +66,8 @@ export function changesFor(caller: Pick<Caller, "userId">, message: Pick<WatchRe
       case "entryGone":
       case "trashGone":
         return mayRead(change.value.ownerId);
+      case "personalList":
+        return change.value.userId === caller.userId;
       default:
         return false;
     }

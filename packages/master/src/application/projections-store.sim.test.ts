@@ -1,5 +1,6 @@
 import { createSimWorld, type SimProcess, type SimWorld } from "@holdfast/runtime/sim";
 import { describe, expect, it } from "vitest";
+import { dataFormat } from "../data-format/data-format.ts";
 import { ProjectionsStore } from "./projections-store.ts";
 import { digestKey } from "./table-digest.ts";
 
@@ -73,12 +74,12 @@ describe("the projections' store", () => {
       1000,
     );
     expect(first.store.format).toBe(2);
-    await world.settle(first.store.raiseFormat(7), 1000);
+    await world.settle(first.store.raiseFormat(dataFormat + 1), 1000);
     await world.settle(first.store.close(), 1000);
     first.process.crash();
     await expect(open(world)).rejects.toMatchObject({
       kind: "invalidArgument",
-      message: expect.stringContaining("data format 7; this one knows 6"),
+      message: expect.stringContaining(`data format ${dataFormat + 1}; this one knows ${dataFormat}`),
     });
   });
 

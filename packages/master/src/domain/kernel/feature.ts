@@ -61,6 +61,7 @@ export type FeedChange =
   | { readonly kind: "entry"; readonly entryId: number; readonly sourceParentId?: number }
   | { readonly kind: "entryGone"; readonly entryId: number; readonly ownerId: number }
   | { readonly kind: "trashGone"; readonly ownerId: number }
+  | { readonly kind: "personalList"; readonly userId: number; readonly list: "starred" | "recent" }
   | { readonly kind: "node"; readonly nodeId: number }
   | { readonly kind: "account"; readonly userId: number }
   | { readonly kind: "sessionGone"; readonly tokenSha256: Uint8Array }
