@@ -219,6 +219,8 @@ const reachingOut: {
   restoreVersion: ({ outsideFileId, outsideVersionId }) => [{ entryId: outsideFileId, versionId: outsideVersionId }],
   keepVersion: ({ outsideFileId, outsideVersionId }) => [{ entryId: outsideFileId, versionId: outsideVersionId }],
   purgeVersion: ({ outsideFileId, outsideVersionId }) => [{ entryId: outsideFileId, versionId: outsideVersionId }],
+  setStar: ({ outsideFileId }) => [true, false].map((isStarred) => ({ entryId: outsideFileId, isStarred })),
+  listStarred: () => [],
   emptyTrash: () => [{}],
   listTrash: () => [{}],
   listLargest: () => [{ kind: 2 }],

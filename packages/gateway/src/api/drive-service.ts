@@ -85,6 +85,9 @@ export const driveHandlers: Handlers<typeof DriveService> = {
   },
   purgeVersion: { requires: "purge", handle: (request, { execute }) => execute("purgeVersion", request) },
 
+  setStar: { requires: "write", handle: (request, { execute }) => execute("setStar", request) },
+  listStarred: { requires: "read", handle: (_request, { query }) => query("listStarred", {}) },
+
   putFiles: { requires: "write", handle: putFiles },
   startUpload: {
     requires: "write",

@@ -269,6 +269,7 @@ export const sampleEvents: readonly DomainEvent[] = [
   ...resaveSampleEvents,
   { kind: "userLimitsChanged", userId: 1, entriesMax: 20_000_000, uploadsMax: 50 },
   { kind: "replicaSearchEnded", idFloor: 3_000_000_000_000 },
+  { kind: "starChanged", userId: 1, entryId: 2400, isStarred: true },
 ];
 
 /** Name of the file with the encoded event. */

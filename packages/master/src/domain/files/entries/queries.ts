@@ -1,9 +1,11 @@
 import { create } from "@bufbuild/protobuf";
 import { HoldfastError, must, type AccountPrincipal } from "@holdfast/base";
 import {
+  FoundEntrySchema,
   ListFolderResponseSchema,
   ListTrashResponseSchema,
   TrashOriginSchema,
+  type FoundEntry,
   type ListFolderRequest,
   type ListFolderResponse,
   type ListTrashRequest,
@@ -18,10 +20,10 @@ import { orderedPage, orderedPageAfter, type OrderedSet } from "../../store/orde
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
 import type { View } from "./access.ts";
-import { readWireEntry } from "./entry-message.ts";
+import { entryToWire, readWireEntry } from "./entry-message.ts";
 import type { LocatedEntry } from "./locate.ts";
 import { formerPath } from "./lookup.ts";
-import { childrenSet, entryKind, trashSet } from "./state.ts";
+import { childrenSet, entryKind, entryTable, trashSet } from "./state.ts";
 
 const cursorBytesMax = 2048;
 
@@ -50,6 +52,18 @@ export function entryWithAncestors(
     return entryId === view.topId ? { ...message, parentId: 0n } : message;
   });
   return { entry: must(entry, "the entry itself comes first"), ancestors: above.reverse() };
+}
+
+/** An entry with the path of its folder, from the view's top on. Undefined unless the view has it below its top. */
+export function entryWithFolderPath(tables: TableReader, view: View, entryId: number): FoundEntry | undefined {
+  const found = entryId === view.topId ? undefined : view.find(entryId);
+  if (found === undefined) return undefined;
+  const { ancestorIds, entry } = found;
+  const names = ancestorIds
+    .slice(0, view.topId === 0 ? -1 : ancestorIds.indexOf(view.topId))
+    .map((folderId) => must(tables.get(entryTable, [folderId]), "a located entry has its folders").name);
+  const folderPath = `/${names.reverse().join("/")}`;
+  return create(FoundEntrySchema, { entry: entryToWire(tables, entryId, entry), folderPath });
 }
 
 /** A page of a folder, by offset or after a cursor. Costs a few reads, however large the folder is. */

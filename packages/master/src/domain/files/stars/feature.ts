@@ -1,0 +1,112 @@
+import { create } from "@bufbuild/protobuf";
+import { ok, type AccountPrincipal } from "@holdfast/base";
+import { ListStarredResponseSchema, type ListStarredResponse } from "@holdfast/proto/master/v1/master";
+import type { DecideResult } from "../../kernel/decision.ts";
+import type { EventOf } from "../../kernel/events.ts";
+import { aboutFiles, defineCommand, defineEvent, defineQuery, type Slices } from "../../kernel/feature.ts";
+import { decided, invalid, refuse, unchanged } from "../../kernel/refusals.ts";
+import { ownAccount } from "../../kernel/resources.ts";
+import { userName } from "../../kernel/users.ts";
+import { idPart } from "../../store/key-codec.ts";
+import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
+import { listOf, record, uint } from "../../store/value-codec.ts";
+import { aliveEntry, anyEntry, findFor, ownView, type View } from "../entries/access.ts";
+import type { LocatedEntry } from "../entries/locate.ts";
+import { entryName } from "../entries/lookup.ts";
+import { entryWithFolderPath } from "../entries/queries.ts";
+
+/** Stars of one account, with those in the trash. */
+export const starsMax = 1000;
+/** Entries read before other work gets a turn. */
+const sliceEntries = 100;
+
+/**
+ * The entries that an account has starred, the last one first; key: user id. Deleting an entry does not look here. Its id
+ * stays until the account needs the place.
+ */
+export const starsTable = defineTable({
+  name: "stars",
+  tag: 0x15,
+  keyParts: [idPart],
+  value: record<{ readonly entryIds: readonly number[] }>({ entryIds: listOf(uint) }),
+});
+
+function starredIds(tables: TableReader, userId: number): readonly number[] {
+  return tables.get(starsTable, [userId])?.entryIds ?? [];
+}
+
+function decideSetStar(
+  tables: TableReader,
+  { isStarred }: { readonly isStarred: boolean },
+  { account, found }: { readonly account: AccountPrincipal; readonly found: LocatedEntry },
+): DecideResult {
+  const { userId } = account;
+  const { entryId } = found;
+  const isTop = entryId === account.folderId || (found.ancestorIds.length === 0 && !found.isInTrash);
+  if (isTop) return invalid("The top folder can't have a star");
+  const entryIds = starredIds(tables, userId);
+  if (entryIds.includes(entryId) === isStarred) return unchanged;
+  const event = { kind: "starChanged", userId, entryId, isStarred } as const;
+  if (!isStarred || entryIds.length < starsMax) return decided(event);
+  const goneId = entryIds.findLast((id) => findFor(tables, { userId, folderId: 0 }, "read", id) === undefined);
+  if (goneId !== undefined)
+    return ok({ events: [{ ...event, entryId: goneId, isStarred: false }, event], outcome: {} });
+  return refuse(
+    "precondition",
+    `An account can have at most ${starsMax} stars, with those in the trash. Remove a star first.`,
+  );
+}
+
+function evolveStarChanged(tables: Tables, { userId, entryId, isStarred }: EventOf<"starChanged">): void {
+  const others = starredIds(tables, userId).filter((id) => id !== entryId);
+  const entryIds = isStarred ? [entryId, ...others] : others;
+  if (entryIds.length === 0) tables.delete(starsTable, [userId]);
+  else tables.set(starsTable, [userId], { entryIds });
+}
+
+/** Deletes the stars of an account. Without any it writes nothing, so that old logs keep their state hash. */
+export function forgetStars(tables: Tables, userId: number): void {
+  if (tables.get(starsTable, [userId]) !== undefined) tables.delete(starsTable, [userId]);
+}
+
+function* listStarred(tables: TableReader, account: AccountPrincipal, view: View): Slices<ListStarredResponse> {
+  const answer = create(ListStarredResponseSchema);
+  for (const [position, entryId] of starredIds(tables, account.userId).entries()) {
+    if (position > 0 && position % sliceEntries === 0) yield;
+    const found = entryWithFolderPath(tables, view, entryId);
+    if (found !== undefined) answer.entries.push(found);
+    else if (findFor(tables, account, "read", entryId)?.isInTrash === true)
+      answer.trashedEntryIds.push(BigInt(entryId));
+  }
+  return answer;
+}
+
+/** Stars. They belong to the account and not to the entry, so whoever may read an entry may star it. */
+export const starsFeature = [
+  defineCommand("setStar", {
+    since: "personalLists",
+    onFullDisk: "refuse",
+    identify: ({ entryId, isStarred }) => [entryId, isStarred],
+    access: ({ entryId, isStarred }) => ({
+      account: ownAccount,
+      found: (isStarred ? aliveEntry : anyEntry)("read", entryId),
+    }),
+    decide: decideSetStar,
+  }),
+
+  defineEvent("starChanged", {
+    ...aboutFiles,
+    since: "personalLists",
+    evolve: evolveStarChanged,
+    describe: ({ userId, entryId, isStarred }, tables) =>
+      `${userName(tables, userId)} ${isStarred ? "starred" : "unstarred"} ${entryName(tables, entryId)}`,
+    changes: ({ userId }) => [{ kind: "personalList", userId, list: "starred" }],
+    journal: "none",
+  }),
+
+  defineQuery("listStarred", {
+    access: () => ({ account: ownAccount, view: ownView }),
+    answer: (tables, _request, { account, view }) => listStarred(tables, account, view),
+    files: ({ entries }) => entries.map(({ entry }) => entry),
+  }),
+];

@@ -1,0 +1,63 @@
+import { asAccount } from "@holdfast/base";
+import { expect, test } from "vitest";
+import { DomainWorld, moveEntry } from "../../../testing/domain-world.ts";
+import { starsMax, starsTable } from "./feature.ts";
+
+function setUp(level?: number) {
+  const world = new DomainWorld(level);
+  const { userId, rootId } = world.user();
+  const folderId = world.folder(userId, rootId, "Trips");
+  const fileId = world.file(userId, folderId, "a");
+  const star = (entryId: number, isStarred = true) => world.run({ kind: "setStar", userId, entryId, isStarred });
+  const paths = (principal = asAccount(userId)) =>
+    world.ask(principal, "listStarred", {}).entries.map(({ entry, folderPath }) => `${folderPath} ${entry?.name}`);
+  return { world, userId, rootId, folderId, fileId, star, paths };
+}
+
+test("a star follows its entry through a move, the trash and a restore", () => {
+  const { world, userId, rootId, folderId, fileId, star, paths } = setUp();
+  expect([star(fileId), star(folderId), star(fileId), star(rootId)]).toEqual([{}, {}, {}, "invalidArgument"]);
+  world.must(moveEntry({ userId, entryId: folderId, targetName: "Tours" }));
+  expect(paths()).toEqual(["/ Tours", "/Tours a"]);
+  world.must({ kind: "trashEntry", userId, entryId: folderId, onlyIfEmpty: false });
+  expect(world.ask(asAccount(userId), "listStarred", {})).toMatchObject({
+    entries: [],
+    trashedEntryIds: [BigInt(folderId), BigInt(fileId)],
+  });
+  world.must({ kind: "restoreEntry", userId, entryId: folderId, targetParentId: 0 });
+  star(folderId, false);
+  expect(paths()).toEqual(["/Tours a"]);
+});
+
+test("an app password for a folder has only the stars inside it", () => {
+  const { world, userId, rootId, folderId, fileId, star, paths } = setUp();
+  const outsideId = world.file(userId, rootId, "b");
+  for (const entryId of [folderId, fileId, outsideId]) star(entryId);
+  expect(paths(asAccount(userId, folderId))).toEqual(["/ a"]);
+  world.writer = { folderId };
+  expect([outsideId, folderId, fileId].map((id) => star(id, false))).toEqual(["notFound", "invalidArgument", {}]);
+});
+
+test("stars are not inherited, and go with their account", () => {
+  const { world, userId, fileId, star, paths } = setUp();
+  const heirId = world.user("bob@example.org").userId;
+  star(fileId);
+  world.must({ kind: "removeUser", userId, heirId });
+  expect([paths(asAccount(heirId)), world.tables.get(starsTable, [userId])]).toEqual([[], undefined]);
+});
+
+test("at the limit only the star of a permanently deleted entry gives way", () => {
+  const { world, userId, rootId, folderId, fileId, star, paths } = setUp();
+  const entryIds = Array.from({ length: starsMax - 1 }, (_, count) => world.folder(userId, rootId, `${count}`));
+  world.tables.set(starsTable, [userId], { entryIds: [fileId, ...entryIds] });
+  world.must({ kind: "trashEntry", userId, entryId: fileId, onlyIfEmpty: false });
+  expect(star(folderId)).toBe("precondition");
+  world.must({ kind: "purgeEntry", userId, entryId: fileId });
+  expect(star(folderId)).toEqual({});
+  expect([paths().length, world.tables.get(starsTable, [userId])?.entryIds.length]).toEqual([starsMax, starsMax]);
+});
+
+test("stars wait for their feature level", () => {
+  const { fileId, star } = setUp(3);
+  expect(star(fileId)).toBe("precondition");
+});
