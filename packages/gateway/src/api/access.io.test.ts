@@ -221,6 +221,8 @@ const reachingOut: {
   purgeVersion: ({ outsideFileId, outsideVersionId }) => [{ entryId: outsideFileId, versionId: outsideVersionId }],
   setStar: ({ outsideFileId }) => [true, false].map((isStarred) => ({ entryId: outsideFileId, isStarred })),
   listStarred: () => [],
+  recordOpening: ({ outsideFileId }) => [{ entryId: outsideFileId }],
+  listRecent: () => [],
   emptyTrash: () => [{}],
   listTrash: () => [{}],
   listLargest: () => [{ kind: 2 }],

@@ -87,6 +87,8 @@ export const driveHandlers: Handlers<typeof DriveService> = {
 
   setStar: { requires: "write", handle: (request, { execute }) => execute("setStar", request) },
   listStarred: { requires: "read", handle: (_request, { query }) => query("listStarred", {}) },
+  recordOpening: { requires: "write", handle: (request, { execute }) => execute("recordOpening", request) },
+  listRecent: { requires: "read", handle: (_request, { query }) => query("listRecent", {}) },
 
   putFiles: { requires: "write", handle: putFiles },
   startUpload: {

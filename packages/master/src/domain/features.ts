@@ -12,6 +12,7 @@ import { checkNotBeingCopied } from "./files/copy/decide.ts";
 import { copyFeature } from "./files/copy/feature.ts";
 import { journalChange } from "./files/entries/change-journal.ts";
 import { entriesFeature } from "./files/entries/feature.ts";
+import { recentFeature } from "./files/recent/feature.ts";
 import { starsFeature } from "./files/stars/feature.ts";
 import { uploadsFeature } from "./files/uploads/feature.ts";
 import { usageFeature } from "./files/usage/feature.ts";
@@ -50,6 +51,7 @@ const declarations = complete([
   ...uploadsFeature,
   ...copyFeature,
   ...starsFeature,
+  ...recentFeature,
   ...zipFeature,
   ...usageFeature,
   ...usersFeature,

@@ -270,6 +270,7 @@ export const sampleEvents: readonly DomainEvent[] = [
   { kind: "userLimitsChanged", userId: 1, entriesMax: 20_000_000, uploadsMax: 50 },
   { kind: "replicaSearchEnded", idFloor: 3_000_000_000_000 },
   { kind: "starChanged", userId: 1, entryId: 2400, isStarred: true },
+  { kind: "fileOpened", userId: 1, entryId: 2400 },
 ];
 
 /** Name of the file with the encoded event. */

@@ -7,6 +7,7 @@ import { changeOwner, entryOf, stamp } from "../../files/entries/evolve.ts";
 import { adoptingSet, newOwnerTable, inheritedSet, ownerOf } from "../../files/entries/new-owners.ts";
 import { emptiedTable, entryTable, trashSet } from "../../files/entries/state.ts";
 import { touchFolders } from "../../files/entries/etags.ts";
+import { forgetRecent } from "../../files/recent/feature.ts";
 import { forgetStars } from "../../files/stars/feature.ts";
 import { addToFolders, addToTrash, sumsOf } from "../../files/usage/sums.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
@@ -104,6 +105,7 @@ export function evolveUserRemoved(tables: Tables, event: EventOf<"userRemoved">,
   tables.delete(userByEmailTable, [email]);
   tables.delete(authenticatorTable, [userId]);
   forgetStars(tables, userId);
+  forgetRecent(tables, userId);
   orderedRemove(tables, usersSet, userKey(email, userId));
   if (heirId === 0) return tables.delete(entryTable, [rootEntryId]);
   const heir = must(tables.get(usersTable, [heirId]), "an event names an heir that is there");

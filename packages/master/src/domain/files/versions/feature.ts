@@ -28,6 +28,7 @@ import { versionPurged } from "../entries/decide-purge.ts";
 import { entryKind, type EntryRecord } from "../entries/entry-record.ts";
 import { entryName } from "../entries/lookup.ts";
 import { countedOlder, modificationTimeOf, readVersion, versionsOf, type Version } from "../entries/versions.ts";
+import { noteSave } from "../recent/feature.ts";
 import { evolveVersionsIndexed } from "./eviction-index.ts";
 import { decideContinueEviction, evictingKey, evictingSet } from "./eviction.ts";
 import { evolveVersionCommitted, evolveVersionPinned, evolveVersionPurged, evolveVersionResaved } from "./evolve.ts";
@@ -156,6 +157,7 @@ export const versionsFeature = [
     evolve: (tables, event, context) => {
       evolveVersionCommitted(tables, event, context);
       holdForVersion(tables, event);
+      noteSave(tables, event, context);
     },
     describe: (event, tables) => `${entryName(tables, event.entryId)} has new content of ${event.sizeBytes} bytes`,
     changes: ({ entryId }) => [{ kind: "entry", entryId }],

@@ -1,0 +1,116 @@
+import { create } from "@bufbuild/protobuf";
+import { must, type AccountPrincipal } from "@holdfast/base";
+import { ListRecentResponseSchema, type ListRecentResponse } from "@holdfast/proto/master/v1/master";
+import type { DecideResult } from "../../kernel/decision.ts";
+import type { EventOf } from "../../kernel/events.ts";
+import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
+import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
+import { aboutFiles, defineCommand, defineEvent, defineQuery } from "../../kernel/feature.ts";
+import { decided, invalid, unchanged } from "../../kernel/refusals.ts";
+import { ownAccount } from "../../kernel/resources.ts";
+import { userName } from "../../kernel/users.ts";
+import { idPart } from "../../store/key-codec.ts";
+import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
+import { listOf, nested, record, uint } from "../../store/value-codec.ts";
+import { aliveEntry, ownView, type View } from "../entries/access.ts";
+import { entryKind } from "../entries/entry-record.ts";
+import { entryOf } from "../entries/evolve.ts";
+import type { LocatedEntry } from "../entries/locate.ts";
+import { entryWithFolderPath } from "../entries/queries.ts";
+
+/** Recent files of one account, with those that were deleted since. */
+export const recentFilesMax = 100;
+const reopeningMs = 60_000;
+
+/** As they are stored. */
+const reasons = { uploaded: 1, changed: 2, opened: 3 } as const;
+const reasonNames = new Map<number, string>(Object.entries(reasons).map(([name, reason]) => [reason, name]));
+
+interface RecentFile {
+  readonly entryId: number;
+  readonly atMs: number;
+  readonly reason: number;
+}
+
+/** Newest first; key: user id. It is one row, so that a batch of many uploads writes it once. */
+export const recentTable = defineTable({
+  name: "recent",
+  tag: 0x16,
+  keyParts: [idPart],
+  value: record<{ readonly files: readonly RecentFile[] }>({
+    files: listOf(nested<RecentFile>({ entryId: uint, atMs: uint, reason: uint })),
+  }),
+});
+
+function recentFiles(tables: TableReader, userId: number): readonly RecentFile[] {
+  return tables.get(recentTable, [userId])?.files ?? [];
+}
+
+function putFirst(tables: Tables, userId: number, file: RecentFile): void {
+  const files = recentFiles(tables, userId).filter(({ entryId }) => entryId !== file.entryId);
+  files.unshift(file);
+  if (files.length > recentFilesMax) files.pop();
+  tables.set(recentTable, [userId], { files });
+}
+
+/** Notes a version for its author, after it was applied. Uploads need no event of their own. */
+export function noteSave(tables: Tables, event: EventOf<"versionCommitted">, context: EvolveContext): void {
+  const { authorId, entryId } = event;
+  if (authorId === undefined || !hasLevel(tables, featureLevels.personalLists)) return;
+  const reason = entryOf(tables, entryId).versionCount === 1 ? reasons.uploaded : reasons.changed;
+  putFirst(tables, authorId, { entryId, atMs: dateOf(context), reason });
+}
+
+/** Deletes the recent files of an account. Without any it writes nothing, so that old logs keep their state hash. */
+export function forgetRecent(tables: Tables, userId: number): void {
+  if (tables.get(recentTable, [userId]) !== undefined) tables.delete(recentTable, [userId]);
+}
+
+function decideOpening(tables: TableReader, userId: number, found: LocatedEntry, atMs: number): DecideResult {
+  const { entryId, entry } = found;
+  if (entry.kind !== entryKind.file) return invalid("Only files are among the recent ones, not folders");
+  // Going back and forth between files writes once for each.
+  for (const file of recentFiles(tables, userId)) {
+    if (file.reason !== reasons.opened || atMs - file.atMs >= reopeningMs) break;
+    if (file.entryId === entryId) return unchanged;
+  }
+  return decided({ kind: "fileOpened", userId, entryId });
+}
+
+function listRecent(tables: TableReader, { userId }: AccountPrincipal, view: View): ListRecentResponse {
+  const files = recentFiles(tables, userId).flatMap(({ entryId, atMs, reason }) => {
+    const found = entryWithFolderPath(tables, view, entryId);
+    if (found === undefined) return [];
+    const { entry, folderPath } = found;
+    return { entry, folderPath, atMs: BigInt(atMs), reason: must(reasonNames.get(reason), "a reason has a name") };
+  });
+  return create(ListRecentResponseSchema, { files });
+}
+
+/** The files that an account has uploaded, changed or opened last. */
+export const recentFeature = [
+  defineCommand("recordOpening", {
+    since: "personalLists",
+    onFullDisk: "refuse",
+    identify: ({ entryId }) => [entryId],
+    access: ({ entryId }) => ({ account: ownAccount, found: aliveEntry("read", entryId) }),
+    decide: (tables, _command, { account, found, atMs }) => decideOpening(tables, account.userId, found, atMs),
+  }),
+
+  defineEvent("fileOpened", {
+    ...aboutFiles,
+    since: "personalLists",
+    evolve: (tables, { userId, entryId }, context) =>
+      putFirst(tables, userId, { entryId, atMs: dateOf(context), reason: reasons.opened }),
+    // Administrators need not know what people read.
+    describe: ({ userId }, tables) => `${userName(tables, userId)} opened a file`,
+    changes: ({ userId }) => [{ kind: "personalList", userId, list: "recent" }],
+    journal: "none",
+  }),
+
+  defineQuery("listRecent", {
+    access: () => ({ account: ownAccount, view: ownView }),
+    answer: (tables, _request, { account, view }) => listRecent(tables, account, view),
+    files: ({ files }) => files.map(({ entry }) => entry),
+  }),
+];

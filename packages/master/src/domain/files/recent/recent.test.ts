@@ -1,0 +1,54 @@
+import { asAccount } from "@holdfast/base";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { expect, test } from "vitest";
+import { commitFile, DomainWorld } from "../../../testing/domain-world.ts";
+import { recentFilesMax, recentTable } from "./feature.ts";
+
+function setUp(level?: number) {
+  const world = new DomainWorld(level);
+  const { userId, rootId } = world.user();
+  const open = (entryId: number) => world.run({ kind: "recordOpening", userId, entryId });
+  const listed = (folderId = 0) =>
+    world
+      .ask(asAccount(userId, folderId), "listRecent", {})
+      .files.map(({ entry, reason }) => `${entry?.name} ${reason}`);
+  return { world, userId, rootId, open, listed };
+}
+
+test("Recent goes by what the person did, within their reach and outside the trash", () => {
+  const { world, userId, rootId, open, listed } = setUp();
+  const folderId = world.folder(userId, rootId, "Trips");
+  const entryId = world.file(userId, folderId, "a");
+  for (const name of ["b", "c"]) world.file(userId, rootId, name);
+  world.must(commitFile({ userId, parentId: rootId, name: "b", conflict: ConflictPolicy.REPLACE, modifiedAtMs: 1 }));
+  expect([open(entryId), open(folderId)]).toEqual([{}, "invalidArgument"]);
+  expect([listed(), listed(folderId)]).toEqual([["a opened", "b changed", "c uploaded"], ["a opened"]]);
+  world.must({ kind: "trashEntry", userId, entryId: folderId, onlyIfEmpty: false });
+  expect(listed()).toEqual(["b changed", "c uploaded"]);
+});
+
+test("a file that was just opened is not written again", () => {
+  const { world, userId, rootId, open } = setUp();
+  const entryIds = ["a", "b"].map((name) => world.file(userId, rootId, name));
+  const countAfterOpening = () => {
+    for (const entryId of entryIds) open(entryId);
+    return world.history.filter(({ kind }) => kind === "fileOpened").length;
+  };
+  expect([countAfterOpening(), countAfterOpening()]).toEqual([2, 2]);
+  world.atMs += 60_000;
+  expect(countAfterOpening()).toBe(4);
+});
+
+test("the list is bounded, and goes with its account", () => {
+  const { world, userId, rootId, listed } = setUp();
+  for (let count = 0; count <= recentFilesMax; count++) world.file(userId, rootId, `${count}`);
+  expect([listed().length, listed().at(-1)]).toEqual([recentFilesMax, "1 uploaded"]);
+  world.must({ kind: "removeUser", userId, heirId: world.user("bob@example.org").userId });
+  expect(world.tables.get(recentTable, [userId])).toBeUndefined();
+});
+
+test("below its feature level nothing is written, as by earlier versions", () => {
+  const { world, userId, rootId, open } = setUp(3);
+  expect(open(world.file(userId, rootId, "a"))).toBe("precondition");
+  expect(world.tables.get(recentTable, [userId])).toBeUndefined();
+});
