@@ -31,6 +31,7 @@ import { login } from "./commands/login.ts";
 import { masterRecover } from "./commands/master-recover.ts";
 import { put } from "./commands/put.ts";
 import { serviceInstall } from "./commands/service.ts";
+import { star, unstar } from "./commands/stars.ts";
 import { trashLs, trashPurge, trashRestore } from "./commands/trash.ts";
 import { versionsGet, versionsKeep, versionsLs, versionsRestore, versionsRm } from "./commands/versions.ts";
 import { search } from "./commands/search.ts";
@@ -69,6 +70,8 @@ const commands: Readonly<Record<string, Command>> = {
   mv,
   cp,
   rm,
+  star,
+  unstar,
   "trash ls": trashLs,
   "trash restore": trashRestore,
   "trash purge": trashPurge,

@@ -1,10 +1,12 @@
 import type { Entry } from "@holdfast/proto/model/v1/model";
-import { formatBytes, toHex } from "@holdfast/base";
+import { formatBytes, must, toHex } from "@holdfast/base";
 import { parseWords } from "../arguments.ts";
 import type { Command } from "../command.ts";
+import { UsageError } from "../exit-code.ts";
 import { formatTable, formatTime } from "../output.ts";
-import { childrenOf, entryAt, isFolder, remotePath, splitPath, walk } from "../remote-path.ts";
-import { openSession } from "../session.ts";
+import { childrenOf, entryAt, folderAt, isFolder, joinPath, remotePath, splitPath, walk } from "../remote-path.ts";
+import { openSession, type Session } from "../session.ts";
+import { withRetries } from "../transfer/retry.ts";
 import { unreadableField, unreadableLabel, withUnreadableLabel } from "../transfer/unreadable.ts";
 
 /** Formats an entry for `--json`. */
@@ -26,27 +28,72 @@ function entryDocument(entry: Entry, path: string): Record<string, unknown> {
 
 const display = (entry: Entry, path: string): string => (isFolder(entry) ? `${path}/` : path);
 
+interface Row {
+  readonly path: string;
+  readonly entry: Entry;
+  /** When and why a file is among the recent ones. */
+  readonly recent?: { readonly atMs: number; readonly reason: string };
+}
+
+/** The content of a folder, with paths relative to it; or the file itself. */
+async function rowsAt(session: Session, path: string, isRecursive: boolean): Promise<readonly Row[]> {
+  const top = await entryAt(session, path);
+  const rows: Row[] = [];
+  if (!isFolder(top)) rows.push({ path: splitPath(path).name, entry: top });
+  else if (isRecursive) for await (const row of walk(session, top.entryId)) rows.push(row);
+  else for await (const entry of childrenOf(session, top.entryId)) rows.push({ path: entry.name, entry });
+  return rows;
+}
+
+/** The starred or recent entries below a folder, with their whole paths. */
+async function rowsOfList(session: Session, folder: string, list: "starred" | "recent"): Promise<readonly Row[]> {
+  if (folder !== "/") await folderAt(session, folder);
+  const rows: readonly Row[] =
+    list === "starred"
+      ? (await withRetries(() => session.drive.listStarred({}))).entries.map(rowOf)
+      : (await withRetries(() => session.drive.listRecent({}))).files.map((file) => ({
+          ...rowOf(file),
+          recent: { atMs: Number(file.atMs), reason: file.reason },
+        }));
+  return rows.filter(({ path }) => path.startsWith(joinPath(folder, "")));
+}
+
+function rowOf(found: { readonly entry?: Entry | undefined; readonly folderPath: string }): Row {
+  const entry = must(found.entry, "a row has its entry");
+  return { path: joinPath(found.folderPath, entry.name), entry };
+}
+
+function rowDocument({ entry, path, recent }: Row): Record<string, unknown> {
+  const when = recent && { recentAt: new Date(recent.atMs).toISOString(), reason: recent.reason };
+  return { ...entryDocument(entry, path), ...when };
+}
+
 export const ls: Command = {
-  usage: "ls [-l] [-R] PATH",
-  summary: "list a folder",
+  usage: "ls [-l] [-R | --starred | --recent] [PATH]",
+  summary: "list a folder, or what is starred or recent below it",
   async run(words, { output }) {
-    const rules = { long: { type: "boolean", short: "l" }, recursive: { type: "boolean", short: "R" } } as const;
+    const rules = {
+      long: { type: "boolean", short: "l" },
+      recursive: { type: "boolean", short: "R" },
+      starred: { type: "boolean" },
+      recent: { type: "boolean" },
+    } as const;
     const parsed = parseWords(words, rules, { min: 0, max: 1, usage: ls.usage });
     const path = remotePath(parsed.positionals[0] ?? "/");
+    const [mode, other] = (["recursive", "starred", "recent"] as const).filter((name) => parsed.flag(name));
+    if (other !== undefined) throw new UsageError("Give only one of -R, --starred and --recent.");
     const session = await openSession();
-    const top = await entryAt(session, path);
-    const rows: { path: string; entry: Entry }[] = [];
-    if (!isFolder(top)) rows.push({ path: splitPath(path).name, entry: top });
-    else if (parsed.flag("recursive")) for await (const row of walk(session, top.entryId)) rows.push(row);
-    else for await (const entry of childrenOf(session, top.entryId)) rows.push({ path: entry.name, entry });
-    output.document({ path, entries: rows.map((row) => entryDocument(row.entry, row.path)) });
+    const rows = await (mode === "starred" || mode === "recent"
+      ? rowsOfList(session, path, mode)
+      : rowsAt(session, path, mode === "recursive"));
+    output.document({ path, entries: rows.map(rowDocument) });
     if (parsed.flag("long") && rows.length > 0) {
       output.line(
         formatTable(
-          ["SIZE", "MODIFIED", "NAME"],
-          rows.map(({ path: name, entry }) => [
+          ["SIZE", ...(mode === "recent" ? ["WHEN", "WHY"] : ["MODIFIED"]), "NAME"],
+          rows.map(({ path: name, entry, recent }) => [
             isFolder(entry) ? "-" : formatBytes(Number(entry.sizeBytes)),
-            formatTime(Number(entry.modifiedAtMs)),
+            ...(recent ? [formatTime(recent.atMs), recent.reason] : [formatTime(Number(entry.modifiedAtMs))]),
             withUnreadableLabel(display(entry, name), entry),
           ]),
         ),

@@ -13,6 +13,7 @@ import { openSession, type Session } from "../session.ts";
 import { contentOf, downloadFile, streamFile } from "../transfer/download-file.ts";
 import { downloadTree, type Wanted } from "../transfer/download-tree.ts";
 import { downloadZip } from "../transfer/download-zip.ts";
+import { Openings } from "../transfer/openings.ts";
 import { FinalError } from "../transfer/retry.ts";
 import { requireNoProblems, TransferReport } from "../transfer/transfer-report.ts";
 
@@ -48,6 +49,8 @@ export const get: Command = {
     const above = isInto ? local : path.dirname(path.resolve(local));
     await locally(above, "written", () => mkdir(above, { recursive: true }));
     const report = new TransferReport(context);
+    const openings = new Openings(session);
+    if (!parsed.flag("recursive")) for (const { entry } of wanted) openings.record(entry);
     const [only] = wanted;
     if (only !== undefined && wanted.length === 1 && !isFolder(only.entry)) {
       const progress = report.file(only.path, Number(only.entry.sizeBytes));
@@ -66,6 +69,7 @@ export const get: Command = {
         throw report.broken(thrown, ["get", ...again]);
       });
     }
+    await openings.finish();
     report.finish();
   },
 };
@@ -81,16 +85,20 @@ export const cat: Command = {
 
 /** Of several files, one that can't be read is named and passed over, as cat(1) does. */
 async function streamAll(session: Session, remotes: readonly string[], context: CommandContext): Promise<void> {
+  const openings = new Openings(session);
   let errorCount = 0;
   for (const remote of remotes) {
     try {
-      await streamFile(session, contentOf(await fileAt(session, remote)), process.stdout, context.signal);
+      const file = await fileAt(session, remote);
+      openings.record(file);
+      await streamFile(session, contentOf(file), process.stdout, context.signal);
     } catch (error) {
       if (!isUnreadable(error) || remotes.length === 1) throw naming(remote, error);
       context.output.note(`left out: ${remote}: ${error.message}`);
       errorCount++;
     }
   }
+  await openings.finish();
   requireNoProblems(errorCount);
 }
 

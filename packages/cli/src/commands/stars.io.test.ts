@@ -1,0 +1,61 @@
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { startHttpGateway, type HttpGateway } from "../../../gateway/src/testing/http-gateway.ts";
+import type { Command } from "../command.ts";
+import { recordedContext, type RecordedContext } from "../testing/recorded-context.ts";
+import { ls } from "./browse.ts";
+import { mkdir, mv } from "./change.ts";
+import { get } from "./get.ts";
+import { star, unstar } from "./stars.ts";
+
+let cluster: HttpGateway;
+let directory: string;
+beforeAll(async () => {
+  cluster = await startHttpGateway();
+  directory = await mkdtemp(path.join(tmpdir(), "holdfast-stars-"));
+  vi.stubEnv("HOLDFAST_SERVER", cluster.origin);
+  vi.stubEnv("HOLDFAST_TOKEN", cluster.bearer.Authorization.slice("Bearer ".length));
+  for (const name of ["a", "b", "c"]) await cluster.put(name, Buffer.from(name));
+  await run(mkdir, "/Trips");
+  await run(mv, "/b", "/Trips");
+});
+afterAll(async () => {
+  vi.unstubAllEnvs();
+  await cluster.stop();
+  await rm(directory, { recursive: true });
+});
+
+async function run(command: Command, ...words: string[]): Promise<RecordedContext> {
+  const context = recordedContext();
+  await command.run(words, context);
+  return context;
+}
+
+const listed = async (...words: string[]): Promise<readonly string[]> => (await run(ls, ...words)).lines;
+
+test("stars are set, listed and removed", async () => {
+  await run(star, "/a", "/Trips", "/Trips/b", "/a");
+  await run(unstar, "/a");
+  await expect(run(star, "/c", "/missing")).rejects.toMatchObject({ kind: "notFound" });
+  expect(await listed("--starred")).toEqual(["/Trips/b", "/Trips/"]);
+  expect(await listed("--starred", "/Trips")).toEqual(["/Trips/b"]);
+  await expect(run(ls, "--starred", "--recent")).rejects.toThrow("only one of");
+});
+
+test("get makes a file recent, and get -r does not", async () => {
+  await run(get, "-r", "/Trips", directory);
+  await run(get, "/a", directory);
+  await expect.poll(() => listed("--recent")).toEqual(["/a", "/c", "/Trips/b"]);
+  expect((await run(ls, "--recent")).documents).toMatchObject([
+    { entries: [{ path: "/a", reason: "opened" }, { reason: "uploaded" }, { reason: "uploaded" }] },
+  ]);
+});
+
+test("a read-only app password downloads, and changes no star", async () => {
+  const wish = { name: "Frame", isReadOnly: true, folderId: 0n, lifetimeMs: 0n };
+  vi.stubEnv("HOLDFAST_TOKEN", await cluster.gateway.appPasswords.create(cluster.caller, wish, cluster.scope()));
+  await run(get, "/c", directory);
+  await expect(run(star, "/c")).rejects.toMatchObject({ kind: "denied" });
+});
