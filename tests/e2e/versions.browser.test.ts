@@ -50,6 +50,27 @@ describe.skipIf(mustSkipBrowser("versions"))("versions on the page", () => {
     await dialog.getByText(/1.older version, using 0/).waitFor();
   });
 
+  test("a star shows in another tab, and a viewed file comes first in Recent", async () => {
+    const { page, context } = visitor;
+    const parent = String(await shown.makeFolder("Kitchen"));
+    for (const name of ["plan.txt", "quote.txt"]) await shown.cluster.put(name, Buffer.from(name), { parent });
+    await page.goto(`/f/${parent}`);
+    await rowOf(page, "plan.txt").waitFor();
+    const other = await context.newPage();
+    await other.goto("/starred");
+    await other.getByText("Nothing is starred").waitFor();
+    await rowOf(page, "plan.txt").click({ button: "right" });
+    await page.getByRole("menuitem", { name: "Star", exact: true }).click();
+    await rowOf(other, "plan.txt").getByRole("img", { name: "Starred" }).waitFor();
+    await other.getByRole("link", { name: "Recent" }).click();
+    await rowOf(other, "plan.txt").getByText("You uploaded it · Kitchen").waitFor();
+    await rowOf(page, "plan.txt").dblclick();
+    await other.locator("[data-row='0'][data-name='plan.txt']").getByText("You opened it").waitFor();
+    await rowOf(other, "plan.txt").locator("[data-part=check]").click();
+    await other.getByRole("toolbar").getByRole("button", { name: "Remove star" }).click();
+    await page.locator("[aria-label=Starred]").waitFor({ state: "detached" });
+  });
+
   test("of many versions the newest are shown first, and the rest on request", async () => {
     const { page } = visitor;
     const { cluster } = shown;

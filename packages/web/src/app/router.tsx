@@ -43,6 +43,16 @@ const folder = createRoute({
   path: "/f/$folderId",
   component: FolderView,
 });
+const recent = createRoute({
+  getParentRoute: () => inside,
+  path: "/recent",
+  component: lazyRouteComponent(() => import("../features/files/recent-page.tsx"), "RecentPage"),
+});
+const starred = createRoute({
+  getParentRoute: () => inside,
+  path: "/starred",
+  component: lazyRouteComponent(() => import("../features/files/starred-page.tsx"), "StarredPage"),
+});
 const trash = createRoute({
   getParentRoute: () => inside,
   path: "/trash",
@@ -120,7 +130,7 @@ const reset = createRoute({ getParentRoute: () => root, path: "/reset", componen
 /** URLs contain ids, so that links survive a rename. */
 export const router = createRouter({
   routeTree: root.addChildren([
-    inside.addChildren([home, folder, trash, storage, found, security, admin, addMachine, people]),
+    inside.addChildren([home, folder, recent, starred, trash, storage, found, security, admin, addMachine, people]),
     signIn,
     setUp,
     invite,

@@ -1,5 +1,5 @@
 import { Link, Outlet, useNavigate, useParams, useRouterState } from "@tanstack/react-router";
-import { Activity, FilePlus2, FolderPlus, FolderUp, Plus, Trash2, Users } from "lucide-react";
+import { Activity, Clock, FilePlus2, FolderPlus, FolderUp, Plus, Star, Trash2, Users } from "lucide-react";
 import { lazy, Suspense, useEffect, useState, type MouseEvent, type ReactNode } from "react";
 import { signOut, useSession } from "../features/auth/session.ts";
 import { folderName } from "../features/files/drag.ts";
@@ -79,6 +79,17 @@ function followLater(account: string): () => void {
   };
 }
 
+const places = [
+  { to: "/recent", label: "Recent", icon: Clock },
+  { to: "/starred", label: "Starred", icon: Star },
+  { to: "/trash", label: "Trash", icon: Trash2 },
+] as const;
+
+const adminPlaces = [
+  { to: "/admin", label: "Admin", icon: Activity },
+  { to: "/admin/people", label: "People", icon: Users },
+] as const;
+
 function Sidebar(): ReactNode {
   const signedIn = useSession((state) => state.signedIn);
   const rootId = signedIn?.rootId ?? 0;
@@ -104,22 +115,12 @@ function Sidebar(): ReactNode {
         </Suspense>
       </div>
       <div className={styles["places"]}>
-        <Link to="/trash" className={`${styles["place"]} ${path === "/trash" ? styles["here"] : ""}`}>
-          <Trash2 size={20} strokeWidth={1.5} aria-hidden />
-          Trash
-        </Link>
-        {signedIn?.isAdmin === true && (
-          <>
-            <Link to="/admin" className={`${styles["place"]} ${path === "/admin" ? styles["here"] : ""}`}>
-              <Activity size={20} strokeWidth={1.5} aria-hidden />
-              Admin
-            </Link>
-            <Link to="/admin/people" className={`${styles["place"]} ${path === "/admin/people" ? styles["here"] : ""}`}>
-              <Users size={20} strokeWidth={1.5} aria-hidden />
-              People
-            </Link>
-          </>
-        )}
+        {[...places, ...(signedIn?.isAdmin === true ? adminPlaces : [])].map(({ to, label, icon: Icon }) => (
+          <Link key={to} to={to} className={`${styles["place"]} ${path === to ? styles["here"] : ""}`}>
+            <Icon size={20} strokeWidth={1.5} aria-hidden />
+            {label}
+          </Link>
+        ))}
       </div>
       <Suspense fallback={null}>
         <UsageNote />

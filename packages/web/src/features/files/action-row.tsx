@@ -89,6 +89,8 @@ function SelectionBar({ list, count }: { readonly list: List; readonly count: nu
   const { source } = list;
   const selection = useSelection((state) => state.selection);
   const ids = selection.mode === "some" ? [...selection.ids] : [];
+  // Which actions apply depends on the stars.
+  useDrive((state) => state.starredIds);
   const sizeBytes = useDrive(({ entries }) =>
     ids.reduce((sum, id) => sum + (source.infoOf?.(id)?.sizeBytes ?? entries.get(id)?.sizeBytes ?? 0), 0),
   );

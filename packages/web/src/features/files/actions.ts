@@ -11,6 +11,8 @@ import {
   Info,
   PencilLine,
   Scissors,
+  Star,
+  StarOff,
   Trash2,
 } from "lucide-react";
 import { openDialog } from "../../ui/overlay-store.ts";
@@ -22,6 +24,7 @@ import { clear } from "./model/selection.ts";
 import { trashEntries } from "./operations.ts";
 import type { EntryAction } from "./row-source.ts";
 import { changeSelection, startRename, toggleDetails, useSelection } from "./selection-store.ts";
+import { areStarred, setStars } from "./stars.ts";
 
 const parentOf = (id: number): number => useDrive.getState().entries.get(id)?.parentId ?? 0;
 
@@ -73,6 +76,20 @@ export const entryActions: readonly EntryAction[] = [
       const fromId = parentOf(ids[0]);
       openDialog({ kind: "move", ids, fromId: ids.every((id) => parentOf(id) === fromId) ? fromId : 0 });
     },
+  },
+  {
+    label: "Star",
+    icon: Star,
+    barWord: "Star",
+    appliesTo: (_single, _source, ids) => !areStarred(ids),
+    run: (ids) => setStars(ids, true),
+  },
+  {
+    label: "Remove star",
+    icon: StarOff,
+    barWord: "Remove star",
+    appliesTo: (_single, _source, ids) => areStarred(ids),
+    run: (ids) => setStars(ids, false),
   },
   { label: "Cut", icon: Scissors, shortcut: "Ctrl+X", startsGroup: true, run: clip("cut") },
   { label: "Copy", icon: Copy, shortcut: "Ctrl+C", run: clip("copy") },

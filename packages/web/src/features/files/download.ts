@@ -24,8 +24,15 @@ export async function downloadEntries(ids: readonly number[]): Promise<void> {
 async function downloadFile(file: DriveEntry): Promise<void> {
   const fresh = file.unreadable === undefined ? undefined : await drive.getEntry({ entryId: BigInt(file.id) });
   const reason = unreadableReason(fresh?.entry?.unreadable ?? 0);
-  if (reason === undefined) return save(contentUrl(file));
-  showToast(`“${file.name}” can’t be downloaded`, { detail: unreadableTexts[reason].advice, isError: true });
+  if (reason === undefined) {
+    save(contentUrl(file));
+    recordOpening(file.id);
+  } else showToast(`“${file.name}” can’t be downloaded`, { detail: unreadableTexts[reason].advice, isError: true });
+}
+
+/** Puts a file into Recent. Nothing waits for it, and a failure is not worth a message. */
+export function recordOpening(id: number): void {
+  drive.recordOpening({ entryId: BigInt(id) }).catch(() => undefined);
 }
 
 /** The server's response contains the file name. */

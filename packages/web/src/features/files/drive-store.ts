@@ -21,6 +21,8 @@ interface DriveState {
   readonly liveIndex: number;
   /** Ids of entries that somebody else has just changed; they are highlighted for a moment. */
   readonly fresh: ReadonlySet<number>;
+  /** Ids of the entries that the user has starred. */
+  readonly starredIds: ReadonlySet<number>;
   /** Increases with changes on the server, after which listings are loaded again. */
   readonly changeCount: number;
 }
@@ -35,6 +37,7 @@ function initialState(): DriveState {
     connection: "connecting",
     liveIndex: 0,
     fresh: new Set(),
+    starredIds: new Set(),
     changeCount: 0,
   };
 }

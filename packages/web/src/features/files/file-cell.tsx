@@ -10,6 +10,7 @@ import { FolderPicture } from "./folder-picture.tsx";
 import type { DriveEntry } from "./model/entry.ts";
 import { RenameField } from "./rename-field.tsx";
 import { useSelection } from "./selection-store.ts";
+import { StarMark } from "./star-mark.tsx";
 import { Picture } from "./picture.tsx";
 import { UnreadableBadge } from "../../ui/unreadable-badge.tsx";
 
@@ -74,6 +75,7 @@ export const FileCell = memo(function FileCell({
             {entry.name}
           </span>
         )}
+        <StarMark id={entry.id} />
         {isReached && <MoreButton name={entry.name} />}
       </div>
       <Summary entry={entry} info={info} />

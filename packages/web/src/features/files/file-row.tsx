@@ -12,6 +12,7 @@ import type { DriveEntry } from "./model/entry.ts";
 import { RenameField } from "./rename-field.tsx";
 import type { EntryAction, RowInfo } from "./row-source.ts";
 import { useSelection } from "./selection-store.ts";
+import { StarMark } from "./star-mark.tsx";
 import { SmallThumbnail } from "../../ui/thumbnail.tsx";
 import { UnreadableBadge } from "../../ui/unreadable-badge.tsx";
 
@@ -76,6 +77,7 @@ export const FileRow = memo(function FileRow({
             {entry.name}
           </span>
         )}
+        <StarMark id={entry.id} />
         <UnreadableBadge reason={entry.unreadable} />
         {info !== undefined && !isRenaming && (
           <small className={styles["note"]} title={info.note}>

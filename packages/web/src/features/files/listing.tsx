@@ -31,6 +31,8 @@ interface ListingOptions<Cursor>
   readonly load: (cursor: Cursor | undefined, signal: AbortSignal) => Promise<ListingPage<Cursor>>;
   /** It lists entries that are in the trash. */
   readonly isTrash?: boolean;
+  /** Changes are loaded only when this has ended. */
+  readonly isPaused?: boolean;
   /** What the summary counts; default: "item". */
   readonly noun?: string;
 }
@@ -51,7 +53,7 @@ const unknownRows: Rows = { ...rowsOfIds([]), count: undefined };
  * and again after changes of files. `order` describes the order in which the server sends them.
  */
 export function useListing<Cursor>(options: ListingOptions<Cursor>): Listing {
-  const { input = "", load, isTrash = false, noun = "item", ...given } = options;
+  const { input = "", load, isTrash = false, isPaused = false, noun = "item", ...given } = options;
   const query = useInfiniteQuery({
     queryKey: ["listing", given.viewKey, input],
     initialPageParam: undefined as Cursor | undefined,
@@ -71,7 +73,7 @@ export function useListing<Cursor>(options: ListingOptions<Cursor>): Listing {
     refetchInterval: ({ state }) => state.data?.pages.some(({ isIncomplete }) => isIncomplete) === true && askAgainMs,
   });
   useRefetchOnChange(
-    query,
+    { isFetching: query.isFetching || isPaused, refetch: query.refetch },
     useThrottled(
       useDrive((state) => state.changeCount),
       reloadEveryMs,

@@ -1,5 +1,6 @@
 import { backOffMs, safeInteger } from "@holdfast/base";
 import type { Change } from "@holdfast/proto/master/v1/master";
+import { isRetryable } from "../../lib/failure.ts";
 import { drive, fromConnect, reportSignedOut } from "../../lib/rpc.ts";
 import { randomFraction } from "../../lib/random.ts";
 import { after, delay } from "../../lib/time.ts";
@@ -11,6 +12,7 @@ import { withAllStale, withFeedFrom } from "./model/folder-pages.ts";
 const silenceMaxMs = 15_000;
 const reconnecting = { minMs: 400, maxMs: 8000 };
 const tintMs = 1200;
+const starsAgainMs = 2000;
 
 /** A message of the change feed, as tabs pass it on. */
 export interface FeedMessage {
@@ -66,6 +68,7 @@ async function readFeed(outer: AbortSignal, onMessage: (message: FeedMessage) =>
 
 /** Applies a message of the feed to the store. */
 export function takeMessage(message: FeedMessage): void {
+  if (message.isReset || message.isStart || message.changes.some(isAboutStars)) void reloadStars();
   if (message.isReset || message.isStart) {
     useDrive.setState((state) => {
       const folders = new Map(state.folders);
@@ -84,6 +87,31 @@ export function takeMessage(message: FeedMessage): void {
     connection: "live",
     liveIndex: message.isReset ? message.index : Math.max(message.index, state.liveIndex),
   }));
+}
+
+function isAboutStars({ change }: Change): boolean {
+  return change.case === "personalList" && change.value.list === "starred";
+}
+
+const stars = { isLoading: false, isOutdated: false };
+
+/** Loads which entries are starred, one request at a time. An answer that may have missed a change is dropped. */
+async function reloadStars(): Promise<void> {
+  stars.isOutdated = true;
+  if (stars.isLoading) return;
+  stars.isLoading = true;
+  while (stars.isOutdated) {
+    stars.isOutdated = false;
+    try {
+      const { entries, trashedEntryIds } = await drive.listStarred({});
+      const ids = [...entries.flatMap(({ entry }) => entry?.entryId ?? []), ...trashedEntryIds];
+      if (!stars.isOutdated) useDrive.setState({ starredIds: new Set(ids.map((id) => safeInteger(id))) });
+    } catch (thrown) {
+      stars.isOutdated ||= isRetryable(thrown);
+      await delay(starsAgainMs);
+    }
+  }
+  stars.isLoading = false;
 }
 
 function applyChanges(changes: readonly Change[], atIndex: number): void {

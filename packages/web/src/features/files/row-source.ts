@@ -80,8 +80,8 @@ export interface EntryAction {
   readonly barWord?: string;
   /** If given, each row has a button with this label instead of the one for the menu. */
   readonly rowLabel?: (name: string) => string;
-  /** `single`: the entry, if exactly one is selected. Default: always. */
-  readonly appliesTo?: (single: DriveEntry | undefined, source: RowSource) => boolean;
+  /** `single`: the entry, if exactly one is selected. `ids` can be empty if all rows are. Default: always. */
+  readonly appliesTo?: (single: DriveEntry | undefined, source: RowSource, ids: readonly number[]) => boolean;
   /** `ids` is not empty. */
   readonly run: (ids: readonly [number, ...number[]], list: List, by: "key" | "pointer") => unknown;
 }

@@ -9,7 +9,7 @@ import { useSelection } from "./selection-store.ts";
 /** The actions of a source that apply to these entries. */
 export function actionsFor(source: RowSource, ids: readonly number[]): readonly EntryAction[] {
   const single = ids.length === 1 ? useDrive.getState().entries.get(ids[0] ?? 0) : undefined;
-  return source.actions.filter(({ appliesTo }) => appliesTo?.(single, source) ?? true);
+  return source.actions.filter(({ appliesTo }) => appliesTo?.(single, source, ids) ?? true);
 }
 
 export function openSelectionMenu(list: List, place: Omit<OpenMenu, "label" | "items">): void {

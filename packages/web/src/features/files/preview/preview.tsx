@@ -6,7 +6,7 @@ import { formatDate } from "../../../lib/format.ts";
 import { useQuery } from "../../../lib/query.ts";
 import { drive } from "../../../lib/rpc.ts";
 import { Button, IconButton } from "../../../ui/button.tsx";
-import { downloadEntries } from "../download.ts";
+import { downloadEntries, recordOpening } from "../download.ts";
 import { storeEntries, useDrive } from "../drive-store.ts";
 import { entryFromWire, type DriveEntry } from "../model/entry.ts";
 import type { RowSource } from "../row-source.ts";
@@ -42,6 +42,10 @@ export function Preview({ source, openId, onOpen, onClose }: PreviewProps): Reac
   const popup = useRef<HTMLDivElement>(null);
   const swipe = useSwipe(neighbours, onOpen);
   useEffect(() => changeSelection((selection) => focusOn(clear(selection), openId)), [openId]);
+  const isLiveFile = entry?.kind === "file" && entry.trashedAtMs === 0;
+  useEffect(() => {
+    if (isLiveFile) recordOpening(openId);
+  }, [isLiveFile, openId]);
   useArrowKeys(neighbours, onOpen);
   const viewer = entry === undefined ? "none" : viewerOf(entry);
   const returnTo = () => document.querySelector<HTMLElement>("[data-row][tabindex='0']") ?? true;
