@@ -44,11 +44,16 @@ export function measureProcessorTime({ isSampled }: { readonly isSampled: boolea
   const awaitedMs = (): number => timesOf(process.pid)?.childrenMs ?? 0;
   const awaitedAtStartMs = awaitedMs();
   const sampledMsByPid = new Map<number, number>();
+  /** Read once: reading every process of the machine in every sample would itself cost what a test file does. */
+  const unrelatedPids = new Set<number>();
   const sample = (): void => {
-    const pids = readdirSync("/proc").map(Number).filter(Number.isInteger);
+    const pids = readdirSync("/proc")
+      .map(Number)
+      .filter((pid) => Number.isInteger(pid) && !unrelatedPids.has(pid));
     for (const { pid, parentPid, ownMs } of pids.flatMap((one) => timesOf(one) ?? [])) {
       if (parentPid === process.pid || sampledMsByPid.has(parentPid) || sampledMsByPid.has(pid))
         sampledMsByPid.set(pid, ownMs);
+      else if (parentPid <= 1 || unrelatedPids.has(parentPid)) unrelatedPids.add(pid);
     }
   };
   const timer = isSampled && existsSync("/proc/self") ? setInterval(sample, sampleIntervalMs).unref() : undefined;
