@@ -160,13 +160,13 @@ describe("nodes", () => {
     foreign.clusterId = "f".repeat(32);
     const namesake = new FakeNode(cluster, 1);
     namesake.uuid = "9".repeat(32);
-    const replica = new FakeNode(cluster, 2);
-    replica.address = "elsewhere:8000";
-    for (const node of [foreign, namesake, replica]) node.start();
-    await cluster.world.runUntil(() => [foreign, namesake, replica].every((node) => node.refusal !== undefined), 5000);
+    const clone = new FakeNode(cluster, 2);
+    clone.address = "elsewhere:8000";
+    for (const node of [foreign, namesake, clone]) node.start();
+    await cluster.world.runUntil(() => [foreign, namesake, clone].every((node) => node.refusal !== undefined), 5000);
     expect(foreign.refusal).toContain("belongs to cluster ffff");
     expect(namesake.refusal).toContain('called "node-1"');
-    expect(replica.refusal).toContain("has a copy of its directory");
+    expect(clone.refusal).toContain("has a copy of its directory");
     const status = await cluster.status();
     expect(new Map(status.nodes.map((node) => [node.nodeId, node.address]))).toEqual(
       new Map(nodes.map((node) => [node.nodeId, node.address])),

@@ -47,7 +47,7 @@ export function planAdoptPack(tables: TableReader, pack: FoundPack): readonly Do
     if (version?.offsetBytes === undefined || former === undefined) continue;
     if (version.sizeBytes !== extent.lengthBytes || !equalBytes(version.sha256, extent.sha256)) continue;
     if (chunkAvailability(tables, formerId, former) === "readable") continue;
-    // Replicas of the file share its bytes.
+    // Copies of the file share its bytes.
     for (const holderId of holdersOf(tables, formerId))
       if (readVersion(tables, holderId)?.offsetBytes === version.offsetBytes)
         offsetByVersion.set(holderId, extent.offsetBytes);
