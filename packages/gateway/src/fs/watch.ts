@@ -59,7 +59,7 @@ function ownPartOf(message: WatchResponse, caller: Caller): Pick<WatchResponse, 
 /** Returns the changes that concern the caller's entries. */
 export function changesFor(caller: Pick<Caller, "userId">, message: Pick<WatchResponse, "changes">): Change[] {
   const mayRead = (ownerId = 0n): boolean => mayUseOwn(Number(caller.userId), "read", Number(ownerId));
-  return message.changes.filter(({ change }) => {
+  return message.changes.filter(({ change }): boolean => {
     switch (change.case) {
       case "entry":
         return mayRead(change.value.entry?.ownerId);
@@ -68,7 +68,13 @@ export function changesFor(caller: Pick<Caller, "userId">, message: Pick<WatchRe
         return mayRead(change.value.ownerId);
       case "personalList":
         return change.value.userId === caller.userId;
-      default:
+      // These are for gateways. A change of a later release has no case.
+      case "node":
+      case "sessionGone":
+      case "upload":
+      case "account":
+      case "placement":
+      case undefined:
         return false;
     }
   });
