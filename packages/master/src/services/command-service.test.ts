@@ -6,12 +6,13 @@ import { callService } from "../testing/call-service.ts";
 import { TestMaster } from "../testing/test-master.ts";
 import { createCommandService } from "./command-service.ts";
 
+let master: TestMaster;
 let commands: ServedService;
 let userId: number;
 let rootId: number;
 
 beforeEach(async () => {
-  const master = new TestMaster();
+  master = new TestMaster();
   ({ userId, rootId } = await master.initialise());
   const { store, handler } = master;
   const freedSpace = { isComing: () => false };
@@ -40,6 +41,26 @@ describe("command service", () => {
     const first = await execute({ requestId: "r", actor: "user:1", command });
     expect(first.outcome.entryId).toBeGreaterThan(0n);
     expect(await execute({ requestId: "r", actor: "user:1", command })).toEqual(first);
+  });
+
+  it("decides a burst of commands a few at a time, and answers all", async () => {
+    const { handler } = master;
+    const submit = handler.submit.bind(handler);
+    let inFlightMax = 0;
+    handler.submit = (submission) => {
+      inFlightMax = Math.max(inFlightMax, handler.inFlightCount());
+      return submit(submission);
+    };
+    const burst = Array.from({ length: 300 }, (_, number) => {
+      const value = { parentId: BigInt(rootId), name: `${number}`, userId: BigInt(userId) };
+      return execute({
+        requestId: `r${number}`,
+        actor: "user:1",
+        command: { command: { case: "createFolder", value } },
+      });
+    });
+    expect(new Set((await Promise.all(burst)).map(({ outcome }) => outcome.entryId)).size).toBe(300);
+    expect(inFlightMax).toBeLessThanOrEqual(32);
   });
 
   it.each([

@@ -9,7 +9,7 @@ import {
 } from "@holdfast/proto/master/v1/master";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { serve, type CallContext, type ServedService } from "@holdfast/rpc";
-import type { KeyValueStore } from "@holdfast/runtime";
+import { Semaphore, type KeyValueStore } from "@holdfast/runtime";
 import type { CommandHandler } from "../application/command-handler.ts";
 import type { FreedSpace } from "../application/freed-space.ts";
 import { fingerprintOf } from "../application/request-fingerprint.ts";
@@ -28,6 +28,11 @@ import { answerOfGroup, isOneSmallChange, requestsOfGroup } from "./command-grou
 import { prepareFleetCommand } from "./prepare-fleet-command.ts";
 
 const actorLengthMax = 128;
+/**
+ * Calls that are executed at a time; the others wait in order. A leader that decided hundreds in one turn of the event
+ * loop would miss its heartbeats and lose the lead, and the retries would then depose each next leader in the same way.
+ */
+const callsAtOnceMax = 32;
 
 /** Nodes may only report damaged replicas, and only under their own name. */
 function requireOwnReport({ actor, command }: ExecuteRequest, nodeId: number | undefined): void {
@@ -107,17 +112,22 @@ export function createCommandService(options: CommandServiceOptions): ServedServ
       outcome: outcomeToWire(result.outcome),
     });
   };
+  const calls = new Semaphore(callsAtOnceMax);
   return serve(CommandService, {
     async execute(request, { caller }: Pick<CallContext, "caller">) {
       if (caller?.role === "node") requireOwnReport(request, ownNodeId(readerOf(store), caller.id));
       // As a group of one, it is folded once instead of twice.
-      return isOneSmallChange(request) ? submitter.inOneEntry(() => execute(request)) : execute(request);
+      return calls.run(() =>
+        isOneSmallChange(request) ? submitter.inOneEntry(() => execute(request)) : execute(request),
+      );
     },
     async executeGroup(group, { caller }: Pick<CallContext, "caller">) {
       if (caller?.role === "node")
         throw new HoldfastError("denied", "A node may not store files. Nothing was changed.");
       const requests = requestsOfGroup(group);
-      return answerOfGroup(await Promise.allSettled(submitter.inOneEntry(() => requests.map(execute))));
+      return answerOfGroup(
+        await calls.run(() => Promise.allSettled(submitter.inOneEntry(() => requests.map(execute)))),
+      );
     },
   });
 }
