@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { must, type AccountPrincipal } from "@holdfast/base";
+import { ByteReader, ByteWriter, must, type AccountPrincipal } from "@holdfast/base";
 import { ListRecentResponseSchema, type ListRecentResponse } from "@holdfast/proto/master/v1/master";
 import type { DecideResult } from "../../kernel/decision.ts";
 import type { EventOf } from "../../kernel/events.ts";
@@ -11,7 +11,7 @@ import { ownAccount } from "../../kernel/resources.ts";
 import { userName } from "../../kernel/users.ts";
 import { idPart } from "../../store/key-codec.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
-import { listOf, nested, record, uint } from "../../store/value-codec.ts";
+import { blob, record } from "../../store/value-codec.ts";
 import { aliveEntry, ownView, type View } from "../entries/access.ts";
 import { entryKind } from "../entries/entry-record.ts";
 import { entryOf } from "../entries/evolve.ts";
@@ -32,25 +32,42 @@ interface RecentFile {
   readonly reason: number;
 }
 
-/** Newest first; key: user id. It is one row, so that a batch of many uploads writes it once. */
+/** A file in the row: 8 bytes of id, 6 of time and the reason, big-endian. */
+const fileBytes = 15;
+
+/**
+ * Newest first; key: user id. It is one row, so that a batch of many uploads writes it once, and its files stay bytes,
+ * so that an upload need not decode a hundred of them.
+ */
 export const recentTable = defineTable({
   name: "recent",
   tag: 0x16,
   keyParts: [idPart],
-  value: record<{ readonly files: readonly RecentFile[] }>({
-    files: listOf(nested<RecentFile>({ entryId: uint, atMs: uint, reason: uint })),
-  }),
+  value: record<{ readonly files: Uint8Array }>({ files: blob }),
 });
 
 function recentFiles(tables: TableReader, userId: number): readonly RecentFile[] {
-  return tables.get(recentTable, [userId])?.files ?? [];
+  const reader = new ByteReader(tables.get(recentTable, [userId])?.files ?? new Uint8Array());
+  return Array.from({ length: reader.remaining / fileBytes }, () => ({
+    entryId: reader.bigEndian(8),
+    atMs: reader.bigEndian(6),
+    reason: reader.byte(),
+  }));
 }
 
-function putFirst(tables: Tables, userId: number, file: RecentFile): void {
-  const files = recentFiles(tables, userId).filter(({ entryId }) => entryId !== file.entryId);
-  files.unshift(file);
-  if (files.length > recentFilesMax) files.pop();
-  tables.set(recentTable, [userId], { files });
+function putFirst(tables: Tables, userId: number, { entryId, atMs, reason }: RecentFile): void {
+  const before = tables.get(recentTable, [userId])?.files ?? new Uint8Array();
+  // A file that was just uploaded can't be there yet.
+  const position =
+    reason === reasons.uploaded ? -1 : recentFiles(tables, userId).findIndex((one) => one.entryId === entryId);
+  const droppedAt = (position < 0 ? recentFilesMax - 1 : position) * fileBytes;
+  const writer = new ByteWriter(before.length + fileBytes);
+  writer.bigEndian(entryId, 8);
+  writer.bigEndian(atMs, 6);
+  writer.byte(reason);
+  writer.bytes(before.subarray(0, droppedAt));
+  writer.bytes(before.subarray(droppedAt + fileBytes));
+  tables.set(recentTable, [userId], { files: writer.finish() });
 }
 
 /** Notes a version for its author, after it was applied. Uploads need no event of their own. */
