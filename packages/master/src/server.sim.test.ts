@@ -172,8 +172,8 @@ describe("nodes", () => {
       new Map(nodes.map((node) => [node.nodeId, node.address])),
     );
     must(nodes[1], "there are two nodes").kill();
-    await cluster.world.runUntil(() => replica.nodeId > 0, 8000);
-    expect(replica.nodeId).toBe(nodes[1]?.nodeId);
+    await cluster.world.runUntil(() => clone.nodeId > 0, 8000);
+    expect(clone.nodeId).toBe(nodes[1]?.nodeId);
   });
 });
 
