@@ -41,7 +41,7 @@ export { decodeJoinToken, encodeJoinToken, joinTokenPrefix, isOnLoopback } from 
 export type { JoinToken } from "./join-token.ts";
 export { listWords } from "./list-words.ts";
 export { keptModifiedAtMs, checkModifiedAt } from "./modification-time.ts";
-export { checkName, nameBytesMax, normaliseName } from "./name.ts";
+export { checkName, checkPath, nameBytesMax, normaliseName } from "./name.ts";
 export { nameCollisionKey, portableName } from "./portable-name.ts";
 export { ok, refused } from "./result.ts";
 export type { Result } from "./result.ts";

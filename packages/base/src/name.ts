@@ -31,3 +31,12 @@ function hasControl(name: string): boolean {
 export function normaliseName(name: string): string {
   return name.normalize("NFC");
 }
+
+const pathLengthMax = 16_384;
+
+/** Describes what is wrong with the form of a path; undefined if it is valid. Whether its names exist is another matter. */
+export function checkPath(path: string): string | undefined {
+  if (!path.startsWith("/")) return 'A path begins with "/"';
+  if (path.length > pathLengthMax) return `A path has at most ${pathLengthMax} characters`;
+  return path.includes("\0") || !path.isWellFormed() ? "A path is valid Unicode without NUL" : undefined;
+}

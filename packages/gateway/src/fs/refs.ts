@@ -1,4 +1,4 @@
-import { checkName, HoldfastError, normaliseName } from "@holdfast/base";
+import { checkName, checkPath, HoldfastError, normaliseName } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { Caller } from "./ports.ts";
 
@@ -31,7 +31,6 @@ export interface TransferRules extends TargetRules {
   readonly ifEtag?: string | undefined;
 }
 
-const pathLengthMax = 16_384;
 /** For a move or copy, a master before 0.1.0 would ignore the path and read the id 0 as "the same folder". */
 const noFolderId = 2n ** 48n - 1n;
 
@@ -84,11 +83,7 @@ function validName(typed: string): string {
 
 /** Returns the path. Errors: invalidArgument. */
 export function validPath(path: string): string {
-  if (!path.startsWith("/"))
-    throw new HoldfastError("invalidArgument", "A path begins with '/'. Nothing was looked up.");
-  if (path.length > pathLengthMax)
-    throw new HoldfastError("invalidArgument", "The path is too long. Nothing was looked up.");
-  if (path.includes("\0"))
-    throw new HoldfastError("invalidArgument", "A path has no NUL character. Nothing was looked up.");
-  return path;
+  const reason = checkPath(path);
+  if (reason === undefined) return path;
+  throw new HoldfastError("invalidArgument", `${reason}. Nothing was looked up.`);
 }

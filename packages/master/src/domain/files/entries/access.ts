@@ -1,4 +1,13 @@
-import { asAccount, judgeAccess, normaliseName, ok, type Action, type Principal, type Result } from "@holdfast/base";
+import {
+  asAccount,
+  checkPath,
+  judgeAccess,
+  normaliseName,
+  ok,
+  type Action,
+  type Principal,
+  type Result,
+} from "@holdfast/base";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { Refusal } from "../../kernel/decision.ts";
 import type { Resource } from "../../kernel/feature.ts";
@@ -97,8 +106,6 @@ function withoutTrash(found: Result<LocatedEntry, Refusal>): Result<LocatedEntry
   return found.ok && found.value.isInTrash ? notFound("The file or folder") : found;
 }
 
-const pathLengthMax = 16_384;
-
 /** The last entry that a reference leads to, and the names of a path from there on. Empty names are ignored. */
 function follow(
   tables: TableReader,
@@ -111,8 +118,8 @@ function follow(
     return child.ok ? ok({ entryId: child.value.entry.parentId || child.value.entryId, missingNames: [] }) : child;
   }
   const { path } = ref;
-  if (!path.startsWith("/") || path.includes("\0") || !path.isWellFormed() || path.length > pathLengthMax)
-    return invalid(`A path begins with "/", is Unicode text without NUL, and has at most ${pathLengthMax} characters`);
+  const malformed = checkPath(path);
+  if (malformed !== undefined) return invalid(malformed);
   const rootId = principal.kind === "account" ? tables.get(usersTable, [principal.userId])?.rootEntryId : undefined;
   let entryId = topIdOf(principal) || (rootId ?? 0);
   const names = path
