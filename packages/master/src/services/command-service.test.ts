@@ -63,6 +63,16 @@ describe("command service", () => {
     expect(inFlightMax).toBeLessThanOrEqual(32);
   });
 
+  it("refuses calls when thousands are waiting, and takes them again afterwards", async () => {
+    const command = { command: { case: "emptyTrash", value: { userId: BigInt(userId) } } };
+    const send = (number: number) => execute({ requestId: `r${number}`, actor: "user:1", command });
+    const results = await Promise.allSettled(Array.from({ length: 4200 }, (_, number) => send(number)));
+    const refusals = results.flatMap((result): unknown[] => (result.status === "rejected" ? [result.reason] : []));
+    expect(refusals).toHaveLength(4200 - 4096 - 32);
+    expect(refusals[0]).toMatchObject({ kind: "tooBusy" });
+    await expect(send(4200)).resolves.toBeDefined();
+  });
+
   it.each([
     ["no command", { requestId: "r", actor: "user:1" }],
     ["empty command", { requestId: "r", actor: "user:1", command: {} }],

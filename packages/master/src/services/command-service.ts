@@ -33,6 +33,8 @@ const actorLengthMax = 128;
  * loop would miss its heartbeats and lose the lead, and the retries would then depose each next leader in the same way.
  */
 const callsAtOnceMax = 32;
+/** Beyond this number, calls are refused with `tooBusy`. */
+const callsWaitingMax = 4096;
 
 /** Nodes may only report damaged replicas, and only under their own name. */
 function requireOwnReport({ actor, command }: ExecuteRequest, nodeId: number | undefined): void {
@@ -68,6 +70,21 @@ function explainNoSpace(refusal: HoldfastError, { freedSpace, planInPlace }: Com
     `${formatBytes(blockedBytes)} of deleted small files can't be freed yet: ` +
     "rewriting their packs needs a little free space, and the nodes that hold them.";
   return new HoldfastError("noSpace", `${refusal.message} ${blocked}`, { cause: refusal });
+}
+
+/** Returns a function that runs a call when its turn has come. Errors: `tooBusy`. */
+function createCallQueue(): <T>(call: () => Promise<T>) => Promise<T> {
+  const running = new Semaphore(callsAtOnceMax);
+  let callCount = 0;
+  return async (call) => {
+    if (callCount >= callsAtOnceMax + callsWaitingMax)
+      throw new HoldfastError(
+        "tooBusy",
+        "The leader has too many changes waiting. Nothing was changed; retry in a moment.",
+      );
+    callCount++;
+    return running.run(call).finally(() => callCount--);
+  };
 }
 
 /** Executes commands at the leader. If a caller cancels, a change in flight continues, and a retry gets its outcome. */
@@ -112,12 +129,12 @@ export function createCommandService(options: CommandServiceOptions): ServedServ
       outcome: outcomeToWire(result.outcome),
     });
   };
-  const calls = new Semaphore(callsAtOnceMax);
+  const inTurn = createCallQueue();
   return serve(CommandService, {
     async execute(request, { caller }: Pick<CallContext, "caller">) {
       if (caller?.role === "node") requireOwnReport(request, ownNodeId(readerOf(store), caller.id));
       // As a group of one, it is folded once instead of twice.
-      return calls.run(() =>
+      return inTurn(() =>
         isOneSmallChange(request) ? submitter.inOneEntry(() => execute(request)) : execute(request),
       );
     },
@@ -125,9 +142,7 @@ export function createCommandService(options: CommandServiceOptions): ServedServ
       if (caller?.role === "node")
         throw new HoldfastError("denied", "A node may not store files. Nothing was changed.");
       const requests = requestsOfGroup(group);
-      return answerOfGroup(
-        await calls.run(() => Promise.allSettled(submitter.inOneEntry(() => requests.map(execute)))),
-      );
+      return answerOfGroup(await inTurn(() => Promise.allSettled(submitter.inOneEntry(() => requests.map(execute)))));
     },
   });
 }
