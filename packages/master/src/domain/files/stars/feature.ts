@@ -85,7 +85,7 @@ function* listStarred(tables: TableReader, account: AccountPrincipal, view: View
 export const starsFeature = [
   defineCommand("setStar", {
     since: "personalLists",
-    onFullDisk: "refuse",
+    onFullDisk: ({ isStarred }) => (isStarred ? "refuse" : "allow"),
     identify: ({ entryId, isStarred }) => [entryId, isStarred],
     access: ({ entryId, isStarred }) => ({
       account: ownAccount,
