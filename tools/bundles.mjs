@@ -7,9 +7,16 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 
 const root = path.dirname(path.dirname(fileURLToPath(import.meta.url)));
 
-/** The programs that are started often, with the folders of their bundles. */
-export const programs = ["master", "chunkserver", "gateway", "cli"].map((name) => ({
-  source: path.join(root, "packages", name, "src/main.ts"),
+const roles = ["master", "chunkserver", "gateway"];
+const sourceOf = (name) => path.join(root, "packages", name, "src/main.ts");
+
+/**
+ * The programs that are started often, with the folders of their bundles. `embedded` are those that it may import and
+ * run in its own process: they are in its bundle, so that no module is loaded twice.
+ */
+export const programs = [...roles, "cli", "supervisor"].map((name) => ({
+  source: sourceOf(name),
+  embedded: name === "supervisor" ? roles.map(sourceOf) : [],
   folder: path.join(root, "node_modules/.cache/bundles", name),
 }));
 
@@ -19,12 +26,12 @@ export function stampOf(file) {
   return `${ctimeMs} ${size}`;
 }
 
-/** The path of a program's bundle; undefined if there is none, or any of its sources has changed since. */
+/** The files of a program's bundle by their sources; undefined if there is none, or any source has changed since. */
 export function freshBundle({ source, folder }) {
   try {
-    const { entry, stamps } = JSON.parse(fs.readFileSync(path.join(folder, "manifest.json"), "utf8"));
+    const { entries, stamps } = JSON.parse(fs.readFileSync(path.join(folder, "manifest.json"), "utf8"));
     const isFresh = source in stamps && Object.entries(stamps).every(([file, stamp]) => stampOf(file) === stamp);
-    return isFresh ? path.join(folder, entry) : undefined;
+    return isFresh ? entries : undefined;
   } catch {
     return undefined;
   }
@@ -35,11 +42,13 @@ const program = programs.find(({ source }) => source === process.argv[1]);
 const isExamined = process.execArgv.some((flag) => /^--(import|inspect|cpu-prof)/.test(flag));
 const bundle = program === undefined || isExamined ? undefined : freshBundle(program);
 if (bundle !== undefined) {
+  const files = new Map(Object.entries(bundle).map(([source, file]) => [pathToFileURL(source).href, file]));
   const hooks = module.registerHooks({
     resolve(specifier, context, next) {
-      if (specifier !== pathToFileURL(program.source).href) return next(specifier, context);
-      hooks.deregister();
-      return { url: pathToFileURL(bundle).href, format: "module", shortCircuit: true };
+      const file = files.get(specifier);
+      if (file === undefined) return next(specifier, context);
+      if (program.embedded.length === 0) hooks.deregister();
+      return { url: pathToFileURL(path.join(program.folder, file)).href, format: "module", shortCircuit: true };
     },
   });
 }

@@ -28,20 +28,33 @@ function asFromSources(stamps) {
   };
 }
 
+/**
+ * An `import` of `node:http` reads all of its exports, and three of them load Node's whole fetch client: 70 ms of
+ * processor time for every process (Node 26.10). A `require` leaves them alone.
+ */
+const httpWithoutFetch = {
+  name: "http-without-fetch",
+  resolveId: { filter: { id: /^(node:)?http$/ }, handler: () => "\0http.cjs" },
+  load: {
+    filter: { id: /http\.cjs$/ },
+    handler: (id) => (id === "\0http.cjs" ? 'module.exports = process.getBuiltinModule("node:http");' : undefined),
+  },
+};
+
 /** Other processes may be reading or making the same file. */
 function writeAtomically(file, text) {
   writeFileSync(`${file}.${process.pid}`, text);
   renameSync(`${file}.${process.pid}`, file);
 }
 
-for (const { source, folder } of programs.filter((program) => freshBundle(program) === undefined)) {
+for (const { source, embedded, folder } of programs.filter((program) => freshBundle(program) === undefined)) {
   const others = [import.meta.filename, path.join(import.meta.dirname, "../pnpm-lock.yaml")];
   const stamps = Object.fromEntries(others.map((file) => [file, stampOf(file)]));
   const { output } = await build({
-    input: source,
+    input: [source, ...embedded],
     platform: "node",
-    plugins: [asFromSources(stamps)],
-    preserveEntrySignatures: false,
+    plugins: [asFromSources(stamps), httpWithoutFetch],
+    preserveEntrySignatures: embedded.length === 0 ? false : "allow-extension",
     write: false,
     logLevel: "silent",
     // Older files stay, because a running process may load them later.
@@ -53,5 +66,8 @@ for (const { source, folder } of programs.filter((program) => freshBundle(progra
     );
   mkdirSync(folder, { recursive: true });
   for (const { fileName, code } of output) writeAtomically(path.join(folder, fileName), code);
-  writeAtomically(path.join(folder, "manifest.json"), JSON.stringify({ entry: output[0].fileName, stamps }));
+  const entries = Object.fromEntries(
+    output.filter(({ isEntry }) => isEntry).map(({ facadeModuleId, fileName }) => [facadeModuleId, fileName]),
+  );
+  writeAtomically(path.join(folder, "manifest.json"), JSON.stringify({ entries, stamps }));
 }
