@@ -1,6 +1,12 @@
-import { create, type MessageInitShape } from "@bufbuild/protobuf";
+import { create } from "@bufbuild/protobuf";
 import { must } from "@holdfast/base";
-import { LabelledChunkSchema, LabelSchema, type Label, type LabelledChunk } from "@holdfast/proto/machines/v1/machines";
+import {
+  LabelledChunkSchema,
+  LabelSchema,
+  ListingEndSchema,
+  type Label,
+  type LabelledChunk,
+} from "@holdfast/proto/machines/v1/machines";
 import type { KeyValueSnapshot } from "@holdfast/runtime";
 import { readProgress } from "../application/fold-entry.ts";
 import { tableRange, type TableRange } from "../application/table-range.ts";
@@ -9,8 +15,8 @@ import { holdersOf } from "../domain/files/content/holders.ts";
 import { compactedTable } from "../domain/files/content/state.ts";
 import { changeJournalTable, journalRowsMax, lastChangeNumber } from "../domain/files/entries/change-journal.ts";
 import type { EntryRecord } from "../domain/files/entries/entry-record.ts";
-import { ownerOf } from "../domain/files/entries/new-owners.ts";
 import { isGone, lineageOf, type NumberedEntry } from "../domain/files/entries/lookup.ts";
+import { ownerOf } from "../domain/files/entries/new-owners.ts";
 import { entryKind, entryTable, versionTable } from "../domain/files/entries/state.ts";
 import { modificationTimeOf, readVersion, versionsOf } from "../domain/files/entries/versions.ts";
 import { featureLevels, hasLevel } from "../domain/kernel/feature-level.ts";
@@ -29,7 +35,9 @@ export interface RecoveryPosition {
 }
 
 type Snapshot = Pick<KeyValueSnapshot, "get" | "range">;
-type LabelFields = MessageInitShape<typeof LabelSchema>;
+type LabelFields = Partial<Label>;
+
+const emptyRecord = create(LabelSchema);
 
 /** Where `listRecoveryRecords` leads from a position, and whether that position is too old to follow the journal. */
 export function positionAfter(
@@ -62,7 +70,8 @@ export async function* listRecoveryRecords(
   const group: Label[] = [];
   let rowCount = 0;
   for await (const fields of labelsAfter(snapshot, from)) {
-    if (fields !== undefined) group.push(create(LabelSchema, fields));
+    // Not by `create`, which takes several times as long.
+    if (fields !== undefined) group.push({ ...emptyRecord, ...fields });
     if (++rowCount < stepRowsMax) continue;
     rowCount = 0;
     if (group.length > 0) yield group.splice(0);
@@ -87,11 +96,11 @@ async function* labelsAfter(snapshot: Snapshot, from: RecoveryPosition): AsyncGe
     yield* movesInto(tables, chunkId, compactionId);
   if (hasChanges) yield* changesAfter(snapshot, labeller, from.changeNumber ?? 0);
   yield {
-    listingEnd: {
+    listingEnd: create(ListingEndSchema, {
       idFloor: BigInt(readCounter(tables, idFloorCounter)),
       throughVersionId: BigInt(to.versionId),
       completeThroughEntryId: BigInt(isFull ? readCounter(tables, "id:entry") : 0),
-    },
+    }),
   };
 }
 
@@ -102,7 +111,8 @@ async function* newVersions(
   ids: TableRange<readonly [number]>,
 ): AsyncGenerator<LabelFields | undefined> {
   for await (const [[entryId], entry] of tableRange(snapshot, entryTable, ids))
-    yield* entry.onlyVersion === undefined ? [undefined] : labeller.label(entryId, entry);
+    if (entry.onlyVersion === undefined) yield undefined;
+    else yield* labeller.label(entryId, entry);
   for await (const [[versionId], { entryId }] of tableRange(snapshot, versionTable, ids)) {
     const entry = readerOf(snapshot).get(entryTable, [entryId]);
     yield* entry?.versionId === versionId ? labeller.label(entryId, entry) : [undefined];
