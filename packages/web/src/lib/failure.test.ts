@@ -14,6 +14,12 @@ test("the server's message is kept", () => {
   });
 });
 
+test("advice that the server's message has is not repeated", () => {
+  const adviceFor = (message: string) => explainFailure(new HoldfastError("nameTaken", message)).advice;
+  expect(adviceFor("It exists. Nothing was changed; choose another name.")).toBe("");
+  expect(adviceFor("It exists. Nothing was changed.")).toBe("Choose another name.");
+});
+
 test("a connection error gets our own message, not the browser's", () => {
   expect(explainFailure(new HoldfastError("unavailable", "Failed to fetch")).title).toBe(
     "The server cannot be reached",

@@ -48,7 +48,11 @@ export function explainFailure(thrown: unknown): Failure {
     };
   }
   const title = titles[thrown.kind] ?? (thrown.message === "" ? "That did not work" : thrown.message);
-  return { kind: thrown.kind, title, advice: advice[thrown.kind] ?? "", requestId: thrown.requestId ?? "" };
+  // The server's message often has advice of its own.
+  const unsaid = (advice[thrown.kind] ?? "")
+    .split(/(?<=\.) /)
+    .filter((sentence) => !title.toLowerCase().includes(sentence.slice(0, -1).toLowerCase()));
+  return { kind: thrown.kind, title, advice: unsaid.join(" "), requestId: thrown.requestId ?? "" };
 }
 
 /** Whether a retry may succeed without the user. */
