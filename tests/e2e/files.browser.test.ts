@@ -369,4 +369,17 @@ describe.skipIf(mustSkipBrowser("files"))("files on the page", () => {
     await page.goto("/f/999999");
     await page.getByText("This folder is not there any more").waitFor();
   });
+
+  test("select all also selects the results that were not loaded yet", async () => {
+    const { page } = visitor;
+    const folderId = await shown.makeFolder("Pile");
+    await Promise.all(Array.from({ length: 60 }, (_, number) => shown.makeFolder(`sheaf ${number}`, folderId)));
+    await page.getByRole("searchbox").fill("sheaf");
+    await page.getByText("More than 50 results").waitFor();
+    await page.locator("[role=grid][aria-busy=false]").getByRole("rowheader").first().click();
+    await page.keyboard.press("Control+a");
+    await page.getByRole("toolbar").getByText("60 selected").waitFor();
+    await page.keyboard.press("Delete");
+    await expect.poll(() => shown.names("/Pile")).toEqual([]);
+  });
 });

@@ -94,12 +94,13 @@ function SelectionBar({ list, count }: { readonly list: List; readonly count: nu
   const sizeBytes = useDrive(({ entries }) =>
     ids.reduce((sum, id) => sum + (source.infoOf?.(id)?.sizeBytes ?? entries.get(id)?.sizeBytes ?? 0), 0),
   );
+  const isPart = selection.mode === "all" && source.rest !== undefined;
   return (
     <div className={styles["bar"]} role="toolbar" aria-label="Selected items">
       <IconButton label="Clear the selection" shortcut="Esc" onClick={() => changeSelection(clear)}>
         <X size={18} />
       </IconButton>
-      <span className={styles["selected"]}>{formatCount(count)} selected</span>
+      <span className={styles["selected"]}>{`${isPart ? "First " : ""}${formatCount(count)} selected`}</span>
       <span className={styles["bytes"]}>{sizeBytes === 0 ? "" : formatBytes(sizeBytes)}</span>
       {actionsFor(source, ids).map(
         ({ label, barWord, icon: Icon, run }) =>

@@ -2,7 +2,7 @@ import { must } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { useCallback, useMemo, useState, type ReactNode } from "react";
 import { isRetryable } from "../../lib/failure.ts";
-import { formatItems } from "../../lib/format.ts";
+import { formatCount, formatItems } from "../../lib/format.ts";
 import { failureOf, useInfiniteQuery, useRefetchOnChange } from "../../lib/query.ts";
 import { Sheet, SheetTitle } from "../../ui/sheet.tsx";
 import { useThrottled } from "../../ui/use-throttled.ts";
@@ -13,6 +13,7 @@ import { comparisonOf, type EntryOrder } from "./model/entry-order.ts";
 import { entryFromWire } from "./model/entry.ts";
 import { idsInRange, rowsOfIds, type Rows } from "./model/rows.ts";
 import type { RowInfo, RowSource } from "./row-source.ts";
+import { useSelection } from "./selection-store.ts";
 
 /** One answer of the server. */
 export interface ListingPage<Cursor> {
@@ -38,14 +39,13 @@ interface ListingOptions<Cursor>
 }
 
 export interface Listing extends RowSource {
-  readonly hasMore: boolean;
   readonly isIncomplete: boolean;
 }
 
 const reloadEveryMs = 400;
 const askAgainMs = 2000;
-/** Sorting happens here, so it loads further pages, but a search can have a million results. */
-const sortedRowsMax = 2000;
+/** Sorting and "select all" load further pages, but a search can have a million results. */
+const loadedRowsMax = 2000;
 const unknownRows: Rows = { ...rowsOfIds([]), count: undefined };
 
 /**
@@ -94,28 +94,31 @@ export function useListing<Cursor>(options: ListingOptions<Cursor>): Listing {
   const count = rows.count ?? 0;
   const { hasNextPage: hasMore, fetchNextPage } = query;
   const canLoadMore = hasMore && !query.isFetching && failure === undefined;
-  const isSorting = chosenOrder !== undefined && count < sortedRowsMax;
+  const rest = !hasMore ? undefined : count < loadedRowsMax ? "loadable" : "tooMany";
+  const isAllSelected = useSelection(({ selection }) => selection.mode === "all");
+  const needsRest = rest === "loadable" && (chosenOrder !== undefined || isAllSelected);
   const onVisible = useCallback(
     (_firstRow: number, lastRow: number) => {
-      if (canLoadMore && (lastRow >= count || isSorting)) void fetchNextPage();
+      if (canLoadMore && (lastRow >= count || needsRest)) void fetchNextPage();
     },
-    [canLoadMore, count, isSorting, fetchNextPage],
+    [canLoadMore, count, needsRest, fetchNextPage],
   );
+  const partlySorted = hasMore && chosenOrder !== undefined ? ` · only the first ${formatCount(count)} are sorted` : "";
   return {
     actions: entryActions,
     ...given,
     rows,
     has: (id) => rows.rowOf(id) !== undefined,
     loadIds: (firstRow, lastRow) => Promise.resolve(idsInRange(rows, firstRow, lastRow)),
+    rest,
     onVisible,
     order: chosenOrder ?? given.order,
     sortBy,
     infoOf: (id) => infos?.get(id),
-    summary: count === 0 ? "" : `${hasMore ? "More than " : ""}${formatItems(count, noun)}`,
+    summary: count === 0 ? "" : `${hasMore ? "More than " : ""}${formatItems(count, noun)}${partlySorted}`,
     failure,
     retry: query.refetch,
     isOutdated: query.isPlaceholderData,
-    hasMore,
     isIncomplete: pages?.some(({ isIncomplete }) => isIncomplete) ?? false,
   };
 }

@@ -45,6 +45,7 @@ export async function withSelected(
 async function selectedIds(source: RowSource): Promise<readonly number[]> {
   const { mode, ids, focusId } = useSelection.getState().selection;
   if (mode === "some") return ids.size === 0 && focusId !== undefined ? [focusId] : [...ids];
+  if (source.rest === "loadable") throw new HoldfastError("tooBusy", "The rest of the list is still being loaded");
   const count = source.rows.count ?? 0;
   const all = await source.loadIds(0, count - 1);
   if (all.length < count) throw new HoldfastError("unavailable", "Some pages of this folder could not be read.");

@@ -52,7 +52,7 @@ export function TrashPage(): ReactNode {
   const count = trash.rows.count ?? 0;
   const askToEmpty = () =>
     askToDelete(
-      trash.hasMore ? "everything in the trash" : formatItems(count, "item"),
+      trash.rest === undefined ? formatItems(count, "item") : "everything in the trash",
       () => void emptyTrash().catch(tellFailure),
     );
   const summary = count > 0 && <>{trash.summary} · not yet deleted permanently</>;

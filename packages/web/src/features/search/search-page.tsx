@@ -8,6 +8,8 @@ import { ListingSheet, useListing, type ListingPage } from "../files/listing.tsx
 
 /** Keys that follow each other faster than this cause one request. */
 const typingMs = 60;
+/** The first page is smaller, because it is loaded for every key. */
+const laterPageRows = 200;
 const startingText = "Holdfast has just started and is still reading names. More may appear in a moment.";
 
 /** `/search`: files and folders whose names match what is in the search field. */
@@ -39,7 +41,7 @@ export function SearchPage(): ReactNode {
 
 async function search(text: string, cursor: bigint | undefined, signal: AbortSignal): Promise<ListingPage<bigint>> {
   if (text === "") return { rows: [] };
-  const page = await drive.search({ text, cursor: cursor ?? 0n }, { signal });
+  const page = await drive.search(cursor === undefined ? { text } : { text, cursor, limit: laterPageRows }, { signal });
   return {
     rows: page.entries.map(({ entry, folderPath }) => ({ entry, note: formatFolderPath(folderPath) })),
     next: page.cursor === 0n ? undefined : page.cursor,

@@ -72,6 +72,8 @@ function Sum({ usage }: { readonly usage: Usage }): ReactNode {
 
 type Kind = "files" | "folders";
 
+const largestRowsMax = 30;
+
 function Largest(): ReactNode {
   const [kind, setKind] = useState<Kind>("files");
   const largest = useListing({
@@ -82,7 +84,8 @@ function Largest(): ReactNode {
     order: { by: "size", isDescending: true },
     empty: <p className={styles["none"]}>Nothing large is here yet.</p>,
   });
-  const summary = kind === "files" ? "Files below 64 KiB are not listed." : "With everything in them.";
+  const note = kind === "files" ? "Files below 64 KiB are not listed." : "With everything in them.";
+  const summary = largest.rows.count === largestRowsMax ? `The ${largestRowsMax} largest. ${note}` : note;
   return (
     <section aria-label="Largest">
       <header className={styles["head"]}>
@@ -134,7 +137,7 @@ function ComesBack({ usage }: { readonly usage: Usage }): ReactNode {
 }
 
 async function loadLargest(kind: Kind, signal: AbortSignal): Promise<ListingPage<never>> {
-  const request = { kind: kind === "files" ? EntryKind.FILE : EntryKind.FOLDER, limit: 30 };
+  const request = { kind: kind === "files" ? EntryKind.FILE : EntryKind.FOLDER, limit: largestRowsMax };
   const { entries } = await drive.listLargest(request, { signal });
   const mostBytes = Math.max(1, safeInteger(entries[0]?.bytes ?? 0n));
   const rows = entries.map(({ entry, bytes, oldVersionBytes, folderPath }) => {
