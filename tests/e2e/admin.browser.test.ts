@@ -40,9 +40,10 @@ describe.skipIf(mustSkipBrowser("admin"))("the actions of the admin page", () =>
   const row = (node: string) => page.locator(`[data-node='${node}']`);
   const task = (node: string) => page.locator(`[data-task='${node}']`);
   const choose = (node: string, action: string) => chooseAction(page, node, action);
-  const pauseRepair = (isRepairPaused: boolean) => shown.order({ case: "setHousekeeping", value: { isRepairPaused } });
+  const pauseRepair = (isRepairPaused: boolean) =>
+    shown.administer({ case: "setHousekeeping", value: { isRepairPaused } });
   const label = async (name: string) =>
-    shown.order({ case: "labelNode", value: { nodeId: await shown.nodeId(name), zone: "attic", rack: "" } });
+    shown.administer({ case: "labelNode", value: { nodeId: await shown.nodeId(name), zone: "attic", rack: "" } });
   const firstChunkId = async (path: string) => {
     const { caller, masters, scope } = shown.cluster;
     const file = { userId: caller.userId, readsExtents: true, entryId: (await shown.find(path))?.entryId ?? 0n };
@@ -94,7 +95,7 @@ describe.skipIf(mustSkipBrowser("admin"))("the actions of the admin page", () =>
     await page.keyboard.press("Escape");
     await dialog().waitFor({ state: "detached" });
     await row(await startNode()).waitFor();
-    await shown.order({ case: "drainNode", value: { nodeId: await shown.nodeId("node-4"), reason: "" } });
+    await shown.administer({ case: "drainNode", value: { nodeId: await shown.nodeId("node-4"), reason: "" } });
     await task("node-4").getByText("Drained: it holds nothing that is needed.").waitFor();
     await choose("node-4", "Remove…");
     const remove = dialog().getByRole("button", { name: "Remove permanently" });
@@ -192,8 +193,8 @@ describe.skipIf(mustSkipBrowser("admin"))("the actions of the admin page", () =>
     const token = decodeJoinToken(words);
     if (!token.ok) throw new Error(token.error);
     const { caller, gateway, scope } = shown.cluster;
-    const wish = { name: "", joinSecret: token.value.secret };
-    const name = await gateway.localNodes.start(caller, wish, scope());
+    const request = { name: "", joinSecret: token.value.secret };
+    const name = await gateway.localNodes.start(caller, request, scope());
     await dialog().getByText(`${name} has joined.`).waitFor();
     await page.keyboard.press("Escape");
     await page.getByText(`used by ${name}`).waitFor();
@@ -292,7 +293,7 @@ describe.skipIf(mustSkipBrowser("admin"))("the actions of the admin page", () =>
     test(`axe finds nothing in ${theme}, dialogs and tasks included`, async () => {
       await shown.fillDisks();
       const nodeId = await shown.nodeId("node-2");
-      await shown.order({ case: "drainNode", value: { nodeId, reason: "axe" } });
+      await shown.administer({ case: "drainNode", value: { nodeId, reason: "axe" } });
       const other = await shown.enter({ theme, path: "/admin" });
       await other.page.getByText("Bytes copied").waitFor();
       await other.page.getByRole("progressbar").waitFor();

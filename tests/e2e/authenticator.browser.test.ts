@@ -16,8 +16,8 @@ describe.skipIf(mustSkipBrowser("authenticator apps"))("an authenticator app", (
     await ensureBuiltPage();
     cluster = await startPageCluster();
     const { gateway, caller, scope } = cluster;
-    const facts = { isAdmin: false, phone: "", channels: [], isForced: false };
-    await apiOf(gateway, caller, scope()).createUser({ ...account, ...facts });
+    const fields = { isAdmin: false, phone: "", channels: [], isForced: false };
+    await apiOf(gateway, caller, scope()).createUser({ ...account, ...fields });
     browser = await launchBrowser();
   });
   afterAll(async () => {

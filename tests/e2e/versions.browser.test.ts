@@ -74,8 +74,8 @@ describe.skipIf(mustSkipBrowser("versions"))("versions on the page", () => {
   test("of many versions the newest are shown first, and the rest on request", async () => {
     const { page } = visitor;
     const { cluster } = shown;
-    const wish = { name: "Logger", isReadOnly: false, folderId: 0n, lifetimeMs: 0n };
-    const password = await cluster.gateway.appPasswords.create(cluster.caller, wish, cluster.scope());
+    const request = { name: "Logger", isReadOnly: false, folderId: 0n, lifetimeMs: 0n };
+    const password = await cluster.gateway.appPasswords.create(cluster.caller, request, cluster.scope());
     const parent = String(await shown.makeFolder("Logs"));
     // The owner and a program each have a limit of their own.
     for (let count = 0; count < 60; count++) {

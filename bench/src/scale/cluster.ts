@@ -4,7 +4,7 @@ import { cp, link, mkdir, readdir, readFile, rm, writeFile } from "node:fs/promi
 import path from "node:path";
 import { deserialize, serialize } from "node:v8";
 import type { FilledStore, ScaleSize } from "@holdfast/master/testing/scale";
-import type { FillOrder } from "./fill.ts";
+import type { FillRequest } from "./fill.ts";
 import { ScaleFleet } from "./fleet.ts";
 import { joinSecret, ScaleMaster } from "./master.ts";
 
@@ -40,9 +40,9 @@ export function placeOf({ filled }: ScaleCluster, { size, address }: { size: Sca
   const entries = (size.nodeCount + spareNodes) * bucketCount;
   const digests = new Float64Array(entries);
   digests.set(filled.inventories.digests);
-  const copyCounts = new Uint32Array(entries);
-  copyCounts.set(filled.inventories.counts);
-  return { size, address, joinSecret, zoneCount: size.zoneCount, digests, copyCounts };
+  const replicaCounts = new Uint32Array(entries);
+  replicaCounts.set(filled.inventories.counts);
+  return { size, address, joinSecret, zoneCount: size.zoneCount, digests, replicaCounts };
 }
 
 async function joinNodes(data: string, size: ScaleSize): Promise<void> {
@@ -63,7 +63,7 @@ async function joinNodes(data: string, size: ScaleSize): Promise<void> {
   }
 }
 
-async function fill(order: FillOrder): Promise<FilledStore> {
+async function fill(order: FillRequest): Promise<FilledStore> {
   const child = fork(path.join(import.meta.dirname, "fill.ts"), {
     execArgv: ["--max-semi-space-size=64"],
     serialization: "advanced",

@@ -4,7 +4,7 @@ import path from "node:path";
 import type { NodeCounts, NodesPlace } from "./node.ts";
 
 /** Commands for the process with the nodes. It answers each with its counts. */
-export type NodesOrder =
+export type NodesCommand =
   | { readonly kind: "place"; readonly place: NodesPlace }
   | { readonly kind: "join"; readonly firstId: number; readonly lastId: number }
   | { readonly kind: "run" | "stop"; readonly nodeIds: readonly number[] }
@@ -26,7 +26,7 @@ export class ScaleFleet {
   }
 
   /** Sends a command. Returns what happened since the last one. */
-  async tell(order: NodesOrder): Promise<NodeCounts> {
+  async tell(order: NodesCommand): Promise<NodeCounts> {
     const answered = once(this.#child, "message");
     this.#child.send(order);
     const [counts] = (await Promise.race([answered, this.#ended])) as [NodeCounts];

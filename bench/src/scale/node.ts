@@ -35,7 +35,7 @@ export interface NodesPlace {
   readonly zoneCount: number;
   /** Index: (node id - 1) * 256 + bucket. The nodes update it. */
   readonly digests: Float64Array;
-  readonly copyCounts: Uint32Array;
+  readonly replicaCounts: Uint32Array;
 }
 
 interface Copy {
@@ -90,10 +90,10 @@ export class ScaleNode {
   async join(network: Network): Promise<void> {
     const requests = new AsyncQueue<HeartbeatRequest>();
     requests.push(this.#request({ joinCredential: this.#shared.joinSecret, bucketDigests: new Uint8Array() }));
-    for await (const { order } of network.client(FleetService, this.#shared.address).heartbeat(requests)) {
-      if (order.case === "refused") throw new Error(order.value.reason);
-      if (order.case !== "welcome") continue;
-      if (order.value.nodeId !== this.#nodeId) throw new Error(`node ${this.#nodeId} became ${order.value.nodeId}`);
+    for await (const { order: command } of network.client(FleetService, this.#shared.address).heartbeat(requests)) {
+      if (command.case === "refused") throw new Error(command.value.reason);
+      if (command.case !== "welcome") continue;
+      if (command.value.nodeId !== this.#nodeId) throw new Error(`node ${this.#nodeId} became ${command.value.nodeId}`);
       break;
     }
     requests.end();
@@ -136,9 +136,9 @@ export class ScaleNode {
       this.#requests = new AsyncQueue<HeartbeatRequest>();
       this.#report();
       try {
-        for await (const order of network.client(FleetService, this.#shared.address).heartbeat(this.#requests)) {
+        for await (const command of network.client(FleetService, this.#shared.address).heartbeat(this.#requests)) {
           if (run !== this.#run) break;
-          this.#obey(order);
+          this.#obey(command);
         }
       } catch (error) {
         if (!isHoldfastError(error)) throw error;
@@ -149,11 +149,11 @@ export class ScaleNode {
     }
   }
 
-  #obey({ order }: HeartbeatResponse): void {
+  #obey({ order: command }: HeartbeatResponse): void {
     const { counts, chunkIdsIn } = this.#shared;
-    if (order.case === "refused") counts.refused += 1;
-    if (order.case === "replicate") {
-      const chunkId = Number(order.value.chunkId);
+    if (command.case === "refused") counts.refused += 1;
+    if (command.case === "replicate") {
+      const chunkId = Number(command.value.chunkId);
       const run = this.#run;
       setTimeout(() => {
         if (run !== this.#run || !this.#note(chunkId, true)) return;
@@ -161,13 +161,13 @@ export class ScaleNode {
         counts.fetched += 1;
       }, fetchMs);
     }
-    if (order.case === "trim") {
-      const chunkId = Number(order.value.chunkId);
+    if (command.case === "trim") {
+      const chunkId = Number(command.value.chunkId);
       if (this.#note(chunkId, false)) counts.trimmed += 1;
       this.#trimmed.push(copyOf(chunkId));
     }
-    if (order.case === "listBuckets") {
-      for (const bucket of order.value.buckets) {
+    if (command.case === "listBuckets") {
+      for (const bucket of command.value.buckets) {
         const changed = [...this.#changed].filter(([chunkId]) => bucketOf(chunkId) === bucket);
         const filled = chunkIdsIn(this.#nodeId, bucket).filter((chunkId) => !this.#changed.has(chunkId));
         const added = changed.filter(([, isThere]) => isThere).map(([chunkId]) => chunkId);
@@ -190,7 +190,7 @@ export class ScaleNode {
 
   /** Records that a replica was added or removed. Returns false if nothing has changed. */
   #note(chunkId: number, isThere: boolean): boolean {
-    const { digests, copyCounts } = this.#shared;
+    const { digests, replicaCounts } = this.#shared;
     const was = this.#changed.get(chunkId);
     // A chunk without a record has its initial state: only initial replicas are removed, and only others are added.
     if ((was ?? !isThere) === isThere) return false;
@@ -199,7 +199,7 @@ export class ScaleNode {
     const digest = replicaDigest({ chunkId, generation, lengthBytes });
     const before = digests[at] ?? 0;
     digests[at] = isThere ? addDigests(before, digest) : subtractDigest(before, digest);
-    copyCounts[at] = (copyCounts[at] ?? 0) + (isThere ? 1 : -1);
+    replicaCounts[at] = (replicaCounts[at] ?? 0) + (isThere ? 1 : -1);
     return true;
   }
 
@@ -215,8 +215,8 @@ export class ScaleNode {
 
   #request(fields: { joinCredential: string; bucketDigests: Uint8Array }) {
     const nodeId = this.#nodeId;
-    const { copyCounts, zoneCount } = this.#shared;
-    const own = copyCounts.subarray((nodeId - 1) * bucketCount, nodeId * bucketCount);
+    const { replicaCounts, zoneCount } = this.#shared;
+    const own = replicaCounts.subarray((nodeId - 1) * bucketCount, nodeId * bucketCount);
     const chunkCount = own.reduce((sum, count) => sum + count, 0);
     const usedBytes = BigInt(chunkCount) * BigInt(lengthBytes);
     const capacityBytes = BigInt(scaleCapacityBytes);

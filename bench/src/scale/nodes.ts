@@ -2,7 +2,7 @@ import { ScaleReplicas } from "@holdfast/master/testing/scale";
 import { createMetrics, silentLogger } from "@holdfast/observability";
 import { createGrpcNetwork } from "@holdfast/rpc/node";
 import { createNodeClock, createNodeRandom, createNodeTimers } from "@holdfast/runtime/node";
-import type { NodesOrder } from "./fleet.ts";
+import type { NodesCommand } from "./fleet.ts";
 import { ScaleNode, type NodeCounts, type NodesPlace, type ScaleNodeShared } from "./node.ts";
 
 // Runs all simulated nodes in one process.
@@ -20,7 +20,7 @@ let shared: ScaleNodeShared | undefined;
 
 // End with the parent process.
 process.once("disconnect", () => process.exit());
-process.on("message", (order: NodesOrder) => {
+process.on("message", (order: NodesCommand) => {
   obey(order).then(
     () => {
       process.send?.({ ...counts });
@@ -33,7 +33,7 @@ process.on("message", (order: NodesOrder) => {
   );
 });
 
-async function obey(order: NodesOrder): Promise<void> {
+async function obey(order: NodesCommand): Promise<void> {
   switch (order.kind) {
     case "place":
       settle(order.place);

@@ -33,8 +33,8 @@ const addressPattern = /^(?:\[[0-9A-Fa-f:.]{2,45}\]|[A-Za-z0-9.-]{1,253}):([0-9]
  * against typing errors, and the fields in base64url. Throws RangeError for fields that `decodeJoinToken` would refuse.
  */
 export function encodeJoinToken(token: JoinToken): string {
-  const fault = faultOf(token);
-  if (fault !== undefined) throw new RangeError(fault);
+  const problem = checkFields(token);
+  if (problem !== undefined) throw new RangeError(problem);
   const { clusterId, masterAddresses, secret, authorityFingerprint } = token;
   const fields = { v: formatVersion, c: clusterId, m: masterAddresses, s: secret, f: authorityFingerprint };
   const body = toBase64Url(JSON.stringify(fields));
@@ -55,8 +55,8 @@ export function decodeJoinToken(text: string): Result<JoinToken, string> {
     return refused("The join token was made by another version of Holdfast. Use the same version on this machine.");
   const needed = { clusterId: fields["c"], masterAddresses: fields["m"], secret: fields["s"] };
   const token = fields["f"] === undefined ? needed : { ...needed, authorityFingerprint: fields["f"] };
-  const fault = faultOf(token);
-  return fault === undefined ? ok(token as JoinToken) : refused(`The join token cannot be used: ${fault}`);
+  const problem = checkFields(token);
+  return problem === undefined ? ok(token as JoinToken) : refused(`The join token cannot be used: ${problem}`);
 }
 
 /** True if all masters are on loopback addresses, so that the token only works on their machine. */
@@ -65,7 +65,7 @@ export function isOnLoopback({ masterAddresses }: Pick<JoinToken, "masterAddress
 }
 
 /** Describes what is wrong with the fields; undefined if nothing is. */
-function faultOf(token: { readonly [K in keyof JoinToken]: unknown }): string | undefined {
+function checkFields(token: { readonly [K in keyof JoinToken]: unknown }): string | undefined {
   const { clusterId, masterAddresses, secret, authorityFingerprint } = token;
   if (typeof clusterId !== "string" || !/^[0-9a-f]{32}$/.test(clusterId)) return "its cluster id is not 32 hex digits.";
   if (typeof secret !== "string" || !/^[0-9a-f]{64}$/.test(secret)) return "its secret is not 64 hex digits.";

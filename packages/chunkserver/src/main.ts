@@ -20,7 +20,7 @@ import {
   defineProgram,
   runMain,
 } from "@holdfast/runtime/node";
-import { keepBallast } from "@holdfast/runtime";
+import { maintainBallast } from "@holdfast/runtime";
 import type { SettingsOf } from "@holdfast/runtime/node";
 import { chunkserverDefaults, scrubPolicyFor } from "./config.ts";
 import type { ChunkserverConfig } from "./config.ts";
@@ -239,7 +239,7 @@ export const program = defineProgram({
       disk: createNodeDisk(),
     };
     // A file that reserves space on the disk and is deleted when a start needs that space.
-    const ballast = await keepBallast({
+    const ballast = await maintainBallast({
       ...ports,
       folder: resolve(values.data),
       sizeBytes: ballastBytes,

@@ -79,15 +79,15 @@ async function start(
   const drills = new Drills({ ...realPorts, dataDirectories: dataDirectoriesOf(config) });
   const ports = { ...realPorts, disk: drills.disk, network: drills.network };
   const { directories, identity, term } = await claimDirectories(config, ports, onStop);
-  const node = (): NodeInfo => identity.facts;
+  const node = (): NodeInfo => identity.info;
   const masterAddresses = mastersOf(config, identity);
   await ports.enrol?.({ nodeUuid: node().nodeUuid, masterAddresses });
   const deltas = new DeltaLog();
-  let orderedTrashRetentionMs: number | undefined;
+  let leaderTrashRetentionMs: number | undefined;
   const store = await openStore(config, ports, {
     deltas,
     node,
-    orderedTrashRetentionMs: () => orderedTrashRetentionMs,
+    leaderTrashRetentionMs: () => leaderTrashRetentionMs,
   });
   onStop(() => store.close());
   const meter = new LatencyMeter(clock);
@@ -116,7 +116,7 @@ async function start(
     meter,
     sender: senderOf(config, ports, { listener, identity }),
     intervals: config.reporter,
-    onTrashRetention: (retentionMs) => (orderedTrashRetentionMs = retentionMs),
+    onTrashRetention: (retentionMs) => (leaderTrashRetentionMs = retentionMs),
     onRefused: (error) => ports.onRefused?.(error),
     onNodesRefused: (nodeUuids) => ports.onNodesRefused?.(nodeUuids),
   });
@@ -148,11 +148,11 @@ function openStore(
   {
     deltas,
     node,
-    orderedTrashRetentionMs,
+    leaderTrashRetentionMs,
   }: {
     readonly deltas: DeltaLog;
     readonly node: () => NodeInfo;
-    readonly orderedTrashRetentionMs: () => number | undefined;
+    readonly leaderTrashRetentionMs: () => number | undefined;
   },
 ): Promise<ChunkStore> {
   const dataDirectories = dataDirectoriesOf(config);
@@ -164,7 +164,7 @@ function openStore(
     clusterId: () => node().clusterId,
     listener: deltas,
     limits,
-    ...(config.followsLeaderPreset === true ? { orderedTrashRetentionMs } : {}),
+    ...(config.followsLeaderPreset === true ? { leaderTrashRetentionMs } : {}),
   };
   // With a single disk there is nowhere to copy its chunks to if it fails.
   if (dataDirectories.length === 1) return openFileChunkStore({ ...options, dataDirectory: config.dataDirectory });
@@ -208,8 +208,8 @@ interface ReplicatorDeps {
   readonly throttle: CopyThrottle;
 }
 
-function createReplicator(config: ChunkserverConfig, ports: ChunkserverPorts, parts: ReplicatorDeps): Replicator {
-  const { store, node, deltas, leaderAddress, throttle } = parts;
+function createReplicator(config: ChunkserverConfig, ports: ChunkserverPorts, deps: ReplicatorDeps): Replicator {
+  const { store, node, deltas, leaderAddress, throttle } = deps;
   const onBadSource = createBadSourceReporter({ ...ports, leaderAddress, nodeId: () => node().nodeId });
   const clusterId = (): string => node().clusterId;
   return new Replicator({
@@ -226,10 +226,10 @@ function createReplicator(config: ChunkserverConfig, ports: ChunkserverPorts, pa
 function backgroundReadsOf(
   config: ChunkserverConfig,
   ports: ChunkserverPorts,
-  parts: { readonly store: ChunkStore; readonly throttle: CopyThrottle },
+  deps: { readonly store: ChunkStore; readonly throttle: CopyThrottle },
 ): BackgroundReads {
   const { sourceReadsMax, bytesPerSecondMax } = config.replicate;
-  return new BackgroundReads({ ...ports, ...parts, readsMax: sourceReadsMax, bytesPerSecondMax });
+  return new BackgroundReads({ ...ports, ...deps, readsMax: sourceReadsMax, bytesPerSecondMax });
 }
 
 /** The data about this process that every heartbeat repeats. */
@@ -243,7 +243,7 @@ function senderOf(
   return {
     ...host,
     incarnation: toHex(ports.random.bytes(16)),
-    name: name ?? `node-${identity.facts.nodeUuid.slice(0, 8)}`,
+    name: name ?? `node-${identity.info.nodeUuid.slice(0, 8)}`,
     address: config.advertisedAddress === "" ? reachableAddress(listener.address, host.ip) : config.advertisedAddress,
     zone: config.zone,
     rack: config.rack,
@@ -272,19 +272,19 @@ function showStatus(metrics: Metrics, store: ChunkStore): () => void {
 function listen(
   config: ChunkserverConfig,
   ports: ChunkserverPorts,
-  parts: {
+  deps: {
     readonly store: ChunkStore;
     readonly node: () => NodeInfo;
     readonly address: string;
     readonly backgroundReads: BackgroundReads;
   },
 ): Promise<Listener> {
-  const data = createChunkDataService({ ...ports, ...parts, forwardLimits: config.forward });
-  return ports.network.listen(parts.address, [
+  const data = createChunkDataService({ ...ports, ...deps, forwardLimits: config.forward });
+  return ports.network.listen(deps.address, [
     serve(ChunkDataService, data),
-    serve(ChunkControlService, createChunkControlService(parts)),
-    serve(ChunkFileService, createChunkFileService(parts)),
-    serve(ChunkRecoveryService, createChunkRecoveryService(parts)),
+    serve(ChunkControlService, createChunkControlService(deps)),
+    serve(ChunkFileService, createChunkFileService(deps)),
+    serve(ChunkRecoveryService, createChunkRecoveryService(deps)),
   ]);
 }
 

@@ -12,9 +12,9 @@ import {
   adminNodeMaintenance,
   adminNodeRemove,
   adminNodeUndrain,
-} from "./commands/admin-node-order.ts";
+} from "./commands/admin-node-command.ts";
 import { adminNodeReplace } from "./commands/admin-node-replace.ts";
-import { adminNewSealingKey } from "./commands/admin-sealing-key.ts";
+import { adminNewEncryptionKey } from "./commands/admin-encryption-key.ts";
 import { adminOutbox, adminTestMessage } from "./commands/admin-messages.ts";
 import { adminEvents, adminHealth, adminMetricsToken, adminStatus } from "./commands/admin-status.ts";
 import { adminFsck } from "./commands/admin-fsck.ts";
@@ -130,7 +130,7 @@ const commands: Readonly<Record<string, Command>> = {
   "admin replication": adminReplication,
   "admin chunk": adminChunk,
   "admin events": adminEvents,
-  "admin new-sealing-key": adminNewSealingKey,
+  "admin new-sealing-key": adminNewEncryptionKey,
   "admin outbox": adminOutbox,
   "admin test-message": adminTestMessage,
 };

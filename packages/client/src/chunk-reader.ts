@@ -33,7 +33,7 @@ export interface ChunkReaderOptions {
   readonly logger: Logger;
   readonly masters: Pick<MasterClient, "execute">;
   readonly replicas: ReplicaChoice;
-  readonly localCopies: LocalReplicas | undefined;
+  readonly localReplicas: LocalReplicas | undefined;
   readonly limits: ReadLimits;
   /** Name of the reader in reports of damaged replicas. */
   readonly owner: string;
@@ -163,7 +163,7 @@ class HedgedRead {
     const options = { signal, requestId: this.#scope.requestId, timeoutMs: this.#options.limits.tryTimeoutMs };
     if (read.isWhole && offsetBytes === 0 && !isFromQuarantine) {
       const copy = { address: place.address, clusterId, chunkId, generation, lengthBytes };
-      const pieces = await this.#options.localCopies?.tryRead(copy, options, onFirst);
+      const pieces = await this.#options.localReplicas?.tryRead(copy, options, onFirst);
       // If they don't match, the node reads them too, finds the damage and sets its replica aside.
       if (pieces !== undefined && matches(layout, pieces)) return pieces;
     }

@@ -67,11 +67,11 @@ export class ChunkWriter {
    * used. Full nodes are tried again while compaction makes room on them. Errors: cancelled, unavailable, noSpace,
    * tooBusy, or those of requesting a grant.
    */
-  async write(content: ChunkContent, facts: ClusterInfo, scope: RequestScope): Promise<WrittenChunk> {
+  async write(content: ChunkContent, clusterInfo: ClusterInfo, scope: RequestScope): Promise<WrittenChunk> {
     const { isRoomComing, timers } = this.#options;
     for (let round = 1; ; round++) {
       try {
-        return await this.#tryGrants(content, facts, scope);
+        return await this.#tryGrants(content, clusterInfo, scope);
       } catch (error) {
         if (!isHoldfastError(error, "noSpace") || (await isRoomComing?.(scope)) !== true) throw error;
         if (round === roomWait.roundsMax) throw new HoldfastError("tooBusy", makingRoomMessage, { cause: error });
@@ -80,15 +80,15 @@ export class ChunkWriter {
     }
   }
 
-  async #tryGrants(content: ChunkContent, facts: ClusterInfo, scope: RequestScope): Promise<WrittenChunk> {
+  async #tryGrants(content: ChunkContent, clusterInfo: ClusterInfo, scope: RequestScope): Promise<WrittenChunk> {
     const { grants, random, timers } = this.#options;
     let attempt: GrantAttempt | undefined;
     let lastError: HoldfastError | undefined;
     try {
       for (let tries = 0; tries < triesMax; tries++) {
         if (tries > 1) await timers.sleep(backOffMs(retryPauses, tries - 2, random.fraction()), scope.signal);
-        attempt ??= new GrantAttempt(await grants.take(scope.signal), facts.writeCopiesMin);
-        const { clusterId } = facts;
+        attempt ??= new GrantAttempt(await grants.take(scope.signal), clusterInfo.writeCopiesMin);
+        const { clusterId } = clusterInfo;
         const { writeCopiesMin } = attempt;
         const chunk = { ...content, clusterId, chunkId: attempt.granted.chunkId, generation: firstGeneration };
         const outcome = await sendChunk(this.#options, chunk, { places: attempt.places, writeCopiesMin }, scope);
@@ -168,10 +168,10 @@ class GrantAttempt {
   #mayReorder = true;
   #crc32: number | undefined;
 
-  constructor(granted: GrantedChunk, defaultCopiesMin: number) {
+  constructor(granted: GrantedChunk, defaultReplicasMin: number) {
     this.granted = granted;
     this.#places = granted.places;
-    this.writeCopiesMin = granted.copiesMin || defaultCopiesMin;
+    this.writeCopiesMin = granted.copiesMin || defaultReplicasMin;
   }
 
   get places(): readonly ChunkPlace[] {

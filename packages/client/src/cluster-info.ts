@@ -13,7 +13,7 @@ export interface ClusterInfo {
 /** Asks the masters once and caches the answer. Failures are not cached. */
 export class ClusterInfoSource {
   readonly #masters: Pick<MasterClient, "queries">;
-  #facts: Promise<ClusterInfo> | undefined;
+  #clusterInfo: Promise<ClusterInfo> | undefined;
 
   constructor(masters: Pick<MasterClient, "queries">) {
     this.#masters = masters;
@@ -21,11 +21,11 @@ export class ClusterInfoSource {
 
   /** Errors: those of a query. */
   get(): Promise<ClusterInfo> {
-    this.#facts ??= this.#ask().catch((error: unknown) => {
-      this.#facts = undefined;
+    this.#clusterInfo ??= this.#ask().catch((error: unknown) => {
+      this.#clusterInfo = undefined;
       throw error;
     });
-    return this.#facts;
+    return this.#clusterInfo;
   }
 
   async #ask(): Promise<ClusterInfo> {

@@ -18,7 +18,7 @@ import type { RequestScope } from "./request-scope.ts";
 
 export interface CompactionOptions {
   readonly masters: MasterClient;
-  readonly facts: ClusterInfoSource;
+  readonly clusterInfo: ClusterInfoSource;
   readonly reader: ChunkReader;
   /** Must wait for all copies: the masters refuse a pack with fewer than the former ones. */
   readonly writer: ChunkWriter;
@@ -111,7 +111,9 @@ export async function salvagePacks(
     // With its index, a pack that is intact but for its footer may be larger than a chunk.
     const neededBytes = copies.reduce((sum, { bytes }) => sum + bytes.length, packIndexBytes(copies.length));
     const taken =
-      neededBytes > (await options.facts.get()).chunkSizeBytes ? copies.slice(0, Math.ceil(copies.length / 2)) : copies;
+      neededBytes > (await options.clusterInfo.get()).chunkSizeBytes
+        ? copies.slice(0, Math.ceil(copies.length / 2))
+        : copies;
     if (taken.length > 0) {
       await writePack(options, { copies: taken, replacedPackId: undefined }, scope);
       options.logger.warn("client.pack_salvaged", {
@@ -145,11 +147,11 @@ async function readDamagedPack(
 }
 
 async function readExtent(
-  { reader, facts }: CompactionOptions,
+  { reader, clusterInfo }: CompactionOptions,
   wanted: Pick<WantedChunk, "layout" | "isFromQuarantine">,
   scope: RequestScope,
 ): Promise<Copy> {
-  const { clusterId } = await facts.get();
+  const { clusterId } = await clusterInfo.get();
   const { layout } = wanted;
   const read = { chunkIndex: 0, offsetBytes: 0, lengthBytes: layout.lengthBytes, isWhole: true };
   return { layout, bytes: concatBytes(await reader.read({ ...wanted, clusterId, read }, scope)) };
@@ -173,7 +175,7 @@ async function readPack(
 }
 
 async function writePack(
-  { writer, facts, masters, owner }: CompactionOptions,
+  { writer, clusterInfo, masters, owner }: CompactionOptions,
   { copies, replacedPackId }: { readonly copies: readonly Copy[]; readonly replacedPackId: bigint | undefined },
   scope: RequestScope,
 ): Promise<void> {
@@ -182,8 +184,8 @@ async function writePack(
   const content = chunkContentOf([...copies.map(({ bytes }) => bytes), ...index]);
   const pack =
     replacedPackId === undefined
-      ? await writer.write(content, await facts.get(), scope)
-      : await writer.writeInPlaceOf(replacedPackId, content, await facts.get(), scope);
+      ? await writer.write(content, await clusterInfo.get(), scope)
+      : await writer.writeInPlaceOf(replacedPackId, content, await clusterInfo.get(), scope);
   const extents = [];
   let offsetBytes = 0;
   for (const { layout, bytes } of copies) {

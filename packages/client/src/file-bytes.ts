@@ -80,21 +80,21 @@ const defaultLimits: SendLimits & ReadLimits = {
 export function createFileBytes(options: FileBytesOptions): FileBytes {
   const { network, masters, clock, timers, random, logger, owner } = options;
   const limits = { ...defaultLimits, ...options.limits };
-  const facts = new ClusterInfoSource(masters);
+  const clusterInfo = new ClusterInfoSource(masters);
   const grants = new GrantPool({ masters, clock, random, owner });
   const isRoomComing = (scope: RequestScope) => isCompactionPending(masters, scope);
   const chunks = new ChunkWriter({ network, timers, random, logger, grants, limits, isRoomComing });
-  const toAllCopies = new ChunkWriter({ ...options, grants, limits: { ...limits, graceMs: limits.stallMs } });
-  const writer = { facts, chunks };
+  const toAllReplicas = new ChunkWriter({ ...options, grants, limits: { ...limits, graceMs: limits.stallMs } });
+  const writer = { clusterInfo, chunks };
   const replicas = new ReplicaChoice(clock);
   const { machine } = options;
-  const localCopies = machine && new LocalReplicas({ network, clock, timers, machine });
+  const localReplicas = machine && new LocalReplicas({ network, clock, timers, machine });
   const reader = {
     masters,
     timers,
-    chunks: new ChunkReader({ network, timers, random, logger, masters, replicas, localCopies, limits, owner }),
+    chunks: new ChunkReader({ network, timers, random, logger, masters, replicas, localReplicas, limits, owner }),
   };
-  const compaction = { ...options, facts, reader: reader.chunks, writer: toAllCopies };
+  const compaction = { ...options, clusterInfo, reader: reader.chunks, writer: toAllReplicas };
   const exhaustedReplicas = new Set<string>();
   return {
     write: (source, scope, hashing) => writeBytes({ ...writer, ...hashing }, source, scope),

@@ -21,7 +21,7 @@ export interface WrittenBytes {
 
 export interface FileWriterOptions {
   readonly chunks: ChunkWriter;
-  readonly facts: ClusterInfoSource;
+  readonly clusterInfo: ClusterInfoSource;
   /** The caller hashes the stream itself. `sha256` is then that of the chunks' hashes, which saves a pass over the bytes. */
   readonly isHashedByCaller?: boolean;
 }
@@ -67,7 +67,7 @@ class Upload {
   }
 
   async run(source: AsyncIterable<Uint8Array>): Promise<WrittenBytes> {
-    const { chunkSizeBytes } = await this.#options.facts.get();
+    const { chunkSizeBytes } = await this.#options.clusterInfo.get();
     for await (const bytes of cutIntoChunks(source, chunkSizeBytes)) {
       this.#assertGoing();
       this.#startChunk(bytes);
@@ -114,7 +114,7 @@ class Upload {
   }
 
   async #writeChunk(content: { readonly bytes: Uint8Array; readonly sha256: Uint8Array }): Promise<WrittenChunk> {
-    return this.#options.chunks.write(content, await this.#options.facts.get(), this.#scope);
+    return this.#options.chunks.write(content, await this.#options.clusterInfo.get(), this.#scope);
   }
 }
 

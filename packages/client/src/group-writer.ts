@@ -43,7 +43,7 @@ export class GroupWriter {
 
   /** Whether a file of this size may be given to `execute`. Errors: those of a query. */
   async isSmall(sizeBytes: number): Promise<boolean> {
-    return sizeBytes <= packedFileBytesMax && sizeBytes <= (await this.#options.facts.get()).chunkSizeBytes;
+    return sizeBytes <= packedFileBytesMax && sizeBytes <= (await this.#options.clusterInfo.get()).chunkSizeBytes;
   }
 
   /**
@@ -55,9 +55,9 @@ export class GroupWriter {
     options: CommandOptions,
     content: Uint8Array = noBytes,
   ): Promise<ExecuteResponse> {
-    const { facts, masters } = this.#options;
+    const { clusterInfo, masters } = this.#options;
     const sizeBytes = content.length;
-    const bytesMax = sizeBytes === 0 ? 0 : Math.min(packBytesMax, (await facts.get()).chunkSizeBytes);
+    const bytesMax = sizeBytes === 0 ? 0 : Math.min(packBytesMax, (await clusterInfo.get()).chunkSizeBytes);
     const member = { command, options, content, sizeBytes, answer: Promise.withResolvers<ExecuteResponse>() };
     // What needs no node neither waits for nodes nor fails with them.
     const key = `${options.actor} ${sizeBytes > 0}`;
@@ -93,8 +93,12 @@ export class GroupWriter {
 
   /** Writes the contents as one chunk, and notes in each command where its bytes are. */
   async #write(group: readonly Member[], scope: RequestScope): Promise<WrittenChunk> {
-    const { chunks, facts } = this.#options;
-    const chunk = await chunks.write(chunkContentOf(group.map(({ content }) => content)), await facts.get(), scope);
+    const { chunks, clusterInfo } = this.#options;
+    const chunk = await chunks.write(
+      chunkContentOf(group.map(({ content }) => content)),
+      await clusterInfo.get(),
+      scope,
+    );
     let offsetBytes = 0;
     for (const { command, content } of group) {
       if (command.case !== "commitFile") continue;

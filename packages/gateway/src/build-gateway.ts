@@ -23,8 +23,8 @@ import {
 } from "./auth/first-accounts.ts";
 import { createPasskeys, type Passkeys } from "./auth/passkeys.ts";
 import type { PasswordHasher } from "./auth/password-hasher.ts";
-import { resealSeeds } from "./auth/reseal.ts";
-import { createSealer, type Sealer } from "./auth/sealer.ts";
+import { reencryptSeeds } from "./auth/reencrypt.ts";
+import { createEncryptor, type Encryptor } from "./auth/encryptor.ts";
 import { SessionCache } from "./auth/session-cache.ts";
 import { createSessions, type Sessions } from "./auth/sessions.ts";
 import { SignInPace } from "./auth/sign-in-pace.ts";
@@ -95,8 +95,8 @@ export interface GatewayDeps {
 }
 
 /** Creates a gateway from its parts and starts to follow the masters' changes. */
-export function assembleGateway(config: GatewayConfig, parts: GatewayDeps): Gateway {
-  const { masters, clock, timers, random, logger, thumbnails = noThumbnails } = parts;
+export function assembleGateway(config: GatewayConfig, deps: GatewayDeps): Gateway {
+  const { masters, clock, timers, random, logger, thumbnails = noThumbnails } = deps;
   const feed = new ChangeFeed({ masters, timers, random, logger, limits: config.changeFeed });
   const cache = new SessionCache(clock, config.sessionCache);
   const statusFeed = new StatusFeed(masters, timers);
@@ -104,27 +104,27 @@ export function assembleGateway(config: GatewayConfig, parts: GatewayDeps): Gate
     cache.onChange(message);
     statusFeed.onChange(message);
     if (message.isReset || message.changes.some(({ change }) => change.case === "node" || change.case === "placement"))
-      parts.bytes.dropGrants();
+      deps.bytes.dropGrants();
   });
-  const { isTransferring, ...files } = assembleFiles(config, parts, feed);
+  const { isTransferring, ...files } = assembleFiles(config, deps, feed);
   const pace = new SignInPace(config.signInPace, clock, isTransferring);
-  const { sealer, ...signIn } = createSignIn(config, parts, cache, pace);
+  const { encryptor, ...signIn } = createSignIn(config, deps, cache, pace);
   const readiness = new Readiness(masters, clock);
   const stopping = new AbortController();
   feed.start();
-  const compaction = startCompaction(parts, config.compactionIntervalMs, stopping.signal);
+  const compaction = startCompaction(deps, config.compactionIntervalMs, stopping.signal);
   const accounts = runFirstAccounts(
-    { ...parts, gatewayName: config.name, hasher: parts.passwordHasher, sealer },
+    { ...deps, gatewayName: config.name, hasher: deps.passwordHasher, encryptor },
     {
       accounts: config.firstAccounts,
       signal: stopping.signal,
       onSeeded: () => readiness.accountsSeeded(),
     },
   );
-  const { localNodes } = parts;
+  const { localNodes } = deps;
   const fleet = createFleet({
     masters,
-    masterAddresses: () => parts.addresses().masters,
+    masterAddresses: () => deps.addresses().masters,
     random,
     clock,
     authorityFingerprint: config.authorityFingerprint,
@@ -134,13 +134,13 @@ export function assembleGateway(config: GatewayConfig, parts: GatewayDeps): Gate
     masters,
     clock,
     random,
-    passwordHasher: parts.passwordHasher,
-    addresses: parts.addresses,
+    passwordHasher: deps.passwordHasher,
+    addresses: deps.addresses,
     ...files,
     ...signIn,
     appPasswords: createAppPasswords({ masters, cache, random }),
     statusFeed,
-    clusterMetrics: createClusterMetrics(masters, sealer),
+    clusterMetrics: createClusterMetrics(masters, encryptor),
     fleet,
     localNodes,
     startReplacement: createReplacementStart({ fleet, localNodes, random }),
@@ -153,7 +153,7 @@ export function assembleGateway(config: GatewayConfig, parts: GatewayDeps): Gate
       statusFeed.stop();
       await feed.stop();
       await Promise.all([accounts, compaction.stop()]);
-      await parts.close();
+      await deps.close();
     },
   };
 }
@@ -161,32 +161,32 @@ export function assembleGateway(config: GatewayConfig, parts: GatewayDeps): Gate
 /** Sessions, and how codes for them reach people. */
 function createSignIn(
   { pageUrl, passkeyDomain }: GatewayConfig,
-  parts: GatewayDeps,
+  deps: GatewayDeps,
   cache: SessionCache,
   pace: SignInPace,
 ): Pick<
   Gateway,
   "sessions" | "authenticators" | "passkeys" | "accountLinks" | "singleSignOn" | "messages" | "outbox"
 > & {
-  readonly sealer: Sealer;
+  readonly encryptor: Encryptor;
 } {
-  const { masters, clock, timers, random, logger, passwordHasher: hasher, outboxFile: file } = parts;
-  const sealer = createSealer(masters, random);
-  const outbox = createOutbox({ ...parts, sealer, file });
-  const messages = createMessages({ ...parts, transports: parts.messageTransports ?? {}, outbox });
+  const { masters, clock, timers, random, logger, passwordHasher: hasher, outboxFile: file } = deps;
+  const encryptor = createEncryptor(masters, random);
+  const outbox = createOutbox({ ...deps, encryptor, file });
+  const messages = createMessages({ ...deps, transports: deps.messageTransports ?? {}, outbox });
   const attempts = createAttempts({ masters, timers, random });
   const uses = new CredentialUses({ masters, clock, random, logger });
-  const sessionsDeps = { masters, hasher, attempts, pace, sealer, messages, cache, uses, clock, random };
-  const { signInProvider } = parts;
+  const sessionsDeps = { masters, hasher, attempts, pace, encryptor, messages, cache, uses, clock, random };
+  const { signInProvider } = deps;
   return {
     sessions: createSessions(sessionsDeps),
     passkeys: createPasskeys({ ...sessionsDeps, passkeyDomain }),
-    authenticators: createAuthenticators({ masters, sealer, clock, random }),
+    authenticators: createAuthenticators({ masters, encryptor, clock, random }),
     accountLinks: createAccountLinks({ ...sessionsDeps, logger, pageUrl }),
     singleSignOn: signInProvider === undefined ? undefined : createSingleSignOn(sessionsDeps, signInProvider),
     messages,
     outbox,
-    sealer,
+    encryptor,
   };
 }
 
@@ -212,17 +212,17 @@ function assembleFiles(
 
 /** Creates the first accounts, then reseals. Never rejects: a failure is logged, and without accounts the gateway is not ready. */
 async function runFirstAccounts(
-  parts: FirstAccountsDeps & { readonly sealer: Sealer },
+  deps: FirstAccountsDeps & { readonly encryptor: Encryptor },
   run: { readonly accounts: FirstAccounts; readonly signal: AbortSignal; readonly onSeeded: () => void },
 ): Promise<void> {
   try {
-    const isSetUpNeeded = await seedFirstAccounts(parts, run.accounts, run.signal);
+    const isSetUpNeeded = await seedFirstAccounts(deps, run.accounts, run.signal);
     run.onSeeded();
-    if (isSetUpNeeded) await followSetUp(parts, run.signal);
-    else await persistently(parts, run.signal, () => resealSeeds(parts, run.signal));
+    if (isSetUpNeeded) await followSetUp(deps, run.signal);
+    else await persistently(deps, run.signal, () => reencryptSeeds(deps, run.signal));
   } catch (thrown) {
     if (run.signal.aborted && isHoldfastError(thrown, "cancelled")) return;
-    parts.logger.error("gateway.first_accounts_failed", {
+    deps.logger.error("gateway.first_accounts_failed", {
       reason: thrown instanceof Error ? thrown.message : String(thrown),
     });
   }

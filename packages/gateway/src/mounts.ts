@@ -8,12 +8,12 @@ import { serveMounts, type HttpDeps, type Mounts } from "./http/http-handler.ts"
 import type { HttpHandler } from "./http/http-server.ts";
 
 /** Creates the handler for all requests. Another protocol is another line here. Errors: invalidArgument (configuration). */
-export function createHttpHandler(gateway: Gateway, config: HttpConfig, parts: HttpDeps): HttpHandler {
-  const connect = createConnectMount(gateway, config, parts.logger);
+export function createHttpHandler(gateway: Gateway, config: HttpConfig, deps: HttpDeps): HttpHandler {
+  const connect = createConnectMount(gateway, config, deps.logger);
   const mounts: Mounts = [
     ["/api/", createRoutesMount(gateway)],
     ...connectPrefixes.map((prefix) => [prefix, connect] as const),
-    ["/", createPageMount(gateway, config, parts)],
+    ["/", createPageMount(gateway, config, deps)],
   ];
-  return serveMounts(mounts, config, parts);
+  return serveMounts(mounts, config, deps);
 }

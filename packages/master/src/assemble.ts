@@ -20,7 +20,7 @@ import { DiskGuard } from "./disk-guard.ts";
 import { planInPlace } from "./domain/files/content/in-place.ts";
 import { readerOf } from "./domain/store/tables.ts";
 import { feedApplied } from "./feed-applied.ts";
-import { keepHistory } from "./history/keep-history.ts";
+import { recordHistory } from "./history/record-history.ts";
 import { listMembers, masterNames } from "./master-names.ts";
 import { FleetObserver } from "./observed/fleet-observer.ts";
 import { leadershipOf } from "./observed/leadership.ts";
@@ -68,10 +68,10 @@ export function assemble(core: Core): MasterDeps {
     progress,
     fleetProgress,
     isDiskLow: () => guard.isLow(),
-    sendCommand: (nodeId, order) => fleet.order(nodeId, order),
+    sendCommand: (nodeId, command) => fleet.sendCommand(nodeId, command),
   });
   const search = new ReplicaSearch({ ...ports, ...common, store, copySets });
-  const history = keepHistory({ ...ports, store, copySets, stateMachine, leadership, observer, progress });
+  const history = recordHistory({ ...ports, store, copySets, stateMachine, leadership, observer, progress });
   const freedSpace = new FreedSpace(ports.clock);
   stateMachine.onApplied(({ events }) => freedSpace.note(events));
   const issuer = ports.certificates?.issuer;

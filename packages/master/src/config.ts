@@ -1,7 +1,7 @@
 import { HoldfastError, masterReserveBytesDefault, presetChoices } from "@holdfast/base";
 import type { RaftSettings } from "@holdfast/raft";
 import type { SettingsOf } from "@holdfast/runtime/node";
-import { changePreset, faultsOfPreset, presetSettings } from "./controllers/preset-settings.ts";
+import { changePreset, checkPreset, presetSettings } from "./controllers/preset-settings.ts";
 import type { PresetConfig } from "./controllers/preset-in-force.ts";
 import { presets } from "./controllers/presets.ts";
 
@@ -168,18 +168,18 @@ export function configFromSettings(
   values: SettingsOf<typeof masterSettings>,
   { absolutePath, joinSecret }: { readonly absolutePath: (path: string) => string; readonly joinSecret: string },
 ): MasterConfig {
-  const faults: string[] = [];
-  const peers = values.peers.map((text) => parsePeer(text, faults)).filter((peer) => peer !== undefined);
-  if (new Set(peers.map((peer) => peer.id)).size !== peers.length) faults.push("--peers names an id twice");
-  if (!peers.some((peer) => peer.id === values.id)) faults.push(`--peers does not name this master (${values.id})`);
-  if (peers.length % 2 === 0 && !values.founded) faults.push("--peers should be an odd number of masters: 1, 3 or 5");
-  if (!/^[0-9a-f]{32}$/.test(values.clusterId)) faults.push("--cluster-id is 32 lower-case hex digits");
-  if (!isAddress(values.listen)) faults.push("--listen is host:port");
+  const problems: string[] = [];
+  const peers = values.peers.map((text) => parsePeer(text, problems)).filter((peer) => peer !== undefined);
+  if (new Set(peers.map((peer) => peer.id)).size !== peers.length) problems.push("--peers names an id twice");
+  if (!peers.some((peer) => peer.id === values.id)) problems.push(`--peers does not name this master (${values.id})`);
+  if (peers.length % 2 === 0 && !values.founded) problems.push("--peers should be an odd number of masters: 1, 3 or 5");
+  if (!/^[0-9a-f]{32}$/.test(values.clusterId)) problems.push("--cluster-id is 32 lower-case hex digits");
+  if (!isAddress(values.listen)) problems.push("--listen is host:port");
   if (joinSecret !== "" && joinSecret.length < joinSecretLengthMin)
-    faults.push(`the join secret has at least ${joinSecretLengthMin} characters`);
+    problems.push(`the join secret has at least ${joinSecretLengthMin} characters`);
   // The presets that "auto" chooses from agree in all that is checked against each other.
-  faults.push(...faultsOfPreset(changePreset(presets[values.preset === "auto" ? "demo" : values.preset], values)));
-  if (faults.length > 0) throw new HoldfastError("invalidArgument", `Settings are wrong: ${faults.join("; ")}.`);
+  problems.push(...checkPreset(changePreset(presets[values.preset === "auto" ? "demo" : values.preset], values)));
+  if (problems.length > 0) throw new HoldfastError("invalidArgument", `Settings are wrong: ${problems.join("; ")}.`);
   const { id, name, listen, clusterId, replication, chunkSizeBytes, writeCopiesMin, preset, diskReserveBytes } = values;
   return {
     id,
@@ -199,10 +199,10 @@ export function configFromSettings(
   };
 }
 
-function parsePeer(text: string, faults: string[]): MasterPeer | undefined {
+function parsePeer(text: string, problems: string[]): MasterPeer | undefined {
   const [, id = "", address = ""] = /^(\d{1,5})=(.+)$/.exec(text) ?? [];
   if (id !== "" && Number(id) >= 1 && isAddress(address)) return { id: Number(id), address };
-  faults.push(`--peers: "${text}" is not id=host:port`);
+  problems.push(`--peers: "${text}" is not id=host:port`);
   return undefined;
 }
 

@@ -39,7 +39,7 @@ export interface MasterPorts extends RaftPorts, Pick<ProjectionsPlace, "openStor
     readonly refuseNodes: (reasons: ReadonlyMap<string, string>) => void;
   };
   /** Secret keys of 32 bytes for gateways; see `GetSealingKeys`. Empty if the cluster has no secret to derive them from. */
-  readonly sealingKeys: readonly Uint8Array[];
+  readonly encryptionKeys: readonly Uint8Array[];
   /** Absent in the simulator, where no backups are made. */
   readonly backup?: BackupPorts;
 }

@@ -4,7 +4,7 @@ import type { Disk, Timer, Timers } from "@holdfast/runtime";
 import type { Submission, Submitter, SubmitResult } from "./application/submission.ts";
 import type { Refusal } from "./domain/kernel/decision.ts";
 
-const lookIntervalMs = 5000;
+const checkIntervalMs = 5000;
 
 const nearlyFull: Refusal = {
   kind: "noSpace",
@@ -39,7 +39,7 @@ export class DiskGuard {
   /** Checks now and then regularly. Resolves after the first check. */
   async start(): Promise<void> {
     await this.#look();
-    this.#timer = this.#options.timers.every(lookIntervalMs, () => {
+    this.#timer = this.#options.timers.every(checkIntervalMs, () => {
       void this.#look();
     });
   }

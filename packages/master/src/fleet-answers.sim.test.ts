@@ -140,7 +140,7 @@ test("the ledger contains why and by whom a replica was removed, and which other
   const node = fleet.node(1);
   const [chunkId = 0] = node.inventory.keys();
   const value = create(DrainNodeSchema, { nodeId: node.nodeId, reason: "" });
-  await fleet.order({ case: "drainNode", value });
+  await fleet.administer({ case: "drainNode", value });
   await fleet.until(() => node.inventory.size === 0);
   await fleet.cluster.world.runFor(3000);
   const ask = (id: number): Promise<GetChunkLedgerResponse> =>
@@ -153,13 +153,13 @@ test("the ledger contains why and by whom a replica was removed, and which other
   const { entries } = await ask(chunkId);
   const kinds = entries.map((entry) => entry.kind);
   expect(kinds.slice(0, 3)).toEqual(["placed", "placed", "placed"]);
-  const order = entries.find((entry) => entry.kind === "trimOrdered");
-  expect(order).toMatchObject({ nodeId: node.nodeId, reason: "drained", actor: "controller:repair" });
+  const trim = entries.find((entry) => entry.kind === "trimOrdered");
+  expect(trim).toMatchObject({ nodeId: node.nodeId, reason: "drained", actor: "controller:repair" });
   // Balancing may have moved replicas since, but the evidence is from the time of the removal.
   const placedNodeIds = entries.filter((entry) => entry.kind === "placed").map((entry) => entry.nodeId);
-  expect(placedNodeIds).toEqual(expect.arrayContaining([...(order?.evidenceNodeIds ?? [])]));
-  expect(order?.evidenceNodeIds).not.toContain(node.nodeId);
-  expect(order?.evidenceNodeIds).toHaveLength(3);
+  expect(placedNodeIds).toEqual(expect.arrayContaining([...(trim?.evidenceNodeIds ?? [])]));
+  expect(trim?.evidenceNodeIds).not.toContain(node.nodeId);
+  expect(trim?.evidenceNodeIds).toHaveLength(3);
   expect(kinds.at(-1)).toBe("trimmed");
   expect(entries.find((entry) => entry.kind === "placed" && entry.reason === "drain")).toBeDefined();
   await expect(ask(9999)).rejects.toMatchObject({ kind: "notFound" });

@@ -104,12 +104,19 @@ class Story {
     for (const node of holders) node.add({ chunkId, generation: 1, lengthBytes: 50 });
     const confirmedNodeIds = holders.slice(0, 2).map((node) => node.nodeId);
     if (confirmedNodeIds.length < 2) return;
-    const facts = { chunkId: chunk.chunkId, generation: 1, lengthBytes: 50, sha256, nodeIds: places, confirmedNodeIds };
+    const fields = {
+      chunkId: chunk.chunkId,
+      generation: 1,
+      lengthBytes: 50,
+      sha256,
+      nodeIds: places,
+      confirmedNodeIds,
+    };
     const file = {
       ...this.#owner,
       name: `f${(this.#nameCount += 1)}`,
       sizeBytes: 50n,
-      chunks: [create(WrittenChunkSchema, facts)],
+      chunks: [create(WrittenChunkSchema, fields)],
     };
     this.unclearChunkIds.add(chunkId);
     const committed = await this.attempt(() =>

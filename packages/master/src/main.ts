@@ -3,7 +3,7 @@ import { resolve } from "node:path";
 import { HoldfastError } from "@holdfast/base";
 import { createJsonLogger, createMetrics, startHealthServer } from "@holdfast/observability/node";
 import { createGrpcNetwork } from "@holdfast/rpc/node";
-import { keepBallast, type KeptBallast, type KeyValueStore } from "@holdfast/runtime";
+import { maintainBallast, type MaintainedBallast, type KeyValueStore } from "@holdfast/runtime";
 import {
   createNodeClock,
   createNodeDisk,
@@ -61,7 +61,7 @@ function backupPortsOf(
  * When LevelDB opens, it rewrites its journal as a table. On a full disk the ballast is all the space there is, so the
  * journal is limited to two thirds of it.
  */
-async function openStoreWithin(ballast: KeptBallast, path: string): Promise<KeyValueStore> {
+async function openStoreWithin(ballast: MaintainedBallast, path: string): Promise<KeyValueStore> {
   const writeBufferSizeBytes = Math.floor(((await ballast.sizeBytes()) * 2) / 3);
   return openLevelStore(path, writeBufferSizeBytes === 0 ? {} : { writeBufferSizeBytes });
 }
@@ -80,7 +80,7 @@ export const program = defineProgram({
     const random = createNodeRandom();
     const metrics = createMetrics();
     const certificates = await openCertificates(config, values.authorityFile, { clock, timers, logger });
-    const ballast = await keepBallast({
+    const ballast = await maintainBallast({
       disk: createNodeDisk(),
       random,
       timers,
@@ -108,7 +108,7 @@ export const program = defineProgram({
       metrics,
       openStore: (path: string) => openStoreWithin(ballast, path),
       removeStore: removeLevelStore,
-      sealingKeys: deriveEncryptionKeys({ added, authority, joinSecret }),
+      encryptionKeys: deriveEncryptionKeys({ added, authority, joinSecret }),
       backup: backupPortsOf(config, { authority, joinSecret, sealingKeys: added }),
       ...(certificates === undefined ? {} : { certificates }),
     };

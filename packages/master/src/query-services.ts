@@ -100,7 +100,7 @@ function queryService(
       );
     },
     pause: () => ports.timers.sleep(0),
-    sealingKeys: ports.sealingKeys,
+    encryptionKeys: ports.encryptionKeys,
     clusterStatus,
   });
 }

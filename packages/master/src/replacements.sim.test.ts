@@ -60,7 +60,7 @@ class Story {
     const { fleet } = this;
     const tokenSha256 = createHash("sha256").update(secret).digest();
     const value = create(IssueJoinTokenSchema, { tokenSha256, lifetimeMs: 600_000n, replacesNodeId });
-    await fleet.order({ case: "issueJoinToken", value });
+    await fleet.administer({ case: "issueJoinToken", value });
     node.joinCredential = secret;
     fleet.nodes.push(node);
     for (const one of fleet.nodes) one.peers = fleet.nodes;

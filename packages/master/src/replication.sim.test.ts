@@ -11,22 +11,25 @@ import {
 import { describe, expect, test } from "vitest";
 import { SimFleet } from "../test/sim-fleet.ts";
 
-type Order = FleetCommand["command"];
+type AdminRequest = FleetCommand["command"];
 
-const drain = (nodeId: number): Order => ({
+const drain = (nodeId: number): AdminRequest => ({
   case: "drainNode",
   value: create(DrainNodeSchema, { nodeId, reason: "old" }),
 });
-const activate = (nodeId: number): Order => ({ case: "activateNode", value: create(ActivateNodeSchema, { nodeId }) });
-const fail = (nodeId: number): Order => ({
+const activate = (nodeId: number): AdminRequest => ({
+  case: "activateNode",
+  value: create(ActivateNodeSchema, { nodeId }),
+});
+const fail = (nodeId: number): AdminRequest => ({
   case: "failNode",
   value: create(FailNodeSchema, { nodeId, reason: "gone" }),
 });
-const copies = (replication: number): Order => ({
+const copies = (replication: number): AdminRequest => ({
   case: "setReplication",
   value: create(SetReplicationSchema, { replication }),
 });
-const pauseBalance = (isBalancePaused: boolean): Order => ({
+const pauseBalance = (isBalancePaused: boolean): AdminRequest => ({
   case: "setHousekeeping",
   value: create(SetHousekeepingSchema, { isBalancePaused }),
 });
@@ -50,7 +53,7 @@ describe("drain", () => {
     const node = fleet.node(1);
     const before = node.inventory.size;
     expect(before).toBeGreaterThan(5);
-    await fleet.order(drain(node.nodeId));
+    await fleet.administer(drain(node.nodeId));
     const [begun] = (await fleet.fleet()).tasks;
     expect(begun).toMatchObject({ nodeId: node.nodeId, kind: "drain", copiesTotal: BigInt(before), reason: "old" });
     expect(await fleet.until(() => node.inventory.size === 0)).toBe(true);
@@ -58,7 +61,7 @@ describe("drain", () => {
     await fleet.cluster.world.runFor(3000);
     const [task] = (await fleet.fleet()).tasks;
     expect(task).toMatchObject({ copiesLeft: 0n, bytesLeft: 0n, isSafeToRemove: true, blockedReasons: [] });
-    await fleet.order({ case: "removeNode", value: create(RemoveNodeSchema, { nodeId: node.nodeId }) });
+    await fleet.administer({ case: "removeNode", value: create(RemoveNodeSchema, { nodeId: node.nodeId }) });
     expect(haveAll(fleet, 3)()).toBe(true);
   });
 
@@ -68,11 +71,11 @@ describe("drain", () => {
     await fleet.store(20);
     const node = fleet.node(1);
     for (const one of fleet.nodes) one.fetchMs = 3000;
-    await fleet.order(drain(node.nodeId));
+    await fleet.administer(drain(node.nodeId));
     await fleet.until(() => node.inventory.size < 8);
     await crashLeader(fleet);
     expect(await fleet.until(() => node.inventory.size <= 3)).toBe(true);
-    await fleet.order(activate(node.nodeId));
+    await fleet.administer(activate(node.nodeId));
     expect(await fleet.until(haveAll(fleet, 3))).toBe(true);
     await fleet.cluster.world.runFor(30_000);
     expect(haveAll(fleet, 3)()).toBe(true);
@@ -90,7 +93,7 @@ describe("drain", () => {
     const node = fleet.node(1);
     for (const one of fleet.nodes) if (one !== node) one.capacityBytes = one.inventory.size * (4 << 20) + 1000;
     await fleet.cluster.world.runFor(2000);
-    await fleet.order(drain(node.nodeId));
+    await fleet.administer(drain(node.nodeId));
     await fleet.cluster.world.runFor(3000);
     const [task] = (await fleet.fleet()).tasks;
     expect(task?.isSafeToRemove).toBe(false);
@@ -122,14 +125,14 @@ describe("balance", () => {
     const fleet = new SimFleet(5);
     await fleet.start(3);
     await fleet.store(20);
-    await fleet.order(pauseBalance(true));
+    await fleet.administer(pauseBalance(true));
     const fresh = await fleet.addNode();
     await fleet.cluster.world.runFor(10_000);
     expect(fresh.inventory.size).toBe(0);
     const { balance } = await fleet.fleet();
     expect(balance).toMatchObject({ isPaused: true, stoppedReason: "An administrator paused balancing." });
     expect(balance?.plannedMoves).toBeGreaterThan(5n);
-    await fleet.order(pauseBalance(false));
+    await fleet.administer(pauseBalance(false));
     expect(await fleet.until(() => fresh.inventory.size >= 10 && haveAll(fleet, 3)())).toBe(true);
   });
 
@@ -156,7 +159,7 @@ describe("removal", () => {
     const node = fleet.node(3);
     node.kill();
     const removal = create(RemoveNodeSchema, { nodeId: node.nodeId, isForced: true });
-    await fleet.order({ case: "removeNode", value: removal });
+    await fleet.administer({ case: "removeNode", value: removal });
     expect(await fleet.until(haveAll(fleet, 3), 20_000)).toBe(true);
     await fleet.cluster.world.runFor(5000);
     const status = await fleet.cluster.status();
@@ -171,10 +174,10 @@ describe("numbers of replicas", () => {
     await fleet.start(4);
     await fleet.store(10);
     // Balancing would temporarily add replicas.
-    await fleet.order(pauseBalance(true));
-    await fleet.order(copies(4));
+    await fleet.administer(pauseBalance(true));
+    await fleet.administer(copies(4));
     expect(await fleet.until(haveAll(fleet, 4), 10_000)).toBe(true);
-    await fleet.order(copies(2));
+    await fleet.administer(copies(2));
     expect(await fleet.until(haveAll(fleet, 2), 60_000)).toBe(true);
     await fleet.cluster.world.runFor(10_000);
     expect(haveAll(fleet, 2)()).toBe(true);
@@ -186,9 +189,9 @@ describe("numbers of replicas", () => {
     await fleet.store(20);
     const node = fleet.node(2);
     const others = (chunkId: number): number => fleet.copiesOf(chunkId) - Number(node.inventory.has(chunkId));
-    await fleet.order(fail(node.nodeId));
+    await fleet.administer(fail(node.nodeId));
     expect(await fleet.until(() => fleet.chunkIds.every((chunkId) => others(chunkId) === 3), 4000)).toBe(true);
-    await fleet.order(activate(node.nodeId));
+    await fleet.administer(activate(node.nodeId));
     await fleet.cluster.world.runFor(10_000);
     expect(fleet.chunkIds.some((chunkId) => fleet.copiesOf(chunkId) === 4)).toBe(true);
     expect(await fleet.until(haveAll(fleet, 3), 60_000)).toBe(true);

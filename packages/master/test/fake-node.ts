@@ -79,8 +79,8 @@ export class FakeNode {
         const beat = process.timers.every(1000, () => report());
         try {
           const { signal } = this.#abort;
-          for await (const order of network.client(FleetService, addressOf(master)).heartbeat(requests, { signal }))
-            this.#obey(order, report);
+          for await (const command of network.client(FleetService, addressOf(master)).heartbeat(requests, { signal }))
+            this.#obey(command, report);
         } catch (error) {
           if (!isHoldfastError(error)) throw error;
         }
@@ -102,21 +102,21 @@ export class FakeNode {
     this.reported.added.push(replica);
   }
 
-  #obey({ order }: HeartbeatResponse, report: (listed?: readonly number[]) => void): void {
-    if (order.case === "welcome") {
-      this.nodeId = order.value.nodeId;
-      this.clusterId = order.value.clusterId;
+  #obey({ order: command }: HeartbeatResponse, report: (listed?: readonly number[]) => void): void {
+    if (command.case === "welcome") {
+      this.nodeId = command.value.nodeId;
+      this.clusterId = command.value.clusterId;
       this.refusal = undefined;
     }
-    if (order.case === "refused") this.refusal = order.value.reason;
-    if (order.case === "listBuckets") {
-      this.listedBucketCount += order.value.buckets.length;
-      report(order.value.buckets);
+    if (command.case === "refused") this.refusal = command.value.reason;
+    if (command.case === "listBuckets") {
+      this.listedBucketCount += command.value.buckets.length;
+      report(command.value.buckets);
     }
-    if (order.case === "drills" && this.obeysDrills) this.drills = order.value.drills;
-    if (order.case === "replicate") this.#fetch(order.value);
-    if (order.case === "trim" && this.obeysTrims) {
-      const { chunkId, generation } = order.value;
+    if (command.case === "drills" && this.obeysDrills) this.drills = command.value.drills;
+    if (command.case === "replicate") this.#fetch(command.value);
+    if (command.case === "trim" && this.obeysTrims) {
+      const { chunkId, generation } = command.value;
       const replica = this.inventory.get(Number(chunkId)) ?? { chunkId: Number(chunkId), generation, lengthBytes: 0 };
       this.inventory.delete(Number(chunkId));
       this.trimmedIds.push(Number(chunkId));

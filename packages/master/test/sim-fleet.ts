@@ -58,8 +58,8 @@ export class SimFleet {
       const chunkId = Number(granted.chunkId);
       for (const node of this.nodes)
         if (nodeIds.includes(node.nodeId)) node.add({ chunkId, generation: 1, lengthBytes: simChunkBytes });
-      const facts = { chunkId: granted.chunkId, generation: 1, lengthBytes: simChunkBytes, sha256, nodeIds };
-      const chunk = create(WrittenChunkSchema, { ...facts, confirmedNodeIds: nodeIds });
+      const fields = { chunkId: granted.chunkId, generation: 1, lengthBytes: simChunkBytes, sha256, nodeIds };
+      const chunk = create(WrittenChunkSchema, { ...fields, confirmedNodeIds: nodeIds });
       const file = { ...this.#user, name: `file-${++this.#nameCount}`, sizeBytes: BigInt(simChunkBytes), sha256 };
       const value = create(CommitFileSchema, { ...file, chunks: [chunk] });
       await this.cluster.execute({ case: "commitFile", value });
@@ -67,7 +67,7 @@ export class SimFleet {
     }
   }
 
-  async order(command: FleetCommand["command"]): Promise<void> {
+  async administer(command: FleetCommand["command"]): Promise<void> {
     await this.cluster.execute({ case: "fleet", value: create(FleetCommandSchema, { command }) });
   }
 

@@ -73,7 +73,7 @@ export class SimMasters {
       metrics: createMetrics(),
       openStore,
       removeStore: (path: string) => process.removeStore(path),
-      sealingKeys: [new Uint8Array(32).fill(7)],
+      encryptionKeys: [new Uint8Array(32).fill(7)],
     };
     const config: MasterConfig = {
       id,

@@ -221,7 +221,7 @@ describe("a follower that lost entries of its log", () => {
     };
     cluster.tick(20);
     expect(node.view().missingEntries).toBe(10);
-    const repair = node.pendingPersists.flatMap(({ order }) => order.repair ?? []);
+    const repair = node.pendingPersists.flatMap(({ request }) => request.repair ?? []);
     expect(repair.map(({ index }) => index)).toEqual([5, 6, 7, 8, 9, 10, 11, 12, 13, 14]);
     node.crash();
     heal(cluster);

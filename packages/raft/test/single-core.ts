@@ -2,7 +2,7 @@ import { defaultConfig, type Config } from "../src/core/config.ts";
 import { createRaft } from "../src/core/create-raft.ts";
 import type { Entry, Membership, Payload } from "../src/core/entries.ts";
 import type { Message } from "../src/core/messages.ts";
-import type { Output, PersistOrder, Reply } from "../src/core/output.ts";
+import type { Output, PersistRequest, Reply } from "../src/core/output.ts";
 import type { PeerView, RaftCore } from "../src/core/raft-core.ts";
 import type { LogIndex, PeerId, Term } from "../src/core/types.ts";
 import { bootFrom, type TestDisk } from "../src/testing/test-node.ts";
@@ -53,7 +53,7 @@ export class SingleCore {
   readonly replies: Reply[] = [];
   #nextRef = 1;
   #sent: Message[] = [];
-  readonly #writes: { readonly order: PersistOrder; readonly after: Output["sendAfter"] }[] = [];
+  readonly #writes: { readonly request: PersistRequest; readonly after: Output["sendAfter"] }[] = [];
   readonly #isDiskIdle: () => boolean;
 
   constructor(setup: CoreSetup = {}, isDiskIdle: () => boolean = () => true) {
@@ -160,7 +160,7 @@ export class SingleCore {
     return this.disk.entries.map(({ term }) => term);
   }
 
-  #write({ append, hardState, snapshot, token }: PersistOrder): void {
+  #write({ append, hardState, snapshot, token }: PersistRequest): void {
     const first = append[0];
     if (snapshot !== undefined) Object.assign(this.disk, { logStart: snapshot, entries: [] });
     if (first !== undefined)
@@ -175,10 +175,10 @@ export class SingleCore {
       const output = this.core.drain();
       this.#sent.push(...output.send);
       this.replies.push(...output.replies);
-      if (output.persist !== undefined) this.#writes.push({ order: output.persist, after: output.sendAfter });
+      if (output.persist !== undefined) this.#writes.push({ request: output.persist, after: output.sendAfter });
       const write = this.#isDiskIdle() ? this.#writes.shift() : undefined;
       if (write !== undefined) {
-        this.#write(write.order);
+        this.#write(write.request);
         this.#sent.push(...write.after.map(({ message }) => message));
         isBusy = true;
       }

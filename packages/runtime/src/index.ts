@@ -1,5 +1,5 @@
 export { ballastFileName } from "./ballast/ballast.ts";
-export { keepBallast, type KeptBallast } from "./ballast/keep-ballast.ts";
+export { maintainBallast, type MaintainedBallast } from "./ballast/maintain-ballast.ts";
 export { linkAbort } from "./linked-abort.ts";
 export type { LinkedAbort } from "./linked-abort.ts";
 export type { Clock } from "./ports/clock.ts";

@@ -49,9 +49,9 @@ export async function claimDataDirectory(
   await claimLock(lockPath, dataPath);
   try {
     await prepare?.();
-    const identity = await keepFormat(dataPath, await readOrCreateIdentity(dataPath, wanted));
+    const identity = await saveFormat(dataPath, await readOrCreateIdentity(dataPath, wanted));
     const release = async (): Promise<void> => {
-      await keepFormat(dataPath, identity);
+      await saveFormat(dataPath, identity);
       await rm(lockPath, { force: true });
     };
     return { path: dataPath, runPath, identity, release };
@@ -192,7 +192,7 @@ async function readOrCreateIdentity(
  * Records the format of the masters' data in the identity (docs/reference/formats/projections.md). Masters of an older
  * version would refuse it anyway, but here there is one clear message.
  */
-async function keepFormat(dataPath: string, identity: ClusterIdentity): Promise<ClusterIdentity> {
+async function saveFormat(dataPath: string, identity: ClusterIdentity): Promise<ClusterIdentity> {
   const texts = await Promise.all(
     (await readdir(dataPath))
       .filter((name) => /^master-\d+$/.test(name))

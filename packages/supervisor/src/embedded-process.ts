@@ -73,7 +73,7 @@ export class EmbeddedProcess implements Supervised {
     if (parsed.kind !== "values")
       throw new HoldfastError(
         "invalidArgument",
-        `Settings are wrong: ${parsed.kind === "faults" ? parsed.faults.join("; ") : "--help"}`,
+        `Settings are wrong: ${parsed.kind === "problems" ? parsed.problems.join("; ") : "--help"}`,
       );
     for (const folder of program.ownFolders?.(parsed.values) ?? []) await closeToOthers(folder);
     const running = await program.start(

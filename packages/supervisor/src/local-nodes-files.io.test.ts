@@ -142,12 +142,12 @@ describe("the port registry", () => {
 
 describe("the service for the gateway", () => {
   it("requires the secret", async () => {
-    const keptSecrets: string[] = [];
+    const savedSecrets: string[] = [];
     const nodes = new LocalNodes({
       plannedNames: ["node-1"],
       takenNames: [],
       file: await openLocalNodesFile(path.join(folder, "local-nodes.json")),
-      keepJoinSecret: async (name, joinSecret) => void keptSecrets.push(`${name} ${joinSecret}`),
+      saveJoinSecret: async (name, joinSecret) => void savedSecrets.push(`${name} ${joinSecret}`),
       makeProcess: async () => ({ state: "running", pid: 7, start: () => undefined, stop: async () => undefined }),
     });
     const ports = { clock: createNodeClock(), timers: createNodeTimers(), random: createNodeRandom() };
@@ -189,7 +189,7 @@ describe("the service for the gateway", () => {
       ]);
       const joinSecret = "5".repeat(64);
       expect((await client.startNode(create(StartNodeRequestSchema, { secret, joinSecret }))).name).toBe("node-3");
-      expect(keptSecrets).toEqual([`node-3 ${joinSecret}`]);
+      expect(savedSecrets).toEqual([`node-3 ${joinSecret}`]);
     } finally {
       await listener.close();
       await Promise.all([network, ...strangers].map((each) => each.close()));

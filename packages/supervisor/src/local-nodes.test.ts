@@ -15,7 +15,7 @@ class Machine {
       plannedNames: Array.from({ length: plannedCount }, (_, index) => `node-${index + 1}`),
       takenNames: this.takenNames,
       file: { content: this.kept, write: async (content) => void (this.kept = content) },
-      keepJoinSecret: async (name, joinSecret) => void this.joinSecrets.set(name, joinSecret),
+      saveJoinSecret: async (name, joinSecret) => void this.joinSecrets.set(name, joinSecret),
       makeProcess: async (name) => ({
         state: "running",
         pid: 7,

@@ -22,7 +22,7 @@ export interface LocalNodesOptions {
   readonly takenNames: readonly string[];
   readonly file: LocalNodesFile;
   /** Stores the join secret for a new node; durable when it settles. */
-  readonly keepJoinSecret: (name: string, joinSecret: string) => Promise<void>;
+  readonly saveJoinSecret: (name: string, joinSecret: string) => Promise<void>;
   /** Prepares a node's process with free ports, without starting it. */
   readonly makeProcess: (name: string) => Promise<NodeProcess>;
 }
@@ -82,7 +82,7 @@ export class LocalNodes {
       }
       const chosen = name === "" ? this.#newName() : name;
       const isAdded = !this.#options.plannedNames.includes(chosen);
-      if (joinSecret !== "") await this.#options.keepJoinSecret(chosen, joinSecret);
+      if (joinSecret !== "") await this.#options.saveJoinSecret(chosen, joinSecret);
       // Write the file first, so that a running node is never missing after a restart.
       await this.#options.file.write({
         added: [...new Set([...this.#added, ...(isAdded ? [chosen] : [])])].sort(byNumber),

@@ -5,11 +5,11 @@ import { requireSpareRoom } from "./full-disk.ts";
 /** Maximum size of a log file. One older file of the same size is kept. */
 export const logSizeMaxBytes = 16 * 1024 * 1024;
 
-const lookIntervalMs = 60_000;
+const checkIntervalMs = 60_000;
 
 /** Limits the size of the logs of running processes. Returns a function that stops it. */
 export function keepLogsShort(runPath: string): () => void {
-  const timer = setInterval(() => void shortenLogs(runPath), lookIntervalMs);
+  const timer = setInterval(() => void shortenLogs(runPath), checkIntervalMs);
   timer.unref();
   return () => clearInterval(timer);
 }

@@ -78,8 +78,10 @@ async function main(): Promise<number> {
     output.write(`npm start -- [settings]: runs a whole Holdfast cluster on this machine\n${clusterSettings.help()}\n`);
     return 0;
   }
-  if (parsed.kind === "faults") {
-    report(`Holdfast cannot start; settings are wrong:\n${parsed.faults.map((fault) => `  ${fault}`).join("\n")}`);
+  if (parsed.kind === "problems") {
+    report(
+      `Holdfast cannot start; settings are wrong:\n${parsed.problems.map((problem) => `  ${problem}`).join("\n")}`,
+    );
     return 2;
   }
   const stopWanted = watchForStop(environment);

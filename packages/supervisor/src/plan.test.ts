@@ -25,7 +25,7 @@ const shape = {
   preset: "demo",
   pagePath: "/page",
   joinSecretFile: "/data/join.secret",
-  sealingKeysFile: "/data/sealing.keys",
+  encryptionKeysFile: "/data/sealing.keys",
   innerHost: "127.0.0.1",
   authority: { keyFile: "/data/authority.pem", certificateFile: "/data/authority.crt" },
   supervisorAddress: "127.0.0.1:9",

@@ -29,7 +29,7 @@ export interface ClusterShape {
   /** Nodes of this machine join with this secret instead of a token; empty = the machine does not have it. */
   readonly joinSecretFile: string;
   /** Empty = the encryption key was never changed. */
-  readonly sealingKeysFile: string;
+  readonly encryptionKeysFile: string;
   /** Address for connections between the cluster's processes. */
   readonly innerHost: string;
   /** Private key (only for masters) and certificate of the cluster's authority. */
@@ -66,7 +66,7 @@ export function planMaster(shape: ClusterShape, id: number, ports: Readonly<Reco
     ...["--data", `${shape.dataPath}/${name}`, "--health-port", String(ports[`${name}-health`] ?? 0)],
     ...["--replication", String(shape.replication), "--chunk-size-bytes", String(shape.chunkSizeBytes)],
     ...["--join-secret-file", shape.joinSecretFile, "--authority-file", shape.authority.keyFile],
-    ...(shape.sealingKeysFile === "" ? [] : ["--sealing-keys-file", shape.sealingKeysFile]),
+    ...(shape.encryptionKeysFile === "" ? [] : ["--sealing-keys-file", shape.encryptionKeysFile]),
     ...sharedParameters(shape),
   ];
   return { name, package: "master", parameters };

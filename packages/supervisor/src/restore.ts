@@ -5,7 +5,7 @@ import { HoldfastError, splitAddress } from "@holdfast/base";
 import type { BackupHeader } from "@holdfast/proto/master/v1/master";
 import { sparePathOf } from "@holdfast/runtime";
 import { askScript, syncFolder, writeFileDurably } from "@holdfast/runtime/node";
-import { isCutShort } from "./backups/labels.ts";
+import { isCutShort } from "./backups/recovery-records.ts";
 import type { ClusterIdentity } from "./data-directory.ts";
 import { readNodeId } from "./join-files.ts";
 import { addressesFileOf, readKnownAddresses, readMachineState, writeMachineState } from "./machine/machine-file.ts";
@@ -54,14 +54,14 @@ export async function restoreBackup(
   const unfinished = path.join(dataPath, "run", "restore");
   await rm(unfinished, { recursive: true, force: true });
   try {
-    const labels = await recoveryFilesIn(dataPath, keysOfNode === undefined ? undefined : backupPath);
+    const records = await recoveryFilesIn(dataPath, keysOfNode === undefined ? undefined : backupPath);
     const header = (await askScript(script, [
       "restore",
       unfinished,
       file,
       keyFile,
       String(masters),
-      ...labels.slice(0, 1),
+      ...records.slice(0, 1),
     ])) as Restored;
     const addresses = Object.values(header.masterAddresses);
     await requireSameCluster(dataPath, header.clusterId);
@@ -88,9 +88,9 @@ export async function restoreBackup(
     await rm(addressesFileOf(dataPath), { force: true });
     await rename(unfinished, path.join(dataPath, "master-1"));
     await syncFolder(dataPath);
-    const isCut = labels[0] !== undefined && (await isCutShort(labels[0]));
+    const isCut = records[0] !== undefined && (await isCutShort(records[0]));
     report(describe({ ...header, damagedCount: header.damagedCount + Number(isCut) }));
-    if (labels.length === 0)
+    if (records.length === 0)
       report(
         "This machine has no recovery records, so new files, moves and deletions from after the backup are lacking. Other machines may have them (docs/operations/losses.md).",
       );

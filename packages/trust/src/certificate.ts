@@ -45,17 +45,17 @@ const clientUsage = "1.3.6.1.5.5.7.3.2";
 const ecdsaWithSha256 = (): Der => sequence(objectId("1.2.840.10045.4.3.2"));
 
 /** Creates a certificate in PEM, signed with the issuer's key (ECDSA on P-256). */
-export function signCertificate(facts: CertificateInfo, issuerKey: KeyObject): string {
+export function signCertificate(info: CertificateInfo, issuerKey: KeyObject): string {
   const content = sequence(
     // Version 3 is encoded as 2.
     tagged(0xa0, integer(Buffer.from([2]))),
-    integer(facts.serialNumber),
+    integer(info.serialNumber),
     ecdsaWithSha256(),
-    commonName(facts.issuer),
-    sequence(time(facts.notBeforeMs), time(facts.notAfterMs)),
-    commonName(facts.subject),
-    facts.publicKey,
-    tagged(0xa3, sequence(...extensionsOf(facts))),
+    commonName(info.issuer),
+    sequence(time(info.notBeforeMs), time(info.notAfterMs)),
+    commonName(info.subject),
+    info.publicKey,
+    tagged(0xa3, sequence(...extensionsOf(info))),
   );
   const signature = sign("sha256", content, issuerKey);
   return pemOf("CERTIFICATE", sequence(content, ecdsaWithSha256(), bitString(signature)));

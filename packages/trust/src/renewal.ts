@@ -6,7 +6,7 @@ import { certificateLifetimeMs } from "./authority.ts";
 import type { ClusterTrust } from "./cluster-trust.ts";
 
 /** Check often: if a wrong clock is corrected, a certificate can expire from one moment to the next. */
-const lookIntervalMs = 300_000;
+const checkIntervalMs = 300_000;
 /** A certificate is renewed when this share of its lifetime is left. */
 const leftShareMin = 1 / 3;
 
@@ -42,6 +42,6 @@ export function keepRenewed(
     }
   };
   void look();
-  const timer = timers.every(lookIntervalMs, () => void look());
+  const timer = timers.every(checkIntervalMs, () => void look());
   return () => timer.cancel();
 }

@@ -31,7 +31,7 @@ export interface ClusterPage {
   /** Makes a folder, as somebody else does at the same time; answers its id. */
   makeFolder(name: string, parentId?: bigint): Promise<bigint>;
   /** An order to the fleet, as another administrator gives it. */
-  order(command: NonNullable<MessageInitShape<typeof FleetCommandSchema>["command"]>): Promise<void>;
+  administer(command: NonNullable<MessageInitShape<typeof FleetCommandSchema>["command"]>): Promise<void>;
   /** The id of the node with this name. */
   nodeId(name: string): Promise<number>;
   /** Fills the disks of all nodes with something else, so that copies stay, and waits until the leader knows. */
@@ -79,7 +79,7 @@ export async function startClusterPage({ browser: given }: { readonly browser?: 
     },
     makeFolder: async (name, parentId = 0n) =>
       (await gateway.files(caller, scope()).mkdir({ parent: { id: parentId }, name }, { keepExisting: true })).entryId,
-    order: async (command) => {
+    administer: async (command) => {
       await cluster.gateway.fleet.change(caller, create(FleetCommandSchema, { command }), scope());
     },
     nodeId: async (name) => {

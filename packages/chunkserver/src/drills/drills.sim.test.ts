@@ -25,7 +25,7 @@ async function withNode(body: (fleet: FleetInWorld, node: NodeInWorld) => Promis
   await fleet.world.settle(run(), 600_000);
 }
 
-interface Ordered {
+interface DrillFields {
   readonly kind: number;
   readonly drillId?: number;
   readonly remainingMs?: number;
@@ -35,7 +35,7 @@ interface Ordered {
   readonly nodeId?: number;
 }
 
-function order(fleet: FleetInWorld, node: NodeInWorld, drills: readonly Ordered[]): void {
+function sendCommand(fleet: FleetInWorld, node: NodeInWorld, drills: readonly DrillFields[]): void {
   const { nodeId } = node.chunkserver.node();
   const value = create(RunDrillsSchema, {
     nodeId: drills[0]?.nodeId ?? nodeId,
@@ -50,7 +50,7 @@ function order(fleet: FleetInWorld, node: NodeInWorld, drills: readonly Ordered[
     })),
   });
   fleet.leader.runningDrillIds = value.drills.map(({ drillId }) => drillId);
-  fleet.leader.order(nodeId, { case: "drills", value });
+  fleet.leader.sendCommand(nodeId, { case: "drills", value });
 }
 
 /** Sends a status request. Returns the kind of its error, or "answered", and how long it took. */
@@ -83,7 +83,7 @@ function active(kind: string): string | undefined {
 describe("a stop drill", () => {
   it("makes the node fail its calls at once and report nothing, until the leader's poll says that it is over", () =>
     withNode(async (fleet, node) => {
-      order(fleet, node, [{ kind: DrillKind.STOP }]);
+      sendCommand(fleet, node, [{ kind: DrillKind.STOP }]);
       await untilOutcome(fleet, node, "unavailable");
       expect((await ask(fleet, node)).tookMs).toBeLessThan(100);
       expect(active("stop")).toBe("1");
@@ -99,7 +99,7 @@ describe("a stop drill", () => {
 
   it("ends by the node's own clock when nobody says anything", () =>
     withNode(async (fleet, node) => {
-      order(fleet, node, [{ kind: DrillKind.STOP, remainingMs: 7000 }]);
+      sendCommand(fleet, node, [{ kind: DrillKind.STOP, remainingMs: 7000 }]);
       await untilOutcome(fleet, node, "unavailable");
       fleet.world.machine("master-1").processes()[0]?.crash();
       await fleet.sleep(5000);
@@ -110,7 +110,7 @@ describe("a stop drill", () => {
 
   it("does not outlive the process", () =>
     withNode(async (fleet, node) => {
-      order(fleet, node, [{ kind: DrillKind.STOP }]);
+      sendCommand(fleet, node, [{ kind: DrillKind.STOP }]);
       await untilOutcome(fleet, node, "unavailable");
       node.process.crash();
       const again = await fleet.startNode("node-1");
@@ -119,7 +119,7 @@ describe("a stop drill", () => {
 
   it("does not keep the process from stopping", () =>
     withNode(async (fleet, node) => {
-      order(fleet, node, [{ kind: DrillKind.PARTITION }]);
+      sendCommand(fleet, node, [{ kind: DrillKind.PARTITION }]);
       await untilOutcome(fleet, node, "deadline");
       const beganMs = fleet.world.nowMs();
       await node.chunkserver.stop();
@@ -130,7 +130,7 @@ describe("a stop drill", () => {
 describe("a partition drill", () => {
   it("has callers wait instead of fail, and lets them through when it ends", () =>
     withNode(async (fleet, node) => {
-      order(fleet, node, [{ kind: DrillKind.PARTITION }]);
+      sendCommand(fleet, node, [{ kind: DrillKind.PARTITION }]);
       await untilOutcome(fleet, node, "deadline");
       expect((await ask(fleet, node, 1500)).tookMs).toBeGreaterThanOrEqual(1500);
       const patient = ask(fleet, node, 30_000);
@@ -150,7 +150,7 @@ describe("a partition drill", () => {
       const beforeFrame = async (offset: number): Promise<void> => {
         if (offset < 1_000_000 || isCut) return;
         isCut = true;
-        order(fleet, node, [{ kind: DrillKind.PARTITION, remainingMs: 4000 }]);
+        sendCommand(fleet, node, [{ kind: DrillKind.PARTITION, remainingMs: 4000 }]);
         await fleet.until(() => active("partition") === "1");
       };
       const beganMs = fleet.world.nowMs();
@@ -163,14 +163,14 @@ describe("a slow drill", () => {
   it("delays every disk operation, and the reports show it", () =>
     withNode(async (fleet, node) => {
       await sendChunk(fleet.client, { chunkId: 1, bytes: sampleBytes(1000), nodes: [node] });
-      order(fleet, node, [{ kind: DrillKind.SLOW, delayMs: 300 }]);
+      sendCommand(fleet, node, [{ kind: DrillKind.SLOW, delayMs: 300 }]);
       await fleet.until(() => active("slow") === "1");
       const beganMs = fleet.world.nowMs();
       await sendChunk(fleet.client, { chunkId: 2, bytes: sampleBytes(1000), nodes: [node] });
       expect(fleet.world.nowMs() - beganMs).toBeGreaterThan(900);
       await fleet.until(() => (fleet.leader.reports.at(-1)?.latency?.writeP95TenthMs ?? 0) > 9000, 5000);
       expect(fleet.leader.reports.at(-1)?.drillIds).toEqual([1n]);
-      order(fleet, node, []);
+      sendCommand(fleet, node, []);
       await fleet.until(() => active("slow") === "0");
     }));
 });
@@ -184,14 +184,14 @@ describe("a corrupt drill", () => {
       const { disk } = fleet.world.machine("node-1").startProcess();
       const path = "/data/chunks/00/00/0000000000000001.1";
       const before = await disk.readFile(path);
-      order(fleet, node, [{ kind: DrillKind.CORRUPT, chunk, remainingMs: 5000 }]);
+      sendCommand(fleet, node, [{ kind: DrillKind.CORRUPT, chunk, remainingMs: 5000 }]);
       const differing = async (): Promise<number> => {
         const now = await disk.readFile(path);
         return now.filter((byte, index) => byte !== before[index]).length;
       };
       await fleet.sleep(500);
       expect(await differing()).toBe(1);
-      order(fleet, node, [{ kind: DrillKind.CORRUPT, chunk, remainingMs: 4500 }]);
+      sendCommand(fleet, node, [{ kind: DrillKind.CORRUPT, chunk, remainingMs: 4500 }]);
       await fleet.sleep(500);
       expect(await differing()).toBe(1);
       expect(fleet.leader.reports.flatMap(({ corrupt }) => corrupt)).toEqual([]);
@@ -200,7 +200,7 @@ describe("a corrupt drill", () => {
 
   it("does nothing if the replica is not here", () =>
     withNode(async (fleet, node) => {
-      order(fleet, node, [{ kind: DrillKind.CORRUPT, chunk, remainingMs: 2000 }]);
+      sendCommand(fleet, node, [{ kind: DrillKind.CORRUPT, chunk, remainingMs: 2000 }]);
       await fleet.sleep(4000);
       expect(node.chunkserver.status()).toMatchObject({ chunkCount: 0, diskState: "ok" });
     }));
@@ -212,7 +212,7 @@ describe("a command to drill", () => {
     ["a term that is over", { term: 0 }],
   ])("for %s is refused", (_what, change) =>
     withNode(async (fleet, node) => {
-      order(fleet, node, [{ kind: DrillKind.STOP, ...change }]);
+      sendCommand(fleet, node, [{ kind: DrillKind.STOP, ...change }]);
       await fleet.sleep(3000);
       expect((await ask(fleet, node)).outcome).toBe("answered");
     }),
@@ -220,7 +220,7 @@ describe("a command to drill", () => {
 
   it("of an unknown kind changes nothing", () =>
     withNode(async (fleet, node) => {
-      order(fleet, node, [{ kind: 99 }]);
+      sendCommand(fleet, node, [{ kind: 99 }]);
       await fleet.sleep(3000);
       expect((await ask(fleet, node)).outcome).toBe("answered");
       expect(must(fleet.leader.reports.at(-1), "it reports").drillIds).toEqual([]);

@@ -10,8 +10,8 @@ import { corruptReplica } from "./corrupt-replica.ts";
 import { createDrillDisk } from "./drill-disk.ts";
 import { DrillGate } from "./drill-gate.ts";
 import { DrillNetwork } from "./drill-network.ts";
-import { drillKinds } from "./drill-order.ts";
-import type { DrillOrder } from "./drill-order.ts";
+import { drillKinds } from "./drill-command.ts";
+import type { DrillCommand } from "./drill-command.ts";
 
 /** The real disk and network, not the ones that drills change. */
 export interface DrillsOptions {
@@ -31,7 +31,7 @@ export interface DrillPoll {
 }
 
 interface Running {
-  readonly order: DrillOrder;
+  readonly command: DrillCommand;
   timer: Timer;
 }
 
@@ -79,12 +79,12 @@ export class Drills {
     this.#masters = new MasterSelector(poll.masterAddresses);
   }
 
-  /** Starts the drills in `orders` and ends all others. */
-  run(orders: readonly DrillOrder[]): void {
+  /** Starts the drills in `commands` and ends all others. */
+  run(commands: readonly DrillCommand[]): void {
     if (this.#isStopped) return;
-    const wanted = new Set(orders.map(({ drillId }) => drillId));
+    const wanted = new Set(commands.map(({ drillId }) => drillId));
     this.#endOthers(wanted, "ordered");
-    for (const order of orders) this.#start(order);
+    for (const command of commands) this.#start(command);
     this.#apply();
   }
 
@@ -95,9 +95,9 @@ export class Drills {
     this.#apply();
   }
 
-  #start(order: DrillOrder): void {
+  #start(command: DrillCommand): void {
     const { timers, logger } = this.#options;
-    const { drillId, kind, remainingMs, delayMs } = order;
+    const { drillId, kind, remainingMs, delayMs } = command;
     const known = this.#running.get(drillId);
     if (known !== undefined || this.#ended.has(drillId) || remainingMs <= 0) return;
     logger.warn("drill.started", { drillId, kind, remainingMs, delayMs });
@@ -105,8 +105,8 @@ export class Drills {
       this.#end(drillId, "time is over");
       this.#apply();
     });
-    this.#running.set(drillId, { order, timer });
-    if (kind === "corrupt" && order.chunk !== undefined) this.#corrupt(drillId, order.chunk);
+    this.#running.set(drillId, { command, timer });
+    if (kind === "corrupt" && command.chunk !== undefined) this.#corrupt(drillId, command.chunk);
   }
 
   #endOthers(wanted: ReadonlySet<number>, reason: string): void {
@@ -121,14 +121,14 @@ export class Drills {
     this.#ended.add(drillId);
     const [oldest] = this.#ended;
     if (this.#ended.size > endedMax && oldest !== undefined) this.#ended.delete(oldest);
-    const { kind, chunk } = running.order;
+    const { kind, chunk } = running.command;
     this.#options.logger.warn("drill.ended", { drillId, kind, reason });
     // Verify the replica now, so that the damage is found and repaired when the drill ends.
     if (kind === "corrupt" && chunk !== undefined && !this.#isStopped) this.#verify(chunk);
   }
 
   #apply(): void {
-    const kinds = new Set([...this.#running.values()].map(({ order }) => order.kind));
+    const kinds = new Set([...this.#running.values()].map(({ command }) => command.kind));
     const mode = kinds.has("stop") ? "stopped" : kinds.has("partition") ? "partitioned" : "open";
     this.#gate.set(mode);
     this.#showAll();
@@ -142,8 +142,8 @@ export class Drills {
 
   #delayMs(): number {
     let delayMs = 0;
-    for (const { order } of this.#running.values())
-      if (order.kind === "slow") delayMs = Math.max(delayMs, order.delayMs);
+    for (const { command } of this.#running.values())
+      if (command.kind === "slow") delayMs = Math.max(delayMs, command.delayMs);
     return delayMs;
   }
 
@@ -155,7 +155,7 @@ export class Drills {
         help: "Failure drills that run on this node.",
         labels: { kind },
       };
-      this.#options.metrics.gauge(description).set(running.filter(({ order }) => order.kind === kind).length);
+      this.#options.metrics.gauge(description).set(running.filter(({ command }) => command.kind === kind).length);
     }
   }
 

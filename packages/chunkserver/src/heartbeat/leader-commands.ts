@@ -2,7 +2,7 @@ import { isHoldfastError, safeInteger } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import type { ReplicateChunk, RunDrills, TrimChunk, Welcome } from "@holdfast/proto/master/v1/master";
 import { Semaphore } from "@holdfast/runtime";
-import { drillCommandFromWire } from "../drills/drill-order.ts";
+import { drillCommandFromWire } from "../drills/drill-command.ts";
 import type { Drills } from "../drills/drills.ts";
 import type { HighestTerm } from "../identity/highest-term.ts";
 import type { NodeIdentity } from "../identity/node-identity.ts";
@@ -22,7 +22,7 @@ export interface LeaderCommandsOptions {
   readonly sender: Pick<ReportSender, "name">;
   /** Stored with the identity if the leader names none. */
   readonly masterAddresses: () => readonly string[];
-  readonly replicator: Pick<Replicator, "order" | "cancel">;
+  readonly replicator: Pick<Replicator, "start" | "cancel">;
   readonly drills: Pick<Drills, "run">;
   readonly logger: Logger;
 }
@@ -47,7 +47,7 @@ export class LeaderCommands {
       logger.warn("chunkserver.stale_leader", { term: welcomeTerm, highestTerm: term.term });
       return false;
     }
-    const isFirst = identity.facts.nodeId === 0;
+    const isFirst = identity.info.nodeId === 0;
     const { clusterId, nodeId } = welcome;
     const name = welcome.name === "" ? sender.name : welcome.name;
     const masterAddresses =
@@ -60,58 +60,58 @@ export class LeaderCommands {
   /** Stores where the masters are now. Errors: those of the disk. */
   async masters(masterAddresses: readonly string[]): Promise<void> {
     const { identity } = this.#options;
-    await identity.join({ ...identity.facts, name: identity.name, masterAddresses });
+    await identity.join({ ...identity.info, name: identity.name, masterAddresses });
   }
 
   /** Starts to fetch a replica. Never rejects. */
-  async replicate(order: ReplicateChunk): Promise<void> {
+  async replicate(command: ReplicateChunk): Promise<void> {
     const { identity, term, replicator, logger } = this.#options;
-    const { nodeId } = order;
+    const { nodeId } = command;
     try {
-      const orderTerm = safeInteger(order.term);
-      const isCurrent = orderTerm === term.term || (await term.observe(orderTerm));
-      if (nodeId === identity.facts.nodeId && isCurrent) replicator.order(replicateCommandFromWire(order));
-      else logger.warn("chunkserver.fetch_refused", { nodeId, term: orderTerm, highestTerm: term.term });
+      const commandTerm = safeInteger(command.term);
+      const isCurrent = commandTerm === term.term || (await term.observe(commandTerm));
+      if (nodeId === identity.info.nodeId && isCurrent) replicator.start(replicateCommandFromWire(command));
+      else logger.warn("chunkserver.fetch_refused", { nodeId, term: commandTerm, highestTerm: term.term });
     } catch (error) {
       logger.warn("chunkserver.fetch_refused", { reason: isHoldfastError(error) ? error.message : String(error) });
     }
   }
 
   /** Runs the ordered drills and ends all others. Never rejects. */
-  async drills(order: RunDrills): Promise<void> {
+  async drills(command: RunDrills): Promise<void> {
     const { identity, term, drills, logger } = this.#options;
-    const { nodeId } = order;
+    const { nodeId } = command;
     try {
-      const orderTerm = safeInteger(order.term);
-      const isCurrent = await term.observe(orderTerm);
-      if (nodeId !== identity.facts.nodeId || !isCurrent) {
-        logger.warn("drill.refused", { nodeId, term: orderTerm, highestTerm: term.term });
+      const commandTerm = safeInteger(command.term);
+      const isCurrent = await term.observe(commandTerm);
+      if (nodeId !== identity.info.nodeId || !isCurrent) {
+        logger.warn("drill.refused", { nodeId, term: commandTerm, highestTerm: term.term });
         return;
       }
-      drills.run(order.drills.map(drillCommandFromWire).filter((drill) => drill !== undefined));
+      drills.run(command.drills.map(drillCommandFromWire).filter((drill) => drill !== undefined));
     } catch (error) {
       logger.warn("drill.refused", { reason: isHoldfastError(error) ? error.message : String(error) });
     }
   }
 
   /** Moves a replica to the trash. The store's listener reports it when done. Never rejects. */
-  async trim(order: TrimChunk): Promise<void> {
+  async trim(command: TrimChunk): Promise<void> {
     const { store, identity, term, replicator, logger } = this.#options;
     try {
-      const orderTerm = safeInteger(order.term);
-      const key = chunkKeyFromWire(order);
-      if (order.nodeId !== identity.facts.nodeId || !(await term.observe(orderTerm))) {
+      const commandTerm = safeInteger(command.term);
+      const key = chunkKeyFromWire(command);
+      if (command.nodeId !== identity.info.nodeId || !(await term.observe(commandTerm))) {
         logger.warn("chunkserver.trim_refused", {
           ...key,
-          nodeId: order.nodeId,
-          term: orderTerm,
+          nodeId: command.nodeId,
+          term: commandTerm,
           highestTerm: term.term,
         });
         return;
       }
       // Cancel a fetch of this replica first; it would bring the replica back after the removal.
       await replicator.cancel(key);
-      await this.#trims.run(() => store.trim(key, orderTerm));
+      await this.#trims.run(() => store.trim(key, commandTerm));
     } catch (error) {
       // No retry here: the leader repeats the command as long as the replica is reported.
       logger.warn("chunkserver.trim_failed", { reason: isHoldfastError(error) ? error.message : String(error) });

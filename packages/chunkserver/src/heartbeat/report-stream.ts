@@ -120,9 +120,9 @@ export class ReportStream {
     const buckets = [...this.#bucketsToList].slice(0, bucketsPerReportMax);
     for (const bucket of buckets) this.#bucketsToList.delete(bucket);
     const listed = buckets.map((bucket) => ({ bucket, chunks: store.listBucket(bucket) }));
-    const facts = {
+    const info = {
       sender,
-      node: identity.facts,
+      node: identity.info,
       term: term.term,
       clockMs: clock.wallMs(),
       status: store.status(),
@@ -131,7 +131,7 @@ export class ReportStream {
       latency: meter.summary(),
       activeFetchCount: replicator.runningCount,
     };
-    this.requests.push(reportToWire({ ...facts, sequence, digests, listed }));
+    this.requests.push(reportToWire({ ...info, sequence, digests, listed }));
     if (this.#bucketsToList.size > 0) this.reportSoon();
   }
 }

@@ -47,8 +47,8 @@ export interface ReportInfo {
 }
 
 /** Converts a report to its wire format. */
-export function reportToWire(facts: ReportInfo): HeartbeatRequest {
-  const { sender, node, status, deltas } = facts;
+export function reportToWire(info: ReportInfo): HeartbeatRequest {
+  const { sender, node, status, deltas } = info;
   const { incarnation, name, address, ip, mac, zone, rack, joinCredential } = sender;
   return create(HeartbeatRequestSchema, {
     nodeUuid: node.nodeUuid,
@@ -61,9 +61,9 @@ export function reportToWire(facts: ReportInfo): HeartbeatRequest {
     zone,
     rack,
     joinCredential: node.nodeId === 0 ? joinCredential : "",
-    sequence: BigInt(facts.sequence),
-    term: BigInt(facts.term),
-    clockMs: BigInt(Math.floor(facts.clockMs)),
+    sequence: BigInt(info.sequence),
+    term: BigInt(info.term),
+    clockMs: BigInt(Math.floor(info.clockMs)),
     capacityBytes: BigInt(status.capacityBytes),
     usedBytes: BigInt(status.usedBytes),
     freeBytes: BigInt(status.freeBytes),
@@ -72,16 +72,16 @@ export function reportToWire(facts: ReportInfo): HeartbeatRequest {
     isLowOnSpace: status.isLowOnSpace,
     activeWriteCount: status.activeWriteCount,
     activeReadCount: status.activeReadCount,
-    bucketDigests: facts.digests.length === 0 ? new Uint8Array() : encodeBucketDigests(facts.digests),
+    bucketDigests: info.digests.length === 0 ? new Uint8Array() : encodeBucketDigests(info.digests),
     added: deltas.added.map(heldChunkToWire),
     stillHeld: deltas.stillHeld.map(heldChunkToWire),
     trimmed: deltas.trimmed.map(heldChunkToWire),
     corrupt: deltas.corrupt.map(heldChunkToWire),
-    latency: latencyToWire(facts.latency),
-    activeFetchCount: facts.activeFetchCount,
-    drillIds: facts.drillIds.map((drillId) => BigInt(drillId)),
+    latency: latencyToWire(info.latency),
+    activeFetchCount: info.activeFetchCount,
+    drillIds: info.drillIds.map((drillId) => BigInt(drillId)),
     disks: status.disks.map(diskToWire),
-    listed: facts.listed.map(({ bucket, chunks }) =>
+    listed: info.listed.map(({ bucket, chunks }) =>
       create(ListedBucketSchema, { bucket, chunks: chunks.map(heldChunkToWire) }),
     ),
   });

@@ -138,7 +138,7 @@ describe("Reporter", () => {
   it("lists the buckets it is asked for", () =>
     inFleet(1, async (fleet, nodes) => {
       for (const chunkId of [5, 261, 6]) await sendChunk(fleet.client, { chunkId, bytes: sampleBytes(chunkId), nodes });
-      fleet.leader.order(1, { case: "listBuckets", value: create(ListBucketsSchema, { buckets: [5, 7, 300] }) });
+      fleet.leader.sendCommand(1, { case: "listBuckets", value: create(ListBucketsSchema, { buckets: [5, 7, 300] }) });
       await fleet.until(() => fleet.leader.reports.some(({ listed }) => listed.length === 2));
       const listed = fleet.leader.reports.find(({ listed: buckets }) => buckets.length === 2)?.listed ?? [];
       expect(

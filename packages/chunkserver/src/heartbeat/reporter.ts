@@ -34,7 +34,7 @@ export interface ReporterOptions {
   readonly store: ChunkStore;
   readonly identity: NodeIdentity;
   readonly term: HighestTerm;
-  readonly replicator: Pick<Replicator, "order" | "cancel" | "runningCount">;
+  readonly replicator: Pick<Replicator, "start" | "cancel" | "runningCount">;
   readonly meter: Pick<LatencyMeter, "summary">;
   readonly drills: Pick<Drills, "run" | "runningIds">;
   readonly deltas: DeltaLog;
@@ -57,7 +57,7 @@ type StreamEnd = "redirected" | "refused" | "broken";
 export class Reporter {
   readonly #options: ReporterOptions;
   readonly #masters: MasterSelector;
-  readonly #orders: LeaderCommands;
+  readonly #commands: LeaderCommands;
   readonly #stopping = new AbortController();
   #running: Promise<void> | undefined;
   #stream: ReportStream | undefined;
@@ -68,7 +68,7 @@ export class Reporter {
   constructor(options: ReporterOptions) {
     this.#options = options;
     this.#masters = new MasterSelector(options.masterAddresses);
-    this.#orders = new LeaderCommands(options);
+    this.#commands = new LeaderCommands(options);
     options.deltas.onChange(() => this.#stream?.reportSoon());
   }
 
@@ -112,9 +112,9 @@ export class Reporter {
     let end: StreamEnd = "broken";
     try {
       stream.start();
-      const orders = network.client(FleetService, address).heartbeat(stream.requests, { signal: cancel.signal });
-      for await (const order of orders) {
-        const outcome = await this.#obey(order, stream, address);
+      const commands = network.client(FleetService, address).heartbeat(stream.requests, { signal: cancel.signal });
+      for await (const command of commands) {
+        const outcome = await this.#obey(command, stream, address);
         if (outcome === undefined) continue;
         end = outcome;
         break;
@@ -137,45 +137,49 @@ export class Reporter {
   }
 
   /** Returns undefined if the stream continues. Errors end the stream. */
-  async #obey({ order }: HeartbeatResponse, stream: ReportStream, address: string): Promise<StreamEnd | undefined> {
-    switch (order.case) {
+  async #obey(
+    { order: command }: HeartbeatResponse,
+    stream: ReportStream,
+    address: string,
+  ): Promise<StreamEnd | undefined> {
+    switch (command.case) {
       case "welcome":
-        if (!(await this.#welcome(order.value))) return "refused";
+        if (!(await this.#welcome(command.value))) return "refused";
         this.#failureCount = 0;
         if (!stream.isWelcome) this.#options.logger.info("chunkserver.leader_found", { address });
         this.#masters.noteWelcome(address);
         stream.noteWelcome();
         return undefined;
       case "redirect":
-        return this.#masters.noteRedirect(order.value.leaderAddress) ? "redirected" : "broken";
+        return this.#masters.noteRedirect(command.value.leaderAddress) ? "redirected" : "broken";
       case "listBuckets":
-        stream.list(order.value.buckets);
+        stream.list(command.value.buckets);
         return undefined;
       case "trim":
-        void this.#orders.trim(order.value);
+        void this.#commands.trim(command.value);
         return undefined;
       case "replicate":
-        void this.#orders.replicate(order.value);
+        void this.#commands.replicate(command.value);
         return undefined;
       case "drills":
-        void this.#orders.drills(order.value);
+        void this.#commands.drills(command.value);
         return undefined;
       case "masters":
-        await this.#orders.masters(order.value.addresses);
+        await this.#commands.masters(command.value.addresses);
         return undefined;
       case "trashRetention":
-        this.#options.onTrashRetention(Number(order.value.retentionMs));
+        this.#options.onTrashRetention(Number(command.value.retentionMs));
         return undefined;
       case "refusedNodes":
-        this.#options.onNodesRefused(order.value.nodeUuids);
+        this.#options.onNodesRefused(command.value.nodeUuids);
         return undefined;
       case "refused":
-        return this.#refused(order.value, address);
+        return this.#refused(command.value, address);
       case undefined:
         // A newer master may send commands that this version does not know. Ignore them.
         return undefined;
       default:
-        return exhaustive(order);
+        return exhaustive(command);
     }
   }
 
@@ -189,7 +193,7 @@ export class Reporter {
 
   async #welcome(welcome: Parameters<LeaderCommands["welcome"]>[0]): Promise<boolean> {
     try {
-      return await this.#orders.welcome(welcome);
+      return await this.#commands.welcome(welcome);
     } catch (error) {
       this.#options.logger.error("chunkserver.welcome_refused", { reason: String(error) });
       if (isHoldfastError(error, "wrongCluster")) this.#options.onRefused(error);

@@ -20,7 +20,7 @@ export interface NodeIdentityOptions {
 }
 
 interface SavedIdentity {
-  readonly facts: NodeInfo;
+  readonly info: NodeInfo;
   /** As of the last time it joined; empty before. */
   readonly name: string;
   readonly masterAddresses: readonly string[];
@@ -41,8 +41,8 @@ export class NodeIdentity {
     this.isNew = isNew;
   }
 
-  get facts(): NodeInfo {
-    return this.#saved.facts;
+  get info(): NodeInfo {
+    return this.#saved.info;
   }
 
   /** The name it last joined with; empty if it never did. */
@@ -65,11 +65,11 @@ export class NodeIdentity {
     readonly name: string;
     readonly masterAddresses: readonly string[];
   }): Promise<void> {
-    const { facts } = this.#saved;
-    assertCluster(facts.clusterId, welcome.clusterId);
+    const { info } = this.#saved;
+    assertCluster(info.clusterId, welcome.clusterId);
     assertCluster(this.#options.expectedClusterId, welcome.clusterId);
     const { nodeId, clusterId, name, masterAddresses } = welcome;
-    const joined = { facts: { nodeUuid: facts.nodeUuid, clusterId, nodeId }, name, masterAddresses };
+    const joined = { info: { nodeUuid: info.nodeUuid, clusterId, nodeId }, name, masterAddresses };
     if (textOf(joined) !== textOf(this.#saved))
       await this.#options.directories.writeWithSpare(fileName, textOf(joined));
     this.#saved = joined;
@@ -101,17 +101,17 @@ export async function openNodeIdentity(options: NodeIdentityOptions): Promise<No
   }));
   for (const directory of directories.paths) await directories.assertOwn(directory);
   const [first, ...others] = found;
-  const stranger = others.find(({ saved }) => saved.facts.nodeUuid !== first?.saved.facts.nodeUuid);
+  const stranger = others.find(({ saved }) => saved.info.nodeUuid !== first?.saved.info.nodeUuid);
   if (first !== undefined && stranger !== undefined) {
     throw new HoldfastError(
       "precondition",
       `${first.directory} and ${stranger.directory} belong to different nodes. Nothing was changed. Start each node with its own directories.`,
     );
   }
-  const newest = found.map(({ saved }) => saved).sort((left, right) => right.facts.nodeId - left.facts.nodeId)[0];
-  if (newest !== undefined && newest.facts.clusterId !== "") assertCluster(expectedClusterId, newest.facts.clusterId);
+  const newest = found.map(({ saved }) => saved).sort((left, right) => right.info.nodeId - left.info.nodeId)[0];
+  if (newest !== undefined && newest.info.clusterId !== "") assertCluster(expectedClusterId, newest.info.clusterId);
   const made = {
-    facts: { nodeUuid: toHex(random.bytes(16)), clusterId: "", nodeId: 0 },
+    info: { nodeUuid: toHex(random.bytes(16)), clusterId: "", nodeId: 0 },
     name: "",
     masterAddresses: [],
   };
@@ -122,8 +122,8 @@ export async function openNodeIdentity(options: NodeIdentityOptions): Promise<No
   return new NodeIdentity(options, saved, newest === undefined);
 }
 
-function textOf({ facts, name, masterAddresses }: SavedIdentity): string {
-  return `${JSON.stringify({ formatVersion: 1, ...facts, name, masterAddresses }, undefined, 2)}\n`;
+function textOf({ info, name, masterAddresses }: SavedIdentity): string {
+  return `${JSON.stringify({ formatVersion: 1, ...info, name, masterAddresses }, undefined, 2)}\n`;
 }
 
 function parse(text: string, directory: string): SavedIdentity {
@@ -144,7 +144,7 @@ function savedFrom(text: string): SavedIdentity | undefined {
   if (typeof clusterId !== "string" || typeof nodeId !== "number" || !Number.isSafeInteger(nodeId)) return undefined;
   if (typeof name !== "string" || !Array.isArray(masterAddresses)) return undefined;
   if (!masterAddresses.every((address) => typeof address === "string")) return undefined;
-  return { facts: { nodeUuid, clusterId, nodeId }, name, masterAddresses };
+  return { info: { nodeUuid, clusterId, nodeId }, name, masterAddresses };
 }
 
 function assertCluster(ours: string, theirs: string): void {

@@ -88,8 +88,8 @@ export class MeasuredStore implements ChunkStore {
     return located;
   }
 
-  facts(key: ChunkKey): Promise<CheckedInfo | undefined> {
-    return this.#store.facts(key);
+  info(key: ChunkKey): Promise<CheckedInfo | undefined> {
+    return this.#store.info(key);
   }
 
   has(key: ChunkKey): boolean {

@@ -10,7 +10,7 @@ import type { FleetInWorld, NodeInWorld } from "../testing/fleet-in-world.ts";
 const mebibyte = 1024 * 1024;
 const bytes = sampleBytes(4 * mebibyte);
 
-function fetchOrder(fleet: FleetInWorld, target: NodeInWorld, source: NodeInWorld, chunkId: number): void {
+function fetchCommand(fleet: FleetInWorld, target: NodeInWorld, source: NodeInWorld, chunkId: number): void {
   const { nodeId } = target.chunkserver.node();
   const sources = [{ nodeId: source.chunkserver.node().nodeId, address: source.address }];
   const value = create(ReplicateChunkSchema, {
@@ -23,7 +23,7 @@ function fetchOrder(fleet: FleetInWorld, target: NodeInWorld, source: NodeInWorl
     bytesPerSecondMax: BigInt(8 * mebibyte),
     nodeId,
   });
-  fleet.leader.order(nodeId, { case: "replicate", value });
+  fleet.leader.sendCommand(nodeId, { case: "replicate", value });
 }
 
 async function read(fleet: FleetInWorld, { address }: NodeInWorld, chunkId: number): Promise<void> {
@@ -54,7 +54,7 @@ async function fetchMs({ isRead, slowness }: { isRead: boolean; slowness: number
       await fleet.sleep(3000);
       fleet.world.machine("node-1").disk.slowness = slowness;
       const beganMs = fleet.world.nowMs();
-      for (const chunkId of [1, 2, 3, 4]) fetchOrder(fleet, target, source, chunkId);
+      for (const chunkId of [1, 2, 3, 4]) fetchCommand(fleet, target, source, chunkId);
       await fleet.until(() => target.chunkserver.status().chunkCount === 4, 120_000);
       tookMs = fleet.world.nowMs() - beganMs;
       isOver = true;
@@ -85,7 +85,7 @@ test("a source serves a limited number of replicas at once, and the others wait"
       if (source === undefined || target === undefined) throw new Error("two nodes were asked for");
       for (const chunkId of [1, 2, 3]) await sendChunk(fleet.client, { chunkId, bytes, nodes: [source] });
       let mostAtOnce = 0;
-      for (const chunkId of [1, 2, 3]) fetchOrder(fleet, target, source, chunkId);
+      for (const chunkId of [1, 2, 3]) fetchCommand(fleet, target, source, chunkId);
       await fleet.until(() => {
         mostAtOnce = Math.max(mostAtOnce, source.chunkserver.status().activeReadCount);
         return target.chunkserver.status().chunkCount === 3;

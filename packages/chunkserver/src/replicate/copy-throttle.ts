@@ -11,8 +11,8 @@ export interface CopyThrottleOptions {
   readonly policy: ThrottlePolicy;
 }
 
-const lookIntervalMs = 500;
-const quietLooksMin = 4;
+const checkIntervalMs = 500;
+const quietChecksMin = 4;
 
 /** Slows copying between nodes down while clients read or write here, so that they hardly notice it. */
 export class CopyThrottle {
@@ -25,7 +25,7 @@ export class CopyThrottle {
    * Measurements since copying ended. The first ones still include requests that copying slowed down, so they are
    * not used.
    */
-  #quietLooks = quietLooksMin;
+  #quietChecks = quietChecksMin;
 
   constructor(options: CopyThrottleOptions) {
     this.#options = options;
@@ -37,7 +37,7 @@ export class CopyThrottle {
   }
 
   start(): void {
-    this.#timer = this.#options.timers.every(lookIntervalMs, () => this.#look());
+    this.#timer = this.#options.timers.every(checkIntervalMs, () => this.#look());
   }
 
   stop(): void {
@@ -62,8 +62,8 @@ export class CopyThrottle {
   #look(): void {
     const { meter, store, policy } = this.#options;
     const { readP95Ms, isActive } = meter.recent();
-    this.#quietLooks = this.#copyingCount > 0 ? 0 : this.#quietLooks + 1;
-    if (this.#quietLooks >= quietLooksMin) this.#quietMs = nextQuietMs(this.#quietMs, readP95Ms);
+    this.#quietChecks = this.#copyingCount > 0 ? 0 : this.#quietChecks + 1;
+    if (this.#quietChecks >= quietChecksMin) this.#quietMs = nextQuietMs(this.#quietMs, readP95Ms);
     const { activeReadCount, activeWriteCount } = store.status();
     const streamCount = Math.max(0, activeReadCount + activeWriteCount - this.#copyingCount);
     const view = { isActive: isActive || streamCount > 0, streamCount, readP95Ms, quietReadP95Ms: this.#quietMs };

@@ -15,7 +15,7 @@ interface CopyCommand {
   readonly bytesPerSecondMax?: number;
 }
 
-function order(fleet: FleetInWorld, target: NodeInWorld, replica: CopyCommand): void {
+function sendCommand(fleet: FleetInWorld, target: NodeInWorld, replica: CopyCommand): void {
   const { nodeId } = target.chunkserver.node();
   const value = create(ReplicateChunkSchema, {
     chunkId: BigInt(replica.chunkId ?? 7),
@@ -27,7 +27,7 @@ function order(fleet: FleetInWorld, target: NodeInWorld, replica: CopyCommand): 
     sources: replica.sources.map(({ address, chunkserver }) => ({ nodeId: chunkserver.node().nodeId, address })),
     bytesPerSecondMax: BigInt(replica.bytesPerSecondMax ?? 0),
   });
-  fleet.leader.order(nodeId, { case: "replicate", value });
+  fleet.leader.sendCommand(nodeId, { case: "replicate", value });
 }
 
 function addedBy(fleet: FleetInWorld, node: NodeInWorld): number[] {
@@ -45,9 +45,9 @@ describe("a command to fetch a replica", () => {
     inFleet(3, async (fleet, nodes) => {
       const [first, second, third] = three(nodes);
       await sendChunk(fleet.client, { chunkId: 7, bytes, nodes: [first] });
-      order(fleet, second, { sources: [first] });
+      sendCommand(fleet, second, { sources: [first] });
       await fleet.until(() => addedBy(fleet, second).includes(7));
-      order(fleet, third, { sources: [second] });
+      sendCommand(fleet, third, { sources: [second] });
       await fleet.until(() => addedBy(fleet, third).includes(7));
       expect(third.chunkserver.status()).toMatchObject({ chunkCount: 1, activeWriteCount: 0 });
     }));
@@ -56,17 +56,17 @@ describe("a command to fetch a replica", () => {
     inFleet(3, async (fleet, nodes) => {
       const [first, second, third] = three(nodes);
       await sendChunk(fleet.client, { chunkId: 7, bytes: bytes.map((byte) => byte ^ 1), nodes: [first] });
-      order(fleet, third, { sources: [first, second] });
+      sendCommand(fleet, third, { sources: [first, second] });
       await fleet.sleep(3000);
       expect(third.chunkserver.status()).toMatchObject({ chunkCount: 0, activeWriteCount: 0 });
       const { nodeId } = first.chunkserver.node();
       expect(fleet.leader.badReplicas).toMatchObject([{ chunkId: 7n, nodeId, reason: "corrupt" }]);
       await sendChunk(fleet.client, { chunkId: 7, bytes, nodes: [second] });
-      order(fleet, third, { sources: [first, second] });
+      sendCommand(fleet, third, { sources: [first, second] });
       await fleet.until(() => addedBy(fleet, third).includes(7));
       await sendChunk(fleet.client, { chunkId: 8, bytes, nodes: [second] });
       first.process.crash();
-      order(fleet, third, { chunkId: 8, sources: [first, second] });
+      sendCommand(fleet, third, { chunkId: 8, sources: [first, second] });
       await fleet.until(() => addedBy(fleet, third).includes(8));
     }));
 
@@ -75,7 +75,7 @@ describe("a command to fetch a replica", () => {
       const [first, second, third] = three(nodes);
       await sendChunk(fleet.client, { chunkId: 7, bytes, nodes: [first, second] });
       fleet.world.machine(first.name).disk.corrupt("/data/chunks/00/00/0000000000000007.1", 1000);
-      order(fleet, third, { sources: [first, second] });
+      sendCommand(fleet, third, { sources: [first, second] });
       await fleet.until(() => addedBy(fleet, third).includes(7));
       const corrupt = fleet.leader.reportsOf(first.name).flatMap((report) => report.corrupt);
       expect(corrupt.map(({ chunkId }) => Number(chunkId))).toContain(7);
@@ -85,7 +85,7 @@ describe("a command to fetch a replica", () => {
     inFleet(2, async (fleet, nodes) => {
       const [first, second] = [...nodes] as [NodeInWorld, NodeInWorld];
       await sendChunk(fleet.client, { chunkId: 7, bytes, nodes: [first] });
-      order(fleet, second, { sources: [first], term: 0 });
+      sendCommand(fleet, second, { sources: [first], term: 0 });
       await fleet.sleep(3000);
       expect(second.chunkserver.status().chunkCount).toBe(0);
     }));
@@ -96,7 +96,7 @@ describe("a command to fetch a replica", () => {
       await sendChunk(fleet.client, { chunkId: 7, bytes, nodes: [first, second] });
       await fleet.sleep(20_000);
       const before = fleet.leader.reportsOf(second.name).length;
-      order(fleet, second, { sources: [first] });
+      sendCommand(fleet, second, { sources: [first] });
       await fleet.until(() =>
         fleet.leader
           .reportsOf(second.name)
@@ -112,7 +112,7 @@ describe("a command to fetch a replica", () => {
       await sendChunk(fleet.client, { chunkId: 7, bytes: bytes.map((byte) => byte ^ 1), nodes: [second] });
       await fleet.sleep(20_000);
       const before = fleet.leader.reportsOf(second.name).length;
-      order(fleet, second, { sources: [first] });
+      sendCommand(fleet, second, { sources: [first] });
       await fleet.sleep(5000);
       const later = fleet.leader.reportsOf(second.name).slice(before);
       expect(later.length).toBeGreaterThan(0);
@@ -124,14 +124,14 @@ describe("a command to fetch a replica", () => {
     inFleet(2, async (fleet, nodes) => {
       const [first, second] = [...nodes] as [NodeInWorld, NodeInWorld];
       await sendChunk(fleet.client, { chunkId: 7, bytes, nodes: [first] });
-      order(fleet, second, { sources: [first], bytesPerSecondMax: chunkBytes / 5 });
+      sendCommand(fleet, second, { sources: [first], bytesPerSecondMax: chunkBytes / 5 });
       await fleet.sleep(3000);
       expect(second.chunkserver.status()).toMatchObject({ chunkCount: 0, activeWriteCount: 1 });
       fleet.leader.trim(second.chunkserver.node().nodeId, 7);
       await fleet.until(() => second.chunkserver.status().activeWriteCount === 0, 1000);
       await fleet.sleep(10_000);
       expect(second.chunkserver.status().chunkCount).toBe(0);
-      order(fleet, second, { sources: [first], bytesPerSecondMax: chunkBytes / 5 });
+      sendCommand(fleet, second, { sources: [first], bytesPerSecondMax: chunkBytes / 5 });
       await fleet.sleep(4000);
       expect(second.chunkserver.status().chunkCount).toBe(0);
       await fleet.until(() => second.chunkserver.status().chunkCount === 1, 3000);

@@ -73,13 +73,13 @@ export class Replicator {
   }
 
   /** Queues a fetch. Does nothing if the replica is already being fetched. Never throws. */
-  order(order: ReplicateCommand): void {
-    const key = keyOf(order.chunk);
-    this.#bytesPerSecondMax = order.bytesPerSecondMax;
+  start(command: ReplicateCommand): void {
+    const key = keyOf(command.chunk);
+    this.#bytesPerSecondMax = command.bytesPerSecondMax;
     if (this.#isStopped || this.#pulls.has(key) || this.#pulls.size >= this.#options.limits.waitingMax) return;
     const pull: Pull = { stop: new AbortController(), isRunning: false, ended: Promise.resolve() };
     this.#pulls.set(key, pull);
-    pull.ended = this.#run(order, pull).finally(() => {
+    pull.ended = this.#run(command, pull).finally(() => {
       if (this.#pulls.get(key) === pull) this.#pulls.delete(key);
     });
   }
@@ -104,37 +104,42 @@ export class Replicator {
   }
 
   /** Never rejects. */
-  #run(order: ReplicateCommand, pull: Pull): Promise<void> {
+  #run(command: ReplicateCommand, pull: Pull): Promise<void> {
     const { signal } = pull.stop;
     return this.#semaphore.run(async () => {
       if (signal.aborted) return;
       pull.isRunning = true;
       this.#runningCount += 1;
       try {
-        await this.#options.throttle.copying(() => this.#fetch(order, signal));
+        await this.#options.throttle.copying(() => this.#fetch(command, signal));
       } catch (error) {
         const reason = isHoldfastError(error) ? error.message : String(error);
-        if (!signal.aborted) this.#options.logger.warn("chunkserver.fetch_failed", { ...keyFields(order), reason });
+        if (!signal.aborted) this.#options.logger.warn("chunkserver.fetch_failed", { ...keyFields(command), reason });
       } finally {
         this.#runningCount -= 1;
       }
     });
   }
 
-  async #fetch(order: ReplicateCommand, signal: AbortSignal): Promise<void> {
+  async #fetch(command: ReplicateCommand, signal: AbortSignal): Promise<void> {
     const { logger } = this.#options;
-    const { chunk } = order;
+    const { chunk } = command;
     if (await this.#isHere(chunk)) return;
-    for (const source of order.sources) {
+    for (const source of command.sources) {
       if (signal.aborted) return;
       try {
-        await this.#fetchFrom(source, order, signal);
+        await this.#fetchFrom(source, command, signal);
         return;
       } catch (error) {
         // An error of our own disk: another source would not help.
         if (!isHoldfastError(error) || error.kind === "noSpace" || error.kind === "diskFailed") throw error;
         if (!signal.aborted) {
-          const fields = { ...keyFields(order), sourceNodeId: source.nodeId, kind: error.kind, reason: error.message };
+          const fields = {
+            ...keyFields(command),
+            sourceNodeId: source.nodeId,
+            kind: error.kind,
+            reason: error.message,
+          };
           logger.warn("chunkserver.source_failed", fields);
           // A source whose own checksums fail reports that itself.
           if (error.kind === "checksumMismatch")
@@ -149,9 +154,9 @@ export class Replicator {
   async #isHere(chunk: ChunkInfo): Promise<boolean> {
     const { store, listener } = this.#options;
     if (!store.has(chunk)) return false;
-    const facts = await store.facts(chunk);
-    if (facts === undefined || !(await store.verify(chunk)) || !store.has(chunk)) return false;
-    if (compareBytes(facts.sha256, chunk.sha256) !== 0)
+    const info = await store.info(chunk);
+    if (info === undefined || !(await store.verify(chunk)) || !store.has(chunk)) return false;
+    if (compareBytes(info.sha256, chunk.sha256) !== 0)
       throw new HoldfastError("precondition", "The copy that is here has other bytes. It was left as it is.");
     listener.added(chunk);
     return true;

@@ -20,9 +20,9 @@ export function createChunkControlService(
   return {
     async statChunk(request) {
       checkCluster(node().clusterId, request.clusterId);
-      const facts = await undamagedInfo(store, chunkKeyFromWire(request));
-      if (facts === undefined) return create(StatChunkResponseSchema, { isPresent: false });
-      const { lengthBytes, sha256, crc32 } = facts;
+      const info = await undamagedInfo(store, chunkKeyFromWire(request));
+      if (info === undefined) return create(StatChunkResponseSchema, { isPresent: false });
+      const { lengthBytes, sha256, crc32 } = info;
       return create(StatChunkResponseSchema, { isPresent: true, lengthBytes, sha256, crc32 });
     },
 
@@ -41,7 +41,7 @@ export function createChunkControlService(
 
 async function undamagedInfo(store: ChunkStore, key: ChunkKey): Promise<CheckedInfo | undefined> {
   try {
-    return await store.facts(key);
+    return await store.info(key);
   } catch (error) {
     if (isHoldfastError(error, "dataLoss")) return undefined;
     throw error;

@@ -73,8 +73,8 @@ async function readPackIndex(store: ChunkStore, key: ChunkKey): Promise<ReadPack
     for await (const piece of store.read({ ...key, offsetBytes, lengthBytes: undefined })) pieces.push(piece);
     return concatBytes(pieces);
   };
-  const facts = await store.facts(key);
-  if (facts === undefined || !endsLikePackIndex(await readFrom(Math.max(0, facts.lengthBytes - packIndexFooterBytes))))
+  const info = await store.info(key);
+  if (info === undefined || !endsLikePackIndex(await readFrom(Math.max(0, info.lengthBytes - packIndexFooterBytes))))
     return create(ReadPackIndexResponseSchema);
   const pack = await readFrom(0);
   const extents = [];
@@ -84,5 +84,5 @@ async function readPackIndex(store: ChunkStore, key: ChunkKey): Promise<ReadPack
     extents.push({ versionId, offsetBytes, lengthBytes, sha256: sha256.digest() });
     offsetBytes += lengthBytes;
   }
-  return create(ReadPackIndexResponseSchema, { extents, sha256: facts.sha256 });
+  return create(ReadPackIndexResponseSchema, { extents, sha256: info.sha256 });
 }

@@ -47,8 +47,8 @@ export function chunkKeyFromFileName(name: string): ChunkKey | undefined {
  * File name of a replica in the trash. It records when the replica was deleted, by the node's clock, and the term of the
  * order.
  */
-export function trashName(key: ChunkKey, order: { readonly term: number; readonly trashedAtMs: number }): string {
-  return `${order.trashedAtMs}-${order.term}-${chunkFileName(key)}`;
+export function trashName(key: ChunkKey, trim: { readonly term: number; readonly trashedAtMs: number }): string {
+  return `${trim.trashedAtMs}-${trim.term}-${chunkFileName(key)}`;
 }
 
 /** Inverse of `trashName`. Undefined for other names, including those of releases before 0.2. */

@@ -80,7 +80,7 @@ export function describeChunkStore(
         const bytes = sampleBytes(lengthBytes);
         const chunk = await writeChunk(store, 1, bytes);
         expect(await readAll(store, wholeOf(chunk))).toEqual(bytes);
-        expect(await store.facts(chunk)).toMatchObject({ sha256: sha256Of(bytes), crc32: crc32(bytes) });
+        expect(await store.info(chunk)).toMatchObject({ sha256: sha256Of(bytes), crc32: crc32(bytes) });
         expect(store.status()).toMatchObject({ chunkCount: 1, usedBytes: lengthBytes, activeWriteCount: 0 });
         expect(inventory.events).toEqual(["added 1.1"]);
       }),
@@ -111,7 +111,7 @@ export function describeChunkStore(
           kind: "invalidArgument",
         });
         await expect(readAll(store, { ...range, generation: 2 })).rejects.toMatchObject({ kind: "notFound" });
-        expect(await store.facts({ chunkId: 3, generation: 1 })).toBeUndefined();
+        expect(await store.info({ chunkId: 3, generation: 1 })).toBeUndefined();
       }));
 
     it.each([

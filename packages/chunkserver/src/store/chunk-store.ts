@@ -114,7 +114,7 @@ export interface ChunkStore {
   /** Finds the file of a replica, and verifies its first block. Errors: those of `read`. */
   locate(key: ChunkKey): Promise<LocatedChunk>;
   /** Reads a replica's footer. Returns undefined if there is no such replica. Errors: dataLoss. */
-  facts(key: ChunkKey): Promise<CheckedInfo | undefined>;
+  info(key: ChunkKey): Promise<CheckedInfo | undefined>;
   /** Looks in memory only. */
   has(key: ChunkKey): boolean;
   /**

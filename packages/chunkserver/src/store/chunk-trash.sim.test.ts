@@ -52,7 +52,7 @@ describe("replicas in the trash", () => {
     const { store } = await openStoreInWorld(
       world,
       { trashRetentionMs: 60_000 },
-      { orderedTrashRetentionMs: () => retentionMs },
+      { leaderTrashRetentionMs: () => retentionMs },
     );
     await world.settle(store.trim(await world.settle(writeChunk(store, 1, sampleBytes(10)), 1000), 7), 1000);
     retentionMs = 200_000;

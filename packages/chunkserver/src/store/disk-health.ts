@@ -41,7 +41,7 @@ export class DiskHealth {
   #timer: Timer | undefined;
   #space: DiskSpace = { totalBytes: 0, freeBytes: 0, fileSystemId: "" };
   /** Size of all chunk files when the free space was last read. */
-  #usedAtLookBytes = 0;
+  #usedAtCheckBytes = 0;
   #looking: Promise<void> | undefined;
   /** Sum of all admitted writes that have not ended. */
   #reservedBytes = 0;
@@ -57,7 +57,7 @@ export class DiskHealth {
   /** Reads the free space now and then at every interval. Errors: those of `Disk.space`. */
   async start(): Promise<void> {
     await this.#look();
-    this.#timer = this.#options.timers.every(this.#options.spaceCheckIntervalMs, () => void this.#lookQuietly());
+    this.#timer = this.#options.timers.every(this.#options.spaceCheckIntervalMs, () => void this.#checkQuietly());
   }
 
   stop(): void {
@@ -100,7 +100,7 @@ export class DiskHealth {
    */
   isTight(lengthBytes: number): boolean {
     const wantedBytes = this.#reservedBytes + lengthBytes;
-    const byOthersBytes = othersOnDiskMax * (this.#writtenSinceLookBytes() + wantedBytes);
+    const byOthersBytes = othersOnDiskMax * (this.#writtenSinceCheckBytes() + wantedBytes);
     const leftBytes = this.#freeOnDiskBytes() - wantedBytes - byOthersBytes;
     return this.#wasRefusedRoom || leftBytes < 2 * reserveBytesOf(this.#space);
   }
@@ -149,7 +149,7 @@ export class DiskHealth {
 
   /** A replica was moved to the trash. It is deleted at once if space is short. */
   noteTrashed(): void {
-    if (isLowOnSpace({ ...this.#space, freeBytes: this.#freeOnDiskBytes() })) void this.#lookQuietly();
+    if (isLowOnSpace({ ...this.#space, freeBytes: this.#freeOnDiskBytes() })) void this.#checkQuietly();
   }
 
   /** Throws diskFailed after a failed sync. */
@@ -175,11 +175,11 @@ export class DiskHealth {
 
   /** Reads the free space; calls at the same time share one reading. Errors: those of `Disk.space`. */
   #look(): Promise<void> {
-    this.#looking ??= this.#lookOnce().finally(() => (this.#looking = undefined));
+    this.#looking ??= this.#checkOnce().finally(() => (this.#looking = undefined));
     return this.#looking;
   }
 
-  async #lookOnce(): Promise<void> {
+  async #checkOnce(): Promise<void> {
     await this.#readSpace();
     const excessBytes = trashExcessBytes(this.#space);
     if (excessBytes > 0 && (await this.#options.trash.freeSpace(excessBytes)) > 0) await this.#readSpace();
@@ -189,10 +189,10 @@ export class DiskHealth {
   async #readSpace(): Promise<void> {
     const { disk, dataDirectory, usedBytes } = this.#options;
     this.#space = await disk.space(dataDirectory);
-    this.#usedAtLookBytes = usedBytes();
+    this.#usedAtCheckBytes = usedBytes();
   }
 
-  async #lookQuietly(): Promise<void> {
+  async #checkQuietly(): Promise<void> {
     try {
       await this.#look();
     } catch (error) {
@@ -201,11 +201,11 @@ export class DiskHealth {
   }
 
   #freeOnDiskBytes(): number {
-    return Math.max(0, this.#space.freeBytes - this.#writtenSinceLookBytes());
+    return Math.max(0, this.#space.freeBytes - this.#writtenSinceCheckBytes());
   }
 
-  #writtenSinceLookBytes(): number {
-    return Math.max(0, this.#options.usedBytes() - this.#usedAtLookBytes);
+  #writtenSinceCheckBytes(): number {
+    return Math.max(0, this.#options.usedBytes() - this.#usedAtCheckBytes);
   }
 
   /** How many bytes too few there are for a write, by the configured capacity and by the file system; 0 if it fits. */

@@ -88,8 +88,8 @@ export class Evacuation {
     let isReading = true;
     let write: ChunkWrite | undefined;
     try {
-      const facts = await source.facts(chunk);
-      if (facts === undefined) return "done";
+      const info = await source.info(chunk);
+      if (info === undefined) return "done";
       isReading = false;
       write = await beginWrite(chunk);
       isReading = true;
@@ -99,7 +99,7 @@ export class Evacuation {
         isReading = true;
       }
       isReading = false;
-      await write.commit(facts.sha256);
+      await write.commit(info.sha256);
       return "done";
     } catch (error) {
       if (!isHoldfastError(error)) throw error;

@@ -14,7 +14,7 @@ export interface FileChunkStoreOptions {
   readonly listener: InventoryListener;
   readonly limits: ChunkStoreLimits;
   /** Replaces `limits.trashRetentionMs` while it returns a number. */
-  readonly orderedTrashRetentionMs?: () => number | undefined;
+  readonly leaderTrashRetentionMs?: () => number | undefined;
   /** Called once, when the disk fails. */
   readonly onFailed?: () => void;
 }

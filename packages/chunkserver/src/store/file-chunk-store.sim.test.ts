@@ -154,7 +154,7 @@ describe("FileChunkStore", () => {
     before.process.crash();
     const { store, inventory, process } = await openStoreInWorld(world);
     expect(store.status().chunkCount).toBe(1);
-    await expect(world.settle(store.facts({ chunkId: 2, generation: 1 }), 1000)).rejects.toMatchObject({
+    await expect(world.settle(store.info({ chunkId: 2, generation: 1 }), 1000)).rejects.toMatchObject({
       kind: "dataLoss",
     });
     expect(inventory.events).toEqual(["corrupt 2.1"]);

@@ -72,7 +72,7 @@ export class FileChunkStore implements ChunkStore {
       timers,
       logger,
       folder: this.#paths.trash,
-      retentionMs: () => options.orderedTrashRetentionMs?.() ?? limits.trashRetentionMs,
+      retentionMs: () => options.leaderTrashRetentionMs?.() ?? limits.trashRetentionMs,
     });
     this.#health = new DiskHealth({
       disk,
@@ -137,7 +137,7 @@ export class FileChunkStore implements ChunkStore {
     };
     const write: ChunkWrite =
       heldBytes !== undefined
-        ? new HashOnlyWrite(chunk, { stored: () => this.facts(chunk), ended })
+        ? new HashOnlyWrite(chunk, { stored: () => this.info(chunk), ended })
         : new FileChunkWrite(chunk, {
             disk,
             health: this.#health,
@@ -145,7 +145,7 @@ export class FileChunkStore implements ChunkStore {
             buffered: this.#buffered,
             clusterId: clusterId(),
             temporaryPath: `${this.#paths.temporary}/${toHex(random.bytes(12))}`,
-            publish: (facts, temporaryPath) => this.#publish(facts, temporaryPath),
+            publish: (info, temporaryPath) => this.#publish(info, temporaryPath),
             ended,
           });
     this.#writes.add(write);
@@ -180,7 +180,7 @@ export class FileChunkStore implements ChunkStore {
     return { ...key, lengthBytes, path: this.#paths.file(key) };
   }
 
-  async facts(key: ChunkKey): Promise<CheckedInfo | undefined> {
+  async info(key: ChunkKey): Promise<CheckedInfo | undefined> {
     const lengthBytes = this.#index.lengthOf(key);
     if (lengthBytes === undefined) return undefined;
     const { footer, table } = await this.#copies.tailOf({ ...key, lengthBytes });
@@ -337,38 +337,38 @@ export class FileChunkStore implements ChunkStore {
     if (this.#writes.size > 0) await new Promise<void>((resolve) => (this.#onIdle = resolve));
   }
 
-  async #publish(facts: ChunkInfo, temporaryPath: string): Promise<void> {
-    await this.#folders.ensure(facts.chunkId);
+  async #publish(info: ChunkInfo, temporaryPath: string): Promise<void> {
+    await this.#folders.ensure(info.chunkId);
     for (;;) {
-      const stored = await this.#undamagedInfo(facts);
+      const stored = await this.#undamagedInfo(info);
       if (stored !== undefined) {
         await this.#options.disk.remove(temporaryPath);
-        if (!equalBytes(stored.sha256, facts.sha256)) throw storedWithOtherBytes(facts);
+        if (!equalBytes(stored.sha256, info.sha256)) throw storedWithOtherBytes(info);
         return;
       }
-      if (await this.#serial.run(chunkFileName(facts), () => this.#moveToFinalName(facts, temporaryPath))) return;
+      if (await this.#serial.run(chunkFileName(info), () => this.#moveToFinalName(info, temporaryPath))) return;
     }
   }
 
   /** Moves the finished file to its final name. Returns false if another write of the same replica was faster. */
-  async #moveToFinalName(facts: HeldChunk, temporaryPath: string): Promise<boolean> {
-    if (this.has(facts)) return false;
-    if (this.#writing.isTrimmed(chunkFileName(facts))) throw trimmedMeanwhile(facts);
+  async #moveToFinalName(info: HeldChunk, temporaryPath: string): Promise<boolean> {
+    if (this.has(info)) return false;
+    if (this.#writing.isTrimmed(chunkFileName(info))) throw trimmedMeanwhile(info);
     // If the sync fails, the file may exist although the replica is not in the inventory.
-    this.#orphanedFiles.add(chunkFileName(facts));
-    await this.#options.disk.rename(temporaryPath, this.#paths.file(facts));
-    await this.#syncFolder(this.#paths.folder(facts.chunkId));
-    this.#orphanedFiles.delete(chunkFileName(facts));
-    const { chunkId, generation, lengthBytes } = facts;
+    this.#orphanedFiles.add(chunkFileName(info));
+    await this.#options.disk.rename(temporaryPath, this.#paths.file(info));
+    await this.#syncFolder(this.#paths.folder(info.chunkId));
+    this.#orphanedFiles.delete(chunkFileName(info));
+    const { chunkId, generation, lengthBytes } = info;
     this.#index.add({ chunkId, generation, lengthBytes });
     this.#options.listener.added({ chunkId, generation, lengthBytes });
     return true;
   }
 
-  /** As `facts`, but returns undefined for a damaged replica, which is then in quarantine. */
+  /** As `info`, but returns undefined for a damaged replica, which is then in quarantine. */
   async #undamagedInfo(key: ChunkKey): Promise<CheckedInfo | undefined> {
     try {
-      return await this.facts(key);
+      return await this.info(key);
     } catch (error) {
       if (isHoldfastError(error, "dataLoss")) return undefined;
       throw error;

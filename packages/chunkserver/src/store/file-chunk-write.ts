@@ -30,7 +30,7 @@ export interface ChunkWriteHost {
   readonly clusterId: string;
   readonly temporaryPath: string;
   /** Moves the synced file to its final name; settles when the name is durable. */
-  publish(facts: ChunkInfo, temporaryPath: string): Promise<void>;
+  publish(info: ChunkInfo, temporaryPath: string): Promise<void>;
   /** Called once, when the write has succeeded, failed or was aborted. */
   ended(): void;
 }
@@ -99,18 +99,18 @@ export class FileChunkWrite implements ChunkWrite {
 
   async #commitVerified(sha256: Uint8Array): Promise<number> {
     if (this.#receivedBytes !== this.#chunk.lengthBytes) throw tooFewBytes(this.#chunk, this.#receivedBytes);
-    const facts = { ...this.#chunk, sha256: this.#sha256.digest() };
-    if (!equalBytes(facts.sha256, sha256)) throw differentBytes(this.#chunk);
+    const info = { ...this.#chunk, sha256: this.#sha256.digest() };
+    if (!equalBytes(info.sha256, sha256)) throw differentBytes(this.#chunk);
     const table = this.#checksums.table();
     this.#enqueue(table);
-    this.#enqueue(encodeFooter({ ...facts, clusterId: this.#host.clusterId, tableCrc: crc32(table) }));
-    if (this.#isFileBegun) await this.#finishFile(facts);
-    else await this.#createFile(facts);
+    this.#enqueue(encodeFooter({ ...info, clusterId: this.#host.clusterId, tableCrc: crc32(table) }));
+    if (this.#isFileBegun) await this.#finishFile(info);
+    else await this.#createFile(info);
     return crc32OfTable(table, this.#chunk.lengthBytes);
   }
 
   /** A small chunk has not reached the disk yet, and is written in one step. */
-  async #createFile(facts: ChunkInfo): Promise<void> {
+  async #createFile(info: ChunkInfo): Promise<void> {
     const { disk, health, syncs, temporaryPath } = this.#host;
     const bytes = concatBytes(this.#queued);
     assert(bytes.length === chunkFileSizeBytes(this.#chunk.lengthBytes), "the whole file is written at once");
@@ -122,10 +122,10 @@ export class FileChunkWrite implements ChunkWrite {
       throw health.noteFailure(error, "write");
     }
     this.#dropQueued();
-    await this.#host.publish(facts, temporaryPath);
+    await this.#host.publish(info, temporaryPath);
   }
 
-  async #finishFile(facts: ChunkInfo): Promise<void> {
+  async #finishFile(info: ChunkInfo): Promise<void> {
     await this.#flush();
     if (this.#failure !== undefined) throw this.#failure.error;
     assert(
@@ -133,7 +133,7 @@ export class FileChunkWrite implements ChunkWrite {
       "the whole file was written before its sync",
     );
     const file = await this.#sync();
-    await Promise.all([this.#host.publish(facts, this.#host.temporaryPath), file.close()]);
+    await Promise.all([this.#host.publish(info, this.#host.temporaryPath), file.close()]);
   }
 
   async #removeTemporary(): Promise<void> {

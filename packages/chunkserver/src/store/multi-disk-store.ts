@@ -141,10 +141,10 @@ export class MultiDiskStore implements ChunkStore {
     }
   }
 
-  async facts(key: ChunkKey): Promise<CheckedInfo | undefined> {
+  async info(key: ChunkKey): Promise<CheckedInfo | undefined> {
     const store = this.#holderOf(key);
     try {
-      return await store?.facts(key);
+      return await store?.info(key);
     } catch (error) {
       throw store === undefined ? error : this.#noteReadError(store, error);
     }

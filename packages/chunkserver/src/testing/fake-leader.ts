@@ -37,7 +37,7 @@ export class FakeLeader {
   runningDrillIds: readonly bigint[] = [];
   options: FakeLeaderOptions;
   readonly #nodeIds = new Map<string, number>();
-  readonly #orders = new Map<number, AsyncQueue<HeartbeatResponse>>();
+  readonly #commands = new Map<number, AsyncQueue<HeartbeatResponse>>();
 
   constructor(options: Partial<FakeLeaderOptions> = {}) {
     this.options = { clusterId: "c1", term: 1, ...options };
@@ -67,8 +67,8 @@ export class FakeLeader {
   }
 
   /** Sends an order to a connected node. */
-  order(nodeId: number, order: HeartbeatResponse["order"]): void {
-    this.#orders.get(nodeId)?.push(create(HeartbeatResponseSchema, { order }));
+  sendCommand(nodeId: number, order: HeartbeatResponse["order"]): void {
+    this.#commands.get(nodeId)?.push(create(HeartbeatResponseSchema, { order }));
   }
 
   trim(nodeId: number, chunkId: number, fields: { readonly term?: number; readonly nodeId?: number } = {}): void {
@@ -79,13 +79,13 @@ export class FakeLeader {
       nodeId: fields.nodeId ?? nodeId,
       term,
     });
-    this.order(nodeId, { case: "trim", value });
+    this.sendCommand(nodeId, { case: "trim", value });
   }
 
   /** Ends all streams, as a leader does when it steps down. */
   endStreams(): void {
-    for (const orders of this.#orders.values()) orders.end();
-    this.#orders.clear();
+    for (const commands of this.#commands.values()) commands.end();
+    this.#commands.clear();
   }
 
   async *#heartbeat(requests: AsyncIterable<HeartbeatRequest>): AsyncGenerator<HeartbeatResponse> {
@@ -96,17 +96,17 @@ export class FakeLeader {
       });
       return;
     }
-    const orders = new AsyncQueue<HeartbeatResponse>();
-    this.#receive(requests, orders, refuseWith).then(
-      () => orders.end(),
-      () => orders.end(),
+    const commands = new AsyncQueue<HeartbeatResponse>();
+    this.#receive(requests, commands, refuseWith).then(
+      () => commands.end(),
+      () => commands.end(),
     );
-    yield* orders;
+    yield* commands;
   }
 
   async #receive(
     requests: AsyncIterable<HeartbeatRequest>,
-    orders: AsyncQueue<HeartbeatResponse>,
+    commands: AsyncQueue<HeartbeatResponse>,
     refuseWith: string | undefined,
   ): Promise<void> {
     let isFirst = true;
@@ -115,7 +115,7 @@ export class FakeLeader {
       if (!isFirst) continue;
       isFirst = false;
       if (refuseWith !== undefined) {
-        orders.push(
+        commands.push(
           create(HeartbeatResponseSchema, {
             order: { case: "refused", value: { reason: refuseWith, errorKind: 18 } as never },
           }),
@@ -124,10 +124,10 @@ export class FakeLeader {
       }
       const nodeId = this.#nodeIds.get(report.nodeUuid) ?? this.#nodeIds.size + 1;
       this.#nodeIds.set(report.nodeUuid, nodeId);
-      this.#orders.set(nodeId, orders);
+      this.#commands.set(nodeId, commands);
       const { clusterId, term } = this.options;
       const value = create(WelcomeSchema, { nodeId, clusterId, term: BigInt(term) });
-      orders.push(create(HeartbeatResponseSchema, { order: { case: "welcome", value } }));
+      commands.push(create(HeartbeatResponseSchema, { order: { case: "welcome", value } }));
     }
   }
 }

@@ -32,7 +32,7 @@ export async function openStoreInWorld(
   world: SimWorld,
   limits: Partial<ChunkStoreLimits> = {},
   diskOptions?: SimDiskOptions & {
-    readonly orderedTrashRetentionMs?: () => number | undefined;
+    readonly leaderTrashRetentionMs?: () => number | undefined;
     readonly wrap?: (disk: Disk) => Disk;
     readonly dataDirectory?: string;
   },
@@ -49,7 +49,7 @@ export async function openStoreInWorld(
     dataDirectory: diskOptions?.dataDirectory ?? "/data",
     clusterId: () => "c1",
     listener: inventory,
-    orderedTrashRetentionMs: () => diskOptions?.orderedTrashRetentionMs?.(),
+    leaderTrashRetentionMs: () => diskOptions?.leaderTrashRetentionMs?.(),
     limits: { ...testLimits, ...limits },
   });
   return { world, machine, process, inventory, store: await world.settle(opened, 60_000) };

@@ -49,7 +49,7 @@ export async function requireConsent(
 }
 
 /** Executes a command exactly once, also if the connection breaks. Errors: those of the command. */
-export async function order(
+export async function sendCommand(
   session: Session,
   command: AdminCommand,
   { signal }: Pick<CommandContext, "signal">,

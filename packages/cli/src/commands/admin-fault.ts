@@ -1,4 +1,4 @@
-import { order } from "../admin/carry-out.ts";
+import { sendCommand } from "../admin/carry-out.ts";
 import { findNode, nodeName } from "../admin/find-node.ts";
 import { readStatus } from "../admin/status-view.ts";
 import { drillWord } from "../admin/words.ts";
@@ -22,7 +22,7 @@ export const adminFaultStop: Command = {
     if ((word === undefined) !== parsed.flag("all")) throw new UsageError(`usage: holdfast ${adminFaultStop.usage}`);
     const session = await openSession();
     const nodeId = word === undefined ? 0 : findNode(await readStatus(session), word).nodeId;
-    const { index } = await order(session, { case: "stopDrill", value: { drillId: 0n, nodeId } }, context);
+    const { index } = await sendCommand(session, { case: "stopDrill", value: { drillId: 0n, nodeId } }, context);
     context.output.document({ nodeId: nodeId === 0 ? undefined : nodeId, index });
     context.output.line(word === undefined ? "No drill runs any more." : `No drill runs on ${word} any more.`);
   },

@@ -17,20 +17,20 @@ import {
   adminNodeMaintenance,
   adminNodeRemove,
   adminNodeUndrain,
-} from "./admin-node-order.ts";
+} from "./admin-node-command.ts";
 import { adminNodeReplace } from "./admin-node-replace.ts";
 import { adminHealth, adminStatus } from "./admin-status.ts";
 import { adminWeakest, adminWhatIf } from "./admin-what-if.ts";
 
 let cluster: HttpGateway;
 /** What the masters carried out, in order. */
-let orders: FleetCommand["command"][];
+let commands: FleetCommand["command"][];
 /** The answers to that many next orders are lost after they were carried out. */
 let lostAnswerCount: number;
 
 beforeEach(async () => {
   cluster = await startHttpGateway({ nodeCount: 4, createLocalNodes: createSimulatedNodes });
-  orders = [];
+  commands = [];
   lostAnswerCount = 0;
   const { masters } = cluster;
   const { execute } = masters;
@@ -38,7 +38,7 @@ beforeEach(async () => {
     const executedBefore = cluster.commands.length;
     const response = await execute(command, options);
     const isRepeated = cluster.commands.length === executedBefore;
-    if (command.case === "fleet" && !isRepeated) orders.push(command.value.command);
+    if (command.case === "fleet" && !isRepeated) commands.push(command.value.command);
     if (lostAnswerCount-- > 0) throw new HoldfastError("unavailable", "The answer was lost.");
     return response;
   };
@@ -73,7 +73,7 @@ async function storeFile(): Promise<readonly string[]> {
   // An upload is acknowledged before its last replica is written.
   await expect.poll(confirmedNames).toHaveLength(3);
   await run(adminRepair, "pause");
-  orders.splice(0);
+  commands.splice(0);
   return confirmedNames();
 }
 
@@ -98,7 +98,7 @@ describe("orders with consequences", () => {
       expect(code).toBe(exitCodes.ok);
       expect(notes[0]).toMatch(/every chunk keeps a copy.*\n.*files without a readable copy +none/s);
       expect(questions).toEqual([]);
-      expect(orders).toMatchObject([{ case: kind, value }]);
+      expect(commands).toMatchObject([{ case: kind, value }]);
     },
   );
 
@@ -109,9 +109,9 @@ describe("orders with consequences", () => {
     expect(refused.code).toBe(exitCodes.usage);
     expect(refused.refusal).toContain("--yes");
     expect(refused.notes[0]).toContain("/kept.bin");
-    expect(orders).toHaveLength(2);
+    expect(commands).toHaveLength(2);
     expect((await run(adminNodeFail, `${last} --force --yes`)).code).toBe(exitCodes.ok);
-    expect(orders).toHaveLength(3);
+    expect(commands).toHaveLength(3);
   });
 
   test("on a terminal the question comes after the prediction, and only yes continues", async () => {
@@ -121,11 +121,11 @@ describe("orders with consequences", () => {
       expect(questions).toEqual(["Really drain node-2? [y/N] "]);
       expect(notes).toHaveLength(1);
     }
-    expect(orders).toEqual([]);
+    expect(commands).toEqual([]);
     expect((await run(adminNodeDrain, "node-2", { answer: "y" })).code).toBe(exitCodes.ok);
     await run(adminNodeUndrain, "node-2");
     expect((await run(adminNodeDrain, "node-2 -y", { answer: "n" })).questions).toEqual([]);
-    expect(orders).toHaveLength(3);
+    expect(commands).toHaveLength(3);
   });
 
   test("a command that the cluster would refuse fails before the question", async () => {
@@ -133,14 +133,14 @@ describe("orders with consequences", () => {
     const { code, refusal, questions } = await run(adminNodeRemove, `${name} --yes`, { answer: "y" });
     expect([code, questions]).toEqual([exitCodes.conflict, []]);
     expect(refusal).toContain(`${name} still holds copies of 1 chunk`);
-    expect(orders).toEqual([]);
+    expect(commands).toEqual([]);
   });
 
   test("after a lost response the command is repeated with the same id, so that it is executed once", async () => {
     lostAnswerCount = 2;
     expect((await run(adminNodeDrain, "node-2")).code).toBe(exitCodes.ok);
     expect(lostAnswerCount).toBeLessThan(0);
-    expect(orders).toHaveLength(1);
+    expect(commands).toHaveLength(1);
   });
 
   test("bad words have their exit code and order nothing", async () => {
@@ -164,7 +164,7 @@ describe("orders with consequences", () => {
     ];
     for (const [command, words, code] of cases)
       expect([command.usage, words, (await run(command, words)).code]).toEqual([command.usage, words, code]);
-    expect(orders).toEqual([]);
+    expect(commands).toEqual([]);
   });
 });
 
@@ -220,7 +220,7 @@ describe("everything else", () => {
     await run(adminBalance, "pause");
     await run(adminRepair, "accept-loss");
     await run(adminRepair, "resume");
-    expect(orders).toMatchObject([
+    expect(commands).toMatchObject([
       { case: "activateNode", value: { nodeId: 2 } },
       { case: "labelNode", value: { nodeId: 2, zone: "attic", rack: "" } },
       { case: "labelNode", value: { nodeId: 2, zone: "attic", rack: "r7" } },
@@ -230,7 +230,7 @@ describe("everything else", () => {
       { case: "setHousekeeping", value: { isMassLossAccepted: true } },
       { case: "setHousekeeping", value: { isRepairPaused: false } },
     ]);
-    expect(orders[5]?.value).not.toHaveProperty("isRepairPaused", expect.anything());
+    expect(commands[5]?.value).not.toHaveProperty("isRepairPaused", expect.anything());
   });
 
   test("join tokens: only the command goes to standard output; rotate revokes the old token first", async () => {
@@ -253,7 +253,7 @@ describe("everything else", () => {
     expect(notes[1]).toContain("join-token revoke 1");
     expect(lines).toEqual([expect.stringMatching(/^HOLDFAST_JOIN=hfj_\S+ npx holdfast node start --data /)]);
     expect(documents).toMatchObject([{ node: "node-2", joinTokenId: 1 }]);
-    expect(orders).toMatchObject([{ case: "issueJoinToken", value: { replacesNodeId: 2, lifetimeMs: 600_000n } }]);
+    expect(commands).toMatchObject([{ case: "issueJoinToken", value: { replacesNodeId: 2, lifetimeMs: 600_000n } }]);
   });
 
   test("replace --here starts a replacement, which gets the node's name; after a refusal none is started", async () => {
@@ -285,7 +285,7 @@ describe("everything else", () => {
     expect(await wordsOf(`remove ${placed[0]}`)).toContain("It would be refused: ");
     expect((await run(adminWeakest, "")).lines.join("\n")).toMatch(/^pair +node-\d and node-\d: nothing would be/m);
     expect((await run(adminChunk, "1")).documents).toMatchObject([{ placed, confirmed: placed }]);
-    expect(orders).toEqual([]);
+    expect(commands).toEqual([]);
     for (const name of placed) await run(adminNodeLabel, `${name} --zone cellar`);
     expect(await wordsOf("--zone cellar")).toContain("/kept.bin");
   });

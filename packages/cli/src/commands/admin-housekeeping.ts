@@ -1,5 +1,5 @@
 import { formatBytes } from "@holdfast/base";
-import { order, requireConsent, type AdminCommand } from "../admin/carry-out.ts";
+import { sendCommand, requireConsent, type AdminCommand } from "../admin/carry-out.ts";
 import { nodeName } from "../admin/find-node.ts";
 import { readStatus, repairSentence } from "../admin/status-view.ts";
 import { parseWords } from "../arguments.ts";
@@ -8,7 +8,7 @@ import { UsageError } from "../exit-code.ts";
 import { formatDuration, formatTable, formatTime } from "../output.ts";
 import { openSession } from "../session.ts";
 import { withRetries } from "../transfer/retry.ts";
-import { copiesOf } from "./admin-what-if.ts";
+import { parseReplication } from "./admin-what-if.ts";
 
 export const adminBalance: Command = {
   usage: "admin balance [pause|resume]",
@@ -18,7 +18,7 @@ export const adminBalance: Command = {
     const session = await openSession();
     if (action !== undefined) {
       const isBalancePaused = pauseOf(action, adminBalance.usage);
-      await order(session, { case: "setHousekeeping", value: { isBalancePaused } }, context);
+      await sendCommand(session, { case: "setHousekeeping", value: { isBalancePaused } }, context);
     }
     const { balance } = await withRetries(() => session.fleet.getFleet({}));
     const document = {
@@ -54,7 +54,7 @@ export const adminRepair: Command = {
         action === "accept-loss"
           ? { isMassLossAccepted: true }
           : { isRepairPaused: pauseOf(action, adminRepair.usage) };
-      await order(session, { case: "setHousekeeping", value }, context);
+      await sendCommand(session, { case: "setHousekeeping", value }, context);
     }
     const status = await readStatus(session);
     const { isRepairPaused } = await withRetries(() => session.fleet.getFleet({}));
@@ -87,14 +87,14 @@ export const adminReplication: Command = {
       { yes: { type: "boolean", short: "y" } },
       { min: 1, max: 1, usage: adminReplication.usage },
     );
-    const replication = copiesOf(parsed.positionals[0] ?? "", adminReplication.usage);
+    const replication = parseReplication(parsed.positionals[0] ?? "", adminReplication.usage);
     const session = await openSession();
     const status = await readStatus(session);
     const command: AdminCommand = { case: "setReplication", value: { replication } };
     const question = { case: "command", value: { command } } as const;
     const consent = { question, deed: `keep ${replication} copies`, isYes: parsed.flag("yes") };
     await requireConsent(session, consent, { context, status });
-    const { index } = await order(session, command, context);
+    const { index } = await sendCommand(session, command, context);
     context.output.document({ replication, index });
     context.output.line(`Every chunk is to have ${replication} copies.`);
   },

@@ -1,4 +1,4 @@
-import { order } from "../admin/carry-out.ts";
+import { sendCommand } from "../admin/carry-out.ts";
 import { nodeName } from "../admin/find-node.ts";
 import { joinTokenDocument, showJoinCommand } from "../admin/join-command.ts";
 import { readStatus } from "../admin/status-view.ts";
@@ -34,7 +34,7 @@ export const adminJoinToken: Command = {
 async function createToken(session: Session, parsed: Parsed, context: CommandContext): Promise<void> {
   const lifetimeMs = BigInt(Math.round(parseDurationMs(parsed.text("ttl") ?? "1h")));
   if (parsed.flag("rotate"))
-    await order(session, { case: "revokeJoinToken", value: { joinTokenId: 0, isAll: true } }, context);
+    await sendCommand(session, { case: "revokeJoinToken", value: { joinTokenId: 0, isAll: true } }, context);
   const issued = await session.admin.createJoinToken({
     lifetimeMs,
     label: parsed.text("label") ?? "",
@@ -81,7 +81,7 @@ async function revokeTokens(
   const isNumber = which.id !== undefined && /^[1-9][0-9]{0,8}$/.test(which.id);
   if (isNumber === which.isAll) throw new UsageError(`usage: holdfast ${adminJoinToken.usage}`);
   const value = { joinTokenId: isNumber ? Number(which.id) : 0, isAll: which.isAll };
-  const { index } = await order(session, { case: "revokeJoinToken", value }, context);
+  const { index } = await sendCommand(session, { case: "revokeJoinToken", value }, context);
   context.output.document({ ...value, index });
   context.output.line(which.isAll ? "No join token works any more." : `Join token ${which.id ?? ""} no longer works.`);
 }

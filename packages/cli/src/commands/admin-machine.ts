@@ -1,6 +1,6 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { GetOverviewResponse, Machine } from "@holdfast/proto/machines/v1/machines";
-import { order } from "../admin/carry-out.ts";
+import { sendCommand } from "../admin/carry-out.ts";
 import { joinTokenDocument, showJoinCommand } from "../admin/join-command.ts";
 import { findMachine, machinesTable, overviewDocument, readOverview, toleranceText } from "../admin/overview.ts";
 import { parseDurationMs, parseWords, type Parsed } from "../arguments.ts";
@@ -57,7 +57,7 @@ export const adminMachineSet: Command = {
     if (master === undefined && gateway === undefined) throw new UsageError(`usage: holdfast ${adminMachineSet.usage}`);
     const session = await openSession();
     const { machineId } = findMachine(await readOverview(session), parsed.positionals[0] ?? "");
-    await order(session, { case: "setRoles", value: { machineId, master, gateway } }, context);
+    await sendCommand(session, { case: "setRoles", value: { machineId, master, gateway } }, context);
     await untilDone(session, parsed, context, (machines) =>
       machines.every((machine) => machine.machineId !== machineId || hasItsRoles(machine)),
     );
@@ -81,7 +81,11 @@ export const adminMachineRemove: Command = {
       if (!/^y(es)?$/i.test((await context.terminal.ask(`Really remove ${name} permanently? [y/N] `)).trim()))
         throw new ExitSignal(exitCodes.other, "Nothing was changed.");
     }
-    await order(session, { case: "removeMachine", value: { machineId, isForced: parsed.flag("force") } }, context);
+    await sendCommand(
+      session,
+      { case: "removeMachine", value: { machineId, isForced: parsed.flag("force") } },
+      context,
+    );
     await untilDone(session, parsed, context, (machines) =>
       machines.every((machine) => machine.machineId !== machineId),
     );

@@ -1,6 +1,6 @@
 import { findLocalProcess } from "../admin/find-local-process.ts";
 import { findNode } from "../admin/find-node.ts";
-import { order, requireConsent } from "../admin/carry-out.ts";
+import { sendCommand, requireConsent } from "../admin/carry-out.ts";
 import { nodeDocument, nodeLines, nodesTable, readStatus, statusDocument } from "../admin/status-view.ts";
 import { taskDocument, taskSentence } from "../admin/task-view.ts";
 import { parseWords } from "../arguments.ts";
@@ -54,7 +54,7 @@ export const adminNodeLabel: Command = {
     const node = findNode(await readStatus(session), parsed.positionals[0] ?? "");
     const { zone = node.zone, rack = node.rack } = { zone: parsed.text("zone"), rack: parsed.text("rack") };
     const value = { nodeId: node.nodeId, zone, rack };
-    const { index } = await order(session, { case: "labelNode", value }, context);
+    const { index } = await sendCommand(session, { case: "labelNode", value }, context);
     context.output.document({ node: node.name, nodeId: node.nodeId, zone, rack, index });
     context.output.line(`${node.name} stands in zone "${zone}"${rack === "" ? "" : `, rack "${rack}"`}.`);
   },

@@ -58,9 +58,9 @@ export const adminHealth: Command = {
       const status = await readStatus(session);
       const { chunks } = status;
       const overview = await readOverview(session, signal);
-      const hasCopies = Number(chunks?.under ?? 0) + Number(chunks?.missing ?? 0) === 0;
+      const hasReplicas = Number(chunks?.under ?? 0) + Number(chunks?.missing ?? 0) === 0;
       const isHealthy =
-        hasCopies && !(parsed.flag("strict") && overview.problems.some(({ severity }) => severity !== "notice"));
+        hasReplicas && !(parsed.flag("strict") && overview.problems.some(({ severity }) => severity !== "notice"));
       if (isHealthy || !parsed.flag("wait") || performance.now() > untilMs) {
         output.document({
           isHealthy,

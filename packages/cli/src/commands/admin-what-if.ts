@@ -40,15 +40,15 @@ function questionOf(parsed: Parsed, status: GetClusterStatusResponse) {
   }
   if (zone !== undefined) return { case: "lostZone", value: zone } as const;
   if (subject === undefined) throw new UsageError(`usage: holdfast ${adminWhatIf.usage}`);
-  return { case: "command", value: { command: orderOf({ verb: verb ?? "", subject, parsed }, status) } } as const;
+  return { case: "command", value: { command: commandOf({ verb: verb ?? "", subject, parsed }, status) } } as const;
 }
 
-function orderOf(
+function commandOf(
   request: { readonly verb: string; readonly subject: string; readonly parsed: Parsed },
   status: GetClusterStatusResponse,
 ): AdminCommand {
   if (request.verb === "replication")
-    return { case: "setReplication", value: { replication: copiesOf(request.subject, adminWhatIf.usage) } };
+    return { case: "setReplication", value: { replication: parseReplication(request.subject, adminWhatIf.usage) } };
   if (!["drain", "fail", "remove", "replace", "maintenance"].includes(request.verb))
     throw new UsageError(`usage: holdfast ${adminWhatIf.usage}`);
   const { nodeId } = findNode(status, request.subject);
@@ -64,7 +64,7 @@ function orderOf(
 }
 
 /** Parses a number of replicas. Errors: `UsageError`. */
-export function copiesOf(text: string, usage: string): number {
+export function parseReplication(text: string, usage: string): number {
   if (!/^[1-9]$/.test(text)) throw new UsageError(`The number of copies is 1 to 9.\nusage: holdfast ${usage}`);
   return Number(text);
 }

@@ -85,17 +85,18 @@ async function askForCode(
 ): Promise<SignedIn> {
   const client = edgeClient(SessionService, { server });
   const { ticket, ways } = secondStep;
-  const sentWays = ways.filter(({ sentTo }) => sentTo !== "");
-  let way = usedFactor(secondStep).kind;
+  const sentFactors = ways.filter(({ sentTo }) => sentTo !== "");
+  let factor = usedFactor(secondStep).kind;
   output.note(whereTheCodeIs(secondStep));
-  if (sentWays.length > 0) output.note(`For another one, type ${sentWays.map(({ kind }) => kind).join(" or ")}.`);
+  if (sentFactors.length > 0) output.note(`For another one, type ${sentFactors.map(({ kind }) => kind).join(" or ")}.`);
   for (;;) {
     const typed = (await terminal.ask("Code: ")).trim();
-    const wanted = sentWays.find(({ kind }) => kind === typed.toLowerCase());
+    const wanted = sentFactors.find(({ kind }) => kind === typed.toLowerCase());
     try {
-      if (wanted === undefined) return await client.continueSignIn({ ticket, way: factorOf(typed, way), code: typed });
+      if (wanted === undefined)
+        return await client.continueSignIn({ ticket, way: factorOf(typed, factor), code: typed });
       await client.sendCode({ ticket, way: wanted.kind });
-      way = wanted.kind;
+      factor = wanted.kind;
       output.note(`A code was sent to ${wanted.sentTo}.`);
     } catch (thrown) {
       if (!isHoldfastError(thrown, "unauthenticated", "invalidArgument", "precondition", "tooBusy")) throw thrown;
@@ -105,8 +106,8 @@ async function askForCode(
 }
 
 /** Only recovery codes have letters, so they can be given in place of any other code. */
-function factorOf(code: string, way: string): string {
-  return /[a-z]/i.test(code) ? "recovery" : way;
+function factorOf(code: string, factor: string): string {
+  return /[a-z]/i.test(code) ? "recovery" : factor;
 }
 
 function usedFactor({ ways, sentBy }: SecondStep): Pick<CodeWay, "kind" | "sentTo"> {

@@ -54,8 +54,8 @@ test("get makes a file recent, and get -r does not", async () => {
 });
 
 test("a read-only app password downloads, and changes no star", async () => {
-  const wish = { name: "Frame", isReadOnly: true, folderId: 0n, lifetimeMs: 0n };
-  vi.stubEnv("HOLDFAST_TOKEN", await cluster.gateway.appPasswords.create(cluster.caller, wish, cluster.scope()));
+  const request = { name: "Frame", isReadOnly: true, folderId: 0n, lifetimeMs: 0n };
+  vi.stubEnv("HOLDFAST_TOKEN", await cluster.gateway.appPasswords.create(cluster.caller, request, cluster.scope()));
   await run(get, "/c", directory);
   await expect(run(star, "/c")).rejects.toMatchObject({ kind: "denied" });
 });

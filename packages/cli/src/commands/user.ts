@@ -195,15 +195,22 @@ export const userRemove: Command = {
     const parsed = parseWords(words, rules, { min: 1, max: 1, usage: userRemove.usage });
     const session = await openSession();
     const { email, userId } = await findUser(session, parsed.positionals[0]);
-    const heirEmail = parsed.text("files-to");
-    const heir = heirEmail === undefined ? undefined : await findUser(session, heirEmail);
+    const newOwnerEmail = parsed.text("files-to");
+    const newOwner = newOwnerEmail === undefined ? undefined : await findUser(session, newOwnerEmail);
     if (terminal.isInteractive && !parsed.flag("yes")) {
       const answer = await terminal.ask(`Really remove ${email}? This can't be undone. [y/N] `);
       if (!/^y(es)?$/i.test(answer.trim())) throw new ExitSignal(exitCodes.other, "Nothing was changed.");
     }
-    const { folderName } = await session.admin.removeUser({ userId, heirId: heir?.userId ?? 0n });
-    output.document({ email, userId, filesTo: heir?.email, folder: heir === undefined ? undefined : `/${folderName}` });
-    output.line(`${email} was removed.${heir === undefined ? "" : ` ${heir.email} has the files in /${folderName}.`}`);
+    const { folderName } = await session.admin.removeUser({ userId, heirId: newOwner?.userId ?? 0n });
+    output.document({
+      email,
+      userId,
+      filesTo: newOwner?.email,
+      folder: newOwner === undefined ? undefined : `/${folderName}`,
+    });
+    output.line(
+      `${email} was removed.${newOwner === undefined ? "" : ` ${newOwner.email} has the files in /${folderName}.`}`,
+    );
   },
 };
 

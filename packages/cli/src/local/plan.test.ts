@@ -13,8 +13,8 @@ describe("which local files are uploaded", () => {
     [{ isPipe: true }, "follow", { kind: "leaveOut", reason: "a pipe" }],
     [{ isSocket: true }, "follow", { kind: "leaveOut", reason: "a socket" }],
     [{}, "follow", { kind: "leaveOut", reason: "a device" }],
-  ] as const)("%j with links %s", (facts, links, choice) => {
-    expect(chooseLocal({ ...none, ...facts }, links)).toEqual(choice);
+  ] as const)("%j with links %s", (info, links, choice) => {
+    expect(chooseLocal({ ...none, ...info }, links)).toEqual(choice);
   });
 
   it.each([

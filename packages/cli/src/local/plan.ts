@@ -14,13 +14,13 @@ export type LocalChoice =
   | { readonly kind: "leaveOut"; readonly reason: string };
 
 /** Decides whether something in a local folder is uploaded. */
-export function chooseLocal(facts: LocalInfo, links: LinkPolicy): LocalChoice {
-  if (facts.isFolder) return { kind: "folder" };
-  if (facts.isFile) return { kind: "file" };
-  if (facts.isLink && links === "follow") return { kind: "follow" };
-  if (facts.isLink && links === "skip") return { kind: "ignore" };
-  if (facts.isLink) return { kind: "leaveOut", reason: "a link (--links follow takes what it leads to)" };
-  return { kind: "leaveOut", reason: facts.isPipe ? "a pipe" : facts.isSocket ? "a socket" : "a device" };
+export function chooseLocal(info: LocalInfo, links: LinkPolicy): LocalChoice {
+  if (info.isFolder) return { kind: "folder" };
+  if (info.isFile) return { kind: "file" };
+  if (info.isLink && links === "follow") return { kind: "follow" };
+  if (info.isLink && links === "skip") return { kind: "ignore" };
+  if (info.isLink) return { kind: "leaveOut", reason: "a link (--links follow takes what it leads to)" };
+  return { kind: "leaveOut", reason: info.isPipe ? "a pipe" : info.isSocket ? "a socket" : "a device" };
 }
 
 /** Maximum length of a name on the server, in bytes of UTF-8. */

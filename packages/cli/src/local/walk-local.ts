@@ -42,12 +42,12 @@ export async function* walkLocal(start: WalkStart): AsyncGenerator<Found, void, 
   let folder: LocalFolder;
   let listing: Dir;
   try {
-    const facts = await stat(path, { bigint: true });
-    const identity = identityOf(facts);
+    const info = await stat(path, { bigint: true });
+    const identity = identityOf(info);
     for (let above = parent; above !== undefined; above = above.parent) {
       if (above.identity === identity) return yield leftOut(path, "is a link to a folder above it");
     }
-    const modifiedAtMs = keptModifiedAtMs(Number(facts.mtimeMs));
+    const modifiedAtMs = keptModifiedAtMs(Number(info.mtimeMs));
     folder = { path, name, parent, modifiedAtMs, identity, isGivenUp: false };
     // Node's types do not know that names can be Buffers.
     listing = await opendir(path, { encoding: "buffer" as BufferEncoding });
@@ -78,8 +78,8 @@ async function* lookAt(
   let choice;
   try {
     // Some file systems do not report types in directory listings.
-    choice = chooseLocal(factsOf(isTyped ? entry : await lstat(path)), links);
-    if (choice.kind === "follow") choice = chooseLocal(factsOf(await stat(path)), links);
+    choice = chooseLocal(infoOf(isTyped ? entry : await lstat(path)), links);
+    if (choice.kind === "follow") choice = chooseLocal(infoOf(await stat(path)), links);
   } catch (thrown) {
     const isDangling = entry.isSymbolicLink() && isLocalError(thrown) && thrown.code === "ENOENT";
     if (isDangling) return yield leftOut(path, "is a link that leads nowhere");
@@ -128,7 +128,7 @@ function leftOut(path: Buffer, why: string): Found {
   return { kind: "leftOut", path, failure: new HoldfastError("precondition", `${displayPath(path)} ${why}.`) };
 }
 
-function factsOf(entry: Pick<Dirent, "isDirectory" | "isFile" | "isSymbolicLink" | "isFIFO" | "isSocket">) {
+function infoOf(entry: Pick<Dirent, "isDirectory" | "isFile" | "isSymbolicLink" | "isFIFO" | "isSocket">) {
   return {
     isFolder: entry.isDirectory(),
     isFile: entry.isFile(),

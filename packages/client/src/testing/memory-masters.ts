@@ -36,12 +36,12 @@ export class MemoryMasters implements Pick<MasterClient, "execute" | "queries"> 
 
   constructor(
     nodes: MemoryNodes,
-    facts: { readonly chunkSizeBytes: number; readonly copies: number; readonly writeCopiesMin: number },
+    info: { readonly chunkSizeBytes: number; readonly copies: number; readonly writeCopiesMin: number },
   ) {
     this.#nodes = nodes;
-    this.#copies = facts.copies;
+    this.#copies = info.copies;
     this.queries = {
-      getClusterStatus: async () => create(GetClusterStatusResponseSchema, { ...facts, clusterId: "c1" }),
+      getClusterStatus: async () => create(GetClusterStatusResponseSchema, { ...info, clusterId: "c1" }),
       listSparsePacks: async () => create(ListSparsePacksResponseSchema),
       getFileLayout: async (request: GetFileLayoutRequest) => {
         this.layoutQueries.push(request);

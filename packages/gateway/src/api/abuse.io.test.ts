@@ -45,8 +45,8 @@ async function signIn(account: typeof ada, browser?: string): Promise<string> {
   return "token" in answer ? answer.token : answer.ticket;
 }
 
-const newAppPassword = (wish: Partial<AppPasswordRequest>): Promise<string> => {
-  const full = { isReadOnly: false, folderId: 0n, lifetimeMs: 0n, name: `of a program ${Math.random()}`, ...wish };
+const newAppPassword = (request: Partial<AppPasswordRequest>): Promise<string> => {
+  const full = { isReadOnly: false, folderId: 0n, lifetimeMs: 0n, name: `of a program ${Math.random()}`, ...request };
   return edge.gateway.appPasswords.create(edge.caller, full, edge.scope());
 };
 

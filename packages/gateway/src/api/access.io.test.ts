@@ -47,8 +47,8 @@ async function outcomeOf(client: object, method: string, request: object = {}): 
   }
 }
 
-async function makeAppPassword(wish: Partial<AppPasswordRequest>): Promise<string> {
-  const full = { isReadOnly: false, folderId: 0n, lifetimeMs: 0n, name: `test ${Math.random()}`, ...wish };
+async function makeAppPassword(request: Partial<AppPasswordRequest>): Promise<string> {
+  const full = { isReadOnly: false, folderId: 0n, lifetimeMs: 0n, name: `test ${Math.random()}`, ...request };
   return edge.gateway.appPasswords.create(edge.caller, full, edge.scope());
 }
 

@@ -43,7 +43,7 @@ async function refusalOf(call: Promise<unknown>): Promise<{ kind: string; messag
 
 const drainOf = (nodeId: number) =>
   ({ command: { case: "drainNode", value: { nodeId, reason: "old disks" } } }) as const;
-const orderCount = (): number => edge.commands.filter((name) => name === "fleet").length;
+const commandCount = (): number => edge.commands.filter((name) => name === "fleet").length;
 
 describe("managing nodes", () => {
   test("a command is executed once, even if it is repeated", async () => {
@@ -89,10 +89,10 @@ describe("managing nodes", () => {
     const refusal = await refusalOf(admin.startLocalNode({}));
     expect(refusal.kind).toBe("precondition");
     expect(refusal.message).toContain("join token");
-    const ordersBefore = orderCount();
+    const commandsBefore = commandCount();
     expect(await refusalOf(admin.startLocalNode({ replacesNodeId: 2 }))).toEqual(refusal);
     expect((await refusalOf(admin.startLocalNode({ name: "node-1", replacesNodeId: 2 }))).kind).toBe("invalidArgument");
-    expect(orderCount()).toBe(ordersBefore);
+    expect(commandCount()).toBe(commandsBefore);
     expect((await refusalOf(admin.stopLocalNode({ name: "node-1" }))).kind).toBe("precondition");
   });
 });
@@ -118,7 +118,7 @@ describe("queries about nodes", () => {
     ] as const) {
       const asAdmin = createClient(AdminService, transportOf(authorization));
       const asFleet = createClient(FleetQueryService, transportOf(authorization));
-      const ordersBefore = orderCount();
+      const commandsBefore = commandCount();
       const calls = [
         () => asAdmin.changeFleet({ requestId: "cd".repeat(16), command: drainOf(1) }),
         () => asAdmin.createJoinToken({}),
@@ -133,7 +133,7 @@ describe("queries about nodes", () => {
         () => asFleet.getChunkLedger({ chunkId: 1n }),
       ];
       for (const call of calls) expect((await refusalOf(call())).kind).toBe(kind);
-      expect(orderCount()).toBe(ordersBefore);
+      expect(commandCount()).toBe(commandsBefore);
     }
   });
 });

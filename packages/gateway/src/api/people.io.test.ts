@@ -87,14 +87,14 @@ test("only administrators look after accounts, and one of them stays", async () 
   await admin.createUser({ email: "carl@example.org", password });
   const carl = createClient(AdminService, transportOf(await signIn("carl@example.org")));
   const userId = edge.caller.userId;
-  const orders = [
+  const commands = [
     (client: typeof admin) => client.inviteUser({ email: "x@example.org", pageUrl }),
     (client: typeof admin) => client.changeUser({ userId, isAdmin: false }),
     (client: typeof admin) => client.endUserSessions({ userId }),
     (client: typeof admin) => client.createPasswordLink({ userId, pageUrl }),
     (client: typeof admin) => client.listUsers({}),
   ];
-  for (const order of orders) await expect(order(carl)).rejects.toMatchObject({ code: 7 });
+  for (const command of commands) await expect(command(carl)).rejects.toMatchObject({ code: 7 });
   for (const user of (await admin.listUsers({})).users)
     if (user.isAdmin && user.userId !== userId) await admin.changeUser({ userId: user.userId, isAdmin: false });
   await expect(admin.changeUser({ userId, isAdmin: false })).rejects.toMatchObject({ code: 9 });

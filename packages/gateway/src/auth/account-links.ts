@@ -24,7 +24,7 @@ export interface AccountLinks {
    * Sends a link for a new password, if there is such an account. Returns before it is looked up, so that nobody learns
    * whether there is. Errors: invalidArgument, tooBusy, unavailable.
    */
-  request(wish: { readonly email: string; readonly ip: string | undefined }, scope: RequestScope): Promise<void>;
+  request(asker: { readonly email: string; readonly ip: string | undefined }, scope: RequestScope): Promise<void>;
   /** Returns the account of a link. Errors: denied (the link is wrong, was used or has expired), unavailable. */
   open(token: string, scope: RequestScope): Promise<Pick<User, "email" | "name" | "isInvited">>;
   /** Returns the account's address, for signing in. Errors: denied, invalidArgument, tooBusy, unavailable. */
@@ -52,8 +52,8 @@ export interface AccountLinksDeps {
 const passwordLinkLifetimeMs = 3_600_000;
 
 /** Implements `AccountLinks` with the masters' services. */
-export function createAccountLinks(parts: AccountLinksDeps): AccountLinks {
-  const { masters, hasher, random, clock } = parts;
+export function createAccountLinks(deps: AccountLinksDeps): AccountLinks {
+  const { masters, hasher, random, clock } = deps;
   const sendPasswordLink = async (email: string): Promise<void> => {
     // The request has ended already. The masters' client has its own deadline.
     const scope = { signal: new AbortController().signal, requestId: toHex(random.bytes(16)) };
@@ -67,7 +67,7 @@ export function createAccountLinks(parts: AccountLinksDeps): AccountLinks {
     });
     await masters.execute({ case: "issuePasswordLink", value }, { ...scope, actor: "sign-in" });
     const expiresAtMs = clock.wallMs() + passwordLinkLifetimeMs;
-    parts.messages.send({ ...passwordLinkMessage(`${parts.pageUrl}/reset#${token}`), to: email, expiresAtMs });
+    deps.messages.send({ ...passwordLinkMessage(`${deps.pageUrl}/reset#${token}`), to: email, expiresAtMs });
   };
   const userOf = async (token: string, scope: RequestScope): Promise<User> => {
     if (!isTokenShaped(token)) throw linkOver();
@@ -84,9 +84,9 @@ export function createAccountLinks(parts: AccountLinksDeps): AccountLinks {
     async request({ email, ip }, scope) {
       requireEmail(email);
       const to = normalisedEmail(email);
-      await parts.attempts.admit(linkAttempts(to, ip), scope.signal);
+      await deps.attempts.admit(linkAttempts(to, ip), scope.signal);
       sendPasswordLink(to).catch((thrown: unknown) =>
-        parts.logger.warn("gateway.password_link_not_sent", { reason: String(thrown) }),
+        deps.logger.warn("gateway.password_link_not_sent", { reason: String(thrown) }),
       );
     },
 

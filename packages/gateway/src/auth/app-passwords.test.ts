@@ -26,8 +26,8 @@ async function withApp(lifetimeMs = 0): Promise<WithApp> {
   const simulated = await startSimulatedGateway();
   const { gateway, masters, scope, settle, signIn } = simulated;
   const { caller } = await signIn();
-  const wish = { name: "Backup", isReadOnly: false, folderId: 0n, lifetimeMs: BigInt(lifetimeMs) };
-  const token = await settle(gateway.appPasswords.create(caller, wish, scope()));
+  const request = { name: "Backup", isReadOnly: false, folderId: 0n, lifetimeMs: BigInt(lifetimeMs) };
+  const token = await settle(gateway.appPasswords.create(caller, request, scope()));
   expect(token).toMatch(/^hf(-[a-z2-7]{4}){8}$/);
   return {
     ...simulated,

@@ -36,7 +36,7 @@ export interface AppPasswords {
    * Returns the password, which is not stored anywhere. Errors: invalidArgument, nameTaken, notFound (folder),
    * precondition (100 exist).
    */
-  create(caller: Caller, wish: AppPasswordRequest, scope: RequestScope): Promise<string>;
+  create(caller: Caller, request: AppPasswordRequest, scope: RequestScope): Promise<string>;
   /** Newest first, with expired ones. */
   list(caller: Caller, scope: RequestScope): Promise<readonly OwnAppPassword[]>;
   /** It gives no access any more, at any gateway. Errors: notFound. */
@@ -46,12 +46,12 @@ export interface AppPasswords {
 const idBytes = 8;
 
 /** Implements `AppPasswords` with the masters' services. */
-export function createAppPasswords(parts: {
+export function createAppPasswords(deps: {
   readonly masters: Masters;
   readonly cache: SessionCache;
   readonly random: Random;
 }): AppPasswords {
-  const { masters, cache, random } = parts;
+  const { masters, cache, random } = deps;
   const list: AppPasswords["list"] = async ({ userId }, scope) => {
     const { appPasswords } = await masters.queries.listAppPasswords(
       create(ListAppPasswordsRequestSchema, { userId }),
@@ -65,10 +65,10 @@ export function createAppPasswords(parts: {
   return {
     list,
 
-    async create(caller, wish, scope) {
+    async create(caller, request, scope) {
       const password = newAppPassword(random);
       const value = create(CreateAppPasswordSchema, {
-        ...wish,
+        ...request,
         userId: caller.userId,
         tokenSha256: tokenSha256(plainAppPassword(password) ?? ""),
       });

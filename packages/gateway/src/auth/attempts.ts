@@ -4,7 +4,7 @@ import { AttemptKeySchema, CountAttemptsSchema, type AttemptKey } from "@holdfas
 import type { Random, Timers } from "@holdfast/runtime";
 import type { Masters, RequestScope } from "../fs/ports.ts";
 import { ownsDevice } from "./device-token.ts";
-import type { Sealer } from "./sealer.ts";
+import type { Encryptor } from "./encryptor.ts";
 import { tokenSha256 } from "./token.ts";
 
 /** Short waits are waited here instead of being refused, so that several devices can sign in at the same time. */
@@ -34,7 +34,7 @@ export function keysOf(attempts: readonly Attempt[]): AttemptKey[] {
 
 /** What an attempt to sign in to an account counts for. */
 export async function attemptsOf(
-  parts: { readonly sealer: Sealer },
+  deps: { readonly encryptor: Encryptor },
   {
     email,
     ip,
@@ -42,18 +42,18 @@ export async function attemptsOf(
   }: { readonly email: string; readonly ip: string | undefined; readonly deviceToken?: string | undefined },
   scope: RequestScope,
 ): Promise<readonly Attempt[]> {
-  const isOwnDevice = deviceToken !== undefined && (await ownsDevice(parts, { email, deviceToken }, scope.signal));
+  const isOwnDevice = deviceToken !== undefined && (await ownsDevice(deps, { email, deviceToken }, scope.signal));
   const own: Attempt = isOwnDevice ? { kind: "device", value: deviceToken } : { kind: "account", value: email };
   return [own, ...addressAttempts(ip)];
 }
 
 /** A code that is sent. The owner's own browsers have their own number, which nobody else can use up. */
 export async function codeAttemptOf(
-  parts: { readonly sealer: Sealer },
+  deps: { readonly encryptor: Encryptor },
   client: { readonly email: string; readonly deviceToken?: string | undefined },
   scope: RequestScope,
 ): Promise<Attempt> {
-  const [own] = await attemptsOf(parts, { ...client, ip: undefined }, scope);
+  const [own] = await attemptsOf(deps, { ...client, ip: undefined }, scope);
   return { kind: "message", value: own?.value ?? client.email };
 }
 

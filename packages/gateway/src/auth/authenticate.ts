@@ -10,32 +10,32 @@ import { isTokenShaped, plainAppPassword, tokenSha256 } from "./token.ts";
 interface Credential {
   readonly hash: Uint8Array;
   /** Returns undefined, or throws notFound, if it gives no access. */
-  readonly ask: (parts: SessionsDeps, hash: Uint8Array, scope: RequestScope) => Promise<Caller | undefined>;
+  readonly ask: (deps: SessionsDeps, hash: Uint8Array, scope: RequestScope) => Promise<Caller | undefined>;
   readonly overMessage: string;
 }
 
 /** Implements `Sessions.authenticate`. */
 export async function authenticate(
-  parts: SessionsDeps,
+  deps: SessionsDeps,
   token: string | undefined,
   scope: RequestScope,
 ): Promise<Caller> {
   if (token === undefined) throw new HoldfastError("unauthenticated", "Nobody is signed in. Sign in first.");
   const { hash, ask, overMessage } = credentialOf(token);
-  const cached = parts.cache.get(hash);
+  const cached = deps.cache.get(hash);
   if (cached !== undefined) return cached;
-  if (parts.cache.isGone(hash)) throw new HoldfastError("unauthenticated", overMessage);
-  const askedAtMs = parts.clock.monotonicMs();
+  if (deps.cache.isGone(hash)) throw new HoldfastError("unauthenticated", overMessage);
+  const askedAtMs = deps.clock.monotonicMs();
   try {
-    const caller = await ask(parts, hash, scope);
-    if (caller === undefined || caller.expiresAtMs <= parts.clock.wallMs())
+    const caller = await ask(deps, hash, scope);
+    if (caller === undefined || caller.expiresAtMs <= deps.clock.wallMs())
       throw new HoldfastError("unauthenticated", overMessage);
-    parts.cache.put(caller, askedAtMs);
+    deps.cache.put(caller, askedAtMs);
     return caller;
   } catch (thrown) {
     if (isHoldfastError(thrown, "notFound")) throw new HoldfastError("unauthenticated", overMessage);
     const known = isHoldfastError(thrown, "unavailable", "deadline")
-      ? parts.cache.get(hash, { isOutage: true })
+      ? deps.cache.get(hash, { isOutage: true })
       : undefined;
     if (known === undefined) throw thrown;
     return known;

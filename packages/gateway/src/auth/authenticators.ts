@@ -9,7 +9,7 @@ import { onBehalfOf } from "../fs/requester.ts";
 import type { Caller, RequestScope } from "../fs/ports.ts";
 import { findUser } from "./account-lookup.ts";
 import { authenticatorSeedBytes, parseSeed, shownSeed, stepOfCode } from "./authenticator-code.ts";
-import { factorsOf } from "./code-ways.ts";
+import { factorsOf } from "./factors.ts";
 import { typedCode } from "./one-time-code.ts";
 import type { SessionsDeps } from "./session-deps.ts";
 import { newRecoveryCode, plainRecoveryCode, tokenSha256 } from "./token.ts";
@@ -40,9 +40,9 @@ export const seedPurpose = "authenticator";
 
 /** Implements `Authenticators` with the masters. */
 export function createAuthenticators(
-  parts: Pick<SessionsDeps, "masters" | "sealer" | "clock" | "random">,
+  deps: Pick<SessionsDeps, "masters" | "encryptor" | "clock" | "random">,
 ): Authenticators {
-  const { masters, sealer, clock, random } = parts;
+  const { masters, encryptor, clock, random } = deps;
   return {
     async find({ userId }, scope) {
       try {
@@ -74,7 +74,7 @@ export function createAuthenticators(
       const recoveryCodes = Array.from({ length: recoveryCodeCount }, () => newRecoveryCode(random));
       const value = create(SetAuthenticatorSchema, {
         userId: caller.userId,
-        sealedSeed: await sealer.seal(seedPurpose, seed, scope.signal),
+        sealedSeed: await encryptor.encrypt(seedPurpose, seed, scope.signal),
         lastStep: BigInt(lastStep),
         recoveryCodes: recoveryCodes.map((recoveryCode) => tokenSha256(plainRecoveryCode(recoveryCode) ?? "")),
       });

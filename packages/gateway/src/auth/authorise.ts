@@ -14,17 +14,17 @@ export interface AccessRequest {
 }
 
 /** Implements `Sessions.authorise`. */
-export async function authorise(parts: SessionsDeps, request: AccessRequest, scope: RequestScope): Promise<Caller> {
+export async function authorise(deps: SessionsDeps, request: AccessRequest, scope: RequestScope): Promise<Caller> {
   const { token, permission, ip } = request;
-  const faultOf = (caller: Caller) => checkPermission(permission, caller, parts.clock.wallMs());
-  let caller = await authenticate(parts, token, scope);
-  if (faultOf(caller)?.kind === "passwordNeeded") {
+  const checkCaller = (caller: Caller) => checkPermission(permission, caller, deps.clock.wallMs());
+  let caller = await authenticate(deps, token, scope);
+  if (checkCaller(caller)?.kind === "passwordNeeded") {
     // The password may have been given at another gateway.
-    parts.cache.forget(caller.tokenSha256);
-    caller = await authenticate(parts, token, scope);
+    deps.cache.forget(caller.tokenSha256);
+    caller = await authenticate(deps, token, scope);
   }
-  parts.uses.note(caller, ip);
-  const fault = faultOf(caller);
-  if (fault !== undefined) throw new HoldfastError(fault.kind, fault.message);
+  deps.uses.note(caller, ip);
+  const problem = checkCaller(caller);
+  if (problem !== undefined) throw new HoldfastError(problem.kind, problem.message);
   return caller;
 }

@@ -22,30 +22,30 @@ const notedMax = 10_000;
  * address changes. Requests do not wait for it.
  */
 export class CredentialUses {
-  readonly #parts: CredentialUsesDeps;
+  readonly #deps: CredentialUsesDeps;
   /** Monotonic ms of the last record, by hash. */
   readonly #notedAtMs = new Map<string, number>();
 
-  constructor(parts: CredentialUsesDeps) {
-    this.#parts = parts;
+  constructor(deps: CredentialUsesDeps) {
+    this.#deps = deps;
   }
 
   /** Notes a request. `ip`: address of the client; undefined if a proxy hides it. */
   note(caller: Caller, ip: string | undefined): void {
     const { atMs, address } = caller.lastUse;
-    if (address === (ip ?? "") && this.#parts.clock.wallMs() - atMs < sameAddressIntervalMs) return;
+    if (address === (ip ?? "") && this.#deps.clock.wallMs() - atMs < sameAddressIntervalMs) return;
     const key = toHex(caller.tokenSha256);
-    const nowMs = this.#parts.clock.monotonicMs();
+    const nowMs = this.#deps.clock.monotonicMs();
     if (nowMs - (this.#notedAtMs.get(key) ?? -Infinity) < intervalMsMin) return;
     if (this.#notedAtMs.size >= notedMax) this.#notedAtMs.clear();
     this.#notedAtMs.set(key, nowMs);
     this.#record(caller, ip ?? "").catch((thrown: unknown) => {
-      this.#parts.logger.warn("gateway.use_not_recorded", { reason: String(thrown) });
+      this.#deps.logger.warn("gateway.use_not_recorded", { reason: String(thrown) });
     });
   }
 
   async #record(caller: Caller, address: string): Promise<void> {
-    const { masters, random } = this.#parts;
+    const { masters, random } = this.#deps;
     const value = create(RecordUseSchema, { tokenSha256: caller.tokenSha256, address });
     // The request that it belongs to may end first. The masters' client has its own deadline.
     const scope = { requestId: toHex(random.bytes(16)), signal: new AbortController().signal };

@@ -1,7 +1,7 @@
 import { timingSafeEqual } from "node:crypto";
 import { encodeUtf8, isHoldfastError, toHex } from "@holdfast/base";
 import type { Random } from "@holdfast/runtime";
-import type { Sealer } from "./sealer.ts";
+import type { Encryptor } from "./encryptor.ts";
 
 const purpose = "device";
 const nonceBytes = 16;
@@ -12,13 +12,13 @@ const nonceBytes = 16;
  * the cluster has no secret. Source: OWASP, "Slow down online guessing attacks with device cookies".
  */
 export async function issueDeviceToken(
-  { random, sealer }: { readonly random: Random; readonly sealer: Sealer },
+  { random, encryptor }: { readonly random: Random; readonly encryptor: Encryptor },
   email: string,
   signal: AbortSignal,
 ): Promise<string | undefined> {
   const nonce = toHex(random.bytes(nonceBytes));
   try {
-    return `${nonce}.${toHex(await sealer.mac(purpose, [email, nonce], signal))}`;
+    return `${nonce}.${toHex(await encryptor.mac(purpose, [email, nonce], signal))}`;
   } catch (thrown) {
     if (isHoldfastError(thrown, "precondition")) return undefined;
     throw thrown;
@@ -27,11 +27,11 @@ export async function issueDeviceToken(
 
 /** Whether this account has signed in with this browser before. */
 export async function ownsDevice(
-  { sealer }: { readonly sealer: Sealer },
+  { encryptor }: { readonly encryptor: Encryptor },
   { email, deviceToken }: { readonly email: string; readonly deviceToken: string },
   signal: AbortSignal,
 ): Promise<boolean> {
   const [, nonce = "", mac = ""] = /^([0-9a-f]{32})\.([0-9a-f]{64})$/.exec(deviceToken) ?? [];
   if (nonce === "") return false;
-  return timingSafeEqual(encodeUtf8(toHex(await sealer.mac(purpose, [email, nonce], signal))), encodeUtf8(mac));
+  return timingSafeEqual(encodeUtf8(toHex(await encryptor.mac(purpose, [email, nonce], signal))), encodeUtf8(mac));
 }

@@ -62,57 +62,57 @@ const passingKinds = ["unavailable", "notLeader", "deadline", "tooBusy", "cancel
  * account at all, a set-up token is issued. Returns whether that was the case. Errors: cancelled.
  */
 export async function seedFirstAccounts(
-  parts: FirstAccountsDeps,
+  deps: FirstAccountsDeps,
   accounts: FirstAccounts,
   signal: AbortSignal,
 ): Promise<boolean> {
   for (const imported of accounts.imported) {
-    await persistently(parts, signal, (inner) =>
-      createIfAbsent(parts, { ...imported, channels: [...imported.channels] }, inner),
+    await persistently(deps, signal, (inner) =>
+      createIfAbsent(deps, { ...imported, channels: [...imported.channels] }, inner),
     );
   }
   const { defaultUser, recovery } = accounts;
   if (defaultUser !== undefined) {
-    await persistently(parts, signal, async (inner) => {
-      if ((await findUser(parts.masters, { email: defaultUser.email }, { signal: inner })) !== undefined) return;
-      const passwordHash = await parts.hasher.hash(defaultUser.password);
-      await createIfAbsent(parts, { email: defaultUser.email, passwordHash, isAdmin: true }, inner);
+    await persistently(deps, signal, async (inner) => {
+      if ((await findUser(deps.masters, { email: defaultUser.email }, { signal: inner })) !== undefined) return;
+      const passwordHash = await deps.hasher.hash(defaultUser.password);
+      await createIfAbsent(deps, { email: defaultUser.email, passwordHash, isAdmin: true }, inner);
     });
   }
-  if (recovery !== undefined) await persistently(parts, signal, (inner) => issueRecoveryLink(parts, recovery, inner));
-  const isSetUpNeeded = await persistently(parts, signal, (inner) => needsSetUp(parts.masters, inner));
-  if (isSetUpNeeded) await issueSetupToken(parts, signal);
-  else await parts.setupLink.withdraw();
+  if (recovery !== undefined) await persistently(deps, signal, (inner) => issueRecoveryLink(deps, recovery, inner));
+  const isSetUpNeeded = await persistently(deps, signal, (inner) => needsSetUp(deps.masters, inner));
+  if (isSetUpNeeded) await issueSetupToken(deps, signal);
+  else await deps.setupLink.withdraw();
   return isSetUpNeeded;
 }
 
 /** Renews the set-up link until there is an account, and then removes it. */
-export async function followSetUp(parts: FirstAccountsDeps, signal: AbortSignal): Promise<void> {
+export async function followSetUp(deps: FirstAccountsDeps, signal: AbortSignal): Promise<void> {
   const checkIntervalMs = 2000;
   let waitedMs = 0;
-  while (await persistently(parts, signal, (inner) => needsSetUp(parts.masters, inner))) {
-    await parts.timers.sleep(checkIntervalMs, signal);
+  while (await persistently(deps, signal, (inner) => needsSetUp(deps.masters, inner))) {
+    await deps.timers.sleep(checkIntervalMs, signal);
     waitedMs += checkIntervalMs;
     if (waitedMs < setupTokenLifetimeMs / 2) continue;
     waitedMs = 0;
-    await issueSetupToken(parts, signal);
+    await issueSetupToken(deps, signal);
   }
-  await parts.setupLink.withdraw();
-  parts.logger.info("gateway.setup_done");
+  await deps.setupLink.withdraw();
+  deps.logger.info("gateway.setup_done");
 }
 
-async function issueSetupToken(parts: FirstAccountsDeps, signal: AbortSignal): Promise<void> {
-  const token = newToken(parts.random);
+async function issueSetupToken(deps: FirstAccountsDeps, signal: AbortSignal): Promise<void> {
+  const token = newToken(deps.random);
   const value = create(IssueSetupTokenSchema, {
     tokenSha256: tokenSha256(token),
     lifetimeMs: BigInt(setupTokenLifetimeMs),
   });
-  const requestId = toHex(parts.random.bytes(16));
+  const requestId = toHex(deps.random.bytes(16));
   try {
-    await persistently(parts, signal, async (inner) => {
-      await parts.masters.execute(
+    await persistently(deps, signal, async (inner) => {
+      await deps.masters.execute(
         { case: "issueSetupToken", value },
-        { requestId, signal: inner, actor: actorOf(parts) },
+        { requestId, signal: inner, actor: actorOf(deps) },
       );
     });
   } catch (thrown) {
@@ -120,36 +120,36 @@ async function issueSetupToken(parts: FirstAccountsDeps, signal: AbortSignal): P
     if (isHoldfastError(thrown, "precondition")) return;
     throw thrown;
   }
-  await parts.setupLink.publish(token);
-  parts.logger.info("gateway.setup_required", { validHours: setupTokenLifetimeMs / 3_600_000 });
+  await deps.setupLink.publish(token);
+  deps.logger.info("gateway.setup_required", { validHours: setupTokenLifetimeMs / 3_600_000 });
 }
 
 async function createIfAbsent(
-  parts: FirstAccountsDeps,
+  deps: FirstAccountsDeps,
   account: Pick<CreateUser, "email" | "passwordHash" | "isAdmin"> & Partial<Pick<CreateUser, "phone" | "channels">>,
   signal: AbortSignal,
 ): Promise<void> {
   const value = create(CreateUserSchema, { ...account, keepExisting: true });
-  const requestId = toHex(parts.random.bytes(16));
-  await parts.masters.execute({ case: "createUser", value }, { requestId, signal, actor: actorOf(parts) });
+  const requestId = toHex(deps.random.bytes(16));
+  await deps.masters.execute({ case: "createUser", value }, { requestId, signal, actor: actorOf(deps) });
 }
 
 async function issueRecoveryLink(
-  parts: FirstAccountsDeps,
+  deps: FirstAccountsDeps,
   recovery: AccountRecovery,
   signal: AbortSignal,
 ): Promise<void> {
-  const user = await findUser(parts.masters, { email: recovery.email }, { signal });
-  if (user === undefined || user.isDisabled) return parts.logger.warn("gateway.no_account_to_recover");
-  const token = newToken(parts.random);
+  const user = await findUser(deps.masters, { email: recovery.email }, { signal });
+  if (user === undefined || user.isDisabled) return deps.logger.warn("gateway.no_account_to_recover");
+  const token = newToken(deps.random);
   const value = create(IssuePasswordLinkSchema, {
     userId: user.userId,
     tokenSha256: tokenSha256(token),
     lifetimeMs: BigInt(recoveryLinkLifetimeMs),
     isRecovery: true,
   });
-  const requestId = toHex(parts.random.bytes(16));
-  await parts.masters.execute({ case: "issuePasswordLink", value }, { requestId, signal, actor: actorOf(parts) });
+  const requestId = toHex(deps.random.bytes(16));
+  await deps.masters.execute({ case: "issuePasswordLink", value }, { requestId, signal, actor: actorOf(deps) });
   await recovery.publish(token);
 }
 
@@ -160,27 +160,27 @@ async function needsSetUp(masters: Masters, signal: AbortSignal): Promise<boolea
 
 /** Retries after temporary errors until it succeeds or the signal aborts. */
 export async function persistently<T>(
-  parts: FirstAccountsDeps,
+  deps: FirstAccountsDeps,
   signal: AbortSignal,
   work: (signal: AbortSignal) => Promise<T>,
 ): Promise<T> {
   for (let failureCount = 0; ; failureCount++) {
     if (signal.aborted) throw new HoldfastError("cancelled", "The gateway is stopping.");
     const attempt = linkAbort(signal);
-    const limit = parts.timers.after(attemptTimeoutMs, () => attempt.abort());
+    const limit = deps.timers.after(attemptTimeoutMs, () => attempt.abort());
     try {
       return await work(attempt.signal);
     } catch (thrown) {
       if (!isHoldfastError(thrown, ...passingKinds)) throw thrown;
-      parts.logger.debug("gateway.waiting_for_leader", { reason: thrown.message });
+      deps.logger.debug("gateway.waiting_for_leader", { reason: thrown.message });
     } finally {
       limit.cancel();
       attempt.release();
     }
-    await parts.timers.sleep(backOffMs(retrying, failureCount), signal);
+    await deps.timers.sleep(backOffMs(retrying, failureCount), signal);
   }
 }
 
-function actorOf(parts: FirstAccountsDeps): string {
-  return `gateway:${parts.gatewayName}`;
+function actorOf(deps: FirstAccountsDeps): string {
+  return `gateway:${deps.gatewayName}`;
 }

@@ -1,5 +1,5 @@
 import type { Random } from "@holdfast/runtime";
-import type { Factor } from "./code-ways.ts";
+import type { Factor } from "./factors.ts";
 
 const codeCount = 1_000_000;
 const fourBytes = 2 ** 32;
@@ -21,10 +21,10 @@ export function typedCode(text: string): string | undefined {
 }
 
 /** The message with a code. */
-export function codeMessage(way: Factor["kind"], code: string): { readonly subject: string; readonly text: string } {
+export function codeMessage(factor: Factor["kind"], code: string): { readonly subject: string; readonly text: string } {
   const shown = `${code.slice(0, 3)} ${code.slice(3)}`;
   const text = `${shown} is your code to sign in to Holdfast. It works for 5 minutes.`;
   const warning =
     "Somebody just gave your password. If that was not you, change it. Nobody gets in without this code, so tell it to nobody.";
-  return { subject: `${shown} is your code`, text: way === "sms" ? text : `${text}\n\n${warning}\n` };
+  return { subject: `${shown} is your code`, text: factor === "sms" ? text : `${text}\n\n${warning}\n` };
 }

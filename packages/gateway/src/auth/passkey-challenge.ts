@@ -24,25 +24,25 @@ export type ChallengePurpose = "passkey sign-in" | "new passkey";
 
 /** Encrypts the challenge in the options. */
 export async function requestOf(
-  { sealer, clock }: SessionsDeps,
+  { encryptor, clock }: SessionsDeps,
   asked: { readonly purpose: ChallengePurpose; readonly options: { readonly challenge: string } },
   scope: RequestScope,
 ): Promise<PasskeyRequest> {
   const { purpose, options } = asked;
   const challenge: Challenge = { challenge: options.challenge, madeAtMs: Math.floor(clock.wallMs()) };
-  const state = await sealer.seal(purpose, encodeUtf8(JSON.stringify(challenge)), scope.signal);
+  const state = await encryptor.encrypt(purpose, encodeUtf8(JSON.stringify(challenge)), scope.signal);
   return { options: JSON.stringify(options), state };
 }
 
 /** Decrypts a challenge. Errors: unauthenticated if it is not one of this cluster, or older than five minutes. */
 export async function challengeOf(
-  { sealer, clock }: SessionsDeps,
+  { encryptor, clock }: SessionsDeps,
   { purpose, state }: { readonly purpose: ChallengePurpose; readonly state: Uint8Array },
   scope: RequestScope,
 ): Promise<Challenge> {
   const over = new HoldfastError("unauthenticated", "This took too long. Nothing was changed. Try again.");
   try {
-    const challenge = JSON.parse(decodeUtf8(await sealer.open(purpose, state, scope.signal))) as Challenge;
+    const challenge = JSON.parse(decodeUtf8(await encryptor.decrypt(purpose, state, scope.signal))) as Challenge;
     if (clock.wallMs() - challenge.madeAtMs > challengeMsMax) throw over;
     return challenge;
   } catch (thrown) {

@@ -59,53 +59,53 @@ const challengeBytes = 32;
 const algorithms = [-8, -7, -257];
 
 /** Implements `Passkeys` with the masters. */
-export function createPasskeys(parts: PasskeysDeps): Passkeys {
+export function createPasskeys(deps: PasskeysDeps): Passkeys {
   return {
     async beginSignIn(address, scope) {
       const options = await generateAuthenticationOptions({
-        rpID: rpIdOf(parts, address),
-        challenge: copied(parts.random.bytes(challengeBytes)),
+        rpID: rpIdOf(deps, address),
+        challenge: copied(deps.random.bytes(challengeBytes)),
         userVerification: "required",
       });
-      return requestOf(parts, { purpose: "passkey sign-in", options }, scope);
+      return requestOf(deps, { purpose: "passkey sign-in", options }, scope);
     },
 
-    finishSignIn: (answer, scope) => finishSignIn(parts, answer, scope),
-    list: ({ userId }, scope) => listPasskeys(parts, { userId }, scope),
+    finishSignIn: (answer, scope) => finishSignIn(deps, answer, scope),
+    list: ({ userId }, scope) => listPasskeys(deps, { userId }, scope),
 
     async prepare({ userId, email }, address, scope) {
-      const known = await listPasskeys(parts, { userId }, scope);
+      const known = await listPasskeys(deps, { userId }, scope);
       const options = await generateRegistrationOptions({
         rpName: "Holdfast",
-        rpID: rpIdOf(parts, address),
+        rpID: rpIdOf(deps, address),
         userName: email,
         userID: copied(encodeUtf8(`holdfast:${userId}`)),
-        challenge: copied(parts.random.bytes(challengeBytes)),
+        challenge: copied(deps.random.bytes(challengeBytes)),
         attestationType: "none",
         excludeCredentials: known.map(({ credentialId }) => ({ id: Buffer.from(credentialId).toString("base64url") })),
         authenticatorSelection: { residentKey: "required", userVerification: "required" },
         supportedAlgorithmIDs: algorithms,
       });
-      return requestOf(parts, { purpose: "new passkey", options }, scope);
+      return requestOf(deps, { purpose: "new passkey", options }, scope);
     },
 
     async add(caller, answer, scope) {
-      const credential = await verifiedCredential(parts, answer, scope);
+      const credential = await verifiedCredential(deps, answer, scope);
       const value = create(AddPasskeySchema, {
         userId: caller.userId,
         credentialId: copied(Buffer.from(credential.id, "base64url")),
         publicKey: credential.publicKey,
         counter: BigInt(credential.counter),
-        rpId: rpIdOf(parts, answer.address),
+        rpId: rpIdOf(deps, answer.address),
         name: answer.name,
         transports: credential.transports ?? [],
       });
-      await parts.masters.execute({ case: "addPasskey", value }, onBehalfOf(caller, scope));
+      await deps.masters.execute({ case: "addPasskey", value }, onBehalfOf(caller, scope));
     },
 
     async remove(caller, credentialId, scope) {
       const value = create(RemovePasskeySchema, { userId: caller.userId, credentialId });
-      await parts.masters.execute({ case: "removePasskey", value }, onBehalfOf(caller, scope));
+      await deps.masters.execute({ case: "removePasskey", value }, onBehalfOf(caller, scope));
     },
   };
 }
@@ -119,36 +119,36 @@ async function listPasskeys(
 }
 
 async function finishSignIn(
-  parts: SessionsDeps,
+  deps: SessionsDeps,
   answer: Parameters<Passkeys["finishSignIn"]>[0],
   scope: RequestScope,
 ): Promise<StartedSession> {
   const attempts = addressAttempts(answer.ip);
-  if (attempts.length > 0) await parts.attempts.admit(attempts, scope.signal);
-  const { challenge, madeAtMs } = await challengeOf(parts, { purpose: "passkey sign-in", state: answer.state }, scope);
+  if (attempts.length > 0) await deps.attempts.admit(attempts, scope.signal);
+  const { challenge, madeAtMs } = await challengeOf(deps, { purpose: "passkey sign-in", state: answer.state }, scope);
   const response = parsed<AuthenticationResponseJSON>(answer.response);
-  const [passkey] = await listPasskeys(parts, { credentialId: copied(Buffer.from(response.id, "base64url")) }, scope);
+  const [passkey] = await listPasskeys(deps, { credentialId: copied(Buffer.from(response.id, "base64url")) }, scope);
   const counter = passkey === undefined ? undefined : await verifiedCounter(passkey, { response, challenge, answer });
-  const user = passkey === undefined ? undefined : await findUser(parts.masters, { userId: passkey.userId }, scope);
+  const user = passkey === undefined ? undefined : await findUser(deps.masters, { userId: passkey.userId }, scope);
   if (passkey === undefined || counter === undefined || user === undefined || user.isDisabled)
     throw new HoldfastError("unauthenticated", "This passkey opens no account here. Use your password.");
   const { credentialId } = passkey;
   const proof = { credentialId, counter: BigInt(counter), challengeAtMs: BigInt(madeAtMs) };
-  return startSession(parts, { ...answer, user, channel: "browser", attempts, passkey: proof }, scope);
+  return startSession(deps, { ...answer, user, channel: "browser", attempts, passkey: proof }, scope);
 }
 
 /** Checks a new passkey. */
 async function verifiedCredential(
-  parts: PasskeysDeps,
+  deps: PasskeysDeps,
   { state, response, address }: PasskeyAnswer,
   scope: RequestScope,
 ): Promise<WebAuthnCredential> {
-  const { challenge } = await challengeOf(parts, { purpose: "new passkey", state }, scope);
+  const { challenge } = await challengeOf(deps, { purpose: "new passkey", state }, scope);
   const { registrationInfo } = await verifyRegistrationResponse({
     response: parsed<RegistrationResponseJSON>(response),
     expectedChallenge: challenge,
     expectedOrigin: siteOf(address).origin,
-    expectedRPID: rpIdOf(parts, address),
+    expectedRPID: rpIdOf(deps, address),
     supportedAlgorithmIDs: algorithms,
   }).catch(refuseAnswer);
   return must(registrationInfo, "a verified passkey has a key").credential;

@@ -30,7 +30,9 @@ describe("lifetimes", () => {
 });
 
 test("valid passwords and addresses", () => {
-  expect([checkPassword("1234567"), checkPassword("x".repeat(257))].every((fault) => fault !== undefined)).toBe(true);
+  expect([checkPassword("1234567"), checkPassword("x".repeat(257))].every((problem) => problem !== undefined)).toBe(
+    true,
+  );
   expect([checkPassword("12345678"), checkPassword("🚀".repeat(8)), checkPassword("x".repeat(256))]).toEqual([
     undefined,
     undefined,

@@ -25,7 +25,7 @@ type Proof = Pick<MessageInitShape<typeof ContinueSignInSchema>, "codeMac" | "au
  * Converts what was typed to what the masters compare. Errors: invalidArgument (it can't be such a code; that is not
  * counted), tooBusy.
  */
-export async function readProof(parts: SessionsDeps, typed: TypedProof, scope: RequestScope): Promise<Proof> {
+export async function readProof(deps: SessionsDeps, typed: TypedProof, scope: RequestScope): Promise<Proof> {
   const { code, way, user, ticketSha256, attempts } = typed;
   if (way === "recovery") {
     const plain = plainRecoveryCode(code);
@@ -34,32 +34,32 @@ export async function readProof(parts: SessionsDeps, typed: TypedProof, scope: R
   }
   const digits = typedCode(code);
   if (digits === undefined) throw noCode("A code has six digits.");
-  if (way !== "authenticator") return { codeMac: await codeMacOf(parts, { ticketSha256, code: digits }, scope) };
+  if (way !== "authenticator") return { codeMac: await codeMacOf(deps, { ticketSha256, code: digits }, scope) };
   // A sign-in can be begun again and again, so its five tries alone limit nothing.
-  await parts.attempts.admit(attempts, scope.signal);
-  const seed = await findSeed(parts, user, scope);
-  const step = seed === undefined ? 0 : stepOfCode(seed, digits, parts.clock.wallMs());
+  await deps.attempts.admit(attempts, scope.signal);
+  const seed = await findSeed(deps, user, scope);
+  const step = seed === undefined ? 0 : stepOfCode(seed, digits, deps.clock.wallMs());
   return { authenticatorStep: BigInt(step) };
 }
 
 /** What is stored of a code that is sent. */
 export function codeMacOf(
-  { sealer }: Pick<SessionsDeps, "sealer">,
+  { encryptor }: Pick<SessionsDeps, "encryptor">,
   { ticketSha256, code }: { readonly ticketSha256: Uint8Array; readonly code: string },
   scope: RequestScope,
 ): Promise<Uint8Array> {
-  return sealer.mac("code", [ticketSha256, code], scope.signal);
+  return encryptor.mac("code", [ticketSha256, code], scope.signal);
 }
 
 async function findSeed(
-  { masters, sealer }: SessionsDeps,
+  { masters, encryptor }: SessionsDeps,
   { userId }: User,
   scope: RequestScope,
 ): Promise<Uint8Array | undefined> {
   try {
     const request = create(GetAuthenticatorRequestSchema, { userId });
     const { sealedSeed } = await masters.queries.getAuthenticator(request, scope);
-    return await sealer.openStored(seedPurpose, sealedSeed, scope.signal);
+    return await encryptor.decryptStored(seedPurpose, sealedSeed, scope.signal);
   } catch (thrown) {
     if (isHoldfastError(thrown, "notFound")) return undefined;
     throw thrown;

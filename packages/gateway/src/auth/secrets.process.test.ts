@@ -126,7 +126,7 @@ test("no secret is in clear in any file, log, output or refusal", { timeout: 600
   const bob = { email: "bob@example.org", password: "canary of bob" };
   await call(createUser, { ...bob, channels: ["email"] }, admin);
   const first = (await call(signIn, { ...bob, ...cli })).body["secondStep"] as unknown as { ticket: string };
-  const code = await keptCode(admin);
+  const code = await outboxCode(admin);
   await call(continueSignIn, { ticket: first.ticket, code: code === "123456" ? "654321" : "123456" });
   secrets.delete("123456");
   const bobs = must((await call(continueSignIn, { ticket: first.ticket, code })).body["token"], "bob is signed in");
@@ -152,7 +152,7 @@ test("no secret is in clear in any file, log, output or refusal", { timeout: 600
   await call(changePassword, { oldPassword: ada.password, newPassword: "canary of ada, again" }, cookie);
   await callTheRest(admin);
 
-  told.push(await (await fetch(`${cluster.origin}/metrics`)).text(), ...(await processesFacts()));
+  told.push(await (await fetch(`${cluster.origin}/metrics`)).text(), ...(await processesInfo()));
   // The line of `npm start` with the set-up link is for whoever starts the cluster.
   told.push(cluster.output().replaceAll(token, ""));
   await cluster.stop();
@@ -168,7 +168,7 @@ test("no secret is in clear in any file, log, output or refusal", { timeout: 600
 });
 
 /** The newest code in the outbox. */
-async function keptCode(admin: string): Promise<string> {
+async function outboxCode(admin: string): Promise<string> {
   let code = "";
   await waitFor("the code in the outbox", async () => {
     const { body } = await call(listOutbox, { withTexts: true }, admin);
@@ -191,7 +191,7 @@ async function callTheRest(admin: string): Promise<void> {
 }
 
 /** What other programs of the same user see of the processes. */
-async function processesFacts(): Promise<readonly string[]> {
+async function processesInfo(): Promise<readonly string[]> {
   const names = (await readdir(path.join(cluster.dataPath, "run"))).filter((name) => name.endsWith(".pid"));
   const pids = await Promise.all(names.map((name) => cluster.pid(name.slice(0, -4))));
   const files = pids.flatMap((pid) => [`/proc/${pid}/cmdline`, `/proc/${pid}/environ`]).filter(existsSync);

@@ -6,7 +6,7 @@ import type { Messages } from "../messages/messages.ts";
 import type { Attempts } from "./attempts.ts";
 import type { PasswordHasher } from "./password-hasher.ts";
 import type { SessionCache } from "./session-cache.ts";
-import type { Sealer } from "./sealer.ts";
+import type { Encryptor } from "./encryptor.ts";
 import type { SignInPace } from "./sign-in-pace.ts";
 import type { SessionChannel } from "./policy.ts";
 
@@ -15,7 +15,7 @@ export interface SessionsDeps {
   readonly hasher: PasswordHasher;
   readonly attempts: Attempts;
   readonly pace: SignInPace;
-  readonly sealer: Sealer;
+  readonly encryptor: Encryptor;
   readonly messages: Messages;
   readonly cache: SessionCache;
   readonly uses: CredentialUses;

@@ -17,7 +17,7 @@ import { keysOf } from "./attempts.ts";
 import { authenticate } from "./authenticate.ts";
 import { authorise, type AccessRequest } from "./authorise.ts";
 import { requirePassword } from "./credentials.ts";
-import { continueSignIn, sendCode, type CodeProof, type CodeRequest, type TwoFactorChallenge } from "./second-step.ts";
+import { continueSignIn, sendCode, type CodeProof, type CodeRequest, type TwoFactorChallenge } from "./two-factor.ts";
 import type { SessionsDeps, SignInOrigin, StartedSession } from "./session-deps.ts";
 import { setUp, signIn, type SignInAttempt } from "./sign-in.ts";
 
@@ -82,8 +82,8 @@ export interface Sessions {
 const sessionIdBytes = 8;
 
 /** Implements `Sessions` with the masters' services. */
-export function createSessions(parts: SessionsDeps): Sessions {
-  const { masters, cache } = parts;
+export function createSessions(deps: SessionsDeps): Sessions {
+  const { masters, cache } = deps;
   const list = async (caller: Caller, scope: RequestScope): Promise<readonly OwnSession[]> => {
     const answer = await masters.queries.listSessions(
       create(ListSessionsRequestSchema, { userId: caller.userId }),
@@ -102,13 +102,13 @@ export function createSessions(parts: SessionsDeps): Sessions {
   };
 
   return {
-    signIn: async (attempt, scope) => signIn(parts, attempt, scope),
-    sendCode: async (request, scope) => sendCode(parts, request, scope),
-    continueSignIn: async (proof, scope) => continueSignIn(parts, proof, scope),
-    authenticate: async (token, scope) => authenticate(parts, token, scope),
-    authorise: async (request, scope) => authorise(parts, request, scope),
+    signIn: async (attempt, scope) => signIn(deps, attempt, scope),
+    sendCode: async (request, scope) => sendCode(deps, request, scope),
+    continueSignIn: async (proof, scope) => continueSignIn(deps, proof, scope),
+    authenticate: async (token, scope) => authenticate(deps, token, scope),
+    authorise: async (request, scope) => authorise(deps, request, scope),
     signOut: async (caller, scope) => end(caller, caller.tokenSha256, scope),
-    setUp: async (request, scope) => setUp(parts, request, scope),
+    setUp: async (request, scope) => setUp(deps, request, scope),
     list,
 
     async revoke(caller, sessionId, scope) {
@@ -121,12 +121,12 @@ export function createSessions(parts: SessionsDeps): Sessions {
     async revokeOthers(caller, scope) {
       const others = (await list(caller, scope)).filter(({ isCurrent }) => !isCurrent);
       for (const { session } of others)
-        await end(caller, session.tokenSha256, { ...scope, requestId: toHex(parts.random.bytes(16)) });
+        await end(caller, session.tokenSha256, { ...scope, requestId: toHex(deps.random.bytes(16)) });
       return others.length;
     },
 
     async confirm(caller, password, scope) {
-      const successfulAttempts = await requireOwnPassword(parts, { caller, password }, scope);
+      const successfulAttempts = await requireOwnPassword(deps, { caller, password }, scope);
       const { tokenSha256, userId } = caller;
       const value = create(ConfirmSessionSchema, { tokenSha256, userId, successfulAttempts: [...successfulAttempts] });
       await masters.execute({ case: "confirmSession", value }, onBehalfOf(caller, scope));
@@ -140,8 +140,8 @@ export function createSessions(parts: SessionsDeps): Sessions {
 
     async changePassword(caller, change, scope) {
       requirePassword(change.newPassword);
-      await requireOwnPassword(parts, { caller, password: change.oldPassword }, scope);
-      const passwordHash = await parts.hasher.hash(change.newPassword);
+      await requireOwnPassword(deps, { caller, password: change.oldPassword }, scope);
+      const passwordHash = await deps.hasher.hash(change.newPassword);
       const value = create(ChangePasswordSchema, {
         userId: caller.userId,
         passwordHash,
@@ -156,14 +156,14 @@ export function createSessions(parts: SessionsDeps): Sessions {
 
 /** Checks the password of somebody who is signed in. Returns the attempts that succeeded. Errors: denied, tooBusy. */
 async function requireOwnPassword(
-  parts: SessionsDeps,
+  deps: SessionsDeps,
   { caller, password }: { readonly caller: Caller; readonly password: string },
   scope: RequestScope,
 ): Promise<readonly AttemptKey[]> {
   // Counted for this session, so that somebody who found it open can't keep the owner from signing in.
   const attempts = [{ kind: "device", value: toHex(caller.tokenSha256) }] as const;
-  await parts.attempts.admit(attempts, scope.signal);
-  const user = await findUser(parts.masters, { userId: caller.userId }, scope);
-  if (await parts.hasher.verify(password, user?.passwordHash ?? parts.hasher.dummyHash)) return keysOf(attempts);
+  await deps.attempts.admit(attempts, scope.signal);
+  const user = await findUser(deps.masters, { userId: caller.userId }, scope);
+  if (await deps.hasher.verify(password, user?.passwordHash ?? deps.hasher.dummyHash)) return keysOf(attempts);
   throw new HoldfastError("denied", "This is not your current password. Nothing was changed. Try again.");
 }

@@ -9,11 +9,11 @@ import {
 import type { RequestScope } from "../fs/ports.ts";
 import { findUser } from "./account-lookup.ts";
 import { addressAttempts, attemptsOf, keysOf, type Attempt } from "./attempts.ts";
-import { factorsOf } from "./code-ways.ts";
+import { factorsOf } from "./factors.ts";
 import { requireEmail, requirePassword } from "./credentials.ts";
 import { issueDeviceToken } from "./device-token.ts";
 import { normalisedEmail, sessionLifetime, type SessionChannel } from "./policy.ts";
-import { beginTwoFactor, type TwoFactorChallenge } from "./second-step.ts";
+import { beginTwoFactor, type TwoFactorChallenge } from "./two-factor.ts";
 import { callerOf, type SessionsDeps, type SignInOrigin, type StartedSession } from "./session-deps.ts";
 import { isTokenShaped, newToken, tokenSha256 } from "./token.ts";
 
@@ -30,55 +30,55 @@ export interface SignInAttempt extends SignInOrigin {
 
 /** Implements `Sessions.signIn`. */
 export async function signIn(
-  parts: SessionsDeps,
+  deps: SessionsDeps,
   attempt: SignInAttempt,
   scope: RequestScope,
 ): Promise<StartedSession | TwoFactorChallenge> {
   const email = normalisedEmail(attempt.email);
-  const attempts = await attemptsOf(parts, { ...attempt, email }, scope);
-  const admit = (): Promise<void> => parts.attempts.admit(attempts, scope.signal);
+  const attempts = await attemptsOf(deps, { ...attempt, email }, scope);
+  const admit = (): Promise<void> => deps.attempts.admit(attempts, scope.signal);
   const isKnownBrowser = attempts.some(({ kind }) => kind === "device");
   const client = addressAttempts(attempt.ip)[0]?.value ?? toHex(tokenSha256(email));
-  await (isKnownBrowser ? admit() : parts.pace.take(client, admit));
-  const user = await findUser(parts.masters, { email }, scope);
-  const isRight = await parts.hasher.verify(attempt.password, user?.passwordHash ?? parts.hasher.dummyHash);
+  await (isKnownBrowser ? admit() : deps.pace.take(client, admit));
+  const user = await findUser(deps.masters, { email }, scope);
+  const isRight = await deps.hasher.verify(attempt.password, user?.passwordHash ?? deps.hasher.dummyHash);
   if (!isRight || user === undefined || user.isDisabled)
     throw new HoldfastError("unauthenticated", "The e-mail address or the password is wrong. Try again.");
-  if (factorsOf(user).length > 0) return beginTwoFactor(parts, { ...attempt, user }, scope);
-  return startSession(parts, { ...attempt, user, attempts }, scope);
+  if (factorsOf(user).length > 0) return beginTwoFactor(deps, { ...attempt, user }, scope);
+  return startSession(deps, { ...attempt, user, attempts }, scope);
 }
 
 /** Implements `Sessions.setUp`. */
 export async function setUp(
-  parts: SessionsDeps,
+  deps: SessionsDeps,
   request: SignInOrigin & { readonly token: string; readonly email: string; readonly password: string },
   scope: RequestScope,
 ): Promise<StartedSession> {
   requireEmail(request.email);
   requirePassword(request.password);
   const attempts = addressAttempts(request.ip);
-  if (attempts.length > 0) await parts.attempts.admit(attempts, scope.signal);
+  if (attempts.length > 0) await deps.attempts.admit(attempts, scope.signal);
   if (!isTokenShaped(request.token))
     throw new HoldfastError("denied", "This set-up link is not valid. Use the newest one that the cluster printed.");
-  const passwordHash = await parts.hasher.hash(request.password);
+  const passwordHash = await deps.hasher.hash(request.password);
   const value = create(CreateUserSchema, {
     email: normalisedEmail(request.email),
     passwordHash,
     isAdmin: true,
     setupTokenSha256: tokenSha256(request.token),
   });
-  const done = await parts.masters.execute({ case: "createUser", value }, { ...scope, actor: "setup" });
+  const done = await deps.masters.execute({ case: "createUser", value }, { ...scope, actor: "setup" });
   const userId = must(done.outcome, "a created account has an outcome").userId;
   const user = must(
-    await findUser(parts.masters, { userId, atLeastIndex: done.index }, scope),
+    await findUser(deps.masters, { userId, atLeastIndex: done.index }, scope),
     "the account that was just made is there",
   );
-  return startSession(parts, { ...request, user, channel: "browser", keepSignedIn: false, attempts }, scope);
+  return startSession(deps, { ...request, user, channel: "browser", keepSignedIn: false, attempts }, scope);
 }
 
 /** Starts a session for somebody who has proven who they are. */
 export async function startSession(
-  parts: SessionsDeps,
+  deps: SessionsDeps,
   start: SignInOrigin & {
     readonly user: User;
     readonly channel: SessionChannel;
@@ -93,7 +93,7 @@ export async function startSession(
   scope: RequestScope,
 ): Promise<StartedSession> {
   const { user, channel } = start;
-  const token = newToken(parts.random);
+  const token = newToken(deps.random);
   const hash = tokenSha256(token);
   const lifetime = sessionLifetime({ isAdmin: user.isAdmin, channel, keepSignedIn: start.keepSignedIn });
   const value = create(StartSessionSchema, {
@@ -109,14 +109,14 @@ export async function startSession(
     ...(start.passkey === undefined ? {} : { passkey: start.passkey }),
   });
   // Before the session, so that none is left over if this fails.
-  const deviceToken = await issueDeviceToken(parts, user.email, scope.signal);
+  const deviceToken = await issueDeviceToken(deps, user.email, scope.signal);
   // The scope's request id was already used to create the account.
-  const requestId = toHex(parts.random.bytes(16));
-  await parts.masters.execute(
+  const requestId = toHex(deps.random.bytes(16));
+  await deps.masters.execute(
     { case: "startSession", value },
     { signal: scope.signal, requestId, actor: `user:${user.userId}` },
   );
-  const confirmedAtMs = parts.clock.wallMs();
+  const confirmedAtMs = deps.clock.wallMs();
   const expiresAtMs = confirmedAtMs + lifetime.absoluteMs;
   const lastUse = { atMs: confirmedAtMs, address: value.address };
   const caller = callerOf(user, { hash, expiresAtMs, idleMs: lifetime.idleMs, confirmedAtMs, lastUse });

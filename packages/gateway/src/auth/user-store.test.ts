@@ -31,7 +31,7 @@ test("all errors are reported with their position", () => {
       { email: "A@b", passwordHash },
     ),
   );
-  expect(parsed.ok ? [] : parsed.error.map((fault) => fault.split(" ")[0])).toEqual([
+  expect(parsed.ok ? [] : parsed.error.map((problem) => problem.split(" ")[0])).toEqual([
     "users[0].email",
     "users[0].passwordHash",
     "users[0].phone",

@@ -26,35 +26,35 @@ export function parseUserStore(text: string): Result<readonly ImportedAccount[],
   if (file["version"] !== 1) return refused(["version must be 1"]);
   const users = file["users"];
   if (!Array.isArray(users)) return refused(["users must be a list"]);
-  const faults: string[] = [];
-  const accounts = users.map((user: unknown, index) => accountOf(user, `users[${index}]`, faults));
+  const problems: string[] = [];
+  const accounts = users.map((user: unknown, index) => accountOf(user, `users[${index}]`, problems));
   const emails = new Set<string>();
   for (const [index, account] of accounts.entries()) {
     if (account.email !== "" && emails.has(account.email))
-      faults.push(`users[${index}].email: ${account.email} is there twice`);
+      problems.push(`users[${index}].email: ${account.email} is there twice`);
     emails.add(account.email);
   }
-  return faults.length > 0 ? refused(faults) : ok(accounts);
+  return problems.length > 0 ? refused(problems) : ok(accounts);
 }
 
-function accountOf(user: unknown, place: string, faults: string[]): ImportedAccount {
+function accountOf(user: unknown, place: string, problems: string[]): ImportedAccount {
   if (!isRecord(user)) {
-    faults.push(`${place} must be an object`);
+    problems.push(`${place} must be an object`);
     return { email: "", passwordHash: "", phone: "", channels: [], isAdmin: false };
   }
   const email = typeof user["email"] === "string" ? user["email"] : "";
-  if (checkEmail(email) !== undefined) faults.push(`${place}.email must be an e-mail address`);
+  if (checkEmail(email) !== undefined) problems.push(`${place}.email must be an e-mail address`);
   const passwordHash = typeof user["passwordHash"] === "string" ? user["passwordHash"] : "";
   if (parseArgon2idHash(passwordHash) === undefined)
-    faults.push(`${place}.passwordHash must be an argon2id hash ($argon2id$v=19$...)`);
+    problems.push(`${place}.passwordHash must be an argon2id hash ($argon2id$v=19$...)`);
   const phone = user["phone"] ?? "";
   if (typeof phone !== "string" || (phone !== "" && !isPhoneNumber(phone)))
-    faults.push(`${place}.phone must look like +4915112345678`);
+    problems.push(`${place}.phone must look like +4915112345678`);
   const channels = user["channels"] ?? [];
   const isListed = Array.isArray(channels) && channels.every(isContactChannel);
-  if (!isListed) faults.push(`${place}.channels must be a list of "email" and "sms"`);
+  if (!isListed) problems.push(`${place}.channels must be a list of "email" and "sms"`);
   const isAdmin = user["isAdmin"] ?? false;
-  if (typeof isAdmin !== "boolean") faults.push(`${place}.isAdmin must be true or false`);
+  if (typeof isAdmin !== "boolean") problems.push(`${place}.isAdmin must be true or false`);
   return {
     email: normalisedEmail(email),
     passwordHash,

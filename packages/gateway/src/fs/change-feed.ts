@@ -35,7 +35,7 @@ const resubscribing = { minMs: 100, maxMs: 2000 };
  * continues from the last index. It keeps recent messages for watchers that reconnect, and never waits for slow ones.
  */
 export class ChangeFeed {
-  readonly #parts: ChangeFeedDeps;
+  readonly #deps: ChangeFeedDeps;
   readonly #stop = new AbortController();
   readonly #watchers = new Map<Mailbox<WatchResponse>, (message: WatchResponse) => boolean>();
   readonly #listeners = new Set<(message: WatchResponse) => void>();
@@ -45,8 +45,8 @@ export class ChangeFeed {
   #lastIndex: bigint | undefined;
   #running: Promise<void> | undefined;
 
-  constructor(parts: ChangeFeedDeps) {
-    this.#parts = parts;
+  constructor(deps: ChangeFeedDeps) {
+    this.#deps = deps;
   }
 
   /** Starts the subscription. Call it once. */
@@ -101,13 +101,13 @@ export class ChangeFeed {
   join(fromIndex: bigint, isWanted: (message: WatchResponse) => boolean): Mailbox<WatchResponse> {
     const lastIndex = this.#lastIndex;
     assert(lastIndex !== undefined, "watchers join a feed that is ready");
-    if (this.#watchers.size >= this.#parts.limits.watchersMax) {
+    if (this.#watchers.size >= this.#deps.limits.watchersMax) {
       throw new HoldfastError(
         "tooBusy",
         "This gateway has too many watchers. Nothing is wrong with your files. Try again later.",
       );
     }
-    const mailbox = new Mailbox<WatchResponse>(this.#parts.limits.behindMessagesMax, (_held, next) => [
+    const mailbox = new Mailbox<WatchResponse>(this.#deps.limits.behindMessagesMax, (_held, next) => [
       resetAt(next.index),
     ]);
     if (fromIndex !== 0n && fromIndex < this.#replayAfterIndex) mailbox.push(resetAt(lastIndex));
@@ -130,13 +130,13 @@ export class ChangeFeed {
       try {
         if ((await this.#follow(() => (failureCount = 0))) === "renewed") continue;
       } catch (thrown) {
-        this.#parts.logger.warn("gateway.watch_broke", {
+        this.#deps.logger.warn("gateway.watch_broke", {
           reason: thrown instanceof Error ? thrown.message : String(thrown),
         });
       }
       // A change of leader ends the streams of all gateways at once. They must not all reconnect at the same moment.
-      const pauseMs = backOffMs(resubscribing, failureCount++, this.#parts.random.fraction());
-      await this.#parts.timers.sleep(pauseMs, this.#stop.signal).catch((thrown: unknown) => {
+      const pauseMs = backOffMs(resubscribing, failureCount++, this.#deps.random.fraction());
+      await this.#deps.timers.sleep(pauseMs, this.#stop.signal).catch((thrown: unknown) => {
         assert(this.#stop.signal.aborted, `only a stop ends the pause between two subscriptions: ${String(thrown)}`);
       });
     }
@@ -152,7 +152,7 @@ export class ChangeFeed {
   }
 
   async #subscribe({ signal, abort }: LinkedAbort, onLife: () => void): Promise<"renewed" | "ended"> {
-    const { masters, timers, limits } = this.#parts;
+    const { masters, timers, limits } = this.#deps;
     if (this.#lastIndex === undefined) await this.#begin(signal);
     let isSilent = true;
     let isRenewed = false;
@@ -177,7 +177,7 @@ export class ChangeFeed {
 
   /** Gets the current index first, so that no change between it and the subscription is missed. */
   async #begin(signal: AbortSignal): Promise<void> {
-    const { masters } = this.#parts;
+    const { masters } = this.#deps;
     const status = await masters.queries.getClusterStatus(create(GetClusterStatusRequestSchema), { signal });
     this.#replayAfterIndex = status.index;
     this.#lastIndex = status.index;
@@ -191,7 +191,7 @@ export class ChangeFeed {
     } else {
       if (this.#lastIndex !== undefined && message.index <= this.#lastIndex) return;
       this.#replay.push(message);
-      const dropped = this.#replay.length > this.#parts.limits.replayMessagesMax ? this.#replay.shift() : undefined;
+      const dropped = this.#replay.length > this.#deps.limits.replayMessagesMax ? this.#replay.shift() : undefined;
       if (dropped !== undefined) this.#replayAfterIndex = dropped.index;
     }
     this.#lastIndex = message.index;

@@ -10,13 +10,13 @@ async function* oneChunk(): AsyncGenerator<Uint8Array> {
 it("writes with the new number of copies at once, although it had asked for grants in advance", async () => {
   const simulated = await startSimulatedGateway();
   const { masters, bytes, world } = simulated;
-  const copyCounts: number[] = [];
+  const replicaCounts: number[] = [];
   for (const replication of [1, 3]) {
     const value = create(FleetCommandSchema, { command: { case: "setReplication", value: { replication } } });
     await simulated.settle(masters.execute({ case: "fleet", value }, { ...simulated.scope(), actor: "test" }));
     await world.runFor(100);
     const { chunks } = await simulated.settle(bytes.write(oneChunk(), simulated.scope()));
-    copyCounts.push(...chunks.map(({ confirmedNodeIds }) => confirmedNodeIds.length));
+    replicaCounts.push(...chunks.map(({ confirmedNodeIds }) => confirmedNodeIds.length));
   }
-  expect(copyCounts).toEqual([1, 3]);
+  expect(replicaCounts).toEqual([1, 3]);
 });

@@ -119,8 +119,8 @@ describe("watching", () => {
     const deep = await add(outside.entryId, "deep");
     await addAndDelete(reach.entryId, "before the password");
     await world.runFor(10);
-    const wish = { name: "Frame", isReadOnly: true, folderId: reach.entryId, lifetimeMs: 0n };
-    const password = await settle(gateway.appPasswords.create(caller, wish, scope()));
+    const request = { name: "Frame", isReadOnly: true, folderId: reach.entryId, lifetimeMs: 0n };
+    const password = await settle(gateway.appPasswords.create(caller, request, scope()));
     await addAndDelete(deep.entryId, "before the move");
     await settle(gateway.files(caller, scope()).move({ id: outside.entryId }, { parent: { id: reach.entryId } }));
     await add(deep.entryId, "after the move");

@@ -39,10 +39,10 @@ export interface Mount {
 export type Mounts = readonly (readonly [prefix: string, mount: Mount])[];
 
 /** Does what all requests have in common, and hands each to its mount. Errors: invalidArgument (wrong configuration). */
-export function serveMounts(mounts: Mounts, config: HttpConfig, parts: HttpDeps): HttpHandler {
-  const site = new Site(config, parts.logger);
-  const readers = new PausedReaders(config.pausedReaders, parts.metrics);
-  const log = new RequestLog(parts.logger, parts.metrics, parts.clock);
+export function serveMounts(mounts: Mounts, config: HttpConfig, deps: HttpDeps): HttpHandler {
+  const site = new Site(config, deps.logger);
+  const readers = new PausedReaders(config.pausedReaders, deps.metrics);
+  const log = new RequestLog(deps.logger, deps.metrics, deps.clock);
   const dispatch = async (mount: Mount, raw: Omit<Exchange, "scope" | "caller">): Promise<void> => {
     const gone = new AbortController();
     raw.response.once("close", () => {
@@ -59,7 +59,7 @@ export function serveMounts(mounts: Mounts, config: HttpConfig, parts: HttpDeps)
   };
 
   return (request, response) => {
-    const requestId = toHex(parts.random.bytes(16));
+    const requestId = toHex(deps.random.bytes(16));
     setCommonHeaders(response, { isSecure: site.isAlwaysSecure, requestId });
     const url = addressOf(request, site.basePath);
     const path = url?.pathname ?? "";
@@ -73,12 +73,12 @@ export function serveMounts(mounts: Mounts, config: HttpConfig, parts: HttpDeps)
       .catch((thrown: unknown) => {
         // The client has disconnected, which can cause errors that are not bugs.
         if (response.destroyed) return;
-        logUnexpected(parts.logger, thrown, requestId);
+        logUnexpected(deps.logger, thrown, requestId);
         if (response.headersSent) response.destroy();
         else (mount?.sendError ?? sendError)(response, thrown, requestId);
       })
       .finally(() => endUnreadBody(request, response))
-      .catch((thrown: unknown) => logUnexpected(parts.logger, thrown, requestId));
+      .catch((thrown: unknown) => logUnexpected(deps.logger, thrown, requestId));
   };
 }
 

@@ -76,9 +76,9 @@ export async function startHttpGateway(options: HttpGatewayOptions = {}): Promis
   const origin = `http://${server.address}`;
   const running: { stop(): Promise<void> }[] = [gateway, server];
   const bearer = { Authorization: `Bearer ${token}` };
-  const put = async (name: string, bytes: Uint8Array, wish: PutOptions = {}): Promise<Response> => {
-    const query = new URLSearchParams({ parent: wish.parent ?? "0", name, conflict: wish.conflict ?? "fail" });
-    const headers = { ...bearer, ...wish.headers };
+  const put = async (name: string, bytes: Uint8Array, request: PutOptions = {}): Promise<Response> => {
+    const query = new URLSearchParams({ parent: request.parent ?? "0", name, conflict: request.conflict ?? "fail" });
+    const headers = { ...bearer, ...request.headers };
     return fetch(`${origin}/api/v1/files?${query}`, { method: "PUT", body: Uint8Array.from(bytes), headers });
   };
   return {

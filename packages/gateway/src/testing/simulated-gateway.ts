@@ -101,9 +101,9 @@ const shape = {
  */
 export async function startSimulatedGateway(
   config: Partial<GatewayConfig> = {},
-  parts: SimulatedGatewayDeps = {},
+  deps: SimulatedGatewayDeps = {},
 ): Promise<SimulatedGateway> {
-  const simulated = createSimulatedGateway(config, parts);
+  const simulated = createSimulatedGateway(config, deps);
   await simulated.untilReady();
   return simulated;
 }
@@ -127,12 +127,12 @@ async function startNodes(
 /** The same, without letting time pass and without starting the nodes. */
 export function createSimulatedGateway(
   config: Partial<GatewayConfig> = {},
-  parts: SimulatedGatewayDeps = {},
+  deps: SimulatedGatewayDeps = {},
 ): SimulatedGateway {
-  const { world, cluster, process } = startMachines(parts);
+  const { world, cluster, process } = startMachines(deps);
   const setupTokens: string[] = [];
   const place = { world, cluster, setupTokens };
-  const first = connectGateway({ ...place, name: defaultGatewayConfig.name, process }, config, parts);
+  const first = connectGateway({ ...place, name: defaultGatewayConfig.name, process }, config, deps);
   const { gateway } = first;
   let requestCount = 0;
   const scope: SimulatedGateway["scope"] = (signal = new AbortController().signal) => ({
@@ -150,7 +150,7 @@ export function createSimulatedGateway(
     addGateway: () => {
       const machine = world.machine("gateway-2");
       machine.wallOffsetMs = world.machine("gateway-1").wallOffsetMs;
-      return connectGateway({ ...place, name: "gateway-2", process: machine.startProcess() }, config, parts);
+      return connectGateway({ ...place, name: "gateway-2", process: machine.startProcess() }, config, deps);
     },
     setMastersDown: (areDown) => {
       for (const master of cluster.masters) {
@@ -181,12 +181,12 @@ export function createSimulatedGateway(
 function connectGateway(
   place: Pick<SimulatedGateway, "world" | "cluster" | "process" | "setupTokens"> & { readonly name: string },
   config: Partial<GatewayConfig>,
-  parts: SimulatedGatewayDeps,
+  deps: SimulatedGatewayDeps,
 ): ConnectedGateway {
   const { world, cluster, process, setupTokens, name } = place;
   const { clock, timers, random } = process;
   const network = cluster.network.forProcess(process);
-  const ports = { clock, timers, random, network, logger: silentLogger, metrics: createMetrics(), ...parts };
+  const ports = { clock, timers, random, network, logger: silentLogger, metrics: createMetrics(), ...deps };
   const masterAddresses = ["master-1:7000"];
   const { masters, commands } = recorded(createMasterClient({ ...ports, addresses: masterAddresses }));
   const bytes = createFileBytes({ ...ports, masters, owner: name });
@@ -196,7 +196,7 @@ function connectGateway(
     {
       ...ports,
       addresses: () => ({ masters: masterAddresses, gateways: [] }),
-      localNodes: parts.createLocalNodes?.(world, cluster) ?? createLocalNodes(undefined),
+      localNodes: deps.createLocalNodes?.(world, cluster) ?? createLocalNodes(undefined),
       masters,
       bytes,
       setupLink: {
@@ -210,12 +210,12 @@ function connectGateway(
   return { gateway, process, masters, bytes, commands };
 }
 
-function startMachines(parts: SimulatedGatewayDeps): Pick<SimulatedGateway, "world" | "cluster" | "process"> {
+function startMachines(deps: SimulatedGatewayDeps): Pick<SimulatedGateway, "world" | "cluster" | "process"> {
   const world = createSimWorld(7);
-  const { nodeCount = shape.nodeCount, chunkSizeBytes = shape.chunkSizeBytes } = parts;
+  const { nodeCount = shape.nodeCount, chunkSizeBytes = shape.chunkSizeBytes } = deps;
   const cluster = new SimulatedCluster(world, { ...shape, nodeCount, chunkSizeBytes });
   const process = world.machine("gateway-1").startProcess();
-  const aheadMs = (parts.wallMs ?? process.clock.wallMs()) - process.clock.wallMs();
+  const aheadMs = (deps.wallMs ?? process.clock.wallMs()) - process.clock.wallMs();
   for (const machine of world.machines()) {
     machine.wallOffsetMs = aheadMs;
     machine.disk.slowness = 1e-6;

@@ -18,7 +18,7 @@ export async function backUp(simulated: SimulatedGateway): Promise<() => Promise
     const openStore = (path: string) => process.openStore(path);
     const removeStore = (path: string) => process.removeStore(path);
     const options = { data: "/data", disk, clock, random, openStore, removeStore, logger: silentLogger };
-    await simulated.settle(restoreMaster(options, once(backup), { masterCount: 1, labels: async function* () {} }));
+    await simulated.settle(restoreMaster(options, once(backup), { masterCount: 1, records: async function* () {} }));
     process.crash();
     master.start();
   };

@@ -41,7 +41,7 @@ export async function openStoredTables(options: StoredTablesOptions): Promise<St
   const { promise: damaged, resolve } = Promise.withResolvers<Damage>();
   let noting: Promise<void> | undefined;
   const onDamage = (reason: string): void => {
-    noting ??= orderRebuild(options, reason).then(resolve);
+    noting ??= requestRebuild(options, reason).then(resolve);
   };
   let projections: ProjectionsStore | undefined;
   let damage = await readDamage(options, damagedName);
@@ -50,7 +50,7 @@ export async function openStoredTables(options: StoredTablesOptions): Promise<St
       projections = await openSound(options, snapshotFile, onDamage);
     } catch (error) {
       if (!isHoldfastError(error, "dataLoss")) throw error;
-      damage = await orderRebuild(options, error.message);
+      damage = await requestRebuild(options, error.message);
     }
   }
   if (damage !== undefined) await rebuild(options, snapshotFile, damage);
@@ -81,7 +81,7 @@ async function openSound(
 }
 
 /** Never rejects. If the order can't be written, the next start has to find the damage again. */
-async function orderRebuild(options: StoredTablesOptions, reason: string): Promise<Damage> {
+async function requestRebuild(options: StoredTablesOptions, reason: string): Promise<Damage> {
   const damage = { atMs: options.clock.wallMs(), reason };
   options.logger.error("master.tables_damaged", { reason });
   try {

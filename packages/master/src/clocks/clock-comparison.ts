@@ -34,7 +34,7 @@ export class ClockComparison {
   /** By master id: how far its clock is ahead of the correct time. */
   #aheadMs: ReadonlyMap<number, number> = new Map();
   #comparedMs = Number.NEGATIVE_INFINITY;
-  #caution = "";
+  #warning = "";
 
   constructor(options: ClockComparisonOptions) {
     this.#options = options;
@@ -81,10 +81,10 @@ export class ClockComparison {
     this.#tell(clockWarning(-rightMs));
   }
 
-  #tell(caution: string): void {
-    if (caution !== "" && caution !== this.#caution)
-      this.#options.logger.error("master.clock_wrong", { message: `Set this machine's clock right: ${caution}.` });
-    this.#caution = caution;
+  #tell(warning: string): void {
+    if (warning !== "" && warning !== this.#warning)
+      this.#options.logger.error("master.clock_wrong", { message: `Set this machine's clock right: ${warning}.` });
+    this.#warning = warning;
   }
 
   /**

@@ -35,7 +35,7 @@ export function createGauges({ store, copySets, observer, metrics }: GaugesOptio
       help: "Failure drills that run, by kind, at the leader",
       labels: { kind },
     });
-  const cautioned = metrics.gauge({
+  const withWarning = metrics.gauge({
     name: "holdfast_master_nodes_cautioned",
     help: "Slow or flapping nodes that get new copies last, at the leader",
   });
@@ -48,7 +48,7 @@ export function createGauges({ store, copySets, observer, metrics }: GaugesOptio
       for (const row of listNodes(tables)) counts[observer.livenessOf(row)] += 1;
       for (const [liveness, count] of Object.entries(counts)) nodes(liveness).set(count);
       for (const [kind, count] of drillCounts(tables)) drills(kind).set(count);
-      cautioned.set(listNodes(tables).filter((row) => observer.cautionOf(row.nodeId) !== undefined).length);
+      withWarning.set(listNodes(tables).filter((row) => observer.warningOf(row.nodeId) !== undefined).length);
       const { $typeName: _, ...health } = await countChunks(copySets, tables);
       for (const [state, count] of Object.entries(health))
         if (typeof count === "bigint") chunks(state).set(Number(count));

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { changePreset, faultsOfPreset, presetSettings, type PresetValues } from "./preset-settings.ts";
+import { changePreset, checkPreset, presetSettings, type PresetValues } from "./preset-settings.ts";
 import { presets, type Preset } from "./presets.ts";
 
 const unchanged = Object.fromEntries(Object.keys(presetSettings).map((key) => [key, -1])) as PresetValues;
@@ -15,7 +15,7 @@ function numbersOf(preset: Preset): readonly (readonly [string, number])[] {
 
 test.each([presets.demo, presets.production])("without settings a preset is unchanged and valid", (preset) => {
   expect(changePreset(preset, unchanged)).toEqual(preset);
-  expect(faultsOfPreset(preset)).toEqual([]);
+  expect(checkPreset(preset)).toEqual([]);
 });
 
 test("every time and rate of a preset has a setting", () => {
@@ -41,7 +41,7 @@ test("impossible combinations are reported", () => {
     repairIntervalMs: 1,
     repairBytesPerSecondMax: 5,
   };
-  expect(faultsOfPreset(changePreset(presets.demo, broken))).toEqual([
+  expect(checkPreset(changePreset(presets.demo, broken))).toEqual([
     "--suspect-after-ms is not more than --dead-after-ms",
     "an interval is at least 10 ms",
     "a number of copies, orders or moves at once is at least 1",

@@ -72,25 +72,25 @@ export type PresetValues = { readonly [K in keyof typeof presetSettings]: number
 /** Applies the settings to a preset. */
 export function changePreset(preset: Preset, values: PresetValues): Preset {
   const of = (value: number, asPreset: number, scale = 1): number => (value === fromPreset ? asPreset : value * scale);
-  const { liveness, caution, repair, balance } = preset;
+  const { liveness, warning, repair, balance } = preset;
   const percent = 0.01;
   return {
     liveness: {
       suspectAfterMs: of(values.suspectAfterMs, liveness.suspectAfterMs),
       deadAfterMs: of(values.deadAfterMs, liveness.deadAfterMs),
     },
-    caution: {
-      slowFactor: of(values.grayFactorPercent, caution.slowFactor, percent),
-      fineFactor: of(values.grayOverFactorPercent, caution.fineFactor, percent),
-      writeFloorTenthMs: of(values.grayWriteTenthMs, caution.writeFloorTenthMs),
-      readFloorTenthMs: of(values.grayReadTenthMs, caution.readFloorTenthMs),
-      slowForMs: of(values.grayAfterMs, caution.slowForMs),
-      fineForMs: of(values.grayOverAfterMs, caution.fineForMs),
-      flapsMin: of(values.flapsMin, caution.flapsMin),
-      flapHoldMsMin: of(values.flapHoldMsMin, caution.flapHoldMsMin),
-      flapHoldMsMax: of(values.flapHoldMsMax, caution.flapHoldMsMax),
-      breaksMin: of(values.breaksMin, caution.breaksMin),
-      breakHoldMs: of(values.breakHoldMs, caution.breakHoldMs),
+    warning: {
+      slowFactor: of(values.grayFactorPercent, warning.slowFactor, percent),
+      fineFactor: of(values.grayOverFactorPercent, warning.fineFactor, percent),
+      writeFloorTenthMs: of(values.grayWriteTenthMs, warning.writeFloorTenthMs),
+      readFloorTenthMs: of(values.grayReadTenthMs, warning.readFloorTenthMs),
+      slowForMs: of(values.grayAfterMs, warning.slowForMs),
+      fineForMs: of(values.grayOverAfterMs, warning.fineForMs),
+      flapsMin: of(values.flapsMin, warning.flapsMin),
+      flapHoldMsMin: of(values.flapHoldMsMin, warning.flapHoldMsMin),
+      flapHoldMsMax: of(values.flapHoldMsMax, warning.flapHoldMsMax),
+      breaksMin: of(values.breaksMin, warning.breaksMin),
+      breakHoldMs: of(values.breakHoldMs, warning.breakHoldMs),
     },
     garbageIntervalMs: of(values.garbageIntervalMs, preset.garbageIntervalMs),
     expiryIntervalMs: of(values.expiryIntervalMs, preset.expiryIntervalMs),
@@ -101,7 +101,7 @@ export function changePreset(preset: Preset, values: PresetValues): Preset {
       extraGraceMs: of(values.repairExtraGraceMs, repair.extraGraceMs),
       inPerTargetMax: of(values.repairInPerTargetMax, repair.inPerTargetMax),
       outPerSourceMax: of(values.repairOutPerSourceMax, repair.outPerSourceMax),
-      ordersPerPullMax: of(values.repairOrdersPerPullMax, repair.ordersPerPullMax),
+      commandsPerPullMax: of(values.repairOrdersPerPullMax, repair.commandsPerPullMax),
       resendAfterMs: of(values.repairResendAfterMs, repair.resendAfterMs),
       giveUpAfterMs: of(values.repairGiveUpAfterMs, repair.giveUpAfterMs),
       vanishedShareMax: of(values.repairVanishedPercent, repair.vanishedShareMax, percent),
@@ -127,20 +127,20 @@ export function changePreset(preset: Preset, values: PresetValues): Preset {
 }
 
 /** Messages about invalid combinations of settings; empty when there are none. */
-export function faultsOfPreset(preset: Preset): readonly string[] {
+export function checkPreset(preset: Preset): readonly string[] {
   const { liveness, repair, balance } = preset;
-  const faults: string[] = [];
+  const problems: string[] = [];
   if (liveness.suspectAfterMs > liveness.deadAfterMs)
-    faults.push("--suspect-after-ms is not more than --dead-after-ms");
-  if (preset.caution.fineFactor > preset.caution.slowFactor)
-    faults.push("--gray-over-factor-percent is not more than --gray-factor-percent");
+    problems.push("--suspect-after-ms is not more than --dead-after-ms");
+  if (preset.warning.fineFactor > preset.warning.slowFactor)
+    problems.push("--gray-over-factor-percent is not more than --gray-factor-percent");
   const intervals = [preset.garbageIntervalMs, preset.expiryIntervalMs, preset.purgeIntervalMs];
   if ([...intervals, repair.intervalMs, balance.intervalMs].some((intervalMs) => intervalMs < 10))
-    faults.push("an interval is at least 10 ms");
-  const counts = [repair.inPerTargetMax, repair.outPerSourceMax, repair.ordersPerPullMax];
+    problems.push("an interval is at least 10 ms");
+  const counts = [repair.inPerTargetMax, repair.outPerSourceMax, repair.commandsPerPullMax];
   if ([...counts, balance.movesMax, balance.inPerTargetMax, balance.outPerSourceMax].some((count) => count < 1))
-    faults.push("a number of copies, orders or moves at once is at least 1");
+    problems.push("a number of copies, orders or moves at once is at least 1");
   if (repair.bytesPerSecondMax < 65_536 || balance.bytesPerSecondMax < 65_536)
-    faults.push("a rate is at least 65536 bytes a second");
-  return faults;
+    problems.push("a rate is at least 65536 bytes a second");
+  return problems;
 }

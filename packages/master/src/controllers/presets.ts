@@ -9,7 +9,7 @@ import type { RepairLimits } from "./repair/copy-loads.ts";
 /** Times and rates that differ between trying the product out and running it. */
 export interface Preset {
   readonly liveness: LivenessLimits;
-  readonly caution: WarningLimits;
+  readonly warning: WarningLimits;
   readonly garbageIntervalMs: number;
   readonly expiryIntervalMs: number;
   readonly purgeIntervalMs: number;
@@ -28,10 +28,10 @@ export interface RepairPace {
 const mebibyte = 1024 * 1024;
 
 /** Limits that are the same everywhere. */
-const repairThrottle = { inPerTargetMax: 2, outPerSourceMax: 4, ordersPerPullMax: 8, vanishedShareMax: 0.3 } as const;
+const repairThrottle = { inPerTargetMax: 2, outPerSourceMax: 4, commandsPerPullMax: 8, vanishedShareMax: 0.3 } as const;
 
 /** Only what people notice counts as slow, and only when it lasts. */
-const cautionLimits = {
+const warningLimits = {
   slowFactor: 3,
   fineFactor: 2,
   writeFloorTenthMs: 1000,
@@ -47,7 +47,7 @@ const cautionLimits = {
 
 const demo = {
   liveness: { suspectAfterMs: 3000, deadAfterMs: 10_000 },
-  caution: cautionLimits,
+  warning: warningLimits,
   garbageIntervalMs: 1000,
   expiryIntervalMs: 5000,
   purgeIntervalMs: 500,
@@ -79,7 +79,7 @@ export const presets = {
   test: { ...demo, repair: { ...demo.repair, delayMs: 0, extraGraceMs: 0 } },
   production: {
     liveness: { suspectAfterMs: 3000, deadAfterMs: 10_000 },
-    caution: cautionLimits,
+    warning: warningLimits,
     garbageIntervalMs: 1000,
     expiryIntervalMs: 30_000,
     purgeIntervalMs: 1000,

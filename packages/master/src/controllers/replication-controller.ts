@@ -19,7 +19,7 @@ import { Repairer } from "./repair/repairer.ts";
 import { Trimmer } from "./trim/trimmer.ts";
 
 /** Between two looks when the last one found nothing to do. */
-const idleLookMs = 1000;
+const idleCheckMs = 1000;
 
 export interface ReplicationControllerOptions
   extends Omit<ClusterViewSources, "tables">, Pick<CommandSenderOptions, "sendCommand" | "submitter"> {
@@ -103,7 +103,7 @@ class Replication {
     }
     const isBusy = sentCount > 0 || trimCount > 0 || this.#memory.active(clusterView.nowMs).length > 0;
     const { intervalMs } = preset.repair;
-    if (!isBusy) this.#idleUntilMs = clock.monotonicMs() + Math.max(idleLookMs, intervalMs) - intervalMs;
+    if (!isBusy) this.#idleUntilMs = clock.monotonicMs() + Math.max(idleCheckMs, intervalMs) - intervalMs;
   }
 
   /** A new leadership remembers nothing: streams, orders and what it saw belonged to the one before. */
@@ -135,7 +135,7 @@ class Replication {
   }
 
   /** Sends the orders, each with the rate that the readers of both ends can bear. */
-  #send({ nodes, nowMs }: ClusterView, orders: Pick<CommandRound, "copies" | "isLeading">): Promise<number> {
+  #send({ nodes, nowMs }: ClusterView, commands: Pick<CommandRound, "copies" | "isLeading">): Promise<number> {
     const { preset, observer } = this.#options;
     const busy = new Set(this.#memory.active(nowMs).flatMap(({ sourceId, targetId }) => [sourceId, targetId]));
     const samples = nodes.map(({ nodeId }) => ({
@@ -148,7 +148,7 @@ class Replication {
       const { bytesPerSecondMax } = purpose === "balance" ? preset.balance : preset.repair;
       return Math.max(1, Math.floor(bytesPerSecondMax * this.#pace.shareOf([targetId, ...sourceIds.slice(0, 1)])));
     };
-    return this.#sender.send({ ...orders, nodes, term: this.#term, memory: this.#memory, rateOf });
+    return this.#sender.send({ ...commands, nodes, term: this.#term, memory: this.#memory, rateOf });
   }
 
   #showProgress(clusterView: ClusterView, repairStoppedReason: string): void {

@@ -37,7 +37,7 @@ const row: NodeRow = {
 
 function observerOf(): { clock: TestClock; observer: FleetObserver; open: (change?: Partial<typeof claim>) => number } {
   const clock = new TestClock();
-  const observer = new FleetObserver(clock, { liveness: limits, caution: presets.demo.caution });
+  const observer = new FleetObserver(clock, { liveness: limits, warning: presets.demo.warning });
   const open = (change: Partial<typeof claim> = {}): number => {
     const opened = observer.openStream({ ...claim, ...change });
     if (!opened.ok) throw new Error(opened.error.message);

@@ -67,13 +67,13 @@ export class FleetObserver {
   readonly #clock: Clock;
   readonly #dateMs: () => number;
   readonly #limits: LivenessLimits;
-  readonly #cautionLimits: WarningLimits;
+  readonly #warningLimits: WarningLimits;
   readonly #observed = new Map<number, Observed>();
   readonly #comparedNodeIds = new Set<number>();
   #watchingSinceMs: number;
   #streamCount = 0;
   #slowness: ReadonlyMap<number, Slowness> = new Map();
-  #cautions: ReadonlyMap<number, NodeWarning> = new Map();
+  #warnings: ReadonlyMap<number, NodeWarning> = new Map();
   /** By node id: when its streams broke recently, oldest first. */
   readonly #breaksMs = new Map<number, number[]>();
   #cache: { readonly atMs: number; readonly nodes: ReadonlyMap<number, ObservedNode> } | undefined;
@@ -81,13 +81,13 @@ export class FleetObserver {
   /** `dateMs`: the correct time, because `clock` may be ahead of it. */
   constructor(
     clock: Clock,
-    limits: { readonly liveness: LivenessLimits; readonly caution: WarningLimits },
+    limits: { readonly liveness: LivenessLimits; readonly warning: WarningLimits },
     dateMs = () => clock.wallMs(),
   ) {
     this.#clock = clock;
     this.#dateMs = dateMs;
     this.#limits = limits.liveness;
-    this.#cautionLimits = limits.caution;
+    this.#warningLimits = limits.warning;
     this.#watchingSinceMs = clock.monotonicMs();
   }
 
@@ -99,7 +99,7 @@ export class FleetObserver {
     this.#comparedNodeIds.clear();
     this.#breaksMs.clear();
     this.#slowness = new Map();
-    this.#cautions = new Map();
+    this.#warnings = new Map();
     this.#cache = undefined;
     this.forgive();
   }
@@ -188,20 +188,20 @@ export class FleetObserver {
 
   /** Updates which nodes have a caution. Called in every step of the liveness controller. `atMs`: leader time. */
   judge(tables: TableReader, rows: readonly NodeRow[], atMs: number): void {
-    const limits = this.#cautionLimits;
+    const limits = this.#warningLimits;
     const nowMs = this.#clock.monotonicMs();
     const samples = [...this.#observed.values()].flatMap(({ nodeId, details, isStreamOpen }) =>
       details === undefined || !isStreamOpen ? [] : [{ nodeId, ...details.latency }],
     );
     this.#slowness = planSlowness(this.#slowness, { nowMs, samples, limits });
     const breaksOf = (nodeId: number): StreamBreaks => this.#breaksOf(nodeId, nowMs);
-    this.#cautions = planWarnings(tables, rows, { atMs, slowness: this.#slowness, breaksOf, limits });
+    this.#warnings = planWarnings(tables, rows, { atMs, slowness: this.#slowness, breaksOf, limits });
     this.#cache = undefined;
   }
 
   /** Why a node is used only when no other one can be; undefined for most nodes. */
-  cautionOf(nodeId: number): NodeWarning | undefined {
-    return this.#cautions.get(nodeId);
+  warningOf(nodeId: number): NodeWarning | undefined {
+    return this.#warnings.get(nodeId);
   }
 
   #breaksOf(nodeId: number, nowMs: number): StreamBreaks {
@@ -211,12 +211,12 @@ export class FleetObserver {
 
   /** The input of `planLiveness`. */
   view(rows: readonly NodeRow[]): LivenessView {
-    return { ...this.#viewNow(), nodes: rows.map((row) => this.#factsOf(row)) };
+    return { ...this.#viewNow(), nodes: rows.map((row) => this.#infoOf(row)) };
   }
 
   /** The current liveness of a node. */
   livenessOf(row: NodeRow): ObservedLiveness {
-    return livenessOf(this.#factsOf(row), this.#viewNow());
+    return livenessOf(this.#infoOf(row), this.#viewNow());
   }
 
   /** The nodes that reported to this leader, by id, as input for decisions. At most 100 ms old. */
@@ -235,12 +235,12 @@ export class FleetObserver {
     for (const { isAlive: _isAlive, disks: _disks, ...node } of heard) {
       const { nodeId } = node;
       const share = must(shares.get(nodeId), "every node that was heard has its share");
-      const caution = this.#cautions.get(nodeId);
+      const warning = this.#warnings.get(nodeId);
       nodes.set(nodeId, {
         ...node,
         ...share,
         isCompared: this.#comparedNodeIds.has(nodeId),
-        ...(caution === undefined ? {} : { caution }),
+        ...(warning === undefined ? {} : { warning }),
       });
     }
     this.#cache = { atMs: nowMs, nodes };
@@ -264,7 +264,7 @@ export class FleetObserver {
     return { nowMs: this.#clock.monotonicMs(), watchingSinceMs: this.#watchingSinceMs, limits: this.#limits };
   }
 
-  #factsOf(row: NodeRow): LivenessInfo {
+  #infoOf(row: NodeRow): LivenessInfo {
     const observed = this.#observed.get(row.nodeId);
     return {
       nodeId: row.nodeId,

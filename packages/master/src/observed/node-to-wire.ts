@@ -24,7 +24,7 @@ export function nodeToWire(row: NodeRow, tables: TableReader, observer: FleetObs
   const load = last?.load;
   const observed = observer?.observedNodes().get(row.nodeId);
   const latency = last?.details?.latency;
-  const caution = observer?.cautionOf(row.nodeId);
+  const warning = observer?.warningOf(row.nodeId);
   const liveness = observer === undefined ? (row.isDown ? "dead" : "unknown") : observer.livenessOf(row);
   return create(NodeSchema, {
     nodeId: row.nodeId,
@@ -56,8 +56,8 @@ export function nodeToWire(row: NodeRow, tables: TableReader, observer: FleetObs
         freeBytes: BigInt(disk.freeBytes),
       }),
     ),
-    isGray: caution?.isGray ?? false,
-    caution: [caution?.reason ?? "", clockWarning(last?.clockAheadMs ?? 0)].filter((part) => part !== "").join("; "),
+    isGray: warning?.isGray ?? false,
+    caution: [warning?.reason ?? "", clockWarning(last?.clockAheadMs ?? 0)].filter((part) => part !== "").join("; "),
     clockAheadMs: BigInt(last?.clockAheadMs ?? 0),
     writeP95TenthMs: latency?.writeP95TenthMs ?? 0,
     readP95TenthMs: latency?.readP95TenthMs ?? 0,

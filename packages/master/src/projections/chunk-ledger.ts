@@ -7,13 +7,13 @@ import type { DomainEvent } from "../domain/kernel/events.ts";
 import { defineTable, tablesOf, type Table, type Tables } from "../domain/store/tables.ts";
 
 /** Maximum number of facts in a ring, counted by chunk. Older ones are in the archive of the log. */
-export const ledgerFactsMax = 200_000;
+export const ledgerRecordsMax = 200_000;
 
 /** Kinds of facts. Rows store the position in this list. */
 export const ledgerKinds = ["placed", "confirmed", "lost", "trimOrdered", "trimmed"] as const;
 
 /** Something that happened to replicas of some chunks on some nodes. */
-export interface LedgerFact {
+export interface LedgerRecord {
   /** Position in `ledgerKinds`. */
   readonly kind: number;
   readonly chunkIds: readonly number[];
@@ -30,14 +30,14 @@ export interface LedgerRow {
   readonly index: number;
   readonly atMs: number;
   readonly actor: string;
-  readonly facts: readonly LedgerFact[];
+  readonly records: readonly LedgerRecord[];
 }
 
 /** The rows of a ring have the numbers from `first` to `next` - 1. */
 interface LedgerCursor {
   readonly first: number;
   readonly next: number;
-  readonly factCount: number;
+  readonly recordCount: number;
 }
 
 /** A table used as a ring buffer, with its cursor. */
@@ -47,21 +47,21 @@ export interface LedgerRing {
 }
 
 function defineRing(name: string, tag: number): LedgerRing {
-  const fact = { kind: uint, chunkIds: listOf(uint), nodeIds: listOf(uint) };
+  const item = { kind: uint, chunkIds: listOf(uint), nodeIds: listOf(uint) };
   const why = { reason: text, evidenceNodeIds: listOf(uint), term: uint };
-  const facts = listOf(nested<LedgerFact>({ ...fact, ...why }));
+  const records = listOf(nested<LedgerRecord>({ ...item, ...why }));
   return {
     rows: defineTable<readonly [number], LedgerRow>({
       name,
       tag,
       keyParts: [idPart],
-      value: record<LedgerRow>({ index: uint, atMs: uint, actor: text, facts }),
+      value: record<LedgerRow>({ index: uint, atMs: uint, actor: text, records }),
     }),
     cursor: defineTable<readonly [], LedgerCursor>({
       name: `${name}Cursor`,
       tag: tag + 1,
       keyParts: [],
-      value: record<LedgerCursor>({ first: uint, next: uint, factCount: uint }),
+      value: record<LedgerCursor>({ first: uint, next: uint, recordCount: uint }),
     }),
   };
 }
@@ -73,38 +73,38 @@ export const removalsRing = defineRing("ledgerRemovals", 0x64);
 
 /** Stores why replicas were added and removed, one row per batch. A query for a chunk reads the whole rings. */
 export const chunkLedgerProjection: Projection = (view, { index, batch }) => {
-  const facts = batch.events.flatMap(factsOf);
-  if (facts.length === 0) return;
+  const records = batch.events.flatMap(recordsOf);
+  if (records.length === 0) return;
   const tables = tablesOf(view);
   const at = { index, atMs: dateOf(batch), actor: batch.actor };
-  const isArrival = (fact: LedgerFact): boolean => fact.kind <= 1;
-  append(tables, arrivalsRing, { ...at, facts: facts.filter(isArrival) });
-  append(tables, removalsRing, { ...at, facts: facts.filter((fact) => !isArrival(fact)) });
+  const isArrival = (item: LedgerRecord): boolean => item.kind <= 1;
+  append(tables, arrivalsRing, { ...at, records: records.filter(isArrival) });
+  append(tables, removalsRing, { ...at, records: records.filter((item) => !isArrival(item)) });
 };
 
 function append(tables: Tables, { rows, cursor }: LedgerRing, row: LedgerRow): void {
-  if (row.facts.length === 0) return;
-  const before = tables.get(cursor, []) ?? { first: 0, next: 0, factCount: 0 };
+  if (row.records.length === 0) return;
+  const before = tables.get(cursor, []) ?? { first: 0, next: 0, recordCount: 0 };
   tables.set(rows, [before.next], row);
-  let { first, factCount } = before;
-  factCount += countFacts(row);
+  let { first, recordCount } = before;
+  recordCount += countRecords(row);
   // The newest row is kept, even if it exceeds the limit alone.
-  while (factCount > ledgerFactsMax && first < before.next) {
+  while (recordCount > ledgerRecordsMax && first < before.next) {
     const oldest = tables.get(rows, [first]);
     assert(oldest !== undefined, "every number of the ring has its row");
     tables.delete(rows, [first]);
-    factCount -= countFacts(oldest);
+    recordCount -= countRecords(oldest);
     first += 1;
   }
-  tables.set(cursor, [], { first, next: before.next + 1, factCount });
+  tables.set(cursor, [], { first, next: before.next + 1, recordCount });
 }
 
-function countFacts({ facts }: LedgerRow): number {
-  return facts.reduce((sum, fact) => sum + fact.chunkIds.length, 0);
+function countRecords({ records }: LedgerRow): number {
+  return records.reduce((sum, item) => sum + item.chunkIds.length, 0);
 }
 
-function factsOf(event: DomainEvent): readonly LedgerFact[] {
-  const fact = (kind: (typeof ledgerKinds)[number], fields: Partial<LedgerFact>): LedgerFact => {
+function recordsOf(event: DomainEvent): readonly LedgerRecord[] {
+  const item = (kind: (typeof ledgerKinds)[number], fields: Partial<LedgerRecord>): LedgerRecord => {
     const nothing = { chunkIds: [], nodeIds: [], reason: "", evidenceNodeIds: [], term: 0 };
     return { ...nothing, ...fields, kind: ledgerKinds.indexOf(kind) };
   };
@@ -112,22 +112,22 @@ function factsOf(event: DomainEvent): readonly LedgerFact[] {
     case "chunkPlaced": {
       const chunkIds = [event.chunkId];
       return [
-        fact("placed", { chunkIds, nodeIds: event.nodeIds, reason: "written" }),
-        fact("confirmed", { chunkIds, nodeIds: event.confirmedNodeIds, reason: "written" }),
+        item("placed", { chunkIds, nodeIds: event.nodeIds, reason: "written" }),
+        item("confirmed", { chunkIds, nodeIds: event.confirmedNodeIds, reason: "written" }),
       ];
     }
     case "replicaPlaced":
-      return [fact("placed", { chunkIds: event.chunkIds, nodeIds: [event.nodeId], reason: event.reason })];
+      return [item("placed", { chunkIds: event.chunkIds, nodeIds: [event.nodeId], reason: event.reason })];
     case "replicaConfirmed":
-      return [fact("confirmed", { chunkIds: event.chunkIds, nodeIds: [event.nodeId] })];
+      return [item("confirmed", { chunkIds: event.chunkIds, nodeIds: [event.nodeId] })];
     case "replicaLost":
-      return [fact("lost", { chunkIds: event.chunkIds, nodeIds: [event.nodeId], reason: event.reason })];
+      return [item("lost", { chunkIds: event.chunkIds, nodeIds: [event.nodeId], reason: event.reason })];
     case "trimOrdered": {
       const { chunkId, nodeId, reason, term, confirmedNodeIds: evidenceNodeIds } = event;
-      return [fact("trimOrdered", { chunkIds: [chunkId], nodeIds: [nodeId], reason, term, evidenceNodeIds })];
+      return [item("trimOrdered", { chunkIds: [chunkId], nodeIds: [nodeId], reason, term, evidenceNodeIds })];
     }
     case "replicaTrimmed":
-      return [fact("trimmed", { chunkIds: [event.chunkId], nodeIds: [event.nodeId] })];
+      return [item("trimmed", { chunkIds: [event.chunkId], nodeIds: [event.nodeId] })];
     default:
       return [];
   }

@@ -35,7 +35,7 @@ export interface RecoveryPosition {
 }
 
 type Snapshot = Pick<KeyValueSnapshot, "get" | "range">;
-type LabelFields = Partial<Label>;
+type RecordFields = Partial<Label>;
 
 const emptyRecord = create(LabelSchema);
 
@@ -69,7 +69,7 @@ export async function* listRecoveryRecords(
 ): AsyncGenerator<Label[]> {
   const group: Label[] = [];
   let rowCount = 0;
-  for await (const fields of labelsAfter(snapshot, from)) {
+  for await (const fields of recordsAfter(snapshot, from)) {
     // Not by `create`, which takes several times as long.
     if (fields !== undefined) group.push({ ...emptyRecord, ...fields });
     if (++rowCount < stepRowsMax) continue;
@@ -81,20 +81,20 @@ export async function* listRecoveryRecords(
 }
 
 /** Yields undefined for a row that was read and gives no recovery record, so that it counts as work. */
-async function* labelsAfter(snapshot: Snapshot, from: RecoveryPosition): AsyncGenerator<LabelFields | undefined> {
+async function* recordsAfter(snapshot: Snapshot, from: RecoveryPosition): AsyncGenerator<RecordFields | undefined> {
   const tables = readerOf(snapshot);
   const to = positionAfter(tables, from);
   const isFull = isEmpty(from);
   const hasChanges = !isFull && to.changeNumber !== undefined && to.changeNumber !== from.changeNumber;
   if (!isFull && !hasChanges && from.versionId >= to.versionId) return;
-  const labeller = new RecoveryRecordBuilder(tables);
+  const builder = new RecoveryRecordBuilder(tables);
   const ids = { prefix: [from.versionId + 1], through: [Math.max(from.versionId + 1, to.versionId)] } as const;
   if (isFull)
-    for await (const [[entryId], entry] of tableRange(snapshot, entryTable)) yield* labeller.label(entryId, entry);
-  else yield* newVersions(snapshot, labeller, ids);
+    for await (const [[entryId], entry] of tableRange(snapshot, entryTable)) yield* builder.record(entryId, entry);
+  else yield* newVersions(snapshot, builder, ids);
   for await (const [[compactionId], { chunkId }] of tableRange(snapshot, compactedTable, ids))
     yield* movesInto(tables, chunkId, compactionId);
-  if (hasChanges) yield* changesAfter(snapshot, labeller, from.changeNumber ?? 0);
+  if (hasChanges) yield* changesAfter(snapshot, builder, from.changeNumber ?? 0);
   yield {
     listingEnd: create(ListingEndSchema, {
       idFloor: BigInt(readCounter(tables, idFloorCounter)),
@@ -107,29 +107,29 @@ async function* labelsAfter(snapshot: Snapshot, from: RecoveryPosition): AsyncGe
 /** Labels the files whose current version is in a range. A version is within its entry or has a row of its own. */
 async function* newVersions(
   snapshot: Snapshot,
-  labeller: RecoveryRecordBuilder,
+  builder: RecoveryRecordBuilder,
   ids: TableRange<readonly [number]>,
-): AsyncGenerator<LabelFields | undefined> {
+): AsyncGenerator<RecordFields | undefined> {
   for await (const [[entryId], entry] of tableRange(snapshot, entryTable, ids))
     if (entry.onlyVersion === undefined) yield undefined;
-    else yield* labeller.label(entryId, entry);
+    else yield* builder.record(entryId, entry);
   for await (const [[versionId], { entryId }] of tableRange(snapshot, versionTable, ids)) {
     const entry = readerOf(snapshot).get(entryTable, [entryId]);
-    yield* entry?.versionId === versionId ? labeller.label(entryId, entry) : [undefined];
+    yield* entry?.versionId === versionId ? builder.record(entryId, entry) : [undefined];
   }
 }
 
 /** Deletions come last: if the stream breaks, a deleted folder must not take along what was moved out of it before. */
 async function* changesAfter(
   snapshot: Snapshot,
-  labeller: RecoveryRecordBuilder,
+  builder: RecoveryRecordBuilder,
   changeNumber: number,
-): AsyncGenerator<LabelFields | undefined> {
+): AsyncGenerator<RecordFields | undefined> {
   const tables = readerOf(snapshot);
   const revision = BigInt(readProgress(tables).appliedIndex);
   const range = { prefix: [changeNumber + 1], through: [Number.MAX_SAFE_INTEGER] } as const;
   const seenIds = new Set<number>();
-  const deletions: LabelFields[] = [];
+  const deletions: RecordFields[] = [];
   for await (const [, { entryId, emptiedOwnerId, index }] of tableRange(snapshot, changeJournalTable, range)) {
     yield undefined;
     if (emptiedOwnerId !== 0)
@@ -137,16 +137,16 @@ async function* changesAfter(
     if (entryId === 0 || seenIds.has(entryId)) continue;
     seenIds.add(entryId);
     const entry = tables.get(entryTable, [entryId]);
-    if (entry === undefined || labeller.isDeleted(entry))
+    if (entry === undefined || builder.isDeleted(entry))
       deletions.push({ isDeleted: true, entryId: BigInt(entryId), revision });
-    else yield* labeller.label(entryId, entry);
+    else yield* builder.record(entryId, entry);
   }
   yield* deletions;
 }
 
 /** Older versions are included, because a backup has them in a pack that is gone. */
-function* movesInto(tables: TableReader, chunkId: number, compactionId: number): Generator<LabelFields> {
-  const chunks = [labelledChunk(tables, chunkId)];
+function* movesInto(tables: TableReader, chunkId: number, compactionId: number): Generator<RecordFields> {
+  const chunks = [recordedChunk(tables, chunkId)];
   for (const versionId of holdersOf(tables, chunkId))
     yield {
       compactionId: BigInt(compactionId),
@@ -156,7 +156,7 @@ function* movesInto(tables: TableReader, chunkId: number, compactionId: number):
     };
 }
 
-function labelledChunk(tables: TableReader, chunkId: number): LabelledChunk {
+function recordedChunk(tables: TableReader, chunkId: number): LabelledChunk {
   const { generation, lengthBytes, sha256 } = must(tables.get(chunkTable, [chunkId]), "a held chunk is placed");
   return create(LabelledChunkSchema, { chunkId: BigInt(chunkId), generation, lengthBytes, sha256 });
 }
@@ -177,7 +177,7 @@ class RecoveryRecordBuilder {
   }
 
   /** Yields undefined for each row that it reads, and then the recovery record, unless the entry was deleted. */
-  *label(entryId: number, entry: EntryRecord): Generator<LabelFields | undefined> {
+  *record(entryId: number, entry: EntryRecord): Generator<RecordFields | undefined> {
     const tables = this.#tables;
     if (this.isDeleted(entry)) return yield undefined;
     const above = this.#lineageOf(entry.parentId);
@@ -206,7 +206,7 @@ class RecoveryRecordBuilder {
     const version = must(readVersion(tables, entry.versionId), "a file has a version");
     const chunks: LabelledChunk[] = [];
     for (const chunkId of version.chunkIds) {
-      chunks.push(labelledChunk(tables, chunkId));
+      chunks.push(recordedChunk(tables, chunkId));
       yield undefined;
     }
     yield {

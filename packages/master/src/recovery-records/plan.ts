@@ -20,40 +20,40 @@ export type Steps<T> = Generator<readonly DomainEvent[], T>;
  * Yields the events that put a labelled file into its owner's folder "Recovered", whatever the quota. Yields nothing if its
  * chunks are being deleted or have other bytes.
  */
-export function* planRecovered(tables: TableReader, label: Label): Steps<void> {
-  if (!areChunksUsable(tables, label)) return;
+export function* planRecovered(tables: TableReader, record: Label): Steps<void> {
+  if (!areChunksUsable(tables, record)) return;
   const nextId = (kind: "entry" | "user"): number => nextIds(tables, kind)[0] ?? 1;
-  const ownerId = tables.get(userByEmailTable, [label.ownerEmail])?.userId ?? nextId("user");
+  const ownerId = tables.get(userByEmailTable, [record.ownerEmail])?.userId ?? nextId("user");
   if (tables.get(usersTable, [ownerId]) === undefined) {
     yield [
       {
         kind: "userCreated",
         userId: ownerId,
-        email: label.ownerEmail,
+        email: record.ownerEmail,
         passwordHash: "",
-        isAdmin: label.isOwnerAdmin,
+        isAdmin: record.isOwnerAdmin,
         rootEntryId: nextId("entry"),
         phone: "",
         channels: [],
       },
     ];
-    if (label.isOwnerDisabled) yield [{ kind: "userDisabled", userId: ownerId }];
+    if (record.isOwnerDisabled) yield [{ kind: "userDisabled", userId: ownerId }];
   }
   const { rootEntryId } = must(tables.get(usersTable, [ownerId]), "the owner exists by now");
-  const parentId = yield* planRecoveredFolder(tables, { ownerId, rootEntryId, folders: label.folders });
+  const parentId = yield* planRecoveredFolder(tables, { ownerId, rootEntryId, folders: record.folders });
   const { entryId, versionId } = nextFileIds(tables);
-  const name = freeName(tables, { parentId, entryId, name: label.name, isFolder: false });
+  const name = freeName(tables, { parentId, entryId, name: record.name, isFolder: false });
   yield [
     { kind: "fileCreated", entryId, parentId, name, ownerId },
-    ...contentEvents(tables, label, { entryId, versionId }),
+    ...contentEvents(tables, record, { entryId, versionId }),
   ];
 }
 
 /** The events that give a file of the backup the newer content of its recovery record. The former content becomes an older version. */
-export function planReplaced(tables: TableReader, label: Label): readonly DomainEvent[] {
-  if (!areChunksUsable(tables, label)) return [];
+export function planReplaced(tables: TableReader, record: Label): readonly DomainEvent[] {
+  if (!areChunksUsable(tables, record)) return [];
   const [versionId = 0] = nextIds(tables, "version");
-  return contentEvents(tables, label, { entryId: Number(label.entryId), versionId });
+  return contentEvents(tables, record, { entryId: Number(record.entryId), versionId });
 }
 
 /** Yields the events that make a path below an account's folder "Recovered". Returns the id of its last folder. */
@@ -93,24 +93,24 @@ function areChunksUsable(tables: TableReader, { chunks }: Label): boolean {
 
 function contentEvents(
   tables: TableReader,
-  label: Label,
+  record: Label,
   { entryId, versionId }: { readonly entryId: number; readonly versionId: number },
 ): readonly DomainEvent[] {
-  const chunkIds = label.chunks.map(({ chunkId }) => Number(chunkId));
+  const chunkIds = record.chunks.map(({ chunkId }) => Number(chunkId));
   const uploadIds = new Set(chunkIds.flatMap((chunkId) => tables.get(chunkTable, [chunkId])?.holderUploadId || []));
   return [
-    ...label.chunks.map(placedEvent),
+    ...record.chunks.map(placedEvent),
     {
       kind: "versionCommitted",
       entryId,
       versionId,
-      sizeBytes: Number(label.sizeBytes),
-      sha256: label.sha256,
+      sizeBytes: Number(record.sizeBytes),
+      sha256: record.sha256,
       chunkIds,
-      inlineContent: label.inlineContent,
-      modifiedAtMs: Number(label.modifiedAtMs),
-      crc32: label.crc32,
-      offsetBytes: label.offsetBytes,
+      inlineContent: record.inlineContent,
+      modifiedAtMs: Number(record.modifiedAtMs),
+      crc32: record.crc32,
+      offsetBytes: record.offsetBytes,
     },
     // The backup knows this file as an unfinished upload, which must not be finished a second time.
     ...[...uploadIds].map((uploadId): DomainEvent => ({ kind: "uploadEnded", uploadId, isCommitted: true })),

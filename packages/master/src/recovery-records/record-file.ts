@@ -12,7 +12,7 @@ function keyOf(joinSecret: string): Uint8Array {
   return new Uint8Array(hkdfSync("sha256", joinSecret, "", "holdfast labels 1", 32));
 }
 
-/** Encrypts recovery records as one record of docs/reference/formats/labels.md. */
+/** Encrypts recovery records as one record of docs/reference/formats/recovery-records.md. */
 export function encryptRecoveryRecords(labels: Label[], joinSecret: string, random: Random): Uint8Array {
   const nonce = random.bytes(nonceBytes);
   const cipher = createCipheriv("aes-256-gcm", keyOf(joinSecret), nonce);
@@ -41,14 +41,14 @@ export async function* decryptRecoveryRecords(
   if (rest.length > 0) yield undefined;
 }
 
-function openRecord(sealed: Uint8Array, key: Uint8Array): readonly Label[] | undefined {
+function openRecord(ciphertext: Uint8Array, key: Uint8Array): readonly Label[] | undefined {
   try {
-    const decipher = createDecipheriv("aes-256-gcm", key, sealed.subarray(0, nonceBytes), {
+    const decipher = createDecipheriv("aes-256-gcm", key, ciphertext.subarray(0, nonceBytes), {
       authTagLength: tagBytes,
-    }).setAuthTag(sealed.subarray(-tagBytes));
+    }).setAuthTag(ciphertext.subarray(-tagBytes));
     return fromBinary(
       LabelsSchema,
-      concatBytes([decipher.update(sealed.subarray(nonceBytes, -tagBytes)), decipher.final()]),
+      concatBytes([decipher.update(ciphertext.subarray(nonceBytes, -tagBytes)), decipher.final()]),
     ).labels;
   } catch {
     return undefined;

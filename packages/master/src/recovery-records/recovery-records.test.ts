@@ -26,7 +26,7 @@ async function all<T>(items: AsyncIterable<T>): Promise<T[]> {
   return found;
 }
 
-async function labelsAfter(store: KeyValueStore, versionId: number): Promise<Label[]> {
+async function recordsAfter(store: KeyValueStore, versionId: number): Promise<Label[]> {
   return (await all(listRecoveryRecords(store, { versionId, changeNumber: undefined }, async () => undefined))).flat();
 }
 
@@ -40,18 +40,18 @@ async function backedUp() {
   const file = (parentId: number, name: string) =>
     run(commitFile({ userId, parentId, name, inlineContent: Uint8Array.of(7), sizeBytes: 1 }));
   await file(rootId, "old");
-  const labels = () => labelsAfter(master.store, 0);
+  const records = () => recordsAfter(master.store, 0);
   const recover = async (found: readonly Label[]) => {
     await recoverFiles({ store: master.store, machine: master.stateMachine }, () => each(found), Date.UTC(2027, 0));
-    return (await labels())
+    return (await records())
       .filter(isFile)
       .map(({ folders, name, inlineContent }) => `${[...folders, name].join("/")}=${inlineContent.join()}`);
   };
   const rootTag = () => etagOf(master.tables, rootId, must(master.tables.get(entryTable, [rootId]), "the root exists"));
-  return { userId, rootId, run, file, labels, recover, rootTag };
+  return { userId, rootId, run, file, records, recover, rootTag };
 }
 
-const label = (entryId: bigint, versionId: bigint, name: string, more = {}) =>
+const record = (entryId: bigint, versionId: bigint, name: string, more = {}) =>
   create(LabelSchema, {
     entryId,
     versionId,
@@ -63,10 +63,10 @@ const label = (entryId: bigint, versionId: bigint, name: string, more = {}) =>
   });
 
 it("brings back, with its folders, what is newer than the backup and not in the trash", async () => {
-  const { userId, rootId, run, file, labels } = await backedUp();
+  const { userId, rootId, run, file, records } = await backedUp();
   await file(await run(createFolder(userId, await run(createFolder(userId, rootId, "a")), "b")), "new");
   await run({ kind: "trashEntry", userId, entryId: await file(rootId, "trashed"), onlyIfEmpty: false });
-  expect(await (await backedUp()).recover(await labels())).toEqual(["old=7", "Recovered/a/b/new=7"]);
+  expect(await (await backedUp()).recover(await records())).toEqual(["old=7", "Recovered/a/b/new=7"]);
 });
 
 it("gives a folder that it changes a tag that the lost masters never gave", async () => {
@@ -77,16 +77,16 @@ it("gives a folder that it changes a tag that the lost masters never gave", asyn
     tags.push(lost.rootTag());
   }
   const restored = await backedUp();
-  await restored.recover([label(10n, 5n, "x", { ownerEmail: (await lost.labels())[0]?.ownerEmail })]);
+  await restored.recover([record(10n, 5n, "x", { ownerEmail: (await lost.records())[0]?.ownerEmail })]);
   expect(tags).not.toContain(restored.rootTag());
 });
 
 it("takes the newest version of a file, and keeps different files that had the same name", async () => {
   const found = [
-    label(10n, 5n, "x"),
-    label(10n, 6n, "x"),
-    label(11n, 7n, "x"),
-    label(12n, 8n, "y", { folders: ["x"] }),
+    record(10n, 5n, "x"),
+    record(10n, 6n, "x"),
+    record(11n, 7n, "x"),
+    record(12n, 8n, "y", { folders: ["x"] }),
   ];
   expect(await (await backedUp()).recover(found)).toEqual([
     "old=7",
@@ -101,7 +101,11 @@ it("lets copies share a chunk, but never gives it to a file with other bytes", a
     inlineContent: new Uint8Array(),
     chunks: [{ chunkId: 9n, generation: 1, lengthBytes: 1, sha256: new Uint8Array(32).fill(hashByte) }],
   });
-  const found = [label(10n, 5n, "x", content(0)), label(11n, 6n, "copy", content(0)), label(12n, 7n, "y", content(1))];
+  const found = [
+    record(10n, 5n, "x", content(0)),
+    record(11n, 6n, "copy", content(0)),
+    record(12n, 7n, "y", content(1)),
+  ];
   expect(await (await backedUp()).recover(found)).toEqual(["old=7", "Recovered/x=", "Recovered/copy="]);
 });
 
@@ -117,14 +121,14 @@ it.each([
   const stateOf = async (events: readonly DomainEvent[]) => {
     const { store, stateMachine: machine } = new TestMaster();
     await applyWithoutLog({ store, machine }, events, 1);
-    return { store, machine, labels: (versionId: number) => labelsAfter(store, versionId) };
+    return { store, machine, records: (versionId: number) => recordsAfter(store, versionId) };
   };
   const backup = await stateOf(world.history.slice(0, setUpCount + eventsMax));
-  const found = await (await stateOf(world.history)).labels(0);
+  const found = await (await stateOf(world.history)).records(0);
   world.must(compactInto(world.tables, world.written(2 * packedFileBytes)));
-  found.push(...(await (await stateOf(world.history)).labels(2)));
+  found.push(...(await (await stateOf(world.history)).records(2)));
   await recoverFiles(backup, () => each(found), Date.UTC(2027, 0));
-  const files = (await backup.labels(0)).filter(isFile);
+  const files = (await backup.records(0)).filter(isFile);
   expect(files.map(({ name, chunks, offsetBytes }) => [name, chunks[0]?.chunkId, offsetBytes])).toEqual([
     ["6", 2n, 0],
     ["7", 2n, packedFileBytes],
@@ -136,18 +140,18 @@ it("keeps the feature level of a backup, unless newer recovery records are used"
   await applyWithoutLog({ store, machine }, new DomainWorld().history.slice(0, 1), 1);
   await recoverFiles({ store, machine }, () => each([]), Date.UTC(2027, 0));
   expect(readLevel(tables)).toBe(0);
-  await recoverFiles({ store, machine }, () => each([label(10n, 5n, "x")]), Date.UTC(2027, 0));
+  await recoverFiles({ store, machine }, () => each([record(10n, 5n, "x")]), Date.UTC(2027, 0));
   expect(readLevel(tables)).toBe(newestFeatureLevel);
 });
 
 it("hides names without the secret; a damaged or torn record costs only itself", async () => {
   const { random } = createSimWorld(1).machine("master").startProcess();
-  const seal = (name: string) => encryptRecoveryRecords([label(1n, 1n, name)], "secret", random);
+  const encrypt = (name: string) => encryptRecoveryRecords([record(1n, 1n, name)], "secret", random);
   const file = concatBytes([
-    seal("first name"),
-    seal("damaged").fill(0, 20, 30),
-    seal("third"),
-    seal("torn").subarray(0, 30),
+    encrypt("first name"),
+    encrypt("damaged").fill(0, 20, 30),
+    encrypt("third"),
+    encrypt("torn").subarray(0, 30),
   ]);
   const read = async (secret: string) =>
     (await all(decryptRecoveryRecords(each([...file].map((byte) => Uint8Array.of(byte))), secret))).map(

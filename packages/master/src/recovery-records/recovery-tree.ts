@@ -37,7 +37,7 @@ export class RecoveryTree {
   /** By version, the last compaction since the backup. */
   readonly compactions = new Map<bigint, Label>();
   /** For files with newer content than in the backup: the position of their last recovery record in the file, from 0. */
-  readonly newestLabelPositions = new Map<bigint, number>();
+  readonly newestRecordPositions = new Map<bigint, number>();
   /** Entries of the backup that have a recovery record from after it. */
   readonly changedIds = new Set<number>();
   readonly deletedIds = new Set<number>();
@@ -49,11 +49,11 @@ export class RecoveryTree {
   readonly #backupVersionId: number;
   readonly #backupEntryId: number;
   readonly #places = new Map<number, Place>();
-  readonly #labelledIds = new IdSet();
+  readonly #recordedIds = new IdSet();
   readonly #deletedVersionIds = new Set<number>();
   #completeThroughEntryId = 0;
   #isSameLog = false;
-  #labelCount = 0;
+  #recordCount = 0;
   #throughVersionId = 0;
 
   constructor(backup: TableReader) {
@@ -64,38 +64,38 @@ export class RecoveryTree {
   }
 
   /** Takes the next recovery record; undefined stands for a damaged record. */
-  add(label: Label | undefined): void {
-    const position = this.#labelCount++;
-    if (label === undefined) return void this.damagedCount++;
-    const isNewer = label.revision > this.#backupIndex;
-    if (label.listingEnd !== undefined) {
-      const { idFloor, completeThroughEntryId, throughVersionId } = label.listingEnd;
+  add(record: Label | undefined): void {
+    const position = this.#recordCount++;
+    if (record === undefined) return void this.damagedCount++;
+    const isNewer = record.revision > this.#backupIndex;
+    if (record.listingEnd !== undefined) {
+      const { idFloor, completeThroughEntryId, throughVersionId } = record.listingEnd;
       this.#throughVersionId = Number(throughVersionId);
       this.#isSameLog = Number(idFloor) === readCounter(this.#backup, idFloorCounter);
       this.#completeThroughEntryId ||= Number(completeThroughEntryId);
-    } else if (label.compactionId > 0n) {
-      if (label.compactionId > this.#backupVersionId) this.compactions.set(label.versionId, label);
-    } else if (label.isTrashEmptied) {
-      if (isNewer) this.emptiedAt.set(Number(label.ownerId), Number(label.revision));
-    } else if (label.isDeleted) {
-      if (isNewer) this.deletedIds.add(Number(label.entryId));
+    } else if (record.compactionId > 0n) {
+      if (record.compactionId > this.#backupVersionId) this.compactions.set(record.versionId, record);
+    } else if (record.isTrashEmptied) {
+      if (isNewer) this.emptiedAt.set(Number(record.ownerId), Number(record.revision));
+    } else if (record.isDeleted) {
+      if (isNewer) this.deletedIds.add(Number(record.entryId));
     } else {
-      if (label.versionId > this.#backupVersionId) this.newestLabelPositions.set(label.entryId, position);
+      if (record.versionId > this.#backupVersionId) this.newestRecordPositions.set(record.entryId, position);
       // Recovery records of earlier releases know only the content and the path.
-      if (label.revision > 0n) this.#addEntry(label, isNewer);
+      if (record.revision > 0n) this.#addEntry(record, isNewer);
     }
   }
 
-  #addEntry(label: Label, isNewer: boolean): void {
-    const entryId = Number(label.entryId);
+  #addEntry(record: Label, isNewer: boolean): void {
+    const entryId = Number(record.entryId);
     const known = entryId > this.#backupEntryId ? undefined : this.#backup.get(entryTable, [entryId]);
-    if (label.isFolder || (known !== undefined && isNewer)) this.#places.set(entryId, placeOf(label));
+    if (record.isFolder || (known !== undefined && isNewer)) this.#places.set(entryId, placeOf(record));
     if (known === undefined) return;
-    this.#labelledIds.add(entryId);
+    this.#recordedIds.add(entryId);
     if (isNewer) this.changedIds.add(entryId);
-    if (known.versionCount === 1 && known.versionId === Number(label.versionId)) return;
+    if (known.versionCount === 1 && known.versionId === Number(record.versionId)) return;
     for (const { versionId } of versionsOf(this.#backup, known))
-      if (versionId < label.versionId && !label.olderVersionIds.includes(BigInt(versionId)))
+      if (versionId < record.versionId && !record.olderVersionIds.includes(BigInt(versionId)))
         this.#deletedVersionIds.add(versionId);
   }
 
@@ -110,7 +110,7 @@ export class RecoveryTree {
   /** Whether an entry of the backup is lacking in a full listing that is known to be whole, and so was deleted before it. */
   isAbsent(entryId: number): boolean {
     if (!this.#isSameLog || this.damagedCount > 0) return false;
-    return entryId <= this.#completeThroughEntryId && !this.#labelledIds.has(entryId);
+    return entryId <= this.#completeThroughEntryId && !this.#recordedIds.has(entryId);
   }
 
   /** Up to which version the backup and the recovery records lack nothing. Another machine's recovery records that go further know more. */
@@ -146,25 +146,25 @@ export class RecoveryTree {
   }
 
   /** Where a file was. If the recovery record of a folder is lacking, the path in the file's own recovery record counts, which may be older. */
-  locateFile(label: Label): Location {
-    const located = label.revision === 0n ? undefined : this.locate(Number(label.entryId), placeOf(label));
+  locateFile(record: Label): Location {
+    const located = record.revision === 0n ? undefined : this.locate(Number(record.entryId), placeOf(record));
     if (located !== undefined) return located;
-    const state = this.deletedIds.has(Number(label.entryId)) ? "deleted" : label.isInTrash ? "trashed" : "alive";
-    return { state, folders: label.folders, owner: label };
+    const state = this.deletedIds.has(Number(record.entryId)) ? "deleted" : record.isInTrash ? "trashed" : "alive";
+    return { state, folders: record.folders, owner: record };
   }
 }
 
-function placeOf(label: Label): Place {
+function placeOf(record: Label): Place {
   return {
-    parentId: Number(label.parentId),
-    name: label.name,
-    isTrashed: label.isTrashed,
-    revision: Number(label.revision),
-    modifiedAtMs: Number(label.modifiedAtMs),
-    ownerId: Number(label.ownerId),
-    ownerEmail: label.ownerEmail,
-    isOwnerAdmin: label.isOwnerAdmin,
-    isOwnerDisabled: label.isOwnerDisabled,
+    parentId: Number(record.parentId),
+    name: record.name,
+    isTrashed: record.isTrashed,
+    revision: Number(record.revision),
+    modifiedAtMs: Number(record.modifiedAtMs),
+    ownerId: Number(record.ownerId),
+    ownerEmail: record.ownerEmail,
+    isOwnerAdmin: record.isOwnerAdmin,
+    isOwnerDisabled: record.isOwnerDisabled,
   };
 }
 

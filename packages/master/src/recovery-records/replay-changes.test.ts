@@ -23,7 +23,7 @@ const nothing: RecoveryPosition = { versionId: 0, changeNumber: undefined };
 class History {
   readonly world = new DomainWorld();
   readonly account = this.world.user();
-  labels: (Label | undefined)[] = [];
+  records: (Label | undefined)[] = [];
   readonly #leader = new TestMaster();
   readonly #batches: (readonly DomainEvent[])[] = [];
   #position = nothing;
@@ -47,9 +47,9 @@ class History {
 
   async fetch({ isRewrite = false } = {}): Promise<void> {
     const { store, tables } = await this.leader();
-    if (isRewrite) [this.labels, this.#position] = [[], nothing];
+    if (isRewrite) [this.records, this.#position] = [[], nothing];
     for await (const group of listRecoveryRecords(store, this.#position, async () => undefined))
-      this.labels.push(...group);
+      this.records.push(...group);
     this.#position = positionAfter(tables, this.#position);
   }
 
@@ -62,9 +62,9 @@ class History {
   }
 
   async restore(backup: TestMaster): Promise<string[]> {
-    const { labels } = this;
+    const { records } = this;
     const read = async function* () {
-      yield* labels;
+      yield* records;
     };
     await recoverFiles({ store: backup.store, machine: backup.stateMachine }, read, Date.UTC(2027, 0));
     return (await filesOf(backup)).map(({ path, contents }) => `${path}=${contents.join()}`).toSorted();
@@ -156,7 +156,7 @@ async function deletedAfterBackup() {
 it("deletes nothing permanently when a record is damaged", async () => {
   const { history, backup } = await deletedAfterBackup();
   await history.fetch();
-  history.labels.push(undefined);
+  history.records.push(undefined);
   expect(await history.restore(backup)).toEqual(["trash:folder/file=1"]);
 });
 
@@ -164,22 +164,22 @@ it.each(["damaged", "cut short", "of another log"])("concludes nothing from a li
   const { history, backup } = await deletedAfterBackup();
   if (flaw === "of another log") history.world.fold([{ kind: "clusterRecovered", idFloor: 1000, grantedChunkIds: [] }]);
   await history.fetch({ isRewrite: true });
-  if (flaw === "damaged") history.labels.unshift(undefined);
-  if (flaw === "cut short") history.labels.pop();
+  if (flaw === "damaged") history.records.unshift(undefined);
+  if (flaw === "cut short") history.records.pop();
   expect(await history.restore(backup)).toEqual(["/folder/file=1"]);
 });
 
 it("keeps a file that the new owner took out of a removed account's folder before deleting that", async () => {
   const history = new History();
   const { world, account } = history;
-  const heir = world.user("heir@example.org");
+  const newOwner = world.user("heir@example.org");
   const folderId = world.folder(account.userId, account.rootId, "folder");
   const entryId = world.file(account.userId, folderId, "file");
   await history.fetch();
   const backup = await history.backUp();
-  world.must({ kind: "removeUser", userId: account.userId, heirId: heir.userId });
-  world.must(moveEntry({ userId: heir.userId, entryId, targetParentId: heir.rootId, targetName: "mine" }));
-  world.must({ kind: "purgeEntry", userId: heir.userId, entryId: folderId });
+  world.must({ kind: "removeUser", userId: account.userId, heirId: newOwner.userId });
+  world.must(moveEntry({ userId: newOwner.userId, entryId, targetParentId: newOwner.rootId, targetName: "mine" }));
+  world.must({ kind: "purgeEntry", userId: newOwner.userId, entryId: folderId });
   await history.fetch();
   expect(await history.restore(backup)).toEqual(["/Recovered/mine=1"]);
 });

@@ -13,7 +13,7 @@ import { decryptBackup } from "../node/backup-encryption.ts";
 import { recoverMaster, restoreMaster } from "./recover.ts";
 
 // The command line and the supervisor run this with `askScript`: inspect DATA, recover DATA, or restore DATA FILE KEY_FILE MASTERS [LABELS].
-const [action, data = "", file = "", keyFile = "", masterCount, labelsFile] = process.argv.slice(2);
+const [action, data = "", file = "", keyFile = "", masterCount, recordsFile] = process.argv.slice(2);
 const options = {
   data,
   disk: createNodeDisk(),
@@ -24,13 +24,13 @@ const options = {
   removeStore: removeLevelStore,
 };
 
-async function* labels(): AsyncGenerator<Uint8Array> {
-  if (labelsFile !== undefined) yield* createReadStream(labelsFile, { highWaterMark: 4 << 20 });
+async function* records(): AsyncGenerator<Uint8Array> {
+  if (recordsFile !== undefined) yield* createReadStream(recordsFile, { highWaterMark: 4 << 20 });
 }
 
 makeFilesPrivate();
 await answerParent(
   action === "restore"
-    ? restoreMaster(options, decryptBackup(file, keyFile), { masterCount: Number(masterCount), labels })
+    ? restoreMaster(options, decryptBackup(file, keyFile), { masterCount: Number(masterCount), records })
     : recoverMaster(options, { isDryRun: action !== "recover" }),
 );

@@ -60,12 +60,12 @@ export function applyWithoutLog(
  */
 export async function recoverFiles(
   state: State,
-  labels: () => AsyncIterable<Label | undefined>,
+  records: () => AsyncIterable<Label | undefined>,
   nowMs: number,
 ): Promise<RecoveredFiles> {
   const tables = readerOf(state.store);
   const tree = new RecoveryTree(tables);
-  for await (const label of labels()) tree.add(label);
+  for await (const record of records()) tree.add(record);
   const absentIds: number[] = [];
   for await (const [[entryId]] of tableRange(state.store, entryTable))
     if (tree.isAbsent(entryId)) absentIds.push(entryId);
@@ -95,24 +95,24 @@ export async function recoverFiles(
   };
 
   // New ids are drawn before their events are applied, so they have to be above the floor by then.
-  if (tree.compactions.size + tree.newestLabelPositions.size + tree.changedIds.size > 0) await open();
+  if (tree.compactions.size + tree.newestRecordPositions.size + tree.changedIds.size > 0) await open();
   for (const moves of Map.groupBy(tree.compactions.values(), ({ compactionId }) => compactionId).values())
     await apply(planMoved(tables, moves));
   const movedCount = await applyAll(replayMoves(tables, tree, deletedIds));
   const countFiles = (): number => tables.get(usageTable, [0])?.fileCount ?? 0;
   const fileCountBefore = countFiles();
   let replacedCount = 0;
-  for await (const label of newestLabels(labels(), tree)) {
-    const { state: fate, folders, owner } = tree.locateFile(label);
-    const isInBackup = lineageOf(tables, Number(label.entryId)).length > 0;
+  for await (const record of newestRecords(records(), tree)) {
+    const { state: fate, folders, owner } = tree.locateFile(record);
+    const isInBackup = lineageOf(tables, Number(record.entryId)).length > 0;
     if (fate === "deleted") continue;
     if (isInBackup) {
-      await apply(planReplaced(tables, label));
+      await apply(planReplaced(tables, record));
       replacedCount++;
     } else if (fate === "alive") {
       const { ownerEmail, isOwnerAdmin, isOwnerDisabled } = owner;
       await applyAll(
-        planRecovered(tables, { ...label, folders: [...folders], ownerEmail, isOwnerAdmin, isOwnerDisabled }),
+        planRecovered(tables, { ...record, folders: [...folders], ownerEmail, isOwnerAdmin, isOwnerDisabled }),
       );
     }
   }
@@ -129,12 +129,12 @@ export async function recoverFiles(
 }
 
 /** The last label of each file that has newer content than the backup, with the place where compaction left that. */
-async function* newestLabels(labels: AsyncIterable<Label | undefined>, tree: RecoveryTree): AsyncGenerator<Label> {
+async function* newestRecords(records: AsyncIterable<Label | undefined>, tree: RecoveryTree): AsyncGenerator<Label> {
   let position = 0;
-  for await (const label of labels) {
-    if (label !== undefined && tree.newestLabelPositions.get(label.entryId) === position) {
-      const { chunks, offsetBytes } = tree.compactions.get(label.versionId) ?? label;
-      yield { ...label, chunks, offsetBytes };
+  for await (const record of records) {
+    if (record !== undefined && tree.newestRecordPositions.get(record.entryId) === position) {
+      const { chunks, offsetBytes } = tree.compactions.get(record.versionId) ?? record;
+      yield { ...record, chunks, offsetBytes };
     }
     position++;
   }

@@ -153,7 +153,7 @@ function describeLoss({ machine }: State, { damage, lastIndex }: Survivor): stri
 export async function restoreMaster(
   options: RecoveryOptions,
   content: AsyncIterable<Uint8Array>,
-  { masterCount, labels }: { readonly masterCount: number; readonly labels: () => AsyncIterable<Uint8Array> },
+  { masterCount, records }: { readonly masterCount: number; readonly records: () => AsyncIterable<Uint8Array> },
 ): Promise<BackupHeader & RecoveredFiles> {
   await options.disk.makeDirectory(options.data);
   await using cleanup = new AsyncDisposableStack();
@@ -185,7 +185,7 @@ export async function restoreMaster(
       nowMs,
     );
   }
-  const recovered = await recoverFiles(state, () => decryptRecoveryRecords(labels(), joinSecret), nowMs);
+  const recovered = await recoverFiles(state, () => decryptRecoveryRecords(records(), joinSecret), nowMs);
   const place = { clusterId, peer: 1, directory: `${options.data}/raft` };
   const survivor = await openSurvivor(place, options, state.machine);
   cleanup.defer(() => survivor.close());

@@ -13,7 +13,7 @@ import { readProgress } from "../application/fold-entry.ts";
 import type { PackIndex } from "../application/pack-index.ts";
 import type { ReadGate } from "../application/read-gate.ts";
 import { cached } from "./cached.ts";
-import { warningsOf } from "./cluster-cautions.ts";
+import { warningsOf } from "./cluster-warnings.ts";
 import { pausedReason } from "../controllers/repair/plan.ts";
 import type { RepairNumbers } from "../controllers/repair/progress.ts";
 import { listNodes } from "../domain/cluster/nodes/tables.ts";

@@ -26,7 +26,7 @@ export interface Fleet {
   /** Call it with every applied batch. */
   onApplied(batch: AppliedBatch): void;
   /** Sends an order to a node. Returns false when there is no stream to it or its queue is full. */
-  order(nodeId: number, order: HeartbeatResponse): boolean;
+  sendCommand(nodeId: number, command: HeartbeatResponse): boolean;
   /** Call it when masters may have come, gone or moved. */
   onMastersChanged(): void;
   /** Call it when leadership ends. Closes all streams and names the new leader. */
@@ -60,20 +60,20 @@ export function createFleet(given: Omit<SessionOptions, "listings">): Fleet {
           for (const session of byNode(event.nodeId)) session.onTrimOrdered(event.chunkId, event.generation);
         if (event.kind === "replicaLost" && event.reason === "missing")
           for (const session of byNode(event.nodeId)) session.onMissing(event.chunkIds);
-        onFleetFact(event, batch, byNode);
+        onFleetEvent(event, batch, byNode);
         if (event.kind === "nodeRemoved") for (const session of sessions.all()) session.onNodesRefused(batch.tables);
       }
       if (!batch.events.some(mayChangePreset)) return;
       const { trashRetentionMs } = options.preset(batch.tables);
       for (const session of sessions.all()) session.onTrashRetention(trashRetentionMs);
     },
-    order: (nodeId, order) => byNode(nodeId).some((session) => session.order(order)),
+    sendCommand: (nodeId, command) => byNode(nodeId).some((session) => session.sendCommand(command)),
     onMastersChanged: () => {
       const addresses = [...options.masterAddresses()];
       if (addresses.join() === toldAddresses) return;
       toldAddresses = addresses.join();
-      const order = create(HeartbeatResponseSchema, { order: { case: "masters", value: { addresses } } });
-      for (const session of sessions.all()) session.order(order);
+      const command = create(HeartbeatResponseSchema, { order: { case: "masters", value: { addresses } } });
+      for (const session of sessions.all()) session.sendCommand(command);
     },
     endLeadership: () => {
       for (const session of sessions.all()) session.end("redirect");
@@ -133,7 +133,7 @@ function mayChangePreset({ kind }: DomainEvent): boolean {
   return kind === "machineChanged" || kind === "nodeJoined" || kind === "nodeRemoved";
 }
 
-function onFleetFact(
+function onFleetEvent(
   event: DomainEvent,
   { tables }: AppliedBatch,
   byNode: (nodeId: number) => readonly HeartbeatSession[],
@@ -175,11 +175,11 @@ async function* heartbeat({
     (error: unknown) => {
       // A broken stream is normal when a node stops. Other errors are returned to the node.
       if (isHoldfastError(error, "cancelled", "unavailable")) session.end("closed");
-      else session.orders.fail(error);
+      else session.commands.fail(error);
     },
   );
   try {
-    yield* session.orders;
+    yield* session.commands;
   } finally {
     context.signal.removeEventListener("abort", onAbort);
     sessions.delete(session);

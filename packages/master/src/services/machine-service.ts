@@ -72,7 +72,7 @@ export function createMachineService(options: MachineServiceOptions): ServedServ
 
     async *fetchLabels(request, { signal }) {
       using _stream = openStream(tables, request.secret, streamCounts);
-      yield* streamLabels(options, request, signal);
+      yield* streamRecoveryRecords(options, request, signal);
     },
 
     async *fetchBackup({ secret, isWithoutRows }, { signal }) {
@@ -87,7 +87,7 @@ export function createMachineService(options: MachineServiceOptions): ServedServ
   });
 }
 
-async function* streamLabels(
+async function* streamRecoveryRecords(
   { backup, gate, store, timers, random }: MachineServiceOptions,
   { afterVersionId, afterChangeNumber }: FetchLabelsRequest,
   signal: AbortSignal,
@@ -109,8 +109,8 @@ async function* streamLabels(
       needsFullListing,
     });
     yield reached;
-    for await (const labels of listRecoveryRecords(snapshot, from, () => timers.sleep(0, signal))) {
-      const record = encryptRecoveryRecords(labels, joinSecret, random);
+    for await (const group of listRecoveryRecords(snapshot, from, () => timers.sleep(0, signal))) {
+      const record = encryptRecoveryRecords(group, joinSecret, random);
       for (let at = 0; at < record.length; at += pieceBytes)
         yield { ...reached, data: record.subarray(at, at + pieceBytes) };
     }

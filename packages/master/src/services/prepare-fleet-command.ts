@@ -15,9 +15,9 @@ const chunksPerSetMax = 4;
  * chunks that may be suitable. The decision checks them again. Other commands are returned unchanged.
  */
 export async function prepareFleetCommand(store: KeyValueStore, command: DomainCommand): Promise<DomainCommand> {
-  if (command.kind !== "fleet" || command.order.case !== "startDrill") return command;
-  if (command.order.value.kind !== DrillKind.CORRUPT) return command;
-  const sets = copySetsOfNode(readerOf(store), command.order.value.nodeId)
+  if (command.kind !== "fleet" || command.request.case !== "startDrill") return command;
+  if (command.request.value.kind !== DrillKind.CORRUPT) return command;
+  const sets = copySetsOfNode(readerOf(store), command.request.value.nodeId)
     .filter((set) => set.heldCount > 0 && set.nodeIds.length > 1)
     .toSorted((left, right) => right.nodeIds.length - left.nodeIds.length)
     .slice(0, setsMax);

@@ -58,7 +58,7 @@ export interface QueryServiceOptions {
   readonly freeBytes: (tables: TableReader) => number;
   /** Gives other work a turn. */
   readonly pause: () => Promise<void>;
-  readonly sealingKeys: readonly Uint8Array[];
+  readonly encryptionKeys: readonly Uint8Array[];
   readonly clusterStatus: (signal: AbortSignal) => Promise<GetClusterStatusResponse>;
 }
 
@@ -127,8 +127,8 @@ export function createQueryService(options: QueryServiceOptions): ServedService 
       return eventsToWire(await inSlices(found, { pause: options.pause, signal: context.signal }));
     },
     getSealingKeys: async () => {
-      if (options.sealingKeys.length === 0) throw noEncryptionKeys();
-      return create(GetSealingKeysResponseSchema, { keys: [...options.sealingKeys] });
+      if (options.encryptionKeys.length === 0) throw noEncryptionKeys();
+      return create(GetSealingKeysResponseSchema, { keys: [...options.encryptionKeys] });
     },
     getClusterStatus: (_request, context) => options.clusterStatus(context.signal),
     getMasterStatus: async () => masterStatus(options, tables),

@@ -26,6 +26,6 @@ export function queryServiceOf(master: TestMaster): ServedService {
     hasUnreadableChunks: async () => true,
     freeBytes: () => 1000,
     pause: async () => undefined,
-    sealingKeys: [],
+    encryptionKeys: [],
   });
 }

@@ -26,13 +26,13 @@ export function commandFromWire(wire: Command | undefined): DomainCommand {
 
 /** The plain form of a fleet command. Errors: see `commandFromWire`. */
 export function fleetFromWire(wire: WireFleetCommand): FleetCommand {
-  const { command: order } = plainOf(FleetCommandSchema, wire);
-  if (order.case === undefined)
+  const { command: request } = plainOf(FleetCommandSchema, wire);
+  if (request.case === undefined)
     throw new HoldfastError(
       "invalidArgument",
       "The request holds no order that this master knows. Nothing was changed.",
     );
-  return { kind: "fleet", order, candidateChunkIds: [] };
+  return { kind: "fleet", request, candidateChunkIds: [] };
 }
 
 /** The fields with which gateways before 0.1.0 say who asks. */

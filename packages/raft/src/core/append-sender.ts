@@ -71,9 +71,9 @@ function readFor(state: RaftState, to: PeerId, progress: Progress): readonly Ent
   if (entries !== undefined) return entries;
   const ref = state.nextFetchRef++;
   progress.fetchRef = ref;
-  const order = { ref, ...range, toIndex: (log.windowStart - 1) as LogIndex };
-  state.openFetches.push({ ...order, peer: to });
-  state.outbox.fetches.push(order);
+  const request = { ref, ...range, toIndex: (log.windowStart - 1) as LogIndex };
+  state.openFetches.push({ ...request, peer: to });
+  state.outbox.fetches.push(request);
   return "fetching";
 }
 

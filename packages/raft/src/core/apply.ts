@@ -15,14 +15,14 @@ export function takeApply(state: RaftState): readonly Entry[] {
   const bytesMax = config.applyBytesMax - state.applyingBytes;
   const entries = log.read({ fromIndex, toIndex, bytesMax });
   if (entries !== undefined) return accept(state, entries);
-  const order = {
+  const request = {
     ref: state.nextFetchRef++,
     fromIndex,
     toIndex: Math.min(toIndex, log.windowStart - 1) as LogIndex,
     bytesMax,
   };
-  state.openFetches.push({ ...order, peer: undefined });
-  state.outbox.fetches.push(order);
+  state.openFetches.push({ ...request, peer: undefined });
+  state.outbox.fetches.push(request);
   return [];
 }
 

@@ -105,9 +105,9 @@ function take(state: RaftState, input: Input): void {
 }
 
 function onReceive(state: RaftState, message: Message): void {
-  const fault = checkMessage(message, state.config);
-  if (fault === undefined) receive(state, message);
-  else tell(state, { kind: "inputDropped", reason: fault });
+  const problem = checkMessage(message, state.config);
+  if (problem === undefined) receive(state, message);
+  else tell(state, { kind: "inputDropped", reason: problem });
 }
 
 /** With lease reads a follower must not forget its leader, because the lease relies on that. */
@@ -120,18 +120,18 @@ function onFetched(
   answer: { readonly ref: number; readonly entries: readonly Entry[] | "compacted" },
 ): void {
   const position = state.openFetches.findIndex((fetch) => fetch.ref === answer.ref);
-  const order = state.openFetches[position];
-  if (order === undefined) return;
+  const request = state.openFetches[position];
+  if (request === undefined) return;
   state.openFetches.splice(position, 1);
   if (answer.entries !== "compacted" && answer.entries.length === 0) {
-    const progress = order.peer === undefined ? undefined : state.progress.get(order.peer);
+    const progress = request.peer === undefined ? undefined : state.progress.get(request.peer);
     // The answer to the next heartbeat triggers another attempt.
-    if (progress?.fetchRef === order.ref) progress.fetchRef = 0;
-    tell(state, { kind: "inputDropped", reason: `nothing was fetched from ${order.fromIndex} on` });
+    if (progress?.fetchRef === request.ref) progress.fetchRef = 0;
+    tell(state, { kind: "inputDropped", reason: `nothing was fetched from ${request.fromIndex} on` });
     return;
   }
-  if (order.peer === undefined) applyFetched(state, answer.entries);
-  else sendFetched(state, order.peer, { ...answer, fromIndex: order.fromIndex });
+  if (request.peer === undefined) applyFetched(state, answer.entries);
+  else sendFetched(state, request.peer, { ...answer, fromIndex: request.fromIndex });
 }
 
 function compact(state: RaftState, throughIndex: LogIndex): void {

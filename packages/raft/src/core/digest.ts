@@ -29,7 +29,7 @@ export function digestState(state: RaftState): bigint {
   mix.value(state.transferRefs.map(({ ref, fromLeader, sinceTick }) => [ref, fromLeader, age(sinceTick)]));
   mix.value([age(state.resolveAtTick), state.readyTerm, state.isDiskStallReported]);
   mix.value([state.uncommittedBytes, state.openProposals, state.openApplies, state.isApplyPaused, state.openFetches]);
-  for (const { givenAtTick, ...order } of state.openPersists) mix.value([order, state.tick - givenAtTick]);
+  for (const { givenAtTick, ...request } of state.openPersists) mix.value([request, state.tick - givenAtTick]);
   mix.value([state.persistedHardState, state.outbox.messages, state.outbox.afterPersist, state.outbox.replies]);
   return mix.result();
 }

@@ -46,16 +46,16 @@ export function changeMembership(base: Membership, change: ConfigurationChange):
 /** Enters a joint configuration, in which majorities of both the old and the new voters are needed. */
 export function enterJoint(
   base: Membership,
-  order: { readonly steps: readonly MemberStep[]; readonly autoLeave: boolean },
+  request: { readonly steps: readonly MemberStep[]; readonly autoLeave: boolean },
 ): Result<ChangedMembership, string> {
   if (isJoint(base)) return refused("config is already joint");
   if (base.voters.length === 0) return refused("can't make a zero-voter config joint");
-  if (order.steps.some(({ action }) => action === "readmit")) return refused("a readmission goes alone");
+  if (request.steps.some(({ action }) => action === "readmit")) return refused("a readmission goes alone");
   const draft = draftOf(base);
   for (const id of base.voters) draft.outgoing.add(id);
-  applySteps(draft, order.steps);
+  applySteps(draft, request.steps);
   if (draft.voters.size === 0) return refused("removed all voters");
-  return ok(finish(draft, order.autoLeave));
+  return ok(finish(draft, request.autoLeave));
 }
 
 /** Leaves a joint configuration. Old voters without a new role are removed. */

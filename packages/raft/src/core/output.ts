@@ -7,7 +7,7 @@ import type { LogIndex, PeerId, Term } from "./types.ts";
  * Data to write to disk. The order is snapshot, entries, hard state. The caller sends `persisted` when this and all
  * earlier writes are durable.
  */
-export interface PersistOrder {
+export interface PersistRequest {
   /** Increases by one with every write. */
   readonly token: number;
   /** Replaces the whole log and the state machine. */
@@ -47,7 +47,7 @@ export type Reply =
   | { readonly ref: number; readonly kind: "unknown" };
 
 /** Requests entries from the log store that are not in memory any more. Answered by `fetched` with the same ref. */
-export interface FetchOrder {
+export interface FetchRequest {
   readonly ref: number;
   /** First index. */
   readonly fromIndex: LogIndex;
@@ -78,14 +78,14 @@ export type CoreEvent =
 
 /** Everything that the caller must do. */
 export interface Output {
-  readonly persist?: PersistOrder;
+  readonly persist?: PersistRequest;
   /** Can be sent at once, in order per peer. Messages may get lost. */
   readonly send: readonly Message[];
   /** Must be sent, in order, after the write with `token` is durable. */
   readonly sendAfter: readonly { readonly token: number; readonly message: Message }[];
   /** The next entries for the state machine, without gaps. Answered by `applied`. */
   readonly apply: readonly Entry[];
-  readonly fetch: readonly FetchOrder[];
+  readonly fetch: readonly FetchRequest[];
   readonly replies: readonly Reply[];
   /** The log up to this entry may be deleted after this value is stored as the log's start. */
   readonly compact?: SnapshotMeta;

@@ -1,7 +1,7 @@
 import { advanceApplied } from "./apply.ts";
 import type { HardState } from "./entries.ts";
 import type { Message } from "./messages.ts";
-import type { PersistOrder } from "./output.ts";
+import type { PersistRequest } from "./output.ts";
 import { onRepairsStored } from "./log-repair.ts";
 import { abandonProposals } from "./proposal-outcome.ts";
 import { receive } from "./receive.ts";
@@ -10,7 +10,7 @@ import type { LogIndex } from "./types.ts";
 
 /** A write and the messages that must wait for it. */
 export interface TakenPersist {
-  readonly persist: PersistOrder;
+  readonly persist: PersistRequest;
   readonly sendAfter: readonly { readonly token: number; readonly message: Message }[];
 }
 
@@ -50,7 +50,7 @@ export function takePersist(state: RaftState): TakenPersist | undefined {
   if (repair.length > 0) log.repairs = log.repairs.map((one) => ({ ...one, token: one.token ?? token }));
   if (snapshot !== undefined) log.pendingSnapshot = { meta: snapshot, isPersisting: true };
   if (isHardStateNew) state.persistedHardState = hardState;
-  const persist: PersistOrder = {
+  const persist: PersistRequest = {
     token,
     append,
     mustSync: isLogNew || isVoteNew,
@@ -74,16 +74,16 @@ export function onPersisted(state: RaftState, token: number): void {
   }
 }
 
-function acknowledge(state: RaftState, order: OpenPersist): void {
-  for (const message of order.ownMessages) receive(state, message);
+function acknowledge(state: RaftState, request: OpenPersist): void {
+  for (const message of request.ownMessages) receive(state, message);
   // Only writes of the current term count. In a later term the entry may have been overwritten and written again while
   // the old write was in progress (the "ABA" race of etcd's asynchronous storage).
-  if (order.last !== undefined && order.term === state.term) state.log.markDurable(order.last);
-  if (order.isRepair) onRepairsStored(state, order.token);
+  if (request.last !== undefined && request.term === state.term) state.log.markDurable(request.last);
+  if (request.isRepair) onRepairsStored(state, request.token);
   state.log.shrinkWindow(state.config.windowBytesMax);
-  if (order.snapshotIndex === undefined) return;
-  if (state.log.pendingSnapshot?.meta.index === order.snapshotIndex) state.log.pendingSnapshot = undefined;
-  advanceApplied(state, order.snapshotIndex);
+  if (request.snapshotIndex === undefined) return;
+  if (state.log.pendingSnapshot?.meta.index === request.snapshotIndex) state.log.pendingSnapshot = undefined;
+  advanceApplied(state, request.snapshotIndex);
 }
 
 /** Stops the core, because nobody knows which data is on the disk. */

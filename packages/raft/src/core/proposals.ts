@@ -47,9 +47,9 @@ function roomFor(state: RaftState, proposals: readonly Proposal[]): number {
 /** Appends a configuration change, or an empty entry in its place if the change is invalid. */
 export function onChangeConfiguration(
   state: RaftState,
-  order: { readonly ref: number; readonly change: ConfigurationChange },
+  request: { readonly ref: number; readonly change: ConfigurationChange },
 ): void {
-  const { ref, change } = order;
+  const { ref, change } = request;
   const { replies } = state.outbox;
   const payload: Payload = { kind: "configuration", change };
   const blocked = blockedBy(state, [payload]);

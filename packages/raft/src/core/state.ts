@@ -3,7 +3,7 @@ import type { Entry, EntryId, HardState, Membership } from "./entries.ts";
 import { LogView } from "./log-view.ts";
 import { changeMembership, membersOf } from "./membership.ts";
 import type { Message } from "./messages.ts";
-import type { CoreEvent, FetchOrder, Output, Reply } from "./output.ts";
+import type { CoreEvent, FetchRequest, Output, Reply } from "./output.ts";
 import { Progress } from "./progress.ts";
 import type { Role } from "./role.ts";
 import { nobody, type LogIndex, type PeerId, type Random, type Term } from "./types.ts";
@@ -64,7 +64,7 @@ export interface ReadState {
 }
 
 /** A pending fetch from the log store, for an append to `peer` or for the state machine. */
-export interface OpenFetch extends FetchOrder {
+export interface OpenFetch extends FetchRequest {
   readonly peer: PeerId | undefined;
 }
 
@@ -74,7 +74,7 @@ export interface Outbox {
   /** Must be sent after the next write is durable. */
   afterPersist: Message[];
   replies: Reply[];
-  fetches: FetchOrder[];
+  fetches: FetchRequest[];
   events: CoreEvent[];
   compact: Output["compact"];
   apply: NonNullable<Output["apply"]>[number][];

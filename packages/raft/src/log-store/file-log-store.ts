@@ -37,7 +37,7 @@ interface QueuedChange {
 export class FileLogStore implements LogStore {
   readonly boot: LogBoot;
   readonly intent: SnapshotMeta | undefined;
-  readonly #parts: FileLogStoreDeps;
+  readonly #deps: FileLogStoreDeps;
   readonly #files: SegmentFiles;
   readonly #map: LogMap;
   readonly #salt: number;
@@ -57,16 +57,16 @@ export class FileLogStore implements LogStore {
   #failure: HoldfastError | undefined;
   #closing: Promise<void> | undefined;
 
-  constructor(parts: FileLogStoreDeps) {
-    this.#parts = parts;
-    this.boot = parts.recovered.boot;
-    this.intent = parts.recovered.intent;
-    this.#promises = parts.recovered.promises;
-    this.#files = new SegmentFiles(parts.disk, parts.directory);
-    this.#map = parts.recovered.map;
-    this.#salt = recordSalt(parts.identity.incarnation);
-    this.#segments = parts.recovered.segments;
-    this.#end = parts.recovered.end;
+  constructor(deps: FileLogStoreDeps) {
+    this.#deps = deps;
+    this.boot = deps.recovered.boot;
+    this.intent = deps.recovered.intent;
+    this.#promises = deps.recovered.promises;
+    this.#files = new SegmentFiles(deps.disk, deps.directory);
+    this.#map = deps.recovered.map;
+    this.#salt = recordSalt(deps.identity.incarnation);
+    this.#segments = deps.recovered.segments;
+    this.#end = deps.recovered.end;
     this.#start = this.boot.logStart;
     this.#hardState = this.boot.hardState;
     this.#tip = tipAtBoot(this.boot);
@@ -127,7 +127,7 @@ export class FileLogStore implements LogStore {
   #enqueue(changes: readonly RecordedChange[], mustSync: boolean): Promise<void> {
     if (this.#failure !== undefined) return Promise.reject(this.#failure);
     if (this.#closing !== undefined)
-      return Promise.reject(new HoldfastError("precondition", `the log ${this.#parts.directory} was closed`));
+      return Promise.reject(new HoldfastError("precondition", `the log ${this.#deps.directory} was closed`));
     return new Promise((resolve, reject) => {
       this.#queue.push({ changes, mustSync, resolve, reject });
       this.#running ??= this.#drain();
@@ -144,7 +144,7 @@ export class FileLogStore implements LogStore {
         await this.#commit(group);
         for (const queued of group) queued.resolve();
       } catch (error) {
-        this.#failure ??= toFailure(error, this.#parts.directory);
+        this.#failure ??= toFailure(error, this.#deps.directory);
         for (const queued of group) queued.reject(this.#failure);
       }
     }
@@ -162,8 +162,8 @@ export class FileLogStore implements LogStore {
   }
 
   async #write(changes: readonly RecordedChange[]): Promise<void> {
-    const startedMs = this.#parts.clock.monotonicMs();
-    if (this.#end.offset >= this.#parts.segmentBytesMax) await this.#roll();
+    const startedMs = this.#deps.clock.monotonicMs();
+    if (this.#end.offset >= this.#deps.segmentBytesMax) await this.#roll();
     const opening: RecordedChange[] = this.#end.isSegmentEmpty
       ? [{ entries: [], start: { meta: this.#start, entries: "keep" }, ...ifThere(this.#promises) }]
       : [];
@@ -201,8 +201,8 @@ export class FileLogStore implements LogStore {
     this.#isMarked = !changes.some(matters);
     for (const run of runs)
       this.#note(run.change, { segment: this.#end.segment, offset: run.offset, bytes: run.bytes });
-    this.#parts.onSynced?.({
-      durationMs: this.#parts.clock.monotonicMs() - startedMs,
+    this.#deps.onSynced?.({
+      durationMs: this.#deps.clock.monotonicMs() - startedMs,
       changes: changes.length,
       bytes: offset - syncedBytes,
     });
@@ -225,7 +225,7 @@ export class FileLogStore implements LogStore {
   }
 
   async #roll(): Promise<void> {
-    const { disk, directory, identity } = this.#parts;
+    const { disk, directory, identity } = this.#deps;
     const sequence = this.#end.segment + 1;
     const nextIndex = this.#tip.index + 1;
     const file = await createSegment(disk, directory, {
@@ -245,7 +245,7 @@ export class FileLogStore implements LogStore {
     if (old.length === 0) return;
     this.#segments = this.#segments.filter((sequence) => sequence >= firstNeeded);
     for (const sequence of old) await this.#files.remove(sequence);
-    await this.#parts.disk.syncDirectory(this.#parts.directory);
+    await this.#deps.disk.syncDirectory(this.#deps.directory);
   }
 
   async #readRun(run: LogRun): Promise<readonly Entry[] | "compacted"> {
@@ -283,7 +283,7 @@ export class FileLogStore implements LogStore {
       if (this.#failure === undefined) await this.#write([{ entries: [] }]);
     } finally {
       await this.#files.close();
-      await this.#parts.unlock();
+      await this.#deps.unlock();
     }
   }
 }

@@ -1,6 +1,6 @@
 import type { DurableState } from "../core/config.ts";
 import type { Entry, SnapshotMeta } from "../core/entries.ts";
-import type { FetchOrder, PersistOrder } from "../core/output.ts";
+import type { FetchRequest, PersistRequest } from "../core/output.ts";
 
 /**
  * The content of the log when it was opened, which the Raft core needs to start. The applied index comes from the state
@@ -13,13 +13,13 @@ export type LogBoot = Omit<DurableState, "appliedIndex">;
  * all. `snapshot` deletes all entries; `repair` writes missing entries again; `append` replaces all entries from its
  * first index on.
  */
-export type LogChange = Pick<PersistOrder, "snapshot" | "repair" | "append" | "hardState" | "mustSync"> & {
+export type LogChange = Pick<PersistRequest, "snapshot" | "repair" | "append" | "hardState" | "mustSync"> & {
   /** Replaces the stored promises of the other members. */
   readonly promises?: Uint8Array;
 };
 
-/** The entries to read; see `FetchOrder`. */
-export type LogRange = Omit<FetchOrder, "ref">;
+/** The entries to read; see `FetchRequest`. */
+export type LogRange = Omit<FetchRequest, "ref">;
 
 /**
  * Durable storage of a node's log. Changes take effect in the order of the calls and may overlap: everything that waits

@@ -17,7 +17,7 @@ import {
   type LogIdentity,
   type SegmentHeader,
 } from "./segment-header.ts";
-import { scanSegment, type ScannedRecord, type SegmentFault } from "./segment-scan.ts";
+import { scanSegment, type ScannedRecord, type SegmentProblem } from "./segment-scan.ts";
 
 /** The position for the next record. */
 export interface LogEnd {
@@ -94,7 +94,7 @@ interface SegmentTail {
   readonly recordCount: number;
   readonly endOffset: number;
   readonly chain: Uint8Array | undefined;
-  readonly fault: SegmentFault | undefined;
+  readonly problem: SegmentProblem | undefined;
   /**
    * The last written bytes, for which no record states that they were synced. For a segment without records, that is
    * everything.
@@ -115,17 +115,18 @@ async function recoverSegment(recovery: SegmentRecovery): Promise<SegmentTail> {
   let lost = before?.lost ?? damage;
   for (const record of scan.records) {
     if (record.damage !== undefined) lost ??= `${record.damage.reason} at byte ${record.damage.offset}`;
-    const fault = replayRecord(recovery, record, lost);
-    if (fault !== undefined) throw damaged(path, lost === undefined ? `${fault} at byte ${record.offset}` : fault);
+    const problem = replayRecord(recovery, record, lost);
+    if (problem !== undefined)
+      throw damaged(path, lost === undefined ? `${problem} at byte ${record.offset}` : problem);
     lost = undefined;
   }
-  const { records, endOffset, chain, fault } = scan;
-  if (fault?.kind === "corrupt") lost ??= `${fault.reason} at byte ${fault.offset}`;
+  const { records, endOffset, chain, problem } = scan;
+  if (problem?.kind === "corrupt") lost ??= `${problem.reason} at byte ${problem.offset}`;
   if (lost !== undefined && (isLast || !options.isRepairable)) throw damaged(path, lost);
   const offset = records.at(-1)?.header.syncedBytes ?? 0;
   const unsynced = { offset, bytes: bytes.subarray(offset, endOffset) };
   const recordCount = records.length;
-  return { sequence, path, sizeBytes: bytes.length, recordCount, endOffset, chain, fault, unsynced, lost };
+  return { sequence, path, sizeBytes: bytes.length, recordCount, endOffset, chain, problem, unsynced, lost };
 }
 
 function replayRecord(
@@ -177,11 +178,11 @@ function beginSegment(
  * failed, the kernel would consider these pages clean and lose them in a power cut.
  */
 async function settleTail(options: RecoveryOptions, tail: SegmentTail): Promise<LogEnd> {
-  const { sequence, path, sizeBytes, recordCount, endOffset, chain, fault, unsynced } = tail;
+  const { sequence, path, sizeBytes, recordCount, endOffset, chain, problem, unsynced } = tail;
   const file = await options.disk.open(path, "readWrite");
   try {
-    if (fault !== undefined) {
-      const fields = { path, keptBytes: endOffset, cutBytes: sizeBytes - endOffset, reason: fault.reason };
+    if (problem !== undefined) {
+      const fields = { path, keptBytes: endOffset, cutBytes: sizeBytes - endOffset, reason: problem.reason };
       options.logger.warn("raft.log_tail_repaired", fields);
       await file.truncate(endOffset);
     }

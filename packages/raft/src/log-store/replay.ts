@@ -65,8 +65,8 @@ export class Replay {
       if (change.start.entries === "drop") this.#isDecided = true;
       if (change.start.meta.index >= (this.#intent?.index ?? 0)) this.#intent = undefined;
     }
-    const fault = change.isRepair === true ? this.#fill(change.entries, place) : this.#append(change.entries, place);
-    if (fault !== undefined) return fault;
+    const problem = change.isRepair === true ? this.#fill(change.entries, place) : this.#append(change.entries, place);
+    if (problem !== undefined) return problem;
     if (change.hardState !== undefined) this.#hardState = change.hardState;
     return undefined;
   }

@@ -63,7 +63,7 @@ describe("scanSegment", () => {
 
   it("reads an intact segment to its end", () => {
     const found = scan(bytes, false);
-    expect(found.fault).toBeUndefined();
+    expect(found.problem).toBeUndefined();
     expect(found.records.map((record) => record.header.firstIndex)).toEqual([1, 3, 5, 7, 9, 11]);
     expect(found.endOffset).toBe(bytes.length);
   });
@@ -72,18 +72,18 @@ describe("scanSegment", () => {
     for (let cut = segmentHeaderBytes; cut < bytes.length; cut++) {
       const found = scan(bytes.subarray(0, cut));
       expect(found.records.length).toBe(ends.filter((end) => end <= cut).length);
-      expect(found.fault?.kind).toBe(ends.includes(cut) || cut === segmentHeaderBytes ? undefined : "torn");
+      expect(found.problem?.kind).toBe(ends.includes(cut) || cut === segmentHeaderBytes ? undefined : "torn");
     }
   });
 
   it("treats a truncated earlier segment as damaged", () => {
-    expect(scan(bytes.subarray(0, bytes.length - 1), false).fault?.kind).toBe("corrupt");
+    expect(scan(bytes.subarray(0, bytes.length - 1), false).problem?.kind).toBe("corrupt");
   });
 
   it("treats zeros after the last record as a torn write", () => {
     const grown = new Uint8Array(bytes.length + 4096);
     grown.set(bytes);
-    expect(scan(grown).fault).toEqual({ offset: bytes.length, kind: "torn", reason: "no sound record header" });
+    expect(scan(grown).problem).toEqual({ offset: bytes.length, kind: "torn", reason: "no sound record header" });
   });
 
   it("loses only one record to a wrong byte if a later record shows that it had been synced", () => {
@@ -92,8 +92,8 @@ describe("scanSegment", () => {
     for (let at = segmentHeaderBytes; at < syncedEnd; at++) {
       const damaged = Uint8Array.from(bytes);
       damaged[at] = (damaged[at] ?? 0) ^ 0x10;
-      const { fault, records, endOffset } = scan(damaged);
-      expect(fault).toBeUndefined();
+      const { problem, records, endOffset } = scan(damaged);
+      expect(problem).toBeUndefined();
       expect(endOffset).toBe(bytes.length);
       // Padding is not checked, because it contains nothing.
       if (records.length === 6) continue;
@@ -111,8 +111,8 @@ describe("scanSegment", () => {
   it("skips everything unreadable up to the next valid record", () => {
     const damaged = Uint8Array.from(bytes);
     damaged.fill(0x5a, (ends[0] ?? 0) + 3, (ends[2] ?? 0) - 3);
-    const { records, fault } = scan(damaged, false);
-    expect(fault).toBeUndefined();
+    const { records, problem } = scan(damaged, false);
+    expect(problem).toBeUndefined();
     expect(records.map(({ header, damage }) => [header.firstIndex, damage?.offset])).toEqual([
       [1, undefined],
       [7, ends[0]],
@@ -125,7 +125,7 @@ describe("scanSegment", () => {
     const old = buildSegment([[1], [3], [5]], 0);
     const damaged = Uint8Array.from(old.bytes);
     damaged[(old.ends[0] ?? 0) + 80] = 0xee;
-    expect(scan(damaged).fault).toMatchObject({ kind: "corrupt", offset: old.ends[0] });
+    expect(scan(damaged).problem).toMatchObject({ kind: "corrupt", offset: old.ends[0] });
     expect(scan(old.bytes).records.length).toBe(3);
   });
 
@@ -134,7 +134,7 @@ describe("scanSegment", () => {
     const holed = Uint8Array.from(bytes);
     holed.fill(0, start + 8, start + 100);
     const found = scan(holed);
-    expect(found.fault?.kind).toBe("torn");
+    expect(found.problem?.kind).toBe("torn");
     expect(found.records.length).toBe(3);
   });
 

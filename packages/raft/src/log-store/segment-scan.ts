@@ -26,7 +26,7 @@ export interface SegmentDamage {
 }
 
 /** Why the scan ended before the end of the segment. */
-export interface SegmentFault extends SegmentDamage {
+export interface SegmentProblem extends SegmentDamage {
   /**
    * `torn`: the bytes after `offset` were never synced, so nothing depends on them and they may be removed. `corrupt`:
    * they were synced once and are damaged now, and no valid record follows.
@@ -41,7 +41,7 @@ export interface SegmentScan {
   readonly endOffset: number;
   /** Chain value of the last valid record. Undefined if there is none and the previous one is lost. */
   readonly chain: Uint8Array | undefined;
-  readonly fault: SegmentFault | undefined;
+  readonly problem: SegmentProblem | undefined;
 }
 
 export interface ScanOptions {
@@ -78,13 +78,13 @@ export function scanSegment(bytes: Uint8Array, options: ScanOptions): SegmentSca
     const next = isTorn ? undefined : findRecord(bytes, offset, { salt, sequence });
     if (next === undefined) {
       const kind = isTorn ? "torn" : "corrupt";
-      return { records, endOffset: offset, chain, fault: { offset, kind, reason: found } };
+      return { records, endOffset: offset, chain, problem: { offset, kind, reason: found } };
     }
     damage = { offset, reason: found };
     chain = undefined;
     offset = next;
   }
-  return { records, endOffset: offset, chain, fault: undefined };
+  return { records, endOffset: offset, chain, problem: undefined };
 }
 
 interface RecordLink {

@@ -7,14 +7,14 @@ const setAsideSuffix = ".set-aside";
 const logNames = /^(identity|identity\.new|log-[0-9a-f]{16})$/;
 
 /** Orders that the log is set aside the next time it is opened. Resolves when this is durable. */
-export async function orderRenewal(disk: Disk, directory: string): Promise<void> {
+export async function requestRenewal(disk: Disk, directory: string): Promise<void> {
   const file = await disk.open(`${directory}/${renewalName}`, "openOrCreate");
   await file.close();
   await disk.syncDirectory(directory);
 }
 
 /** Whether a renewal was ordered and is not complete. */
-export async function isRenewalOrdered(disk: Disk, directory: string): Promise<boolean> {
+export async function isRenewalRequested(disk: Disk, directory: string): Promise<boolean> {
   return (await disk.stat(`${directory}/${renewalName}`)) !== undefined;
 }
 

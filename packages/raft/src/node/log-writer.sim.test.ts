@@ -1,7 +1,7 @@
 import { createSimWorld } from "@holdfast/runtime/sim";
 import { describe, expect, it } from "vitest";
 import type { AppendRequest } from "../core/messages.ts";
-import type { PersistOrder } from "../core/output.ts";
+import type { PersistRequest } from "../core/output.ts";
 import type { LogIndex, PeerId, Term } from "../core/types.ts";
 import { makeEntries } from "../log-store/log-store.contract.ts";
 import { LogWriter } from "./log-writer.ts";
@@ -23,7 +23,7 @@ function start() {
   return { world, writer, written };
 }
 
-const order = (index: number): PersistOrder => ({
+const request = (index: number): PersistRequest => ({
   token: index,
   append: makeEntries(index, index, 1),
   mustSync: true,
@@ -43,21 +43,25 @@ describe("LogWriter", () => {
   it("writes after the messages of the same turn were sent, and in order", async () => {
     const { world, writer, written } = start();
     const done: number[] = [];
-    await writer.write(order(1));
-    const writes = [writer.write(order(2), [append(2)]), writer.write(order(3)), writer.write(order(4), [append(4)])];
+    await writer.write(request(1));
+    const writes = [
+      writer.write(request(2), [append(2)]),
+      writer.write(request(3)),
+      writer.write(request(4), [append(4)]),
+    ];
     for (const [position, write] of writes.entries()) void write.then(() => done.push(position + 2));
     for (let step = 0; step < 20; step++) await Promise.resolve();
     expect(written).toEqual([1]);
     await world.runFor(1);
     expect(written).toEqual([1, 2, 3, 4]);
     expect(done).toEqual([2, 3, 4]);
-    await writer.write(order(5), [{ ...append(5), entries: [] }]);
+    await writer.write(request(5), [{ ...append(5), entries: [] }]);
     expect(written).toEqual([1, 2, 3, 4, 5]);
   });
 
   it("writes waiting orders before it stops", async () => {
     const { world, writer, written } = start();
-    const write = writer.write(order(1), [append(1)]);
+    const write = writer.write(request(1), [append(1)]);
     await writer.settled();
     await write;
     expect(written).toEqual([1]);

@@ -1,6 +1,6 @@
 import type { Clock, Timers } from "@holdfast/runtime";
 import type { Message } from "../core/messages.ts";
-import type { PersistOrder } from "../core/output.ts";
+import type { PersistRequest } from "../core/output.ts";
 import type { LogStore } from "../log-store/log-store.ts";
 import type { Members } from "./membership/members.ts";
 import type { SnapshotInstaller } from "./snapshot/snapshot-installer.ts";
@@ -20,7 +20,7 @@ export class LogWriter {
   /** Resolves when the current installation and all orders that wait for it are durable. */
   #installing: Promise<void> | undefined;
   /** Orders that wait until the messages of the same turn were sent. */
-  #waiting: { readonly order: PersistOrder; readonly begin: (written: Promise<void>) => void }[] = [];
+  #waiting: { readonly request: PersistRequest; readonly begin: (written: Promise<void>) => void }[] = [];
 
   constructor(options: LogWriterOptions) {
     this.#options = options;
@@ -30,12 +30,12 @@ export class LogWriter {
    * Resolves when this order and all earlier ones are durable. If entries are sent in the same turn of the event loop,
    * the write begins after that turn, so that followers write at the same time as this node (dissertation §10.2.1).
    */
-  write(order: PersistOrder, sent: readonly Message[] = []): Promise<void> {
+  write(request: PersistRequest, sent: readonly Message[] = []): Promise<void> {
     if (this.#waiting.length === 0) {
-      if (!sent.some(hasEntries)) return this.#begin(order);
+      if (!sent.some(hasEntries)) return this.#begin(request);
       this.#options.timers.after(0, () => this.#beginWaiting());
     }
-    return new Promise((begin) => this.#waiting.push({ order, begin }));
+    return new Promise((begin) => this.#waiting.push({ request, begin }));
   }
 
   /** Writes the other members' promises, if no other write has included them. Errors: see `LogStore.append`. */
@@ -59,16 +59,16 @@ export class LogWriter {
   #beginWaiting(): void {
     const waiting = this.#waiting;
     this.#waiting = [];
-    for (const { order, begin } of waiting) begin(this.#begin(order));
+    for (const { request, begin } of waiting) begin(this.#begin(request));
   }
 
-  #begin(order: PersistOrder): Promise<void> {
+  #begin(request: PersistRequest): Promise<void> {
     const { store, members, clock } = this.#options;
-    if (this.#installing === undefined && order.snapshot === undefined) {
+    if (this.#installing === undefined && request.snapshot === undefined) {
       const promises = members.takeDuePromises(clock.monotonicMs());
-      return store.append(promises === undefined ? order : { ...order, promises });
+      return store.append(promises === undefined ? request : { ...request, promises });
     }
-    const written = (this.#installing ?? Promise.resolve()).then(() => this.#writeOne(order));
+    const written = (this.#installing ?? Promise.resolve()).then(() => this.#writeOne(request));
     this.#installing = written;
     const end = (): void => {
       if (this.#installing === written) this.#installing = undefined;
@@ -77,10 +77,10 @@ export class LogWriter {
     return written;
   }
 
-  async #writeOne(order: PersistOrder): Promise<void> {
+  async #writeOne(request: PersistRequest): Promise<void> {
     const { store, installer } = this.#options;
-    if (order.snapshot === undefined) return store.append(order);
-    await installer.install(order.snapshot, () => store.append(order));
+    if (request.snapshot === undefined) return store.append(request);
+    await installer.install(request.snapshot, () => store.append(request));
   }
 }
 

@@ -38,7 +38,7 @@ export interface OpenedNode {
   /** Whether the log's folder still exists. */
   readonly isDirectoryThere: () => Promise<boolean>;
   /** Makes the next start set the log aside and join the group again. */
-  readonly orderRenewal: () => Promise<void>;
+  readonly requestRenewal: () => Promise<void>;
 }
 
 /**

@@ -3,7 +3,7 @@ import type { JoinState } from "../api.ts";
 import type { LogIndex } from "../core/types.ts";
 import type { LogBoot, LogStore } from "../log-store/log-store.ts";
 import { openFileLogStore, type FileLogStoreOptions, type OpenedLog } from "../log-store/open-file-log-store.ts";
-import { endRenewal, isRenewalOrdered, orderRenewal, setLogAside } from "../log-store/set-aside.ts";
+import { endRenewal, isRenewalRequested, requestRenewal, setLogAside } from "../log-store/set-aside.ts";
 import { joiningStart } from "./membership/bootstrap.ts";
 
 /** A log with which the node can start. */
@@ -34,7 +34,7 @@ export interface OpenOrRenewOptions {
 export async function openOrRenewLog(options: OpenOrRenewOptions): Promise<ReadyLog> {
   const { disk, directory, logger } = options.log;
   await disk.makeDirectory(directory);
-  if (await isRenewalOrdered(disk, directory)) return renew(options);
+  if (await isRenewalRequested(disk, directory)) return renew(options);
   try {
     return await openSound(options);
   } catch (error) {
@@ -91,7 +91,7 @@ async function renew(options: OpenOrRenewOptions): Promise<ReadyLog> {
   const { disk, directory, logger } = options.log;
   // Without an identity file, an earlier start had already waited and was interrupted afterwards.
   if ((await disk.stat(`${directory}/identity`)) !== undefined) await options.untilOthersLead();
-  await orderRenewal(disk, directory);
+  await requestRenewal(disk, directory);
   const lock = await disk.lockDirectory(directory);
   try {
     await setLogAside(disk, directory, logger);

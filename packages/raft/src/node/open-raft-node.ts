@@ -6,7 +6,7 @@ import type { Membership, SnapshotMeta } from "../core/entries.ts";
 import type { LogIndex, PeerId, Term } from "../core/types.ts";
 import type { LogBoot, LogStore } from "../log-store/log-store.ts";
 import { writtenByNewerVersion } from "../log-store/newer-version.ts";
-import { orderRenewal } from "../log-store/set-aside.ts";
+import { requestRenewal } from "../log-store/set-aside.ts";
 import { hexOf } from "../transport/hello-codec.ts";
 import { isMemberInfoNewer } from "./membership/member-info.ts";
 import { arePromisesNewer } from "./membership/promises.ts";
@@ -75,7 +75,7 @@ export async function openRaftNode(
     joinState: opened.joinState,
     founding,
     isDirectoryThere: async () => (await ports.disk.stat(`${directory}/identity`)) !== undefined,
-    orderRenewal: () => orderRenewal(ports.disk, directory),
+    requestRenewal: () => requestRenewal(ports.disk, directory),
   });
 }
 

@@ -4,7 +4,7 @@ import type { ProposeOutcome, RaftEvent, JoinState } from "../api.ts";
 import type { ConfigurationChange, SnapshotMeta } from "../core/entries.ts";
 import type { Input } from "../core/input.ts";
 import type { Message } from "../core/messages.ts";
-import type { CoreEvent, FetchOrder, Output, PersistOrder, Reply } from "../core/output.ts";
+import type { CoreEvent, FetchRequest, Output, PersistRequest, Reply } from "../core/output.ts";
 import type { RaftCore, RaftView } from "../core/raft-core.ts";
 import type { LogIndex, PeerId } from "../core/types.ts";
 import { logEvent, toRaftEvent } from "./events.ts";
@@ -23,7 +23,7 @@ export const writeFailed = "the log could not be written";
  * A turn never waits; results arrive as later inputs.
  */
 export class RaftLoop {
-  readonly parts: NodeDeps;
+  readonly deps: NodeDeps;
   readonly #opened: OpenedNode;
   readonly #onEvent: (event: RaftEvent) => void;
   readonly #timers: Timer[] = [];
@@ -48,7 +48,7 @@ export class RaftLoop {
   constructor(opened: OpenedNode, onEvent: (event: RaftEvent) => void) {
     this.#opened = opened;
     this.#onEvent = onEvent;
-    this.parts = createNodeDeps(
+    this.deps = createNodeDeps(
       opened,
       (input) => this.post(input),
       () => this.#core,
@@ -77,7 +77,7 @@ export class RaftLoop {
 
     // 2. Take the core's output.
     const ready = this.#core.drain();
-    const { installer, members, applier } = this.parts;
+    const { installer, members, applier } = this.deps;
 
     // 3. Persist. One sync covers everything that arrives during the previous one. A received snapshot is discarded if
     // the core does not order its installation now.
@@ -96,7 +96,7 @@ export class RaftLoop {
     else applier.push(ready.apply);
 
     // 6. Read entries for lagging members from the log, and compact it.
-    for (const order of ready.fetch) this.#fetch(order);
+    for (const request of ready.fetch) this.#fetch(request);
     if (ready.compact !== undefined) this.#compact(ready.compact);
 
     // 7. Reply to callers, then inform subscribers.
@@ -108,13 +108,13 @@ export class RaftLoop {
   #take(input: NodeInput): void {
     switch (input.kind) {
       case "applied":
-        if (this.parts.members.applied(input.index)) this.refreshPeers();
+        if (this.deps.members.applied(input.index)) this.refreshPeers();
         return this.#core.step(input);
       case "snapshotInstalled":
         return this.#installed(input.snapshot);
       case "answered":
         if (input.answer.peerStatus === "rolledBack") void this.setAside(rolledBack(input.peer));
-        if (this.parts.bootstrap.take(input.peer, input.answer)) this.parts.transport.hello();
+        if (this.deps.bootstrap.take(input.peer, input.answer)) this.deps.transport.hello();
         return this.beginLogWhenClear();
       case "happened":
         return this.emit(input.event);
@@ -142,24 +142,24 @@ export class RaftLoop {
 
   // The work that a turn starts.
 
-  #persist(order: PersistOrder, sent: readonly Message[]): void {
-    this.parts.writer.write(order, sent).then(
+  #persist(request: PersistRequest, sent: readonly Message[]): void {
+    this.deps.writer.write(request, sent).then(
       () => {
-        this.#durableToken = order.token;
+        this.#durableToken = request.token;
         this.#sendDurable();
-        this.post({ kind: "persisted", token: order.token });
+        this.post({ kind: "persisted", token: request.token });
       },
       (error: unknown) => this.fail(writeFailed, error),
     );
   }
 
   #decideSnapshot(taken: SnapshotMeta | undefined): void {
-    const decided = this.parts.installer.decided(taken, this.view().commitIndex);
+    const decided = this.deps.installer.decided(taken, this.view().commitIndex);
     this.watch(decided, "a refused snapshot could not be removed");
   }
 
   #send(message: Message): void {
-    const { transport, sender, members } = this.parts;
+    const { transport, sender, members } = this.deps;
     if (message.kind !== "snapshotRequest") return transport.send(message);
     const { term, firstIndex } = this.view();
     sender.send({ peer: message.to, address: members.addressOf(message.to), term, firstIndex });
@@ -172,22 +172,22 @@ export class RaftLoop {
     for (const { message } of durable) this.#send(message);
   }
 
-  #fetch(order: FetchOrder): void {
+  #fetch(request: FetchRequest): void {
     const fetched = this.#opened.store
-      .read(order)
-      .then((entries) => this.post({ kind: "fetched", ref: order.ref, entries }));
+      .read(request)
+      .then((entries) => this.post({ kind: "fetched", ref: request.ref, entries }));
     this.watch(fetched, "the log could not be read");
   }
 
   #compact(start: SnapshotMeta): void {
     const compacted = this.#opened.store
-      .compact(this.parts.members.compact(start))
+      .compact(this.deps.members.compact(start))
       .then(() => this.emit({ kind: "compacted", index: start.index }));
     this.watch(compacted, "the log could not be shortened");
   }
 
   #answer(reply: Reply): void {
-    if (this.#proposals.answer(reply, this.parts.applied.value)) return;
+    if (this.#proposals.answer(reply, this.deps.applied.value)) return;
     const resolve = this.#asked.get(reply.ref);
     assert(resolve !== undefined, "the core answers what it was asked, once");
     this.#asked.delete(reply.ref);
@@ -195,7 +195,7 @@ export class RaftLoop {
   }
 
   #tell(event: CoreEvent): void {
-    const { members, sender } = this.parts;
+    const { members, sender } = this.deps;
     const { settings, ports } = this.#opened;
     if (event.kind === "inputDropped") ports.logger.debug("raft.input_dropped", { reason: event.reason });
     if (event.kind === "configurationChanged") this.refreshPeers();
@@ -247,12 +247,12 @@ export class RaftLoop {
 
   /** Call it when everything up to `index` is applied here. */
   #advance(index: LogIndex): void {
-    this.parts.applied.advance(index);
+    this.deps.applied.advance(index);
     this.#proposals.advance(index);
   }
 
   #installed({ meta, from }: ReceivedSnapshot): void {
-    this.parts.members.restart(meta);
+    this.deps.members.restart(meta);
     this.#advance(meta.index);
     this.refreshPeers();
     this.#become("member");
@@ -261,7 +261,7 @@ export class RaftLoop {
 
   /** Begins the log of a new node as soon as it is decided whether it founds a group or joins one. */
   beginLogWhenClear(): void {
-    const { bootstrap, members } = this.parts;
+    const { bootstrap, members } = this.deps;
     const begin = bootstrap.decide();
     if (begin === undefined) return;
     members.foundedWith(begin.cofounders);
@@ -273,20 +273,20 @@ export class RaftLoop {
 
   async #beginLog(start: SnapshotMeta): Promise<void> {
     const { store, createCore } = this.#opened;
-    const promises = this.parts.members.takeChangedPromises();
+    const promises = this.deps.members.takeChangedPromises();
     await store.append({ snapshot: start, append: [], mustSync: true, ...(promises && { promises }) });
     if (start === joiningStart) this.#core = createCore({ ...store.boot, logStart: start }, 0 as LogIndex);
   }
 
   #become(joinState: JoinState): void {
-    if (!this.parts.bootstrap.become(joinState)) return;
-    this.parts.transport.hello();
+    if (!this.deps.bootstrap.become(joinState)) return;
+    this.deps.transport.hello();
     this.emit({ kind: "joinStateChanged", joinState });
   }
 
   /** Updates the peers to which streams are kept. */
   refreshPeers(): void {
-    this.parts.transport.setPeers(this.parts.members.peers(this.view().membership));
+    this.deps.transport.setPeers(this.deps.members.peers(this.view().membership));
   }
 
   // Start and end of the node.
@@ -296,7 +296,7 @@ export class RaftLoop {
     if (this.#state !== "opened") return false;
     this.#state = "running";
     this.refreshPeers();
-    this.parts.transport.start(this.parts.listener);
+    this.deps.transport.start(this.deps.listener);
     return true;
   }
 
@@ -335,14 +335,14 @@ export class RaftLoop {
   fail(what: string, error: unknown): void {
     if (this.#state !== "running") return;
     this.#end("failed");
-    this.parts.sender.end();
-    this.parts.receiver.refuse();
+    this.deps.sender.end();
+    this.deps.receiver.refuse();
     const { term } = this.view();
     this.emit({ kind: "roleChanged", role: "follower", term });
     this.emit({ kind: "leaderChanged", leader: undefined, term });
     const message = `${what}: ${error instanceof Error ? error.message : String(error)}`;
     this.emit({ kind: "diskFailed", message, cause: error });
-    this.watch(this.parts.transport.stop(), "the peers' streams could not be ended");
+    this.watch(this.deps.transport.stop(), "the peers' streams could not be ended");
   }
 
   /** Stops the node if the promise rejects. */
@@ -354,7 +354,7 @@ export class RaftLoop {
   async setAside(reason: string): Promise<void> {
     if (this.#state !== "running") return;
     try {
-      await this.#opened.orderRenewal();
+      await this.#opened.requestRenewal();
     } catch (error) {
       return this.fail(reason, error);
     }
@@ -365,7 +365,7 @@ export class RaftLoop {
   async stop(): Promise<void> {
     const hasFailed = this.#state === "failed";
     this.#end("stopped");
-    const { sender, transport, receiver, installer, writer, applier } = this.parts;
+    const { sender, transport, receiver, installer, writer, applier } = this.deps;
     await sender.stop();
     await transport.stop();
     await receiver.stop();
@@ -388,7 +388,7 @@ export class RaftLoop {
     this.#read?.resolve({ ref: 0, kind: "unknown" });
     for (const [ref, resolve] of this.#asked) resolve({ ref, kind: "unknown" });
     this.#asked.clear();
-    this.parts.applied.end(new HoldfastError("unavailable", "this master is stopping or has failed; ask another one"));
+    this.deps.applied.end(new HoldfastError("unavailable", "this master is stopping or has failed; ask another one"));
   }
 }
 

@@ -38,7 +38,7 @@ export class LocalRaftNode implements RaftNode {
   }
 
   get services(): RaftNode["services"] {
-    return this.#loop.parts.transport.services;
+    return this.#loop.deps.transport.services;
   }
 
   start(): void {
@@ -47,7 +47,7 @@ export class LocalRaftNode implements RaftNode {
     this.#loop.every(settings.tickMs, () => this.#tick());
     this.#loop.every(settings.compactionCheckMs, () => this.#tidy());
     this.#loop.every(directoryCheckMs, () => this.#checkDirectory());
-    this.#loop.every(promisesKeptMs, () => this.#loop.watch(this.#loop.parts.writer.writePromises(), writeFailed));
+    this.#loop.every(promisesKeptMs, () => this.#loop.watch(this.#loop.deps.writer.writePromises(), writeFailed));
     this.#loop.beginLogWhenClear();
     this.#loop.scheduleTurn();
   }
@@ -71,12 +71,12 @@ export class LocalRaftNode implements RaftNode {
   }
 
   waitApplied(index: LogIndex, signal?: AbortSignal): Promise<void> {
-    return this.#loop.parts.applied.wait(index, signal);
+    return this.#loop.deps.applied.wait(index, signal);
   }
 
   async changeMembership(requests: readonly MembershipRequest[]): Promise<LogIndex> {
     const { membership } = this.#mustLead();
-    const change = changeOfRequests(requests, { membership, memberFacts: this.#loop.parts.members.memberFacts });
+    const change = changeOfRequests(requests, { membership, memberInfo: this.#loop.deps.members.memberInfo });
     const index = changeIndexOf(await this.#loop.changeConfiguration(change), this.addressOf);
     await this.waitApplied(index);
     return index;
@@ -106,11 +106,11 @@ export class LocalRaftNode implements RaftNode {
   }
 
   setAddresses(peers: readonly RaftPeer[]): void {
-    this.#loop.parts.members.configure(peers);
+    this.#loop.deps.members.configure(peers);
     if (this.#loop.isRunning) this.#loop.refreshPeers();
   }
 
-  readonly addressOf = (peer: PeerId): string | undefined => this.#loop.parts.members.addressOf(peer);
+  readonly addressOf = (peer: PeerId): string | undefined => this.#loop.deps.members.addressOf(peer);
 
   stop(): Promise<void> {
     this.#stopping ??= this.#stop();
@@ -138,7 +138,7 @@ export class LocalRaftNode implements RaftNode {
   /** Advances time for the core, for a node without a group, and for a leader that maintains the membership. */
   #tick(): void {
     const { ports, settings, incarnation, config, metrics } = this.#opened;
-    const { bootstrap, transport, confChanges, listener } = this.#loop.parts;
+    const { bootstrap, transport, confChanges, listener } = this.#loop.deps;
     const nowMs = ports.clock.monotonicMs();
     const lateMs = nowMs - this.#lastTickMs - settings.tickMs;
     this.#lastTickMs = nowMs;
@@ -168,7 +168,7 @@ export class LocalRaftNode implements RaftNode {
   /** Deletes log entries that are not needed any more, when there are enough, and releases unused snapshots. */
   #tidy(): void {
     const { settings, stateMachine } = this.#opened;
-    const { listener, sender } = this.#loop.parts;
+    const { listener, sender } = this.#loop.deps;
     const throughIndex = compactableIndex({
       view: this.#loop.view(),
       settings,
@@ -206,7 +206,7 @@ export class LocalRaftNode implements RaftNode {
   }
 
   #describe(): RaftStatus {
-    const { applied, bootstrap, sender, receiver } = this.#loop.parts;
+    const { applied, bootstrap, sender, receiver } = this.#loop.deps;
     return statusOf(this.#loop.view(), {
       appliedIndex: applied.value,
       joinState: bootstrap.joinState,

@@ -169,17 +169,17 @@ export type RaftSettings = { readonly [Name in keyof typeof raftSettings]: numbe
 
 /** Combines the defaults with overrides. Errors: `precondition`, naming all values out of range. */
 export function resolveSettings(given: Partial<RaftSettings> = {}): RaftSettings {
-  const faults: string[] = [];
+  const problems: string[] = [];
   const resolved = Object.entries(raftSettings).map(([name, setting]: [string, Setting]) => {
     const value = given[name as keyof RaftSettings] ?? setting.defaultValue;
     if (!(value >= setting.minimum && value <= setting.maximum))
-      faults.push(`${name} = ${value} (allowed: ${setting.minimum} to ${setting.maximum})`);
+      problems.push(`${name} = ${value} (allowed: ${setting.minimum} to ${setting.maximum})`);
     return [name, value] as const;
   });
-  if (faults.length > 0)
+  if (problems.length > 0)
     throw new HoldfastError(
       "precondition",
-      `Raft settings are out of range: ${faults.join("; ")}. Correct the configuration`,
+      `Raft settings are out of range: ${problems.join("; ")}. Correct the configuration`,
     );
   return Object.fromEntries(resolved) as RaftSettings;
 }

@@ -3,7 +3,7 @@ import type { Entry } from "../core/entries.ts";
 import { checkInvariants } from "../core/invariants.ts";
 import type { PeerId } from "../core/types.ts";
 import type { Message } from "../core/messages.ts";
-import type { PersistOrder } from "../core/output.ts";
+import type { PersistRequest } from "../core/output.ts";
 import type { ClusterWatch, TestCluster } from "./cluster.ts";
 import { CommitChecker } from "./commit-checker.ts";
 import { LeadershipChecker } from "./leadership-checker.ts";
@@ -75,8 +75,8 @@ export class ClusterChecker implements ClusterWatch {
   }
 
   /** Call it when a transfer of leadership was ordered. */
-  transferOrdered(node: TestNode): void {
-    this.#leadership.ordered(node);
+  transferRequested(node: TestNode): void {
+    this.#leadership.transferRequested(node);
   }
 
   stepped(node: TestNode): void {
@@ -107,8 +107,8 @@ export class ClusterChecker implements ClusterWatch {
     if (node.core !== undefined) this.#leadership.ticked(node, node.core.view());
   }
 
-  writing(node: TestNode, order: PersistOrder): void {
-    this.#commits.checkWrite(node, order);
+  writing(node: TestNode, request: PersistRequest): void {
+    this.#commits.checkWrite(node, request);
   }
 
   /** State machine safety: all members apply the same entry at an index, and none skips one. */

@@ -4,7 +4,7 @@ import type { Entry } from "../core/entries.ts";
 import type { Input } from "../core/input.ts";
 import { without } from "../core/index-ranges.ts";
 import type { Message } from "../core/messages.ts";
-import type { Output, PersistOrder } from "../core/output.ts";
+import type { Output, PersistRequest } from "../core/output.ts";
 import type { PeerId, Random } from "../core/types.ts";
 import { seededRandom } from "./seeded-random.ts";
 import { TestNode } from "./test-node.ts";
@@ -28,7 +28,7 @@ export interface ClusterWatch {
   /** A member's clock ticked. */
   ticked(node: TestNode): void;
   /** A member was ordered to write this. */
-  writing(node: TestNode, order: PersistOrder): void;
+  writing(node: TestNode, request: PersistRequest): void;
 }
 
 /** Raft cores with simulated messages, disks and faults, in one thread and with one random seed. */
@@ -113,7 +113,7 @@ export class TestCluster {
     if (output.persist !== undefined) {
       this.watch?.writing(node, output.persist);
       const after = output.sendAfter.map(({ message }) => message);
-      node.pendingPersists.push({ order: output.persist, after, sinceTick: node.ticks });
+      node.pendingPersists.push({ request: output.persist, after, sinceTick: node.ticks });
     }
     if (output.apply.length > 0) node.pendingApplies.push(output.apply);
     node.pendingFetches.push(...output.fetch);

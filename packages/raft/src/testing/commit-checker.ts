@@ -1,6 +1,6 @@
 import { assert } from "@holdfast/base";
 import type { Membership } from "../core/entries.ts";
-import type { PersistOrder } from "../core/output.ts";
+import type { PersistRequest } from "../core/output.ts";
 import type { RaftView } from "../core/raft-core.ts";
 import type { PeerId } from "../core/types.ts";
 import type { TestNode } from "./test-node.ts";
@@ -76,13 +76,17 @@ export class CommitChecker {
   }
 
   /** A leader's log must contain at most one uncommitted membership change. */
-  checkWrite(node: TestNode, order: PersistOrder): void {
-    const isChange = (entry: PersistOrder["append"][number]): boolean =>
+  checkWrite(node: TestNode, request: PersistRequest): void {
+    const isChange = (entry: PersistRequest["append"][number]): boolean =>
       entry.payload.kind === "configuration" && entry.index > this.highestIndex;
-    if (!order.append.some(isChange)) return;
+    if (!request.append.some(isChange)) return;
     const open = new Set<number>();
-    const orders = [node.disk.entries, ...node.pendingPersists.map((pending) => pending.order.append), order.append];
-    for (const entries of orders) {
+    const writes = [
+      node.disk.entries,
+      ...node.pendingPersists.map((pending) => pending.request.append),
+      request.append,
+    ];
+    for (const entries of writes) {
       const first = entries[0]?.index;
       if (first !== undefined) for (const index of [...open]) if (index >= first) open.delete(index);
       for (const entry of entries) if (isChange(entry)) open.add(entry.index);

@@ -42,7 +42,7 @@ export class LeadershipChecker {
   }
 
   /** Call it when a transfer was ordered. The leader gets a full election timeout for it. */
-  ordered(node: TestNode): void {
+  transferRequested(node: TestNode): void {
     const reign = this.#reigns.get(node.id);
     if (reign !== undefined) reign.sinceTick = node.ticks;
   }

@@ -5,7 +5,7 @@ import { TestCluster } from "./cluster.ts";
 import { Ending } from "./random/ending.ts";
 import { MemberClocks } from "./random/member-clocks.ts";
 import { RandomFaults } from "./random/random-faults.ts";
-import { RandomOrders } from "./random/random-orders.ts";
+import { RandomCommands } from "./random/random-commands.ts";
 import { drawWorld, type Rates, type World } from "./random/world.ts";
 import type { TestNode } from "./test-node.ts";
 
@@ -63,7 +63,7 @@ class RandomRun {
   readonly #cluster: TestCluster;
   readonly #checker: ClusterChecker;
   readonly #faults: RandomFaults;
-  readonly #orders: RandomOrders;
+  readonly #commands: RandomCommands;
   readonly #clocks: MemberClocks;
   /** Messages that were delivered and will be delivered again. */
   #late: Message[] = [];
@@ -77,7 +77,7 @@ class RandomRun {
     this.#checker = new ClusterChecker(this.#cluster);
     this.#faults = new RandomFaults(this.#cluster, this.#checker);
     const surroundings = { cluster: this.#cluster, checker: this.#checker, faults: this.#faults };
-    this.#orders = new RandomOrders({ ...surroundings, world: this.#world });
+    this.#commands = new RandomCommands({ ...surroundings, world: this.#world });
     this.#clocks = new MemberClocks(clockRates);
   }
 
@@ -95,9 +95,9 @@ class RandomRun {
     this.#faults.wakeAll();
     this.#catchUp();
     const { hasMembershipChanges } = this.#options;
-    const parts = { cluster: this.#cluster, checker: this.#checker, orders: this.#orders };
+    const deps = { cluster: this.#cluster, checker: this.#checker, commands: this.#commands };
     new Ending({
-      ...parts,
+      ...deps,
       hasMembershipChanges,
       hasStalls: this.#world.hasStalls,
       mayBreak: !this.#faults.hasRotted,
@@ -123,7 +123,7 @@ class RandomRun {
 
   /** Injects faults, and gives orders like an administrator. */
   #trouble(): void {
-    const orders = this.#orders;
+    const commands = this.#commands;
     const faults = this.#faults;
     const may = (rate: keyof Rates, what: string, act: () => void): void => {
       if (this.#chance(this.#world.rates[rate])) this.#do(what, act);
@@ -142,22 +142,22 @@ class RandomRun {
       faults.wake();
       this.#catchUp();
     });
-    may("transfer", "the leader is to hand over", () => orders.transfer());
-    may("compact", "a log is compacted", () => orders.compact());
-    may("unreachable", "a member is reported unreachable", () => orders.reportUnreachable());
+    may("transfer", "the leader is to hand over", () => commands.transfer());
+    may("compact", "a log is compacted", () => commands.compact());
+    may("unreachable", "a member is reported unreachable", () => commands.reportUnreachable());
     may("rot", "a log rots", () => faults.rot());
-    may("change", "the membership is to change", () => orders.changeMembership());
+    may("change", "the membership is to change", () => commands.changeMembership());
   }
 
   /** Requests of clients. */
   #work(): void {
-    if (this.#chance(this.#world.rates.propose)) this.#do("a proposal", () => this.#orders.propose());
-    if (this.#chance(this.#world.rates.read)) this.#do("a read", () => this.#orders.read());
-    const stale = this.#orders.staleLeader();
+    if (this.#chance(this.#world.rates.propose)) this.#do("a proposal", () => this.#commands.propose());
+    if (this.#chance(this.#world.rates.read)) this.#do("a read", () => this.#commands.read());
+    const stale = this.#commands.staleLeader();
     if (stale === undefined) return;
     if (this.#world.hasLeases) this.#checker.checkLeaseOver(stale);
     if (this.#chance(this.#world.rates.staleRead))
-      this.#do("a read at an old leader", () => this.#orders.readAt(stale));
+      this.#do("a read at an old leader", () => this.#commands.readAt(stale));
   }
 
   #awake(): readonly TestNode[] {

@@ -4,7 +4,7 @@ import { createRaft } from "../core/create-raft.ts";
 import type { Entry, HardState, Membership, SnapshotMeta } from "../core/entries.ts";
 import { addedBehind, common, without, type IndexRanges } from "../core/index-ranges.ts";
 import type { Message } from "../core/messages.ts";
-import type { CoreEvent, FetchOrder, PersistOrder, Reply } from "../core/output.ts";
+import type { CoreEvent, FetchRequest, PersistRequest, Reply } from "../core/output.ts";
 import type { RaftCore, RaftView } from "../core/raft-core.ts";
 import { unknownTerm } from "../core/term-runs.ts";
 import type { LogIndex, PeerId, Random, Term } from "../core/types.ts";
@@ -20,7 +20,7 @@ export interface TestDisk {
 
 /** A write in progress, the messages that wait for it, and the tick in which it was ordered. */
 export interface PendingPersist {
-  readonly order: PersistOrder;
+  readonly request: PersistRequest;
   readonly after: readonly Message[];
   readonly sinceTick: number;
 }
@@ -35,7 +35,7 @@ export class TestNode {
   /** Writes in progress. */
   pendingPersists: PendingPersist[] = [];
   pendingApplies: (readonly Entry[])[] = [];
-  pendingFetches: FetchOrder[] = [];
+  pendingFetches: FetchRequest[] = [];
   /** Undefined while crashed. */
   core: RaftCore | undefined;
   /** The disk accepts writes but completes none. */
@@ -80,9 +80,9 @@ export class TestNode {
 
   /** Simulates a crash during a write: the oldest order's entries reach the disk, but not its term and vote. */
   tear(): void {
-    const order = this.pendingPersists[0]?.order;
-    if (order === undefined || order.append.length === 0 || order.snapshot !== undefined) return;
-    this.#write({ ...order, hardState: this.disk.hardState });
+    const request = this.pendingPersists[0]?.request;
+    if (request === undefined || request.append.length === 0 || request.snapshot !== undefined) return;
+    this.#write({ ...request, hardState: this.disk.hardState });
   }
 
   /** Damages entries on the disk. Only while the node is down. */
@@ -111,33 +111,33 @@ export class TestNode {
   finishPersist(): readonly Message[] {
     const next = this.pendingPersists.shift();
     if (next === undefined || this.core === undefined) return [];
-    this.#write(next.order);
-    this.core.step({ kind: "persisted", token: next.order.token });
+    this.#write(next.request);
+    this.core.step({ kind: "persisted", token: next.request.token });
     return next.after;
   }
 
-  #write(order: PersistOrder): void {
+  #write(request: PersistRequest): void {
     const { disk } = this;
-    if (order.snapshot !== undefined) {
-      disk.logStart = order.snapshot;
+    if (request.snapshot !== undefined) {
+      disk.logStart = request.snapshot;
       disk.entries = [];
       disk.lost = [];
-      this.#install(order.snapshot.index);
+      this.#install(request.snapshot.index);
     }
-    for (const entry of order.repair ?? []) {
+    for (const entry of request.repair ?? []) {
       const was = disk.entries.find(({ index }) => index === entry.index);
       const isSame = JSON.stringify(was) === JSON.stringify(entry);
       assert(isSame || entry.index <= this.view().commitIndex, "what was lost comes back as it was");
       disk.entries = disk.entries.map((kept) => (kept.index === entry.index ? entry : kept));
       disk.lost = without(disk.lost, { from: entry.index, to: entry.index });
     }
-    const first = order.append[0];
+    const first = request.append[0];
     if (first !== undefined) {
       disk.entries = disk.entries.filter((entry) => entry.index < first.index);
-      disk.entries.push(...order.append);
+      disk.entries.push(...request.append);
       disk.lost = without(disk.lost, { from: first.index, to: Number.MAX_SAFE_INTEGER });
     }
-    if (order.hardState !== undefined) disk.hardState = order.hardState;
+    if (request.hardState !== undefined) disk.hardState = request.hardState;
   }
 
   #install(index: LogIndex): void {

@@ -26,7 +26,7 @@ const kindNumbers: Readonly<Record<Message["kind"], number>> = {
 const kindByNumber = new Map(Object.entries(kindNumbers).map(([kind, number]) => [number, kind as Message["kind"]]));
 
 /** Why bytes are not a valid message. */
-export type MessageFault = "tooLarge" | "unknownVersion" | "unknownKind" | "malformed";
+export type MessageProblem = "tooLarge" | "unknownVersion" | "unknownKind" | "malformed";
 
 interface Header {
   readonly from: PeerId;
@@ -52,7 +52,7 @@ export function encodeMessage(message: Message): Uint8Array {
  * Decodes untrusted bytes. Never throws, and allocates at most a small multiple of their length. Entries share memory
  * with `bytes`.
  */
-export function decodeMessage(bytes: Uint8Array): Result<Message, MessageFault> {
+export function decodeMessage(bytes: Uint8Array): Result<Message, MessageProblem> {
   if (bytes.length > messageBytesMax) return refused("tooLarge");
   const reader = new ByteReader(bytes);
   if (reader.byte() !== formatVersion) return refused(reader.isFailed ? "malformed" : "unknownVersion");

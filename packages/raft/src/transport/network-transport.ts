@@ -210,11 +210,11 @@ export class NetworkTransport implements Transport {
     const decoded = decodeMessage(bytes);
     const isRight = decoded.ok && decoded.value.from === from && decoded.value.to === this.#options.self;
     if (isRight) return decoded.value;
-    const fault = decoded.ok ? "it names another sender or receiver" : decoded.error;
-    this.#options.logger.warn("raft.message_refused", { from, fault });
+    const problem = decoded.ok ? "it names another sender or receiver" : decoded.error;
+    this.#options.logger.warn("raft.message_refused", { from, fault: problem });
     throw new HoldfastError(
       "invalidArgument",
-      `a message of master ${from} cannot be taken: ${fault}; the stream ends here`,
+      `a message of master ${from} cannot be taken: ${problem}; the stream ends here`,
     );
   }
 }

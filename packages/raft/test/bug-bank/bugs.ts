@@ -164,7 +164,7 @@ export const plantedBugs: readonly PlantedBug[] = [
     seenIn: "etcd raft async storage, openraft #1960",
     patches: [
       core("log-view.ts", "!this.holds(id)", "false"),
-      core("persistence.ts", "order.term === state.term", "true"),
+      core("persistence.ts", "request.term === state.term", "true"),
     ],
     finder: "script",
   },

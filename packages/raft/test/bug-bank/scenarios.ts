@@ -321,8 +321,8 @@ interface MemberChange {
 function change(cluster: TestCluster, at: number, { action, peer, transition = "auto" }: MemberChange): void {
   const steps = [{ action, peer: peer as PeerId }];
   const version = transition === "auto" ? 1 : 2;
-  const order = { version, transition, steps, context: new Uint8Array() } as const;
-  cluster.step(at, { kind: "changeConfiguration", ref: cluster.newRef(), change: order });
+  const request = { version, transition, steps, context: new Uint8Array() } as const;
+  cluster.step(at, { kind: "changeConfiguration", ref: cluster.newRef(), change: request });
   cluster.settle();
 }
 

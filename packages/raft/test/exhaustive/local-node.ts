@@ -4,7 +4,7 @@ import type { Entry } from "../../src/core/entries.ts";
 import type { Input } from "../../src/core/input.ts";
 import { checkInvariants } from "../../src/core/invariants.ts";
 import type { Message } from "../../src/core/messages.ts";
-import type { PersistOrder, Reply } from "../../src/core/output.ts";
+import type { PersistRequest, Reply } from "../../src/core/output.ts";
 import type { RaftCore, RaftView } from "../../src/core/raft-core.ts";
 import type { LogIndex, PeerId, Term } from "../../src/core/types.ts";
 import { bootFrom, type TestDisk } from "../../src/testing/test-node.ts";
@@ -12,7 +12,7 @@ import { exploreConfig } from "./bounds.ts";
 
 /** A write in progress and the messages that wait for it. */
 interface PendingPersist {
-  readonly order: PersistOrder;
+  readonly request: PersistRequest;
   readonly after: readonly Message[];
 }
 
@@ -71,8 +71,8 @@ export function persistNode(node: LocalNode): LocalStep {
   const [first, ...rest] = node.pending;
   assert(first !== undefined, "something is to be written");
   const core = node.core.fork();
-  core.step({ kind: "persisted", token: first.order.token });
-  const step = carryOut(core, written(node.disk, first.order), rest);
+  core.step({ kind: "persisted", token: first.request.token });
+  const step = carryOut(core, written(node.disk, first.request), rest);
   return { ...step, sent: [...first.after, ...step.sent] };
 }
 
@@ -84,23 +84,23 @@ export function crashNode(
   node: LocalNode,
   options: { readonly hasPreVote: boolean; readonly isTorn: boolean },
 ): LocalStep {
-  const torn = options.isTorn ? node.pending[0]?.order : undefined;
+  const torn = options.isTorn ? node.pending[0]?.request : undefined;
   const disk = torn === undefined ? node.disk : written(node.disk, { ...torn, hardState: node.disk.hardState });
   return { node: start(node.view.id, options.hasPreVote, disk), sent: [], replies: [] };
 }
 
 /** Whether a crash can leave the oldest write incomplete. */
 export function canTear(node: LocalNode): boolean {
-  const order = node.pending[0]?.order;
-  return order?.hardState !== undefined && order.append.length > 0;
+  const request = node.pending[0]?.request;
+  return request?.hardState !== undefined && request.append.length > 0;
 }
 
-function written(disk: TestDisk, order: PersistOrder): TestDisk {
-  const first = order.append[0]?.index ?? Infinity;
+function written(disk: TestDisk, request: PersistRequest): TestDisk {
+  const first = request.append[0]?.index ?? Infinity;
   return {
-    hardState: order.hardState ?? disk.hardState,
+    hardState: request.hardState ?? disk.hardState,
     logStart: disk.logStart,
-    entries: [...disk.entries.filter((entry) => entry.index < first), ...order.append],
+    entries: [...disk.entries.filter((entry) => entry.index < first), ...request.append],
     lost: disk.lost,
   };
 }
@@ -116,7 +116,7 @@ function carryOut(core: RaftCore, diskBefore: TestDisk, pendingBefore: readonly 
     sent.push(...output.send);
     replies.push(...output.replies);
     if (output.persist !== undefined) {
-      pending.push({ order: output.persist, after: output.sendAfter.map(({ message }) => message) });
+      pending.push({ request: output.persist, after: output.sendAfter.map(({ message }) => message) });
     }
     assert(output.fetch.length === 0, "nothing leaves the window");
     const last = output.apply[output.apply.length - 1];
@@ -131,28 +131,28 @@ function carryOut(core: RaftCore, diskBefore: TestDisk, pendingBefore: readonly 
  * index is only a hint.
  */
 function isHintOnly(pending: PendingPersist | undefined): boolean {
-  return pending !== undefined && !pending.order.mustSync && pending.after.length === 0;
+  return pending !== undefined && !pending.request.mustSync && pending.after.length === 0;
 }
 
-function finishHint(core: RaftCore, pending: PendingPersist[]): PersistOrder {
+function finishHint(core: RaftCore, pending: PendingPersist[]): PersistRequest {
   const first = pending.shift();
   assert(first !== undefined, "something is to be written");
-  core.step({ kind: "persisted", token: first.order.token });
-  return first.order;
+  core.step({ kind: "persisted", token: first.request.token });
+  return first.request;
 }
 
 function describe(core: RaftCore, disk: TestDisk, pending: readonly PendingPersist[]): LocalNode {
   const view = core.view();
   checkInvariants(view);
   let log = disk.entries;
-  for (const { order } of pending) {
-    const first = order.append[0];
-    if (first !== undefined) log = [...log.filter((entry) => entry.index < first.index), ...order.append];
+  for (const { request } of pending) {
+    const first = request.append[0];
+    if (first !== undefined) log = [...log.filter((entry) => entry.index < first.index), ...request.append];
   }
   assert(log.length === view.lastIndex, "what the core has was ordered to disk");
   const { term, vote, commit } = disk.hardState;
   const durableLog = disk.entries.map(nameOf);
-  const waiting = pending.map(({ order, after }) => [order, after.map(keyOfMessage)]);
+  const waiting = pending.map(({ request, after }) => [request, after.map(keyOfMessage)]);
   const key = `${view.id}:${core.digest()}:${term}/${vote}/${commit}:${durableLog.join()}:${keyOf(waiting)}`;
   return { key, core, view, disk, pending, log: log.map(nameOf), terms: log.map((entry) => entry.term), durableLog };
 }

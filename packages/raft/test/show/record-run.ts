@@ -84,8 +84,8 @@ function showMember(node: TestNode): ShownMember {
   const { id, disk } = node;
   const inMemory = new Map(disk.entries.map((entry) => [entry.index as number, entry]));
   const view = node.core?.view();
-  for (const { order } of node.pendingPersists) {
-    for (const entry of order.append) inMemory.set(entry.index, entry);
+  for (const { request } of node.pendingPersists) {
+    for (const entry of request.append) inMemory.set(entry.index, entry);
   }
   const last = view?.lastIndex ?? Math.max(disk.logStart.index, ...inMemory.keys());
   const first = disk.logStart.index + 1;

@@ -29,16 +29,16 @@ export class FaultInjector {
   /** Number of injected faults by kind. */
   readonly injected = new Map<FaultKind, number>();
 
-  constructor(parts: {
+  constructor(deps: {
     readonly world: SimWorld;
     readonly network: SimNetwork;
     readonly members: readonly VoprMember[];
     readonly witnesses: WitnessWatch;
   }) {
-    this.#world = parts.world;
-    this.#network = parts.network;
-    this.#members = parts.members;
-    this.#witnesses = parts.witnesses;
+    this.#world = deps.world;
+    this.#network = deps.network;
+    this.#members = deps.members;
+    this.#witnesses = deps.witnesses;
   }
 
   /** Schedules all faults. */
@@ -84,7 +84,7 @@ export class FaultInjector {
     if (ailingKinds.has(fault.kind)) this.#witnesses.unwell(member, this.#world.nowMs() + fault.forMs);
     this.injected.set(fault.kind, (this.injected.get(fault.kind) ?? 0) + 1);
     if (this.#injectCrash(fault, member) || this.#injectNetwork(fault, member)) return;
-    if (!this.#injectDisk(fault, member)) this.#injectOrders(fault, member);
+    if (!this.#injectDisk(fault, member)) this.#injectCommands(fault, member);
   }
 
   /** Whether the disk may lose something that no other member remembers. */
@@ -232,11 +232,11 @@ export class FaultInjector {
     return true;
   }
 
-  #injectOrders(fault: Fault, member: VoprMember): void {
+  #injectCommands(fault: Fault, member: VoprMember): void {
     const leader = this.#members.find(({ node }) => node?.status().isReadyLeader === true)?.node;
     if (leader === undefined) return;
     if (fault.kind !== "transfer") this.#hasChurned = true;
-    const quietly = (order: Promise<unknown>): void => void order.catch(() => undefined);
+    const quietly = (request: Promise<unknown>): void => void request.catch(() => undefined);
     const id = member.id as PeerId;
     const peer = { id, address: `${member.name}:7000` };
     switch (fault.kind) {
@@ -246,20 +246,20 @@ export class FaultInjector {
       case "removeAndAdd":
         quietly(leader.changeMembership([{ kind: "remove", id }]));
         this.#after(fault.forMs / 3, `add ${member.name}`, () =>
-          this.#order((node) => node.changeMembership([{ kind: "addVoter", peer }])),
+          this.#askLeader((node) => node.changeMembership([{ kind: "addVoter", peer }])),
         );
         return;
       case "demoteAndPromote":
         quietly(leader.changeMembership([{ kind: "demote", id }]));
         this.#after(fault.forMs / 3, `promote ${member.name}`, () =>
-          this.#order((node) => node.changeMembership([{ kind: "promote", id }])),
+          this.#askLeader((node) => node.changeMembership([{ kind: "promote", id }])),
         );
         return;
       default:
     }
   }
 
-  #order(act: (leader: NonNullable<VoprMember["node"]>) => Promise<unknown>): void {
+  #askLeader(act: (leader: NonNullable<VoprMember["node"]>) => Promise<unknown>): void {
     const leader = this.#members.find(({ node }) => node?.status().isReadyLeader === true)?.node;
     if (leader !== undefined) act(leader).catch(() => undefined);
   }

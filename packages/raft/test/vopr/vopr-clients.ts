@@ -26,7 +26,7 @@ const patienceMs = 3000;
 
 /** Clients that write, compare-and-set and read registers, one operation after another, and record the history. */
 export class VoprClients {
-  readonly #parts: ClientSurroundings;
+  readonly #deps: ClientSurroundings;
   readonly #recorder = new HistoryRecorder<RegisterInput, RegisterOutput>();
   /** Operations with an unknown outcome. */
   readonly #unanswered = new Map<number, OpenOperation<RegisterInput>>();
@@ -36,13 +36,13 @@ export class VoprClients {
   acknowledged = 0;
   reads = 0;
 
-  constructor(parts: ClientSurroundings) {
-    this.#parts = parts;
+  constructor(deps: ClientSurroundings) {
+    this.#deps = deps;
   }
 
   /** Starts a client. */
   start(name: string): void {
-    const random = this.#parts.world.random.fork(`client ${name}`);
+    const random = this.#deps.world.random.fork(`client ${name}`);
     this.#next(name, random);
   }
 
@@ -61,19 +61,19 @@ export class VoprClients {
    * outcome that no member applied are removed, because the search would take too long with them.
    */
   check(): LinearizabilityVerdict<RegisterInput, RegisterOutput> {
-    for (const [id, open] of this.#unanswered) if (!this.#parts.checker.wasApplied(id)) this.#recorder.cancel(open);
+    for (const [id, open] of this.#unanswered) if (!this.#deps.checker.wasApplied(id)) this.#recorder.cancel(open);
     return checkLinearizability(registerModel, this.#recorder.history(), { stepsMax: 3_000_000 });
   }
 
   #next(name: string, random: SeededRandom): void {
-    const { world, pauseMs } = this.#parts;
+    const { world, pauseMs } = this.#deps;
     world.scheduler.schedule(random.fraction() * 2 * pauseMs, `client ${name}`, () => {
       if (!this.#isOver) this.#act(name, random);
     });
   }
 
   #act(name: string, random: SeededRandom): void {
-    const { world, members, keys } = this.#parts;
+    const { world, members, keys } = this.#deps;
     const running = members.filter((one) => one.node !== undefined && !this.#avoided.has(one));
     const leaders = running.filter(({ node }) => node?.status().role === "leader");
     const choice = leaders.length > 0 && !random.chance(0.1) ? leaders : running;
@@ -109,7 +109,7 @@ export class VoprClients {
     member: VoprMember,
     { open, goOn }: { readonly open: OpenOperation<RegisterInput>; readonly goOn: () => void },
   ): void {
-    const { world } = this.#parts;
+    const { world } = this.#deps;
     member.node?.readIndex().then(
       () => {
         this.reads++;
@@ -125,14 +125,14 @@ export class VoprClients {
 
   #propose(
     member: VoprMember,
-    order: {
+    request: {
       readonly id: number;
       readonly input: Exclude<RegisterInput, { kind: "read" }>;
       readonly open: OpenOperation<RegisterInput>;
       readonly goOn: () => void;
     },
   ): void {
-    const { id, input, open, goOn } = order;
+    const { id, input, open, goOn } = request;
     this.#unanswered.set(id, open);
     void member.node?.propose(encodeCommand({ id, key: open.key, input })).then((outcome) => {
       this.#settle(member, id, open, outcome);
@@ -141,7 +141,7 @@ export class VoprClients {
   }
 
   #settle(member: VoprMember, id: number, open: OpenOperation<RegisterInput>, outcome: ProposeOutcome): void {
-    const { checker, world } = this.#parts;
+    const { checker, world } = this.#deps;
     if (outcome.kind !== "unknown") this.#unanswered.delete(id);
     if (outcome.kind === "applied") {
       this.acknowledged++;

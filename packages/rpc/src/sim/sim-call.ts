@@ -41,14 +41,14 @@ export class SimCall {
   #isServerOver = false;
   #release: (() => void)[] = [];
 
-  constructor(parts: SimCallDeps) {
-    const { client, targetMachine, open } = parts;
+  constructor(deps: SimCallDeps) {
+    const { client, targetMachine, open } = deps;
     this.client = client;
     this.targetMachine = targetMachine;
-    this.openedAtMs = parts.openedAtMs;
+    this.openedAtMs = deps.openedAtMs;
     this.#open = open;
-    this.#links = parts.links;
-    this.#onOver = parts.onOver;
+    this.#links = deps.links;
+    this.#onOver = deps.onOver;
     this.#upLane = createLane(client.machine.name, targetMachine, open.path);
     this.#downLane = createLane(targetMachine, client.machine.name, open.path);
     this.clientEnd = this.#createClientEnd();

@@ -9,7 +9,7 @@ export interface ClusterAddresses {
   readonly gateways: readonly string[];
 }
 
-const lookIntervalMs = 500;
+const checkIntervalMs = 500;
 
 /** Undefined if the file is missing, damaged or names no master. */
 export async function readAddresses(file: string): Promise<ClusterAddresses | undefined> {
@@ -28,6 +28,6 @@ export function followAddresses(file: string, onChanged: (addresses: ClusterAddr
     onChanged(addresses);
   };
   void look();
-  const timer = setInterval(() => void look(), lookIntervalMs).unref();
+  const timer = setInterval(() => void look(), checkIntervalMs).unref();
   return () => clearInterval(timer);
 }

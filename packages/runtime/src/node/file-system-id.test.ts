@@ -12,8 +12,8 @@ const mounts = `22 28 0:21 / /proc rw - proc proc rw
 37 28 0:43 / /nas rw - nfs4 nas:/export rw
 `;
 
-function idOf(path: string, facts: Partial<MountInfo> = {}): string {
-  return fileSystemIdFrom({ path, device: 7, mounts, machineId: "m1", ...facts });
+function idOf(path: string, info: Partial<MountInfo> = {}): string {
+  return fileSystemIdFrom({ path, device: 7, mounts, machineId: "m1", ...info });
 }
 
 test("a file system has the same id through all its mounts", () => {

@@ -71,9 +71,9 @@ export async function runMain<T extends SettingsTable, L extends MainLogger>(
     process.stdout.write(`${program.name}\n${program.settings.help()}\n`);
     return;
   }
-  if (parsed.kind === "faults") {
+  if (parsed.kind === "problems") {
     process.stderr.write(
-      `${program.name} cannot start; settings are wrong:\n${parsed.faults.map((fault) => `  ${fault}\n`).join("")}`,
+      `${program.name} cannot start; settings are wrong:\n${parsed.problems.map((problem) => `  ${problem}\n`).join("")}`,
     );
     process.exitCode = exitLasting;
     return;

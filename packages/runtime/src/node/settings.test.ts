@@ -37,8 +37,8 @@ test("all errors are reported together, with their source", () => {
     DFS_PASSWORD: "",
   });
   expect(parsed).toEqual({
-    kind: "faults",
-    faults: [
+    kind: "problems",
+    problems: [
       "--colour: no such setting; --help lists them",
       "--is-open: given more than once",
       "--data-dir (or HOLDFAST_DATA_DIR) is required: Where everything is kept",
@@ -56,7 +56,7 @@ test.each([
   ["--http-port", ""],
   ["--is-open=yes"],
 ])("refuses %j", (...argv) => {
-  expect(parse(argv).kind).toBe("faults");
+  expect(parse(argv).kind).toBe("problems");
 });
 
 test("help names flag, environment and default of each setting; secrets are not printed", () => {

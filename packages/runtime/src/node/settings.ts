@@ -47,7 +47,7 @@ export interface SettingsSource {
 export type ParsedSettings<T extends SettingsTable> =
   | { readonly kind: "values"; readonly values: SettingsOf<T> }
   | { readonly kind: "help" }
-  | { readonly kind: "faults"; readonly faults: readonly string[] };
+  | { readonly kind: "problems"; readonly problems: readonly string[] };
 
 export interface Settings<T extends SettingsTable> {
   readonly table: T;
@@ -96,44 +96,44 @@ function helpLine(key: string, spec: SettingSpec): string {
 
 function parseSettings<T extends SettingsTable>(table: T, source: SettingsSource): ParsedSettings<T> {
   if (source.argv.includes("--help") || source.argv.includes("-h")) return { kind: "help" };
-  const faults: string[] = [];
-  const flags = readFlags(table, source.argv, faults);
+  const problems: string[] = [];
+  const flags = readFlags(table, source.argv, problems);
   const values: Record<string, unknown> = {};
   for (const [key, spec] of Object.entries(table)) {
     const flag = flags.get(key);
     const text = flag ?? source.env[environmentOf(key, spec)];
     const origin = flag === undefined ? environmentOf(key, spec) : flagOf(key);
     if (text !== undefined) {
-      values[key] = readValue(spec, text, (fault) => faults.push(`${origin}: ${fault}`));
+      values[key] = readValue(spec, text, (problem) => problems.push(`${origin}: ${problem}`));
     } else if (spec.default === undefined) {
-      faults.push(`${flagOf(key)} (or ${environmentOf(key, spec)}) is required: ${spec.help}`);
+      problems.push(`${flagOf(key)} (or ${environmentOf(key, spec)}) is required: ${spec.help}`);
     } else {
       values[key] = spec.default;
     }
   }
   // Every key of the table was set above.
-  return faults.length > 0 ? { kind: "faults", faults } : { kind: "values", values: values as SettingsOf<T> };
+  return problems.length > 0 ? { kind: "problems", problems } : { kind: "values", values: values as SettingsOf<T> };
 }
 
 /** Accepts `--flag value`, `--flag=value` and, for booleans, a bare `--flag`. */
-function readFlags(table: SettingsTable, argv: readonly string[], faults: string[]): ReadonlyMap<string, string> {
+function readFlags(table: SettingsTable, argv: readonly string[], problems: string[]): ReadonlyMap<string, string> {
   const keyByFlag = new Map(Object.keys(table).map((key) => [flagOf(key), key]));
   const flags = new Map<string, string>();
   for (let index = 0; index < argv.length; index++) {
     const [flag = "", ...inline] = (argv[index] ?? "").split("=");
     const key = keyByFlag.get(flag);
     if (key === undefined) {
-      faults.push(`${flag}: no such setting; --help lists them`);
+      problems.push(`${flag}: no such setting; --help lists them`);
       continue;
     }
     const next = argv[index + 1];
-    if (flags.has(key)) faults.push(`${flag}: given more than once`);
+    if (flags.has(key)) problems.push(`${flag}: given more than once`);
     if (inline.length > 0) {
       flags.set(key, inline.join("="));
     } else if (table[key]?.type === "boolean" && next !== "true" && next !== "false") {
       flags.set(key, "true");
     } else if (next === undefined || keyByFlag.has(next)) {
-      faults.push(`${flag}: needs a value`);
+      problems.push(`${flag}: needs a value`);
     } else {
       flags.set(key, next);
       index++;
@@ -142,23 +142,23 @@ function readFlags(table: SettingsTable, argv: readonly string[], faults: string
   return flags;
 }
 
-function readValue(spec: SettingSpec, text: string, fault: (sentence: string) => void): unknown {
+function readValue(spec: SettingSpec, text: string, problem: (sentence: string) => void): unknown {
   switch (spec.type) {
     case "text":
-      if (text === "" && spec.isEmptyAllowed !== true) fault("must not be empty");
+      if (text === "" && spec.isEmptyAllowed !== true) problem("must not be empty");
       return text;
     case "integer": {
       const value = Number(text);
       if (!/^-?\d+$/.test(text) || value < spec.min || value > spec.max) {
-        fault(`must be a whole number of ${spec.unit} from ${spec.min} to ${spec.max}, not "${text}"`);
+        problem(`must be a whole number of ${spec.unit} from ${spec.min} to ${spec.max}, not "${text}"`);
       }
       return value;
     }
     case "boolean":
-      if (text !== "true" && text !== "false") fault(`must be true or false, not "${text}"`);
+      if (text !== "true" && text !== "false") problem(`must be true or false, not "${text}"`);
       return text === "true";
     case "choice":
-      if (!spec.choices.includes(text)) fault(`must be one of ${spec.choices.join(", ")}, not "${text}"`);
+      if (!spec.choices.includes(text)) problem(`must be one of ${spec.choices.join(", ")}, not "${text}"`);
       return text;
     case "list":
       return text

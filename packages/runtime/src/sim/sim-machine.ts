@@ -120,19 +120,19 @@ export class SimProcess {
   #isAlive = true;
   #isPaused = false;
 
-  constructor(parts: SimProcessDeps) {
-    this.machine = parts.machine;
-    this.name = `${parts.machine.name}#${parts.ordinal}`;
+  constructor(deps: SimProcessDeps) {
+    this.machine = deps.machine;
+    this.name = `${deps.machine.name}#${deps.ordinal}`;
     this.#timerLabel = `timer ${this.name}`;
-    this.random = parts.random;
-    this.#scheduler = parts.scheduler;
-    this.#latency = parts.random.fork("latency");
+    this.random = deps.random;
+    this.#scheduler = deps.scheduler;
+    this.#latency = deps.random.fork("latency");
     this.clock = {
       wallMs: () => Math.floor(worldEpochMs + this.#localMs() + this.machine.wallOffsetMs),
       monotonicMs: () => this.#localMs(),
     };
     this.timers = this.#createTimers();
-    this.disk = createSimDiskView(parts.machine.disk, this);
+    this.disk = createSimDiskView(deps.machine.disk, this);
   }
 
   get isAlive(): boolean {

@@ -2,7 +2,7 @@ import { statfs } from "node:fs/promises";
 import { joinAddress, newestFeatureLevel } from "@holdfast/base";
 import { readVersion, shownHost } from "@holdfast/runtime/node";
 import type { Backups } from "../backups/backups.ts";
-import type { Labels } from "../backups/labels.ts";
+import type { RecoveryRecordStore } from "../backups/recovery-records.ts";
 import { readJoinedNode } from "../join-files.ts";
 import { findOpenKeyFiles } from "../key-files.ts";
 import type { LocalNodes } from "../local-nodes.ts";
@@ -13,7 +13,7 @@ import type { MachineReport } from "../leader-link.ts";
 import type { Roles } from "./roles.ts";
 
 const keyFilesCheckMs = 10_000;
-const certificateLookMs = 10_000;
+const certificateCheckMs = 10_000;
 
 /** The gateway's URL for this machine's supervisor (`own`), and for people (`shown`). */
 export function gatewayUrls({ https, tlsCertificate, host, port, publicUrl, advertiseHost }: ClusterSettings): {
@@ -31,16 +31,16 @@ export function gatewayUrls({ https, tlsCertificate, host, port, publicUrl, adve
 /** Returns a function that says how this machine is now. */
 export function describeMachine(
   settings: ClusterSettings,
-  parts: {
+  deps: {
     readonly dataPath: string;
     readonly roles: Roles;
     readonly nodes: LocalNodes;
     readonly processes: () => readonly Supervised[];
     readonly backups: Backups;
-    readonly labels: Labels;
+    readonly records: RecoveryRecordStore;
   },
 ): () => Promise<MachineReport> {
-  const { dataPath, roles, nodes, processes, backups, labels } = parts;
+  const { dataPath, roles, nodes, processes, backups, records } = deps;
   // Read once: after `git pull` the old version still runs.
   const version = readVersion();
   const urls = gatewayUrls(settings);
@@ -48,8 +48,8 @@ export function describeMachine(
   let keyFiles = { open: [] as string[], checkedAtMs: -Infinity };
   return async () => {
     const { gateway } = roles;
-    const isLookDue = certificate.endsAtMs === 0 || performance.now() - certificate.seenAtMs > certificateLookMs;
-    if (urls.own.startsWith("https:") && isLookDue)
+    const isCheckDue = certificate.endsAtMs === 0 || performance.now() - certificate.seenAtMs > certificateCheckMs;
+    if (urls.own.startsWith("https:") && isCheckDue)
       certificate = {
         endsAtMs: await probeCertificateEndMs(settings.host, settings.port),
         seenAtMs: performance.now(),
@@ -58,7 +58,7 @@ export function describeMachine(
       keyFiles = { open: await findOpenKeyFiles(dataPath), checkedAtMs: performance.now() };
     const { blocks, bfree, bavail, bsize } = await statfs(dataPath, { bigint: true });
     const joined = await Promise.all(nodes.list().map(({ name }) => readJoinedNode(dataPath, name)));
-    const earlierVersionId = await labels.earlierVersionId();
+    const earlierVersionId = await records.earlierVersionId();
     const failing = processes()
       .map(({ plan, refusal, deaths }) => ({ name: plan.name, reason: refusal || deaths.trouble }))
       .filter(({ reason }) => reason !== "");

@@ -24,7 +24,7 @@ export async function openNodes(
     plannedNames: plannedNodeNames(count),
     takenNames: (await readdir(dataPath)).filter((name) => name.startsWith("node-")).map(nodeNameOf),
     file: await openLocalNodesFile(path.join(dataPath, "local-nodes.json")),
-    keepJoinSecret: (name, joinSecret) => joinFiles.keep(name, joinSecret),
+    saveJoinSecret: (name, joinSecret) => joinFiles.keep(name, joinSecret),
     makeProcess: async (name) => {
       const file = await joinFiles.secretFileOf(name);
       const ports = await portRegistry.take(portNamesOf(name));

@@ -6,7 +6,7 @@ import { isHoldfastError } from "@holdfast/base";
 import type { ReportResponse } from "@holdfast/proto/machines/v1/machines";
 import { spareCopies } from "@holdfast/runtime/node";
 import type { Backups } from "../backups/backups.ts";
-import type { Labels } from "../backups/labels.ts";
+import type { RecoveryRecordStore } from "../backups/recovery-records.ts";
 import type { LeaderLink, MachineReport } from "../leader-link.ts";
 import { repairKeys } from "../protected-files.ts";
 import type { PendingMoves } from "./machine-file.ts";
@@ -21,7 +21,7 @@ export interface ReporterOptions {
   readonly roles: Roles;
   readonly moves: PendingMoves;
   readonly backups: Backups;
-  readonly labels: Labels;
+  readonly records: RecoveryRecordStore;
   /** The secret of the join token that this start was given; otherwise empty. */
   readonly tokenSecret: string;
   /** Ask once for a gateway. */
@@ -94,7 +94,7 @@ export class Reporter {
     let answer = await link.report(report, signal);
     if (missingKeys(dataPath, answer).length > 0) {
       answer = await link.report({ ...report, needsKeys: true }, signal);
-      await keepKeys(dataPath, answer);
+      await saveKeys(dataPath, answer);
       if (missingKeys(dataPath, answer).length > 0) return;
     }
     const { name, masterIds, hasGateway, masters, gatewayUrls, isRemoved } = answer;
@@ -107,7 +107,7 @@ export class Reporter {
       this.#options.report(`${name} runs a master from now on.`);
     if (hasGateway && !state.hasGateway) this.#options.report(`${name} runs a gateway from now on.`);
     this.isSettled ||= (report.nodeUuids ?? []).length > 0;
-    this.#options.labels.onAnswer(
+    this.#options.records.onAnswer(
       { index: answer.index, idFloor: Number(answer.idFloor), recipient: answer.backupRecipient },
       signal,
     );
@@ -133,7 +133,7 @@ function missingKeys(dataPath: string, { masterIds, hasGateway }: ReportResponse
 }
 
 /** The authority comes last, because with it nothing counts as missing. */
-async function keepKeys(dataPath: string, { joinSecret, sealingKeys, authority }: ReportResponse): Promise<void> {
+async function saveKeys(dataPath: string, { joinSecret, sealingKeys, authority }: ReportResponse): Promise<void> {
   for (const [name, text] of Object.entries({
     "join.secret": joinSecret,
     "sealing.keys": sealingKeys,

@@ -15,7 +15,7 @@ export const stopGraceMs = 10_000;
 /** The part of the shape that does not change while the machine runs. */
 export type FixedShape = Omit<
   ClusterShape,
-  "masters" | "isFounded" | "addressesFile" | "joinSecretFile" | "sealingKeysFile"
+  "masters" | "isFounded" | "addressesFile" | "joinSecretFile" | "encryptionKeysFile"
 >;
 
 export interface RolesOptions {
@@ -58,7 +58,7 @@ export class Roles {
       isFounded: !this.isAlone || this.#addresses.length % 2 === 0,
       addressesFile: addressesFileOf(fixed.dataPath),
       joinSecretFile: ifThere("join.secret"),
-      sealingKeysFile: ifThere("sealing.keys"),
+      encryptionKeysFile: ifThere("sealing.keys"),
     };
   }
 

@@ -6,7 +6,7 @@ import { makeFilesPrivate, spareCopies, type EnvironmentSettings } from "@holdfa
 import { openAuthority, type CertificateAuthority } from "@holdfast/trust";
 import { saveAuthorityFile } from "@holdfast/trust/node";
 import { Backups } from "../backups/backups.ts";
-import { Labels } from "../backups/labels.ts";
+import { RecoveryRecordStore } from "../backups/recovery-records.ts";
 import type { DataDirectory } from "../data-directory.ts";
 import { ensurePageBuilt } from "../page-build.ts";
 import { portNamesOf } from "../plan.ts";
@@ -76,7 +76,7 @@ export async function startMachine(
     published: Object.fromEntries(own.map(({ id, address }) => [`master-${id}`, splitAddress(address).port])),
   });
   const hasAuthority = state.isFirst || existsSync(path.join(dataPath, "authority.pem"));
-  const authority = hasAuthority ? await keepAuthority(data) : undefined;
+  const authority = hasAuthority ? await loadOrCreateAuthority(data) : undefined;
   if (state.isFirst) await saveSecretFile(path.join(dataPath, "join.secret"));
   // The masters come first, so that master-1 has the base port.
   await portRegistry.take(state.masterIds.flatMap((id) => portNamesOf(`master-${id}`)));
@@ -121,11 +121,11 @@ export async function startMachine(
 
 async function followLeader(
   settings: ClusterSettings,
-  parts: Omit<Parameters<typeof describeMachine>[1], "backups" | "labels"> & Pick<ClusterOptions, "report">,
+  deps: Omit<Parameters<typeof describeMachine>[1], "backups" | "labels"> & Pick<ClusterOptions, "report">,
   moves: PendingMoves,
   cleanup: AsyncDisposableStack,
 ): Promise<Reporter> {
-  const { dataPath, roles, report } = parts;
+  const { dataPath, roles, report } = deps;
   const tokenSecret = tokenOf(settings)?.secret ?? "";
   const certificate = await readFile(roles.shape.authority.certificateFile, "utf8");
   // A new token helps a machine that was off while all masters that it knew were replaced.
@@ -141,14 +141,14 @@ async function followLeader(
     fetch: (signal) => link.fetchBackup(signal),
     report,
   });
-  const labels = new Labels(dataPath, link, report);
-  const describe = describeMachine(settings, { ...parts, backups, labels });
+  const records = new RecoveryRecordStore(dataPath, link, report);
+  const describe = describeMachine(settings, { ...deps, backups, records });
   const reporter = new Reporter({
     dataPath,
     link,
     roles,
     moves,
-    labels,
+    records,
     backups,
     tokenSecret,
     describe,
@@ -157,7 +157,7 @@ async function followLeader(
   });
   cleanup.defer(() => link.close());
   cleanup.defer(() => backups.settled());
-  cleanup.defer(() => labels.stop());
+  cleanup.defer(() => records.stop());
   cleanup.defer(() => reporter.stop());
   return reporter;
 }
@@ -225,7 +225,7 @@ function shapeOf(
 }
 
 /** Creates the cluster's authority at the first start. Only masters get its private key; all processes get its certificate. */
-async function keepAuthority(data: DataDirectory): Promise<CertificateAuthority> {
+async function loadOrCreateAuthority(data: DataDirectory): Promise<CertificateAuthority> {
   const authority = openAuthority(
     await saveAuthorityFile(path.join(data.path, "authority.pem"), data.identity.clusterId),
   );

@@ -38,7 +38,7 @@ const unavailableMs = 300_000;
 
 /** Creates thumbnails in worker processes, newest request first, and caches them on disk. */
 export class ThumbnailMaker implements Thumbnails {
-  readonly #parts: MakerDeps;
+  readonly #deps: MakerDeps;
   readonly #meter: ThumbnailMeter;
   readonly #waiting: NewestFirstQueue<ThumbnailRequest>;
   /** Queued and running requests by key. */
@@ -50,19 +50,19 @@ export class ThumbnailMaker implements Thumbnails {
   #workCount = 0;
   #unavailableUntilMs = -Infinity;
 
-  constructor(parts: MakerDeps) {
-    this.#parts = parts;
-    this.#meter = new ThumbnailMeter(parts.metrics);
-    this.#waiting = new NewestFirstQueue(parts.limits.waitingMax);
-    this.#upkeep = parts.timers.every(upkeepIntervalMs, () => this.#keepUp());
+  constructor(deps: MakerDeps) {
+    this.#deps = deps;
+    this.#meter = new ThumbnailMeter(deps.metrics);
+    this.#waiting = new NewestFirstQueue(deps.limits.waitingMax);
+    this.#upkeep = deps.timers.every(upkeepIntervalMs, () => this.#keepUp());
   }
 
   async get(source: ThumbnailSource, wanted: Wanted, signal: AbortSignal): Promise<Outcome> {
     const key = `${source.contentKey}-${wanted}`;
-    const record = await this.#parts.cache.read(key, this.#parts.clock.wallMs());
-    const known = record === undefined ? undefined : outcomeOfRecord(record, this.#parts.clock.wallMs());
+    const record = await this.#deps.cache.read(key, this.#deps.clock.wallMs());
+    const known = record === undefined ? undefined : outcomeOfRecord(record, this.#deps.clock.wallMs());
     if (known !== undefined) return known;
-    if (this.#parts.clock.monotonicMs() < this.#unavailableUntilMs) throw noneHere();
+    if (this.#deps.clock.monotonicMs() < this.#unavailableUntilMs) throw noneHere();
     const request =
       this.#requests.get(key) ??
       new ThumbnailRequest({ key, source, wanted, onAbandoned: () => this.#forget(request) });
@@ -72,7 +72,7 @@ export class ThumbnailMaker implements Thumbnails {
       this.#requests.delete(oldest.key);
       oldest.reject(tooBusy());
     }
-    const { timers, limits } = this.#parts;
+    const { timers, limits } = this.#deps;
     const answer = request.join(signal, (onExpired) => timers.after(limits.waitMsMax, onExpired));
     this.#serve();
     return answer;
@@ -92,7 +92,7 @@ export class ThumbnailMaker implements Thumbnails {
   }
 
   #serve(): void {
-    const workersMax = this.#parts.isYielding() ? 1 : this.#parts.limits.workersMax;
+    const workersMax = this.#deps.isYielding() ? 1 : this.#deps.limits.workersMax;
     while (this.#workCount < workersMax) {
       const request = this.#waiting.take();
       if (request === undefined) break;
@@ -109,23 +109,23 @@ export class ThumbnailMaker implements Thumbnails {
 
   /** Never rejects. */
   async #fulfil(request: ThumbnailRequest): Promise<void> {
-    const startedMs = this.#parts.clock.monotonicMs();
+    const startedMs = this.#deps.clock.monotonicMs();
     try {
       let outcome = await this.#make(request);
       // The worker may have been killed for another reason, so try once more.
       if (outcome.kind === "failed" && outcome.reason === "crashed") outcome = await this.#make(request);
       if (outcome.kind === "failed") {
         const { reason, detail } = outcome;
-        this.#parts.logger.info("thumbnails.failed", { reason, detail, wanted: request.wanted });
+        this.#deps.logger.info("thumbnails.failed", { reason, detail, wanted: request.wanted });
       }
-      this.#meter.outcome(request.wanted, outcome, this.#parts.clock.monotonicMs() - startedMs);
-      const nowMs = this.#parts.clock.wallMs();
-      if (!this.#stopping.signal.aborted) await this.#parts.cache.write(request.key, recordOf(outcome, nowMs), nowMs);
+      this.#meter.outcome(request.wanted, outcome, this.#deps.clock.monotonicMs() - startedMs);
+      const nowMs = this.#deps.clock.wallMs();
+      if (!this.#stopping.signal.aborted) await this.#deps.cache.write(request.key, recordOf(outcome, nowMs), nowMs);
       request.resolve(outcome);
     } catch (thrown) {
       if (isHoldfastError(thrown, "precondition")) {
-        this.#parts.logger.warn("thumbnails.unavailable", { reason: thrown.message });
-        this.#unavailableUntilMs = this.#parts.clock.monotonicMs() + unavailableMs;
+        this.#deps.logger.warn("thumbnails.unavailable", { reason: thrown.message });
+        this.#unavailableUntilMs = this.#deps.clock.monotonicMs() + unavailableMs;
         request.reject(noneHere());
       } else request.reject(thrown);
     }
@@ -138,8 +138,8 @@ export class ThumbnailMaker implements Thumbnails {
       return await worker.make(request.source, request.wanted, signal);
     } finally {
       this.#working.delete(worker);
-      if (worker.isUsable) this.#idle.push({ worker, sinceMs: this.#parts.clock.monotonicMs() });
-      if (this.#idle.length > this.#parts.limits.workersMax) this.#idle.shift()?.worker.kill();
+      if (worker.isUsable) this.#idle.push({ worker, sinceMs: this.#deps.clock.monotonicMs() });
+      if (this.#idle.length > this.#deps.limits.workersMax) this.#idle.shift()?.worker.kill();
     }
   }
 
@@ -148,7 +148,7 @@ export class ThumbnailMaker implements Thumbnails {
     for (let attempt = 1; ; attempt++) {
       if (this.#stopping.signal.aborted)
         throw new HoldfastError("cancelled", "The gateway stops. Nothing was changed.");
-      const worker = this.#idleWorker(owner) ?? new Worker(owner, this.#parts.limits);
+      const worker = this.#idleWorker(owner) ?? new Worker(owner, this.#deps.limits);
       this.#working.add(worker);
       try {
         await worker.ready();
@@ -167,7 +167,7 @@ export class ThumbnailMaker implements Thumbnails {
   }
 
   #keepUp(): void {
-    const { cache, clock, limits } = this.#parts;
+    const { cache, clock, limits } = this.#deps;
     const unusedSinceMs = clock.monotonicMs() - limits.idleMsMax;
     while ((this.#idle[0]?.sinceMs ?? Infinity) < unusedSinceMs) this.#idle.shift()?.worker.kill();
     void cache.trim();

@@ -9,7 +9,7 @@ import { chaosUser } from "../cluster/cluster-plan.ts";
 import { statusOf } from "../leader-of.ts";
 import { listChunkFiles, surveyDisks } from "../verify/chunk-walker.ts";
 import { findMissingReplicas, type WantedChunk } from "../verify/replicas-check.ts";
-import { factsOf, makeContent } from "../workload/contents.ts";
+import { infoOf, makeContent } from "../workload/contents.ts";
 import { EdgeSession } from "../workload/edge-session.ts";
 import { SeededChance } from "../workload/seeded-chance.ts";
 import type { FigureReport } from "./figure.ts";
@@ -99,7 +99,7 @@ async function store(
     const content = makeContent(`repair/${count}`, fileBytes);
     const name = `file-${count}`;
     await session.put({ folderId, name, ...content });
-    for (const sha256 of factsOf(content.bytes, chunkSizeBytes).chunkSha256s) wanted.push({ what: name, sha256 });
+    for (const sha256 of infoOf(content.bytes, chunkSizeBytes).chunkSha256s) wanted.push({ what: name, sha256 });
   }
   const entries = await session.list(folderId);
   const files = entries.map(({ name, sha256, entryId, versionId, sizeBytes }) => ({
@@ -178,10 +178,10 @@ async function watchReplicas(options: {
   const { cluster, survivors, bytesBefore, lostBytes, killedAtMs, report } = options;
   let firstCopyAtMs = killedAtMs;
   for (;;) {
-    const beforeLookMs = performance.now();
+    const beforeCheckMs = performance.now();
     const copiedBytes = (await chunkBytes(cluster, survivors)) - bytesBefore;
     // The first replica appeared after the previous look, so use that earlier time.
-    if (copiedBytes === 0) firstCopyAtMs = beforeLookMs;
+    if (copiedBytes === 0) firstCopyAtMs = beforeCheckMs;
     if (copiedBytes >= lostBytes) return { firstCopyAtMs, lastCopyAtMs: performance.now() };
     if (performance.now() - killedAtMs > 120_000) {
       report(`only ${copiedBytes} of ${lostBytes} bytes came back`);

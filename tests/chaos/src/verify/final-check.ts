@@ -52,9 +52,9 @@ export async function checkEverything(options: FinalCheckOptions): Promise<Final
       files += 1;
       hashedBytes += Number(entry.sizeBytes);
       await hashFile(session, entry, what, violations);
-      const facts = workload.factsOf(sha256);
-      if (facts === undefined) violations.add("foreign content", `${what} is ${sha256}, which nobody wrote`);
-      for (const [index, chunk] of (facts?.chunkSha256s ?? []).entries())
+      const info = workload.infoOf(sha256);
+      if (info === undefined) violations.add("foreign content", `${what} is ${sha256}, which nobody wrote`);
+      for (const [index, chunk] of (info?.chunkSha256s ?? []).entries())
         wanted.push({ what: `${what} chunk ${index}`, sha256: chunk });
     }
   }

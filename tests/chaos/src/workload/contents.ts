@@ -29,7 +29,7 @@ export function sha256Of(bytes: Uint8Array): string {
 const inlineBytesMax = 4096;
 
 /** Splits content into chunks of equal size; the last one can be shorter. */
-export function factsOf(bytes: Buffer, chunkSizeBytes: number): ContentInfo {
+export function infoOf(bytes: Buffer, chunkSizeBytes: number): ContentInfo {
   const chunkSha256s: string[] = [];
   if (bytes.length > inlineBytesMax) {
     for (let at = 0; at < bytes.length; at += chunkSizeBytes)

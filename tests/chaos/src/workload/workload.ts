@@ -1,7 +1,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { HistoryRecorder, type History, type OpenOperation } from "@holdfast/tests-linearizability";
 import type { Entry } from "@holdfast/proto/model/v1/model";
-import { type ContentInfo, factsOf, makeContent } from "./contents.ts";
+import { type ContentInfo, infoOf, makeContent } from "./contents.ts";
 import { EdgeSession, Refused } from "./edge-session.ts";
 import type { FileRow, FolderInput, FolderOutput } from "./folder-model.ts";
 import { SeededChance } from "./seeded-chance.ts";
@@ -106,7 +106,7 @@ export class Workload {
     return this.#recorder.history();
   }
 
-  factsOf(sha256: string): ContentInfo | undefined {
+  infoOf(sha256: string): ContentInfo | undefined {
     return this.#contents.get(sha256);
   }
 
@@ -237,7 +237,7 @@ export class Workload {
   async #put({ session, chance, folder, name, label }: Turn): Promise<void> {
     const { chunkSizeBytes } = this.#options;
     const content = makeContent(label, drawSize(chance, chunkSizeBytes));
-    this.#contents.set(content.sha256, factsOf(content.bytes, chunkSizeBytes));
+    this.#contents.set(content.sha256, infoOf(content.bytes, chunkSizeBytes));
     folder.storedBytes += content.bytes.length;
     const target = `file-${chance.between(1, namesPerFolder)}`;
     await this.#record(folder, name, { kind: "put", name: target, sha256: content.sha256 }, async () => {

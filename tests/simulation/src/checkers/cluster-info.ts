@@ -31,7 +31,7 @@ export class ClusterInfo {
   /** Highest chunk id that was granted. */
   grantedMax = 0;
   /** Terms of all trim orders, by "node/chunk". */
-  readonly ordered = new Map<string, Set<number>>();
+  readonly trimTerms = new Map<string, Set<number>>();
   /** Replicas that repair or balancing has placed and that are not confirmed yet, as "node/chunk". */
   readonly #beingCopied = new Set<string>();
   readonly #versions = new Map<string, readonly number[]>();
@@ -82,19 +82,19 @@ export class ClusterInfo {
         return;
       }
       default:
-        this.#foldCopies(event);
+        this.#foldReplicas(event);
         this.#foldHolders(event);
     }
   }
 
-  #foldCopies(event: DomainEvent): void {
+  #foldReplicas(event: DomainEvent): void {
     switch (event.kind) {
       case "replicaPlaced":
-        for (const chunkId of event.chunkIds) this.#beingCopied.add(orderKey(event.nodeId, chunkId));
+        for (const chunkId of event.chunkIds) this.#beingCopied.add(trimKey(event.nodeId, chunkId));
         return;
       case "replicaConfirmed":
         for (const chunkId of event.chunkIds) {
-          this.#beingCopied.delete(orderKey(event.nodeId, chunkId));
+          this.#beingCopied.delete(trimKey(event.nodeId, chunkId));
           const chunk = this.chunks.get(chunkId);
           if (chunk?.trims.has(event.nodeId) === false) chunk.confirmed.add(event.nodeId);
         }
@@ -106,8 +106,8 @@ export class ClusterInfo {
         const chunk = this.chunks.get(event.chunkId);
         chunk?.confirmed.delete(event.nodeId);
         chunk?.trims.set(event.nodeId, event.term);
-        const key = orderKey(event.nodeId, event.chunkId);
-        this.ordered.set(key, (this.ordered.get(key) ?? new Set()).add(event.term));
+        const key = trimKey(event.nodeId, event.chunkId);
+        this.trimTerms.set(key, (this.trimTerms.get(key) ?? new Set()).add(event.term));
         return;
       }
       case "replicaTrimmed":
@@ -165,7 +165,7 @@ export class ClusterInfo {
     for (const chunkId of chunkIds) {
       const chunk = this.chunks.get(chunkId);
       if (chunk?.holders.delete(holder) !== true || chunk.holders.size > 0) continue;
-      for (const nodeId of this.nodes.keys()) this.#beingCopied.delete(orderKey(nodeId, chunkId));
+      for (const nodeId of this.nodes.keys()) this.#beingCopied.delete(trimKey(nodeId, chunkId));
     }
   }
 
@@ -176,6 +176,6 @@ export class ClusterInfo {
 }
 
 /** Key of `ClusterInfo.ordered`. */
-export function orderKey(nodeId: number, chunkId: number): string {
+export function trimKey(nodeId: number, chunkId: number): string {
   return `${nodeId}/${chunkId}`;
 }

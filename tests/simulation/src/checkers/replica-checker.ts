@@ -3,7 +3,7 @@ import type { SimMachine, SimWorld } from "@holdfast/runtime/sim";
 import type { ReplicaHarm } from "../faults/fault-injector.ts";
 import { copies } from "../world/process-configs.ts";
 import { ChunkFiles, chunkIdOf, pathOf } from "./chunk-files.ts";
-import { type ChunkInfo, ClusterInfo, orderKey } from "./cluster-info.ts";
+import { type ChunkInfo, ClusterInfo, trimKey } from "./cluster-info.ts";
 
 type EventOf<K extends DomainEvent["kind"]> = Extract<DomainEvent, { readonly kind: K }>;
 
@@ -22,7 +22,7 @@ export interface ReplicaCheckerOptions {
  * have damaged.
  */
 export class ReplicaChecker implements ReplicaHarm {
-  readonly facts = new ClusterInfo();
+  readonly clusterInfo = new ClusterInfo();
   readonly files = new ChunkFiles();
   readonly #options: ReplicaCheckerOptions;
   readonly #machines: ReadonlyMap<string, SimMachine>;
@@ -32,7 +32,7 @@ export class ReplicaChecker implements ReplicaHarm {
   readonly #wiped = new Set<number>();
   readonly #wipedMachines = new Set<string>();
   /**
-   * Virtual ms at which a replica was last created (by "machine/chunk") and last ordered to be deleted (by `orderKey`).
+   * Virtual ms at which a replica was last created (by "machine/chunk") and last ordered to be deleted (by `trimKey`).
    */
   readonly #cameAtMs = new Map<string, number>();
   readonly #orderedAtMs = new Map<string, number>();
@@ -48,18 +48,18 @@ export class ReplicaChecker implements ReplicaHarm {
   onApplied(batch: AppliedBatch): void {
     if (batch.index <= this.#lastIndex) return;
     this.#lastIndex = batch.index;
-    this.facts.fold(batch.events, (event) => this.#check(event));
+    this.clusterInfo.fold(batch.events, (event) => this.#check(event));
   }
 
   rot(machineName: string, position: number): boolean {
     const machine = this.#machines.get(machineName);
-    const node = this.facts.nodeOn(machineName);
+    const node = this.clusterInfo.nodeOn(machineName);
     if (machine === undefined || node === undefined || this.#wipedMachines.size > 0) return false;
-    const candidates = [...this.facts.held()].filter(
+    const candidates = [...this.clusterInfo.held()].filter(
       (chunk) =>
         this.files.isDurable(machine, chunk) &&
         !this.#isHarmed(chunk.chunkId) &&
-        this.#wholeCopies(chunk).filter((name) => name !== machineName).length > 0,
+        this.#intactReplicas(chunk).filter((name) => name !== machineName).length > 0,
     );
     const chunk = candidates[Math.floor(position * candidates.length)];
     if (chunk === undefined) return false;
@@ -73,18 +73,18 @@ export class ReplicaChecker implements ReplicaHarm {
 
   mayWipe(machineName: string): boolean {
     if (this.#wipedMachines.size > 0 || this.#damaged.size > 0) return false;
-    return [...this.facts.held()].every(
-      (chunk) => this.#wholeCopies(chunk).filter((name) => name !== machineName).length >= copies.durableMin,
+    return [...this.clusterInfo.held()].every(
+      (chunk) => this.#intactReplicas(chunk).filter((name) => name !== machineName).length >= copies.durableMin,
     );
   }
 
   noteWiped(machineName: string): void {
     this.#wipedMachines.add(machineName);
-    for (const node of this.facts.nodes.values()) if (node.machine === machineName) this.#wiped.add(node.nodeId);
+    for (const node of this.clusterInfo.nodes.values()) if (node.machine === machineName) this.#wiped.add(node.nodeId);
   }
 
   noteRemoved(machineName: string): void {
-    const node = this.facts.nodeOn(machineName);
+    const node = this.clusterInfo.nodeOn(machineName);
     if (node !== undefined) this.#wiped.add(node.nodeId);
     for (const replica of this.#damaged) if (replica.startsWith(`${machineName}/`)) this.#damaged.delete(replica);
   }
@@ -95,12 +95,12 @@ export class ReplicaChecker implements ReplicaHarm {
    */
   flaws(without: string | undefined): readonly string[] {
     const wrong: string[] = [];
-    for (const chunk of this.facts.held()) {
-      const whole = this.#wholeCopies(chunk).filter((name) => name !== without);
+    for (const chunk of this.clusterInfo.held()) {
+      const whole = this.#intactReplicas(chunk).filter((name) => name !== without);
       if (whole.length < copies.wanted)
         wrong.push(`chunk ${chunk.chunkId} is whole on ${whole.join(", ") || "no disk"}`);
     }
-    for (const chunk of this.facts.chunks.values()) {
+    for (const chunk of this.clusterInfo.chunks.values()) {
       if (chunk.holders.size > 0) continue;
       const left = [...this.#machines.values()].filter(({ name }) => name !== without);
       for (const machine of left)
@@ -111,7 +111,7 @@ export class ReplicaChecker implements ReplicaHarm {
   }
 
   /** Machines with a valid and durable replica of a chunk. */
-  #wholeCopies(chunk: ChunkInfo): readonly string[] {
+  #intactReplicas(chunk: ChunkInfo): readonly string[] {
     return [...this.#machines.values()]
       .filter((machine) => this.files.isDurable(machine, chunk))
       .map((machine) => machine.name);
@@ -121,7 +121,7 @@ export class ReplicaChecker implements ReplicaHarm {
     switch (event.kind) {
       case "chunksGranted":
         for (const { chunkId } of event.chunks)
-          if (chunkId <= this.facts.grantedMax) this.#report(`chunk id ${chunkId} was given out a second time`);
+          if (chunkId <= this.clusterInfo.grantedMax) this.#report(`chunk id ${chunkId} was given out a second time`);
         return;
       case "chunkPlaced":
         return this.#checkPlaced(event);
@@ -131,7 +131,7 @@ export class ReplicaChecker implements ReplicaHarm {
       case "replicaLost":
         // The damage was found, so the replica only counts again when it is valid.
         for (const chunkId of event.chunkIds)
-          this.#damaged.delete(`${this.facts.nodes.get(event.nodeId)?.machine ?? ""}/${chunkId}`);
+          this.#damaged.delete(`${this.clusterInfo.nodes.get(event.nodeId)?.machine ?? ""}/${chunkId}`);
         return;
       case "trimOrdered":
         return this.#checkTrim(event);
@@ -146,7 +146,7 @@ export class ReplicaChecker implements ReplicaHarm {
   /** This runs before the write can be acknowledged. */
   #checkPlaced(event: EventOf<"chunkPlaced">): void {
     const { chunkId } = event;
-    if (this.facts.chunks.has(chunkId)) this.#report(`chunk id ${chunkId} was used a second time`);
+    if (this.clusterInfo.chunks.has(chunkId)) this.#report(`chunk id ${chunkId} was used a second time`);
     const sha256 = Buffer.from(event.sha256).toString("hex");
     const replica = { chunkId, generation: event.generation, lengthBytes: event.lengthBytes, sha256 };
     const durable = event.confirmedNodeIds.filter((nodeId) => this.#isDurableOn(nodeId, replica));
@@ -162,7 +162,7 @@ export class ReplicaChecker implements ReplicaHarm {
   }
 
   #checkConfirmed(chunkId: number, nodeId: number): void {
-    const chunk = this.facts.chunks.get(chunkId);
+    const chunk = this.clusterInfo.chunks.get(chunkId);
     if (chunk === undefined) return;
     if (chunk.trims.has(nodeId))
       this.#report(`the copy of chunk ${chunkId} on node ${nodeId} was confirmed although it is ordered away`);
@@ -171,11 +171,11 @@ export class ReplicaChecker implements ReplicaHarm {
   }
 
   #checkTrim(event: EventOf<"trimOrdered">): void {
-    this.#orderedAtMs.set(orderKey(event.nodeId, event.chunkId), this.#options.world.nowMs());
-    const chunk = this.facts.chunks.get(event.chunkId);
+    this.#orderedAtMs.set(trimKey(event.nodeId, event.chunkId), this.#options.world.nowMs());
+    const chunk = this.clusterInfo.chunks.get(event.chunkId);
     if (chunk === undefined || chunk.holders.size === 0) return;
     const others = [...chunk.confirmed].filter(
-      (nodeId) => nodeId !== event.nodeId && this.facts.nodes.get(nodeId)?.isDown === false,
+      (nodeId) => nodeId !== event.nodeId && this.clusterInfo.nodes.get(nodeId)?.isDown === false,
     );
     if (others.length < copies.wanted) {
       this.#report(
@@ -192,11 +192,11 @@ export class ReplicaChecker implements ReplicaHarm {
   #checkTrimmed(event: EventOf<"replicaTrimmed">): void {
     const machine = this.#machineOf(event.nodeId);
     if (machine === undefined) return;
-    const chunk = this.facts.chunks.get(event.chunkId);
+    const chunk = this.clusterInfo.chunks.get(event.chunkId);
     if (chunk === undefined || !this.files.isThere(machine, chunk)) return;
     // Delayed data can arrive after the trim. The leader learns of the replica and orders another trim.
     const cameAtMs = this.#cameAtMs.get(`${machine.name}/${event.chunkId}`) ?? 0;
-    if (cameAtMs < (this.#orderedAtMs.get(orderKey(event.nodeId, event.chunkId)) ?? Infinity))
+    if (cameAtMs < (this.#orderedAtMs.get(trimKey(event.nodeId, event.chunkId)) ?? Infinity))
       this.#report(`node ${event.nodeId} said that chunk ${event.chunkId} is trimmed, and its file is there`);
   }
 
@@ -204,7 +204,7 @@ export class ReplicaChecker implements ReplicaHarm {
   #checkRemoved({ nodeId }: EventOf<"nodeRemoved">): void {
     // From now on its replicas do not count, even if they are still on its disk.
     this.#wiped.add(nodeId);
-    for (const chunk of this.facts.held()) {
+    for (const chunk of this.clusterInfo.held()) {
       if (!chunk.confirmed.has(nodeId)) continue;
       const others = [...chunk.confirmed].filter((other) => other !== nodeId);
       if (others.length < copies.wanted)
@@ -222,12 +222,12 @@ export class ReplicaChecker implements ReplicaHarm {
   /** Undefined if the node's disk was replaced. */
   #machineOf(nodeId: number): SimMachine | undefined {
     if (this.#wiped.has(nodeId)) return undefined;
-    return this.#machines.get(this.facts.nodes.get(nodeId)?.machine ?? "");
+    return this.#machines.get(this.clusterInfo.nodes.get(nodeId)?.machine ?? "");
   }
 
   /** Whether a replica of the chunk is damaged and not replaced yet. */
   #isHarmed(chunkId: number): boolean {
-    const chunk = this.facts.chunks.get(chunkId);
+    const chunk = this.clusterInfo.chunks.get(chunkId);
     return [...this.#machines.values()].some((machine) => {
       if (!this.#damaged.has(`${machine.name}/${chunkId}`)) return false;
       if (chunk === undefined || !this.files.isDurable(machine, chunk)) return true;
@@ -250,10 +250,10 @@ export class ReplicaChecker implements ReplicaHarm {
 
   /** Files in the trash are named `<term>-<chunk>`; there must be a committed order of that term. */
   #checkTrashed(machine: SimMachine, chunkId: number, target: string): void {
-    const node = this.facts.nodeOn(machine.name);
+    const node = this.clusterInfo.nodeOn(machine.name);
     if (node === undefined) return this.#report(`${machine.name} dropped chunk ${chunkId} and is no node`);
     const term = Number(target.slice("/data/trash/".length).split("-")[0]);
-    const terms = this.facts.ordered.get(orderKey(node.nodeId, chunkId));
+    const terms = this.clusterInfo.trimTerms.get(trimKey(node.nodeId, chunkId));
     if (terms === undefined)
       this.#report(`${machine.name} dropped its copy of chunk ${chunkId} and nobody had ordered it`);
     else if (!terms.has(term) && term < Math.min(...terms))
@@ -263,7 +263,7 @@ export class ReplicaChecker implements ReplicaHarm {
   }
 
   #checkQuarantined(machine: SimMachine, chunkId: number): void {
-    const chunk = this.facts.chunks.get(chunkId);
+    const chunk = this.clusterInfo.chunks.get(chunkId);
     if (chunk === undefined || chunk.holders.size === 0) return;
     if (this.files.isDurable(machine, chunk))
       this.#report(`${machine.name} put its copy of chunk ${chunkId} aside, and it was whole`);

@@ -32,7 +32,7 @@ export const defectBank: readonly PlantedDefect[] = [
   {
     name: "ackBeforeNameIsDurable",
     what: "a chunkserver acknowledges a copy whose name is not synced",
-    patches: [inStore("file-chunk-store.ts", "this.#syncFolder(this.#paths.folder(facts.chunkId))", "undefined")],
+    patches: [inStore("file-chunk-store.ts", "this.#syncFolder(this.#paths.folder(info.chunkId))", "undefined")],
   },
   {
     name: "logNotSynced",
@@ -52,7 +52,7 @@ export const defectBank: readonly PlantedDefect[] = [
       inDomain("cluster/chunks/decide.ts", "confirmed.size < needed", "false"),
       inFolder("packages/client/src")(
         "chunk-writer.ts",
-        "this.writeCopiesMin = granted.copiesMin || defaultCopiesMin",
+        "this.writeCopiesMin = granted.copiesMin || defaultReplicasMin",
         "this.writeCopiesMin = 1",
       ),
     ],
@@ -107,7 +107,7 @@ export const defectBank: readonly PlantedDefect[] = [
     what: "repair copies damaged bytes and keeps them, whatever their hash",
     patches: [
       inStore("verified-reader.ts", "findDamagedBlock(bytes, table, pieceStart / blockSizeBytes)", "undefined"),
-      inStore("file-chunk-write.ts", "!equalBytes(facts.sha256, sha256)", "false"),
+      inStore("file-chunk-write.ts", "!equalBytes(info.sha256, sha256)", "false"),
     ],
   },
   {

@@ -1,4 +1,4 @@
-import { runSeedPool, type SeedOrder } from "../run/seed-pool.ts";
+import { runSeedPool, type SeedRequest } from "../run/seed-pool.ts";
 import { defectBank, type PlantedDefect } from "./bank.ts";
 
 /** The result for one defect. */
@@ -46,7 +46,7 @@ export async function huntDefects(options: HuntOptions): Promise<readonly HuntRe
 }
 
 /** The next seed for the first defect that was not found yet. */
-function nextOrder(hunts: readonly Hunted[], seedsMax: number): SeedOrder | undefined {
+function nextOrder(hunts: readonly Hunted[], seedsMax: number): SeedRequest | undefined {
   const hunt = hunts.find((one) => one.result === undefined && one.nextSeed <= seedsMax);
   if (hunt === undefined) return undefined;
   return { seed: hunt.nextSeed++, defect: hunt.defect.name };

@@ -2,7 +2,7 @@ import type { SimWorld } from "@holdfast/runtime/sim";
 import type { ReplicaChecker } from "../checkers/replica-checker.ts";
 import { awaitFullReplicas } from "../checkers/full-replicas.ts";
 import { type Awaited, awaitStatus } from "../run/cluster-watcher.ts";
-import { copiesVanishedWindowMs } from "../world/process-configs.ts";
+import { replicasVanishedWindowMs } from "../world/process-configs.ts";
 import type { SimulatedCluster } from "../world/simulated-cluster.ts";
 
 /** Values of `holdfast.model.v1.Liveness`. */
@@ -29,14 +29,14 @@ export async function loseNode(
   const running = cluster.nodes.filter((node) => node.running !== undefined);
   const host = running[random.integer(running.length)];
   if (host === undefined) throw new RangeError("a cluster has nodes");
-  const nodeId = options.checker.facts.nodeOn(host.name)?.nodeId;
+  const nodeId = options.checker.clusterInfo.nodeOn(host.name)?.nodeId;
   // Wait until all other nodes are either live or dead, because two lost nodes at once could lose data.
   const isDecided = await awaitStatus(world, {
     ...options,
     until: ({ nodes }) => nodes.every(({ liveness }) => liveness === livenessLive || liveness === livenessDead),
   });
   if (!isDecided.isReached) report("some node was neither live nor dead long after everything was healed");
-  await world.runFor(copiesVanishedWindowMs);
+  await world.runFor(replicasVanishedWindowMs);
   host.kill();
   const isDead = await awaitStatus(world, {
     ...options,

@@ -19,13 +19,13 @@ export class RunRecorder {
   readonly #states: Recording["states"][number][] = [];
   readonly #copies: Recording["copies"][number][] = [];
   readonly #lastState = new Map<string, string>();
-  #parts: RecordedDeps | undefined;
+  #deps: RecordedDeps | undefined;
   #lastIndex = 0;
 
   /** Starts the recording. */
-  attach(parts: RecordedDeps): void {
-    this.#parts = parts;
-    parts.cluster.onApplied((batch, master) => this.#onApplied(batch, master));
+  attach(deps: RecordedDeps): void {
+    this.#deps = deps;
+    deps.cluster.onApplied((batch, master) => this.#onApplied(batch, master));
   }
 
   /** Records changes of the machines' states. Called after every scheduled item. */
@@ -108,11 +108,11 @@ export class RunRecorder {
   }
 
   #must(): RecordedDeps {
-    if (this.#parts === undefined) throw new Error("the recorder is attached before it is asked");
-    return this.#parts;
+    if (this.#deps === undefined) throw new Error("the recorder is attached before it is asked");
+    return this.#deps;
   }
 
   #nowMs(): number {
-    return this.#parts?.world.nowMs() ?? 0;
+    return this.#deps?.world.nowMs() ?? 0;
   }
 }

@@ -34,7 +34,7 @@ const calmLimitMs = 90_000;
 /** Time after the end of all faults within which clients must be able to write and read. */
 const serviceLimitMs = 20_000;
 /** Number of scheduled items between two checks of the masters. */
-const itemsPerLook = 16;
+const itemsPerCheck = 16;
 
 /** Runs the whole cluster once: start, work under faults, end of all faults, and final checks. */
 export async function runSeed(seed: number, options: RunOptions = {}): Promise<SimulationReport> {
@@ -78,7 +78,7 @@ class SeedRun {
     });
     cluster.onApplied((batch) => this.#replicaChecker.onApplied(batch));
     this.#shared = new SharedNames(world);
-    this.#meter = new WorkloadMeter(world, () => this.#replicaChecker.facts.isRepairing);
+    this.#meter = new WorkloadMeter(world, () => this.#replicaChecker.clusterInfo.isRepairing);
     options.recorder?.attach({ world, cluster, meter: this.#meter });
     this.#watch();
   }
@@ -92,7 +92,7 @@ class SeedRun {
   async play(): Promise<void> {
     const world = this.#world;
     this.#cluster.start();
-    const setup = this.#callerParts("setup");
+    const setup = this.#callerDeps("setup");
     let caller: Caller | undefined;
     const started = signInAtLast(new PatientCaller(setup), setup).then((session) => void (caller = session.caller));
     if (!(await world.runUntil(() => caller !== undefined, startLimitMs)) || caller === undefined) {
@@ -100,10 +100,10 @@ class SeedRun {
       return;
     }
     await started;
-    const nodeIdOn = (machine: string): number | undefined => this.#replicaChecker.facts.nodeOn(machine)?.nodeId;
+    const nodeIdOn = (machine: string): number | undefined => this.#replicaChecker.clusterInfo.nodeOn(machine)?.nodeId;
     const administrator = new Administrator({ ...setup, caller, nodeIdOn });
     const clients = this.#startClients(caller);
-    const probe = new SessionProbe(world, this.#callerParts("probe"));
+    const probe = new SessionProbe(world, this.#callerDeps("probe"));
     const probing = probe.run();
     const { injector, faultsEndMs } = this.#injectFaults(administrator);
     await world.runFor(faultsEndMs);
@@ -168,7 +168,7 @@ class SeedRun {
     return Array.from({ length: clientCount }, (_, index) => {
       const label = String.fromCodePoint(97 + index);
       const client = new SimulatedClient({
-        ...this.#callerParts(`client ${label}`),
+        ...this.#callerDeps(`client ${label}`),
         label,
         caller,
         chunkSizeBytes,
@@ -207,7 +207,7 @@ class SeedRun {
       running === undefined || process === undefined ? [] : [{ gateway: running, process }],
     );
 
-  #callerParts(name: string): PatientCallerDeps {
+  #callerDeps(name: string): PatientCallerDeps {
     return {
       process: this.#world.machine("clients").startProcess(),
       random: this.#world.random.fork(name),
@@ -221,7 +221,7 @@ class SeedRun {
     let itemCount = 0;
     this.#world.scheduler.observe((atMs, label) => {
       this.#options.recorder?.look();
-      if (++itemCount % itemsPerLook === 0) for (const view of this.#cluster.views()) this.#raftChecker.observe(view);
+      if (++itemCount % itemsPerCheck === 0) for (const view of this.#cluster.views()) this.#raftChecker.observe(view);
       if (this.#options.log !== undefined && /^(restart|bug)/.test(label))
         this.#options.log(`${atMs.toFixed(1)} ${label}`);
     });

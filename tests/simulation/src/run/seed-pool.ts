@@ -3,20 +3,20 @@ import { fileURLToPath } from "node:url";
 import type { SimulationReport } from "./seed-report.ts";
 
 /** A request to a worker. */
-export interface SeedOrder {
+export interface SeedRequest {
   readonly seed: number;
   /** Name of a defect to plant. */
   readonly defect?: string | undefined;
 }
 
-export interface SeedAnswer extends SeedOrder {
+export interface SeedAnswer extends SeedRequest {
   readonly report: SimulationReport;
 }
 
 export interface SeedPoolOptions {
   readonly workers: number;
   /** Returns the next seed; undefined if none is left. */
-  readonly next: () => SeedOrder | undefined;
+  readonly next: () => SeedRequest | undefined;
   readonly onAnswer: (answer: SeedAnswer) => void;
   /** Whether orders name defects: then the workers run the patched product. */
   readonly plantsDefects?: boolean;
@@ -39,7 +39,7 @@ function runWorker({ next, onAnswer, plantsDefects = false }: SeedPoolOptions): 
         ? [...nodeFlags, "--import", import.meta.resolve("@holdfast/tests-defects/load")]
         : nodeFlags,
     });
-    let current: SeedOrder | undefined;
+    let current: SeedRequest | undefined;
     const give = (): void => {
       current = next();
       if (current === undefined) child.disconnect();

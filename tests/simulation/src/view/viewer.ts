@@ -100,7 +100,7 @@ function drawTimeline(): void {
 }
 
 /** State of all replicas: by chunk, then by node. */
-function copiesAt(ms: number): {
+function replicasAt(ms: number): {
   readonly chunks: Map<number, Map<string, ReplicaChange>>;
   readonly nodes: Map<string, string>;
 } {
@@ -123,7 +123,7 @@ function copiesAt(ms: number): {
 }
 
 function drawMap(): void {
-  const { chunks, nodes } = copiesAt(nowMs);
+  const { chunks, nodes } = replicasAt(nowMs);
   const present = [...chunks].filter(([, copies]) => copies.size > 0).sort(([left], [right]) => left - right);
   const rows = [...nodes.values()].toSorted().map((node) => {
     const last = recording.states.findLast((state) => state.machine === node.split(".")[0] && state.atMs <= nowMs);

@@ -16,32 +16,32 @@ export interface AdministratorDeps extends PatientCallerDeps {
 
 /** Drains, removes and activates nodes. Refusals are ignored, because they are legitimate. */
 export class Administrator implements Steering {
-  readonly #parts: AdministratorDeps;
+  readonly #deps: AdministratorDeps;
   readonly #patient: PatientCaller;
-  readonly #orders: Promise<void>[] = [];
+  readonly #commands: Promise<void>[] = [];
   /** Removed nodes. A repeated command for the same node also succeeds, so it must be recognised. */
   readonly #removed = new Set<number>();
   /** Machines whose node is being removed. */
   readonly #removing = new Set<string>();
 
-  constructor(parts: AdministratorDeps) {
-    this.#parts = parts;
-    this.#patient = new PatientCaller(parts);
+  constructor(deps: AdministratorDeps) {
+    this.#deps = deps;
+    this.#patient = new PatientCaller(deps);
   }
 
   drain(machine: string): void {
-    this.#order(machine, (nodeId) => ({ case: "drainNode", value: { nodeId } }));
+    this.#send(machine, (nodeId) => ({ case: "drainNode", value: { nodeId } }));
   }
 
   activate(machine: string): void {
-    this.#order(machine, (nodeId) => ({ case: "activateNode", value: { nodeId } }));
+    this.#send(machine, (nodeId) => ({ case: "activateNode", value: { nodeId } }));
   }
 
   removeOrActivate(machine: string, onRemoved: () => void): void {
     if (this.#removing.has(machine)) return;
     this.#removing.add(machine);
     const ask = (triesLeft: number): void => {
-      const isAsked = this.#order(
+      const isAsked = this.#send(
         machine,
         (nodeId) => ({ case: "removeNode", value: { nodeId, isForced: false } }),
         async (outcome, nodeId) => {
@@ -55,7 +55,7 @@ export class Administrator implements Steering {
             this.#removing.delete(machine);
             return this.activate(machine);
           }
-          await this.#parts.process.timers.sleep(emptyCheckMs);
+          await this.#deps.process.timers.sleep(emptyCheckMs);
           ask(triesLeft - 1);
         },
       );
@@ -67,24 +67,24 @@ export class Administrator implements Steering {
   /** Waits for the answers to all commands. */
   async settled(): Promise<void> {
     // New commands may be added during the loop.
-    for (const order of this.#orders) await order;
+    for (const command of this.#commands) await command;
   }
 
   /** Returns false if there is no node on the machine. */
-  #order(
+  #send(
     machine: string,
     commandOf: (nodeId: number) => NonNullable<Parameters<typeof wrap>[0]>,
     onAnswer?: (outcome: Outcome<unknown>, nodeId: number) => void | Promise<void>,
   ): boolean {
-    const nodeId = this.#parts.nodeIdOn(machine);
+    const nodeId = this.#deps.nodeIdOn(machine);
     if (nodeId === undefined) return false;
     const command = wrap(commandOf(nodeId));
     // Commands must not overtake each other, because a node can only be activated after its drain.
-    const before = this.#orders.at(-1) ?? Promise.resolve();
-    this.#orders.push(
+    const before = this.#commands.at(-1) ?? Promise.resolve();
+    this.#commands.push(
       before.then(async () => {
         await onAnswer?.(
-          await this.#patient.call(({ fleet }, scope) => fleet.change(this.#parts.caller, command, scope)),
+          await this.#patient.call(({ fleet }, scope) => fleet.change(this.#deps.caller, command, scope)),
           nodeId,
         );
       }),

@@ -31,31 +31,31 @@ const retryDelayMs = 100;
 
 /** Repeats a request with the same request id at all gateways until it is answered. */
 export class PatientCaller {
-  readonly #parts: PatientCallerDeps;
+  readonly #deps: PatientCallerDeps;
   #attemptCount = 0;
 
-  constructor(parts: PatientCallerDeps) {
-    this.#parts = parts;
+  constructor(deps: PatientCallerDeps) {
+    this.#deps = deps;
   }
 
   /** Retries after all failures that faults can cause. A refusal is an answer. */
   async call<T>(work: (gateway: Gateway, scope: RequestScope) => Promise<T>): Promise<Outcome<T>> {
-    const requestId = toHex(this.#parts.random.bytes(16));
+    const requestId = toHex(this.#deps.random.bytes(16));
     for (;;) {
       const attempt = await this.#attempt(work, requestId);
       if (attempt.kind !== "again") return attempt;
-      await this.#parts.process.timers.sleep(retryDelayMs);
+      await this.#deps.process.timers.sleep(retryDelayMs);
     }
   }
 
   /** A single attempt with a time limit, because a dead gateway never answers. */
   #attempt<T>(work: (gateway: Gateway, scope: RequestScope) => Promise<T>, requestId: string): Promise<Attempt<T>> {
-    const gateways = this.#parts.gateways();
+    const gateways = this.#deps.gateways();
     const access = gateways[this.#attemptCount++ % Math.max(1, gateways.length)];
     if (access === undefined) return Promise.resolve({ kind: "again" });
     return new Promise((resolve) => {
       const controller = new AbortController();
-      const timer = this.#parts.process.timers.after(attemptTimeoutMs, () => {
+      const timer = this.#deps.process.timers.after(attemptTimeoutMs, () => {
         access.process.enter(() => controller.abort());
         resolve({ kind: "again" });
       });
@@ -76,7 +76,7 @@ export class PatientCaller {
     if (isHoldfastError(error, "unavailable", "notLeader", "tooBusy", "deadline", "cancelled", "noSpace", "dataLoss"))
       return { kind: "again" };
     if (error instanceof HoldfastError) return { kind: "refused", error };
-    this.#parts.report(
+    this.#deps.report(
       `a bug came out of a gateway: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`,
     );
     return { kind: "again" };

@@ -26,20 +26,20 @@ export async function signInAtLast(patient: PatientCaller, { process }: PatientC
  */
 export class SessionProbe {
   readonly #world: SimWorld;
-  readonly #parts: PatientCallerDeps;
+  readonly #deps: PatientCallerDeps;
   readonly #patient: PatientCaller;
   readonly #ended: { readonly token: string; readonly atMs: number }[] = [];
   #isWanted = true;
 
-  constructor(world: SimWorld, parts: PatientCallerDeps) {
+  constructor(world: SimWorld, deps: PatientCallerDeps) {
     this.#world = world;
-    this.#parts = parts;
-    this.#patient = new PatientCaller(parts);
+    this.#deps = deps;
+    this.#patient = new PatientCaller(deps);
   }
 
   /** Runs until `finish` is called. */
   async run(): Promise<void> {
-    const { process, random } = this.#parts;
+    const { process, random } = this.#deps;
     while (this.#isWanted) {
       const session = await signIn(this.#patient);
       if (session !== undefined) await this.#useAndEnd(session);
@@ -55,11 +55,11 @@ export class SessionProbe {
   async verifyAll(): Promise<void> {
     for (const { token, atMs } of this.#ended) {
       if (this.#world.nowMs() < atMs + sessionStaleMsMax) continue;
-      for (const { gateway } of this.#parts.gateways()) {
+      for (const { gateway } of this.#deps.gateways()) {
         const scope = { requestId: "7".repeat(32), signal: new AbortController().signal };
         try {
           await gateway.sessions.authenticate(token, scope);
-          this.#parts.report(
+          this.#deps.report(
             `a session that ended ${Math.round(this.#world.nowMs() - atMs)} ms ago is taken by ${gateway.config.name}`,
           );
         } catch (error) {
@@ -70,7 +70,7 @@ export class SessionProbe {
   }
 
   async #useAndEnd({ token, caller }: StartedSession): Promise<void> {
-    for (const _access of this.#parts.gateways())
+    for (const _access of this.#deps.gateways())
       await this.#patient.call(({ sessions }, scope) => sessions.authenticate(token, scope));
     const out = await this.#patient.call(({ sessions }, scope) => sessions.signOut(caller, scope));
     if (out.kind === "done") this.#ended.push({ token, atMs: this.#world.nowMs() });

@@ -32,19 +32,19 @@ const sharedNames = ["s-0", "s-1"] as const;
 export class SimulatedClient {
   readonly model = new ModelDrive();
   stepCount = 0;
-  readonly #parts: SimulatedClientDeps;
+  readonly #deps: SimulatedClientDeps;
   readonly #patient: PatientCaller;
   #isWanted = true;
   #nextName = 0;
 
-  constructor(parts: SimulatedClientDeps) {
-    this.#parts = parts;
-    this.#patient = new PatientCaller(parts);
+  constructor(deps: SimulatedClientDeps) {
+    this.#deps = deps;
+    this.#patient = new PatientCaller(deps);
   }
 
   /** Runs until `finish` is called and the current step is complete. */
   async run(): Promise<void> {
-    const { process, random, pauseMsMax, stepsMax } = this.#parts;
+    const { process, random, pauseMsMax, stepsMax } = this.#deps;
     while (this.#isWanted && this.stepCount < stepsMax) {
       await this.#step();
       this.stepCount++;
@@ -70,7 +70,7 @@ export class SimulatedClient {
   }
 
   async #step(): Promise<void> {
-    const { random } = this.#parts;
+    const { random } = this.#deps;
     if (random.chance(0.3)) return this.#stepShared(sharedNames[random.integer(sharedNames.length)] ?? "s-0");
     const names = this.model.names();
     const name = names[random.integer(Math.max(1, names.length))];
@@ -87,14 +87,14 @@ export class SimulatedClient {
   }
 
   async #stepShared(name: string): Promise<void> {
-    const choice = this.#parts.random.fraction();
+    const choice = this.#deps.random.fraction();
     if (choice < 0.35) await this.#writeShared(name);
     else if (choice < 0.85) await this.#readShared(name);
     else await this.#removeShared(name);
   }
 
   async #write(name: string, conflict: ConflictPolicy): Promise<void> {
-    const { caller } = this.#parts;
+    const { caller } = this.#deps;
     const bytes = this.#draw();
     this.model.begin(new Map([[name, sha256(bytes)]]));
     await this.#change(`write ${name}`, bytes.length, (gateway, scope) =>
@@ -104,7 +104,7 @@ export class SimulatedClient {
 
   /** Uploads in parts. The file must not be visible before the commit. */
   async #upload(name: string): Promise<void> {
-    const { caller, random } = this.#parts;
+    const { caller, random } = this.#deps;
     const bytes = this.#draw(1);
     const uploadId = toHex(random.bytes(16));
     const upload = { uploadId, sizeBytes: BigInt(bytes.length) };
@@ -130,7 +130,7 @@ export class SimulatedClient {
 
   /** Small files at one gateway at once, so that they share a pack. Most are purged, so that it is compacted. */
   async #writeTogether(): Promise<void> {
-    const { caller, random } = this.#parts;
+    const { caller, random } = this.#deps;
     const files = Array.from({ length: 4 }, () => ({ name: this.#newName(), bytes: random.bytes(packedBytes) }));
     this.model.begin(new Map(files.map(({ name, bytes }) => [name, sha256(bytes)])));
     await this.#change("write together", files.length * packedBytes, (gateway, { requestId, signal }) =>
@@ -149,12 +149,12 @@ export class SimulatedClient {
     const targetName = this.#newName();
     this.model.begin(new Map([[targetName, toHex(entry.sha256)]]));
     await this.#change(`copy ${name} to ${targetName}`, 0, (gateway, scope) =>
-      gateway.files(this.#parts.caller, scope).copy({ id: entry.entryId }, { name: targetName }),
+      gateway.files(this.#deps.caller, scope).copy({ id: entry.entryId }, { name: targetName }),
     );
   }
 
   async #rename(name: string): Promise<void> {
-    const { caller } = this.#parts;
+    const { caller } = this.#deps;
     const entry = await this.#find(name);
     if (entry === undefined) return;
     const target = this.#newName();
@@ -171,7 +171,7 @@ export class SimulatedClient {
   }
 
   async #remove(name: string, isPermanent: boolean): Promise<void> {
-    const { caller } = this.#parts;
+    const { caller } = this.#deps;
     const entry = await this.#find(name);
     if (entry === undefined) return;
     this.model.begin(new Map([[name, undefined]]));
@@ -181,7 +181,7 @@ export class SimulatedClient {
   }
 
   async #writeShared(name: string): Promise<void> {
-    const { caller, shared, label, random, meter } = this.#parts;
+    const { caller, shared, label, random, meter } = this.#deps;
     const bytes = this.#draw();
     const onlyIfAbsent = random.chance(0.3);
     const conflict = onlyIfAbsent ? ConflictPolicy.FAIL : ConflictPolicy.REPLACE;
@@ -193,11 +193,11 @@ export class SimulatedClient {
     done(outcome.kind);
     if (outcome.kind === "done") shared.end(open, { kind: "done" });
     else if (outcome.error.kind === "nameTaken") shared.end(open, { kind: "refused" });
-    else this.#parts.report(`write ${name} was refused: ${outcome.error.kind}: ${outcome.error.message}`);
+    else this.#deps.report(`write ${name} was refused: ${outcome.error.kind}: ${outcome.error.message}`);
   }
 
   async #readShared(name: string): Promise<void> {
-    const { shared, label } = this.#parts;
+    const { shared, label } = this.#deps;
     const open = shared.begin(label, { kind: "read", path: name });
     const entry = await this.#find(name);
     shared.end(open, { kind: "content", content: entry === undefined ? undefined : toHex(entry.sha256) });
@@ -205,11 +205,11 @@ export class SimulatedClient {
     // Another client may have purged the file meanwhile, but its content must not be different.
     const content = await this.#read(entry);
     if (content !== undefined && content !== toHex(entry.sha256))
-      this.#parts.report(`${name} gave ${content.slice(0, 8)} and is said to be ${toHex(entry.sha256).slice(0, 8)}`);
+      this.#deps.report(`${name} gave ${content.slice(0, 8)} and is said to be ${toHex(entry.sha256).slice(0, 8)}`);
   }
 
   async #removeShared(name: string): Promise<void> {
-    const { caller, shared, label, meter } = this.#parts;
+    const { caller, shared, label, meter } = this.#deps;
     const entry = await this.#find(name);
     if (entry === undefined) return;
     const open = shared.begin(label, { kind: "delete", path: name });
@@ -230,7 +230,7 @@ export class SimulatedClient {
     bytes: number,
     work: (gateway: Gateway, scope: RequestScope) => Promise<unknown>,
   ): Promise<void> {
-    const done = this.#parts.meter.begin(this.#parts.label, what, bytes);
+    const done = this.#deps.meter.begin(this.#deps.label, what, bytes);
     const outcome = await this.#patient.call(work);
     done(outcome.kind);
     if (outcome.kind === "refused") {
@@ -240,14 +240,14 @@ export class SimulatedClient {
   }
 
   #refused(what: string, error: HoldfastError): void {
-    this.#parts.report(`${what} was refused: ${error.kind}: ${error.message}`);
+    this.#deps.report(`${what} was refused: ${error.kind}: ${error.message}`);
   }
 
   async #verify(name: string): Promise<void> {
     const entry = await this.#find(name);
     const content = entry === undefined ? undefined : await this.#read(entry);
     if (!this.model.allows(name, content)) {
-      this.#parts.report(
+      this.#deps.report(
         `${name} holds ${content?.slice(0, 8) ?? "nothing"}, and must hold ${this.model.describe(name)}`,
       );
     }
@@ -255,20 +255,20 @@ export class SimulatedClient {
 
   async #find(name: string): Promise<Entry | undefined> {
     const outcome = await this.#patient.call((gateway, scope) =>
-      gateway.files(this.#parts.caller, scope).stat({ path: `/${name}` }),
+      gateway.files(this.#deps.caller, scope).stat({ path: `/${name}` }),
     );
     return outcome.kind === "done" ? outcome.value.entry : this.#absent(outcome);
   }
 
   #absent(outcome: Extract<Outcome<unknown>, { kind: "refused" }>): undefined {
     const { kind, message } = outcome.error;
-    if (kind !== "notFound") this.#parts.report(`a read was refused: ${kind}: ${message}`);
+    if (kind !== "notFound") this.#deps.report(`a read was refused: ${kind}: ${message}`);
     return undefined;
   }
 
   /** Downloads the version in `entry` and returns its hash. */
   async #read(entry: Entry): Promise<Content> {
-    const { meter, label, caller } = this.#parts;
+    const { meter, label, caller } = this.#deps;
     const done = meter.begin(label, `read ${entry.name}`, Number(entry.sizeBytes));
     const { entryId, versionId } = entry;
     const outcome = await this.#patient.call(async (gateway, scope) => {
@@ -282,12 +282,12 @@ export class SimulatedClient {
   }
 
   #newName(): string {
-    return `${this.#parts.label}-${this.#nextName++}`;
+    return `${this.#deps.label}-${this.#nextName++}`;
   }
 
   /** Empty, inline, one short chunk, slightly more than a chunk, several chunks. */
   #draw(classMin = 0): Uint8Array {
-    const { random, chunkSizeBytes } = this.#parts;
+    const { random, chunkSizeBytes } = this.#deps;
     const sizesBytes = [0, 900, 5_000, chunkSizeBytes + 100, Math.round(2.6 * chunkSizeBytes)];
     return random.bytes(sizesBytes[classMin + random.integer(sizesBytes.length - classMin)] ?? 0);
   }

@@ -19,7 +19,7 @@ export const copies = { wanted: 3, durableMin: 2 } as const;
 export const simulatedUser = { email: "sim@example.org", password: "simulated password" } as const;
 
 /** If several nodes die within this time, automatic repair stops. */
-export const copiesVanishedWindowMs = 3_000;
+export const replicasVanishedWindowMs = 3_000;
 
 /** Maximum time for which gateways accept an ended session. */
 export const sessionStaleMsMax = 4_000;
@@ -73,19 +73,19 @@ export function masterOf(id: number, shape: WorldShape, ports: HostPorts): [Mast
         extraGraceMs: 2_000,
         resendAfterMs: 1_500,
         giveUpAfterMs: 6_000,
-        vanishedWindowMs: copiesVanishedWindowMs,
+        vanishedWindowMs: replicasVanishedWindowMs,
       },
     },
     diskReserveBytes: 1 << 20,
     tableScrubIntervalMsMin: 4_000,
     ...(shape.joinSecret !== undefined && { joinSecret: shape.joinSecret }),
   };
-  const sealingKeys = [new Uint8Array(32).fill(7)];
+  const encryptionKeys = [new Uint8Array(32).fill(7)];
   return [
     config,
     {
       ...quietPorts(ports),
-      sealingKeys,
+      encryptionKeys,
       backup: {
         cluster: { clusterId, chunkSizeBytes: shape.chunkSizeBytes, authority: "", joinSecret: "", sealingKeys: "" },
         encrypt: (_recipient, content) => content,

@@ -4,7 +4,7 @@ import { HoldfastError, toHex } from "@holdfast/base";
 import { createMetrics } from "@holdfast/observability";
 import { GetOverviewRequestSchema, type GetOverviewResponse } from "@holdfast/proto/machines/v1/machines";
 import { GetClusterStatusRequestSchema, type GetClusterStatusResponse } from "@holdfast/proto/master/v1/master";
-import type { Sealer } from "../../auth/sealer.ts";
+import type { Encryptor } from "../../auth/encryptor.ts";
 import { tokenSha256 } from "../../auth/token.ts";
 import type { Caller, Masters, RequestScope } from "../../fs/ports.ts";
 import { requireAdmin } from "./require-admin.ts";
@@ -18,9 +18,9 @@ export interface ClusterMetrics {
 }
 
 /** Implements `ClusterMetrics` with the leader's status and overview. */
-export function createClusterMetrics(masters: Masters, sealer: Sealer): ClusterMetrics {
+export function createClusterMetrics(masters: Masters, encryptor: Encryptor): ClusterMetrics {
   const tokenOf = async ({ signal }: RequestScope): Promise<string> =>
-    `hfm_${toHex(await sealer.mac("metrics token", [], signal))}`;
+    `hfm_${toHex(await encryptor.mac("metrics token", [], signal))}`;
   return {
     async token(caller, scope) {
       requireAdmin(caller);

@@ -52,17 +52,17 @@ export interface LocalNodesDeps {
 const timeoutMs = 20_000;
 
 /** Implements `LocalNodes` with the supervisor's service. Without a supervisor, changes are refused. */
-export function createLocalNodes(parts: LocalNodesDeps | undefined): LocalNodes {
+export function createLocalNodes(deps: LocalNodesDeps | undefined): LocalNodes {
   const open = async (): Promise<{ client: ServiceClient<typeof LocalNodesService>; secret: string }> => {
-    if (parts === undefined) throw noLocalNodes();
-    const { network, supervisor } = parts;
+    if (deps === undefined) throw noLocalNodes();
+    const { network, supervisor } = deps;
     return { client: network.client(LocalNodesService, supervisor.address), secret: await supervisor.readSecret() };
   };
   const optionsOf = ({ requestId, signal }: RequestScope) => ({ requestId, signal, timeoutMs });
   return {
     async list(caller, scope) {
       requireAdmin(caller);
-      if (parts === undefined) return undefined;
+      if (deps === undefined) return undefined;
       const { client, secret } = await open();
       const { nodes } = await client.listNodes(create(ListNodesRequestSchema, { secret }), optionsOf(scope));
       return nodes.map(({ name, state, nodeId }) => ({ name, state, nodeId }));

@@ -4,7 +4,7 @@ import { KeptMessageSchema, type KeptMessage } from "@holdfast/proto/drive/v1/dr
 import { KeepMessageSchema, ListKeptMessagesRequestSchema } from "@holdfast/proto/master/v1/master";
 import type { Logger } from "@holdfast/observability";
 import type { Clock, Random, Timer, Timers } from "@holdfast/runtime";
-import type { Sealer } from "../../auth/sealer.ts";
+import type { Encryptor } from "../../auth/encryptor.ts";
 import type { Masters } from "../../fs/ports.ts";
 import type { MessageTransport } from "../../messages/messages.ts";
 
@@ -22,7 +22,7 @@ export interface Outbox extends MessageTransport {
 
 export interface OutboxDeps {
   readonly masters: Masters;
-  readonly sealer: Sealer;
+  readonly encryptor: Encryptor;
   readonly file: OutboxFile | undefined;
   readonly clock: Clock;
   readonly timers: Timers;
@@ -33,7 +33,7 @@ export interface OutboxDeps {
 const purpose = "outbox";
 
 /** Implements `Outbox` with the masters. */
-export function createOutbox({ masters, sealer, file, clock, timers, random, logger }: OutboxDeps): Outbox {
+export function createOutbox({ masters, encryptor, file, clock, timers, random, logger }: OutboxDeps): Outbox {
   const stopping = new AbortController();
   let written = Promise.resolve();
   let nextExpiry: Timer | undefined;
@@ -43,7 +43,7 @@ export function createOutbox({ masters, sealer, file, clock, timers, random, log
     const readable: KeptMessage[] = [];
     for (const { sealed, keptAtMs, expiresAtMs } of messages) {
       try {
-        const message = fromBinary(KeptMessageSchema, await sealer.openStored(purpose, sealed, signal));
+        const message = fromBinary(KeptMessageSchema, await encryptor.decryptStored(purpose, sealed, signal));
         readable.push({ ...message, atMs: keptAtMs, expiresAtMs });
       } catch (thrown) {
         // A message whose key is gone must not hide the newer ones.
@@ -75,7 +75,7 @@ export function createOutbox({ masters, sealer, file, clock, timers, random, log
     async send({ channel, to, subject, text, expiresAtMs }) {
       const clear = toBinary(KeptMessageSchema, create(KeptMessageSchema, { channel, to, subject, text }));
       const value = create(KeepMessageSchema, {
-        sealed: await sealer.seal(purpose, clear, stopping.signal),
+        sealed: await encryptor.encrypt(purpose, clear, stopping.signal),
         lifetimeMs: BigInt(Math.max(1, expiresAtMs - clock.wallMs())),
       });
       const requestId = toHex(random.bytes(16));

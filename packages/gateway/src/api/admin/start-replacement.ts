@@ -19,7 +19,7 @@ export interface StartedReplacement {
  * then no node was started and the token is revoked.
  */
 export type StartReplacement = (
-  order: { readonly caller: Caller; readonly replacesNodeId: number },
+  request: { readonly caller: Caller; readonly replacesNodeId: number },
   scope: RequestScope,
 ) => Promise<StartedReplacement>;
 

@@ -106,8 +106,8 @@ function announcedModifiedAtMs({ request }: Exchange): bigint | undefined {
   const text = header(request, "x-modified-at-ms");
   if (text === undefined) return undefined;
   const atMs = /^[0-9]{1,15}$/.test(text) ? Number(text) : Number.NaN;
-  const fault = checkModifiedAt(atMs);
-  if (fault !== undefined)
-    throw new HoldfastError("invalidArgument", `X-Modified-At-Ms: ${fault}. Nothing was stored.`);
+  const problem = checkModifiedAt(atMs);
+  if (problem !== undefined)
+    throw new HoldfastError("invalidArgument", `X-Modified-At-Ms: ${problem}. Nothing was stored.`);
   return BigInt(keptModifiedAtMs(atMs));
 }

@@ -43,11 +43,11 @@ function defaultUserOf(defaultUserEmail: string, defaultUserPassword: string): F
       "DFS_DEFAULT_USER_EMAIL and DFS_DEFAULT_USER_PASSWORD go together. Nothing was started; set both or none.",
     );
   }
-  const fault = checkEmail(defaultUserEmail) ?? checkPassword(defaultUserPassword);
-  if (fault !== undefined)
+  const problem = checkEmail(defaultUserEmail) ?? checkPassword(defaultUserPassword);
+  if (problem !== undefined)
     throw new HoldfastError(
       "invalidArgument",
-      `DFS_DEFAULT_USER_EMAIL or DFS_DEFAULT_USER_PASSWORD: ${fault} Nothing was started.`,
+      `DFS_DEFAULT_USER_EMAIL or DFS_DEFAULT_USER_PASSWORD: ${problem} Nothing was started.`,
     );
   return { email: normalisedEmail(defaultUserEmail), password: defaultUserPassword };
 }

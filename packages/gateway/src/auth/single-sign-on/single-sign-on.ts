@@ -81,12 +81,12 @@ export interface SignInProvider extends AdmissionRules {
 
 /** Implements `SingleSignOn`. */
 export function createSingleSignOn(
-  parts: SessionsDeps,
+  deps: SessionsDeps,
   { provider, providerName, ...rules }: SignInProvider,
 ): SingleSignOn {
-  const { clock, random, sealer } = parts;
+  const { clock, random, encryptor } = deps;
   const identitiesAt = async (userId: bigint, scope: RequestScope): Promise<readonly Identity[]> => {
-    const { identities } = await parts.masters.queries.getUser(create(GetUserRequestSchema, { userId }), scope);
+    const { identities } = await deps.masters.queries.getUser(create(GetUserRequestSchema, { userId }), scope);
     return identities.filter(({ issuer }) => issuer === provider.issuer);
   };
   return {
@@ -101,22 +101,22 @@ export function createSingleSignOn(
         next,
         connectingSession: connecting === undefined ? "" : toHex(connecting.tokenSha256),
       };
-      const sealed = await sealer.seal(purpose, encodeUtf8(JSON.stringify(journey)), scope.signal);
-      return { location: await provider.authorizationUrl(journey, redirectUri), journey: toHex(sealed) };
+      const ciphertext = await encryptor.encrypt(purpose, encodeUtf8(JSON.stringify(journey)), scope.signal);
+      return { location: await provider.authorizationUrl(journey, redirectUri), journey: toHex(ciphertext) };
     },
 
     async finish(end, scope) {
-      const journey = await openJourney(parts, end.journey, scope);
+      const journey = await openJourney(deps, end.journey, scope);
       const identity = await provider.finish(end.callbackUrl, journey);
       if (journey.connectingSession !== "") {
-        await connect(parts, { userId: await connectingUser(parts, journey, scope), identity }, scope);
+        await connect(deps, { userId: await connectingUser(deps, journey, scope), identity }, scope);
         return { kind: "connected", next: journey.next };
       }
-      const user = await admitted(parts, { identity, rules }, scope);
+      const user = await admitted(deps, { identity, rules }, scope);
       if (typeof user === "string") return { kind: "refused", reason: user };
       const { issuer, providerSession: sessionId } = identity;
       const started = await startSession(
-        parts,
+        deps,
         {
           ...end,
           user,
@@ -136,12 +136,12 @@ export function createSingleSignOn(
     async disconnect({ userId, tokenSha256 }, scope) {
       for (const identity of await identitiesAt(userId, scope)) {
         const value = create(DisconnectIdentitySchema, { userId, identity, keepTokenSha256: tokenSha256 });
-        await execute(parts, { case: "disconnectIdentity", value }, scope);
+        await execute(deps, { case: "disconnectIdentity", value }, scope);
       }
     },
 
     async signOutAddress({ tokenSha256 }, scope) {
-      const { session } = await parts.masters.queries.getSession(
+      const { session } = await deps.masters.queries.getSession(
         create(GetSessionRequestSchema, { tokenSha256 }),
         scope,
       );
@@ -151,17 +151,17 @@ export function createSingleSignOn(
     async endSessions(logoutToken, scope) {
       const { issuer, subject, providerSession } = await provider.readLogoutToken(logoutToken);
       const value = create(EndProviderSessionsSchema, { identity: { issuer, subject }, providerSession });
-      await execute(parts, { case: "endProviderSessions", value }, scope);
+      await execute(deps, { case: "endProviderSessions", value }, scope);
     },
   };
 }
 
-async function openJourney({ sealer, clock }: SessionsDeps, text: string, scope: RequestScope): Promise<Journey> {
+async function openJourney({ encryptor, clock }: SessionsDeps, text: string, scope: RequestScope): Promise<Journey> {
   const over = new HoldfastError("unauthenticated", "Signing in took too long, or cookies are off. Begin again.");
-  const sealed = fromHex(text);
-  if (sealed === undefined) throw over;
+  const ciphertext = fromHex(text);
+  if (ciphertext === undefined) throw over;
   try {
-    const clear = await sealer.open(purpose, sealed, scope.signal);
+    const clear = await encryptor.decrypt(purpose, ciphertext, scope.signal);
     const journey = JSON.parse(decodeUtf8(clear)) as Journey;
     if (clock.wallMs() - journey.startedAtMs > journeyMsMax) throw over;
     return journey;
@@ -188,54 +188,54 @@ async function connectingUser(
 
 /** Finds, connects or creates the person's account, and gives it the role that the provider says. */
 async function admitted(
-  parts: SessionsDeps,
+  deps: SessionsDeps,
   { identity, rules }: { readonly identity: ProviderIdentity; readonly rules: AdmissionRules },
   scope: RequestScope,
 ): Promise<User | RefusalReason> {
   const { issuer, subject, email } = identity;
-  const connected = await findUser(parts.masters, { identity: { issuer, subject } }, scope);
+  const connected = await findUser(deps.masters, { identity: { issuer, subject } }, scope);
   const sameEmail =
-    connected !== undefined || email === "" ? undefined : await findUser(parts.masters, { email }, scope);
+    connected !== undefined || email === "" ? undefined : await findUser(deps.masters, { email }, scope);
   const admission = admit(rules, { identity, connected, sameEmail });
   if (admission.kind === "refuse") return admission.reason;
   const { isAdmin } = admission;
   if (admission.kind === "create") {
     // Nobody knows this password. The person can choose one by a link for forgotten ones.
-    const passwordHash = await parts.hasher.hash(newToken(parts.random));
+    const passwordHash = await deps.hasher.hash(newToken(deps.random));
     const value = create(CreateUserSchema, { email, passwordHash, isAdmin });
-    const { outcome } = await execute(parts, { case: "createUser", value }, scope);
+    const { outcome } = await execute(deps, { case: "createUser", value }, scope);
     const { userId } = must(outcome, "a created account has an outcome");
-    await connect(parts, { userId, identity }, scope);
-    return userById(parts, userId, scope);
+    await connect(deps, { userId, identity }, scope);
+    return userById(deps, userId, scope);
   }
   const { userId } = admission.account;
-  if (!admission.isConnected) await connect(parts, { userId, identity }, scope);
+  if (!admission.isConnected) await connect(deps, { userId, identity }, scope);
   const hasOtherRole = isAdmin !== admission.account.isAdmin;
   if (hasOtherRole) {
     const value = create(ChangeUserSchema, { userId, isAdmin });
     try {
-      await execute(parts, { case: "changeUser", value }, scope);
+      await execute(deps, { case: "changeUser", value }, scope);
     } catch (thrown) {
       if (isHoldfastError(thrown, "precondition")) return "last-administrator";
       throw thrown;
     }
   }
   const account = must(connected ?? sameEmail, "who signs in has an account");
-  return hasOtherRole ? userById(parts, userId, scope) : account;
+  return hasOtherRole ? userById(deps, userId, scope) : account;
 }
 
 async function connect(
-  parts: SessionsDeps,
+  deps: SessionsDeps,
   { userId, identity }: { readonly userId: bigint; readonly identity: ProviderIdentity },
   scope: RequestScope,
 ): Promise<void> {
   const { issuer, subject } = identity;
   const value = create(ConnectIdentitySchema, { userId, identity: { issuer, subject } });
-  await execute(parts, { case: "connectIdentity", value }, scope);
+  await execute(deps, { case: "connectIdentity", value }, scope);
 }
 
-async function userById(parts: SessionsDeps, userId: bigint, scope: RequestScope): Promise<User> {
-  return must(await findUser(parts.masters, { userId }, scope), "an account that was just changed is there");
+async function userById(deps: SessionsDeps, userId: bigint, scope: RequestScope): Promise<User> {
+  return must(await findUser(deps.masters, { userId }, scope), "an account that was just changed is there");
 }
 
 /** Each command has its own request id, because one request of the browser leads to several. */

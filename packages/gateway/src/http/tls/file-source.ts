@@ -12,11 +12,11 @@ export function createFileSource(certificateFile: string, keyFile: string): Cert
     async next(current) {
       const found = { certificate: await read(certificateFile), key: await read(keyFile) };
       if (found.certificate === current?.certificate) return current;
-      const fault = checkCertificate(found);
-      if (fault === undefined) return found;
+      const problem = checkCertificate(found);
+      if (problem === undefined) return found;
       throw new HoldfastError(
         "invalidArgument",
-        `${certificateFile} and ${keyFile} cannot be used for HTTPS: ${fault}.`,
+        `${certificateFile} and ${keyFile} cannot be used for HTTPS: ${problem}.`,
       );
     },
   };

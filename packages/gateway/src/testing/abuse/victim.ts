@@ -56,8 +56,8 @@ export async function createVictim(edge: HttpGateway, usedSecrets: readonly stri
   const upload = { uploadId, parentId: folderId, name: canary, sizeBytes: 0n, conflict: ConflictPolicy.FAIL };
   await apiOf(gateway, caller, scope()).startUpload({ ...upload, modifiedAtMs: 0n });
   const { archiveId } = await gateway.archives.make(caller, { entryIds: [folderId], name: canary }, scope());
-  const wish = { name: canary, isReadOnly: false, folderId: 0n, lifetimeMs: 0n };
-  await appPasswords.create(caller, wish, scope());
+  const request = { name: canary, isReadOnly: false, folderId: 0n, lifetimeMs: 0n };
+  await appPasswords.create(caller, request, scope());
   const ownSessions = await sessions.list(caller, scope());
   const ownAppPasswords = await appPasswords.list(caller, scope());
   const entryIds = [folderId, ...fileIds, caller.rootEntryId];

@@ -36,7 +36,7 @@ export type PlannedMove = PlannedCopy & { readonly leavesId: number };
 /** The leader's side of moves: what `planBalance` wants, chunk by chunk, and the moves that are under way. */
 export class Balancer {
   readonly #options: BalancerOptions;
-  #nextLookMs = 0;
+  #nextCheckMs = 0;
   #plan: BalancePlan = { moves: [], plannedMoves: 0, plannedBytes: 0, spreadPerMille: 0, isStuck: false };
   /** Why nothing may be begun now, or empty. */
   #restReason = "";
@@ -53,8 +53,8 @@ export class Balancer {
     const again = this.#again(clusterView, nowMs);
     // A new leader has not heard all nodes yet: with half of them the fair shares would be others.
     const isUnsure = clusterView.nodes.some((node) => node.liveness === "unknown");
-    if (nowMs < this.#nextLookMs || isUnsure) return again;
-    this.#nextLookMs = nowMs + limits.intervalMs;
+    if (nowMs < this.#nextCheckMs || isUnsure) return again;
+    this.#nextCheckMs = nowMs + limits.intervalMs;
     const active = this.#activeMoves(clusterView, nowMs);
     const { nodes, sets, order, cluster } = clusterView;
     const { replication, chunkSizeBytes } = cluster;

@@ -97,7 +97,7 @@ describe("planBalance", () => {
       dead,
       leaving,
       { liveness: "suspect" } as const,
-      { isCautioned: true },
+      { hasWarning: true },
       { isWritable: false },
       { freeBytes: 5 },
     ]) {

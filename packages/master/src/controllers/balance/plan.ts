@@ -162,7 +162,7 @@ class Planning {
     let open = limits.movesMax - active.length;
     const targets = this.#levels
       .filter((level) => level.bytes < level.fairBytes && placementObstacle(level.node, chunkSizeBytes) === undefined)
-      .filter((level) => !level.node.isCautioned)
+      .filter((level) => !level.node.hasWarning)
       .filter((level) => this.#isSourceOut || level.fairBytes - level.bytes > level.toleranceBytes)
       .toSorted(
         (left, right) =>

@@ -14,7 +14,7 @@ test("looks at all damaged chunks in turn, even if many of them stay damaged", a
   await store.write(
     ids.map((chunkId) => ({ key: tableKey(corruptTable, [chunkId]), value: corruptTable.value.encode({}) })),
   );
-  const looks: number[][] = [];
+  const checks: number[][] = [];
   const submitter = {
     submit: async (submission: Submission) => {
       const seen: number[] = [];
@@ -25,14 +25,14 @@ test("looks at all damaged chunks in turn, even if many of them stay damaged", a
         },
       };
       submission.decide(tables, { atMs: 1, term: 1, actor: "t", writeCopiesMin: 2, nodes: new Map() });
-      looks.push(seen);
+      checks.push(seen);
       return { index: 1, outcome: {}, events: [] };
     },
   };
   const controller = createDamagedController({ intervalMs: 1000, store, submitter });
   for (let step = 0; step < 3; step++) await controller.step(() => true);
-  expect(looks.slice(0, 2).flat()).toEqual(ids);
-  expect(looks[2]?.[0], "and begins anew").toBe(1);
+  expect(checks.slice(0, 2).flat()).toEqual(ids);
+  expect(checks[2]?.[0], "and begins anew").toBe(1);
   await controller.step(() => false);
-  expect(looks).toHaveLength(3);
+  expect(checks).toHaveLength(3);
 });

@@ -7,7 +7,7 @@ import { tableRange } from "../../application/table-range.ts";
 import type { Controller } from "../controller.ts";
 
 /** Damaged chunks per step. The next step continues after them. */
-const chunksPerLookMax = 512;
+const chunksPerCheckMax = 512;
 
 export interface DamagedControllerOptions {
   readonly intervalMs: number;
@@ -27,9 +27,9 @@ export function createDamagedController({ intervalMs, store, submitter }: Damage
     intervalMs,
     step: async (isLeading) => {
       const chunkIds: number[] = [];
-      const range = { prefix: [fromChunkId], through: [], limit: chunksPerLookMax } as const;
+      const range = { prefix: [fromChunkId], through: [], limit: chunksPerCheckMax } as const;
       for await (const [[chunkId]] of tableRange(store, corruptTable, range)) chunkIds.push(chunkId);
-      fromChunkId = chunkIds.length < chunksPerLookMax ? 0 : (chunkIds.at(-1) ?? 0) + 1;
+      fromChunkId = chunkIds.length < chunksPerCheckMax ? 0 : (chunkIds.at(-1) ?? 0) + 1;
       if (chunkIds.length === 0 || !isLeading()) return;
       await submitter.submit({
         actor: "controller:damaged",

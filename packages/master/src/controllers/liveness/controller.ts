@@ -10,9 +10,9 @@ import type { FleetObserver } from "../../observed/fleet-observer.ts";
 import type { Controller } from "../controller.ts";
 import { planLiveness } from "../../observed/liveness/plan.ts";
 
-const lookIntervalMs = 500;
+const checkIntervalMs = 500;
 /** If a step is this late, the process itself was paused, and heartbeats may be waiting unread. */
-const lateLookMs = 2000;
+const lateCheckMs = 2000;
 
 export interface LivenessControllerOptions {
   readonly store: KeyValueStore;
@@ -25,33 +25,33 @@ export interface LivenessControllerOptions {
 /** Commits NodeDown and NodeUp when a node's observed liveness differs from the committed state. */
 export function createLivenessController(options: LivenessControllerOptions): Controller {
   const { store, submitter, observer, clock, logger } = options;
-  let lastLook: { readonly atMs: number; readonly isStillLeading: () => boolean } | undefined;
-  let cautioned: ReadonlySet<number> = new Set();
-  const noteCautions = (rows: readonly NodeRow[]): void => {
+  let lastCheck: { readonly atMs: number; readonly isStillLeading: () => boolean } | undefined;
+  let warned: ReadonlySet<number> = new Set();
+  const noteWarnings = (rows: readonly NodeRow[]): void => {
     const now = new Set<number>();
     for (const { nodeId, name } of rows) {
-      const caution = observer.cautionOf(nodeId);
-      if (caution === undefined) continue;
+      const warning = observer.warningOf(nodeId);
+      if (warning === undefined) continue;
       now.add(nodeId);
-      if (!cautioned.has(nodeId)) logger.warn("liveness.caution", { nodeId, name, ...caution });
+      if (!warned.has(nodeId)) logger.warn("liveness.caution", { nodeId, name, ...warning });
     }
-    for (const nodeId of cautioned) if (!now.has(nodeId)) logger.info("liveness.caution_over", { nodeId });
-    cautioned = now;
+    for (const nodeId of warned) if (!now.has(nodeId)) logger.info("liveness.caution_over", { nodeId });
+    warned = now;
   };
   return {
     name: "liveness",
-    intervalMs: lookIntervalMs,
+    intervalMs: checkIntervalMs,
     step: async (isLeading) => {
       const nowMs = clock.monotonicMs();
-      if (lastLook?.isStillLeading() === true && nowMs - lastLook.atMs > lateLookMs) {
-        logger.warn("liveness.late_look", { lateMs: Math.round(nowMs - lastLook.atMs - lookIntervalMs) });
+      if (lastCheck?.isStillLeading() === true && nowMs - lastCheck.atMs > lateCheckMs) {
+        logger.warn("liveness.late_look", { lateMs: Math.round(nowMs - lastCheck.atMs - checkIntervalMs) });
         observer.forgive();
       }
-      lastLook = { atMs: nowMs, isStillLeading: isLeading };
+      lastCheck = { atMs: nowMs, isStillLeading: isLeading };
       const tables = readerOf(store);
       const rows = listNodes(tables);
       observer.judge(tables, rows, Math.max(Math.floor(clock.wallMs()), readProgress(tables).atMs));
-      noteCautions(rows);
+      noteWarnings(rows);
       const plan = planLiveness(observer.view(rows));
       if (plan.down.length === 0 && plan.up.length === 0) return;
       for (const { nodeId, reason } of plan.down) logger.warn("liveness.node_down", { nodeId, reason });

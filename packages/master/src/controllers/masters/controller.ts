@@ -2,7 +2,7 @@ import type { Logger } from "@holdfast/observability";
 import type { PeerId, RaftNode } from "@holdfast/raft";
 import type { Clock, KeyValueStore } from "@holdfast/runtime";
 import type { Submitter } from "../../application/submission.ts";
-import { decideAssignment } from "../../domain/cluster/machines/decide-orders.ts";
+import { decideAssignment } from "../../domain/cluster/machines/decide-commands.ts";
 import { readLevel } from "../../domain/kernel/feature-level.ts";
 import { listAllMachines } from "../../domain/cluster/machines/state.ts";
 import { readerOf } from "../../domain/store/tables.ts";
@@ -42,9 +42,9 @@ export function createMastersController(options: MastersControllerOptions): Cont
             matchIndex >= before.commitIndex && nowMs - (answeredAtMs.get(id) ?? -Infinity) < answerLastsMs,
         )
         .map(({ id }) => id);
-      const isFirstLook = before.term !== term;
+      const isFirstCheck = before.term !== term;
       before = { term, commitIndex };
-      if (isFirstLook) return;
+      if (isFirstCheck) return;
       const memberIds = [...voters, ...learners];
       const level = readLevel(readerOf(store));
       // Such a master stops at the next new event, so no majority may depend on it.

@@ -1,4 +1,4 @@
-import type { MasterAssignment } from "../../domain/cluster/machines/decide-orders.ts";
+import type { MasterAssignment } from "../../domain/cluster/machines/decide-commands.ts";
 import type { MachineRow } from "../../domain/cluster/machines/state.ts";
 
 /** A member of Raft as the leader sees it. */

@@ -11,7 +11,7 @@ export interface RepairLimits {
   /** Replicas that one node gives at once. */
   readonly outPerSourceMax: number;
   /** Commands that are out for each of those, so that a node is never idle between two looks. */
-  readonly ordersPerPullMax: number;
+  readonly commandsPerPullMax: number;
   /** A command that was not answered is sent again. */
   readonly resendAfterMs: number;
   /** A replica that was not confirmed goes to another node. */
@@ -39,11 +39,11 @@ export class CopyLoads {
   }
 
   mayGive(nodeId: number): boolean {
-    return this.givenBy(nodeId) < this.#limits.outPerSourceMax * this.#limits.ordersPerPullMax;
+    return this.givenBy(nodeId) < this.#limits.outPerSourceMax * this.#limits.commandsPerPullMax;
   }
 
   mayTake(nodeId: number): boolean {
-    return (this.#taken.get(nodeId) ?? 0) < this.#limits.inPerTargetMax * this.#limits.ordersPerPullMax;
+    return (this.#taken.get(nodeId) ?? 0) < this.#limits.inPerTargetMax * this.#limits.commandsPerPullMax;
   }
 
   /** Counts a new command. */

@@ -6,7 +6,7 @@ import type { ReplicaNode } from "../replication/replica-node.ts";
 import type { ActiveCopy } from "../replication/copy-command.ts";
 import { planRepair, type RepairView, type ShortChunk } from "./plan.ts";
 
-const limits = { ...presets.demo.repair, ordersPerPullMax: 1 };
+const limits = { ...presets.demo.repair, commandsPerPullMax: 1 };
 
 function chunk(chunkId: number, confirmedNodeIds: readonly number[], fields: Partial<ShortChunk> = {}): ShortChunk {
   const placedNodeIds = fields.placedNodeIds ?? confirmedNodeIds;
@@ -197,11 +197,11 @@ describe("planRepair", () => {
   test("another rack before the same one, a slow node after all others", () => {
     const nodes = [
       ...[node(1, { rack: "x" }), node(2, { rack: "y" }), node(3, { rack: "x" }), node(4, { rack: "z" })],
-      node(6, { rack: "w", isCautioned: true }),
+      node(6, { rack: "w", hasWarning: true }),
     ];
     for (let chunkId = 1; chunkId < 20; chunkId++)
       expect(planRepair(view({ nodes, chunks: [chunk(chunkId, [1, 2])] })).copies).toMatchObject([{ targetId: 4 }]);
-    const slow = [node(1), node(2, { isCautioned: true }), node(6, { isCautioned: true })];
+    const slow = [node(1), node(2, { hasWarning: true }), node(6, { hasWarning: true })];
     expect(planRepair(view({ nodes: slow, chunks: [chunk(7, [1, 2])] })).copies).toMatchObject([
       { targetId: 6, sourceIds: [1, 2] },
     ]);

@@ -93,7 +93,7 @@ class Planning {
     const copies: PlannedCopy[] = active
       .filter((replica) => replica.sentAgoMs >= limits.resendAfterMs)
       .map(({ chunkId, targetId }) => ({ chunkId, targetId, sourceIds, isNewPlace: false, purpose }));
-    const isDue = counted <= 1 || purpose !== "repair" || chunk.shortForMs >= limits.delayMs || this.#isOrdered(chunk);
+    const isDue = counted <= 1 || purpose !== "repair" || chunk.shortForMs >= limits.delayMs || this.#isIntended(chunk);
     const takenIds = active.map((replica) => replica.targetId);
     for (let open = replication - towards - active.length; isDue && open > 0; open--) {
       const replica = this.#planCopy(chunk, { purpose, takenIds, isUrgent: counted <= 1 });
@@ -111,7 +111,7 @@ class Planning {
   }
 
   /** A node with a replica was declared dead or replaced: nobody waits for it. */
-  #isOrdered(chunk: ShortChunk): boolean {
+  #isIntended(chunk: ShortChunk): boolean {
     return chunk.confirmedNodeIds
       .map((nodeId) => this.#nodes.get(nodeId))
       .some((node) => node !== undefined && (node.isFailed || node.successorId !== undefined));
@@ -176,7 +176,7 @@ class Planning {
       .map((nodeId) => this.#nodes.get(nodeId))
       .filter((node) => node !== undefined)
       .filter((node) => node.liveness === "live");
-    const rank = (node: ReplicaNode): number => (node.isFailed ? 2 : Number(node.isCautioned));
+    const rank = (node: ReplicaNode): number => (node.isFailed ? 2 : Number(node.hasWarning));
     return live
       .toSorted(
         (left, right) =>

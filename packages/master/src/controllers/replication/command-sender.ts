@@ -19,7 +19,7 @@ export interface CommandSenderOptions {
   readonly submitter: Submitter;
   readonly clock: Clock;
   /** Sends a command down a node's heartbeat stream; false when there is none or it takes no more for now. */
-  readonly sendCommand: (nodeId: number, order: HeartbeatResponse) => boolean;
+  readonly sendCommand: (nodeId: number, command: HeartbeatResponse) => boolean;
 }
 
 /** One round of commands. */

@@ -53,11 +53,11 @@ export function readReplicaNodes(
     const { intent } = row;
     // A replaced node is never active again.
     const successorId = intent === nodeIntent.active ? undefined : successorOf(tables, node.nodeId)?.nodeId;
-    const isByOrder = intent === nodeIntent.maintenance || intent === nodeIntent.failed || successorId !== undefined;
+    const isIntended = intent === nodeIntent.maintenance || intent === nodeIntent.failed || successorId !== undefined;
     const isLeaving = intent === nodeIntent.draining || intent === nodeIntent.drained;
     return {
       ...node,
-      downAtMs: row.isDown && !isByOrder ? row.changedAtMs : undefined,
+      downAtMs: row.isDown && !isIntended ? row.changedAtMs : undefined,
       counts: replicasCount(row),
       stays: replicasStay(row),
       isLeaving,

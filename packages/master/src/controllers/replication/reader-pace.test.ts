@@ -23,9 +23,9 @@ test("short waits are bearable whatever they were before, and a quiet node teach
 
 test("whatever readers say, the part stays between its bounds", () => {
   fc.assert(
-    fc.property(fc.array(fc.record({ wait: fc.nat(10_000), isCopying: fc.boolean() })), (looks) => {
+    fc.property(fc.array(fc.record({ wait: fc.nat(10_000), isCopying: fc.boolean() })), (checks) => {
       let state: ReaderState = restedReader;
-      for (const { wait, isCopying } of looks) {
+      for (const { wait, isCopying } of checks) {
         state = nextReaderState(state, sample(wait, isCopying), limits);
         expect(state.share).toBeGreaterThanOrEqual(limits.shareMin);
         expect(state.share).toBeLessThanOrEqual(1);

@@ -11,7 +11,7 @@ export function replicaNode(nodeId: number, fields: Partial<ReplicaNode> = {}): 
     diskGroup: nodeId,
   };
   const room = { capacityBytes: 1000, freeBytes: 900, isWritable: true, activeWriteCount: 0, heldBytes: 100 };
-  const state = { isActive: true, liveness: "live", isCautioned: false, downAtMs: undefined } as const;
+  const state = { isActive: true, liveness: "live", hasWarning: false, downAtMs: undefined } as const;
   const worth = {
     counts: true,
     stays: true,

@@ -20,24 +20,24 @@ function inheritRoom(nodes: readonly ReplicaNode[], lostIds: readonly number[]):
     nodes.filter(({ nodeId }) => lostIds.includes(nodeId)),
     ({ diskGroup }) => diskGroup,
   );
-  const isHeir = ({ liveness, diskGroup }: ReplicaNode): boolean => liveness === "live" && lost.has(diskGroup);
-  const heirs = Map.groupBy(nodes.filter(isHeir), ({ diskGroup }) => diskGroup);
+  const isSuccessor = ({ liveness, diskGroup }: ReplicaNode): boolean => liveness === "live" && lost.has(diskGroup);
+  const successors = Map.groupBy(nodes.filter(isSuccessor), ({ diskGroup }) => diskGroup);
   return nodes.map((node) => {
-    const heirCount = heirs.get(node.diskGroup)?.length ?? 0;
-    if (heirCount === 0 || !isHeir(node)) return node;
+    const successorCount = successors.get(node.diskGroup)?.length ?? 0;
+    if (successorCount === 0 || !isSuccessor(node)) return node;
     const left = lost.get(node.diskGroup) ?? [];
-    const partBytes = Math.floor(left.reduce((sum, { freeBytes }) => sum + freeBytes, 0) / heirCount);
+    const partBytes = Math.floor(left.reduce((sum, { freeBytes }) => sum + freeBytes, 0) / successorCount);
     return { ...node, freeBytes: node.freeBytes + partBytes, capacityBytes: node.capacityBytes + partBytes };
   });
 }
 
 /** The cluster as an order would leave it. Orders that say nothing about replicas change nothing. */
-export function withCommand(scenario: Scenario, order: AdminCommand): Scenario {
+export function withCommand(scenario: Scenario, request: AdminCommand): Scenario {
   const { nodes } = scenario;
-  switch (order.case) {
+  switch (request.case) {
     case "drainNode": {
       const leaving: Partial<ReplicaNode> = { stays: false, isActive: false, isLeaving: true };
-      return { ...scenario, nodes: changed(nodes, [order.value.nodeId], leaving) };
+      return { ...scenario, nodes: changed(nodes, [request.value.nodeId], leaving) };
     }
     case "startMaintenance": {
       const away: Partial<ReplicaNode> = {
@@ -47,13 +47,13 @@ export function withCommand(scenario: Scenario, order: AdminCommand): Scenario {
         liveness: "dead",
         isExcused: true,
       };
-      return { ...scenario, nodes: changed(nodes, [order.value.nodeId], away) };
+      return { ...scenario, nodes: changed(nodes, [request.value.nodeId], away) };
     }
     case "failNode":
     case "removeNode":
-      return withoutNodes(scenario, [order.value.nodeId]);
+      return withoutNodes(scenario, [request.value.nodeId]);
     case "activateNode": {
-      const { nodeId } = order.value;
+      const { nodeId } = request.value;
       const isUp = nodes.some((node) => node.nodeId === nodeId && node.liveness !== "dead");
       const back: Partial<ReplicaNode> = {
         counts: isUp,
@@ -65,12 +65,14 @@ export function withCommand(scenario: Scenario, order: AdminCommand): Scenario {
       return { ...scenario, nodes: changed(nodes, [nodeId], { ...back, isFailed: false }) };
     }
     case "issueJoinToken":
-      return order.value.replacesNodeId === 0 ? scenario : withReplacement(scenario, order.value.replacesNodeId);
+      return request.value.replacesNodeId === 0 ? scenario : withReplacement(scenario, request.value.replacesNodeId);
     case "setReplication":
-      return { ...scenario, replication: order.value.replication };
+      return { ...scenario, replication: request.value.replication };
     case "startDrill":
       // Stop and partition: as if the node were gone. The others take nothing away.
-      return order.value.kind === 1 || order.value.kind === 2 ? withoutNodes(scenario, [order.value.nodeId]) : scenario;
+      return request.value.kind === 1 || request.value.kind === 2
+        ? withoutNodes(scenario, [request.value.nodeId])
+        : scenario;
     default:
       return scenario;
   }
@@ -84,7 +86,7 @@ function withReplacement(scenario: Scenario, nodeId: number): Scenario {
   const old = scenario.nodes.find((node) => node.nodeId === nodeId);
   if (old === undefined) return scenario;
   const fresh = { counts: true, stays: true, isLeaving: false, isExcused: false, isFailed: false, downAtMs: undefined };
-  const ready = { isActive: true, liveness: "live", isWritable: true, isCautioned: false } as const;
+  const ready = { isActive: true, liveness: "live", isWritable: true, hasWarning: false } as const;
   const newcomer: ReplicaNode = { ...old, ...fresh, ...ready, freeBytes: old.capacityBytes, heldBytes: 0 };
   const retired: Partial<ReplicaNode> = { stays: false, isActive: false, isLeaving: true, isExcused: false };
   const nodes = scenario.nodes.map((node) => (node === old ? newcomer : node));

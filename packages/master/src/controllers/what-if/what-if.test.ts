@@ -74,10 +74,10 @@ describe("forecast", () => {
 
   test("a replacement: the newcomer alone gets what the old one holds, under the old name; the others stay as full", () => {
     const value = { tokenSha256: new Uint8Array(32), lifetimeMs: 1, label: "", givesKeys: false, replacesNodeId: 1 };
-    const order = { case: "issueJoinToken", value } as const;
+    const request = { case: "issueJoinToken", value } as const;
     for (const old of [node(1), node(1, dead)]) {
       const nodes = [old, node(2), node(3), node(4)];
-      const after = forecast(withCommand(scenario({ nodes }), order));
+      const after = forecast(withCommand(scenario({ nodes }), request));
       expect(after).toMatchObject({ bytesToCopy: 60, repairMs: 6000, isRepairable: true, isWritable: true });
       expect(after.chunksByCopiesLeft).toEqual(old.counts ? [0, 0, 0, 6] : [0, 0, 6, 0]);
       expect(after.fills.map(({ nodeId, usedBytes }) => [nodeId, usedBytes])).toEqual([

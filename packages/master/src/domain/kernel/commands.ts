@@ -26,7 +26,7 @@ export type AdminCommandOf<C extends AdminCommand["case"]> = Extract<AdminComman
 /** A fleet order as a command. */
 export interface FleetCommand {
   readonly kind: "fleet";
-  readonly order: AdminCommand;
+  readonly request: AdminCommand;
   /** Of a drill that damages a replica: chunks that looked fit for it; decided anew. See `prepareFleetCommand`. */
   readonly candidateChunkIds: readonly number[];
 }

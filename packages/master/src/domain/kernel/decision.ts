@@ -53,7 +53,7 @@ export interface ObservedNode {
   readonly activeWriteCount: number;
   readonly activeReadCount: number;
   /** Why it is used only when no other node can be; absent for most. */
-  readonly caution?: { readonly isGray: boolean; readonly reason: string };
+  readonly warning?: { readonly isGray: boolean; readonly reason: string };
 }
 
 /** A decision or a refusal. */

@@ -2,16 +2,16 @@ import { describe, expect, test } from "vitest";
 import { presets } from "../../controllers/presets.ts";
 import { planSlowness, type LatencySample, type Slowness } from "./slowness.ts";
 
-const slownessLimits = presets.demo.caution;
+const slownessLimits = presets.demo.warning;
 
 const { slowForMs, fineForMs } = slownessLimits;
 
 /** Three fast nodes and node 1, checked every half second. */
-class Looks {
+class Checks {
   #memory: ReadonlyMap<number, Slowness> = new Map();
   nowMs = 0;
 
-  look(forMs: number, own: Partial<LatencySample>, others: Partial<LatencySample> = {}): Slowness | undefined {
+  check(forMs: number, own: Partial<LatencySample>, others: Partial<LatencySample> = {}): Slowness | undefined {
     const quiet = { writeP95TenthMs: 200, readP95TenthMs: 100, ...others };
     const samples = [
       { nodeId: 1, writeP95TenthMs: 200, readP95TenthMs: 100, ...own },
@@ -27,22 +27,22 @@ class Looks {
 
 describe("planSlowness", () => {
   test("a node that is slow for a while becomes gray, with a reason; a short delay has no effect", () => {
-    const looks = new Looks();
-    expect(looks.look(slowForMs - 1000, { writeP95TenthMs: 5000 })?.isGray).toBe(false);
-    expect(looks.look(1000, {})?.isGray).toBe(false);
-    expect(looks.look(slowForMs, { writeP95TenthMs: 5000 })).toMatchObject({
+    const checks = new Checks();
+    expect(checks.check(slowForMs - 1000, { writeP95TenthMs: 5000 })?.isGray).toBe(false);
+    expect(checks.check(1000, {})?.isGray).toBe(false);
+    expect(checks.check(slowForMs, { writeP95TenthMs: 5000 })).toMatchObject({
       isGray: true,
       reason: "writes take 500 ms (95th percentile), 20 ms on the other nodes",
     });
   });
 
   test("a gray node recovers only after it was clearly faster for a longer time", () => {
-    const looks = new Looks();
-    looks.look(slowForMs, { readP95TenthMs: 2000 });
-    expect(looks.look(fineForMs - 1000, {})?.isGray).toBe(true);
-    expect(looks.look(500, { readP95TenthMs: 2000 })?.isGray).toBe(true);
-    expect(looks.look(fineForMs * 2, { readP95TenthMs: 400 })?.isGray).toBe(true);
-    expect(looks.look(fineForMs, {})?.isGray).toBe(false);
+    const checks = new Checks();
+    checks.check(slowForMs, { readP95TenthMs: 2000 });
+    expect(checks.check(fineForMs - 1000, {})?.isGray).toBe(true);
+    expect(checks.check(500, { readP95TenthMs: 2000 })?.isGray).toBe(true);
+    expect(checks.check(fineForMs * 2, { readP95TenthMs: 400 })?.isGray).toBe(true);
+    expect(checks.check(fineForMs, {})?.isGray).toBe(false);
   });
 
   test.each([
@@ -51,15 +51,15 @@ describe("planSlowness", () => {
     { what: "nothing to compare with", own: { writeP95TenthMs: 9000 }, others: { writeP95TenthMs: 0 } },
     { what: "idle", own: { writeP95TenthMs: 0, readP95TenthMs: 0 }, others: {} },
   ])("not gray: $what", ({ own, others }) => {
-    expect(new Looks().look(60_000, own, others)?.isGray).toBe(false);
+    expect(new Checks().check(60_000, own, others)?.isGray).toBe(false);
   });
 
   test("a gray node without requests eventually recovers", () => {
-    const looks = new Looks();
-    looks.look(slowForMs, { writeP95TenthMs: 5000 });
+    const checks = new Checks();
+    checks.check(slowForMs, { writeP95TenthMs: 5000 });
     const idle = { writeP95TenthMs: 0, readP95TenthMs: 0 };
-    expect(looks.look(2 * fineForMs, idle)?.isGray).toBe(true);
-    expect(looks.look(2 * fineForMs, idle)?.isGray).toBe(false);
+    expect(checks.check(2 * fineForMs, idle)?.isGray).toBe(true);
+    expect(checks.check(2 * fineForMs, idle)?.isGray).toBe(false);
   });
 
   test("a second slow node among three others does not hide it", () => {

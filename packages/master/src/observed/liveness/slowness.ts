@@ -47,32 +47,32 @@ const othersMin = 2;
 /** The next state of all nodes. Nodes without a sample are removed. */
 export function planSlowness(memory: ReadonlyMap<number, Slowness>, view: SlownessView): ReadonlyMap<number, Slowness> {
   const { nowMs, samples, limits } = view;
-  const look: Look = {
+  const check: Check = {
     nowMs,
     limits,
     writes: sortedPositive(samples.map((sample) => sample.writeP95TenthMs)),
     reads: sortedPositive(samples.map((sample) => sample.readP95TenthMs)),
   };
-  return new Map(samples.map((sample) => [sample.nodeId, judge(memory.get(sample.nodeId), sample, look)]));
+  return new Map(samples.map((sample) => [sample.nodeId, judge(memory.get(sample.nodeId), sample, check)]));
 }
 
 /** The same, with the latencies of all nodes in ascending order. */
-interface Look extends Pick<SlownessView, "nowMs" | "limits"> {
+interface Check extends Pick<SlownessView, "nowMs" | "limits"> {
   readonly writes: readonly number[];
   readonly reads: readonly number[];
 }
 
 const fine: Slowness = { isGray: false, otherwiseSinceMs: undefined, idleSinceMs: undefined, reason: "" };
 
-function judge(before: Slowness = fine, sample: LatencySample, look: Look): Slowness {
-  const { nowMs, limits } = look;
+function judge(before: Slowness = fine, sample: LatencySample, check: Check): Slowness {
+  const { nowMs, limits } = check;
   const isIdle = sample.writeP95TenthMs === 0 && sample.readP95TenthMs === 0;
   if (isIdle) {
     const idleSinceMs = before.idleSinceMs ?? nowMs;
     const isTriedAgain = nowMs - idleSinceMs >= 3 * limits.fineForMs;
     return isTriedAgain ? { ...fine, idleSinceMs } : { ...before, idleSinceMs };
   }
-  const reasons = slowReasons(sample, look, before.isGray ? "fine" : "slow");
+  const reasons = slowReasons(sample, check, before.isGray ? "fine" : "slow");
   const isOtherwise = before.isGray ? reasons.length === 0 : reasons.length > 0;
   if (!isOtherwise) {
     const reason = before.isGray ? reasons.join("; ") : "";
@@ -87,8 +87,8 @@ function judge(before: Slowness = fine, sample: LatencySample, look: Look): Slow
 /**
  * Descriptions of what is too slow, measured against the limit for becoming gray (`slow`) or for staying gray (`fine`).
  */
-function slowReasons(sample: LatencySample, look: Look, bar: "slow" | "fine"): readonly string[] {
-  const { limits, writes, reads } = look;
+function slowReasons(sample: LatencySample, check: Check, bar: "slow" | "fine"): readonly string[] {
+  const { limits, writes, reads } = check;
   const factor = bar === "slow" ? limits.slowFactor : limits.fineFactor;
   const floorShare = bar === "slow" ? 1 : limits.fineFactor / limits.slowFactor;
   const kinds = [

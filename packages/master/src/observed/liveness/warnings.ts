@@ -37,7 +37,7 @@ export function planWarnings(
     readonly limits: WarningLimits;
   },
 ): ReadonlyMap<number, NodeWarning> {
-  const cautions = new Map<number, NodeWarning>();
+  const warnings = new Map<number, NodeWarning>();
   for (const row of rows) {
     const slowness = seen.slowness.get(row.nodeId);
     const isGray = slowness?.isGray === true;
@@ -48,9 +48,9 @@ export function planWarnings(
       explainFlapping(tables, row, seen),
       explainBreaks(seen.breaksOf(row.nodeId), seen.limits),
     ].filter((reason) => reason !== "");
-    if (reasons.length > 0) cautions.set(row.nodeId, { isGray, reason: reasons.join("; ") });
+    if (reasons.length > 0) warnings.set(row.nodeId, { isGray, reason: reasons.join("; ") });
   }
-  return cautions;
+  return warnings;
 }
 
 /** Names the drill that made a node slow. */

@@ -12,7 +12,7 @@ import {
   arrivalsRing,
   ledgerKinds,
   removalsRing,
-  type LedgerFact,
+  type LedgerRecord,
   type LedgerRing,
   type LedgerRow,
 } from "../../projections/chunk-ledger.ts";
@@ -46,22 +46,22 @@ async function readRing(ring: LedgerRing, chunkId: number, { store, signal }: Fl
   const entries: LedgerEntry[] = [];
   for await (const [, row] of tableRange(store, ring.rows)) {
     signal.throwIfAborted();
-    for (const fact of row.facts) if (fact.chunkIds.includes(chunkId)) entries.push(...entriesOf(row, fact));
+    for (const item of row.records) if (item.chunkIds.includes(chunkId)) entries.push(...entriesOf(row, item));
   }
   return entries;
 }
 
-function entriesOf({ index, atMs, actor }: LedgerRow, fact: LedgerFact): readonly LedgerEntry[] {
-  return fact.nodeIds.map((nodeId) =>
+function entriesOf({ index, atMs, actor }: LedgerRow, item: LedgerRecord): readonly LedgerEntry[] {
+  return item.nodeIds.map((nodeId) =>
     create(LedgerEntrySchema, {
       index: BigInt(index),
       atMs: BigInt(atMs),
-      kind: ledgerKinds[fact.kind] ?? "",
+      kind: ledgerKinds[item.kind] ?? "",
       nodeId,
       actor,
-      reason: fact.reason,
-      evidenceNodeIds: [...fact.evidenceNodeIds],
-      term: BigInt(fact.term),
+      reason: item.reason,
+      evidenceNodeIds: [...item.evidenceNodeIds],
+      term: BigInt(item.term),
     }),
   );
 }

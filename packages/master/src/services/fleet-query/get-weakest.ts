@@ -8,7 +8,7 @@ import {
 import { withoutNodes } from "../../controllers/what-if/change-nodes.ts";
 import { forecast, type Scenario } from "../../controllers/what-if/forecast.ts";
 import { findWeakest, type WeakSpot } from "../../controllers/what-if/weakest.ts";
-import { diskOfMasters } from "../cluster-cautions.ts";
+import { diskOfMasters } from "../cluster-warnings.ts";
 import { usageTable } from "../../domain/kernel/state.ts";
 import { countFiles } from "./files-at-risk.ts";
 import type { FleetRead } from "./fleet-read.ts";

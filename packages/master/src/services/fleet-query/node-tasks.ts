@@ -6,7 +6,7 @@ import { copySetTable } from "../../domain/cluster/chunks/tables.ts";
 import { countLosses } from "../../domain/cluster/nodes/losses.ts";
 import { replacementTable } from "../../domain/cluster/nodes/replacements.ts";
 import { readStandings, type Standings } from "../../domain/cluster/nodes/standing.ts";
-import { listNodes, nodeIntent, nodeOrderTable, type NodeRow } from "../../domain/cluster/nodes/tables.ts";
+import { listNodes, nodeIntent, intentDetailsTable, type NodeRow } from "../../domain/cluster/nodes/tables.ts";
 import { clusterTable } from "../../domain/kernel/state.ts";
 import type { TableReader } from "../../domain/store/tables.ts";
 
@@ -35,7 +35,7 @@ function taskOf(
     drain,
   }: { readonly kind: string; readonly standings: Standings; readonly drain: DrainNumbers | undefined },
 ): NodeTask {
-  const order = tables.get(nodeOrderTable, [nodeId]);
+  const details = tables.get(intentDetailsTable, [nodeId]);
   const wanted = tables.get(clusterTable, [])?.replication ?? 1;
   const losses = countLosses(tables, nodeId, { isLeft: standings.stays, wanted });
   const isDrain = kind === "drain";
@@ -46,10 +46,10 @@ function taskOf(
   return create(NodeTaskSchema, {
     nodeId,
     kind,
-    reason: order?.reason ?? "",
-    startedAtMs: BigInt(order?.sinceMs ?? 0),
-    endsAtMs: BigInt(order?.endsAtMs ?? 0),
-    copiesTotal: BigInt(order?.copiesTotal ?? 0),
+    reason: details?.reason ?? "",
+    startedAtMs: BigInt(details?.sinceMs ?? 0),
+    endsAtMs: BigInt(details?.endsAtMs ?? 0),
+    copiesTotal: BigInt(details?.copiesTotal ?? 0),
     copiesLeft: BigInt(isDrain ? copiesLeft : 0),
     bytesLeft: BigInt(isDrain && copiesLeft > 0 ? heldBytes(tables, nodeId) : 0),
     remainingMs: BigInt(drain?.remainingMs ?? 0),

@@ -95,30 +95,30 @@ async function askCommand(wire: FleetCommand, now: Scenario, read: FleetRead): P
   if (!decided.ok && (decided.error.kind === "notFound" || decided.error.kind === "invalidArgument"))
     throw new HoldfastError(decided.error.kind, decided.error.message);
   const refusal = decided.ok ? "" : decided.error.message;
-  return { subject: subjectOf(command.order, now.nodes), scenario: withCommand(now, command.order), refusal };
+  return { subject: subjectOf(command.request, now.nodes), scenario: withCommand(now, command.request), refusal };
 }
 
-function subjectOf(order: AdminCommand, nodes: readonly ReplicaNode[]): string {
+function subjectOf(request: AdminCommand, nodes: readonly ReplicaNode[]): string {
   const name = (nodeId: number): string => nodes.find((node) => node.nodeId === nodeId)?.name ?? `node ${nodeId}`;
-  switch (order.case) {
+  switch (request.case) {
     case "drainNode":
-      return `With ${name(order.value.nodeId)} drained`;
+      return `With ${name(request.value.nodeId)} drained`;
     case "activateNode":
-      return `With ${name(order.value.nodeId)} at work`;
+      return `With ${name(request.value.nodeId)} at work`;
     case "startMaintenance":
-      return `While ${name(order.value.nodeId)} is away for maintenance`;
+      return `While ${name(request.value.nodeId)} is away for maintenance`;
     case "failNode":
-      return `With ${name(order.value.nodeId)} declared dead`;
+      return `With ${name(request.value.nodeId)} declared dead`;
     case "removeNode":
-      return `With ${name(order.value.nodeId)} removed`;
+      return `With ${name(request.value.nodeId)} removed`;
     case "setReplication":
-      return `With ${order.value.replication} copies of every chunk`;
+      return `With ${request.value.replication} copies of every chunk`;
     case "issueJoinToken":
-      return order.value.replacesNodeId === 0
+      return request.value.replacesNodeId === 0
         ? "With a node more, until something moves to it"
-        : `With a new node of the same size in the place of ${name(order.value.replacesNodeId)}`;
+        : `With a new node of the same size in the place of ${name(request.value.replacesNodeId)}`;
     case "startDrill":
-      return `While the drill goes on at ${name(order.value.nodeId)}`;
+      return `While the drill goes on at ${name(request.value.nodeId)}`;
     default:
       return "With this order carried out";
   }

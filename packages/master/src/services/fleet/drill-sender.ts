@@ -12,7 +12,7 @@ export interface DrillSenderOptions {
   readonly term: number;
   readonly store: KeyValueStore;
   readonly clock: Clock;
-  readonly send: (order: HeartbeatResponse) => void;
+  readonly send: (command: HeartbeatResponse) => void;
 }
 
 /** Sends a node the drills that it should run, whenever its report differs from the log. */

@@ -44,7 +44,7 @@ async function leaderOf(): Promise<{
   const { clock, store, handler } = master;
   const observer = new FleetObserver(clock, {
     liveness: presets.demo.liveness,
-    caution: presets.demo.caution,
+    warning: presets.demo.warning,
   });
   const options = {
     preset: () => ({ trashRetentionMs: 1000 }),
@@ -68,10 +68,10 @@ async function leaderOf(): Promise<{
       })(),
     );
     session.end("closed");
-    const orders: string[] = [];
-    for await (const { order } of session.orders)
-      orders.push(order.case === "refused" ? `refused: ${order.value.reason}` : (order.case ?? "none"));
-    return orders.filter((order) => !["drills", "refusedNodes", "trashRetention"].includes(order));
+    const commands: string[] = [];
+    for await (const { order: command } of session.commands)
+      commands.push(command.case === "refused" ? `refused: ${command.value.reason}` : (command.case ?? "none"));
+    return commands.filter((command) => !["drills", "refusedNodes", "trashRetention"].includes(command));
   };
   return { master, read };
 }

@@ -29,13 +29,13 @@ import { reportFromWire, type NodeReport } from "../../observed/node-report.ts";
 import { TrimSender } from "./trim-sender.ts";
 
 /** When more orders are waiting for a slow stream, new ones are dropped and sent again later. */
-const waitingOrdersMax = 2000;
+const waitingCommandsMax = 2000;
 /** Trim orders that were not carried out are sent again at this interval. */
 const trimRoundMs = 2000;
 /** Maximum number of remembered replicas whose chunk was not committed yet. */
 const earlyReplicasMax = 20_000;
 
-type Order = NonNullable<MessageInitShape<typeof HeartbeatResponseSchema>["order"]>;
+type NodeCommand = NonNullable<MessageInitShape<typeof HeartbeatResponseSchema>["order"]>;
 
 export interface SessionOptions {
   readonly store: KeyValueStore;
@@ -69,7 +69,7 @@ interface Joined {
  * when the node disconnects or is refused, when the node opens a new stream, or when this master stops leading.
  */
 export class HeartbeatSession {
-  readonly orders = new AsyncQueue<HeartbeatResponse>();
+  readonly commands = new AsyncQueue<HeartbeatResponse>();
   readonly #options: SessionOptions;
   readonly #onJoined: (session: HeartbeatSession, nodeId: number) => void;
   readonly #term: number;
@@ -121,7 +121,7 @@ export class HeartbeatSession {
   end(reason: "redirect" | "closed"): void {
     if (reason === "redirect")
       this.#push({ case: "redirect", value: { leaderAddress: this.#options.leadership.leaderAddress() } });
-    this.orders.end();
+    this.commands.end();
     const joined = this.#joined;
     if (joined === undefined) return;
     joined.trimRound.cancel();
@@ -146,7 +146,7 @@ export class HeartbeatSession {
 
   /** Call it when a trim order for this node was committed. */
   onTrimOrdered(chunkId: number, generation: number): void {
-    if (this.orders.length < waitingOrdersMax) this.#joined?.trims.send(chunkId, generation);
+    if (this.commands.length < waitingCommandsMax) this.#joined?.trims.send(chunkId, generation);
   }
 
   /** Call it when a drill on this node began or ended. */
@@ -172,8 +172,8 @@ export class HeartbeatSession {
   }
 
   /** Sends an order, once. Returns false when the stream has ended or its queue is full. */
-  order(order: HeartbeatResponse): boolean {
-    return this.orders.length < waitingOrdersMax && this.orders.push(order);
+  sendCommand(command: HeartbeatResponse): boolean {
+    return this.commands.length < waitingCommandsMax && this.commands.push(command);
   }
 
   /** Whether this master may process the report. A node that has seen a higher term knows a newer leader. */
@@ -224,7 +224,7 @@ export class HeartbeatSession {
       store,
       digests,
       listings,
-      order: (wanted) => this.#push({ case: "listBuckets", value: { buckets: [...wanted] } }),
+      requestListing: (wanted) => this.#push({ case: "listBuckets", value: { buckets: [...wanted] } }),
       onMatched: () => this.#options.observer.noteCompared(nodeId),
       note: (found, whenCommitted) => {
         for (const replica of found.unexpected) copies.note("listed", replica);
@@ -234,11 +234,11 @@ export class HeartbeatSession {
         copies.whenCommitted(whenCommitted);
       },
     });
-    const send = (order: HeartbeatResponse): boolean =>
-      this.orders.length < waitingOrdersMax && this.orders.push(order);
+    const send = (command: HeartbeatResponse): boolean =>
+      this.commands.length < waitingCommandsMax && this.commands.push(command);
     const trims = new TrimSender({ nodeId, term: this.#term, store, send });
     const sendAll = (): void => {
-      trims.sendAll().catch((error: unknown) => this.orders.fail(error));
+      trims.sendAll().catch((error: unknown) => this.commands.fail(error));
     };
     sendAll();
     const drills = new DrillSender({ nodeId, term: this.#term, store, clock, send });
@@ -283,7 +283,7 @@ export class HeartbeatSession {
     this.#isComparing = true;
     buckets.compare(digests).then(
       () => (this.#isComparing = false),
-      (error: unknown) => this.orders.fail(error),
+      (error: unknown) => this.commands.fail(error),
     );
   }
 
@@ -329,7 +329,7 @@ export class HeartbeatSession {
     return undefined;
   }
 
-  #push(order: Order): void {
-    this.orders.push(create(HeartbeatResponseSchema, { order }));
+  #push(command: NodeCommand): void {
+    this.commands.push(create(HeartbeatResponseSchema, { order: command }));
   }
 }

@@ -10,8 +10,8 @@ function ranked(world: ChunkWorld, changes: Readonly<Record<number, Partial<Obse
   return createPlaceRanker(() => nodes)(world.tables, [1, 2, 3]).map((place) => place.nodeId);
 }
 
-const gray = { caution: { isGray: true, reason: "slow" } };
-const heldBack = { caution: { isGray: false, reason: "went down often" } };
+const gray = { warning: { isGray: true, reason: "slow" } };
+const heldBack = { warning: { isGray: false, reason: "went down often" } };
 
 test("slow nodes come after busy ones, and before silent ones", () => {
   const world = new ChunkWorld();

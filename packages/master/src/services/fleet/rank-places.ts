@@ -37,7 +37,7 @@ function rankOf(row: NodeRow, observed: ReadonlyMap<number, ObservedNode>): numb
   const node = observed.get(row.nodeId);
   if (node === undefined) return 10_000;
   const byLiveness = { live: 0, unknown: 10_000, suspect: 20_000, dead: 30_000 }[node.liveness];
-  const byCaution = node.caution?.isGray === true ? 5000 : 0;
+  const byWarning = node.warning?.isGray === true ? 5000 : 0;
   const bySteps = Math.floor((node.activeReadCount + node.activeWriteCount) / loadStep);
-  return byLiveness + byCaution + Math.min(bySteps, 4999);
+  return byLiveness + byWarning + Math.min(bySteps, 4999);
 }

@@ -5,7 +5,7 @@ import { trimTable } from "../../domain/cluster/chunks/tables.ts";
 import { tableRange } from "../../application/table-range.ts";
 
 /** Maximum number of commands per round. The others follow in later rounds. */
-const ordersPerRoundMax = 1000;
+const commandsPerRoundMax = 1000;
 
 export interface TrimSenderOptions {
   readonly nodeId: number;
@@ -16,7 +16,7 @@ export interface TrimSenderOptions {
   readonly term: number;
   readonly store: KeyValueStore;
   /** Returns false when the stream's queue is full. */
-  readonly send: (order: HeartbeatResponse) => boolean;
+  readonly send: (command: HeartbeatResponse) => boolean;
 }
 
 /** Sends a node its committed trim commands, and repeats them until they are carried out. */
@@ -24,8 +24,8 @@ export class TrimSender {
   readonly #options: TrimSenderOptions;
   #isSending = false;
   /** Number of commands committed since the stream began. */
-  #orderCount = 0;
-  /** Value of `#orderCount` when a round found no commands. Until it changes, another round is unnecessary. */
+  #commandCount = 0;
+  /** Value of `#commandCount` when a round found no commands. Until it changes, another round is unnecessary. */
   #settledAt = -1;
 
   constructor(options: TrimSenderOptions) {
@@ -34,20 +34,20 @@ export class TrimSender {
 
   /** Sends all open commands. Does nothing while another call is running. */
   async sendAll(): Promise<void> {
-    if (this.#isSending || this.#settledAt === this.#orderCount) return;
+    if (this.#isSending || this.#settledAt === this.#commandCount) return;
     this.#isSending = true;
-    const orderCount = this.#orderCount;
+    const commandCount = this.#commandCount;
     let isEmpty = true;
     try {
       const { store, nodeId } = this.#options;
       for await (const [[, chunkId], row] of tableRange(store, trimTable, {
         prefix: [nodeId],
-        limit: ordersPerRoundMax,
+        limit: commandsPerRoundMax,
       })) {
         isEmpty = false;
         if (!this.#send(chunkId, row.generation)) return;
       }
-      if (isEmpty) this.#settledAt = orderCount;
+      if (isEmpty) this.#settledAt = commandCount;
     } finally {
       this.#isSending = false;
     }
@@ -55,7 +55,7 @@ export class TrimSender {
 
   /** Sends a command that was just committed. */
   send(chunkId: number, generation: number): void {
-    this.#orderCount += 1;
+    this.#commandCount += 1;
     this.#send(chunkId, generation);
   }
 

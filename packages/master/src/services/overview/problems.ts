@@ -3,7 +3,7 @@ import { describeOneDisk, describeOpenKeyFiles, formatBytes, listWords, spanText
 import { ProblemSchema, type Machine, type MachineCondition, type Problem } from "@holdfast/proto/machines/v1/machines";
 import { Intent, Liveness, type Master } from "@holdfast/proto/model/v1/model";
 import { clockWarning } from "../../clocks/plan.ts";
-import { diskOfMasters } from "../cluster-cautions.ts";
+import { diskOfMasters } from "../cluster-warnings.ts";
 import type { OverviewInput } from "./machines.ts";
 
 const severities = ["critical", "warning", "notice"] as const;
@@ -19,7 +19,7 @@ type Found = Generator<
 
 /** Everything that needs an administrator, the most urgent first. docs/operations/health.md lists the kinds. */
 export function findProblems(view: OverviewInput): Problem[] {
-  const found = [...ofCopies(view), ...ofOneDisk(view), ...ofBackups(view)];
+  const found = [...ofReplicas(view), ...ofOneDisk(view), ...ofBackups(view)];
   for (const machine of view.machines) {
     const { name, host, liveness, condition, masterIds, hasGateway } = machine;
     if (liveness === "away")
@@ -45,7 +45,7 @@ export function findProblems(view: OverviewInput): Problem[] {
     .map((problem) => create(ProblemSchema, problem));
 }
 
-function* ofCopies({ status: { chunks, repair, nodes, replication } }: OverviewInput): Found {
+function* ofReplicas({ status: { chunks, repair, nodes, replication } }: OverviewInput): Found {
   const counted = (count: bigint): string => (count === 1n ? "1 chunk has" : `${count} chunks have`);
   if (chunks === undefined) return;
   const awayNames = nodes
@@ -183,18 +183,18 @@ function* ofDisk(subject: string, usedBytes: bigint, freeBytes: bigint): Found {
 }
 
 function* ofClock({ status }: OverviewInput, { name, masterIds, nodeIds }: Machine): Found {
-  const caution = [
+  const warning = [
     ...status.masters.filter(({ masterId }) => masterIds.includes(masterId)),
     ...status.nodes.filter(({ nodeId }) => nodeIds.includes(nodeId)),
   ]
     .map(({ clockAheadMs }) => clockWarning(Number(clockAheadMs)))
     .find((text) => text !== "");
-  if (caution === undefined) return;
+  if (warning === undefined) return;
   yield {
     kind: "clock_off",
     severity: "warning",
     subject: name,
-    title: `${name}: ${caution}`,
+    title: `${name}: ${warning}`,
     cause: "Certificates and one-time codes depend on the time.",
     action: "Run there: timedatectl set-ntp true",
   };

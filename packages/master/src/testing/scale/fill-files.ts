@@ -85,10 +85,10 @@ export function* folderRows(
 export function* fileRows(files: ScaleFiles): Generator<KeyValueChange, void, undefined> {
   for (let number = 1; number <= files.count; number++) {
     const place = { parentId: folderIdOf(files, number), name: nameOf(number) };
-    const facts = { ...place, kind: entryKind.file, ownerId: files.ownerId };
+    const fields = { ...place, kind: entryKind.file, ownerId: files.ownerId };
     const sizeBytes = chunkIdsOf(files.size, number).length * scaleChunkBytes;
     const content = { sizeBytes, sha256: scaleSha256(number), versionId: number };
-    const entry = { ...newRecord(facts, files.context), ...content, versionCount: 1, oldestVersionId: number };
+    const entry = { ...newRecord(fields, files.context), ...content, versionCount: 1, oldestVersionId: number };
     yield { key: tableKey(entryTable, [entryIdOf(files, number)]), value: entryTable.value.encode(entry) };
   }
 }

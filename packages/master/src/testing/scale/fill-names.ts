@@ -23,8 +23,8 @@ export async function fillNames(
       const isFolder = position % folderEntries === 0;
       const parentNumber = Math.floor(position / folderEntries ** (isFolder ? 2 : 1));
       const parentId = position === 0 ? rootId : firstId + parentNumber * folderEntries;
-      const facts = { name, ownerId, parentId, kind: isFolder ? entryKind.folder : entryKind.file };
-      tables.set(entryTable, [firstId + position], newRecord(facts, { index: 1, atMs: 1, actor: "bench" }));
+      const fields = { name, ownerId, parentId, kind: isFolder ? entryKind.folder : entryKind.file };
+      tables.set(entryTable, [firstId + position], newRecord(fields, { index: 1, atMs: 1, actor: "bench" }));
     }
     await Promise.all(stores.map((store) => store.write(buffer.changes())));
   }

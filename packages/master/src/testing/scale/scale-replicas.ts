@@ -99,5 +99,5 @@ function placementNode(nodeId: number, { zoneCount }: ScaleSize): PlacementNode 
     diskGroup: nodeId,
   };
   const room = { capacityBytes: scaleCapacityBytes, freeBytes: scaleCapacityBytes, isWritable: true };
-  return { ...names, ...room, isActive: true, liveness: "live", activeWriteCount: 0, isCautioned: false };
+  return { ...names, ...room, isActive: true, liveness: "live", activeWriteCount: 0, hasWarning: false };
 }

@@ -17,14 +17,14 @@ const seenElections = 10;
  */
 export class ConfChanges {
   readonly #electionMs: number;
-  readonly #members: Pick<Members, "memberFacts" | "addressOf">;
+  readonly #members: Pick<Members, "memberInfo" | "addressOf">;
   readonly #seen = new Map<PeerId, { readonly incarnation: string; readonly atMs: number }>();
   readonly #catchUps = new Map<PeerId, CatchUp>();
   #readySinceMs: number | undefined;
   #isUnderWay = false;
   #notBeforeMs = 0;
 
-  constructor(electionMs: number, members: Pick<Members, "memberFacts" | "addressOf">) {
+  constructor(electionMs: number, members: Pick<Members, "memberInfo" | "addressOf">) {
     this.#electionMs = electionMs;
     this.#members = members;
   }
@@ -74,7 +74,7 @@ export class ConfChanges {
     for (const peer of [...this.#catchUps.keys()])
       if (!view.membership.learners.includes(peer)) this.#catchUps.delete(peer);
     for (const { id, isLearner, matchIndex, isActive } of view.peers) {
-      if (!isLearner || this.#members.memberFacts.get(id)?.isVoterWanted !== true) continue;
+      if (!isLearner || this.#members.memberInfo.get(id)?.isVoterWanted !== true) continue;
       const known = this.#catchUps.get(id);
       if (known === undefined) this.#catchUps.set(id, new CatchUp({ electionMs: this.#electionMs, lastIndex, nowMs }));
       else if (isActive && known.observe({ matchIndex, lastIndex, nowMs })) caughtUp.add(id);
@@ -87,16 +87,16 @@ export class ConfChanges {
    * join again.
    */
   #readmission(view: RaftView, seen: ReadonlyMap<PeerId, string>): ConfigurationChange | undefined {
-    const { memberFacts } = this.#members;
+    const { memberInfo } = this.#members;
     for (const peer of membersOf(view.membership)) {
-      const known = memberFacts.get(peer);
+      const known = memberInfo.get(peer);
       const incarnation = seen.get(peer) ?? "";
       if (peer === view.id || incarnation === "" || (known?.incarnation ?? "") === "") continue;
       if (incarnation === known?.incarnation) continue;
       // If this is the last other voter, readmitting it leaves a group that can't lose any member. The folder is
       // already lost anyway.
       const isVoterWanted = view.membership.voters.includes(peer) || known?.isVoterWanted === true;
-      return changeOf([{ action: "readmit", peer }], [{ ...this.#factOf(peer, incarnation), isVoterWanted }]);
+      return changeOf([{ action: "readmit", peer }], [{ ...this.#infoOf(peer, incarnation), isVoterWanted }]);
     }
     return undefined;
   }
@@ -107,20 +107,20 @@ export class ConfChanges {
     seen: ReadonlyMap<PeerId, string>,
     isPatient: boolean,
   ): ConfigurationChange | undefined {
-    const { memberFacts } = this.#members;
-    const unknown = membersOf(view.membership).filter((peer) => (memberFacts.get(peer)?.incarnation ?? "") === "");
+    const { memberInfo } = this.#members;
+    const unknown = membersOf(view.membership).filter((peer) => (memberInfo.get(peer)?.incarnation ?? "") === "");
     const heard = unknown.filter((peer) => (seen.get(peer) ?? "") !== "");
     const [first] = heard;
     if (first === undefined || (isPatient && heard.length < unknown.length)) return undefined;
-    const facts = heard.map((peer) => this.#factOf(peer, seen.get(peer) ?? ""));
-    return changeOf([{ action: "update", peer: first }], facts);
+    const infos = heard.map((peer) => this.#infoOf(peer, seen.get(peer) ?? ""));
+    return changeOf([{ action: "update", peer: first }], infos);
   }
 
   #promotion(view: RaftView, caughtUp: ReadonlySet<PeerId>): ConfigurationChange | undefined {
     for (const peer of view.membership.learners) {
-      const fact = this.#members.memberFacts.get(peer);
-      if (fact?.isVoterWanted !== true || !caughtUp.has(peer)) continue;
-      const { replaces } = fact;
+      const info = this.#members.memberInfo.get(peer);
+      if (info?.isVoterWanted !== true || !caughtUp.has(peer)) continue;
+      const { replaces } = info;
       const steps: MemberStep[] = [{ action: "addVoter", peer }];
       if (replaces !== nobody && membersOf(view.membership).includes(replaces))
         steps.push({ action: "remove", peer: replaces });
@@ -129,8 +129,8 @@ export class ConfChanges {
     return undefined;
   }
 
-  #factOf(peer: PeerId, incarnation: string): MemberInfo {
-    const known = this.#members.memberFacts.get(peer);
+  #infoOf(peer: PeerId, incarnation: string): MemberInfo {
+    const known = this.#members.memberInfo.get(peer);
     return {
       peer,
       address: this.#members.addressOf(peer) ?? "",
@@ -142,7 +142,7 @@ export class ConfChanges {
 }
 
 /** A configuration change with facts about members. */
-export function changeOf(steps: readonly MemberStep[], facts: readonly MemberInfo[]): ConfigurationChange {
+export function changeOf(steps: readonly MemberStep[], infos: readonly MemberInfo[]): ConfigurationChange {
   const version = steps.length === 1 ? 1 : 2;
-  return { version, transition: "auto", steps, context: encodeMemberInfo(facts) };
+  return { version, transition: "auto", steps, context: encodeMemberInfo(infos) };
 }

@@ -21,20 +21,20 @@ export type MemberInfoMap = ReadonlyMap<PeerId, MemberInfo>;
 
 const formatVersion = 1;
 /** Peer, address, incarnation, flag and replaced peer take at least one byte each. */
-const factBytesMin = 5;
+const infoBytesMin = 5;
 
 /** Encodes facts for a configuration entry or the start of the log. */
-export function encodeMemberInfo(facts: Iterable<MemberInfo>): Uint8Array {
-  const list = [...facts].sort((left, right) => left.peer - right.peer);
+export function encodeMemberInfo(infos: Iterable<MemberInfo>): Uint8Array {
+  const list = [...infos].sort((left, right) => left.peer - right.peer);
   const writer = new ByteWriter(64 + 64 * list.length);
   writer.byte(formatVersion);
   writer.varint(list.length);
-  for (const fact of list) {
-    writer.varint(fact.peer);
-    writer.sized(new TextEncoder().encode(fact.address));
-    writer.sized(bytesOfHex(fact.incarnation));
-    writer.byte(fact.isVoterWanted ? 1 : 0);
-    writer.varint(fact.replaces);
+  for (const info of list) {
+    writer.varint(info.peer);
+    writer.sized(new TextEncoder().encode(info.address));
+    writer.sized(bytesOfHex(info.incarnation));
+    writer.byte(info.isVoterWanted ? 1 : 0);
+    writer.varint(info.replaces);
   }
   return writer.finish();
 }
@@ -48,10 +48,10 @@ export function isMemberInfoNewer(bytes: Uint8Array): boolean {
 export function decodeMemberInfo(bytes: Uint8Array): readonly MemberInfo[] {
   const reader = new ByteReader(bytes);
   if (bytes.length === 0 || reader.byte() !== formatVersion) return [];
-  const facts: MemberInfo[] = [];
-  const count = reader.count(factBytesMin);
+  const infos: MemberInfo[] = [];
+  const count = reader.count(infoBytesMin);
   for (let position = 0; position < count && !reader.isFailed; position++) {
-    facts.push({
+    infos.push({
       peer: readPeer(reader),
       address: new TextDecoder().decode(reader.sized()),
       incarnation: hexOf(reader.sized()),
@@ -59,42 +59,42 @@ export function decodeMemberInfo(bytes: Uint8Array): readonly MemberInfo[] {
       replaces: readPeer(reader),
     });
   }
-  return reader.isComplete ? facts : [];
+  return reader.isComplete ? infos : [];
 }
 
 /** The facts about members at every index, computed from the start of the log and the applied configuration entries. */
 export class MemberInfoHistory {
   /** In ascending order. The first element belongs to the start of the log. */
-  #history: { readonly index: LogIndex; readonly memberFacts: MemberInfoMap }[];
+  #history: { readonly index: LogIndex; readonly memberInfo: MemberInfoMap }[];
 
   constructor(start: SnapshotMeta) {
-    this.#history = [{ index: start.index, memberFacts: memberInfoOf(start) }];
+    this.#history = [{ index: start.index, memberInfo: memberInfoOf(start) }];
   }
 
   /** The latest facts. */
   get current(): MemberInfoMap {
-    return this.#history.at(-1)?.memberFacts ?? new Map();
+    return this.#history.at(-1)?.memberInfo ?? new Map();
   }
 
   /** The facts at an applied index. */
   at(index: LogIndex): MemberInfoMap {
-    return this.#history.findLast((known) => known.index <= index)?.memberFacts ?? new Map();
+    return this.#history.findLast((known) => known.index <= index)?.memberInfo ?? new Map();
   }
 
   /** Processes an applied entry. Returns whether the facts changed. */
   take(entry: Entry): boolean {
     if (entry.payload.kind !== "configuration" || entry.index <= (this.#history.at(-1)?.index ?? 0)) return false;
     const { change } = entry.payload;
-    const memberFacts = new Map(this.current);
-    for (const fact of decodeMemberInfo(change.context)) memberFacts.set(fact.peer, fact);
+    const memberInfo = new Map(this.current);
+    for (const info of decodeMemberInfo(change.context)) memberInfo.set(info.peer, info);
     for (const { action, peer } of change.steps) {
-      const fact = memberFacts.get(peer);
-      if (action === "remove") memberFacts.delete(peer);
+      const info = memberInfo.get(peer);
+      if (action === "remove") memberInfo.delete(peer);
       // The member has its vote, so these requests are fulfilled.
-      else if (action === "addVoter" && fact !== undefined)
-        memberFacts.set(peer, { ...fact, isVoterWanted: false, replaces: nobody });
+      else if (action === "addVoter" && info !== undefined)
+        memberInfo.set(peer, { ...info, isVoterWanted: false, replaces: nobody });
     }
-    this.#history.push({ index: entry.index, memberFacts });
+    this.#history.push({ index: entry.index, memberInfo });
     return true;
   }
 
@@ -106,14 +106,14 @@ export class MemberInfoHistory {
 
   /** Call it when a snapshot replaced the log. */
   restart(start: SnapshotMeta): void {
-    this.#history = [{ index: start.index, memberFacts: memberInfoOf(start) }];
+    this.#history = [{ index: start.index, memberInfo: memberInfoOf(start) }];
   }
 
   /** Returns the new start of the log with the facts at its index, and deletes older facts. */
   compact(start: SnapshotMeta): SnapshotMeta {
-    const memberFacts = this.at(start.index);
-    this.#history = [{ index: start.index, memberFacts }, ...this.#history.filter(({ index }) => index > start.index)];
-    return { ...start, context: encodeMemberInfo(memberFacts.values()) };
+    const memberInfo = this.at(start.index);
+    this.#history = [{ index: start.index, memberInfo }, ...this.#history.filter(({ index }) => index > start.index)];
+    return { ...start, context: encodeMemberInfo(memberInfo.values()) };
   }
 
   /** Adds the facts at its index to a position. */
@@ -123,5 +123,5 @@ export class MemberInfoHistory {
 }
 
 function memberInfoOf(start: SnapshotMeta): MemberInfoMap {
-  return new Map(decodeMemberInfo(start.context ?? new Uint8Array(0)).map((fact) => [fact.peer, fact]));
+  return new Map(decodeMemberInfo(start.context ?? new Uint8Array(0)).map((info) => [info.peer, info]));
 }

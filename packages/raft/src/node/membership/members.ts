@@ -14,7 +14,7 @@ export class Members {
   readonly #self: PeerId;
   #configured: readonly RaftPeer[];
   readonly #promises: PromiseMemory;
-  #factsHistory: MemberInfoHistory;
+  #infoHistory: MemberInfoHistory;
   /** Configuration entries that are being applied. */
   #applying: Entry[] = [];
 
@@ -29,14 +29,14 @@ export class Members {
     this.#self = options.self;
     this.#configured = options.configured;
     this.#promises = new PromiseMemory(options.self, options.promises);
-    this.#factsHistory = new MemberInfoHistory(options.boot.logStart);
+    this.#infoHistory = new MemberInfoHistory(options.boot.logStart);
     for (const entry of options.boot.configurationEntries)
-      if (entry.index <= options.appliedIndex) this.#factsHistory.take(entry);
+      if (entry.index <= options.appliedIndex) this.#infoHistory.take(entry);
   }
 
   /** The latest facts about the members. */
-  get memberFacts(): MemberInfoMap {
-    return this.#factsHistory.current;
+  get memberInfo(): MemberInfoMap {
+    return this.#infoHistory.current;
   }
 
   /**
@@ -44,7 +44,7 @@ export class Members {
    * group is moved to new addresses by restarting it with a new configuration.
    */
   addressOf(peer: PeerId): string | undefined {
-    const remembered = this.memberFacts.get(peer)?.address;
+    const remembered = this.memberInfo.get(peer)?.address;
     return this.#configured.find(({ id }) => id === peer)?.address ?? (remembered === "" ? undefined : remembered);
   }
 
@@ -59,7 +59,7 @@ export class Members {
    * its messages.
    */
   peers(membership: Membership): readonly RaftPeer[] {
-    const named = [...this.memberFacts.keys(), ...this.#configured.map(({ id }) => id)];
+    const named = [...this.memberInfo.keys(), ...this.#configured.map(({ id }) => id)];
     const ids = [...new Set([...membersOf(membership), ...named])].filter((id) => id !== this.#self);
     return ids
       .sort((left, right) => left - right)
@@ -79,7 +79,7 @@ export class Members {
 
   /** How a peer with this folder id is treated. */
   peerStatusOf(peer: PeerId, incarnation: string): PeerStatus {
-    const known = this.memberFacts.get(peer)?.incarnation ?? "";
+    const known = this.memberInfo.get(peer)?.incarnation ?? "";
     return known === "" || incarnation === "" || known === incarnation ? "member" : "stranger";
   }
 
@@ -123,29 +123,29 @@ export class Members {
     let isChanged = false;
     for (let first = this.#applying[0]; first !== undefined && first.index <= index; first = this.#applying[0]) {
       this.#applying.shift();
-      if (this.#factsHistory.take(first)) isChanged = true;
+      if (this.#infoHistory.take(first)) isChanged = true;
     }
     return isChanged;
   }
 
   /** Computes the facts again from all applied configuration entries in the log, some of which were missing before. */
   rederive(entries: readonly Entry[]): void {
-    this.#factsHistory.rederive(entries);
+    this.#infoHistory.rederive(entries);
   }
 
   /** Call it when a snapshot replaced the log. */
   restart(meta: SnapshotMeta): void {
     this.#applying = [];
-    this.#factsHistory.restart(meta);
+    this.#infoHistory.restart(meta);
   }
 
   /** Returns the new start of the log with the facts at its index. */
   compact(start: SnapshotMeta): SnapshotMeta {
-    return this.#factsHistory.compact(start);
+    return this.#infoHistory.compact(start);
   }
 
   /** Adds the facts at its index to a position. */
   describe(meta: SnapshotMeta): SnapshotMeta {
-    return this.#factsHistory.describe(meta);
+    return this.#infoHistory.describe(meta);
   }
 }

@@ -12,19 +12,19 @@ import { changeOf } from "./conf-changes.ts";
  */
 export function changeOfRequests(
   requests: readonly MembershipRequest[],
-  present: { readonly membership: Membership; readonly memberFacts: MemberInfoMap },
+  present: { readonly membership: Membership; readonly memberInfo: MemberInfoMap },
 ): ConfigurationChange {
-  const { membership, memberFacts } = present;
+  const { membership, memberInfo } = present;
   if (requests.length === 0) throw refusal("nothing was asked for");
   if (isJoint(membership)) throw refusal("another change is under way");
   const steps: MemberStep[] = [];
-  const facts: MemberInfo[] = [];
+  const infos: MemberInfo[] = [];
   for (const request of requests) {
-    const { step, fact } = stepOf(request, membership, memberFacts);
+    const { step, info } = stepOf(request, membership, memberInfo);
     steps.push(step);
-    if (fact !== undefined) facts.push(fact);
+    if (info !== undefined) infos.push(info);
   }
-  const change = changeOf(steps, facts);
+  const change = changeOf(steps, infos);
   const outcome = changeMembership(membership, change);
   if (!outcome.ok) throw refusal(outcome.error);
   return change;
@@ -32,10 +32,10 @@ export function changeOfRequests(
 
 interface RequestedStep {
   readonly step: MemberStep;
-  readonly fact?: MemberInfo;
+  readonly info?: MemberInfo;
 }
 
-function stepOf(request: MembershipRequest, membership: Membership, memberFacts: MemberInfoMap): RequestedStep {
+function stepOf(request: MembershipRequest, membership: Membership, memberInfo: MemberInfoMap): RequestedStep {
   switch (request.kind) {
     case "addLearner":
     case "addVoter":
@@ -47,7 +47,7 @@ function stepOf(request: MembershipRequest, membership: Membership, memberFacts:
       const isVoterWanted = request.kind !== "addLearner";
       return {
         step: { action: "addLearner", peer: id },
-        fact: { peer: id, address, incarnation: "", isVoterWanted, replaces },
+        info: { peer: id, address, incarnation: "", isVoterWanted, replaces },
       };
     }
     case "promote":
@@ -56,9 +56,9 @@ function stepOf(request: MembershipRequest, membership: Membership, memberFacts:
       return { step: { action: "addVoter", peer: request.id } };
     case "demote": {
       if (!membership.voters.includes(request.id)) throw refusal(`member ${request.id} has no vote`);
-      const known = memberFacts.get(request.id);
-      const fact = known === undefined ? {} : { fact: { ...known, isVoterWanted: false, replaces: nobody } };
-      return { step: { action: "addLearner", peer: request.id }, ...fact };
+      const known = memberInfo.get(request.id);
+      const info = known === undefined ? {} : { info: { ...known, isVoterWanted: false, replaces: nobody } };
+      return { step: { action: "addLearner", peer: request.id }, ...info };
     }
     case "remove":
       mustBelong(membership, request.id);

@@ -6,7 +6,7 @@ import { nobody, type LogIndex, type PeerId, type Term } from "../../core/types.
 import type { LogPlace } from "../../log-store/identity.ts";
 import type { LogBoot, LogStore } from "../../log-store/log-store.ts";
 import { openFileLogStore, type FileLogStoreOptions } from "../../log-store/open-file-log-store.ts";
-import { endRenewal, isRenewalOrdered, setLogAside } from "../../log-store/set-aside.ts";
+import { endRenewal, isRenewalRequested, setLogAside } from "../../log-store/set-aside.ts";
 import { toCommitted } from "../applier.ts";
 import { resolveSettings } from "../settings.ts";
 import { joiningStart } from "./bootstrap.ts";
@@ -87,7 +87,7 @@ export async function openSurvivor(
       await stateMachine.apply([first], index);
       await stateMachine.flush();
       await store.append({ snapshot: start, hardState: { ...hardState, commit: index }, append: [], mustSync: true });
-      if (await isRenewalOrdered(ports.disk, place.directory)) await endRenewal(ports.disk, place.directory);
+      if (await isRenewalRequested(ports.disk, place.directory)) await endRenewal(ports.disk, place.directory);
     },
     close: async () => store?.close(),
   };
@@ -151,11 +151,11 @@ function membersAtEnd({ logStart: { membership }, configurationEntries }: LogBoo
 
 function startOf({ index, term }: CommittedEntry, self: PeerId, members: readonly PeerId[]): SnapshotMeta {
   const learners = members.filter((peer) => peer !== self).sort((left, right) => left - right);
-  const facts = learners.map((peer) => ({ peer, address: "", incarnation: "", isVoterWanted: true, replaces: nobody }));
+  const infos = learners.map((peer) => ({ peer, address: "", incarnation: "", isVoterWanted: true, replaces: nobody }));
   return {
     index,
     term,
     membership: { ...emptyMembership, voters: [self], learners },
-    context: encodeMemberInfo(facts),
+    context: encodeMemberInfo(infos),
   };
 }

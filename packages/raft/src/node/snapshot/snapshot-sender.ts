@@ -33,7 +33,7 @@ export interface SnapshotSenderOptions {
 }
 
 /** An order to send a snapshot. */
-export interface SnapshotOrder {
+export interface SnapshotRequest {
   readonly peer: PeerId;
   /** host:port; undefined = unknown. */
   readonly address: string | undefined;
@@ -65,10 +65,10 @@ export class SnapshotSender {
    * Executes the core's order. An interrupted transfer continues if the log still contains the entries after it;
    * otherwise a new snapshot is sent.
    */
-  send(order: SnapshotOrder): void {
-    const { peer } = order;
+  send(request: SnapshotRequest): void {
+    const { peer } = request;
     if (this.#isStopped || this.#opening.has(peer) || this.#transfers.get(peer)?.isRunning === true) return;
-    const done = this.#send(order);
+    const done = this.#send(request);
     this.#running.add(done);
     void done.finally(() => this.#running.delete(done));
   }
@@ -107,12 +107,12 @@ export class SnapshotSender {
     await Promise.all(this.#running);
   }
 
-  async #send(order: SnapshotOrder): Promise<void> {
-    const { peer } = order;
+  async #send(request: SnapshotRequest): Promise<void> {
+    const { peer } = request;
     const { logger, timers, retryMs, post } = this.#options;
     try {
-      const transfer = this.#usable(order) ?? (await this.#begin(order));
-      await this.#run(order, transfer);
+      const transfer = this.#usable(request) ?? (await this.#begin(request));
+      await this.#run(request, transfer);
       this.#drop(peer);
       post({ kind: "snapshotSent", peer, isOk: true });
     } catch (error) {
@@ -125,7 +125,7 @@ export class SnapshotSender {
     }
   }
 
-  async #run({ peer, term }: SnapshotOrder, transfer: Transfer): Promise<void> {
+  async #run({ peer, term }: SnapshotRequest, transfer: Transfer): Promise<void> {
     const { outgoing } = transfer;
     const { index } = outgoing.meta;
     const { logger, clock, post } = this.#options;
@@ -145,7 +145,7 @@ export class SnapshotSender {
     post({ kind: "happened", event: { kind: "snapshotSent", peer, index, bytes } });
   }
 
-  #usable({ peer, firstIndex }: SnapshotOrder): Transfer | undefined {
+  #usable({ peer, firstIndex }: SnapshotRequest): Transfer | undefined {
     const transfer = this.#transfers.get(peer);
     if (transfer === undefined) return undefined;
     if (transfer.outgoing.meta.index + 1 >= firstIndex) return transfer;
@@ -153,7 +153,7 @@ export class SnapshotSender {
     return undefined;
   }
 
-  async #begin({ peer, address }: SnapshotOrder): Promise<Transfer> {
+  async #begin({ peer, address }: SnapshotRequest): Promise<Transfer> {
     const { stateMachine, random, clock } = this.#options;
     if (stateMachine.snapshots === undefined) throw cannot(peer, "the state machine makes no snapshots");
     if (address === undefined) throw cannot(peer, "its address is not known");

@@ -2,7 +2,7 @@ import { defaultConfig, productSwitches, type Config, type DurableState } from "
 import { createRaft } from "../../core/create-raft.ts";
 import { emptyMembership, type Entry, type HardState, type Membership, type SnapshotMeta } from "../../core/entries.ts";
 import type { Message } from "../../core/messages.ts";
-import type { Output, PersistOrder } from "../../core/output.ts";
+import type { Output, PersistRequest } from "../../core/output.ts";
 import type { RaftCore } from "../../core/raft-core.ts";
 import type { Role } from "../../core/role.ts";
 import type { LogIndex, PeerId, Term } from "../../core/types.ts";
@@ -17,7 +17,7 @@ export type Envelope =
 
 /** A task of a node's append thread. */
 export interface AppendWork {
-  readonly order: PersistOrder;
+  readonly request: PersistRequest;
   readonly text: MessageText;
   readonly responses: readonly Envelope[];
 }
@@ -99,15 +99,15 @@ export class EnvNode {
   }
 
   /** Writes to the log in memory. */
-  write(order: PersistOrder): void {
-    if (order.snapshot !== undefined) {
-      this.start = order.snapshot;
+  write(request: PersistRequest): void {
+    if (request.snapshot !== undefined) {
+      this.start = request.snapshot;
       this.stored = [];
     }
-    const first = order.append[0];
+    const first = request.append[0];
     if (first === undefined) return;
     this.stored = this.stored.filter((entry) => entry.index < first.index);
-    this.stored.push(...order.append);
+    this.stored.push(...request.append);
   }
 
   /** Deletes the stored entries up to `index`. */

@@ -47,7 +47,7 @@ function queueWork(node: EnvNode, ready: Ready): string[] {
     }
     const base = { from: own, to: "AppendThread", type: "MsgStorageAppend", entries: persist.append, snapshot };
     const text = { ...base, term: hardState?.term ?? 0, vote: hardState?.vote ?? 0, commit: hardState?.commit ?? 0 };
-    node.appendWork.push({ order: persist, text, responses });
+    node.appendWork.push({ request: persist, text, responses });
     lines.push(lineOf({ text: { ...text, responses: responses.map((response) => response.text) } }));
   }
   const last = apply[apply.length - 1];
@@ -97,7 +97,7 @@ export function processAppend(env: InteractionEnv, node: EnvNode): void {
   }
   env.print("Processing:");
   env.print(lineOf(work));
-  node.write(work.order);
+  node.write(work.request);
   env.print("Responses:");
   for (const response of work.responses) env.print(lineOf(response));
   env.messages.push(...work.responses);

@@ -6,13 +6,13 @@ import type { PeerId } from "../../core/types.ts";
 import type { ClusterChecker } from "../checker.ts";
 import type { TestCluster } from "../cluster.ts";
 import { isQuorum } from "../commit-checker.ts";
-import type { RandomOrders } from "./random-orders.ts";
+import type { RandomCommands } from "./random-commands.ts";
 import type { TestNode } from "../test-node.ts";
 
 export interface EndingDeps {
   readonly cluster: TestCluster;
   readonly checker: ClusterChecker;
-  readonly orders: RandomOrders;
+  readonly commands: RandomCommands;
   readonly hasMembershipChanges: boolean;
   /** Whether members may stay broken. False if one has already failed. */
   readonly mayBreak: boolean;
@@ -43,17 +43,17 @@ const struggleTicksMax = 100;
  * others must work. Finally everything is repaired, and all members must agree.
  */
 export class Ending {
-  readonly #parts: EndingDeps;
+  readonly #deps: EndingDeps;
 
-  constructor(parts: EndingDeps) {
-    this.#parts = parts;
+  constructor(deps: EndingDeps) {
+    this.#deps = deps;
   }
 
   run(): void {
-    const { cluster } = this.#parts;
+    const { cluster } = this.#deps;
     if (this.#below(2) === 0) this.#struggle();
     this.#learnWhatIsKnown();
-    if (this.#parts.mayBreak && this.#below(2) === 0) this.#serveWithout(this.#drawBroken());
+    if (this.#deps.mayBreak && this.#below(2) === 0) this.#serveWithout(this.#drawBroken());
     cluster.isOpen = () => true;
     for (const node of cluster.nodes.values()) {
       node.isDiskStalled = false;
@@ -68,7 +68,7 @@ export class Ending {
   }
 
   #below(count: number): number {
-    return Math.floor(this.#parts.cluster.random() * count);
+    return Math.floor(this.#deps.cluster.random() * count);
   }
 
   /**
@@ -76,7 +76,7 @@ export class Ending {
    * off.
    */
   #struggle(): void {
-    const { cluster, orders, hasMembershipChanges } = this.#parts;
+    const { cluster, commands, hasMembershipChanges } = this.#deps;
     for (const node of cluster.nodes.values()) {
       node.isDiskStalled = false;
       if (node.core === undefined) node.start();
@@ -85,8 +85,8 @@ export class Ending {
     const alone = this.#below(3) > 0 ? cluster.leader()?.id : undefined;
     cluster.isOpen = ({ from, to }) => from !== alone && to !== alone && this.#below(2) === 0;
     for (let ticks = 1 + this.#below(struggleTicksMax); ticks > 0; ticks--) {
-      if (this.#below(4) === 0) orders.propose();
-      if (hasMembershipChanges && this.#below(6) === 0) orders.changeMembership();
+      if (this.#below(4) === 0) commands.propose();
+      if (hasMembershipChanges && this.#below(6) === 0) commands.changeMembership();
       for (const node of cluster.running()) if (this.#below(4) > 0) cluster.step(node.id, { kind: "tick" });
       cluster.settle();
     }
@@ -94,7 +94,7 @@ export class Ending {
 
   /** All members finish their started work without exchanging messages. */
   #learnWhatIsKnown(): void {
-    const { cluster } = this.#parts;
+    const { cluster } = this.#deps;
     cluster.isOpen = () => false;
     for (const node of cluster.nodes.values()) {
       node.isDiskStalled = false;
@@ -108,7 +108,7 @@ export class Ending {
    * Breaks members in random order, as long as the others are a majority of every configuration that may be in effect.
    */
   #drawBroken(): readonly Broken[] {
-    const { cluster, hasStalls } = this.#parts;
+    const { cluster, hasStalls } = this.#deps;
     const others = cluster.running();
     const candidates = [...others];
     const broken: Broken[] = [];
@@ -126,12 +126,12 @@ export class Ending {
   }
 
   #serveWithout(broken: readonly Broken[]): void {
-    const { cluster, checker } = this.#parts;
+    const { cluster, checker } = this.#deps;
     const nodes = broken.map(({ node }) => node);
     const leader = cluster.leader();
     const target = nodes[0];
     if (leader !== undefined && target !== undefined && !nodes.includes(leader) && this.#below(2) === 0) {
-      checker.transferOrdered(leader);
+      checker.transferRequested(leader);
       cluster.step(leader.id, { kind: "transfer", ref: this.#newRef(leader), to: target.id });
     }
     for (const { node, isHung } of broken) {
@@ -147,14 +147,14 @@ export class Ending {
   }
 
   #newRef(node: TestNode): number {
-    const ref = this.#parts.cluster.newRef();
-    this.#parts.checker.asked(ref, node.id);
+    const ref = this.#deps.cluster.newRef();
+    this.#deps.checker.asked(ref, node.id);
     return ref;
   }
 
   /** A leader must commit a new proposal within a limited time. */
   #serve(who: string, isEnough: (leader: TestNode) => boolean): void {
-    const { cluster } = this.#parts;
+    const { cluster } = this.#deps;
     for (let attempts = 0; attempts < attemptsMax; attempts++) {
       cluster.tick(attemptTicks);
       const leader = cluster.leader();
@@ -167,7 +167,7 @@ export class Ending {
   }
 
   #propose(leader: TestNode, length: number): boolean {
-    const { cluster, checker } = this.#parts;
+    const { cluster, checker } = this.#deps;
     const ref = this.#newRef(leader);
     const text = `end${ref}`.padEnd(length, ".");
     checker.proposed(ref, text);
@@ -178,7 +178,7 @@ export class Ending {
 
   /** A group without faults must accept many proposals in a row, so its limits must be released again. */
   #proposeMuch(): void {
-    const { cluster } = this.#parts;
+    const { cluster } = this.#deps;
     const leader = cluster.leader();
     assert(leader !== undefined, "a group at rest keeps its leader");
     for (let number = 0; number < lastProposals; number++) {
@@ -192,7 +192,7 @@ export class Ending {
   #isAgreed(leader: TestNode): boolean {
     const view = leader.core?.view();
     if (view?.role !== "leader" || view.appliedIndex !== view.lastIndex) return false;
-    return view.peers.every(({ id }) => this.#parts.cluster.node(id).appliedIndex === view.appliedIndex);
+    return view.peers.every(({ id }) => this.#deps.cluster.node(id).appliedIndex === view.appliedIndex);
   }
 }
 

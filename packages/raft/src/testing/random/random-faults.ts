@@ -159,7 +159,7 @@ export class RandomFaults {
     const isOpen = ({ index, payload }: Entry): boolean => index > applied && payload.kind === "configuration";
     return [...this.#cluster.nodes.values()].some(
       ({ disk, pendingPersists }) =>
-        disk.entries.some(isOpen) || pendingPersists.some(({ order }) => order.append.some(isOpen)),
+        disk.entries.some(isOpen) || pendingPersists.some(({ request }) => request.append.some(isOpen)),
     );
   }
 

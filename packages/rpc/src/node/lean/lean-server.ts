@@ -114,20 +114,20 @@ function bind(server: Http2Server | Http2SecureServer, address: string): Promise
 }
 
 /** Refuses new connections. Calls in progress get `graceMs`, then they end with `unavailable`. */
-async function closeServer(parts: {
+async function closeServer(deps: {
   readonly server: Http2Server | Http2SecureServer;
   readonly sessions: ReadonlySet<ServerHttp2Session>;
   readonly calls: ReadonlySet<LeanServerCall>;
   readonly timers: Timers;
   readonly graceMs: number;
 }): Promise<void> {
-  const closed = new Promise<void>((resolve) => parts.server.close(() => resolve()));
-  for (const session of parts.sessions) session.close();
-  const ending = parts.timers.after(parts.graceMs, () => {
-    for (const call of [...parts.calls]) call.endByServer();
+  const closed = new Promise<void>((resolve) => deps.server.close(() => resolve()));
+  for (const session of deps.sessions) session.close();
+  const ending = deps.timers.after(deps.graceMs, () => {
+    for (const call of [...deps.calls]) call.endByServer();
   });
-  const cutting = parts.timers.after(parts.graceMs + lastAnswersMs, () => {
-    for (const session of [...parts.sessions]) session.destroy();
+  const cutting = deps.timers.after(deps.graceMs + lastAnswersMs, () => {
+    for (const session of [...deps.sessions]) session.destroy();
   });
   await closed;
   ending.cancel();

@@ -23,8 +23,8 @@ export function decideCreateAppPassword(
   context: DecideContext,
 ): DecideResult {
   const { tokenSha256, userId, name, isReadOnly, lifetimeMs } = command;
-  const fault = checkToken(tokenSha256) ?? checkName(name);
-  if (fault !== undefined) return invalid(`The app password can't be made: ${fault}`);
+  const problem = checkToken(tokenSha256) ?? checkName(name);
+  if (problem !== undefined) return invalid(`The app password can't be made: ${problem}`);
   if (lifetimeMs > lifetimeMsMax) return invalid("An app password lasts at most 10 years, or without a limit");
   // Absent unless it is given, because masters below the feature level don't know the field.
   const permission = command.mayDeletePermanently === true ? { mayDeletePermanently: true } : undefined;
@@ -73,8 +73,8 @@ export function appPasswordsOf(tables: TableReader, userId: number): readonly Ui
 /** No more access with it. */
 export function decideEndAppPassword(tables: TableReader, command: CommandOf<"endAppPassword">): DecideResult {
   const { tokenSha256, userId } = command;
-  const fault = checkToken(tokenSha256);
-  if (fault !== undefined) return invalid(`The app password can't be ended: ${fault}`);
+  const problem = checkToken(tokenSha256);
+  if (problem !== undefined) return invalid(`The app password can't be ended: ${problem}`);
   const present = tables.get(appPasswordTable, [tokenSha256]);
   if (present?.userId !== userId) return notFound("The app password");
   return ok({ events: [{ kind: "appPasswordEnded", tokenSha256, userId, name: present.name }], outcome: {} });

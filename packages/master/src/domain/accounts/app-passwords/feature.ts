@@ -24,10 +24,10 @@ export const appPasswordsFeature = [
     ...unannounced,
     since: "first",
     evolve: (tables, event, context) => {
-      const { kind: _kind, tokenSha256, mayDeletePermanently = false, ...facts } = event;
+      const { kind: _kind, tokenSha256, mayDeletePermanently = false, ...fields } = event;
       const createdAtMs = dateOf(context);
       tables.set(appPasswordTable, [tokenSha256], {
-        ...facts,
+        ...fields,
         mayDeletePermanently,
         createdAtMs,
         lastUsedAtMs: 0,

@@ -27,7 +27,7 @@ export interface KeptMessage {
 }
 
 /** The outbox; key: message id. */
-export const keptMessagesTable = defineTable({
+export const outboxTable = defineTable({
   name: "keptMessage",
   tag: 0x52,
   keyParts: [idPart],
@@ -35,8 +35,8 @@ export const keptMessagesTable = defineTable({
 });
 
 /** Messages in the outbox; one more deletes the oldest. */
-export const keptMessagesMax = 100;
-const sealedBytesMax = 16_384;
+export const outboxMessagesMax = 100;
+const encryptedBytesMax = 16_384;
 const lifetimeMsMax = 30 * 24 * 3_600_000;
 
 /** Keeps a message for administrators. */
@@ -45,11 +45,11 @@ export function decideSaveMessage(
   { sealed, lifetimeMs }: CommandOf<"keepMessage">,
   { atMs }: DecideContext,
 ): DecideResult {
-  if (sealed.length === 0 || sealed.length > sealedBytesMax) return invalid("The message is empty or too long");
+  if (sealed.length === 0 || sealed.length > encryptedBytesMax) return invalid("The message is empty or too long");
   if (lifetimeMs < 1 || lifetimeMs > lifetimeMsMax) return invalid("A message is kept for 1 ms to 30 days");
   const [messageId = 0] = nextIds(tables, "message");
-  const dropped = keptMessageIds(tables).filter(
-    (id) => id <= messageId - keptMessagesMax || (tables.get(keptMessagesTable, [id])?.expiresAtMs ?? 0) <= atMs,
+  const dropped = outboxMessageIds(tables).filter(
+    (id) => id <= messageId - outboxMessagesMax || (tables.get(outboxTable, [id])?.expiresAtMs ?? 0) <= atMs,
   );
   const expiresAtMs = atMs + lifetimeMs;
   return ok({ events: [{ kind: "messageKept", messageId, sealed, expiresAtMs, droppedIds: dropped }], outcome: {} });
@@ -59,23 +59,23 @@ export function decideSaveMessage(
 export function evolveMessageSaved(tables: Tables, event: EventOf<"messageKept">, context: EvolveContext): void {
   const { messageId, sealed, expiresAtMs, droppedIds } = event;
   noteId(tables, "message", messageId);
-  for (const id of droppedIds) tables.delete(keptMessagesTable, [id]);
-  tables.set(keptMessagesTable, [messageId], { sealed, keptAtMs: dateOf(context), expiresAtMs });
+  for (const id of droppedIds) tables.delete(outboxTable, [id]);
+  tables.set(outboxTable, [messageId], { sealed, keptAtMs: dateOf(context), expiresAtMs });
 }
 
 /** Ids in the outbox, oldest first. */
-export function keptMessageIds(tables: TableReader): readonly number[] {
+export function outboxMessageIds(tables: TableReader): readonly number[] {
   const last = readCounter(tables, "id:message");
-  const first = Math.max(1, last - keptMessagesMax + 1);
+  const first = Math.max(1, last - outboxMessagesMax + 1);
   return Array.from({ length: last - first + 1 }, (_, position) => first + position).filter(
-    (id) => tables.get(keptMessagesTable, [id]) !== undefined,
+    (id) => tables.get(outboxTable, [id]) !== undefined,
   );
 }
 
 /** Messages that could not leave the cluster, newest first. */
 function listKeptMessages(tables: TableReader, _request: unknown, read: QueryContext): ListKeptMessagesResponse {
-  const messages = keptMessageIds(tables).flatMap((id) => {
-    const kept = tables.get(keptMessagesTable, [id]);
+  const messages = outboxMessageIds(tables).flatMap((id) => {
+    const kept = tables.get(outboxTable, [id]);
     if (kept === undefined || kept.expiresAtMs <= read.nowMs) return [];
     const { sealed, keptAtMs, expiresAtMs } = kept;
     return [create(KeptMessageSchema, { sealed, keptAtMs: BigInt(keptAtMs), expiresAtMs: BigInt(expiresAtMs) })];

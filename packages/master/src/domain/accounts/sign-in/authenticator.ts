@@ -25,14 +25,14 @@ export const authenticatorTable = defineTable({
   value: record<AuthenticatorRecord>({ sealedSeed: blob, lastStep: uint, recoveryCodes: listOf(blob) }),
 });
 
-const sealedBytesMax = 1024;
+const encryptedBytesMax = 1024;
 const recoveryCodesMax = 20;
 
 /** Replaces the account's authenticator app and its recovery codes. */
 export function decideSetAuthenticator(tables: TableReader, command: CommandOf<"setAuthenticator">): DecideResult {
   const { userId, sealedSeed, lastStep, recoveryCodes } = command;
   if (tables.get(usersTable, [userId]) === undefined) return notFound("The account");
-  if (sealedSeed.length === 0 || sealedSeed.length > sealedBytesMax) return invalid("The sealed seed is not valid");
+  if (sealedSeed.length === 0 || sealedSeed.length > encryptedBytesMax) return invalid("The sealed seed is not valid");
   if (recoveryCodes.length > recoveryCodesMax || recoveryCodes.some(({ length }) => length !== 32))
     return invalid(`There are at most ${recoveryCodesMax} recovery codes, as SHA-256`);
   return ok({ events: [{ kind: "authenticatorSet", userId, sealedSeed, lastStep, recoveryCodes }], outcome: {} });

@@ -88,8 +88,8 @@ export function decideContinueSignIn(
   context: DecideContext,
 ): DecideResult {
   const { ticketSha256, tokenSha256, successfulAttempts, address } = command;
-  const fault = checkToken(tokenSha256) ?? checkToken(ticketSha256);
-  if (fault !== undefined) return invalid(`The sign-in can't go on: ${fault}`);
+  const problem = checkToken(tokenSha256) ?? checkToken(ticketSha256);
+  if (problem !== undefined) return invalid(`The sign-in can't go on: ${problem}`);
   const signIn = tables.get(signInTable, [ticketSha256]);
   const authenticator = signIn === undefined ? undefined : tables.get(authenticatorTable, [signIn.userId]);
   const proof = proofOf(command);

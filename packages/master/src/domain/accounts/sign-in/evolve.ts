@@ -8,9 +8,9 @@ const noBytes = new Uint8Array(0);
 
 /** A sign-in waits for its second factor. */
 export function evolveSignInBegun(tables: Tables, event: EventOf<"signInBegun">): void {
-  const { kind: _kind, ticketSha256, ...facts } = event;
+  const { kind: _kind, ticketSha256, ...fields } = event;
   const noCode = { codeWay: "", codeMac: noBytes, codeExpiresAtMs: 0, codeCount: 0, nextCodeAtMs: 0 };
-  tables.set(signInTable, [ticketSha256], { ...facts, ...noCode });
+  tables.set(signInTable, [ticketSha256], { ...fields, ...noCode });
   orderedInsert(tables, signInExpirySet, oldestFirstKey(event.expiresAtMs, ticketSha256));
 }
 
@@ -34,7 +34,7 @@ export function evolveSignInEnded(tables: Tables, { ticketSha256 }: EventOf<"sig
   orderedRemove(tables, signInExpirySet, oldestFirstKey(signIn.expiresAtMs, ticketSha256));
 }
 
-function change(tables: Tables, ticketSha256: Uint8Array, facts: Partial<SignInRecord>): void {
+function change(tables: Tables, ticketSha256: Uint8Array, fields: Partial<SignInRecord>): void {
   const signIn = tables.get(signInTable, [ticketSha256]);
-  if (signIn !== undefined) tables.set(signInTable, [ticketSha256], { ...signIn, ...facts });
+  if (signIn !== undefined) tables.set(signInTable, [ticketSha256], { ...signIn, ...fields });
 }

@@ -12,8 +12,8 @@ import { authenticatorTable } from "./authenticator.ts";
 export function decideSetFactors(tables: TableReader, command: CommandOf<"setCodeWays">): DecideResult {
   const { userId, phone, channels } = command;
   if (tables.get(usersTable, [userId]) === undefined) return notFound("The account");
-  const fault = checkContact(phone, channels);
-  if (fault !== undefined) return invalid(`The account can't be changed: ${fault}`);
+  const problem = checkContact(phone, channels);
+  if (problem !== undefined) return invalid(`The account can't be changed: ${problem}`);
   if (channels.includes("sms") && phone === "")
     return refused({ kind: "invalidArgument", message: "SMS need a telephone number. Nothing was changed." });
   return ok({ events: changesTo(tables, command), outcome: { userId } });

@@ -32,8 +32,8 @@ const steps: Readonly<Record<string, Step>> = {
   rightCode: { kind: "enterCode", codeMac: mac(7) },
   wrongCode: { kind: "enterCode", codeMac: mac(8) },
   noCode: { kind: "enterCode", codeMac: new Uint8Array(0) },
-  sameWay: { kind: "sendCode", way: "email" },
-  otherWay: { kind: "sendCode", way: "sms" },
+  sameFactor: { kind: "sendCode", way: "email" },
+  otherFactor: { kind: "sendCode", way: "sms" },
   newStep: { kind: "useAuthenticator", step: 11 },
   usedStep: { kind: "useAuthenticator", step: 10 },
   recovery: { kind: "useRecoveryCode", sha256: mac(1) },
@@ -46,7 +46,7 @@ test("every step in every state", () => {
     return [state, ...verdicts.map((verdict) => (verdict.kind === "wrong" ? verdict.triesLeft : verdict.kind))];
   });
   expect([["", ...Object.keys(steps)], ...cells]).toEqual([
-    ["", "rightCode", "wrongCode", "noCode", "sameWay", "otherWay", "newStep", "usedStep", "recovery", "usedOne"],
+    ["", "rightCode", "wrongCode", "noCode", "sameFactor", "otherFactor", "newStep", "usedStep", "recovery", "usedOne"],
     ["unknown", "over", "over", "over", "over", "over", "over", "over", "over", "over"],
     ["begun", "needsCode", "needsCode", "needsCode", "right", "right", "right", 4, "right", 4],
     ["codeSent", "right", 4, 4, "tooEarly", "right", "right", 4, "right", 4],

@@ -13,8 +13,8 @@ beforeEach(() => {
 });
 
 function add(change: Partial<CommandOf<"addPasskey">> = {}): CommandOutcome | string {
-  const facts = { userId, credentialId, publicKey: Uint8Array.of(1), counter: 0, rpId: "localhost" };
-  return world.run({ kind: "addPasskey", ...facts, name: " Phone ", transports: [], ...change });
+  const fields = { userId, credentialId, publicKey: Uint8Array.of(1), counter: 0, rpId: "localhost" };
+  return world.run({ kind: "addPasskey", ...fields, name: " Phone ", transports: [], ...change });
 }
 
 /** Signs in with a challenge of that time. */

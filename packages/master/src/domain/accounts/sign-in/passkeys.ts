@@ -72,8 +72,8 @@ export function passkeysOf(tables: TableReader, userId: number): readonly Passke
 
 /** Lets an account be used with a passkey. */
 export function decideAddPasskey(tables: TableReader, command: CommandOf<"addPasskey">): DecideResult {
-  const { kind: _kind, ...facts } = command;
-  const { userId, credentialId, publicKey, rpId, transports } = facts;
+  const { kind: _kind, ...fields } = command;
+  const { userId, credentialId, publicKey, rpId, transports } = fields;
   const isValid =
     credentialId.length > 0 &&
     credentialId.length <= credentialIdBytesMax &&
@@ -90,8 +90,8 @@ export function decideAddPasskey(tables: TableReader, command: CommandOf<"addPas
       kind: "precondition",
       message: `An account has at most ${passkeysMax} passkeys. Remove one first.`,
     });
-  const name = cutText(facts.name.trim(), nameBytesMax);
-  return ok({ events: [{ kind: "passkeyAdded", ...facts, name }], outcome: { userId } });
+  const name = cutText(fields.name.trim(), nameBytesMax);
+  return ok({ events: [{ kind: "passkeyAdded", ...fields, name }], outcome: { userId } });
 }
 
 /** The account can't be used with the passkey any more. */
@@ -128,9 +128,9 @@ export function removePasskeys(tables: TableReader, userId: number): readonly Ev
 
 /** Stores a passkey. */
 export function evolvePasskeyAdded(tables: Tables, event: EventOf<"passkeyAdded">, context: EvolveContext): void {
-  const { kind: _kind, ...facts } = event;
-  const { userId, credentialId } = facts;
-  const passkey = { ...facts, createdAtMs: dateOf(context), lastUsedAtMs: 0, challengeAtMs: 0 };
+  const { kind: _kind, ...fields } = event;
+  const { userId, credentialId } = fields;
+  const passkey = { ...fields, createdAtMs: dateOf(context), lastUsedAtMs: 0, challengeAtMs: 0 };
   tables.set(passkeyTable, [toHex(credentialId)], passkey);
   const credentialIds = [...passkeysOf(tables, userId).map((known) => known.credentialId), credentialId];
   tables.set(passkeysOfUserTable, [userId], { credentialIds });

@@ -26,8 +26,8 @@ export function decideInviteUser(
   if (tables.get(clusterTable, []) === undefined) return notInitialised();
   const email = normaliseEmail(command.email);
   const name = command.name.trim();
-  const fault = checkEmail(email) ?? checkPersonName(name) ?? checkLink(command);
-  if (fault !== undefined) return invalid(`The person can't be invited: ${fault}`);
+  const problem = checkEmail(email) ?? checkPersonName(name) ?? checkLink(command);
+  if (problem !== undefined) return invalid(`The person can't be invited: ${problem}`);
   const present = tables.get(userByEmailTable, [email]);
   const user = present === undefined ? undefined : tables.get(usersTable, [present.userId]);
   if (present !== undefined && user !== undefined && isInUse(tables, present.userId, user)) {
@@ -77,8 +77,8 @@ export function decideChangeUser(tables: TableReader, command: CommandOf<"change
   const user = tables.get(usersTable, [userId]);
   if (user === undefined) return notFound("The account");
   const name = command.name?.trim() ?? user.name;
-  const fault = checkPersonName(name);
-  if (fault !== undefined) return invalid(`The account can't be changed: ${fault}`);
+  const problem = checkPersonName(name);
+  if (problem !== undefined) return invalid(`The account can't be changed: ${problem}`);
   const { isAdmin = user.isAdmin, isDisabled = user.isDisabled, quotaBytes = user.quotaBytes } = command;
   const lastOne = checkLastAdministrator(tables, userId, { isAdmin, isDisabled });
   if (lastOne !== undefined) return lastOne;

@@ -30,8 +30,8 @@ export function decideStartSession(
   context: DecideContext,
 ): DecideResult {
   const { tokenSha256, userId, channel, lifetimeMs } = command;
-  const fault = checkToken(tokenSha256);
-  if (fault !== undefined) return invalid(`The session can't be started: ${fault}`);
+  const problem = checkToken(tokenSha256);
+  if (problem !== undefined) return invalid(`The session can't be started: ${problem}`);
   if (channel !== "browser" && channel !== "cli") return invalid('A session\'s channel is "browser" or "cli"');
   if (lifetimeMs < 1 || lifetimeMs > sessionLifetimeMsMax) return invalid("The life of a session is 1 ms to 400 days");
   const user = tables.get(usersTable, [userId]);
@@ -91,8 +91,8 @@ export function decideConfirmSession(
   context: DecideContext,
 ): DecideResult {
   const { tokenSha256, userId } = command;
-  const fault = checkToken(tokenSha256);
-  if (fault !== undefined) return invalid(`The session can't be confirmed: ${fault}`);
+  const problem = checkToken(tokenSha256);
+  if (problem !== undefined) return invalid(`The session can't be confirmed: ${problem}`);
   if (tables.get(sessionTable, [tokenSha256])?.userId !== userId) return notFound("The session");
   const forgotten = forgetAttempts(tables, command.successfulAttempts, context);
   return ok({ events: [{ kind: "sessionConfirmed", tokenSha256 }, ...forgotten], outcome: { userId } });
@@ -105,8 +105,8 @@ export function decideRecordUse(
   { atMs }: DecideContext,
 ): DecideResult {
   const { tokenSha256 } = command;
-  const fault = checkToken(tokenSha256);
-  if (fault !== undefined) return invalid(`The use can't be recorded: ${fault}`);
+  const problem = checkToken(tokenSha256);
+  if (problem !== undefined) return invalid(`The use can't be recorded: ${problem}`);
   const session = tables.get(sessionTable, [tokenSha256]);
   const used = session ?? tables.get(appPasswordTable, [tokenSha256]);
   if (used === undefined || atMs - used.lastUsedAtMs < useIntervalMsMin) return ok({ events: [], outcome: {} });
@@ -117,8 +117,8 @@ export function decideRecordUse(
 /** Signed out or revoked. */
 export function decideEndSession(tables: TableReader, command: CommandOf<"endSession">): DecideResult {
   const { tokenSha256, userId } = command;
-  const fault = checkToken(tokenSha256);
-  if (fault !== undefined) return invalid(`The session can't be ended: ${fault}`);
+  const problem = checkToken(tokenSha256);
+  if (problem !== undefined) return invalid(`The session can't be ended: ${problem}`);
   const session = tables.get(sessionTable, [tokenSha256]);
   if (userId !== 0 && session?.userId !== userId) return notFound("The session");
   if (session === undefined) return ok({ events: [], outcome: {} });

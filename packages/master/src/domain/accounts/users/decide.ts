@@ -22,9 +22,9 @@ export function decideCreateUser(
 ): DecideResult {
   if (tables.get(clusterTable, []) === undefined) return notInitialised();
   const email = normaliseEmail(command.email);
-  const fault =
+  const problem =
     checkEmail(email) ?? checkPasswordHash(command.passwordHash) ?? checkContact(command.phone, command.channels);
-  if (fault !== undefined) return invalid(`The account can't be made: ${fault}`);
+  if (problem !== undefined) return invalid(`The account can't be made: ${problem}`);
   const isSetup = command.setupTokenSha256.length > 0;
   const allowed = isSetup ? checkSetupToken(tables, command.setupTokenSha256, context) : ok(undefined);
   if (!allowed.ok) return allowed;
@@ -85,8 +85,8 @@ function checkSetupToken(
 /** Another password; other sessions of the account end. */
 export function decideChangePassword(tables: TableReader, command: CommandOf<"changePassword">): DecideResult {
   const { userId, passwordHash, keepTokenSha256 } = command;
-  const fault = checkPasswordHash(passwordHash);
-  if (fault !== undefined) return invalid(`The password can't be changed: ${fault}`);
+  const problem = checkPasswordHash(passwordHash);
+  if (problem !== undefined) return invalid(`The password can't be changed: ${problem}`);
   if (tables.get(usersTable, [userId]) === undefined) return notFound("The account");
   const events: DomainEvent[] = [{ kind: "userPasswordChanged", userId, passwordHash }, ...endLinks(tables, userId)];
   for (const event of endSessions(tables, userId)) {
@@ -106,8 +106,8 @@ export function decideIssueSetupToken(
 ): DecideResult {
   if (tables.get(clusterTable, []) === undefined) return notInitialised();
   const { tokenSha256, lifetimeMs } = command;
-  const fault = checkToken(tokenSha256);
-  if (fault !== undefined) return invalid(`The set-up link can't be made: ${fault}`);
+  const problem = checkToken(tokenSha256);
+  if (problem !== undefined) return invalid(`The set-up link can't be made: ${problem}`);
   if (lifetimeMs < 1 || lifetimeMs > setupLifetimeMsMax) return invalid("The life of a set-up link is 1 ms to 30 days");
   if (orderedCount(tables, usersSet) > 0) {
     return refused({

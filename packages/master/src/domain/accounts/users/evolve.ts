@@ -22,11 +22,11 @@ import {
 
 /** An account with its root folder; the set-up link is void from now on. */
 export function evolveUserCreated(tables: Tables, event: EventOf<"userCreated">, context: EvolveContext): void {
-  const { kind: _kind, userId, ...facts } = event;
+  const { kind: _kind, userId, ...fields } = event;
   noteId(tables, "user", userId);
   noteId(tables, "entry", event.rootEntryId);
   const settings = { isDisabled: false, name: "", quotaBytes: 0, lastSignInAtMs: 0, entriesMax: 0, uploadsMax: 0 };
-  tables.set(usersTable, [userId], { ...facts, ...settings, createdAtMs: dateOf(context) });
+  tables.set(usersTable, [userId], { ...fields, ...settings, createdAtMs: dateOf(context) });
   tables.set(userByEmailTable, [event.email], { userId });
   orderedInsert(tables, usersSet, userKey(event.email, userId));
   const root = newRecord({ parentId: 0, name: "", kind: entryKind.folder, ownerId: userId }, context);
@@ -68,10 +68,10 @@ export function evolveSetupTokenIssued(tables: Tables, event: EventOf<"setupToke
 
 /** A session. */
 export function evolveSessionStarted(tables: Tables, event: EventOf<"sessionStarted">, context: EvolveContext): void {
-  const { kind: _kind, tokenSha256, providerSession, ...facts } = event;
-  const { userId, expiresAtMs } = facts;
+  const { kind: _kind, tokenSha256, providerSession, ...fields } = event;
+  const { userId, expiresAtMs } = fields;
   const session: SessionRecord = {
-    ...facts,
+    ...fields,
     startedAtMs: dateOf(context),
     confirmedAtMs: context.atMs,
     issuer: providerSession?.issuer ?? "",

@@ -74,8 +74,8 @@ export function decideIssuePasswordLink(
   context: DecideContext,
 ): DecideResult {
   const { userId, tokenSha256, lifetimeMs } = command;
-  const fault = checkLink(command);
-  if (fault !== undefined) return invalid(`The link can't be made: ${fault}`);
+  const problem = checkLink(command);
+  if (problem !== undefined) return invalid(`The link can't be made: ${problem}`);
   const user = tables.get(usersTable, [userId]);
   if (user === undefined) return notFound("The account");
   if (user.isDisabled)
@@ -95,8 +95,8 @@ export function decideSetPasswordByLink(
   context: DecideContext,
 ): DecideResult {
   const { tokenSha256, passwordHash } = command;
-  const fault = checkPasswordHash(passwordHash);
-  if (fault !== undefined) return invalid(`The password can't be set: ${fault}`);
+  const problem = checkPasswordHash(passwordHash);
+  if (problem !== undefined) return invalid(`The password can't be set: ${problem}`);
   const userId = userOfLink(tables, { tokenSha256, atMs: context.atMs });
   if (userId === undefined) {
     return refused({

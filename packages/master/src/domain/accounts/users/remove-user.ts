@@ -64,12 +64,12 @@ function withoutFiles(tables: TableReader, userId: number, user: UserRecord): Re
 }
 
 function folderFor(tables: TableReader, user: UserRecord, heirId: number): Result<string, Refusal> {
-  const heir = tables.get(usersTable, [heirId]);
-  if (heir === undefined) return notFound("The account that should get the files");
+  const newOwner = tables.get(usersTable, [heirId]);
+  if (newOwner === undefined) return notFound("The account that should get the files");
   const who = user.name === "" ? user.email : user.name;
   const name = cutText(`Files of ${who}`.normalize("NFC").replaceAll(/[\s/]+/g, " "), folderNameBytesMax);
   return chooseName(tables, {
-    parentId: heir.rootEntryId,
+    parentId: newOwner.rootEntryId,
     name,
     conflict: ConflictPolicy.KEEP_BOTH,
     isFolder: true,
@@ -108,12 +108,17 @@ export function evolveUserRemoved(tables: Tables, event: EventOf<"userRemoved">,
   forgetRecent(tables, userId);
   orderedRemove(tables, usersSet, userKey(email, userId));
   if (heirId === 0) return tables.delete(entryTable, [rootEntryId]);
-  const heir = must(tables.get(usersTable, [heirId]), "an event names an heir that is there");
-  const folder = { ...entryOf(tables, rootEntryId), parentId: heir.rootEntryId, name: folderName, ...stamp(context) };
+  const newOwner = must(tables.get(usersTable, [heirId]), "an event names an heir that is there");
+  const folder = {
+    ...entryOf(tables, rootEntryId),
+    parentId: newOwner.rootEntryId,
+    name: folderName,
+    ...stamp(context),
+  };
   tables.set(entryTable, [rootEntryId], folder);
   attach(tables, rootEntryId, folder);
-  touchFolders(tables, heir.rootEntryId, context);
-  addToFolders(tables, heir.rootEntryId, sumsOf(tables, rootEntryId, folder));
+  touchFolders(tables, newOwner.rootEntryId, context);
+  addToFolders(tables, newOwner.rootEntryId, sumsOf(tables, rootEntryId, folder));
   tables.set(newOwnerTable, [userId], { heirId });
   orderedInsert(tables, inheritedSet(heirId), idKey(userId));
   if (trashCount(tables, userId) > 0) orderedInsert(tables, adoptingSet, idKey(userId));

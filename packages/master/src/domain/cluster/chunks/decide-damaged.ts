@@ -27,8 +27,8 @@ export function decideDropDamaged(
       .flatMap((nodeId) => {
         const { generation } = row;
         const { term } = context;
-        const order = { chunkId, generation, nodeId, term, reason: "damaged", confirmedNodeIds };
-        return trimOf(tables, { kind: "trimOrdered", ...order });
+        const trim = { chunkId, generation, nodeId, term, reason: "damaged", confirmedNodeIds };
+        return trimOf(tables, { kind: "trimOrdered", ...trim });
       });
   });
 }

@@ -71,8 +71,8 @@ export function decideReplicaReport(
     events.push({ kind: "replicaTrimmed", chunkId: replica.chunkId, nodeId });
   }
   for (const [chunkId, generation] of leftOver) {
-    const order = { chunkId, generation, nodeId, term: context.term, reason: "left-over", confirmedNodeIds: [] };
-    events.push({ kind: "trimOrdered", ...order });
+    const trim = { chunkId, generation, nodeId, term: context.term, reason: "left-over", confirmedNodeIds: [] };
+    events.push({ kind: "trimOrdered", ...trim });
   }
   return events;
 }
@@ -122,15 +122,15 @@ export function trimGranted(
   { term }: Pick<DecideContext, "term">,
 ): readonly DomainEvent[] {
   const nodeIds = tables.get(grantedTable, [chunkId])?.nodeIds ?? [];
-  const order = { kind: "trimOrdered", chunkId, generation: 1, term, reason, confirmedNodeIds: [] } as const;
-  return nodeIds.flatMap((nodeId) => trimOf(tables, { ...order, nodeId }));
+  const trim = { kind: "trimOrdered", chunkId, generation: 1, term, reason, confirmedNodeIds: [] } as const;
+  return nodeIds.flatMap((nodeId) => trimOf(tables, { ...trim, nodeId }));
 }
 
 /** An order; for a node that was removed also that it is carried out: its replicas went with it. */
-export function trimOf(tables: TableReader, order: EventOf<"trimOrdered">): readonly DomainEvent[] {
-  const { chunkId, nodeId } = order;
-  if (tables.get(nodeTable, [nodeId])?.intent !== nodeIntent.removed) return [order];
-  return [order, { kind: "replicaTrimmed", chunkId, nodeId }];
+export function trimOf(tables: TableReader, trim: EventOf<"trimOrdered">): readonly DomainEvent[] {
+  const { chunkId, nodeId } = trim;
+  if (tables.get(nodeTable, [nodeId])?.intent !== nodeIntent.removed) return [trim];
+  return [trim, { kind: "replicaTrimmed", chunkId, nodeId }];
 }
 
 /**

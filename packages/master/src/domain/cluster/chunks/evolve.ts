@@ -68,8 +68,8 @@ export function onConfirmed(
 ): void {
   const row = tables.get(chunkTable, [replica.chunkId]);
   // A replica that was ordered away does not count again, whatever the node says before it carries the order out.
-  const isOrderedAway = tables.get(trimTable, [replica.nodeId, replica.chunkId]) !== undefined;
-  if (row === undefined || isOrderedAway) return;
+  const isTrimPending = tables.get(trimTable, [replica.nodeId, replica.chunkId]) !== undefined;
+  if (row === undefined || isTrimPending) return;
   changeChunk(tables, replica.chunkId, {
     ...row,
     confirmedNodeIds: withNode(row.confirmedNodeIds, replica.nodeId),

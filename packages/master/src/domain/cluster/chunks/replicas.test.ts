@@ -20,13 +20,13 @@ describe("garbage", () => {
     const world = new ChunkWorld();
     const chunkId = world.store(2);
     world.release([chunkId], "purged");
-    const orders = decideTrimGarbage(world.tables, [chunkId], world.context);
-    expect(orders.map((order) => order.kind === "trimOrdered" && [order.reason, order.term])).toEqual([
+    const trims = decideTrimGarbage(world.tables, [chunkId], world.context);
+    expect(trims.map((trim) => trim.kind === "trimOrdered" && [trim.reason, trim.term])).toEqual([
       ["purged", 4],
       ["purged", 4],
       ["purged", 4],
     ]);
-    world.fold(...orders);
+    world.fold(...trims);
     expect(decideTrimGarbage(world.tables, [chunkId], world.context)).toEqual([]);
     expect(world.confirmed(chunkId)).toEqual([]);
     for (let nodeId = 1; nodeId <= nodeCount; nodeId++) world.report(nodeId, { trimmed: [world.replica(chunkId)] });
@@ -54,8 +54,8 @@ describe("garbage", () => {
     for (const nodeId of [1, 2, 3, 4, 5]) world.report(nodeId, { trimmed: [world.replica(chunkId)] });
     expect(world.tables.get(chunkTable, [chunkId])).toBeUndefined();
     const late = world.replica(chunkId);
-    const order = { kind: "trimOrdered", chunkId, nodeId: 2, term: world.context.term, reason: "left-over" };
-    expect(world.report(2, { added: [late], listed: [late] })).toMatchObject([order]);
+    const trim = { kind: "trimOrdered", chunkId, nodeId: 2, term: world.context.term, reason: "left-over" };
+    expect(world.report(2, { added: [late], listed: [late] })).toMatchObject([trim]);
     expect(world.report(2, { listed: [late] })).toEqual([]);
     expect(world.report(2, { trimmed: [late] })).toMatchObject([{ kind: "replicaTrimmed", chunkId, nodeId: 2 }]);
     expect(world.memory.count(trimTable)).toBe(0);
@@ -101,11 +101,11 @@ describe("garbage", () => {
     const ids = [used?.chunkId ?? 0, unused?.chunkId ?? 0];
     expect(decideTrimGarbage(world.tables, ids, world.context)).toEqual([]);
     world.atMs += grantLifetimeMs;
-    const orders = decideTrimGarbage(world.tables, ids, world.context);
-    expect(orders.map((order) => order.kind === "trimOrdered" && `${order.chunkId} ${order.reason}`)).toEqual(
+    const trims = decideTrimGarbage(world.tables, ids, world.context);
+    expect(trims.map((trim) => trim.kind === "trimOrdered" && `${trim.chunkId} ${trim.reason}`)).toEqual(
       Array(3).fill(`${unused?.chunkId} grant-expired`),
     );
-    world.fold(...orders);
+    world.fold(...trims);
     expect(world.memory.count(grantExpiryTable)).toBe(0);
     expect(world.memory.count(trimTable)).toBe(3);
   });
@@ -115,8 +115,8 @@ describe("garbage", () => {
     const [unused] = world.grant(1);
     const chunkIds = [world.store(), unused?.chunkId ?? 0, 1_000_000];
     const released = decideReleaseChunks(world.tables, { kind: "releaseChunks", chunkIds }, world.context);
-    const order = { kind: "trimOrdered", chunkId: unused?.chunkId, reason: "grant-released" };
-    expect(released).toMatchObject({ ok: true, value: { events: [order, order, order] } });
+    const trim = { kind: "trimOrdered", chunkId: unused?.chunkId, reason: "grant-released" };
+    expect(released).toMatchObject({ ok: true, value: { events: [trim, trim, trim] } });
     if (released.ok) world.fold(...released.value.events);
     expect(decideReleaseChunks(world.tables, { kind: "releaseChunks", chunkIds }, world.context)).toMatchObject({
       value: { events: [] },
@@ -221,10 +221,10 @@ describe("a damaged replica of a chunk with enough other replicas", () => {
     expect(decideDropDamaged(world.tables, [chunkId], world.context), "an expected copy proves nothing").toEqual([]);
     world.report(spareId, { added: [world.replica(chunkId)] });
     expect(world.health()).toMatchObject({ healthy: 1, corrupt: 1 });
-    const orders = decideDropDamaged(world.tables, [chunkId, 999], world.context);
+    const trims = decideDropDamaged(world.tables, [chunkId, 999], world.context);
     const evidence = [...others, spareId].sort((left, right) => left - right);
-    expect(orders).toMatchObject([{ nodeId: damagedId, reason: "damaged", confirmedNodeIds: evidence }]);
-    world.fold(...orders);
+    expect(trims).toMatchObject([{ nodeId: damagedId, reason: "damaged", confirmedNodeIds: evidence }]);
+    world.fold(...trims);
     expect(decideDropDamaged(world.tables, [chunkId], world.context), "once").toEqual([]);
     world.report(damagedId, { trimmed: [world.replica(chunkId)] });
     expect(world.health()).toMatchObject({ healthy: 1, corrupt: 0 });

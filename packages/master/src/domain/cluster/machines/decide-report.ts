@@ -109,10 +109,10 @@ function admit(tables: TableReader, report: ReportRequest, context: ReportContex
 
 /** The machine's node gets the same name. */
 function freeName(tables: TableReader, report: ReportRequest): string {
-  const wished = report.name;
+  const requestedName = report.name;
   const nodeIds = nodeIdsOf(tables, report);
   for (let number = 1; ; number++) {
-    const name = number === 1 ? wished : `${wished.slice(0, 58)}-${number}`;
+    const name = number === 1 ? requestedName : `${requestedName.slice(0, 58)}-${number}`;
     const node = tables.get(nodeByNameTable, [name]);
     if (node !== undefined && !nodeIds.includes(node.nodeId)) continue;
     if (listMachines(tables).every((row) => row.name !== name)) return name;

@@ -4,7 +4,7 @@ import { expect, it } from "vitest";
 import { ChunkWorld } from "../chunks/testing/chunk-world.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
 import { clusterTable } from "../../kernel/state.ts";
-import { decideRemoveMachine, decideSetRoles } from "./decide-orders.ts";
+import { decideRemoveMachine, decideSetRoles } from "./decide-commands.ts";
 import { decideReport } from "./decide-report.ts";
 import { backupKeyTable, listMachines } from "./state.ts";
 

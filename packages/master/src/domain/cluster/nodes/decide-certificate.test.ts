@@ -16,13 +16,13 @@ function world(): ChunkWorld {
   const made = new ChunkWorld();
   made.fold({ kind: "nodeRemoved", nodeId: 2, copiesLeft: 0 });
   const value = { tokenSha256, lifetimeMs: 600_000, label: "", givesKeys: false, replacesNodeId: 0 };
-  const order = { case: "issueJoinToken", value } as const;
-  const decided = decideFleet(made.tables, { kind: "fleet", order, candidateChunkIds: [] }, made.context);
+  const request = { case: "issueJoinToken", value } as const;
+  const decided = decideFleet(made.tables, { kind: "fleet", request, candidateChunkIds: [] }, made.context);
   if (decided.ok) made.fold(...decided.value.events);
   return made;
 }
 
-const wish = (role: string, id: string, caller?: CertificateInput["caller"]): CertificateInput => ({
+const request = (role: string, id: string, caller?: CertificateInput["caller"]): CertificateInput => ({
   role,
   id,
   caller,
@@ -31,45 +31,45 @@ const itself = { role: "node", id: uuidOf(1) };
 
 describe("decideCertificate", () => {
   test.each([
-    ["a newcomer with a token", wish("node", newcomer), token],
-    ["a newcomer with the join secret", wish("node", newcomer), secret],
-    ["a node of the cluster with its certificate", wish("node", uuidOf(1), itself), nothing],
-    ["a node of the cluster with the join secret", wish("node", uuidOf(1)), secret],
-    ["a gateway with the join secret", wish("gateway", "gateway-1"), secret],
-    ["a gateway with its certificate", wish("gateway", "g", { role: "gateway", id: "g" }), nothing],
+    ["a newcomer with a token", request("node", newcomer), token],
+    ["a newcomer with the join secret", request("node", newcomer), secret],
+    ["a node of the cluster with its certificate", request("node", uuidOf(1), itself), nothing],
+    ["a node of the cluster with the join secret", request("node", uuidOf(1)), secret],
+    ["a gateway with the join secret", request("gateway", "gateway-1"), secret],
+    ["a gateway with its certificate", request("gateway", "g", { role: "gateway", id: "g" }), nothing],
   ])("%s", (_who, asked, proof) => {
     expect(decideCertificate(world().tables, asked, { proof, atMs: 1000 })).toEqual({ ok: true, value: undefined });
   });
 
   test.each([
-    ["nobody without a proof", wish("node", newcomer), nothing, "denied", "showed none"],
+    ["nobody without a proof", request("node", newcomer), nothing, "denied", "showed none"],
     [
       "nobody with a strange token",
-      wish("node", newcomer),
+      request("node", newcomer),
       { ...token, credentialSha256: new Uint8Array(32) },
       "denied",
       "not one of",
     ],
-    ["no gateway with a token", wish("gateway", "gateway-1"), token, "denied", "join secret only"],
+    ["no gateway with a token", request("gateway", "gateway-1"), token, "denied", "join secret only"],
     [
       "nobody as a node of the cluster, with a token",
-      wish("node", uuidOf(1)),
+      request("node", uuidOf(1)),
       token,
       "denied",
       "certificate of its own",
     ],
-    ["no node as another one", wish("node", uuidOf(3), itself), nothing, "denied", "certificate of its own"],
-    ["no node as a gateway of its name", wish("gateway", uuidOf(1), itself), nothing, "denied", "join secret only"],
+    ["no node as another one", request("node", uuidOf(3), itself), nothing, "denied", "certificate of its own"],
+    ["no node as a gateway of its name", request("gateway", uuidOf(1), itself), nothing, "denied", "join secret only"],
     [
       "no removed node, whatever it shows",
-      wish("node", uuidOf(2), { role: "node", id: uuidOf(2) }),
+      request("node", uuidOf(2), { role: "node", id: uuidOf(2) }),
       secret,
       "precondition",
       "was removed",
     ],
-    ["no master", wish("master", "1"), secret, "invalidArgument", "for a node by its uuid"],
-    ["nobody with another kind of name", wish("node", "../1"), secret, "invalidArgument", "for a node by its uuid"],
-    ["no gateway with a slash", wish("gateway", "a/b"), secret, "invalidArgument", "a gateway by its name"],
+    ["no master", request("master", "1"), secret, "invalidArgument", "for a node by its uuid"],
+    ["nobody with another kind of name", request("node", "../1"), secret, "invalidArgument", "for a node by its uuid"],
+    ["no gateway with a slash", request("gateway", "a/b"), secret, "invalidArgument", "a gateway by its name"],
   ] as const)("%s", (_who, asked, proof, kind, reason) => {
     expect(decideCertificate(world().tables, asked, { proof, atMs: 1000 })).toMatchObject({
       ok: false,
@@ -78,7 +78,7 @@ describe("decideCertificate", () => {
   });
 
   test("refuses an expired token", () => {
-    const asked = decideCertificate(world().tables, wish("node", newcomer), { proof: token, atMs: 700_000 });
+    const asked = decideCertificate(world().tables, request("node", newcomer), { proof: token, atMs: 700_000 });
     expect(asked).toMatchObject({ ok: false, error: { message: expect.stringContaining("expired") } });
   });
 

@@ -62,10 +62,10 @@ export function decideStartDrill(tables: TableReader, wanted: WantedDrill, conte
 /** Ends one drill, those of a node, or all. Never refused. */
 export function decideStopDrill(
   tables: TableReader,
-  order: { readonly drillId: number; readonly nodeId: number },
+  request: { readonly drillId: number; readonly nodeId: number },
 ): DecideResult {
   const running = listDrills(tables).filter((drill) =>
-    order.drillId === 0 ? order.nodeId === 0 || drill.nodeId === order.nodeId : drill.drillId === order.drillId,
+    request.drillId === 0 ? request.nodeId === 0 || drill.nodeId === request.nodeId : drill.drillId === request.drillId,
   );
   if (running.length === 0) return unchanged;
   const events = running.map(({ drillId }) => ({ kind: "drillEnded" as const, drillId, reason: "stopped" }));
@@ -104,10 +104,10 @@ function obstacleOf(
     );
   }
   const losses = countLosses(tables, nodeId, { isLeft: (id) => isHeardAndCounts(tables, id, context), wanted: 1 });
-  if (losses.lastCopiesCount > 0) {
+  if (losses.lastReplicasCount > 0) {
     return refuse(
       "precondition",
-      `${chunksText(losses.lastCopiesCount)} would have no live copy while ${name} is cut off. Wait until repair is done.`,
+      `${chunksText(losses.lastReplicasCount)} would have no live copy while ${name} is cut off. Wait until repair is done.`,
     );
   }
   const writable = listNodes(tables).filter(

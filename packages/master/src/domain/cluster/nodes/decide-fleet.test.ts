@@ -12,7 +12,7 @@ import { decideFleet } from "./decide-fleet.ts";
 import { decideNodesDown } from "./decide.ts";
 import { drillTable, listDrills } from "./drills.ts";
 import { replicasCount, isExcused, readStandings } from "./standing.ts";
-import { nodeIntent, nodeOrderTable, nodeTable } from "./tables.ts";
+import { nodeIntent, intentDetailsTable, nodeTable } from "./tables.ts";
 import fc from "fast-check";
 
 /** Five nodes with three replicas of every chunk. Orders take effect at once. */
@@ -26,14 +26,14 @@ class World extends ChunkWorld {
     return { ...super.context, nodes };
   }
 
-  order(order: AdminCommand, candidateChunkIds: readonly number[] = []): DecideResult {
-    const decided = decideFleet(this.tables, { kind: "fleet", order, candidateChunkIds }, this.context);
+  run(request: AdminCommand, candidateChunkIds: readonly number[] = []): DecideResult {
+    const decided = decideFleet(this.tables, { kind: "fleet", request, candidateChunkIds }, this.context);
     if (decided.ok) this.fold(...decided.value.events);
     return decided;
   }
 
-  refusal(order: AdminCommand): string {
-    const decided = this.order(order);
+  refusal(request: AdminCommand): string {
+    const decided = this.run(request);
     return decided.ok ? "" : `${decided.error.kind}: ${decided.error.message}`;
   }
 
@@ -87,20 +87,20 @@ describe("intents", () => {
     const world = new World();
     for (let count = 0; count < 10; count++) world.store();
     const copiesTotal = countHeldReplicas(world.tables, 1);
-    expect(world.order(drain(1))).toMatchObject({
+    expect(world.run(drain(1))).toMatchObject({
       value: { events: [{ kind: "nodeDraining", nodeId: 1, reason: "old", copiesTotal }] },
     });
     expect(world.intent(1)).toBe(nodeIntent.draining);
-    expect(world.order(drain(1))).toMatchObject({ ok: true, value: { events: [] } });
-    expect(world.order(activate(1))).toMatchObject({ value: { events: [{ reason: "cancelled" }] } });
-    expect(world.tables.get(nodeOrderTable, [1])).toBeUndefined();
-    expect(world.order(activate(1))).toMatchObject({ ok: true, value: { events: [] } });
+    expect(world.run(drain(1))).toMatchObject({ ok: true, value: { events: [] } });
+    expect(world.run(activate(1))).toMatchObject({ value: { events: [{ reason: "cancelled" }] } });
+    expect(world.tables.get(intentDetailsTable, [1])).toBeUndefined();
+    expect(world.run(activate(1))).toMatchObject({ ok: true, value: { events: [] } });
   });
 
   test("a drain is refused when too few other nodes are up and active, and the message names them", () => {
     const world = new World();
     world.down(4);
-    world.order(drain(5));
+    world.run(drain(5));
     expect(world.refusal(drain(1))).toContain(
       "node-1 can't be drained: 3 copies of every chunk are wanted, and 2 other nodes are up and active (node-2, node-3)",
     );
@@ -110,7 +110,7 @@ describe("intents", () => {
   test("maintenance ends by itself; meanwhile replicas count while the node is up, and are not replaced while it is down", () => {
     const world = new World();
     world.chunkOn(1, 2, 3);
-    expect(world.order(maintain(1)).ok).toBe(true);
+    expect(world.run(maintain(1)).ok).toBe(true);
     expect(world.health()).toMatchObject({ healthy: 1 });
     world.down(1);
     expect(world.health()).toMatchObject({ under: 1 });
@@ -130,22 +130,22 @@ describe("intents", () => {
       "node-1 holds the last copy of 1 chunk: the other copies are on node-2",
     );
     world.liveness.clear();
-    expect(world.order(maintain(2)).ok).toBe(true);
+    expect(world.run(maintain(2)).ok).toBe(true);
     expect(world.refusal(maintain(1))).toContain("precondition");
-    expect(world.order(maintain(1, true)).ok).toBe(true);
+    expect(world.run(maintain(1, true)).ok).toBe(true);
     expect(world.refusal(maintain(3, false, 25 * 3_600_000))).toContain("at most 24 hours");
   });
 
   test("replicas on a node that is declared failed don't count until it is activated again", () => {
     const world = new World();
     world.chunkOn(1, 2, 3);
-    expect(world.order(fail(1)).ok).toBe(true);
+    expect(world.run(fail(1)).ok).toBe(true);
     expect(world.health()).toMatchObject({ healthy: 0, under: 1 });
     expect(readStandings(world.tables).counts(1)).toBe(false);
     expect(world.refusal(maintain(1))).toContain("declared failed");
     expect(world.refusal(drain(1))).toContain("Remove it, or activate it first");
-    expect(world.order(activate(1))).toMatchObject({ value: { events: [{ reason: "readmitted" }] } });
-    world.order(drain(1));
+    expect(world.run(activate(1))).toMatchObject({ value: { events: [{ reason: "readmitted" }] } });
+    world.run(drain(1));
     expect(world.refusal(maintain(1))).toContain("Cancel the drain first");
     expect(world.health()).toMatchObject({ healthy: 1, under: 0 });
   });
@@ -155,7 +155,7 @@ describe("intents", () => {
     world.chunkOn(1, 2);
     world.down(2);
     expect(world.refusal(fail(1))).toContain("they are lost while node-1 stays away");
-    expect(world.order(fail(1, true)).ok).toBe(true);
+    expect(world.run(fail(1, true)).ok).toBe(true);
   });
 
   test("a node can be removed when it is drained, or by force, but never with a last replica", () => {
@@ -166,17 +166,17 @@ describe("intents", () => {
     expect(world.refusal(remove(1, true))).toContain("A last copy is never given up");
     world.fold({ kind: "nodeUp", nodeId: 2 }, { kind: "nodeUp", nodeId: 3 });
     world.report(4, { added: [world.replica(chunkId)] });
-    expect(world.order(remove(1))).toMatchObject({ value: { events: [{ kind: "nodeRemoved", copiesLeft: 1 }] } });
-    expect(world.order(remove(1))).toMatchObject({ ok: true, value: { events: [] } });
+    expect(world.run(remove(1))).toMatchObject({ value: { events: [{ kind: "nodeRemoved", copiesLeft: 1 }] } });
+    expect(world.run(remove(1))).toMatchObject({ ok: true, value: { events: [] } });
     expect(world.refusal(activate(1))).toContain("was removed");
-    expect(world.order(remove(2, true)).ok).toBe(true);
+    expect(world.run(remove(2, true)).ok).toBe(true);
     expect(world.refusal(remove(99))).toContain("notFound");
   });
 
   test("a removed node's replicas don't count, and its reports are ignored", () => {
     const world = new World();
     const chunkId = world.chunkOn(1, 2, 3);
-    world.order(remove(1, true));
+    world.run(remove(1, true));
     expect(world.health()).toMatchObject({ under: 1 });
     const other = world.chunkOn(2, 3, 4);
     expect(world.report(1, { added: [world.replica(other)], missingChunkIds: [chunkId] })).toEqual([]);
@@ -190,28 +190,28 @@ describe("settings", () => {
     const set = (replication: number): AdminCommand => ({ case: "setReplication", value: { replication } });
     expect(world.refusal(set(6))).toContain("There are 5 active nodes");
     expect(world.refusal(set(0))).toContain("1 to 9");
-    expect(world.order(set(5)).ok).toBe(true);
+    expect(world.run(set(5)).ok).toBe(true);
     expect(world.tables.get(clusterTable, [])).toMatchObject({ replication: 5 });
-    expect(world.order(set(5))).toMatchObject({ ok: true, value: { events: [] } });
-    for (const nodeId of [3, 4, 5]) world.order(fail(nodeId));
-    expect(world.order(set(4)).ok).toBe(true);
+    expect(world.run(set(5))).toMatchObject({ ok: true, value: { events: [] } });
+    for (const nodeId of [3, 4, 5]) world.run(fail(nodeId));
+    expect(world.run(set(4)).ok).toBe(true);
   });
 
   test("labels are checked; housekeeping changes only the given settings", () => {
     const world = new World();
-    expect(world.order({ case: "labelNode", value: { nodeId: 2, zone: "b", rack: "b1" } }).ok).toBe(true);
+    expect(world.run({ case: "labelNode", value: { nodeId: 2, zone: "b", rack: "b1" } }).ok).toBe(true);
     expect(world.tables.get(nodeTable, [2])).toMatchObject({ zone: "b", rack: "b1" });
     expect(world.refusal({ case: "labelNode", value: { nodeId: 2, zone: "a b", rack: "" } })).toContain(
       "invalidArgument",
     );
-    world.order({ case: "setHousekeeping", value: { isRepairPaused: true } });
-    world.order({ case: "setHousekeeping", value: { isBalancePaused: true } });
+    world.run({ case: "setHousekeeping", value: { isRepairPaused: true } });
+    world.run({ case: "setHousekeeping", value: { isBalancePaused: true } });
     expect(readHousekeeping(world.tables)).toEqual({
       isBalancePaused: true,
       isRepairPaused: true,
       isMassLossAccepted: false,
     });
-    expect(world.order({ case: "setHousekeeping", value: { isBalancePaused: true } })).toMatchObject({
+    expect(world.run({ case: "setHousekeeping", value: { isBalancePaused: true } })).toMatchObject({
       value: { events: [] },
     });
   });
@@ -221,10 +221,10 @@ describe("drills", () => {
   test("a drill that cuts a node off is refused when a chunk would be unreadable, writes would stop, or another one runs", () => {
     const world = new World();
     world.chunkOn(1, 2);
-    expect(world.order(drill(2, stop ?? 0))).toMatchObject({ value: { outcome: { fleet: { drillId: 1 } } } });
+    expect(world.run(drill(2, stop ?? 0))).toMatchObject({ value: { outcome: { fleet: { drillId: 1 } } } });
     expect(world.refusal(drill(2, slow ?? 0, { delayMs: 5 }))).toContain("Drill 1 (stop) runs on node-2 already");
     expect(world.refusal(drill(1, partition ?? 0))).toContain("two nodes at once are not drilled");
-    world.order({ case: "stopDrill", value: { drillId: 0, nodeId: 2 } });
+    world.run({ case: "stopDrill", value: { drillId: 0, nodeId: 2 } });
     world.liveness.set(2, "suspect");
     expect(world.refusal(drill(1, stop ?? 0))).toContain("1 chunk would have no live copy");
     for (const nodeId of [2, 3, 4]) world.liveness.set(nodeId, "dead");
@@ -239,8 +239,8 @@ describe("drills", () => {
     const world = new World();
     const alone = world.chunkOn(1);
     const shared = world.chunkOn(1, 2, 3);
-    expect(world.order(drill(1, corrupt ?? 0), [alone])).toMatchObject({ ok: false, error: { kind: "precondition" } });
-    expect(world.order(drill(1, corrupt ?? 0), [alone, shared])).toMatchObject({
+    expect(world.run(drill(1, corrupt ?? 0), [alone])).toMatchObject({ ok: false, error: { kind: "precondition" } });
+    expect(world.run(drill(1, corrupt ?? 0), [alone, shared])).toMatchObject({
       value: { events: [{ drillKind: "corrupt", chunkId: shared }] },
     });
     world.pass(20_000);
@@ -254,7 +254,7 @@ describe("drills", () => {
 
   test("NodeDown names the drill that caused it, until shortly after its end", () => {
     const world = new World();
-    world.order(drill(3, partition ?? 0));
+    world.run(drill(3, partition ?? 0));
     const silent = [{ nodeId: 3, reason: "silent" }];
     expect(decideNodesDown(world.tables, silent, world.atMs)).toMatchObject([{ drillId: 1 }]);
     world.pass(10_000);
@@ -265,12 +265,12 @@ describe("drills", () => {
 
   test("stopping all drills, or one that is over, succeeds", () => {
     const world = new World();
-    world.order(drill(1, slow ?? 0, { delayMs: 20 }));
-    world.order(drill(2, stop ?? 0));
-    expect(world.order({ case: "stopDrill", value: { drillId: 0, nodeId: 0 } })).toMatchObject({
+    world.run(drill(1, slow ?? 0, { delayMs: 20 }));
+    world.run(drill(2, stop ?? 0));
+    expect(world.run({ case: "stopDrill", value: { drillId: 0, nodeId: 0 } })).toMatchObject({
       value: { events: [{ drillId: 1, reason: "stopped" }, { drillId: 2 }] },
     });
-    expect(world.order({ case: "stopDrill", value: { drillId: 7, nodeId: 0 } })).toMatchObject({
+    expect(world.run({ case: "stopDrill", value: { drillId: 7, nodeId: 0 } })).toMatchObject({
       value: { events: [] },
     });
   });
@@ -308,13 +308,13 @@ test("for any orders and events: no removal deletes a last replica, no unforced 
       for (const { what, nodeId, chunkId, isForced } of steps) {
         const readable = chunks().filter((one) => counted(one) > 0);
         const isStored = chunks().includes(chunkId);
-        const orders = { drain: drain(nodeId), activate: activate(nodeId), maintain: maintain(nodeId, isForced) };
+        const commands = { drain: drain(nodeId), activate: activate(nodeId), maintain: maintain(nodeId, isForced) };
         const more = {
           fail: fail(nodeId, isForced),
           remove: remove(nodeId, isForced),
           drill: drill(nodeId, stop ?? 0),
         };
-        const order: AdminCommand | undefined = Object.entries({ ...orders, ...more }).find(
+        const request: AdminCommand | undefined = Object.entries({ ...commands, ...more }).find(
           ([name]) => name === what,
         )?.[1];
         if (
@@ -332,7 +332,7 @@ test("for any orders and events: no removal deletes a last replica, no unforced 
         if (what === "down" && world.tables.get(nodeTable, [nodeId])?.isDown === false) world.down(nodeId);
         if (what === "up" && world.tables.get(nodeTable, [nodeId])?.isDown === true)
           world.fold({ kind: "nodeUp", nodeId });
-        if (order === undefined || !world.order(order).ok) continue;
+        if (request === undefined || !world.run(request).ok) continue;
         const isLasting = what === "remove" || (what === "fail" && !isForced);
         const isPassing = (what === "maintain" && !isForced) || what === "drill";
         for (const one of readable) {
@@ -351,7 +351,7 @@ test("after any history a node's copy sets equal those in the table", () => {
   for (let chunkId = 1; chunkId <= 10; chunkId++)
     world.report(1 + (chunkId % nodeCount), { missingChunkIds: [chunkId] });
   world.release([4, 5, 6], "purged");
-  world.order(fail(2));
+  world.run(fail(2));
   for (let nodeId = 1; nodeId <= nodeCount; nodeId++) {
     const held = world.memory
       .rows(chunkTable)

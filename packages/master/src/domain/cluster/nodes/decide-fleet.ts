@@ -2,7 +2,7 @@ import { exhaustive } from "@holdfast/base";
 import type { FleetCommand } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult } from "../../kernel/decision.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { decideRemoveMachine, decideSetRoles } from "../machines/decide-orders.ts";
+import { decideRemoveMachine, decideSetRoles } from "../machines/decide-commands.ts";
 import { decideStartDrill, decideStopDrill } from "./decide-drills.ts";
 import { decideActivate, decideDrain, decideFail, decideMaintenance, decideRemove } from "./decide-intents.ts";
 import { decideIssueJoinToken, decideRevokeJoinToken } from "./decide-join-tokens.ts";
@@ -13,37 +13,37 @@ import { decideHousekeeping, decideLabel, decideReplication } from "./decide-set
  * file.
  */
 export function decideFleet(tables: TableReader, command: FleetCommand, context: DecideContext): DecideResult {
-  const { order } = command;
-  switch (order.case) {
+  const { request } = command;
+  switch (request.case) {
     case "drainNode":
-      return decideDrain(tables, order.value, context);
+      return decideDrain(tables, request.value, context);
     case "activateNode":
-      return decideActivate(tables, order.value);
+      return decideActivate(tables, request.value);
     case "startMaintenance":
-      return decideMaintenance(tables, order.value, context);
+      return decideMaintenance(tables, request.value, context);
     case "failNode":
-      return decideFail(tables, order.value);
+      return decideFail(tables, request.value);
     case "removeNode":
-      return decideRemove(tables, order.value);
+      return decideRemove(tables, request.value);
     case "labelNode":
-      return decideLabel(tables, order.value);
+      return decideLabel(tables, request.value);
     case "setReplication":
-      return decideReplication(tables, order.value);
+      return decideReplication(tables, request.value);
     case "setHousekeeping":
-      return decideHousekeeping(tables, order.value);
+      return decideHousekeeping(tables, request.value);
     case "issueJoinToken":
-      return decideIssueJoinToken(tables, order.value, context);
+      return decideIssueJoinToken(tables, request.value, context);
     case "revokeJoinToken":
-      return decideRevokeJoinToken(tables, order.value);
+      return decideRevokeJoinToken(tables, request.value);
     case "startDrill":
-      return decideStartDrill(tables, { ...order.value, candidateChunkIds: command.candidateChunkIds }, context);
+      return decideStartDrill(tables, { ...request.value, candidateChunkIds: command.candidateChunkIds }, context);
     case "stopDrill":
-      return decideStopDrill(tables, order.value);
+      return decideStopDrill(tables, request.value);
     case "setRoles":
-      return decideSetRoles(tables, order.value);
+      return decideSetRoles(tables, request.value);
     case "removeMachine":
-      return decideRemoveMachine(tables, order.value);
+      return decideRemoveMachine(tables, request.value);
     default:
-      return exhaustive(order);
+      return exhaustive(request);
   }
 }

@@ -8,7 +8,7 @@ import { countLosses, type NodeLosses } from "./losses.ts";
 import { chunksText, findNode, flawOfText, namesOf } from "./refusals.ts";
 import { replacementTable } from "./replacements.ts";
 import { replicasAreReliable, replicasCount, standingsIn } from "./standing.ts";
-import { listNodes, nodeIntent, nodeOrderTable, nodeTable, type NodeRow } from "./tables.ts";
+import { listNodes, nodeIntent, intentDetailsTable, nodeTable, type NodeRow } from "./tables.ts";
 
 const minuteMs = 60_000;
 /** Maximum duration of maintenance. */
@@ -17,13 +17,13 @@ const maintenanceMsMax = 24 * 60 * minuteMs;
 /** Starts draining a node. Errors: `notFound`, `invalidArgument`, `precondition` (removed, or too few other nodes). */
 export function decideDrain(
   tables: TableReader,
-  order: AdminCommandOf<"drainNode">,
+  request: AdminCommandOf<"drainNode">,
   _context: DecideContext,
 ): DecideResult {
-  const found = findNode(tables, order.nodeId);
+  const found = findNode(tables, request.nodeId);
   if (!found.ok) return found;
   const row = found.value;
-  const flaw = flawOfText(order.reason, "The reason");
+  const flaw = flawOfText(request.reason, "The reason");
   if (flaw !== undefined) return refuse("invalidArgument", flaw);
   if (row.intent === nodeIntent.draining || row.intent === nodeIntent.drained) return unchanged;
   if (row.intent === nodeIntent.failed) {
@@ -43,12 +43,12 @@ export function decideDrain(
     );
   }
   const copiesTotal = countHeldReplicas(tables, row.nodeId);
-  return decided({ kind: "nodeDraining", nodeId: row.nodeId, reason: order.reason, copiesTotal });
+  return decided({ kind: "nodeDraining", nodeId: row.nodeId, reason: request.reason, copiesTotal });
 }
 
 /** Makes a node active again. Errors: `notFound`, `precondition` (removed or replaced). */
-export function decideActivate(tables: TableReader, order: AdminCommandOf<"activateNode">): DecideResult {
-  const found = findNode(tables, order.nodeId);
+export function decideActivate(tables: TableReader, request: AdminCommandOf<"activateNode">): DecideResult {
+  const found = findNode(tables, request.nodeId);
   if (!found.ok) return found;
   const { nodeId, intent, name } = found.value;
   if (intent === nodeIntent.active) return unchanged;
@@ -70,13 +70,13 @@ export function decideActivate(tables: TableReader, order: AdminCommandOf<"activ
  */
 export function decideMaintenance(
   tables: TableReader,
-  order: AdminCommandOf<"startMaintenance">,
+  request: AdminCommandOf<"startMaintenance">,
   context: DecideContext,
 ): DecideResult {
-  const found = findNode(tables, order.nodeId);
+  const found = findNode(tables, request.nodeId);
   if (!found.ok) return found;
   const row = found.value;
-  const { nodeId, durationMs, reason } = order;
+  const { nodeId, durationMs, reason } = request;
   const flaw = flawOfText(reason, "The reason");
   if (flaw !== undefined) return refuse("invalidArgument", flaw);
   if (durationMs < 1 || durationMs > maintenanceMsMax)
@@ -89,7 +89,7 @@ export function decideMaintenance(
   }
   const isLeft = (other: number): boolean => isReliable(tables, other, context);
   const losses = countLosses(tables, nodeId, { isLeft, wanted: 1 });
-  if (losses.lastCopiesCount > 0 && !order.isForced) {
+  if (losses.lastReplicasCount > 0 && !request.isForced) {
     return refuse(
       "precondition",
       `${explainLast(tables, row, losses)} Wait for repair, or force it: they can't be read meanwhile.`,
@@ -102,42 +102,42 @@ export function decideMaintenance(
  * Declares a node failed. Errors: `notFound`, `invalidArgument`, `precondition` (removed, or chunks would have no other
  * replica).
  */
-export function decideFail(tables: TableReader, order: AdminCommandOf<"failNode">): DecideResult {
-  const found = findNode(tables, order.nodeId);
+export function decideFail(tables: TableReader, request: AdminCommandOf<"failNode">): DecideResult {
+  const found = findNode(tables, request.nodeId);
   if (!found.ok) return found;
   const row = found.value;
-  const flaw = flawOfText(order.reason, "The reason");
+  const flaw = flawOfText(request.reason, "The reason");
   if (flaw !== undefined) return refuse("invalidArgument", flaw);
   if (row.intent === nodeIntent.failed) return unchanged;
   const losses = countLosses(tables, row.nodeId, { isLeft: standingsIn(tables).counts, wanted: 1 });
-  if (losses.lastCopiesCount > 0 && !order.isForced) {
+  if (losses.lastReplicasCount > 0 && !request.isForced) {
     return refuse(
       "precondition",
       `${explainLast(tables, row, losses)} Wait for repair, or force it: they are lost while ${row.name} stays away.`,
     );
   }
-  return decided({ kind: "nodeFailed", nodeId: row.nodeId, reason: order.reason });
+  return decided({ kind: "nodeFailed", nodeId: row.nodeId, reason: request.reason });
 }
 
 /**
  * Removes a node. Errors: `notFound`, `precondition` (it has needed replicas; with `isForced` only if one is the last
  * replica). Removing a removed node changes nothing.
  */
-export function decideRemove(tables: TableReader, order: AdminCommandOf<"removeNode">): DecideResult {
-  const found = findNode(tables, order.nodeId);
+export function decideRemove(tables: TableReader, request: AdminCommandOf<"removeNode">): DecideResult {
+  const found = findNode(tables, request.nodeId);
   if (!found.ok) return found.error.kind === "precondition" ? unchanged : found;
   const row = found.value;
   const standings = standingsIn(tables);
   const losses = countLosses(tables, row.nodeId, { isLeft: standings.stays, wanted: replicationOf(tables) });
   const last = countLosses(tables, row.nodeId, { isLeft: standings.counts, wanted: 1 });
-  if (last.lastCopiesCount > 0) {
+  if (last.lastReplicasCount > 0) {
     const advice = lastReplicasAdvice(row.name, !replicasCount(row));
     return refuse(
       "precondition",
       `${explainLast(tables, row, last)} A last copy is never given up by a removal. ${advice}`,
     );
   }
-  if (losses.shortCount > 0 && !order.isForced) {
+  if (losses.shortCount > 0 && !request.isForced) {
     return refuse(
       "precondition",
       `${row.name} still holds copies of ${chunksText(losses.shortCount)} that would have fewer copies than wanted without it. ` +
@@ -157,7 +157,8 @@ export function lastReplicasAdvice(name: string, isAway: boolean): string {
 /** Ends expired maintenance. Called by a controller. */
 export function decideEndMaintenance(tables: TableReader, atMs: number): Decision {
   const over = listNodes(tables).filter(
-    (row) => row.intent === nodeIntent.maintenance && (tables.get(nodeOrderTable, [row.nodeId])?.endsAtMs ?? 0) <= atMs,
+    (row) =>
+      row.intent === nodeIntent.maintenance && (tables.get(intentDetailsTable, [row.nodeId])?.endsAtMs ?? 0) <= atMs,
   );
   const events = over.map(({ nodeId }) => ({ kind: "nodeActivated" as const, nodeId, reason: "maintenance-over" }));
   return { events, outcome: {} };
@@ -171,12 +172,12 @@ function isReliable(tables: TableReader, nodeId: number, context: DecideContext)
   return liveness === "live" || liveness === "unknown";
 }
 
-function explainLast(tables: TableReader, row: NodeRow, { lastCopiesCount, unusableNodeIds }: NodeLosses): string {
+function explainLast(tables: TableReader, row: NodeRow, { lastReplicasCount, unusableNodeIds }: NodeLosses): string {
   const others =
     unusableNodeIds.length === 0
       ? "no other node has a copy of them"
       : `the other copies are on ${namesOf(tables, unusableNodeIds)}, which can't be counted on now`;
-  return `${row.name} holds the last copy of ${chunksText(lastCopiesCount)}: ${others}.`;
+  return `${row.name} holds the last copy of ${chunksText(lastReplicasCount)}: ${others}.`;
 }
 
 function replicationOf(tables: TableReader): number {

@@ -18,10 +18,10 @@ const lifetimeMsMax = 7 * 24 * 60 * minuteMs;
  */
 export function decideIssueJoinToken(
   tables: TableReader,
-  order: AdminCommandOf<"issueJoinToken">,
+  request: AdminCommandOf<"issueJoinToken">,
   context: DecideContext,
 ): DecideResult {
-  const { tokenSha256, lifetimeMs, label, replacesNodeId, givesKeys } = order;
+  const { tokenSha256, lifetimeMs, label, replacesNodeId, givesKeys } = request;
   if (tokenSha256.length !== 32) return refuse("invalidArgument", "A join token is named by its SHA-256.");
   if (lifetimeMs < lifetimeMsMin || lifetimeMs > lifetimeMsMax) {
     return refuse("invalidArgument", "A join token works for 1 minute to 7 days.");
@@ -53,9 +53,9 @@ export function decideIssueJoinToken(
 }
 
 /** Never refused: what is unknown, used or over stays so. */
-export function decideRevokeJoinToken(tables: TableReader, order: AdminCommandOf<"revokeJoinToken">): DecideResult {
+export function decideRevokeJoinToken(tables: TableReader, request: AdminCommandOf<"revokeJoinToken">): DecideResult {
   const outIds = outJoinTokenIds(tables);
-  const ids = order.isAll ? outIds : outIds.filter((id) => id === order.joinTokenId);
+  const ids = request.isAll ? outIds : outIds.filter((id) => id === request.joinTokenId);
   if (ids.length === 0) return unchanged;
   const events = ids.map((joinTokenId) => ({ kind: "joinTokenRevoked" as const, joinTokenId, reason: "revoked" }));
   return ok({ events, outcome: {} });

@@ -78,7 +78,7 @@ function isSuperfluous(tables: TableReader, row: NodeRow): boolean {
   const wanted = tables.get(clusterTable, [])?.replication ?? 1;
   const short = countLosses(tables, row.nodeId, { isLeft: standings.stays, wanted });
   const last = countLosses(tables, row.nodeId, { isLeft: standings.counts, wanted: 1 });
-  return short.shortCount === 0 && last.lastCopiesCount === 0;
+  return short.shortCount === 0 && last.lastReplicasCount === 0;
 }
 
 const nameLengthMax = 63;

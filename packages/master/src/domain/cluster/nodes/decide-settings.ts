@@ -9,10 +9,10 @@ import { listNodes, nodeIntent } from "./tables.ts";
 const labelPattern = /^[A-Za-z0-9._-]{0,63}$/;
 
 /** Changes a node's zone and rack. Errors: `notFound`, `precondition` (removed), `invalidArgument`. */
-export function decideLabel(tables: TableReader, order: AdminCommandOf<"labelNode">): DecideResult {
-  const found = findNode(tables, order.nodeId);
+export function decideLabel(tables: TableReader, request: AdminCommandOf<"labelNode">): DecideResult {
+  const found = findNode(tables, request.nodeId);
   if (!found.ok) return found;
-  const { nodeId, zone, rack } = order;
+  const { nodeId, zone, rack } = request;
   if (!labelPattern.test(zone) || !labelPattern.test(rack)) {
     return refuse("invalidArgument", "Zones and racks are at most 63 letters, digits, dots, dashes and underscores.");
   }
@@ -24,10 +24,10 @@ export function decideLabel(tables: TableReader, order: AdminCommandOf<"labelNod
  * Changes the wanted number of replicas. Errors: `unavailable` (no cluster yet), `invalidArgument` (not 1 to 9, or more
  * than there are active nodes).
  */
-export function decideReplication(tables: TableReader, order: AdminCommandOf<"setReplication">): DecideResult {
+export function decideReplication(tables: TableReader, request: AdminCommandOf<"setReplication">): DecideResult {
   const cluster = tables.get(clusterTable, []);
   if (cluster === undefined) return refuse("unavailable", "The cluster is not initialised yet; try again in a moment.");
-  const { replication } = order;
+  const { replication } = request;
   if (replication < 1 || replication > 9) return refuse("invalidArgument", "A chunk has 1 to 9 copies.");
   if (replication === cluster.replication) return unchanged;
   const active = listNodes(tables).filter((row) => row.intent === nodeIntent.active).length;
@@ -42,12 +42,12 @@ export function decideReplication(tables: TableReader, order: AdminCommandOf<"se
 }
 
 /** Pauses or resumes balancing and repair. Changes only the given settings. */
-export function decideHousekeeping(tables: TableReader, order: AdminCommandOf<"setHousekeeping">): DecideResult {
+export function decideHousekeeping(tables: TableReader, request: AdminCommandOf<"setHousekeeping">): DecideResult {
   const now = readHousekeeping(tables);
   const wanted = {
-    isBalancePaused: order.isBalancePaused ?? now.isBalancePaused,
-    isRepairPaused: order.isRepairPaused ?? now.isRepairPaused,
-    isMassLossAccepted: order.isMassLossAccepted ?? now.isMassLossAccepted,
+    isBalancePaused: request.isBalancePaused ?? now.isBalancePaused,
+    isRepairPaused: request.isRepairPaused ?? now.isRepairPaused,
+    isMassLossAccepted: request.isMassLossAccepted ?? now.isMassLossAccepted,
   };
   const isSame =
     wanted.isBalancePaused === now.isBalancePaused &&

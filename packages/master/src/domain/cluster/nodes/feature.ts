@@ -16,17 +16,17 @@ import {
   nodeByNameTable,
   nodeByUuidTable,
   nodeIntent,
-  nodeOrderTable,
+  intentDetailsTable,
   nodeTable,
-  type NodeOrderRow,
+  type IntentDetailsRow,
   type NodeRow,
 } from "./tables.ts";
 
-function orderOf(
+function detailsOf(
   { atMs, actor }: EvolveContext,
-  order: Partial<NodeOrderRow> & Pick<NodeOrderRow, "reason">,
-): NodeOrderRow {
-  return { sinceMs: atMs, actor, endsAtMs: 0, copiesTotal: 0, ...order };
+  details: Partial<IntentDetailsRow> & Pick<IntentDetailsRow, "reason">,
+): IntentDetailsRow {
+  return { sinceMs: atMs, actor, endsAtMs: 0, copiesTotal: 0, ...details };
 }
 
 /** Its name goes to the newcomer, which joins in the same batch; it gives its replicas away under another one. */
@@ -39,16 +39,16 @@ function onReplaced(tables: Tables, event: EventOf<"nodeReplaced">, { atMs, acto
   changeNode(tables, nodeId, { name: retiredName });
   // A failed node is not drained, because its replicas would count again.
   if (intent === nodeIntent.failed) return;
-  const order = { reason: `replaced by ${name}`, sinceMs: atMs, endsAtMs: 0, copiesTotal, actor };
-  changeIntent(tables, nodeId, { intent: nodeIntent.draining, order });
+  const details = { reason: `replaced by ${name}`, sinceMs: atMs, endsAtMs: 0, copiesTotal, actor };
+  changeIntent(tables, nodeId, { intent: nodeIntent.draining, details });
 }
 
 function onJoined(tables: Tables, event: EventOf<"nodeJoined">, context: EvolveContext): void {
-  const { kind: _, ...facts } = event;
+  const { kind: _, ...fields } = event;
   const { nodeId, joinTokenId } = event;
   const state = { intent: nodeIntent.active, isDown: false, downReason: "", changedAtMs: context.atMs };
   noteId(tables, "node", nodeId);
-  tables.set(nodeTable, [nodeId], { ...facts, ...state });
+  tables.set(nodeTable, [nodeId], { ...fields, ...state });
   tables.set(nodeByUuidTable, [event.nodeUuid], { nodeId });
   tables.set(nodeByNameTable, [event.name], { nodeId });
   if (joinTokenId === 0) return;
@@ -67,11 +67,11 @@ function onReplicationChanged(tables: Tables, event: EventOf<"replicationChanged
 function changeIntent(
   tables: Tables,
   nodeId: number,
-  change: { readonly intent: number; readonly order: NodeOrderRow | undefined },
+  change: { readonly intent: number; readonly details: IntentDetailsRow | undefined },
 ): void {
   changeNode(tables, nodeId, { intent: change.intent });
-  if (change.order === undefined) tables.delete(nodeOrderTable, [nodeId]);
-  else tables.set(nodeOrderTable, [nodeId], change.order);
+  if (change.details === undefined) tables.delete(intentDetailsTable, [nodeId]);
+  else tables.set(intentDetailsTable, [nodeId], change.details);
 }
 
 function changeNode(tables: Tables, nodeId: number, change: Partial<NodeRow>): void {
@@ -96,7 +96,7 @@ export const nodesFeature = [
   defineCommand("fleet", {
     since: "first",
     onFullDisk: "allow",
-    identify: ({ order }) => [order],
+    identify: ({ request }) => [request],
     access: permittedByGateway,
     decide: decideFleet,
   }),
@@ -114,8 +114,8 @@ export const nodesFeature = [
     ...aboutNode,
     since: "first",
     evolve: (tables, event) => {
-      const { kind: _, nodeId, ...facts } = event;
-      changeNode(tables, nodeId, facts);
+      const { kind: _, nodeId, ...fields } = event;
+      changeNode(tables, nodeId, fields);
     },
     describe: (event, tables) =>
       `Node ${nodeName(tables, event)} is at ${event.address}, with room for ${formatBytes(event.capacityBytes)}`,
@@ -149,7 +149,7 @@ export const nodesFeature = [
     evolve: (tables, { nodeId, reason, copiesTotal }, context) =>
       changeIntent(tables, nodeId, {
         intent: nodeIntent.draining,
-        order: orderOf(context, { reason, copiesTotal }),
+        details: detailsOf(context, { reason, copiesTotal }),
       }),
     describe: (event, tables) =>
       `Node ${nodeName(tables, event)} gives away its ${event.copiesTotal} copies${because(event.reason)}`,
@@ -158,13 +158,13 @@ export const nodesFeature = [
     ...aboutNode,
     since: "first",
     evolve: (tables, { nodeId }) =>
-      changeIntent(tables, nodeId, { intent: nodeIntent.drained, order: tables.get(nodeOrderTable, [nodeId]) }),
+      changeIntent(tables, nodeId, { intent: nodeIntent.drained, details: tables.get(intentDetailsTable, [nodeId]) }),
     describe: (event, tables) => `Node ${nodeName(tables, event)} is drained: nothing on it is needed any more`,
   }),
   defineEvent("nodeActivated", {
     ...aboutNode,
     since: "first",
-    evolve: (tables, { nodeId }) => changeIntent(tables, nodeId, { intent: nodeIntent.active, order: undefined }),
+    evolve: (tables, { nodeId }) => changeIntent(tables, nodeId, { intent: nodeIntent.active, details: undefined }),
     describe: (event, tables) =>
       `Node ${nodeName(tables, event)} is active again (${activatedWords.get(event.reason) ?? event.reason})`,
   }),
@@ -174,7 +174,7 @@ export const nodesFeature = [
     evolve: (tables, { nodeId, reason, endsAtMs }, context) =>
       changeIntent(tables, nodeId, {
         intent: nodeIntent.maintenance,
-        order: orderOf(context, { reason, endsAtMs }),
+        details: detailsOf(context, { reason, endsAtMs }),
       }),
     describe: (event, tables) =>
       `Node ${nodeName(tables, event)} is in maintenance until ${new Date(event.endsAtMs).toISOString()}${because(event.reason)}`,
@@ -183,7 +183,7 @@ export const nodesFeature = [
     ...aboutNode,
     since: "first",
     evolve: (tables, { nodeId, reason }, context) =>
-      changeIntent(tables, nodeId, { intent: nodeIntent.failed, order: orderOf(context, { reason }) }),
+      changeIntent(tables, nodeId, { intent: nodeIntent.failed, details: detailsOf(context, { reason }) }),
     describe: (event, tables) =>
       `Node ${nodeName(tables, event)} declared failed: its copies do not count${because(event.reason)}`,
   }),
@@ -193,7 +193,7 @@ export const nodesFeature = [
     evolve: (tables, { nodeId }) => {
       // Its name is free for the node that replaces it; its identity is kept, to be refused.
       tables.delete(nodeByNameTable, [nodeOf(tables, nodeId).name]);
-      changeIntent(tables, nodeId, { intent: nodeIntent.removed, order: undefined });
+      changeIntent(tables, nodeId, { intent: nodeIntent.removed, details: undefined });
     },
     describe: (event, tables) =>
       `Node ${nodeName(tables, event)} removed permanently${event.copiesLeft === 0 ? "" : `, with ${event.copiesLeft} copies on it`}`,
@@ -209,9 +209,9 @@ export const nodesFeature = [
     ...aboutNode,
     since: "first",
     evolve: (tables, event, { atMs, actor }) => {
-      const { kind: _, ...facts } = event;
-      noteId(tables, "drill", facts.drillId);
-      addDrill(tables, { ...facts, startedAtMs: atMs, actor, endedAtMs: 0 });
+      const { kind: _, ...fields } = event;
+      noteId(tables, "drill", fields.drillId);
+      addDrill(tables, { ...fields, startedAtMs: atMs, actor, endedAtMs: 0 });
     },
     describe: (event, tables) =>
       `${drillWords(event)} on ${nodeName(tables, event)} until ${new Date(event.endsAtMs).toISOString()}${byDrill(event.drillId)}`,
@@ -252,11 +252,11 @@ export const nodesFeature = [
     ...aboutNode,
     since: "first",
     evolve: (tables, event, { atMs, actor }) => {
-      const { kind: _, replacesNodeId, ...facts } = event;
+      const { kind: _, replacesNodeId, ...fields } = event;
       const state = { state: joinTokenState.out, endedAtMs: 0, usedByNodeId: 0 };
-      noteId(tables, "joinToken", facts.joinTokenId);
-      if (replacesNodeId !== 0) tables.set(tokenReplacesTable, [facts.joinTokenId], { nodeId: replacesNodeId });
-      addJoinToken(tables, { ...facts, ...state, issuedAtMs: atMs, actor });
+      noteId(tables, "joinToken", fields.joinTokenId);
+      if (replacesNodeId !== 0) tables.set(tokenReplacesTable, [fields.joinTokenId], { nodeId: replacesNodeId });
+      addJoinToken(tables, { ...fields, ...state, issuedAtMs: atMs, actor });
     },
     describe: (event, tables) => {
       const label = event.label === "" ? "" : ` for "${event.label}"`;

@@ -23,14 +23,14 @@ const newNode: NodeIntroduction = {
 };
 
 class World extends ChunkWorld {
-  order(order: AdminCommand): DecideResult {
-    const decided = decideFleet(this.tables, { kind: "fleet", order, candidateChunkIds: [] }, this.context);
+  run(request: AdminCommand): DecideResult {
+    const decided = decideFleet(this.tables, { kind: "fleet", request, candidateChunkIds: [] }, this.context);
     if (decided.ok) this.fold(...decided.value.events);
     return decided;
   }
 
   issue(number: number, lifetimeMs = 10 * minuteMs): DecideResult {
-    return this.order({
+    return this.run({
       case: "issueJoinToken",
       value: { tokenSha256: hash(number), lifetimeMs, label: "rack 4", givesKeys: false, replacesNodeId: 0 },
     });
@@ -92,7 +92,7 @@ describe("join tokens", () => {
     world.issue(1);
     world.issue(2, minuteMs);
     world.issue(3);
-    world.order({ case: "revokeJoinToken", value: { joinTokenId: 3, isAll: false } });
+    world.run({ case: "revokeJoinToken", value: { joinTokenId: 3, isAll: false } });
     world.atMs += 2 * minuteMs;
     expect(world.refusal(proof, change)).toContain(reason);
     world.fold(...decideFleetExpiry(world.tables, world.atMs).events);
@@ -104,8 +104,8 @@ describe("join tokens", () => {
     for (const number of [1, 2, 3]) world.issue(number);
     world.join({ credentialSha256: hash(2) });
     const all: AdminCommand = { case: "revokeJoinToken", value: { joinTokenId: 0, isAll: true } };
-    expect(world.order(all)).toMatchObject({ value: { events: [{ joinTokenId: 1 }, { joinTokenId: 3 }] } });
-    expect(world.order(all)).toMatchObject({ value: { events: [] } });
+    expect(world.run(all)).toMatchObject({ value: { events: [{ joinTokenId: 1 }, { joinTokenId: 3 }] } });
+    expect(world.run(all)).toMatchObject({ value: { events: [] } });
     expect(decideFleetExpiry(world.tables, world.atMs + 99 * minuteMs).events).toEqual([]);
   });
 
@@ -115,11 +115,11 @@ describe("join tokens", () => {
     expect(world.issue(101)).toMatchObject({ ok: false, error: { kind: "tooBusy" } });
     expect(world.issue(5)).toMatchObject({ ok: true, value: { events: [], outcome: { fleet: { joinTokenId: 5 } } } });
     const all: AdminCommand = { case: "revokeJoinToken", value: { joinTokenId: 0, isAll: true } };
-    world.order(all);
+    world.run(all);
     expect(world.issue(5)).toMatchObject({ ok: false, error: { kind: "invalidArgument" } });
     for (let number = 101; number <= 201; number++) {
       expect(world.issue(number).ok).toBe(true);
-      world.order(all);
+      world.run(all);
     }
     expect(listJoinTokens(world.tables)).toHaveLength(200);
     expect(findJoinToken(world.tables, hash(1))).toBeUndefined();
@@ -133,8 +133,8 @@ describe("join tokens", () => {
     { what: "a label with a line break", value: { tokenSha256: hash(1), lifetimeMs: minuteMs, label: "a\nb" } },
     { what: "a long label", value: { tokenSha256: hash(1), lifetimeMs: minuteMs, label: "x".repeat(201) } },
   ])("refuses to issue one with $what", ({ value }) => {
-    const order: AdminCommand = { case: "issueJoinToken", value: { ...value, givesKeys: false, replacesNodeId: 0 } };
-    expect(new World().order(order)).toMatchObject({
+    const request: AdminCommand = { case: "issueJoinToken", value: { ...value, givesKeys: false, replacesNodeId: 0 } };
+    expect(new World().run(request)).toMatchObject({
       ok: false,
       error: { kind: "invalidArgument" },
     });

@@ -6,10 +6,10 @@ export interface NodeLosses {
   /** Needed chunks with a confirmed replica on the node. */
   readonly replicasCount: number;
   /** Those without another replica on a node that `isLeft` accepts. */
-  readonly lastCopiesCount: number;
+  readonly lastReplicasCount: number;
   /** Those with too few such replicas. */
   readonly shortCount: number;
-  /** Nodes with other replicas of the chunks in `lastCopiesCount`, which `isLeft` did not accept; in ascending order. */
+  /** Nodes with other replicas of the chunks in `lastReplicasCount`, which `isLeft` did not accept; in ascending order. */
   readonly unusableNodeIds: readonly number[];
 }
 
@@ -20,7 +20,7 @@ export function countLosses(
   question: { readonly isLeft: (nodeId: number) => boolean; readonly wanted: number },
 ): NodeLosses {
   let replicasCount = 0;
-  let lastCopiesCount = 0;
+  let lastReplicasCount = 0;
   let shortCount = 0;
   const unusable = new Set<number>();
   for (const { nodeIds, heldCount } of copySetsOfNode(tables, nodeId)) {
@@ -30,9 +30,9 @@ export function countLosses(
     replicasCount += heldCount;
     if (leftCount < question.wanted) shortCount += heldCount;
     if (leftCount > 0) continue;
-    lastCopiesCount += heldCount;
+    lastReplicasCount += heldCount;
     for (const other of others) unusable.add(other);
   }
   const unusableNodeIds = [...unusable].toSorted((left, right) => left - right);
-  return { replicasCount, lastCopiesCount, shortCount, unusableNodeIds };
+  return { replicasCount, lastReplicasCount, shortCount, unusableNodeIds };
 }

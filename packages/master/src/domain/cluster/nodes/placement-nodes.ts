@@ -24,7 +24,7 @@ export interface PlacementNode {
   readonly isWritable: boolean;
   readonly activeWriteCount: number;
   /** Slow, or just recovered. Gets replicas only when no other node can take them. */
-  readonly isCautioned: boolean;
+  readonly hasWarning: boolean;
 }
 
 /** All nodes of the cluster by id, including those without heartbeats. */
@@ -49,7 +49,7 @@ export function placementNodes(tables: TableReader, context: Pick<DecideContext,
       freeBytes: observed === undefined || observed.diskState === "full" ? 0 : observed.freeBytes,
       isWritable: observed !== undefined && observed.diskState !== "failed",
       activeWriteCount: observed?.activeWriteCount ?? 0,
-      isCautioned: observed?.caution !== undefined,
+      hasWarning: observed?.warning !== undefined,
     };
   });
 }

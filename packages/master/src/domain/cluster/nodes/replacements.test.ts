@@ -8,13 +8,13 @@ import { decideRetire } from "./decide-replacement.ts";
 import { decideIntroduction } from "./decide.ts";
 import { listJoinTokens, outJoinTokenIds } from "./join-tokens.ts";
 import { explainRemoval, replacementTable, successorOf } from "./replacements.ts";
-import { nodeByNameTable, nodeIntent, nodeOrderTable, nodeTable, type NodeRow } from "./tables.ts";
+import { nodeByNameTable, nodeIntent, intentDetailsTable, nodeTable, type NodeRow } from "./tables.ts";
 
 const hash = (number: number): Uint8Array => new Uint8Array(32).fill(number);
 
 class World extends ChunkWorld {
-  order(order: AdminCommand): DecideResult {
-    const decided = decideFleet(this.tables, { kind: "fleet", order, candidateChunkIds: [] }, this.context);
+  run(request: AdminCommand): DecideResult {
+    const decided = decideFleet(this.tables, { kind: "fleet", request, candidateChunkIds: [] }, this.context);
     if (decided.ok) this.fold(...decided.value.events);
     return decided;
   }
@@ -27,7 +27,7 @@ class World extends ChunkWorld {
       givesKeys: false,
       replacesNodeId: nodeId,
     };
-    return this.order({ case: "issueJoinToken", value });
+    return this.run({ case: "issueJoinToken", value });
   }
 
   /** A new node with its own name and labels presents a token. */
@@ -43,9 +43,9 @@ class World extends ChunkWorld {
   /** The node with this id reconnects with its own data folder. */
   comeBack(nodeId: number): DecideResult {
     const { nodeUuid, address, ip, mac, capacityBytes } = this.row(nodeId);
-    const facts = { nodeUuid, address, ip, mac, capacityBytes, zone: "", rack: "" };
+    const fields = { nodeUuid, address, ip, mac, capacityBytes, zone: "", rack: "" };
     const entry = { proof: { isAdmitted: false, credentialSha256: undefined }, atMs: this.atMs };
-    return decideIntroduction(this.tables, { ...facts, clusterId: "c".repeat(32), name: "node-1" }, entry);
+    return decideIntroduction(this.tables, { ...fields, clusterId: "c".repeat(32), name: "node-1" }, entry);
   }
 
   row(nodeId: number): NodeRow {
@@ -84,7 +84,7 @@ describe("replacing a node", () => {
     });
     expect(world.row(6)).toMatchObject({ ...place, intent: nodeIntent.active });
     expect(world.row(holderId)).toMatchObject({ name: `${name}.old`, intent: nodeIntent.draining });
-    expect(world.tables.get(nodeOrderTable, [holderId])).toMatchObject({
+    expect(world.tables.get(intentDetailsTable, [holderId])).toMatchObject({
       reason: `replaced by ${name}`,
       copiesTotal: 1,
     });
@@ -139,7 +139,7 @@ describe("replacing a node", () => {
   test("a second replacement token for a node revokes the first; other tokens don't", () => {
     const world = new World();
     world.replace(1, 11);
-    world.order({
+    world.run({
       case: "issueJoinToken",
       value: { tokenSha256: hash(12), lifetimeMs: 600_000, label: "", givesKeys: false, replacesNodeId: 0 },
     });
@@ -176,7 +176,7 @@ describe("replacing a node", () => {
     const world = new World();
     world.replace(1);
     world.join(1, "a");
-    const back = world.order({ case: "activateNode", value: { nodeId: 1 } });
+    const back = world.run({ case: "activateNode", value: { nodeId: 1 } });
     expect(back).toMatchObject({ ok: false, error: { message: expect.stringContaining("It can't work again") } });
     world.replace(2);
     world.fold({ kind: "nodeRemoved", nodeId: 2, copiesLeft: 0 });

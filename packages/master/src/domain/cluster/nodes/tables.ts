@@ -86,7 +86,7 @@ export function listAllNodes(tables: TableReader): readonly NodeRow[] {
 }
 
 /** An administrator's order for a node. Exists while the intent is not `active`. */
-export interface NodeOrderRow {
+export interface IntentDetailsRow {
   /** In the administrator's words. */
   readonly reason: string;
   /** Leader time. */
@@ -99,9 +99,9 @@ export interface NodeOrderRow {
 }
 
 /** Orders by node id. Active nodes have none. */
-export const nodeOrderTable = defineTable({
+export const intentDetailsTable = defineTable({
   name: "nodeOrder",
   tag: 0x33,
   keyParts: [uint32Part],
-  value: record<NodeOrderRow>({ reason: text, sinceMs: uint, endsAtMs: uint, copiesTotal: uint, actor: text }),
+  value: record<IntentDetailsRow>({ reason: text, sinceMs: uint, endsAtMs: uint, copiesTotal: uint, actor: text }),
 });

@@ -79,7 +79,7 @@ export function decideCompactPacks(
   for (const sourceId of sourceIds) {
     const source = tables.get(chunkTable, [sourceId]);
     if (source === undefined || (deadBytesOf(source) === 0 && !isDamagedPack(tables, sourceId, source))) continue;
-    if (copyCount(tables, pack) < copyCount(tables, source))
+    if (replicaCount(tables, pack) < replicaCount(tables, source))
       return refused({ kind: "precondition", message: "The new pack has fewer copies than a former one." });
     for (const versionId of holdersOf(tables, sourceId)) {
       const { offsetBytes, sizeBytes, sha256 } = versionOf(tables, versionId);
@@ -99,7 +99,7 @@ export function decideCompactPacks(
 }
 
 /** Replicas that count, up to the wanted number. */
-function copyCount(tables: TableReader, chunk: { readonly confirmedNodeIds: readonly number[] }): number {
+function replicaCount(tables: TableReader, chunk: { readonly confirmedNodeIds: readonly number[] }): number {
   const counted = new Set(chunk.confirmedNodeIds.filter(standingsIn(tables).counts));
   return Math.min(counted.size, tables.get(clusterTable, [])?.replication ?? 1);
 }

@@ -48,8 +48,8 @@ export function decideCommitFile(
   parent: LocatedEntry,
   context: DecideContext & ContentContext,
 ): DecideResult {
-  const fault = checkContent(tables, command);
-  if (fault !== undefined) return fault;
+  const problem = checkContent(tables, command);
+  if (problem !== undefined) return problem;
   const { extent } = command;
   const written =
     extent === undefined
@@ -113,8 +113,8 @@ export function decideContent(
   content: Content,
   context: ContentContext | Pick<SaveContext, "writer">,
 ): Result<Decision, Refusal> {
-  const fault = checkName(content.name);
-  if (fault !== undefined) return invalid(`The file can't be stored: ${fault}`);
+  const problem = checkName(content.name);
+  if (problem !== undefined) return invalid(`The file can't be stored: ${problem}`);
   const { parent, sizeBytes, modifiedAtMs, conflict, ifVersionId } = content;
   const { entryId: parentId, ownerId } = parent;
   const file = { parentId, name: content.name, conflict, ifVersionId };

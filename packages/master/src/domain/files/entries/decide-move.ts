@@ -30,8 +30,8 @@ export function decideMoveEntry(
   if (entry.parentId === 0) return invalid("A user's root folder can't be moved or renamed");
   if (command.ifRevision !== 0 && command.ifRevision !== entry.revision) return changedMeanwhile();
   const wantedName = command.targetName === "" ? entry.name : command.targetName;
-  const fault = checkName(wantedName);
-  if (fault !== undefined) return invalid(`The name can't be used: ${fault}`);
+  const problem = checkName(wantedName);
+  if (problem !== undefined) return invalid(`The name can't be used: ${problem}`);
   const targetParentId = parent.entryId;
   if (targetParentId === entryId || parent.ancestorIds.includes(entryId))
     return refuse("wouldCycle", "A folder can't be moved into itself or into a folder inside it.");

@@ -22,8 +22,8 @@ export function decideCreateFolder(
   parent: LocatedEntry,
   { name, keepExisting, modifiedAtMs }: Pick<CommandOf<"createFolder">, "name" | "keepExisting" | "modifiedAtMs">,
 ): DecideResult {
-  const fault = checkName(name);
-  if (fault !== undefined) return invalid(`The folder can't be made: ${fault}`);
+  const problem = checkName(name);
+  if (problem !== undefined) return invalid(`The folder can't be made: ${problem}`);
   const timeError = checkModifiedAt(modifiedAtMs);
   if (timeError !== undefined) return invalid(timeError);
   const { entryId: parentId, ownerId } = parent;

@@ -18,11 +18,11 @@ const noBytes = new Uint8Array(0);
 
 /** A fresh entry without content. */
 export function newRecord(
-  facts: Pick<EntryRecord, "parentId" | "name" | "kind" | "ownerId">,
+  fields: Pick<EntryRecord, "parentId" | "name" | "kind" | "ownerId">,
   context: EvolveContext,
 ): EntryRecord {
   return {
-    ...facts,
+    ...fields,
     createdAtMs: dateOf(context),
     changedAtMs: dateOf(context),
     sizeBytes: 0,

@@ -27,8 +27,12 @@ export const adoptingSet: OrderedSet = { family: orderedFamily.adopting, group: 
 /** The account to which an entry belongs. */
 export function ownerOf(tables: TableReader, { ownerId }: Pick<EntryRecord, "ownerId">): number {
   let id = ownerId;
-  for (let heir = tables.get(newOwnerTable, [id]); heir !== undefined; heir = tables.get(newOwnerTable, [id]))
-    id = heir.heirId;
+  for (
+    let newOwner = tables.get(newOwnerTable, [id]);
+    newOwner !== undefined;
+    newOwner = tables.get(newOwnerTable, [id])
+  )
+    id = newOwner.heirId;
   return id;
 }
 

@@ -55,8 +55,8 @@ export function decideStartUpload(
   parent: LocatedEntry,
   context: SaveContext,
 ): DecideResult {
-  const fault = checkUploadStart(tables, command);
-  if (fault !== undefined) return fault;
+  const problem = checkUploadStart(tables, command);
+  if (problem !== undefined) return problem;
   const { uploadId, name, sizeBytes, partSizeBytes, conflict, modifiedAtMs } = command;
   const { userId } = context.writer;
   const parentId = parent.entryId;
@@ -99,8 +99,8 @@ function checkUploadStart(
   const cluster = tables.get(clusterTable, []);
   if (cluster === undefined) return notInitialised();
   if (!/^[0-9a-f]{32}$/.test(command.uploadId)) return invalid("An upload id is 32 hex digits");
-  const fault = checkName(command.name);
-  if (fault !== undefined) return invalid(`The file can't be stored: ${fault}`);
+  const problem = checkName(command.name);
+  if (problem !== undefined) return invalid(`The file can't be stored: ${problem}`);
   const { partSizeBytes, sizeBytes, conflict } = command;
   if (partSizeBytes < 1 || partSizeBytes > partSizeBytesMax) {
     return invalid("A part has at least one byte and at most 1 GiB");
@@ -133,8 +133,8 @@ export function decideStoreUploadPart(
   if (part >= uploadPartsMax) return invalid(`An upload has at most ${uploadPartsMax} parts`);
   if (sha256.length !== 32) return invalid("A part's SHA-256 has 32 bytes");
   if (lengthBytes > upload.partSizeBytes) return invalid("The part is longer than the upload's part size");
-  const fault = checkFileChunks(tables, { chunks, lengthBytes });
-  if (fault !== undefined) return fault;
+  const problem = checkFileChunks(tables, { chunks, lengthBytes });
+  if (problem !== undefined) return problem;
   const former = tables.get(uploadPartTable, [uploadId, part]);
   if (former !== undefined && former.lengthBytes === lengthBytes && equalBytes(former.sha256, sha256)) {
     return ok({ events: [], outcome: {} });

@@ -15,9 +15,9 @@ import {
 
 /** Adds an upload without parts. */
 export function evolveUploadStarted(tables: Tables, event: EventOf<"uploadStarted">): void {
-  const { kind: _kind, uploadId, ...facts } = event;
+  const { kind: _kind, uploadId, ...fields } = event;
   const isCounted = hasLevel(tables, featureLevels.compactRows);
-  tables.set(uploadTable, [uploadId], { ...facts, partCount: 0, partLimit: 0, storedBytes: 0, isCounted });
+  tables.set(uploadTable, [uploadId], { ...fields, partCount: 0, partLimit: 0, storedBytes: 0, isCounted });
   orderedInsert(tables, uploadExpirySet, uploadExpiryKey(event.expiresAtMs, uploadId));
   orderedInsert(tables, uploadsOfUserSet(event.ownerId), uploadExpiryKey(event.expiresAtMs, uploadId));
 }

@@ -35,7 +35,7 @@ import { noSums, sumsOf } from "./sums.ts";
 
 const largestLimits = { whenZero: 50, max: 200 } as const;
 /** Files or folders read for one answer; those in the trash are read and skipped. */
-const looksMax = 5000;
+const visitsMax = 5000;
 
 interface UsageContext extends QueryContext {
   readonly account: AccountPrincipal;
@@ -69,8 +69,8 @@ function requireQuota(tables: TableReader, request: GetUsageRequest, { account, 
   // In a folder that is yet to be made, no file is replaced.
   const parentId = target.missingNames.length === 0 ? target.folder.entryId : 0;
   const file = { ...plainOf(CommitFileSchema, plannedFile), parentId };
-  const fault = checkPlannedQuota(tables, target.folder.ownerId, file, { atMs: nowMs, writer: account });
-  if (fault !== undefined) throw new HoldfastError(fault.error.kind, fault.error.message);
+  const problem = checkPlannedQuota(tables, target.folder.ownerId, file, { atMs: nowMs, writer: account });
+  if (problem !== undefined) throw new HoldfastError(problem.error.kind, problem.error.message);
 }
 
 /** The largest files or folders of an account, without those in its trash. */
@@ -102,9 +102,9 @@ function userOf(tables: TableReader, userId: number): UserRecord {
 
 function* largestFiles(tables: TableReader, userId: number, view: View): Generator<number, void, undefined> {
   const keys = [...ownersOf(tables, userId)].flatMap((ownerId) =>
-    orderedPage(tables, largeFilesSet(ownerId), { offset: 0, limit: looksMax }),
+    orderedPage(tables, largeFilesSet(ownerId), { offset: 0, limit: visitsMax }),
   );
-  for (const key of keys.toSorted(compareBytes).slice(0, looksMax)) {
+  for (const key of keys.toSorted(compareBytes).slice(0, visitsMax)) {
     const entryId = idAtEnd(key);
     if (view.find(entryId) !== undefined) yield entryId;
   }
@@ -113,7 +113,7 @@ function* largestFiles(tables: TableReader, userId: number, view: View): Generat
 /** Searches from the root: no folder is larger than its parent. */
 function* largestFolders(tables: TableReader, rootId: number): Generator<number, void, undefined> {
   let candidates = foldersIn(tables, rootId);
-  for (let looks = 0; looks < looksMax && candidates.length > 0; looks++) {
+  for (let looks = 0; looks < visitsMax && candidates.length > 0; looks++) {
     const largest = candidates.reduce((one, other) => (other.bytes > one.bytes ? other : one));
     yield largest.entryId;
     candidates = candidates.filter((one) => one !== largest).concat(foldersIn(tables, largest.entryId));
@@ -128,7 +128,7 @@ interface SizedFolder {
 /** Subfolders with files in them. In a folder's order the subfolders come first. */
 function foldersIn(tables: TableReader, folderId: number): readonly SizedFolder[] {
   const folders: SizedFolder[] = [];
-  for (const key of orderedPage(tables, childrenSet(folderId), { offset: 0, limit: looksMax })) {
+  for (const key of orderedPage(tables, childrenSet(folderId), { offset: 0, limit: visitsMax })) {
     const entryId = idAtEnd(key);
     const entry = tables.get(entryTable, [entryId]);
     if (entry?.kind !== entryKind.folder) break;

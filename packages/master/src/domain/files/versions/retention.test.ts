@@ -200,10 +200,10 @@ describe("a full quota", () => {
     expect(usedBytes(account.tables, userId)).toBe(1000);
     account.must({ kind: "changeUser", userId, quotaBytes: 0 });
     account.save("d", [1]);
-    const heir = account.user("bob@example.org");
-    account.must({ kind: "removeUser", userId, heirId: heir.userId });
-    account.must({ kind: "changeUser", userId: heir.userId, quotaBytes: 901 });
-    account.file(heir.userId, heir.rootId, "own", new Uint8Array(400));
+    const newOwner = account.user("bob@example.org");
+    account.must({ kind: "removeUser", userId, heirId: newOwner.userId });
+    account.must({ kind: "changeUser", userId: newOwner.userId, quotaBytes: 901 });
+    account.file(newOwner.userId, newOwner.rootId, "own", new Uint8Array(400));
     expect(account.sizes("d")).toEqual([1]);
     checkAgreement(account);
   });

@@ -18,7 +18,7 @@ export interface BucketCheckerOptions {
   /** Shared by all nodes, so that the expected replicas of only one node are read at a time. */
   readonly listings: OneAtATime;
   /** Asks the node to list these buckets. */
-  readonly order: (buckets: readonly number[]) => void;
+  readonly requestListing: (buckets: readonly number[]) => void;
   /** Called after digests, once every bucket has been as expected. */
   readonly onMatched: () => void;
   /** Receives the differences that a listing showed. Must call back when they are committed. */
@@ -86,7 +86,7 @@ export class BucketChecker {
         this.#waiting.delete(bucket);
         this.#asked.set(bucket, expected.get(bucket) ?? new Map());
       }
-      this.#options.order(buckets);
+      this.#options.requestListing(buckets);
     } finally {
       this.#isAsking = false;
     }

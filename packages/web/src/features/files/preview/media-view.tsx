@@ -9,9 +9,9 @@ import { useTags } from "./use-tags.ts";
 
 /** Plays a video with the browser's own controls. */
 export function VideoView({ entry }: { readonly entry: DriveEntry }): ReactNode {
-  const [fault, setFault] = useState<"unreadable" | "noPicture" | undefined>(undefined);
+  const [problem, setProblem] = useState<"unreadable" | "noPicture" | undefined>(undefined);
   const poster = useThumbnail(entry);
-  if (fault === "unreadable")
+  if (problem === "unreadable")
     return (
       <NotShown
         entry={entry}
@@ -28,10 +28,10 @@ export function VideoView({ entry }: { readonly entry: DriveEntry }): ReactNode 
         preload="metadata"
         aria-label={entry.name}
         // Browsers without HEVC play such videos without a picture and report no error.
-        onLoadedData={(event) => setFault(event.currentTarget.videoWidth === 0 ? "noPicture" : undefined)}
-        onError={() => setFault("unreadable")}
+        onLoadedData={(event) => setProblem(event.currentTarget.videoWidth === 0 ? "noPicture" : undefined)}
+        onError={() => setProblem("unreadable")}
       />
-      {fault === "noPicture" && (
+      {problem === "noPicture" && (
         <p className={styles["note"]} role="status">
           Only the sound is played: this browser does not know how the picture is coded, most likely HEVC (H.265).
           Download the film to see it.

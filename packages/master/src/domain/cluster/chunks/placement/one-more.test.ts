@@ -10,7 +10,7 @@ const chunkSizeBytes = 10;
 function node(nodeId: number, fields: Partial<PlacementNode>): PlacementNode {
   const names = { nodeId, name: `node-${nodeId}`, address: "", zone: "", rack: "", diskGroup: nodeId };
   const room = { capacityBytes: 1000, freeBytes: 900, isWritable: true, activeWriteCount: 0 };
-  return { ...names, ...room, isActive: true, liveness: "live", isCautioned: false, ...fields };
+  return { ...names, ...room, isActive: true, liveness: "live", hasWarning: false, ...fields };
 }
 
 /** The same result, computed in one pass over all nodes. */
@@ -24,7 +24,7 @@ function drawAmongAll(nodes: readonly PlacementNode[], request: OneMoreRequest):
       placementObstacle(each, chunkSizeBytes) === undefined &&
       isZoneAllowed?.(each.zone) !== false,
   );
-  const trusted = usable.filter((each) => !each.isCautioned);
+  const trusted = usable.filter((each) => !each.hasWarning);
   const eligible = trusted.length > 0 ? trusted : usable;
   const [first] = holders;
   const partners = first === undefined ? eligible : placementPartners(first, eligible);
@@ -37,7 +37,7 @@ const nodesArbitrary = fc
       zone: fc.constantFrom("a", "b", "c"),
       rack: fc.constantFrom("", "1"),
       freeBytes: fc.constantFrom(5, 500, 900),
-      isCautioned: fc.boolean(),
+      hasWarning: fc.boolean(),
       liveness: fc.constantFrom<PlacementNode["liveness"]>("live", "live", "live", "dead"),
     }),
     { minLength: 1, maxLength: 120 },

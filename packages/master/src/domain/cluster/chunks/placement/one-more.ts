@@ -47,7 +47,7 @@ export class OneMorePlan {
    * another rack. Nodes with a caution are used only when there are no others. Undefined when no node can take it.
    */
   draw(request: OneMoreRequest): number | undefined {
-    const trusted = this.#candidates(request, (node) => !node.isCautioned);
+    const trusted = this.#candidates(request, (node) => !node.hasWarning);
     const candidates = trusted.length > 0 ? trusted : this.#candidates(request, () => true);
     const holders = this.#holdersOf(request);
     return candidates.length === 0 ? undefined : drawOne(farthest(candidates, holders), request.chunkId).nodeId;

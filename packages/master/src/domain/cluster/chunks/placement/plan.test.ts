@@ -20,7 +20,7 @@ function node(nodeId: number, fields: Partial<PlacementNode> = {}): PlacementNod
     freeBytes: 50 * gibibyte,
     isWritable: true,
     activeWriteCount: 0,
-    isCautioned: false,
+    hasWarning: false,
     ...fields,
   };
 }

@@ -87,7 +87,7 @@ function chooseCandidates(request: PlacementRequest): readonly PlacementNode[] {
     .filter((node) => placementObstacle(node, request.chunkSizeBytes) === undefined)
     .toSorted((left, right) => left.nodeId - right.nodeId);
   const preferred = usable.filter((node) => !request.avoidNodeIds.includes(node.nodeId));
-  const trusted = preferred.filter((node) => !node.isCautioned);
+  const trusted = preferred.filter((node) => !node.hasWarning);
   // Slow nodes are left out only if the others suffice for all replicas, because fewer replicas are worse than slow ones.
   if (trusted.length >= request.copies) return trusted;
   return preferred.length >= request.copiesMin ? preferred : usable;

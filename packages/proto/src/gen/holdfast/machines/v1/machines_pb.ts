@@ -521,7 +521,7 @@ export const LabelsSchema: GenMessage<Labels> = /*@__PURE__*/
   messageDesc(file_holdfast_machines_v1_machines, 9);
 
 /**
- * All that is needed to make a file of chunks again, or one of the other facts in docs/reference/formats/labels.md.
+ * All that is needed to make a file of chunks again, or one of the other facts in docs/reference/formats/recovery-records.md.
  *
  * @generated from message holdfast.machines.v1.Label
  */
@@ -1068,7 +1068,7 @@ export const MachineService: GenService<{
     output: typeof FetchBackupResponseSchema;
   },
   /**
-   * Streams encrypted labels of files (docs/reference/formats/labels.md). Errors: denied.
+   * Streams encrypted labels of files (docs/reference/formats/recovery-records.md). Errors: denied.
    *
    * @generated from rpc holdfast.machines.v1.MachineService.FetchLabels
    */

@@ -1,6 +1,6 @@
 import { safeInteger } from "@holdfast/base";
 import { DrillKind } from "@holdfast/proto/fleet/v1/fleet";
-import type { DrillOrder as WireDrillOrder } from "@holdfast/proto/master/v1/master";
+import type { DrillOrder as WireDrillCommand } from "@holdfast/proto/master/v1/master";
 import { chunkKeyFromWire } from "../wire/chunk-requests-from-wire.ts";
 import type { HeldChunk } from "../store/chunk-store.ts";
 
@@ -9,7 +9,7 @@ export const drillKinds = ["stop", "partition", "slow", "corrupt"] as const;
 
 export type DrillName = (typeof drillKinds)[number];
 
-export interface DrillOrder {
+export interface DrillCommand {
   readonly drillId: number;
   readonly kind: DrillName;
   /** Measured by the node's own clock. */
@@ -32,7 +32,7 @@ const nameByKind: Readonly<Record<number, DrillName>> = {
 };
 
 /** Returns undefined for a kind of drill that this version does not know. Errors: invalidArgument. */
-export function drillCommandFromWire(wire: WireDrillOrder): DrillOrder | undefined {
+export function drillCommandFromWire(wire: WireDrillCommand): DrillCommand | undefined {
   const kind = nameByKind[wire.kind];
   if (kind === undefined) return undefined;
   return {

@@ -9,37 +9,37 @@ import {
 import { seedPurpose } from "./authenticators.ts";
 import type { SessionsDeps } from "./session-deps.ts";
 
-type ResealDeps = Pick<SessionsDeps, "masters" | "sealer" | "random"> & { readonly logger: Logger };
+type ReencryptDeps = Pick<SessionsDeps, "masters" | "encryptor" | "random"> & { readonly logger: Logger };
 
 /**
  * Encrypts the seeds of all authenticator apps with the newest encryption key, so that older keys can be given up. It may be
  * interrupted, repeated, and run by several gateways at once. Errors: unavailable, cancelled.
  */
-export async function resealSeeds(parts: ResealDeps, signal: AbortSignal): Promise<void> {
-  const { users } = await parts.masters.queries.listUsers(create(ListUsersRequestSchema), { signal });
+export async function reencryptSeeds(deps: ReencryptDeps, signal: AbortSignal): Promise<void> {
+  const { users } = await deps.masters.queries.listUsers(create(ListUsersRequestSchema), { signal });
   const counts = { resealedCount: 0, unreadableCount: 0 };
   for (const { userId } of users.filter(({ hasAuthenticator }) => hasAuthenticator)) {
     try {
-      if (await resealSeed(parts, userId, signal)) counts.resealedCount++;
+      if (await reencryptSeed(deps, userId, signal)) counts.resealedCount++;
     } catch (thrown) {
       if (isHoldfastError(thrown, "precondition")) counts.unreadableCount++;
       else if (!isHoldfastError(thrown, "notFound")) throw thrown;
     }
   }
-  parts.logger[counts.unreadableCount > 0 ? "warn" : "info"]("gateway.seeds_checked", counts);
+  deps.logger[counts.unreadableCount > 0 ? "warn" : "info"]("gateway.seeds_checked", counts);
 }
 
 /** Returns whether it was necessary. */
-async function resealSeed(
-  { masters, sealer, random }: ResealDeps,
+async function reencryptSeed(
+  { masters, encryptor, random }: ReencryptDeps,
   userId: bigint,
   signal: AbortSignal,
 ): Promise<boolean> {
   const request = create(GetAuthenticatorRequestSchema, { userId });
   const { sealedSeed: formerSealedSeed } = await masters.queries.getAuthenticator(request, { signal });
-  if (await sealer.isCurrent(formerSealedSeed, signal)) return false;
-  const seed = await sealer.openStored(seedPurpose, formerSealedSeed, signal);
-  const sealedSeed = await sealer.seal(seedPurpose, seed, signal);
+  if (await encryptor.isCurrent(formerSealedSeed, signal)) return false;
+  const seed = await encryptor.decryptStored(seedPurpose, formerSealedSeed, signal);
+  const sealedSeed = await encryptor.encrypt(seedPurpose, seed, signal);
   const value = create(ResealAuthenticatorSchema, { userId, formerSealedSeed, sealedSeed });
   const requestId = toHex(random.bytes(16));
   await masters.execute({ case: "resealAuthenticator", value }, { requestId, signal, actor: "sealing" });

@@ -32,10 +32,10 @@ interface Position extends Written {
 type RecoverySource = Pick<LeaderLink, "fetchLabels" | "fetchBackup">;
 
 /**
- * Keeps the recovery records of all files beside the chunks of this machine's first node (docs/reference/formats/labels.md). New
+ * Keeps the recovery records of all files beside the chunks of this machine's first node (docs/reference/formats/recovery-records.md). New
  * recovery records are appended also while a rewrite fills a second file, which can take long.
  */
-export class Labels {
+export class RecoveryRecordStore {
   readonly #node: string;
   readonly #link: RecoverySource;
   readonly #report: (line: string) => void;

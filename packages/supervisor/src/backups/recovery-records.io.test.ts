@@ -5,7 +5,7 @@ import { create } from "@bufbuild/protobuf";
 import { FetchLabelsResponseSchema } from "@holdfast/proto/machines/v1/machines";
 import { expect, it, onTestFinished, vi } from "vitest";
 import type { RecoveryPosition } from "../leader-link.ts";
-import { Labels } from "./labels.ts";
+import { RecoveryRecordStore } from "./recovery-records.ts";
 
 it("appends changes while a rewrite takes long, and the new file has them too", async () => {
   const dataPath = await mkdtemp(path.join(tmpdir(), "holdfast-labels-"));
@@ -23,11 +23,15 @@ it("appends changes while a rewrite takes long, and the new file has them too", 
     const reached = { throughVersionId: 1n, throughChangeNumber: BigInt(through) };
     yield create(FetchLabelsResponseSchema, { ...reached, data: Buffer.from(text) });
   }
-  const labels = new Labels(dataPath, { fetchLabels, fetchBackup: async function* () {} }, expect.unreachable);
+  const records = new RecoveryRecordStore(
+    dataPath,
+    { fetchLabels, fetchBackup: async function* () {} },
+    expect.unreachable,
+  );
   let index = 0n;
   const untilFileIs = (text: string, recipient: string) =>
     vi.waitFor(async () => {
-      labels.onAnswer({ index: ++index, recipient, idFloor: 0 }, new AbortController().signal);
+      records.onAnswer({ index: ++index, recipient, idFloor: 0 }, new AbortController().signal);
       expect(await readFile(path.join(dataPath, "node-1/labels/files"), "utf8")).toBe(text);
       expect(leader.listingCount).toBe(recipient === "" ? 1 : 2);
     }, 20_000);
@@ -43,5 +47,5 @@ it("appends changes while a rewrite takes long, and the new file has them too", 
   await untilFileIs("[all-1][1-2][2-3]", "new key");
   slow.resolve();
   await untilFileIs("[all-1][1-3]", "new key");
-  await labels.stop();
+  await records.stop();
 });

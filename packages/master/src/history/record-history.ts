@@ -14,7 +14,7 @@ export interface HistoryOptions extends Omit<SampleOptions, "commandsPerSecond">
 }
 
 /** Creates the history of this master. Call `start` to begin. */
-export function keepHistory(options: HistoryOptions): RecentHistory {
+export function recordHistory(options: HistoryOptions): RecentHistory {
   const { stateMachine, leadership, timers, network, clock } = options;
   const commands = new CommandRate(clock);
   stateMachine.onApplied((batch) => commands.note(batch));

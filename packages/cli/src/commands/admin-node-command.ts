@@ -1,4 +1,4 @@
-import { order, requireConsent, type AdminCommand } from "../admin/carry-out.ts";
+import { sendCommand, requireConsent, type AdminCommand } from "../admin/carry-out.ts";
 import { waitForDrain } from "../admin/drain-wait.ts";
 import { findNode } from "../admin/find-node.ts";
 import { predictionDocument } from "../admin/prediction.ts";
@@ -11,7 +11,7 @@ import { UsageError } from "../exit-code.ts";
 import { openSession, type Session } from "../session.ts";
 
 /** A command for one node that needs confirmation. */
-interface NodeOrder {
+interface NodeCommandSpec {
   readonly usage: string;
   readonly summary: string;
   readonly verb: string;
@@ -28,7 +28,7 @@ interface NodeOrder {
   ) => Promise<void>;
 }
 
-function nodeOrder(shape: NodeOrder): Command {
+function nodeCommand(shape: NodeCommandSpec): Command {
   return {
     usage: shape.usage,
     summary: shape.summary,
@@ -42,7 +42,7 @@ function nodeOrder(shape: NodeOrder): Command {
       const question = { case: "command", value: { command } } as const;
       const consent = { question, deed: `${shape.verb} ${node.name}`, isYes: parsed.flag("yes") };
       const prediction = await requireConsent(session, consent, { context, status });
-      const { index, outcome } = await order(session, command, context);
+      const { index, outcome } = await sendCommand(session, command, context);
       context.output.document({
         node: node.name,
         nodeId: node.nodeId,
@@ -62,7 +62,7 @@ const forceRule = { force: { type: "boolean" } } as const;
 const reasonOf = (parsed: Parsed): string => parsed.text("reason") ?? "";
 
 /** Copies all chunks of a node to others, so that it can be removed. */
-export const adminNodeDrain: Command = nodeOrder({
+export const adminNodeDrain: Command = nodeCommand({
   usage: "admin node drain NODE [--reason TEXT] [--wait] [--timeout 1h] [--yes]",
   summary: "move all its copies away, so that it can be removed",
   verb: "drain",
@@ -78,7 +78,7 @@ export const adminNodeDrain: Command = nodeOrder({
 });
 
 /** Allows a node to be offline for a while without repair. */
-export const adminNodeMaintenance: Command = nodeOrder({
+export const adminNodeMaintenance: Command = nodeCommand({
   usage: "admin node maintenance NODE --for 30m [--reason TEXT] [--force] [--yes]",
   summary: "it may be away for that long; nothing is repaired meanwhile",
   verb: "allow the absence of",
@@ -96,7 +96,7 @@ export const adminNodeMaintenance: Command = nodeOrder({
 });
 
 /** Marks a node as dead, so that repair starts at once. */
-export const adminNodeFail: Command = nodeOrder({
+export const adminNodeFail: Command = nodeCommand({
   usage: "admin node fail NODE [--reason TEXT] [--force] [--yes]",
   summary: "declare it dead: repair starts at once",
   verb: "declare dead",
@@ -109,7 +109,7 @@ export const adminNodeFail: Command = nodeOrder({
 });
 
 /** Removes a node from the cluster permanently. */
-export const adminNodeRemove: Command = nodeOrder({
+export const adminNodeRemove: Command = nodeCommand({
   usage: "admin node remove NODE [--force] [--yes]",
   summary: "it leaves the cluster permanently (drain it first)",
   verb: "remove permanently",
@@ -126,14 +126,14 @@ export const adminNodeUndrain: Command = {
     const session = await openSession();
     const node = findNode(await readStatus(session), parsed.positionals[0] ?? "");
     const command: AdminCommand = { case: "activateNode", value: { nodeId: node.nodeId } };
-    const { index } = await order(session, command, context);
+    const { index } = await sendCommand(session, command, context);
     context.output.document({ node: node.name, nodeId: node.nodeId, order: command.case, index });
     context.output.line(`${node.name} is active.`);
   },
 };
 
 /** Starts a failure drill on a node. */
-export const adminFaultStart: Command = nodeOrder({
+export const adminFaultStart: Command = nodeCommand({
   usage: "admin fault start NODE --kind stop|partition|slow|corrupt [--for 60s] [--delay 200ms] [--yes]",
   summary: "a failure drill: the product makes a node fail, for a time",
   verb: "let fail",

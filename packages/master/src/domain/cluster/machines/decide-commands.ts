@@ -12,8 +12,8 @@ import { nodeTable } from "../nodes/tables.ts";
 import { foundingMasterIdMax, listAllMachines, listMachines, machineChanged, type MachineRow } from "./state.ts";
 
 /** Errors: `notFound`, `precondition`. */
-export function decideSetRoles(tables: TableReader, order: AdminCommandOf<"setRoles">): DecideResult {
-  const changed = withRoles(tables, order);
+export function decideSetRoles(tables: TableReader, request: AdminCommandOf<"setRoles">): DecideResult {
+  const changed = withRoles(tables, request);
   if (!changed.ok) return changed;
   const { before, after } = changed.value;
   const changes = [
@@ -35,7 +35,7 @@ export function decideRemoveMachine(
   const isLeft = (nodeId: number): boolean => counts(nodeId) && !row.nodeIds.includes(nodeId);
   const events: DomainEvent[] = [];
   for (const nodeId of row.nodeIds) {
-    if (countLosses(tables, nodeId, { isLeft, wanted: 1 }).lastCopiesCount > 0)
+    if (countLosses(tables, nodeId, { isLeft, wanted: 1 }).lastReplicasCount > 0)
       return refuse(
         "precondition",
         `${row.name} holds the last copies of some files. ${lastReplicasAdvice(counts(nodeId) ? "its nodes" : row.name, !counts(nodeId))}`,

@@ -10,7 +10,7 @@ export function diskOfMasters(masters: readonly Master[]): string | undefined {
 
 /** Warnings about risks for the whole cluster, the most urgent first. */
 export function warningsOf(masters: readonly Master[], nodes: readonly Node[]): readonly string[] {
-  const cautions: string[] = [];
+  const warnings: string[] = [];
   const missing = masters.filter((master) => !isReachable(master));
   if (missing.length > 0) {
     const names = listWords(missing.map(({ name }) => name));
@@ -18,14 +18,14 @@ export function warningsOf(masters: readonly Master[], nodes: readonly Node[]): 
     const spareCount = masters.length - missing.length - (Math.floor(masters.length / 2) + 1);
     const consequence =
       spareCount > 0 ? "" : " If one more stops, nobody can read or change anything until it is back.";
-    cautions.push(`${names} cannot be reached.${consequence}`);
+    warnings.push(`${names} cannot be reached.${consequence}`);
   }
   const holders = nodes.filter(({ chunkCount }) => chunkCount > 0n);
   const groups = new Set(holders.map(({ diskGroup }) => diskGroup));
   if (diskOfMasters(masters) !== undefined)
-    cautions.push("All masters are on one disk: losing it loses every file, wherever the copies are.");
-  else if (holders.length > 1 && groups.size === 1 && !groups.has(0)) cautions.push("All copies are on one disk.");
-  return cautions;
+    warnings.push("All masters are on one disk: losing it loses every file, wherever the copies are.");
+  else if (holders.length > 1 && groups.size === 1 && !groups.has(0)) warnings.push("All copies are on one disk.");
+  return warnings;
 }
 
 function isReachable({ role }: Master): boolean {

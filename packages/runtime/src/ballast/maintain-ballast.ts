@@ -3,7 +3,7 @@ import type { Timer, Timers } from "../ports/timers.ts";
 import { Ballast, type BallastOptions } from "./ballast.ts";
 import { diskWithBallast } from "./disk-with-ballast.ts";
 
-export interface KeptBallast {
+export interface MaintainedBallast {
   /** Use it for essential writes; they may use up the ballast. */
   readonly disk: Disk;
   /**
@@ -15,13 +15,15 @@ export interface KeptBallast {
   readonly sizeBytes: () => Promise<number>;
 }
 
-const lookIntervalMs = 5000;
+const checkIntervalMs = 5000;
 
 /**
  * Deletes the ballast of a previous process if the disk is full. Call it before other files are opened. Creates nothing
  * until `start`, because the folder may belong to somebody else. Never rejects.
  */
-export async function keepBallast(options: BallastOptions & { readonly timers: Timers }): Promise<KeptBallast> {
+export async function maintainBallast(
+  options: BallastOptions & { readonly timers: Timers },
+): Promise<MaintainedBallast> {
   const { disk, timers } = options;
   const ballast = new Ballast(options);
   await ballast.begin();
@@ -29,7 +31,7 @@ export async function keepBallast(options: BallastOptions & { readonly timers: T
   return {
     disk: diskWithBallast(disk, ballast),
     start: () => {
-      timer = timers.every(lookIntervalMs, () => void ballast.hold());
+      timer = timers.every(checkIntervalMs, () => void ballast.hold());
       void ballast.hold();
     },
     stop: () => timer?.cancel(),

@@ -23,15 +23,15 @@ import { describe, expect, test } from "vitest";
 import { FakeNode } from "../test/fake-node.ts";
 import { SimFleet } from "../test/sim-fleet.ts";
 
-type Order = FleetCommand["command"];
+type AdminRequest = FleetCommand["command"];
 
 const joinSecret = "the secret of this cluster, long enough";
 const sha256 = (text: string): Uint8Array => createHash("sha256").update(text).digest();
-const issue = (token: string, lifetimeMs = 600_000): Order => ({
+const issue = (token: string, lifetimeMs = 600_000): AdminRequest => ({
   case: "issueJoinToken",
   value: create(IssueJoinTokenSchema, { tokenSha256: sha256(token), lifetimeMs: BigInt(lifetimeMs), label: "test" }),
 });
-const drill = (nodeId: number, kind: DrillKind, durationMs = 20_000): Order => ({
+const drill = (nodeId: number, kind: DrillKind, durationMs = 20_000): AdminRequest => ({
   case: "startDrill",
   value: create(StartDrillSchema, { nodeId, kind, durationMs: BigInt(durationMs), delayMs: 50 }),
 });
@@ -70,13 +70,13 @@ describe("joining", () => {
     expect(await answerOf(fleet, newcomer(fleet, 1, joinSecret))).toBe("let in");
     expect(await answerOf(fleet, newcomer(fleet, 2, ""))).toContain("needs a join token");
     expect(await answerOf(fleet, newcomer(fleet, 3, `${joinSecret}.`))).toContain("not one of this cluster's");
-    await fleet.order(issue("one"));
+    await fleet.administer(issue("one"));
     expect(await answerOf(fleet, newcomer(fleet, 4, "one"))).toBe("let in");
     expect(await answerOf(fleet, newcomer(fleet, 5, "one"))).toContain("was used by node-4");
-    await fleet.order(issue("two"));
-    await fleet.order({ case: "revokeJoinToken", value: create(RevokeJoinTokenSchema, { isAll: true }) });
+    await fleet.administer(issue("two"));
+    await fleet.administer({ case: "revokeJoinToken", value: create(RevokeJoinTokenSchema, { isAll: true }) });
     expect(await answerOf(fleet, newcomer(fleet, 6, "two"))).toContain("was revoked");
-    await fleet.order(issue("three", 60_000));
+    await fleet.administer(issue("three", 60_000));
     await fleet.cluster.world.runFor(62_000);
     expect((await fleet.fleet()).joinTokens).toMatchObject([{ joinTokenId: 1, usedByNodeId: 2, label: "test" }]);
     expect(await answerOf(fleet, newcomer(fleet, 7, "three"))).toContain("expired");
@@ -147,7 +147,10 @@ describe("intents", () => {
     await fleet.start(4);
     await fleet.store(8);
     const node = fleet.node(4);
-    await fleet.order({ case: "removeNode", value: create(RemoveNodeSchema, { nodeId: node.nodeId, isForced: true }) });
+    await fleet.administer({
+      case: "removeNode",
+      value: create(RemoveNodeSchema, { nodeId: node.nodeId, isForced: true }),
+    });
     expect(await fleet.cluster.world.runUntil(() => node.refusal !== undefined, 5000)).toBe(true);
     expect(node.refusal).toContain("removed");
     await fleet.cluster.world.runFor(3000);
@@ -169,8 +172,11 @@ describe("intents", () => {
     const [first, second] = [fleet.node(1), fleet.node(2)].toSorted((left, right) => left.nodeId - right.nodeId);
     if (first === undefined || second === undefined) throw new Error("five nodes were started");
     const value = create(StartMaintenanceSchema, { nodeId: first.nodeId, durationMs: 20_000n, reason: "fan" });
-    await fleet.order({ case: "startMaintenance", value });
-    await fleet.order({ case: "failNode", value: create(FailNodeSchema, { nodeId: second.nodeId, reason: "smoke" }) });
+    await fleet.administer({ case: "startMaintenance", value });
+    await fleet.administer({
+      case: "failNode",
+      value: create(FailNodeSchema, { nodeId: second.nodeId, reason: "smoke" }),
+    });
     const tasks = (await fleet.fleet()).tasks;
     expect(tasks).toMatchObject([
       { nodeId: first.nodeId, kind: "maintenance", reason: "fan" },
@@ -229,7 +235,7 @@ describe("drills", () => {
     await fleet.store(4);
     const node = fleet.node(1);
     node.obeysDrills = false;
-    await fleet.order(drill(node.nodeId, DrillKind.SLOW));
+    await fleet.administer(drill(node.nodeId, DrillKind.SLOW));
     await fleet.cluster.world.runFor(3000);
     node.obeysDrills = true;
     expect(await fleet.cluster.world.runUntil(() => node.drills.length === 1, 2000)).toBe(true);
@@ -246,7 +252,7 @@ describe("drills", () => {
     await fleet.start(4);
     await fleet.store(6);
     const node = fleet.node(1);
-    await fleet.order(drill(node.nodeId, DrillKind.CORRUPT));
+    await fleet.administer(drill(node.nodeId, DrillKind.CORRUPT));
     expect(await fleet.cluster.world.runUntil(() => node.drills.length === 1, 2000)).toBe(true);
     const chunk = must(node.drills[0]?.chunk, "the order names the copy");
     expect(node.inventory.get(Number(chunk.chunkId))).toMatchObject({
@@ -254,7 +260,7 @@ describe("drills", () => {
       lengthBytes: chunk.lengthBytes,
     });
     node.reported.corrupt.push({ chunkId: Number(chunk.chunkId), generation: 1, lengthBytes: chunk.lengthBytes });
-    await fleet.order({ case: "stopDrill", value: create(StopDrillSchema, { nodeId: node.nodeId }) });
+    await fleet.administer({ case: "stopDrill", value: create(StopDrillSchema, { nodeId: node.nodeId }) });
     expect(await fleet.cluster.world.runUntil(() => node.drills.length === 0, 1000)).toBe(true);
     await fleet.cluster.world.runFor(2000);
     const lost = (await summaries(fleet)).find((event) => event.summary.includes("lost chunk"));
@@ -266,7 +272,7 @@ describe("drills", () => {
     await fleet.start(4);
     await fleet.store(4);
     const node = fleet.node(2);
-    await fleet.order(drill(node.nodeId, DrillKind.STOP, 60_000));
+    await fleet.administer(drill(node.nodeId, DrillKind.STOP, 60_000));
     expect(await fleet.cluster.world.runUntil(() => node.drills.length === 1, 2000)).toBe(true);
     node.kill();
     const poll = (nodeUuid: string): Promise<{ readonly drillIds: readonly bigint[] }> => {
@@ -279,7 +285,7 @@ describe("drills", () => {
     const down = (await summaries(fleet)).find((event) => event.summary.includes("is down"));
     expect(down).toMatchObject({ drillId: 1n });
     expect(down?.summary).toMatch(/node-2 is down: .* \(drill 1\)$/);
-    await fleet.order({ case: "stopDrill", value: create(StopDrillSchema, { drillId: 1n }) });
+    await fleet.administer({ case: "stopDrill", value: create(StopDrillSchema, { drillId: 1n }) });
     expect((await poll(node.uuid)).drillIds).toEqual([]);
     await expect(poll("f".repeat(32))).rejects.toMatchObject({ kind: "notFound" });
   });

@@ -7,11 +7,11 @@ import { ada, startSimulatedGateway, type SimulatedGateway } from "../testing/si
 import { CredentialUses } from "./credential-uses.ts";
 import { createAttempts } from "./attempts.ts";
 import { createMemoryPasswordHasher } from "./memory-password-hasher.ts";
-import { createSealer } from "./sealer.ts";
+import { createEncryptor } from "./encryptor.ts";
 import { SessionCache } from "./session-cache.ts";
 import { createSessions, type Sessions } from "./sessions.ts";
 import { SignInPace } from "./sign-in-pace.ts";
-import type { TwoFactorChallenge } from "./second-step.ts";
+import type { TwoFactorChallenge } from "./two-factor.ts";
 import { apiOf } from "../testing/calls.ts";
 
 const bob = { email: "bob@example.org", password: "battery staple" };
@@ -200,7 +200,7 @@ function sessionsElsewhere(): Sessions {
     hasher: createMemoryPasswordHasher(),
     attempts: createAttempts({ masters, timers, random }),
     pace: new SignInPace(edge.gateway.config.signInPace, clock, () => false),
-    sealer: createSealer(masters, random),
+    encryptor: createEncryptor(masters, random),
     messages: { send: () => undefined, sendNow: async () => "sent", isSet: () => true, stop: () => undefined },
     cache: new SessionCache(clock, edge.gateway.config.sessionCache),
     uses: new CredentialUses({ masters, clock, random, logger: silentLogger }),

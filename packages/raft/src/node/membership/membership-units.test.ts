@@ -14,7 +14,7 @@ import { PromiseMemory } from "./promises.ts";
 const id = (peer: number): PeerId => peer as PeerId;
 const at = (index: number): LogIndex => index as LogIndex;
 const noContext = { voters: [id(1)], votersOutgoing: [], learners: [], learnersNext: [], autoLeave: false };
-const fact = (peer: number, over: Partial<MemberInfo> = {}): MemberInfo => ({
+const info = (peer: number, over: Partial<MemberInfo> = {}): MemberInfo => ({
   peer: id(peer),
   address: `m${peer}:7000`,
   incarnation: "ab".repeat(16),
@@ -236,7 +236,7 @@ describe("PromiseMemory", () => {
 
 describe("members", () => {
   it("uses configured addresses, and those in the log for other members", () => {
-    const context = encodeMemberInfo([fact(1), fact(2), fact(4), fact(5, { address: "" })]);
+    const context = encodeMemberInfo([info(1), info(2), info(4), info(5, { address: "" })]);
     const logStart = { index: at(10), term: 1 as Term, membership: noContext, context };
     const [self, moved] = [1, 2].map((peer) => ({ id: id(peer), address: `elsewhere-${peer}:7000` }));
     if (self === undefined || moved === undefined) throw new Error("there are two");
@@ -255,30 +255,30 @@ describe("members", () => {
   });
 });
 
-describe("member factsHistory", () => {
+describe("member infoHistory", () => {
   it("contain the facts at every index", () => {
-    const start = { index: at(10), term: 1 as Term, membership: noContext, context: encodeMemberInfo([fact(1)]) };
-    const factsHistory = new MemberInfoHistory(start);
+    const start = { index: at(10), term: 1 as Term, membership: noContext, context: encodeMemberInfo([info(1)]) };
+    const infoHistory = new MemberInfoHistory(start);
     const entry = (index: number, change: ReturnType<typeof changeOf>) =>
       ({ index: at(index), term: 1 as Term, payload: { kind: "configuration", change } }) as const;
-    const wanted = fact(4, { isVoterWanted: true, replaces: id(1) });
-    expect(factsHistory.take(entry(12, changeOf([{ action: "addLearner", peer: id(4) }], [wanted])))).toBe(true);
-    expect(factsHistory.take(entry(12, changeOf([{ action: "remove", peer: id(4) }], [])))).toBe(false);
+    const wanted = info(4, { isVoterWanted: true, replaces: id(1) });
+    expect(infoHistory.take(entry(12, changeOf([{ action: "addLearner", peer: id(4) }], [wanted])))).toBe(true);
+    expect(infoHistory.take(entry(12, changeOf([{ action: "remove", peer: id(4) }], [])))).toBe(false);
     const steps = [{ action: "addVoter", peer: id(4) } as const, { action: "remove", peer: id(1) } as const];
-    factsHistory.take(entry(15, changeOf(steps, [])));
-    expect([...factsHistory.at(at(11)).keys()]).toEqual([1]);
-    expect(factsHistory.at(at(14)).get(id(4))).toEqual(wanted);
-    expect([...factsHistory.current.values()]).toEqual([fact(4)]);
-    const compacted = factsHistory.compact({ index: at(14), term: 1 as Term, membership: noContext });
-    expect(decodeMemberInfo(compacted.context ?? new Uint8Array())).toEqual([fact(1), wanted]);
+    infoHistory.take(entry(15, changeOf(steps, [])));
+    expect([...infoHistory.at(at(11)).keys()]).toEqual([1]);
+    expect(infoHistory.at(at(14)).get(id(4))).toEqual(wanted);
+    expect([...infoHistory.current.values()]).toEqual([info(4)]);
+    const compacted = infoHistory.compact({ index: at(14), term: 1 as Term, membership: noContext });
+    expect(decodeMemberInfo(compacted.context ?? new Uint8Array())).toEqual([info(1), wanted]);
     expect(decodePosition(encodePosition(compacted))).toEqual(compacted);
-    expect([...factsHistory.current.keys()]).toEqual([4]);
-    factsHistory.restart(start);
-    expect([...factsHistory.current.keys()]).toEqual([1]);
+    expect([...infoHistory.current.keys()]).toEqual([4]);
+    infoHistory.restart(start);
+    expect([...infoHistory.current.keys()]).toEqual([1]);
   });
 
   it("can be encoded and decoded; other bytes are ignored", () => {
-    const facts = fc.uniqueArray(
+    const infos = fc.uniqueArray(
       fc.record({
         peer: fc.integer({ min: 1, max: 255 }).map(id),
         address: fc.string({ maxLength: 30 }),
@@ -289,7 +289,7 @@ describe("member factsHistory", () => {
       { selector: ({ peer }) => peer, maxLength: 9 },
     );
     fc.assert(
-      fc.property(facts, (list) => {
+      fc.property(infos, (list) => {
         expect(decodeMemberInfo(encodeMemberInfo(list))).toEqual(
           list.toSorted((left, right) => left.peer - right.peer),
         );

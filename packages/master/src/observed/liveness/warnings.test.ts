@@ -16,8 +16,8 @@ class World extends ChunkWorld {
     }
   }
 
-  caution(nodeId: number, breaks: StreamBreaks = seldom): string {
-    const seen = { atMs: this.atMs, slowness: new Map(), breaksOf: () => breaks, limits: presets.demo.caution };
+  warning(nodeId: number, breaks: StreamBreaks = seldom): string {
+    const seen = { atMs: this.atMs, slowness: new Map(), breaksOf: () => breaks, limits: presets.demo.warning };
     return planWarnings(this.tables, listNodes(this.tables), seen).get(nodeId)?.reason ?? "";
   }
 }
@@ -26,19 +26,19 @@ describe("planWarnings", () => {
   test("a node that went down three times gets a caution, longer with every further failure, until it is stable", () => {
     const world = new World();
     world.flap(1, 2);
-    expect(world.caution(1)).toBe("");
+    expect(world.warning(1)).toBe("");
     world.flap(1, 1);
-    expect(world.caution(1)).toContain("went down 3 times in short order: for 30 s more");
-    expect(world.caution(2)).toBe("");
+    expect(world.warning(1)).toContain("went down 3 times in short order: for 30 s more");
+    expect(world.warning(2)).toBe("");
     world.atMs += 30_000;
-    expect(world.caution(1)).toBe("");
+    expect(world.warning(1)).toBe("");
     world.flap(1, 2);
-    expect(world.caution(1)).toContain("went down 5 times in short order: for 120 s more");
+    expect(world.warning(1)).toContain("went down 5 times in short order: for 120 s more");
     world.flap(1, 20);
-    expect(world.caution(1)).toContain("for 600 s more");
+    expect(world.warning(1)).toContain("for 600 s more");
     world.atMs += 11 * 60_000;
     world.flap(1, 1);
-    expect(world.caution(1)).toBe("");
+    expect(world.warning(1)).toBe("");
   });
 
   test("failures during drills and maintenance cause no caution", () => {
@@ -46,7 +46,7 @@ describe("planWarnings", () => {
     world.flap(1, 5, 7);
     world.fold({ kind: "maintenanceStarted", nodeId: 2, endsAtMs: 1e12, reason: "" });
     world.flap(2, 5);
-    expect([world.caution(1), world.caution(2)]).toEqual(["", ""]);
+    expect([world.warning(1), world.warning(2)]).toEqual(["", ""]);
   });
 
   test("the caution of a gray node contains the reason, and the drill that made it slow", () => {
@@ -54,8 +54,8 @@ describe("planWarnings", () => {
     const gray = { isGray: true, otherwiseSinceMs: undefined, idleSinceMs: undefined, reason: "writes take 500 ms" };
     const reasons = (): readonly (string | undefined)[] => {
       const seen = { atMs: world.atMs, slowness: new Map([[1, gray]]), breaksOf: () => seldom };
-      const cautions = planWarnings(world.tables, listNodes(world.tables), { ...seen, limits: presets.demo.caution });
-      return [cautions.get(1)?.reason, cautions.get(2)?.reason];
+      const warnings = planWarnings(world.tables, listNodes(world.tables), { ...seen, limits: presets.demo.warning });
+      return [warnings.get(1)?.reason, warnings.get(2)?.reason];
     };
     expect(reasons()).toEqual(["writes take 500 ms", undefined]);
     const drill = {
@@ -73,8 +73,8 @@ describe("planWarnings", () => {
 
   test("a connection that breaks repeatedly causes a caution for a while", () => {
     const world = new World();
-    expect(world.caution(1, { count: 3, lastAgoMs: 0 })).toBe("");
-    expect(world.caution(1, { count: 4, lastAgoMs: 29_999 })).toContain("its connection broke 4 times");
-    expect(world.caution(1, { count: 9, lastAgoMs: 30_000 })).toBe("");
+    expect(world.warning(1, { count: 3, lastAgoMs: 0 })).toBe("");
+    expect(world.warning(1, { count: 4, lastAgoMs: 29_999 })).toContain("its connection broke 4 times");
+    expect(world.warning(1, { count: 9, lastAgoMs: 30_000 })).toBe("");
   });
 });

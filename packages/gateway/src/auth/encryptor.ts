@@ -14,44 +14,44 @@ const tagBytes = 16;
  * what was made for one is worthless for another. Errors of all methods: unavailable, and precondition if the cluster has
  * no secret.
  */
-export interface Sealer {
+export interface Encryptor {
   /** Encrypts with AES-256-GCM. The result is 32 bytes longer. */
-  seal(purpose: string, clear: Uint8Array, signal: AbortSignal): Promise<Uint8Array>;
+  encrypt(purpose: string, clear: Uint8Array, signal: AbortSignal): Promise<Uint8Array>;
   /**
    * Decrypts what a client brings back. Only the newest key counts, because an older one may be stolen. Errors: precondition
    * if it is damaged, or was sealed with another key or for another purpose.
    */
-  open(purpose: string, sealed: Uint8Array, signal: AbortSignal): Promise<Uint8Array>;
+  decrypt(purpose: string, ciphertext: Uint8Array, signal: AbortSignal): Promise<Uint8Array>;
   /** Decrypts what the masters have stored, with any key. Errors: the same. */
-  openStored(purpose: string, sealed: Uint8Array, signal: AbortSignal): Promise<Uint8Array>;
+  decryptStored(purpose: string, ciphertext: Uint8Array, signal: AbortSignal): Promise<Uint8Array>;
   /** Whether it was sealed with the newest key. */
-  isCurrent(sealed: Uint8Array, signal: AbortSignal): Promise<boolean>;
+  isCurrent(ciphertext: Uint8Array, signal: AbortSignal): Promise<boolean>;
   /** Returns 32 bytes, HMAC-SHA-256. For what is too short to be stored as a plain hash, such as six digits. */
   mac(purpose: string, parts: readonly (string | Uint8Array)[], signal: AbortSignal): Promise<Uint8Array>;
 }
 
-interface SealingKey {
+interface EncryptionKey {
   /** The first bytes of its SHA-256, at the beginning of everything that was sealed with it. */
   readonly id: Uint8Array;
   readonly key: Uint8Array;
 }
 
-/** Implements `Sealer` with keys that the masters give to gateways. They are asked once. */
-export function createSealer({ queries }: Pick<Masters, "queries">, random: Random): Sealer {
-  let known: readonly SealingKey[] = [];
-  const keys = async (signal: AbortSignal): Promise<readonly SealingKey[]> => {
+/** Implements `Encryptor` with keys that the masters give to gateways. They are asked once. */
+export function createEncryptor({ queries }: Pick<Masters, "queries">, random: Random): Encryptor {
+  let known: readonly EncryptionKey[] = [];
+  const keys = async (signal: AbortSignal): Promise<readonly EncryptionKey[]> => {
     if (known.length > 0) return known;
     const answer = await queries.getSealingKeys(create(GetSealingKeysRequestSchema), { signal });
     known = answer.keys.map((key) => ({ id: sha256(key).subarray(0, keyIdBytes), key }));
     return known;
   };
-  const newest = async (signal: AbortSignal): Promise<SealingKey> => {
+  const newest = async (signal: AbortSignal): Promise<EncryptionKey> => {
     const [key] = await keys(signal);
     if (key === undefined) throw unreadable();
     return key;
   };
   return {
-    async seal(purpose, clear, signal) {
+    async encrypt(purpose, clear, signal) {
       const { id, key } = await newest(signal);
       const nonce = random.bytes(nonceBytes);
       const cipher = createCipheriv("aes-256-gcm", key, nonce).setAAD(encodeUtf8(purpose));
@@ -59,9 +59,9 @@ export function createSealer({ queries }: Pick<Masters, "queries">, random: Rand
       return concatBytes([id, nonce, encrypted, plainBytes(cipher.getAuthTag())]);
     },
 
-    open: async (purpose, sealed, signal) => decrypt([await newest(signal)], purpose, sealed),
-    openStored: async (purpose, sealed, signal) => decrypt(await keys(signal), purpose, sealed),
-    isCurrent: async (sealed, signal) => isSealedWith(await newest(signal), sealed),
+    decrypt: async (purpose, ciphertext, signal) => decryptWith([await newest(signal)], purpose, ciphertext),
+    decryptStored: async (purpose, ciphertext, signal) => decryptWith(await keys(signal), purpose, ciphertext),
+    isCurrent: async (ciphertext, signal) => isEncryptedWith(await newest(signal), ciphertext),
 
     async mac(purpose, parts, signal) {
       const { key } = await newest(signal);
@@ -76,18 +76,18 @@ export function createSealer({ queries }: Pick<Masters, "queries">, random: Rand
   };
 }
 
-function isSealedWith({ id }: SealingKey, sealed: Uint8Array): boolean {
-  return equalBytes(id, sealed.subarray(0, keyIdBytes));
+function isEncryptedWith({ id }: EncryptionKey, ciphertext: Uint8Array): boolean {
+  return equalBytes(id, ciphertext.subarray(0, keyIdBytes));
 }
 
-function decrypt(keys: readonly SealingKey[], purpose: string, sealed: Uint8Array): Uint8Array {
-  const found = keys.find((key) => isSealedWith(key, sealed));
-  if (found === undefined || sealed.length < keyIdBytes + nonceBytes + tagBytes) throw unreadable();
-  const nonce = sealed.subarray(keyIdBytes, keyIdBytes + nonceBytes);
+function decryptWith(keys: readonly EncryptionKey[], purpose: string, ciphertext: Uint8Array): Uint8Array {
+  const found = keys.find((key) => isEncryptedWith(key, ciphertext));
+  if (found === undefined || ciphertext.length < keyIdBytes + nonceBytes + tagBytes) throw unreadable();
+  const nonce = ciphertext.subarray(keyIdBytes, keyIdBytes + nonceBytes);
   const decipher = createDecipheriv("aes-256-gcm", found.key, nonce)
     .setAAD(encodeUtf8(purpose))
-    .setAuthTag(sealed.subarray(-tagBytes));
-  const encrypted = sealed.subarray(keyIdBytes + nonceBytes, -tagBytes);
+    .setAuthTag(ciphertext.subarray(-tagBytes));
+  const encrypted = ciphertext.subarray(keyIdBytes + nonceBytes, -tagBytes);
   try {
     return concatBytes([plainBytes(decipher.update(encrypted)), plainBytes(decipher.final())]);
   } catch (cause) {

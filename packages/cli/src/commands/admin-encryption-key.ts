@@ -6,11 +6,15 @@ import { HoldfastError } from "@holdfast/base";
 import { parseWords } from "../arguments.ts";
 import type { Command } from "../command.ts";
 
-export const adminNewSealingKey: Command = {
+export const adminNewEncryptionKey: Command = {
   usage: "admin new-sealing-key [--data DIR]",
   summary: "on the machine of npm start: encrypt the secrets of authenticator apps with a new key from the next start",
   async run(words, { output }) {
-    const parsed = parseWords(words, { data: { type: "string" } }, { min: 0, max: 0, usage: adminNewSealingKey.usage });
+    const parsed = parseWords(
+      words,
+      { data: { type: "string" } },
+      { min: 0, max: 0, usage: adminNewEncryptionKey.usage },
+    );
     const dataPath = path.resolve(parsed.text("data") ?? process.env["HOLDFAST_DATA"] ?? "data");
     const owner = await stat(path.join(dataPath, "holdfast.json")).catch((cause: unknown) => {
       const message = `${dataPath} is no data folder of Holdfast that you may read. Nothing was changed. Name it with --data.`;

@@ -29,12 +29,12 @@ function sentFactorsOf({
 }: Omit<Parameters<typeof factorsOf>[0], "hasAuthenticator">): readonly Factor[] {
   const byEmail: Factor = { kind: "email", to: email, sentTo: shortenedEmail(email) };
   const bySms: Factor = { kind: "sms", to: phone, sentTo: shortenedPhone(phone) };
-  const ways = [
+  const factors = [
     ...(channels.includes("email") ? [byEmail] : []),
     ...(channels.includes("sms") && phone ? [bySms] : []),
   ];
   // An account that wants SMS and has no number is still not opened by its password alone.
-  return ways.length === 0 && channels.length > 0 ? [byEmail] : ways;
+  return factors.length === 0 && channels.length > 0 ? [byEmail] : factors;
 }
 
 /** `maria@example.org` -> `m•••@example.org`. */

@@ -10,7 +10,7 @@ import {
 } from "@holdfast/proto/master/v1/master";
 import type { RequestScope } from "../fs/ports.ts";
 import { attemptsOf, codeAttemptOf, keysOf, withAuthenticatorAttempt } from "./attempts.ts";
-import { factorsOf, type Factor } from "./code-ways.ts";
+import { factorsOf, type Factor } from "./factors.ts";
 import { issueDeviceToken } from "./device-token.ts";
 import { codeMessage, newCode } from "./one-time-code.ts";
 import { sessionIdleMs, sessionLifetime, type SessionChannel } from "./policy.ts";
@@ -49,15 +49,15 @@ export interface CodeProof extends Omit<SignInOrigin, "client"> {
 
 type SentFactor = Factor & { readonly kind: ContactChannel };
 
-function isSent(way: Factor): way is SentFactor {
-  return way.kind === "email" || way.kind === "sms";
+function isSent(factor: Factor): factor is SentFactor {
+  return factor.kind === "email" || factor.kind === "sms";
 }
 
 const codeLifetimeMs = 5 * 60_000;
 
 /** Begins two-factor authentication, and sends the first code. */
 export async function beginTwoFactor(
-  parts: SessionsDeps,
+  deps: SessionsDeps,
   start: {
     readonly user: User;
     readonly channel: SessionChannel;
@@ -69,8 +69,8 @@ export async function beginTwoFactor(
 ): Promise<TwoFactorChallenge> {
   const { user, channel, keepSignedIn, client, deviceToken } = start;
   const ways = factorsOf(user);
-  const way = must(ways[0], "an account with two-factor authentication has a factor");
-  const ticket = newToken(parts.random);
+  const factor = must(ways[0], "an account with two-factor authentication has a factor");
+  const ticket = newToken(deps.random);
   const { absoluteMs } = sessionLifetime({ isAdmin: user.isAdmin, channel, keepSignedIn });
   const value = create(BeginSignInSchema, {
     ticketSha256: tokenSha256(ticket),
@@ -80,83 +80,83 @@ export async function beginTwoFactor(
     client,
     passwordHash: user.passwordHash,
   });
-  await parts.masters.execute({ case: "beginSignIn", value }, optionsFor(parts, user, scope));
-  if (!isSent(way)) return { ticket, ways, sentBy: "", nextCodeInMs: 0 };
-  const nextCodeInMs = await issueCode(parts, { ticket, user, way, deviceToken }, scope);
-  return { ticket, ways, sentBy: way.kind, nextCodeInMs };
+  await deps.masters.execute({ case: "beginSignIn", value }, optionsFor(deps, user, scope));
+  if (!isSent(factor)) return { ticket, ways, sentBy: "", nextCodeInMs: 0 };
+  const nextCodeInMs = await issueCode(deps, { ticket, user, factor, deviceToken }, scope);
+  return { ticket, ways, sentBy: factor.kind, nextCodeInMs };
 }
 
 /** Implements `Sessions.sendCode`. */
-export async function sendCode(parts: SessionsDeps, request: CodeRequest, scope: RequestScope): Promise<number> {
-  const user = must((await findSignIn(parts, request.ticket, scope)).user, "a sign-in has an account");
-  const way = factorsOf(user).find(({ kind }) => kind === request.way);
-  if (way === undefined || !isSent(way))
+export async function sendCode(deps: SessionsDeps, request: CodeRequest, scope: RequestScope): Promise<number> {
+  const user = must((await findSignIn(deps, request.ticket, scope)).user, "a sign-in has an account");
+  const factor = factorsOf(user).find(({ kind }) => kind === request.way);
+  if (factor === undefined || !isSent(factor))
     throw new HoldfastError("invalidArgument", "This account gets no codes that way. Nothing was sent.");
-  return issueCode(parts, { ...request, user, way }, scope);
+  return issueCode(deps, { ...request, user, factor }, scope);
 }
 
 /** Stores a new code and sends it. Returns the time until another one can be sent the same way. */
 async function issueCode(
-  parts: SessionsDeps,
+  deps: SessionsDeps,
   issue: {
     readonly ticket: string;
     readonly user: User;
-    readonly way: SentFactor;
+    readonly factor: SentFactor;
     readonly deviceToken?: string | undefined;
   },
   scope: RequestScope,
 ): Promise<number> {
-  const { ticket, user, way, deviceToken } = issue;
-  const attempt = await codeAttemptOf(parts, { email: user.email, deviceToken }, scope);
-  await parts.attempts.admit([attempt], scope.signal);
-  const code = newCode(parts.random);
+  const { ticket, user, factor, deviceToken } = issue;
+  const attempt = await codeAttemptOf(deps, { email: user.email, deviceToken }, scope);
+  await deps.attempts.admit([attempt], scope.signal);
+  const code = newCode(deps.random);
   const ticketSha256 = tokenSha256(ticket);
-  const codeMac = await codeMacOf(parts, { ticketSha256, code }, scope);
-  const value = create(IssueCodeSchema, { ticketSha256, way: way.kind, codeMac });
-  const { outcome } = await parts.masters.execute({ case: "issueCode", value }, optionsFor(parts, user, scope));
-  parts.messages.send({
-    channel: way.kind,
-    to: way.to,
-    ...codeMessage(way.kind, code),
-    expiresAtMs: parts.clock.wallMs() + codeLifetimeMs,
+  const codeMac = await codeMacOf(deps, { ticketSha256, code }, scope);
+  const value = create(IssueCodeSchema, { ticketSha256, way: factor.kind, codeMac });
+  const { outcome } = await deps.masters.execute({ case: "issueCode", value }, optionsFor(deps, user, scope));
+  deps.messages.send({
+    channel: factor.kind,
+    to: factor.to,
+    ...codeMessage(factor.kind, code),
+    expiresAtMs: deps.clock.wallMs() + codeLifetimeMs,
   });
   return Number(outcome?.waitMs ?? 0n);
 }
 
 /** Implements `Sessions.continueSignIn`. */
 export async function continueSignIn(
-  parts: SessionsDeps,
+  deps: SessionsDeps,
   request: CodeProof,
   scope: RequestScope,
 ): Promise<StartedSession> {
-  const { user: found, channel: foundChannel, lifetimeMs } = await findSignIn(parts, request.ticket, scope);
+  const { user: found, channel: foundChannel, lifetimeMs } = await findSignIn(deps, request.ticket, scope);
   const user = must(found, "a sign-in has an account");
   const client = { ...request, email: user.email };
-  const attempts = withAuthenticatorAttempt(await attemptsOf(parts, client, scope), user.passwordHash);
-  const token = newToken(parts.random);
+  const attempts = withAuthenticatorAttempt(await attemptsOf(deps, client, scope), user.passwordHash);
+  const token = newToken(deps.random);
   const [ticketSha256, hash] = [tokenSha256(request.ticket), tokenSha256(token)];
   const value = create(ContinueSignInSchema, {
-    ...(await readProof(parts, { ...request, user, ticketSha256, attempts }, scope)),
+    ...(await readProof(deps, { ...request, user, ticketSha256, attempts }, scope)),
     ticketSha256,
     tokenSha256: hash,
-    successfulAttempts: keysOf([...attempts, await codeAttemptOf(parts, client, scope)]),
+    successfulAttempts: keysOf([...attempts, await codeAttemptOf(deps, client, scope)]),
     address: request.ip ?? "",
   });
   // Before the session, so that none is left over if this fails.
-  const deviceToken = await issueDeviceToken(parts, user.email, scope.signal);
-  const { outcome } = await parts.masters.execute({ case: "continueSignIn", value }, optionsFor(parts, user, scope));
+  const deviceToken = await issueDeviceToken(deps, user.email, scope.signal);
+  const { outcome } = await deps.masters.execute({ case: "continueSignIn", value }, optionsFor(deps, user, scope));
   if ((outcome?.userId ?? 0n) === 0n) throw wrongCode(request.way, outcome?.triesLeft ?? 0);
   const absoluteMs = Number(lifetimeMs);
   const channel = foundChannel === "cli" ? "cli" : "browser";
   const idleMs = sessionIdleMs({ isAdmin: user.isAdmin, channel, absoluteMs });
-  const confirmedAtMs = parts.clock.wallMs();
+  const confirmedAtMs = deps.clock.wallMs();
   const lastUse = { atMs: confirmedAtMs, address: value.address };
   const caller = callerOf(user, { hash, expiresAtMs: confirmedAtMs + absoluteMs, idleMs, confirmedAtMs, lastUse });
   return { caller, channel, token, deviceToken };
 }
 
-function wrongCode(way: string, triesLeft: number): HoldfastError {
-  if (triesLeft === 0 && (way === "authenticator" || way === "recovery"))
+function wrongCode(factor: string, triesLeft: number): HoldfastError {
+  if (triesLeft === 0 && (factor === "authenticator" || factor === "recovery"))
     return new HoldfastError("notFound", "This code was wrong, too. Begin again with your password.");
   if (triesLeft === 0)
     return new HoldfastError(
@@ -167,12 +167,12 @@ function wrongCode(way: string, triesLeft: number): HoldfastError {
   return new HoldfastError("unauthenticated", `This code is wrong. You have ${tries}.`);
 }
 
-async function findSignIn(parts: SessionsDeps, ticket: string, scope: RequestScope): Promise<GetSignInResponse> {
+async function findSignIn(deps: SessionsDeps, ticket: string, scope: RequestScope): Promise<GetSignInResponse> {
   const over = new HoldfastError("notFound", "This took too long. Begin again with your password.");
   if (!isTokenShaped(ticket)) throw over;
   try {
     const request = create(GetSignInRequestSchema, { ticketSha256: tokenSha256(ticket) });
-    return await parts.masters.queries.getSignIn(request, scope);
+    return await deps.masters.queries.getSignIn(request, scope);
   } catch (thrown) {
     throw isHoldfastError(thrown, "notFound") ? over : thrown;
   }

@@ -1,7 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { MasterSchema, NodeSchema, type Master, type Node } from "@holdfast/proto/model/v1/model";
 import { expect, test } from "vitest";
-import { warningsOf } from "./cluster-cautions.ts";
+import { warningsOf } from "./cluster-warnings.ts";
 
 /** Masters on these disks. An empty name means that the master does not answer. */
 const mastersOn = (...disks: readonly string[]): readonly Master[] =>

@@ -7,22 +7,22 @@ import type { RandomFaults } from "./random-faults.ts";
 import type { World } from "./world.ts";
 
 /** The requests of clients and administrators in a random run. */
-export class RandomOrders {
+export class RandomCommands {
   readonly #cluster: TestCluster;
   readonly #checker: ClusterChecker;
   readonly #world: World;
   readonly #faults: RandomFaults;
 
-  constructor(parts: {
+  constructor(deps: {
     readonly cluster: TestCluster;
     readonly checker: ClusterChecker;
     readonly world: World;
     readonly faults: RandomFaults;
   }) {
-    this.#cluster = parts.cluster;
-    this.#faults = parts.faults;
-    this.#checker = parts.checker;
-    this.#world = parts.world;
+    this.#cluster = deps.cluster;
+    this.#faults = deps.faults;
+    this.#checker = deps.checker;
+    this.#world = deps.world;
   }
 
   #below(count: number): number {
@@ -87,7 +87,7 @@ export class RandomOrders {
     const leader = this.#anyLeader();
     const target = this.#anyNode();
     if (leader === undefined || target === undefined) return;
-    this.#checker.transferOrdered(leader);
+    this.#checker.transferRequested(leader);
     this.#cluster.step(leader.id, { kind: "transfer", ref: this.#newRef(leader), to: target.id });
   }
 
