@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { Page } from "playwright-core";
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, inject, test } from "vitest";
 import { axeFindings } from "./src/accessibility.ts";
 import { dropFiles, dropPaths, launchBrowser, mustSkipBrowser, rowOf, signIn, type Visitor } from "./src/browser.ts";
 import { limitUploads, seedAccount, startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
@@ -15,13 +15,17 @@ const sha256 = (bytes: Uint8Array | undefined) =>
     .update(bytes ?? new Uint8Array())
     .digest("hex");
 
+/** Of the sizes and rates below. In a soak, parts have their usual 8 MiB. */
+const unitBytes = inject("isSoak") ? 2 ** 20 : 2 ** 17;
+
 describe.skipIf(mustSkipBrowser("uploads"))("uploads on the page", () => {
   let shown: ClusterPage;
   let visitor: Visitor;
   let folder: string;
 
   beforeAll(async () => {
-    shown = await startClusterPage({ browser: await launchBrowser({ localNames: ["drive.lan"] }) });
+    const browser = await launchBrowser({ localNames: ["drive.lan"] });
+    shown = await startClusterPage({ browser, gateway: { partSizeBytes: 8 * unitBytes } });
     folder = await mkdtemp(join(tmpdir(), "holdfast-e2e-"));
   });
   afterAll(async () => {
@@ -92,10 +96,10 @@ describe.skipIf(mustSkipBrowser("uploads"))("uploads on the page", () => {
   });
 
   test("a large file goes in parts, shows progress, pauses, resumes, and arrives byte for byte", async () => {
-    const bytes = randomBytes(30_000_001);
+    const bytes = randomBytes(30 * unitBytes + 1);
     await writeFile(join(folder, "large.bin"), bytes);
     const { page } = visitor;
-    const endLimit = await limitUploads(page, 2_000_000);
+    const endLimit = await limitUploads(page, 2 * unitBytes);
     await choose(page, join(folder, "large.bin"));
     const row = page.locator("[data-status][data-name='large.bin']");
     const percent = async () => Number(await row.getByRole("progressbar").getAttribute("aria-valuenow"));
@@ -122,7 +126,7 @@ describe.skipIf(mustSkipBrowser("uploads"))("uploads on the page", () => {
   });
 
   test("the same file dropped again after a reload continues where it stopped", async () => {
-    const bytes = randomBytes(40_000_000);
+    const bytes = randomBytes(38 * unitBytes);
     await writeFile(join(folder, "resumed.bin"), bytes);
     const { page } = visitor;
     // Two parts get through. The others are held back, so that the upload can't end before the reload.
@@ -153,7 +157,7 @@ describe.skipIf(mustSkipBrowser("uploads"))("uploads on the page", () => {
       await expect.poll(() => visitor.page.evaluate(() => isSecureContext)).toBe(false);
     }
     const { page } = visitor;
-    const bytes = randomBytes(9_000_000);
+    const bytes = randomBytes(9 * unitBytes);
     const save = async () => {
       await writeFile(join(folder, name), bytes);
       await utimes(join(folder, name), 1_577_836_800, 1_577_836_800);
@@ -241,9 +245,9 @@ describe.skipIf(mustSkipBrowser("uploads"))("uploads on the page", () => {
 
   test("a cancelled upload leaves nothing behind", async () => {
     const { page } = visitor;
-    await limitUploads(page, 1_000_000);
+    await limitUploads(page, unitBytes);
     const abortedBefore = uploadCommands("abortUpload");
-    await writeFile(join(folder, "unwanted.bin"), randomBytes(20_000_000));
+    await writeFile(join(folder, "unwanted.bin"), randomBytes(20 * unitBytes));
     await choose(page, join(folder, "unwanted.bin"));
     await page.getByRole("button", { name: "Cancel unwanted.bin" }).click();
     await expect.poll(() => uploadCommands("abortUpload")).toBeGreaterThan(abortedBefore);

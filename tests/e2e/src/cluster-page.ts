@@ -18,6 +18,8 @@ type VisitorOptions = Partial<Parameters<typeof openVisitor>[1]>;
 
 type PageCluster = Awaited<ReturnType<typeof startPageCluster>>;
 
+type ClusterPageOptions = Parameters<typeof startPageCluster>[0] & { readonly browser?: Browser };
+
 /** The built page on a cluster in this process, and a browser to look at it. */
 export interface ClusterPage {
   readonly browser: Browser;
@@ -49,13 +51,13 @@ export interface ClusterPage {
 }
 
 /** Builds what is missing and starts both. A `browser` that is given is used, and at the end only its visitors leave. */
-export async function startClusterPage({ browser: given }: { readonly browser?: Browser } = {}): Promise<ClusterPage> {
+export async function startClusterPage({ browser: given, ...options }: ClusterPageOptions = {}): Promise<ClusterPage> {
   await ensureBuiltPage();
-  const cluster = await startPageCluster();
+  const cluster = await startPageCluster(options);
   const { caller, scope } = cluster;
   const { gateway } = cluster;
   const browser = given ?? (await launchBrowser());
-  const visit: ClusterPage["visit"] = (options = {}) => openVisitor(browser, { url: cluster.origin, ...options });
+  const visit: ClusterPage["visit"] = (visitor = {}) => openVisitor(browser, { url: cluster.origin, ...visitor });
   const find: ClusterPage["find"] = async (path) => {
     try {
       return (await gateway.files(caller, scope()).stat({ path })).entry;
@@ -100,8 +102,8 @@ export async function startClusterPage({ browser: given }: { readonly browser?: 
         if (!isCurrent) await sessions.revoke(caller, sessionId, scope());
     },
     visit,
-    enter: async ({ path, account = seedAccount, ...options } = {}) => {
-      const visitor = await visit(options);
+    enter: async ({ path, account = seedAccount, ...rest } = {}) => {
+      const visitor = await visit(rest);
       await signInByCookie(visitor, account);
       await visitor.page.goto(path ?? "/");
       if (path === undefined) await visitor.page.getByRole("grid").waitFor();
