@@ -2,7 +2,7 @@ import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { type EdgeClient, signIn } from "@holdfast/tests-conformance";
 import type { Browser, Locator, Page } from "playwright-core";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, inject, test } from "vitest";
 import {
   openThumbnailsForTest,
   type ThumbnailsForTest,
@@ -85,7 +85,10 @@ describe.skipIf(mustSkipBrowser("kinds"))("each kind of file is shown", () => {
   });
 
   // Browsers draw what is left of a damaged GIF, and call it whole.
-  const told = pictures.filter((name) => name !== "photo.gif");
+  // Outside a soak: one kind that the browser decodes, one that it is given as a drawing, and one that the gateway converts.
+  const told = inject("isSoak")
+    ? pictures.filter((name) => name !== "photo.gif")
+    : ["photo.jpg", "drawing.svg", "photo.heic"];
   test.each([...told, "film.mp4", "clip.webm", "song.mp3", "one-letter.ttf"])("%s, damaged: says so", async (name) => {
     const bytes = Uint8Array.from(await bytesOf(name)).fill(0x55, 40);
     const dialog = await open(`damaged ${name}`, bytes);
