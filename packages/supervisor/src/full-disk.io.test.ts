@@ -1,0 +1,12 @@
+import { statfs } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { masterReserveBytes } from "@holdfast/base";
+import { expect, test } from "vitest";
+import { requireSpareRoom } from "./full-disk.ts";
+
+test("a write that can wait is refused although it would fit, if it would take from the masters' reserve", async () => {
+  const { blocks, bavail, bsize } = await statfs(tmpdir());
+  const intoReserveBytes = bavail * bsize - masterReserveBytes(blocks * bsize) / 2;
+  await expect(requireSpareRoom(tmpdir(), intoReserveBytes)).rejects.toMatchObject({ kind: "noSpace" });
+  await expect(requireSpareRoom(tmpdir(), 1024)).resolves.toBeUndefined();
+});
