@@ -69,19 +69,24 @@ export async function* listRecoveryRecords(
 ): AsyncGenerator<Label[]> {
   const group: Label[] = [];
   let rowCount = 0;
-  for await (const fields of recordsAfter(snapshot, from)) {
-    // Not by `create`, which takes several times as long.
-    if (fields !== undefined) group.push({ ...emptyRecord, ...fields });
-    if (++rowCount < stepRowsMax) continue;
-    rowCount = 0;
-    if (group.length > 0) yield group.splice(0);
-    await pause();
-  }
+  for await (const records of recordsAfter(snapshot, from))
+    for (const fields of records) {
+      // Not by `create`, which takes several times as long.
+      if (fields !== undefined) group.push({ ...emptyRecord, ...fields });
+      if (++rowCount < stepRowsMax) continue;
+      rowCount = 0;
+      if (group.length > 0) yield group.splice(0);
+      await pause();
+    }
   if (group.length > 0) yield group;
 }
 
-/** Yields undefined for a row that was read and gives no recovery record, so that it counts as work. */
-async function* recordsAfter(snapshot: Snapshot, from: RecoveryPosition): AsyncGenerator<RecordFields | undefined> {
+/** What one row leads to. Undefined stands for a row that was read and gives no recovery record, and counts as work. */
+type RecordsOfRow = Iterable<RecordFields | undefined>;
+
+const noRecord: RecordsOfRow = [undefined];
+
+async function* recordsAfter(snapshot: Snapshot, from: RecoveryPosition): AsyncGenerator<RecordsOfRow> {
   const tables = readerOf(snapshot);
   const to = positionAfter(tables, from);
   const isFull = isEmpty(from);
@@ -90,32 +95,30 @@ async function* recordsAfter(snapshot: Snapshot, from: RecoveryPosition): AsyncG
   const builder = new RecoveryRecordBuilder(tables);
   const ids = { prefix: [from.versionId + 1], through: [Math.max(from.versionId + 1, to.versionId)] } as const;
   if (isFull)
-    for await (const [[entryId], entry] of tableRange(snapshot, entryTable)) yield* builder.record(entryId, entry);
+    for await (const [[entryId], entry] of tableRange(snapshot, entryTable)) yield builder.record(entryId, entry);
   else yield* newVersions(snapshot, builder, ids);
   for await (const [[compactionId], { chunkId }] of tableRange(snapshot, compactedTable, ids))
-    yield* movesInto(tables, chunkId, compactionId);
+    yield movesInto(tables, chunkId, compactionId);
   if (hasChanges) yield* changesAfter(snapshot, builder, from.changeNumber ?? 0);
-  yield {
-    listingEnd: create(ListingEndSchema, {
-      idFloor: BigInt(readCounter(tables, idFloorCounter)),
-      throughVersionId: BigInt(to.versionId),
-      completeThroughEntryId: BigInt(isFull ? readCounter(tables, "id:entry") : 0),
-    }),
-  };
+  const listingEnd = create(ListingEndSchema, {
+    idFloor: BigInt(readCounter(tables, idFloorCounter)),
+    throughVersionId: BigInt(to.versionId),
+    completeThroughEntryId: BigInt(isFull ? readCounter(tables, "id:entry") : 0),
+  });
+  yield [{ listingEnd }];
 }
 
-/** Labels the files whose current version is in a range. A version is within its entry or has a row of its own. */
+/** The records of the files whose current version is in a range. A version is within its entry or has a row of its own. */
 async function* newVersions(
   snapshot: Snapshot,
   builder: RecoveryRecordBuilder,
   ids: TableRange<readonly [number]>,
-): AsyncGenerator<RecordFields | undefined> {
+): AsyncGenerator<RecordsOfRow> {
   for await (const [[entryId], entry] of tableRange(snapshot, entryTable, ids))
-    if (entry.onlyVersion === undefined) yield undefined;
-    else yield* builder.record(entryId, entry);
+    yield entry.onlyVersion === undefined ? noRecord : builder.record(entryId, entry);
   for await (const [[versionId], { entryId }] of tableRange(snapshot, versionTable, ids)) {
     const entry = readerOf(snapshot).get(entryTable, [entryId]);
-    yield* entry?.versionId === versionId ? builder.record(entryId, entry) : [undefined];
+    yield entry?.versionId === versionId ? builder.record(entryId, entry) : noRecord;
   }
 }
 
@@ -124,24 +127,23 @@ async function* changesAfter(
   snapshot: Snapshot,
   builder: RecoveryRecordBuilder,
   changeNumber: number,
-): AsyncGenerator<RecordFields | undefined> {
+): AsyncGenerator<RecordsOfRow> {
   const tables = readerOf(snapshot);
   const revision = BigInt(readProgress(tables).appliedIndex);
   const range = { prefix: [changeNumber + 1], through: [Number.MAX_SAFE_INTEGER] } as const;
   const seenIds = new Set<number>();
   const deletions: RecordFields[] = [];
   for await (const [, { entryId, emptiedOwnerId, index }] of tableRange(snapshot, changeJournalTable, range)) {
-    yield undefined;
     if (emptiedOwnerId !== 0)
       deletions.push({ isTrashEmptied: true, ownerId: BigInt(emptiedOwnerId), revision: BigInt(index) });
-    if (entryId === 0 || seenIds.has(entryId)) continue;
+    const isNew = entryId !== 0 && !seenIds.has(entryId);
     seenIds.add(entryId);
-    const entry = tables.get(entryTable, [entryId]);
-    if (entry === undefined || builder.isDeleted(entry))
-      deletions.push({ isDeleted: true, entryId: BigInt(entryId), revision });
-    else yield* builder.record(entryId, entry);
+    const entry = isNew ? tables.get(entryTable, [entryId]) : undefined;
+    const isThere = entry !== undefined && !builder.isDeleted(entry);
+    if (isNew && !isThere) deletions.push({ isDeleted: true, entryId: BigInt(entryId), revision });
+    yield isThere ? builder.record(entryId, entry) : noRecord;
   }
-  yield* deletions;
+  yield deletions;
 }
 
 /** Older versions are included, because a backup has them in a pack that is gone. */
