@@ -86,9 +86,11 @@ export function serveMounts(mounts: Mounts, config: HttpConfig, deps: HttpDeps):
 function addressOf(request: IncomingMessage, basePath: string): URL | undefined {
   const target = request.url ?? "";
   if (!target.startsWith("/") || header(request, "host") === undefined) return undefined;
-  if (target.startsWith("//") || !URL.canParse(target, "http://gateway")) return undefined;
-  const url = new URL(target, "http://gateway");
-  url.pathname = pathInside(url.pathname, basePath);
+  const url = target.startsWith("//") ? null : URL.parse(target, "http://gateway");
+  if (url === null) return undefined;
+  // Setting it parses the whole address again.
+  const inside = pathInside(url.pathname, basePath);
+  if (inside !== url.pathname) url.pathname = inside;
   request.url = url.pathname + url.search;
   return url;
 }
