@@ -115,6 +115,23 @@ test("a move onto a file makes a version of it, at the stated ETag only, and not
   expect(await move(`v${versionId}`)).toMatchObject({ entryId: file.entryId, sizeBytes: 2n });
 });
 
+test.each([false, true])("an entry is removed at the stated ETag only; permanently: %s", async (isPermanent) => {
+  const { versionId } = await run((files) => files.write({ parent: top, name: "file" }, body(1)));
+  const remove = (ifEtag: string) => run((files) => files.remove({ path: "/file" }, { ifEtag, isPermanent }));
+  await expect(remove("v0")).rejects.toMatchObject({ kind: "versionConflict" });
+  await remove(`v${versionId}`);
+  expect(await run((files) => listed(files, "/"))).toEqual([]);
+});
+
+test("a list of several pages is not disturbed by changes elsewhere", async () => {
+  for (const name of ["a", "b"])
+    await run((files) => files.mkdir({ parent: { path: "/quiet" }, name }, { createParents: true }));
+  const entries = simulated.gateway.files(caller, simulated.scope()).list({ path: "/quiet" }, { pageEntries: 1 });
+  await simulated.settle(entries.next());
+  await run((files) => files.mkdir({ parent: top, name: "elsewhere" }));
+  expect(await simulated.settle(entries.next())).toMatchObject({ value: { name: "b" } });
+});
+
 test("a list of several pages shows one moment, or fails", async () => {
   for (const name of ["b", "c", "d"]) await run((files) => files.mkdir({ parent: top, name }));
   expect(await run((files) => listed(files, "/", 2))).toEqual(["b", "c", "d"]);

@@ -16,4 +16,7 @@ test("a request id brings back the outcome of one's own request, and of nobody e
   expect(await makeFolder(ada, "plans")).toBe("plans");
   expect(await makeFolder(ada, "plans")).toBe("plans");
   expect(await makeFolder(other, "mine")).toBe("mine");
+  const { entryId: folderId } = await settle(gateway.files(ada, scope()).mkdir({ parent: { id: 0n }, name: "app" }));
+  const app = { ...ada, rootEntryId: folderId, access: { ...ada.access, folderId } };
+  expect(await makeFolder(app, "inner")).toBe("inner");
 });
