@@ -4,7 +4,12 @@ import { packSampleEvents } from "./sample-pack-events.ts";
 import { peopleSampleEvents } from "./sample-people-events.ts";
 import { purgeSampleEvents } from "./sample-purge-events.ts";
 import { codeWaySampleEvents, signInSampleEvents } from "./sample-sign-in-events.ts";
-import { evictionSampleEvents, resaveSampleEvents, versionSampleEvents } from "./sample-version-events.ts";
+import {
+  evictionSampleEvents,
+  resaveSampleEvents,
+  skippingRecentSampleEvents,
+  versionSampleEvents,
+} from "./sample-version-events.ts";
 
 const sha256 = Uint8Array.from({ length: 32 }, (_, index) => index * 7);
 const tokenSha256 = Uint8Array.from({ length: 32 }, (_, index) => 255 - index);
@@ -271,6 +276,7 @@ export const sampleEvents: readonly DomainEvent[] = [
   { kind: "replicaSearchEnded", idFloor: 3_000_000_000_000 },
   { kind: "starChanged", userId: 1, entryId: 2400, isStarred: true },
   { kind: "fileOpened", userId: 1, entryId: 2400 },
+  ...skippingRecentSampleEvents,
 ];
 
 /** Name of the file with the encoded event. */

@@ -37,3 +37,8 @@ export const evictionSampleEvents: readonly DomainEvent[] = [
 export const resaveSampleEvents: readonly DomainEvent[] = [
   { kind: "versionResaved", entryId: 2400, modifiedAtMs: 1_600_000_000_000, clientChecksums: "MD5:ab" },
 ];
+
+/** A version that is not noted in Recent. */
+export const skippingRecentSampleEvents: readonly DomainEvent[] = [
+  { ...version, versionId: 2403, inlineContent: Uint8Array.of(3), skipsRecent: true },
+];

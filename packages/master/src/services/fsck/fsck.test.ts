@@ -99,6 +99,15 @@ it("gives up only what is named and unreadable, and a file keeps its readable ve
   expect([gone, fine, unnamed, current].map(({ entryId }) => sizesOf(entryId))).toEqual([[], [6], [7], [2, 2]]);
 });
 
+it("a file that falls back to an older version is not shown as changed by its owner", () => {
+  const { world, userId, save, lose, giveUp } = cluster();
+  const [, current] = [save("saved", 1), save("saved", 2), save("later", 3)];
+  lose(current.chunkIds);
+  giveUp([current.versionId]);
+  const { files } = world.ask(asAccount(userId), "listRecent", {});
+  expect(files.map(({ entry }) => entry?.name)).toEqual(["later", "saved"]);
+});
+
 it("gives up what is on nodes that are away only when told to, and cancels such an upload", () => {
   const { world, userId, rootId, save, giveUp } = cluster();
   const { versionId } = save("file", 5);

@@ -13,6 +13,7 @@ import type { EntryRecord } from "../entries/entry-record.ts";
 import { locateFolder, type LocatedEntry } from "../entries/locate.ts";
 import { childrenSet, entryKind, entryTable } from "../entries/state.ts";
 import { modificationTimeOf, readVersion } from "../entries/versions.ts";
+import { skippingRecent } from "../recent/feature.ts";
 import type { CopyCursor, RunningCopy } from "./state.ts";
 
 /** Entries that one step looks at. Each may bring 4 KiB of content into the log entry. */
@@ -81,7 +82,7 @@ export function copyStep(draft: Draft, copy: RunningCopy): Refusal | undefined {
     };
     const copied = decideCopyOne(tables, child, target, { writer: asAccount(userId) });
     if (!copied.ok) return copied.error;
-    draft.add(copied.value.events);
+    draft.add(skippingRecent(tables, copied.value.events));
     if (child.childCount > 0)
       cursors.push(firstCursor(childId, must(copied.value.outcome.entryId, "a copy has an id")));
   }

@@ -2,7 +2,7 @@ import { create } from "@bufbuild/protobuf";
 import { ByteReader, ByteWriter, must, type AccountPrincipal } from "@holdfast/base";
 import { ListRecentResponseSchema, type ListRecentResponse } from "@holdfast/proto/master/v1/master";
 import type { DecideResult } from "../../kernel/decision.ts";
-import type { EventOf } from "../../kernel/events.ts";
+import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
 import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { aboutFiles, defineCommand, defineEvent, defineQuery } from "../../kernel/feature.ts";
@@ -72,10 +72,16 @@ function putFirst(tables: Tables, userId: number, { entryId, atMs, reason }: Rec
 
 /** Notes a version for its author, after it was applied. Uploads need no event of their own. */
 export function noteSave(tables: Tables, event: EventOf<"versionCommitted">, context: EvolveContext): void {
-  const { authorId, entryId } = event;
-  if (authorId === undefined || !hasLevel(tables, featureLevels.personalLists)) return;
+  const { authorId, entryId, skipsRecent = false } = event;
+  if (authorId === undefined || skipsRecent || !hasLevel(tables, featureLevels.personalLists)) return;
   const reason = entryOf(tables, entryId).versionCount === 1 ? reasons.uploaded : reasons.changed;
   putFirst(tables, authorId, { entryId, atMs: dateOf(context), reason });
+}
+
+/** The same events, with versions that are not noted. For what happens to files without their author working on them. */
+export function skippingRecent(tables: TableReader, events: readonly DomainEvent[]): readonly DomainEvent[] {
+  if (!hasLevel(tables, featureLevels.skippingRecent)) return events;
+  return events.map((event) => (event.kind === "versionCommitted" ? { ...event, skipsRecent: true } : event));
 }
 
 /** Deletes the recent files of an account. Without any it writes nothing, so that old logs keep their state hash. */

@@ -27,6 +27,19 @@ test("Recent goes by what the person did, within their reach and outside the tra
   expect(listed()).toEqual(["b changed", "c uploaded"]);
 });
 
+test.each([
+  { level: 4, recent: ["b uploaded", "a uploaded", "a uploaded"] },
+  { level: 5, recent: ["b uploaded", "a uploaded"] },
+])("the files of a copied folder are left out from level 5 on: level $level", ({ level, recent }) => {
+  const { world, userId, rootId, listed } = setUp(level);
+  const folderId = world.folder(userId, rootId, "Trips");
+  const entryId = world.file(userId, folderId, "a");
+  const copy = { kind: "copyEntry", userId, targetParentId: rootId, conflict: ConflictPolicy.FAIL } as const;
+  world.must({ ...copy, entryId: folderId, targetName: "Trips 2" });
+  world.must({ ...copy, entryId, targetName: "b" });
+  expect(listed()).toEqual(recent);
+});
+
 test("a file that was just opened is not written again", () => {
   const { world, userId, rootId, open } = setUp();
   const entryIds = ["a", "b"].map((name) => world.file(userId, rootId, name));

@@ -8,6 +8,7 @@ import { lineageOf } from "../entries/lookup.ts";
 import { modificationTimeOf, readVersion, versionsOf } from "../entries/versions.ts";
 import { nextIds } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
+import { skippingRecent } from "../recent/feature.ts";
 import { discarded } from "../uploads/decide.ts";
 import { uploadTable } from "../uploads/state.ts";
 
@@ -80,5 +81,5 @@ export function decideGiveUp(tables: TableReader, request: GiveUpRequest): Given
     given.events.push(discarded(tables, uploadId, upload));
     given.uploadCount++;
   }
-  return given;
+  return { ...given, events: [...skippingRecent(tables, given.events)] };
 }
