@@ -121,7 +121,7 @@ export async function startMachine(
 
 async function followLeader(
   settings: ClusterSettings,
-  deps: Omit<Parameters<typeof describeMachine>[1], "backups" | "labels"> & Pick<ClusterOptions, "report">,
+  deps: Omit<Parameters<typeof describeMachine>[1], "backups" | "records"> & Pick<ClusterOptions, "report">,
   moves: PendingMoves,
   cleanup: AsyncDisposableStack,
 ): Promise<Reporter> {
