@@ -28,9 +28,17 @@ export async function inOneTab(
   }
   if (!hasStorage()) return work(signal);
   const tab = randomHex(8);
+  // A page that is left still runs for a moment. If it took the lease again, the next page would have to wait it out.
+  let isLeft = false;
+  const onLeft = (): void => {
+    isLeft = true;
+    giveUp(name, tab);
+  };
+  addEventListener("pagehide", onLeft, { signal });
+  addEventListener("pageshow", () => (isLeft = false), { signal });
   while (!signal.aborted) {
     const lease = read(name);
-    if (lease !== undefined && lease.tab !== tab && lease.untilMs > nowMs()) {
+    if (isLeft || (lease !== undefined && lease.tab !== tab && lease.untilMs > nowMs())) {
       await changeOf(name, signal);
       continue;
     }
@@ -72,7 +80,7 @@ async function whileHeld(
   };
   const leave = (): void => {
     end();
-    if (read(name)?.tab === tab) localStorage.removeItem(name);
+    giveUp(name, tab);
   };
   const stopRenewing = every(renewMs, check);
   addEventListener("storage", check);
@@ -110,6 +118,10 @@ function hasStorage(): boolean {
 
 function take(name: string, tab: string): void {
   localStorage.setItem(name, JSON.stringify({ tab, untilMs: nowMs() + leaseMs } satisfies Lease));
+}
+
+function giveUp(name: string, tab: string): void {
+  if (read(name)?.tab === tab) localStorage.removeItem(name);
 }
 
 function read(name: string): Lease | undefined {
