@@ -71,6 +71,29 @@ describe.skipIf(mustSkipBrowser("versions"))("versions on the page", () => {
     await page.locator("[aria-label=Starred]").waitFor({ state: "detached" });
   });
 
+  test("over plain HTTP a page that is left frees the change feed, so the next one has its stars at once", async () => {
+    const { page, context } = visitor;
+    await context.addInitScript("delete Navigator.prototype.locks");
+    await context.route("/blank", (route) => route.fulfill({ contentType: "text/html", body: "" }));
+    const leases = () => page.evaluate("Object.keys(localStorage).filter((key) => key.startsWith('holdfast.feed.'))");
+    await Promise.all([page.waitForResponse(/Watch$/), page.reload()]);
+    await expect.poll(leases).toHaveLength(1);
+    await page.goto("/blank");
+    await expect.poll(leases).toEqual([]);
+  });
+
+  test("the bar of a selection fits beside the storage figures, and Star keeps the focus", async () => {
+    const { page } = visitor;
+    await shown.cluster.put("large.bin", Buffer.alloc(70_000));
+    await page.goto("/storage");
+    await rowOf(page, "large.bin").click();
+    const bar = page.getByRole("toolbar");
+    await bar.getByRole("button", { name: "Star", exact: true }).press("Enter");
+    await bar.getByRole("button", { name: "Remove star" }).waitFor();
+    await expect.poll(() => bar.evaluate((element) => element.scrollWidth - element.clientWidth)).toBe(0);
+    await bar.locator("[aria-label='Remove star']:focus").waitFor();
+  });
+
   test("of many versions the newest are shown first, and the rest on request", async () => {
     const { page } = visitor;
     const { cluster } = shown;

@@ -103,13 +103,14 @@ function SelectionBar({ list, count }: { readonly list: List; readonly count: nu
       <span className={styles["selected"]}>{`${isPart ? "First " : ""}${formatCount(count)} selected`}</span>
       <span className={styles["bytes"]}>{sizeBytes === 0 ? "" : formatBytes(sizeBytes)}</span>
       {actionsFor(source, ids).map(
-        ({ label, barWord, icon: Icon, run }) =>
+        ({ label, toggle, barWord, icon: Icon, run }) =>
           barWord !== undefined && (
             <button
-              key={label}
+              key={toggle ?? label}
               type="button"
               className={styles["action"]}
               aria-label={label}
+              title={label}
               onClick={() => void withSelected(source, (selected) => run(selected, list, "pointer"))}
             >
               <Icon size={18} strokeWidth={1.75} aria-hidden />

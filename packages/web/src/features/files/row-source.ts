@@ -80,6 +80,8 @@ export interface EntryAction {
   readonly isDangerous?: boolean;
   /** If given, the bar of a selection has a button with this word. */
   readonly barWord?: string;
+  /** Actions with the same value take turns in one button of the bar, which so keeps the focus. */
+  readonly toggle?: string;
   /** If given, each row has a button with this label instead of the one for the menu. */
   readonly rowLabel?: (name: string) => string;
   /** `single`: the entry, if exactly one is selected. `ids` can be empty if all rows are. Default: always. */
