@@ -80,7 +80,7 @@ export const rm: Command = {
 
 export const mv: Command = {
   usage: "mv SOURCE... TARGET",
-  summary: "rename or move",
+  summary: "rename or move; never replaces what has that name",
   async run(words, { output }) {
     const parsed = parseWords(words, {}, { min: 2, max: 10_000, usage: mv.usage });
     const session = await openSession();

@@ -47,7 +47,7 @@ test("versions are listed, kept, restored, deleted and downloaded", async () => 
   const [restored = ""] = await ids();
   await run(versionsRm, "/a.txt", oldest);
   await expect(run(versionsRm, "/a.txt", restored)).rejects.toMatchObject({ kind: "precondition" });
-  await expect(run(versionsRm, "/a.txt", kept)).rejects.toThrow(`Version ${kept} is kept`);
+  await expect(run(versionsRm, "/a.txt", kept)).rejects.toThrow(`Version ${kept} is pinned`);
   expect(await run(versionsLs, "/a.txt")).toMatchObject({
     versions: [
       { versionId: restored, sizeBytes: 9000, by: ada.email, isCurrent: true, name: "" },

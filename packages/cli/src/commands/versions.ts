@@ -62,7 +62,7 @@ export const versionsLs: Command = {
       formatBytes(Number(version.sizeBytes)),
       formatTime(Number(version.arrivedAtMs)),
       version.authorEmail || "a removed account",
-      [version.isCurrent && "current", version.isKept && "kept", unreadableLabel(version), version.name]
+      [version.isCurrent && "current", version.isKept && "pinned", unreadableLabel(version), version.name]
         .filter(Boolean)
         .join(", "),
     ]);
@@ -106,7 +106,7 @@ export const versionsRestore: Command = {
 
 export const versionsKeep: Command = {
   usage: "versions keep PATH ID [--name N | --off]",
-  summary: "never delete a version automatically",
+  summary: "pin a version: it is never deleted automatically",
   async run(words, { output }) {
     const rules = { name: { type: "string" }, off: { type: "boolean" } } as const;
     const parsed = parseWords(words, rules, { min: 2, max: 2, usage: versionsKeep.usage });
@@ -115,7 +115,7 @@ export const versionsKeep: Command = {
     const { session, remote, id, request } = await namedVersion(parsed);
     await withRetries(() => session.drive.keepVersion({ ...request, isKept, name }));
     output.document({ path: remote, versionId: id, isKept });
-    output.line(`Version ${id} is ${isKept ? "kept" : "no longer kept"}.`);
+    output.line(`Version ${id} is ${isKept ? "pinned" : "no longer pinned"}.`);
   },
 };
 
@@ -126,8 +126,8 @@ export const versionsRm: Command = {
     const parsed = parseWords(words, {}, { min: 2, max: 2, usage: versionsRm.usage });
     const { session, remote, id, version, request } = await namedVersion(parsed);
     if (version.isKept && !version.isCurrent) {
-      const advice = `"holdfast versions keep PATH ${id} --off" stops keeping it`;
-      throw new HoldfastError("precondition", `Version ${id} is kept. Nothing was deleted; ${advice}.`);
+      const advice = `"holdfast versions keep PATH ${id} --off" unpins it`;
+      throw new HoldfastError("precondition", `Version ${id} is pinned. Nothing was deleted; ${advice}.`);
     }
     await withRetries(() => session.drive.purgeVersion(request));
     output.document({ path: remote, versionId: id });

@@ -176,7 +176,7 @@ export const versionsFeature = [
     since: "sharedContent",
     evolve: evolveVersionPinned,
     describe: (event, tables) =>
-      `A version of ${entryName(tables, event.entryId)} is ${event.isKept ? "kept" : "no longer kept"}`,
+      `A version of ${entryName(tables, event.entryId)} is ${event.isKept ? "pinned" : "no longer pinned"}`,
     changes: ({ entryId }) => [{ kind: "entry", entryId }],
     journal: "none",
   }),
