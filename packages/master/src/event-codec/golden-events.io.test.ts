@@ -1,15 +1,26 @@
+import { hash } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
 import { fromBinary, toBinary } from "@bufbuild/protobuf";
+import { toHex } from "@holdfast/base";
 import { EventSchema } from "@holdfast/proto/events/v1/events";
 import { describe, expect, it } from "vitest";
 import { evolve } from "../domain/features.ts";
-import { tablesOf } from "../domain/store/tables.ts";
+import { isDerivedKey, tablesOf } from "../domain/store/tables.ts";
 import { MemoryView } from "../testing/memory-view.ts";
 import { sampleEvents, sampleFileName } from "../testing/sample-events.ts";
 import { eventFromWire, eventToWire } from "./event-codec.ts";
 
 const folder = new URL("../../testdata/events/v1/", import.meta.url);
 const names = sampleEvents.map((event, position) => sampleFileName(position, event));
+
+function fold(fileNames: readonly string[]): MemoryView {
+  const view = new MemoryView();
+  for (const [position, name] of fileNames.entries()) {
+    const event = eventFromWire(fromBinary(EventSchema, new Uint8Array(readFileSync(new URL(name, folder)))));
+    evolve(tablesOf(view), event, { index: position + 1, atMs: 1_700_000_000_000 + position, actor: "test" });
+  }
+  return view;
+}
 
 describe("stored events of all versions", () => {
   it("contain every kind of event", () => {
@@ -27,11 +38,15 @@ describe("stored events of all versions", () => {
   });
 
   it("can be applied", () => {
-    const tables = tablesOf(new MemoryView());
-    for (const [position, name] of names.entries()) {
-      const bytes = new Uint8Array(readFileSync(new URL(name, folder)));
-      const event = eventFromWire(fromBinary(EventSchema, bytes));
-      evolve(tables, event, { index: position + 1, atMs: 1_700_000_000_000 + position, actor: "test" });
-    }
+    expect(() => fold(names)).not.toThrow();
+  });
+
+  // Masters of two releases compare these rows during an upgrade. The hash was computed with commit 4a71fd04.
+  it("of feature level 2 fold to the rows that they always did", () => {
+    const compared = fold(names.slice(0, 115))
+      .all()
+      .filter(([key]) => !isDerivedKey(key));
+    const lines = compared.map((row) => row.map((bytes) => toHex(bytes)).join("=")).sort();
+    expect(hash("sha256", lines.join("\n"))).toBe("5da90966b084c75636b880178f540d1fbcbf8a2030114d13c7a74bc64245ef86");
   });
 });
