@@ -58,6 +58,15 @@ class Watching {
 }
 
 describe("watching", () => {
+  test("from an index that the log has not reached, it begins with a reset and then reports changes", async () => {
+    const { open, addFolder } = await start();
+    const index = await addFolder("before");
+    const watching = open(index + 1000n);
+    expect(await watching.next()).toEqual({ index, isReset: true, names: [] });
+    await addFolder("after");
+    expect(await watching.nextNames()).toEqual(["after"]);
+  });
+
   test("starts with its index, sends a heartbeat every 5 s, and reports changes until it ends", async () => {
     const { open, addFolder, world, gateway, settle } = await start();
     const watching = open();

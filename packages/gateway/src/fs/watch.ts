@@ -21,9 +21,12 @@ export async function* watchChanges(
 ): AsyncGenerator<DriveWatchResponse> {
   const { caller, scope } = requester;
   const nowIndex = await feed.whenReady(scope.signal);
-  const beginIndex = fromIndex === 0n ? nowIndex : fromIndex;
+  // The feed may only be behind. An index beyond the leader's is from another log, such as the one before a restore.
+  const leaderIndex = fromIndex > nowIndex ? (await requester.query("resolvePath", { path: "/" })).index : nowIndex;
+  const isReset = fromIndex > leaderIndex;
+  const beginIndex = fromIndex === 0n || isReset ? leaderIndex : fromIndex;
   const mailbox = feed.join(
-    fromIndex,
+    isReset ? beginIndex : fromIndex,
     (message) => message.index > beginIndex && changesFor(caller, message).length > 0,
   );
   const leave = (): void => feed.leave(mailbox);
@@ -35,7 +38,7 @@ export async function* watchChanges(
   });
   scope.signal.addEventListener("abort", leave, { once: true });
   try {
-    yield create(DriveWatchResponseSchema, { index: beginIndex });
+    yield create(DriveWatchResponseSchema, { index: beginIndex, isReset });
     const within = caller.access.folderId === 0n ? undefined : new ChangesWithin(requester);
     for await (const message of mailbox) {
       const own = ownPartOf(message, caller);
