@@ -1,5 +1,5 @@
 import { create, type DescService } from "@bufbuild/protobuf";
-import { ConnectError, createClient, type Client, type ConnectRouter } from "@connectrpc/connect";
+import { Code, ConnectError, createClient, type Client, type ConnectRouter } from "@connectrpc/connect";
 import { createConnectTransport } from "@connectrpc/connect-node";
 import { errorKinds, must } from "@holdfast/base";
 import { AdminService, DriveService, SecurityService } from "@holdfast/proto/drive/v1/drive";
@@ -353,6 +353,11 @@ describe("an app password for one folder", () => {
     const uploadId = "e".repeat(32);
     await client.startUpload({ uploadId, name: "parts.txt" });
     await fetch(`${edge.origin}/api/v1/uploads/${uploadId}/parts/0`, { method: "PUT", body: "in parts", headers });
+    const wrong = client.commitUpload({ uploadId, sizeBytes: 8n, sha256: new Uint8Array(32) });
+    await expect(wrong).rejects.toMatchObject({
+      code: Code.InvalidArgument,
+      rawMessage: expect.stringContaining("SHA-256"),
+    });
     const stored = await client.commitUpload({ uploadId, sizeBytes: 8n });
     const content = await fetch(`${edge.origin}/api/v1/files/${stored.entry?.entryId}/content`, { headers });
     expect(await content.text()).toBe("in parts");

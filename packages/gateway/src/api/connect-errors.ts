@@ -22,7 +22,7 @@ export const connectCodeByKind = {
   unavailable: Code.Unavailable,
   deadline: Code.DeadlineExceeded,
   cancelled: Code.Canceled,
-  checksumMismatch: Code.DataLoss,
+  checksumMismatch: Code.InvalidArgument,
   dataLoss: Code.DataLoss,
   wrongCluster: Code.FailedPrecondition,
   precondition: Code.FailedPrecondition,
