@@ -1,12 +1,14 @@
 import { setTimeout as delay } from "node:timers/promises";
-import { HoldfastError, must } from "@holdfast/base";
+import { HoldfastError, must, unreadableReason, unreadableWords } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { parseWords } from "../arguments.ts";
 import type { Command } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
-import { isFolder } from "../remote-path.ts";
+import { isFolder, joinPath, walk } from "../remote-path.ts";
 import { openSession } from "../session.ts";
 import { withRetries } from "../transfer/retry.ts";
+import { requireNoProblems } from "../transfer/transfer-report.ts";
+import { withUnreadableLabel } from "../transfer/unreadable.ts";
 import { placements } from "./placements.ts";
 
 const pollMs = 200;
@@ -19,10 +21,18 @@ export const cp: Command = {
     const rules = { recursive: { type: "boolean", short: "r" } } as const;
     const parsed = parseWords(words, rules, { min: 2, max: 10_000, usage: cp.usage });
     const session = await openSession();
+    let lostCount = 0;
     for await (const { source, target, entry, request } of placements(session, parsed.positionals)) {
       if (signal.aborted) throw new HoldfastError("cancelled", `Interrupted before ${source}.`);
       if (isFolder(entry) && !parsed.flag("recursive"))
         throw new UsageError(`${source} is a folder; use -r to copy it with all it holds.`);
+      if (unreadableReason(entry.unreadable) === "lost") {
+        const message = `${source}: ${unreadableWords.lost.message}`;
+        if (parsed.positionals.length === 2) throw new HoldfastError("dataLoss", message);
+        output.note(`left out: ${message}`);
+        lostCount++;
+        continue;
+      }
       const copy = await withRetries(
         () => session.drive.copyEntry({ ...request, conflict: ConflictPolicy.REPLACE }),
         signal,
@@ -37,6 +47,14 @@ export const cp: Command = {
         if (polls % pollsPerNote === 0) output.note(`${target}: ${progress.fileCount} of ${entry.treeFileCount} files`);
       }
       output.record({ source, target, entryId: String(entryId) });
+      if (!isFolder(entry)) continue;
+      for await (const below of walk(session, entryId)) {
+        if (signal.aborted) throw new HoldfastError("cancelled", `Interrupted. The copy ${target} is complete.`);
+        if (unreadableReason(below.entry.unreadable) !== "lost") continue;
+        output.note(`can't be read: ${withUnreadableLabel(joinPath(target, below.path), below.entry)}`);
+        lostCount++;
+      }
     }
+    requireNoProblems(lostCount);
   },
 };

@@ -7,6 +7,8 @@ import type { Command } from "../command.ts";
 import { exitCodeOf } from "../exit-code.ts";
 import { recordedContext } from "../testing/recorded-context.ts";
 import { ls } from "./browse.ts";
+import { mkdir, mv } from "./change.ts";
+import { cp } from "./copy.ts";
 import { cat, get } from "./get.ts";
 import { put } from "./put.ts";
 
@@ -114,3 +116,13 @@ test.each([[[]], [["--checksum"]]])(
     expect(bytes.equals(Buffer.from(await (await cluster.get(entryId)).arrayBuffer()))).toBe(true);
   },
 );
+
+test("cp leaves a lost file out, and names those in a copied folder", async () => {
+  await run(mkdir, ["/folder"]);
+  const files = await run(cp, ["/lost", "/good", "/folder"]);
+  expect(files).toMatchObject({ code: 8, notes: [expect.stringMatching(/^left out: \/lost: /)] });
+  expect((await run(cp, ["/lost", "/good"])).code).toBe(9);
+  await run(mv, ["/lost", "/folder"]);
+  const folder = await run(cp, ["-r", "/folder", "/copy"]);
+  expect(folder).toMatchObject({ code: 8, notes: ["can't be read: /copy/lost  (lost)"] });
+});

@@ -5,6 +5,7 @@ import { createDraft } from "../../kernel/draft.ts";
 import type { ControllerContext, MayDraft } from "../../kernel/feature.ts";
 import { invalid, notFound, refuse, type Refused } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
+import { checkNotLost } from "../content/lost.ts";
 import type { ContentContext, SaveContext } from "../entries/decide-commit.ts";
 import { checkEtag } from "../entries/decide.ts";
 import { locate, type LocatedEntry } from "../entries/locate.ts";
@@ -35,7 +36,10 @@ export function decideCopyEntry(
   if (isWithin(tables, parent.entryId, entryId))
     return refuse("wouldCycle", "A folder can't be copied into itself or into a folder inside it.");
   const name = targetName === "" ? entry.name : targetName;
-  const top = checkEtag(tables, source, ifTag) ?? decideCopyOne(tables, entry, { parent, name, conflict }, context);
+  const top =
+    checkEtag(tables, source, ifTag) ??
+    checkNotLost(tables, entry) ??
+    decideCopyOne(tables, entry, { parent, name, conflict }, context);
   if (!top.ok) return top;
   if (top.value.outcome.entryId === entryId) return invalid("A file can't be copied onto itself");
   if (entry.kind === entryKind.file) return top;

@@ -6,6 +6,7 @@ import { checkFeatureLevel } from "../../kernel/feature-level.ts";
 import { invalid, refuse } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { contentOf } from "../content/content.ts";
+import { checkNotLost } from "../content/lost.ts";
 import { decideContent, replacedBy, type ContentContext } from "./decide-commit.ts";
 import { purgeEvents } from "./decide-purge.ts";
 import { changedMeanwhile, checkEtag, chooseName } from "./decide.ts";
@@ -62,9 +63,9 @@ function decideMoveOntoFile(
   name: string,
   context: ContentContext,
 ): DecideResult {
-  const tooEarly = checkFeatureLevel(tables, featureLevels.sharedContent);
-  if (tooEarly !== undefined) return tooEarly;
   const { entryId, entry } = source;
+  const unmet = checkFeatureLevel(tables, featureLevels.sharedContent) ?? checkNotLost(tables, entry);
+  if (unmet !== undefined) return unmet;
   const version = must(readVersion(tables, entry.versionId), "a file has a version");
   const { appPasswordId } = context.writer;
   // Otherwise it goes to the trash: with its older or pinned versions, or because the writer may not delete permanently.

@@ -44,6 +44,27 @@ test("restoring content that is current makes no version", () => {
   expect(sizes()).toEqual([1, 2, 1]);
 });
 
+test("a lost file is not copied, nor moved onto another", () => {
+  store(1);
+  const { chunkIds } = must(versions()[0], "the version");
+  for (const nodeId of [1, 2, 3])
+    world.fold([{ kind: "replicaLost", chunkIds, nodeId, reason: "corrupt", drillId: 0 }]);
+  world.must(commitFile({ userId: 1, parentId: 1, name: "good" }));
+  const onto = {
+    kind: "moveEntry",
+    ...file,
+    targetParentId: 1,
+    targetName: "good",
+    conflict: 2,
+    ifRevision: 0,
+  } as const;
+  const copy = { ...onto, kind: "copyEntry" } as const;
+  expect([onto, copy, { ...copy, targetName: "new" }].map((one) => world.run(one))).toEqual(
+    Array(3).fill("precondition"),
+  );
+  world.must({ ...onto, targetName: "renamed" });
+});
+
 test("a lost version is not restored over a file that can be read", () => {
   store(2);
   const { chunkIds, versionId } = must(versions()[0], "the older version");
