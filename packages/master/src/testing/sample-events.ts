@@ -277,6 +277,19 @@ export const sampleEvents: readonly DomainEvent[] = [
   { kind: "starChanged", userId: 1, entryId: 2400, isStarred: true },
   { kind: "fileOpened", userId: 1, entryId: 2400 },
   ...skippingRecentSampleEvents,
+  {
+    kind: "uploadStarted",
+    uploadId: "5".repeat(32),
+    ownerId: 1,
+    parentId: 1,
+    name: "from an app.mp4",
+    sizeBytes: 0,
+    partSizeBytes: 8_388_608,
+    conflict: 1,
+    expiresAtMs: 1_900_000_000_000,
+    modifiedAtMs: 0,
+    appPasswordId: 77,
+  },
 ];
 
 /** Name of the file with the encoded event. */

@@ -1,4 +1,4 @@
-import { mayUseOwn, ok } from "@holdfast/base";
+import { mayUseOwn, ok, type AccountPrincipal } from "@holdfast/base";
 import type { Resource } from "../../kernel/feature.ts";
 import { notFound } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
@@ -10,13 +10,21 @@ export function readUpload(tables: TableReader, uploadId: string): UploadRecord 
   return /^[0-9a-f]{32}$/.test(uploadId) ? tables.get(uploadTable, [uploadId]) : undefined;
 }
 
-/** An upload of the account that asks; undefined if it has none with this id. Errors: `notFound` (outside of its folder). */
+/** Whether an upload is hidden from an app password that may not delete permanently, because somebody else began it. */
+export function isOthers({ appPasswordId }: AccountPrincipal, upload: UploadRecord): boolean {
+  return appPasswordId !== undefined && upload.appPasswordId !== undefined && upload.appPasswordId !== appPasswordId;
+}
+
+/**
+ * An upload of the account that asks; undefined if it has none with this id. Errors: `notFound` (outside of an app
+ * password's folder, or see `isOthers`).
+ */
 export function ownUpload(uploadId: string): Resource<UploadRecord | undefined> {
   return (tables, principal) => {
     const upload = readUpload(tables, uploadId);
     if (upload === undefined || principal.kind !== "account" || !mayUseOwn(principal.userId, "change", upload.ownerId))
       return ok(undefined);
     const isOutside = principal.folderId !== 0 && !destination(upload.parentId)(tables, principal).ok;
-    return isOutside ? notFound("The upload") : ok(upload);
+    return isOutside || isOthers(principal, upload) ? notFound("The upload") : ok(upload);
   };
 }

@@ -4,7 +4,7 @@ import { decideChunksWritten } from "../../cluster/chunks/decide.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Decision, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
-import { featureLevels, checkFeatureLevel } from "../../kernel/feature-level.ts";
+import { featureLevels, checkFeatureLevel, hasLevel } from "../../kernel/feature-level.ts";
 import { invalid, notFound } from "../../kernel/refusals.ts";
 import { clusterTable } from "../../kernel/state.ts";
 import { orderedPage } from "../../store/ordered-index.ts";
@@ -58,7 +58,7 @@ export function decideStartUpload(
   const problem = checkUploadStart(tables, command);
   if (problem !== undefined) return problem;
   const { uploadId, name, sizeBytes, partSizeBytes, conflict, modifiedAtMs } = command;
-  const { userId } = context.writer;
+  const { userId, appPasswordId = 0 } = context.writer;
   const parentId = parent.entryId;
   const file = { ...command, parentId };
   if (tables.get(uploadTable, [uploadId]) !== undefined) {
@@ -88,6 +88,7 @@ export function decideStartUpload(
     expiresAtMs,
     modifiedAtMs,
     ifVersionId,
+    ...(hasLevel(tables, featureLevels.ownUploads) ? { appPasswordId } : {}),
   } as const;
   return ok({ events: [started], outcome: { partSizeBytes } });
 }

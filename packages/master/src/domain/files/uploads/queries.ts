@@ -23,6 +23,7 @@ import { wholeChunk } from "../content/content.ts";
 import { extentLayout } from "../content/layout.ts";
 import type { View } from "../entries/access.ts";
 import { formerPath } from "../entries/lookup.ts";
+import { isOthers } from "./access.ts";
 import { uploadLifetimeMs } from "./decide.ts";
 import { uploadPartTable, uploadsOfUserSet, uploadTable, type UploadRecord } from "./state.ts";
 
@@ -73,7 +74,7 @@ export function listUploads(
   const uploads = keys.flatMap((key) => {
     const uploadId = toHex(restOfTimeKey(key));
     const upload = tables.get(uploadTable, [uploadId]);
-    if (upload === undefined || upload.expiresAtMs <= nowMs) return [];
+    if (upload === undefined || upload.expiresAtMs <= nowMs || isOthers(account, upload)) return [];
     if (topId !== 0 && view.find(upload.parentId) === undefined) return [];
     const path = formerPath(tables, upload.parentId);
     const folderPath = topPath === "/" ? path : path.slice(topPath.length) || "/";

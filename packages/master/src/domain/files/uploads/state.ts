@@ -27,6 +27,8 @@ export interface UploadRecord {
   readonly ifVersionId?: number | undefined;
   /** Its bytes are in `unfinishedTable`: it began at feature level 2 or later. */
   readonly isCounted: boolean;
+  /** See `UploadStarted`. */
+  readonly appPasswordId?: number | undefined;
 }
 
 /** Uploads; key: upload id, 32 hex digits. */
@@ -48,6 +50,7 @@ export const uploadTable = defineTable({
     modifiedAtMs: later(uint),
     ifVersionId: later(optionalUint),
     isCounted: later(flag),
+    appPasswordId: later(optionalUint),
   }),
 });
 

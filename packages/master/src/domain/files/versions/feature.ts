@@ -1,9 +1,7 @@
-import { HoldfastError, ok, refused } from "@holdfast/base";
+import { HoldfastError, ok, refused, type AccountPrincipal } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { ListVersionsResponseSchema, type ListVersionsResponse } from "@holdfast/proto/master/v1/master";
 import { messageOf } from "@holdfast/proto/plain";
-import { chunkAvailability } from "../../cluster/chunks/availability.ts";
-import { chunkTable } from "../../cluster/chunks/tables.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
 import {
@@ -15,13 +13,14 @@ import {
   unannounced,
   type Resource,
 } from "../../kernel/feature.ts";
-import { invalid, notFound } from "../../kernel/refusals.ts";
+import { invalid, notFound, refuse } from "../../kernel/refusals.ts";
 import { ownAccount } from "../../kernel/resources.ts";
 import { userName, usersTable } from "../../kernel/users.ts";
 import { orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { contentOf } from "../content/content.ts";
 import { holdForVersion, releaseForVersions } from "../content/holders.ts";
+import { isLost } from "../content/lost.ts";
 import { aliveEntry, anyEntry, destination, idOrPath, type Destination } from "../entries/access.ts";
 import { decideContent, type ContentContext } from "../entries/decide-commit.ts";
 import { versionPurged } from "../entries/decide-purge.ts";
@@ -63,7 +62,7 @@ function decideRestoreVersion(
   const { name, versionId } = entry;
   if (versionId === command.versionId)
     return ok({ events: [], outcome: { entryId: command.entryId, versionId, name } });
-  if (isLost(tables, version)) {
+  if (isLost(tables, version.chunkIds)) {
     const message =
       "The content of this version is lost, so it can't be restored. Nothing was changed; choose another one.";
     return refused({ kind: "precondition", message });
@@ -72,22 +71,18 @@ function decideRestoreVersion(
   return decideContent(tables, { ...file, ...contentOf(version), restoredVersionId: command.versionId }, context);
 }
 
-function isLost(tables: TableReader, { chunkIds }: Version): boolean {
-  return chunkIds.some((chunkId) => {
-    const row = tables.get(chunkTable, [chunkId]);
-    return row !== undefined && chunkAvailability(tables, chunkId, row) === "lost";
-  });
-}
-
 function decidePinVersion(
   tables: TableReader,
   command: CommandOf<"keepVersion">,
   { entry, version }: FileVersion,
+  writer: AccountPrincipal,
 ): DecideResult {
   const { entryId, versionId, isKept } = command;
   const name = isKept ? (command.name ?? version.name) : "";
   if (name.length > nameLengthMax || /\p{Cc}/u.test(name))
     return invalid(`The name of a version is one line of at most ${nameLengthMax} characters`);
+  if (writer.appPasswordId !== undefined && version.name !== "" && name !== version.name)
+    return refuse("denied", "This app password may not delete permanently, so it can't rename a pinned version.");
   const others = [...versionsOf(tables, entry)].filter((one) => one.isKept && one.versionId !== versionId);
   if (isKept && others.length >= pinnedVersionsMax) {
     const message = `At most ${pinnedVersionsMax} versions of a file can be pinned. Nothing was changed; unpin another one first.`;
@@ -140,8 +135,8 @@ export const versionsFeature = [
     since: "sharedContent",
     onFullDisk: "allow",
     identify: ({ entryId, versionId, isKept, name }) => [entryId, versionId, isKept, name],
-    access: (pin) => ({ file: changeableVersion(pin) }),
-    decide: (tables, pin, { file }) => decidePinVersion(tables, pin, file),
+    access: (pin) => ({ writer: ownAccount, file: changeableVersion(pin) }),
+    decide: (tables, pin, { file, writer }) => decidePinVersion(tables, pin, file, writer),
   }),
   defineCommand("purgeVersion", {
     since: "sharedContent",
