@@ -4,8 +4,7 @@ export const featureLevels = {
   compactRows: 2,
   integrity: 3,
   personalLists: 4,
-  skippingRecent: 5,
-  ownUploads: 6,
+  authorship: 5,
 } as const;
 
 /** The highest level that this build knows. */

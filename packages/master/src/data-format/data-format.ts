@@ -12,12 +12,11 @@ const formatsOfLevels: Readonly<Record<keyof typeof featureLevels, number>> = {
   compactRows: 5,
   integrity: 6,
   personalLists: 7,
-  skippingRecent: 8,
-  ownUploads: 9,
+  authorship: 8,
 };
 
 /** Version of the tables and events. A release that adds to either increases it. */
-export const dataFormat = 9;
+export const dataFormat = 8;
 
 /** From this format on, every version that may open the tables keeps their digest up to date. */
 export const digestFormat = formatsOfLevels.integrity;

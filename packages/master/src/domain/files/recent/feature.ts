@@ -80,7 +80,7 @@ export function noteSave(tables: Tables, event: EventOf<"versionCommitted">, con
 
 /** The same events, with versions that are not noted. For what happens to files without their author working on them. */
 export function skippingRecent(tables: TableReader, events: readonly DomainEvent[]): readonly DomainEvent[] {
-  if (!hasLevel(tables, featureLevels.skippingRecent)) return events;
+  if (!hasLevel(tables, featureLevels.authorship)) return events;
   return events.map((event) => (event.kind === "versionCommitted" ? { ...event, skipsRecent: true } : event));
 }
 

@@ -88,7 +88,7 @@ export function decideStartUpload(
     expiresAtMs,
     modifiedAtMs,
     ifVersionId,
-    ...(hasLevel(tables, featureLevels.ownUploads) ? { appPasswordId } : {}),
+    ...(hasLevel(tables, featureLevels.authorship) ? { appPasswordId } : {}),
   } as const;
   return ok({ events: [started], outcome: { partSizeBytes } });
 }

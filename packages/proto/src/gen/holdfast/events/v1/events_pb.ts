@@ -2925,7 +2925,7 @@ export type UploadStarted = Message<"holdfast.events.v1.UploadStarted"> & {
   ifVersionId?: bigint | undefined;
 
   /**
-   * The app password that began it, if that may not delete permanently; 0 = somebody else. Absent before feature level 6.
+   * The app password that began it, if that may not delete permanently; 0 = somebody else. Absent before feature level 5.
    *
    * @generated from field: optional uint64 app_password_id = 36;
    */
