@@ -301,7 +301,7 @@ describe.skipIf(mustSkipBrowser("admin"))("the actions of the admin page", () =>
       for (const action of ["Failure drill…", "Remove…", "Zone and rack…"]) {
         await other.page.getByRole("button", { name: "Actions on node-3" }).click();
         await other.page.getByRole("menuitem", { name: action }).click();
-        await other.page.getByText("All copies can be had again").waitFor();
+        await other.page.getByText("All copies can be restored").waitFor();
         expect([action, await axeFindings(other.page, "[role=dialog]")]).toEqual([action, []]);
         await other.page.keyboard.press("Escape");
         await other.page.getByRole("dialog").waitFor({ state: "detached" });
@@ -331,7 +331,7 @@ describe.skipIf(mustSkipBrowser("admin"))("the actions of the admin page", () =>
     await expect.poll(() => Promise.all([overflow(), clipped()])).toEqual([0, []]);
     await phone.page.getByRole("button", { name: "Actions on node-3" }).tap();
     await phone.page.getByRole("menuitem", { name: "Failure drill…" }).tap();
-    await phone.page.getByText("All copies can be had again").waitFor();
+    await phone.page.getByText("All copies can be restored").waitFor();
     await expect.poll(() => Promise.all([overflow(), clipped()])).toEqual([0, []]);
     const box = await phone.page.getByRole("button", { name: "Start the drill" }).boundingBox();
     expect((box?.y ?? 0) + (box?.height ?? 0)).toBeLessThanOrEqual(740);

@@ -46,7 +46,7 @@ describe.skipIf(mustSkipBrowser("a real fleet"))("the admin page on a real clust
   async function choose(node: string, action: string): Promise<void> {
     await page.getByRole("button", { name: `Actions on ${node}` }).click();
     await page.getByRole("menuitem", { name: action }).click();
-    await dialog().getByText("All copies can be had again").waitFor();
+    await dialog().getByText("All copies can be restored").waitFor();
   }
 
   test("a local node is started and becomes live", async () => {
@@ -68,7 +68,7 @@ describe.skipIf(mustSkipBrowser("a real fleet"))("the admin page on a real clust
     const task = page.locator("[data-task='node-2']");
     await task.getByText("Drained: it holds nothing that is needed.").waitFor({ timeout: 180_000 });
     await task.getByRole("button", { name: "Remove node-2…" }).click();
-    await dialog().getByText("All copies can be had again").waitFor();
+    await dialog().getByText("All copies can be restored").waitFor();
     await dialog().getByLabel("Type node-2 to go on").fill("node-2");
     await dialog().getByRole("button", { name: "Remove permanently" }).click();
     await page.locator("[data-node='node-2']").waitFor({ state: "detached" });

@@ -125,7 +125,7 @@ describe.skipIf(mustSkipBrowser("replacing a node"))("replacing a node on the ad
       };
       await chooseAction(small, node, "Replace…");
       await small.getByLabel("On this machine").tap();
-      await small.getByText("All copies can be had again").waitFor();
+      await small.getByText("All copies can be restored").waitFor();
       await fits();
       const start = small.getByRole("button", { name: "Start replacement here" });
       const box = await start.boundingBox();

@@ -46,7 +46,7 @@ export function predictionText(prediction: PredictResponse, status: GetClusterSt
     ["files without a readable copy", lost],
     ["chunks by copies left", byCopies.join(", ")],
     ["to copy", bytesToCopy === 0n ? "nothing" : `${formatBytes(Number(bytesToCopy))}${time}`],
-    ["all copies can be had again", prediction.isRepairable ? "yes" : "NO"],
+    ["all copies can be restored", prediction.isRepairable ? "yes" : "NO"],
     ["writes go on", prediction.isWritable ? "yes" : "NO"],
     ["fill afterwards", fills.map((fill) => `${nodeName(status, fill.nodeId)} ${percentOf(fill)}`).join(", ")],
   ];

@@ -81,7 +81,7 @@ function EntryDetails({ entry, total, note }: EntryDetailsProps): ReactNode {
   if (entry.kind === "file") facts.push(["Size", `${formatCount(entry.sizeBytes)} bytes`]);
   if (isInTrash) facts.push(["Deleted", `${formatMoment(entry.trashedAtMs)}, ${note ?? ""}`]);
   else if (entry.parentId !== 0) facts.push(["In", note ?? folderName(entry.parentId)]);
-  facts.push(["Modified", formatMoment(entry.modifiedAtMs)], ["Arrived", formatMoment(entry.arrivedAtMs)]);
+  facts.push(["Modified", formatMoment(entry.modifiedAtMs)], ["Stored", formatMoment(entry.arrivedAtMs)]);
   if (entry.sha256 !== "") facts.push(["SHA-256", <Hash key="hash" text={entry.sha256} />]);
   return (
     <div className={styles["body"]}>

@@ -35,7 +35,7 @@ export function StoragePage(): ReactNode {
 function Sum({ usage }: { readonly usage: Usage }): ReactNode {
   const parts = [
     { name: "Files", bytes: usage.filesBytes, colour: "var(--accent)" },
-    { name: "Old versions", bytes: usage.oldVersionsBytes, colour: "var(--control)" },
+    { name: "Older versions", bytes: usage.oldVersionsBytes, colour: "var(--control)" },
     { name: "Trash", bytes: usage.trashBytes, colour: "color-mix(in oklab, var(--control) 55%, var(--surface))" },
   ];
   const widthOf = (bytes: number) => `${usage.totalBytes === 0 ? 0 : (bytes / usage.totalBytes) * 100}%`;
@@ -126,7 +126,7 @@ function ComesBack({ usage }: { readonly usage: Usage }): ReactNode {
         <li>
           <History size={20} strokeWidth={1.5} aria-hidden />
           <span>
-            Old versions
+            Older versions
             <small>{`${formatBytes(usage.oldVersionsBytes)}, thinned out after 30 days unless pinned`}</small>
             {usage.oldVersionsBytes > 0 && <small>To delete some now, choose “Versions…” in a file’s menu.</small>}
           </span>
@@ -141,7 +141,7 @@ async function loadLargest(kind: Kind, signal: AbortSignal): Promise<ListingPage
   const { entries } = await drive.listLargest(request, { signal });
   const mostBytes = Math.max(1, safeInteger(entries[0]?.bytes ?? 0n));
   const rows = entries.map(({ entry, bytes, oldVersionBytes, folderPath }) => {
-    const old = oldVersionBytes === 0n ? "" : ` · ${formatBytes(safeInteger(oldVersionBytes))} in old versions`;
+    const old = oldVersionBytes === 0n ? "" : ` · ${formatBytes(safeInteger(oldVersionBytes))} in older versions`;
     const sizeBytes = safeInteger(bytes);
     return { entry, note: `${formatFolderPath(folderPath)}${old}`, sizeBytes, share: sizeBytes / mostBytes };
   });

@@ -39,7 +39,7 @@ describe("a prediction", () => {
     expect(predictionFromWire(create(PredictResponseSchema, wire)).facts).toEqual([
       ["Files without a readable copy", "10\u202f000 or more"],
       ["To copy", "3.9 GB, about 1 min"],
-      ["All copies can be had again", "no"],
+      ["All copies can be restored", "no"],
       ["Writes go on", "yes"],
     ]);
     expect(replicasText([7, 0, 410])).toBe("7 with none, 410 with 2");

@@ -35,7 +35,7 @@ export function predictionFromWire(wire: PredictResponse): Prediction {
         filesLost === 0 ? "none" : `${formatCount(filesLost)}${filesLost >= filesCountedMax ? " or more" : ""}`,
       ],
       ["To copy", bytesToCopy === 0 ? "nothing" : `${formatBytes(bytesToCopy)}${time}`],
-      ["All copies can be had again", wire.isRepairable ? "yes" : "no"],
+      ["All copies can be restored", wire.isRepairable ? "yes" : "no"],
       ["Writes go on", wire.isWritable ? "yes" : "no"],
     ],
     filesLostExamples: wire.filesLostExamples,
