@@ -44,7 +44,7 @@ export function UnfinishedUploads({ onCancel }: UnfinishedUploadsProps): ReactNo
           </Button>
         )}
       </header>
-      <p className={styles["quiet"]}>
+      <p className={styles["quiet"]} hidden={uploads.length === 0}>
         Some may still be running. To continue one, upload the same file again from the same device. They are deleted a
         week after they began.
       </p>
