@@ -86,7 +86,7 @@ describe.skipIf(mustSkipBrowser("signing in with a code"))("signing in with a co
     await page.getByRole("grid").waitFor();
   });
 
-  test("offers another way and another code, on a phone too, and going back", async () => {
+  test("offers another factor and another code, on a phone too, and going back", async () => {
     const { page } = await passwordGiven("sanne@example.org", {
       width: 390,
       height: 844,

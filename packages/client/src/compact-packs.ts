@@ -20,7 +20,7 @@ export interface CompactionOptions {
   readonly masters: MasterClient;
   readonly clusterInfo: ClusterInfoSource;
   readonly reader: ChunkReader;
-  /** Must wait for all copies: the masters refuse a pack with fewer than the former ones. */
+  /** Must wait for all replicas: the masters refuse a pack with fewer than the former ones. */
   readonly writer: ChunkWriter;
   readonly random: Random;
   readonly logger: Logger;

@@ -40,7 +40,7 @@ export interface FileBytesOptions {
  */
 export interface FileBytes {
   /**
-   * Writes a stream as chunks. Settles when each chunk has its minimum of durable copies. The file is only visible
+   * Writes a stream as chunks. Settles when each chunk has its minimum of durable replicas. The file is only visible
    * after a separate commit; chunks that are never committed are deleted when they are released or when their grant
    * expires. Errors: those of the source, cancelled, noSpace, unavailable, tooBusy.
    */
@@ -60,7 +60,10 @@ export interface FileBytes {
    * attempt to commit, whatever its answer: a repeated request succeeds without using its chunks. Does not wait.
    */
   release(chunks: readonly WrittenChunk[]): void;
-  /** Call it when nodes or the number of copies have changed: grants from before may have too few places, or all on one machine. */
+  /**
+   * Call it when nodes or the number of replicas have changed: grants from before may have too few places, or all on
+   * one machine.
+   */
   dropGrants(): void;
   /** CRC-32 of a whole file. Errors: those of reading. */
   checksum(file: LocatedFile, scope: RequestScope): Promise<number>;

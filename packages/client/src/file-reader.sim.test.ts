@@ -28,27 +28,29 @@ describe("reading", () => {
       ).rejects.toMatchObject({ kind: "invalidArgument" });
     }));
 
-  it.each(["CRC-32", "SHA-256"])("reads another copy when one is missing or fails its %s, and reports it", (checksum) =>
-    withClient(async ({ bytes, scope, masters, nodes, process }) => {
-      const content = sampleBytes(testChunkSizeBytes);
-      const written = await bytes.write(inPieces(content, 100_000), scope);
-      const layout = masters.layoutOf(written.chunks);
-      const chunkId = must(written.chunks[0], "one chunk").chunkId;
-      if (checksum === "CRC-32") must(layout.chunks[0], "one chunk").crc32 = crc32(content);
-      const [first, second] = nodes.nodes.filter((node) => node.chunks.has(chunkId));
-      const damaged = content.slice();
-      damaged[5] = (damaged[5] ?? 0) ^ 1;
-      first?.chunks.set(chunkId, damaged);
-      second?.chunks.delete(chunkId);
-      expect(
-        await collect(bytes.read({ layout, userId: 7n }, { offsetBytes: 0, lengthBytes: content.length }, scope)),
-      ).toEqual(content);
-      await process.timers.sleep(100);
-      expect(masters.reports.map(({ nodeId, reason }) => [nodeId, reason])).toEqual([
-        [first?.nodeId, "corrupt"],
-        [second?.nodeId, "missing"],
-      ]);
-    }),
+  it.each(["CRC-32", "SHA-256"])(
+    "reads another replica when one is missing or fails its %s, and reports it",
+    (checksum) =>
+      withClient(async ({ bytes, scope, masters, nodes, process }) => {
+        const content = sampleBytes(testChunkSizeBytes);
+        const written = await bytes.write(inPieces(content, 100_000), scope);
+        const layout = masters.layoutOf(written.chunks);
+        const chunkId = must(written.chunks[0], "one chunk").chunkId;
+        if (checksum === "CRC-32") must(layout.chunks[0], "one chunk").crc32 = crc32(content);
+        const [first, second] = nodes.nodes.filter((node) => node.chunks.has(chunkId));
+        const damaged = content.slice();
+        damaged[5] = (damaged[5] ?? 0) ^ 1;
+        first?.chunks.set(chunkId, damaged);
+        second?.chunks.delete(chunkId);
+        expect(
+          await collect(bytes.read({ layout, userId: 7n }, { offsetBytes: 0, lengthBytes: content.length }, scope)),
+        ).toEqual(content);
+        await process.timers.sleep(100);
+        expect(masters.reports.map(({ nodeId, reason }) => [nodeId, reason])).toEqual([
+          [first?.nodeId, "corrupt"],
+          [second?.nodeId, "missing"],
+        ]);
+      }),
   );
 
   it("hedges a slow replica with another, and asks the slow one last afterwards", () =>
@@ -89,7 +91,7 @@ describe("reading", () => {
       const chunkId = must(written.chunks[0], "one chunk").chunkId;
       const target = must(
         nodes.nodes.find((node) => !node.chunks.has(chunkId)),
-        "a node without a copy",
+        "a node without a replica",
       );
       for (const node of nodes.nodes) node.chunks.delete(chunkId);
       target.chunks.set(chunkId, content);
@@ -109,7 +111,7 @@ describe("reading", () => {
       const chunkId = must(written.chunks[0], "one chunk").chunkId;
       const target = must(
         nodes.nodes.find((node) => !node.chunks.has(chunkId)),
-        "a node without a copy",
+        "a node without a replica",
       );
       for (const node of nodes.nodes) node.chunks.delete(chunkId);
       target.chunks.set(chunkId, older);

@@ -210,7 +210,10 @@ function assembleFiles(
   };
 }
 
-/** Creates the first accounts, then reseals. Never rejects: a failure is logged, and without accounts the gateway is not ready. */
+/**
+ * Creates the first accounts, then re-encrypts the seeds. Never rejects: a failure is logged, and without accounts the
+ * gateway is not ready.
+ */
 async function runFirstAccounts(
   deps: FirstAccountsDeps & { readonly encryptor: Encryptor },
   run: { readonly accounts: FirstAccounts; readonly signal: AbortSignal; readonly onSeeded: () => void },

@@ -32,7 +32,7 @@ export interface GatewayPorts {
   readonly supervisor?: Supervisor;
   /** Undefined = the masters stay those of the configuration, and no other gateways are known. */
   readonly addresses?: GatewayDeps["addresses"];
-  /** Undefined = the copies of nodes on this machine come over the network, too. */
+  /** Undefined = the replicas of nodes on this machine come over the network, too. */
   readonly machine?: OwnMachine;
   /** Undefined = no thumbnails. */
   readonly thumbnails?: Thumbnails;

@@ -162,7 +162,7 @@ export interface MasterConfig extends PresetConfig {
 const joinSecretLengthMin = 32;
 
 /**
- * Builds the configuration from a process's settings. Errors: `invalidArgument`, with a message that lists all faults.
+ * Builds the configuration from a process's settings. Errors: `invalidArgument`, with a message that lists all problems.
  */
 export function configFromSettings(
   values: SettingsOf<typeof masterSettings>,

@@ -59,7 +59,7 @@ test("a prediction matches what happens afterwards", async () => {
   await expect(predict(fleet, { case: "lostZone", value: "z" })).rejects.toMatchObject({ kind: "notFound" });
 });
 
-test("the prediction for an order contains its refusal; the weakest points are found", async () => {
+test("the prediction for a command contains its refusal; the weakest points are found", async () => {
   const fleet = new SimFleet(2);
   await fleet.start(3, ["a", "b", "c"]);
   await fleet.store(10);
@@ -68,7 +68,7 @@ test("the prediction for an order contains its refusal; the weakest points are f
   const value = create(FleetCommandSchema, { command });
   const drain = await predict(fleet, { case: "command", value });
   expect(drain.refusal).toContain("3 copies of every chunk are wanted");
-  expect(drain.summary).toContain("The order would be refused");
+  expect(drain.summary).toContain("The command would be refused");
   await fleet.addNode("c");
   await fleet.cluster.world.runFor(2000);
   expect((await predict(fleet, { case: "command", value })).refusal).toBe("");

@@ -229,7 +229,7 @@ describe("slow and unreliable nodes", () => {
 });
 
 describe("drills", () => {
-  test("the node gets the drill with the remaining time, again if the order was lost; drills end by themselves", async () => {
+  test("the node gets the drill with the remaining time, again if the command was lost; drills end by themselves", async () => {
     const fleet = new SimFleet(10);
     await fleet.start(4);
     await fleet.store(4);
@@ -247,14 +247,14 @@ describe("drills", () => {
     expect((await fleet.fleet()).drills).toEqual([]);
   });
 
-  test("the order names the chunk to damage; a stopped drill reaches the node at once", async () => {
+  test("the command names the chunk to damage; a stopped drill reaches the node at once", async () => {
     const fleet = new SimFleet(11);
     await fleet.start(4);
     await fleet.store(6);
     const node = fleet.node(1);
     await fleet.administer(drill(node.nodeId, DrillKind.CORRUPT));
     expect(await fleet.cluster.world.runUntil(() => node.drills.length === 1, 2000)).toBe(true);
-    const chunk = must(node.drills[0]?.chunk, "the order names the copy");
+    const chunk = must(node.drills[0]?.chunk, "the command names the copy");
     expect(node.inventory.get(Number(chunk.chunkId))).toMatchObject({
       generation: chunk.generation,
       lengthBytes: chunk.lengthBytes,

@@ -147,7 +147,7 @@ class Story {
     }
   }
 
-  /** Starts everything again and waits until all reports and orders were processed. */
+  /** Starts everything again and waits until all reports and commands were processed. */
   async end(): Promise<void> {
     await this.cluster.startAll();
     for (const node of this.nodes) if (!this.living.has(node)) this.startNode(node);
@@ -165,7 +165,7 @@ class Story {
 }
 
 test.each([1, 2, 3, 4, 5, 6, 142, 154])(
-  "seed %i: what the masters believe is what the nodes hold, and nothing needed was ever ordered away",
+  "seed %i: what the masters believe is what the nodes hold, and nothing needed was ever marked for removal",
   async (seed) => {
     const story = new Story(seed);
     await story.begin();

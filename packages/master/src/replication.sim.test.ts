@@ -25,7 +25,7 @@ const fail = (nodeId: number): AdminRequest => ({
   case: "failNode",
   value: create(FailNodeSchema, { nodeId, reason: "gone" }),
 });
-const copies = (replication: number): AdminRequest => ({
+const setReplication = (replication: number): AdminRequest => ({
   case: "setReplication",
   value: create(SetReplicationSchema, { replication }),
 });
@@ -175,9 +175,9 @@ describe("numbers of replicas", () => {
     await fleet.store(10);
     // Balancing would temporarily add replicas.
     await fleet.administer(pauseBalance(true));
-    await fleet.administer(copies(4));
+    await fleet.administer(setReplication(4));
     expect(await fleet.until(haveAll(fleet, 4), 10_000)).toBe(true);
-    await fleet.administer(copies(2));
+    await fleet.administer(setReplication(2));
     expect(await fleet.until(haveAll(fleet, 2), 60_000)).toBe(true);
     await fleet.cluster.world.runFor(10_000);
     expect(haveAll(fleet, 2)()).toBe(true);

@@ -13,11 +13,11 @@ import type { HeldReplica } from "../src/domain/cluster/chunks/decide-replicas.t
 import { addDigests, bucketOf, replicaDigest } from "../src/domain/cluster/chunks/inventory-digest.ts";
 import { addressOf, type SimMasters } from "./sim-masters.ts";
 
-/** A simulated chunkserver: it has an inventory, sends reports and obeys orders, but stores no bytes. */
+/** A simulated chunkserver: it has an inventory, sends reports and obeys commands, but stores no bytes. */
 export class FakeNode {
   readonly name: string;
   readonly inventory = new Map<number, HeldReplica>();
-  /** The latest orders and errors from the masters. */
+  /** The latest commands and errors from the masters. */
   nodeId = 0;
   refusal: string | undefined;
   trimmedIds: number[] = [];
@@ -29,7 +29,7 @@ export class FakeNode {
     trimmed: [],
   };
   obeysTrims = true;
-  /** Nodes from which it can fetch when it is ordered to. */
+  /** Nodes from which it can fetch when it is told to. */
   peers: readonly FakeNode[] = [];
   fetchMs = 200;
   capacityBytes = 1 << 30;
@@ -37,7 +37,7 @@ export class FakeNode {
   joinCredential = "";
   /** The latencies that it reports, in 0.1 ms. */
   latency = { writeP95TenthMs: 0, readP95TenthMs: 0 };
-  /** The drills that the leader last ordered. */
+  /** The drills that the leader last requested. */
   drills: readonly DrillOrder[] = [];
   /** Whether it executes and reports drills. */
   obeysDrills = true;

@@ -48,7 +48,7 @@ describe("§3.10 leadership transfer", () => {
     expect(texts(cluster.node(3))).toEqual(["a", "b", "c"]);
   });
 
-  it("refuses itself, non-members and learners as targets; followers refuse the order", () => {
+  it("refuses itself, non-members and learners as targets; followers refuse the request", () => {
     const cluster = new TestCluster({ peers: 3 });
     cluster.elect(1);
     for (const to of [1, 9]) {

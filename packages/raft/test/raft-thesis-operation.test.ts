@@ -36,7 +36,7 @@ describe("§5 compaction and snapshots", () => {
     expect(texts(cluster.node(3)).at(-1)).toBe("after");
   });
 
-  it("never deletes unapplied entries, and ignores a repeated order", () => {
+  it("never deletes unapplied entries, and ignores a repeated request", () => {
     const cluster = new TestCluster({ peers: 1 });
     cluster.elect(1);
     const core = cluster.node(1).core;
@@ -176,7 +176,7 @@ describe("§6.4 read-only requests", () => {
     expect([2, 3]).toContain(cluster.leader()?.id);
   });
 
-  it("§6.4.1: reads with a lease are answered at once, but not after it expired or a transfer was ordered", () => {
+  it("§6.4.1: reads with a lease are answered at once, but not after it expired or a transfer was requested", () => {
     const leases = (base: Config): Config => ({ ...base, switches: { ...base.switches, leaseReads: true } });
     const cluster = new TestCluster({ peers: 3, configure: leases });
     cluster.electLate(1);

@@ -120,7 +120,7 @@ async function endLeftovers(data: DataDirectory, report: (line: string) => void)
 }
 
 /**
- * Says from time to time what it waits for. A machine that depends on others waits for ever: after a power cut they may
+ * Says from time to time what it waits for. A machine that depends on others waits forever: after a power cut they may
  * start much later.
  */
 async function waitUntilReady(

@@ -49,7 +49,7 @@ async function repair(dataPath: string, names: readonly string[], report: Report
 
 /**
  * Refuses a key that is damaged, or `required` and missing. A new one in its place would shut out the other machines, and
- * make the recovery records and all that is sealed unreadable. Errors: `dataLoss`.
+ * make the recovery records and all that is encrypted unreadable. Errors: `dataLoss`.
  */
 export async function requireSoundKeys(dataPath: string, required: readonly string[]): Promise<void> {
   for (const [name, isSound] of Object.entries(keyFiles)) {

@@ -134,7 +134,7 @@ function describe(restored: Restored): string {
     ...(damagedCount === 0
       ? []
       : [
-          "Some labels on this machine are damaged, so files may be lacking, and deleted ones are in the trash; other machines have their own.",
+          "Some recovery records on this machine are damaged, so files may be lacking, and deleted ones are in the trash; other machines have their own.",
         ]),
     "Leave --restore out from now on.",
   ].join(" ");

@@ -18,7 +18,9 @@ const distFolder = fileURLToPath(new URL("../dist", import.meta.url));
  * A real gateway with a real master and four real nodes, all in this process and in memory, with files to look at. It also
  * serves `dist/`, on a free port.
  */
-export async function startPageCluster(options: Pick<HttpGatewayOptions, "thumbnails" | "gateway"> = {}): Promise<HttpGateway> {
+export async function startPageCluster(
+  options: Pick<HttpGatewayOptions, "thumbnails" | "gateway"> = {},
+): Promise<HttpGateway> {
   const cluster = await startHttpGateway({
     ...options,
     nodeCount: 4,

@@ -119,7 +119,7 @@ it("two masters are lost and one recovers; then all are lost, and backups bring 
   expect(await keysIn("new")).toEqual(keys);
 });
 
-it("a restore keeps a last copy that the backup orders away, and a node that joined later", async () => {
+it("a restore keeps a last copy that the backup marks for removal, and a node that joined later", async () => {
   const folder = await mkdtemp(path.join(tmpdir(), "holdfast-losses-"));
   onTestFinished(() => rm(folder, { recursive: true }));
   const [dataPath, backup] = [path.join(folder, "data"), path.join(folder, "backup")];
@@ -136,7 +136,7 @@ it("a restore keeps a last copy that the backup orders away, and a node that joi
   await admin("node", "drain", "node-1", "--yes");
   const events = async () => (await client.admin.listEvents({ limit: 500 })).events;
   await waitFor(
-    "an order that node-1 can't hear",
+    "a command that node-1 can't hear",
     async () => (await events()).some(({ summary }) => /node-1 to be removed \((drained|extra|repl)/.test(summary)),
     60_000,
   );

@@ -32,7 +32,7 @@ export interface ClusterPage {
   read(path: string): Promise<Buffer | undefined>;
   /** Makes a folder, as somebody else does at the same time; answers its id. */
   makeFolder(name: string, parentId?: bigint): Promise<bigint>;
-  /** An order to the fleet, as another administrator gives it. */
+  /** A command to the fleet, as another administrator gives it. */
   administer(command: NonNullable<MessageInitShape<typeof FleetCommandSchema>["command"]>): Promise<void>;
   /** The id of the node with this name. */
   nodeId(name: string): Promise<number>;

@@ -77,7 +77,7 @@ export class LeaderCommands {
     }
   }
 
-  /** Runs the ordered drills and ends all others. Never rejects. */
+  /** Runs the requested drills and ends all others. Never rejects. */
   async drills(command: RunDrills): Promise<void> {
     const { identity, term, drills, logger } = this.#options;
     const { nodeId } = command;

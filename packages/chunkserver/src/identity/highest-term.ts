@@ -9,7 +9,7 @@ const fileName = "term.json";
 const fileBytes = 64;
 
 /**
- * The highest Raft term that any master has shown this node, durable in `term.json`. Orders of a lower term come
+ * The highest Raft term that any master has shown this node, durable in `term.json`. Commands of a lower term come
  * from a deposed leader and are refused, also after a restart.
  */
 export class HighestTerm {

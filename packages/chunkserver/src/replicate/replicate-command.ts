@@ -26,6 +26,6 @@ export function replicateCommandFromWire(wire: ReplicateChunk): ReplicateCommand
   checkNewChunk(chunk);
   if (chunk.sha256.length !== 32) throw invalid("a SHA-256 has 32 bytes");
   const sources = wire.sources.slice(0, sourcesMax).map(({ nodeId, address }) => ({ nodeId, address }));
-  if (sources.length === 0) throw invalid("an order to fetch names at least one source");
+  if (sources.length === 0) throw invalid("a command to fetch names at least one source");
   return { chunk, sources, bytesPerSecondMax: safeInteger(wire.bytesPerSecondMax) };
 }

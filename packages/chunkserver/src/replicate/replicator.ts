@@ -49,7 +49,7 @@ interface Pull {
 }
 
 /**
- * Fetches replicas that the leader ordered. It asks the sources in turn, verifies length and SHA-256, and stores the
+ * Fetches replicas that the leader requested. It asks the sources in turn, verifies length and SHA-256, and stores the
  * chunk like any other write. The store's listener reports the replica. A failure is only logged: the leader repeats
  * the command with up-to-date sources.
  */
@@ -147,7 +147,7 @@ export class Replicator {
         }
       }
     }
-    throw new HoldfastError("unavailable", "No source could give the copy. It will be ordered again.");
+    throw new HoldfastError("unavailable", "No source could give the copy. It will be requested again.");
   }
 
   /** Verifies and reports the replica if it exists already. Errors: precondition if it has other bytes. */

@@ -174,7 +174,7 @@ export function describeChunkStore(
         expect(outcomes.map((outcome) => outcome.status).sort()).toEqual(["fulfilled", "rejected"]);
       }));
 
-    it("trims a replica, and accepts the same order twice", () =>
+    it("trims a replica, and accepts the same command twice", () =>
       run(async ({ store, inventory }) => {
         const chunk = await writeChunk(store, 5, sampleBytes(100));
         await store.trim(chunk, 3);

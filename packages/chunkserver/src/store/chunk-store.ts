@@ -25,7 +25,7 @@ export interface NewChunk extends HeldChunk {
   readonly reserveReplicaCount?: number;
 }
 
-/** Facts from the footer of a replica's file. */
+/** Info from the footer of a replica's file. */
 export interface ChunkInfo extends HeldChunk {
   readonly sha256: Uint8Array;
 }

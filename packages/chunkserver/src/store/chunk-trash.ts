@@ -30,7 +30,7 @@ const statsMax = 64;
 const sweepIntervalMsMax = 60_000;
 
 /**
- * Replicas that a master ordered to delete. They are kept for a while in case the order was a mistake. When the disk
+ * Replicas that a master told the node to delete. They are kept for a while in case the command was a mistake. When the disk
  * needs space, the oldest are deleted earlier.
  */
 export class ChunkTrash {

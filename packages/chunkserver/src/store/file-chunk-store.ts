@@ -237,7 +237,7 @@ export class FileChunkStore implements ChunkStore {
       const sizeBytes = (await disk.stat(path))?.sizeBytes ?? 0;
       if (await this.#renameToTrash(path, name)) this.#trash.add(name, sizeBytes);
     } catch (error) {
-      // An earlier order has moved the file, or the write never finished.
+      // An earlier command has moved the file, or the write never finished.
       if (this.has(key) || !isHoldfastError(error, "notFound")) throw error;
     }
     this.#copies.forget(key);
@@ -261,7 +261,7 @@ export class FileChunkStore implements ChunkStore {
     }
   }
 
-  /** Syncs the folders after a removal. Errors: diskFailed, noSpace; the removal can then be ordered again. */
+  /** Syncs the folders after a removal. Errors: diskFailed, noSpace; the removal can then be requested again. */
   async #finishRemoval(key: ChunkKey): Promise<void> {
     if (this.#health.state === "failed") throw removalUncertain(key);
     await Promise.all([this.#syncFolder(this.#paths.folder(key.chunkId)), this.#syncFolder(this.#paths.trash)]);

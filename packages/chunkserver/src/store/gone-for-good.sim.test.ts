@@ -29,7 +29,7 @@ describe("a trimmed or quarantined replica", () => {
     await world.settle(after.store.trim({ chunkId: 2, generation: 1 }, 8), 1000);
     expect(await world.settle(after.process.disk.list("/data/quarantine"), 1000)).toEqual([]);
     after.inventory.events.length = 0;
-    // A new leader repeats the order because it did not see the answer.
+    // A new leader repeats the command because it did not see the answer.
     await world.settle(after.store.trim(trimmed, 8), 1000);
     expect(after.inventory.events).toEqual(["trimmed 1.1"]);
   });
@@ -52,7 +52,7 @@ describe("a trimmed or quarantined replica", () => {
     }
   });
 
-  it("is not reported as trimmed if the disk failed, however often it is ordered", async () => {
+  it("is not reported as trimmed if the disk failed, however often it is requested", async () => {
     const world = createSimWorld("failed on the way");
     const before = await openStoreInWorld(world);
     const key = { chunkId: 1, generation: 1 };

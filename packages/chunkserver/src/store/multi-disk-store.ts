@@ -181,7 +181,7 @@ export class MultiDiskStore implements ChunkStore {
       const removed = this.#union.remove(key);
       if (removed !== undefined && !this.#mayReturn(key)) this.#options.listener.trimmed(removed);
     }
-    // Report an error so that the leader repeats the order; it succeeds once the disk is replaced or read again.
+    // Report an error so that the leader repeats the command; it succeeds once the disk is replaced or read again.
     if (this.#mayReturn(key)) throw removalUncertain(key);
   }
 

@@ -11,6 +11,6 @@ export function noSuchReplica(key: ChunkKey): HoldfastError {
 export function removalUncertain(key: ChunkKey): HoldfastError {
   const message =
     `The disk failed while or before chunk ${key.chunkId}.${key.generation} was removed from it; it may come back with it. ` +
-    "Nothing else is affected. Replace the disk or start the node anew, and the order is carried out.";
+    "Nothing else is affected. Replace the disk or start the node anew, and the command is carried out.";
   return new HoldfastError("diskFailed", message);
 }

@@ -34,6 +34,6 @@ export class WritingReplicas {
 
 /** Error for a write whose replica was trimmed meanwhile. */
 export function trimmedMeanwhile({ chunkId }: ChunkKey): HoldfastError {
-  const message = `Chunk ${chunkId} was ordered away from this node while it was written; nothing was kept.`;
+  const message = `Chunk ${chunkId} was marked for removal from this node while it was written; nothing was kept.`;
   return new HoldfastError("precondition", message);
 }

@@ -66,7 +66,7 @@ export class FakeLeader {
     return this.#nodeIds.get(nodeUuid);
   }
 
-  /** Sends an order to a connected node. */
+  /** Sends a command to a connected node. */
   sendCommand(nodeId: number, order: HeartbeatResponse["order"]): void {
     this.#commands.get(nodeId)?.push(create(HeartbeatResponseSchema, { order }));
   }

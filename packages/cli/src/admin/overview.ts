@@ -9,7 +9,7 @@ export function readOverview(session: Session, signal?: AbortSignal): Promise<Ge
   return withRetries(() => session.overview.getOverview({}), signal);
 }
 
-/** Errors: notFound, precondition (it has no supervisor that could follow an order). */
+/** Errors: notFound, precondition (it has no supervisor that could follow a command). */
 export function findMachine({ machines }: GetOverviewResponse, name: string): Machine {
   const machine = machines.find((each) => each.name === name);
   if (machine === undefined)

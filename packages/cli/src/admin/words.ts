@@ -8,7 +8,7 @@ export const livenessWords: Readonly<Record<number, string>> = {
   [Liveness.SUSPECT]: "suspect",
   [Liveness.DEAD]: "dead",
 };
-/** Names of the ordered states of nodes. */
+/** Names of the intended states of nodes. */
 export const intentWords: Readonly<Record<number, string>> = {
   [Intent.UNSPECIFIED]: "unknown",
   [Intent.ACTIVE]: "active",

@@ -25,7 +25,7 @@ import { adminWeakest, adminWhatIf } from "./admin-what-if.ts";
 let cluster: HttpGateway;
 /** What the masters carried out, in order. */
 let commands: FleetCommand["command"][];
-/** The answers to that many next orders are lost after they were carried out. */
+/** The answers to that many next commands are lost after they were carried out. */
 let lostAnswerCount: number;
 
 beforeEach(async () => {
@@ -77,7 +77,7 @@ async function storeFile(): Promise<readonly string[]> {
   return confirmedNames();
 }
 
-describe("orders with consequences", () => {
+describe("commands with consequences", () => {
   test.each<[string, Command, string, string, object]>([
     ["drain", adminNodeDrain, "2 --reason disks", "drainNode", { nodeId: 2, reason: "disks" }],
     ["maintenance", adminNodeMaintenance, "2 --for 30m", "startMaintenance", { nodeId: 2, durationMs: 1_800_000n }],
@@ -92,7 +92,7 @@ describe("orders with consequences", () => {
     ],
     ["replication", adminReplication, "2", "setReplication", { replication: 2 }],
   ])(
-    "%s: without a terminal the prediction is shown and the order given",
+    "%s: without a terminal the prediction is shown and the command given",
     async (_name, command, words, kind, value) => {
       const { code, notes, questions } = await run(command, words);
       expect(code).toBe(exitCodes.ok);
@@ -143,7 +143,7 @@ describe("orders with consequences", () => {
     expect(commands).toHaveLength(1);
   });
 
-  test("bad words have their exit code and order nothing", async () => {
+  test("bad words have their exit code and send nothing", async () => {
     const cases: readonly (readonly [Command, string, number])[] = [
       [adminNodeDrain, "node-7", exitCodes.notFound],
       [adminNodeDrain, "", exitCodes.usage],

@@ -103,7 +103,7 @@ async function untilDone(
   isDone: (machines: readonly Machine[]) => boolean,
 ): Promise<void> {
   const { output, signal } = context;
-  output.note("Ordered. The cluster goes on with it even if you press Ctrl+C.");
+  output.note("Requested. The cluster goes on with it even if you press Ctrl+C.");
   const untilMs = performance.now() + parseDurationMs(parsed.text("timeout") ?? "5m");
   while (performance.now() < untilMs) {
     const overview = await readOverview(session, signal);

@@ -19,7 +19,7 @@ import type {
 import type { CommandCase, MasterClient } from "../master-client.ts";
 import type { MemoryNodes } from "./memory-nodes.ts";
 
-/** Masters in memory that answer what the client needs: grants, cluster facts, layouts and reports. */
+/** Masters in memory that answer what the client needs: grants, cluster info, layouts and reports. */
 export class MemoryMasters implements Pick<MasterClient, "execute" | "queries"> {
   readonly grants: GrantChunks[] = [];
   readonly reports: ReportBadReplica[] = [];

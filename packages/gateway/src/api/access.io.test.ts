@@ -110,7 +110,7 @@ describe("every method that is served", () => {
   });
 });
 
-test("an order that may lose files needs the administrator's password again, others do not", () => {
+test("a command that may lose files needs the administrator's password again, others do not", () => {
   const permissionOf = (isForced: boolean) => {
     const command = { case: "removeNode", value: { nodeId: 1, isForced } } as const;
     const request = create(AdminService.method.changeFleet.input, { command: { command } });

@@ -35,7 +35,7 @@ export interface Authenticators {
 }
 
 const recoveryCodeCount = 10;
-/** What seeds are sealed for. */
+/** What seeds are encrypted for. */
 export const seedPurpose = "authenticator";
 
 /** Implements `Authenticators` with the masters. */

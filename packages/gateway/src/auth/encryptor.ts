@@ -19,19 +19,19 @@ export interface Encryptor {
   encrypt(purpose: string, clear: Uint8Array, signal: AbortSignal): Promise<Uint8Array>;
   /**
    * Decrypts what a client brings back. Only the newest key counts, because an older one may be stolen. Errors: precondition
-   * if it is damaged, or was sealed with another key or for another purpose.
+   * if it is damaged, or was encrypted with another key or for another purpose.
    */
   decrypt(purpose: string, ciphertext: Uint8Array, signal: AbortSignal): Promise<Uint8Array>;
   /** Decrypts what the masters have stored, with any key. Errors: the same. */
   decryptStored(purpose: string, ciphertext: Uint8Array, signal: AbortSignal): Promise<Uint8Array>;
-  /** Whether it was sealed with the newest key. */
+  /** Whether it was encrypted with the newest key. */
   isCurrent(ciphertext: Uint8Array, signal: AbortSignal): Promise<boolean>;
   /** Returns 32 bytes, HMAC-SHA-256. For what is too short to be stored as a plain hash, such as six digits. */
   mac(purpose: string, parts: readonly (string | Uint8Array)[], signal: AbortSignal): Promise<Uint8Array>;
 }
 
 interface EncryptionKey {
-  /** The first bytes of its SHA-256, at the beginning of everything that was sealed with it. */
+  /** The first bytes of its SHA-256, at the beginning of everything that was encrypted with it. */
   readonly id: Uint8Array;
   readonly key: Uint8Array;
 }

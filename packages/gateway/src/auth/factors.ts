@@ -10,7 +10,7 @@ export interface Factor {
   readonly sentTo: string;
 }
 
-/** The ways of an account, the best first; none if its password is enough. */
+/** The factors of an account, the best first; none if its password is enough. */
 export function factorsOf(account: {
   readonly email: string;
   readonly phone: string;

@@ -35,8 +35,8 @@ export interface Sessions {
    */
   signIn(attempt: SignInAttempt, scope: RequestScope): Promise<StartedSession | TwoFactorChallenge>;
   /**
-   * Sends another code, and returns the ms until the next one can be sent the same way. Errors: notFound (begin again),
-   * precondition (too early), tooBusy (too many codes), invalidArgument, unavailable.
+   * Sends another code, and returns the ms until the next one can be sent by the same factor. Errors: notFound (begin
+   * again), precondition (too early), tooBusy (too many codes), invalidArgument, unavailable.
    */
   sendCode(request: CodeRequest, scope: RequestScope): Promise<number>;
   /**

@@ -115,7 +115,7 @@ describe("an account with channels", () => {
     expect(await enter(ticket, newestCode())).toHaveLength(43);
   });
 
-  test("has no time for ever", async () => {
+  test("has a time limit", async () => {
     const { ticket } = await passwordGiven();
     await edge.world.runFor(5 * 60_000);
     expect(await enter(ticket, newestCode())).toBe("precondition");

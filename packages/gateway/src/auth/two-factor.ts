@@ -24,9 +24,9 @@ export interface TwoFactorChallenge {
   readonly ticket: string;
   /** The best first. */
   readonly ways: readonly Factor[];
-  /** How the code was sent; empty = none was sent, because the best way needs none. */
+  /** How the code was sent; empty = none was sent, because the best factor needs none. */
   readonly sentBy: ContactChannel | "";
-  /** Time until another code can be sent the same way. */
+  /** Time until another code can be sent by the same factor. */
   readonly nextCodeInMs: number;
 }
 
@@ -95,7 +95,7 @@ export async function sendCode(deps: SessionsDeps, request: CodeRequest, scope: 
   return issueCode(deps, { ...request, user, factor }, scope);
 }
 
-/** Stores a new code and sends it. Returns the time until another one can be sent the same way. */
+/** Stores a new code and sends it. Returns the time until another one can be sent by the same factor. */
 async function issueCode(
   deps: SessionsDeps,
   issue: {

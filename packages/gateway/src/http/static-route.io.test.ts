@@ -43,7 +43,7 @@ test("the page answers at every address of the application, under a strict polic
   expect(await (await get("/admin/nodes", { Accept: "text/html" })).text()).toBe("<!doctype html>admin");
 });
 
-test("hashed assets are cached for ever and sent compressed", async () => {
+test("hashed assets are cached forever and sent compressed", async () => {
   const plain = await get("/assets/app-1a2b.js", { "Accept-Encoding": "identity" });
   expect({ text: await plain.text(), cache: plain.headers.get("cache-control") }).toEqual({
     text: "script()",

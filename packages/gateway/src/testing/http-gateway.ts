@@ -35,7 +35,7 @@ export interface HttpGateway extends SimulatedGateway {
   store(name: string, bytes: Uint8Array): Promise<string>;
   /** Sends `GET /api/v1/files/<id>/content`. */
   get(entryId: string, headers?: Record<string, string>, query?: string): Promise<Response>;
-  /** Damages all copies of one chunk of a file; -1 = the last chunk. */
+  /** Damages all replicas of one chunk of a file; -1 = the last chunk. */
   damage(entryId: string, position: number): Promise<void>;
   /** Starts a second gateway of the same cluster, and returns its origin when it is ready. */
   serveSecond(): Promise<string>;
@@ -106,7 +106,7 @@ export async function startHttpGateway(options: HttpGatewayOptions = {}): Promis
       const { chunkId, generation } = must(chunks.at(position), "the file has that chunk");
       const path = pathOf({ chunkId: Number(chunkId), generation });
       for (const { machine } of cluster.nodes) {
-        // The last copy may not be written yet.
+        // The last replica may not be written yet.
         while (machine.disk.data.stat(path) === undefined) await process.timers.sleep(5);
         machine.disk.corrupt(path, 0);
       }

@@ -27,7 +27,7 @@ export class FreedSpace {
   }
 }
 
-/** Reasons of trim orders that free space. Replicas that were replaced by others free nothing. */
+/** Reasons of trim commands that free space. Replicas that were replaced by others free nothing. */
 const freeingReasons: readonly string[] = ["purged", "upload-ended", "grant-expired", "grant-released"];
 
 function freesSpace(event: DomainEvent): boolean {

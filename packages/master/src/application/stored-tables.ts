@@ -80,7 +80,7 @@ async function openSound(
   throw new HoldfastError("dataLoss", `the tables end at entry ${appliedIndex}, and had reached ${snapshotFile.index}`);
 }
 
-/** Never rejects. If the order can't be written, the next start has to find the damage again. */
+/** Never rejects. If the request can't be written, the next start has to find the damage again. */
 async function requestRebuild(options: StoredTablesOptions, reason: string): Promise<Damage> {
   const damage = { atMs: options.clock.wallMs(), reason };
   options.logger.error("master.tables_damaged", { reason });

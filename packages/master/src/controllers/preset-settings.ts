@@ -21,10 +21,10 @@ function number(unit: string, max: number, help: string): PresetSetting {
 export const presetSettings = {
   suspectAfterMs: number("ms", dayMs, "A node that is silent for so long is suspect."),
   deadAfterMs: number("ms", dayMs, "A node that is silent for so long is dead."),
-  garbageIntervalMs: number("ms", dayMs, "Pause between two looks for chunks that nobody needs."),
-  expiryIntervalMs: number("ms", dayMs, "Pause between two looks for uploads and sessions that are over."),
+  garbageIntervalMs: number("ms", dayMs, "Pause between two checks for chunks that nobody needs."),
+  expiryIntervalMs: number("ms", dayMs, "Pause between two checks for uploads and sessions that are over."),
   purgeIntervalMs: number("ms", dayMs, "Pause between two steps of purging, copying folders, or thinning versions."),
-  repairIntervalMs: number("ms", dayMs, "Pause between two looks at the copies."),
+  repairIntervalMs: number("ms", dayMs, "Pause between two checks of the copies."),
   repairDelayMs: number(
     "ms",
     30 * dayMs,
@@ -33,13 +33,13 @@ export const presetSettings = {
   repairExtraGraceMs: number("ms", 30 * dayMs, "A chunk has too many copies for so long before one is removed."),
   repairInPerTargetMax: number("copies", 64, "Copies that one node fetches at once."),
   repairOutPerSourceMax: number("copies", 64, "Copies that one node gives at once."),
-  repairOrdersPerPullMax: number("orders", 64, "Orders out for each of those."),
-  repairResendAfterMs: number("ms", dayMs, "An order that nobody answered is sent again."),
+  repairOrdersPerPullMax: number("orders", 64, "Commands out for each of those."),
+  repairResendAfterMs: number("ms", dayMs, "A command that nobody answered is sent again."),
   repairGiveUpAfterMs: number("ms", dayMs, "A copy that was not made goes to another node."),
   repairVanishedPercent: number("percent", 100, "So many of the nodes gone together stop automatic repair."),
   repairVanishedWindowMs: number("ms", dayMs, "What together means."),
   repairBytesPerSecondMax: number("bytes/s", 2 ** 40, "Bytes a second that one node fetches for repair and drain."),
-  balanceIntervalMs: number("ms", dayMs, "Pause between two looks at how full the nodes are."),
+  balanceIntervalMs: number("ms", dayMs, "Pause between two checks of how full the nodes are."),
   balanceCapacityPercent: number("percent", 100, "Unequal by so much of its capacity, a node is balanced ..."),
   balanceFairSharePercent: number("percent", 1000, "... or by so much of its fair share, whichever is more."),
   balanceMovesMax: number("moves", 1024, "Moves under way at once, in all."),
@@ -139,7 +139,7 @@ export function checkPreset(preset: Preset): readonly string[] {
     problems.push("an interval is at least 10 ms");
   const counts = [repair.inPerTargetMax, repair.outPerSourceMax, repair.commandsPerPullMax];
   if ([...counts, balance.movesMax, balance.inPerTargetMax, balance.outPerSourceMax].some((count) => count < 1))
-    problems.push("a number of copies, orders or moves at once is at least 1");
+    problems.push("a number of copies, commands or moves at once is at least 1");
   if (repair.bytesPerSecondMax < 65_536 || balance.bytesPerSecondMax < 65_536)
     problems.push("a rate is at least 65536 bytes a second");
   return problems;

@@ -18,7 +18,7 @@ export interface Preset {
   readonly yield: YieldLimits;
 }
 
-/** How often repair looks, and what one node's fetching may take. */
+/** How often repair checks, and what one node's fetching may take. */
 export interface RepairPace {
   readonly intervalMs: number;
   /** Bytes a second that a node fetches at most. */

@@ -18,7 +18,7 @@ import type { RepairProgress } from "./repair/progress.ts";
 import { Repairer } from "./repair/repairer.ts";
 import { Trimmer } from "./trim/trimmer.ts";
 
-/** Between two looks when the last one found nothing to do. */
+/** Between two checks when the last one found nothing to do. */
 const idleCheckMs = 1000;
 
 export interface ReplicationControllerOptions
@@ -52,7 +52,7 @@ export function createReplicationController(options: ReplicationControllerOption
 
 type ReplicationOptions = Omit<ReplicationControllerOptions, "preset"> & { readonly preset: Preset };
 
-/** One cluster view, then each planner in turn: what they order loads the same disks and lines. */
+/** One cluster view, then each planner in turn: what they request loads the same disks and lines. */
 class Replication {
   readonly #options: ReplicationOptions;
   readonly #tables: TableReader;
@@ -106,7 +106,7 @@ class Replication {
     if (!isBusy) this.#idleUntilMs = clock.monotonicMs() + Math.max(idleCheckMs, intervalMs) - intervalMs;
   }
 
-  /** A new leadership remembers nothing: streams, orders and what it saw belonged to the one before. */
+  /** A new leadership remembers nothing: streams, commands and what it saw belonged to the one before. */
   #noteTerm(): void {
     const term = this.#options.leadership.term();
     if (term === this.#term) return;
@@ -118,7 +118,7 @@ class Replication {
     this.#options.fleetProgress.reset();
   }
 
-  /** Which orders are over, and gives those that took too long. */
+  /** Which commands are over, and gives those that took too long. */
   #review({ nodes, nowMs }: ClusterView): readonly SentCopy[] {
     const live = new Set(nodes.filter((node) => node.liveness === "live").map((node) => node.nodeId));
     const judge = ({ chunkId, targetId }: { chunkId: number; targetId: number }): CopyEnd | undefined => {
@@ -134,7 +134,7 @@ class Replication {
     return givenUp;
   }
 
-  /** Sends the orders, each with the rate that the readers of both ends can bear. */
+  /** Sends the commands, each with the rate that the readers of both ends can bear. */
   #send({ nodes, nowMs }: ClusterView, commands: Pick<CommandRound, "copies" | "isLeading">): Promise<number> {
     const { preset, observer } = this.#options;
     const busy = new Set(this.#memory.active(nowMs).flatMap(({ sourceId, targetId }) => [sourceId, targetId]));

@@ -186,7 +186,7 @@ export class FleetObserver {
     this.#breaksMs.set(nodeId, [...breaksMs, this.#clock.monotonicMs()].slice(-breaksMax));
   }
 
-  /** Updates which nodes have a caution. Called in every step of the liveness controller. `atMs`: leader time. */
+  /** Updates which nodes have a warning. Called in every step of the liveness controller. `atMs`: leader time. */
   judge(tables: TableReader, rows: readonly NodeRow[], atMs: number): void {
     const limits = this.#warningLimits;
     const nowMs = this.#clock.monotonicMs();

@@ -19,7 +19,7 @@ const trim = (chunkId: number): DomainEvent => {
   return { kind: "trimOrdered", chunkId, generation: 1, nodeId: 9, ...evidence };
 };
 
-test("a trim order is stored with its evidence; batches without replicas add no row", () => {
+test("a trim command is stored with its evidence; batches without replicas add no row", () => {
   const { fold, view } = ledger();
   fold(1, { kind: "nodeUp", nodeId: 1 });
   fold(2, { kind: "replicaConfirmed", chunkIds: [5, 6], nodeId: 1 }, trim(5));

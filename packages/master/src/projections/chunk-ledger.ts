@@ -6,10 +6,10 @@ import { listOf, nested, record, text, uint } from "../domain/store/value-codec.
 import type { DomainEvent } from "../domain/kernel/events.ts";
 import { defineTable, tablesOf, type Table, type Tables } from "../domain/store/tables.ts";
 
-/** Maximum number of facts in a ring, counted by chunk. Older ones are in the archive of the log. */
+/** Maximum number of records in a ring, counted by chunk. Older ones are in the archive of the log. */
 export const ledgerRecordsMax = 200_000;
 
-/** Kinds of facts. Rows store the position in this list. */
+/** Kinds of records. Rows store the position in this list. */
 export const ledgerKinds = ["placed", "confirmed", "lost", "trimOrdered", "trimmed"] as const;
 
 /** Something that happened to replicas of some chunks on some nodes. */
@@ -19,13 +19,13 @@ export interface LedgerRecord {
   readonly chunkIds: readonly number[];
   readonly nodeIds: readonly number[];
   readonly reason: string;
-  /** For trim orders: nodes with a confirmed replica at that time. */
+  /** For trim commands: nodes with a confirmed replica at that time. */
   readonly evidenceNodeIds: readonly number[];
-  /** For trim orders. */
+  /** For trim commands. */
   readonly term: number;
 }
 
-/** The facts of one batch. */
+/** The records of one batch. */
 export interface LedgerRow {
   readonly index: number;
   readonly atMs: number;

@@ -17,7 +17,7 @@ import type { TableReader } from "../domain/store/tables.ts";
 export type Steps<T> = Generator<readonly DomainEvent[], T>;
 
 /**
- * Yields the events that put a labelled file into its owner's folder "Recovered", whatever the quota. Yields nothing if its
+ * Yields the events that put a recorded file into its owner's folder "Recovered", whatever the quota. Yields nothing if its
  * chunks are being deleted or have other bytes.
  */
 export function* planRecovered(tables: TableReader, record: Label): Steps<void> {
@@ -128,7 +128,7 @@ export function planMoved(tables: TableReader, moves: readonly Label[]): readonl
   return [placedEvent(pack), { kind: "extentsMoved", chunkId: Number(pack.chunkId), extents, compactionId }];
 }
 
-/** The nodes say which of them has a copy when they report. */
+/** The nodes say which of them has a replica when they report. */
 function placedEvent({ chunkId, generation, lengthBytes, sha256 }: LabelledChunk): DomainEvent {
   return {
     kind: "chunkPlaced",

@@ -172,7 +172,7 @@ it.each(["damaged", "cut short", "of another log"])("concludes nothing from a li
 it("keeps a file that the new owner took out of a removed account's folder before deleting that", async () => {
   const history = new History();
   const { world, account } = history;
-  const newOwner = world.user("heir@example.org");
+  const newOwner = world.user("carol@example.org");
   const folderId = world.folder(account.userId, account.rootId, "folder");
   const entryId = world.file(account.userId, folderId, "file");
   await history.fetch();

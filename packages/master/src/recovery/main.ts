@@ -12,7 +12,8 @@ import {
 import { decryptBackup } from "../node/backup-encryption.ts";
 import { recoverMaster, restoreMaster } from "./recover.ts";
 
-// The command line and the supervisor run this with `askScript`: inspect DATA, recover DATA, or restore DATA FILE KEY_FILE MASTERS [LABELS].
+// The command line and the supervisor run this with `askScript`: inspect DATA, recover DATA, or restore DATA FILE
+// KEY_FILE MASTERS [RECORDS].
 const [action, data = "", file = "", keyFile = "", masterCount, recordsFile] = process.argv.slice(2);
 const options = {
   data,

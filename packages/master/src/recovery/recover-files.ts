@@ -21,14 +21,14 @@ interface State {
   readonly machine: ProjectionsStateMachine;
 }
 
-/** What the labels added to a backup. A folder that was moved or deleted may count as one. */
+/** What the recovery records added to a backup. A folder that was moved or deleted may count as one. */
 export interface RecoveredFiles {
   /** Files that the backup lacked. */
   readonly fileCount: number;
   readonly replacedCount: number;
   readonly movedCount: number;
   readonly deletedCount: number;
-  /** Records of labels that could not be read. */
+  /** Recovery records that could not be read. */
   readonly damagedCount: number;
   /** See `RecoveryTree.knownVersionId`. */
   readonly knownVersionId: number;
@@ -55,8 +55,8 @@ export function applyWithoutLog(
 }
 
 /**
- * Repeats in the restored state what the labels know of the time after it: compactions, moves, new content and deletions.
- * The labels are read twice.
+ * Repeats in the restored state what the recovery records know of the time after it: compactions, moves, new content
+ * and deletions. The recovery records are read twice.
  */
 export async function recoverFiles(
   state: State,
@@ -72,7 +72,7 @@ export async function recoverFiles(
   const deletedIds = findDeleted(tables, tree, absentIds);
 
   const idFloor = recoveryPosition({ term: 0, index: state.machine.appliedIndex() }, nowMs).index;
-  // The backup may be from before an upgrade, and the labels from after it.
+  // The backup may be from before an upgrade, and the recovery records from after it.
   const opening: DomainEvent[] = [
     ...eventsToReach(tables, newestFeatureLevel),
     { kind: "clusterRecovered", idFloor, grantedChunkIds: [] },
@@ -128,7 +128,10 @@ export async function recoverFiles(
   };
 }
 
-/** The last label of each file that has newer content than the backup, with the place where compaction left that. */
+/**
+ * The last recovery record of each file that has newer content than the backup, with the place where compaction left
+ * that.
+ */
 async function* newestRecords(records: AsyncIterable<Label | undefined>, tree: RecoveryTree): AsyncGenerator<Label> {
   let position = 0;
   for await (const record of records) {

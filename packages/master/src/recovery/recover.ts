@@ -147,8 +147,9 @@ function describeLoss({ machine }: State, { damage, lastIndex }: Survivor): stri
 }
 
 /**
- * Makes master 1 in a new folder from the decrypted content of a backup and a file of labels, able to lead alone. After an error the folder must
- * be removed. Errors: `invalidArgument` (of a newer version), `dataLoss`, `precondition`, those of `content`.
+ * Makes master 1 in a new folder from the decrypted content of a backup and a file of recovery records, able to lead
+ * alone. After an error the folder must be removed. Errors: `invalidArgument` (of a newer version), `dataLoss`,
+ * `precondition`, those of `content`.
  */
 export async function restoreMaster(
   options: RecoveryOptions,
@@ -263,7 +264,8 @@ async function recoveryEvents(
   const events: DomainEvent[] = [
     hasLevel(readerOf(store), featureLevels.integrity) ? { ...recovered, knownVersionId } : recovered,
   ];
-  // A copy that was one too many then may be the last one now. Its order ends unsent; if it is there, its node reports it.
+  // A replica that was one too many then may be the last one now. Its order ends unsent; if it is there, its node
+  // reports it.
   for await (const [[nodeId, chunkId]] of tableRange(store, trimTable, {})) {
     const row = readerOf(store).get(chunkTable, [chunkId]);
     if (row !== undefined && isHeld(row)) events.push({ kind: "replicaTrimmed", chunkId, nodeId });

@@ -25,7 +25,7 @@ export interface Fleet {
   readonly service: ServedService;
   /** Call it with every applied batch. */
   onApplied(batch: AppliedBatch): void;
-  /** Sends an order to a node. Returns false when there is no stream to it or its queue is full. */
+  /** Sends a command to a node. Returns false when there is no stream to it or its queue is full. */
   sendCommand(nodeId: number, command: HeartbeatResponse): boolean;
   /** Call it when masters may have come, gone or moved. */
   onMastersChanged(): void;
@@ -81,7 +81,7 @@ export function createFleet(given: Omit<SessionOptions, "listings">): Fleet {
   };
 }
 
-/** The open streams, also by node, because thousands of orders per second are sent to single nodes. */
+/** The open streams, also by node, because thousands of commands per second are sent to single nodes. */
 class Sessions {
   readonly #all = new Set<HeartbeatSession>();
   readonly #byNode = new Map<number, HeartbeatSession[]>();
@@ -118,7 +118,7 @@ class Sessions {
   }
 }
 
-/** Running drills of a node that can't receive orders. Errors: `notLeader`, `notFound`. */
+/** Running drills of a node that can't receive commands. Errors: `notLeader`, `notFound`. */
 function pollDrills({ leadership, store }: SessionOptions, { nodeUuid }: PollDrillsRequest): PollDrillsResponse {
   if (!leadership.isReady()) throw notLeader(leadership);
   const tables = readerOf(store);

@@ -93,7 +93,8 @@ async function* streamRecoveryRecords(
   signal: AbortSignal,
 ): AsyncGenerator<FetchLabelsResponse> {
   const joinSecret = backup?.cluster.joinSecret ?? "";
-  if (joinSecret === "") throw new HoldfastError("precondition", "The cluster has no secret to encrypt labels with.");
+  if (joinSecret === "")
+    throw new HoldfastError("precondition", "The cluster has no secret to encrypt recovery records with.");
   const from = {
     versionId: requestInteger(afterVersionId, "after_version_id"),
     changeNumber:

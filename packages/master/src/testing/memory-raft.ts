@@ -72,11 +72,11 @@ export class MemoryRaft implements RaftNode {
   }
 
   changeMembership(): Promise<LogIndex> {
-    return Promise.reject(new HoldfastError("precondition", "This group has one member for ever."));
+    return Promise.reject(new HoldfastError("precondition", "This group has one member forever."));
   }
 
   transferLeadership(): Promise<void> {
-    return Promise.reject(new HoldfastError("precondition", "This group has one member for ever."));
+    return Promise.reject(new HoldfastError("precondition", "This group has one member forever."));
   }
 
   setAside(): Promise<void> {

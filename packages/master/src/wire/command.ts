@@ -30,7 +30,7 @@ export function fleetFromWire(wire: WireFleetCommand): FleetCommand {
   if (request.case === undefined)
     throw new HoldfastError(
       "invalidArgument",
-      "The request holds no order that this master knows. Nothing was changed.",
+      "The request holds no command that this master knows. Nothing was changed.",
     );
   return { kind: "fleet", request, candidateChunkIds: [] };
 }

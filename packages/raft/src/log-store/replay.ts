@@ -56,7 +56,7 @@ export class Replay {
     return this.#isDecided || this.#hardState.term > 0 || this.#lastIndex > 0;
   }
 
-  /** Applies the next record. `place` is its position. Returns a description of the fault, if there is one. */
+  /** Applies the next record. `place` is its position. Returns a description of the problem, if there is one. */
   take(change: RecordedChange, place: RecordPlace): string | undefined {
     if (change.intent !== undefined) this.#intent = change.intent;
     if (change.promises !== undefined) this.#promises = change.promises;

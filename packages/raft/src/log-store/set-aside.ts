@@ -6,14 +6,14 @@ const renewalName = "renewal";
 const setAsideSuffix = ".set-aside";
 const logNames = /^(identity|identity\.new|log-[0-9a-f]{16})$/;
 
-/** Orders that the log is set aside the next time it is opened. Resolves when this is durable. */
+/** Requests that the log is set aside the next time it is opened. Resolves when this is durable. */
 export async function requestRenewal(disk: Disk, directory: string): Promise<void> {
   const file = await disk.open(`${directory}/${renewalName}`, "openOrCreate");
   await file.close();
   await disk.syncDirectory(directory);
 }
 
-/** Whether a renewal was ordered and is not complete. */
+/** Whether a renewal was requested and is not complete. */
 export async function isRenewalRequested(disk: Disk, directory: string): Promise<boolean> {
   return (await disk.stat(`${directory}/${renewalName}`)) !== undefined;
 }

@@ -59,7 +59,7 @@ describe("LogWriter", () => {
     expect(written).toEqual([1, 2, 3, 4, 5]);
   });
 
-  it("writes waiting orders before it stops", async () => {
+  it("writes waiting requests before it stops", async () => {
     const { world, writer, written } = start();
     const write = writer.write(request(1), [append(1)]);
     await writer.settled();

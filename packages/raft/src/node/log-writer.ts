@@ -14,12 +14,12 @@ export interface LogWriterOptions {
   readonly members: Pick<Members, "takeDuePromises" | "takeChangedPromises">;
 }
 
-/** Writes the core's persist orders to the log in order. During the installation of a snapshot, later orders wait. */
+/** Writes the core's persist requests to the log in order. During the installation of a snapshot, later requests wait. */
 export class LogWriter {
   readonly #options: LogWriterOptions;
-  /** Resolves when the current installation and all orders that wait for it are durable. */
+  /** Resolves when the current installation and all requests that wait for it are durable. */
   #installing: Promise<void> | undefined;
-  /** Orders that wait until the messages of the same turn were sent. */
+  /** Requests that wait until the messages of the same turn were sent. */
   #waiting: { readonly request: PersistRequest; readonly begin: (written: Promise<void>) => void }[] = [];
 
   constructor(options: LogWriterOptions) {
@@ -27,7 +27,7 @@ export class LogWriter {
   }
 
   /**
-   * Resolves when this order and all earlier ones are durable. If entries are sent in the same turn of the event loop,
+   * Resolves when this request and all earlier ones are durable. If entries are sent in the same turn of the event loop,
    * the write begins after that turn, so that followers write at the same time as this node (dissertation §10.2.1).
    */
   write(request: PersistRequest, sent: readonly Message[] = []): Promise<void> {
@@ -46,7 +46,7 @@ export class LogWriter {
     else await store.append({ promises, append: [], mustSync: true });
   }
 
-  /** Starts the waiting orders, and waits for a running installation. */
+  /** Starts the waiting requests, and waits for a running installation. */
   async settled(): Promise<void> {
     this.#beginWaiting();
     try {

@@ -251,7 +251,7 @@ describe("compactableIndex", () => {
     expect(cut({ hasSnapshots: true })).toBe(700);
     expect(cut({ hasSnapshots: true, sendingIndex: index(650) })).toBe(650);
     const view = leaderView([], { appliedIndex: index(5000) });
-    expect(cut({ hasSnapshots: true, sendingIndex: index(650), view }), "not for ever").toBe(3800);
+    expect(cut({ hasSnapshots: true, sendingIndex: index(650), view }), "not forever").toBe(3800);
   });
 });
 

@@ -118,7 +118,7 @@ function findMisfit(config: RaftConfig, appliedIndex: LogIndex, { boot, promises
   return `the state (applied up to ${appliedIndex}) does not fit the log (entries ${boot.logStart.index + 1} to ${boot.lastIndex}): one of them was lost or restored alone`;
 }
 
-/** Promises and facts about members have their own format versions inside the log. */
+/** Promises and member info have their own format versions inside the log. */
 function refuseNewer(directory: string, boot: LogBoot, promises: Uint8Array | undefined): void {
   if (promises !== undefined && arePromisesNewer(promises))
     throw writtenByNewerVersion(directory, "members' promises of a later format");
@@ -126,7 +126,7 @@ function refuseNewer(directory: string, boot: LogBoot, promises: Uint8Array | un
     payload.kind === "configuration" ? [payload.change.context] : [],
   );
   if ([boot.logStart.context ?? new Uint8Array(), ...changes].some(isMemberInfoNewer))
-    throw writtenByNewerVersion(directory, "facts about members of a later format");
+    throw writtenByNewerVersion(directory, "member info of a later format");
 }
 
 function coreConfig(id: PeerId, settings: RaftSettings): Config {

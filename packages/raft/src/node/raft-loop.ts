@@ -80,7 +80,7 @@ export class RaftLoop {
     const { installer, members, applier } = this.deps;
 
     // 3. Persist. One sync covers everything that arrives during the previous one. A received snapshot is discarded if
-    // the core does not order its installation now.
+    // the core does not request its installation now.
     if (installer.isWaiting) this.#decideSnapshot(ready.persist?.snapshot);
     if (ready.persist !== undefined) this.#persist(ready.persist, ready.send);
 
@@ -331,7 +331,7 @@ export class RaftLoop {
     this.#onEvent(event);
   }
 
-  /** Stops the node for ever after a failure, because memory and disk may differ now. */
+  /** Stops the node permanently after a failure, because memory and disk may differ now. */
   fail(what: string, error: unknown): void {
     if (this.#state !== "running") return;
     this.#end("failed");

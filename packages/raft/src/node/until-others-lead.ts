@@ -25,7 +25,7 @@ const reportIntervalMs = 10_000;
 
 /**
  * Resolves when another member has led the same term for `provenMs`. This node does not take part meanwhile, so a
- * majority without it has the log. May wait for ever, and logs this from time to time.
+ * majority without it has the log. May wait forever, and logs this from time to time.
  */
 export async function untilOthersLead(options: UntilOthersLeadOptions): Promise<void> {
   const { clock, timers, logger, others, provenMs } = options;

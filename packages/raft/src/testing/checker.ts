@@ -74,7 +74,7 @@ export class ClusterChecker implements ClusterWatch {
     assert(!isServed, `leases do not overlap: peer ${stale.id} has a successor and serves a read`);
   }
 
-  /** Call it when a transfer of leadership was ordered. */
+  /** Call it when a transfer of leadership was requested. */
   transferRequested(node: TestNode): void {
     this.#leadership.transferRequested(node);
   }

@@ -27,7 +27,7 @@ export interface ClusterWatch {
   arrived(message: Message): void;
   /** A member's clock ticked. */
   ticked(node: TestNode): void;
-  /** A member was ordered to write this. */
+  /** A member was told to write this. */
   writing(node: TestNode, request: PersistRequest): void;
 }
 

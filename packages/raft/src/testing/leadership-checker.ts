@@ -11,7 +11,7 @@ interface Reign {
   readonly term: number;
   /**
    * The leader gets a full timeout from this tick: since the beginning of its term, the last change of the membership,
-   * or the last ordered transfer.
+   * or the last requested transfer.
    */
   sinceTick: number;
   membership: string;
@@ -41,7 +41,7 @@ export class LeadershipChecker {
     if (node !== undefined && reign?.term === message.term) reign.heardTick.set(message.from, node.ticks);
   }
 
-  /** Call it when a transfer was ordered. The leader gets a full election timeout for it. */
+  /** Call it when a transfer was requested. The leader gets a full election timeout for it. */
   transferRequested(node: TestNode): void {
     const reign = this.#reigns.get(node.id);
     if (reign !== undefined) reign.sinceTick = node.ticks;

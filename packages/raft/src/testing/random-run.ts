@@ -16,7 +16,7 @@ export interface RandomRunOptions {
   readonly rounds: number;
   readonly hasMembershipChanges: boolean;
   /**
-   * Rounds without new faults and orders. Used to shrink a failing run; random choices in other rounds stay the same.
+   * Rounds without new faults and requests. Used to shrink a failing run; random choices in other rounds stay the same.
    */
   readonly quietRounds?: ReadonlySet<number>;
   /** Called after every step. */
@@ -121,7 +121,7 @@ class RandomRun {
     this.#options.onStep?.({ round: this.#round, what, ...about }, this.#cluster);
   }
 
-  /** Injects faults, and gives orders like an administrator. */
+  /** Injects faults, and gives requests like an administrator. */
   #trouble(): void {
     const commands = this.#commands;
     const faults = this.#faults;

@@ -18,7 +18,7 @@ export interface TestDisk {
   lost: IndexRanges;
 }
 
-/** A write in progress, the messages that wait for it, and the tick in which it was ordered. */
+/** A write in progress, the messages that wait for it, and the tick in which it was requested. */
 export interface PendingPersist {
   readonly request: PersistRequest;
   readonly after: readonly Message[];
@@ -78,7 +78,7 @@ export class TestNode {
     this.flushedIndex = this.appliedIndex;
   }
 
-  /** Simulates a crash during a write: the oldest order's entries reach the disk, but not its term and vote. */
+  /** Simulates a crash during a write: the oldest request's entries reach the disk, but not its term and vote. */
   tear(): void {
     const request = this.pendingPersists[0]?.request;
     if (request === undefined || request.append.length === 0 || request.snapshot !== undefined) return;

@@ -21,7 +21,7 @@ export const plantedBugs: readonly PlantedBug[] = [
   },
   {
     name: "oldPreVoteIgnored",
-    about: "a pre-vote of a lower term gets no answer: long log against high term, for ever",
+    about: "a pre-vote of a lower term gets no answer: long log against high term, forever",
     seenIn: "etcd #8501, canonical #142, redpanda #2071, openraft #1796",
     patches: [core("receive.ts", "refuseOldPreVote(state, message)", "undefined")],
     finder: "script",
@@ -190,7 +190,7 @@ export const plantedBugs: readonly PlantedBug[] = [
   },
   {
     name: "leaseOutlivesHandover",
-    about: "reads are served from a lease after a hand-over was ordered",
+    about: "reads are served from a lease after a hand-over was requested",
     seenIn: "etcd raft #99, openraft #1747",
     patches: [core("read-index.ts", "state.hasSentTimeoutNow", "false")],
     finder: "script",
@@ -287,7 +287,7 @@ export const plantedBugs: readonly PlantedBug[] = [
   },
   {
     name: "transferNeverEnds",
-    about: "a hand-over that fails blocks proposals for ever",
+    about: "a hand-over that fails blocks proposals forever",
     seenIn: "etcd (why transfers time out)",
     patches: [core("tick.ts", 'state.role === "leader" && state.transferee !== nobody', "false")],
     finder: "random",

@@ -140,11 +140,11 @@ export const scenarios: Readonly<Record<string, () => void>> = {
     const reply = cluster.node(1).replies.find((one) => one.ref === ref);
     assert(reply?.kind !== "readable", "a read that the new leader's write precedes is not served by the old leader");
   },
-  "§6.4.1: a lease ends when a hand-over is ordered": () => {
+  "§6.4.1: a lease ends when a hand-over is requested": () => {
     const cluster = new TestCluster({ peers: 3, configure: withLeases });
     cluster.electLate(1);
     cluster.tick(2);
-    // The transfer order arrives. After that nothing reaches the old leader.
+    // The transfer request arrives. After that nothing reaches the old leader.
     cluster.isOpen = ({ to }) => to !== 1;
     cluster.step(1, { kind: "transfer", ref: cluster.newRef(), to: 2 as PeerId });
     cluster.settle();

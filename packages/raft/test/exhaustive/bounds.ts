@@ -12,7 +12,7 @@ export interface ExploreBounds {
   readonly heartbeats: number;
   /** A message arrives and will arrive again. */
   readonly duplicates: number;
-  /** A leader is ordered to transfer leadership to the next member. */
+  /** A leader is told to transfer leadership to the next member. */
   readonly transfers: number;
   /** Use pre-votes (§9.6). */
   readonly hasPreVote: boolean;

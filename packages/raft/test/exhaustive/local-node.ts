@@ -149,7 +149,7 @@ function describe(core: RaftCore, disk: TestDisk, pending: readonly PendingPersi
     const first = request.append[0];
     if (first !== undefined) log = [...log.filter((entry) => entry.index < first.index), ...request.append];
   }
-  assert(log.length === view.lastIndex, "what the core has was ordered to disk");
+  assert(log.length === view.lastIndex, "what the core has was sent to disk");
   const { term, vote, commit } = disk.hardState;
   const durableLog = disk.entries.map(nameOf);
   const waiting = pending.map(({ request, after }) => [request, after.map(keyOfMessage)]);

@@ -166,7 +166,7 @@ class VoprRun {
     if (!(await this.#runUntil(isServing, limitMs))) {
       const how = [...broken].map(([{ name }, kind]) => `${name} ${kind}`).join(", ");
       throw new VoprViolation(
-        `liveness: no commit within ${liveTimeoutsMax} election timeouts (broken for ever: ${how || "nobody"}): ${this.#describe()}`,
+        `liveness: no commit within ${liveTimeoutsMax} election timeouts (broken permanently: ${how || "nobody"}): ${this.#describe()}`,
       );
     }
     return ((this.#world.nowMs() - since) * rate) / electionTimeoutMs;

@@ -113,8 +113,8 @@ export class RecoveryRecordStore {
     if (this.#notBeforeMs === 0)
       this.#report(
         isHoldfastError(error, "noSpace")
-          ? `The labels on this machine are written anew once there is room. ${error.message}`
-          : `The labels of new files can't be kept on this machine: ${String(error)}`,
+          ? `The recovery records on this machine are written anew once there is room. ${error.message}`
+          : `The recovery records of new files can't be kept on this machine: ${String(error)}`,
       );
     // Only a failing local disk is given a rest; the leader is asked again at its next answer.
     this.#notBeforeMs = performance.now() + (isHoldfastError(error) ? 0 : rewriting.restMsMin);

@@ -10,7 +10,7 @@ import { clearLeftovers, clusterFolderPrefix } from "./leftovers.ts";
 import { ProcessDriver } from "./process-driver.ts";
 import { SmallDisk } from "./small-disk.ts";
 
-/** Defaults: 3 masters, 4 chunkservers, 2 gateways and 3 copies. */
+/** Defaults: 3 masters, 4 chunkservers, 2 gateways and 3 replicas. */
 export interface ChaosClusterOptions extends Partial<Omit<ClusterShape, "clusterId" | "basePath">> {
   readonly driver?: "process" | "container";
   /** Processes whose disks can be filled (needs root). */

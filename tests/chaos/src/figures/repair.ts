@@ -180,7 +180,7 @@ async function watchReplicas(options: {
   for (;;) {
     const beforeCheckMs = performance.now();
     const copiedBytes = (await chunkBytes(cluster, survivors)) - bytesBefore;
-    // The first replica appeared after the previous look, so use that earlier time.
+    // The first replica appeared after the previous check, so use that earlier time.
     if (copiedBytes === 0) firstCopyAtMs = beforeCheckMs;
     if (copiedBytes >= lostBytes) return { firstCopyAtMs, lastCopyAtMs: performance.now() };
     if (performance.now() - killedAtMs > 120_000) {

@@ -48,7 +48,7 @@ describe("the model of a folder", () => {
       ],
     },
     {
-      what: "the trash, and then for ever",
+      what: "the trash, and then permanent deletion",
       history: [
         aStored,
         [{ kind: "trash", entryId: "7" }, done],

@@ -7,7 +7,7 @@ import type { ExpectedReplica } from "./chunk-files.ts";
 export interface ChunkInfo extends ExpectedReplica {
   /** Nodes with a confirmed replica. */
   readonly confirmed: Set<number>;
-  /** Nodes that were ordered to delete their replica, with the term of the order. */
+  /** Nodes that were told to delete their replica, with the term of the command. */
   readonly trims: Map<number, number>;
   /** What uses the chunk: "entry/version" or an upload's id. */
   readonly holders: Set<string>;
@@ -30,7 +30,7 @@ export class ClusterInfo {
   readonly nodes = new Map<number, NodeInfo>();
   /** Highest chunk id that was granted. */
   grantedMax = 0;
-  /** Terms of all trim orders, by "node/chunk". */
+  /** Terms of all trim commands, by "node/chunk". */
   readonly trimTerms = new Map<string, Set<number>>();
   /** Replicas that repair or balancing has placed and that are not confirmed yet, as "node/chunk". */
   readonly #beingCopied = new Set<string>();

@@ -18,7 +18,7 @@ export interface ReplicaCheckerOptions {
 
 /**
  * Checks the disks at every step: acknowledged data must be durable on enough disks, confirmed replicas must exist and be
- * valid, and replicas may only be removed by a committed order that left enough others. It takes into account what faults
+ * valid, and replicas may only be removed by a committed command that left enough others. It takes into account what faults
  * have damaged.
  */
 export class ReplicaChecker implements ReplicaHarm {
@@ -32,7 +32,7 @@ export class ReplicaChecker implements ReplicaHarm {
   readonly #wiped = new Set<number>();
   readonly #wipedMachines = new Set<string>();
   /**
-   * Virtual ms at which a replica was last created (by "machine/chunk") and last ordered to be deleted (by `trimKey`).
+   * Virtual ms at which a replica was last created (by "machine/chunk") and last marked for removal (by `trimKey`).
    */
   readonly #cameAtMs = new Map<string, number>();
   readonly #orderedAtMs = new Map<string, number>();
@@ -152,7 +152,7 @@ export class ReplicaChecker implements ReplicaHarm {
     const durable = event.confirmedNodeIds.filter((nodeId) => this.#isDurableOn(nodeId, replica));
     if (durable.length < copies.durableMin) {
       this.#report(
-        `chunk ${chunkId} was committed with ${durable.length} durable copies (said to be on nodes ${event.confirmedNodeIds.join(", ") || "none"})`,
+        `chunk ${chunkId} was committed with ${durable.length} durable replicas (said to be on nodes ${event.confirmedNodeIds.join(", ") || "none"})`,
       );
     } else if (durable.length < event.confirmedNodeIds.length) {
       this.#report(
@@ -165,9 +165,9 @@ export class ReplicaChecker implements ReplicaHarm {
     const chunk = this.clusterInfo.chunks.get(chunkId);
     if (chunk === undefined) return;
     if (chunk.trims.has(nodeId))
-      this.#report(`the copy of chunk ${chunkId} on node ${nodeId} was confirmed although it is ordered away`);
+      this.#report(`the replica of chunk ${chunkId} on node ${nodeId} was confirmed although it is marked for removal`);
     else if (!this.#isDurableOn(nodeId, chunk))
-      this.#report(`the copy of chunk ${chunkId} on node ${nodeId} was confirmed and is not whole on its disk`);
+      this.#report(`the replica of chunk ${chunkId} on node ${nodeId} was confirmed and is not whole on its disk`);
   }
 
   #checkTrim(event: EventOf<"trimOrdered">): void {
@@ -179,13 +179,13 @@ export class ReplicaChecker implements ReplicaHarm {
     );
     if (others.length < copies.wanted) {
       this.#report(
-        `chunk ${chunk.chunkId}, which is needed, was ordered away from node ${event.nodeId} while ${others.length} other copies counted`,
+        `chunk ${chunk.chunkId}, which is needed, was marked for removal from node ${event.nodeId} while ${others.length} other replicas counted`,
       );
     }
     const whole = others.filter((nodeId) => this.#isDurableOn(nodeId, chunk));
     if (whole.length < others.length)
       this.#report(
-        `chunk ${chunk.chunkId} was ordered away from node ${event.nodeId} while ${whole.length} others were whole`,
+        `chunk ${chunk.chunkId} was marked for removal from node ${event.nodeId} while ${whole.length} others were whole`,
       );
   }
 
@@ -194,7 +194,7 @@ export class ReplicaChecker implements ReplicaHarm {
     if (machine === undefined) return;
     const chunk = this.clusterInfo.chunks.get(event.chunkId);
     if (chunk === undefined || !this.files.isThere(machine, chunk)) return;
-    // Delayed data can arrive after the trim. The leader learns of the replica and orders another trim.
+    // Delayed data can arrive after the trim. The leader learns of the replica and requests another trim.
     const cameAtMs = this.#cameAtMs.get(`${machine.name}/${event.chunkId}`) ?? 0;
     if (cameAtMs < (this.#orderedAtMs.get(trimKey(event.nodeId, event.chunkId)) ?? Infinity))
       this.#report(`node ${event.nodeId} said that chunk ${event.chunkId} is trimmed, and its file is there`);
@@ -244,7 +244,7 @@ export class ReplicaChecker implements ReplicaHarm {
       if (chunkId === undefined) return;
       if (target?.startsWith("/data/trash/") === true) this.#checkTrashed(machine, chunkId, target);
       else if (target?.startsWith("/data/quarantine/") === true) this.#checkQuarantined(machine, chunkId);
-      else this.#report(`${machine.name} removed its copy of chunk ${chunkId} for good`);
+      else this.#report(`${machine.name} removed its replica of chunk ${chunkId} for good`);
     };
   }
 
@@ -255,10 +255,10 @@ export class ReplicaChecker implements ReplicaHarm {
     const term = Number(target.slice("/data/trash/".length).split("-")[0]);
     const terms = this.clusterInfo.trimTerms.get(trimKey(node.nodeId, chunkId));
     if (terms === undefined)
-      this.#report(`${machine.name} dropped its copy of chunk ${chunkId} and nobody had ordered it`);
+      this.#report(`${machine.name} dropped its replica of chunk ${chunkId} and nobody had requested it`);
     else if (!terms.has(term) && term < Math.min(...terms))
       this.#report(
-        `${machine.name} dropped its copy of chunk ${chunkId} by an order of term ${term}, before the order was given`,
+        `${machine.name} dropped its replica of chunk ${chunkId} by an order of term ${term}, before the command was given`,
       );
   }
 
@@ -266,7 +266,7 @@ export class ReplicaChecker implements ReplicaHarm {
     const chunk = this.clusterInfo.chunks.get(chunkId);
     if (chunk === undefined || chunk.holders.size === 0) return;
     if (this.files.isDurable(machine, chunk))
-      this.#report(`${machine.name} put its copy of chunk ${chunkId} aside, and it was whole`);
+      this.#report(`${machine.name} put its replica of chunk ${chunkId} aside, and it was whole`);
   }
 
   #report(violation: string): void {

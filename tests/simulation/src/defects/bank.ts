@@ -19,7 +19,7 @@ const inAuth = inFolder("packages/gateway/src/auth");
 export const defectBank: readonly PlantedDefect[] = [
   {
     name: "ackBeforeFsync",
-    what: "a chunkserver acknowledges a copy whose bytes are not synced",
+    what: "a chunkserver acknowledges a replica whose bytes are not synced",
     patches: [
       inStore("file-chunk-write.ts", "this.#host.syncs.run(() => file.syncData())", "undefined"),
       inStore(
@@ -31,7 +31,7 @@ export const defectBank: readonly PlantedDefect[] = [
   },
   {
     name: "ackBeforeNameIsDurable",
-    what: "a chunkserver acknowledges a copy whose name is not synced",
+    what: "a chunkserver acknowledges a replica whose name is not synced",
     patches: [inStore("file-chunk-store.ts", "this.#syncFolder(this.#paths.folder(info.chunkId))", "undefined")],
   },
   {
@@ -47,7 +47,7 @@ export const defectBank: readonly PlantedDefect[] = [
   },
   {
     name: "commitBelowMinimum",
-    what: "a file is committed with one durable copy",
+    what: "a file is committed with one durable replica",
     patches: [
       inDomain("cluster/chunks/decide.ts", "confirmed.size < needed", "false"),
       inFolder("packages/client/src")(
@@ -59,7 +59,7 @@ export const defectBank: readonly PlantedDefect[] = [
   },
   {
     name: "trimBeforeConfirm",
-    what: "a copy that was only ordered counts as there, and another one is trimmed for it",
+    what: "a replica that was only requested counts as there, and another one is trimmed for it",
     patches: [
       inDomain(
         "cluster/chunks/evolve.ts",
@@ -70,7 +70,7 @@ export const defectBank: readonly PlantedDefect[] = [
   },
   {
     name: "orderedAwayCounts",
-    what: "a copy that is being trimmed counts again when its node mentions it",
+    what: "a replica that is being trimmed counts again when its node mentions it",
     patches: [
       inDomain(
         "cluster/chunks/decide-replicas.ts",
@@ -86,7 +86,7 @@ export const defectBank: readonly PlantedDefect[] = [
   },
   {
     name: "deadCopyCounts",
-    what: "copies on dead nodes count as live",
+    what: "replicas on dead nodes count as live",
     patches: [
       inDomain(
         "cluster/nodes/standing.ts",
@@ -97,7 +97,7 @@ export const defectBank: readonly PlantedDefect[] = [
   },
   {
     name: "lostCopyCounts",
-    what: "a copy that its node or a reader called damaged goes on counting",
+    what: "a replica that its node or a reader called damaged goes on counting",
     patches: [
       inDomain("cluster/chunks/evolve.ts", "withoutNode(row.confirmedNodeIds, replica.nodeId)", "row.confirmedNodeIds"),
     ],

@@ -112,7 +112,7 @@ class SeedRun {
     for (const { client } of clients) client.finish();
     probe.finish();
     await this.#settle("the clients' last steps", Promise.all(clients.map(({ ended }) => ended)));
-    await this.#settle("the administrator's orders", administrator.settled());
+    await this.#settle("the administrator's commands", administrator.settled());
     await this.#settle("signing out", probing);
     await this.#verify(
       clients.map(({ client }) => client),

@@ -18,7 +18,7 @@ export interface SeedPoolOptions {
   /** Returns the next seed; undefined if none is left. */
   readonly next: () => SeedRequest | undefined;
   readonly onAnswer: (answer: SeedAnswer) => void;
-  /** Whether orders name defects: then the workers run the patched product. */
+  /** Whether commands name defects: then the workers run the patched product. */
   readonly plantsDefects?: boolean;
 }
 

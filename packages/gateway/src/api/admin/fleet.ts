@@ -67,7 +67,7 @@ export function createFleet({ masters, masterAddresses, authorityFingerprint, ra
   const change: Fleet["change"] = async (caller, command, scope) => {
     requireAdmin(caller);
     if (command.command.case === undefined)
-      throw new HoldfastError("invalidArgument", "The order is empty or of a newer kind. Nothing was changed.");
+      throw new HoldfastError("invalidArgument", "The command is empty or of a newer kind. Nothing was changed.");
     const done = await masters.execute({ case: "fleet", value: command }, onBehalfOf(caller, scope));
     return { index: done.index, outcome: done.outcome?.fleet ?? create(FleetOutcomeSchema) };
   };

@@ -23,7 +23,7 @@ afterAll(async () => edge.stop());
 const ask = (entryId: string, query = "", headers: Record<string, string> = edge.bearer): Promise<Response> =>
   fetch(`${edge.origin}/api/v1/files/${entryId}/thumbnail${query}`, { headers });
 
-test("a URL with a version is cached for ever, one without is revalidated", async () => {
+test("a URL with a version is cached forever, one without is revalidated", async () => {
   const stored = (await (await edge.put("a.jpg", Buffer.from("one"))).json()) as Record<string, string>;
   const [id, version] = [stored["entryId"] ?? "", stored["versionId"] ?? ""];
   const first = await ask(id, `?version=${version}&size=large`);

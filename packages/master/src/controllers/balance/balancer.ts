@@ -30,7 +30,7 @@ export interface BalancerOptions {
   readonly fleetProgress: FleetProgress;
 }
 
-/** A replica that is ordered for balance. */
+/** A replica that is requested for balance. */
 export type PlannedMove = PlannedCopy & { readonly leavesId: number };
 
 /** The leader's side of moves: what `planBalance` wants, chunk by chunk, and the moves that are under way. */
@@ -45,7 +45,7 @@ export class Balancer {
     this.#options = options;
   }
 
-  /** Orders that go out now: moves that nobody answered for, those that an earlier leader began, and new ones. */
+  /** Commands that go out now: moves that nobody answered for, those that an earlier leader began, and new ones. */
   async plan(clusterView: ClusterView, repairs: RepairPlan): Promise<readonly PlannedMove[]> {
     const { clock, limits } = this.#options;
     this.#restReason = this.#reasonToRest(clusterView, repairs);
@@ -64,7 +64,7 @@ export class Balancer {
     return this.#restReason === "" ? [...again, ...(await this.#choose(clusterView))] : again;
   }
 
-  /** Orders away the places of moves that came to nothing. */
+  /** Issues trim commands for the places of moves that came to nothing. */
   async cancelLost({ nodes, moves, memory }: ClusterView, givenUp: readonly SentCopy[]): Promise<void> {
     const givenUpChunkIds = givenUp.filter(({ purpose }) => purpose === "balance").map(({ chunkId }) => chunkId);
     const usable = new Set(

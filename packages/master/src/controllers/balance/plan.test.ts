@@ -125,7 +125,7 @@ describe("planBalance", () => {
     });
   });
 
-  test("in a large cluster copies stay among partners, so that the sets of nodes stay few", () => {
+  test("in a large cluster replicas stay among partners, so that the sets of nodes stay few", () => {
     const nodes = Array.from({ length: 60 }, (_, index) => node(index + 1));
     const chunks = Array.from({ length: 600 }, (_, index) => {
       const first = 1 + (index % 20);

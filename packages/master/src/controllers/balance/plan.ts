@@ -26,7 +26,7 @@ export interface ActiveMove {
   /** Gives its replica up. */
   readonly sourceId: number;
   readonly targetId: number;
-  /** The target's replica is confirmed; the source's was not ordered away yet. */
+  /** The target's replica is confirmed; the source's was not marked for removal yet. */
   readonly isThere: boolean;
 }
 

@@ -18,7 +18,7 @@ export interface DamagedControllerOptions {
 /**
  * Usually a damaged replica is replaced on its node. If the chunk got its replicas on other nodes meanwhile (because it was
  * moved or the node was drained), nobody replaces it. This controller then removes the damaged replica's place, so that
- * the chunk does not count as damaged for ever.
+ * the chunk does not count as damaged forever.
  */
 export function createDamagedController({ intervalMs, store, submitter }: DamagedControllerOptions): Controller {
   let fromChunkId = 0;

@@ -1,6 +1,6 @@
 import type { ReplicaNode } from "../replication/replica-node.ts";
 
-/** Which zones replicas that leave nodes by order may go to; one look at the nodes for many chunks. */
+/** Which zones replicas that leave nodes on request may go to; one look at the nodes for many chunks. */
 export class DrainZones {
   readonly #zones: ReadonlyMap<number, string>;
   /** Zones with a node that is to stay, full, slow or silent as it may be now. */

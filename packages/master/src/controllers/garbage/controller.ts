@@ -7,7 +7,7 @@ import { tableRange } from "../../application/table-range.ts";
 import type { Controller } from "../controller.ts";
 import { planGarbage } from "./plan.ts";
 
-/** Chunks per batch. Each replica needs a trim order, and an order changes four rows. */
+/** Chunks per batch. Each replica needs a trim command, and a command changes four rows. */
 export const chunksPerBatchMax = 64;
 
 export interface GarbageControllerOptions {
@@ -18,8 +18,8 @@ export interface GarbageControllerOptions {
 }
 
 /**
- * Commits trim orders for the replicas of garbage chunks; nodes delete nothing without one. Each chunk is checked again
- * when the order is decided, so a chunk that is in use by then stays.
+ * Commits trim commands for the replicas of garbage chunks; nodes delete nothing without one. Each chunk is checked again
+ * when the command is decided, so a chunk that is in use by then stays.
  */
 export function createGarbageController(options: GarbageControllerOptions): Controller {
   const { intervalMs, store, submitter, clock } = options;

@@ -18,7 +18,7 @@ export interface RemovedControllerOptions {
 }
 
 /**
- * Cleans up after removed nodes, which never report again: their trim orders count as carried out and their replicas as
+ * Cleans up after removed nodes, which never report again: their trim commands count as carried out and their replicas as
  * lost. Otherwise chunks would wait for them, and the number of copy sets would grow.
  */
 export function createRemovedController({ intervalMs, store, submitter }: RemovedControllerOptions): Controller {

@@ -4,13 +4,13 @@ import type { ActiveCopy } from "../replication/copy-command.ts";
 export interface RepairLimits {
   /** A chunk with two or more replicas left is short for so long before it is copied: a restart causes no copying. */
   readonly delayMs: number;
-  /** A chunk has too many replicas for so long before one is ordered away. */
+  /** A chunk has too many replicas for so long before one is marked for removal. */
   readonly extraGraceMs: number;
   /** Replicas that one node fetches at once. */
   readonly inPerTargetMax: number;
   /** Replicas that one node gives at once. */
   readonly outPerSourceMax: number;
-  /** Commands that are out for each of those, so that a node is never idle between two looks. */
+  /** Commands that are out for each of those, so that a node is never idle between two checks. */
   readonly commandsPerPullMax: number;
   /** A command that was not answered is sent again. */
   readonly resendAfterMs: number;

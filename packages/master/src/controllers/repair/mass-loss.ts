@@ -4,7 +4,7 @@ import type { RepairLimits } from "./copy-loads.ts";
 /**
  * Why automatic repair must not go on, or empty: two or more nodes, and at least the limiting share of all, went down
  * within one window and are still away. That is a switch, a power line or a partition, not so many deaths: copying
- * everything would make it worse. Nodes that are away by an administrator's order do not count.
+ * everything would make it worse. Nodes that are away by an administrator's command do not count.
  */
 export function explainMassLoss(nodes: readonly ReplicaNode[], limits: RepairLimits): string {
   const downAtMs = nodes.map((node) => node.downAtMs).filter((atMs) => atMs !== undefined);

@@ -68,7 +68,7 @@ describe("planRepair", () => {
     expect(two.filter((replica) => replica.sourceIds[0] === 2)).toHaveLength(limits.outPerSourceMax);
   });
 
-  test("orders that are out count, are not doubled, and are repeated when nobody answers", () => {
+  test("commands that are out count, are not doubled, and are repeated when nobody answers", () => {
     const chunks = [chunk(7, [1, 2, 5], { placedNodeIds: [1, 2, 3, 5] }), chunk(8, [1, 2, 5])];
     const out = [active(7, 3), active(9, 3), active(10, 4), active(11, 4)];
     expect(planRepair(view({ chunks, active: out })).copies).toEqual([]);
@@ -149,7 +149,7 @@ describe("planRepair", () => {
     expect(planRepair(view({ nodes: alone, chunks: [chunk(7, [1, 3])], replication: 2 })).copies).toHaveLength(1);
   });
 
-  test("an ordered failure is not waited for; a paused repair rests, and says so, but a drain goes on", () => {
+  test("a declared failure is not waited for; a paused repair rests, and says so, but a drain goes on", () => {
     const young = { shortForMs: 0 };
     const nodes = [node(1), node(2), node(3), node(4), node(5, failed)];
     expect(planRepair(view({ nodes, chunks: [chunk(7, [1, 2, 5], young)] })).copies).toMatchObject([

@@ -13,7 +13,7 @@ export interface ShortChunk {
   /** Where replicas should be. */
   readonly placedNodeIds: readonly number[];
   readonly confirmedNodeIds: readonly number[];
-  /** Placed, not confirmed, and not being ordered away: these may be asked without another event. */
+  /** Placed, not confirmed, and not being marked for removal: these may be asked without another event. */
   readonly openNodeIds: readonly number[];
   readonly shortForMs: number;
 }
@@ -31,7 +31,7 @@ export interface RepairView {
   /** Of these nodes, kept from look to look; absent = made here. */
   readonly order?: PartnerOrder | undefined;
   readonly limits: RepairLimits;
-  /** An administrator ordered repair to rest. Draining goes on. */
+  /** An administrator has paused repair. Draining goes on. */
   readonly isPaused: boolean;
   /** An administrator wants repair although many nodes vanished together. */
   readonly isMassLossAccepted: boolean;
@@ -55,7 +55,7 @@ export interface RepairPlan {
 /** In the status while an administrator keeps repair at rest. */
 export const pausedReason = "An administrator paused repair. Chunks with too few copies stay so until it is resumed.";
 
-/** Orders that go out now: those that were not answered, and new ones within the limits, most urgent chunk first. */
+/** Commands that go out now: those that were not answered, and new ones within the limits, most urgent chunk first. */
 export function planRepair(view: RepairView): RepairPlan {
   const vanished = view.isMassLossAccepted ? "" : explainMassLoss(view.nodes, view.limits);
   if (vanished !== "") return { copies: [], stoppedReason: vanished };

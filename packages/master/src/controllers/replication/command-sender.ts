@@ -79,7 +79,7 @@ export class CommandSender {
     const { chunkId, targetId, sourceIds, purpose, leavesId = 0 } = replica;
     const { tables, sendCommand, clock } = this.#options;
     const row = tables.get(chunkTable, [chunkId]);
-    // Between the look and now: purged, confirmed, or refused a place.
+    // Between the check and now: purged, confirmed, or refused a place.
     if (row === undefined || !isHeld(row) || !row.placedNodeIds.includes(targetId)) return false;
     if (row.confirmedNodeIds.includes(targetId)) return false;
     const value = {

@@ -12,7 +12,7 @@ export interface PlannedCopy {
   readonly purpose: CopyPurpose;
 }
 
-/** A replica that was ordered and not confirmed yet. */
+/** A replica that was requested and not confirmed yet. */
 export interface ActiveCopy {
   readonly chunkId: number;
   readonly targetId: number;

@@ -28,7 +28,7 @@ export type CopyEnd = "confirmed" | "obsolete" | "failed";
 
 /**
  * What the leader remembers of its commands: convenience, not truth. What counts is in the log (placed and not confirmed);
- * a new leader starts with nothing and orders the same replicas again, which nodes that are at it already ignore.
+ * a new leader starts with nothing and requests the same replicas again, which nodes that are at it already ignore.
  */
 export class CopyMemory {
   readonly #active = new Map<string, Sent>();

@@ -40,7 +40,7 @@ export interface SeenMove extends SeenChunk {
   readonly move: MoveRow;
 }
 
-/** All nodes that were not removed: what the log orders them to do, and what the leader sees of them. */
+/** All nodes that were not removed: what the log tells them to do, and what the leader sees of them. */
 export function readReplicaNodes(
   tables: TableReader,
   context: Pick<DecideContext, "nodes"> & { readonly sets: readonly CountedSet[] },
@@ -110,7 +110,7 @@ export async function readMoves(store: KeyValueStore, tables: TableReader): Prom
   return moves;
 }
 
-/** Where a replica is expected, not confirmed, and not being ordered away. */
+/** Where a replica is expected, not confirmed, and not being marked for removal. */
 export function openPlaces(tables: TableReader, { chunkId, row }: SeenChunk): readonly number[] {
   return row.placedNodeIds.filter(
     (nodeId) => !row.confirmedNodeIds.includes(nodeId) && tables.get(trimTable, [nodeId, chunkId]) === undefined,

@@ -7,7 +7,7 @@ export interface ReaderSample {
   readonly isCopying: boolean;
 }
 
-/** What is remembered of a node between two looks. */
+/** What is remembered of a node between two checks. */
 export interface ReaderState {
   /** Part of the allowed rate that copying may use there. */
   readonly share: number;
@@ -23,7 +23,7 @@ export interface YieldLimits {
   readonly bearableTenthMs: number;
   /** Copying never gets less than this part: a chunk with too few replicas is at risk as long as it lasts. */
   readonly shareMin: number;
-  /** The part comes back so fast, a look. */
+  /** The part comes back so fast, per check. */
   readonly shareStep: number;
 }
 

@@ -2,7 +2,10 @@ import type { PlacementNode } from "../../domain/cluster/nodes/placement-nodes.t
 
 /** A node as the plans of replicas see it: where it stands, how it is, and what its replicas are worth. */
 export interface ReplicaNode extends PlacementNode {
-  /** Leader time of its NodeDown when it vanished by itself; undefined while it is up or away by an administrator's order. */
+  /**
+   * Leader time of its NodeDown when it vanished by itself; undefined while it is up or away by an administrator's
+   * command.
+   */
   readonly downAtMs: number | undefined;
   /** Replicas there count. */
   readonly counts: boolean;

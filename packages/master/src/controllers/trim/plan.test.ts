@@ -91,9 +91,9 @@ test("for any state: the wanted number of replicas remains on live, active nodes
       const trims = planTrims(view({ nodes, chunks }));
       expect(new Set(trims.map((trim) => trim.chunkId)).size).toBe(trims.length);
       for (const { chunkId, nodeId } of trims) {
-        const copies = chunks[chunkId - 1]?.confirmedNodeIds ?? [];
-        expect(copies).toContain(nodeId);
-        const rest = copies.map((id) => nodes[id - 1]).filter((one) => one !== undefined && one.nodeId !== nodeId);
+        const replicas = chunks[chunkId - 1]?.confirmedNodeIds ?? [];
+        expect(replicas).toContain(nodeId);
+        const rest = replicas.map((id) => nodes[id - 1]).filter((one) => one !== undefined && one.nodeId !== nodeId);
         expect(rest.filter((one) => one?.isActive === true && one.liveness === "live").length).toBeGreaterThanOrEqual(
           3,
         );

@@ -25,7 +25,7 @@ export interface TrimView {
 /** Why a replica goes, as the log says it. */
 export type TrimReason = "extra" | "drained" | "balanced" | "replication";
 
-/** A replica to order away. */
+/** A replica to mark for removal. */
 export interface PlannedTrim {
   readonly chunkId: number;
   readonly nodeId: number;
@@ -33,10 +33,10 @@ export interface PlannedTrim {
 }
 
 /**
- * At most one replica a chunk to order away. What remains must be as many replicas as wanted on active nodes that talk at this
- * moment; the decision itself is made anew against the tables. A replica on a node that gives its replicas away goes at once,
- * and so does the one that a move made superfluous; any other extra one after the grace, because a node that came back may
- * go again.
+ * At most one replica a chunk to mark for removal. What remains must be as many replicas as wanted on active nodes that
+ * talk at this moment; the decision itself is made anew against the tables. A replica on a node that gives its replicas
+ * away goes at once, and so does the one that a move made superfluous; any other extra one after the grace, because a
+ * node that came back may go again.
  */
 export function planTrims(view: TrimView): readonly PlannedTrim[] {
   const nodes = new Map(view.nodes.map((node) => [node.nodeId, node]));

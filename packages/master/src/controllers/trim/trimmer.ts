@@ -7,7 +7,7 @@ import type { ClusterView } from "../replication/cluster-view.ts";
 import type { RepairPlan } from "../repair/plan.ts";
 import { planTrims, type PlannedTrim } from "./plan.ts";
 
-/** Extra replicas ordered away in one step. */
+/** Extra replicas marked for removal in one step. */
 const trimsPerStepMax = 128;
 
 export interface TrimmerOptions {
@@ -16,7 +16,7 @@ export interface TrimmerOptions {
   readonly submitter: Submitter;
 }
 
-/** Orders replicas away that are too many, or that their node gave to others. */
+/** Issues trim commands for replicas that are too many, or that their node gave to others. */
 export class Trimmer {
   readonly #options: TrimmerOptions;
   #replication = 0;
@@ -26,7 +26,7 @@ export class Trimmer {
     this.#options = options;
   }
 
-  /** Gives the number of replicas ordered away. */
+  /** Gives the number of replicas marked for removal. */
   async trim(clusterView: ClusterView, repairs: RepairPlan): Promise<number> {
     this.#noteReplication(clusterView.cluster.replication);
     const trims = this.#plan(clusterView, repairs);

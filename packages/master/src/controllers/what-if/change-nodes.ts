@@ -31,7 +31,7 @@ function inheritRoom(nodes: readonly ReplicaNode[], lostIds: readonly number[]):
   });
 }
 
-/** The cluster as an order would leave it. Orders that say nothing about replicas change nothing. */
+/** The cluster as a command would leave it. Commands that say nothing about replicas change nothing. */
 export function withCommand(scenario: Scenario, request: AdminCommand): Scenario {
   const { nodes } = scenario;
   switch (request.case) {

@@ -9,7 +9,7 @@ export interface SummaryInfo {
   /** Distinct, counted up to the limit of the count. */
   readonly filesLost: number;
   readonly nodes: readonly ReplicaNode[];
-  /** Why an order would be refused; empty when it would be carried out. */
+  /** Why a command would be refused; empty when it would be carried out. */
   readonly refusal: string;
 }
 
@@ -20,7 +20,7 @@ export function summarise({ subject, forecast, filesLost, nodes, refusal }: Summ
   if (fullest !== "") sentences.push(fullest);
   if (!forecast.isRepairable) sentences.push(repairWords(forecast));
   sentences.push(forecast.isWritable ? "Writes go on." : "Writes would stop: too few nodes could take a copy.");
-  if (refusal !== "") sentences.push(`The order would be refused: ${refusal}`);
+  if (refusal !== "") sentences.push(`The command would be refused: ${refusal}`);
   return sentences.join(" ");
 }
 

@@ -54,7 +54,7 @@ describe("forecast", () => {
     expect(forecast(withoutNodes(scenario({ nodes: tight, sets, replication: 2 }), [1])).isRepairable).toBe(false);
   });
 
-  test("orders: a drain copies at no risk, maintenance copies nothing, more replicas cost room", () => {
+  test("commands: a drain copies at no risk, maintenance copies nothing, more replicas cost room", () => {
     const drained = withCommand(scenario({}), { case: "drainNode", value: { nodeId: 1, reason: "" } });
     expect(forecast(drained)).toMatchObject({ chunksByCopiesLeft: [0, 0, 0, 6], bytesToCopy: 60, isRepairable: true });
     const away = {
@@ -108,7 +108,7 @@ describe("forecast", () => {
     });
     expect(words).toContain("6 chunks of 2 files would have no copy that can be read");
     expect(words).toContain("Writes would stop");
-    expect(words).toContain("The order would be refused: No.");
+    expect(words).toContain("The command would be refused: No.");
   });
 });
 

@@ -17,13 +17,13 @@ export type WrittenChunk = CommandOf<"commitFile">["chunks"][number];
 /** Only the fields that the command names are set. */
 export type CommandOutcome = Partial<PlainOf<WireOutcome>>;
 
-/** What administrators order: the cases of `holdfast.fleet.v1.FleetCommand` as plain data, explained in the proto. */
+/** What administrators request: the cases of `holdfast.fleet.v1.FleetCommand` as plain data, explained in the proto. */
 export type AdminCommand = PlainOf<Exclude<WireCommand["command"], { case: undefined }>>;
 
-/** The value of one order. */
+/** The value of one request. */
 export type AdminCommandOf<C extends AdminCommand["case"]> = Extract<AdminCommand, { readonly case: C }>["value"];
 
-/** A fleet order as a command. */
+/** An administrator's request as a command. */
 export interface FleetCommand {
   readonly kind: "fleet";
   readonly request: AdminCommand;

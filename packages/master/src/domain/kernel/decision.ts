@@ -42,7 +42,7 @@ export interface ObservedNode {
   readonly freeBytes: number;
   /** Used, waiting and free. */
   readonly capacityBytes: number;
-  /** Of replicas that were ordered away and are still on its disks. */
+  /** Of replicas that were marked for removal and are still on its disks. */
   readonly waitingBytes: number;
   /** See `RoomShare`. */
   readonly diskGroup: number;

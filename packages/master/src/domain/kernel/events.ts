@@ -9,7 +9,7 @@ export type EventKind = DomainEvent["kind"];
 /** The event of a name. */
 export type EventOf<K extends EventKind> = Extract<DomainEvent, { readonly kind: K }>;
 
-/** The facts that one command led to, as one log entry holds them. */
+/** The events that one command led to, as one log entry holds them. */
 export interface EventBatch {
   /** Empty when no retry will ask for the outcome. */
   readonly requestId: string;

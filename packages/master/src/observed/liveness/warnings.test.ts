@@ -23,7 +23,7 @@ class World extends ChunkWorld {
 }
 
 describe("planWarnings", () => {
-  test("a node that went down three times gets a caution, longer with every further failure, until it is stable", () => {
+  test("a node that went down three times gets a warning, longer with every further failure, until it is stable", () => {
     const world = new World();
     world.flap(1, 2);
     expect(world.warning(1)).toBe("");
@@ -41,7 +41,7 @@ describe("planWarnings", () => {
     expect(world.warning(1)).toBe("");
   });
 
-  test("failures during drills and maintenance cause no caution", () => {
+  test("failures during drills and maintenance cause no warning", () => {
     const world = new World();
     world.flap(1, 5, 7);
     world.fold({ kind: "maintenanceStarted", nodeId: 2, endsAtMs: 1e12, reason: "" });
@@ -49,7 +49,7 @@ describe("planWarnings", () => {
     expect([world.warning(1), world.warning(2)]).toEqual(["", ""]);
   });
 
-  test("the caution of a gray node contains the reason, and the drill that made it slow", () => {
+  test("the warning of a gray node contains the reason, and the drill that made it slow", () => {
     const world = new World();
     const gray = { isGray: true, otherwiseSinceMs: undefined, idleSinceMs: undefined, reason: "writes take 500 ms" };
     const reasons = (): readonly (string | undefined)[] => {
@@ -71,7 +71,7 @@ describe("planWarnings", () => {
     expect(reasons()).toEqual(["writes take 500 ms (drill 4)", undefined]);
   });
 
-  test("a connection that breaks repeatedly causes a caution for a while", () => {
+  test("a connection that breaks repeatedly causes a warning for a while", () => {
     const world = new World();
     expect(world.warning(1, { count: 3, lastAgoMs: 0 })).toBe("");
     expect(world.warning(1, { count: 4, lastAgoMs: 29_999 })).toContain("its connection broke 4 times");

@@ -18,7 +18,7 @@ export interface StreamBreaks {
   readonly lastAgoMs: number;
 }
 
-/** When a node gets a caution. */
+/** When a node gets a warning. */
 export interface WarningLimits extends SlownessLimits, FlapLimits {
   /** Number of broken streams within five minutes. */
   readonly breaksMin: number;
@@ -26,7 +26,7 @@ export interface WarningLimits extends SlownessLimits, FlapLimits {
   readonly breakHoldMs: number;
 }
 
-/** The nodes with a caution. If a node has several reasons, slowness comes first. */
+/** The nodes with a warning. If a node has several reasons, slowness comes first. */
 export function planWarnings(
   tables: TableReader,
   rows: readonly NodeRow[],

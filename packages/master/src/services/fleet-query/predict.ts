@@ -26,7 +26,7 @@ interface Question {
   readonly refusal: string;
 }
 
-/** Predicts the effect of a loss or an order. Errors: `notFound` (node or zone), `invalidArgument`. */
+/** Predicts the effect of a loss or a command. Errors: `notFound` (node or zone), `invalidArgument`. */
 export async function predict(request: PredictRequest, read: FleetRead): Promise<PredictResponse> {
   const now = await readScenario(read);
   const { subject, scenario, refusal } = await ask(request.question, now, read);
@@ -120,7 +120,7 @@ function subjectOf(request: AdminCommand, nodes: readonly ReplicaNode[]): string
     case "startDrill":
       return `While the drill goes on at ${name(request.value.nodeId)}`;
     default:
-      return "With this order carried out";
+      return "With this command carried out";
   }
 }
 

@@ -33,7 +33,7 @@ function reportOf(nodeUuid: string, change: MessageInitShape<typeof HeartbeatReq
   });
 }
 
-/** A leader whose sessions read the given reports to the end. Returns the kinds of orders that were sent. */
+/** A leader whose sessions read the given reports to the end. Returns the kinds of commands that were sent. */
 async function leaderOf(): Promise<{
   master: TestMaster;
   read: (caller: PeerIdentity | undefined, reports: readonly HeartbeatRequest[]) => Promise<readonly string[]>;

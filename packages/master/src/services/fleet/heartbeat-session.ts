@@ -28,9 +28,9 @@ import type { Leadership } from "../../observed/leadership.ts";
 import { reportFromWire, type NodeReport } from "../../observed/node-report.ts";
 import { TrimSender } from "./trim-sender.ts";
 
-/** When more orders are waiting for a slow stream, new ones are dropped and sent again later. */
+/** When more commands are waiting for a slow stream, new ones are dropped and sent again later. */
 const waitingCommandsMax = 2000;
-/** Trim orders that were not carried out are sent again at this interval. */
+/** Trim commands that were not carried out are sent again at this interval. */
 const trimRoundMs = 2000;
 /** Maximum number of remembered replicas whose chunk was not committed yet. */
 const earlyReplicasMax = 20_000;
@@ -65,7 +65,7 @@ interface Joined {
 }
 
 /**
- * A node's heartbeat stream at the leader: accepts the node, processes its reports in order, and sends it orders. Ends
+ * A node's heartbeat stream at the leader: accepts the node, processes its reports in order, and sends it commands. Ends
  * when the node disconnects or is refused, when the node opens a new stream, or when this master stops leading.
  */
 export class HeartbeatSession {
@@ -144,7 +144,7 @@ export class HeartbeatSession {
     this.#joined?.copies.forget(chunkIds);
   }
 
-  /** Call it when a trim order for this node was committed. */
+  /** Call it when a trim command for this node was committed. */
   onTrimOrdered(chunkId: number, generation: number): void {
     if (this.commands.length < waitingCommandsMax) this.#joined?.trims.send(chunkId, generation);
   }
@@ -171,7 +171,7 @@ export class HeartbeatSession {
     this.#push({ case: "refusedNodes", value: { nodeUuids: [...readRefusedNodes(tables).keys()] } });
   }
 
-  /** Sends an order, once. Returns false when the stream has ended or its queue is full. */
+  /** Sends a command, once. Returns false when the stream has ended or its queue is full. */
   sendCommand(command: HeartbeatResponse): boolean {
     return this.commands.length < waitingCommandsMax && this.commands.push(command);
   }

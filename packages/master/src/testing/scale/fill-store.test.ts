@@ -35,7 +35,7 @@ function joins(): readonly DomainEvent[] {
 /** The events that would lead to the state that `fillStore` writes. */
 function life(): readonly DomainEvent[] {
   const files = { ownerId: 1, count: 1073, size, firstFolderId: 2, context };
-  const copies = new ScaleReplicas(size);
+  const replicas = new ScaleReplicas(size);
   const numbers = Array.from({ length: files.count }, (_, index) => index + 1);
   const user = { userId: 1, email: "scale@example.org", passwordHash: "$argon2id$x", isAdmin: false, rootEntryId: 1 };
   const folders = [1, 2].map((number): DomainEvent => {
@@ -50,13 +50,13 @@ function life(): readonly DomainEvent[] {
   });
   const chunks = numbers
     .flatMap((number) => chunkIdsOf(size, number))
-    .map((chunkId) => ({ chunkId, nodeIds: copies.nodeIdsOf(chunkId) }));
+    .map((chunkId) => ({ chunkId, nodeIds: replicas.nodeIdsOf(chunkId) }));
   const content = numbers.flatMap((number): readonly DomainEvent[] => {
     const entryId = entryIdOf(files, number);
     const chunkIds = chunkIdsOf(size, number);
     const placed = chunkIds.map((chunkId): DomainEvent => {
       const bytes = { lengthBytes: scaleChunkBytes, sha256: scaleSha256(chunkId), generation: 1 };
-      const nodeIds = copies.nodeIdsOf(chunkId);
+      const nodeIds = replicas.nodeIdsOf(chunkId);
       return { kind: "chunkPlaced", chunkId, ...bytes, nodeIds, confirmedNodeIds: nodeIds };
     });
     const content = { sizeBytes: chunkIds.length * scaleChunkBytes, sha256: scaleSha256(number), chunkIds };

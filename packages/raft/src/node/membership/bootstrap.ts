@@ -69,7 +69,7 @@ export class Bootstrap {
 
   /**
    * Whether this node may vote. After a start, its folder may be an old copy that lacks votes and acknowledgements. The
-   * other members remember them, so it waits for their answers, but not for ever, because some may be down.
+   * other members remember them, so it waits for their answers, but not forever, because some may be down.
    */
   get mayVote(): boolean {
     if (this.#joinState !== "member") return false;

@@ -141,7 +141,7 @@ export class ConfChanges {
   }
 }
 
-/** A configuration change with facts about members. */
+/** A configuration change with member info. */
 export function changeOf(steps: readonly MemberStep[], infos: readonly MemberInfo[]): ConfigurationChange {
   const version = steps.length === 1 ? 1 : 2;
   return { version, transition: "auto", steps, context: encodeMemberInfo(infos) };

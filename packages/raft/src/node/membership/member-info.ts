@@ -23,7 +23,7 @@ const formatVersion = 1;
 /** Peer, address, incarnation, flag and replaced peer take at least one byte each. */
 const infoBytesMin = 5;
 
-/** Encodes facts for a configuration entry or the start of the log. */
+/** Encodes info for a configuration entry or the start of the log. */
 export function encodeMemberInfo(infos: Iterable<MemberInfo>): Uint8Array {
   const list = [...infos].sort((left, right) => left.peer - right.peer);
   const writer = new ByteWriter(64 + 64 * list.length);
@@ -39,7 +39,7 @@ export function encodeMemberInfo(infos: Iterable<MemberInfo>): Uint8Array {
   return writer.finish();
 }
 
-/** Whether these facts have a newer format. */
+/** Whether this info has a newer format. */
 export function isMemberInfoNewer(bytes: Uint8Array): boolean {
   return (bytes[0] ?? 0) > formatVersion;
 }
@@ -62,7 +62,7 @@ export function decodeMemberInfo(bytes: Uint8Array): readonly MemberInfo[] {
   return reader.isComplete ? infos : [];
 }
 
-/** The facts about members at every index, computed from the start of the log and the applied configuration entries. */
+/** The member info at every index, computed from the start of the log and the applied configuration entries. */
 export class MemberInfoHistory {
   /** In ascending order. The first element belongs to the start of the log. */
   #history: { readonly index: LogIndex; readonly memberInfo: MemberInfoMap }[];
@@ -71,17 +71,17 @@ export class MemberInfoHistory {
     this.#history = [{ index: start.index, memberInfo: memberInfoOf(start) }];
   }
 
-  /** The latest facts. */
+  /** The latest info. */
   get current(): MemberInfoMap {
     return this.#history.at(-1)?.memberInfo ?? new Map();
   }
 
-  /** The facts at an applied index. */
+  /** The info at an applied index. */
   at(index: LogIndex): MemberInfoMap {
     return this.#history.findLast((known) => known.index <= index)?.memberInfo ?? new Map();
   }
 
-  /** Processes an applied entry. Returns whether the facts changed. */
+  /** Processes an applied entry. Returns whether the info changed. */
   take(entry: Entry): boolean {
     if (entry.payload.kind !== "configuration" || entry.index <= (this.#history.at(-1)?.index ?? 0)) return false;
     const { change } = entry.payload;
@@ -109,14 +109,14 @@ export class MemberInfoHistory {
     this.#history = [{ index: start.index, memberInfo: memberInfoOf(start) }];
   }
 
-  /** Returns the new start of the log with the facts at its index, and deletes older facts. */
+  /** Returns the new start of the log with the info at its index, and deletes older info. */
   compact(start: SnapshotMeta): SnapshotMeta {
     const memberInfo = this.at(start.index);
     this.#history = [{ index: start.index, memberInfo }, ...this.#history.filter(({ index }) => index > start.index)];
     return { ...start, context: encodeMemberInfo(memberInfo.values()) };
   }
 
-  /** Adds the facts at its index to a position. */
+  /** Adds the info at its index to a position. */
   describe(meta: SnapshotMeta): SnapshotMeta {
     return { ...meta, context: encodeMemberInfo(this.at(meta.index).values()) };
   }

@@ -34,7 +34,7 @@ export class Members {
       if (entry.index <= options.appliedIndex) this.#infoHistory.take(entry);
   }
 
-  /** The latest facts about the members. */
+  /** The latest member info. */
   get memberInfo(): MemberInfoMap {
     return this.#infoHistory.current;
   }
@@ -118,7 +118,7 @@ export class Members {
     for (const entry of entries) if (entry.payload.kind === "configuration") this.#applying.push(entry);
   }
 
-  /** Call it when everything up to `index` is applied. Returns whether the facts changed. */
+  /** Call it when everything up to `index` is applied. Returns whether the info changed. */
   applied(index: LogIndex): boolean {
     let isChanged = false;
     for (let first = this.#applying[0]; first !== undefined && first.index <= index; first = this.#applying[0]) {
@@ -128,7 +128,7 @@ export class Members {
     return isChanged;
   }
 
-  /** Computes the facts again from all applied configuration entries in the log, some of which were missing before. */
+  /** Computes the info again from all applied configuration entries in the log, some of which were missing before. */
   rederive(entries: readonly Entry[]): void {
     this.#infoHistory.rederive(entries);
   }
@@ -139,12 +139,12 @@ export class Members {
     this.#infoHistory.restart(meta);
   }
 
-  /** Returns the new start of the log with the facts at its index. */
+  /** Returns the new start of the log with the info at its index. */
   compact(start: SnapshotMeta): SnapshotMeta {
     return this.#infoHistory.compact(start);
   }
 
-  /** Adds the facts at its index to a position. */
+  /** Adds the info at its index to a position. */
   describe(meta: SnapshotMeta): SnapshotMeta {
     return this.#infoHistory.describe(meta);
   }

@@ -28,11 +28,11 @@ export interface SnapshotSenderOptions {
   readonly stallMs: number;
   /** Unused views of the state are released after this time. */
   readonly keptMs: number;
-  /** Receives `snapshotSent` after each order, and events for subscribers. */
+  /** Receives `snapshotSent` after each request, and events for subscribers. */
   readonly post: Post;
 }
 
-/** An order to send a snapshot. */
+/** A request to send a snapshot. */
 export interface SnapshotRequest {
   readonly peer: PeerId;
   /** host:port; undefined = unknown. */
@@ -62,7 +62,7 @@ export class SnapshotSender {
   }
 
   /**
-   * Executes the core's order. An interrupted transfer continues if the log still contains the entries after it;
+   * Executes the core's request. An interrupted transfer continues if the log still contains the entries after it;
    * otherwise a new snapshot is sent.
    */
   send(request: SnapshotRequest): void {

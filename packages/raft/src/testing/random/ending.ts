@@ -72,7 +72,7 @@ export class Ending {
   }
 
   /**
-   * Continues with orders while half of all messages are lost, and possibly while the leader and another member are cut
+   * Continues with requests while half of all messages are lost, and possibly while the leader and another member are cut
    * off.
    */
   #struggle(): void {

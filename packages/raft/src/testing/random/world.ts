@@ -152,7 +152,7 @@ function drawProfile(random: Random): Partial<Rates> {
 
 function drawRates(random: Random, hasMembershipChanges: boolean): Rates {
   const rate = (most: number): number => random() ** 2 * most;
-  // About half of the faults and orders don't occur at all in a run.
+  // About half of the faults and requests don't occur at all in a run.
   const sometimes = (most: number): number => (random() < 0.5 ? 0 : rate(most));
   return {
     tick: 0.1 + rate(0.6),

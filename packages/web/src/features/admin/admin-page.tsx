@@ -118,7 +118,7 @@ function Headline({ cluster, overview, isStale }: OverviewProps): ReactNode {
           {warning}
         </p>
       ))}
-      <p className={styles["facts"]}>
+      <p className={styles["info"]}>
         {formatItems(files.total, "file")} · {formatBytes(files.bytes)} · {formatItems(chunks.total, "chunk")} · as of
         log index {formatCount(cluster.index)}
       </p>
@@ -209,7 +209,7 @@ function AdminFailure({ failure }: { readonly failure: Failure }): ReactNode {
     <div className={styles["failure"]} role="alert">
       <CloudAlert size={40} strokeWidth={1.25} aria-hidden />
       <p>{isDenied ? "Only administrators can see this page" : failure.title}</p>
-      <p className={styles["facts"]}>{failure.advice}</p>
+      <p className={styles["info"]}>{failure.advice}</p>
     </div>
   );
 }

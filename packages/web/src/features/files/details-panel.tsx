@@ -75,14 +75,14 @@ interface EntryDetailsProps {
 
 function EntryDetails({ entry, total, note }: EntryDetailsProps): ReactNode {
   const isInTrash = entry.trashedAtMs > 0;
-  const facts: [string, ReactNode][] = [];
+  const info: [string, ReactNode][] = [];
   const unreadable = entry.unreadable && unreadableTexts[entry.unreadable];
-  if (unreadable !== undefined) facts.push([unreadable.label, unreadable.advice]);
-  if (entry.kind === "file") facts.push(["Size", `${formatCount(entry.sizeBytes)} bytes`]);
-  if (isInTrash) facts.push(["Deleted", `${formatMoment(entry.trashedAtMs)}, ${note ?? ""}`]);
-  else if (entry.parentId !== 0) facts.push(["In", note ?? folderName(entry.parentId)]);
-  facts.push(["Modified", formatMoment(entry.modifiedAtMs)], ["Stored", formatMoment(entry.arrivedAtMs)]);
-  if (entry.sha256 !== "") facts.push(["SHA-256", <Hash key="hash" text={entry.sha256} />]);
+  if (unreadable !== undefined) info.push([unreadable.label, unreadable.advice]);
+  if (entry.kind === "file") info.push(["Size", `${formatCount(entry.sizeBytes)} bytes`]);
+  if (isInTrash) info.push(["Deleted", `${formatMoment(entry.trashedAtMs)}, ${note ?? ""}`]);
+  else if (entry.parentId !== 0) info.push(["In", note ?? folderName(entry.parentId)]);
+  info.push(["Modified", formatMoment(entry.modifiedAtMs)], ["Stored", formatMoment(entry.arrivedAtMs)]);
+  if (entry.sha256 !== "") info.push(["SHA-256", <Hash key="hash" text={entry.sha256} />]);
   return (
     <div className={styles["body"]}>
       <div className={`${styles["picture"]} ${entry.kind === "folder" ? styles["folder"] : ""}`}>
@@ -109,11 +109,11 @@ function EntryDetails({ entry, total, note }: EntryDetailsProps): ReactNode {
           Versions
         </Button>
       )}
-      <dl className={styles["facts"]}>
-        {facts.map(([term, fact]) => (
+      <dl className={styles["info"]}>
+        {info.map(([term, detail]) => (
           <div key={term}>
             <dt>{term}</dt>
-            <dd>{fact}</dd>
+            <dd>{detail}</dd>
           </div>
         ))}
       </dl>

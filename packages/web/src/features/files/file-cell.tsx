@@ -86,7 +86,7 @@ export const FileCell = memo(function FileCell({
 function Summary({ entry, info }: Pick<GridItem, "info"> & { readonly entry: DriveEntry }): ReactNode {
   const nowMs = useNow();
   return (
-    <div className={styles["facts"]}>
+    <div className={styles["info"]}>
       <UnreadableBadge reason={entry.unreadable} />
       {sizeText(entry, info)}
       {entry.kind === "file" && ` · ${formatWhen(info?.atMs ?? entry.modifiedAtMs, nowMs)}`}

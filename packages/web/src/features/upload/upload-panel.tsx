@@ -98,9 +98,9 @@ function Panel(): ReactNode {
 function Pace({ summary }: { readonly summary: UploadSummary }): ReactNode {
   const rate = useUploads((view) => view.rate);
   const leftMs = timeLeftMs(rate, summary.totalBytes - summary.sentBytes);
-  const facts = [`${formatBytes(summary.sentBytes)} of ${formatBytes(summary.totalBytes)}`];
-  if (leftMs !== undefined) facts.push(formatRate(rate.bytesPerSecond), `${formatDuration(leftMs)} left`);
-  return <p className={styles["pace"]}>{facts.join(" · ")}</p>;
+  const info = [`${formatBytes(summary.sentBytes)} of ${formatBytes(summary.totalBytes)}`];
+  if (leftMs !== undefined) info.push(formatRate(rate.bytesPerSecond), `${formatDuration(leftMs)} left`);
+  return <p className={styles["pace"]}>{info.join(" · ")}</p>;
 }
 
 function TotalBar({ summary }: { readonly summary: UploadSummary }): ReactNode {

@@ -45,7 +45,7 @@ export function UploadRow({ item, top }: { readonly item: UploadItem; readonly t
         <p className={styles["name"]} title={item.folderPath === "" ? item.name : `${item.folderPath}/${item.name}`}>
           {item.name}
         </p>
-        <p className={item.status === "failed" ? styles["problem"] : styles["fact"]} title={text}>
+        <p className={item.status === "failed" ? styles["problem"] : styles["detail"]} title={text}>
           {item.folderPath !== "" && item.status !== "failed" && <span>{item.folderPath} · </span>}
           {text}
         </p>

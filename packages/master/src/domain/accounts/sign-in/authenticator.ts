@@ -32,7 +32,8 @@ const recoveryCodesMax = 20;
 export function decideSetAuthenticator(tables: TableReader, command: CommandOf<"setAuthenticator">): DecideResult {
   const { userId, sealedSeed, lastStep, recoveryCodes } = command;
   if (tables.get(usersTable, [userId]) === undefined) return notFound("The account");
-  if (sealedSeed.length === 0 || sealedSeed.length > encryptedBytesMax) return invalid("The sealed seed is not valid");
+  if (sealedSeed.length === 0 || sealedSeed.length > encryptedBytesMax)
+    return invalid("The encrypted seed is not valid");
   if (recoveryCodes.length > recoveryCodesMax || recoveryCodes.some(({ length }) => length !== 32))
     return invalid(`There are at most ${recoveryCodesMax} recovery codes, as SHA-256`);
   return ok({ events: [{ kind: "authenticatorSet", userId, sealedSeed, lastStep, recoveryCodes }], outcome: {} });
@@ -44,7 +45,7 @@ export function decideResealAuthenticator(
   command: CommandOf<"resealAuthenticator">,
 ): DecideResult {
   const { userId, formerSealedSeed, sealedSeed } = command;
-  if (sealedSeed.length !== formerSealedSeed.length) return invalid("The sealed seed is not valid");
+  if (sealedSeed.length !== formerSealedSeed.length) return invalid("The encrypted seed is not valid");
   const present = tables.get(authenticatorTable, [userId]);
   const isSame = present !== undefined && equalBytes(present.sealedSeed, formerSealedSeed);
   return ok({ events: isSame ? [{ kind: "authenticatorResealed", userId, sealedSeed }] : [], outcome: {} });

@@ -35,7 +35,7 @@ function changesTo(tables: TableReader, wanted: Omit<CommandOf<"setCodeWays">, "
   return events;
 }
 
-/** Codes go another way from now on. */
+/** Codes go by another factor from now on. */
 export function evolveFactorsSet(tables: Tables, { userId, phone, channels }: EventOf<"codeWaysSet">): void {
   const user = tables.get(usersTable, [userId]);
   if (user !== undefined) tables.set(usersTable, [userId], { ...user, phone, channels });

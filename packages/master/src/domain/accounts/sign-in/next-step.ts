@@ -13,7 +13,7 @@ export const codeLifetimeMs = 5 * minuteMs;
 export const triesMax = 5;
 const nextCodeAfterMs = [30 * secondMs, 60 * secondMs, 120 * secondMs] as const;
 
-/** Time until the same way may be used again after so many codes. */
+/** Time until the same factor may be used again after so many codes. */
 export function nextCodeDelayMs(codeCount: number): number {
   return nextCodeAfterMs[codeCount - 1] ?? 120 * secondMs;
 }

@@ -3,7 +3,7 @@ import { blob, record, text, uint } from "../../store/value-codec.ts";
 import { orderedFamily, type OrderedSet } from "../../store/ordered-index.ts";
 import { defineTable } from "../../store/tables.ts";
 
-/** Somebody gave the right password, and has yet to prove who they are in a second way. */
+/** Somebody gave the right password, and has yet to prove who they are with a second factor. */
 export interface SignInRecord {
   readonly userId: number;
   /** Of the session that follows: see `SessionRecord`. */
@@ -19,7 +19,7 @@ export interface SignInRecord {
   readonly codeMac: Uint8Array;
   readonly codeExpiresAtMs: number;
   readonly codeCount: number;
-  /** When the same way may be used for another code. */
+  /** When the same factor may be used for another code. */
   readonly nextCodeAtMs: number;
 }
 

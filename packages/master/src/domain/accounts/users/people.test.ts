@@ -222,7 +222,7 @@ describe("a removed account", () => {
   const remove = (userId: number, heirId: number): CommandOutcome | string =>
     world.run({ kind: "removeUser", userId, heirId });
 
-  it("leaves its files to one heir as a folder, and its trash to the new owner's", () => {
+  it("leaves its files to one new owner as a folder, and its trash to the new owner's", () => {
     const [ann, bob] = [world.user(), world.user("bob@example.org")];
     const fileId = world.file(ann.userId, world.folder(ann.userId, ann.rootId, "f"), "a");
     const trashedId = world.file(ann.userId, ann.rootId, "b");

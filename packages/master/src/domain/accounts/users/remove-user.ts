@@ -108,7 +108,7 @@ export function evolveUserRemoved(tables: Tables, event: EventOf<"userRemoved">,
   forgetRecent(tables, userId);
   orderedRemove(tables, usersSet, userKey(email, userId));
   if (heirId === 0) return tables.delete(entryTable, [rootEntryId]);
-  const newOwner = must(tables.get(usersTable, [heirId]), "an event names an heir that is there");
+  const newOwner = must(tables.get(usersTable, [heirId]), "an event names a new owner that is there");
   const folder = {
     ...entryOf(tables, rootEntryId),
     parentId: newOwner.rootEntryId,

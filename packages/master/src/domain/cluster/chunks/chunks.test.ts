@@ -27,17 +27,17 @@ const anyStep = fc.record({
 
 function take(world: ChunkWorld, step: { what: string; nodeId: number; chunkId: number }): void {
   const { nodeId, chunkId } = step;
-  const copies = [world.replica(chunkId)];
+  const replicas = [world.replica(chunkId)];
   const row = world.tables.get(chunkTable, [chunkId]);
   world.atMs += 1;
   if (step.what === "store") world.store(2 + (chunkId % 2));
   if (step.what === "hold" && row !== undefined && isHeld(row)) world.hold([chunkId], { uploadId: "u" });
   if (step.what === "release") world.release([chunkId], chunkId % 2 === 0 ? "purged" : "uploadEnded");
-  if (step.what === "added") world.report(nodeId, { added: copies });
-  if (step.what === "corrupt") world.report(nodeId, { corrupt: copies });
+  if (step.what === "added") world.report(nodeId, { added: replicas });
+  if (step.what === "corrupt") world.report(nodeId, { corrupt: replicas });
   if (step.what === "missing") world.report(nodeId, { missingChunkIds: [chunkId] });
-  if (step.what === "listed") world.report(nodeId, { listed: copies });
-  if (step.what === "trimmed") world.report(nodeId, { trimmed: copies });
+  if (step.what === "listed") world.report(nodeId, { listed: replicas });
+  if (step.what === "trimmed") world.report(nodeId, { trimmed: replicas });
   if (step.what === "garbage") world.fold(...decideTrimGarbage(world.tables, [chunkId], world.context));
   if (step.what === "extra") world.fold(...decideTrimExtra(world.tables, { chunkId, nodeId }, world.context));
   if (step.what === "dropDamaged") world.fold(...decideDropDamaged(world.tables, [chunkId], world.context));
@@ -58,7 +58,7 @@ describe("chunk tables", () => {
     );
   });
 
-  test("no trim order ever removes the last readable replica of a needed chunk", () => {
+  test("no trim command ever removes the last readable replica of a needed chunk", () => {
     fc.assert(
       fc.property(fc.array(anyStep, { maxLength: 60 }), (steps) => {
         const world = new ChunkWorld();

@@ -6,15 +6,15 @@ import { chunkTable, isHeld, trimTable } from "./tables.ts";
 /** What the tables still expect from a node. */
 export interface ExpectedOfNode {
   readonly nodeId: number;
-  /** Chunks with a trim order for the node. */
+  /** Chunks with a trim command for the node. */
   readonly trimChunkIds: readonly number[];
   /** Chunks with a confirmed replica on the node. */
   readonly copyChunkIds: readonly number[];
 }
 
 /**
- * Cleans up after a removed node: its trim orders count as carried out, its needed replicas as lost, and its other replicas
- * as trimmed. Otherwise garbage would wait for the node for ever.
+ * Cleans up after a removed node: its trim commands count as carried out, its needed replicas as lost, and its other
+ * replicas as trimmed. Otherwise garbage would wait for the node forever.
  */
 export function decideForgetReplicas(tables: TableReader, expected: ExpectedOfNode): readonly DomainEvent[] {
   const { nodeId, trimChunkIds, copyChunkIds } = expected;

@@ -56,7 +56,7 @@ test("nothing is placed on a node that is down or unknown, or for a chunk that i
   expect(placed(world, chunkId)).not.toContain(nodeId);
 });
 
-test("a replica is not placed on a node with a trim order for it", () => {
+test("a replica is not placed on a node with a trim command for it", () => {
   const world = new ChunkWorld();
   const chunkId = world.store();
   const nodeId = spareNode(world, chunkId);

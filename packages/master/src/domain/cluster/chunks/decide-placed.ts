@@ -10,7 +10,7 @@ export interface WantedReplica {
 
 /**
  * Adds places for new replicas, with one event per node. Skips what the current tables don't allow: chunks that are not
- * needed any more, nodes that are down or not active, places that exist, and replicas with a trim order for that node.
+ * needed any more, nodes that are down or not active, places that exist, and replicas with a trim command for that node.
  */
 export function decidePlaceReplicas(
   tables: TableReader,

@@ -20,7 +20,7 @@ export interface ReplicaReport {
   readonly added: readonly HeldReplica[];
   /** Found damaged and put aside. */
   readonly corrupt: readonly HeldReplica[];
-  /** Trim orders carried out (or without anything to carry out). */
+  /** Trim commands carried out (or without anything to carry out). */
   readonly trimmed: readonly HeldReplica[];
   /** Seen in a full listing; proves that a replica is there, not that it was verified anew. */
   readonly listed: readonly HeldReplica[];
@@ -29,9 +29,9 @@ export interface ReplicaReport {
 }
 
 /**
- * The facts in a node's report: only what differs from the tables, so a repeated report gives no events. Replicas of
- * chunks the log never gave out are left alone, replicas of chunks that are over are ordered away; replicas that were ordered
- * away do not count again; a removed node's do not at all.
+ * The events for a node's report: only what differs from the tables, so a repeated report gives no events. Replicas of
+ * chunks the log never gave out are left alone, replicas of chunks that are over are marked for removal; replicas that
+ * were requested away do not count again; a removed node's do not at all.
  */
 export function decideReplicaReport(
   tables: TableReader,
@@ -88,7 +88,7 @@ function isLeftOver(tables: TableReader, nodeId: number, chunkId: number): boole
   return tables.get(trimTable, [nodeId, chunkId]) === undefined;
 }
 
-/** ReplicaLost for damaged replicas; those that a drill damaged are a fact of their own, which names it. */
+/** ReplicaLost for damaged replicas; those that a drill damaged are an event of their own, which names it. */
 export function damagedReplicas(
   tables: TableReader,
   nodeId: number,
@@ -100,7 +100,7 @@ export function damagedReplicas(
   });
 }
 
-/** Orders away every replica of chunks that nobody needs: garbage, and granted ids whose time ran out. */
+/** Issues trim commands for every replica of chunks that nobody needs: garbage, and granted ids whose time ran out. */
 export function decideTrimGarbage(
   tables: TableReader,
   chunkIds: readonly number[],
@@ -115,7 +115,7 @@ export function decideTrimGarbage(
   });
 }
 
-/** Orders away what may have been written of a granted chunk; nothing when it was committed or is over. */
+/** Issues trim commands for what may have been written of a granted chunk; nothing when it was committed or is over. */
 export function trimGranted(
   tables: TableReader,
   { chunkId, reason }: { readonly chunkId: number; readonly reason: "grant-expired" | "grant-released" },
@@ -126,7 +126,7 @@ export function trimGranted(
   return nodeIds.flatMap((nodeId) => trimOf(tables, { ...trim, nodeId }));
 }
 
-/** An order; for a node that was removed also that it is carried out: its replicas went with it. */
+/** A command; for a node that was removed also that it is carried out: its replicas went with it. */
 export function trimOf(tables: TableReader, trim: EventOf<"trimOrdered">): readonly DomainEvent[] {
   const { chunkId, nodeId } = trim;
   if (tables.get(nodeTable, [nodeId])?.intent !== nodeIntent.removed) return [trim];
@@ -134,9 +134,9 @@ export function trimOf(tables: TableReader, trim: EventOf<"trimOrdered">): reado
 }
 
 /**
- * Orders one replica away of a chunk that is needed, or nothing when that is not safe: as many other replicas as the cluster
- * keeps must be confirmed on nodes that are heard now and shall stay, and not be ordered away themselves. `reason` is that of
- * the event: "extra" (the default), "drained", "balanced", "replication".
+ * Issues a trim command for one replica of a chunk that is needed, or nothing when that is not safe: as many other
+ * replicas as the cluster keeps must be confirmed on nodes that are heard now and shall stay, and not be marked for
+ * removal themselves. `reason` is that of the event: "extra" (the default), "drained", "balanced", "replication".
  */
 export function decideTrimExtra(
   tables: TableReader,

@@ -12,10 +12,10 @@ describe("decideChunksWritten", () => {
 
   test.each([
     { what: "no grant", change: { chunkId: 999 }, kind: "precondition" },
-    { what: "one durable copy", change: { nodeIds: [1, 2, 3], confirmedNodeIds: [2] }, kind: "precondition" },
-    { what: "the same copy twice", change: { nodeIds: [1, 2, 3], confirmedNodeIds: [2, 2] }, kind: "precondition" },
+    { what: "one durable replica", change: { nodeIds: [1, 2, 3], confirmedNodeIds: [2] }, kind: "precondition" },
+    { what: "the same replica twice", change: { nodeIds: [1, 2, 3], confirmedNodeIds: [2, 2] }, kind: "precondition" },
     {
-      what: "a copy where none was placed",
+      what: "a replica where none was placed",
       change: { nodeIds: [1, 2], confirmedNodeIds: [1, 3] },
       kind: "invalidArgument",
     },

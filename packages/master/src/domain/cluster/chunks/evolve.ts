@@ -28,7 +28,7 @@ export function onGranted(tables: Tables, event: EventOf<"chunksGranted">): void
 /** The chunk is held by an event that follows in the same batch. */
 export function onPlaced(tables: Tables, event: EventOf<"chunkPlaced">): void {
   endGrant(tables, event.chunkId);
-  // Ids are placed once; a second fact of the same kind could only be an echo of the first.
+  // Ids are placed once; a second event of the same kind could only be an echo of the first.
   if (tables.get(chunkTable, [event.chunkId]) !== undefined) return;
   const ascending = (nodeIds: readonly number[]): readonly number[] =>
     [...new Set(nodeIds)].sort((left, right) => left - right);
@@ -46,7 +46,10 @@ export function onPlaced(tables: Tables, event: EventOf<"chunkPlaced">): void {
   });
 }
 
-/** A place more. Not for a chunk that nobody needs: its replicas are being ordered away, and this place would be forgotten. */
+/**
+ * A place more. Not for a chunk that nobody needs: its replicas are being marked for removal, and this place would be
+ * forgotten.
+ */
 export function onReplicaPlaced(
   tables: Tables,
   replica: { chunkId: number; nodeId: number; reason: string },
@@ -67,7 +70,7 @@ export function onConfirmed(
   context: EvolveContext,
 ): void {
   const row = tables.get(chunkTable, [replica.chunkId]);
-  // A replica that was ordered away does not count again, whatever the node says before it carries the order out.
+  // A replica that was marked for removal does not count again, whatever the node says before it carries the command out.
   const isTrimPending = tables.get(trimTable, [replica.nodeId, replica.chunkId]) !== undefined;
   if (row === undefined || isTrimPending) return;
   changeChunk(tables, replica.chunkId, {
@@ -94,7 +97,7 @@ export function onLost(tables: Tables, replica: { chunkId: number; nodeId: numbe
   });
 }
 
-/** The replica stops counting when its removal is ordered, not when it is carried out. */
+/** The replica stops counting when its removal is requested, not when it is carried out. */
 export function onTrimOrdered(tables: Tables, event: EventOf<"trimOrdered">, context: EvolveContext): void {
   const { generation, term, reason } = event;
   tables.set(trimTable, [event.nodeId, event.chunkId], { generation, term, reason, orderedAtMs: context.atMs });

@@ -32,8 +32,8 @@ describe("replicaDigest", () => {
 
   test("sums are independent of the order, and removing a digest undoes adding it", () => {
     fc.assert(
-      fc.property(fc.array(anyReplica, { minLength: 1 }), (copies) => {
-        const digests = copies.map(replicaDigest);
+      fc.property(fc.array(anyReplica, { minLength: 1 }), (replicas) => {
+        const digests = replicas.map(replicaDigest);
         const sum = digests.reduce(addDigests, 0);
         expect(digests.toReversed().reduce(addDigests, 0)).toBe(sum);
         expect(digests.reduce(subtractDigest, sum)).toBe(0);

@@ -16,7 +16,7 @@ import {
 import { ChunkWorld, nodeCount, sha256 } from "./testing/chunk-world.ts";
 
 describe("garbage", () => {
-  test("a purged chunk gets trim orders on all nodes, and its row is removed after the last was carried out", () => {
+  test("a purged chunk gets trim commands on all nodes, and its row is removed after the last was carried out", () => {
     const world = new ChunkWorld();
     const chunkId = world.store(2);
     world.release([chunkId], "purged");
@@ -35,7 +35,7 @@ describe("garbage", () => {
     }
   });
 
-  test("a replica with a trim order does not count again when its node comes back", () => {
+  test("a replica with a trim command does not count again when its node comes back", () => {
     const world = new ChunkWorld();
     const chunkId = world.store();
     world.release([chunkId], "purged");
@@ -139,7 +139,7 @@ describe("garbage", () => {
     const chunkId = world.store();
     const spare = must(
       [1, 2, 3, 4, 5].find((nodeId) => !world.confirmed(chunkId).includes(nodeId)),
-      "five nodes, three copies",
+      "five nodes, three replicas",
     );
     expect(decideTrimExtra(world.tables, { chunkId, nodeId: world.confirmed(chunkId)[0] ?? 0 }, world.context)).toEqual(
       [],
@@ -160,7 +160,7 @@ describe("reports", () => {
     const chunkId = world.store(2);
     const third = must(
       world.memory.rows(chunkTable)[0]?.placedNodeIds.find((nodeId) => !world.confirmed(chunkId).includes(nodeId)),
-      "three places, two copies",
+      "three places, two replicas",
     );
     expect(world.report(third, { added: [{ ...world.replica(chunkId), lengthBytes: 1 }, world.replica(500)] })).toEqual(
       [],
@@ -174,7 +174,7 @@ describe("reports", () => {
   test("a damaged replica counts again only after it was rewritten, not because it is listed", () => {
     const world = new ChunkWorld();
     const chunkId = world.store();
-    const nodeId = must(world.confirmed(chunkId)[0], "a stored chunk has copies");
+    const nodeId = must(world.confirmed(chunkId)[0], "a stored chunk has replicas");
     world.report(nodeId, { corrupt: [world.replica(chunkId)] });
     expect(world.health()).toMatchObject({ under: 1, corrupt: 1 });
     expect(world.report(nodeId, { listed: [world.replica(chunkId)], corrupt: [world.replica(chunkId)] })).toEqual([]);
@@ -212,13 +212,13 @@ describe("a damaged replica of a chunk with enough other replicas", () => {
     world.hold([chunkId], { entryId: 1 });
     const [damagedId = 0, ...others] = world.confirmed(chunkId);
     world.report(damagedId, { corrupt: [world.replica(chunkId)] });
-    expect(decideDropDamaged(world.tables, [chunkId], world.context), "two copies are too few").toEqual([]);
+    expect(decideDropDamaged(world.tables, [chunkId], world.context), "two replicas are too few").toEqual([]);
     const spareId = must(
       [1, 2, 3, 4, 5].find((nodeId) => nodeId !== damagedId && !others.includes(nodeId)),
-      "a node without a copy",
+      "a node without a replica",
     );
     world.fold({ kind: "replicaPlaced", chunkIds: [chunkId], nodeId: spareId, reason: "balance" });
-    expect(decideDropDamaged(world.tables, [chunkId], world.context), "an expected copy proves nothing").toEqual([]);
+    expect(decideDropDamaged(world.tables, [chunkId], world.context), "an expected replica proves nothing").toEqual([]);
     world.report(spareId, { added: [world.replica(chunkId)] });
     expect(world.health()).toMatchObject({ healthy: 1, corrupt: 1 });
     const trims = decideDropDamaged(world.tables, [chunkId, 999], world.context);

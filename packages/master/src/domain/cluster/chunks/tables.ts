@@ -137,7 +137,7 @@ export const nodeBucketTable = defineTable({
   value: record<NodeBucketRow>({ digest: uint, chunkCount: uint }),
 });
 
-/** An order to delete a replica. The replica stopped counting when this was committed. */
+/** A command to delete a replica. The replica stopped counting when this was committed. */
 export interface TrimRow {
   readonly generation: number;
   readonly term: number;
@@ -145,7 +145,7 @@ export interface TrimRow {
   readonly orderedAtMs: number;
 }
 
-/** Trim orders that were not carried out yet: [node, chunk id]. */
+/** Trim commands that were not carried out yet: [node, chunk id]. */
 export const trimTable = defineTable({
   name: "trim",
   tag: 0x26,
@@ -153,7 +153,7 @@ export const trimTable = defineTable({
   value: record<TrimRow>({ generation: uint, term: uint, reason: text, orderedAtMs: uint }),
 });
 
-/** Garbage chunks whose replicas have no trim orders yet. */
+/** Garbage chunks whose replicas have no trim commands yet. */
 export const garbageTable = defineTable({
   name: "garbage",
   tag: 0x27,

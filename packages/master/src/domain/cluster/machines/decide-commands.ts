@@ -78,7 +78,7 @@ export type MasterAssignment =
   | { readonly kind: "assign"; readonly machineId: number }
   | { readonly kind: "retire" | "release"; readonly machineId: number; readonly masterId: number };
 
-/** Never refused; a step that an order has overtaken leads to no event. `memberIds`: Raft's members. */
+/** Never refused; a step that a command has overtaken leads to no event. `memberIds`: Raft's members. */
 export function decideAssignment(
   tables: TableReader,
   step: MasterAssignment,

@@ -15,7 +15,7 @@ import { replicasCount, isExcused, readStandings } from "./standing.ts";
 import { nodeIntent, intentDetailsTable, nodeTable } from "./tables.ts";
 import fc from "fast-check";
 
-/** Five nodes with three replicas of every chunk. Orders take effect at once. */
+/** Five nodes with three replicas of every chunk. Commands take effect at once. */
 class World extends ChunkWorld {
   liveness = new Map<number, ObservedNode["liveness"]>();
 
@@ -276,7 +276,7 @@ describe("drills", () => {
   });
 });
 
-test("for any orders and events: no removal deletes a last replica, no unforced order makes a chunk unreadable", () => {
+test("for any commands and events: no removal deletes a last replica, no unforced command makes a chunk unreadable", () => {
   const anyStep = fc.record({
     what: fc.constantFrom(
       "store",

@@ -9,7 +9,7 @@ import { decideIssueJoinToken, decideRevokeJoinToken } from "./decide-join-token
 import { decideHousekeeping, decideLabel, decideReplication } from "./decide-settings.ts";
 
 /**
- * Decides an administrator's order. Repeating an order changes nothing. Errors: documented at each order in the proto
+ * Decides an administrator's command. Repeating a command changes nothing. Errors: documented at each command in the proto
  * file.
  */
 export function decideFleet(tables: TableReader, command: FleetCommand, context: DecideContext): DecideResult {

@@ -79,7 +79,7 @@ function changeNode(tables: Tables, nodeId: number, change: Partial<NodeRow>): v
 }
 
 function nodeOf(tables: Tables, nodeId: number): NodeRow {
-  return must(tables.get(nodeTable, [nodeId]), "a fact about a node follows its joining");
+  return must(tables.get(nodeTable, [nodeId]), "an event about a node follows its joining");
 }
 
 const aboutNode = {

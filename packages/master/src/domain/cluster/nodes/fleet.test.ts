@@ -60,7 +60,7 @@ describe("decideIntroduction", () => {
     expect(listNodes(world.memory.tables).map((row) => row.name)).toEqual(["node-1", "node-2"]);
   });
 
-  test("a new address is a fact; a capacity that trembles is none", () => {
+  test("a new address is an event; a capacity that trembles is none", () => {
     const world = new World();
     world.introduce();
     expect(world.introduce({ capacityBytes: 1240 })).toMatchObject({ ok: true, value: { events: [] } });
@@ -114,7 +114,7 @@ describe("decideIntroduction", () => {
 });
 
 describe("down and up", () => {
-  test("only what differs becomes a fact; unknown nodes are passed over", () => {
+  test("only what differs becomes an event; unknown nodes are passed over", () => {
     const world = new World();
     world.introduce();
     const down = [

@@ -68,7 +68,7 @@ describe("replacing a node", () => {
     const world = new World();
     world.fold({ kind: "nodeLabelled", nodeId: 1, zone: "b", rack: "b4" });
     const chunkId = world.store();
-    const holderId = must(world.confirmed(chunkId)[0], "a stored chunk has copies");
+    const holderId = must(world.confirmed(chunkId)[0], "a stored chunk has replicas");
     world.fold({ kind: "nodeLabelled", nodeId: holderId, zone: "b", rack: "b4" });
     const name = `node-${holderId}`;
     expect(world.replace(holderId)).toMatchObject({ value: { outcome: { fleet: { joinTokenId: 1 } } } });

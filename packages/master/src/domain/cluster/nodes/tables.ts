@@ -85,7 +85,7 @@ export function listAllNodes(tables: TableReader): readonly NodeRow[] {
   return rows;
 }
 
-/** An administrator's order for a node. Exists while the intent is not `active`. */
+/** Why and since when a node has its intent. Exists while the intent is not `active`. */
 export interface IntentDetailsRow {
   /** In the administrator's words. */
   readonly reason: string;
@@ -98,7 +98,7 @@ export interface IntentDetailsRow {
   readonly actor: string;
 }
 
-/** Orders by node id. Active nodes have none. */
+/** By node id. Active nodes have none. */
 export const intentDetailsTable = defineTable({
   name: "nodeOrder",
   tag: 0x33,

@@ -6,7 +6,7 @@ const writer = new ByteWriter(1024);
 /**
  * Sort key of a folder's child. Sorts folders first, ignores case and accents, and compares numbers by value ("file2"
  * before "file10"). Names that only differ in case or accents are sorted by id. It does not use the host's locale data,
- * because the order must be the same on all masters for ever. Covers Latin, Greek and Cyrillic below U+0530, where
+ * because the order must be the same on all masters forever. Covers Latin, Greek and Cyrillic below U+0530, where
  * Unicode's tables don't change any more.
  */
 export function childSortKey(child: {

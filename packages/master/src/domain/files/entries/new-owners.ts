@@ -21,7 +21,7 @@ export function inheritedSet(heirId: number): OrderedSet {
   return { family: orderedFamily.inherited, group: heirId };
 }
 
-/** Removed accounts whose trash still holds something for the heir; keys by `idKey`. */
+/** Removed accounts whose trash still holds something for the new owner; keys by `idKey`. */
 export const adoptingSet: OrderedSet = { family: orderedFamily.adopting, group: 0 };
 
 /** The account to which an entry belongs. */

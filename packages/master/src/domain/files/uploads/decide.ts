@@ -227,7 +227,7 @@ function checkParts(parts: readonly UploadPartRecord[], stated: readonly Uint8Ar
   });
 }
 
-/** Parts may have any length. A short one is only named as the fault when bytes are missing. */
+/** Parts may have any length. A short one is only named as the problem when bytes are missing. */
 function collectParts(
   tables: TableReader,
   { uploadId, sizeBytes }: CommandOf<"commitUpload">,

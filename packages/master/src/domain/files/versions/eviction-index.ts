@@ -45,7 +45,7 @@ export function indexVersion(tables: Tables, older: OlderVersion): void {
   for (const { set, key } of placesOf(tables, older)) orderedInsert(tables, set, key);
 }
 
-/** Removes a version from the index. Call it with the facts from before a change. */
+/** Removes a version from the index. Call it with the info from before a change. */
 export function unindexVersion(tables: Tables, older: OlderVersion): void {
   for (const { set, key } of placesOf(tables, older)) orderedRemove(tables, set, key);
 }

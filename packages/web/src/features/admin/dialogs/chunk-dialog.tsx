@@ -33,7 +33,7 @@ export function ChunkDialog(): ReactNode {
   return (
     <Modal
       title="History of a chunk"
-      text="Why its copies came and went, with who ordered it and what was known then."
+      text="Why its copies came and went, with who asked for it and what was known then."
       isWide
       onClose={closeAdminDialog}
       footer={<Button onClick={closeAdminDialog}>Close</Button>}

@@ -34,7 +34,7 @@ export function PredictionView({ answer }: { readonly answer: Answer }): ReactNo
 }
 
 function Figures({ prediction }: { readonly prediction: Prediction }): ReactNode {
-  const { tone, summary, refusal, facts, filesLostExamples, chunksByReplicas, fills } = prediction;
+  const { tone, summary, refusal, info, filesLostExamples, chunksByReplicas, fills } = prediction;
   const nameOf = useContext(NodeNames);
   return (
     <>
@@ -53,8 +53,8 @@ function Figures({ prediction }: { readonly prediction: Prediction }): ReactNode
         </p>
       )}
       <ReplicasBar chunksByReplicas={chunksByReplicas} />
-      <dl className={styles["facts"]}>
-        {facts.map(([name, value]) => (
+      <dl className={styles["info"]}>
+        {info.map(([name, value]) => (
           <div key={name}>
             <dt>{name}</dt>
             <dd>{value}</dd>

@@ -36,7 +36,7 @@ describe("a prediction", () => {
 
   test("explains its figures, and that counts have an upper limit", () => {
     const wire = { filesLost: 10_000n, bytesToCopy: 3_900_000_000n, repairMs: 62_000n, isWritable: true };
-    expect(predictionFromWire(create(PredictResponseSchema, wire)).facts).toEqual([
+    expect(predictionFromWire(create(PredictResponseSchema, wire)).info).toEqual([
       ["Files without a readable copy", "10\u202f000 or more"],
       ["To copy", "3.9 GB, about 1 min"],
       ["All copies can be restored", "no"],

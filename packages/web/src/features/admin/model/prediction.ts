@@ -10,7 +10,7 @@ export interface Prediction {
   /** Why the command would be refused; can be empty. */
   readonly refusal: string;
   /** Name and value, most important first. */
-  readonly facts: readonly (readonly [string, string])[];
+  readonly info: readonly (readonly [string, string])[];
   readonly filesLostExamples: readonly string[];
   /** Element n is the number of chunks with n live replicas. */
   readonly chunksByReplicas: readonly number[];
@@ -29,7 +29,7 @@ export function predictionFromWire(wire: PredictResponse): Prediction {
     tone: isLossy ? "crit" : wire.isRepairable && wire.isWritable ? "ok" : "warn",
     summary: wire.summary,
     refusal: wire.refusal,
-    facts: [
+    info: [
       [
         "Files without a readable copy",
         filesLost === 0 ? "none" : `${formatCount(filesLost)}${filesLost >= filesCountedMax ? " or more" : ""}`,

@@ -53,14 +53,14 @@ export function AudioView({ entry }: { readonly entry: DriveEntry }): ReactNode 
         reason="This browser cannot play it: it is damaged, or coded in a way it does not know."
       />
     );
-  const facts = [tags.artist, tags.album].filter((fact) => fact !== undefined && fact !== "");
+  const info = [tags.artist, tags.album].filter((detail) => detail !== undefined && detail !== "");
   return (
     <div className={styles["player"]}>
       <div className={styles["cover"]}>
         {cover === undefined ? <TypeTile entry={entry} className={styles["tile"]} /> : <img src={cover} alt="" />}
       </div>
       <h2>{tags.title ?? entry.name}</h2>
-      <p>{facts.join(" · ")}</p>
+      <p>{info.join(" · ")}</p>
       <audio
         src={contentUrl(entry, true)}
         controls

@@ -86,9 +86,9 @@ export function Preview({ source, openId, onOpen, onClose }: PreviewProps): Reac
 
 function Summary({ entry }: { readonly entry: DriveEntry }): ReactNode {
   const { widthPx, heightPx, takenAtMs } = useTags(entry);
-  const facts = [formatBytes(entry.sizeBytes), formatDate(takenAtMs ?? entry.modifiedAtMs)];
-  if (widthPx !== undefined && heightPx !== undefined) facts.push(`${widthPx} × ${heightPx}`);
-  return <p className={styles["facts"]}>{facts.join(" · ")}</p>;
+  const info = [formatBytes(entry.sizeBytes), formatDate(takenAtMs ?? entry.modifiedAtMs)];
+  if (widthPx !== undefined && heightPx !== undefined) info.push(`${widthPx} × ${heightPx}`);
+  return <p className={styles["info"]}>{info.join(" · ")}</p>;
 }
 
 function Content({ entry }: { readonly entry: DriveEntry }): ReactNode {

@@ -85,19 +85,19 @@ export function VersionRow({ entryId, version, isBusy, onChange, onFormClosed }:
 }
 
 function Summary({ version }: { readonly version: Version }): ReactNode {
-  const [title, ...facts] = [
+  const [title, ...info] = [
     version.name,
     formatExactDate(Number(version.arrivedAtMs)),
     version.authorEmail || "a removed account",
     formatBytes(Number(version.sizeBytes)),
   ].filter(Boolean);
   return (
-    <div className={styles["facts"]}>
+    <div className={styles["info"]}>
       <b>{title}</b>
       {version.isCurrent && <span className={styles["badge"]}>Current</span>}
       {version.isKept && <span className={styles["badge"]}>Pinned</span>}
       <UnreadableBadge reason={unreadableReason(version.unreadable)} />
-      <p>{facts.join(" · ")}</p>
+      <p>{info.join(" · ")}</p>
     </div>
   );
 }

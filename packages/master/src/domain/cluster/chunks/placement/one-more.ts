@@ -44,7 +44,7 @@ export class OneMorePlan {
 
   /**
    * Chooses a node for one more replica: a partner of the first node with a replica, preferably in another zone, then in
-   * another rack. Nodes with a caution are used only when there are no others. Undefined when no node can take it.
+   * another rack. Nodes with a warning are used only when there are no others. Undefined when no node can take it.
    */
   draw(request: OneMoreRequest): number | undefined {
     const trusted = this.#candidates(request, (node) => !node.hasWarning);

@@ -80,7 +80,7 @@ export type WriteHeader = Message<"holdfast.chunk.v1.WriteHeader"> & {
   lengthBytes: number;
 
   /**
-   * The nodes that also get a copy, in forwarding order. Each node removes itself.
+   * The nodes that also get a replica, in forwarding order. Each node removes itself.
    *
    * @generated from field: repeated holdfast.chunk.v1.ForwardTarget forward = 5;
    */
@@ -103,7 +103,7 @@ export const WriteHeaderSchema: GenMessage<WriteHeader> = /*@__PURE__*/
   messageDesc(file_holdfast_chunk_v1_chunk, 1);
 
 /**
- * A node that also gets a copy.
+ * A node that also gets a replica.
  *
  * @generated from message holdfast.chunk.v1.ForwardTarget
  */
@@ -226,7 +226,7 @@ export type ReadChunkRequest = Message<"holdfast.chunk.v1.ReadChunkRequest"> & {
   lengthBytes: number;
 
   /**
-   * The read is for a copy on another node. It may be delayed in favour of other reads and writes.
+   * The read is for a replica on another node. It may be delayed in favour of other reads and writes.
    *
    * @generated from field: bool is_background = 6;
    */
@@ -756,14 +756,14 @@ export const ChunkControlService: GenService<{
   serviceDesc(file_holdfast_chunk_v1_chunk, 1);
 
 /**
- * For a gateway on the node's machine, which reads the files of copies itself.
+ * For a gateway on the node's machine, which reads the files of replicas itself.
  *
  * @generated from service holdfast.chunk.v1.ChunkFileService
  */
 export const ChunkFileService: GenService<{
   /**
-   * Names the file of a copy. The chunk's data is at the start of the file, and the reader has to verify it. Counts as
-   * a read of the whole copy. Errors: those of ReadChunk.
+   * Names the file of a replica. The chunk's data is at the start of the file, and the reader has to verify it. Counts as
+   * a read of the whole replica. Errors: those of ReadChunk.
    *
    * @generated from rpc holdfast.chunk.v1.ChunkFileService.LocateChunk
    */

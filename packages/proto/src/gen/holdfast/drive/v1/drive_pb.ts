@@ -827,14 +827,14 @@ export type SecondStep = Message<"holdfast.drive.v1.SecondStep"> & {
   ways: CodeWay[];
 
   /**
-   * Where the newest code was sent, see CodeWay; empty = none was sent, because the best way needs none.
+   * Where the newest code was sent, see CodeWay; empty = none was sent, because the best factor needs none.
    *
    * @generated from field: string sent_by = 3;
    */
   sentBy: string;
 
   /**
-   * Time until another code can be sent the same way.
+   * Time until another code can be sent by the same factor.
    *
    * @generated from field: uint32 next_code_in_ms = 4;
    */
@@ -905,7 +905,7 @@ export const SendCodeRequestSchema: GenMessage<SendCodeRequest> = /*@__PURE__*/
  */
 export type SendCodeResponse = Message<"holdfast.drive.v1.SendCodeResponse"> & {
   /**
-   * Time until another code can be sent the same way.
+   * Time until another code can be sent by the same factor.
    *
    * @generated from field: uint32 next_code_in_ms = 1;
    */
@@ -3378,7 +3378,7 @@ export type ListEventsRequest = Message<"holdfast.drive.v1.ListEventsRequest"> &
   limit: number;
 
   /**
-   * Only nodes, orders, settings and accounts: on a busy cluster nearly all others are about files and their copies.
+   * Only nodes, commands, settings and accounts: on a busy cluster nearly all others are about files and their replicas.
    *
    * @generated from field: bool is_cluster_only = 3;
    */
@@ -3757,7 +3757,7 @@ export const RemoveUserRequestSchema: GenMessage<RemoveUserRequest> = /*@__PURE_
  */
 export type RemoveUserResponse = Message<"holdfast.drive.v1.RemoveUserResponse"> & {
   /**
-   * Name of the folder with the files in the heir's root folder; empty without an heir.
+   * Name of the folder with the files in the new owner's root folder; empty without a new owner.
    *
    * @generated from field: string folder_name = 1;
    */
@@ -5095,8 +5095,8 @@ export const AdminService: GenService<{
     output: typeof EndUserSessionsResponseSchema;
   },
   /**
-   * Removes an account for ever. Its files become a folder of another account. Errors: notFound, invalidArgument,
-   * precondition (nobody else is an administrator, or there are files and no heir).
+   * Removes an account permanently. Its files become a folder of another account. Errors: notFound, invalidArgument,
+   * precondition (nobody else is an administrator, or there are files and no new owner).
    *
    * @generated from rpc holdfast.drive.v1.AdminService.RemoveUser
    */
@@ -5117,7 +5117,7 @@ export const AdminService: GenService<{
     output: typeof CreatePasswordLinkResponseSchema;
   },
   /**
-   * Executes an administrator's order. Can be repeated safely with the same request id. Errors: see the commands in
+   * Executes an administrator's command. Can be repeated safely with the same request id. Errors: see the commands in
    * holdfast.fleet.v1.
    *
    * @generated from rpc holdfast.drive.v1.AdminService.ChangeFleet

@@ -180,7 +180,7 @@ export const ErrorKind = {
   CHECKSUM_MISMATCH: 16,
 
   /**
-   * The stored data is damaged, and no intact copy was found in time.
+   * The stored data is damaged, and no intact replica was found in time.
    *
    * @generated from enum value: ERROR_KIND_DATA_LOSS = 17;
    */

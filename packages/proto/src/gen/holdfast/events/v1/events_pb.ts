@@ -684,7 +684,7 @@ export const EventSchema: GenMessage<Event> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 2);
 
 /**
- * A node is drained: its copies move to other nodes, and it gets no new ones.
+ * A node is drained: its replicas move to other nodes, and it gets no new ones.
  *
  * @generated from message holdfast.events.v1.NodeDraining
  */
@@ -702,7 +702,7 @@ export type NodeDraining = Message<"holdfast.events.v1.NodeDraining"> & {
   reason: string;
 
   /**
-   * Number of its confirmed copies at that time.
+   * Number of its confirmed replicas at that time.
    *
    * @generated from field: uint64 copies_total = 3;
    */
@@ -717,7 +717,7 @@ export const NodeDrainingSchema: GenMessage<NodeDraining> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 3);
 
 /**
- * A draining node has no needed copies any more.
+ * A draining node has no needed replicas any more.
  *
  * @generated from message holdfast.events.v1.NodeDrained
  */
@@ -762,7 +762,7 @@ export const NodeActivatedSchema: GenMessage<NodeActivated> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 5);
 
 /**
- * A node may be down until a given time. Its copies are not replaced meanwhile.
+ * A node may be down until a given time. Its replicas are not replaced meanwhile.
  *
  * @generated from message holdfast.events.v1.MaintenanceStarted
  */
@@ -795,7 +795,7 @@ export const MaintenanceStartedSchema: GenMessage<MaintenanceStarted> = /*@__PUR
   messageDesc(file_holdfast_events_v1_events, 6);
 
 /**
- * An administrator declared a node failed. Its copies don't count.
+ * An administrator declared a node failed. Its replicas don't count.
  *
  * @generated from message holdfast.events.v1.NodeFailed
  */
@@ -832,7 +832,7 @@ export type NodeRemoved = Message<"holdfast.events.v1.NodeRemoved"> & {
   nodeId: number;
 
   /**
-   * Needed copies that were still on it; 0 after a drain.
+   * Needed replicas that were still on it; 0 after a drain.
    *
    * @generated from field: uint64 copies_left = 2;
    */
@@ -847,7 +847,7 @@ export const NodeRemovedSchema: GenMessage<NodeRemoved> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 8);
 
 /**
- * A node was replaced by another one, which gets its name, its labels and gradually its copies. The new node's
+ * A node was replaced by another one, which gets its name, its labels and gradually its replicas. The new node's
  * NodeJoined is in the same batch. The old node is drained (unless it was declared failed) and finally removed.
  *
  * @generated from message holdfast.events.v1.NodeReplaced
@@ -873,7 +873,7 @@ export type NodeReplaced = Message<"holdfast.events.v1.NodeReplaced"> & {
   retiredName: string;
 
   /**
-   * Number of its needed copies at that time.
+   * Number of its needed replicas at that time.
    *
    * @generated from field: uint64 copies_total = 4;
    */
@@ -921,7 +921,7 @@ export const NodeLabelledSchema: GenMessage<NodeLabelled> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 10);
 
 /**
- * The wanted number of copies of every chunk was changed.
+ * The wanted number of replicas of every chunk was changed.
  *
  * @generated from message holdfast.events.v1.ReplicationChanged
  */
@@ -1088,7 +1088,7 @@ export type DrillStarted = Message<"holdfast.events.v1.DrillStarted"> & {
   delayMs: number;
 
   /**
-   * For "corrupt": the chunk whose copy is damaged.
+   * For "corrupt": the chunk whose replica is damaged.
    *
    * @generated from field: uint64 chunk_id = 6;
    */
@@ -1147,7 +1147,7 @@ export type ClusterInitialised = Message<"holdfast.events.v1.ClusterInitialised"
   chunkSizeBytes: number;
 
   /**
-   * Wanted number of copies of every chunk.
+   * Wanted number of replicas of every chunk.
    *
    * @generated from field: uint32 replication = 3;
    */
@@ -1388,7 +1388,7 @@ export const UserLimitsChangedSchema: GenMessage<UserLimitsChanged> = /*@__PURE_
   messageDesc(file_holdfast_events_v1_events, 23);
 
 /**
- * An account was removed for ever. Its root folder, if it had files, is now a folder in that of another account.
+ * An account was removed permanently. Its root folder, if it had files, is now a folder in that of another account.
  *
  * @generated from message holdfast.events.v1.UserRemoved
  */
@@ -1413,7 +1413,7 @@ export type UserRemoved = Message<"holdfast.events.v1.UserRemoved"> & {
   rootEntryId: bigint;
 
   /**
-   * Its new name, in NFC; empty without an heir.
+   * Its new name, in NFC; empty without a new owner.
    *
    * @generated from field: string folder_name = 4;
    */
@@ -1466,7 +1466,7 @@ export type AccountLinkIssued = Message<"holdfast.events.v1.AccountLinkIssued"> 
 
   /**
    * "invitation"; "reset": sent to whoever forgot the password; "handed": given to them by an administrator;
-   * "recovery": printed at the start, and also switches the second step off.
+   * "recovery": printed at the start, and also switches two-factor authentication off.
    *
    * @generated from field: string link_kind = 2;
    */
@@ -2218,7 +2218,7 @@ export const FileCreatedSchema: GenMessage<FileCreated> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 47);
 
 /**
- * A chunk was committed. Lists the nodes that should have a copy; nodes confirm their copies in their reports.
+ * A chunk was committed. Lists the nodes that should have a replica; nodes confirm their replicas in their reports.
  *
  * @generated from message holdfast.events.v1.ChunkPlaced
  */
@@ -2253,7 +2253,7 @@ export type ChunkPlaced = Message<"holdfast.events.v1.ChunkPlaced"> & {
   nodeIds: number[];
 
   /**
-   * The nodes that acknowledged a durable copy to the writer.
+   * The nodes that acknowledged a durable replica to the writer.
    *
    * @generated from field: repeated uint32 confirmed_node_ids = 6;
    */
@@ -3191,7 +3191,7 @@ export const NodeReportedSchema: GenMessage<NodeReported> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 72);
 
 /**
- * A node sent no heartbeat for too long. Its copies don't count.
+ * A node sent no heartbeat for too long. Its replicas don't count.
  *
  * @generated from message holdfast.events.v1.NodeDown
  */
@@ -3224,7 +3224,7 @@ export const NodeDownSchema: GenMessage<NodeDown> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 73);
 
 /**
- * A node's heartbeats arrive again, and its copies count again.
+ * A node's heartbeats arrive again, and its replicas count again.
  *
  * @generated from message holdfast.events.v1.NodeUp
  */
@@ -3243,7 +3243,7 @@ export const NodeUpSchema: GenMessage<NodeUp> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 74);
 
 /**
- * Each of these chunks should get a copy on this node. It counts when the node confirms it.
+ * Each of these chunks should get a replica on this node. It counts when the node confirms it.
  *
  * @generated from message holdfast.events.v1.ReplicaPlaced
  */
@@ -3274,7 +3274,7 @@ export const ReplicaPlacedSchema: GenMessage<ReplicaPlaced> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 75);
 
 /**
- * A node has durable, verified copies of these chunks.
+ * A node has durable, verified replicas of these chunks.
  *
  * @generated from message holdfast.events.v1.ReplicaConfirmed
  */
@@ -3298,7 +3298,7 @@ export const ReplicaConfirmedSchema: GenMessage<ReplicaConfirmed> = /*@__PURE__*
   messageDesc(file_holdfast_events_v1_events, 76);
 
 /**
- * A node lacks expected copies of these chunks, or has damaged ones.
+ * A node lacks expected replicas of these chunks, or has damaged ones.
  *
  * @generated from message holdfast.events.v1.ReplicaLost
  */
@@ -3336,7 +3336,7 @@ export const ReplicaLostSchema: GenMessage<ReplicaLost> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 77);
 
 /**
- * A node must delete a copy. Nodes never delete copies without this order.
+ * A node must delete a replica. Nodes never delete replicas without this command.
  *
  * @generated from message holdfast.events.v1.TrimOrdered
  */
@@ -3372,7 +3372,7 @@ export type TrimOrdered = Message<"holdfast.events.v1.TrimOrdered"> & {
   reason: string;
 
   /**
-   * Nodes that had a confirmed copy at that time.
+   * Nodes that had a confirmed replica at that time.
    *
    * @generated from field: repeated uint32 confirmed_node_ids = 6;
    */
@@ -3387,7 +3387,7 @@ export const TrimOrderedSchema: GenMessage<TrimOrdered> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 78);
 
 /**
- * A node has carried out a trim order.
+ * A node has carried out a trim command.
  *
  * @generated from message holdfast.events.v1.ReplicaTrimmed
  */
@@ -3686,14 +3686,14 @@ export const PasskeyRemovedSchema: GenMessage<PasskeyRemoved> = /*@__PURE__*/
  */
 export type ClusterRecovered = Message<"holdfast.events.v1.ClusterRecovered"> & {
   /**
-   * New entries, versions, accounts and chunks get higher ids. Unknown copies of chunks up to here are removed only by fsck.
+   * New entries, versions, accounts and chunks get higher ids. Unknown replicas of chunks up to here are removed only by fsck.
    *
    * @generated from field: uint64 id_floor = 1;
    */
   idFloor: bigint;
 
   /**
-   * Grants that end without a removal of their copies, because the lost masters may have committed them.
+   * Grants that end without a removal of their replicas, because the lost masters may have committed them.
    *
    * @generated from field: repeated uint64 granted_chunk_ids = 2;
    */

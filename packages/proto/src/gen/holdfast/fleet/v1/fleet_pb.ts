@@ -2,7 +2,7 @@
 // @generated from file holdfast/fleet/v1/fleet.proto (package holdfast.fleet.v1, syntax proto3)
 /* eslint-disable */
 
-// Administration of the nodes: orders, predictions and status.
+// Administration of the nodes: commands, predictions and status.
 
 import type { GenEnum, GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
 import { enumDesc, fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
@@ -15,7 +15,7 @@ export const file_holdfast_fleet_v1_fleet: GenFile = /*@__PURE__*/
   fileDesc("Ch1ob2xkZmFzdC9mbGVldC92MS9mbGVldC5wcm90bxIRaG9sZGZhc3QuZmxlZXQudjEiuwYKDEZsZWV0Q29tbWFuZBIyCgpkcmFpbl9ub2RlGAEgASgLMhwuaG9sZGZhc3QuZmxlZXQudjEuRHJhaW5Ob2RlSAASOAoNYWN0aXZhdGVfbm9kZRgCIAEoCzIfLmhvbGRmYXN0LmZsZWV0LnYxLkFjdGl2YXRlTm9kZUgAEkAKEXN0YXJ0X21haW50ZW5hbmNlGAMgASgLMiMuaG9sZGZhc3QuZmxlZXQudjEuU3RhcnRNYWludGVuYW5jZUgAEjAKCWZhaWxfbm9kZRgEIAEoCzIbLmhvbGRmYXN0LmZsZWV0LnYxLkZhaWxOb2RlSAASNAoLcmVtb3ZlX25vZGUYBSABKAsyHS5ob2xkZmFzdC5mbGVldC52MS5SZW1vdmVOb2RlSAASMgoKbGFiZWxfbm9kZRgGIAEoCzIcLmhvbGRmYXN0LmZsZWV0LnYxLkxhYmVsTm9kZUgAEjwKD3NldF9yZXBsaWNhdGlvbhgHIAEoCzIhLmhvbGRmYXN0LmZsZWV0LnYxLlNldFJlcGxpY2F0aW9uSAASPgoQc2V0X2hvdXNla2VlcGluZxgIIAEoCzIiLmhvbGRmYXN0LmZsZWV0LnYxLlNldEhvdXNla2VlcGluZ0gAEj0KEGlzc3VlX2pvaW5fdG9rZW4YCSABKAsyIS5ob2xkZmFzdC5mbGVldC52MS5Jc3N1ZUpvaW5Ub2tlbkgAEj8KEXJldm9rZV9qb2luX3Rva2VuGAogASgLMiIuaG9sZGZhc3QuZmxlZXQudjEuUmV2b2tlSm9pblRva2VuSAASNAoLc3RhcnRfZHJpbGwYCyABKAsyHS5ob2xkZmFzdC5mbGVldC52MS5TdGFydERyaWxsSAASMgoKc3RvcF9kcmlsbBgMIAEoCzIcLmhvbGRmYXN0LmZsZWV0LnYxLlN0b3BEcmlsbEgAEjAKCXNldF9yb2xlcxgNIAEoCzIbLmhvbGRmYXN0LmZsZWV0LnYxLlNldFJvbGVzSAASOgoOcmVtb3ZlX21hY2hpbmUYDiABKAsyIC5ob2xkZmFzdC5mbGVldC52MS5SZW1vdmVNYWNoaW5lSABCCQoHY29tbWFuZCJgCghTZXRSb2xlcxISCgptYWNoaW5lX2lkGAEgASgNEhMKBm1hc3RlchgCIAEoCEgAiAEBEhQKB2dhdGV3YXkYAyABKAhIAYgBAUIJCgdfbWFzdGVyQgoKCF9nYXRld2F5IjYKDVJlbW92ZU1hY2hpbmUSEgoKbWFjaGluZV9pZBgBIAEoDRIRCglpc19mb3JjZWQYAiABKAgiNwoMRmxlZXRPdXRjb21lEhUKDWpvaW5fdG9rZW5faWQYASABKA0SEAoIZHJpbGxfaWQYAiABKAQiLAoJRHJhaW5Ob2RlEg8KB25vZGVfaWQYASABKA0SDgoGcmVhc29uGAIgASgJIh8KDEFjdGl2YXRlTm9kZRIPCgdub2RlX2lkGAEgASgNIlsKEFN0YXJ0TWFpbnRlbmFuY2USDwoHbm9kZV9pZBgBIAEoDRITCgtkdXJhdGlvbl9tcxgCIAEoBBIOCgZyZWFzb24YAyABKAkSEQoJaXNfZm9yY2VkGAQgASgIIj4KCEZhaWxOb2RlEg8KB25vZGVfaWQYASABKA0SDgoGcmVhc29uGAIgASgJEhEKCWlzX2ZvcmNlZBgDIAEoCCIwCgpSZW1vdmVOb2RlEg8KB25vZGVfaWQYASABKA0SEQoJaXNfZm9yY2VkGAIgASgIIjgKCUxhYmVsTm9kZRIPCgdub2RlX2lkGAEgASgNEgwKBHpvbmUYAiABKAkSDAoEcmFjaxgDIAEoCSIlCg5TZXRSZXBsaWNhdGlvbhITCgtyZXBsaWNhdGlvbhgBIAEoDSK5AQoPU2V0SG91c2VrZWVwaW5nEh4KEWlzX2JhbGFuY2VfcGF1c2VkGAEgASgISACIAQESHQoQaXNfcmVwYWlyX3BhdXNlZBgCIAEoCEgBiAEBEiIKFWlzX21hc3NfbG9zc19hY2NlcHRlZBgDIAEoCEgCiAEBQhQKEl9pc19iYWxhbmNlX3BhdXNlZEITChFfaXNfcmVwYWlyX3BhdXNlZEIYChZfaXNfbWFzc19sb3NzX2FjY2VwdGVkIngKDklzc3VlSm9pblRva2VuEhQKDHRva2VuX3NoYTI1NhgBIAEoDBITCgtsaWZldGltZV9tcxgCIAEoBBINCgVsYWJlbBgDIAEoCRIYChByZXBsYWNlc19ub2RlX2lkGAQgASgNEhIKCmdpdmVzX2tleXMYBSABKAgiOAoPUmV2b2tlSm9pblRva2VuEhUKDWpvaW5fdG9rZW5faWQYASABKA0SDgoGaXNfYWxsGAIgASgIInAKClN0YXJ0RHJpbGwSDwoHbm9kZV9pZBgBIAEoDRIqCgRraW5kGAIgASgOMhwuaG9sZGZhc3QuZmxlZXQudjEuRHJpbGxLaW5kEhMKC2R1cmF0aW9uX21zGAMgASgEEhAKCGRlbGF5X21zGAQgASgNIi4KCVN0b3BEcmlsbBIQCghkcmlsbF9pZBgBIAEoBBIPCgdub2RlX2lkGAIgASgNIqIBCgVEcmlsbBIQCghkcmlsbF9pZBgBIAEoBBIPCgdub2RlX2lkGAIgASgNEioKBGtpbmQYAyABKA4yHC5ob2xkZmFzdC5mbGVldC52MS5EcmlsbEtpbmQSFQoNc3RhcnRlZF9hdF9tcxgEIAEoBBISCgplbmRzX2F0X21zGAUgASgEEhAKCGRlbGF5X21zGAYgASgNEg0KBWFjdG9yGAcgASgJIqABCglKb2luVG9rZW4SFQoNam9pbl90b2tlbl9pZBgBIAEoDRINCgVsYWJlbBgCIAEoCRIUCgxpc3N1ZWRfYXRfbXMYAyABKAQSFQoNZXhwaXJlc19hdF9tcxgEIAEoBBIXCg91c2VkX2J5X25vZGVfaWQYBSABKA0SDQoFYWN0b3IYBiABKAkSGAoQcmVwbGFjZXNfbm9kZV9pZBgHIAEoDSKKAgoITm9kZVRhc2sSDwoHbm9kZV9pZBgBIAEoDRIMCgRraW5kGAIgASgJEhUKDXN0YXJ0ZWRfYXRfbXMYAyABKAQSEgoKZW5kc19hdF9tcxgEIAEoBBIUCgxjb3BpZXNfdG90YWwYBSABKAQSEwoLY29waWVzX2xlZnQYBiABKAQSEgoKYnl0ZXNfbGVmdBgHIAEoBBIUCgxyZW1haW5pbmdfbXMYCCABKAQSFwoPYmxvY2tlZF9yZWFzb25zGAkgAygJEg4KBnJlYXNvbhgKIAEoCRIZChFpc19zYWZlX3RvX3JlbW92ZRgLIAEoCBIbChNyZXBsYWNlZF9ieV9ub2RlX2lkGAwgASgNIsUBCg1CYWxhbmNlU3RhdHVzEhEKCWlzX3BhdXNlZBgBIAEoCBIVCg1wbGFubmVkX21vdmVzGAIgASgEEhQKDGFjdGl2ZV9tb3ZlcxgDIAEoBBISCgpkb25lX21vdmVzGAQgASgEEhgKEGJ5dGVzX3Blcl9zZWNvbmQYBSABKAQSFAoMcmVtYWluaW5nX21zGAYgASgEEhgKEHNwcmVhZF9wZXJfbWlsbGUYByABKA0SFgoOc3RvcHBlZF9yZWFzb24YCCABKAkilwEKDlByZWRpY3RSZXF1ZXN0EjAKCmxvc3Rfbm9kZXMYASABKAsyGi5ob2xkZmFzdC5mbGVldC52MS5Ob2RlU2V0SAASEwoJbG9zdF96b25lGAIgASgJSAASMgoHY29tbWFuZBgDIAEoCzIfLmhvbGRmYXN0LmZsZWV0LnYxLkZsZWV0Q29tbWFuZEgAQgoKCHF1ZXN0aW9uIhsKB05vZGVTZXQSEAoIbm9kZV9pZHMYASADKA0imQIKD1ByZWRpY3RSZXNwb25zZRISCgpmaWxlc19sb3N0GAEgASgEEhsKE2ZpbGVzX2xvc3RfZXhhbXBsZXMYAiADKAkSHQoVY2h1bmtzX2J5X2NvcGllc19sZWZ0GAMgAygEEhUKDWJ5dGVzX3RvX2NvcHkYBCABKAQSEQoJcmVwYWlyX21zGAUgASgEEi8KBWZpbGxzGAYgAygLMiAuaG9sZGZhc3QuZmxlZXQudjEuUHJlZGljdGVkRmlsbBIVCg1pc19yZXBhaXJhYmxlGAcgASgIEhMKC2lzX3dyaXRhYmxlGAggASgIEg8KB3JlZnVzYWwYCSABKAkSDwoHc3VtbWFyeRgKIAEoCRINCgVpbmRleBgLIAEoBCJMCg1QcmVkaWN0ZWRGaWxsEg8KB25vZGVfaWQYASABKA0SEgoKdXNlZF9ieXRlcxgCIAEoBBIWCg5jYXBhY2l0eV9ieXRlcxgDIAEoBCITChFHZXRXZWFrZXN0UmVxdWVzdCLTAQoSR2V0V2Vha2VzdFJlc3BvbnNlEioKBHBhaXIYASABKAsyHC5ob2xkZmFzdC5mbGVldC52MS5XZWFrUG9pbnQSKgoEem9uZRgCIAEoCzIcLmhvbGRmYXN0LmZsZWV0LnYxLldlYWtQb2ludBIqCgRub2RlGAMgASgLMhwuaG9sZGZhc3QuZmxlZXQudjEuV2Vha1BvaW50Eg0KBWluZGV4GAQgASgEEioKBGRpc2sYBSABKAsyHC5ob2xkZmFzdC5mbGVldC52MS5XZWFrUG9pbnQiawoJV2Vha1BvaW50EhAKCG5vZGVfaWRzGAEgAygNEgwKBHpvbmUYAiABKAkSEwoLY2h1bmtzX2xvc3QYAyABKAQSFQoNY2h1bmtzX2F0X29uZRgEIAEoBBISCgpmaWxlc19sb3N0GAUgASgEIhEKD0dldEZsZWV0UmVxdWVzdCLZAgoQR2V0RmxlZXRSZXNwb25zZRIqCgV0YXNrcxgBIAMoCzIbLmhvbGRmYXN0LmZsZWV0LnYxLk5vZGVUYXNrEjEKB2JhbGFuY2UYAiABKAsyIC5ob2xkZmFzdC5mbGVldC52MS5CYWxhbmNlU3RhdHVzEigKBmRyaWxscxgDIAMoCzIYLmhvbGRmYXN0LmZsZWV0LnYxLkRyaWxsEjEKC2pvaW5fdG9rZW5zGAQgAygLMhwuaG9sZGZhc3QuZmxlZXQudjEuSm9pblRva2VuEhgKEGlzX3JlcGFpcl9wYXVzZWQYBSABKAgSDgoGcHJlc2V0GAYgASgJEhkKEGlzX3ByZXNldF9jaG9zZW4YhAIgASgIEhgKD3JlcGFpcl9kZWxheV9tcxiFAiABKAQSGwoSdHJhc2hfcmV0ZW50aW9uX21zGIYCIAEoBBINCgVpbmRleBgHIAEoBCIlChFHZXRIaXN0b3J5UmVxdWVzdBIQCghhZnRlcl9tcxgBIAEoBCJcChJHZXRIaXN0b3J5UmVzcG9uc2USEwoLaW50ZXJ2YWxfbXMYASABKA0SMQoHc2FtcGxlcxgCIAMoCzIgLmhvbGRmYXN0LmZsZWV0LnYxLkhpc3RvcnlTYW1wbGUi/gIKDUhpc3RvcnlTYW1wbGUSDQoFYXRfbXMYASABKAQSFgoOY2h1bmtzX2hlYWx0aHkYAiABKAQSFAoMY2h1bmtzX3VuZGVyGAMgASgEEhMKC2NodW5rc19vdmVyGAQgASgEEhYKDmNodW5rc19taXNzaW5nGAUgASgEEhYKDnJlcGFpcl93YWl0aW5nGAYgASgEEhUKDXJlcGFpcl9hY3RpdmUYByABKAQSHQoVY29weV9ieXRlc19wZXJfc2Vjb25kGAggASgEEhIKCm5vZGVzX2xpdmUYCSABKA0SEwoLbm9kZXNfdG90YWwYCiABKA0SEgoKdXNlZF9ieXRlcxgLIAEoBBIWCg5jYXBhY2l0eV9ieXRlcxgMIAEoBBIbChNjb21tYW5kc19wZXJfc2Vjb25kGA0gASgNEiwKBW5vZGVzGA4gAygLMh0uaG9sZGZhc3QuZmxlZXQudjEuTm9kZVNhbXBsZRIVCg13YWl0aW5nX2J5dGVzGA8gASgEIs4BCgpOb2RlU2FtcGxlEg8KB25vZGVfaWQYASABKA0SEgoKdXNlZF9ieXRlcxgCIAEoBBITCgtjaHVua19jb3VudBgDIAEoBBIeChZ3cml0ZV9ieXRlc19wZXJfc2Vjb25kGAQgASgEEh0KFXJlYWRfYnl0ZXNfcGVyX3NlY29uZBgFIAEoBBIaChJ3cml0ZV9wOTVfdGVudGhfbXMYBiABKA0SGQoRcmVhZF9wOTVfdGVudGhfbXMYByABKA0SEAoIbGl2ZW5lc3MYCCABKA0iKQoVR2V0Q2h1bmtMZWRnZXJSZXF1ZXN0EhAKCGNodW5rX2lkGAEgASgEIn4KFkdldENodW5rTGVkZ2VyUmVzcG9uc2USLwoHZW50cmllcxgBIAMoCzIeLmhvbGRmYXN0LmZsZWV0LnYxLkxlZGdlckVudHJ5EhcKD3BsYWNlZF9ub2RlX2lkcxgCIAMoDRIaChJjb25maXJtZWRfbm9kZV9pZHMYAyADKA0ikgEKC0xlZGdlckVudHJ5Eg0KBWluZGV4GAEgASgEEg0KBWF0X21zGAIgASgEEgwKBGtpbmQYAyABKAkSDwoHbm9kZV9pZBgEIAEoDRIOCgZyZWFzb24YBSABKAkSDQoFYWN0b3IYBiABKAkSGQoRZXZpZGVuY2Vfbm9kZV9pZHMYByADKA0SDAoEdGVybRgIIAEoBCqDAQoJRHJpbGxLaW5kEhoKFkRSSUxMX0tJTkRfVU5TUEVDSUZJRUQQABITCg9EUklMTF9LSU5EX1NUT1AQARIYChREUklMTF9LSU5EX1BBUlRJVElPThACEhMKD0RSSUxMX0tJTkRfU0xPVxADEhYKEkRSSUxMX0tJTkRfQ09SUlVQVBAEMtcDChFGbGVldFF1ZXJ5U2VydmljZRJTCghHZXRGbGVldBIiLmhvbGRmYXN0LmZsZWV0LnYxLkdldEZsZWV0UmVxdWVzdBojLmhvbGRmYXN0LmZsZWV0LnYxLkdldEZsZWV0UmVzcG9uc2USUAoHUHJlZGljdBIhLmhvbGRmYXN0LmZsZWV0LnYxLlByZWRpY3RSZXF1ZXN0GiIuaG9sZGZhc3QuZmxlZXQudjEuUHJlZGljdFJlc3BvbnNlElkKCkdldFdlYWtlc3QSJC5ob2xkZmFzdC5mbGVldC52MS5HZXRXZWFrZXN0UmVxdWVzdBolLmhvbGRmYXN0LmZsZWV0LnYxLkdldFdlYWtlc3RSZXNwb25zZRJZCgpHZXRIaXN0b3J5EiQuaG9sZGZhc3QuZmxlZXQudjEuR2V0SGlzdG9yeVJlcXVlc3QaJS5ob2xkZmFzdC5mbGVldC52MS5HZXRIaXN0b3J5UmVzcG9uc2USZQoOR2V0Q2h1bmtMZWRnZXISKC5ob2xkZmFzdC5mbGVldC52MS5HZXRDaHVua0xlZGdlclJlcXVlc3QaKS5ob2xkZmFzdC5mbGVldC52MS5HZXRDaHVua0xlZGdlclJlc3BvbnNlYgZwcm90bzM");
 
 /**
- * An administrator's order. It is one command, whose events are committed together.
+ * An administrator's request. It is one command, whose events are committed together.
  *
  * @generated from message holdfast.fleet.v1.FleetCommand
  */
@@ -150,7 +150,7 @@ export const SetRolesSchema: GenMessage<SetRoles> = /*@__PURE__*/
   messageDesc(file_holdfast_fleet_v1_fleet, 1);
 
 /**
- * Removes a machine with its nodes, masters and gateway for ever. Errors: those of SetRoles and RemoveNode.
+ * Removes a machine with its nodes, masters and gateway permanently. Errors: those of SetRoles and RemoveNode.
  *
  * @generated from message holdfast.fleet.v1.RemoveMachine
  */
@@ -176,7 +176,7 @@ export const RemoveMachineSchema: GenMessage<RemoveMachine> = /*@__PURE__*/
   messageDesc(file_holdfast_fleet_v1_fleet, 2);
 
 /**
- * Result of an order. Contains only the fields that the order returns.
+ * Result of a command. Contains only the fields that the command returns.
  *
  * @generated from message holdfast.fleet.v1.FleetOutcome
  */
@@ -204,8 +204,8 @@ export const FleetOutcomeSchema: GenMessage<FleetOutcome> = /*@__PURE__*/
   messageDesc(file_holdfast_fleet_v1_fleet, 3);
 
 /**
- * Moves all copies away from a node, which gets no new ones. Draining a draining node changes nothing. Errors:
- * notFound, precondition (removed, or too few other nodes for the wanted number of copies; the message names them).
+ * Moves all replicas away from a node, which gets no new ones. Draining a draining node changes nothing. Errors:
+ * notFound, precondition (removed, or too few other nodes for the wanted number of replicas; the message names them).
  *
  * @generated from message holdfast.fleet.v1.DrainNode
  */
@@ -251,7 +251,7 @@ export const ActivateNodeSchema: GenMessage<ActivateNode> = /*@__PURE__*/
   messageDesc(file_holdfast_fleet_v1_fleet, 5);
 
 /**
- * Allows a node to be down for some time without repair. Errors: notFound, precondition (chunks would have no live copy
+ * Allows a node to be down for some time without repair. Errors: notFound, precondition (chunks would have no live replica
  * meanwhile, unless is_forced), invalidArgument (longer than 24 h).
  *
  * @generated from message holdfast.fleet.v1.StartMaintenance
@@ -288,8 +288,8 @@ export const StartMaintenanceSchema: GenMessage<StartMaintenance> = /*@__PURE__*
   messageDesc(file_holdfast_fleet_v1_fleet, 6);
 
 /**
- * Declares a node failed: its copies don't count any more, and repair starts without the usual delay. Errors: notFound,
- * precondition (chunks would have no other copy, unless is_forced).
+ * Declares a node failed: its replicas don't count any more, and repair starts without the usual delay. Errors: notFound,
+ * precondition (chunks would have no other replica, unless is_forced).
  *
  * @generated from message holdfast.fleet.v1.FailNode
  */
@@ -321,7 +321,7 @@ export const FailNodeSchema: GenMessage<FailNode> = /*@__PURE__*/
 
 /**
  * Removes a node from the cluster. Its data folder can't be used again. Errors: notFound, precondition (it has needed
- * copies and must be drained first; with is_forced, only if one of them is the last copy).
+ * replicas and must be drained first; with is_forced, only if one of them is the last replica).
  *
  * @generated from message holdfast.fleet.v1.RemoveNode
  */
@@ -332,7 +332,7 @@ export type RemoveNode = Message<"holdfast.fleet.v1.RemoveNode"> & {
   nodeId: number;
 
   /**
-   * Without draining it first. Missing copies are made again from the others.
+   * Without draining it first. Missing replicas are made again from the others.
    *
    * @generated from field: bool is_forced = 2;
    */
@@ -347,7 +347,7 @@ export const RemoveNodeSchema: GenMessage<RemoveNode> = /*@__PURE__*/
   messageDesc(file_holdfast_fleet_v1_fleet, 8);
 
 /**
- * Changes a node's labels. Existing copies move only if necessary. Errors: notFound, invalidArgument.
+ * Changes a node's labels. Existing replicas move only if necessary. Errors: notFound, invalidArgument.
  *
  * @generated from message holdfast.fleet.v1.LabelNode
  */
@@ -380,7 +380,7 @@ export const LabelNodeSchema: GenMessage<LabelNode> = /*@__PURE__*/
   messageDesc(file_holdfast_fleet_v1_fleet, 9);
 
 /**
- * Changes the wanted number of copies of all chunks, including existing ones. Errors: invalidArgument (not 1 to 9, or
+ * Changes the wanted number of replicas of all chunks, including existing ones. Errors: invalidArgument (not 1 to 9, or
  * more than there are active nodes).
  *
  * @generated from message holdfast.fleet.v1.SetReplication
@@ -432,7 +432,7 @@ export const SetHousekeepingSchema: GenMessage<SetHousekeeping> = /*@__PURE__*/
 
 /**
  * Issues a join token, with which one new node may join. Outcome: join_token_id. Errors: invalidArgument, tooBusy
- * (there are 100 valid tokens). With replaces_node_id the new node gets the other node's name, labels and copies, and
+ * (there are 100 valid tokens). With replaces_node_id the new node gets the other node's name, labels and replicas, and
  * the other node is removed. Nothing changes before the new node joins. An earlier token for the same node is revoked.
  * Further errors then: notFound, precondition (removed, or already replaced).
  *
@@ -510,7 +510,7 @@ export const RevokeJoinTokenSchema: GenMessage<RevokeJoinToken> = /*@__PURE__*/
 
 /**
  * Starts a drill. Outcome: drill_id. Errors: notFound, precondition (another drill is running, or chunks would have no
- * live copy), invalidArgument (not 5 s to 1 h).
+ * live replica), invalidArgument (not 5 s to 1 h).
  *
  * @generated from message holdfast.fleet.v1.StartDrill
  */
@@ -718,21 +718,21 @@ export type NodeTask = Message<"holdfast.fleet.v1.NodeTask"> & {
   endsAtMs: bigint;
 
   /**
-   * For a drain: number of copies when it began.
+   * For a drain: number of replicas when it began.
    *
    * @generated from field: uint64 copies_total = 5;
    */
   copiesTotal: bigint;
 
   /**
-   * For a drain: number of remaining copies. For a replaced node that is down: number of chunks with too few copies.
+   * For a drain: number of remaining replicas. For a replaced node that is down: number of chunks with too few replicas.
    *
    * @generated from field: uint64 copies_left = 6;
    */
   copiesLeft: bigint;
 
   /**
-   * For a drain: size of the remaining copies.
+   * For a drain: size of the remaining replicas.
    *
    * @generated from field: uint64 bytes_left = 7;
    */
@@ -874,7 +874,7 @@ export type PredictRequest = Message<"holdfast.fleet.v1.PredictRequest"> & {
     case: "lostZone";
   } | {
     /**
-     * An order is executed now.
+     * A command is executed now.
      *
      * @generated from field: holdfast.fleet.v1.FleetCommand command = 3;
      */
@@ -912,7 +912,7 @@ export const NodeSetSchema: GenMessage<NodeSet> = /*@__PURE__*/
  */
 export type PredictResponse = Message<"holdfast.fleet.v1.PredictResponse"> & {
   /**
-   * Number of files without a live copy of some chunk, counted up to 10,000.
+   * Number of files without a live replica of some chunk, counted up to 10,000.
    *
    * @generated from field: uint64 files_lost = 1;
    */
@@ -926,14 +926,14 @@ export type PredictResponse = Message<"holdfast.fleet.v1.PredictResponse"> & {
   filesLostExamples: string[];
 
   /**
-   * Number of chunks by remaining live copies: element n has n copies.
+   * Number of chunks by remaining live replicas: element n has n replicas.
    *
    * @generated from field: repeated uint64 chunks_by_copies_left = 3;
    */
   chunksByCopiesLeft: bigint[];
 
   /**
-   * Size of the copies that would be made.
+   * Size of the replicas that would be made.
    *
    * @generated from field: uint64 bytes_to_copy = 4;
    */
@@ -954,7 +954,7 @@ export type PredictResponse = Message<"holdfast.fleet.v1.PredictResponse"> & {
   fills: PredictedFill[];
 
   /**
-   * Whether the remaining nodes suffice for the wanted number of copies.
+   * Whether the remaining nodes suffice for the wanted number of replicas.
    *
    * @generated from field: bool is_repairable = 7;
    */
@@ -968,7 +968,7 @@ export type PredictResponse = Message<"holdfast.fleet.v1.PredictResponse"> & {
   isWritable: boolean;
 
   /**
-   * Why the order would be refused; empty if it would be accepted.
+   * Why the command would be refused; empty if it would be accepted.
    *
    * @generated from field: string refusal = 9;
    */
@@ -1100,14 +1100,14 @@ export type WeakPoint = Message<"holdfast.fleet.v1.WeakPoint"> & {
   zone: string;
 
   /**
-   * Number of chunks without a live copy.
+   * Number of chunks without a live replica.
    *
    * @generated from field: uint64 chunks_lost = 3;
    */
   chunksLost: bigint;
 
   /**
-   * Number of chunks with one live copy.
+   * Number of chunks with one live replica.
    *
    * @generated from field: uint64 chunks_at_one = 4;
    */
@@ -1280,28 +1280,28 @@ export type HistorySample = Message<"holdfast.fleet.v1.HistorySample"> & {
   atMs: bigint;
 
   /**
-   * Number of chunks with the wanted number of copies.
+   * Number of chunks with the wanted number of replicas.
    *
    * @generated from field: uint64 chunks_healthy = 2;
    */
   chunksHealthy: bigint;
 
   /**
-   * Number of chunks with too few copies.
+   * Number of chunks with too few replicas.
    *
    * @generated from field: uint64 chunks_under = 3;
    */
   chunksUnder: bigint;
 
   /**
-   * Number of chunks with too many copies.
+   * Number of chunks with too many replicas.
    *
    * @generated from field: uint64 chunks_over = 4;
    */
   chunksOver: bigint;
 
   /**
-   * Number of chunks without a copy.
+   * Number of chunks without a replica.
    *
    * @generated from field: uint64 chunks_missing = 5;
    */
@@ -1361,7 +1361,7 @@ export type HistorySample = Message<"holdfast.fleet.v1.HistorySample"> & {
   nodes: NodeSample[];
 
   /**
-   * Size of trimmed copies that are not deleted from the disks yet.
+   * Size of trimmed replicas that are not deleted from the disks yet.
    *
    * @generated from field: uint64 waiting_bytes = 15;
    */
@@ -1464,14 +1464,14 @@ export type GetChunkLedgerResponse = Message<"holdfast.fleet.v1.GetChunkLedgerRe
   entries: LedgerEntry[];
 
   /**
-   * Nodes that should have a copy.
+   * Nodes that should have a replica.
    *
    * @generated from field: repeated uint32 placed_node_ids = 2;
    */
   placedNodeIds: number[];
 
   /**
-   * Nodes with a confirmed copy.
+   * Nodes with a confirmed replica.
    *
    * @generated from field: repeated uint32 confirmed_node_ids = 3;
    */
@@ -1486,7 +1486,7 @@ export const GetChunkLedgerResponseSchema: GenMessage<GetChunkLedgerResponse> = 
   messageDesc(file_holdfast_fleet_v1_fleet, 34);
 
 /**
- * An event in the history of a chunk's copies.
+ * An event in the history of a chunk's replicas.
  *
  * @generated from message holdfast.fleet.v1.LedgerEntry
  */
@@ -1530,7 +1530,7 @@ export type LedgerEntry = Message<"holdfast.fleet.v1.LedgerEntry"> & {
   actor: string;
 
   /**
-   * For trimOrdered: nodes that had a confirmed copy at that time.
+   * For trimOrdered: nodes that had a confirmed replica at that time.
    *
    * @generated from field: repeated uint32 evidence_node_ids = 7;
    */
@@ -1584,7 +1584,7 @@ export const DrillKind = {
   SLOW: 3,
 
   /**
-   * One bit of one copy is flipped. The chunk has other copies.
+   * One bit of one replica is flipped. The chunk has other replicas.
    *
    * @generated from enum value: DRILL_KIND_CORRUPT = 4;
    */
@@ -1622,7 +1622,7 @@ export const FleetQueryService: GenService<{
     output: typeof GetFleetResponseSchema;
   },
   /**
-   * Predicts the consequences of failures or of an order. Errors: notFound (node or zone), invalidArgument.
+   * Predicts the consequences of failures or of a command. Errors: notFound (node or zone), invalidArgument.
    *
    * @generated from rpc holdfast.fleet.v1.FleetQueryService.Predict
    */
@@ -1652,7 +1652,7 @@ export const FleetQueryService: GenService<{
     output: typeof GetHistoryResponseSchema;
   },
   /**
-   * Returns why copies of a chunk were added and removed. Errors: notFound (unknown chunk).
+   * Returns why replicas of a chunk were added and removed. Errors: notFound (unknown chunk).
    *
    * @generated from rpc holdfast.fleet.v1.FleetQueryService.GetChunkLedger
    */

@@ -33,7 +33,7 @@ export type ReportRequest = Message<"holdfast.machines.v1.ReportRequest"> & {
   credential: string;
 
   /**
-   * The name that it wishes for when it joins. A name that is taken gets a number.
+   * The name that it asks for when it joins. A name that is taken gets a number.
    *
    * @generated from field: string name = 3;
    */
@@ -41,7 +41,7 @@ export type ReportRequest = Message<"holdfast.machines.v1.ReportRequest"> & {
 
   /**
    * Whether it takes these roles when it joins; absent = if the cluster lacks them. Later, a machine with the join
-   * secret can still ask for a gateway, because without any nobody could order one.
+   * secret can still ask for a gateway, because without any nobody could request one.
    *
    * @generated from field: optional bool wants_master = 4;
    */
@@ -79,7 +79,7 @@ export type ReportRequest = Message<"holdfast.machines.v1.ReportRequest"> & {
   gatewayUrl: string;
 
   /**
-   * For a cluster that began with one node: the number of copies grows with the nodes up to this; otherwise 0.
+   * For a cluster that began with one node: the number of replicas grows with the nodes up to this; otherwise 0.
    *
    * @generated from field: uint32 replication_goal = 10;
    */
@@ -235,7 +235,7 @@ export type MachineCondition = Message<"holdfast.machines.v1.MachineCondition"> 
   isBackupKeyDamaged: boolean;
 
   /**
-   * The newest version that its labels from before a recovery know of; 0 = it has none. Absent while unknown.
+   * The newest version that its recovery records from before a recovery know of; 0 = it has none. Absent while unknown.
    *
    * @generated from field: optional uint64 earlier_labels_version_id = 270;
    */
@@ -465,7 +465,7 @@ export const FetchLabelsRequestSchema: GenMessage<FetchLabelsRequest> = /*@__PUR
  */
 export type FetchLabelsResponse = Message<"holdfast.machines.v1.FetchLabelsResponse"> & {
   /**
-   * The next bytes of the file of labels.
+   * The next bytes of the file of recovery records.
    *
    * @generated from field: bytes data = 1;
    */
@@ -502,7 +502,7 @@ export const FetchLabelsResponseSchema: GenMessage<FetchLabelsResponse> = /*@__P
   messageDesc(file_holdfast_machines_v1_machines, 8);
 
 /**
- * The decrypted content of one record in the file of labels.
+ * The decrypted content of one record in the file of recovery records.
  *
  * @generated from message holdfast.machines.v1.Labels
  */
@@ -521,7 +521,7 @@ export const LabelsSchema: GenMessage<Labels> = /*@__PURE__*/
   messageDesc(file_holdfast_machines_v1_machines, 9);
 
 /**
- * All that is needed to make a file of chunks again, or one of the other facts in docs/reference/formats/recovery-records.md.
+ * All that is needed to make a file of chunks again, or one of the other records in docs/reference/formats/recovery-records.md.
  *
  * @generated from message holdfast.machines.v1.Label
  */
@@ -603,14 +603,14 @@ export type Label = Message<"holdfast.machines.v1.Label"> & {
   offsetBytes?: number | undefined;
 
   /**
-   * Set if the label only says where compaction has put a version. It is drawn from the version ids.
+   * Set if the recovery record only says where compaction has put a version. It is drawn from the version ids.
    *
    * @generated from field: uint64 compaction_id = 15;
    */
   compactionId: bigint;
 
   /**
-   * Log index of the entry's last change; for a deletion, an index at or after it. 0 in labels of earlier releases,
+   * Log index of the entry's last change; for a deletion, an index at or after it. 0 in recovery records of earlier releases,
    * which have none of the fields below.
    *
    * @generated from field: uint64 revision = 16;
@@ -656,21 +656,21 @@ export type Label = Message<"holdfast.machines.v1.Label"> & {
   olderVersionIds: bigint[];
 
   /**
-   * The label only says that the entry was deleted permanently, with everything below it.
+   * The recovery record only says that the entry was deleted permanently, with everything below it.
    *
    * @generated from field: bool is_deleted = 23;
    */
   isDeleted: boolean;
 
   /**
-   * The label only says that the trash of owner_id was emptied at revision.
+   * The recovery record only says that the trash of owner_id was emptied at revision.
    *
    * @generated from field: bool is_trash_emptied = 24;
    */
   isTrashEmptied: boolean;
 
   /**
-   * Set if the label only marks the end of a listing.
+   * Set if the recovery record only marks the end of a listing.
    *
    * @generated from field: holdfast.machines.v1.ListingEnd listing_end = 25;
    */
@@ -685,13 +685,13 @@ export const LabelSchema: GenMessage<Label> = /*@__PURE__*/
   messageDesc(file_holdfast_machines_v1_machines, 10);
 
 /**
- * What a listing of labels covers.
+ * What a listing of recovery records covers.
  *
  * @generated from message holdfast.machines.v1.ListingEnd
  */
 export type ListingEnd = Message<"holdfast.machines.v1.ListingEnd"> & {
   /**
-   * See ReportResponse. Labels and a backup with the same value come from the same log.
+   * See ReportResponse. Recovery records and a backup with the same value come from the same log.
    *
    * @generated from field: uint64 id_floor = 1;
    */
@@ -1068,7 +1068,7 @@ export const MachineService: GenService<{
     output: typeof FetchBackupResponseSchema;
   },
   /**
-   * Streams encrypted labels of files (docs/reference/formats/recovery-records.md). Errors: denied.
+   * Streams encrypted recovery records of files (docs/reference/formats/recovery-records.md). Errors: denied.
    *
    * @generated from rpc holdfast.machines.v1.MachineService.FetchLabels
    */

@@ -98,7 +98,7 @@ export const GroupedAnswerSchema: GenMessage<GroupedAnswer> = /*@__PURE__*/
 
 /**
  * Moves all versions that have one of the copied extents to the new pack. Errors: precondition (nobody has them any
- * more, or the new pack has fewer copies than a former one), checksumMismatch, invalidArgument.
+ * more, or the new pack has fewer replicas than a former one), checksumMismatch, invalidArgument.
  *
  * @generated from message holdfast.master.v1.CompactPacks
  */
@@ -1000,7 +1000,7 @@ export type CommandOutcome = Message<"holdfast.master.v1.CommandOutcome"> & {
   name: string;
 
   /**
-   * Result of an administrator's order.
+   * Result of an administrator's command.
    *
    * @generated from field: holdfast.fleet.v1.FleetOutcome fleet = 6;
    */
@@ -1256,7 +1256,7 @@ export type IssuePasswordLink = Message<"holdfast.master.v1.IssuePasswordLink"> 
   isHanded: boolean;
 
   /**
-   * It is for whoever runs the machine. Using it also switches the second step of the account off.
+   * It is for whoever runs the machine. Using it also switches the account's two-factor authentication off.
    *
    * @generated from field: optional bool is_recovery = 5;
    */
@@ -1379,9 +1379,9 @@ export const EndUserSessionsSchema: GenMessage<EndUserSessions> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_master, 27);
 
 /**
- * Removes an account for ever. Another account gets its files as one folder, and what was in its trash into its own trash.
- * Errors: notFound, invalidArgument (the heir is the same account), precondition (nobody else is an administrator, or
- * there are files and no heir). Outcome: entry_id and name of the folder.
+ * Removes an account permanently. Another account gets its files as one folder, and what was in its trash into its own trash.
+ * Errors: notFound, invalidArgument (the new owner is the same account), precondition (nobody else is an administrator, or
+ * there are files and no new owner). Outcome: entry_id and name of the folder.
  *
  * @generated from message holdfast.master.v1.RemoveUser
  */
@@ -1756,7 +1756,7 @@ export const BeginSignInSchema: GenMessage<BeginSignIn> = /*@__PURE__*/
 
 /**
  * Sent before a one-time code is, so that it works when it arrives. Errors: notFound (the sign-in is over), precondition
- * (too early for another one), invalidArgument. Outcome: wait_ms until another one can be sent the same way.
+ * (too early for another one), invalidArgument. Outcome: wait_ms until another one can be sent by the same factor.
  *
  * @generated from message holdfast.master.v1.IssueCode
  */
@@ -2345,7 +2345,7 @@ export type WrittenChunk = Message<"holdfast.master.v1.WrittenChunk"> & {
   nodeIds: number[];
 
   /**
-   * The nodes that acknowledged a durable copy.
+   * The nodes that acknowledged a durable replica.
    *
    * @generated from field: repeated uint32 confirmed_node_ids = 6;
    */
@@ -2368,7 +2368,7 @@ export const WrittenChunkSchema: GenMessage<WrittenChunk> = /*@__PURE__*/
 
 /**
  * Stores a whole file with one command. Errors: notFound (parent), nameTaken, invalidArgument, precondition (a chunk
- * has too few durable copies, or its grant has expired), quotaExceeded. Outcome: entry_id, version_id, name.
+ * has too few durable replicas, or its grant has expired), quotaExceeded. Outcome: entry_id, version_id, name.
  *
  * @generated from message holdfast.master.v1.CommitFile
  */
@@ -2876,7 +2876,7 @@ export type Grant = Message<"holdfast.master.v1.Grant"> & {
   lifetimeMs: bigint;
 
   /**
-   * Copies of each chunk that must be durable; 0 in earlier versions.
+   * Replicas of each chunk that must be durable; 0 in earlier versions.
    *
    * @generated from field: uint32 copies_min = 5;
    */
@@ -3203,7 +3203,7 @@ export const IssueSetupTokenSchema: GenMessage<IssueSetupToken> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_master, 73);
 
 /**
- * Reports that a copy was missing or damaged when it was read.
+ * Reports that a replica was missing or damaged when it was read.
  *
  * @generated from message holdfast.master.v1.ReportBadReplica
  */
@@ -3925,7 +3925,7 @@ export type GetUsageResponse = Message<"holdfast.master.v1.GetUsageResponse"> & 
   trash?: Usage | undefined;
 
   /**
-   * Bytes that the cluster can still store: free space divided by the number of copies.
+   * Bytes that the cluster can still store: free space divided by the number of replicas.
    *
    * @generated from field: uint64 free_bytes = 4;
    */
@@ -4006,7 +4006,7 @@ export type Usage = Message<"holdfast.master.v1.Usage"> & {
   fileCount: bigint;
 
   /**
-   * Each file counts once, however many copies there are.
+   * Each file counts once, however many replicas there are.
    *
    * @generated from field: uint64 bytes = 2;
    */
@@ -4366,7 +4366,7 @@ export const GetFileLayoutResponseSchema: GenMessage<GetFileLayoutResponse> = /*
   messageDesc(file_holdfast_master_v1_master, 100);
 
 /**
- * A chunk with its readable copies.
+ * A chunk with its readable replicas.
  *
  * @generated from message holdfast.master.v1.ChunkLayout
  */
@@ -4392,7 +4392,7 @@ export type ChunkLayout = Message<"holdfast.master.v1.ChunkLayout"> & {
   sha256: Uint8Array;
 
   /**
-   * Live nodes with a confirmed copy, best first.
+   * Live nodes with a confirmed replica, best first.
    *
    * @generated from field: repeated holdfast.master.v1.ChunkPlace places = 5;
    */
@@ -5857,7 +5857,7 @@ export type GetClusterStatusResponse = Message<"holdfast.master.v1.GetClusterSta
   clusterId: string;
 
   /**
-   * Wanted number of copies of every chunk.
+   * Wanted number of replicas of every chunk.
    *
    * @generated from field: uint32 replication = 6;
    */
@@ -5878,7 +5878,7 @@ export type GetClusterStatusResponse = Message<"holdfast.master.v1.GetClusterSta
   index: bigint;
 
   /**
-   * Copies that must be durable before a write succeeds.
+   * Replicas that must be durable before a write succeeds.
    *
    * @generated from field: uint32 write_copies_min = 9;
    */
@@ -5918,7 +5918,7 @@ export const GetClusterStatusResponseSchema: GenMessage<GetClusterStatusResponse
  */
 export type RepairStatus = Message<"holdfast.master.v1.RepairStatus"> & {
   /**
-   * Number of needed, readable chunks with too few copies that are not being copied.
+   * Number of needed, readable chunks with too few replicas that are not being copied.
    *
    * @generated from field: uint64 waiting_chunks = 1;
    */
@@ -5961,7 +5961,7 @@ export const RepairStatusSchema: GenMessage<RepairStatus> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_master, 141);
 
 /**
- * Number of chunks by state, computed from confirmed copies on live nodes.
+ * Number of chunks by state, computed from confirmed replicas on live nodes.
  *
  * @generated from message holdfast.master.v1.ChunkHealth
  */
@@ -5974,35 +5974,35 @@ export type ChunkHealth = Message<"holdfast.master.v1.ChunkHealth"> & {
   total: bigint;
 
   /**
-   * Chunks with the wanted number of copies.
+   * Chunks with the wanted number of replicas.
    *
    * @generated from field: uint64 healthy = 2;
    */
   healthy: bigint;
 
   /**
-   * Chunks with fewer copies, but at least one.
+   * Chunks with fewer replicas, but at least one.
    *
    * @generated from field: uint64 under = 3;
    */
   under: bigint;
 
   /**
-   * Chunks with more copies.
+   * Chunks with more replicas.
    *
    * @generated from field: uint64 over = 4;
    */
   over: bigint;
 
   /**
-   * Chunks without a copy.
+   * Chunks without a replica.
    *
    * @generated from field: uint64 missing = 5;
    */
   missing: bigint;
 
   /**
-   * Chunks with at least one damaged copy.
+   * Chunks with at least one damaged replica.
    *
    * @generated from field: uint64 corrupt = 6;
    */
@@ -6059,7 +6059,7 @@ export type ListEventsRequest = Message<"holdfast.master.v1.ListEventsRequest"> 
   limit: number;
 
   /**
-   * Only nodes, orders, settings and accounts: on a busy cluster nearly all others are about files and their copies.
+   * Only nodes, commands, settings and accounts: on a busy cluster nearly all others are about files and their replicas.
    *
    * @generated from field: bool is_cluster_only = 3;
    */
@@ -6739,21 +6739,21 @@ export type HeartbeatRequest = Message<"holdfast.master.v1.HeartbeatRequest"> & 
   buckets: InventoryBucket[];
 
   /**
-   * Copies that have become durable since the last report.
+   * Replicas that have become durable since the last report.
    *
    * @generated from field: repeated holdfast.master.v1.HeldChunk added = 17;
    */
   added: HeldChunk[];
 
   /**
-   * Copies whose trim orders were carried out.
+   * Replicas whose trim commands were carried out.
    *
    * @generated from field: repeated holdfast.master.v1.HeldChunk trimmed = 18;
    */
   trimmed: HeldChunk[];
 
   /**
-   * Copies that were found damaged and moved aside.
+   * Replicas that were found damaged and moved aside.
    *
    * @generated from field: repeated holdfast.master.v1.HeldChunk corrupt = 19;
    */
@@ -6817,7 +6817,7 @@ export type HeartbeatRequest = Message<"holdfast.master.v1.HeartbeatRequest"> & 
   activeFetchCount: number;
 
   /**
-   * Copies that were reported as added on an earlier stream, whose leader may not have processed them. They exist, but
+   * Replicas that were reported as added on an earlier stream, whose leader may not have processed them. They exist, but
    * were not verified again.
    *
    * @generated from field: repeated holdfast.master.v1.HeldChunk still_held = 29;
@@ -6991,7 +6991,7 @@ export type ListedBucket = Message<"holdfast.master.v1.ListedBucket"> & {
   bucket: number;
 
   /**
-   * All copies in the bucket.
+   * All replicas in the bucket.
    *
    * @generated from field: repeated holdfast.master.v1.HeldChunk chunks = 2;
    */
@@ -7006,7 +7006,7 @@ export const ListedBucketSchema: GenMessage<ListedBucket> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_master, 169);
 
 /**
- * A copy of a chunk.
+ * A replica of a chunk.
  *
  * @generated from message holdfast.master.v1.HeldChunk
  */
@@ -7035,7 +7035,7 @@ export const HeldChunkSchema: GenMessage<HeldChunk> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_master, 170);
 
 /**
- * An order from the leader.
+ * A command from the leader.
  *
  * @generated from message holdfast.master.v1.HeartbeatResponse
  */
@@ -7135,7 +7135,7 @@ export const RefusedNodesSchema: GenMessage<RefusedNodes> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_master, 172);
 
 /**
- * All drills that should run on this node now. Others must end. Repeating the order has no effect.
+ * All drills that should run on this node now. Others must end. Repeating the command has no effect.
  *
  * @generated from message holdfast.master.v1.RunDrills
  */
@@ -7146,7 +7146,7 @@ export type RunDrills = Message<"holdfast.master.v1.RunDrills"> & {
   drills: DrillOrder[];
 
   /**
-   * The receiver. Other nodes refuse the order.
+   * The receiver. Other nodes refuse the command.
    *
    * @generated from field: uint32 node_id = 2;
    */
@@ -7196,7 +7196,7 @@ export type DrillOrder = Message<"holdfast.master.v1.DrillOrder"> & {
   delayMs: number;
 
   /**
-   * For CORRUPT: the copy to damage.
+   * For CORRUPT: the replica to damage.
    *
    * @generated from field: holdfast.master.v1.HeldChunk chunk = 5;
    */
@@ -7279,7 +7279,7 @@ export const MasterAddressesSchema: GenMessage<MasterAddresses> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_master, 176);
 
 /**
- * How long nodes keep trimmed copies by the preset in force. Sent after the welcome and when it changes.
+ * How long nodes keep trimmed replicas by the preset in force. Sent after the welcome and when it changes.
  *
  * @generated from message holdfast.master.v1.TrashRetention
  */
@@ -7340,7 +7340,7 @@ export const ListBucketsSchema: GenMessage<ListBuckets> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_master, 179);
 
 /**
- * The node must fetch a copy of a chunk, verify it and make it durable. Repeated until the node reports the copy as
+ * The node must fetch a replica of a chunk, verify it and make it durable. Repeated until the node reports the replica as
  * added.
  *
  * @generated from message holdfast.master.v1.ReplicateChunk
@@ -7376,7 +7376,7 @@ export type ReplicateChunk = Message<"holdfast.master.v1.ReplicateChunk"> & {
   term: bigint;
 
   /**
-   * Nodes with a confirmed copy, best first. If one fails, the next is used.
+   * Nodes with a confirmed replica, best first. If one fails, the next is used.
    *
    * @generated from field: repeated holdfast.master.v1.ReplicaSource sources = 6;
    */
@@ -7390,7 +7390,7 @@ export type ReplicateChunk = Message<"holdfast.master.v1.ReplicateChunk"> & {
   bytesPerSecondMax: bigint;
 
   /**
-   * The receiver. Other nodes refuse the order.
+   * The receiver. Other nodes refuse the command.
    *
    * @generated from field: uint32 node_id = 8;
    */
@@ -7405,7 +7405,7 @@ export const ReplicateChunkSchema: GenMessage<ReplicateChunk> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_master, 180);
 
 /**
- * A node with a copy.
+ * A node with a replica.
  *
  * @generated from message holdfast.master.v1.ReplicaSource
  */
@@ -7431,7 +7431,7 @@ export const ReplicaSourceSchema: GenMessage<ReplicaSource> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_master, 181);
 
 /**
- * The node must delete a copy. The order was committed as TrimOrdered.
+ * The node must delete a replica. The command was committed as TrimOrdered.
  *
  * @generated from message holdfast.master.v1.TrimChunk
  */
@@ -7447,7 +7447,7 @@ export type TrimChunk = Message<"holdfast.master.v1.TrimChunk"> & {
   generation: number;
 
   /**
-   * The receiver. Other nodes refuse the order.
+   * The receiver. Other nodes refuse the command.
    *
    * @generated from field: uint32 node_id = 3;
    */
@@ -7629,7 +7629,7 @@ export type BackupHeader = Message<"holdfast.master.v1.BackupHeader"> & {
   sealingKeys: string;
 
   /**
-   * In a backup without rows: the wanted number of copies.
+   * In a backup without rows: the wanted number of replicas.
    *
    * @generated from field: uint32 replication = 10;
    */
@@ -8630,7 +8630,7 @@ export const BackupService: GenService<{
  */
 export const FleetService: GenService<{
   /**
-   * The node sends a report at once and then every second. The leader sends orders. A follower sends one redirect and
+   * The node sends a report at once and then every second. The leader sends commands. A follower sends one redirect and
    * ends the stream.
    *
    * @generated from rpc holdfast.master.v1.FleetService.Heartbeat

@@ -201,7 +201,7 @@ export type Disk = Message<"holdfast.model.v1.Disk"> & {
   usedBytes: bigint;
 
   /**
-   * Size of trimmed copies that are not deleted yet. They are deleted earlier if space is needed.
+   * Size of trimmed replicas that are not deleted yet. They are deleted earlier if space is needed.
    *
    * @generated from field: uint64 waiting_bytes = 5;
    */
@@ -340,7 +340,7 @@ export type Node = Message<"holdfast.model.v1.Node"> & {
   disks: Disk[];
 
   /**
-   * The node is slow, so it is avoided for new copies and reads.
+   * The node is slow, so it is avoided for new replicas and reads.
    *
    * @generated from field: bool is_gray = 17;
    */
@@ -392,7 +392,7 @@ export type Node = Message<"holdfast.model.v1.Node"> & {
   diskState: string;
 
   /**
-   * Size of trimmed copies that are not deleted yet. They are deleted earlier if space is needed.
+   * Size of trimmed replicas that are not deleted yet. They are deleted earlier if space is needed.
    *
    * @generated from field: uint64 waiting_bytes = 25;
    */
@@ -762,7 +762,7 @@ export const Liveness = {
   SUSPECT: 2,
 
   /**
-   * There was no heartbeat for 10 s. The node's copies don't count.
+   * There was no heartbeat for 10 s. The node's replicas don't count.
    *
    * @generated from enum value: LIVENESS_DEAD = 3;
    */
@@ -794,21 +794,21 @@ export const Intent = {
   UNSPECIFIED: 0,
 
   /**
-   * It gets new copies.
+   * It gets new replicas.
    *
    * @generated from enum value: INTENT_ACTIVE = 1;
    */
   ACTIVE: 1,
 
   /**
-   * Its copies are being moved to other nodes.
+   * Its replicas are being moved to other nodes.
    *
    * @generated from enum value: INTENT_DRAINING = 2;
    */
   DRAINING: 2,
 
   /**
-   * It has no needed copies any more.
+   * It has no needed replicas any more.
    *
    * @generated from enum value: INTENT_DRAINED = 3;
    */
@@ -829,7 +829,7 @@ export const Intent = {
   REMOVED: 5,
 
   /**
-   * An administrator declared it failed. Its copies don't count until it is activated again.
+   * An administrator declared it failed. Its replicas don't count until it is activated again.
    *
    * @generated from enum value: INTENT_FAILED = 6;
    */

@@ -272,7 +272,7 @@ export type OfferSnapshotRequest = Message<"holdfast.raft.v1.OfferSnapshotReques
   snapshotId: Uint8Array;
 
   /**
-   * Position, membership and facts about the members: docs/reference/formats/raft-snapshot.md.
+   * Position, membership and member info: docs/reference/formats/raft-snapshot.md.
    *
    * @generated from field: bytes position = 7;
    */
