@@ -354,10 +354,8 @@ describe("an app password for one folder", () => {
     await client.startUpload({ uploadId, name: "parts.txt" });
     await fetch(`${edge.origin}/api/v1/uploads/${uploadId}/parts/0`, { method: "PUT", body: "in parts", headers });
     const wrong = client.commitUpload({ uploadId, sizeBytes: 8n, sha256: new Uint8Array(32) });
-    await expect(wrong).rejects.toMatchObject({
-      code: Code.InvalidArgument,
-      rawMessage: expect.stringContaining("SHA-256"),
-    });
+    await expect(wrong).rejects.toHaveProperty("code", Code.InvalidArgument);
+    await expect(wrong).rejects.toHaveProperty("rawMessage", expect.stringContaining("SHA-256"));
     const stored = await client.commitUpload({ uploadId, sizeBytes: 8n });
     const content = await fetch(`${edge.origin}/api/v1/files/${stored.entry?.entryId}/content`, { headers });
     expect(await content.text()).toBe("in parts");
@@ -371,9 +369,8 @@ describe("an app password for one folder", () => {
   test("is told of changes in its folder only, and of what leaves it as gone", async () => {
     const { limitId, insideId, outsideFolderId } = places;
     const stop = new AbortController();
-    const changes = clientOf(DriveService, app)
-      .watch({}, { signal: stop.signal, timeoutMs: 0 })
-      [Symbol.asyncIterator]();
+    const client = clientOf(DriveService, app);
+    const changes = client.watch({}, { signal: stop.signal, timeoutMs: 0 })[Symbol.asyncIterator]();
     await changes.next();
     await folderIn(outsideFolderId, "hidden");
     const moved = await folderIn(insideId, "moved");
@@ -393,8 +390,7 @@ describe("an app password for one folder", () => {
 
   test("gives nothing while its folder is in the trash", async () => {
     const folderId = await folderIn(0n, "short-lived");
-    const credential = await makeAppPassword({ folderId });
-    const client = clientOf(DriveService, credential);
+    const client = clientOf(DriveService, await makeAppPassword({ folderId }));
     expect(await outcomeOf(client, "listFolder")).toBe("done");
     await edge.gateway.files(edge.caller, edge.scope()).remove({ id: folderId });
     expect(await outcomeOf(client, "listFolder")).toBe("notFound");
