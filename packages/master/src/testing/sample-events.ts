@@ -263,7 +263,7 @@ export const sampleEvents: readonly DomainEvent[] = [
     gatewayUrl: "http://192.0.2.2:8080",
     nodeIds: [2],
     isRemoved: true,
-    change: "was removed permanently",
+    change: "was removed for ever",
     replicationGoal: 3,
   },
   { kind: "backupKeyChanged", recipient: "age1sample" },
