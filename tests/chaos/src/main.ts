@@ -24,7 +24,7 @@ npm run chaos -- --rolling-restarts 3    every process restarted in turn under l
 npm run chaos -- --upgrade-from COMMIT [--leader-last]
                an earlier build with data in it, upgraded process by process under load
 npm run chaos -- --repair 200 [--declared]
-               a node with so many MiB killed permanently (and declared dead by an administrator): time, rate, readers`;
+               a node with so many MiB lost permanently (and declared dead by an administrator): time, rate, readers`;
 
 function report(line: string): void {
   console.log(`${new Date().toISOString().slice(11, 19)} ${line}`);

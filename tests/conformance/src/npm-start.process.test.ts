@@ -110,7 +110,7 @@ describe.skipIf(!hasProc)("npm start", () => {
       expect(await readFile(path.join(start.dataPath, "run", `${name}.log`), "utf8")).toContain("process.stopped");
   });
 
-  it("ends when npm, or the launcher, is killed permanently", async () => {
+  it("ends when npm, or the launcher, is killed outright", async () => {
     const start = await NpmStart.create();
     start.child.kill("SIGKILL");
     await start.allEnd();
