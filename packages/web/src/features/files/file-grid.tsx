@@ -189,6 +189,14 @@ function useFocusFollowing(
   useEffect(() => {
     isWanted.current ||= hadFocus.current;
   }, [focusId]);
+  // Otherwise the next render would take the focus back from where the person has put it.
+  useEffect(() => {
+    const onFocus = ({ target }: FocusEvent): void => {
+      if (target instanceof Node && scroller.current?.contains(target) === false) isWanted.current = false;
+    };
+    document.addEventListener("focusin", onFocus);
+    return () => document.removeEventListener("focusin", onFocus);
+  }, [scroller]);
   return () => {
     isWanted.current = true;
   };
