@@ -2,10 +2,10 @@ import { argon2Sync } from "node:crypto";
 import { readlinkSync } from "node:fs";
 import { setPriority } from "node:os";
 import { parentPort } from "node:worker_threads";
-import { must } from "@holdfast/base";
 
-/** Runs on a thread of its own: computes one Argon2id tag for each message. */
-const port = must(parentPort, "this module is started as a worker thread");
+/** Runs on a thread of its own: computes one Argon2id tag for each message. It imports nothing of ours, to start quickly. */
+const port = parentPort;
+if (port === null) throw new Error("This module is started as a worker thread.");
 
 /**
  * Linux schedules threads, not processes. With this niceness the thread gets a tenth of a core that somebody else wants,
