@@ -2,7 +2,8 @@ import { createHash, randomBytes } from "node:crypto";
 import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { type LocalCluster, startLocalCluster } from "@holdfast/tests-conformance";
+import { must } from "@holdfast/base";
+import { type LocalCluster, signIn, startLocalCluster } from "@holdfast/tests-conformance";
 import type { Browser } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { dropPaths, launchBrowser, mustSkipBrowser, openVisitor, rowOf, type Visitor } from "./src/browser.ts";
@@ -68,7 +69,7 @@ describe.skipIf(mustSkipBrowser("a real cluster"))("the page on a real cluster",
     const files = new Map([
       ["photo 1.jpg", randomBytes(300_000)],
       ["Überraschung 🎈.txt", Buffer.from("hello")],
-      ["video.mp4", randomBytes(20_000_000)],
+      ["video.mp4", randomBytes(9_000_000)],
       ["empty", Buffer.alloc(0)],
     ]);
     await mkdir(path.join(folder, "album", "raw"), { recursive: true });
@@ -95,16 +96,17 @@ describe.skipIf(mustSkipBrowser("a real cluster"))("the page on a real cluster",
 
   test("an upload succeeds although the leader dies", async () => {
     const { page } = visitor;
-    const bytes = randomBytes(30_000_000);
+    const { status } = await (await signIn(cluster.origin, account)).admin.getStatus({});
+    const leader = must(
+      status?.masters.find(({ role }) => role === "leader"),
+      "there is a leader",
+    );
+    const bytes = randomBytes(17_000_000);
     await writeFile(path.join(folder, "late.bin"), bytes);
+    const firstPart = page.waitForRequest(/\/parts\//);
     await dropPaths(page, [path.join(folder, "late.bin")]);
-    for (const name of ["master-1", "master-2", "master-3"]) {
-      const pid = await cluster.pid(name);
-      if (pid !== undefined) {
-        await cluster.kill(name);
-        break;
-      }
-    }
+    await firstPart;
+    await cluster.kill(leader.name);
     await rowOf(page, "late.bin").waitFor({ timeout: 90_000 });
     expect(sha256(await downloaded("late.bin"))).toBe(sha256(bytes));
   });
