@@ -25,16 +25,8 @@ describe.skipIf(mustSkipBrowser("admin"))("the actions of the admin page", () =>
   beforeEach(async () => {
     shown = await startClusterPage({ browser });
     for (const name of ["node-3", "node-4"]) await label(name);
-    visitor = await shown.enter({ path: "/admin" });
-    page = visitor.page;
-    page.setDefaultTimeout(60_000);
-    await page.locator("[data-node='node-1']").waitFor();
   });
-  afterEach(async () => {
-    const problems = [...visitor.problems];
-    await shown.stop();
-    expect(problems).toEqual([]);
-  });
+  afterEach(() => shown.stop());
 
   const dialog = () => page.getByRole("dialog");
   const row = (node: string) => page.locator(`[data-node='${node}']`);
@@ -52,234 +44,244 @@ describe.skipIf(mustSkipBrowser("admin"))("the actions of the admin page", () =>
   };
   const startNode = () => shown.cluster.gateway.localNodes.start(shown.cluster.caller, newNode, shown.cluster.scope());
 
-  test("a drain shows what would happen before its button works, then its progress, and can be cancelled", async () => {
-    await shown.fillDisks();
-    let letGo = (): void => undefined;
-    const held = new Promise<void>((resolve) => (letGo = resolve));
-    await page.route(/Predict$/, async (route) => {
-      await held;
-      await route.continue();
+  describe("as an administrator at a desk", () => {
+    beforeEach(async () => {
+      visitor = await shown.enter({ path: "/admin" });
+      page = visitor.page;
+      page.setDefaultTimeout(60_000);
+      await page.locator("[data-node='node-1']").waitFor();
     });
-    await choose("node-2", "Drain…");
-    const button = dialog().getByRole("button", { name: "Drain node-2" });
-    await dialog().getByText("Computing…").waitFor();
-    await expect.poll(() => button.isDisabled()).toBe(true);
-    letGo();
-    await dialog().getByText("every chunk keeps a copy").waitFor();
-    await dialog().getByLabel(/^Why/).fill("old disks");
-    expect((await shown.fleet()).tasks).toEqual([]);
-    await button.click();
-    await dialog().waitFor({ state: "detached" });
-    expect((await shown.fleet()).tasks).toMatchObject([
-      { kind: "drain", nodeId: await shown.nodeId("node-2"), reason: "old disks" },
-    ]);
-    await task("node-2").getByRole("progressbar").waitFor();
-    await task("node-2").getByText("“old disks”").waitFor();
-    await task("node-2")
-      .getByText(/chunks? needs? .* is 100 % full/)
-      .first()
-      .waitFor();
-    await task("node-2").getByRole("button", { name: "Cancel drain…" }).click();
-    await dialog().getByRole("button", { name: "Cancel drain" }).click();
-    await task("node-2").waitFor({ state: "detached" });
-    expect((await shown.fleet()).tasks).toEqual([]);
-  });
+    afterEach(() => expect(visitor.problems).toEqual([]));
 
-  test("a refusal shows its reason and disables the button; a drained node is removed by its name", async () => {
-    await choose("node-4", "Remove…");
-    await dialog()
-      .getByRole("alert")
-      .getByText(/node-4 .*holds/)
-      .waitFor();
-    await expect.poll(() => dialog().getByRole("button", { name: "Remove permanently" }).isDisabled()).toBe(true);
-    await page.keyboard.press("Escape");
-    await dialog().waitFor({ state: "detached" });
-    await row(await startNode()).waitFor();
-    await shown.administer({ case: "drainNode", value: { nodeId: await shown.nodeId("node-4"), reason: "" } });
-    await task("node-4").getByText("Drained: it holds nothing that is needed.").waitFor();
-    await choose("node-4", "Remove…");
-    const remove = dialog().getByRole("button", { name: "Remove permanently" });
-    const word = dialog().getByLabel("Type node-4 to go on");
-    await word.fill("node-3");
-    await expect.poll(() => remove.isDisabled()).toBe(true);
-    await word.fill("node-4");
-    await remove.click();
-    await row("node-4").waitFor({ state: "detached" });
-  });
+    test("a drain shows what would happen before its button works, then its progress, and can be cancelled", async () => {
+      await shown.fillDisks();
+      let letGo = (): void => undefined;
+      const held = new Promise<void>((resolve) => (letGo = resolve));
+      await page.route(/Predict$/, async (route) => {
+        await held;
+        await route.continue();
+      });
+      await choose("node-2", "Drain…");
+      const button = dialog().getByRole("button", { name: "Drain node-2" });
+      await dialog().getByText("Computing…").waitFor();
+      await expect.poll(() => button.isDisabled()).toBe(true);
+      letGo();
+      await dialog().getByText("every chunk keeps a copy").waitFor();
+      await dialog().getByLabel(/^Why/).fill("old disks");
+      expect((await shown.fleet()).tasks).toEqual([]);
+      await button.click();
+      await dialog().waitFor({ state: "detached" });
+      expect((await shown.fleet()).tasks).toMatchObject([
+        { kind: "drain", nodeId: await shown.nodeId("node-2"), reason: "old disks" },
+      ]);
+      await task("node-2").getByRole("progressbar").waitFor();
+      await task("node-2").getByText("“old disks”").waitFor();
+      await task("node-2")
+        .getByText(/chunks? needs? .* is 100 % full/)
+        .first()
+        .waitFor();
+      await task("node-2").getByRole("button", { name: "Cancel drain…" }).click();
+      await dialog().getByRole("button", { name: "Cancel drain" }).click();
+      await task("node-2").waitFor({ state: "detached" });
+      expect((await shown.fleet()).tasks).toEqual([]);
+    });
 
-  test("maintenance, a declared failure and labels are sent as entered", async () => {
-    await pauseRepair(true);
-    await choose("node-1", "Maintenance…");
-    await dialog().getByLabel("For").selectOption("4 hours");
-    await dialog().getByRole("button", { name: "Start maintenance" }).click();
-    await task("node-1").getByText("May be away until").waitFor();
-    const [maintenance] = (await shown.fleet()).tasks;
-    expect(Number(maintenance?.endsAtMs) - Number(maintenance?.startedAtMs)).toBe(14_400_000);
-    await row("node-1").getByText("maintenance", { exact: true }).waitFor();
-    await choose("node-1", "End maintenance…");
-    await dialog().getByRole("button", { name: "End maintenance" }).click();
-    await task("node-1").waitFor({ state: "detached" });
-    await choose("node-3", "Declare dead…");
-    await dialog().getByRole("button", { name: "Declare dead" }).click();
-    await row("node-3").getByText("failed").waitFor();
-    await page.getByText("have fewer than 3 copies").waitFor();
-    await page
-      .getByTestId("repair")
-      .getByText(/^paused · \d+ chunks? being copied, \d+ waiting$/)
-      .waitFor();
-    await choose("node-3", "Take back…");
-    await dialog().getByRole("button", { name: "Take back" }).click();
-    await task("node-3").waitFor({ state: "detached" });
-    await choose("node-3", "Zone and rack…");
-    await dialog().getByLabel("Zone").fill("roof");
-    await dialog().getByLabel("Rack").fill("r7");
-    await dialog().getByRole("button", { name: "Save" }).click();
-    await row("node-3").getByText("rack r7").waitFor();
-  });
+    test("a refusal shows its reason and disables the button; a drained node is removed by its name", async () => {
+      await choose("node-4", "Remove…");
+      await dialog()
+        .getByRole("alert")
+        .getByText(/node-4 .*holds/)
+        .waitFor();
+      await expect.poll(() => dialog().getByRole("button", { name: "Remove permanently" }).isDisabled()).toBe(true);
+      await page.keyboard.press("Escape");
+      await dialog().waitFor({ state: "detached" });
+      await row(await startNode()).waitFor();
+      await shown.administer({ case: "drainNode", value: { nodeId: await shown.nodeId("node-4"), reason: "" } });
+      await task("node-4").getByText("Drained: it holds nothing that is needed.").waitFor();
+      await choose("node-4", "Remove…");
+      const remove = dialog().getByRole("button", { name: "Remove permanently" });
+      const word = dialog().getByLabel("Type node-4 to go on");
+      await word.fill("node-3");
+      await expect.poll(() => remove.isDisabled()).toBe(true);
+      await word.fill("node-4");
+      await remove.click();
+      await row("node-4").waitFor({ state: "detached" });
+    });
 
-  test("a drill shows its remaining time, marks its events, and can be stopped at once", async () => {
-    await choose("node-3", "Failure drill…");
-    await dialog().getByLabel("Slow disk").check();
-    await dialog().getByLabel("Added to every operation").fill("50");
-    await dialog().getByLabel("Cut off").check();
-    await dialog().getByLabel("For").selectOption("5 minutes");
-    await dialog().getByRole("button", { name: "Start the drill" }).click();
-    await page
-      .getByTestId("countdown")
-      .getByText(/^4:[345]\d$/)
-      .waitFor();
-    await row("node-3").getByText("drill").waitFor();
-    const down = page.locator("li", { hasText: "NodeDown" }).first();
-    await down.getByText("injected").waitFor();
-    await page.getByRole("button", { name: "Stop now" }).click();
-    await page.getByTestId("countdown").waitFor({ state: "detached" });
-    await row("node-3")
-      .getByText(/● live$/)
-      .waitFor();
-  });
+    test("maintenance, a declared failure and labels are sent as entered", async () => {
+      await pauseRepair(true);
+      await choose("node-1", "Maintenance…");
+      await dialog().getByLabel("For").selectOption("4 hours");
+      await dialog().getByRole("button", { name: "Start maintenance" }).click();
+      await task("node-1").getByText("May be away until").waitFor();
+      const [maintenance] = (await shown.fleet()).tasks;
+      expect(Number(maintenance?.endsAtMs) - Number(maintenance?.startedAtMs)).toBe(14_400_000);
+      await row("node-1").getByText("maintenance", { exact: true }).waitFor();
+      await choose("node-1", "End maintenance…");
+      await dialog().getByRole("button", { name: "End maintenance" }).click();
+      await task("node-1").waitFor({ state: "detached" });
+      await choose("node-3", "Declare dead…");
+      await dialog().getByRole("button", { name: "Declare dead" }).click();
+      await row("node-3").getByText("failed").waitFor();
+      await page.getByText("have fewer than 3 copies").waitFor();
+      await page
+        .getByTestId("repair")
+        .getByText(/^paused · \d+ chunks? being copied, \d+ waiting$/)
+        .waitFor();
+      await choose("node-3", "Take back…");
+      await dialog().getByRole("button", { name: "Take back" }).click();
+      await task("node-3").waitFor({ state: "detached" });
+      await choose("node-3", "Zone and rack…");
+      await dialog().getByLabel("Zone").fill("roof");
+      await dialog().getByLabel("Rack").fill("r7");
+      await dialog().getByRole("button", { name: "Save" }).click();
+      await row("node-3").getByText("rack r7").waitFor();
+    });
 
-  test("pausing repair and balancing, the number of copies, and continuing after a mass loss", async () => {
-    await page.getByRole("button", { name: "Pause balancing…" }).click();
-    await dialog().getByRole("button", { name: "Pause balancing" }).click();
-    await page.getByTestId("balance").getByText("paused").waitFor();
-    await page.getByRole("button", { name: "Resume balancing…" }).click();
-    await dialog().getByRole("button", { name: "Resume balancing" }).click();
-    await page.getByRole("button", { name: "Pause balancing…" }).waitFor();
-    const lost = shown.cluster.cluster.nodes.slice(1, 3);
-    for (const { machine } of lost) machine.pause();
-    await page.getByRole("button", { name: "Repair anyway…" }).click();
-    await dialog().getByRole("button", { name: "Repair anyway" }).click();
-    await page.getByRole("button", { name: "Repair anyway…" }).waitFor({ state: "detached" });
-    for (const { machine } of lost) machine.resume();
-    await row("node-3")
-      .getByText(/● live$/)
-      .waitFor();
-    await page.getByRole("button", { name: "Change copies…" }).click();
-    await dialog().getByRole("combobox").selectOption("9");
-    await dialog().getByText("9 copies need 9 active nodes").first().waitFor();
-    await dialog().getByRole("combobox").selectOption("2");
-    await dialog().getByRole("button", { name: "Keep 2 copies" }).click();
-    await page.getByText("2 copies of every chunk", { exact: true }).first().waitFor();
-  });
+    test("a drill shows its remaining time, marks its events, and can be stopped at once", async () => {
+      await choose("node-3", "Failure drill…");
+      await dialog().getByLabel("Slow disk").check();
+      await dialog().getByLabel("Added to every operation").fill("50");
+      await dialog().getByLabel("Cut off").check();
+      await dialog().getByLabel("For").selectOption("5 minutes");
+      await dialog().getByRole("button", { name: "Start the drill" }).click();
+      await page
+        .getByTestId("countdown")
+        .getByText(/^4:[345]\d$/)
+        .waitFor();
+      await row("node-3").getByText("drill").waitFor();
+      const down = page.locator("li", { hasText: "NodeDown" }).first();
+      await down.getByText("injected").waitFor();
+      await page.getByRole("button", { name: "Stop now" }).click();
+      await page.getByTestId("countdown").waitFor({ state: "detached" });
+      await row("node-3")
+        .getByText(/● live$/)
+        .waitFor();
+    });
 
-  test("a join command is shown once and listed, its node is waited for, and it can be revoked", async () => {
-    await page.getByRole("button", { name: "Add a node" }).click();
-    await dialog().getByLabel("For whom").fill("attic machine");
-    await dialog().getByLabel("Works for").selectOption("10 minutes");
-    await dialog().getByRole("button", { name: "Make a join command" }).click();
-    const command = (await dialog().getByTestId("join-command").textContent()) ?? "";
-    const [, words = ""] = /^HOLDFAST_JOIN=(hfj_\S+) npx holdfast node start --data /.exec(command) ?? [];
-    await dialog().getByText("Waiting for the node").waitFor();
-    const token = decodeJoinToken(words);
-    if (!token.ok) throw new Error(token.error);
-    const { caller, gateway, scope } = shown.cluster;
-    const request = { name: "", joinSecret: token.value.secret };
-    const name = await gateway.localNodes.start(caller, request, scope());
-    await dialog().getByText(`${name} has joined.`).waitFor();
-    await page.keyboard.press("Escape");
-    await page.getByText(`used by ${name}`).waitFor();
-    await page.getByRole("button", { name: "Add a node" }).click();
-    await dialog().getByRole("button", { name: "Make a join command" }).click();
-    await dialog().getByTestId("join-command").waitFor();
-    await page.keyboard.press("Escape");
-    await page.getByRole("button", { name: /^Revoke/ }).click();
-    await page.getByRole("button", { name: /^Revoke/ }).waitFor({ state: "detached" });
-  });
+    test("pausing repair and balancing, the number of copies, and continuing after a mass loss", async () => {
+      await page.getByRole("button", { name: "Pause balancing…" }).click();
+      await dialog().getByRole("button", { name: "Pause balancing" }).click();
+      await page.getByTestId("balance").getByText("paused").waitFor();
+      await page.getByRole("button", { name: "Resume balancing…" }).click();
+      await dialog().getByRole("button", { name: "Resume balancing" }).click();
+      await page.getByRole("button", { name: "Pause balancing…" }).waitFor();
+      const lost = shown.cluster.cluster.nodes.slice(1, 3);
+      for (const { machine } of lost) machine.pause();
+      await page.getByRole("button", { name: "Repair anyway…" }).click();
+      await dialog().getByRole("button", { name: "Repair anyway" }).click();
+      await page.getByRole("button", { name: "Repair anyway…" }).waitFor({ state: "detached" });
+      for (const { machine } of lost) machine.resume();
+      await row("node-3")
+        .getByText(/● live$/)
+        .waitFor();
+      await page.getByRole("button", { name: "Change copies…" }).click();
+      await dialog().getByRole("combobox").selectOption("9");
+      await dialog().getByText("9 copies need 9 active nodes").first().waitFor();
+      await dialog().getByRole("combobox").selectOption("2");
+      await dialog().getByRole("button", { name: "Keep 2 copies" }).click();
+      await page.getByText("2 copies of every chunk", { exact: true }).first().waitFor();
+    });
 
-  test("a local node is started, stopped after a prediction, and started again", async () => {
-    await page.getByRole("button", { name: "Add a node" }).click();
-    await dialog().getByLabel("On this machine").check();
-    await dialog().getByRole("button", { name: "Start a node here" }).click();
-    const told = dialog().getByText(/^● node-\d+ has joined and is live\.$/);
-    await told.waitFor();
-    const name = /node-\d+/.exec((await told.textContent()) ?? "")?.[0] ?? "";
-    await dialog().getByRole("button", { name: "Close" }).click();
-    await row(name).waitFor();
-    await choose(name, "Stop its process…");
-    await dialog().getByText("every chunk keeps a copy").waitFor();
-    await dialog()
-      .getByRole("button", { name: `Stop ${name}` })
-      .click();
-    await page.getByRole("button", { name: `Start ${name}` }).click();
-    await page.getByText(`${name} was started`).waitFor();
-  });
+    test("a join command is shown once and listed, its node is waited for, and it can be revoked", async () => {
+      await page.getByRole("button", { name: "Add a node" }).click();
+      await dialog().getByLabel("For whom").fill("attic machine");
+      await dialog().getByLabel("Works for").selectOption("10 minutes");
+      await dialog().getByRole("button", { name: "Make a join command" }).click();
+      const command = (await dialog().getByTestId("join-command").textContent()) ?? "";
+      const [, words = ""] = /^HOLDFAST_JOIN=(hfj_\S+) npx holdfast node start --data /.exec(command) ?? [];
+      await dialog().getByText("Waiting for the node").waitFor();
+      const token = decodeJoinToken(words);
+      if (!token.ok) throw new Error(token.error);
+      const { caller, gateway, scope } = shown.cluster;
+      const request = { name: "", joinSecret: token.value.secret };
+      const name = await gateway.localNodes.start(caller, request, scope());
+      await dialog().getByText(`${name} has joined.`).waitFor();
+      await page.keyboard.press("Escape");
+      await page.getByText(`used by ${name}`).waitFor();
+      await page.getByRole("button", { name: "Add a node" }).click();
+      await dialog().getByRole("button", { name: "Make a join command" }).click();
+      await dialog().getByTestId("join-command").waitFor();
+      await page.keyboard.press("Escape");
+      await page.getByRole("button", { name: /^Revoke/ }).click();
+      await page.getByRole("button", { name: /^Revoke/ }).waitFor({ state: "detached" });
+    });
 
-  test("the weakest points are shown; predictions for nodes and zones change nothing", async () => {
-    const before = shown.cluster.commands.filter((name) => name === "fleet").length;
-    await page
-      .locator("[data-weakest='Pair of nodes']")
-      .getByText(/^node-\d+ and node-\d+$/)
-      .waitFor();
-    await page.getByRole("button", { name: "What if…" }).click();
-    await dialog().getByText("Choose a node.").waitFor();
-    await dialog().getByLabel("node-1").check();
-    await dialog().getByText("every chunk keeps a copy").waitFor();
-    for (const node of await dialog().getByRole("checkbox").all()) await node.check();
-    await dialog().getByRole("list", { name: "Some of these files" }).getByRole("listitem").first().waitFor();
-    await dialog().getByLabel("What dies").selectOption("Everything in zone attic");
-    await dialog().getByLabel("node-1").waitFor({ state: "detached" });
-    await page.keyboard.press("Escape");
-    await dialog().waitFor({ state: "detached" });
-    await page.getByRole("button", { name: "History of a chunk…" }).click();
-    await dialog()
-      .getByLabel("Chunk id")
-      .fill(await firstChunkId("/song idea.flac"));
-    await dialog().getByLabel("Chunk id").press("Enter");
-    await dialog()
-      .getByText(/^Placed on node-\d+, node-\d+/)
-      .waitFor();
-    await dialog().getByLabel("Chunk id").fill("99999");
-    await dialog().getByLabel("Chunk id").press("Enter");
-    await dialog().getByRole("alert").getByText("99999").waitFor();
-    expect(shown.cluster.commands.filter((name) => name === "fleet")).toHaveLength(before);
-  });
+    test("a local node is started, stopped after a prediction, and started again", async () => {
+      await page.getByRole("button", { name: "Add a node" }).click();
+      await dialog().getByLabel("On this machine").check();
+      await dialog().getByRole("button", { name: "Start a node here" }).click();
+      const told = dialog().getByText(/^● node-\d+ has joined and is live\.$/);
+      await told.waitFor();
+      const name = /node-\d+/.exec((await told.textContent()) ?? "")?.[0] ?? "";
+      await dialog().getByRole("button", { name: "Close" }).click();
+      await row(name).waitFor();
+      await choose(name, "Stop its process…");
+      await dialog().getByText("every chunk keeps a copy").waitFor();
+      await dialog()
+        .getByRole("button", { name: `Stop ${name}` })
+        .click();
+      await page.getByRole("button", { name: `Start ${name}` }).click();
+      await page.getByText(`${name} was started`).waitFor();
+    });
 
-  test("by keyboard alone: open the menu, drain, confirm; the focus comes back", async () => {
-    await shown.fillDisks();
-    await page.getByRole("button", { name: "Actions on node-2" }).focus();
-    await page.keyboard.press("Enter");
-    await page.getByRole("menuitem", { name: "Drain…" }).waitFor();
-    await untilFocused(page.getByRole("menu"));
-    await page.keyboard.type("dra");
-    await untilFocused(page.getByRole("menuitem", { name: "Drain…" }));
-    await page.keyboard.press("Enter");
-    await dialog().getByText("every chunk keeps a copy").waitFor();
-    await untilFocused(dialog());
-    const focused = () => page.evaluate(() => document.activeElement?.textContent ?? "");
-    for (let presses = 0; presses < 10 && (await focused()) !== "Drain node-2"; presses++)
-      await page.keyboard.press("Tab");
-    await page.keyboard.press("Enter");
-    await dialog().waitFor({ state: "detached" });
-    await row("node-2")
-      .getByText(/^drain/)
-      .waitFor();
-    await expect
-      .poll(() => page.evaluate(() => document.activeElement?.getAttribute("aria-label")))
-      .toBe("Actions on node-2");
-    await choose("node-2", "Cancel the drain…");
-    await untilFocused(dialog());
-    await page.keyboard.press("Escape");
-    await dialog().waitFor({ state: "detached" });
+    test("the weakest points are shown; predictions for nodes and zones change nothing", async () => {
+      const before = shown.cluster.commands.filter((name) => name === "fleet").length;
+      await page
+        .locator("[data-weakest='Pair of nodes']")
+        .getByText(/^node-\d+ and node-\d+$/)
+        .waitFor();
+      await page.getByRole("button", { name: "What if…" }).click();
+      await dialog().getByText("Choose a node.").waitFor();
+      await dialog().getByLabel("node-1").check();
+      await dialog().getByText("every chunk keeps a copy").waitFor();
+      for (const node of await dialog().getByRole("checkbox").all()) await node.check();
+      await dialog().getByRole("list", { name: "Some of these files" }).getByRole("listitem").first().waitFor();
+      await dialog().getByLabel("What dies").selectOption("Everything in zone attic");
+      await dialog().getByLabel("node-1").waitFor({ state: "detached" });
+      await page.keyboard.press("Escape");
+      await dialog().waitFor({ state: "detached" });
+      await page.getByRole("button", { name: "History of a chunk…" }).click();
+      await dialog()
+        .getByLabel("Chunk id")
+        .fill(await firstChunkId("/song idea.flac"));
+      await dialog().getByLabel("Chunk id").press("Enter");
+      await dialog()
+        .getByText(/^Placed on node-\d+, node-\d+/)
+        .waitFor();
+      await dialog().getByLabel("Chunk id").fill("99999");
+      await dialog().getByLabel("Chunk id").press("Enter");
+      await dialog().getByRole("alert").getByText("99999").waitFor();
+      expect(shown.cluster.commands.filter((name) => name === "fleet")).toHaveLength(before);
+    });
+
+    test("by keyboard alone: open the menu, drain, confirm; the focus comes back", async () => {
+      await shown.fillDisks();
+      await page.getByRole("button", { name: "Actions on node-2" }).focus();
+      await page.keyboard.press("Enter");
+      await page.getByRole("menuitem", { name: "Drain…" }).waitFor();
+      await untilFocused(page.getByRole("menu"));
+      await page.keyboard.type("dra");
+      await untilFocused(page.getByRole("menuitem", { name: "Drain…" }));
+      await page.keyboard.press("Enter");
+      await dialog().getByText("every chunk keeps a copy").waitFor();
+      await untilFocused(dialog());
+      const focused = () => page.evaluate(() => document.activeElement?.textContent ?? "");
+      for (let presses = 0; presses < 10 && (await focused()) !== "Drain node-2"; presses++)
+        await page.keyboard.press("Tab");
+      await page.keyboard.press("Enter");
+      await dialog().waitFor({ state: "detached" });
+      await row("node-2")
+        .getByText(/^drain/)
+        .waitFor();
+      await expect
+        .poll(() => page.evaluate(() => document.activeElement?.getAttribute("aria-label")))
+        .toBe("Actions on node-2");
+      await choose("node-2", "Cancel the drain…");
+      await untilFocused(dialog());
+      await page.keyboard.press("Escape");
+      await dialog().waitFor({ state: "detached" });
+    });
   });
 
   test("other users than administrators see none of it", async () => {

@@ -34,14 +34,15 @@ describe.skipIf(mustSkipBrowser("uploads"))("uploads on the page", () => {
     await rm(folder, { recursive: true });
   });
   beforeEach(async () => {
-    // High enough that all rows are rendered.
-    visitor = await shown.enter({ height: 1800 });
+    visitor = await shown.enter();
   });
   afterEach(async () => {
     expect(visitor.problems).toEqual([]);
     await visitor.context.close();
   });
 
+  /** Draws all rows of the top folder. It makes every frame costly. */
+  const showAllRows = () => visitor.page.setViewportSize({ width: 1280, height: 1800 });
   const stored = (name: string) => shown.read(`/${name}`);
   const uploadCommands = (kind: string) => shown.cluster.commands.filter((name) => name === kind).length;
 
@@ -71,6 +72,7 @@ describe.skipIf(mustSkipBrowser("uploads"))("uploads on the page", () => {
       expect((await stored(name.normalize("NFC")))?.length).toBe(
         name === "empty" ? 0 : Buffer.byteLength(`content of ${name}`),
       );
+    await showAllRows();
     await rowOf(visitor.page, "emoji 🎉.txt").waitFor();
   });
 
@@ -79,6 +81,7 @@ describe.skipIf(mustSkipBrowser("uploads"))("uploads on the page", () => {
       { name: "dropped one.txt", text: "1" },
       { name: "dropped two.txt", text: "22" },
     ]);
+    await showAllRows();
     await rowOf(visitor.page, "dropped two.txt").waitFor();
     await expect.poll(async () => (await stored("dropped two.txt"))?.length).toBe(2);
   });
@@ -139,7 +142,7 @@ describe.skipIf(mustSkipBrowser("uploads"))("uploads on the page", () => {
     page.on("dialog", (dialog) => void dialog.accept().catch(() => undefined));
     await page.reload();
     passCount = Infinity;
-    await rowOf(page, "notes.md").waitFor();
+    await rowOf(page, "Design").waitFor();
     await choose(page, join(folder, "resumed.bin"));
     await page.getByText("1 file uploaded").waitFor({ timeout: 60_000 });
     expect(sha256(await stored("resumed.bin"))).toBe(sha256(bytes));
@@ -173,7 +176,7 @@ describe.skipIf(mustSkipBrowser("uploads"))("uploads on the page", () => {
     if (isReloaded) {
       page.on("dialog", (dialog) => void dialog.accept().catch(() => undefined));
       await page.reload();
-      await rowOf(page, "notes.md").waitFor();
+      await rowOf(page, "Design").waitFor();
       await choose(page, join(folder, name));
     }
     changed.resolve();
@@ -219,6 +222,7 @@ describe.skipIf(mustSkipBrowser("uploads"))("uploads on the page", () => {
     const choice = table.getByRole("group", { name: "What to do with todo.txt" });
     await choice.getByRole("button", { name: "Replace" }).click();
     await table.getByRole("button", { name: "Upload 2 files" }).click();
+    await showAllRows();
     await rowOf(page, "notes (2).md").waitFor();
     await expect.poll(async () => (await stored("todo.txt"))?.toString()).toBe("newer too");
     expect((await stored("notes (2).md"))?.toString()).toBe("newer");
