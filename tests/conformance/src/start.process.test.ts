@@ -3,6 +3,7 @@ import { mkdtemp, readdir, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterEach, describe, expect, it } from "vitest";
+import { CommandLine } from "./command-line.ts";
 import { signIn } from "./edge-client.ts";
 import { freePort } from "./free-port.ts";
 import { type LocalCluster, runSupervisor, smallestCluster, startLocalCluster } from "./local-cluster.ts";
@@ -94,6 +95,30 @@ describe("npm start refuses with a reason", () => {
   });
 });
 
+/** The command line shows the default cluster in the documented format. */
+async function expectStatus({ origin, dataPath }: LocalCluster, token: string): Promise<void> {
+  const environment = { HOLDFAST_SERVER: origin, HOLDFAST_TOKEN: token };
+  const admin = (...words: readonly string[]) => new CommandLine(dataPath).ok(["admin", ...words], { environment });
+  const status = (await admin("status", "--json")).json<{
+    masters: { name: string; role: string; term: number; appliedIndex: number }[];
+    nodes: Record<string, unknown>[];
+    chunks: Record<string, number>;
+    files: Record<string, number>;
+  }>();
+  expect(status.masters.map((master) => master.name)).toEqual(["master-1", "master-2", "master-3"]);
+  expect(status.masters.filter((master) => master.role === "leader")).toHaveLength(1);
+  expect(status.nodes.map((node) => node["name"])).toEqual(["node-1", "node-2", "node-3", "node-4"]);
+  for (const node of status.nodes) {
+    expect(node).toMatchObject({ liveness: "live", intent: "active" });
+    expect(node["ip"]).toMatch(/^[\d.]+$|:/);
+    expect(node["mac"]).toMatch(/^([0-9a-f]{2}:){5}[0-9a-f]{2}$/);
+    expect(node["capacityBytes"]).toBeGreaterThan(0);
+  }
+  expect(Object.keys(status.chunks)).toEqual(["total", "healthy", "under", "over", "missing", "corrupt"]);
+  expect((await admin("health", "--wait", "--strict", "--timeout", "30s")).code).toBe(0);
+  expect((await admin("events", "--limit", "5")).stdout.toString().trim().split("\n").length).toBe(5);
+}
+
 describe("npm start", () => {
   it("offers a one-time set-up link when there is no account, and stops cleanly", async () => {
     const cluster = await started({ isWithoutUser: true });
@@ -107,7 +132,7 @@ describe("npm start", () => {
     expect((await readdir(path.join(cluster.dataPath, "run"))).filter((name) => name.endsWith(".pid"))).toEqual([]);
   });
 
-  it("refuses a second instance on the same data, and keeps everything over a restart", async () => {
+  it("refuses a second instance on the same data, shows its status, and keeps everything over a restart", async () => {
     const cluster = await started();
     const second = await refusal(cluster.dataPath, await freePort());
     expect(second.code).toBe(1);
@@ -117,6 +142,7 @@ describe("npm start", () => {
     const large = Buffer.alloc(9_000_000, "0123456789abcdef");
     expect((await client.put("small.txt", small)).status).toBe(201);
     expect((await client.put("large.bin", large)).status).toBe(201);
+    await expectStatus(cluster, client.token);
     expect(await cluster.stop()).toBe(0);
 
     const startedAtMs = performance.now();
