@@ -68,11 +68,12 @@ async function uploadDuring(
 }
 
 describe("kill -9 in the middle of uploads loses nothing acknowledged", () => {
-  it.each([
-    ["the leader", inject("isSoak") ? ["leader", "leader"] : ["leader"]],
-    ["chunkservers", inject("isSoak") ? ["node-1", "node-3", "node-2"] : ["node-1"]],
-    ["the gateway", ["gateway-1"]],
-  ])("%s", async (_what, victims) => {
+  // The short chaos runs of `npm test` kill masters and chunkservers under load, but no gateway.
+  const inSoak: [string, string[]][] = [
+    ["the leader", ["leader", "leader"]],
+    ["chunkservers", ["node-1", "node-3", "node-2"]],
+  ];
+  it.each([...(inject("isSoak") ? inSoak : []), ["the gateway", ["gateway-1"]]])("%s", async (_what, victims) => {
     const client = await signInAsNewUser(admin);
     const acknowledged = await uploadDuring(client, async (untilUploaded) => {
       for (const victim of victims) {

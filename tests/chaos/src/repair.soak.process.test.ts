@@ -1,13 +1,13 @@
 import { createHash, randomBytes } from "node:crypto";
 import { Liveness } from "@holdfast/proto/model/v1/model";
-import { type EdgeClient, signIn, startLocalCluster, waitFor, withoutWaits } from "@holdfast/tests-conformance";
-import { expect, inject, it, onTestFinished } from "vitest";
+import { type EdgeClient, signIn, startLocalCluster, waitFor } from "@holdfast/tests-conformance";
+import { expect, it, onTestFinished } from "vitest";
 import { type Acknowledged, findLosses } from "./uploading-client.ts";
 
 const fileBytes = 12 * 1024 * 1024 + 345;
-/** In the long form each of four nodes gets about 200 MiB. */
-const fileCount = inject("isSoak") ? 22 : 3;
-const flags = ["--no-restart", ...(inject("isSoak") ? [] : withoutWaits)];
+/** Each of four nodes gets about 200 MiB. */
+const fileCount = 22;
+const flags = ["--no-restart"];
 
 async function upload(client: EdgeClient, name: string): Promise<Acknowledged> {
   const bytes = randomBytes(fileBytes);
