@@ -109,7 +109,7 @@ describe.skipIf(mustSkipBrowser("page"))("the page as a whole", () => {
   });
 
   test("everything by keyboard alone: sign in, open, select, rename, delete, undo, menu, sign out", async () => {
-    const { page, context, problems } = await shown.visit();
+    const { page, context, problems } = await shown.visit({ hasMotion: true });
     await page.goto("/signin");
     await page.getByRole("heading", { name: "Sign in" }).waitFor();
     await untilFocused(page.getByLabel("E-mail"));

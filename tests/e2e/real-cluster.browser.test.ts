@@ -22,7 +22,7 @@ describe.skipIf(mustSkipBrowser("a real cluster"))("the page on a real cluster",
     folder = await mkdtemp(path.join(tmpdir(), "holdfast-e2e-"));
     cluster = await startLocalCluster({ isWithoutUser: true });
     browser = await launchBrowser({ isWhole: true });
-    visitor = await openVisitor(browser, { url: cluster.origin });
+    visitor = await openVisitor(browser, { url: cluster.origin, hasMotion: true });
   });
   afterAll(async () => {
     await browser.close();

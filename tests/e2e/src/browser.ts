@@ -85,6 +85,8 @@ export async function openVisitor(
     readonly height?: number;
     readonly context?: BrowserContext;
     readonly isTouch?: boolean;
+    /** Default: the visitor prefers reduced motion, which saves the browser frames. */
+    readonly hasMotion?: boolean;
   },
 ): Promise<Visitor> {
   const viewport = { width: options.width ?? 1280, height: options.height ?? 800 };
@@ -94,6 +96,7 @@ export async function openVisitor(
     (await browser.newContext({
       viewport,
       colorScheme: options.theme ?? "light",
+      reducedMotion: options.hasMotion === true ? "no-preference" : "reduce",
       acceptDownloads: true,
       baseURL: options.url,
       // The tests use self-signed certificates.
