@@ -62,6 +62,7 @@ export default defineConfig({
       {
         test: {
           name: "defect",
+          isolate: false,
           experimental,
           setupFiles,
           include: ["{packages,tests}/**/*.defect.test.ts"],
