@@ -3,6 +3,7 @@ import {
   type LocalCluster,
   signIn,
   signInAsNewUser,
+  smallestCluster,
   startLocalCluster,
   waitFor,
 } from "@holdfast/tests-conformance";
@@ -11,7 +12,7 @@ import { type Acknowledged, findLosses, uploadUntil } from "./uploading-client.t
 
 /** Empty, inline, one chunk, slightly more than a chunk, several chunks. */
 const sizesBytes = [0, 1_000, 40_000, 1024 * 1024 + 17, 2_500_000];
-const flags = ["--chunk-size-bytes", "1048576"];
+const flags = ["--chunk-size-bytes", "1048576", ...(inject("isSoak") ? [] : smallestCluster)];
 
 let cluster: LocalCluster;
 let admin: EdgeClient;
