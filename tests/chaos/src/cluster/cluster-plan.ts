@@ -52,7 +52,11 @@ const bulkNodeFlags = ["--external-memory-accounted-in-global-limit", "--initial
 export function planProcess(shape: ClusterShape, name: string, endpointOf: (name: string) => Endpoint): ProcessPlan {
   const role = roleOf(name);
   const script = { master: "master", node: "chunkserver", gateway: "gateway" }[role];
-  const preload = ["--import", "./tests/chaos/src/cluster/preload.ts"];
+  // Without `--import` a program starts from its bundle, as it does for users. Other builds may only have preload.ts.
+  const preload =
+    shape.planted.length === 0 && shape.buildPathOf === undefined
+      ? ["--require", "./tests/chaos/src/cluster/wrong-clock.ts"]
+      : ["--import", "./tests/chaos/src/cluster/preload.ts"];
   const parameters = { master: masterParameters, node: nodeParameters, gateway: gatewayParameters }[role];
   const dataPath = path.join(shape.basePath, name);
   const runPath = path.join(shape.basePath, "run");
