@@ -1,5 +1,5 @@
 import { readdir, stat } from "node:fs/promises";
-import { join } from "node:path";
+import { join, relative } from "node:path";
 import { contentTypeOf } from "./content-type.ts";
 
 /** A file of the built page. */
@@ -19,50 +19,59 @@ export interface PageFile {
 }
 
 /**
- * Files by URL path ("/assets/app-1a2b3c4d.js"). Only files in this map are served, so a path cannot leave the folder.
+ * Paths on disk by URL path ("/assets/app-1a2b3c4d.js"). Only files in this map are served, so a path cannot leave the
+ * folder.
  */
-export type PageFiles = ReadonlyMap<string, PageFile>;
+export type PageFiles = ReadonlyMap<string, string>;
 
 const filesMax = 5000;
+const suffixes = { br: ".br", gzip: ".gz" } as const;
 
 /** Lists the files of the built page; empty if the folder does not exist yet. */
 export async function listPageFiles(directory: string): Promise<PageFiles> {
-  const sizes = new Map<string, { readonly sizeBytes: number; readonly modifiedMs: number }>();
-  let names: string[] = [];
+  const found = (await unlessMissing(readdir(directory, { recursive: true, withFileTypes: true }))) ?? [];
+  const diskPaths = found.filter((item) => item.isFile()).map((item) => join(item.parentPath, item.name));
+  return new Map(
+    diskPaths
+      .slice(0, filesMax)
+      .map((diskPath) => [`/${relative(directory, diskPath).replaceAll("\\", "/")}`, diskPath]),
+  );
+}
+
+/** Undefined if the file is not listed, is gone, or is only the compressed version of another. */
+export async function findPageFile(files: PageFiles, path: string): Promise<PageFile | undefined> {
+  const diskPath = files.get(path);
+  const isCompressed = Object.values(suffixes).some(
+    (end) => path.endsWith(end) && files.has(path.slice(0, -end.length)),
+  );
+  if (diskPath === undefined || isCompressed) return undefined;
+  const compressedAs = async (encoding: keyof typeof suffixes) => {
+    const compressedPath = files.get(path + suffixes[encoding]);
+    if (compressedPath === undefined) return [];
+    const compressed = await unlessMissing(stat(compressedPath));
+    return compressed === undefined ? [] : [{ encoding, diskPath: compressedPath, sizeBytes: compressed.size }];
+  };
+  const [plain, ...encodings] = await Promise.all([
+    unlessMissing(stat(diskPath)),
+    compressedAs("br"),
+    compressedAs("gzip"),
+  ]);
+  if (plain === undefined) return undefined;
+  return {
+    diskPath,
+    sizeBytes: plain.size,
+    contentType: contentTypeOf(path),
+    tag: `"${plain.size.toString(36)}-${Math.floor(plain.mtimeMs).toString(36)}"`,
+    isHashed: path.startsWith("/assets/"),
+    encodings: encodings.flat(),
+  };
+}
+
+async function unlessMissing<Found>(lookup: Promise<Found>): Promise<Found | undefined> {
   try {
-    const found = await readdir(directory, { recursive: true, withFileTypes: true });
-    names = found
-      .filter((item) => item.isFile())
-      .map((item) => join(item.parentPath, item.name).slice(directory.length + 1));
+    return await lookup;
   } catch (thrown) {
     if ((thrown as NodeJS.ErrnoException).code !== "ENOENT") throw thrown;
+    return undefined;
   }
-  for (const name of names.slice(0, filesMax)) {
-    const { size, mtimeMs } = await stat(join(directory, name));
-    sizes.set(name, { sizeBytes: size, modifiedMs: Math.floor(mtimeMs) });
-  }
-  const files = new Map<string, PageFile>();
-  for (const [name, { sizeBytes, modifiedMs }] of sizes) {
-    if (/\.(br|gz)$/.test(name) && sizes.has(name.replace(/\.(br|gz)$/, ""))) continue;
-    const encodings = (
-      [
-        ["br", ".br"],
-        ["gzip", ".gz"],
-      ] as const
-    ).flatMap(([encoding, suffix]) => {
-      const compressed = sizes.get(name + suffix);
-      return compressed === undefined
-        ? []
-        : [{ encoding, diskPath: join(directory, name + suffix), sizeBytes: compressed.sizeBytes }];
-    });
-    files.set(`/${name.replaceAll("\\", "/")}`, {
-      diskPath: join(directory, name),
-      sizeBytes,
-      contentType: contentTypeOf(name),
-      tag: `"${sizeBytes.toString(36)}-${modifiedMs.toString(36)}"`,
-      isHashed: name.startsWith("assets/"),
-      encodings,
-    });
-  }
-  return files;
 }

@@ -5,7 +5,7 @@ import { HoldfastError, isPagePath } from "@holdfast/base";
 import type { Clock } from "@holdfast/runtime";
 import { evaluateConditions } from "./conditional.ts";
 import { header, type Exchange } from "./exchange.ts";
-import { listPageFiles, type PageFile, type PageFiles } from "./page-files.ts";
+import { findPageFile, listPageFiles, type PageFile, type PageFiles } from "./page-files.ts";
 import { setPageHeaders } from "./security-headers.ts";
 
 const relistAfterMs = 1000;
@@ -30,10 +30,11 @@ export class StaticRoute {
     const { request, url } = exchange;
     const files = await this.#list();
     const path = decodedPath(url.pathname);
-    const isKnown = files.has(path) || isPagePath(url.pathname);
+    const named = await findPageFile(files, path);
+    const isKnown = named !== undefined || isPagePath(url.pathname);
     const wanted = isKnown ? /text\/html|\*\/\*/ : /text\/html/;
     const isPageWanted = wanted.test(header(request, "accept") || "*/*");
-    const file = files.get(path) ?? (isPageWanted ? files.get("/index.html") : undefined);
+    const file = named ?? (isPageWanted ? await findPageFile(files, "/index.html") : undefined);
     if (file === undefined && files.size === 0) {
       throw new HoldfastError(
         "unavailable",
