@@ -15,7 +15,7 @@ import { isHoldfastError, type PagePath } from "@holdfast/base";
 import { basePath } from "../lib/base-path.ts";
 import { isOwnPath } from "../lib/own-path.ts";
 import { StartFailure } from "./start-failure.tsx";
-import { Shell } from "./shell.tsx";
+import { isAdminPath, loadAdmin, Shell } from "./shell.tsx";
 
 const root = createRootRoute({ component: () => <Outlet /> });
 
@@ -29,8 +29,11 @@ const inside = createRoute({
   validateSearch: (search: Record<string, unknown>): { readonly preview?: number } =>
     Number.isSafeInteger(search["preview"]) ? { preview: Number(search["preview"]) } : {},
   beforeLoad: async ({ location }) => {
+    // The scripts load while the gateway says who is signed in. If they fail, the page's own route reports it.
+    const adminLoaded = isAdminPath(location.pathname) ? loadAdmin().catch(() => undefined) : undefined;
     try {
-      await loadSession();
+      const { isAdmin } = await loadSession();
+      if (isAdmin) (await adminLoaded)?.prefetchCluster();
     } catch (thrown) {
       if (!isHoldfastError(thrown, "unauthenticated")) throw thrown;
       throw redirect({ to: "/signin", search: location.href === "/" ? {} : { next: location.href } });
@@ -92,7 +95,7 @@ const admin = createRoute({
   // The range of time that charts show.
   validateSearch: ({ range }: Record<string, unknown>): { readonly range?: string | undefined } =>
     typeof range === "string" ? { range } : {},
-  component: lazyRouteComponent(() => import("../features/admin/frame/admin-layout.tsx"), "AdminLayout"),
+  component: lazyRouteComponent(loadAdmin, "AdminLayout"),
 });
 const overview = createRoute({
   getParentRoute: () => admin,

@@ -24,7 +24,8 @@ const FolderTree = lazy(() =>
 const UsageNote = lazy(() =>
   import("../features/storage/usage-note.tsx").then((module) => ({ default: module.UsageNote })),
 );
-const loadAdmin = () => import("../features/admin/frame/admin-layout.tsx");
+/** The frame of the Admin pages. */
+export const loadAdmin = () => import("../features/admin/frame/admin-layout.tsx");
 const AdminSidebar = lazy(() => loadAdmin().then((module) => ({ default: module.AdminSidebar })));
 const AdminSearch = lazy(() => loadAdmin().then((module) => ({ default: module.AdminSearch })));
 const Overlays = lazy(() => import("./overlays.tsx").then((module) => ({ default: module.Overlays })));
@@ -209,10 +210,14 @@ function useChromeState(): void {
   useEffect(() => setDrawerOpen(false), [path]);
 }
 
+export function isAdminPath(path: string): boolean {
+  return /^\/admin(\/|$)/.test(path);
+}
+
 /** Others than administrators keep the Drive's sidebar, also where they are told that a page is not for them. */
 function useAdminPage(): boolean {
   const isAdmin = useSession((state) => state.signedIn?.isAdmin === true);
-  return useRouterState({ select: (state) => /^\/admin(\/|$)/.test(state.location.pathname) }) && isAdmin;
+  return useRouterState({ select: (state) => isAdminPath(state.location.pathname) }) && isAdmin;
 }
 
 function useCurrentFolder(): number | undefined {

@@ -1,10 +1,8 @@
 import { formatBytes } from "@holdfast/base";
 
-const countFormat = new Intl.NumberFormat("en", { useGrouping: true });
-
-/** Groups digits with thin spaces: "12 480". */
+/** Groups the digits of a whole number with thin spaces: "12 480". */
 export function formatCount(count: number): string {
-  return countFormat.format(count).replaceAll(",", "\u202f");
+  return String(count).replaceAll(/\B(?=(\d{3})+$)/g, "\u202f");
 }
 
 /** "1 file", "3 files". */
@@ -28,10 +26,16 @@ export function formatDuration(durationMs: number): string {
   return minutes % 60 === 0 ? `${hours} h` : `${hours} h ${minutes % 60} min`;
 }
 
-const clockFormat = new Intl.DateTimeFormat("en-GB", { hour: "2-digit", minute: "2-digit" });
-const dayFormat = new Intl.DateTimeFormat("en-GB", { day: "numeric", month: "short" });
-const yearFormat = new Intl.DateTimeFormat("en-GB", { day: "numeric", month: "short", year: "numeric" });
-const fullFormat = new Intl.DateTimeFormat("en-GB", { dateStyle: "full", timeStyle: "medium" });
+/** A format is made when first used: that takes milliseconds, and the first one loads the browser's calendar data. */
+function dateFormatOf(options: Intl.DateTimeFormatOptions): (atMs: number) => string {
+  let format: Intl.DateTimeFormat | undefined;
+  return (atMs) => (format ??= new Intl.DateTimeFormat("en-GB", options)).format(atMs);
+}
+
+const clockFormat = dateFormatOf({ hour: "2-digit", minute: "2-digit" });
+const dayFormat = dateFormatOf({ day: "numeric", month: "short" });
+const yearFormat = dateFormatOf({ day: "numeric", month: "short", year: "numeric" });
+const fullFormat = dateFormatOf({ dateStyle: "full", timeStyle: "medium" });
 
 /** For lists: "just now", "4 min ago", "09:12", "yesterday", "12 Mar", "12 Mar 2024". */
 export function formatWhen(atMs: number, nowMs: number): string {
@@ -40,44 +44,46 @@ export function formatWhen(atMs: number, nowMs: number): string {
   if (ageMs < 60_000 && ageMs > -60_000) return "just now";
   if (ageMs > 0 && ageMs < 3_600_000) return `${Math.floor(ageMs / 60_000)} min ago`;
   const dayDistance = dayNumber(nowMs) - dayNumber(atMs);
-  if (dayDistance === 0) return clockFormat.format(atMs);
+  if (dayDistance === 0) return clockFormat(atMs);
   if (dayDistance === 1) return "yesterday";
   const isSameYear = new Date(atMs).getFullYear() === new Date(nowMs).getFullYear();
-  return (isSameYear ? dayFormat : yearFormat).format(atMs);
+  return (isSameYear ? dayFormat : yearFormat)(atMs);
 }
 
 /** "09:12". */
 export function formatTimeOfDay(atMs: number): string {
-  return clockFormat.format(atMs);
+  return clockFormat(atMs);
 }
 
 /** "12 Mar". */
 export function formatDay(atMs: number): string {
-  return dayFormat.format(atMs);
+  return dayFormat(atMs);
 }
 
 /** The full date and time, for tooltips and the details panel. */
 export function formatMoment(atMs: number): string {
-  return atMs <= 0 ? "–" : fullFormat.format(atMs);
+  return atMs <= 0 ? "–" : fullFormat(atMs);
 }
 
-const dateFormat = new Intl.DateTimeFormat("en-GB", { dateStyle: "long", timeStyle: "short" });
+const dateFormat = dateFormatOf({ dateStyle: "long", timeStyle: "short" });
 
 /** For sentences: "14 August 2026 at 05:52". */
 export function formatDate(atMs: number): string {
-  return atMs <= 0 ? "–" : dateFormat.format(atMs);
+  return atMs <= 0 ? "–" : dateFormat(atMs);
 }
 
-const exactFormat = new Intl.DateTimeFormat("en-GB", { dateStyle: "medium", timeStyle: "medium" });
+const exactFormat = dateFormatOf({ dateStyle: "medium", timeStyle: "medium" });
 
 /** For things that can be seconds apart: "14 Aug 2026, 05:52:07". */
 export function formatExactDate(atMs: number): string {
-  return exactFormat.format(atMs);
+  return exactFormat(atMs);
 }
+
+const secondsFormat = dateFormatOf({ timeStyle: "medium" });
 
 /** Time of day with seconds. */
 export function formatClock(atMs: number): string {
-  return new Intl.DateTimeFormat("en-GB", { timeStyle: "medium" }).format(atMs);
+  return secondsFormat(atMs);
 }
 
 /**

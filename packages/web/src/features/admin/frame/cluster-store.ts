@@ -19,12 +19,24 @@ const overdueAfterMs = 4000;
 /** What the frame knows of the cluster. Pages use `useAdmin`. */
 export const useClusterStore = create<ClusterState>(() => nothing);
 
+let following: AbortController | undefined;
+let cancelExpiry: () => void = () => undefined;
+
+/** Begins to follow before the frame is drawn, so that the leader works meanwhile. Stops if no frame takes over. */
+export function prefetchCluster(): void {
+  if (following === undefined) cancelExpiry = after(overdueAfterMs, followCluster());
+}
+
 /** Keeps the store up to date while the tab is visible. Returns a function that stops that and empties the store. */
 export function followCluster(): () => void {
-  const stopped = new AbortController();
-  void follow(stopped.signal);
+  cancelExpiry();
+  if (following === undefined) {
+    following = new AbortController();
+    void follow(following.signal);
+  }
   return () => {
-    stopped.abort();
+    following?.abort();
+    following = undefined;
     useClusterStore.setState(nothing);
   };
 }

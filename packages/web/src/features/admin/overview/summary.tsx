@@ -26,12 +26,13 @@ export function Summary(): ReactNode {
   const seenAtMs = useClusterStore((state) => state.seenAtMs);
   const atRisk = useFilesAtRisk(view.cluster.chunks.under > 0);
   const known = headlineOf(view, atRisk.isSuccess ? atRisk.data : undefined);
-  const stale: Headline = {
-    tone: "unknown",
-    text: "The cluster does not answer.",
-    basis: `This is how it was at ${formatClock(seenAtMs)}: ${known.text}`,
-  };
-  const { tone, text, basis } = view.isStale ? stale : known;
+  const { tone, text, basis }: Headline = view.isStale
+    ? {
+        tone: "unknown",
+        text: "The cluster does not answer.",
+        basis: `This is how it was at ${formatClock(seenAtMs)}: ${known.text}`,
+      }
+    : known;
   const isInTrouble = tone === "warn" || tone === "crit" || (view.fleet?.drills.length ?? 0) > 0;
   // In trouble the sidebar's button is not blue, even if there is nothing to do but wait.
   return (

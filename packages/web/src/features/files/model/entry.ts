@@ -82,11 +82,12 @@ export function formatSize({ kind, sizeBytes, below }: DriveEntry): string {
   return below?.fileCount === 0 && below.folderCount === 0 ? "Empty" : formatBytes(sizeBytes);
 }
 
-const collator = new Intl.Collator("en", { numeric: true, sensitivity: "base" });
+let collator: Intl.Collator | undefined;
 
 /** Approximates the server's order: folders first, then by name, with numbers in numeric order. */
 export function compareEntries(left: DriveEntry, right: DriveEntry): number {
   if (left.kind !== right.kind) return left.kind === "folder" ? -1 : 1;
+  collator ??= new Intl.Collator("en", { numeric: true, sensitivity: "base" });
   return (
     collator.compare(left.name, right.name) ||
     (left.name < right.name ? -1 : left.name > right.name ? 1 : left.id - right.id)
