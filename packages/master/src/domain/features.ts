@@ -19,6 +19,7 @@ import { uploadsFeature } from "./files/uploads/feature.ts";
 import { usageFeature } from "./files/usage/feature.ts";
 import { versionsFeature } from "./files/versions/feature.ts";
 import { zipFeature } from "./files/zip/feature.ts";
+import { foldersInUse } from "./folders-in-use.ts";
 import type { DomainCommand } from "./kernel/commands.ts";
 import type { DecideContext, DecideResult, Decision } from "./kernel/decision.ts";
 import { evolveDedup } from "./kernel/dedup.ts";
@@ -101,7 +102,7 @@ export function decide(
   const rules = rulesOfCommand(command);
   const granted = checkSince(tables, rules.since) ?? grant(tables, principal, rules.access(command, tables));
   if (!granted.ok) return granted;
-  const decided = rules.decide(tables, command, { ...context, evolve, ...granted.value });
+  const decided = rules.decide(tables, command, { ...context, evolve, foldersInUse, ...granted.value });
   return decided.ok ? (checkEvents(tables, decided.value) ?? decided) : decided;
 }
 

@@ -34,6 +34,12 @@ export interface MayDraft {
   readonly evolve: (tables: Tables, event: DomainEvent, context: EvolveContext) => void;
 }
 
+/** For a decision that deletes a folder which nobody asked to delete. */
+export interface SparesFolders {
+  /** The folders whose ids other features keep for an account. */
+  readonly foldersInUse: (tables: TableReader, userId: number) => ReadonlySet<number>;
+}
+
 /**
  * What the caller wants, which tells a retry from another request with the same request id (ADR 36). Leave out what may
  * differ in a retry, such as chunk ids, times and salts. Every release must give the same, so add values at the end.
@@ -52,7 +58,11 @@ export interface CommandRules<C, R extends Resources> {
   readonly identify: (command: C) => RequestIdentity;
   readonly access: (command: C, tables: TableReader) => R;
   /** Gets what `access` named. It never learns the principal, so it can't judge access in a way of its own. */
-  readonly decide: (tables: TableReader, command: C, context: DecideContext & MayDraft & Granted<R>) => DecideResult;
+  readonly decide: (
+    tables: TableReader,
+    command: C,
+    context: DecideContext & MayDraft & SparesFolders & Granted<R>,
+  ) => DecideResult;
 }
 
 /** What those who watch the change feed are told of. */

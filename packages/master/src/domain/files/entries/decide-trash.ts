@@ -3,7 +3,7 @@ import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
 import { createDraft } from "../../kernel/draft.ts";
-import type { MayDraft } from "../../kernel/feature.ts";
+import type { MayDraft, SparesFolders } from "../../kernel/feature.ts";
 import { invalid, notFound, refuse } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
 import type { Destination, EntryRef } from "./access.ts";
@@ -37,11 +37,12 @@ export function decideTrashEntry(
 export function decideRestoreEntry(
   tables: TableReader,
   { targetParentId }: CommandOf<"restoreEntry">,
-  context: MayDraft & {
-    readonly account: AccountPrincipal;
-    readonly found: LocatedEntry;
-    readonly target: Destination;
-  },
+  context: MayDraft &
+    SparesFolders & {
+      readonly account: AccountPrincipal;
+      readonly found: LocatedEntry;
+      readonly target: Destination;
+    },
 ): DecideResult {
   const { entryId, entry, isInTrash } = context.found;
   if (!isInTrash) return notFound("The trashed file or folder");
@@ -63,7 +64,7 @@ export function decideRestoreEntry(
   const merge = planMerge(
     draft.tables,
     { ...entry, entryId },
-    { parentId: parent.entryId, userId: context.account.userId },
+    { parentId: parent.entryId, userId: context.account.userId, foldersInUse: context.foldersInUse },
   );
   const targetName = merge?.name ?? name.value;
   const events = [...draft.events];

@@ -5,7 +5,7 @@
 import { must } from "@holdfast/base";
 import type { Draft } from "../../kernel/draft.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
-import { batchCostMax } from "../../kernel/feature.ts";
+import { batchCostMax, type SparesFolders } from "../../kernel/feature.ts";
 import { orderedPage } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
@@ -45,13 +45,13 @@ export interface Merge {
 }
 
 /**
- * Undefined if `parentId` has no remade folder for `original`, if both hold different things of one name, or if one batch
- * can't move it all. The original survives, because it may be of any size and its id may be in use.
+ * Undefined if `parentId` has no remade folder for `original`, if both hold different things of one name, if one batch
+ * can't move it all, or if something points at a remade folder. The original survives, because it may be of any size and its id may be in use.
  */
 export function planMerge(
   tables: TableReader,
   original: NumberedEntry,
-  { parentId, userId }: { readonly parentId: number; readonly userId: number },
+  { parentId, userId, foldersInUse }: SparesFolders & { readonly parentId: number; readonly userId: number },
 ): Merge | undefined {
   const name = remadeName(tables, parentId, original);
   const found = childNamed(tables, parentId, name);
@@ -59,7 +59,9 @@ export function planMerge(
   const after: DomainEvent[] = [];
   const pairs = [{ fromId: found.entryId, toId: original.entryId }];
   const removals: DomainEvent[] = [];
+  const inUse = foldersInUse(tables, userId);
   for (const { fromId, toId } of pairs) {
+    if (inUse.has(fromId)) return undefined;
     for (const entryId of orderedPage(tables, childrenSet(fromId), { offset: 0, limit: batchCostMax }).map(idAtEnd)) {
       const child = recordOf(tables, entryId);
       const namesake = childNamed(tables, toId, child.name);

@@ -2,7 +2,7 @@ import { asAccount } from "@holdfast/base";
 import { SortKey } from "@holdfast/proto/master/v1/master";
 import { expect, test } from "vitest";
 import { checkAgreement } from "../../../testing/check-agreement.ts";
-import { DomainWorld } from "../../../testing/domain-world.ts";
+import { DomainWorld, startUpload } from "../../../testing/domain-world.ts";
 import { dayMs } from "../../cluster/setup/trash-retention.ts";
 import { batchCostMax } from "../../kernel/feature.ts";
 import { childNamed } from "./children.ts";
@@ -97,6 +97,20 @@ test("a restored folder gets a number beside an unrelated one, if a name is in b
     expect(restore(tripsId)).toBe("/Work/Trips (2)");
     expect(formerPath(world.tables, fileIds[0])).toBe("/Work/Trips/2026/a.pdf");
   }
+});
+
+test.each(["upload", "app password"])("a remade folder that an %s points at is not merged away", (user) => {
+  const { world, userId, tripsId, fileIds, restore } = setUp();
+  restore(fileIds[0]);
+  const folderId = world.tables.get(entryTable, [fileIds[0]])?.parentId ?? 0;
+  const password = { userId, folderId, tokenSha256: world.token(), name: "Frame", isReadOnly: true, lifetimeMs: 0 };
+  world.must(
+    user === "upload"
+      ? startUpload({ uploadId: "0".repeat(32), userId, parentId: folderId, name: "f" })
+      : { kind: "createAppPassword", ...password },
+  );
+  expect(restore(tripsId)).toBe("/Work/Trips (2)");
+  expect(formerPath(world.tables, folderId)).toBe("/Work/Trips/2026");
 });
 
 test("deleting from the trash spares what was restored meanwhile, by itself or with its folder", () => {

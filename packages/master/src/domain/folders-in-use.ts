@@ -1,0 +1,17 @@
+import { toHex } from "@holdfast/base";
+import { appPasswordsOf } from "./accounts/app-passwords/decide.ts";
+import { appPasswordTable } from "./accounts/app-passwords/state.ts";
+import { uploadsOfUserSet, uploadTable } from "./files/uploads/state.ts";
+import { orderedPage } from "./store/ordered-index.ts";
+import type { TableReader } from "./store/tables.ts";
+import { restOfTimeKey } from "./store/time-key.ts";
+
+/** The folders that an account's unfinished uploads and app passwords point at. Cost: a row for each; both are limited. */
+export function foldersInUse(tables: TableReader, userId: number): ReadonlySet<number> {
+  const uploads = orderedPage(tables, uploadsOfUserSet(userId), { offset: 0, limit: Infinity });
+  const folderIds = [
+    ...uploads.map((key) => tables.get(uploadTable, [toHex(restOfTimeKey(key))])?.parentId),
+    ...appPasswordsOf(tables, userId).map((hash) => tables.get(appPasswordTable, [hash])?.folderId),
+  ];
+  return new Set(folderIds.filter((folderId) => folderId !== undefined));
+}
