@@ -5,7 +5,7 @@ import { brotliCompressSync, constants, gzipSync } from "node:zlib";
 import react from "@vitejs/plugin-react";
 import { defineConfig, type Plugin } from "vite";
 import type * as development from "./dev/cluster.ts";
-import { adminChunk } from "./build/admin-chunk.ts";
+import { adminChunk, iconsChunk, withoutCircles } from "./build/admin-chunk.ts";
 import { leanDescriptors } from "./build/lean-descriptors.ts";
 import { withoutJson } from "./build/without-json.ts";
 
@@ -75,6 +75,7 @@ export default defineConfig(({ command }) => {
         driveServices: /\.(Session|Security|Drive)Service$/,
       }),
       withoutJson(),
+      withoutCircles(),
       react(),
       compressed(),
       proxied(),
@@ -92,7 +93,9 @@ export default defineConfig(({ command }) => {
       modulePreload: { polyfill: false },
       // All that the first view imports is one chunk, because a single file compresses better. A test in tests/e2e fails
       // if it gets too large.
-      rolldownOptions: { output: { codeSplitting: { groups: [{ name: "drive", tags: ["$initial"] }, adminChunk] } } },
+      rolldownOptions: {
+        output: { codeSplitting: { groups: [{ name: "drive", tags: ["$initial"] }, adminChunk, iconsChunk] } },
+      },
     },
   };
 });

@@ -1,4 +1,4 @@
-import type { Rolldown } from "vite";
+import type { Plugin, Rolldown } from "vite";
 
 const firstView = /\/features\/admin\/(frame\/admin-layout|overview\/overview-page)\.tsx$/;
 const adminOnly = /\/features\/admin\/|\?admin$/;
@@ -20,3 +20,21 @@ export const adminChunk: Rolldown.CodeSplittingGroup = {
   // What the Drive uses too stays in files of its own.
   includeDependenciesRecursively: false,
 };
+
+/** The icons that the first view lacks. Each would be a file, or lie in a file that imports `adminChunk`. */
+export const iconsChunk: Rolldown.CodeSplittingGroup = { name: "icons", test: /\/lucide-react\/.*\/icons\// };
+
+/** Fails the build if files import each other: one of them would run first, and find the other's values undefined. */
+export function withoutCircles(): Plugin {
+  return {
+    name: "without-circles",
+    generateBundle(_options, bundle) {
+      const importsOf = (name: string) => (bundle[name]?.type === "chunk" ? bundle[name].imports : []);
+      for (const name of Object.keys(bundle)) {
+        const reached = new Set(importsOf(name));
+        for (const other of reached) for (const next of importsOf(other)) reached.add(next);
+        if (reached.has(name)) this.error(`${name} imports itself through other files. See build/admin-chunk.ts.`);
+      }
+    },
+  };
+}
