@@ -1,3 +1,4 @@
+import { freePort } from "@holdfast/tests-conformance";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, inject, test } from "vitest";
 import { axeFindings } from "./src/accessibility.ts";
@@ -10,18 +11,20 @@ const newNode = { name: "", joinSecret: "" };
 
 describe.skipIf(mustSkipBrowser("admin"))("the overview of the admin page", () => {
   let browser: Browser;
+  let port: number;
   let shown: ClusterPage;
   let visitor: Visitor;
   let page: Page;
 
   beforeAll(async () => {
     browser = await launchBrowser();
+    port = await freePort();
   });
   afterAll(() => browser.close());
 
   // Every test has a cluster of its own, because where replicas lie depends on all that was done before.
   beforeEach(async () => {
-    shown = await startClusterPage({ browser });
+    shown = await startClusterPage({ browser, port });
     for (const name of ["node-3", "node-4"]) await label(name);
   });
   afterEach(() => shown.stop());
@@ -238,10 +241,11 @@ describe.skipIf(mustSkipBrowser("admin"))("the overview of the admin page", () =
   });
 
   test("other users than administrators see none of it", async () => {
-    const guest = await shown.enter({ account: guestAccount, path: "/admin" });
+    const guest = await shown.enter({ account: guestAccount });
+    await expect.poll(() => guest.page.getByRole("link", { name: "Admin" }).count()).toBe(0);
+    await guest.page.goto("/admin");
     await guest.page.getByText("Only administrators can see this page").waitFor();
     await expect.poll(() => guest.page.getByRole("button", { name: "Add a node" }).count()).toBe(0);
-    await guest.context.close();
   });
 
   for (const theme of inject("isSoak") ? (["light", "dark"] as const) : (["light"] as const)) {
@@ -263,7 +267,6 @@ describe.skipIf(mustSkipBrowser("admin"))("the overview of the admin page", () =
         await other.page.keyboard.press("Escape");
         await other.page.getByRole("dialog").waitFor({ state: "detached" });
       }
-      await other.context.close();
     });
   }
 

@@ -3,7 +3,7 @@ import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { startPageCluster } from "../../packages/web/dev/cluster.ts";
 import { axeFindings } from "./src/accessibility.ts";
-import { launchBrowser, mustSkipBrowser, openVisitor, signIn, untilFocused } from "./src/browser.ts";
+import { goWithin, launchBrowser, mustSkipBrowser, openVisitor, signIn, untilFocused } from "./src/browser.ts";
 import { ensureBuiltPage } from "./src/built-page.ts";
 import { apiOf } from "../../packages/gateway/src/testing/calls.ts";
 
@@ -35,7 +35,7 @@ describe.skipIf(mustSkipBrowser("authenticator apps"))("an authenticator app", (
   test("is set up with its secret, asked for at the next sign-in, and replaced by a recovery code", async () => {
     const { page, problems } = await openVisitor(browser, { url: cluster.origin, width: 390, height: 844 });
     await signIn(page, account);
-    await page.goto("/security");
+    await goWithin(page, "/security");
     await page.getByRole("button", { name: "Set up an authenticator app" }).click();
     await page.getByRole("img", { name: "QR code with the secret" }).waitFor();
     expect(await axeFindings(page)).toEqual([]);
@@ -56,6 +56,7 @@ describe.skipIf(mustSkipBrowser("authenticator apps"))("an authenticator app", (
     // Every code works once, so the app's next one.
     await other.page.keyboard.type(codeOf(secret, 1));
     await other.page.getByRole("grid").waitFor();
+    await other.leave();
 
     const lost = await openVisitor(browser, { url: cluster.origin });
     await givePassword(lost.page);
@@ -63,7 +64,7 @@ describe.skipIf(mustSkipBrowser("authenticator apps"))("an authenticator app", (
     await lost.page.getByLabel("Recovery code").fill(recoveryCode);
     await lost.page.keyboard.press("Enter");
     await lost.page.getByRole("grid").waitFor();
-    await lost.page.goto("/security");
+    await goWithin(lost.page, "/security");
     await lost.page.getByText("9 recovery codes left").waitFor();
     await lost.page.getByRole("button", { name: "Remove the authenticator app" }).click();
     await lost.page.getByRole("button", { name: "Set up an authenticator app" }).waitFor();

@@ -1,15 +1,7 @@
 import { createHash } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
-import {
-  launchBrowser,
-  mustSkipBrowser,
-  openVisitor,
-  rowOf,
-  signIn,
-  untilFocused,
-  type Visitor,
-} from "./src/browser.ts";
+import { goWithin, launchBrowser, mustSkipBrowser, rowOf, signIn, untilFocused, type Visitor } from "./src/browser.ts";
 import { guest, seedAccount, startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
 
 describe.skipIf(mustSkipBrowser("files"))("files on the page", () => {
@@ -17,15 +9,18 @@ describe.skipIf(mustSkipBrowser("files"))("files on the page", () => {
   let visitor: Visitor;
 
   beforeAll(async () => {
-    shown = await startClusterPage();
+    shown = await startClusterPage({ browser: await launchBrowser({ localNames: ["drive.lan"] }) });
   });
-  afterAll(() => shown.stop());
+  afterAll(async () => {
+    await shown.stop();
+    await shown.browser.close();
+  });
   beforeEach(async () => {
     visitor = await shown.enter();
   });
   afterEach(async () => {
     expect(visitor.problems).toEqual([]);
-    await visitor.context.close();
+    await visitor.leave();
   });
 
   const childNames = () => shown.names("/");
@@ -74,7 +69,7 @@ describe.skipIf(mustSkipBrowser("files"))("files on the page", () => {
     await expect.poll(childNames).toContain("budget.xlsx");
   });
 
-  test("a refused rename restores the old name and shows the reason", async () => {
+  test("a refused rename restores the old name and shows the reason; a slash is refused in the field", async () => {
     const { page } = visitor;
     await rowOf(page, "server.ts").click();
     await page.keyboard.press("F2");
@@ -84,10 +79,7 @@ describe.skipIf(mustSkipBrowser("files"))("files on the page", () => {
     await page.getByRole("alert").getByText("already something named").waitFor();
     await rowOf(page, "server.ts").waitFor();
     expect((await childNames()).filter((name) => name === "notes.md")).toHaveLength(1);
-  });
 
-  test("a name with a slash is refused in the field", async () => {
-    const { page } = visitor;
     await rowOf(page, "server.ts").click();
     await page.keyboard.press("F2");
     await page.keyboard.press("Control+a");
@@ -190,7 +182,7 @@ describe.skipIf(mustSkipBrowser("files"))("files on the page", () => {
     const { page } = visitor;
     const folderId = await shown.makeFolder("Half gone");
     for (const name of ["a", "b", "c", "d", "e", "f"]) await shown.makeFolder(name, folderId);
-    await page.goto(`/f/${folderId}`);
+    await goWithin(page, `/f/${folderId}`);
     await rowOf(page, "a").click();
     let asked = 0;
     await page.route(/TrashEntry$/, (route) => ((asked += 1) <= 4 ? route.abort() : route.continue()));
@@ -206,46 +198,33 @@ describe.skipIf(mustSkipBrowser("files"))("files on the page", () => {
   test("the checksum is copied also over plain HTTP under a name of the local network", async () => {
     const bytes = Buffer.from("sealed");
     await shown.cluster.store("sealed.txt", bytes);
-    const browser = await launchBrowser({ localNames: ["drive.lan"], isWhole: true });
-    try {
-      const url = shown.cluster.origin.replace("127.0.0.1", "drive.lan");
-      const { page, problems } = await openVisitor(browser, { url });
-      await signIn(page, seedAccount);
-      await expect.poll(() => page.evaluate(() => isSecureContext)).toBe(false);
-      await rowOf(page, "sealed.txt").click();
-      await page.getByRole("button", { name: "Show details" }).click();
-      await page.getByText("Checksum and exact size").click();
-      await page.getByRole("button", { name: "Copy the checksum" }).click();
-      await page.getByRole("button", { name: "Copied" }).waitFor();
-      await rowOf(page, "sealed.txt").click();
-      await page.keyboard.press("F2");
-      await page.keyboard.press("Control+a");
-      await page.keyboard.press("Control+v");
-      const field = page.getByRole("textbox", { name: "New name for sealed.txt" });
-      await expect.poll(() => field.inputValue()).toBe(createHash("sha256").update(bytes).digest("hex"));
-      expect(problems).toEqual([]);
-    } finally {
-      await browser.close();
-    }
+    await visitor.leave();
+    visitor = await shown.visit({ url: shown.cluster.origin.replace("127.0.0.1", "drive.lan") });
+    const { page } = visitor;
+    await signIn(page, seedAccount);
+    await expect.poll(() => page.evaluate(() => isSecureContext)).toBe(false);
+    await rowOf(page, "sealed.txt").click();
+    await page.getByRole("button", { name: "Show details" }).click();
+    await page.getByText("Checksum and exact size").click();
+    await page.getByRole("button", { name: "Copy the checksum" }).click();
+    await page.getByRole("button", { name: "Copied" }).waitFor();
+    await rowOf(page, "sealed.txt").click();
+    await page.keyboard.press("F2");
+    await page.keyboard.press("Control+a");
+    await page.keyboard.press("Control+v");
+    const field = page.getByRole("textbox", { name: "New name for sealed.txt" });
+    await expect.poll(() => field.inputValue()).toBe(createHash("sha256").update(bytes).digest("hex"));
   });
 
-  test("changes in another tab appear without a reload", async () => {
+  test("changes in another tab appear without a reload; all tabs share one change feed, and the next tab takes it over", async () => {
     const second = await shown.visit({ context: visitor.context });
     await second.page.goto("/");
     await rowOf(second.page, "notes.md").waitFor();
-    const { page } = visitor;
-    await rowOf(page, "notes.md").click();
-    await page.keyboard.press("F2");
-    await page.keyboard.type("minutes");
-    await page.keyboard.press("Enter");
+    await rowOf(visitor.page, "notes.md").click();
+    await visitor.page.keyboard.press("F2");
+    await visitor.page.keyboard.type("minutes");
+    await visitor.page.keyboard.press("Enter");
     await rowOf(second.page, "minutes.md").waitFor();
-    expect(second.problems).toEqual([]);
-  });
-
-  test("all tabs share one change feed, and the next tab takes it over", async () => {
-    const second = await shown.visit({ context: visitor.context });
-    await second.page.goto("/");
-    await rowOf(second.page, "notes.md").or(rowOf(second.page, "minutes.md")).waitFor();
     await expect.poll(() => feeds().length, { timeout: 20_000 }).toBe(1);
     await shown.makeFolder("Seen by both");
     await Promise.all([visitor.page, second.page].map((page) => rowOf(page, "Seen by both").waitFor()));
@@ -275,7 +254,7 @@ describe.skipIf(mustSkipBrowser("files"))("files on the page", () => {
     const { page } = visitor;
     const archive = await shown.makeFolder("Photo archive");
     await Promise.all(Array.from({ length: 2000 }, (_, at) => shown.makeFolder(`photo ${at + 1}.jpg`, archive)));
-    await page.goto(`/f/${archive}`);
+    await goWithin(page, `/f/${archive}`);
     await rowOf(page, "photo 1.jpg").waitFor();
     await rowOf(page, "photo 1.jpg").click();
     let callCount = 0;
@@ -302,7 +281,7 @@ describe.skipIf(mustSkipBrowser("files"))("files on the page", () => {
     const folderId = await shown.makeFolder("Pasting");
     await shown.makeFolder("inner", folderId);
     await shown.cluster.put("a.txt", Buffer.from("text"), { parent: String(folderId) });
-    await page.goto(`/f/${folderId}`);
+    await goWithin(page, `/f/${folderId}`);
     await rowOf(page, "a.txt").click();
     await rowOf(page, "a.txt").press("Control+d");
     await rowOf(page, "a (2).txt").click();
@@ -325,8 +304,7 @@ describe.skipIf(mustSkipBrowser("files"))("files on the page", () => {
     const folderId = await shown.makeFolder("Tapping");
     await shown.makeFolder("inner", folderId);
     await shown.cluster.put("a.txt", Buffer.from("text"), { parent: String(folderId) });
-    const { page, context } = await shown.enter({ width: 390, height: 844, isTouch: true });
-    await page.goto(`/f/${folderId}`);
+    const { page, context } = await shown.enter({ width: 390, height: 844, isTouch: true, path: `/f/${folderId}` });
     await rowOf(page, "a.txt").locator("[data-part=more]").tap();
     await page.getByRole("menuitem", { name: "Star" }).tap();
     await expect.poll(() => page.getByRole("row", { selected: true }).count()).toBe(0);
@@ -342,12 +320,12 @@ describe.skipIf(mustSkipBrowser("files"))("files on the page", () => {
 
   test("what is gone and what is somebody else's look the same", async () => {
     const { page } = visitor;
-    await page.goto("/f/999999");
+    await goWithin(page, "/f/999999");
     const gone = await page.getByRole("main").getByRole("alert").innerText();
     expect(gone).toMatch(/^It does not exist, or you have no access\./);
     const path = `/?preview=${(await shown.find("/server.ts"))?.entryId}`;
-    const other = await shown.enter({ account: guest, path });
-    await expect.poll(() => other.page.getByRole("dialog").getByRole("alert").innerText()).toBe(gone);
-    await other.context.close();
+    await visitor.leave();
+    visitor = await shown.enter({ account: guest, path });
+    await expect.poll(() => visitor.page.getByRole("dialog").getByRole("alert").innerText()).toBe(gone);
   });
 });

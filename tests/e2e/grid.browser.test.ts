@@ -1,6 +1,6 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { axeFindings } from "./src/accessibility.ts";
-import { mustSkipBrowser, rowOf, untilFocused, type Visitor } from "./src/browser.ts";
+import { goWithin, mustSkipBrowser, rowOf, untilFocused, type Visitor } from "./src/browser.ts";
 import { startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
 
 const limits = { timeout: 30_000 };
@@ -18,7 +18,7 @@ describe.skipIf(mustSkipBrowser("grid"))("sorting, the grid of pictures, and the
   });
   afterEach(async () => {
     expect(visitor.problems).toEqual([]);
-    await visitor.context.close();
+    await visitor.leave();
   });
 
   const shownNames = () =>
@@ -81,7 +81,8 @@ describe.skipIf(mustSkipBrowser("grid"))("sorting, the grid of pictures, and the
     const { page } = visitor;
     const archive = await shown.makeFolder("Photo archive");
     await Promise.all(Array.from({ length: 600 }, (_, at) => shown.makeFolder(`photo ${at + 1}.jpg`, archive)));
-    await page.goto(`/f/${archive}`);
+    await goWithin(page, `/f/${archive}`);
+    await rowOf(page, "photo 1.jpg").waitFor();
     await page.getByRole("button", { name: "Grid", exact: true }).click();
     await cellOf("photo 1.jpg").click();
     await page.keyboard.press("End");

@@ -2,14 +2,14 @@ import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { type EdgeClient, signIn } from "@holdfast/tests-conformance";
 import type { Browser, Locator, Page } from "playwright-core";
-import { afterAll, beforeAll, describe, expect, inject, test } from "vitest";
+import { afterAll, afterEach, beforeAll, describe, expect, inject, test } from "vitest";
 import {
   openThumbnailsForTest,
   type ThumbnailsForTest,
 } from "../../packages/thumbnails/src/testing/thumbnails-for-test.ts";
 import { guest, startPageCluster } from "../../packages/web/dev/cluster.ts";
 import { axeFindings } from "./src/accessibility.ts";
-import { launchBrowser, mustSkipBrowser, openVisitor, signInByCookie } from "./src/browser.ts";
+import { goWithin, launchBrowser, mustSkipBrowser, openVisitor, signInByCookie } from "./src/browser.ts";
 import { ensureBuiltPage } from "./src/built-page.ts";
 
 const limits = { timeout: 60_000 };
@@ -55,6 +55,12 @@ describe.skipIf(mustSkipBrowser("kinds"))("each kind of file is shown", () => {
     const visitor = await openVisitor(browser, { url: cluster.origin });
     await signInByCookie(visitor, guest);
     ({ page } = visitor);
+    await page.goto("/");
+    await page.getByRole("grid").waitFor();
+  });
+  afterEach(async () => {
+    await goWithin(page, "/");
+    await page.locator("[role=dialog]").waitFor({ state: "detached" });
   });
   afterAll(async () => {
     await browser.close();
@@ -74,7 +80,7 @@ describe.skipIf(mustSkipBrowser("kinds"))("each kind of file is shown", () => {
 
   async function open(name: string, bytes: Uint8Array): Promise<Locator> {
     const stored = (await (await client.put(name, bytes, { conflict: "replace" })).json()) as { entryId: string };
-    await page.goto(`/?preview=${stored.entryId}`);
+    await goWithin(page, `/?preview=${stored.entryId}`);
     return page.getByRole("dialog", { name });
   }
 
@@ -106,7 +112,6 @@ describe.skipIf(mustSkipBrowser("kinds"))("each kind of file is shown", () => {
 
   test("a film starts when it is opened, and Space pauses it", async () => {
     await client.put("a film.webm", await bytesOf("clip.webm"));
-    await page.goto("/");
     await page.locator("[data-name='a film.webm']").dblclick();
     const film = page.getByRole("dialog").locator("video");
     await expect.poll(() => film.evaluate((video: HTMLVideoElement) => video.played.length), limits).toBe(1);
@@ -131,7 +136,7 @@ describe.skipIf(mustSkipBrowser("kinds"))("each kind of file is shown", () => {
 
   test("the storage page lists large files, and axe finds nothing in it", async () => {
     await client.put("large.txt", Buffer.alloc(100_000, "x"), { conflict: "replace" });
-    await page.goto("/storage");
+    await goWithin(page, "/storage");
     await page.getByRole("rowheader", { name: "large.txt" }).waitFor(limits);
     await page.getByText("Files below 66 kB are not listed.").waitFor();
     expect(await axeFindings(page)).toEqual([]);

@@ -2,8 +2,8 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { axeFindings } from "./src/accessibility.ts";
-import { mustSkipBrowser, rowOf, signIn, untilFocused } from "./src/browser.ts";
+import { axeFindings, axeFindingsInBothThemes } from "./src/accessibility.ts";
+import { goWithin, mustSkipBrowser, rowOf, signIn, untilFocused } from "./src/browser.ts";
 import { distFolder } from "./src/built-page.ts";
 import { guest as guestAccount, seedAccount, startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
 
@@ -19,7 +19,7 @@ describe.skipIf(mustSkipBrowser("page"))("the page as a whole", () => {
   afterAll(() => shown.stop());
 
   test("visitors are sent to sign-in and then back to the requested page", async () => {
-    const { page, context, problems } = await shown.visit();
+    const { page, problems, leave } = await shown.visit();
     await page.goto("/trash");
     await page.getByRole("heading", { name: "Sign in" }).waitFor();
     await page.getByLabel("E-mail").fill(seedAccount.email);
@@ -30,22 +30,22 @@ describe.skipIf(mustSkipBrowser("page"))("the page as a whole", () => {
     await page.getByRole("button", { name: "Sign in" }).click();
     await page.getByRole("heading", { name: "Trash" }).waitFor();
     expect(problems).toEqual([]);
-    await context.close();
+    await leave();
   });
 
   test("an address of another site is never followed after sign-in", async () => {
-    const { page, context } = await shown.visit();
+    const { page, leave } = await shown.visit();
     await page.goto("/signin?next=//evil.example/");
     await page.getByLabel("E-mail").fill(seedAccount.email);
     await page.getByLabel("Password").fill(seedAccount.password);
     await page.getByRole("button", { name: "Sign in" }).click();
     await page.getByRole("grid").waitFor();
     expect(new URL(page.url()).origin).toBe(shown.cluster.origin);
-    await context.close();
+    await leave();
   });
 
   test("signing out ends the session; a session ended elsewhere asks to sign in again", async () => {
-    const { page, context } = await shown.enter();
+    const { page, leave } = await shown.enter();
     await page.getByRole("button", { name: /^Account/ }).click();
     await page.getByRole("menuitem", { name: /^Sign out/ }).click();
     await page.getByRole("heading", { name: "Sign in" }).waitFor();
@@ -58,11 +58,11 @@ describe.skipIf(mustSkipBrowser("page"))("the page as a whole", () => {
       document.querySelector('[data-name="Design"]')?.dispatchEvent(new MouseEvent("dblclick", { bubbles: true }));
     });
     await page.getByText("Your session ended").waitFor();
-    await context.close();
+    await leave();
   });
 
   test("an unknown address has a page in the frame; a name from the profile shows in the account's menu", async () => {
-    const { page, context } = await shown.enter({ account: guestAccount, path: "/no/such/page" });
+    const { page, leave } = await shown.enter({ account: guestAccount, path: "/no/such/page" });
     await page.getByRole("heading", { name: "Page not found" }).waitFor();
     const account = page.getByRole("button", { name: /^Account/ });
     await account.click();
@@ -73,11 +73,11 @@ describe.skipIf(mustSkipBrowser("page"))("the page as a whole", () => {
     expect(await axeFindings(page)).toEqual([]);
     await account.click();
     await page.getByRole("menu").getByText("Mirte van Terpstra").waitFor();
-    await context.close();
+    await leave();
   });
 
   test("a set-up link that was made up is refused in words", async () => {
-    const { page, context } = await shown.visit();
+    const { page, leave } = await shown.visit();
     await page.goto("/setup");
     await page.getByText("one-time link").waitFor();
     await page.goto("/setup?token=wrong");
@@ -85,11 +85,11 @@ describe.skipIf(mustSkipBrowser("page"))("the page as a whole", () => {
     await page.getByLabel("Password").fill("a long pass phrase");
     await page.getByRole("button", { name: "Create account" }).click();
     await page.getByRole("alert").getByText("This set-up link is not valid").waitFor();
-    await context.close();
+    await leave();
   });
 
   test("an unreachable server is reported and retried", async () => {
-    const { page, context } = await shown.visit();
+    const { page, leave } = await shown.visit();
     await page.goto("/signin");
     await page.route(/WhoAmI$/, (route) => route.abort());
     await page.goto("/");
@@ -97,11 +97,11 @@ describe.skipIf(mustSkipBrowser("page"))("the page as a whole", () => {
     await Promise.all([page.waitForRequest(/WhoAmI$/), page.getByRole("button", { name: "Try again" }).click()]);
     await page.unroute(/WhoAmI$/);
     await page.getByRole("heading", { name: "Sign in" }).waitFor();
-    await context.close();
+    await leave();
   });
 
-  test("the admin page shows masters and nodes live; others are refused", async () => {
-    const { page, context, problems } = await shown.enter();
+  test("the admin page shows masters and nodes live", async () => {
+    const { page, problems, leave } = await shown.enter();
     await page.getByRole("link", { name: "Admin" }).click();
     await page.getByRole("region", { name: "Machines" }).getByText("Leader").waitFor();
     const node = page.locator("[data-node='node-3']");
@@ -118,16 +118,11 @@ describe.skipIf(mustSkipBrowser("page"))("the page as a whole", () => {
     machine?.resume();
     await node.getByText(/^live, /).waitFor();
     expect(problems).toEqual([]);
-    await context.close();
-    const guest = await shown.enter({ account: guestAccount });
-    await expect.poll(() => guest.page.getByRole("link", { name: "Admin" }).count()).toBe(0);
-    await guest.page.goto("/admin");
-    await guest.page.getByText("Only administrators can see this page").waitFor();
-    await guest.context.close();
+    await leave();
   });
 
   test("everything by keyboard alone: sign in, open, select, rename, delete, undo, menu, move, search", async () => {
-    const { page, context, problems } = await shown.visit({ hasMotion: true });
+    const { page, problems, leave } = await shown.visit({ hasMotion: true });
     await page.goto("/signin");
     await page.getByRole("heading", { name: "Sign in" }).waitFor();
     await untilFocused(page.getByLabel("E-mail"));
@@ -201,39 +196,38 @@ describe.skipIf(mustSkipBrowser("page"))("the page as a whole", () => {
     await untilFocused(page.getByRole("dialog", { name: "Keyboard shortcuts" }));
     expect(await axeFindings(page, "[role=dialog]")).toEqual([]);
     expect(problems).toEqual([]);
-    await context.close();
+    await leave();
   });
 
-  for (const theme of ["light", "dark"] as const) {
-    test(`axe finds nothing in ${theme}`, async () => {
-      const { page, context } = await shown.visit({ theme });
-      await page.goto("/signin");
-      await page.getByRole("heading", { name: "Sign in" }).waitFor();
-      expect(await axeFindings(page)).toEqual([]);
-      await signIn(page, seedAccount);
-      await rowOf(page, "notes.md").click();
-      await page.getByRole("button", { name: "Show details" }).click();
-      await page.getByRole("complementary", { name: "Details" }).waitFor();
-      expect(await axeFindings(page)).toEqual([]);
-      await page.getByRole("navigation", { name: "Places" }).getByRole("button", { name: "New" }).click();
-      await page.getByRole("menuitem", { name: "New folder" }).waitFor();
-      expect(await axeFindings(page, "[role=menu]")).toEqual([]);
-      await page.getByRole("menuitem", { name: "New folder" }).click();
-      await page.getByRole("dialog").waitFor();
-      expect(await axeFindings(page)).toEqual([]);
-      await page.keyboard.press("Escape");
-      await page.goto("/trash");
-      await page.getByRole("heading", { name: "Trash" }).waitFor();
-      expect(await axeFindings(page)).toEqual([]);
-      await page.goto("/admin");
-      await page.getByRole("region", { name: "Capacity" }).waitFor();
-      expect(await axeFindings(page)).toEqual([]);
-      await context.close();
-    });
-  }
+  test("axe finds nothing in light and in dark", async () => {
+    const { page, leave } = await shown.visit();
+    await page.goto("/signin");
+    await page.getByRole("heading", { name: "Sign in" }).waitFor();
+    expect(await axeFindingsInBothThemes(page)).toEqual([]);
+    await signIn(page, seedAccount);
+    await rowOf(page, "notes.md").click();
+    await page.getByRole("button", { name: "Show details" }).click();
+    await page.getByRole("complementary", { name: "Details" }).waitFor();
+    expect(await axeFindingsInBothThemes(page)).toEqual([]);
+    await page.getByRole("navigation", { name: "Places" }).getByRole("button", { name: "New" }).click();
+    await page.getByRole("menuitem", { name: "New folder" }).waitFor();
+    expect(await axeFindingsInBothThemes(page, "[role=menu]")).toEqual([]);
+    await page.getByRole("menuitem", { name: "New folder" }).click();
+    await page.getByRole("dialog").waitFor();
+    expect(await axeFindingsInBothThemes(page)).toEqual([]);
+    await page.keyboard.press("Escape");
+    await page.getByRole("dialog").waitFor({ state: "detached" });
+    await goWithin(page, "/trash");
+    await page.getByRole("heading", { name: "Trash" }).waitFor();
+    expect(await axeFindingsInBothThemes(page)).toEqual([]);
+    await goWithin(page, "/admin");
+    await page.getByRole("region", { name: "Capacity" }).waitFor();
+    expect(await axeFindingsInBothThemes(page)).toEqual([]);
+    await leave();
+  });
 
   test("at 360 px nothing is cut off sideways, the sidebar is a drawer, and a tap opens a folder", async () => {
-    const { page, context, problems } = await shown.enter({ width: 360, height: 740, isTouch: true });
+    const { page, problems, leave } = await shown.enter({ width: 360, height: 740, isTouch: true });
     const overflow = () => page.evaluate(() => document.documentElement.scrollWidth - innerWidth);
     await expect.poll(overflow).toBeLessThanOrEqual(0);
     await expect.poll(() => rowOf(page, "notes.md").evaluate((row) => row.getBoundingClientRect().height)).toBe(60);
@@ -243,15 +237,15 @@ describe.skipIf(mustSkipBrowser("page"))("the page as a whole", () => {
     await page.getByRole("navigation", { name: "Places" }).getByRole("link", { name: "Trash" }).tap();
     await page.getByRole("heading", { name: "Trash" }).waitFor();
     await expect.poll(overflow).toBeLessThanOrEqual(0);
-    await page.goto("/admin");
+    await goWithin(page, "/admin");
     await page.getByRole("region", { name: "Capacity" }).waitFor();
     await expect.poll(overflow).toBeLessThanOrEqual(0);
     expect(problems).toEqual([]);
-    await context.close();
+    await leave();
   });
 
   test("a chosen theme is there before the first paint of the next visit", async () => {
-    const { page, context } = await shown.enter({ theme: "light" });
+    const { page, leave } = await shown.enter({ theme: "light" });
     await page.getByRole("button", { name: "Theme" }).click();
     await page.getByRole("menuitem", { name: "Dark" }).click();
     await expect
@@ -262,7 +256,7 @@ describe.skipIf(mustSkipBrowser("page"))("the page as a whole", () => {
     await expect
       .poll(() => page.evaluate(() => getComputedStyle(document.body).backgroundColor))
       .toBe("rgb(20, 21, 23)");
-    await context.close();
+    await leave();
   });
 
   test("the first view of Drive stays within its budget", async () => {

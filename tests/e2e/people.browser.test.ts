@@ -3,6 +3,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { seedAccount, startPageCluster } from "../../packages/web/dev/cluster.ts";
 import { axeFindings } from "./src/accessibility.ts";
 import {
+  goWithin,
   launchBrowser,
   mustSkipBrowser,
   openVisitor,
@@ -81,15 +82,16 @@ describe.skipIf(mustSkipBrowser("people"))("people", () => {
     const second = await openVisitor(browser, { url: cluster.origin });
     await second.page.goto(link);
     await second.page.getByRole("heading", { name: "This link does not work any more" }).waitFor();
-    await second.context.close();
+    await second.leave();
   });
 
   test("the quota is seen where files are, and refuses what is too much", async () => {
     const { page } = invited;
-    await page.goto("/storage");
+    await goWithin(page, "/storage");
     await page.getByText("of 2.0 MB used", { exact: true }).waitFor();
     const offered = { name: "large.bin", mimeType: "", buffer: Buffer.alloc(3_000_000) };
-    await page.goto("/");
+    await goWithin(page, "/");
+    await page.getByRole("grid", { name: "My files" }).waitFor();
     const choosing = page.waitForEvent("filechooser");
     await page.getByRole("button", { name: "New" }).click();
     await page.getByRole("menuitem", { name: "Upload files" }).click();
@@ -122,7 +124,7 @@ describe.skipIf(mustSkipBrowser("people"))("people", () => {
   });
 
   test("a forgotten password is replaced by a link from the outbox", async () => {
-    const { page } = await openVisitor(browser, { url: cluster.origin, ...phone });
+    const { page, context } = await openVisitor(browser, { url: cluster.origin, ...phone });
     await page.goto("/signin");
     await page.getByRole("link", { name: "Forgotten password?" }).click();
     // The sign-in page has such a field too, and stays until the next one is loaded.
@@ -146,6 +148,7 @@ describe.skipIf(mustSkipBrowser("people"))("people", () => {
     await page.getByRole("button", { name: "Sign in", exact: true }).waitFor();
     await signIn(page, { email: eva.email, password: "a third passphrase" });
     await rowOf(page, "a.bin").waitFor();
+    await context.close();
   });
 
   test("codes are asked for from now on, if an administrator says so", async () => {
@@ -164,7 +167,7 @@ describe.skipIf(mustSkipBrowser("people"))("people", () => {
     await other.page.keyboard.press("Enter");
     await other.page.getByText("We sent six digits to e•••@example.org").waitFor();
     await other.page.getByRole("button", { name: "Send a code to +49•••78" }).waitFor();
-    await other.context.close();
+    await other.leave();
   });
 
   test("the files of somebody who leaves are in a folder of another's", async () => {

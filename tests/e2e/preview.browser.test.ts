@@ -6,6 +6,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } fr
 import { guest, startPageCluster } from "../../packages/web/dev/cluster.ts";
 import { axeFindings } from "./src/accessibility.ts";
 import {
+  goWithin,
   launchBrowser,
   mustSkipBrowser,
   openVisitor,
@@ -38,6 +39,7 @@ describe.skipIf(mustSkipBrowser("preview"))("files shown over the list", () => {
   let cluster: Awaited<ReturnType<typeof startPageCluster>>;
   let browser: Browser;
   let visitor: Visitor;
+  let folderId: bigint;
 
   beforeAll(async () => {
     await ensureBuiltPage();
@@ -46,8 +48,9 @@ describe.skipIf(mustSkipBrowser("preview"))("files shown over the list", () => {
     const edge = await signInToEdge(cluster.origin, guest);
     const requestId = randomBytes(16).toString("hex");
     const { entry } = await edge.drive.createFolder({ requestId, name: "To look at" });
+    folderId = entry?.entryId ?? 0n;
     const keep = async (name: string, text: string) => {
-      const answer = await edge.put(name, Buffer.from(text), { parentId: entry?.entryId ?? 0n });
+      const answer = await edge.put(name, Buffer.from(text), { parentId: folderId });
       expect(answer.status).toBe(201);
     };
     for (const name of loose) expect((await edge.put(name, Buffer.from(name))).status).toBe(201);
@@ -66,13 +69,12 @@ describe.skipIf(mustSkipBrowser("preview"))("files shown over the list", () => {
   beforeEach(async () => {
     visitor = await openVisitor(browser, { url: cluster.origin });
     await signInByCookie(visitor, guest);
-    await visitor.page.goto("/");
-    await rowOf(visitor.page, "To look at").dblclick();
+    await visitor.page.goto(`/f/${folderId}`);
     await rowOf(visitor.page, "readme.md").waitFor();
   });
   afterEach(async () => {
     await expect.poll(() => visitor.page.evaluate(() => document.documentElement.dataset["stolen"])).toBeUndefined();
-    await visitor.context.close();
+    await visitor.leave();
   });
 
   async function open(page: Page, name: string) {
@@ -126,8 +128,9 @@ describe.skipIf(mustSkipBrowser("preview"))("files shown over the list", () => {
     await page.getByRole("dialog").waitFor({ state: "detached" });
     await expect.poll(() => page.evaluate(() => document.activeElement?.getAttribute("data-name"))).toBe("drawing.svg");
     // A busy browser opens the viewer before it loads the messages, which screen readers must still get.
-    await page.addInitScript(() => void (window.requestIdleCallback = () => 0));
+    const script = await page.addInitScript(() => void (window.requestIdleCallback = () => 0));
     await page.goto(address);
+    await script.dispose();
     await page.getByRole("dialog", { name: "drawing.svg" }).waitFor();
     await page.locator("[aria-live]:not([aria-hidden=true] *)").waitFor({ state: "attached" });
     await page.getByRole("button", { name: "Back to the list" }).click();
@@ -163,7 +166,7 @@ describe.skipIf(mustSkipBrowser("preview"))("files shown over the list", () => {
 
   test("selected files and folders are downloaded as one zip", async () => {
     const { page } = visitor;
-    await page.goto("/");
+    await goWithin(page, "/");
     await rowOf(page, "To look at").click();
     await page.keyboard.press("Control+a");
     const arriving = page.waitForEvent("download");

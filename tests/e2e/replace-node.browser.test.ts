@@ -1,3 +1,4 @@
+import { freePort } from "@holdfast/tests-conformance";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, inject, test } from "vitest";
 import { axeFindings } from "./src/accessibility.ts";
@@ -7,18 +8,20 @@ import { startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
 
 describe.skipIf(mustSkipBrowser("replacing a node"))("replacing a node on the admin page", () => {
   let browser: Browser;
+  let port: number;
   let shown: ClusterPage;
   let visitor: Visitor;
   let page: Page;
 
   beforeAll(async () => {
     browser = await launchBrowser();
+    port = await freePort();
   });
   afterAll(() => browser.close());
 
   // Every test has a cluster of its own, because where replicas lie depends on all that was done before.
   beforeEach(async () => {
-    shown = await startClusterPage({ browser });
+    shown = await startClusterPage({ browser, port });
     visitor = await shown.enter({ path: "/admin" });
     page = visitor.page;
     page.setDefaultTimeout(30_000);
@@ -108,6 +111,7 @@ describe.skipIf(mustSkipBrowser("replacing a node"))("replacing a node on the ad
   for (const [theme, node] of inject("isSoak") ? variants : variants.slice(0, 1)) {
     test(`axe finds nothing in ${theme}, and nothing is beyond 360 px, before and after the start`, async () => {
       await shown.fillDisks();
+      await visitor.leave();
       const phone = await shown.enter({ theme, width: 360, height: 740, isTouch: true, path: "/admin" });
       const { page: small } = phone;
       const successor = `node-${(await processes()).length + 1}`;

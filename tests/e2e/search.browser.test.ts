@@ -15,7 +15,7 @@ describe.skipIf(mustSkipBrowser("search"))("search on the page", () => {
   });
   afterEach(async () => {
     expect(visitor.problems).toEqual([]);
-    await visitor.context.close();
+    await visitor.leave();
   });
 
   test("the search field finds a name as it is typed; Back returns to the results, and Esc leaves them", async () => {

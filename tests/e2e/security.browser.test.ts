@@ -1,16 +1,8 @@
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { seedAccount, startPageCluster } from "../../packages/web/dev/cluster.ts";
-import { axeFindings } from "./src/accessibility.ts";
-import {
-  launchBrowser,
-  mustSkipBrowser,
-  openVisitor,
-  signIn,
-  signInByCookie,
-  untilFocused,
-  type Visitor,
-} from "./src/browser.ts";
+import { axeFindings, axeFindingsInBothThemes } from "./src/accessibility.ts";
+import { launchBrowser, mustSkipBrowser, openVisitor, signIn, untilFocused, type Visitor } from "./src/browser.ts";
 import { ensureBuiltPage } from "./src/built-page.ts";
 
 type PageCluster = Awaited<ReturnType<typeof startPageCluster>>;
@@ -116,16 +108,16 @@ describe.skipIf(mustSkipBrowser("security"))("the security page", () => {
   });
 
   test("has no findings of axe, in both themes and on a phone", async () => {
-    for (const options of [{ theme: "light" }, { theme: "dark" }, { width: 390, height: 844 }] as const) {
-      const other = await openVisitor(browser, { url: cluster.origin, ...options });
-      await signInByCookie(other, seedAccount);
-      await other.page.goto("/security");
-      await other.page.getByText("This device").waitFor();
-      expect(await axeFindings(other.page)).toEqual([]);
-      const overflow = () => other.page.evaluate(() => document.documentElement.scrollWidth - innerWidth);
-      await expect.poll(overflow).toBeLessThanOrEqual(0);
-      await other.context.close();
-    }
+    const overflow = () => page.evaluate(() => document.documentElement.scrollWidth - innerWidth);
+    await page.goto("/security");
+    await page.getByText("This device").waitFor();
+    expect(await axeFindingsInBothThemes(page)).toEqual([]);
+    await expect.poll(overflow).toBeLessThanOrEqual(0);
+    await page.setViewportSize({ width: 390, height: 844 });
+    await page.getByRole("button", { name: "Open the menu" }).waitFor();
+    expect(await axeFindings(page)).toEqual([]);
+    await expect.poll(overflow).toBeLessThanOrEqual(0);
+    await page.setViewportSize({ width: 1280, height: 800 });
     await page.getByRole("button", { name: "New app password" }).click();
     await page.getByRole("dialog").getByRole("treeitem", { name: "Recipes" }).waitFor();
     expect(await axeFindings(page, "[role=dialog]")).toEqual([]);
@@ -133,6 +125,7 @@ describe.skipIf(mustSkipBrowser("security"))("the security page", () => {
   });
 
   test("the other devices are signed out together, and a new password is asked for by the old one", async () => {
+    for (let count = 0; count < 3; count++) await cluster.signIn();
     await page.reload();
     await page.getByRole("button", { name: /^Sign out the other/ }).click();
     await page.getByRole("button", { name: /^Sign out the other/ }).waitFor({ state: "detached" });

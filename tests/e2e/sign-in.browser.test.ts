@@ -1,9 +1,10 @@
 import { must } from "@holdfast/base";
 import type { Browser } from "playwright-core";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { seedAccount, startPageCluster } from "../../packages/web/dev/cluster.ts";
 import { axeFindings } from "./src/accessibility.ts";
 import {
+  goWithin,
   launchBrowser,
   mustSkipBrowser,
   openVisitor,
@@ -40,6 +41,7 @@ describe.skipIf(mustSkipBrowser("signing in with a code"))("signing in with a co
     const account = { email, password, isAdmin: false, phone: "+4915112345678", channels: ["email", "sms"] };
     await apiOf(gateway, caller, scope()).createUser({ ...account, isForced: false });
     const visitor = await openVisitor(browser, { url: cluster.origin, ...options });
+    onTestFinished(visitor.leave);
     const { page } = visitor;
     await page.goto("/signin");
     await page.getByLabel("E-mail").fill(email);
@@ -67,7 +69,7 @@ describe.skipIf(mustSkipBrowser("signing in with a code"))("signing in with a co
     await untilFocused(page.getByRole("textbox"));
     await page.keyboard.type(code);
     await page.getByRole("grid").waitFor();
-    await page.goto("/security");
+    await goWithin(page, "/security");
     await page.getByRole("listitem").filter({ hasText: "Codes by SMS" }).getByText("+4915112345678").waitFor();
     expect(problems).toEqual([]);
   });
@@ -75,6 +77,7 @@ describe.skipIf(mustSkipBrowser("signing in with a code"))("signing in with a co
   test("is possible with the help of an administrator where nothing can be sent", async () => {
     const { page } = await passwordGiven("joost@example.org");
     const admin = await openVisitor(browser, { url: cluster.origin });
+    onTestFinished(() => admin.context.close());
     await signInByCookie(admin, seedAccount);
     await admin.page.goto("/admin/people");
     const message = admin.page.getByRole("region", { name: "Outbox" }).getByRole("listitem").first();

@@ -7,7 +7,16 @@ import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, inject, test } from "vitest";
 import { axeFindings } from "./src/accessibility.ts";
-import { dropFiles, dropPaths, launchBrowser, mustSkipBrowser, rowOf, signIn, type Visitor } from "./src/browser.ts";
+import {
+  dropFiles,
+  dropPaths,
+  goWithin,
+  launchBrowser,
+  mustSkipBrowser,
+  rowOf,
+  signIn,
+  type Visitor,
+} from "./src/browser.ts";
 import { guest, limitUploads, seedAccount, startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
 import { apiOf } from "../../packages/gateway/src/testing/calls.ts";
 
@@ -39,7 +48,7 @@ describe.skipIf(mustSkipBrowser("uploads"))("uploads on the page", () => {
   });
   afterEach(async () => {
     expect(visitor.problems).toEqual([]);
-    await visitor.context.close();
+    await visitor.leave();
   });
 
   /** Draws all rows of the top folder. It makes every frame costly. */
@@ -54,7 +63,7 @@ describe.skipIf(mustSkipBrowser("uploads"))("uploads on the page", () => {
     await (await chooser).setFiles(files);
   }
 
-  test("files chosen by the button appear in the list, whatever their names", async () => {
+  test("files chosen by the button or dropped appear in the list, whatever their names", async () => {
     const names = [
       "plain.txt",
       "mit Leerzeichen und Umlaut ä.txt",
@@ -73,17 +82,13 @@ describe.skipIf(mustSkipBrowser("uploads"))("uploads on the page", () => {
       expect((await stored(name.normalize("NFC")))?.length).toBe(
         name === "empty" ? 0 : Buffer.byteLength(`content of ${name}`),
       );
-    await showAllRows();
-    await rowOf(visitor.page, "emoji 🎉.txt").waitFor();
-  });
 
-  test("files dropped on the list are uploaded", async () => {
     await dropFiles(visitor.page, [
       { name: "dropped one.txt", text: "1" },
       { name: "dropped two.txt", text: "22" },
     ]);
     await showAllRows();
-    await rowOf(visitor.page, "dropped two.txt").waitFor();
+    for (const name of ["emoji 🎉.txt", "dropped two.txt"]) await rowOf(visitor.page, name).waitFor();
     await expect.poll(async () => (await stored("dropped two.txt"))?.length).toBe(2);
   });
 
@@ -164,7 +169,7 @@ describe.skipIf(mustSkipBrowser("uploads"))("uploads on the page", () => {
     ["during an upload over plain HTTP", "drive.lan", false],
   ])("a file that changes %s and keeps its size and date is stored as it is then", async (name, host, isReloaded) => {
     if (host !== "127.0.0.1") {
-      await visitor.context.close();
+      await visitor.leave();
       visitor = await shown.visit({ url: shown.cluster.origin.replace("127.0.0.1", host) });
       await signIn(visitor.page, seedAccount);
       await expect.poll(() => visitor.page.evaluate(() => isSecureContext)).toBe(false);
@@ -206,7 +211,7 @@ describe.skipIf(mustSkipBrowser("uploads"))("uploads on the page", () => {
     const left = async () =>
       (await gateway.files(caller, scope()).uploads.list({ limit: 0, cursor: new Uint8Array() })).uploads;
     const { page } = visitor;
-    await page.goto("/storage");
+    await goWithin(page, "/storage");
     const list = page.getByRole("region", { name: "Unfinished uploads" });
     await list.getByRole("button", { name: "Cancel film 2.mp4" }).click();
     await list.getByText("2 unfinished uploads").waitFor();
@@ -266,13 +271,14 @@ describe.skipIf(mustSkipBrowser("uploads"))("uploads on the page", () => {
 
   test("over plain HTTP an upload that was cut short says so, only then and only to its owner", async () => {
     const url = shown.cluster.origin.replace("127.0.0.1", "drive.lan");
-    await visitor.context.close();
+    await visitor.leave();
     visitor = await shown.visit({ url });
     const { page, context } = visitor;
     await signIn(page, seedAccount);
     const shelfId = await shown.makeFolder("Shelf");
     await shown.makeFolder("Other", shelfId);
-    await page.goto(`/f/${shelfId}`);
+    await goWithin(page, `/f/${shelfId}`);
+    await rowOf(page, "Other").waitFor();
     await mkdir(join(folder, "Manual"));
     for (let number = 0; number < 7; number++) await writeFile(join(folder, "Manual", `${number}.txt`), `${number}`);
     let passCount = 3;
@@ -315,12 +321,13 @@ describe.skipIf(mustSkipBrowser("uploads"))("uploads on the page", () => {
 
   test("a cancelled upload leaves nothing behind", async () => {
     const { page } = visitor;
-    await limitUploads(page, unitBytes);
+    const endLimit = await limitUploads(page, unitBytes);
     const abortedBefore = uploadCommands("abortUpload");
     await writeFile(join(folder, "unwanted.bin"), randomBytes(20 * unitBytes));
     await choose(page, join(folder, "unwanted.bin"));
     await page.getByRole("button", { name: "Cancel unwanted.bin" }).click();
     await expect.poll(() => uploadCommands("abortUpload")).toBeGreaterThan(abortedBefore);
     expect(await stored("unwanted.bin")).toBeUndefined();
+    await endLimit();
   });
 });

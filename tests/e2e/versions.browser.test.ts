@@ -2,7 +2,7 @@ import { readFile } from "node:fs/promises";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { apiOf } from "../../packages/gateway/src/testing/calls.ts";
 import { axeFindings } from "./src/accessibility.ts";
-import { mustSkipBrowser, rowOf, type Visitor } from "./src/browser.ts";
+import { goWithin, mustSkipBrowser, rowOf, type Visitor } from "./src/browser.ts";
 import { startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
 
 describe.skipIf(mustSkipBrowser("versions"))("versions on the page", () => {
@@ -18,7 +18,7 @@ describe.skipIf(mustSkipBrowser("versions"))("versions on the page", () => {
   });
   afterEach(async () => {
     expect(visitor.problems).toEqual([]);
-    await visitor.context.close();
+    await visitor.leave();
   });
 
   test("versions appear as they arrive, and are named, downloaded, shown, restored and deleted", async () => {
@@ -26,7 +26,7 @@ describe.skipIf(mustSkipBrowser("versions"))("versions on the page", () => {
     const parent = String(await shown.makeFolder("Drafts"));
     const store = (text: string) => shown.cluster.put("offer.txt", Buffer.from(text), { parent, conflict: "replace" });
     await store("first");
-    await page.goto(`/f/${parent}`);
+    await goWithin(page, `/f/${parent}`);
     await rowOf(page, "offer.txt").click({ button: "right" });
     await page.getByRole("menuitem", { name: "Versions" }).click();
     const timeline = page.getByRole("region", { name: "Versions" });
@@ -64,7 +64,7 @@ describe.skipIf(mustSkipBrowser("versions"))("versions on the page", () => {
     const parts = await Promise.all(Array.from({ length: 12 }, (_, count) => shown.makeFolder(`Part ${count}`, deep)));
     await shown.cluster.put("here.bin", Buffer.alloc(50_000), { parent: String(top) });
     await shown.cluster.put("note.txt", Buffer.alloc(10), { parent: String(flat) });
-    await page.goto(`/f/${top}`);
+    await goWithin(page, `/f/${top}`);
     await rowOf(page, "Flat").getByText("10 B", { exact: true }).waitFor();
     await page.getByRole("treeitem", { name: "Sizes" }).press("ArrowRight");
     await page.getByRole("treeitem", { name: "Deep", expanded: false }).waitFor();
@@ -88,7 +88,7 @@ describe.skipIf(mustSkipBrowser("versions"))("versions on the page", () => {
     const { page, context } = visitor;
     const parent = String(await shown.makeFolder("Kitchen"));
     for (const name of ["plan.txt", "quote.txt"]) await shown.cluster.put(name, Buffer.from(name), { parent });
-    await page.goto(`/f/${parent}`);
+    await goWithin(page, `/f/${parent}`);
     await rowOf(page, "plan.txt").waitFor();
     const other = await context.newPage();
     await other.goto("/starred");
@@ -107,19 +107,20 @@ describe.skipIf(mustSkipBrowser("versions"))("versions on the page", () => {
 
   test("over plain HTTP a page that is left frees the change feed, so the next one has its stars at once", async () => {
     const { page, context } = visitor;
-    await context.addInitScript("delete Navigator.prototype.locks");
+    const script = await context.addInitScript("delete Navigator.prototype.locks");
     await context.route("/blank", (route) => route.fulfill({ contentType: "text/html", body: "" }));
     const leases = () => page.evaluate("Object.keys(localStorage).filter((key) => key.startsWith('holdfast.feed.'))");
     await Promise.all([page.waitForResponse(/Watch$/), page.reload()]);
     await expect.poll(leases).toHaveLength(1);
     await page.goto("/blank");
     await expect.poll(leases).toEqual([]);
+    await script.dispose();
   });
 
   test("the bar of a selection fits beside the storage figures, and Star keeps the focus", async () => {
     const { page } = visitor;
     await shown.cluster.put("large.bin", Buffer.alloc(70_000));
-    await page.goto("/storage");
+    await goWithin(page, "/storage");
     await rowOf(page, "large.bin").click();
     const bar = page.getByRole("toolbar");
     await bar.getByRole("button", { name: "Star", exact: true }).press("Enter");
@@ -139,7 +140,7 @@ describe.skipIf(mustSkipBrowser("versions"))("versions on the page", () => {
       const headers = count < 30 ? {} : { Authorization: `Bearer ${password}` };
       await cluster.put("log.txt", Buffer.from(String(count)), { parent, conflict: "replace", headers });
     }
-    await page.goto(`/f/${parent}`);
+    await goWithin(page, `/f/${parent}`);
     await rowOf(page, "log.txt").click({ button: "right" });
     await page.getByRole("menuitem", { name: "Versions" }).click();
     const rows = page.getByRole("region", { name: "Versions" }).getByRole("listitem");
@@ -153,7 +154,7 @@ describe.skipIf(mustSkipBrowser("versions"))("versions on the page", () => {
     // With those of the test before, they are too many for one batch.
     for (let count = 0; count < 8; count++) await shown.cluster.store("diary.txt", Buffer.alloc(count + 1));
     await shown.cluster.put("old film.mp4", Buffer.alloc(2_000_000));
-    await page.goto("/storage");
+    await goWithin(page, "/storage");
     await page.getByText(/^Videos.4\.2 MB$/).waitFor();
     await rowOf(page, "old film.mp4").click();
     await page.keyboard.press("Delete");

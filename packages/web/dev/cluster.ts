@@ -16,17 +16,18 @@ const distFolder = fileURLToPath(new URL("../dist", import.meta.url));
 
 /**
  * A real gateway with a real master and four real nodes, all in this process and in memory, with files to look at. It also
- * serves `dist/`, on a free port.
+ * serves `dist/`, by default on a free port.
  */
-export async function startPageCluster(
-  options: Pick<HttpGatewayOptions, "thumbnails" | "gateway"> = {},
-): Promise<HttpGateway> {
+export async function startPageCluster({
+  port = 0,
+  ...options
+}: Pick<HttpGatewayOptions, "thumbnails" | "gateway"> & { readonly port?: number } = {}): Promise<HttpGateway> {
   const cluster = await startHttpGateway({
     ...options,
     nodeCount: 4,
     chunkSizeBytes: 4 * 1024 * 1024,
     createLocalNodes: createSimulatedNodes,
-    http: { webDirectory: distFolder },
+    http: { webDirectory: distFolder, port },
   });
   await seed(cluster);
   return cluster;

@@ -1,5 +1,9 @@
+import { readFileSync } from "node:fs";
+import { createRequire } from "node:module";
 import { AxeBuilder } from "@axe-core/playwright";
 import type { Page } from "playwright-core";
+
+const axePath = createRequire(import.meta.resolve("@axe-core/playwright")).resolve("axe-core/axe.min.js");
 
 /** Returns all findings of axe for the page or a part of it. */
 export async function axeFindings(page: Page, part = "html"): Promise<string[]> {
@@ -9,7 +13,10 @@ export async function axeFindings(page: Page, part = "html"): Promise<string[]> 
     const ending = document.getAnimations().filter(({ effect }) => Number(effect?.getComputedTiming().endTime) < 1000);
     await Promise.allSettled(ending.map(({ finished }) => finished));
   });
-  const { violations } = await new AxeBuilder({ page })
+  // AxeBuilder would send and compile its 1.3 MB twice in every call. Once for a document is enough.
+  const isOneFrame = page.frames().length === 1;
+  if (isOneFrame && !(await page.evaluate(() => "axe" in window))) await page.evaluate(readFileSync(axePath, "utf8"));
+  const { violations } = await new AxeBuilder(isOneFrame ? { page, axeSource: "undefined" } : { page })
     // The page has no frames of other origins, for which axe would open a second tab.
     .setLegacyMode()
     // All rules run, but axe does not describe the thousands of elements that pass.
@@ -18,4 +25,14 @@ export async function axeFindings(page: Page, part = "html"): Promise<string[]> 
     .withTags(["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-practice"])
     .analyze();
   return violations.map((one) => `${one.id}: ${one.nodes.map((node) => node.target.join(" ")).join(", ")}`);
+}
+
+/** The same for a visitor whose system goes dark and light again. Each finding begins with its theme. */
+export async function axeFindingsInBothThemes(page: Page, part?: string): Promise<string[]> {
+  const findings: string[] = [];
+  for (const colorScheme of ["dark", "light"] as const) {
+    await page.emulateMedia({ colorScheme });
+    findings.push(...(await axeFindings(page, part)).map((finding) => `${colorScheme}: ${finding}`));
+  }
+  return findings;
 }

@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
+import { isDeepStrictEqual } from "node:util";
 import { must } from "@holdfast/base";
 import { chromium, type Browser, type BrowserContext, type Locator, type Page } from "playwright-core";
 
@@ -19,6 +20,27 @@ const flags = [
   "--disable-background-networking",
   "--disable-component-update",
   "--disable-sync",
+  // A page of a test is gone before the slowest compiler or a small heap would pay.
+  "--js-flags=--max-opt=2 --no-flush-bytecode --min-semi-space-size=64 --single-threaded-gc",
+];
+
+/** A whole Chromium loads these pages of its own for every visitor, which takes two seconds. */
+const unusedFeatures = ["WebUIOmniboxPopup", "WebUIOmniboxAimPopup", "InitialWebUI", "PreloadTopChromeWebUI"];
+/** Chromium reads only the last `--disable-features`, so ours repeats those of Playwright that matter here. */
+const disturbingFeatures = [
+  "AvoidUnnecessaryBeforeUnloadCheckSync",
+  "DestroyProfileOnBrowserClose",
+  "HttpsUpgrades",
+  "HttpsFirstBalancedModeAutoEnable",
+  "LensOverlay",
+  "MediaRouter",
+  "PaintHolding",
+  "ThirdPartyStoragePartitioning",
+  "AvoidCorsURLLoaderRestartOnRedirect",
+  "OptimizationHints",
+  "NetworkTimeServiceQuerying",
+  "AimEnabled",
+  "PreconnectToSearch",
 ];
 
 /** Delays the page's scripts and calls, so that a test which acts before the page is there fails on a fast machine too. */
@@ -59,7 +81,9 @@ export function launchBrowser({
   const rules = localNames
     .map((name) => `MAP ${name} 127.0.0.1${localPort === undefined ? "" : `:${localPort}`}`)
     .join(",");
-  const args = rules === "" ? flags : [...flags, `--host-resolver-rules=${rules}`];
+  const args = [...flags];
+  if (rules !== "") args.push(`--host-resolver-rules=${rules}`);
+  if (!isShell) args.push(`--disable-features=${[...unusedFeatures, ...disturbingFeatures].join()}`);
   return chromium.launch({
     executablePath,
     headless: true,
@@ -73,37 +97,34 @@ export interface Visitor {
   readonly context: BrowserContext;
   readonly page: Page;
   readonly problems: string[];
+  /**
+   * Ends the visit while the server still runs, and keeps the tab for the next visitor with the same options, which halves
+   * the cost of a short test. Cookies, storage, history, routes, listeners and other tabs are gone then; the HTTP cache
+   * and compiled scripts stay. So do init scripts, clocks and DevTools sessions: after those, close `context` instead.
+   */
+  readonly leave: () => Promise<void>;
 }
 
+interface VisitorOptions {
+  readonly url: string;
+  readonly theme?: "light" | "dark";
+  readonly width?: number;
+  readonly height?: number;
+  readonly context?: BrowserContext;
+  readonly isTouch?: boolean;
+  /** Default: the visitor prefers reduced motion, which saves the browser frames. */
+  readonly hasMotion?: boolean;
+}
+
+type Settings = ReturnType<typeof settingsOf>;
+
+/** Tabs that visitors have left, each in a context of its own. */
+const freeTabs = new Map<Page, Settings>();
+
 /** Opens a page for a new visitor, or in a second tab of an existing one. */
-export async function openVisitor(
-  browser: Browser,
-  options: {
-    readonly url: string;
-    readonly theme?: "light" | "dark";
-    readonly width?: number;
-    readonly height?: number;
-    readonly context?: BrowserContext;
-    readonly isTouch?: boolean;
-    /** Default: the visitor prefers reduced motion, which saves the browser frames. */
-    readonly hasMotion?: boolean;
-  },
-): Promise<Visitor> {
-  const viewport = { width: options.width ?? 1280, height: options.height ?? 800 };
-  const touch = options.isTouch === true ? { hasTouch: true, isMobile: true } : {};
-  const context =
-    options.context ??
-    (await browser.newContext({
-      viewport,
-      colorScheme: options.theme ?? "light",
-      reducedMotion: options.hasMotion === true ? "no-preference" : "reduce",
-      acceptDownloads: true,
-      baseURL: options.url,
-      // The tests use self-signed certificates.
-      ignoreHTTPSErrors: true,
-      ...touch,
-    }));
-  const page = await context.newPage();
+export async function openVisitor(browser: Browser, options: VisitorOptions): Promise<Visitor> {
+  const settings = settingsOf(options);
+  const page = await (options.context?.newPage() ?? takeTab(browser, settings));
   if (latencyMs > 0) await slowDown(page);
   const problems: string[] = [];
   page.on("pageerror", (error) => problems.push(`page error: ${error.message}`));
@@ -111,7 +132,62 @@ export async function openVisitor(
     if (message.type() === "error" && !message.text().includes("Failed to load resource"))
       problems.push(`console: ${message.text()}`);
   });
-  return { context, page, problems };
+  let left: Promise<void> | undefined;
+  const leave = () => (left ??= options.context === undefined ? freeTab(page, settings) : page.close());
+  return { context: page.context(), page, problems, leave };
+}
+
+function settingsOf({ url, width = 1280, height = 800, theme = "light", isTouch = false, hasMotion }: VisitorOptions) {
+  return {
+    baseURL: url,
+    viewport: { width, height },
+    colorScheme: theme,
+    reducedMotion: hasMotion === true ? "no-preference" : "reduce",
+    hasTouch: isTouch,
+    isMobile: isTouch,
+    acceptDownloads: true,
+    // The tests use self-signed certificates.
+    ignoreHTTPSErrors: true,
+  } as const;
+}
+
+async function takeTab(browser: Browser, settings: Settings): Promise<Page> {
+  for (const [page, itsSettings] of freeTabs)
+    if (page.isClosed()) freeTabs.delete(page);
+    else if (page.context().browser() === browser && isDeepStrictEqual(settings, itsSettings)) {
+      freeTabs.delete(page);
+      return page;
+    }
+  return (await browser.newContext(settings)).newPage();
+}
+
+async function freeTab(page: Page, settings: Settings): Promise<void> {
+  const context = page.context();
+  if (page.isClosed() || latencyMs > 0) return context.close();
+  await Promise.all(context.pages().flatMap((other) => (other === page ? [] : other.close())));
+  for (const event of ["console", "pageerror", "dialog", "download", "request", "response"]) {
+    page.removeAllListeners(event);
+    context.removeAllListeners(event);
+  }
+  await context.setOffline(false);
+  // A document without scripts. At about:blank, Chromium would end the process that has the compiled ones.
+  await page.goto(`${settings.baseURL.replace(/\/$/, "")}/healthz`);
+  const session = await context.newCDPSession(page);
+  const { origin } = new URL(settings.baseURL);
+  await Promise.all([
+    page.unrouteAll({ behavior: "ignoreErrors" }),
+    context.unrouteAll({ behavior: "ignoreErrors" }),
+    context.clearCookies(),
+    context.clearPermissions(),
+    session.send("Storage.clearDataForOrigin", { origin, storageTypes: "indexeddb" }),
+    session.send("Page.resetNavigationHistory"),
+    page.evaluate("localStorage.clear(); sessionStorage.clear()"),
+    page.setViewportSize(settings.viewport),
+    page.emulateMedia({ colorScheme: settings.colorScheme, reducedMotion: settings.reducedMotion }),
+    page.mouse.move(0, 0),
+  ]);
+  await session.detach();
+  freeTabs.set(page, settings);
 }
 
 /** Dialogs and menus take the focus in an animation frame, so those come late as well. */
@@ -121,6 +197,12 @@ async function slowDown(page: Page): Promise<void> {
     window.requestAnimationFrame = (callback) => window.setTimeout(() => callback(performance.now()), delayMs);
     window.cancelAnimationFrame = (id) => window.clearTimeout(id);
   }, latencyMs);
+}
+
+/** Goes to a path of the Drive as a link does. `page.goto` starts the page anew, which costs as much as ten clicks. */
+export async function goWithin(page: Page, path: string): Promise<void> {
+  // The router follows the history.
+  await page.evaluate((to) => history.pushState({}, "", to), path);
 }
 
 /** Waits until the page has put the focus on the element or into it. Call it before keys that are meant for it. */

@@ -52,14 +52,19 @@ export interface ClusterPage {
   stop(): Promise<void>;
 }
 
-/** Builds what is missing and starts both. A `browser` that is given is used, and at the end only its visitors leave. */
+/** Builds what is missing and starts both. A `browser` that is given is used, and at the end only its visitors leave; their tabs serve the next cluster on the same `port`. */
 export async function startClusterPage({ browser: given, ...options }: ClusterPageOptions = {}): Promise<ClusterPage> {
   await ensureBuiltPage();
   const cluster = await startPageCluster(options);
   const { caller, scope } = cluster;
   const { gateway } = cluster;
   const browser = given ?? (await launchBrowser());
-  const visit: ClusterPage["visit"] = (visitor = {}) => openVisitor(browser, { url: cluster.origin, ...visitor });
+  const visitors: Visitor[] = [];
+  const visit: ClusterPage["visit"] = async (visitorOptions = {}) => {
+    const visitor = await openVisitor(browser, { url: cluster.origin, ...visitorOptions });
+    visitors.push(visitor);
+    return visitor;
+  };
   const find: ClusterPage["find"] = async (path) => {
     try {
       return (await gateway.files(caller, scope()).stat({ path })).entry;
@@ -113,7 +118,9 @@ export async function startClusterPage({ browser: given, ...options }: ClusterPa
       return visitor;
     },
     stop: async () => {
-      await Promise.all((given === undefined ? [browser] : browser.contexts()).map((one) => one.close()));
+      if (given === undefined) await browser.close();
+      else if (options.port === undefined) await Promise.all(browser.contexts().map((context) => context.close()));
+      else for (const visitor of visitors) await visitor.leave();
       await cluster.stop();
     },
   };
