@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { asAccount, judgeAccess, type Principal } from "./access.ts";
+import { asAccount, judgeAccess, roles, type Principal } from "./access.ts";
 
 const [ownerId, rootId, folderId] = [7, 1, 2];
 const targets = [
@@ -27,5 +27,23 @@ it.each<[string, string, Principal]>([
       .map((action) => signs[judgeAccess(principal, action, { ownerId, isInTrash: false, ...target })])
       .join(""),
   );
+  expect(cells.join(" ")).toBe(expected);
+});
+
+// Columns: the shared folder, and something inside it. Each: read, add, edit, change, share, purge.
+it.each([
+  ["ynnnnn ynnnnn", "viewer"],
+  ["yyynnn yyyynn", "editor"],
+  ["yyynyn yyyyyn", "manager"],
+  ["yyynyn yyyyyy", "owner"],
+] as const)("%s: a share as %s", (expected, role) => {
+  const held = { ownerId, isInTrash: false, shares: [{ entryId: folderId, role: roles[role] }] };
+  const cells = targets
+    .slice(1, 3)
+    .map((target) =>
+      (["read", "add", "edit", "change", "share", "purge"] as const)
+        .map((action) => signs[judgeAccess(asAccount(8), action, { ...held, ...target })])
+        .join(""),
+    );
   expect(cells.join(" ")).toBe(expected);
 });

@@ -8,14 +8,44 @@ export type Principal =
 export interface AccountPrincipal {
   readonly kind: "account";
   readonly userId: number;
-  /** An app password's only folder; 0 = all of the account's files. */
+  /** An app password's only folder; 0 = all that the account reaches. */
   readonly folderId: number;
   /** Set for a restricted app password, one that may not delete permanently. */
   readonly appPasswordId?: number | undefined;
 }
 
-/** `add` puts something into a folder. `change` renames, moves, replaces, deletes or restores the entry itself. */
-export type Action = "read" | "add" | "change";
+/** The numbers of `holdfast.model.v1.Role`. Each role includes the lower ones; 0 is none. */
+export const roles = { viewer: 1, editor: 2, manager: 3, owner: 4 } as const;
+
+/** The id of the folder "Shared with me", which every account has and no table stores. No entry reaches this id. */
+export const sharedWithMeId = 2 ** 52;
+
+/** The name of that folder in every root folder. */
+export const sharedWithMeName = "Shared with me";
+
+/**
+ * - `add` puts something into a folder.
+ * - `edit` stores or pins a version of a file.
+ * - `change` renames, moves, trashes or restores the entry itself.
+ * - `share` changes its shares and links.
+ * - `purge` deletes it, or a version of it, permanently.
+ */
+export type Action = "read" | "add" | "edit" | "change" | "share" | "purge";
+
+const roleNeeded: Readonly<Record<Action, number>> = {
+  read: roles.viewer,
+  add: roles.editor,
+  edit: roles.editor,
+  change: roles.editor,
+  share: roles.manager,
+  purge: roles.owner,
+};
+
+/** The role that somebody has on an entry and on all below it. */
+export interface HeldShare {
+  readonly entryId: number;
+  readonly role: number;
+}
 
 /** An entry with the folders above it. */
 export interface AccessTarget {
@@ -26,6 +56,8 @@ export interface AccessTarget {
   readonly ownerId: number;
   /** It, or a folder above it. */
   readonly isInTrash: boolean;
+  /** The shares through which the account that asks reaches it, nearest first. */
+  readonly shares?: readonly HeldShare[] | undefined;
 }
 
 /** `absent`: the principal must not learn that the entry exists. */
@@ -37,16 +69,33 @@ export function judgeAccess(principal: Principal, action: Action, target: Access
     case "cluster":
       return "allowed";
     case "account":
-      if (principal.userId !== target.ownerId) return "absent";
-      if (principal.folderId === 0) return "allowed";
-      if (!isWithin(target, principal.folderId)) return "absent";
-      return action === "change" && target.entryId === principal.folderId ? "denied" : "allowed";
+      return judgeAccount(principal, action, target);
     case "link":
       if (!isWithin(target, principal.entryId)) return "absent";
       if (principal.role === "viewer") return action === "read" ? "allowed" : "denied";
       if (target.entryId !== principal.entryId) return "absent";
       return action === "add" ? "allowed" : "denied";
   }
+}
+
+function judgeAccount({ userId, folderId }: AccountPrincipal, action: Action, target: AccessTarget): AccessVerdict {
+  const role = roleOf(userId, target);
+  if (role === 0 || (folderId !== 0 && !isWithin(target, folderId))) return "absent";
+  if (action !== "change" && action !== "purge") return role >= roleNeeded[action] ? "allowed" : "denied";
+  // These two change the folder that the entry is in, so its own shares don't count.
+  const { entryId } = target;
+  if (entryId === folderId) return "denied";
+  const shares = target.shares?.filter((share) => share.entryId !== entryId);
+  return roleOf(userId, { ownerId: target.ownerId, shares }) >= roleNeeded[action] ? "allowed" : "denied";
+}
+
+/** An account's role on an entry: the strongest that reaches it; 0 = none. */
+export function roleOf(
+  userId: number,
+  { ownerId, shares = [] }: Pick<AccessTarget, "ownerId" | "shares">,
+): 0 | 1 | 2 | 3 | 4 {
+  if (userId === ownerId) return roles.owner;
+  return Object.values(roles).findLast((one) => shares.some(({ role }) => role === one)) ?? 0;
 }
 
 /** An account as a principal. */
@@ -57,7 +106,7 @@ export function asAccount(userId: number, folderId = 0): AccountPrincipal {
 /** Asks the rule about something of which only the owner is known: a trash, an upload, a zip, a message of the feed. */
 export function mayUseOwn(userId: number, action: Action, ownerId: number): boolean {
   return (
-    judgeAccess(asAccount(userId), action, { entryId: 0, ancestorIds: [], ownerId, isInTrash: false }) === "allowed"
+    judgeAccess(asAccount(userId), action, { entryId: -1, ancestorIds: [], ownerId, isInTrash: false }) === "allowed"
   );
 }
 

@@ -6,6 +6,7 @@ export const featureLevels = {
   personalLists: 4,
   authorship: 5,
   housekeeping: 6,
+  sharing: 7,
 } as const;
 
 /** The highest level that this build knows. */

@@ -29,7 +29,7 @@ export interface DataDirectory {
 
 const identityName = "holdfast.json";
 /** See `dataFormat` in packages/master. */
-const formatNewest = 9;
+const formatNewest = 10;
 
 /**
  * Creates or opens the data directory and locks it for this process. Errors (`precondition`): not writable, files of

@@ -5,6 +5,7 @@ import { AdminService, DriveService, SecurityService, SessionService } from "@ho
 import { FleetControlService, FleetQueryService } from "@holdfast/proto/fleet/v1/fleet";
 import { FsckService } from "@holdfast/proto/fsck/v1/fsck";
 import { OverviewService } from "@holdfast/proto/machines/v1/machines";
+import { ShareService } from "@holdfast/proto/sharing/v1/sharing";
 import type { Permission } from "../auth/policy.ts";
 import type { Gateway } from "../build-gateway.ts";
 import { parseRequestId } from "../fs/request-id.ts";
@@ -14,6 +15,7 @@ import { fleetControlHandlers, fleetQueryHandlers, fsckHandlers, overviewHandler
 import { driveHandlers } from "./drive-service.ts";
 import { securityHandlers } from "./security-service.ts";
 import { sessionHandlers } from "./session-service.ts";
+import { shareHandlers } from "./share-service.ts";
 
 interface AnyHandler {
   readonly requires: Permission | ((request: Message) => Permission);
@@ -36,6 +38,7 @@ export const servedMethods: readonly ServedMethod[] = [
   ...methodsOf(SessionService, sessionHandlers),
   ...methodsOf(SecurityService, securityHandlers),
   ...methodsOf(DriveService, driveHandlers),
+  ...methodsOf(ShareService, shareHandlers),
   ...methodsOf(AdminService, adminHandlers),
   ...methodsOf(FleetQueryService, fleetQueryHandlers),
   ...methodsOf(FleetControlService, fleetControlHandlers),

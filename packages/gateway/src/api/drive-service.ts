@@ -91,7 +91,7 @@ export const driveHandlers: Handlers<typeof DriveService> = {
       entry: await entryAfter(requester, await execute("restoreEntry", request)),
     }),
   },
-  emptyTrash: { requires: "purgeAll", handle: (_request, { execute }) => execute("emptyTrash", {}) },
+  emptyTrash: { requires: "purgeAll", handle: (request, { execute }) => execute("emptyTrash", request) },
 
   listVersions: { requires: "read", handle: (request, { query }) => query("listVersions", request) },
   restoreVersion: {

@@ -72,6 +72,7 @@ export function changesFor(caller: Pick<Caller, "userId">, message: Pick<WatchRe
       case "personalList":
         return change.value.userId === caller.userId;
       // These are for gateways. A change of a later release has no case.
+      case "access":
       case "node":
       case "sessionGone":
       case "upload":

@@ -1,10 +1,10 @@
 import { asAccount, ok } from "@holdfast/base";
 import { expect, it } from "vitest";
-import { aboutFiles, complete, defineCommand, defineEvent } from "./kernel/feature.ts";
-import { decideTrashEntry } from "./files/entries/decide-trash.ts";
 import { DomainWorld } from "../testing/domain-world.ts";
-import { checkEvents, decide } from "./features.ts";
+import { applyEventRules, decide } from "./features.ts";
 import { destination } from "./files/entries/access.ts";
+import { decideTrashEntry } from "./files/entries/decide-trash.ts";
+import { aboutFiles, complete, defineCommand, defineEvent } from "./kernel/feature.ts";
 import { unchanged } from "./kernel/refusals.ts";
 
 const rules = { since: "first", identify: () => [], decide: () => unchanged } as const;
@@ -39,7 +39,10 @@ it("wrong declarations do not compile", () => {
 
 it("an event waits for its feature level, whichever command leads to it", () => {
   const events = [{ kind: "evictionEnded", ownerId: 1, folderId: 0, appPasswordId: 0 }] as const;
-  const refusals = [2, 3].map((level) => checkEvents(new DomainWorld(level).tables, { events })?.error.kind);
+  const refusals = [2, 3].map((level) => {
+    const result = applyEventRules(new DomainWorld(level).tables, { events, outcome: {} });
+    return result.ok ? undefined : result.error.kind;
+  });
   expect(refusals).toEqual(["precondition", undefined]);
 });
 

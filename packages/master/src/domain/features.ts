@@ -1,4 +1,4 @@
-import { assert, featureLevels, must, type Principal } from "@holdfast/base";
+import { assert, featureLevels, must, ok, refused, type Principal } from "@holdfast/base";
 import { appPasswordsFeature } from "./accounts/app-passwords/feature.ts";
 import { outboxFeature } from "./accounts/outbox/feature.ts";
 import { signInFeature } from "./accounts/sign-in/feature.ts";
@@ -9,11 +9,12 @@ import { nodesFeature } from "./cluster/nodes/feature.ts";
 import { operationsFeature } from "./cluster/operations/feature.ts";
 import { setupFeature } from "./cluster/setup/feature.ts";
 import { contentFeature } from "./files/content/feature.ts";
-import { checkNotBeingCopied } from "./files/copy/decide.ts";
+import { decideLeaving } from "./files/copy/decide.ts";
 import { copyFeature } from "./files/copy/feature.ts";
 import { journalChange } from "./files/entries/change-journal.ts";
 import { entriesFeature } from "./files/entries/feature.ts";
 import { recentFeature } from "./files/recent/feature.ts";
+import { sharesFeature } from "./files/shares/feature.ts";
 import { starsFeature } from "./files/stars/feature.ts";
 import { uploadsFeature } from "./files/uploads/feature.ts";
 import { usageFeature } from "./files/usage/feature.ts";
@@ -37,7 +38,7 @@ import {
   type Since,
   type Slices,
 } from "./kernel/feature.ts";
-import { queryError, unchanged, type Refused } from "./kernel/refusals.ts";
+import { queryError, refusalFor, unchanged, type Refused } from "./kernel/refusals.ts";
 import { grant } from "./kernel/resources.ts";
 import type { TableReader, Tables } from "./store/tables.ts";
 
@@ -53,6 +54,7 @@ const declarations = complete([
   ...versionsFeature,
   ...uploadsFeature,
   ...copyFeature,
+  ...sharesFeature,
   ...starsFeature,
   ...recentFeature,
   ...zipFeature,
@@ -103,7 +105,7 @@ export function decide(
   const granted = checkSince(tables, rules.since) ?? grant(tables, principal, rules.access(command, tables));
   if (!granted.ok) return granted;
   const decided = rules.decide(tables, command, { ...context, evolve, foldersInUse, ...granted.value });
-  return decided.ok ? (checkEvents(tables, decided.value) ?? decided) : decided;
+  return decided.ok ? applyEventRules(tables, decided.value) : refused(refusalFor(principal, decided.error));
 }
 
 /** The answer to a principal's query, in slices. Errors: those of its resources and of its `answer`. */
@@ -135,18 +137,20 @@ function checkSince(tables: TableReader, since: Since): Refused | undefined {
   return since === "first" ? undefined : checkFeatureLevel(tables, featureLevels[since]);
 }
 
-/** The rules that hold for events, whichever request leads to them. */
-export function checkEvents(tables: TableReader, decision: Pick<Decision, "events">): Refused | undefined {
+/** A decision after the rules that hold for events, whichever request leads to them. They may refuse it, or add to it. */
+export function applyEventRules(tables: TableReader, decision: Decision): DecideResult {
+  const endedCopies = new Map<number, DomainEvent>();
   for (const event of decision.events) {
     const tooEarly = checkSince(tables, rulesOfEvent(event).since);
     if (tooEarly !== undefined) return tooEarly;
     for (const change of changesOfEvent(event, tables)) {
-      const leavesFolder = change.kind === "entry" && (change.sourceParentId ?? 0) !== 0;
-      const inUse = leavesFolder ? checkNotBeingCopied(tables, change.entryId) : undefined;
-      if (inUse !== undefined) return inUse;
+      if (change.kind !== "entry" || (change.sourceParentId ?? 0) === 0) continue;
+      const ended = decideLeaving(tables, change.entryId);
+      if (!ended.ok) return ended;
+      for (const one of ended.value) endedCopies.set(one.entryId, one);
     }
   }
-  return undefined;
+  return ok(endedCopies.size === 0 ? decision : { ...decision, events: [...endedCopies.values(), ...decision.events] });
 }
 
 /** What watchers of the change feed are told of an event. */

@@ -1,12 +1,15 @@
 import { create } from "@bufbuild/protobuf";
 import { ChangeSchema, type Change } from "@holdfast/proto/master/v1/master";
 import type { Entry, Node } from "@holdfast/proto/model/v1/model";
+import { messageOf } from "@holdfast/proto/plain";
 import { changesOfEvent } from "../domain/features.ts";
 import { readWireEntry } from "../domain/files/entries/entry-message.ts";
+import { locate } from "../domain/files/entries/locate.ts";
+import { shareCounter } from "../domain/files/shares/state.ts";
 import type { DomainEvent } from "../domain/kernel/events.ts";
 import type { FeedChange } from "../domain/kernel/feature.ts";
+import { readCounter } from "../domain/kernel/state.ts";
 import type { TableReader } from "../domain/store/tables.ts";
-import { messageOf } from "@holdfast/proto/plain";
 
 /** A committed batch, and the state right after it. */
 export interface ChangedBatch {
@@ -28,24 +31,47 @@ export function changesOf(batch: ChangedBatch, nodeOf: (nodeId: number) => Node 
         entries.delete(change.entryId);
       } else others.set(JSON.stringify(change), change);
     }
+  const sharedIdsOf = sharedIdsIn(batch.tables);
   const changes: Change[] = [];
   for (const [entryId, sourceParentId] of entries) {
     const entry = readWireEntry(batch.tables, entryId);
-    if (entry !== undefined) changes.push(entryChange(entry, BigInt(sourceParentId ?? entry.parentId)));
+    if (entry !== undefined) changes.push(entryChange(entry, BigInt(sourceParentId ?? entry.parentId), sharedIdsOf));
   }
   for (const change of others.values()) {
     const node = change.kind === "node" ? nodeOf(change.nodeId) : undefined;
     if (node !== undefined) changes.push(create(ChangeSchema, { change: { case: "node", value: { node } } }));
-    else if (change.kind !== "node")
-      changes.push(messageOf(ChangeSchema, { change: { case: change.kind, value: change } }));
+    else if (change.kind !== "node") {
+      const sourceSharedIds = sharedIdsOf(BigInt(change.parentId ?? 0)).map(Number);
+      changes.push(messageOf(ChangeSchema, { change: { case: change.kind, value: { ...change, sourceSharedIds } } }));
+    }
   }
   return changes;
 }
 
+type SharedIdsOf = (folderId: bigint) => bigint[];
+
+/** Finds the entries with shares among a folder and those above it; none in the trash, where shares sleep. */
+function sharedIdsIn(tables: TableReader): SharedIdsOf {
+  const known = new Map<bigint, bigint[]>();
+  let hasShares: boolean | undefined;
+  return (folderId) => {
+    if (folderId === 0n || !(hasShares ??= readCounter(tables, shareCounter) > 0)) return [];
+    const folder = known.has(folderId) ? undefined : locate(tables, Number(folderId));
+    if (folder !== undefined) known.set(folderId, folder.isInTrash ? [] : folder.sharedIds.map(BigInt));
+    return known.get(folderId) ?? [];
+  };
+}
+
 /** Not by `create`, which takes several times as long. */
-function entryChange(entry: Entry, sourceParentId: bigint): Change {
+function entryChange(entry: Entry, sourceParentId: bigint, sharedIdsOf: SharedIdsOf): Change {
+  const above = sharedIdsOf(entry.parentId);
+  const sharedIds = entry.isShared === true && entry.trashedAtMs === 0n ? [entry.entryId, ...above] : above;
+  const sourceSharedIds = sharedIdsOf(sourceParentId);
   return {
     $typeName: "holdfast.master.v1.Change",
-    change: { case: "entry", value: { $typeName: "holdfast.master.v1.EntryChanged", entry, sourceParentId } },
+    change: {
+      case: "entry",
+      value: { $typeName: "holdfast.master.v1.EntryChanged", entry, sourceParentId, sharedIds, sourceSharedIds },
+    },
   };
 }

@@ -1,7 +1,6 @@
 import { equalBytes, must } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { Label, LabelledChunk } from "@holdfast/proto/machines/v1/machines";
-import { userByEmailTable } from "../domain/accounts/users/state.ts";
 import { chunkTable, isHeld } from "../domain/cluster/chunks/tables.ts";
 import { childNamed } from "../domain/files/entries/children.ts";
 import { chooseName } from "../domain/files/entries/decide.ts";
@@ -10,7 +9,7 @@ import { entryKind } from "../domain/files/entries/state.ts";
 import { nextFileIds, readVersion } from "../domain/files/entries/versions.ts";
 import type { DomainEvent } from "../domain/kernel/events.ts";
 import { nextIds } from "../domain/kernel/state.ts";
-import { usersTable } from "../domain/kernel/users.ts";
+import { userByEmailTable, usersTable } from "../domain/kernel/users.ts";
 import type { TableReader } from "../domain/store/tables.ts";
 
 /** Batches of events. Each must be applied to the tables before the next is asked for. */

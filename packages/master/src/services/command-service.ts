@@ -8,6 +8,7 @@ import {
   type ExecuteResponse,
 } from "@holdfast/proto/master/v1/master";
 import type { Entry } from "@holdfast/proto/model/v1/model";
+import { plainOf } from "@holdfast/proto/plain";
 import { serve, type CallContext, type ServedService } from "@holdfast/rpc";
 import { Semaphore, type KeyValueStore } from "@holdfast/runtime";
 import type { CommandHandler } from "../application/command-handler.ts";
@@ -17,12 +18,11 @@ import type { Submission, SubmitResult, Submitter } from "../application/submiss
 import { nodeByUuidTable } from "../domain/cluster/nodes/tables.ts";
 import { decide, isRefusedOnFullDisk } from "../domain/features.ts";
 import type { InPlacePlan } from "../domain/files/content/in-place.ts";
-import { anyEntry } from "../domain/files/entries/access.ts";
-import { entryToWire } from "../domain/files/entries/entry-message.ts";
+import { anyEntry, viewOf } from "../domain/files/entries/access.ts";
+import { shownEntry } from "../domain/files/entries/shown.ts";
 import type { DomainCommand } from "../domain/kernel/commands.ts";
 import { featureLevels, hasLevel } from "../domain/kernel/feature-level.ts";
 import { readerOf, type TableReader } from "../domain/store/tables.ts";
-import { plainOf } from "@holdfast/proto/plain";
 import { commandFromWire, outcomeToWire, principalFromWire } from "../wire/command.ts";
 import { answerOfGroup, isOneSmallChange, requestsOfGroup } from "./command-group.ts";
 import { prepareFleetCommand } from "./prepare-fleet-command.ts";
@@ -52,7 +52,7 @@ function ownNodeId(tables: TableReader, nodeUuid: string): number | undefined {
 /** A retry may come after the entry has left the caller's reach, so the rule for access is asked again. */
 function changedEntry(tables: TableReader, principal: Principal, entryId: number): Entry | undefined {
   const found = anyEntry("read", entryId)(tables, principal);
-  return found.ok ? entryToWire(tables, entryId, found.value.entry) : undefined;
+  return found.ok ? shownEntry(tables, viewOf(tables, principal), found.value) : undefined;
 }
 
 export interface CommandServiceOptions {

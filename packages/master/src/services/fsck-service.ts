@@ -17,6 +17,7 @@ import {
   type ListOrphansRequest,
   type ListOrphansResponse,
 } from "@holdfast/proto/fsck/v1/fsck";
+import { plainOf } from "@holdfast/proto/plain";
 import { serve, type CallContext, type ServedService } from "@holdfast/rpc";
 import type { KeyValueStore, Timers } from "@holdfast/runtime";
 import type { CopySetSource } from "../application/copy-set-index.ts";
@@ -31,13 +32,12 @@ import { findNode } from "../domain/cluster/nodes/refusals.ts";
 import { replicasCount } from "../domain/cluster/nodes/standing.ts";
 import { listNodes, type NodeRow } from "../domain/cluster/nodes/tables.ts";
 import { knownVersionCounter } from "../domain/cluster/setup/recovery.ts";
-import { checkEvents } from "../domain/features.ts";
+import { applyEventRules } from "../domain/features.ts";
 import { decideGiveUp } from "../domain/files/versions/give-up.ts";
 import { readCounter } from "../domain/kernel/state.ts";
 import { readerOf } from "../domain/store/tables.ts";
 import { notLeader, type Leadership } from "../observed/leadership.ts";
 import type { MachineObserver } from "../observed/machine-observer.ts";
-import { plainOf } from "@holdfast/proto/plain";
 import { listUnreadable } from "./fsck/list-unreadable.ts";
 import { stillChecking, whyOrphansAreKept } from "./fsck/orphans-kept.ts";
 
@@ -150,7 +150,7 @@ async function giveUp({ search, submitter }: FsckServiceOptions, request: GiveUp
     decide: (tables) => {
       const { events, ...counts } = decideGiveUp(tables, wanted);
       response = create(GiveUpResponseSchema, counts);
-      return checkEvents(tables, { events }) ?? ok({ events, outcome: {} });
+      return applyEventRules(tables, { events, outcome: {} });
     },
   });
   return response;

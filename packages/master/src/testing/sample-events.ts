@@ -306,6 +306,11 @@ export const sampleEvents: readonly DomainEvent[] = [
   },
   { kind: "trashRetentionChanged", days: 14, sinceMs: 1_800_000_000_000 },
   { kind: "trashTimeNoted", days: 14, sinceMs: 1_800_000_000_000 },
+  { kind: "folderCreated", entryId: 400, parentId: 1, name: "Trips", ownerId: 1, modifiedAtMs: 0 },
+  { kind: "shareSet", entryId: 400, granteeId: 3, role: 2, userId: 1, alias: "Trips (2)", formerRole: 1 },
+  { kind: "shareRemoved", entryId: 400, granteeId: 3, userId: 1 },
+  { kind: "shareHidden", userId: 3, entryId: 400, isHidden: true },
+  { kind: "entryTrashed", entryId: 400, sourceParentId: 1, guestId: 3 },
 ];
 
 /** Name of the file with the encoded event. */

@@ -1,6 +1,7 @@
-import { ok } from "@holdfast/base";
+import { featureLevels, ok } from "@holdfast/base";
 import type { KeyValueStore } from "@holdfast/runtime";
 import type { Submitter } from "../../application/submission.ts";
+import { eventsToFreeReservedName } from "../../domain/files/shares/decide.ts";
 import { eventsToReach, hasLevel, newestFeatureLevel } from "../../domain/kernel/feature-level.ts";
 import { clusterTable } from "../../domain/kernel/state.ts";
 import { readerOf, type TableReader } from "../../domain/store/tables.ts";
@@ -31,7 +32,12 @@ export function createFeatureLevelController(options: FeatureLevelControllerOpti
       if (!isLeading() || eventsFor(applied).length === 0) return;
       await submitter.submit({
         actor: "controller:feature-level",
-        decide: (tables) => ok({ events: eventsFor(tables), outcome: {} }),
+        decide: (tables) => {
+          const raised = eventsFor(tables);
+          const beginsSharing =
+            !hasLevel(tables, featureLevels.sharing) && (raised[0]?.level ?? 0) >= featureLevels.sharing;
+          return ok({ events: [...raised, ...(beginsSharing ? eventsToFreeReservedName(tables) : [])], outcome: {} });
+        },
       });
     },
   };

@@ -6,6 +6,8 @@ import type { DomainEvent } from "./events.ts";
 export interface Refusal {
   readonly kind: ErrorKind;
   readonly message: string;
+  /** Set if the message states this account's quota or limits, which nobody else is told. */
+  readonly accountId?: number;
 }
 
 /** What a command leads to. No events: everything is as wanted already. */

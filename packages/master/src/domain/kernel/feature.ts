@@ -72,6 +72,8 @@ export type FeedChange =
   | { readonly kind: "entryGone"; readonly entryId: number; readonly ownerId: number }
   | { readonly kind: "trashGone"; readonly ownerId: number }
   | { readonly kind: "personalList"; readonly userId: number; readonly list: "starred" | "recent" }
+  /** What is shared with a person or a group has changed; 0 = with anybody. */
+  | { readonly kind: "access"; readonly granteeId: number }
   | { readonly kind: "node"; readonly nodeId: number }
   | { readonly kind: "account"; readonly userId: number }
   | { readonly kind: "sessionGone"; readonly tokenSha256: Uint8Array }

@@ -1,4 +1,4 @@
-import { HoldfastError, ok, refused, type ErrorKind } from "@holdfast/base";
+import { HoldfastError, ok, refused, type ErrorKind, type Principal } from "@holdfast/base";
 import type { Decision, Refusal } from "./decision.ts";
 import type { DomainEvent } from "./events.ts";
 
@@ -36,4 +36,11 @@ export const unchanged: { readonly ok: true; readonly value: Decision } = ok({ e
 /** The result of a command with one event. */
 export function decided(event: DomainEvent): { readonly ok: true; readonly value: Decision } {
   return ok({ events: [event], outcome: {} });
+}
+
+/** A refusal as a principal may read it: without the figures of somebody else's account. */
+export function refusalFor(principal: Principal, refusal: Refusal): Refusal {
+  const { kind, accountId } = refusal;
+  if (accountId === undefined || (principal.kind === "account" && principal.userId === accountId)) return refusal;
+  return { kind, message: "There is no room for this in the folder. It was not stored. Ask its owner to make room." };
 }

@@ -1,6 +1,8 @@
-import { idPart } from "../store/key-codec.ts";
+import { encodeUtf8 } from "@holdfast/base";
+import { idPart, textPart } from "../store/key-codec.ts";
+import { orderedFamily, type OrderedSet } from "../store/ordered-index.ts";
 import { defineTable, type TableReader } from "../store/tables.ts";
-import { flag, later, listOf, record, text, uint } from "../store/value-codec.ts";
+import { flag, later, listOf, optionalFlag, record, text, uint } from "../store/value-codec.ts";
 
 export interface UserRecord {
   readonly email: string;
@@ -24,6 +26,8 @@ export interface UserRecord {
   /** See `limitsOf`; 0 = the default. */
   readonly entriesMax: number;
   readonly uploadsMax: number;
+  /** It owns a team folder, which is its root folder. It has no address, can't sign in, and is not in `usersSet`. */
+  readonly isTeam?: boolean | undefined;
 }
 
 /** Accounts; key: user id. */
@@ -45,10 +49,35 @@ export const usersTable = defineTable({
     lastSignInAtMs: later(uint),
     entriesMax: later(uint),
     uploadsMax: later(uint),
+    isTeam: later(optionalFlag),
   }),
 });
 
 /** An account in words for administrators. */
 export function userName(tables: TableReader, userId: number): string {
   return tables.get(usersTable, [userId])?.email ?? `user ${userId}`;
+}
+
+/** User ids; key: e-mail address, lower case. */
+export const userByEmailTable = defineTable({
+  name: "userByEmail",
+  tag: 0x0b,
+  keyParts: [textPart],
+  value: record<{ readonly userId: number }>({ userId: uint }),
+});
+
+/** All accounts ordered by e-mail address; keys: address, NUL, id. */
+export const usersSet: OrderedSet = { family: orderedFamily.users, group: 0 };
+
+/** An account's key in `usersSet`. */
+export function userKey(email: string, userId: number): Uint8Array {
+  const name = encodeUtf8(email);
+  const key = new Uint8Array(name.length + 9);
+  key.set(name);
+  let rest = userId;
+  for (let at = key.length - 1; rest > 0; at--) {
+    key[at] = rest % 0x100;
+    rest = Math.floor(rest / 0x100);
+  }
+  return key;
 }

@@ -65,6 +65,13 @@ export const flag: Field<boolean> = {
   absent: false,
 };
 
+/** True, or undefined instead of false. */
+export const optionalFlag: Field<boolean | undefined> = {
+  write: (value, writer) => flag.write(value === true, writer),
+  read: (reader) => flag.read(reader) || undefined,
+  absent: undefined,
+};
+
 /**
  * A field that was added in a later version. Trailing fields without a value are not written, so old and new versions
  * write the same bytes for the same events. Masters compare these bytes.

@@ -10,8 +10,10 @@ import {
 import { ownView } from "../../domain/files/entries/access.ts";
 import { readWireEntry } from "../../domain/files/entries/entry-message.ts";
 import { ownerOf } from "../../domain/files/entries/new-owners.ts";
-import { entryWithFolderPath } from "../../domain/files/entries/queries.ts";
+import { entryWithFolderPath } from "../../domain/files/entries/shown.ts";
 import { sortedPage, type SortedRow } from "../../domain/files/entries/sorted-page.ts";
+import { holderOf } from "../../domain/files/shares/held.ts";
+import { allReceived } from "../../domain/files/shares/received.ts";
 import type { Granted, Slices } from "../../domain/kernel/feature.ts";
 import { pageLimit, requestInteger } from "../../domain/kernel/request.ts";
 import { ownAccount } from "../../domain/kernel/resources.ts";
@@ -61,7 +63,7 @@ function* matches(
   names: NameIndex,
   request: SearchRequest,
   { account, view }: Asker,
-): Generator<SortedRow | undefined> {
+): Generator<SortedRow | undefined, void, undefined> {
   const { text, filter } = request;
   const query = parseSearch(text, request);
   const words = query.words.length === 0 && filter !== undefined ? [""] : query.words;
@@ -74,8 +76,11 @@ function* matches(
   const by = request.order?.by;
   const needsDate = by === SortKey.DATE || (filter?.modifiedFromMs ?? filter?.modifiedBeforeMs) !== undefined;
   let reads = 0;
-  // It only spares the lookups of other accounts' names; `view` judges. Sharing has to widen it.
-  const seesOwner = memoised((ownerId) => ownerOf(tables, { ownerId }) === account.userId);
+  const shared = (yield* allReceived(tables, holderOf(tables, account.userId))).map(({ found }) => found);
+  const sharedIds = new Set(shared.filter(({ isInTrash }) => !isInTrash).map(({ entryId }) => entryId));
+  const ownerIds = new Set([account.userId, ...shared.map(({ ownerId }) => ownerId)]);
+  // It only spares the lookups of other accounts' names; `view` judges.
+  const seesOwner = memoised((ownerId) => ownerIds.has(ownerOf(tables, { ownerId })));
   const seesFolder = memoised((folderId) => {
     reads++;
     return view.find(folderId) !== undefined;
@@ -94,7 +99,9 @@ function* matches(
     const slots = block.find(words).filter((slot) => firstId + slot < beforeId);
     for (const slot of slots) {
       const row = rowAt(block, slot, firstId + slot);
-      if (!passes(row) || !query.fits(row.name) || !seesFolder(block.parentIds[slot] ?? 0)) continue;
+      if (!passes(row) || !query.fits(row.name)) continue;
+      if (sharedIds.has(row.entryId) ? view.find(row.entryId) === undefined : !seesFolder(block.parentIds[slot] ?? 0))
+        continue;
       reads++;
       yield row;
     }

@@ -3,17 +3,16 @@ import { measureDisks, sumDisks } from "@holdfast/base";
 import { CapacitySchema, type Capacity } from "@holdfast/proto/machines/v1/machines";
 import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/master";
 import { Intent, Liveness, type Node } from "@holdfast/proto/model/v1/model";
-import { usersSet } from "../../domain/accounts/users/state.ts";
-import { usersTable } from "../../domain/kernel/users.ts";
 import type { CountedSet } from "../../domain/cluster/chunks/counted-set.ts";
 import { roomForFiles, roomForUploads } from "../../domain/cluster/nodes/room.ts";
 import { freeBytesAmong } from "../../domain/cluster/nodes/shared-disks.ts";
 import { unfinishedTable } from "../../domain/files/uploads/state.ts";
 import { folderSumsTable } from "../../domain/files/usage/state.ts";
 import { usageTable } from "../../domain/kernel/state.ts";
+import { usersSet, usersTable } from "../../domain/kernel/users.ts";
 import { orderedPage } from "../../domain/store/ordered-index.ts";
-import { idAtEnd } from "../../domain/store/time-key.ts";
 import type { TableReader } from "../../domain/store/tables.ts";
+import { idAtEnd } from "../../domain/store/time-key.ts";
 
 /** What all accounts store, each byte counted once. */
 export interface StoredBytes {

@@ -5,17 +5,16 @@ import { entryTable } from "../../files/entries/state.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
-import { featureLevels, checkFeatureLevel } from "../../kernel/feature-level.ts";
+import { checkFeatureLevel, featureLevels } from "../../kernel/feature-level.ts";
 import { invalid, notFound } from "../../kernel/refusals.ts";
 import { clusterTable, nextIds } from "../../kernel/state.ts";
-import { usersTable, type UserRecord } from "../../kernel/users.ts";
+import { userByEmailTable, usersSet, usersTable, type UserRecord } from "../../kernel/users.ts";
 import { orderedCount, orderedPage } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
-import { checkEmail, normaliseEmail, checkPersonName } from "./checks.ts";
+import { checkEmail, checkPersonName, normaliseEmail } from "./checks.ts";
 import { endSessions } from "./decide-sessions.ts";
 import { checkLink } from "./links.ts";
-import { userByEmailTable, usersSet } from "./state.ts";
 
 /** An account whose owner chooses the password by a link. */
 export function decideInviteUser(

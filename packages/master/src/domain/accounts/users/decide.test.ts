@@ -1,10 +1,10 @@
 import { beforeEach, describe, expect, it } from "vitest";
 import { createUser, DomainWorld } from "../../../testing/domain-world.ts";
 import type { DomainCommand } from "../../kernel/commands.ts";
-import { usersTable } from "../../kernel/users.ts";
+import { userByEmailTable, usersSet, usersTable } from "../../kernel/users.ts";
 import { orderedCount, orderedPage } from "../../store/ordered-index.ts";
 import { decideExpireSessions, sessionsOfUserMax } from "./decide-sessions.ts";
-import { sessionExpirySet, sessionsSet, sessionTable, setupTable, userByEmailTable, usersSet } from "./state.ts";
+import { sessionExpirySet, sessionsSet, sessionTable, setupTable } from "./state.ts";
 
 let world: DomainWorld;
 

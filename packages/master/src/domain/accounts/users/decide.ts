@@ -5,14 +5,14 @@ import type { DecideContext, DecideResult, Refusal } from "../../kernel/decision
 import type { DomainEvent } from "../../kernel/events.ts";
 import { invalid, notFound } from "../../kernel/refusals.ts";
 import { clusterTable, nextIds } from "../../kernel/state.ts";
-import { usersTable, type UserRecord } from "../../kernel/users.ts";
+import { userByEmailTable, usersSet, usersTable, type UserRecord } from "../../kernel/users.ts";
 import { orderedCount } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { checkContact, checkEmail, normaliseEmail, checkPasswordHash, checkPersonName, checkToken } from "./checks.ts";
+import { checkContact, checkEmail, checkPasswordHash, checkPersonName, checkToken, normaliseEmail } from "./checks.ts";
 import { checkLastAdministrator } from "./decide-people.ts";
 import { endSessions } from "./decide-sessions.ts";
 import { endLinks } from "./links.ts";
-import { setupTable, userByEmailTable, usersSet } from "./state.ts";
+import { setupTable } from "./state.ts";
 
 /** An account; by an administrator, by the set-up link, or at the cluster's start. */
 export function decideCreateUser(

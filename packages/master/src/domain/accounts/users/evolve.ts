@@ -4,21 +4,12 @@ import { entryKind, entryTable } from "../../files/entries/state.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
 import { noteId } from "../../kernel/state.ts";
-import { usersTable, type UserRecord } from "../../kernel/users.ts";
+import { userByEmailTable, userKey, usersSet, usersTable, type UserRecord } from "../../kernel/users.ts";
 import { orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
 import type { Tables } from "../../store/tables.ts";
 import { newestFirstKey, oldestFirstKey } from "../../store/time-key.ts";
 import { indexProviderSession, unindexProviderSession } from "./provider-sessions.ts";
-import {
-  sessionExpirySet,
-  sessionsSet,
-  sessionTable,
-  setupTable,
-  userByEmailTable,
-  userKey,
-  usersSet,
-  type SessionRecord,
-} from "./state.ts";
+import { sessionExpirySet, sessionsSet, sessionTable, setupTable, type SessionRecord } from "./state.ts";
 
 /** An account with its root folder; the set-up link is void from now on. */
 export function evolveUserCreated(tables: Tables, event: EventOf<"userCreated">, context: EvolveContext): void {

@@ -4,10 +4,10 @@ import { entryTable } from "../../files/entries/state.ts";
 import { usedBytes } from "../../files/usage/quota.ts";
 import { recentVersionsMax } from "../../files/versions/retention.ts";
 import type { CommandOf, CommandOutcome, DomainCommand } from "../../kernel/commands.ts";
-import { usersTable } from "../../kernel/users.ts";
+import { usersSet, usersTable } from "../../kernel/users.ts";
 import { orderedCount } from "../../store/ordered-index.ts";
 import { decideAdoptTrash } from "./remove-user.ts";
-import { sessionsSet, usersSet } from "./state.ts";
+import { sessionsSet } from "./state.ts";
 
 const passwordHash = "$argon2id$v=19$m=1,t=1,p=1$c2FsdA$bmV3";
 const hourMs = 3_600_000;

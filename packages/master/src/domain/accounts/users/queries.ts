@@ -46,7 +46,7 @@ import { usedBytes } from "../../files/usage/quota.ts";
 import type { QueryContext } from "../../kernel/feature.ts";
 import { absent } from "../../kernel/refusals.ts";
 import { requestInteger } from "../../kernel/request.ts";
-import { usersTable, type UserRecord } from "../../kernel/users.ts";
+import { userByEmailTable, usersSet, usersTable, type UserRecord } from "../../kernel/users.ts";
 import { orderedCount, orderedPage } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd, restOfTimeKey } from "../../store/time-key.ts";
@@ -60,7 +60,7 @@ import { isInUse } from "./decide-people.ts";
 import { sessionsOfUserMax } from "./decide-sessions.ts";
 import { identitiesOf, userOfIdentity } from "./identities.ts";
 import { linkOfUser, userOfLink } from "./links.ts";
-import { sessionsSet, sessionTable, setupTable, userByEmailTable, usersSet, type SessionRecord } from "./state.ts";
+import { sessionsSet, sessionTable, setupTable, type SessionRecord } from "./state.ts";
 
 const listedUsersMax = 10_000;
 /** Accounts read before other work gets a turn. */

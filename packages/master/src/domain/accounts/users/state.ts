@@ -1,16 +1,7 @@
-import { encodeUtf8 } from "@holdfast/base";
-import { blobPart, textPart } from "../../store/key-codec.ts";
+import { blobPart } from "../../store/key-codec.ts";
 import { orderedFamily, type OrderedSet } from "../../store/ordered-index.ts";
 import { defineTable } from "../../store/tables.ts";
 import { blob, later, record, text, uint } from "../../store/value-codec.ts";
-
-/** User ids; key: e-mail address, lower case. */
-export const userByEmailTable = defineTable({
-  name: "userByEmail",
-  tag: 0x0b,
-  keyParts: [textPart],
-  value: record<{ readonly userId: number }>({ userId: uint }),
-});
 
 /** A signed-in client. */
 export interface SessionRecord {
@@ -62,9 +53,6 @@ export const setupTable = defineTable({
   }),
 });
 
-/** All accounts ordered by e-mail address; keys: address, NUL, id. */
-export const usersSet: OrderedSet = { family: orderedFamily.users, group: 0 };
-
 /** An account's sessions, newest first; keys: time, token hash. */
 export function sessionsSet(userId: number): OrderedSet {
   return { family: orderedFamily.sessionsOfUser, group: userId };
@@ -72,16 +60,3 @@ export function sessionsSet(userId: number): OrderedSet {
 
 /** All sessions by expiry time; keys: time, token hash. */
 export const sessionExpirySet: OrderedSet = { family: orderedFamily.sessionExpiry, group: 0 };
-
-/** An account's key in `usersSet`. */
-export function userKey(email: string, userId: number): Uint8Array {
-  const name = encodeUtf8(email);
-  const key = new Uint8Array(name.length + 9);
-  key.set(name);
-  let rest = userId;
-  for (let at = key.length - 1; rest > 0; at--) {
-    key[at] = rest % 0x100;
-    rest = Math.floor(rest / 0x100);
-  }
-  return key;
-}

@@ -1,6 +1,6 @@
 import { defineCommand, defineEvent, defineQuery, unannounced } from "../../kernel/feature.ts";
 import { permittedByGateway } from "../../kernel/resources.ts";
-import { anyEntry, idOrPath } from "../entries/access.ts";
+import { anyEntry, idOrPath, ownView } from "../entries/access.ts";
 import { evolveChunksFreed } from "../versions/evolve.ts";
 import { decideCompactPacks, evolveExtentsMoved } from "./compaction.ts";
 import { countFileReplicas } from "./file-replicas.ts";
@@ -31,7 +31,7 @@ export const contentFeature = [
   }),
 
   defineQuery("getFileLayout", {
-    access: ({ entryId, path }) => ({ found: anyEntry("read", idOrPath(entryId, path)) }),
+    access: ({ entryId, path }) => ({ found: anyEntry("read", idOrPath(entryId, path)), view: ownView }),
     answer: getFileLayout,
     files: "none",
   }),

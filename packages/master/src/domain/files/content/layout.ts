@@ -14,9 +14,9 @@ import { absent } from "../../kernel/refusals.ts";
 import { requestInteger } from "../../kernel/request.ts";
 import { clusterTable } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { entryToWire, unreadableToWire } from "../entries/entry-message.ts";
+import { unreadableToWire } from "../entries/entry-message.ts";
 import { entryKind } from "../entries/entry-record.ts";
-import type { LocatedEntry } from "../entries/locate.ts";
+import { shownEntry, type SeenEntry } from "../entries/shown.ts";
 import { modificationTimeOf, readVersion } from "../entries/versions.ts";
 import { extentsOf, type Extent } from "./content.ts";
 
@@ -24,7 +24,7 @@ import { extentsOf, type Extent } from "./content.ts";
 export function getFileLayout(
   tables: TableReader,
   request: GetFileLayoutRequest,
-  options: QueryContext & { readonly found: LocatedEntry },
+  options: QueryContext & SeenEntry,
 ): GetFileLayoutResponse {
   const { entryId, entry } = options.found;
   if (entry.kind !== entryKind.file) throw absent("The file");
@@ -38,7 +38,7 @@ export function getFileLayout(
       "This gateway is too old to read the file. The file is safe; upgrade the gateway.",
     );
   return create(GetFileLayoutResponseSchema, {
-    entry: entryToWire(tables, entryId, entry),
+    entry: shownEntry(tables, options.view, options.found),
     chunks: extentsOf(tables, version).map((extent) => extentLayout(tables, extent, options.rankPlaces)),
     inlineContent: version.inlineContent,
     inlineSha256: version.chunkIds.length === 0 ? version.sha256 : new Uint8Array(),

@@ -1,20 +1,23 @@
-import { must, ok, refused } from "@holdfast/base";
+import { must, ok, refused, type Result } from "@holdfast/base";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult, Decision, Refusal } from "../../kernel/decision.ts";
 import { createDraft } from "../../kernel/draft.ts";
+import type { EventOf } from "../../kernel/events.ts";
 import type { ControllerContext, MayDraft } from "../../kernel/feature.ts";
 import { invalid, notFound, refuse, type Refused } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { checkNotLost } from "../content/lost.ts";
+import { findFor } from "../entries/access.ts";
 import type { ContentContext, SaveContext } from "../entries/decide-commit.ts";
-import { checkEtag } from "../entries/decide.ts";
-import { locate, type LocatedEntry } from "../entries/locate.ts";
+import { changedMeanwhile, checkEtag } from "../entries/decide.ts";
+import { locate, trashing, type LocatedEntry } from "../entries/locate.ts";
 import { entryKind } from "../entries/state.ts";
+import { starHandedOver } from "../stars/feature.ts";
 import { checkEntryLimit } from "../usage/limits.ts";
 import { fitsQuota, quotaRefusal } from "../usage/quota.ts";
 import { sumsOf } from "../usage/sums.ts";
 import { runningCopies } from "./state.ts";
-import { copyStep, decideCopyOne, firstCursor, mayFill, predates } from "./step.ts";
+import { copyStep, decideCopyOne, firstCursor, mayFill, predates, sourceIdOf } from "./step.ts";
 
 /** Copies of large folders that one account may have running. */
 const runningCopiesMax = 16;
@@ -22,17 +25,19 @@ const runningCopiesMax = 16;
 interface Copy {
   readonly source: LocatedEntry;
   readonly parent: LocatedEntry;
+  /** A folder goes to the trash when its copy is complete. */
+  readonly trashesSource?: true;
 }
 
 /** Copies a file or a small folder at once. The rest of a large folder follows in steps of `decideContinueCopy`. */
 export function decideCopyEntry(
   tables: TableReader,
-  { targetName, conflict, ifTag, ifVersionId }: CommandOf<"copyEntry">,
-  { source, parent }: Copy,
+  { targetName, conflict, ifTag, ifVersionId }: CommandOf<"copyEntry" | "moveEntry">,
+  { source, parent, trashesSource }: Copy,
   context: ContentContext & MayDraft,
 ): DecideResult {
   const { entryId, entry } = source;
-  if (entry.parentId === 0) return invalid("A user's root folder can't be copied");
+  if (entry.name === "") return invalid("A user's root folder can't be copied");
   if (isWithin(tables, parent.entryId, entryId))
     return refuse("wouldCycle", "A folder can't be copied into itself or into a folder inside it.");
   const name = targetName === "" ? entry.name : targetName;
@@ -43,23 +48,48 @@ export function decideCopyEntry(
   if (!top.ok) return top;
   if (top.value.outcome.entryId === entryId) return invalid("A file can't be copied onto itself");
   if (entry.kind === entryKind.file) return top;
-  return checkFolder(tables, source, context.writer.userId) ?? decideFirstStep(tables, entryId, top.value, context);
+  const unmet = checkFolder(tables, { source, parent }, context.writer.userId);
+  return unmet ?? decideFirstStep(tables, { sourceId: entryId, trashesSource }, top.value, context);
 }
 
-function checkFolder(tables: TableReader, { entryId, entry }: LocatedEntry, userId: number): DecideResult | undefined {
+/**
+ * A move to another owner's folder: a copy, and the original into its owner's trash. So nothing leaves an account without
+ * a way back, and older versions, shares and links stay with the original.
+ */
+export function decideMoveToOwner(
+  tables: TableReader,
+  move: CommandOf<"moveEntry">,
+  { source, parent }: Copy,
+  context: ContentContext & MayDraft,
+): DecideResult {
+  const { entryId, entry } = source;
+  if (entry.parentId === 0) return invalid("A user's root folder can't be moved or renamed");
+  if (move.ifRevision !== 0 && move.ifRevision !== entry.revision) return changedMeanwhile();
+  const copied = decideCopyEntry(tables, move, { source, parent, trashesSource: true }, context);
+  if (!copied.ok || copied.value.outcome.comparison !== undefined) return copied;
+  const { events, outcome } = copied.value;
+  const { userId } = context.writer;
+  const stars = starHandedOver(tables, userId, { fromId: entryId, toId: must(outcome.entryId, "a copy has an id") });
+  const removal = entry.kind === entryKind.file ? [trashing(source, userId)] : [];
+  return ok({ events: [...events, ...stars, ...removal], outcome });
+}
+
+function checkFolder(tables: TableReader, { source, parent }: Copy, userId: number): DecideResult | undefined {
+  const { entryId, entry } = source;
+  const { ownerId } = parent;
   const running = runningCopies(tables);
   if (running.some(({ cursors }) => cursors.some(({ targetId }) => overlap(tables, entryId, targetId))))
     return notYet(`A copy is still filling "${entry.name}"`);
   if (running.filter((copy) => copy.userId === userId).length >= runningCopiesMax)
     return notYet(`${runningCopiesMax} folders of this account are being copied`);
   const { bytes: moreBytes, fileCount, folderCount } = sumsOf(tables, entryId, entry);
-  if (!fitsQuota(tables, userId, moreBytes)) return quotaRefusal(tables, { ownerId: userId, moreBytes });
-  return checkEntryLimit(tables, userId, fileCount + folderCount);
+  if (!fitsQuota(tables, ownerId, moreBytes)) return quotaRefusal(tables, { ownerId, moreBytes });
+  return checkEntryLimit(tables, ownerId, fileCount + folderCount);
 }
 
 function decideFirstStep(
   tables: TableReader,
-  sourceId: number,
+  { sourceId, trashesSource }: { readonly sourceId: number; readonly trashesSource: true | undefined },
   top: Decision,
   context: SaveContext & MayDraft,
 ): DecideResult {
@@ -70,6 +100,7 @@ function decideFirstStep(
     entryId,
     userId: context.writer.userId,
     cursors: [firstCursor(sourceId, entryId)],
+    trashesSource,
   });
   if (refusal !== undefined) return refused(refusal);
   const isCopying = draft.events.at(-1)?.kind === "copyAdvanced";
@@ -87,6 +118,11 @@ export function decideContinueCopy(tables: TableReader, context: Omit<Controller
       events: [{ kind: "copyEnded", entryId, failure: "the leading master's disk is nearly full" }],
       outcome: {},
     };
+  if (findFor(tables, { userId: copy.userId, folderId: 0 }, "read", sourceIdOf(copy)) === undefined)
+    return {
+      events: [{ kind: "copyEnded", entryId, failure: "the original is no longer shared with you" }],
+      outcome: {},
+    };
   const draft = createDraft(tables, context);
   const refusal = mayFill(tables, copy, entryId) ? copyStep(draft, copy) : notFound("The copy").error;
   if (refusal !== undefined) draft.add([{ kind: "copyEnded", entryId, failure: failureOf(refusal) }]);
@@ -99,13 +135,18 @@ function failureOf({ kind }: Refusal): string {
   return kind === "notFound" ? "it was deleted meanwhile" : "its folders would be nested too deeply";
 }
 
-/** The refusal to move or delete what a running copy reads, which would then miss it unnoticed. */
-export function checkNotBeingCopied(tables: TableReader, entryId: number): Refused | undefined {
-  for (const copy of runningCopies(tables)) {
-    const { sourceId } = must(copy.cursors[0], "a running copy has a cursor");
-    if (predates(entryId, copy) && overlap(tables, entryId, sourceId)) return notYet("This is being copied right now");
-  }
-  return undefined;
+/**
+ * What has to follow when an entry is moved or deleted while copies read it, which would miss it unnoticed. A guest's copy
+ * ends, so that no viewer can hold up the owner. The owner's copy goes first: the change is refused.
+ */
+export function decideLeaving(tables: TableReader, entryId: number): Result<readonly EventOf<"copyEnded">[], Refusal> {
+  const affected = runningCopies(tables).filter(
+    (copy) => predates(entryId, copy) && overlap(tables, entryId, sourceIdOf(copy)),
+  );
+  if (affected.some((copy) => locate(tables, sourceIdOf(copy))?.ownerId === copy.userId))
+    return notYet("This is being copied right now");
+  const failure = "something in the original was moved or deleted meanwhile";
+  return ok(affected.map((copy) => ({ kind: "copyEnded", entryId: copy.entryId, failure })));
 }
 
 function isWithin(tables: TableReader, entryId: number, folderId: number): boolean {

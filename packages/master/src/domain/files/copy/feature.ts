@@ -30,9 +30,11 @@ export const copyFeature = [
   defineEvent("copyAdvanced", {
     ...unannounced,
     since: "sharedContent",
-    evolve: (tables, { entryId, userId, cursors }) => {
-      const stepCount = (tables.get(folderCopyTable, [entryId])?.stepCount ?? 0) + 1;
-      tables.set(folderCopyTable, [entryId], { userId, cursors, stepCount, failure: "" });
+    evolve: (tables, { entryId, userId, cursors, trashesSource }, { index }) => {
+      const before = tables.get(folderCopyTable, [entryId]);
+      const stepCount = (before?.stepCount ?? 0) + 1;
+      const startIndex = trashesSource === true ? (before?.startIndex ?? index) : undefined;
+      tables.set(folderCopyTable, [entryId], { userId, cursors, stepCount, failure: "", trashesSource, startIndex });
       orderedInsert(tables, runningSet, idKey(entryId));
     },
     describe: (event, tables) => `The copy ${entryName(tables, event.entryId)} goes on`,

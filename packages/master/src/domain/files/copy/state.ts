@@ -4,10 +4,23 @@ import { idPart } from "../../store/key-codec.ts";
 import { orderedFamily, orderedPage, orderedRemove, type OrderedSet } from "../../store/ordered-index.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import { idAtEnd, idKey } from "../../store/time-key.ts";
-import { blob, listOf, nested, record, text, uint } from "../../store/value-codec.ts";
+import {
+  blob,
+  later,
+  listOf,
+  nested,
+  optionalFlag,
+  optionalUint,
+  record,
+  text,
+  uint,
+} from "../../store/value-codec.ts";
 
 /** The copy of a folder that is not complete yet. */
-export type RunningCopy = Omit<EventOf<"copyAdvanced">, "kind">;
+export type RunningCopy = Omit<EventOf<"copyAdvanced">, "kind"> & {
+  /** With `trashesSource`: the log index at which it began; undefined in its first step. */
+  readonly startIndex?: number | undefined;
+};
 
 /** See `holdfast.events.v1.CopyCursor`. */
 export type CopyCursor = RunningCopy["cursors"][number];
@@ -28,6 +41,8 @@ export const folderCopyTable = defineTable({
     cursors: listOf(nested<CopyCursor>({ sourceId: uint, targetId: uint, afterKey: blob })),
     stepCount: uint,
     failure: text,
+    trashesSource: later(optionalFlag),
+    startIndex: later(optionalUint),
   }),
 });
 

@@ -2,6 +2,7 @@ import { asAccount, must } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { DecideResult, Refusal } from "../../kernel/decision.ts";
 import type { Draft } from "../../kernel/draft.ts";
+import type { DomainEvent } from "../../kernel/events.ts";
 import { orderedPageAfter } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
@@ -10,7 +11,7 @@ import { findFor } from "../entries/access.ts";
 import { decideContent, type Content, type ContentContext, type SaveContext } from "../entries/decide-commit.ts";
 import { chooseName, decideCreateFolder } from "../entries/decide.ts";
 import type { EntryRecord } from "../entries/entry-record.ts";
-import { locateFolder } from "../entries/locate.ts";
+import { locateFolder, trashing } from "../entries/locate.ts";
 import { childrenSet, entryKind, entryTable } from "../entries/state.ts";
 import { modificationTimeOf, readVersion } from "../entries/versions.ts";
 import { skippingRecent } from "../recent/feature.ts";
@@ -57,7 +58,7 @@ export function mayFill(tables: TableReader, { userId }: RunningCopy, folderId: 
 /** Adds the next entries of a copy to the draft, depth first, and then how far it is. Returns the refusal that stops it. */
 export function copyStep(draft: Draft, copy: RunningCopy): Refusal | undefined {
   const { tables } = draft;
-  const { entryId, userId } = copy;
+  const { entryId, userId, trashesSource } = copy;
   // What was deleted from the copy meanwhile is not filled any further.
   const cursors = copy.cursors.filter(({ targetId }) => mayFill(tables, copy, targetId));
   for (let count = 0; count < stepEntriesMax && draft.rowCount() < stepRowsMax; count++) {
@@ -80,10 +81,25 @@ export function copyStep(draft: Draft, copy: RunningCopy): Refusal | undefined {
     if (child.childCount > 0)
       cursors.push(firstCursor(childId, must(copied.value.outcome.entryId, "a copy has an id")));
   }
-  draft.add([
-    cursors.length > 0
-      ? { kind: "copyAdvanced", entryId, userId, cursors }
-      : { kind: "copyEnded", entryId, failure: "" },
-  ]);
+  draft.add(
+    cursors.length > 0 ? [{ kind: "copyAdvanced", entryId, userId, cursors, trashesSource }] : ending(tables, copy),
+  );
   return undefined;
+}
+
+/** The folder that a copy reads. */
+export function sourceIdOf({ cursors }: RunningCopy): number {
+  return must(cursors[0], "a running copy has a cursor").sourceId;
+}
+
+/** A move puts the original into the trash, unless that has something now which the copy may lack. */
+function ending(tables: TableReader, copy: RunningCopy): readonly DomainEvent[] {
+  const { entryId, userId, trashesSource, startIndex = Infinity } = copy;
+  const ended = (failure: string) => ({ kind: "copyEnded", entryId, failure }) as const;
+  if (trashesSource !== true) return [ended("")];
+  const source = findFor(tables, { userId, folderId: 0 }, "change", sourceIdOf(copy));
+  if (source?.isInTrash !== false) return [ended("you may no longer delete the original")];
+  if ((source.entry.treeRevision ?? 0) > startIndex)
+    return [ended("the original got new content while it was being moved")];
+  return [ended(""), trashing(source, userId)];
 }

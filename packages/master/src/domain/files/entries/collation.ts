@@ -61,7 +61,8 @@ function writeNumber(run: string): void {
 
 const foldedBelow = 0x0530;
 
-function fold(name: string): string {
+/** A name without case and accents. */
+export function fold(name: string): string {
   if (/^[ -~]*$/.test(name)) return name.toLowerCase();
   let folded = "";
   for (const symbol of name) {

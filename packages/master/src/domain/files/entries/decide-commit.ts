@@ -1,8 +1,8 @@
 import {
   assert,
+  checkModifiedAt,
   checkName,
   crc32OfSmall,
-  checkModifiedAt,
   must,
   ok,
   refused,
@@ -25,8 +25,8 @@ import { compareContent, type IncomingContent } from "../content/same-content.ts
 import { checkEntryLimit } from "../usage/limits.ts";
 import { fitsQuota, olderVersionBytes, quotaRefusal } from "../usage/quota.ts";
 import { decideRoom } from "../versions/eviction.ts";
-import { pushedOut, recentVersionsMax } from "../versions/retention.ts";
-import { checksumOf, checkClientChecksums } from "./checksums.ts";
+import { pushedOut, recentVersionsMax, withWriterIn } from "../versions/retention.ts";
+import { checkClientChecksums, checksumOf } from "./checksums.ts";
 import { childNamed } from "./children.ts";
 import { purgesOfOneBatch } from "./decide-purge.ts";
 import { changedMeanwhile, chooseName } from "./decide.ts";
@@ -111,8 +111,9 @@ export type ContentContext = SaveContext & Pick<DecideContext, "comparison" | "w
 export function decideContent(
   tables: TableReader,
   content: Content,
-  context: ContentContext | Pick<SaveContext, "writer">,
+  asked: ContentContext | Pick<SaveContext, "writer">,
 ): Result<Decision, Refusal> {
+  const context = withWriterIn(content.parent.ownerId, asked);
   const problem = checkName(content.name);
   if (problem !== undefined) return invalid(`The file can't be stored: ${problem}`);
   const { parent, sizeBytes, modifiedAtMs, conflict, ifVersionId } = content;
@@ -267,8 +268,9 @@ export function checkPlannedQuota(
   tables: TableReader,
   ownerId: number,
   file: FilePlace & Pick<Content, "sizeBytes">,
-  context: SaveContext,
+  asked: SaveContext,
 ): { readonly ok: false; readonly error: Refusal } | undefined {
+  const context = withWriterIn(ownerId, asked);
   const { sizeBytes } = file;
   const entry = replacedBy(tables, file)?.entry;
   if (entry !== undefined && mayBeResave(tables, entry, sizeBytes)) return undefined;

@@ -8,11 +8,12 @@ import type { TableReader } from "../../store/tables.ts";
 import { contentOf } from "../content/content.ts";
 import { checkNotLost } from "../content/lost.ts";
 import { starHandedOver } from "../stars/feature.ts";
+import { withWriterIn } from "../versions/retention.ts";
 import { checkCondition, decideContent, replacedBy, type ContentContext } from "./decide-commit.ts";
 import { purgeEvents } from "./decide-purge.ts";
 import { changedMeanwhile, checkEtag, chooseName } from "./decide.ts";
 import { entryKind } from "./entry-record.ts";
-import type { LocatedEntry } from "./locate.ts";
+import { trashing, type LocatedEntry } from "./locate.ts";
 import { checkDepth } from "./lookup.ts";
 import { modificationTimeOf, readVersion } from "./versions.ts";
 
@@ -69,7 +70,7 @@ function decideMoveOntoFile(
   const unmet = checkFeatureLevel(tables, featureLevels.sharedContent) ?? checkNotLost(tables, entry);
   if (unmet !== undefined) return unmet;
   const version = must(readVersion(tables, entry.versionId), "a file has a version");
-  const { appPasswordId } = context.writer;
+  const { appPasswordId } = withWriterIn(source.ownerId, context).writer;
   // Otherwise it goes to the trash: with its older or pinned versions, or because the writer may not delete permanently.
   const isDispensable =
     entry.versionCount === 1 &&
@@ -78,9 +79,7 @@ function decideMoveOntoFile(
   const file = { parent, name, conflict: ConflictPolicy.REPLACE, modifiedAtMs: modificationTimeOf(version) };
   const saved = decideContent(tables, { ...file, ...contentOf(version), isMoved: isDispensable }, context);
   if (!saved.ok || saved.value.outcome.comparison !== undefined) return saved;
-  const removal = isDispensable
-    ? purgeEvents(tables, entryId, entry)
-    : [{ kind: "entryTrashed", entryId, sourceParentId: entry.parentId } as const];
+  const removal = isDispensable ? purgeEvents(tables, entryId, entry) : [trashing(source, context.writer.userId)];
   const toId = must(saved.value.outcome.entryId, "a saved file has an id");
   const stars = starHandedOver(tables, context.writer.userId, { fromId: entryId, toId });
   return ok({ ...saved.value, events: [...saved.value.events, ...stars, ...removal] });

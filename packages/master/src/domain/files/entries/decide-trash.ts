@@ -5,28 +5,37 @@ import type { DecideResult } from "../../kernel/decision.ts";
 import { createDraft } from "../../kernel/draft.ts";
 import type { MayDraft, SparesFolders } from "../../kernel/feature.ts";
 import { invalid, notFound, refuse } from "../../kernel/refusals.ts";
+import { usersTable } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
-import type { Destination, EntryRef } from "./access.ts";
+import type { Destination } from "./access.ts";
 import { checkEtag, chooseName } from "./decide.ts";
 import { entryKind, type EntryRecord } from "./entry-record.ts";
-import type { LocatedEntry } from "./locate.ts";
-import { checkDepth, lineageOf } from "./lookup.ts";
+import { trashing, type LocatedEntry } from "./locate.ts";
+import { checkDepth, wayBack } from "./lookup.ts";
+import { ownerOf } from "./new-owners.ts";
 import { planMerge, remakeFolders } from "./remade-folders.ts";
 import { entryTable } from "./state.ts";
 
-/** Into the trash, with everything below it. */
+/** Into its owner's trash, with everything below it. An entry of "Shared with me" is only hidden. */
 export function decideTrashEntry(
   tables: TableReader,
   command: CommandOf<"trashEntry">,
-  { found }: { readonly found: LocatedEntry },
+  {
+    writer,
+    found,
+  }: { readonly writer: AccountPrincipal; readonly found: LocatedEntry & { readonly isReceived?: true } },
 ): DecideResult {
-  const { entryId, entry } = found;
-  if (entry.parentId === 0) return invalid("A user's root folder can't be put into the trash");
+  const { entryId, entry, isReceived = false } = found;
+  if (entry.parentId === 0 && !isReceived) return invalid("A user's root folder can't be put into the trash");
   const unmet = checkEtag(tables, found, command.ifTag);
   if (unmet !== undefined) return unmet;
   if (command.onlyIfEmpty && entry.childCount > 0)
     return refuse("notEmpty", `The folder "${entry.name}" is not empty.`);
-  return ok({ events: [{ kind: "entryTrashed", entryId, sourceParentId: entry.parentId }], outcome: { entryId } });
+  const { userId } = writer;
+  const event = isReceived
+    ? ({ kind: "shareHidden", userId, entryId, isHidden: true } as const)
+    : trashing(found, userId);
+  return ok({ events: [event], outcome: { entryId } });
 }
 
 /**
@@ -46,6 +55,8 @@ export function decideRestoreEntry(
 ): DecideResult {
   const { entryId, entry, isInTrash } = context.found;
   if (!isInTrash) return notFound("The trashed file or folder");
+  if (context.target.folder.ownerId !== context.found.ownerId)
+    return invalid("It can only be restored among its owner's files. Restore it, and then move it");
   const draft = createDraft(tables, context);
   const parent = remakeFolders(
     draft,
@@ -76,25 +87,11 @@ export function decideRestoreEntry(
 }
 
 /** The folder outside the trash at which the way to an entry's former place begins; else its owner's root. */
-export function restoreTargetOf(tables: TableReader, entryId: number): EntryRef {
+export function restoreTargetOf(tables: TableReader, entryId: number): number {
   const entry = tables.get(entryTable, [entryId]);
-  return entry === undefined ? 0 : wayBack(tables, entry).folderId || { path: "/" };
+  return entry === undefined ? 0 : wayBack(tables, entry).folderId || rootIdOf(tables, entry);
 }
 
-/**
- * An entry's former place: the nearest folder that is outside the trash, and the trashed ones below that,
- * outermost first. The folder is 0 if it was deleted permanently.
- */
-function wayBack(
-  tables: TableReader,
-  entry: EntryRecord,
-): { readonly folderId: number; readonly trashed: EntryRecord[] } {
-  const trashed: EntryRecord[] = [];
-  for (let folderId = entry.originParentId || entry.parentId; ;) {
-    const lineage = lineageOf(tables, folderId);
-    const top = lineage.at(-1);
-    if (top === undefined || top.trashedAtMs === 0) return { folderId: top === undefined ? 0 : folderId, trashed };
-    for (const folder of lineage) trashed.unshift(folder);
-    folderId = top.originParentId;
-  }
+function rootIdOf(tables: TableReader, entry: EntryRecord): number {
+  return tables.get(usersTable, [ownerOf(tables, entry)])?.rootEntryId ?? 0;
 }

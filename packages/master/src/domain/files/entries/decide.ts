@@ -1,20 +1,31 @@
-import { checkName, checkModifiedAt, ok, refused, type Result } from "@holdfast/base";
+import {
+  checkModifiedAt,
+  checkName,
+  featureLevels,
+  ok,
+  refused,
+  sharedWithMeId,
+  sharedWithMeName,
+  type Result,
+} from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult, Refusal } from "../../kernel/decision.ts";
 import { createDraft } from "../../kernel/draft.ts";
+import { hasLevel } from "../../kernel/feature-level.ts";
 import type { MayDraft } from "../../kernel/feature.ts";
 import { invalid, type Refused } from "../../kernel/refusals.ts";
 import { nextIds } from "../../kernel/state.ts";
+import { usersTable } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { checkEntryLimit } from "../usage/limits.ts";
 import type { Destination } from "./access.ts";
 import { childNamed } from "./children.ts";
+import { etagOf } from "./etags.ts";
 import { keepBothName } from "./keep-both.ts";
 import { locateFolder, type LocatedEntry } from "./locate.ts";
 import { checkDepth, nameTaken } from "./lookup.ts";
-import { entryKind } from "./state.ts";
-import { etagOf } from "./etags.ts";
+import { entryKind, entryTable } from "./state.ts";
 
 /** A folder in a folder. */
 export function decideCreateFolder(
@@ -28,6 +39,8 @@ export function decideCreateFolder(
   if (timeError !== undefined) return invalid(timeError);
   const { entryId: parentId, ownerId } = parent;
   const present = childNamed(tables, parentId, name);
+  if (present === undefined && isReserved(tables, parentId, name))
+    return keepExisting ? ok({ events: [], outcome: { entryId: sharedWithMeId, name } }) : nameTaken(name);
   if (present !== undefined) {
     if (!keepExisting || present.entry.kind !== entryKind.folder) return nameTaken(name);
     return ok({ events: [], outcome: { entryId: present.entryId, name } });
@@ -65,11 +78,24 @@ export function chooseName(
   tables: TableReader,
   wanted: { readonly parentId: number; readonly name: string; readonly conflict: number; readonly isFolder: boolean },
 ): Result<string, Refusal> {
-  const isTaken = (name: string): boolean => childNamed(tables, wanted.parentId, name) !== undefined;
+  const isTaken = (name: string): boolean =>
+    childNamed(tables, wanted.parentId, name) !== undefined || isReserved(tables, wanted.parentId, name);
   if (!isTaken(wanted.name)) return ok(wanted.name);
   if (wanted.conflict !== ConflictPolicy.KEEP_BOTH) return nameTaken(wanted.name);
   const name = keepBothName(wanted.name, { isFolder: wanted.isFolder, isTaken });
   return name === undefined ? nameTaken(wanted.name) : ok(name);
+}
+
+/** Whether this is the place of somebody's "Shared with me". */
+function isReserved(tables: TableReader, parentId: number, name: string): boolean {
+  if (name !== sharedWithMeName || !hasLevel(tables, featureLevels.sharing)) return false;
+  const owner = tables.get(usersTable, [tables.get(entryTable, [parentId])?.ownerId ?? 0]);
+  return owner?.rootEntryId === parentId && owner.isTeam !== true;
+}
+
+/** A file with the name that it has at its destination, which differs from that in "Shared with me". */
+export function named<T extends { readonly name: string }>(file: T, { fileName }: Destination): T {
+  return fileName === undefined ? file : { ...file, name: fileName };
 }
 
 /** The refusal when a condition on the present state does not hold. */

@@ -46,6 +46,9 @@ export function entryToWire(tables: TableReader, entryId: number, entry: EntryRe
     tag: etagOf(tables, entryId, entry),
     clientChecksums: entry.clientChecksums,
     unreadable: Unreadable.UNSPECIFIED,
+    role: undefined,
+    isShared: entry.shareCount === undefined ? undefined : true,
+    hasLink: entry.linkCount === undefined ? undefined : true,
   };
 }
 

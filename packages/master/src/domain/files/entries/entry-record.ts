@@ -70,6 +70,11 @@ export interface EntryRecord {
   /** For a folder: log index of the last change below it, from feature level 1. */
   readonly treeRevision?: number | undefined;
   readonly clientChecksums?: string | undefined;
+  /** Its own shares and links; undefined = none. */
+  readonly shareCount?: number | undefined;
+  readonly linkCount?: number | undefined;
+  /** Who put it into the trash, if that was not its owner. */
+  readonly guestId?: number | undefined;
   /** Set while the file's only version has no row of its own. `readVersion` reads both kinds. */
   readonly onlyVersion?: OnlyVersion | undefined;
 }
@@ -88,6 +93,9 @@ const fileWithVersionKind = 3;
 /** Both layouts of a row begin with these. */
 const placeFields = { parentId: uint, name: text, kind: uint, ownerId: uint };
 
+/** Both end with these. */
+const sharingFields = { shareCount: later(optionalUint), linkCount: later(optionalUint), guestId: later(optionalUint) };
+
 const plainCodec = record<Omit<EntryRecord, "onlyVersion">>({
   ...placeFields,
   createdAtMs: uint,
@@ -105,6 +113,7 @@ const plainCodec = record<Omit<EntryRecord, "onlyVersion">>({
   modifiedAtMs: later(uint),
   treeRevision: later(optionalUint),
   clientChecksums: later(optionalText),
+  ...sharingFields,
 });
 
 type Implied = "childCount" | "versionCount" | "oldestVersionId" | "isPurged" | "treeRevision";
@@ -131,6 +140,7 @@ const fileWithVersionCodec = record<FileWithVersion>({
   originParentId: later(uint),
   clientChecksums: later(optionalText),
   appPasswordId: later(optionalUint),
+  ...sharingFields,
 });
 
 /**
@@ -176,6 +186,9 @@ function entryOfFile(file: FileWithVersion): EntryRecord {
     isPurged: false,
     modifiedAtMs: file.modifiedAtMs,
     clientChecksums: file.clientChecksums,
+    shareCount: file.shareCount,
+    linkCount: file.linkCount,
+    guestId: file.guestId,
     onlyVersion: {
       chunkId: file.chunkId,
       crc32: file.crc32,

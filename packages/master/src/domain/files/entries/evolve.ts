@@ -4,14 +4,16 @@ import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
 import { addToUsage, noteId, readCounter } from "../../kernel/state.ts";
 import { orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
 import type { Tables } from "../../store/tables.ts";
-import { newestFirstKey } from "../../store/time-key.ts";
+import { idKey, newestFirstKey } from "../../store/time-key.ts";
+import { reindexName, reindexOwner, unindexTrashed } from "../shares/indexes.ts";
+import { trashedByGuestSet } from "../shares/state.ts";
 import { addToFolders, addToTrash, noSums, noteFileSize, sumsOf } from "../usage/sums.ts";
 import { indexVersion, olderVersionsOf, unindexVersion } from "../versions/eviction-index.ts";
 import { attach, detach } from "./children.ts";
 import type { EntryRecord } from "./entry-record.ts";
+import { touchFolders } from "./etags.ts";
 import { ownerOf } from "./new-owners.ts";
 import { emptiedTable, entryKind, entryTable, trashSet } from "./state.ts";
-import { touchFolders } from "./etags.ts";
 import { versionsOf } from "./versions.ts";
 
 const noBytes = new Uint8Array(0);
@@ -82,6 +84,7 @@ export function evolveEntryMoved(tables: Tables, event: EventOf<"entryMoved">, c
   const moved = { ...entry, parentId: event.targetParentId, name: event.targetName, ...stamp(context) };
   tables.set(entryTable, [event.entryId], moved);
   attach(tables, event.entryId, moved);
+  reindexName(tables, event.entryId, { before: entry, after: moved }, context);
   touchFolders(tables, event.sourceParentId, context);
   touchFolders(tables, event.targetParentId, context);
   addToFolders(tables, event.targetParentId, sums);
@@ -106,8 +109,10 @@ export function evolveEntryTrashed(tables: Tables, event: EventOf<"entryTrashed"
     // Zero means "not in the trash"; a cluster whose clock stands at zero must not lose that.
     trashedAtMs: Math.max(context.atMs, emptiedThroughMs + 1),
     revision: context.index,
+    guestId: event.guestId,
   };
   tables.set(entryTable, [event.entryId], trashed);
+  if (event.guestId !== undefined) orderedInsert(tables, trashedByGuestSet(event.guestId), idKey(event.entryId));
   orderedInsert(tables, trashSet(entry.ownerId), newestFirstKey(trashed.trashedAtMs, event.entryId));
 }
 
@@ -123,8 +128,11 @@ export function evolveEntryRestored(tables: Tables, event: EventOf<"entryRestore
     trashedAtMs: 0,
     originParentId: 0,
     revision: context.index,
+    guestId: undefined,
   };
   tables.set(entryTable, [event.entryId], restored);
+  unindexTrashed(tables, event.entryId, entry);
+  reindexName(tables, event.entryId, { before: entry, after: restored }, context);
   attach(tables, event.entryId, restored);
   touchFolders(tables, event.targetParentId, context);
   const sums = sumsOf(tables, event.entryId, entry);
@@ -139,6 +147,7 @@ export function evolveEntryRestored(tables: Tables, event: EventOf<"entryRestore
 export function changeOwner(tables: Tables, entryId: number, entry: EntryRecord, ownerId: number): EntryRecord {
   if (entry.ownerId === ownerId) return entry;
   const owned = { ...entry, ownerId };
+  reindexOwner(tables, entryId, entry, owned);
   if (entry.kind === entryKind.folder) return owned;
   const bytes = [...versionsOf(tables, entry)].reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
   addToUsage(tables, entry.ownerId, { files: -1, bytes: -bytes });

@@ -8,16 +8,28 @@ import {
   defineEvent,
   defineQuery,
 } from "../../kernel/feature.ts";
-import { optional, wholeAccount } from "../../kernel/resources.ts";
+import { requestInteger } from "../../kernel/request.ts";
+import { optional, ownAccount, wholeAccount } from "../../kernel/resources.ts";
 import { userName } from "../../kernel/users.ts";
 import { releaseForVersions } from "../content/holders.ts";
+import { decideMoveToOwner } from "../copy/decide.ts";
 import { evolveEntryPurged, evolveTrashEmptied } from "../versions/evolve.ts";
-import { accessToAdd, accessToTransfer, aliveEntry, anyEntry, destination, idOrPath, ownView } from "./access.ts";
+import {
+  accessToStore,
+  accessToTransfer,
+  anyEntry,
+  destination,
+  idOrPath,
+  listedEntry,
+  ownView,
+  trashableEntry,
+  trashOwner,
+} from "./access.ts";
 import { decideCommitFile } from "./decide-commit.ts";
 import { decideMoveEntry } from "./decide-move.ts";
 import { decideContinuePurge, decideEmptyTrash, decidePurgeEntry } from "./decide-purge.ts";
 import { decideRestoreEntry, decideTrashEntry, restoreTargetOf } from "./decide-trash.ts";
-import { decideCreateFolder, decideIn } from "./decide.ts";
+import { decideCreateFolder, decideIn, named } from "./decide.ts";
 import {
   evolveEntryMoved,
   evolveEntryRestored,
@@ -28,7 +40,7 @@ import {
 import { identifyContent, identifyPlace, identifyTransfer } from "./identify.ts";
 import { listTrash } from "./list-trash.ts";
 import { entryName } from "./lookup.ts";
-import { entryWithAncestors, listFolder } from "./queries.ts";
+import { getEntry, listFolder } from "./queries.ts";
 
 /** Files and folders: making, moving, trashing, deleting and listing them. */
 export const entriesFeature = [
@@ -36,7 +48,10 @@ export const entriesFeature = [
     since: "first",
     onFullDisk: "refuse",
     identify: ({ parentId, name, keepExisting, parentPath }) => [parentId, name, keepExisting, parentPath],
-    access: accessToAdd,
+    access: ({ parentId, parentPath, createParents }) => ({
+      writer: ownAccount,
+      target: destination(idOrPath(parentId, parentPath), createParents),
+    }),
     decide: (tables, folder, context) =>
       decideIn(tables, context, (now, parent) => decideCreateFolder(now, parent, folder)),
   }),
@@ -44,9 +59,9 @@ export const entriesFeature = [
     since: "first",
     onFullDisk: "refuse",
     identify: (file) => ({ aspects: [identifyPlace(file), identifyContent(file)] }),
-    access: accessToAdd,
+    access: accessToStore,
     decide: (tables, file, context) =>
-      decideIn(tables, context, (now, parent) => decideCommitFile(now, file, parent, context)),
+      decideIn(tables, context, (now, parent) => decideCommitFile(now, named(file, context.target), parent, context)),
   }),
   defineCommand("moveEntry", {
     since: "first",
@@ -54,15 +69,17 @@ export const entriesFeature = [
     identify: (move) => [move.ifRevision, ...identifyTransfer(move)],
     access: (move) => accessToTransfer("change", move),
     decide: (tables, move, context) =>
-      decideIn(tables, context, (now, parent) =>
-        decideMoveEntry(now, move, { source: context.source, parent }, context),
-      ),
+      decideIn(tables, context, (now, parent) => {
+        const { source } = context;
+        const decideMove = source.ownerId === parent.ownerId ? decideMoveEntry : decideMoveToOwner;
+        return decideMove(now, move, { source, parent }, context);
+      }),
   }),
   defineCommand("trashEntry", {
     since: "first",
     onFullDisk: "allow",
     identify: ({ entryId, onlyIfEmpty, ifTag, path }) => [entryId, onlyIfEmpty, ifTag, path],
-    access: ({ entryId, path }) => ({ found: aliveEntry("change", idOrPath(entryId, path)) }),
+    access: ({ entryId, path }) => ({ writer: ownAccount, found: trashableEntry(idOrPath(entryId, path)) }),
     decide: decideTrashEntry,
   }),
   defineCommand("restoreEntry", {
@@ -80,15 +97,15 @@ export const entriesFeature = [
     since: "first",
     onFullDisk: "allow",
     identify: ({ entryId, ifTag, path, onlyIfTrashed }) => [entryId, ifTag, path, onlyIfTrashed],
-    access: ({ entryId, path }) => ({ found: anyEntry("change", idOrPath(entryId, path)) }),
+    access: ({ entryId, path }) => ({ found: anyEntry("purge", idOrPath(entryId, path)) }),
     decide: decidePurgeEntry,
   }),
   defineCommand("emptyTrash", {
     since: "first",
     onFullDisk: "allow",
-    identify: () => [],
-    access: () => ({ account: wholeAccount }),
-    decide: (tables, _empty, { account }) => decideEmptyTrash(tables, account.userId),
+    identify: ({ teamFolderId }) => (teamFolderId === undefined ? [] : [teamFolderId]),
+    access: ({ teamFolderId = 0 }) => ({ ownerId: trashOwner(teamFolderId) }),
+    decide: (tables, _empty, { ownerId }) => decideEmptyTrash(tables, ownerId),
   }),
 
   defineEvent("folderCreated", {
@@ -154,25 +171,28 @@ export const entriesFeature = [
   }),
 
   defineQuery("getEntry", {
-    access: ({ entryId }) => ({ found: anyEntry("read", idOrPath(entryId)), view: ownView }),
-    answer: (tables, _request, context) =>
-      create(GetEntryResponseSchema, { ...entryWithAncestors(tables, context), index: context.index }),
+    access: ({ entryId }) => ({ found: listedEntry(idOrPath(entryId)), view: ownView }),
+    *answer(tables, _request, context) {
+      return create(GetEntryResponseSchema, { ...(yield* getEntry(tables, context)), index: context.index });
+    },
     files: ({ entry }) => [entry],
   }),
   defineQuery("resolvePath", {
-    access: ({ path }) => ({ found: anyEntry("read", { path }), view: ownView }),
-    answer: (tables, _request, context) =>
-      create(ResolvePathResponseSchema, { ...entryWithAncestors(tables, context), index: context.index }),
+    access: ({ path }) => ({ found: listedEntry({ path }), view: ownView }),
+    *answer(tables, _request, context) {
+      return create(ResolvePathResponseSchema, { ...(yield* getEntry(tables, context)), index: context.index });
+    },
     files: ({ entry }) => [entry],
   }),
   defineQuery("listFolder", {
-    access: ({ folderId, path }) => ({ found: anyEntry("read", idOrPath(folderId, path)), view: ownView }),
+    access: ({ folderId, path }) => ({ found: listedEntry(idOrPath(folderId, path)), view: ownView }),
     answer: listFolder,
     files: ({ entries }) => entries,
   }),
   defineQuery("listTrash", {
-    access: ({ folderId }) => ({
+    access: ({ folderId, teamFolderId }) => ({
       account: wholeAccount,
+      ownerId: trashOwner(requestInteger(teamFolderId, "team_folder_id")),
       view: ownView,
       folder: optional(anyEntry("read", idOrPath(folderId))),
     }),

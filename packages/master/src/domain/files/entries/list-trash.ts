@@ -1,27 +1,32 @@
 import { create } from "@bufbuild/protobuf";
-import { kindOf, must, type AccountPrincipal } from "@holdfast/base";
+import { kindOf, must, roleOf, type AccountPrincipal } from "@holdfast/base";
 import {
+  ListOrderSchema,
   ListTrashResponseSchema,
+  SortKey,
   TrashOriginSchema,
   type ListTrashRequest,
   type ListTrashResponse,
   type TrashOrigin,
 } from "@holdfast/proto/master/v1/master";
+import { messageOf } from "@holdfast/proto/plain";
 import { readTrashRetention } from "../../cluster/setup/trash-retention.ts";
 import type { QueryContext, Slices } from "../../kernel/feature.ts";
+import { idsIn, profileOf } from "../../kernel/groups.ts";
 import { absent } from "../../kernel/refusals.ts";
 import { pageLimit } from "../../kernel/request.ts";
 import { orderedPage, type OrderedSet } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
+import { trashedByGuestSet } from "../shares/state.ts";
 import { sumsOf } from "../usage/sums.ts";
-import type { View } from "./access.ts";
+import { findFor, type View } from "./access.ts";
 import { trashCount } from "./decide-purge.ts";
 import { readWireEntry } from "./entry-message.ts";
 import type { EntryRecord } from "./entry-record.ts";
 import type { LocatedEntry } from "./locate.ts";
-import { formerPath } from "./lookup.ts";
-import { entryWithAncestors, readPage } from "./queries.ts";
+import { readPage } from "./queries.ts";
+import { entryWithAncestors, shownFormerPath } from "./shown.ts";
 import { sortedPage, type SortedRow } from "./sorted-page.ts";
 import { childrenSet, entryKind, entryTable, trashSet } from "./state.ts";
 import { expiryOf } from "./trash-expiry.ts";
@@ -32,6 +37,8 @@ const sliceRows = 1000;
 
 interface TrashContext extends QueryContext {
   readonly account: AccountPrincipal;
+  /** The account itself, or a team folder. */
+  readonly ownerId: number;
   readonly view: View;
   /** The folder that the request names, if the account has it. */
   readonly folder: LocatedEntry | undefined;
@@ -41,31 +48,38 @@ interface TrashContext extends QueryContext {
 export function* listTrash(
   tables: TableReader,
   request: ListTrashRequest,
-  { account, view, folder, index, nowMs }: TrashContext,
+  { account, ownerId, view, folder, index, nowMs }: TrashContext,
 ): Slices<ListTrashResponse> {
   if (request.folderId !== 0n && (folder?.isInTrash !== true || folder.entry.kind !== entryKind.folder))
     throw absent("The folder in the trash");
-  const set = folder === undefined ? trashSet(account.userId) : childrenSet(folder.entryId);
-  const totalCount = folder?.entry.childCount ?? trashCount(tables, account.userId);
+  const set = folder === undefined ? trashSet(ownerId) : childrenSet(folder.entryId);
+  const keyCount = folder?.entry.childCount ?? trashCount(tables, ownerId);
+  const guestIds = folder === undefined && ownerId === account.userId ? yield* trashedAsGuest(tables, account) : [];
+  const totalCount = keyCount + guestIds.length;
   const place = folder && entryWithAncestors(tables, { found: folder, view });
   const folders = place === undefined ? [] : [...place.ancestors, place.entry];
-  const page = yield* readOrdered(tables, request, { set, totalCount });
+  const page = yield* readOrdered(tables, request, { set, keyCount, guestIds });
   const retention = readTrashRetention(tables, nowMs);
   const answer = create(ListTrashResponseSchema, { cursor: page.cursor, folders, totalCount, index });
   answer.retentionDays = retention?.days;
   // Most entries of a page come from few folders.
-  const origins = new Map<number, TrashOrigin>();
+  const origins = new Map<number, Pick<TrashOrigin, "path" | "isThere">>();
   let rowCount = 0;
   for (const message of page.entries) {
     const entry = rowOf(tables, Number(message.entryId));
     const trashedAtMs = folders[0]?.trashedAtMs ?? message.trashedAtMs;
     const originId = entry.originParentId || entry.parentId;
-    const origin =
-      origins.get(originId) ??
-      create(TrashOriginSchema, { path: formerPath(tables, originId), isThere: view.find(originId) !== undefined });
+    const origin = origins.get(originId) ?? {
+      path: shownFormerPath(tables, view, originId),
+      isThere: view.find(originId) !== undefined,
+    };
     origins.set(originId, origin);
-    answer.entries.push({ ...message, trashedAtMs });
-    answer.origins.push(origin);
+    const isOwn = Number(message.ownerId) === account.userId;
+    const found = isOwn ? undefined : findFor(tables, account, "read", Number(message.entryId));
+    const owner = isOwn ? undefined : profileOf(tables, Number(message.ownerId));
+    const trashedBy = entry.guestId === undefined ? undefined : profileOf(tables, entry.guestId);
+    answer.entries.push({ ...message, trashedAtMs, role: found && roleOf(account.userId, found) });
+    answer.origins.push(messageOf(TrashOriginSchema, { ...origin, owner, trashedBy }));
     answer.expiresAtMs.push(BigInt(expiryOf(tables, entry, Number(trashedAtMs), retention) ?? 0));
     rowCount += entry.versionCount;
     if (rowCount < sliceRows) continue;
@@ -75,32 +89,52 @@ export function* listTrash(
   return answer;
 }
 
-/** The first `totalCount` keys of a set; in a trash, the others are of what was emptied. */
-interface Listed {
-  readonly set: OrderedSet;
-  readonly totalCount: number;
+/** What an account has put into the trash of others, and may still restore. */
+function* trashedAsGuest(tables: TableReader, account: AccountPrincipal): Slices<readonly number[]> {
+  const entryIds: number[] = [];
+  for (const [position, entryId] of idsIn(tables, trashedByGuestSet(account.userId)).entries()) {
+    if (position > 0 && position % (sliceRows / 10) === 0) yield;
+    const found = findFor(tables, account, "change", entryId);
+    if (found !== undefined && found.ownerId !== account.userId) entryIds.push(entryId);
+  }
+  return entryIds;
 }
 
+/** The first `keyCount` keys of a set (in a trash, the others are of what was emptied), and further entries. */
+interface Listed {
+  readonly set: OrderedSet;
+  readonly keyCount: number;
+  readonly guestIds: readonly number[];
+}
+
+const newestFirst = create(ListOrderSchema, { by: SortKey.DATE, isDescending: true });
+
 function* readOrdered(tables: TableReader, request: ListTrashRequest, listed: Listed): ReturnType<typeof readPage> {
-  const { order, cursor } = request;
+  const { order = listed.guestIds.length > 0 ? newestFirst : undefined, cursor } = request;
   const limit = pageLimit(request.limit, pageLimits);
   if (order === undefined) return yield* readPage(tables, listed.set, { cursor, offset: 0 }, limit);
   const sorted = yield* sortedPage(allRows(tables, listed), { order, cursor, limit });
   return { cursor: sorted.cursor, entries: sorted.entryIds.flatMap((id) => readWireEntry(tables, id) ?? []) };
 }
 
-function* allRows(tables: TableReader, { set, totalCount }: Listed): Generator<SortedRow | undefined> {
-  for (let offset = 0; offset < totalCount; offset += sliceRows) {
+function* allRows(tables: TableReader, { set, keyCount, guestIds }: Listed): Generator<SortedRow | undefined> {
+  for (let offset = 0; offset < keyCount; offset += sliceRows) {
     if (offset > 0) yield;
-    for (const key of orderedPage(tables, set, { offset, limit: Math.min(sliceRows, totalCount - offset) })) {
-      const entryId = idAtEnd(key);
-      const entry = rowOf(tables, entryId);
-      const { name, trashedAtMs: dateMs } = entry;
-      const isFolder = entry.kind === entryKind.folder;
-      const sizeBytes = isFolder ? sumsOf(tables, entryId, entry).bytes : entry.sizeBytes;
-      yield { entryId, name, kind: kindOf({ kind: isFolder ? "folder" : "file", name }), dateMs, sizeBytes };
-    }
+    for (const key of orderedPage(tables, set, { offset, limit: Math.min(sliceRows, keyCount - offset) }))
+      yield sortedRow(tables, idAtEnd(key));
   }
+  for (const [position, entryId] of guestIds.entries()) {
+    if (position > 0 && position % sliceRows === 0) yield;
+    yield sortedRow(tables, entryId);
+  }
+}
+
+function sortedRow(tables: TableReader, entryId: number): SortedRow {
+  const entry = rowOf(tables, entryId);
+  const { name, trashedAtMs: dateMs } = entry;
+  const isFolder = entry.kind === entryKind.folder;
+  const sizeBytes = isFolder ? sumsOf(tables, entryId, entry).bytes : entry.sizeBytes;
+  return { entryId, name, kind: kindOf({ kind: isFolder ? "folder" : "file", name }), dateMs, sizeBytes };
 }
 
 function rowOf(tables: TableReader, entryId: number): EntryRecord {

@@ -1,8 +1,9 @@
 import { must, type AccessTarget } from "@holdfast/base";
+import type { EventOf } from "../../kernel/events.ts";
 import type { TableReader } from "../../store/tables.ts";
 import type { EntryRecord } from "./entry-record.ts";
-import { ownerOf } from "./new-owners.ts";
 import { isGone } from "./lookup.ts";
+import { ownerOf } from "./new-owners.ts";
 import { entryTable } from "./state.ts";
 
 /** Moving deep folders into deep folders can exceed `depthMax`, but never this limit. */
@@ -10,6 +11,8 @@ const chainMax = 4096;
 
 export interface LocatedEntry extends AccessTarget {
   readonly entry: EntryRecord;
+  /** Those with shares among it and the folders above it, nearest first. */
+  readonly sharedIds: readonly number[];
 }
 
 /** An entry with the folders above it, whoever may see it. Undefined if it was deleted permanently. */
@@ -17,20 +20,32 @@ export function locate(tables: TableReader, entryId: number): LocatedEntry | und
   const entry = tables.get(entryTable, [entryId]);
   if (entry === undefined) return undefined;
   const ancestorIds: number[] = [];
+  const sharedIds = entry.shareCount === undefined ? [] : [entryId];
   let top = entry;
   while (top.parentId !== 0) {
     ancestorIds.push(top.parentId);
     const parent = tables.get(entryTable, [top.parentId]);
     if (parent === undefined || ancestorIds.length > chainMax) return undefined;
+    if (parent.shareCount !== undefined) sharedIds.push(top.parentId);
     top = parent;
   }
   const isInTrash = top.trashedAtMs > 0;
   // The trash of a removed account is hidden until the new owner has adopted it.
   if (isGone(tables, top) || (isInTrash && ownerOf(tables, top) !== top.ownerId)) return undefined;
-  return { entryId, entry, ancestorIds, ownerId: top.ownerId, isInTrash };
+  return { entryId, entry, ancestorIds, sharedIds, ownerId: top.ownerId, isInTrash };
 }
 
 /** The folder that an event of a draft has just made, or that a running copy fills. */
 export function locateFolder(tables: TableReader, folderId: number | undefined): LocatedEntry {
   return must(locate(tables, folderId ?? 0), "the folder is there");
+}
+
+/** The event by which an account puts an entry into its owner's trash. */
+export function trashing({ entryId, entry, ownerId }: LocatedEntry, userId: number): EventOf<"entryTrashed"> {
+  return {
+    kind: "entryTrashed",
+    entryId,
+    sourceParentId: entry.parentId,
+    ...(userId === ownerId ? {} : { guestId: userId }),
+  };
 }

@@ -67,3 +67,21 @@ export function entryName(tables: TableReader, entryId: number): string {
   if (entry === undefined) return `entry ${entryId}`;
   return entry.name === "" ? "the root folder" : `"${entry.name}"`;
 }
+
+/**
+ * An entry's former place: the nearest folder that is outside the trash, and the trashed ones below that,
+ * outermost first. The folder is 0 if it was deleted permanently.
+ */
+export function wayBack(
+  tables: TableReader,
+  entry: Pick<EntryRecord, "originParentId" | "parentId">,
+): { readonly folderId: number; readonly trashed: EntryRecord[] } {
+  const trashed: EntryRecord[] = [];
+  for (let folderId = entry.originParentId || entry.parentId; ;) {
+    const lineage = lineageOf(tables, folderId);
+    const top = lineage.at(-1);
+    if (top === undefined || top.trashedAtMs === 0) return { folderId: top === undefined ? 0 : folderId, trashed };
+    for (const folder of lineage) trashed.unshift(folder);
+    folderId = top.originParentId;
+  }
+}

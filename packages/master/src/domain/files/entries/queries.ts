@@ -1,9 +1,7 @@
 import { create } from "@bufbuild/protobuf";
-import { HoldfastError, must } from "@holdfast/base";
+import { compareBytes, HoldfastError, type AccountPrincipal } from "@holdfast/base";
 import {
-  FoundEntrySchema,
   ListFolderResponseSchema,
-  type FoundEntry,
   type ListFolderRequest,
   type ListFolderResponse,
 } from "@holdfast/proto/master/v1/master";
@@ -14,10 +12,13 @@ import { pageLimit } from "../../kernel/request.ts";
 import { orderedPage, orderedPageAfter, type OrderedSet } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
+import { holderOf } from "../shares/held.ts";
+import { allReceived, inFolderOrder, sharedEtag, sharedFolder } from "../shares/received.ts";
 import type { View } from "./access.ts";
-import { entryToWire, readWireEntry } from "./entry-message.ts";
+import { readWireEntry } from "./entry-message.ts";
 import type { LocatedEntry } from "./locate.ts";
-import { childrenSet, entryKind, entryTable } from "./state.ts";
+import { entryWithAncestors, receivedEntry, rootOf, showChildren } from "./shown.ts";
+import { childrenSet, entryKind } from "./state.ts";
 
 const cursorBytesMax = 2048;
 
@@ -26,56 +27,58 @@ const folderPageLimits = { whenZero: 200, max: 16_000 } as const;
 /** Entries read before other work gets a turn. */
 const sliceEntries = 1000;
 
-/** An entry that was asked for, and who sees it. */
-export interface SeenEntry {
-  readonly found: LocatedEntry;
+/** What `listedEntry` found, and who asks. */
+interface Listed {
+  readonly found: LocatedEntry | AccountPrincipal;
   readonly view: View;
 }
 
-/** An entry and the folders above it, from the view's top on. For an entry in the trash they begin at the trashed folder. */
-export function entryWithAncestors(
-  tables: TableReader,
-  { found, view }: SeenEntry,
-): { entry: Entry; ancestors: Entry[] } {
-  const ids = [found.entryId, ...found.ancestorIds];
-  const [entry, ...above] = (view.topId === 0 ? ids : ids.slice(0, ids.indexOf(view.topId) + 1)).map((entryId) => {
-    const message = readWireEntry(tables, entryId);
-    // A purged folder hides the entries that are still below it.
-    if (message === undefined) throw absent("The file or folder");
-    return entryId === view.topId ? { ...message, parentId: 0n } : message;
-  });
-  return { entry: must(entry, "the entry itself comes first"), ancestors: above.reverse() };
-}
-
-/** An entry with the path of its folder, from the view's top on. Undefined unless the view has it below its top. */
-export function entryWithFolderPath(tables: TableReader, view: View, entryId: number): FoundEntry | undefined {
-  const found = entryId === view.topId ? undefined : view.find(entryId);
-  if (found === undefined) return undefined;
-  const { ancestorIds, entry } = found;
-  const names = ancestorIds
-    .slice(0, view.topId === 0 ? -1 : ancestorIds.indexOf(view.topId))
-    .map((folderId) => must(tables.get(entryTable, [folderId]), "a located entry has its folders").name);
-  const folderPath = `/${names.reverse().join("/")}`;
-  return create(FoundEntrySchema, { entry: entryToWire(tables, entryId, entry), folderPath });
+/**
+ * An entry with the folders above it. The ETag of an account's root folder covers "Shared with me", so that a sync client
+ * which asks only for the root learns of changes there.
+ */
+export function* getEntry(tables: TableReader, { found, view }: Listed): Slices<{ entry: Entry; ancestors: Entry[] }> {
+  if ("kind" in found) {
+    const all = yield* allReceived(tables, holderOf(tables, found.userId));
+    return { entry: sharedFolder(tables, found.userId, all), ancestors: [rootOf(tables, found.userId)] };
+  }
+  const place = entryWithAncestors(tables, { found, view });
+  const { principal } = view;
+  const isRoot = found.entry.parentId === 0 && !found.isInTrash;
+  if (!isRoot || principal.kind !== "account" || principal.userId !== found.ownerId) return place;
+  const all = yield* allReceived(tables, holderOf(tables, principal.userId));
+  if (all.length > 0) place.entry.tag += `-${sharedEtag(tables, principal.userId, all)}`;
+  return place;
 }
 
 /** A page of a folder, by offset or after a cursor. Costs a few reads, however large the folder is. */
 export function* listFolder(
   tables: TableReader,
   request: ListFolderRequest,
-  context: QueryContext & SeenEntry,
+  { found, view, index }: QueryContext & Listed,
 ): Slices<ListFolderResponse> {
-  const { entryId, entry } = context.found;
+  const limit = pageLimit(request.limit, folderPageLimits);
+  if ("kind" in found)
+    return create(ListFolderResponseSchema, { ...(yield* listReceived(tables, found.userId, request, limit)), index });
+  const { entryId, entry } = found;
   if (entry.kind !== entryKind.folder) throw absent("The folder");
-  const { entry: folder, ancestors } = entryWithAncestors(tables, context);
-  const page = yield* readPage(tables, childrenSet(entryId), request, pageLimit(request.limit, folderPageLimits));
-  return create(ListFolderResponseSchema, {
-    ...page,
-    totalCount: entry.childCount,
-    folder,
-    ancestors,
-    index: context.index,
-  });
+  const { entry: folder, ancestors } = yield* getEntry(tables, { found, view });
+  const page = yield* readPage(tables, childrenSet(entryId), request, limit);
+  showChildren(tables, { found, view }, page.entries);
+  return create(ListFolderResponseSchema, { ...page, totalCount: entry.childCount, folder, ancestors, index });
+}
+
+function* listReceived(tables: TableReader, userId: number, { offset, cursor }: ListFolderRequest, limit: number) {
+  const all = yield* allReceived(tables, holderOf(tables, userId));
+  const listed = inFolderOrder(all).filter(({ isHidden }) => !isHidden);
+  const rest = cursor.length > 0 ? listed.filter(({ key }) => compareBytes(key, cursor) > 0) : listed.slice(offset);
+  return {
+    entries: rest.slice(0, limit).map((received) => receivedEntry(tables, userId, received)),
+    cursor: (rest.length > limit ? rest[limit - 1]?.key : undefined) ?? new Uint8Array(0),
+    totalCount: listed.length,
+    folder: sharedFolder(tables, userId, all),
+    ancestors: [rootOf(tables, userId)],
+  };
 }
 
 /** A page of the entries in a set, by offset or after a cursor. */

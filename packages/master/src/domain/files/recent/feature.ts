@@ -16,7 +16,7 @@ import { aliveEntry, ownView, type View } from "../entries/access.ts";
 import { entryKind } from "../entries/entry-record.ts";
 import { entryOf } from "../entries/evolve.ts";
 import { locate, type LocatedEntry } from "../entries/locate.ts";
-import { entryWithFolderPath } from "../entries/queries.ts";
+import { entryWithFolderPath } from "../entries/shown.ts";
 
 /** Recent files of one account, with those that were deleted since and whose place was not needed yet. */
 export const recentFilesMax = 100;

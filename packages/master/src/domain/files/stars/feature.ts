@@ -13,7 +13,7 @@ import { listOf, record, uint } from "../../store/value-codec.ts";
 import { aliveEntry, anyEntry, findFor, ownView, type View } from "../entries/access.ts";
 import type { LocatedEntry } from "../entries/locate.ts";
 import { entryName } from "../entries/lookup.ts";
-import { entryWithFolderPath } from "../entries/queries.ts";
+import { entryWithFolderPath } from "../entries/shown.ts";
 
 /** Stars of one account, with those in the trash. */
 export const starsMax = 1000;
@@ -42,7 +42,8 @@ function decideSetStar(
 ): DecideResult {
   const { userId } = account;
   const { entryId } = found;
-  const isTop = entryId === account.folderId || (found.ancestorIds.length === 0 && !found.isInTrash);
+  const isTop =
+    entryId === account.folderId || (found.ancestorIds.length === 0 && !found.isInTrash && found.ownerId === userId);
   if (isTop) return invalid("The top folder can't have a star");
   const entryIds = starredIds(tables, userId);
   if (entryIds.includes(entryId) === isStarred) return unchanged;

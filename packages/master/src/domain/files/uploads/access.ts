@@ -1,12 +1,13 @@
 import { mayUseOwn, ok, type AccountPrincipal } from "@holdfast/base";
 import type { Resource } from "../../kernel/feature.ts";
 import { notFound } from "../../kernel/refusals.ts";
+import { optional, ownAccount } from "../../kernel/resources.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { destination } from "../entries/access.ts";
+import { destination, fileDestination, type Destination } from "../entries/access.ts";
 import { uploadTable, type UploadRecord } from "./state.ts";
 
 /** The upload with an id that a request names, whoever started it. */
-export function readUpload(tables: TableReader, uploadId: string): UploadRecord | undefined {
+function readUpload(tables: TableReader, uploadId: string): UploadRecord | undefined {
   return /^[0-9a-f]{32}$/.test(uploadId) ? tables.get(uploadTable, [uploadId]) : undefined;
 }
 
@@ -27,4 +28,13 @@ export function ownUpload(uploadId: string): Resource<UploadRecord | undefined> 
     const isOutside = principal.folderId !== 0 && !destination(upload.parentId)(tables, principal).ok;
     return isOutside || isOthers(principal, upload) ? notFound("The upload") : ok(upload);
   };
+}
+
+/** The `access` of a command that goes on with an upload. `target` is undefined if the file could not be stored now. */
+export function accessToContinue(uploadId: string) {
+  const target: Resource<Destination | undefined> = (tables, principal) => {
+    const upload = readUpload(tables, uploadId);
+    return optional(upload && fileDestination(upload))(tables, principal);
+  };
+  return { writer: ownAccount, upload: ownUpload(uploadId), target };
 }

@@ -1,10 +1,10 @@
-import { checkName, equalBytes, checkModifiedAt, ok, refused, toHex, type Result } from "@holdfast/base";
+import { checkModifiedAt, checkName, equalBytes, ok, refused, toHex, type Result } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { decideChunksWritten } from "../../cluster/chunks/decide.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Decision, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
-import { featureLevels, checkFeatureLevel, hasLevel } from "../../kernel/feature-level.ts";
+import { checkFeatureLevel, featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { invalid, notFound } from "../../kernel/refusals.ts";
 import { clusterTable } from "../../kernel/state.ts";
 import { orderedPage } from "../../store/ordered-index.ts";
@@ -14,16 +14,16 @@ import type { Destination } from "../entries/access.ts";
 import { checksumOf } from "../entries/checksums.ts";
 import { childNamed } from "../entries/children.ts";
 import {
-  checkPartialUpload,
-  checkFileChunks,
   checkCondition,
+  checkFileChunks,
+  checkPartialUpload,
+  checkPlannedQuota,
   decideContent,
   notInitialised,
-  checkPlannedQuota,
   type SaveContext,
 } from "../entries/decide-commit.ts";
 import { freedAtOnceMax } from "../entries/decide-purge.ts";
-import type { LocatedEntry } from "../entries/locate.ts";
+import { locate, type LocatedEntry } from "../entries/locate.ts";
 import { nameTaken } from "../entries/lookup.ts";
 import { checkUploadLimit } from "../usage/limits.ts";
 import { checkUnfinishedUploads } from "../usage/quota.ts";
@@ -46,6 +46,8 @@ const noBytes = new Uint8Array(0);
 interface UploadContext extends DecideContext, SaveContext {
   /** Undefined if the writer has none with that id. */
   readonly upload: UploadRecord | undefined;
+  /** Undefined if the writer may not store the file there any more. */
+  readonly target: Destination | undefined;
 }
 
 /** An upload in parts; the gateway chose its id. */
@@ -72,7 +74,7 @@ export function decideStartUpload(
   } else if (isFail && childNamed(tables, parentId, name) !== undefined) return nameTaken(name);
   const tooMuch =
     checkPlannedQuota(tables, parent.ownerId, file, context) ??
-    checkUnfinishedUploads(tables, userId, 0) ??
+    checkUnfinishedUploads(tables, { userId, ownerId: parent.ownerId }, 0) ??
     checkUploadLimit(tables, userId);
   if (tooMuch !== undefined) return tooMuch;
   const expiresAtMs = context.atMs + uploadLifetimeMs;
@@ -129,8 +131,11 @@ export function decideStoreUploadPart(
   context: UploadContext,
 ): DecideResult {
   const { uploadId, part, chunks, lengthBytes, sha256 } = command;
-  const { upload } = context;
+  const { upload, target } = context;
   if (upload === undefined || upload.expiresAtMs <= context.atMs) return notFound("The upload");
+  // One's own folder may come back from the trash before the commit.
+  if (target === undefined && locate(tables, upload.parentId)?.ownerId !== upload.ownerId)
+    return notFound("The folder");
   if (part >= uploadPartsMax) return invalid(`An upload has at most ${uploadPartsMax} parts`);
   if (sha256.length !== 32) return invalid("A part's SHA-256 has 32 bytes");
   if (lengthBytes > upload.partSizeBytes) return invalid("The part is longer than the upload's part size");
@@ -145,10 +150,10 @@ export function decideStoreUploadPart(
   const averageBytesMin = Math.min(tinyPartBytes, partSizeBytes / 2);
   if (partCount >= tinyPartsMax && storedBytes + lengthBytes < partCount * averageBytesMin)
     return invalid(`An upload of more than ${tinyPartsMax} parts needs ${averageBytesMin} bytes a part on average`);
-  const { ownerId, isCounted } = upload;
+  const ownerId = target?.folder.ownerId ?? upload.ownerId;
   const tooMuch =
     checkPartialUpload(tables, ownerId, { ...upload, sizeBytes: storedBytes + lengthBytes }, context) ??
-    checkUnfinishedUploads(tables, ownerId, isCounted ? upload.storedBytes : 0);
+    checkUnfinishedUploads(tables, { userId: upload.ownerId, ownerId }, upload.isCounted ? upload.storedBytes : 0);
   if (tooMuch !== undefined) return tooMuch;
   const written = decideChunksWritten(tables, chunks, context);
   if (!written.ok) return written;
@@ -172,7 +177,7 @@ export function decideStoreUploadPart(
 export function decideCommitUpload(
   tables: TableReader,
   command: CommandOf<"commitUpload">,
-  context: UploadContext & { readonly target: Destination | undefined },
+  context: UploadContext,
 ): DecideResult {
   const { uploadId, sizeBytes, sha256 } = command;
   const { upload, target } = context;

@@ -9,12 +9,12 @@ import {
   unannounced,
   type RequestIdentity,
 } from "../../kernel/feature.ts";
-import { optional, ownAccount } from "../../kernel/resources.ts";
+import { ownAccount } from "../../kernel/resources.ts";
 import { holdForUpload, releaseForUpload } from "../content/holders.ts";
-import { accessToAdd, destination, ownView } from "../entries/access.ts";
-import { decideIn } from "../entries/decide.ts";
+import { accessToStore, ownView } from "../entries/access.ts";
+import { decideIn, named } from "../entries/decide.ts";
 import { identifyContent, identifyPlace } from "../entries/identify.ts";
-import { ownUpload, readUpload } from "./access.ts";
+import { accessToContinue, ownUpload } from "./access.ts";
 import {
   decideAbortUpload,
   decideCommitUpload,
@@ -37,15 +37,15 @@ export const uploadsFeature = [
     since: "first",
     onFullDisk: "refuse",
     identify: (start) => [start.uploadId, start.sizeBytes, ...identifyPlace(start)],
-    access: accessToAdd,
+    access: accessToStore,
     decide: (tables, start, context) =>
-      decideIn(tables, context, (now, parent) => decideStartUpload(now, start, parent, context)),
+      decideIn(tables, context, (now, parent) => decideStartUpload(now, named(start, context.target), parent, context)),
   }),
   defineCommand("storeUploadPart", {
     since: "first",
     onFullDisk: "refuse",
     identify: ({ uploadId, part }) => [uploadId, part],
-    access: ({ uploadId }) => ({ writer: ownAccount, upload: ownUpload(uploadId) }),
+    access: ({ uploadId }) => accessToContinue(uploadId),
     decide: decideStoreUploadPart,
   }),
   // Its parts are stored already; refusing it on a full disk would keep them for nothing.
@@ -53,11 +53,7 @@ export const uploadsFeature = [
     since: "first",
     onFullDisk: "allow",
     identify: identifyCommit,
-    access: ({ uploadId }, tables) => ({
-      writer: ownAccount,
-      upload: ownUpload(uploadId),
-      target: optional(destination(readUpload(tables, uploadId)?.parentId ?? 0)),
-    }),
+    access: ({ uploadId }) => accessToContinue(uploadId),
     decide: decideCommitUpload,
   }),
   defineCommand("abortUpload", {

@@ -22,7 +22,7 @@ import { restOfTimeKey } from "../../store/time-key.ts";
 import { wholeChunk } from "../content/content.ts";
 import { extentLayout } from "../content/layout.ts";
 import type { View } from "../entries/access.ts";
-import { formerPath } from "../entries/lookup.ts";
+import { shownFormerPath } from "../entries/shown.ts";
 import { isOthers } from "./access.ts";
 import { uploadLifetimeMs } from "./decide.ts";
 import { uploadPartTable, uploadsOfUserSet, uploadTable, type UploadRecord } from "./state.ts";
@@ -69,15 +69,12 @@ export function listUploads(
   const limit = pageLimit(request.limit, { whenZero: 200, max: 1000 });
   const set = uploadsOfUserSet(account.userId);
   const keys = orderedPageAfter(tables, set, { key: request.cursor, limit });
-  const { topId } = view;
-  const topPath = topId === 0 ? "/" : formerPath(tables, topId);
   const uploads = keys.flatMap((key) => {
     const uploadId = toHex(restOfTimeKey(key));
     const upload = tables.get(uploadTable, [uploadId]);
     if (upload === undefined || upload.expiresAtMs <= nowMs || isOthers(account, upload)) return [];
-    if (topId !== 0 && view.find(upload.parentId) === undefined) return [];
-    const path = formerPath(tables, upload.parentId);
-    const folderPath = topPath === "/" ? path : path.slice(topPath.length) || "/";
+    if (account.folderId !== 0 && view.find(upload.parentId) === undefined) return [];
+    const folderPath = shownFormerPath(tables, view, upload.parentId);
     return [{ ...upload, uploadId, folderPath, startedAtMs: upload.expiresAtMs - uploadLifetimeMs }];
   });
   return messageOf(ListUploadsResponseSchema, { uploads, cursor: keys.length === limit ? keys.at(-1) : undefined });

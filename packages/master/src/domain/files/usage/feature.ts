@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { compareBytes, HoldfastError, type AccountPrincipal } from "@holdfast/base";
+import { compareBytes, type AccountPrincipal } from "@holdfast/base";
 import {
   AccountLimitsSchema,
   CommitFileSchema,
@@ -17,14 +17,14 @@ import { EntryKind } from "@holdfast/proto/model/v1/model";
 import { messageOf, plainOf } from "@holdfast/proto/plain";
 import { findOutcome } from "../../kernel/dedup.ts";
 import { defineQuery, type QueryContext } from "../../kernel/feature.ts";
-import { absent } from "../../kernel/refusals.ts";
+import { absent, queryError, refusalFor } from "../../kernel/refusals.ts";
 import { pageLimit } from "../../kernel/request.ts";
 import { optional, ownAccount, wholeAccount } from "../../kernel/resources.ts";
 import { usersTable, type UserRecord } from "../../kernel/users.ts";
 import { orderedPage } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
-import { destination, idOrPath, ownView, type Destination, type View } from "../entries/access.ts";
+import { fileDestination, ownView, type Destination, type View } from "../entries/access.ts";
 import { checkPlannedQuota } from "../entries/decide-commit.ts";
 import { entryToWire } from "../entries/entry-message.ts";
 import type { EntryRecord } from "../entries/entry-record.ts";
@@ -71,9 +71,9 @@ function requireQuota(tables: TableReader, request: GetUsageRequest, { account, 
   if (plannedFile === undefined || target === undefined || findOutcome(tables, plannedRequestId) !== undefined) return;
   // In a folder that is yet to be made, no file is replaced.
   const parentId = target.missingNames.length === 0 ? target.folder.entryId : 0;
-  const file = { ...plainOf(CommitFileSchema, plannedFile), parentId };
+  const file = { ...plainOf(CommitFileSchema, plannedFile), parentId, name: target.fileName ?? plannedFile.name };
   const problem = checkPlannedQuota(tables, target.folder.ownerId, file, { atMs: nowMs, writer: account });
-  if (problem !== undefined) throw new HoldfastError(problem.error.kind, problem.error.message);
+  if (problem !== undefined) throw queryError(refusalFor(account, problem.error));
 }
 
 /** The largest files or folders of an account, without those in its trash. */
@@ -165,7 +165,7 @@ export const usageFeature = [
   defineQuery("getUsage", {
     access: ({ plannedFile: file }) => ({
       account: ownAccount,
-      target: optional(file && destination(idOrPath(file.parentId, file.parentPath), file.createParents)),
+      target: optional(file && fileDestination(plainOf(CommitFileSchema, file))),
     }),
     answer: getUsage,
     files: "none",

@@ -53,6 +53,7 @@ export function checkEntryLimit(tables: TableReader, userId: number, moreCount: 
   const needs = moreCount === 1 ? "" : `, and this needs ${moreCount} more`;
   return refused({
     kind: "quotaExceeded",
+    accountId: userId,
     message: `This account may have ${entriesMax} files and folders, with those in the trash. It ${has}${needs}. Nothing was added. Delete some and empty the trash, or ask an administrator for a higher limit.`,
   });
 }

@@ -72,6 +72,7 @@ export function quotaRefusal(
       : `Older versions hold ${held}${whyVersionsStay(writer)}. Delete versions or files and empty the trash`;
   return refused({
     kind: "quotaExceeded",
+    accountId: ownerId,
     message: `This needs ${needed}, and ${left}. It was not stored. ${advice}, or ask an administrator for more.`,
   });
 }
@@ -84,17 +85,18 @@ function whyVersionsStay(writer: Writer | undefined): string {
 }
 
 /**
- * The refusal when an account's unfinished uploads, besides `exceptBytes` of the one that asks, hold more than its quota;
- * otherwise undefined. They don't count as used, so that an abandoned attempt does not block the next one.
+ * The refusal when an account's unfinished uploads, besides `exceptBytes` of the one that asks, hold more than its quota
+ * and than that of the owner of the upload's folder; otherwise undefined. They don't count as used, so that an abandoned attempt does not block the next one.
  */
 export function checkUnfinishedUploads(
   tables: TableReader,
-  userId: number,
+  { userId, ownerId }: { readonly userId: number; readonly ownerId: number },
   exceptBytes: number,
 ): { readonly ok: false; readonly error: Refusal } | undefined {
   const quotaBytes = tables.get(usersTable, [userId])?.quotaBytes ?? 0;
   const heldBytes = (tables.get(unfinishedTable, [userId])?.bytes ?? 0) - exceptBytes;
-  if (quotaBytes === 0 || heldBytes <= quotaBytes) return undefined;
+  const fits = (id: number) => heldBytes <= (tables.get(usersTable, [id])?.quotaBytes || Infinity);
+  if (fits(userId) || fits(ownerId)) return undefined;
   const format = distinctBytesFormat([heldBytes, quotaBytes]);
   return refused({
     kind: "quotaExceeded",

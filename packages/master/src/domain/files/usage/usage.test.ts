@@ -48,7 +48,7 @@ it("of many files the largest are counted, and the rest is estimated from a samp
   for (let count = 0; count < 12; count++) large(`${count}.jpg`, 66_000);
   let readCount = 0;
   const find = (entryId: number) => (readCount++, locate(world.tables, entryId));
-  expect(usageByExtension(world.tables, userId, { topId: 0, find }, 3).next().value).toEqual({
+  expect(usageByExtension(world.tables, userId, { principal: { kind: "cluster" }, find }, 3).next().value).toEqual({
     extensions: [
       { extension: "jpg", bytes: 12 * 66_000 },
       { extension: "mp4", bytes: 200_000 },

@@ -10,6 +10,7 @@ import type { Holding } from "../content/holders.ts";
 import { forgetCopy } from "../copy/state.ts";
 import { detach } from "../entries/children.ts";
 import type { EntryRecord, VersionRecord } from "../entries/entry-record.ts";
+import { touchFolders } from "../entries/etags.ts";
 import { entryOf, stamp } from "../entries/evolve.ts";
 import { isGone } from "../entries/lookup.ts";
 import {
@@ -22,8 +23,8 @@ import {
   trashSet,
   versionTable,
 } from "../entries/state.ts";
-import { touchFolders } from "../entries/etags.ts";
 import { olderBytesOf, onlyVersionOf, readVersion, versionsOf, writeVersion } from "../entries/versions.ts";
+import { unindexPurged } from "../shares/indexes.ts";
 import { folderSumsTable, trashSumsTable } from "../usage/state.ts";
 import { addAboveFile, addToTrash, noteFileSize, sumsOf } from "../usage/sums.ts";
 import { indexVersion, olderVersionsOf, unindexVersion } from "./eviction-index.ts";
@@ -184,6 +185,7 @@ export function evolveEntryPurged(tables: Tables, event: EventOf<"entryPurged">)
   const { entryId } = event;
   const entry = entryOf(tables, entryId);
   assert(!entry.isPurged, "an entry is purged once");
+  unindexPurged(tables, entryId, entry);
   if (entry.trashedAtMs > 0) {
     if (!isGone(tables, entry)) addToTrash(tables, entry.ownerId, sumsOf(tables, entryId, entry), -1);
     orderedRemove(tables, trashSet(entry.ownerId), newestFirstKey(entry.trashedAtMs, entryId));

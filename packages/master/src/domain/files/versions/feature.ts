@@ -21,10 +21,11 @@ import type { TableReader } from "../../store/tables.ts";
 import { contentOf } from "../content/content.ts";
 import { holdForVersion, releaseForVersions } from "../content/holders.ts";
 import { isLost } from "../content/lost.ts";
-import { aliveEntry, anyEntry, destination, idOrPath, type Destination } from "../entries/access.ts";
+import { aliveEntry, anyEntry, idOrPath } from "../entries/access.ts";
 import { decideContent, type ContentContext } from "../entries/decide-commit.ts";
 import { versionPurged } from "../entries/decide-purge.ts";
 import { entryKind, type EntryRecord } from "../entries/entry-record.ts";
+import { locateFolder } from "../entries/locate.ts";
 import { entryName } from "../entries/lookup.ts";
 import { countedOlder, modificationTimeOf, readVersion, versionsOf, type Version } from "../entries/versions.ts";
 import { noteSave } from "../recent/feature.ts";
@@ -42,10 +43,13 @@ interface FileVersion {
   readonly version: Version;
 }
 
-/** A version of a file that the principal may change. */
-function changeableVersion({ entryId, versionId }: Pick<Version, "entryId" | "versionId">): Resource<FileVersion> {
+/** A version of a file to which the principal may do this. */
+function fileVersion(
+  action: "edit" | "purge",
+  { entryId, versionId }: Pick<Version, "entryId" | "versionId">,
+): Resource<FileVersion> {
   return (tables, principal) => {
-    const found = aliveEntry("change", entryId)(tables, principal);
+    const found = aliveEntry(action, entryId)(tables, principal);
     if (!found.ok) return found;
     const version = readVersion(tables, versionId);
     if (version?.entryId !== entryId) return notFound("The version");
@@ -57,7 +61,7 @@ function changeableVersion({ entryId, versionId }: Pick<Version, "entryId" | "ve
 function decideRestoreVersion(
   tables: TableReader,
   command: CommandOf<"restoreVersion">,
-  context: ContentContext & { readonly file: FileVersion; readonly target: Destination },
+  context: ContentContext & { readonly file: FileVersion },
 ): DecideResult {
   const { version, entry } = context.file;
   const { name, versionId } = entry;
@@ -68,7 +72,12 @@ function decideRestoreVersion(
       "The content of this version is lost, so it can't be restored. Nothing was changed; choose another one.";
     return refused({ kind: "precondition", message });
   }
-  const file = { parent: context.target.folder, name, conflict: ConflictPolicy.REPLACE, modifiedAtMs: 0 };
+  const file = {
+    parent: locateFolder(tables, entry.parentId),
+    name,
+    conflict: ConflictPolicy.REPLACE,
+    modifiedAtMs: 0,
+  };
   return decideContent(tables, { ...file, ...contentOf(version), restoredVersionId: command.versionId }, context);
 }
 
@@ -128,8 +137,7 @@ export const versionsFeature = [
     identify: ({ entryId, versionId }) => [entryId, versionId],
     access: (restore) => ({
       writer: ownAccount,
-      file: changeableVersion(restore),
-      target: destination({ parentOf: restore.entryId }),
+      file: fileVersion("edit", restore),
     }),
     decide: decideRestoreVersion,
   }),
@@ -137,14 +145,15 @@ export const versionsFeature = [
     since: "sharedContent",
     onFullDisk: "allow",
     identify: ({ entryId, versionId, isKept, name }) => [entryId, versionId, isKept, name],
-    access: (pin) => ({ writer: ownAccount, file: changeableVersion(pin) }),
+    // A version that is not pinned can be pushed out.
+    access: (pin) => ({ writer: ownAccount, file: fileVersion(pin.isKept ? "edit" : "purge", pin) }),
     decide: (tables, pin, { file, writer }) => decidePinVersion(tables, pin, file, writer),
   }),
   defineCommand("purgeVersion", {
     since: "sharedContent",
     onFullDisk: "allow",
     identify: ({ entryId, versionId }) => [entryId, versionId],
-    access: (purge) => ({ file: changeableVersion(purge) }),
+    access: (purge) => ({ file: fileVersion("purge", purge) }),
     decide: (_tables, _purge, { file }) => decidePurgeVersion(file),
   }),
   defineCommand("purgeOlderVersions", {

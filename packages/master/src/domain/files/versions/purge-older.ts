@@ -30,7 +30,7 @@ export function decidePurgeOlderVersions(
   let examinedCount = 0;
   for (const version of replacedBefore(tables, account.userId, replacedBeforeMs)) {
     if (chosen.length === purgeBatchCostMax || ++examinedCount > examinedMax) break;
-    if (findFor(tables, account, "change", version.entryId) !== undefined) chosen.push(version);
+    if (findFor(tables, account, "purge", version.entryId) !== undefined) chosen.push(version);
   }
   // The versions of files that were deleted permanently stay in the index until these are freed.
   if (chosen.length === 0 && examinedCount > examinedMax)

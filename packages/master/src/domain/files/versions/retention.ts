@@ -1,3 +1,4 @@
+import type { AccountPrincipal } from "@holdfast/base";
 import type { Version } from "../entries/versions.ts";
 
 /** What the rules need to know of a version. */
@@ -66,4 +67,17 @@ export function thinnedOut<V extends DatedVersion>(versions: readonly V[], nowMs
 /** Periods are counted from 1970 in UTC. */
 function isLastOf(periodMs: number, version: DatedVersion, next: DatedVersion): boolean {
   return Math.floor(version.createdAtMs / periodMs) !== Math.floor(next.createdAtMs / periodMs);
+}
+
+/** Above the ids of app passwords, which have 48 bits. */
+const firstGuestWriterId = 2 ** 49;
+
+/**
+ * A context with its writer as they count among an owner's files. Only owners delete permanently, so everybody else is like
+ * a restricted app password: their saves push out, and make give way, only their own versions.
+ */
+export function withWriterIn<C extends { readonly writer: AccountPrincipal }>(ownerId: number, context: C): C {
+  const { writer } = context;
+  if (writer.userId === ownerId || writer.appPasswordId !== undefined) return context;
+  return { ...context, writer: { ...writer, appPasswordId: firstGuestWriterId + writer.userId } };
 }

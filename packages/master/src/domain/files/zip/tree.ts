@@ -15,6 +15,7 @@ import { orderedPage } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
 import type { View } from "../entries/access.ts";
+import { shownEntry } from "../entries/shown.ts";
 import { childrenSet, entryKind, entryTable } from "../entries/state.ts";
 import { readVersion } from "../entries/versions.ts";
 
@@ -33,8 +34,10 @@ export function* getTree(
   const entries: TreeEntry[] = [];
   for (const wanted of request.entryIds) {
     const entryId = requestInteger(wanted, "entry_ids");
-    if (view.find(entryId) === undefined) throw absent("One of the files or folders");
+    const found = view.find(entryId);
+    if (found === undefined) throw absent("One of the files or folders");
     for (const entry of walk(tables, entryId, 0)) {
+      if (entry.depth === 0) entry.name = shownEntry(tables, view, found).name;
       if (entries.length === entriesMax)
         throw new HoldfastError(
           "tooLarge",

@@ -12,7 +12,7 @@ import type { Message, UnknownEnum } from "@bufbuild/protobuf";
  * Describes the file holdfast/model/v1/model.proto.
  */
 export const file_holdfast_model_v1_model: GenFile = /*@__PURE__*/
-  fileDesc("Ch1ob2xkZmFzdC9tb2RlbC92MS9tb2RlbC5wcm90bxIRaG9sZGZhc3QubW9kZWwudjEi1gQKBUVudHJ5EhAKCGVudHJ5X2lkGAEgASgEEhEKCXBhcmVudF9pZBgCIAEoBBIMCgRuYW1lGAMgASgJEioKBGtpbmQYBCABKA4yHC5ob2xkZmFzdC5tb2RlbC52MS5FbnRyeUtpbmQSEAoIb3duZXJfaWQYBSABKAQSFQoNY3JlYXRlZF9hdF9tcxgGIAEoBBIWCg5tb2RpZmllZF9hdF9tcxgHIAEoBBISCgpzaXplX2J5dGVzGAggASgEEg4KBnNoYTI1NhgJIAEoDBISCgp2ZXJzaW9uX2lkGAogASgEEhAKCHJldmlzaW9uGAsgASgEEhMKC2NoaWxkX2NvdW50GAwgASgNEhUKDXRyYXNoZWRfYXRfbXMYDSABKAQSGAoQb3JpZ2luX3BhcmVudF9pZBgOIAEoBBIVCg1hcnJpdmVkX2F0X21zGA8gASgEEhcKD3RyZWVfZmlsZV9jb3VudBgRIAEoBBISCgp0cmVlX2J5dGVzGBIgASgEEgsKA3RhZxgjIAEoCRIdChBjbGllbnRfY2hlY2tzdW1zGCQgASgJSACIAQESMgoKdW5yZWFkYWJsZRiOAiABKA4yHS5ob2xkZmFzdC5tb2RlbC52MS5VbnJlYWRhYmxlEh8KEXRyZWVfZm9sZGVyX2NvdW50GNQCIAEoBEgBiAEBEhsKDXRyZWVfcmV2aXNpb24Y1QIgASgESAKIAQFCEwoRX2NsaWVudF9jaGVja3N1bXNCFAoSX3RyZWVfZm9sZGVyX2NvdW50QhAKDl90cmVlX3JldmlzaW9uIpQCCgxGaWxlUmVwbGljYXMSEwoLY2h1bmtfY291bnQYASABKA0SEQoJaXNfcGFja2VkGAIgASgIEhUKDXJlcGxpY2FfY291bnQYAyABKA0SHAoUd2FudGVkX3JlcGxpY2FfY291bnQYBCABKA0SGQoRc2hvcnRfY2h1bmtfY291bnQYBSABKA0SMQoKdW5yZWFkYWJsZRgGIAEoDjIdLmhvbGRmYXN0Lm1vZGVsLnYxLlVucmVhZGFibGUSFgoOdmVyaWZpZWRfYXRfbXMYByABKAQSLQoFbm9kZXMYCCADKAsyHi5ob2xkZmFzdC5tb2RlbC52MS5SZXBsaWNhTm9kZRISCgpub2RlX2NvdW50GAkgASgNImcKC1JlcGxpY2FOb2RlEgwKBG5hbWUYASABKAkSDAoEem9uZRgCIAEoCRITCgtjaHVua19jb3VudBgDIAEoDRIPCgdpc19hd2F5GAQgASgIEhYKDnZlcmlmaWVkX2F0X21zGAUgASgEIqcBCgREaXNrEgwKBHBhdGgYASABKAkSDQoFc3RhdGUYAiABKAkSFgoOY2FwYWNpdHlfYnl0ZXMYAyABKAQSEgoKdXNlZF9ieXRlcxgEIAEoBBIVCg13YWl0aW5nX2J5dGVzGAUgASgEEhIKCmZyZWVfYnl0ZXMYBiABKAQSFgoOZmlsZV9zeXN0ZW1faWQYByABKAkSEwoKc2l6ZV9ieXRlcxisAiABKAQizwUKBE5vZGUSDwoHbm9kZV9pZBgBIAEoDRIMCgRuYW1lGAIgASgJEg8KB2FkZHJlc3MYAyABKAkSLQoIbGl2ZW5lc3MYBCABKA4yGy5ob2xkZmFzdC5tb2RlbC52MS5MaXZlbmVzcxIpCgZpbnRlbnQYBSABKA4yGS5ob2xkZmFzdC5tb2RlbC52MS5JbnRlbnQSEwoLY2h1bmtfY291bnQYBiABKAQSEgoKdXNlZF9ieXRlcxgHIAEoBBIWCg5jYXBhY2l0eV9ieXRlcxgIIAEoBBISCgpmcmVlX2J5dGVzGAkgASgEEgoKAmlwGAogASgJEgsKA21hYxgLIAEoCRIYChBoZWFydGJlYXRfYWdlX21zGAwgASgEEgwKBHpvbmUYDSABKAkSEwoLaW5jYXJuYXRpb24YDiABKAkSDAoEcmFjaxgPIAEoCRImCgVkaXNrcxgQIAMoCzIXLmhvbGRmYXN0Lm1vZGVsLnYxLkRpc2sSDwoHaXNfZ3JheRgRIAEoCBIPCgdjYXV0aW9uGBIgASgJEhoKEndyaXRlX3A5NV90ZW50aF9tcxgTIAEoDRIZChFyZWFkX3A5NV90ZW50aF9tcxgUIAEoDRIeChZ3cml0ZV9ieXRlc19wZXJfc2Vjb25kGBUgASgEEh0KFXJlYWRfYnl0ZXNfcGVyX3NlY29uZBgWIAEoBBIRCglkcmlsbF9pZHMYFyADKAQSEgoKZGlza19zdGF0ZRgYIAEoCRIVCg13YWl0aW5nX2J5dGVzGBkgASgEEhIKCmRpc2tfZ3JvdXAYGiABKA0SFgoOY2xvY2tfYWhlYWRfbXMYGyABKBISLgoFc2NydWIYwAIgASgLMh4uaG9sZGZhc3QubW9kZWwudjEuU2NydWJTdGF0dXMSEgoJaXNfc2lsZW50GKwCIAEoCBIWCg1kZWFkX3NpbmNlX21zGK0CIAEoBCKRAQoLU2NydWJTdGF0dXMSEQoJcGVyaW9kX21zGAEgASgEEhoKEnZlcmlmaWVkX3Blcl9taWxsZRgCIAEoDRIdChVvbGRlc3RfdmVyaWZpZWRfYXRfbXMYAyABKAQSFwoPcmVxdWVzdGVkX2F0X21zGAQgASgEEhsKE3JlcXVlc3RlZF9wZXJfbWlsbGUYBSABKA0iRAoIRWxlY3Rpb24SDQoFY2F1c2UYASABKAkSGgoScHJldmlvdXNfbGVhZGVyX2lkGAIgASgNEg0KBWF0X21zGAMgASgEIq0ECgZNYXN0ZXISEQoJbWFzdGVyX2lkGAEgASgNEgwKBG5hbWUYAiABKAkSDAoEcm9sZRgDIAEoCRIMCgR0ZXJtGAQgASgEEhUKDWFwcGxpZWRfaW5kZXgYBSABKAQSFAoMY29tbWl0X2luZGV4GAYgASgEEg8KB2FkZHJlc3MYByABKAkSFwoPZmlyc3RfbG9nX2luZGV4GAggASgEEhYKDnNuYXBzaG90X2luZGV4GAkgASgEEhgKEHNuYXBzaG90X3BlcmNlbnQYCiABKA0SHQoVaXNfcmVjZWl2aW5nX3NuYXBzaG90GAsgASgIEhIKCmlzX2xlYXJuZXIYDCABKAgSEAoIc3RhbmRpbmcYDSABKAkSFgoObGFzdF9sb2dfaW5kZXgYDiABKAQSDwoHY2F1dGlvbhgPIAEoCRIWCg5jbG9ja19haGVhZF9tcxgQIAEoEhIWCg5maWxlX3N5c3RlbV9pZBgRIAEoCRIVCg1mZWF0dXJlX2xldmVsGC0gASgNEhcKDnJlcGFpcmVkX2F0X21zGKICIAEoBBIYCg9yZXBhaXJlZF9kYW1hZ2UYowIgASgJEhoKEWlzX3N0YXRlX2Rpc3B1dGVkGKQCIAEoCBIuCghlbGVjdGlvbhjAAiABKAsyGy5ob2xkZmFzdC5tb2RlbC52MS5FbGVjdGlvbhIZCgtsYWdfZW50cmllcxjBAiABKARIAIgBAUIOCgxfbGFnX2VudHJpZXMitwIKB1ZlcnNpb24SEgoKdmVyc2lvbl9pZBgBIAEoBBISCgpzaXplX2J5dGVzGAIgASgEEg4KBnNoYTI1NhgDIAEoDBIWCg5tb2RpZmllZF9hdF9tcxgEIAEoBBIVCg1hcnJpdmVkX2F0X21zGAUgASgEEhQKDGF1dGhvcl9lbWFpbBgGIAEoCRISCgppc19jdXJyZW50GAcgASgIEg8KB2lzX2tlcHQYCCABKAgSDAoEbmFtZRgJIAEoCRIRCglpc19zaGFyZWQYCiABKAgSMgoKdW5yZWFkYWJsZRiOAiABKA4yHS5ob2xkZmFzdC5tb2RlbC52MS5VbnJlYWRhYmxlEh8KEW9yaWdpbl92ZXJzaW9uX2lkGNQCIAEoBEgAiAEBQhQKEl9vcmlnaW5fdmVyc2lvbl9pZCpTCglFbnRyeUtpbmQSGgoWRU5UUllfS0lORF9VTlNQRUNJRklFRBAAEhUKEUVOVFJZX0tJTkRfRk9MREVSEAESEwoPRU5UUllfS0lORF9GSUxFEAIqUgoKVW5yZWFkYWJsZRIaChZVTlJFQURBQkxFX1VOU1BFQ0lGSUVEEAASEwoPVU5SRUFEQUJMRV9BV0FZEAESEwoPVU5SRUFEQUJMRV9MT1NUEAIqYAoITGl2ZW5lc3MSGAoUTElWRU5FU1NfVU5TUEVDSUZJRUQQABIRCg1MSVZFTkVTU19MSVZFEAESFAoQTElWRU5FU1NfU1VTUEVDVBACEhEKDUxJVkVORVNTX0RFQUQQAyqbAQoGSW50ZW50EhYKEklOVEVOVF9VTlNQRUNJRklFRBAAEhEKDUlOVEVOVF9BQ1RJVkUQARITCg9JTlRFTlRfRFJBSU5JTkcQAhISCg5JTlRFTlRfRFJBSU5FRBADEhYKEklOVEVOVF9NQUlOVEVOQU5DRRAEEhIKDklOVEVOVF9SRU1PVkVEEAUSEQoNSU5URU5UX0ZBSUxFRBAGYgZwcm90bzM");
+  fileDesc("Ch1ob2xkZmFzdC9tb2RlbC92MS9tb2RlbC5wcm90bxIRaG9sZGZhc3QubW9kZWwudjEi2AUKBUVudHJ5EhAKCGVudHJ5X2lkGAEgASgEEhEKCXBhcmVudF9pZBgCIAEoBBIMCgRuYW1lGAMgASgJEioKBGtpbmQYBCABKA4yHC5ob2xkZmFzdC5tb2RlbC52MS5FbnRyeUtpbmQSEAoIb3duZXJfaWQYBSABKAQSFQoNY3JlYXRlZF9hdF9tcxgGIAEoBBIWCg5tb2RpZmllZF9hdF9tcxgHIAEoBBISCgpzaXplX2J5dGVzGAggASgEEg4KBnNoYTI1NhgJIAEoDBISCgp2ZXJzaW9uX2lkGAogASgEEhAKCHJldmlzaW9uGAsgASgEEhMKC2NoaWxkX2NvdW50GAwgASgNEhUKDXRyYXNoZWRfYXRfbXMYDSABKAQSGAoQb3JpZ2luX3BhcmVudF9pZBgOIAEoBBIVCg1hcnJpdmVkX2F0X21zGA8gASgEEhcKD3RyZWVfZmlsZV9jb3VudBgRIAEoBBISCgp0cmVlX2J5dGVzGBIgASgEEgsKA3RhZxgjIAEoCRIdChBjbGllbnRfY2hlY2tzdW1zGCQgASgJSACIAQESMgoKdW5yZWFkYWJsZRiOAiABKA4yHS5ob2xkZmFzdC5tb2RlbC52MS5VbnJlYWRhYmxlEh8KEXRyZWVfZm9sZGVyX2NvdW50GNQCIAEoBEgBiAEBEhsKDXRyZWVfcmV2aXNpb24Y1QIgASgESAKIAQESKwoEcm9sZRiQAyABKA4yFy5ob2xkZmFzdC5tb2RlbC52MS5Sb2xlSAOIAQESFwoJaXNfc2hhcmVkGJEDIAEoCEgEiAEBEhYKCGhhc19saW5rGJIDIAEoCEgFiAEBQhMKEV9jbGllbnRfY2hlY2tzdW1zQhQKEl90cmVlX2ZvbGRlcl9jb3VudEIQCg5fdHJlZV9yZXZpc2lvbkIHCgVfcm9sZUIMCgpfaXNfc2hhcmVkQgsKCV9oYXNfbGluayKUAgoMRmlsZVJlcGxpY2FzEhMKC2NodW5rX2NvdW50GAEgASgNEhEKCWlzX3BhY2tlZBgCIAEoCBIVCg1yZXBsaWNhX2NvdW50GAMgASgNEhwKFHdhbnRlZF9yZXBsaWNhX2NvdW50GAQgASgNEhkKEXNob3J0X2NodW5rX2NvdW50GAUgASgNEjEKCnVucmVhZGFibGUYBiABKA4yHS5ob2xkZmFzdC5tb2RlbC52MS5VbnJlYWRhYmxlEhYKDnZlcmlmaWVkX2F0X21zGAcgASgEEi0KBW5vZGVzGAggAygLMh4uaG9sZGZhc3QubW9kZWwudjEuUmVwbGljYU5vZGUSEgoKbm9kZV9jb3VudBgJIAEoDSJnCgtSZXBsaWNhTm9kZRIMCgRuYW1lGAEgASgJEgwKBHpvbmUYAiABKAkSEwoLY2h1bmtfY291bnQYAyABKA0SDwoHaXNfYXdheRgEIAEoCBIWCg52ZXJpZmllZF9hdF9tcxgFIAEoBCKnAQoERGlzaxIMCgRwYXRoGAEgASgJEg0KBXN0YXRlGAIgASgJEhYKDmNhcGFjaXR5X2J5dGVzGAMgASgEEhIKCnVzZWRfYnl0ZXMYBCABKAQSFQoNd2FpdGluZ19ieXRlcxgFIAEoBBISCgpmcmVlX2J5dGVzGAYgASgEEhYKDmZpbGVfc3lzdGVtX2lkGAcgASgJEhMKCnNpemVfYnl0ZXMYrAIgASgEIs8FCgROb2RlEg8KB25vZGVfaWQYASABKA0SDAoEbmFtZRgCIAEoCRIPCgdhZGRyZXNzGAMgASgJEi0KCGxpdmVuZXNzGAQgASgOMhsuaG9sZGZhc3QubW9kZWwudjEuTGl2ZW5lc3MSKQoGaW50ZW50GAUgASgOMhkuaG9sZGZhc3QubW9kZWwudjEuSW50ZW50EhMKC2NodW5rX2NvdW50GAYgASgEEhIKCnVzZWRfYnl0ZXMYByABKAQSFgoOY2FwYWNpdHlfYnl0ZXMYCCABKAQSEgoKZnJlZV9ieXRlcxgJIAEoBBIKCgJpcBgKIAEoCRILCgNtYWMYCyABKAkSGAoQaGVhcnRiZWF0X2FnZV9tcxgMIAEoBBIMCgR6b25lGA0gASgJEhMKC2luY2FybmF0aW9uGA4gASgJEgwKBHJhY2sYDyABKAkSJgoFZGlza3MYECADKAsyFy5ob2xkZmFzdC5tb2RlbC52MS5EaXNrEg8KB2lzX2dyYXkYESABKAgSDwoHY2F1dGlvbhgSIAEoCRIaChJ3cml0ZV9wOTVfdGVudGhfbXMYEyABKA0SGQoRcmVhZF9wOTVfdGVudGhfbXMYFCABKA0SHgoWd3JpdGVfYnl0ZXNfcGVyX3NlY29uZBgVIAEoBBIdChVyZWFkX2J5dGVzX3Blcl9zZWNvbmQYFiABKAQSEQoJZHJpbGxfaWRzGBcgAygEEhIKCmRpc2tfc3RhdGUYGCABKAkSFQoNd2FpdGluZ19ieXRlcxgZIAEoBBISCgpkaXNrX2dyb3VwGBogASgNEhYKDmNsb2NrX2FoZWFkX21zGBsgASgSEi4KBXNjcnViGMACIAEoCzIeLmhvbGRmYXN0Lm1vZGVsLnYxLlNjcnViU3RhdHVzEhIKCWlzX3NpbGVudBisAiABKAgSFgoNZGVhZF9zaW5jZV9tcxitAiABKAQikQEKC1NjcnViU3RhdHVzEhEKCXBlcmlvZF9tcxgBIAEoBBIaChJ2ZXJpZmllZF9wZXJfbWlsbGUYAiABKA0SHQoVb2xkZXN0X3ZlcmlmaWVkX2F0X21zGAMgASgEEhcKD3JlcXVlc3RlZF9hdF9tcxgEIAEoBBIbChNyZXF1ZXN0ZWRfcGVyX21pbGxlGAUgASgNIkQKCEVsZWN0aW9uEg0KBWNhdXNlGAEgASgJEhoKEnByZXZpb3VzX2xlYWRlcl9pZBgCIAEoDRINCgVhdF9tcxgDIAEoBCKtBAoGTWFzdGVyEhEKCW1hc3Rlcl9pZBgBIAEoDRIMCgRuYW1lGAIgASgJEgwKBHJvbGUYAyABKAkSDAoEdGVybRgEIAEoBBIVCg1hcHBsaWVkX2luZGV4GAUgASgEEhQKDGNvbW1pdF9pbmRleBgGIAEoBBIPCgdhZGRyZXNzGAcgASgJEhcKD2ZpcnN0X2xvZ19pbmRleBgIIAEoBBIWCg5zbmFwc2hvdF9pbmRleBgJIAEoBBIYChBzbmFwc2hvdF9wZXJjZW50GAogASgNEh0KFWlzX3JlY2VpdmluZ19zbmFwc2hvdBgLIAEoCBISCgppc19sZWFybmVyGAwgASgIEhAKCHN0YW5kaW5nGA0gASgJEhYKDmxhc3RfbG9nX2luZGV4GA4gASgEEg8KB2NhdXRpb24YDyABKAkSFgoOY2xvY2tfYWhlYWRfbXMYECABKBISFgoOZmlsZV9zeXN0ZW1faWQYESABKAkSFQoNZmVhdHVyZV9sZXZlbBgtIAEoDRIXCg5yZXBhaXJlZF9hdF9tcxiiAiABKAQSGAoPcmVwYWlyZWRfZGFtYWdlGKMCIAEoCRIaChFpc19zdGF0ZV9kaXNwdXRlZBikAiABKAgSLgoIZWxlY3Rpb24YwAIgASgLMhsuaG9sZGZhc3QubW9kZWwudjEuRWxlY3Rpb24SGQoLbGFnX2VudHJpZXMYwQIgASgESACIAQFCDgoMX2xhZ19lbnRyaWVzIrcCCgdWZXJzaW9uEhIKCnZlcnNpb25faWQYASABKAQSEgoKc2l6ZV9ieXRlcxgCIAEoBBIOCgZzaGEyNTYYAyABKAwSFgoObW9kaWZpZWRfYXRfbXMYBCABKAQSFQoNYXJyaXZlZF9hdF9tcxgFIAEoBBIUCgxhdXRob3JfZW1haWwYBiABKAkSEgoKaXNfY3VycmVudBgHIAEoCBIPCgdpc19rZXB0GAggASgIEgwKBG5hbWUYCSABKAkSEQoJaXNfc2hhcmVkGAogASgIEjIKCnVucmVhZGFibGUYjgIgASgOMh0uaG9sZGZhc3QubW9kZWwudjEuVW5yZWFkYWJsZRIfChFvcmlnaW5fdmVyc2lvbl9pZBjUAiABKARIAIgBAUIUChJfb3JpZ2luX3ZlcnNpb25faWQiiwEKB1Byb2ZpbGUSCgoCaWQYASABKAQSLAoEa2luZBgCIAEoDjIeLmhvbGRmYXN0Lm1vZGVsLnYxLlByb2ZpbGVLaW5kEgwKBG5hbWUYAyABKAkSDQoFZW1haWwYBCABKAkSFAoMbWVtYmVyX2NvdW50GAUgASgNEhMKC2lzX2Rpc2FibGVkGAYgASgIKlMKCUVudHJ5S2luZBIaChZFTlRSWV9LSU5EX1VOU1BFQ0lGSUVEEAASFQoRRU5UUllfS0lORF9GT0xERVIQARITCg9FTlRSWV9LSU5EX0ZJTEUQAipSCgpVbnJlYWRhYmxlEhoKFlVOUkVBREFCTEVfVU5TUEVDSUZJRUQQABITCg9VTlJFQURBQkxFX0FXQVkQARITCg9VTlJFQURBQkxFX0xPU1QQAipgCghMaXZlbmVzcxIYChRMSVZFTkVTU19VTlNQRUNJRklFRBAAEhEKDUxJVkVORVNTX0xJVkUQARIUChBMSVZFTkVTU19TVVNQRUNUEAISEQoNTElWRU5FU1NfREVBRBADKpsBCgZJbnRlbnQSFgoSSU5URU5UX1VOU1BFQ0lGSUVEEAASEQoNSU5URU5UX0FDVElWRRABEhMKD0lOVEVOVF9EUkFJTklORxACEhIKDklOVEVOVF9EUkFJTkVEEAMSFgoSSU5URU5UX01BSU5URU5BTkNFEAQSEgoOSU5URU5UX1JFTU9WRUQQBRIRCg1JTlRFTlRfRkFJTEVEEAYqYAoEUm9sZRIUChBST0xFX1VOU1BFQ0lGSUVEEAASDwoLUk9MRV9WSUVXRVIQARIPCgtST0xFX0VESVRPUhACEhAKDFJPTEVfTUFOQUdFUhADEg4KClJPTEVfT1dORVIQBCpzCgtQcm9maWxlS2luZBIcChhQUk9GSUxFX0tJTkRfVU5TUEVDSUZJRUQQABIXChNQUk9GSUxFX0tJTkRfUEVSU09OEAESFgoSUFJPRklMRV9LSU5EX0dST1VQEAISFQoRUFJPRklMRV9LSU5EX1RFQU0QA2IGcHJvdG8z");
 
 /**
  * A file or folder.
@@ -28,7 +28,7 @@ export type Entry = Message<"holdfast.model.v1.Entry"> & {
   entryId: bigint;
 
   /**
-   * 0 for a root folder.
+   * 0 for a root folder. 2^52 is the folder "Shared with me".
    *
    * @generated from field: uint64 parent_id = 2;
    */
@@ -173,6 +173,27 @@ export type Entry = Message<"holdfast.model.v1.Entry"> & {
    * @generated from field: optional uint64 tree_revision = 341;
    */
   treeRevision?: bigint | undefined;
+
+  /**
+   * The caller's role, if it is somebody else's entry. An entry of "Shared with me" can't be renamed or moved in any role.
+   *
+   * @generated from field: optional holdfast.model.v1.Role role = 400;
+   */
+  role?: Role | undefined;
+
+  /**
+   * It has shares of its own.
+   *
+   * @generated from field: optional bool is_shared = 401;
+   */
+  isShared?: boolean | undefined;
+
+  /**
+   * It has links of its own.
+   *
+   * @generated from field: optional bool has_link = 402;
+   */
+  hasLink?: boolean | undefined;
 };
 
 /**
@@ -934,6 +955,60 @@ export const VersionSchema: GenMessage<Version> = /*@__PURE__*/
   messageDesc(file_holdfast_model_v1_model, 8);
 
 /**
+ * What everybody with an account may know about a person, a group or a team folder.
+ *
+ * @generated from message holdfast.model.v1.Profile
+ */
+export type Profile = Message<"holdfast.model.v1.Profile"> & {
+  /**
+   * The three kinds share one range of ids.
+   *
+   * @generated from field: uint64 id = 1;
+   */
+  id: bigint;
+
+  /**
+   * @generated from field: holdfast.model.v1.ProfileKind kind = 2;
+   */
+  kind: ProfileKind;
+
+  /**
+   * Can be empty for a person.
+   *
+   * @generated from field: string name = 3;
+   */
+  name: string;
+
+  /**
+   * Of a person.
+   *
+   * @generated from field: string email = 4;
+   */
+  email: string;
+
+  /**
+   * Of a group.
+   *
+   * @generated from field: uint32 member_count = 5;
+   */
+  memberCount: number;
+
+  /**
+   * A person who can't sign in at present.
+   *
+   * @generated from field: bool is_disabled = 6;
+   */
+  isDisabled: boolean;
+};
+
+/**
+ * Describes the message holdfast.model.v1.Profile.
+ * Use `create(ProfileSchema)` to create a new message.
+ */
+export const ProfileSchema: GenMessage<Profile> = /*@__PURE__*/
+  messageDesc(file_holdfast_model_v1_model, 9);
+
+/**
  * @generated from enum holdfast.model.v1.EntryKind
  */
 export const EntryKind = {
@@ -1119,4 +1194,95 @@ export type Intent = (typeof Intent)[keyof typeof Intent] | UnknownEnum;
  */
 export const IntentSchema: GenEnum<Intent> = /*@__PURE__*/
   enumDesc(file_holdfast_model_v1_model, 3);
+
+/**
+ * What somebody may do with an entry. Each role includes those before it.
+ *
+ * @generated from enum holdfast.model.v1.Role
+ */
+export const Role = {
+  /**
+   * @generated from enum value: ROLE_UNSPECIFIED = 0;
+   */
+  UNSPECIFIED: 0,
+
+  /**
+   * Read, download and copy.
+   *
+   * @generated from enum value: ROLE_VIEWER = 1;
+   */
+  VIEWER: 1,
+
+  /**
+   * Add, replace, rename, move, trash and restore.
+   *
+   * @generated from enum value: ROLE_EDITOR = 2;
+   */
+  EDITOR: 2,
+
+  /**
+   * Share.
+   *
+   * @generated from enum value: ROLE_MANAGER = 3;
+   */
+  MANAGER: 3,
+
+  /**
+   * Delete permanently. No share gives it, except that the managers of a team folder have it.
+   *
+   * @generated from enum value: ROLE_OWNER = 4;
+   */
+  OWNER: 4,
+} as const;
+
+/**
+ * What somebody may do with an entry. Each role includes those before it.
+ *
+ * @generated from enum holdfast.model.v1.Role
+ */
+export type Role = (typeof Role)[keyof typeof Role] | UnknownEnum;
+
+/**
+ * Describes the enum holdfast.model.v1.Role.
+ */
+export const RoleSchema: GenEnum<Role> = /*@__PURE__*/
+  enumDesc(file_holdfast_model_v1_model, 4);
+
+/**
+ * @generated from enum holdfast.model.v1.ProfileKind
+ */
+export const ProfileKind = {
+  /**
+   * @generated from enum value: PROFILE_KIND_UNSPECIFIED = 0;
+   */
+  UNSPECIFIED: 0,
+
+  /**
+   * @generated from enum value: PROFILE_KIND_PERSON = 1;
+   */
+  PERSON: 1,
+
+  /**
+   * @generated from enum value: PROFILE_KIND_GROUP = 2;
+   */
+  GROUP: 2,
+
+  /**
+   * A team folder as the owner of its files.
+   *
+   * @generated from enum value: PROFILE_KIND_TEAM = 3;
+   */
+  TEAM: 3,
+} as const;
+
+/**
+ * @generated from enum holdfast.model.v1.ProfileKind
+ */
+export type ProfileKind = (typeof ProfileKind)[keyof typeof ProfileKind] | UnknownEnum;
+
+/**
+ * Describes the enum holdfast.model.v1.ProfileKind.
+ */
+export const ProfileKindSchema: GenEnum<ProfileKind> = /*@__PURE__*/
+  enumDesc(file_holdfast_model_v1_model, 5);
 

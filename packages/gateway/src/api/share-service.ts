@@ -1,0 +1,14 @@
+import type { ShareService } from "@holdfast/proto/sharing/v1/sharing";
+import type { Handlers } from "./call.ts";
+
+/** Sharing with people and groups. The masters judge roles; app passwords for one folder have no part in it. */
+export const shareHandlers: Handlers<typeof ShareService> = {
+  setShares: { requires: "writeAll", handle: (request, { execute }) => execute("setShares", request) },
+  removeShare: { requires: "writeAll", handle: (request, { execute }) => execute("removeShare", request) },
+  setShareHidden: { requires: "writeAll", handle: (request, { execute }) => execute("setShareHidden", request) },
+  listShares: { requires: "readAll", handle: (request, { query }) => query("listShares", request) },
+  listSharedWithMe: { requires: "readAll", handle: (_request, { query }) => query("listSharedWithMe", {}) },
+  listSharedByMe: { requires: "readAll", handle: (request, { query }) => query("listSharedByMe", request) },
+  findGrantees: { requires: "person", handle: (request, { query }) => query("findGrantees", request) },
+  previewMove: { requires: "readAll", handle: (request, { query }) => query("previewMove", request) },
+};

@@ -1,0 +1,143 @@
+import { ok, roles, sharedWithMeName, type AccountPrincipal, type Result } from "@holdfast/base";
+import { ProfileKind } from "@holdfast/proto/model/v1/model";
+import type { CommandOf } from "../../kernel/commands.ts";
+import type { DecideResult, Decision, Refusal } from "../../kernel/decision.ts";
+import type { DomainEvent } from "../../kernel/events.ts";
+import { groupsSet, groupTable, idsIn, profileName, profileOf } from "../../kernel/groups.ts";
+import { decided, invalid, refuse, unchanged, type Refused } from "../../kernel/refusals.ts";
+import { userByEmailTable, usersSet, usersTable } from "../../kernel/users.ts";
+import { orderedCount, orderedPage, type OrderedSet } from "../../store/ordered-index.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { idAtEnd } from "../../store/time-key.ts";
+import { childNamed } from "../entries/children.ts";
+import { keepBothName } from "../entries/keep-both.ts";
+import type { LocatedEntry } from "../entries/locate.ts";
+import { entryKind } from "../entries/state.ts";
+import { hiddenIds } from "./held.ts";
+import { aliasFor } from "./names.ts";
+import { goneEntriesSet, goneGranteesSet, granteesSet, receivedSet, shareTable } from "./state.ts";
+
+const granteesAtOnceMax = 100;
+/** Beyond this, people belong into a group. */
+export const sharesOfEntryMax = 2000;
+/** "Shared with me" is worked out whenever it is listed. */
+export const sharesOfGranteeMax = 5000;
+
+/** An entry, and who changes its shares. */
+export interface Sharing {
+  readonly account: AccountPrincipal;
+  readonly found: LocatedEntry;
+}
+
+/** The refusal if an entry can have neither shares nor links; otherwise undefined. */
+export function checkShareable(tables: TableReader, { entry, ownerId }: LocatedEntry): Refused | undefined {
+  if (entry.parentId !== 0 || tables.get(usersTable, [ownerId])?.isTeam === true) return undefined;
+  return invalid("All of an account's files can't be shared at once. Share a folder among them");
+}
+
+/** Gives all grantees the role, or none of them. */
+export function decideSetShares(
+  tables: TableReader,
+  { granteeIds, granteeNames, role }: Pick<CommandOf<"setShares">, "granteeIds" | "granteeNames" | "role">,
+  { account: { userId }, found }: Sharing,
+): DecideResult {
+  const { entryId, entry } = found;
+  const wanted = [...granteeIds, ...granteeNames];
+  if (wanted.length === 0 || wanted.length > granteesAtOnceMax)
+    return invalid(`Name 1 to ${granteesAtOnceMax} people or groups`);
+  if (role < roles.viewer || role > roles.manager) return invalid("A share gives the role viewer, editor or manager");
+  const unfit = checkShareable(tables, found);
+  if (unfit !== undefined) return unfit;
+  const events: DomainEvent[] = [];
+  const seenIds = new Set<number>();
+  let shareCount = entry.shareCount ?? 0;
+  for (const idOrName of wanted) {
+    const grantee = findGrantee(tables, idOrName);
+    if (!grantee.ok) return grantee;
+    const granteeId = grantee.value;
+    const name = profileName(tables, granteeId);
+    if (granteeId === found.ownerId) return invalid(`"${entry.name}" belongs to ${name}, who needs no share`);
+    const formerRole = tables.get(shareTable, [entryId, granteeId])?.role ?? 0;
+    if (formerRole === role || seenIds.has(granteeId)) continue;
+    seenIds.add(granteeId);
+    if (formerRole === 0 && ++shareCount > sharesOfEntryMax)
+      return refuse("precondition", `A file or folder can have ${sharesOfEntryMax} shares. Share it with a group.`);
+    if (formerRole === 0 && orderedCount(tables, receivedSet(granteeId)) >= sharesOfGranteeMax)
+      return refuse("precondition", `${name} has ${sharesOfGranteeMax} shares, and can't receive more.`);
+    const alias = formerRole === 0 ? aliasFor(tables, granteeId, entryId, entry) : "";
+    events.push({ kind: "shareSet", entryId, granteeId, role, userId, alias, formerRole });
+  }
+  return ok({ events, outcome: {} });
+}
+
+/** Ends one of the entry's own shares. */
+export function decideRemoveShare(
+  tables: TableReader,
+  command: Pick<CommandOf<"removeShare">, "granteeId" | "granteeName">,
+  { account: { userId }, found: { entryId, entry, sharedIds } }: Sharing,
+): DecideResult {
+  const grantee = findGrantee(tables, command.granteeId || command.granteeName);
+  if (!grantee.ok) return grantee;
+  const granteeId = grantee.value;
+  const sharedId = sharedIds.find((id) => tables.get(shareTable, [id, granteeId]) !== undefined);
+  if (sharedId === entryId) return decided({ kind: "shareRemoved", entryId, granteeId, userId });
+  const name = profileName(tables, granteeId);
+  if (sharedId === undefined) return refuse("notFound", `"${entry.name}" is not shared with ${name}.`);
+  return refuse("precondition", `${name} has access because a folder above "${entry.name}" is shared. End that share.`);
+}
+
+/** The id of a person or a group, by that id, by an e-mail address or by a group's name in any case. */
+export function findGrantee(tables: TableReader, idOrName: number | string): Result<number, Refusal> {
+  if (typeof idOrName === "number") {
+    const kind = profileOf(tables, idOrName)?.kind;
+    if (kind === ProfileKind.PERSON || kind === ProfileKind.GROUP) return ok(idOrName);
+    return refuse("notFound", "One of the people or groups does not exist (any more).");
+  }
+  const name = idOrName.trim().normalize("NFC").toLowerCase();
+  const id =
+    tables.get(userByEmailTable, [name.slice(0, 300)])?.userId ??
+    idsIn(tables, groupsSet).find((groupId) => tables.get(groupTable, [groupId])?.name.toLowerCase() === name);
+  if (id !== undefined) return ok(id);
+  return refuse("notFound", `No account has the address "${idOrName.slice(0, 300)}", and no group has that name.`);
+}
+
+/** Hides a received share for one person, or shows it again. */
+export function decideSetShareHidden(
+  tables: TableReader,
+  isHidden: boolean,
+  { account, found }: Sharing,
+): DecideResult {
+  const { userId } = account;
+  const { entryId, entry, shares } = found;
+  if (shares?.[0]?.entryId !== entryId) return invalid(`"${entry.name}" is not an entry of "${sharedWithMeName}"`);
+  if (hiddenIds(tables, userId).includes(entryId) === isHidden) return unchanged;
+  return decided({ kind: "shareHidden", userId, entryId, isHidden });
+}
+
+/** The next shares of an entry that was deleted permanently, or of a grantee that was removed. For a controller. */
+export function decideRemoveOrphans(tables: TableReader, eventsMax: number): Decision {
+  const firstIds = (set: OrderedSet, limit: number) => orderedPage(tables, set, { offset: 0, limit }).map(idAtEnd);
+  const events: DomainEvent[] = [];
+  const remove = (entryId: number, granteeId: number) =>
+    events.push({ kind: "shareRemoved", entryId, granteeId, userId: 0 });
+  for (const entryId of firstIds(goneEntriesSet, eventsMax))
+    for (const granteeId of firstIds(granteesSet(entryId), eventsMax - events.length)) remove(entryId, granteeId);
+  // Not in the same step, where a share could be ended twice.
+  for (const granteeId of events.length > 0 ? [] : firstIds(goneGranteesSet, eventsMax))
+    for (const entryId of firstIds(receivedSet(granteeId), eventsMax - events.length)) remove(entryId, granteeId);
+  return { events, outcome: {} };
+}
+
+/** Gives a number to whatever is named "Shared with me" in a root folder. They belong with the feature level of sharing. */
+export function eventsToFreeReservedName(tables: TableReader): readonly DomainEvent[] {
+  return idsIn(tables, usersSet).flatMap((userId) => {
+    const rootId = tables.get(usersTable, [userId])?.rootEntryId ?? 0;
+    const own = childNamed(tables, rootId, sharedWithMeName);
+    if (own === undefined) return [];
+    const isTaken = (name: string) => childNamed(tables, rootId, name) !== undefined;
+    const targetName = keepBothName(sharedWithMeName, { isFolder: own.entry.kind === entryKind.folder, isTaken });
+    if (targetName === undefined) return [];
+    const source = { sourceParentId: rootId, sourceName: sharedWithMeName };
+    return { kind: "entryMoved", entryId: own.entryId, ...source, targetParentId: rootId, targetName };
+  });
+}

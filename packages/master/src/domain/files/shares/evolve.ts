@@ -1,0 +1,59 @@
+import type { EventOf } from "../../kernel/events.ts";
+import type { EvolveContext } from "../../kernel/evolve-context.ts";
+import { addToCounter } from "../../kernel/state.ts";
+import { orderedCount, orderedHas, orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
+import type { Tables } from "../../store/tables.ts";
+import { idKey } from "../../store/time-key.ts";
+import { entryOf } from "../entries/evolve.ts";
+import { entryTable } from "../entries/state.ts";
+import { hiddenIds } from "./held.ts";
+import { countSharing } from "./indexes.ts";
+import {
+  goneEntriesSet,
+  goneGranteesSet,
+  granteesSet,
+  hiddenSharesTable,
+  receivedSet,
+  shareCounter,
+  shareTable,
+} from "./state.ts";
+
+/** A new share, which shows again what a person had hidden; or another role. */
+export function evolveShareSet(tables: Tables, event: EventOf<"shareSet">, context: EvolveContext): void {
+  const { entryId, granteeId, role, userId, alias } = event;
+  const present = tables.get(shareTable, [entryId, granteeId]);
+  const aliasOf = alias === "" ? "" : entryOf(tables, entryId).name;
+  tables.set(shareTable, [entryId, granteeId], { userId, atMs: context.atMs, alias, aliasOf, ...present, role });
+  countSharing(tables, entryId, { shares: present === undefined ? 1 : 0 }, context);
+  if (present !== undefined) return;
+  orderedInsert(tables, granteesSet(entryId), idKey(granteeId));
+  orderedInsert(tables, receivedSet(granteeId), idKey(entryId));
+  addToCounter(tables, shareCounter, 1);
+  if (hiddenIds(tables, granteeId).includes(entryId))
+    evolveShareHidden(tables, { userId: granteeId, entryId, isHidden: false });
+}
+
+/** The end of a share, also of one whose entry or grantee is gone. */
+export function evolveShareRemoved(tables: Tables, event: EventOf<"shareRemoved">, context: EvolveContext): void {
+  const { entryId, granteeId } = event;
+  tables.delete(shareTable, [entryId, granteeId]);
+  orderedRemove(tables, granteesSet(entryId), idKey(granteeId));
+  orderedRemove(tables, receivedSet(granteeId), idKey(entryId));
+  addToCounter(tables, shareCounter, -1);
+  if (orderedCount(tables, receivedSet(granteeId)) === 0) orderedRemove(tables, goneGranteesSet, idKey(granteeId));
+  if (!orderedHas(tables, goneEntriesSet, idKey(entryId))) countSharing(tables, entryId, { shares: -1 }, context);
+  else if (orderedCount(tables, granteesSet(entryId)) === 0) orderedRemove(tables, goneEntriesSet, idKey(entryId));
+}
+
+/** Also forgets the hidden entries that are not shared any more. */
+export function evolveShareHidden(
+  tables: Tables,
+  { userId, entryId, isHidden }: Omit<EventOf<"shareHidden">, "kind">,
+): void {
+  const others = hiddenIds(tables, userId).filter(
+    (id) => id !== entryId && tables.get(entryTable, [id])?.shareCount !== undefined,
+  );
+  const entryIds = isHidden ? [...others, entryId] : others;
+  if (entryIds.length === 0) tables.delete(hiddenSharesTable, [userId]);
+  else tables.set(hiddenSharesTable, [userId], { entryIds });
+}

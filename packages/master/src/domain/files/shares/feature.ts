@@ -1,0 +1,144 @@
+import { ok, roles } from "@holdfast/base";
+import {
+  aboutFiles,
+  batchCostMax,
+  defineCommand,
+  defineController,
+  defineEvent,
+  defineQuery,
+  type FeedChange,
+  type Resource,
+} from "../../kernel/feature.ts";
+import { profileName } from "../../kernel/groups.ts";
+import { invalid } from "../../kernel/refusals.ts";
+import { ownAccount, wholeAccount } from "../../kernel/resources.ts";
+import { userName } from "../../kernel/users.ts";
+import { aliveEntry, destination, idOrPath, ownView } from "../entries/access.ts";
+import type { LocatedEntry } from "../entries/locate.ts";
+import { entryName } from "../entries/lookup.ts";
+import { decideRemoveOrphans, decideRemoveShare, decideSetShareHidden, decideSetShares } from "./decide.ts";
+import { evolveShareHidden, evolveShareRemoved, evolveShareSet } from "./evolve.ts";
+import { previewMove } from "./preview-move.ts";
+import { findGrantees, listHeldShares, listSharedByMe, listSharedWithMe, listShares } from "./queries.ts";
+
+const movedAtOnceMax = 1000;
+const roleNames = new Map<number, string>(Object.entries(roles).map(([name, role]) => [role, name]));
+
+/** Shares with people and groups (ADR 46). */
+export const sharesFeature = [
+  defineCommand("setShares", {
+    since: "sharing",
+    onFullDisk: "refuse",
+    identify: ({ entryId, granteeIds, granteeNames, role }) => [entryId, granteeIds, granteeNames, role],
+    access: ({ entryId }) => ({ account: wholeAccount, found: aliveEntry("share", entryId) }),
+    decide: decideSetShares,
+  }),
+  defineCommand("removeShare", {
+    since: "sharing",
+    onFullDisk: "allow",
+    identify: ({ entryId, granteeId, granteeName }) => [entryId, granteeId, granteeName],
+    access: ({ entryId }) => ({ account: wholeAccount, found: aliveEntry("share", entryId) }),
+    decide: decideRemoveShare,
+  }),
+  defineCommand("setShareHidden", {
+    since: "sharing",
+    onFullDisk: "allow",
+    identify: ({ entryId, isHidden }) => [entryId, isHidden],
+    access: ({ entryId }) => ({ account: wholeAccount, found: aliveEntry("read", entryId) }),
+    decide: (tables, { isHidden }, context) => decideSetShareHidden(tables, isHidden, context),
+  }),
+
+  defineEvent("shareSet", {
+    ...aboutFiles,
+    since: "sharing",
+    evolve: evolveShareSet,
+    describe: ({ entryId, granteeId, role }, tables) =>
+      `${entryName(tables, entryId)} shared with ${profileName(tables, granteeId)} as ${roleNames.get(role)}`,
+    changes: changesOfShare,
+    journal: "none",
+  }),
+  defineEvent("shareRemoved", {
+    ...aboutFiles,
+    since: "sharing",
+    evolve: evolveShareRemoved,
+    describe: ({ entryId, granteeId }, tables) =>
+      `${entryName(tables, entryId)} is no longer shared with ${profileName(tables, granteeId)}`,
+    changes: changesOfShare,
+    journal: "none",
+  }),
+  defineEvent("shareHidden", {
+    ...aboutFiles,
+    since: "sharing",
+    evolve: evolveShareHidden,
+    describe: ({ userId, isHidden }, tables) =>
+      `${userName(tables, userId)} ${isHidden ? "hid a share" : "shows a share again"}`,
+    changes: ({ userId }) => [{ kind: "access", granteeId: userId }],
+    journal: "none",
+  }),
+
+  defineQuery("listShares", {
+    access: ({ entryId }) => ({ account: wholeAccount, view: ownView, found: aliveEntry("read", idOrPath(entryId)) }),
+    answer: (tables, _request, context) => listShares(tables, context),
+    files: "none",
+  }),
+  defineQuery("listSharedWithMe", {
+    access: () => ({ account: wholeAccount, view: ownView }),
+    answer: (tables, _request, context) => listSharedWithMe(tables, context),
+    files: ({ shares }) => shares.map(({ entry }) => entry),
+  }),
+  defineQuery("listSharedByMe", {
+    access: () => ({ account: wholeAccount, view: ownView }),
+    answer: listSharedByMe,
+    files: ({ entries }) => entries.map(({ entry }) => entry),
+  }),
+  defineQuery("findGrantees", {
+    access: () => ({ account: wholeAccount, view: ownView }),
+    answer: (tables, { text }, context) => findGrantees(tables, text, context),
+    files: "none",
+  }),
+  defineQuery("previewMove", {
+    access: ({ entryIds, targetParentId }) => ({
+      account: wholeAccount,
+      sources: movableEntries(entryIds),
+      target: destination(targetParentId === 0n ? { path: "/" } : idOrPath(targetParentId)),
+    }),
+    answer: (tables, _request, { sources, target }) => previewMove(tables, sources, target.folder),
+    files: "none",
+  }),
+  defineQuery("listHeldShares", {
+    access: () => ({ account: ownAccount }),
+    answer: (tables, _request, context) => listHeldShares(tables, context),
+    files: "none",
+  }),
+
+  defineController("orphaned-shares", {
+    interval: "expiryIntervalMs",
+    decide: (tables) => decideRemoveOrphans(tables, batchCostMax),
+  }),
+];
+
+function changesOfShare({
+  entryId,
+  granteeId,
+}: {
+  readonly entryId: number;
+  readonly granteeId: number;
+}): FeedChange[] {
+  return [
+    { kind: "entry", entryId },
+    { kind: "access", granteeId },
+  ];
+}
+
+function movableEntries(entryIds: readonly bigint[]): Resource<readonly LocatedEntry[]> {
+  return (tables, principal) => {
+    if (entryIds.length > movedAtOnceMax) return invalid(`Ask about at most ${movedAtOnceMax} entries at once`);
+    const all: LocatedEntry[] = [];
+    for (const entryId of entryIds) {
+      const found = aliveEntry("change", idOrPath(entryId))(tables, principal);
+      if (!found.ok) return found;
+      all.push(found.value);
+    }
+    return ok(all);
+  };
+}

@@ -1,0 +1,76 @@
+/** Which shares a person holds. `judgeAccess` says what follows from them. */
+import { roles, type HeldShare } from "@holdfast/base";
+import { idsIn, membershipsOf } from "../../kernel/groups.ts";
+import { usersTable } from "../../kernel/users.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { locate, type LocatedEntry } from "../entries/locate.ts";
+import { wayBack } from "../entries/lookup.ts";
+import { entryTable } from "../entries/state.ts";
+import { hiddenSharesTable, receivedSet, shareTable, type ShareRecord } from "./state.ts";
+
+/** A person with the grantees that they are: themselves and their groups, each with the leader time since when. */
+export interface Holder {
+  readonly userId: number;
+  readonly grantees: readonly { readonly granteeId: number; readonly sinceMs: number }[];
+}
+
+/** See `Holder`. */
+export function holderOf(tables: TableReader, userId: number): Holder {
+  const groups = membershipsOf(tables, userId).map(({ groupId, sinceMs }) => ({ granteeId: groupId, sinceMs }));
+  return { userId, grantees: [{ granteeId: userId, sinceMs: 0 }, ...groups] };
+}
+
+/** A person's shares of one entry as one: the share that they have held longest, with the strongest role. */
+export function shareOf(tables: TableReader, holder: Holder, entryId: number): ShareRecord | undefined {
+  let held: ShareRecord | undefined;
+  for (const { granteeId, sinceMs } of holder.grantees) {
+    const share = tables.get(shareTable, [entryId, granteeId]);
+    if (share === undefined) continue;
+    const atMs = Math.max(share.atMs, sinceMs);
+    const role = Math.max(share.role, held?.role ?? 0);
+    held = held === undefined || atMs < held.atMs ? { ...share, atMs, role } : { ...held, role };
+  }
+  return held;
+}
+
+/**
+ * The shares through which a person reaches somebody else's entry, nearest first. Shares sleep in the trash. There an entry
+ * is reached only by the managers of its team folder, and by who trashed it while they may still put it back.
+ */
+export function sharesReaching(tables: TableReader, holder: Holder, located: LocatedEntry): readonly HeldShare[] {
+  if (!located.isInTrash) return sharesAmong(tables, holder, located);
+  const owner = tables.get(usersTable, [located.ownerId]);
+  const teamFolder = owner?.isTeam === true ? locate(tables, owner.rootEntryId) : undefined;
+  const ofTeam = teamFolder === undefined ? [] : sharesAmong(tables, holder, teamFolder);
+  if (ofTeam[0]?.role === roles.owner) return ofTeam;
+  const trashed = tables.get(entryTable, [located.ancestorIds.at(-1) ?? located.entryId]);
+  if (trashed?.guestId !== holder.userId) return [];
+  const folder = locate(tables, wayBack(tables, trashed).folderId);
+  if (folder?.ownerId !== located.ownerId) return [];
+  return sharesAmong(tables, holder, folder).filter(({ role }) => role >= roles.editor);
+}
+
+function sharesAmong(tables: TableReader, holder: Holder, located: LocatedEntry): readonly HeldShare[] {
+  const rootId = located.ancestorIds.at(-1) ?? located.entryId;
+  return located.sharedIds.flatMap((entryId) => {
+    const role = shareOf(tables, holder, entryId)?.role;
+    if (role === undefined) return [];
+    // The only root folders with shares are team folders, whose managers stand in for an owner.
+    return { entryId, role: entryId === rootId && role === roles.manager ? roles.owner : role };
+  });
+}
+
+/** The entries that are shared with a person or with their groups, also those that sleep or are gone. */
+export function receivedIds(tables: TableReader, holder: Holder): ReadonlySet<number> {
+  return new Set(holder.grantees.flatMap(({ granteeId }) => idsIn(tables, receivedSet(granteeId))));
+}
+
+/** The received shares that a person has hidden. */
+export function hiddenIds(tables: TableReader, userId: number): readonly number[] {
+  return tables.get(hiddenSharesTable, [userId])?.entryIds ?? [];
+}
+
+/** The share at which a person's paths to an entry begin: the topmost that is not hidden, or else the topmost. */
+export function topOf(shares: readonly HeldShare[], hidden: readonly number[]): number | undefined {
+  return (shares.findLast(({ entryId }) => !hidden.includes(entryId)) ?? shares.at(-1))?.entryId;
+}

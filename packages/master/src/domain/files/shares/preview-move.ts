@@ -1,0 +1,65 @@
+import { PreviewMoveResponseSchema, type PreviewMoveResponse } from "@holdfast/proto/master/v1/master";
+import { ProfileKind } from "@holdfast/proto/model/v1/model";
+import { messageOf } from "@holdfast/proto/plain";
+import { idsIn, membershipsOf, profileOf } from "../../kernel/groups.ts";
+import type { TableReader } from "../../store/tables.ts";
+import type { LocatedEntry } from "../entries/locate.ts";
+import { entryTable } from "../entries/state.ts";
+import { granteesSet } from "./state.ts";
+
+const namedMax = 20;
+
+/** See `holdfast.master.v1.MoveEffect`. Who has a share of something inside a moved folder is left out. */
+export function previewMove(
+  tables: TableReader,
+  sources: readonly LocatedEntry[],
+  target: LocatedEntry,
+): PreviewMoveResponse {
+  const granteesByEntry = new Map<number, readonly number[]>();
+  const granteesOf = (entryId: number): readonly number[] => {
+    const ids = granteesByEntry.get(entryId) ?? idsIn(tables, granteesSet(entryId));
+    granteesByEntry.set(entryId, ids);
+    return ids;
+  };
+  const linkedAmong = (ids: readonly number[]) =>
+    ids.filter((id) => tables.get(entryTable, [id])?.linkCount !== undefined);
+  const targetLinks = linkedAmong([target.entryId, ...target.ancestorIds]);
+  const [gainingIds, losingIds] = [new Set<number>(), new Set<number>()];
+  let [isGainingLink, isLosingLink] = [false, false];
+  // Entries of one folder without shares or links of their own have the same effect.
+  const kinds = new Map(
+    sources.map((one) => [(one.entry.shareCount ?? one.entry.linkCount) ? one.entryId : one.entry.parentId, one]),
+  );
+  for (const { entryId, entry, ownerId, sharedIds, ancestorIds } of kinds.values()) {
+    const kept = ownerId === target.ownerId ? [entryId] : [];
+    const before = new Set([ownerId, ...sharedIds.flatMap(granteesOf)]);
+    const after = new Set([target.ownerId, ...[...kept, ...target.sharedIds].flatMap(granteesOf)]);
+    for (const id of after) if (!isAmong(tables, id, before)) gainingIds.add(id);
+    for (const id of before) if (!isAmong(tables, id, after)) losingIds.add(id);
+    const links = linkedAmong(ancestorIds);
+    isGainingLink ||= targetLinks.some((id) => !links.includes(id));
+    isLosingLink ||=
+      links.some((id) => !targetLinks.includes(id)) || (kept.length === 0 && entry.linkCount !== undefined);
+  }
+  const [gaining = [], losing = []] = [gainingIds, losingIds].map((ids) =>
+    [...ids].flatMap((id) => profileOf(tables, id) ?? []).filter(({ kind }) => kind !== ProfileKind.TEAM),
+  );
+  const formerId = sources.find(({ ownerId }) => ownerId !== target.ownerId)?.ownerId;
+  const effect = {
+    gaining: gaining.slice(0, namedMax),
+    gainingCount: gaining.length,
+    losing: losing.slice(0, namedMax),
+    losingCount: losing.length,
+    isGainingLink,
+    isLosingLink,
+    ...(formerId === undefined
+      ? {}
+      : { newOwner: profileOf(tables, target.ownerId), formerOwner: profileOf(tables, formerId) }),
+  };
+  return messageOf(PreviewMoveResponseSchema, { effect });
+}
+
+/** Whether a grantee is one of these, or a member of one. */
+function isAmong(tables: TableReader, id: number, granteeIds: ReadonlySet<number>): boolean {
+  return granteeIds.has(id) || membershipsOf(tables, id).some(({ groupId }) => granteeIds.has(groupId));
+}

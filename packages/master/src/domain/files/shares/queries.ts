@@ -1,0 +1,144 @@
+import { create } from "@bufbuild/protobuf";
+import { compareBytes, roleOf, type AccountPrincipal } from "@holdfast/base";
+import {
+  FindGranteesResponseSchema,
+  ListHeldSharesResponseSchema,
+  ListSharedByMeResponseSchema,
+  ListSharedWithMeResponseSchema,
+  ListSharesResponseSchema,
+  ReceivedShareSchema,
+  SharedEntrySchema,
+  type FindGranteesResponse,
+  type ListHeldSharesResponse,
+  type ListSharedByMeRequest,
+  type ListSharedByMeResponse,
+  type ListSharedWithMeResponse,
+  type ListSharesResponse,
+  type Share,
+} from "@holdfast/proto/master/v1/master";
+import { messageOf, type PlainOf } from "@holdfast/proto/plain";
+import type { Slices } from "../../kernel/feature.ts";
+import { groupsSet, idsIn, profileOf } from "../../kernel/groups.ts";
+import { pageLimit } from "../../kernel/request.ts";
+import { usersSet } from "../../kernel/users.ts";
+import { orderedPage, orderedPageAfter } from "../../store/ordered-index.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { idAtEnd } from "../../store/time-key.ts";
+import type { View } from "../entries/access.ts";
+import { fold } from "../entries/collation.ts";
+import type { LocatedEntry } from "../entries/locate.ts";
+import { ownersOf } from "../entries/new-owners.ts";
+import { entryWithFolderPath, receivedEntry, shownEntry } from "../entries/shown.ts";
+import { holderOf, shareOf } from "./held.ts";
+import { allReceived, inFolderOrder } from "./received.ts";
+import { granteesSet, sharedBySet, shareTable } from "./state.ts";
+
+const suggestionsMax = 10;
+const sharesPreviewed = 5;
+/** Rows that are read before other work gets a turn. */
+const sliceRows = 500;
+
+interface Asker {
+  readonly account: AccountPrincipal;
+  readonly view: View;
+}
+
+/** Who has access to an entry, and why. A folder above the asker's share is not named. */
+export function* listShares(
+  tables: TableReader,
+  { account, view, found }: Asker & { readonly found: LocatedEntry },
+): Slices<ListSharesResponse> {
+  const shares: PlainOf<Share>[] = [];
+  for (const sharedId of found.sharedIds) {
+    const source = view.find(sharedId);
+    const entryName = source === undefined ? "" : shownEntry(tables, view, source).name;
+    const origin = { isInherited: sharedId !== found.entryId, entryId: source?.entryId ?? 0, entryName };
+    for (const share of sharesOn(tables, sharedId, Infinity))
+      if (shares.push({ ...share, ...origin }) % sliceRows === 0) yield;
+  }
+  const owner = profileOf(tables, found.ownerId);
+  return messageOf(ListSharesResponseSchema, { owner, shares, role: roleOf(account.userId, found) });
+}
+
+/** The first of an entry's own shares, without those of grantees that were removed. */
+export function* sharesOn(tables: TableReader, entryId: number, limit: number): Generator<PlainOf<Share>> {
+  for (const granteeId of orderedPage(tables, granteesSet(entryId), { offset: 0, limit }).map(idAtEnd)) {
+    const share = tables.get(shareTable, [entryId, granteeId]);
+    const grantee = profileOf(tables, granteeId);
+    if (share === undefined || grantee === undefined) continue;
+    const sharedBy = profileOf(tables, share.userId);
+    yield { grantee, role: share.role, isInherited: false, entryId, entryName: "", sharedBy, sharedAtMs: share.atMs };
+  }
+}
+
+/** The entries of "Shared with me", and the hidden ones. */
+export function* listSharedWithMe(tables: TableReader, { account }: Asker): Slices<ListSharedWithMeResponse> {
+  const holder = holderOf(tables, account.userId);
+  const answer = messageOf(ListSharedWithMeResponseSchema, {});
+  for (const received of inFolderOrder(yield* allReceived(tables, holder))) {
+    const { found, isHidden } = received;
+    const { userId = 0, atMs: sharedAtMs } = shareOf(tables, holder, found.entryId) ?? {};
+    const rest = { owner: profileOf(tables, found.ownerId), sharedBy: profileOf(tables, userId), sharedAtMs, isHidden };
+    const entry = receivedEntry(tables, account.userId, received);
+    if (answer.shares.push({ ...messageOf(ReceivedShareSchema, rest), entry }) % sliceRows === 0) yield;
+  }
+  return answer;
+}
+
+/** A page of an account's entries with shares or links, the oldest first. */
+export function listSharedByMe(
+  tables: TableReader,
+  request: Pick<ListSharedByMeRequest, "limit" | "cursor">,
+  { account, view }: Asker,
+): ListSharedByMeResponse {
+  const limit = pageLimit(request.limit, { whenZero: 200, max: 1000 });
+  const keys = [...ownersOf(tables, account.userId)]
+    .flatMap((ownerId) => orderedPageAfter(tables, sharedBySet(ownerId), { key: request.cursor.slice(0, 8), limit }))
+    .sort(compareBytes)
+    .slice(0, limit);
+  const entries = keys.map(idAtEnd).flatMap((entryId) => {
+    const found = view.find(entryId);
+    const shown = found?.ownerId === account.userId ? entryWithFolderPath(tables, view, entryId) : undefined;
+    if (found === undefined || shown === undefined) return [];
+    const { shareCount, linkCount } = found.entry;
+    const rest = { shares: [...sharesOn(tables, entryId, sharesPreviewed)], shareCount, linkCount };
+    return { ...messageOf(SharedEntrySchema, rest), entry: shown.entry, folderPath: shown.folderPath };
+  });
+  return create(ListSharedByMeResponseSchema, {
+    entries,
+    cursor: (keys.length === limit && keys.at(-1)) || new Uint8Array(),
+  });
+}
+
+/** Groups and people with a word in their name, or an address, that begins with a text. Case and accents don't count. */
+export function* findGrantees(tables: TableReader, text: string, { account }: Asker): Slices<FindGranteesResponse> {
+  const wanted = fold(text.trim().slice(0, 300));
+  const grantees = [];
+  const ids = wanted === "" ? [] : [...idsIn(tables, groupsSet), ...idsIn(tables, usersSet)];
+  for (const [position, id] of ids.entries()) {
+    if (position > 0 && position % sliceRows === 0) yield;
+    const profile = id === account.userId ? undefined : profileOf(tables, id);
+    if (profile === undefined || profile.isDisabled) continue;
+    const isMatch = fold(profile.email).startsWith(wanted) || ` ${fold(profile.name)}`.includes(` ${wanted}`);
+    if (isMatch && grantees.push(profile) === suggestionsMax) break;
+  }
+  return messageOf(FindGranteesResponseSchema, { grantees });
+}
+
+/** See `holdfast.master.v1.HeldShare`. */
+export function* listHeldShares(
+  tables: TableReader,
+  { account, index }: Pick<Asker, "account"> & { readonly index: bigint },
+): Slices<ListHeldSharesResponse> {
+  const holder = holderOf(tables, account.userId);
+  const shares = (yield* allReceived(tables, holder)).map(({ found, name }) => ({
+    entryId: found.entryId,
+    role: roleOf(account.userId, found),
+    sinceMs: shareOf(tables, holder, found.entryId)?.atMs,
+    name: found.entry.name,
+    shownName: name,
+    ancestorIds: found.ancestorIds,
+  }));
+  const groupIds = holder.grantees.slice(1).map(({ granteeId }) => granteeId);
+  return messageOf(ListHeldSharesResponseSchema, { shares, groupIds, index: Number(index) });
+}

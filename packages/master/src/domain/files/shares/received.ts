@@ -1,0 +1,117 @@
+/** The folder "Shared with me". Nothing of it is stored for a person: it is worked out from the shares when asked. */
+import { create } from "@bufbuild/protobuf";
+import { compareBytes, crc32OfSmall, encodeUtf8, roleOf, sharedWithMeId, sharedWithMeName } from "@holdfast/base";
+import { EntryKind, EntrySchema, Role, type Entry } from "@holdfast/proto/model/v1/model";
+import type { Slices } from "../../kernel/feature.ts";
+import { usersTable } from "../../kernel/users.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { childSortKey } from "../entries/collation.ts";
+import { etagOf } from "../entries/etags.ts";
+import { locate, type LocatedEntry } from "../entries/locate.ts";
+import { sumsOf } from "../usage/sums.ts";
+import { hiddenIds, holderOf, receivedIds, sharesReaching, topOf, type Holder } from "./held.ts";
+import { nameFamilyOf, receivedNames } from "./names.ts";
+
+/** Shares that are read before other work gets a turn. */
+const sliceShares = 250;
+
+/** Somebody else's entry that is shared with a person. */
+export interface Received {
+  /** With the person's shares. */
+  readonly found: LocatedEntry;
+  /** Its name in "Shared with me"; empty if it is reached through a share above it, or sleeps in the trash. */
+  readonly name: string;
+  readonly isHidden: boolean;
+}
+
+/** All that is shared with a person, in no order. */
+export function* allReceived(tables: TableReader, holder: Holder): Slices<readonly Received[]> {
+  const hidden = hiddenIds(tables, holder.userId);
+  const namesByFamily = new Map<string, ReadonlyMap<number, string>>();
+  const nameOf = ({ entryId, entry }: LocatedEntry): string => {
+    const family = nameFamilyOf(entry.name);
+    const names = namesByFamily.get(family) ?? receivedNames(tables, holder, entry.name);
+    namesByFamily.set(family, names);
+    return names.get(entryId) ?? entry.name;
+  };
+  const all: Received[] = [];
+  let count = 0;
+  for (const entryId of receivedIds(tables, holder)) {
+    if (++count % sliceShares === 0) yield;
+    const located = locate(tables, entryId);
+    if (located === undefined || located.ownerId === holder.userId) continue;
+    const shares = located.isInTrash ? [] : sharesReaching(tables, holder, located);
+    const name = topOf(shares, hidden) === entryId ? nameOf(located) : "";
+    all.push({ found: { ...located, shares }, name, isHidden: hidden.includes(entryId) });
+  }
+  return all;
+}
+
+/** Those with a name, in the order of a folder, each with its key in that order. */
+export function inFolderOrder(all: readonly Received[]): readonly (Received & { readonly key: Uint8Array })[] {
+  return all
+    .filter(({ name }) => name !== "")
+    .map((one) => ({
+      ...one,
+      key: childSortKey({ kind: one.found.entry.kind, name: one.name, entryId: one.found.entryId }),
+    }))
+    .sort((one, other) => compareBytes(one.key, other.key));
+}
+
+/** The id of the entry with a name in a person's "Shared with me". Costs a few reads, however many shares they have. */
+export function receivedNamed(tables: TableReader, userId: number, name: string): number | undefined {
+  const holder = holderOf(tables, userId);
+  const [entryId] = [...receivedNames(tables, holder, name)].find(([, given]) => given === name) ?? [];
+  const located = entryId === undefined ? undefined : locate(tables, entryId);
+  if (located === undefined || located.isInTrash || located.ownerId === userId) return undefined;
+  const hidden = hiddenIds(tables, userId);
+  const isTop = topOf(sharesReaching(tables, holder, located), hidden) === entryId;
+  return isTop && !hidden.includes(located.entryId) ? entryId : undefined;
+}
+
+/** The folder itself as it stands among the ancestors of an entry: without totals and ETag, which cost reads. */
+export function bareSharedFolder(tables: TableReader, userId: number): Entry {
+  const { rootEntryId = 0, createdAtMs = 0 } = tables.get(usersTable, [userId]) ?? {};
+  const atMs = BigInt(createdAtMs);
+  return create(EntrySchema, {
+    entryId: BigInt(sharedWithMeId),
+    parentId: BigInt(rootEntryId),
+    name: sharedWithMeName,
+    kind: EntryKind.FOLDER,
+    ownerId: BigInt(userId),
+    createdAtMs: atMs,
+    modifiedAtMs: atMs,
+    arrivedAtMs: atMs,
+    role: Role.VIEWER,
+  });
+}
+
+/** The folder itself, given `allReceived`. */
+export function sharedFolder(tables: TableReader, userId: number, all: readonly Received[]): Entry {
+  const listed = all.filter(({ name, isHidden }) => name !== "" && !isHidden);
+  const sums = listed.map(({ found }) => sumsOf(tables, found.entryId, found.entry));
+  const total = (field: "bytes" | "fileCount" | "folderCount") =>
+    BigInt(sums.reduce((sum, one) => sum + one[field], 0));
+  return {
+    ...bareSharedFolder(tables, userId),
+    childCount: listed.length,
+    treeBytes: total("bytes"),
+    treeFileCount: total("fileCount"),
+    treeFolderCount: total("folderCount"),
+    tag: sharedEtag(tables, userId, all),
+  };
+}
+
+/** The ETag of "Shared with me", given `allReceived`. It changes with every share, name, role and ETag in it. */
+export function sharedEtag(tables: TableReader, userId: number, all: readonly Received[]): string {
+  const awake = all.filter(({ found, isHidden }) => !found.isInTrash && !isHidden);
+  const lines = awake.map(
+    ({ found, name }) => `${name}/${roleOf(userId, found)}/${etagOf(tables, found.entryId, found.entry)}`,
+  );
+  // With the newest log index, equal checksums of different states can't hide a change of content.
+  const newest = awake.reduce(
+    (index, { found: { entry } }) => Math.max(index, entry.revision, entry.treeRevision ?? 0),
+    0,
+  );
+  return `s${awake.length}-${newest}-${crc32OfSmall(encodeUtf8(lines.sort().join("/")))}`;
+}
