@@ -14,6 +14,13 @@ export interface Crash {
   readonly isRestarted: boolean;
 }
 
+/** That of the supervisor, and with `--small` of all that ran inside it. Only its next start can tell. */
+export const wholeCrash: Crash = {
+  name: "Holdfast",
+  reason: "it was killed or failed, or its machine went down",
+  isRestarted: true,
+};
+
 interface Period {
   readonly beganAtMs: number;
   readonly count: number;

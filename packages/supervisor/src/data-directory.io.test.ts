@@ -45,9 +45,13 @@ describe("the data directory", () => {
     await (await claimDataDirectory(folder, wanted)).release();
     await expect(claimDataDirectory(folder, wanted)).rejects.toThrow("start the newer version again");
   });
-  it("takes over the lock of a dead process", async () => {
+  it("takes over the lock of a dead process, and says that it crashed", async () => {
     const claim = await claimDataDirectory(folder, wanted);
     await writeFile(path.join(claim.runPath, "supervisor.pid"), "999999999\n");
-    await (await claimDataDirectory(folder, wanted)).release();
+    const afterCrash = await claimDataDirectory(folder, wanted);
+    await afterCrash.release();
+    const afterStop = await claimDataDirectory(folder, wanted);
+    await afterStop.release();
+    expect([claim, afterCrash, afterStop].map(({ hasCrashed }) => hasCrashed)).toEqual([false, true, false]);
   });
 });

@@ -23,6 +23,8 @@ export interface DataDirectory {
   /** `<data>/run`: pid files, logs and the set-up link. */
   readonly runPath: string;
   readonly identity: ClusterIdentity;
+  /** The run before this one ended without releasing the lock. */
+  readonly hasCrashed: boolean;
   /** Releases the lock. */
   release(): Promise<void>;
 }
@@ -46,6 +48,7 @@ export async function claimDataDirectory(
   await refuseForeign(dataPath);
   await mkdir(runPath, { recursive: true, mode: 0o700 });
   const lockPath = path.join(runPath, "supervisor.pid");
+  const hasCrashed = existsSync(lockPath);
   await claimLock(lockPath, dataPath);
   try {
     await prepare?.();
@@ -54,7 +57,7 @@ export async function claimDataDirectory(
       await saveFormat(dataPath, identity);
       await rm(lockPath, { force: true });
     };
-    return { path: dataPath, runPath, identity, release };
+    return { path: dataPath, runPath, identity, hasCrashed, release };
   } catch (error) {
     await rm(lockPath, { force: true });
     throw error;

@@ -7,7 +7,7 @@ import { openAuthority, type CertificateAuthority } from "@holdfast/trust";
 import { saveAuthorityFile } from "@holdfast/trust/node";
 import { Backups } from "../backups/backups.ts";
 import { RecoveryRecordStore } from "../backups/recovery-records.ts";
-import { Crashes } from "../crashes.ts";
+import { Crashes, wholeCrash } from "../crashes.ts";
 import type { DataDirectory } from "../data-directory.ts";
 import { ensurePageBuilt } from "../page-build.ts";
 import { portNamesOf } from "../plan.ts";
@@ -83,7 +83,7 @@ export async function startMachine(
   await portRegistry.take(state.masterIds.flatMap((id) => portNamesOf(`master-${id}`)));
   const supervisorAddress = state.isFirst ? `127.0.0.1:${(await portRegistry.take(["supervisor"]))["supervisor"]}` : "";
   const fixed = { ...shapeOf(settings, data, state, callerDirectory), pagePath, supervisorAddress };
-  const crashes = new Crashes(Date.now());
+  const crashes = crashesAtStart(data);
   const make = createProcessMaker({
     root,
     data,
@@ -120,6 +120,12 @@ export async function startMachine(
     processes,
     reporter: await followLeader(settings, { dataPath, roles, nodes, processes, crashes, report }, moves, cleanup),
   };
+}
+
+function crashesAtStart({ hasCrashed }: DataDirectory): Crashes {
+  const crashes = new Crashes(Date.now());
+  if (hasCrashed) crashes.note(wholeCrash, performance.now());
+  return crashes;
 }
 
 async function followLeader(
