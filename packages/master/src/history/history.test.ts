@@ -6,6 +6,7 @@ import { replaceFile } from "@holdfast/runtime";
 import { createSimWorld } from "@holdfast/runtime/sim";
 import { describe, expect, test } from "vitest";
 import { HistoryFile } from "./history-file.ts";
+import { History } from "./history.ts";
 import { nodeSamplesMax, resolutions, SampleStore } from "./sample-store.ts";
 
 type Fields = Omit<MessageInitShape<typeof HistorySampleSchema>, "$typeName">;
@@ -76,6 +77,38 @@ test("another master's samples fill the gaps, and those of a clock that was ahea
   expect(seconds(store, 30_000)).toEqual(["0-30", "30-60", "60-85", "85-90"]);
   expect([store.dropAfter(90_000), store.dropAfter(60_000)]).toEqual([false, true]);
   expect(seconds(store, 30_000)).toEqual(["0-30", "30-60"]);
+});
+
+test("a clock that leaps a year ahead and is set right loses nothing", () => {
+  const store = storeOf([1, 2, 6_400_000]);
+  expect(store.recordedMsAfter(5000)).toBe(10_000);
+  store.dropAfter(60_000);
+  expect(resolutions.map(({ intervalMs }) => store.samples(intervalMs).at(-1)?.atMs)).toEqual(Array(6).fill(10_000n));
+});
+
+test("a clock that falls back by years erases the history only after an hour", async () => {
+  const world = createSimWorld(1);
+  const { clock, ...ports } = world.machine("master").startProcess();
+  const history = new History({
+    ...ports,
+    network: { client: () => expect.unreachable(), listen: () => expect.unreachable(), close: async () => undefined },
+    logger: silentLogger,
+    data: "/data",
+    clock: { monotonicMs: () => clock.monotonicMs(), wallMs: () => clock.monotonicMs() },
+    leadership: { isReady: () => true, term: () => 1, leaderAddress: () => "" },
+    peers: () => [],
+    isDiskLow: () => true,
+    sample: async () => sample(1),
+  });
+  const old = sample(1e8, { fromMs: 5n * 10n ** 11n - 7_200_000n });
+  history.store.add(old);
+  const pass = (durationMs: number) =>
+    world.settle(new Promise<void>((resolve) => void ports.timers.after(durationMs, resolve)), 2 * durationMs);
+  await world.settle(history.start(), 1000);
+  await pass(3_500_000);
+  expect(history.store.newest()).toEqual(old);
+  await pass(120_000);
+  expect(history.store.newest()?.atMs).toBeLessThan(old.fromMs);
 });
 
 test("the file is appended to; damage loses what follows it, and the next save mends the file", async () => {

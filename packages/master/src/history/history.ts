@@ -14,7 +14,9 @@ const gapMsMin = 11_000;
 /** A crash of all masters loses the samples of this time. */
 const saveIntervalMs = 60_000;
 /** Samples that are further in the future than this are dropped, because no new one could follow them. */
-const clockToleranceMs = 60_000;
+export const clockToleranceMs = 60_000;
+/** A clock that would drop more than this has to stay behind for as long: it may be the wrong one, as after a boot. */
+const doubtMs = 3_600_000;
 /** What takes longer is fetched in the next turn, or stays a gap. */
 const fetchTimeoutMs = 2000;
 
@@ -47,6 +49,8 @@ export class History {
   readonly #stopping = new AbortController();
   #savedAtMs = 0;
   #filledTerm = 0;
+  /** Monotonic; undefined unless the clock is in doubt. */
+  #behindSinceMs: number | undefined;
 
   constructor(options: HistoryOptions) {
     this.#options = options;
@@ -127,7 +131,12 @@ export class History {
   }
 
   #dropFuture(nowMs: number): void {
-    if (this.store.dropAfter(nowMs + clockToleranceMs)) this.#file.noteOutdated();
+    const limitMs = nowMs + clockToleranceMs;
+    const monotonicMs = this.#options.clock.monotonicMs();
+    const isDoubted = this.store.recordedMsAfter(limitMs) > doubtMs;
+    this.#behindSinceMs = isDoubted ? (this.#behindSinceMs ?? monotonicMs) : undefined;
+    if (this.#behindSinceMs !== undefined && monotonicMs - this.#behindSinceMs < doubtMs) return;
+    if (this.store.dropAfter(limitMs)) this.#file.noteOutdated();
   }
 
   async #save(): Promise<void> {

@@ -71,6 +71,12 @@ export class SampleStore {
     this.#set(resolution, samples);
   }
 
+  /** For how long something was recorded after a moment. */
+  recordedMsAfter(limitMs: number): number {
+    const later = this.samples(resolutionFor(Infinity).intervalMs).filter(({ atMs }) => atMs > limitMs);
+    return later.reduce((sum, { fromMs, atMs }) => sum + Number(atMs) - Math.max(limitMs, Number(fromMs)), 0);
+  }
+
   /** Drops the samples of a clock that was ahead. Returns whether there were any. */
   dropAfter(limitMs: number): boolean {
     if ((this.newest()?.atMs ?? 0n) <= limitMs) return false;
@@ -83,12 +89,21 @@ export class SampleStore {
   }
 
   #set(resolution: Resolution, all: readonly HistorySample[]): void {
-    const oldestMs = Number(all.at(-1)?.atMs ?? 0n) - resolution.spanMs;
-    const samples = all.filter(({ atMs }) => atMs > oldestMs);
+    const samples = newestCovering(all, resolution.spanMs);
     const countMax = (samplesPerIntervalMax * resolution.spanMs) / resolution.intervalMs;
-    while (samples.length > countMax) shorten(resolution, samples);
+    const oldestMs = Number(all.at(-1)?.atMs ?? 0n) - resolution.spanMs;
+    while (samples.length > countMax)
+      if ((samples[0]?.atMs ?? 0n) <= oldestMs) samples.shift();
+      else shorten(resolution, samples);
     this.#byInterval.set(resolution.intervalMs, withoutOldNodes(samples));
   }
+}
+
+/** Gaps don't count, so a clock that leaps ahead pushes nothing out: it may be set right again. */
+function newestCovering(samples: readonly HistorySample[], spanMs: number): HistorySample[] {
+  let leftMs = spanMs;
+  const position = samples.findLastIndex(({ fromMs, atMs }) => (leftMs -= Number(atMs - fromMs)) <= 0);
+  return samples.slice(Math.max(0, position));
 }
 
 /** The part of a sample that the one before it does not cover. */

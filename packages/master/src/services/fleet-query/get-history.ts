@@ -6,6 +6,7 @@ import {
   type HistorySample,
 } from "@holdfast/proto/fleet/v1/fleet";
 import { requestInteger } from "../../domain/kernel/request.ts";
+import { clockToleranceMs } from "../../history/history.ts";
 import { troubledNodes } from "../../history/merge-samples.ts";
 import { resolutionFor } from "../../history/sample-store.ts";
 import type { FleetRead } from "./fleet-read.ts";
@@ -23,14 +24,16 @@ export function getHistory(request: GetHistoryRequest, { history }: FleetRead): 
     const wanted = sample.nodes.filter(({ nodeId }) => nodeIds.has(nodeId));
     return { ...sample, nodes: [...new Set([...wanted, ...troubledNodes(sample)])] };
   };
+  // While the clock is in doubt, samples of its future are kept, but they are not the present.
+  const isPast = ({ atMs }: HistorySample): boolean => atMs <= nowMs + clockToleranceMs;
   const newest = history.store.newest();
   return create(GetHistoryResponseSchema, {
     intervalMs,
     nowMs: BigInt(nowMs),
     samples: history.store
       .samples(intervalMs)
-      .filter(({ atMs }) => atMs > afterMs)
+      .filter((sample) => sample.atMs > afterMs && isPast(sample))
       .map(narrow),
-    newest: rangeMs === 0 || newest === undefined ? undefined : narrow(newest),
+    newest: rangeMs === 0 || newest === undefined || !isPast(newest) ? undefined : narrow(newest),
   });
 }
