@@ -1,10 +1,10 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { formatBytes, listWords, unreadableReason, unreadableWords, type UnreadableReason } from "@holdfast/base";
+import { listAllOrphans, listAllUnreadable } from "@holdfast/proto/fsck-paging";
 import type {
   FsckNode,
   GetFsckStatusResponse,
   Orphan,
-  UnreadableCursor,
   UnreadableUpload,
   UnreadableVersion,
 } from "@holdfast/proto/fsck/v1/fsck";
@@ -63,17 +63,12 @@ export async function listFindings(run: FsckRun, nodes: readonly FsckNode[]): Pr
 
 async function listUnreadable(run: FsckRun, findings: Findings): Promise<void> {
   const { session, signal } = run;
-  const uploads = new Map<string, UnreadableUpload>();
-  let cursor: UnreadableCursor | undefined;
-  do {
-    const request = { cursor };
-    const page = await withRetries(() => session.fsck.listUnreadable(request, { signal }), signal);
-    for (const version of page.versions) findings.versionIds[showVersion(run, version)].push(version.versionId);
-    for (const upload of page.uploads)
-      if (!uploads.has(upload.uploadId) || reasonOf(upload) === "lost") uploads.set(upload.uploadId, upload);
-    cursor = page.next;
-  } while (cursor !== undefined);
-  for (const upload of uploads.values()) findings.uploadChunkIds[showUpload(run, upload)].push(upload.chunkId);
+  const all = listAllUnreadable((request) =>
+    withRetries(() => session.fsck.listUnreadable(request, { signal }), signal),
+  );
+  for await (const found of all)
+    if ("version" in found) findings.versionIds[showVersion(run, found.version)].push(found.version.versionId);
+    else findings.uploadChunkIds[showUpload(run, found.upload)].push(found.upload.chunkId);
 }
 
 async function listOrphans(run: FsckRun, nodes: readonly FsckNode[], findings: Findings): Promise<void> {
@@ -81,16 +76,15 @@ async function listOrphans(run: FsckRun, nodes: readonly FsckNode[], findings: F
   const byChunk = new Map<bigint, { readonly orphan: Orphan; readonly nodeNames: string[] }>();
   for (const { nodeId, name } of nodes) {
     const freeable: Orphan[] = [];
-    for (let firstBucket: number | undefined = 0; firstBucket !== undefined;) {
-      const request: { nodeId: number; firstBucket: number } = { nodeId, firstBucket };
-      const page = await withRetries(() => session.fsck.listOrphans(request, { signal }), signal);
-      for (const orphan of page.orphans) {
-        const found = byChunk.get(orphan.chunkId) ?? { orphan, nodeNames: [] };
-        found.nodeNames.push(name);
-        byChunk.set(orphan.chunkId, found);
-        if (!orphan.isUnexplained) freeable.push(found.orphan);
-      }
-      firstBucket = page.nextBucket;
+    const orphans = await listAllOrphans(
+      (request) => withRetries(() => session.fsck.listOrphans(request, { signal }), signal),
+      nodeId,
+    );
+    for (const orphan of orphans) {
+      const found = byChunk.get(orphan.chunkId) ?? { orphan, nodeNames: [] };
+      found.nodeNames.push(name);
+      byChunk.set(orphan.chunkId, found);
+      if (!orphan.isUnexplained) freeable.push(found.orphan);
     }
     findings.orphans.set(nodeId, freeable);
   }

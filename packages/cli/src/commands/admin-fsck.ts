@@ -1,4 +1,5 @@
 import { formatBytes, HoldfastError, listWords } from "@holdfast/base";
+import { freeAllOrphans, giveUpAll } from "@holdfast/proto/fsck-paging";
 import type { GetFsckStatusResponse } from "@holdfast/proto/fsck/v1/fsck";
 import { awaitStatus, listFindings, type Findings, type FsckRun } from "../admin/fsck-findings.ts";
 import { defineCommand } from "../command.ts";
@@ -8,9 +9,6 @@ import { confirm } from "../terminal.ts";
 import { withRetries } from "../transfer/retry.ts";
 import { duration, yesOption } from "../values.ts";
 
-/** The most that `FsckService` takes at once. */
-const givenUpAtOnce = 32;
-const freedAtOnce = 128;
 /** The chunks of large files that were just given up are released in steps. */
 const releaseWaitMs = 10_000;
 
@@ -105,7 +103,7 @@ async function giveUpAfterAsking(run: FsckRun, findings: Findings, isYes: boolea
   const orphanCount = isAwayLeft ? 0 : findings.orphanChunkCount;
   if (count + orphanCount > 0 && !isYes)
     await ask(run, `permanently delete ${count} of the above that can't be read, and ${counted(orphanCount, "chunk")}`);
-  const given = await giveUp(run, versionIds, uploadChunkIds);
+  const given = await giveUp(run, { versionIds, uploadChunkIds });
   const status = await awaitStatus(run, {
     timeoutMs: orphanCount > 0 && count > 0 ? releaseWaitMs : 0,
     isFinal: ({ orphansKeptReason }) => orphansKeptReason === "",
@@ -130,33 +128,23 @@ async function ask({ terminal }: FsckRun, deed: string): Promise<void> {
   await confirm(terminal, `Really ${deed}?`);
 }
 
-async function giveUp(run: FsckRun, versionIds: readonly bigint[], uploadChunkIds: readonly bigint[]) {
-  const { session, signal, includeAway } = run;
-  const total = { deletedFileCount: 0, revertedFileCount: 0, olderVersionCount: 0, uploadCount: 0 };
-  const requests = [
-    ...batchesOf(versionIds, givenUpAtOnce).map((ids) => ({ versionIds: ids, includeAway })),
-    ...batchesOf(uploadChunkIds, givenUpAtOnce).map((ids) => ({ uploadChunkIds: ids, includeAway })),
-  ];
-  for (const [position, request] of requests.entries()) {
-    const done = await withRetries(() => session.fsck.giveUp(request, { signal }), signal).catch((error: unknown) => {
-      throw position === 0 ? error : partly(error);
+function giveUp({ session, signal, includeAway }: FsckRun, ids: Parameters<typeof giveUpAll>[1]) {
+  let isFirst = true;
+  return giveUpAll(async (request) => {
+    const send = () => session.fsck.giveUp({ ...request, includeAway }, { signal });
+    const done = await withRetries(send, signal).catch((error: unknown) => {
+      throw isFirst ? error : partly(error);
     });
-    total.deletedFileCount += done.deletedFileCount;
-    total.revertedFileCount += done.revertedFileCount;
-    total.olderVersionCount += done.olderVersionCount;
-    total.uploadCount += done.uploadCount;
-  }
-  return total;
+    isFirst = false;
+    return done;
+  }, ids);
 }
 
-async function free({ session, signal, includeAway }: FsckRun, { orphans }: Findings): Promise<number> {
-  let freedCount = 0;
-  for (const [nodeId, ofNode] of orphans)
-    for (const batch of batchesOf(ofNode, freedAtOnce)) {
-      const request = { nodeId, orphans: batch, includeAway };
-      freedCount += (await withRetries(() => session.fsck.freeOrphans(request, { signal }), signal)).freedCount;
-    }
-  return freedCount;
+function free({ session, signal, includeAway }: FsckRun, { orphans }: Findings): Promise<number> {
+  return freeAllOrphans(
+    (request) => withRetries(() => session.fsck.freeOrphans({ ...request, includeAway }, { signal }), signal),
+    orphans,
+  );
 }
 
 /** A refusal says that nothing was changed, which is true only of the last request. */
@@ -165,8 +153,4 @@ function partly(error: unknown): unknown {
   return new HoldfastError(error.kind, `A part was given up, and then: ${error.message} Run it again for the rest.`, {
     cause: error,
   });
-}
-
-function batchesOf<T>(items: readonly T[], size: number): T[][] {
-  return Array.from({ length: Math.ceil(items.length / size) }, (_, at) => items.slice(at * size, (at + 1) * size));
 }

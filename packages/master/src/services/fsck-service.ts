@@ -1,5 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { HoldfastError, ok } from "@holdfast/base";
+import { freedAtOnceMax, givenUpAtOnceMax } from "@holdfast/proto/fsck-paging";
 import {
   FreeOrphansRequestSchema,
   FreeOrphansResponseSchema,
@@ -52,9 +53,6 @@ export interface FsckServiceOptions {
   readonly timers: Timers;
 }
 
-/** These keep a batch at about a thousand rows. */
-const givenUpAtOnceMax = 32;
-const freedAtOnceMax = 128;
 /** A page of orphans ends after the bucket with which it has this many buckets or replicas. */
 const pageBucketsMax = 32;
 const pageReplicasMax = 10_000;

@@ -1,12 +1,10 @@
 /** Runs fsck from the page, as `holdfast admin fsck` does (ADR 34). */
 import { unreadableReason, type UnreadableReason } from "@holdfast/base";
-import type { GetFsckStatusResponse, Orphan, UnreadableCursor } from "@holdfast/proto/fsck/v1/fsck";
+import { freeAllOrphans, giveUpAll, listAllOrphans, listAllUnreadable } from "@holdfast/proto/fsck-paging";
+import type { GetFsckStatusResponse, Orphan } from "@holdfast/proto/fsck/v1/fsck";
 import { delay, nowMs } from "../../../lib/time.ts";
 import { fsck } from "../admin-client.ts";
 
-/** The most that `FsckService` takes at once. */
-const givenUpAtOnce = 32;
-const freedAtOnce = 128;
 const checkingWaitMs = 120_000;
 
 /** A version of a file, or an unfinished upload, that can't be read. */
@@ -50,7 +48,7 @@ export async function runFsck(onProgress: (text: string) => void, signal: AbortS
   const byNode = new Map<number, readonly Orphan[]>();
   for (const { nodeId, name } of status.runningNodes) {
     onProgress(`Listing the replicas of ${name}, node ${byNode.size + 1} of ${status.runningNodes.length}…`);
-    byNode.set(nodeId, await listOrphans(nodeId, signal));
+    byNode.set(nodeId, await listAllOrphans((request) => fsck.listOrphans(request, { signal }), nodeId));
   }
   const all = [...byNode.values()].flat();
   const freeable = all.filter(({ isUnexplained }) => !isUnexplained);
@@ -68,55 +66,28 @@ export async function runFsck(onProgress: (text: string) => void, signal: AbortS
 }
 
 async function listUnreadable(signal: AbortSignal): Promise<readonly Unreadable[]> {
-  const found = new Map<bigint | string, Unreadable>();
-  let cursor: UnreadableCursor | undefined;
-  do {
-    const page = await fsck.listUnreadable({ cursor }, { signal });
-    for (const { versionId: id, unreadable, path, ownerEmail, isCurrent, isInTrash } of page.versions) {
+  const found: Unreadable[] = [];
+  for await (const finding of listAllUnreadable((request) => fsck.listUnreadable(request, { signal }))) {
+    const { unreadable, path, ownerEmail } = "version" in finding ? finding.version : finding.upload;
+    const common = { reason: unreadableReason(unreadable) ?? "away", path, ownerEmail };
+    if ("version" in finding) {
+      const { versionId: id, isCurrent, isInTrash } = finding.version;
       const notes = [...(isCurrent ? [] : ["an older version"]), ...(isInTrash ? ["in the trash"] : [])];
-      found.set(id, { kind: "version", id, reason: unreadableReason(unreadable) ?? "away", path, ownerEmail, notes });
-    }
-    for (const { uploadId, chunkId: id, unreadable, path, ownerEmail } of page.uploads) {
-      const reason = unreadableReason(unreadable) ?? "away";
-      if (!found.has(uploadId) || reason === "lost")
-        found.set(uploadId, { kind: "upload", id, reason, path, ownerEmail, notes: ["an unfinished upload"] });
-    }
-    cursor = page.next;
-  } while (cursor !== undefined);
-  return [...found.values()].sort((left, right) => Number(right.reason === "lost") - Number(left.reason === "lost"));
-}
-
-async function listOrphans(nodeId: number, signal: AbortSignal): Promise<readonly Orphan[]> {
-  const pages: Orphan[][] = [];
-  for (let firstBucket: number | undefined = 0; firstBucket !== undefined;) {
-    const request: { nodeId: number; firstBucket: number } = { nodeId, firstBucket };
-    const page = await fsck.listOrphans(request, { signal });
-    pages.push(page.orphans);
-    firstBucket = page.nextBucket;
+      found.push({ ...common, kind: "version", id, notes });
+    } else found.push({ ...common, kind: "upload", id: finding.upload.chunkId, notes: ["an unfinished upload"] });
   }
-  return pages.flat();
+  return found.sort((left, right) => Number(right.reason === "lost") - Number(left.reason === "lost"));
 }
 
 /** Permanently deletes what is named and still can't be read. Returns how many that were. Errors: those of `GiveUp`. */
 export async function giveUp(chosen: readonly Unreadable[], includeAway: boolean): Promise<number> {
-  let count = 0;
-  for (const batch of batchesOf(chosen, givenUpAtOnce)) {
-    const idsOf = (wanted: Unreadable["kind"]) => batch.filter(({ kind }) => kind === wanted).map(({ id }) => id);
-    const done = await fsck.giveUp({ versionIds: idsOf("version"), uploadChunkIds: idsOf("upload"), includeAway });
-    count += done.deletedFileCount + done.revertedFileCount + done.olderVersionCount + done.uploadCount;
-  }
-  return count;
+  const idsOf = (wanted: Unreadable["kind"]) => chosen.filter(({ kind }) => kind === wanted).map(({ id }) => id);
+  const ids = { versionIds: idsOf("version"), uploadChunkIds: idsOf("upload") };
+  const done = await giveUpAll((request) => fsck.giveUp({ ...request, includeAway }), ids);
+  return done.deletedFileCount + done.revertedFileCount + done.olderVersionCount + done.uploadCount;
 }
 
 /** Returns the number of replicas that were freed. Errors: those of `FreeOrphans`. */
-export async function freeOrphans({ orphans }: Findings, includeAway: boolean): Promise<number> {
-  let count = 0;
-  for (const [nodeId, ofNode] of orphans)
-    for (const batch of batchesOf(ofNode, freedAtOnce))
-      count += (await fsck.freeOrphans({ nodeId, orphans: batch, includeAway })).freedCount;
-  return count;
-}
-
-function batchesOf<T>(items: readonly T[], size: number): T[][] {
-  return Array.from({ length: Math.ceil(items.length / size) }, (_, at) => items.slice(at * size, (at + 1) * size));
+export function freeOrphans({ orphans }: Findings, includeAway: boolean): Promise<number> {
+  return freeAllOrphans((request) => fsck.freeOrphans({ ...request, includeAway }), orphans);
 }

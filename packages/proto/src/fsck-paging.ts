@@ -1,0 +1,90 @@
+/**
+ * Walks the pages of `FsckService` and splits changes into requests that it takes, for the page and the command line.
+ * Each function gets the call that it needs, and passes on its errors.
+ */
+import { unreadableReason } from "@holdfast/base";
+import type {
+  FreeOrphansResponse,
+  GiveUpResponse,
+  ListOrphansResponse,
+  ListUnreadableResponse,
+  Orphan,
+  UnreadableCursor,
+  UnreadableUpload,
+  UnreadableVersion,
+} from "./gen/holdfast/fsck/v1/fsck_pb.ts";
+
+/** The most versions and uploads in one `GiveUp`. Both limits keep a batch of the log at about a thousand rows. */
+export const givenUpAtOnceMax = 32;
+/** The most replicas in one `FreeOrphans`. */
+export const freedAtOnceMax = 128;
+
+type Finding = { readonly version: UnreadableVersion } | { readonly upload: UnreadableUpload };
+
+/** The versions that can't be read as they are found, then the uploads: each once, with a lost chunk if it has one. */
+export async function* listAllUnreadable(
+  call: (request: { cursor: UnreadableCursor | undefined }) => Promise<ListUnreadableResponse>,
+): AsyncGenerator<Finding> {
+  const uploads = new Map<string, UnreadableUpload>();
+  let cursor: UnreadableCursor | undefined;
+  do {
+    const page = await call({ cursor });
+    for (const version of page.versions) yield { version };
+    for (const upload of page.uploads)
+      if (!uploads.has(upload.uploadId) || unreadableReason(upload.unreadable) === "lost")
+        uploads.set(upload.uploadId, upload);
+    cursor = page.next;
+  } while (cursor !== undefined);
+  for (const upload of uploads.values()) yield { upload };
+}
+
+/** The replicas on one node that belong to nothing. */
+export async function listAllOrphans(
+  call: (request: { nodeId: number; firstBucket: number }) => Promise<ListOrphansResponse>,
+  nodeId: number,
+): Promise<readonly Orphan[]> {
+  const pages: Orphan[][] = [];
+  for (let firstBucket: number | undefined = 0; firstBucket !== undefined;) {
+    const page: ListOrphansResponse = await call({ nodeId, firstBucket });
+    pages.push(page.orphans);
+    firstBucket = page.nextBucket;
+  }
+  return pages.flat();
+}
+
+type GivenUp = Pick<GiveUpResponse, "deletedFileCount" | "revertedFileCount" | "olderVersionCount" | "uploadCount">;
+
+/** Gives up versions, and uploads by one chunk of each. Returns the sums of all answers. */
+export async function giveUpAll(
+  call: (request: { versionIds: bigint[] } | { uploadChunkIds: bigint[] }) => Promise<GiveUpResponse>,
+  { versionIds, uploadChunkIds }: Readonly<Record<"versionIds" | "uploadChunkIds", readonly bigint[]>>,
+): Promise<GivenUp> {
+  const total = { deletedFileCount: 0, revertedFileCount: 0, olderVersionCount: 0, uploadCount: 0 };
+  const requests = [
+    ...batchesOf(versionIds, givenUpAtOnceMax).map((ids) => ({ versionIds: ids })),
+    ...batchesOf(uploadChunkIds, givenUpAtOnceMax).map((ids) => ({ uploadChunkIds: ids })),
+  ];
+  for (const request of requests) {
+    const done = await call(request);
+    total.deletedFileCount += done.deletedFileCount;
+    total.revertedFileCount += done.revertedFileCount;
+    total.olderVersionCount += done.olderVersionCount;
+    total.uploadCount += done.uploadCount;
+  }
+  return total;
+}
+
+/** Frees replicas, given by node id. Returns how many were freed. */
+export async function freeAllOrphans(
+  call: (request: { nodeId: number; orphans: Orphan[] }) => Promise<FreeOrphansResponse>,
+  byNode: ReadonlyMap<number, readonly Orphan[]>,
+): Promise<number> {
+  let freedCount = 0;
+  for (const [nodeId, ofNode] of byNode)
+    for (const orphans of batchesOf(ofNode, freedAtOnceMax)) freedCount += (await call({ nodeId, orphans })).freedCount;
+  return freedCount;
+}
+
+function batchesOf<T>(items: readonly T[], size: number): T[][] {
+  return Array.from({ length: Math.ceil(items.length / size) }, (_, at) => items.slice(at * size, (at + 1) * size));
+}
