@@ -4,9 +4,10 @@ import { defineCommand } from "../command.ts";
 import { formatTable, formatTime } from "../output.ts";
 import { isFolder, joinPath } from "../remote-path.ts";
 import { openSession, type Session } from "../session.ts";
+import { confirm } from "../terminal.ts";
 import { newRequestId, withRetries } from "../transfer/retry.ts";
 import { unreadableField } from "../transfer/unreadable.ts";
-import { anyText } from "../values.ts";
+import { anyText, yesOption } from "../values.ts";
 
 interface Trashed {
   readonly entry: Entry;
@@ -196,10 +197,13 @@ export const trashPurge = defineCommand({
       help: `${entryHelp}; without any, the whole trash`,
     },
   },
-  examples: ["holdfast trash purge draft.txt", "holdfast trash purge  # empties the trash"],
-  async run({ entry: named }, { output }) {
+  options: { yes: yesOption },
+  examples: ["holdfast trash purge draft.txt", "holdfast trash purge  # empties the trash; asks first on a terminal"],
+  async run({ entry: named, yes }, { output, terminal }) {
     const session = await openSession();
     if (named.length === 0) {
+      if (terminal.isInteractive && !yes)
+        await confirm(terminal, "Really delete all that is in the trash permanently?");
       const request = { requestId: newRequestId() };
       await withRetries(() => session.drive.emptyTrash(request));
       output.record({ emptied: true });
