@@ -25,11 +25,14 @@ describe.skipIf(mustSkipBrowser("search"))("search on the page", () => {
     await rowOf(page, "notes.md").click();
     await page.keyboard.press("/");
     await page.locator("#search:focus").waitFor();
+    const entered = Promise.withResolvers<void>();
+    await page.route(/\/Search$/, (route) => entered.promise.then(() => route.fallback()));
     await page.keyboard.type("VÉR.ts ser");
-    await page.waitForURL(/ser$/);
-    await page.locator("[role=grid][aria-busy=false]").waitFor();
+    // Enter comes before the results.
+    await page.keyboard.press("Enter");
+    entered.resolve();
+    await page.locator("[data-name='server.ts']:focus-within").waitFor();
     await expect.poll(() => result.allInnerTexts()).toEqual([expect.stringContaining("server.ts")]);
-    await page.keyboard.press("ArrowDown");
     await page.keyboard.press("Enter");
     await page.getByRole("dialog").getByText("server.ts").first().waitFor();
     await page.goBack();

@@ -1,9 +1,18 @@
 import { useNavigate, useRouter, useRouterState } from "@tanstack/react-router";
 import { Search } from "lucide-react";
 import { useEffect, useRef, useState, type KeyboardEvent, type ReactNode } from "react";
+import { create } from "zustand";
 import styles from "../../ui/search-field.module.css";
 import { useSlashKey } from "../../ui/use-slash-key.ts";
 import { isComposing } from "../../ui/use-window-event.ts";
+
+/** `submitted`: the text for which Enter or ↓ was pressed, until the page of results has taken the focus. */
+export const useSearchField = create<{ readonly submitted: string | undefined }>(() => ({ submitted: undefined }));
+
+/** Call it when the user has gone on, or the page of results has answered. */
+export function forgetSubmitted(): void {
+  useSearchField.setState({ submitted: undefined });
+}
 
 /** The field in the top bar. Its text is kept in the address, which the page of results follows. */
 export function SearchField(): ReactNode {
@@ -18,24 +27,18 @@ export function SearchField(): ReactNode {
   const input = useRef<HTMLInputElement>(null);
   useSlashKey(input);
   const change = (q: string) => {
+    forgetSubmitted();
     setTyped(q);
     const replace = (typed ?? addressed) !== undefined;
     // The filters stay.
     void navigate({ to: "/search", search: (before) => ({ ...(replace ? before : {}), q }), replace });
   };
-  const currentResult = () =>
-    addressed === undefined ? null : document.querySelector<HTMLElement>("[data-row][tabindex='0']");
   const onKeyDown = (event: KeyboardEvent) => {
     if (isComposing(event) || !["Escape", "ArrowDown", "Enter"].includes(event.key)) return;
     event.preventDefault();
     // Without text, the page of results offers its filters.
-    if (event.key === "Enter" && addressed === undefined) return change(typed ?? "");
-    // A click selects the result and gives it the focus.
-    if (event.key !== "Escape") {
-      const result = currentResult();
-      if (result !== null) return result.click();
-      return document.querySelector<HTMLElement>("[data-similar-names] a")?.focus();
-    }
+    if (event.key === "Enter" && (typed ?? addressed) === undefined) return change("");
+    if (event.key !== "Escape") return useSearchField.setState({ submitted: typed ?? addressed });
     input.current?.blur();
     if (addressed === undefined) return;
     if (history.canGoBack()) history.back();
@@ -47,6 +50,7 @@ export function SearchField(): ReactNode {
       <input
         ref={input}
         id="search"
+        onBlur={forgetSubmitted}
         type="search"
         aria-label="Search your files"
         placeholder="Search your files"

@@ -1,6 +1,6 @@
 import type { SearchRequest, SearchResponse } from "@holdfast/proto/drive/v1/drive";
 import { useNavigate, useSearch } from "@tanstack/react-router";
-import type { ReactNode } from "react";
+import { useEffect, type ReactNode } from "react";
 import { formatFolderPath } from "../../lib/format.ts";
 import { drive } from "../../lib/rpc.ts";
 import { nowMs } from "../../lib/time.ts";
@@ -10,6 +10,7 @@ import { ListingSheet, useListing, type ListingPage } from "../files/listing.tsx
 import { FilterChips } from "../files/filter-chips.tsx";
 import { conditionsOf, noFilters, type ChosenFilters } from "../files/model/filters.ts";
 import { NoResults } from "./no-results.tsx";
+import { forgetSubmitted, useSearchField } from "./search-field.tsx";
 
 /** Keys that follow each other faster than this cause one request. */
 const typingMs = 60;
@@ -49,6 +50,7 @@ export function SearchPage(): ReactNode {
     ),
   });
   const isOutdated = found.isOutdated === true || text !== typed;
+  useSubmitted(q, isOutdated ? undefined : found.rows.count);
   const noResults = found.isIncomplete ? (
     <EmptyNote title="Nothing yet" text="Holdfast has just started and is still reading names." />
   ) : (
@@ -63,6 +65,29 @@ export function SearchPage(): ReactNode {
     onLeave: () => document.getElementById("search")?.focus(),
   };
   return <ListingSheet title={typed === "" ? "Search" : `Results for “${typed}”`} source={source} listKey={typed} />;
+}
+
+/**
+ * After Enter in the search field, goes to the first result or similar name, as soon as the results for that text are
+ * there. `resultCount`: undefined until then.
+ */
+function useSubmitted(text: string, resultCount: number | undefined): void {
+  const isSubmitted = useSearchField(({ submitted }) => submitted === text);
+  useEffect(() => {
+    if (!isSubmitted || resultCount === undefined) return undefined;
+    let frame = 0;
+    const go = () => {
+      const result = document.querySelector<HTMLElement>("[data-row][tabindex='0']");
+      // A new list draws its rows when it knows its height.
+      if (result === null && resultCount > 0) return void (frame = requestAnimationFrame(go));
+      forgetSubmitted();
+      // A click selects the result and gives it the focus.
+      if (result !== null) return result.click();
+      return document.querySelector<HTMLElement>("[data-similar-names] a")?.focus();
+    };
+    go();
+    return () => cancelAnimationFrame(frame);
+  }, [isSubmitted, resultCount]);
 }
 
 function pageOf({ entries, cursor, orderCursor, totalCount, isIncomplete }: SearchResponse): ListingPage<Cursor> {
