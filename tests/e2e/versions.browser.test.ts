@@ -46,6 +46,9 @@ describe.skipIf(mustSkipBrowser("versions"))("versions on the page", () => {
     expect(await readFile(await download.path(), "utf8")).toBe("first");
     await second.getByText("As sent").click();
     await page.getByRole("dialog").getByText("first", { exact: true }).waitFor();
+    await page.goBack();
+    await page.getByRole("dialog").waitFor({ state: "detached" });
+    await second.getByText("As sent").click();
     await page.getByRole("dialog").getByRole("button", { name: "Restore" }).click();
     await timeline.getByText("Restored from “As sent”").waitFor();
     await timeline.getByText(/2.older versions, using 6/).waitFor();

@@ -1,10 +1,11 @@
 import { Dialog } from "@base-ui/react/dialog";
 import type { Version } from "@holdfast/proto/model/v1/model";
+import { useRouter, useRouterState } from "@tanstack/react-router";
 import { ArrowLeft, Download, RotateCcw } from "lucide-react";
 import { Suspense, useEffect, useRef, useState, type ReactNode } from "react";
 import { versionUrl } from "../../../lib/addresses.ts";
 import { Button, IconButton } from "../../../ui/button.tsx";
-import { closeDialog } from "../../../ui/overlay-store.ts";
+import { closeDialog, useOverlays } from "../../../ui/overlay-store.ts";
 import { SmallThumbnail } from "../../../ui/thumbnail.tsx";
 import { isWithin, useWindowEvent } from "../../../ui/use-window-event.ts";
 import { save } from "../download.ts";
@@ -35,7 +36,28 @@ export function VersionViewer({
 }): ReactNode {
   const entry = useDrive((state) => state.entries.get(entryId));
   useEffect(() => void (entry === undefined && closeDialog()), [entry]);
+  useOwnHistoryEntry();
   return entry && <Versions entry={entry} firstId={versionId} />;
+}
+
+/** Adds an entry to the browser's history while the viewer is open, so that Back closes it. */
+function useOwnHistoryEntry(): void {
+  const { history } = useRouter();
+  const isOwn = useRouterState({ select: ({ location }) => "isVersionShown" in location.state });
+  const wasOwn = useRef(false);
+  useEffect(() => {
+    if (isOwn) wasOwn.current = true;
+    else if (wasOwn.current) closeDialog();
+    else if (!("isVersionShown" in history.location.state))
+      history.push(history.location.href, { isVersionShown: true });
+  }, [history, isOwn]);
+  useEffect(
+    () => () => {
+      if (useOverlays.getState().dialog?.kind !== "version" && "isVersionShown" in history.location.state)
+        history.back();
+    },
+    [history],
+  );
 }
 
 function Versions({ entry, firstId }: { readonly entry: DriveEntry; readonly firstId: bigint }): ReactNode {
