@@ -106,7 +106,7 @@ function Largest(): ReactNode {
     order: { by: "size", isDescending: true },
     empty: <p className={styles["none"]}>Nothing large is here yet.</p>,
   });
-  const note = kind === "files" ? "Files below 66 kB are not listed." : "With everything in them.";
+  const note = kind === "files" ? "Files below 66 kB are not listed." : "With everything in them, also older versions.";
   const summary = largest.rows.count === largestRowsMax ? `The ${largestRowsMax} largest. ${note}` : note;
   return (
     <section aria-label="Largest">
