@@ -1,7 +1,9 @@
 import { isHoldfastError } from "@holdfast/base";
 import type { ListFilesAtRiskResponse } from "@holdfast/proto/fleet/v1/fleet";
-import { useQuery } from "../../lib/query.ts";
+import { useEffect } from "react";
+import { queryClient, useQuery } from "../../lib/query.ts";
 import { admin, fleetQueries } from "./admin-client.ts";
+import { useClusterStore } from "./frame/cluster-store.ts";
 import { fleetFromWire, weaknessesFromWire, type Fleet, type Weakness } from "./model/fleet.ts";
 import type { LocalNode } from "./model/local-nodes.ts";
 
@@ -17,7 +19,7 @@ export function useWeakest(): readonly Weakness[] {
 
 /** The files with the fewest replicas. It asks only while `isWanted`, and forgets the answer afterwards. */
 export function useFilesAtRisk(isWanted: boolean): ReturnType<typeof useQuery<ListFilesAtRiskResponse>> {
-  return useQuery<ListFilesAtRiskResponse>({
+  return usePollingQuery<ListFilesAtRiskResponse>({
     queryKey: ["admin", "filesAtRisk", isWanted],
     queryFn: ({ signal }) => fleetQueries.listFilesAtRisk({}, { signal }),
     enabled: isWanted,
@@ -40,9 +42,21 @@ export function usePolled<Data>(
   intervalMs: number,
   load: (signal: AbortSignal) => Promise<Data>,
 ): Data | undefined {
-  return useQuery<Data>({
+  return usePollingQuery<Data>({
     queryKey: ["admin", name],
     queryFn: ({ signal }) => load(signal),
     refetchInterval: ({ state }) => !isHoldfastError(state.error, "denied", "unauthenticated") && intervalMs,
   }).data;
+}
+
+/**
+ * `useQuery` for what is asked again and again. It rests while the cluster does not answer: such requests hang, and
+ * would hold the six connections that a browser opens over HTTP/1.1, which other pages need for their scripts.
+ */
+export function usePollingQuery<Data>(
+  options: Parameters<typeof useQuery<Data>>[0],
+): ReturnType<typeof useQuery<Data>> {
+  const isStale = useClusterStore((state) => state.isStale);
+  useEffect(() => void (isStale && queryClient.cancelQueries({ queryKey: options.queryKey })), [isStale]);
+  return useQuery({ ...options, ...(isStale ? { enabled: false } : {}) });
 }

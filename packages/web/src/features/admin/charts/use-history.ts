@@ -1,6 +1,7 @@
 import { keepPreviousData } from "@tanstack/react-query";
-import { problemOf, useQuery } from "../../../lib/query.ts";
+import { problemOf } from "../../../lib/query.ts";
 import { fleetQueries } from "../admin-client.ts";
+import { usePollingQuery } from "../use-fleet.ts";
 import { historyFromWire, ranges, type History, type Range } from "./history.ts";
 
 /**
@@ -11,7 +12,7 @@ export function useHistory(
   range: Range,
   nodeIds: readonly number[],
 ): { readonly history: History | undefined; readonly problem: string } {
-  const query = useQuery<History>({
+  const query = usePollingQuery<History>({
     queryKey: ["admin", "history", range, nodeIds],
     queryFn: async ({ signal }) => {
       const request = { rangeMs: BigInt(ranges[range].lengthMs), nodeIds: [...nodeIds] };
