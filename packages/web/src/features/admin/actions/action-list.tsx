@@ -1,5 +1,6 @@
 import { ChevronRight } from "lucide-react";
-import { useRef, useState, type ReactNode } from "react";
+import { useRef, useState, type KeyboardEvent, type ReactNode } from "react";
+import { isComposing } from "../../../ui/use-window-event.ts";
 import { firstSentence } from "../model/prediction.ts";
 import { useAdmin } from "../use-admin.ts";
 import { ActionForm } from "./action-form.tsx";
@@ -44,9 +45,17 @@ interface RowProps {
 
 function Row({ action, isOpen, onToggle }: RowProps): ReactNode {
   const effect = useEffectText(action);
+  const toggle = useRef<HTMLButtonElement>(null);
+  const onKeyDown = (event: KeyboardEvent) => {
+    // React also brings the keys of dialogs that the form opens.
+    const isInRow = event.target instanceof Node && event.currentTarget.contains(event.target);
+    if (!isOpen || event.key !== "Escape" || !isInRow || isComposing(event)) return;
+    onToggle();
+    toggle.current?.focus();
+  };
   return (
-    <li data-action={action.title}>
-      <button type="button" aria-expanded={isOpen} onClick={onToggle}>
+    <li data-action={action.title} onKeyDown={onKeyDown}>
+      <button ref={toggle} type="button" aria-expanded={isOpen} onClick={onToggle}>
         <action.icon size={18} strokeWidth={1.5} aria-hidden />
         <span>
           <b>{action.title}</b>

@@ -37,7 +37,7 @@ export function AdminSearch(): ReactNode {
   };
   const open = ({ href }: Suggestion) => {
     change("");
-    void navigate({ href });
+    void navigate({ href }).then(() => document.querySelector<HTMLElement>("main > [role=region]")?.focus());
   };
   const onKeyDown = (event: KeyboardEvent) => {
     const current = suggestions[chosen];

@@ -21,6 +21,10 @@ export function useKeptFocus(): void {
   useWindowEvent("pointerdown", (event) => {
     if (!isWithin(event, "button, a") && document.querySelector(popups) === null) trail.current = [];
   });
+  // So it is after Tab on the last control, which leads to the browser's own.
+  useWindowEvent("keydown", (event) => {
+    if (event.key === "Tab" && document.querySelector(popups) === null) trail.current = [];
+  });
   useEffect(() => {
     let frame = 0;
     const keep = () => {
