@@ -41,7 +41,7 @@ export interface ReportStreamOptions {
   readonly deltas: DeltaLog;
   readonly drills: Pick<Drills, "runningIds">;
   readonly meter: Pick<LatencyMeter, "summary">;
-  readonly replicator: Pick<Replicator, "runningCount">;
+  readonly replicator: Pick<Replicator, "fetches">;
   readonly scrubber: Pick<Scrubber, "progress">;
   readonly sender: ReportSender;
   readonly intervals: ReportIntervals;
@@ -131,7 +131,7 @@ export class ReportStream {
       deltas: deltas.take(sequence),
       drillIds: drills.runningIds,
       latency: meter.summary(),
-      activeFetchCount: replicator.runningCount,
+      fetches: replicator.fetches(),
       scrub: this.#options.scrubber.progress(),
     };
     this.requests.push(reportToWire({ ...info, sequence, digests, listed }));

@@ -10,6 +10,7 @@ import {
 import { DiskSchema, type Disk } from "@holdfast/proto/model/v1/model";
 import type { NodeInfo } from "../identity/node-identity.ts";
 import type { LatencySummary } from "../measure/latency-meter.ts";
+import type { FetchProgress } from "../replicate/replicator.ts";
 import type { ScrubProgress } from "../scrub/plan.ts";
 import type { DiskStatus, HeldChunk, StoreStatus } from "../store/chunk-store.ts";
 import type { Deltas } from "./delta-log.ts";
@@ -40,7 +41,7 @@ export interface ReportInfo {
   readonly deltas: Deltas;
   readonly latency: LatencySummary;
   /** Replicas being fetched from other nodes now. */
-  readonly activeFetchCount: number;
+  readonly fetches: readonly FetchProgress[];
   readonly drillIds: readonly number[];
   readonly scrub: ScrubProgress;
   /** Digests of all 256 buckets, or empty in reports that carry none. */
@@ -80,7 +81,8 @@ export function reportToWire(info: ReportInfo): HeartbeatRequest {
     trimmed: deltas.trimmed.map(heldChunkToWire),
     corrupt: deltas.corrupt.map(heldChunkToWire),
     latency: latencyToWire(info.latency),
-    activeFetchCount: info.activeFetchCount,
+    activeFetchCount: info.fetches.length,
+    fetches: info.fetches.map(({ chunkId, fetchedBytes }) => ({ chunkId: BigInt(chunkId), fetchedBytes })),
     drillIds: info.drillIds.map((drillId) => BigInt(drillId)),
     disks: status.disks.map(diskToWire),
     scrub: {
@@ -115,6 +117,7 @@ function latencyToWire(latency: LatencySummary): LatencyReport {
     writeP95TenthMs: tenths(latency.writeP95Ms),
     readP50TenthMs: tenths(latency.readP50Ms),
     readP95TenthMs: tenths(latency.readP95Ms),
+    p99TenthMs: tenths(latency.p99Ms),
     writeBytesPerSecond: BigInt(latency.writeBytesPerSecond),
     readBytesPerSecond: BigInt(latency.readBytesPerSecond),
     busyPermille: Math.round(latency.busyShare * 1000),

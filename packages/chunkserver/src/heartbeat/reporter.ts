@@ -35,7 +35,7 @@ export interface ReporterOptions {
   readonly store: ChunkStore;
   readonly identity: NodeIdentity;
   readonly term: HighestTerm;
-  readonly replicator: Pick<Replicator, "start" | "cancel" | "runningCount">;
+  readonly replicator: Pick<Replicator, "start" | "cancel" | "fetches">;
   readonly meter: Pick<LatencyMeter, "summary">;
   readonly drills: Pick<Drills, "run" | "runningIds">;
   readonly scrubber: Pick<Scrubber, "progress" | "requestPass">;

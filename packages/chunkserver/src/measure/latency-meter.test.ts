@@ -14,10 +14,20 @@ describe("LatencyMeter", () => {
       writeP95Ms: 0,
       readP50Ms: 0,
       readP95Ms: 0,
+      p99Ms: 0,
       writeBytesPerSecond: 0,
       readBytesPerSecond: 0,
       busyShare: 0,
     });
+  });
+
+  it("takes the slowest 1 % of reads and writes together", () => {
+    const { meter } = meterAt();
+    for (let count = 0; count < 99; count++) meter.noteRead(1);
+    meter.noteWrite(500);
+    expect(meter.summary().p99Ms).toBeLessThan(2);
+    meter.noteWrite(500);
+    expect(meter.summary().p99Ms).toBeGreaterThan(499);
   });
 
   it("counts the time in which the disks were busy once, also while an operation still runs", async () => {

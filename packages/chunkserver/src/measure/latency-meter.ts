@@ -14,6 +14,8 @@ export interface LatencySummary {
   readonly writeP95Ms: number;
   readonly readP50Ms: number;
   readonly readP95Ms: number;
+  /** Of reads and writes together. */
+  readonly p99Ms: number;
   readonly writeBytesPerSecond: number;
   readonly readBytesPerSecond: number;
   /** Share of the time in which at least one operation waited for the disks, from 0 to 1. */
@@ -104,6 +106,7 @@ export class LatencyMeter {
       writeP95Ms: quantile(writes, 0.95),
       readP50Ms: quantile(reads, 0.5),
       readP95Ms: quantile(reads, 0.95),
+      p99Ms: quantile(sumOf([writes, reads]), 0.99),
       writeBytesPerSecond: perSecond((window) => window.writtenBytes),
       readBytesPerSecond: perSecond((window) => window.readBytes),
       busyShare: Math.min(1, windows.reduce((sum, window) => sum + window.busyMs, 0) / coveredMs),

@@ -127,6 +127,9 @@ describe("a command to fetch a replica", () => {
       sendCommand(fleet, second, { sources: [first], bytesPerSecondMax: chunkBytes / 5 });
       await fleet.sleep(3000);
       expect(second.chunkserver.status()).toMatchObject({ chunkCount: 0, activeWriteCount: 1 });
+      const fetches = fleet.leader.reports.findLast((report) => report.activeFetchCount > 0)?.fetches;
+      expect(fetches).toMatchObject([{ chunkId: 7n }]);
+      expect(fetches?.[0]?.fetchedBytes).toBeGreaterThan(chunkBytes / 5);
       fleet.leader.trim(second.chunkserver.node().nodeId, 7);
       await fleet.until(() => second.chunkserver.status().activeWriteCount === 0, 1000);
       await fleet.sleep(10_000);

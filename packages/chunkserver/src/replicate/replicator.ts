@@ -41,7 +41,14 @@ export interface ReplicatorOptions {
   readonly limits: ReplicateLimits;
 }
 
-interface Pull {
+/** A fetch that runs, and how much has come from its current source. */
+export interface FetchProgress {
+  readonly chunkId: number;
+  readonly fetchedBytes: number;
+}
+
+interface Pull extends FetchProgress {
+  fetchedBytes: number;
   readonly stop: AbortController;
   /** False while it waits in the queue. */
   isRunning: boolean;
@@ -59,7 +66,6 @@ export class Replicator {
   readonly #semaphore: Semaphore;
   readonly #rateLimiter: RateLimiter;
   #isStopped = false;
-  #runningCount = 0;
   #bytesPerSecondMax = 0;
 
   constructor(options: ReplicatorOptions) {
@@ -68,8 +74,9 @@ export class Replicator {
     this.#rateLimiter = new RateLimiter(options.clock, options.timers);
   }
 
-  get runningCount(): number {
-    return this.#runningCount;
+  /** Those that run, without those that wait in the queue. */
+  fetches(): readonly FetchProgress[] {
+    return [...this.#pulls.values()].filter(({ isRunning }) => isRunning);
   }
 
   /** Queues a fetch. Does nothing if the replica is already being fetched. Never throws. */
@@ -77,7 +84,13 @@ export class Replicator {
     const key = keyOf(command.chunk);
     this.#bytesPerSecondMax = command.bytesPerSecondMax;
     if (this.#isStopped || this.#pulls.has(key) || this.#pulls.size >= this.#options.limits.waitingMax) return;
-    const pull: Pull = { stop: new AbortController(), isRunning: false, ended: Promise.resolve() };
+    const pull: Pull = {
+      chunkId: command.chunk.chunkId,
+      fetchedBytes: 0,
+      stop: new AbortController(),
+      isRunning: false,
+      ended: Promise.resolve(),
+    };
     this.#pulls.set(key, pull);
     pull.ended = this.#run(command, pull).finally(() => {
       if (this.#pulls.get(key) === pull) this.#pulls.delete(key);
@@ -109,26 +122,24 @@ export class Replicator {
     return this.#semaphore.run(async () => {
       if (signal.aborted) return;
       pull.isRunning = true;
-      this.#runningCount += 1;
       try {
-        await this.#options.throttle.copying(() => this.#fetch(command, signal));
+        await this.#options.throttle.copying(() => this.#fetch(command, pull));
       } catch (error) {
         const reason = isHoldfastError(error) ? error.message : String(error);
         if (!signal.aborted) this.#options.logger.warn("chunkserver.fetch_failed", { ...keyFields(command), reason });
-      } finally {
-        this.#runningCount -= 1;
       }
     });
   }
 
-  async #fetch(command: ReplicateCommand, signal: AbortSignal): Promise<void> {
+  async #fetch(command: ReplicateCommand, pull: Pull): Promise<void> {
+    const { signal } = pull.stop;
     const { logger } = this.#options;
     const { chunk } = command;
     if (await this.#isHere(chunk)) return;
     for (const source of command.sources) {
       if (signal.aborted) return;
       try {
-        await this.#fetchFrom(source, command, signal);
+        await this.#fetchFrom(source, command, pull);
         return;
       } catch (error) {
         // An error of our own disk: another source would not help.
@@ -162,12 +173,15 @@ export class Replicator {
     return true;
   }
 
-  async #fetchFrom(source: ReplicaSource, { chunk }: ReplicateCommand, signal: AbortSignal): Promise<void> {
+  async #fetchFrom(source: ReplicaSource, { chunk }: ReplicateCommand, pull: Pull): Promise<void> {
+    const { signal } = pull.stop;
+    pull.fetchedBytes = 0;
     const { store, metrics } = this.#options;
     const write = await store.beginWrite(chunk);
     try {
       for await (const data of this.#read(source, chunk, signal)) {
         await write.append(data);
+        pull.fetchedBytes += data.length;
         await this.#rateLimiter.pass(data.length, this.#rate(), signal);
       }
       if (signal.aborted) return;

@@ -126,7 +126,9 @@ class Replication {
 
   #newMemory(): CopyMemory {
     return new CopyMemory(
-      (nodeId) => this.#options.observer.lastReport(nodeId)?.details?.latency.writeBytesPerSecond ?? 0,
+      ({ chunkId, targetId }) =>
+        this.#options.observer.lastReport(targetId)?.details?.fetches.find((fetch) => fetch.chunkId === chunkId)
+          ?.fetchedBytes ?? 0,
     );
   }
 

@@ -57,10 +57,16 @@ export function mergeSamples(earlier: HistorySample, later: HistorySample): Hist
     writeBytesPerSecond: mix.bytes(earlier.writeBytesPerSecond, later.writeBytesPerSecond),
     commandsPerSecond: mix.mean(earlier.commandsPerSecond, later.commandsPerSecond),
     latencyTenthMs: mix.spread(earlier.latencyTenthMs, later.latencyTenthMs),
+    p99TenthMs: mix.spread(earlier.p99TenthMs, later.p99TenthMs),
     busyPermille: mix.spread(earlier.busyPermille, later.busyPermille),
     failedRequests: isCounted ? (earlier.failedRequests ?? 0n) + (later.failedRequests ?? 0n) : undefined,
     nodes: kept.nodes.map(mergeNode),
   };
+}
+
+/** Of a value that nodes of earlier versions don't report. */
+function higherOf(earlier: number | undefined, later: number | undefined): number | undefined {
+  return later === undefined ? undefined : Math.max(earlier ?? 0, later);
 }
 
 /** Means of an earlier and a later value, weighted by their times. */
@@ -91,8 +97,8 @@ class Mix {
       writeBytesPerSecond: this.bytes(earlier.writeBytesPerSecond, later.writeBytesPerSecond),
       readP95TenthMs: Math.max(earlier.readP95TenthMs, later.readP95TenthMs),
       writeP95TenthMs: Math.max(earlier.writeP95TenthMs, later.writeP95TenthMs),
-      busyPermille:
-        later.busyPermille === undefined ? undefined : Math.max(earlier.busyPermille ?? 0, later.busyPermille),
+      p99TenthMs: higherOf(earlier.p99TenthMs, later.p99TenthMs),
+      busyPermille: higherOf(earlier.busyPermille, later.busyPermille),
       isFetching: earlier.isFetching || later.isFetching,
     };
   }

@@ -61,6 +61,7 @@ export function takeSample(sources: SampleSources): HistorySample {
     writeBytesPerSecond: sum(live, ({ node }) => node.writeBytesPerSecond),
     // A node without requests reports 0.
     latencyTenthMs: spreadOf(live, (node) => Math.max(node.readP95TenthMs, node.writeP95TenthMs) || undefined),
+    p99TenthMs: spreadOf(live, (node) => node.p99TenthMs || undefined),
     busyPermille: spreadOf(live, (node) => node.busyPermille),
     commandsPerSecond: Math.round(sources.commandsPerSecond()),
     failedRequests: failedRequests === undefined ? undefined : BigInt(failedRequests),
@@ -91,6 +92,7 @@ function sampleNode(node: Node, observer: SampleSources["observer"]): NodeSample
     readBytesPerSecond,
     writeP95TenthMs,
     readP95TenthMs,
+    p99TenthMs: details?.latency.p99TenthMs,
     busyPermille: details?.latency.busyPermille,
     isFetching: (details?.activeFetchCount ?? 0) > 0,
   });

@@ -49,6 +49,8 @@ export interface NodeDetails {
   readonly latency: NodeLatency;
   /** Number of chunks that the node is fetching. */
   readonly activeFetchCount: number;
+  /** How far these are. Earlier versions do not report it. */
+  readonly fetches: readonly { readonly chunkId: number; readonly fetchedBytes: number }[];
   /** The time of the node's clock; 0 = not reported. */
   readonly clockMs: number;
   /** Only passed on to the status. Earlier versions do not report it. */
@@ -78,11 +80,14 @@ export interface NodeLatency {
   readonly readBytesPerSecond: number;
   /** Undefined if the node's version does not report it. */
   readonly busyPermille?: number;
+  /** Of reads and writes together. Undefined if the node's version does not report it. */
+  readonly p99TenthMs?: number | undefined;
 }
 
 /** More disks of a node are ignored. */
 const disksMax = 64;
 const diskPathLengthMax = 256;
+const fetchesMax = 64;
 
 /** Converts a heartbeat. Errors: `invalidArgument` for impossible numbers. */
 export function reportFromWire(request: HeartbeatRequest): NodeReport {
@@ -110,6 +115,10 @@ export function reportFromWire(request: HeartbeatRequest): NodeReport {
       disks,
       latency: latencyOf(request.latency),
       activeFetchCount: request.activeFetchCount,
+      fetches: request.fetches.slice(0, fetchesMax).map(({ chunkId, fetchedBytes }) => ({
+        chunkId: numberOf(chunkId, "chunk id"),
+        fetchedBytes,
+      })),
       clockMs: numberOf(request.clockMs, "clock"),
       scrub: checkedScrub(request.scrub),
     },
@@ -151,6 +160,7 @@ function latencyOf(latency: LatencyReport | undefined): NodeLatency {
     writeP95TenthMs: latency?.writeP95TenthMs ?? 0,
     readP50TenthMs: latency?.readP50TenthMs ?? 0,
     readP95TenthMs: latency?.readP95TenthMs ?? 0,
+    p99TenthMs: latency?.p99TenthMs,
     writeBytesPerSecond: numberOf(latency?.writeBytesPerSecond ?? 0n, "write rate"),
     readBytesPerSecond: numberOf(latency?.readBytesPerSecond ?? 0n, "read rate"),
     ...(latency?.busyPermille === undefined ? {} : { busyPermille: Math.min(1000, latency.busyPermille) }),

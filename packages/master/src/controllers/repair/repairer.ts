@@ -76,18 +76,21 @@ export class Repairer {
     const activeChunks = Math.min(shortCount, new Set(active.map(({ chunkId }) => chunkId)).size);
     const rate = memory.rate(nowMs, repairPurposes);
     const counter = new ReplicaCounter(nodes, cluster.replication);
-    const leftBytes = classes.short.reduce(
+    const missingBytes = classes.short.reduce(
       (sum, { nodeIds, heldBytes }) => sum + heldBytes * (cluster.replication - counter.weigh(nodeIds).towards),
       0,
     );
-    const doneBytes = progress.get().doneBytes + memory.takeRepairedBytes();
+    const fetchedBytes = active.reduce((sum, copy) => sum + copy.fetchedBytes, 0);
+    // Something is left until the last replica is confirmed.
+    const leftBytes = Math.max(Math.min(1, missingBytes), missingBytes - fetchedBytes);
+    const doneBytes = Math.max(0, progress.get().doneBytes + memory.takeRepairedBytes());
     const limitNow = (): string => {
       const names = new Map(nodes.map(({ nodeId, name }) => [nodeId, name]));
       const busyIds = active.flatMap(({ sourceId, targetId }) => [sourceId, targetId]);
       return explainLimit({
         targets: active.map(({ targetId }) => names.get(targetId) ?? ""),
         dueInMs: Math.max(0, limits.delayMs - this.#shortForMs),
-        bytesPerSecond: rate.expectedBytesPerSecond,
+        bytesPerSecond: Math.max(rate.bytesPerSecond, rate.expectedBytesPerSecond),
         bytesPerSecondMax: limits.bytesPerSecondMax,
         yielding: names.get(busyIds.find((nodeId) => pace.shareOf([nodeId]) < 1) ?? 0),
       });

@@ -1,34 +1,43 @@
 import { expect, it } from "vitest";
 import type { CopyPurpose } from "./copy-command.ts";
-import { CopyMemory, remainingMsAt } from "./memory.ts";
+import { CopyMemory, remainingMsAt, type CopyEnd } from "./memory.ts";
 
-/** Copies of 4,000 bytes that were sent at time 0 to a node that reports this rate. */
-function copying(writeBytesPerSecond: number, purposes: readonly CopyPurpose[] = ["repair"]): CopyMemory {
-  const memory = new CopyMemory(() => writeBytesPerSecond);
+/** Copies of 4,000 bytes, sent at time 0. `pass` lets seconds go by in which the node fetches 100 bytes of each. */
+function copying(purposes: readonly CopyPurpose[] = ["repair"], fetchedBefore = 0) {
+  const state = { nowMs: 0, fetchedBytes: fetchedBefore };
+  const memory = new CopyMemory(() => state.fetchedBytes);
   for (const [chunkId, purpose] of purposes.entries())
     memory.noteSent({ chunkId, targetId: 1, sourceId: 2, lengthBytes: 4000, purpose, leavesId: 0 }, 0);
-  return memory;
+  const pass = (seconds: number, end?: CopyEnd) => {
+    for (let second = 1; second <= seconds; second++) {
+      state.nowMs += 1000;
+      state.fetchedBytes += 100;
+      memory.review(() => (second === seconds ? end : undefined), { nowMs: state.nowMs, giveUpAfterMs: 60_000 });
+    }
+    return memory.rate(state.nowMs, ["repair"]);
+  };
+  return { memory, pass };
 }
 
-function finished(memory: CopyMemory, nowMs: number): CopyMemory {
-  memory.review(() => "confirmed", { nowMs, giveUpAfterMs: 60_000 });
-  return memory;
-}
-
-it("a slow copy has the rate of its node before it ends, and no higher one when it ends", () => {
-  const rate = copying(100).rate(20_000, ["repair"]);
-  expect(rate.bytesPerSecond).toBe(100);
-  expect(remainingMsAt(rate, 4000)).toBe(40_000);
-  expect(finished(copying(100), 40_000).rate(40_000, ["repair"]).bytesPerSecond).toBe(100);
+it("a slow copy counts while it runs, and not again when it ends", () => {
+  const { memory, pass } = copying();
+  expect(remainingMsAt(pass(15), 2500)).toBe(25_000);
+  expect(memory.takeRepairedBytes()).toBe(1500);
+  expect(memory.active(15_000)).toMatchObject([{ fetchedBytes: 1500 }]);
+  expect(pass(25, "confirmed").bytesPerSecond).toBe(100);
+  expect(memory.takeRepairedBytes()).toBe(2500);
 });
 
-it("a young repair shows the mean that its nodes show, and estimates by the time since it began", () => {
-  const rate = finished(copying(400), 2000).rate(2000, ["repair"]);
-  expect(rate).toEqual({ bytesPerSecond: 400, expectedBytesPerSecond: 2000 });
+it("the shown rate is the mean of ten seconds, but estimates are steady from the start until after the end", () => {
+  const { pass } = copying(["repair", "drain"], 3500);
+  expect(pass(2)).toEqual({ bytesPerSecond: 20, expectedBytesPerSecond: 100 });
+  pass(3, "confirmed");
+  expect(pass(9)).toEqual({ bytesPerSecond: 10, expectedBytesPerSecond: 100 });
+  expect(pass(60)).toEqual({ bytesPerSecond: 0, expectedBytesPerSecond: 0 });
 });
 
-it("uploads count for no more than the copies are large, and other purposes keep their part", () => {
-  expect(copying(1_000_000).rate(10_000, ["repair"]).bytesPerSecond).toBe(400);
-  expect(finished(copying(1_000_000), 1000).rate(11_000, ["repair"]).bytesPerSecond).toBe(0);
-  expect(copying(100, ["repair", "drain"]).rate(10_000, ["repair"]).bytesPerSecond).toBe(50);
+it("what a failed copy had fetched is not repaired", () => {
+  const { memory, pass } = copying();
+  pass(5, "failed");
+  expect(memory.takeRepairedBytes()).toBe(0);
 });

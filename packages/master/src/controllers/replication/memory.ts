@@ -2,6 +2,10 @@ import type { ActiveCopy, CopyPurpose } from "./copy-command.ts";
 
 /** Over which the rate of copying is told. Nodes measure their traffic over the same time. */
 const rateWindowMs = 10_000;
+/** Estimates use so much of the time in which copies ran, so that single chunks don't make them jump. */
+const estimateWindowMs = 30_000;
+/** What was copied longer ago says nothing about the next copies. */
+const periodsKeptMs = 60_000;
 /** A node that failed to fetch a chunk is not asked for it again for so many times the time it had. */
 const avoidFactor = 4;
 
@@ -24,13 +28,24 @@ interface Sent extends Omit<SentCopy, "sourceId"> {
   readonly firstSentMs: number;
   sourceId: number;
   lastSentMs: number;
+  /** The most that the target has reported to have of the chunk. */
+  fetchedBytes: number;
 }
+
+/** The time between two reviews, and what was copied in it for each purpose that had copies. */
+interface Period {
+  readonly fromMs: number;
+  readonly toMs: number;
+  readonly bytesByPurpose: ReadonlyMap<CopyPurpose, number>;
+}
+
+type FetchedBytesOf = (copy: Pick<SentCopy, "chunkId" | "targetId">) => number;
 
 /** A rate of copying. It includes copies that are under way, because a large chunk on a slow line takes minutes. */
 export interface CopyRate {
   /** The mean of the last ten seconds. */
   readonly bytesPerSecond: number;
-  /** The mean since copying began, if that is less than ten seconds ago. For estimates. */
+  /** The mean of the last thirty seconds in which copies ran. For estimates. */
   readonly expectedBytesPerSecond: number;
 }
 
@@ -44,19 +59,19 @@ export type CopyEnd = "confirmed" | "obsolete" | "failed";
 export class CopyMemory {
   readonly #active = new Map<string, Sent>();
   readonly #avoidedUntilMs = new Map<string, number>();
-  readonly #writeRateOf: (nodeId: number) => number;
-  #done: (Sent & { readonly doneMs: number })[] = [];
+  readonly #fetchedBytesOf: FetchedBytesOf;
+  #periods: Period[] = [];
   #sinceMs = new Map<number, number>();
   #doneMoves = 0;
   #repairedBytes = 0;
 
-  /** `writeRateOf`: the bytes a second that a node reports to have written, uploads included. */
-  constructor(writeRateOf: (nodeId: number) => number) {
-    this.#writeRateOf = writeRateOf;
+  /** `fetchedBytesOf`: how much of a chunk its target reports to have fetched so far; 0 if it does not say. */
+  constructor(fetchedBytesOf: FetchedBytesOf) {
+    this.#fetchedBytesOf = fetchedBytesOf;
   }
 
   /** Commands that are out. */
-  active(nowMs: number): readonly (ActiveCopy & Pick<SentCopy, "lengthBytes" | "purpose" | "leavesId">)[] {
+  active(nowMs: number): readonly (ActiveCopy & Pick<Sent, "lengthBytes" | "fetchedBytes" | "purpose" | "leavesId">)[] {
     return [...this.#active.values()].map((sent) => ({ ...sent, sentAgoMs: nowMs - sent.lastSentMs }));
   }
 
@@ -65,7 +80,7 @@ export class CopyMemory {
     return this.#doneMoves;
   }
 
-  /** Bytes of missing replicas that were made since the last call. */
+  /** Bytes of missing replicas that were fetched since the last call, less those of copies that then failed. */
   takeRepairedBytes(): number {
     const bytes = this.#repairedBytes;
     this.#repairedBytes = 0;
@@ -76,7 +91,9 @@ export class CopyMemory {
   noteSent(replica: SentCopy, nowMs: number): void {
     const key = keyOf(replica.chunkId, replica.targetId);
     const sent = this.#active.get(key);
-    if (sent === undefined) this.#active.set(key, { ...replica, firstSentMs: nowMs, lastSentMs: nowMs });
+    // The target may be at it already, for an earlier leader.
+    const fetchedBytes = Math.min(replica.lengthBytes, this.#fetchedBytesOf(replica));
+    if (sent === undefined) this.#active.set(key, { ...replica, firstSentMs: nowMs, lastSentMs: nowMs, fetchedBytes });
     else Object.assign(sent, { sourceId: replica.sourceId, lastSentMs: nowMs });
   }
 
@@ -86,18 +103,23 @@ export class CopyMemory {
     { nowMs, giveUpAfterMs }: { readonly nowMs: number; readonly giveUpAfterMs: number },
   ): readonly SentCopy[] {
     const givenUp: SentCopy[] = [];
+    const bytesByPurpose = new Map<CopyPurpose, number>();
+    let beganMs = nowMs;
     for (const [key, sent] of this.#active) {
       const end = judge(sent) ?? (nowMs - sent.firstSentMs >= giveUpAfterMs ? "failed" : undefined);
+      bytesByPurpose.set(sent.purpose, (bytesByPurpose.get(sent.purpose) ?? 0) + this.#advance(sent, end));
+      beganMs = Math.min(beganMs, sent.firstSentMs);
       if (end === undefined) continue;
       this.#active.delete(key);
-      if (end === "confirmed") this.#done.push({ ...sent, doneMs: nowMs });
       if (end === "confirmed" && sent.purpose === "balance") this.#doneMoves += 1;
-      if (end === "confirmed" && repairPurposes.includes(sent.purpose)) this.#repairedBytes += sent.lengthBytes;
       if (end !== "failed") continue;
       this.#avoidedUntilMs.set(key, nowMs + giveUpAfterMs * avoidFactor);
       givenUp.push(sent);
     }
     for (const [key, untilMs] of this.#avoidedUntilMs) if (untilMs <= nowMs) this.#avoidedUntilMs.delete(key);
+    const fromMs = Math.max(beganMs, this.#periods.at(-1)?.toMs ?? beganMs);
+    this.#periods = this.#periods.filter(({ toMs }) => toMs > nowMs - periodsKeptMs);
+    if (bytesByPurpose.size > 0) this.#periods.push({ fromMs, toMs: nowMs, bytesByPurpose });
     return givenUp;
   }
 
@@ -113,38 +135,34 @@ export class CopyMemory {
     return next;
   }
 
-  /** How fast replicas are copied for these purposes. Cost: proportional to the copies of the last ten seconds. */
+  /** How fast replicas are copied for these purposes. Cost: proportional to the reviews of the last minute. */
   rate(nowMs: number, purposes: readonly CopyPurpose[]): CopyRate {
-    const fromMs = nowMs - rateWindowMs;
-    this.#done = this.#done.filter(({ doneMs }) => doneMs > fromMs);
-    const running = [...this.#active.values()].map((sent) => ({ ...sent, doneMs: undefined }));
-    let bytes = 0;
-    let beganMs = nowMs;
-    for (const [targetId, copies] of Map.groupBy([...this.#done, ...running], (copy) => copy.targetId)) {
-      let doneBytes = 0;
-      let runningBytes = 0;
-      let ownRunningBytes = 0;
-      for (const { firstSentMs, doneMs, lengthBytes, purpose } of copies) {
-        const isOwn = purposes.includes(purpose);
-        if (isOwn) beganMs = Math.min(beganMs, firstSentMs);
-        if (doneMs === undefined) {
-          runningBytes += lengthBytes;
-          if (isOwn) ownRunningBytes += lengthBytes;
-          continue;
-        }
-        const recentBytes = lengthBytes * (firstSentMs >= fromMs ? 1 : (doneMs - fromMs) / (doneMs - firstSentMs));
-        doneBytes += recentBytes;
-        if (isOwn) bytes += recentBytes;
-      }
-      // What the node wrote beyond its finished copies belongs to the running ones, as far as they are that large.
-      const restBytes = (this.#writeRateOf(targetId) * rateWindowMs) / 1000 - doneBytes;
-      if (restBytes > 0 && ownRunningBytes > 0) bytes += ownRunningBytes * Math.min(1, restBytes / runningBytes);
+    let recentBytes = 0;
+    const busy = { bytes: 0, durationMs: 0 };
+    for (const { fromMs, toMs, bytesByPurpose } of this.#periods.toReversed()) {
+      if (!purposes.some((purpose) => bytesByPurpose.has(purpose))) continue;
+      const bytes = purposes.reduce((sum, purpose) => sum + (bytesByPurpose.get(purpose) ?? 0), 0);
+      const recentMs = toMs - Math.max(fromMs, nowMs - rateWindowMs);
+      if (recentMs >= 0) recentBytes += toMs === fromMs ? bytes : (bytes * recentMs) / (toMs - fromMs);
+      if (busy.durationMs >= estimateWindowMs) break;
+      busy.bytes += bytes;
+      busy.durationMs += toMs - fromMs;
     }
-    const copyingMs = Math.min(rateWindowMs, Math.max(1000, nowMs - beganMs));
     return {
-      bytesPerSecond: Math.ceil((bytes * 1000) / rateWindowMs),
-      expectedBytesPerSecond: Math.ceil((bytes * 1000) / copyingMs),
+      bytesPerSecond: Math.ceil((recentBytes * 1000) / rateWindowMs),
+      expectedBytesPerSecond: Math.ceil((busy.bytes * 1000) / Math.max(1000, busy.durationMs)),
     };
+  }
+
+  /** Returns the bytes that are new since the last review. Of a copy that ends badly, nothing stays repaired. */
+  #advance(sent: Sent, end: CopyEnd | undefined): number {
+    const fetchedBytes = end === "confirmed" ? sent.lengthBytes : this.#fetchedBytesOf(sent);
+    // A node begins anew with another source, and reports nothing between its last byte and the confirmation.
+    const newBytes = Math.max(0, Math.min(sent.lengthBytes, fetchedBytes) - sent.fetchedBytes);
+    sent.fetchedBytes += newBytes;
+    const lostBytes = end === "obsolete" || end === "failed" ? sent.fetchedBytes : 0;
+    if (repairPurposes.includes(sent.purpose)) this.#repairedBytes += newBytes - lostBytes;
+    return newBytes;
   }
 }
 

@@ -1,12 +1,13 @@
 import { useNavigate, useSearch } from "@tanstack/react-router";
 import { memo, useMemo, useState, type PointerEvent, type ReactNode } from "react";
+import { formatDuration, formatItems } from "../../../lib/format.ts";
 import { Switch } from "../../../ui/switch.tsx";
 import { EventIcon } from "../events/event-list.tsx";
 import { useEvents } from "../events/use-events.ts";
 import { Section } from "../parts/admin-sheet.tsx";
 import { useAdmin } from "../use-admin.ts";
 import { markAt, marksOf, markText, type Mark } from "./event-marks.ts";
-import { formatMomentIn, percentOf, ranges, sampleAt, type History, type Range } from "./history.ts";
+import { formatMomentIn, nodesKeptSinceMs, percentOf, ranges, sampleAt, type History, type Range } from "./history.ts";
 import { clusterSeries, readingOf, seriesOfNodes, type Series } from "./series.ts";
 import { Strip, TimeAxis, type Moment } from "./strips.tsx";
 import styles from "./strips.module.css";
@@ -41,10 +42,15 @@ export function Charts({ machine, node }: ChartsProps): ReactNode {
   const choose = (chosen: Range) =>
     void navigate({ to: ".", search: (search) => ({ ...search, range: chosen }), replace: true, resetScroll: false });
   const options = offeredRanges.map((value) => ({ value, label: ranges[value].label }));
+  const keptSinceMs = isCluster ? undefined : history && nodesKeptSinceMs(history);
+  const note =
+    history === undefined || keptSinceMs === undefined
+      ? "Striped: nothing was recorded."
+      : `With ${formatItems(cluster.nodes.length, "node")}, this range keeps only the last ${formatDuration(history.toMs - keptSinceMs)} of each.`;
   return (
     <Section
       title={ranges[range].title}
-      note="Striped: nothing was recorded."
+      note={note}
       end={<Switch<Range> label="Range of the charts" value={range} options={options} onChange={choose} />}
     >
       {history === undefined ? (
@@ -142,12 +148,15 @@ const CurrentValue = memo(function CurrentValue({
   isCurrent,
 }: { readonly series: Series } & Pick<StripsProps, "history" | "isCurrent">): ReactNode {
   const { chunks, nodes, repair } = useAdmin().cluster;
+  const live = nodes.filter(({ liveness }) => liveness === "live");
   // The last sample is some seconds old. What the page also shows elsewhere must be the same number here.
   const current = history.current && {
     ...history.current,
     chunksUnder: chunks.under,
     chunksMissing: chunks.missing,
     usedBytes: nodes.reduce((sum, { isSilent, usedBytes }) => sum + (isSilent ? 0 : usedBytes), 0),
+    readBytesPerSecond: live.reduce((sum, node) => sum + node.readBytesPerSecond, 0),
+    writeBytesPerSecond: live.reduce((sum, node) => sum + node.writeBytesPerSecond, 0),
     copyBytesPerSecond:
       history.current.copyBytesPerSecond - history.current.repairBytesPerSecond + repair.bytesPerSecond,
   };

@@ -47,7 +47,7 @@ test("an old sample is not the current value", () => {
 
 test("the worst node is named; what nobody reported, and a dead node, are not shown as zero", () => {
   const nodes = [{ nodeId: 2, liveness: Liveness.DEAD }];
-  const { current } = historyOf({ 400: { latencyTenthMs: { median: 41, worst: 1200, worstNode: "attic" }, nodes } });
+  const { current } = historyOf({ 400: { p99TenthMs: { median: 41, worst: 1200, worstNode: "attic" }, nodes } });
   expect(readingOf(latency, current)).toBe("4.1 ms, worst 120 ms (attic)");
   const unknown = clusterSeries.filter((series) => readingOf(series, current) === "not known");
   expect(unknown.map(({ title }) => title)).toEqual(["Failed requests", "Disks busy", "Storage used"]);

@@ -57,6 +57,11 @@ export function sampleAt({ samples }: Pick<History, "samples">, atMs: number): S
   return samples.find((sample) => sample.fromMs <= atMs && atMs <= sample.atMs);
 }
 
+/** Since when the samples still have every single node; undefined if all of them do. */
+export function nodesKeptSinceMs({ samples }: Pick<History, "samples">): number | undefined {
+  return samples.findLast(({ hasAllNodes }) => !hasAllNodes)?.atMs;
+}
+
 /** A stretch of time in which something stayed the same. */
 export interface Run<Value> extends Span {
   /** Undefined where nothing is known. */

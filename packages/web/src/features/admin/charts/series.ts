@@ -124,9 +124,11 @@ export const shortChunks: Series = {
 };
 
 export const latency: Series = {
-  title: "Slowest 5 % of disk requests",
+  title: "Slowest 1 % of requests",
   topMin: 100,
-  ...spread((sample) => sample.latencyTenthMs, formatLatency),
+  // Earlier versions had requests, but measured only another percentile.
+  isKnown: (sample) => sample.p99TenthMs !== undefined || sample.latencyTenthMs === undefined,
+  ...spread((sample) => sample.p99TenthMs, formatLatency),
 };
 
 /** The strips of the overview. */
@@ -209,7 +211,7 @@ export function seriesOfNodes(nodeIds: readonly number[]): readonly Series[] {
     };
   const total = (valueOf: (node: NodeSample) => number) => combined((left, right) => left + right, valueOf);
   const isKnown = (sample: Sample): boolean => own(sample).length > 0;
-  const slowest = combined(Math.max, (node) => Math.max(node.readP95TenthMs, node.writeP95TenthMs) || undefined);
+  const slowest = combined(Math.max, (node) => node.p99TenthMs || undefined);
   const busiest = combined(Math.max, (node) => node.busyPermille);
   const againstMedian = (valueOf: ValueOf, median: ValueOf, format: (value: number) => string) => ({
     lines: [
@@ -234,8 +236,8 @@ export function seriesOfNodes(nodeIds: readonly number[]): readonly Series[] {
     {
       title: latency.title,
       topMin: latency.topMin,
-      isKnown,
-      ...againstMedian(slowest, (sample) => sample.latencyTenthMs?.median, formatLatency),
+      isKnown: (sample) => own(sample).some((node) => node.p99TenthMs !== undefined),
+      ...againstMedian(slowest, (sample) => sample.p99TenthMs?.median, formatLatency),
     },
     {
       title: "Disks busy",
