@@ -158,7 +158,7 @@ describe.skipIf(mustSkipBrowser("files"))("files on the page", () => {
     await rowOf(page, "song idea.flac").click();
     await page.getByRole("button", { name: "Move to…" }).click();
     await page.getByRole("dialog").getByRole("treeitem", { name: "Music" }).click();
-    await page.getByRole("button", { name: "New folder" }).click();
+    await page.getByRole("dialog").getByRole("button", { name: "New folder" }).click();
     await page.getByLabel("New folder in Music").fill("Ideas");
     await page.keyboard.press("Enter");
     await page.getByRole("button", { name: "Move to Ideas" }).click();

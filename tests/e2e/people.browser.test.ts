@@ -93,7 +93,7 @@ describe.skipIf(mustSkipBrowser("people"))("people", () => {
     await goWithin(page, "/");
     await page.getByRole("grid", { name: "My files" }).waitFor();
     const choosing = page.waitForEvent("filechooser");
-    await page.getByRole("button", { name: "New" }).click();
+    await page.getByRole("button", { name: "New", exact: true }).click();
     await page.getByRole("menuitem", { name: "Upload files" }).click();
     await (await choosing).setFiles([offered]);
     await page.getByRole("alert").getByText("This needs 3.0 MB, and that is more than this account's 2.0 MB").waitFor();

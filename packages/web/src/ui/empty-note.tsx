@@ -20,10 +20,10 @@ export function EmptyNote({ title, text, list = false, children, isDropPlace = f
       {list === false && (
         <svg viewBox="0 0 320 190" className={styles["picture"]} aria-hidden>
           <Kelp widthPx={320} heightPx={186} everyPx={62} reach={0.9} seed={3} colour="var(--far)" />
+          <Kelp widthPx={320} heightPx={186} everyPx={104} reach={0.5} seed={8} colour="var(--near)" />
           <path d="M96 62a11 11 0 0 1 11-11h36l14 13h58a11 11 0 0 1 11 11v80H96z" fill="var(--fold-back)" />
           <rect x="96" y="92" width="130" height="84" rx="11" fill="var(--fold-front)" />
           <path d="M104 93.5h114" stroke="var(--fold-edge)" strokeWidth="2" strokeLinecap="round" />
-          <Kelp widthPx={320} heightPx={186} everyPx={104} reach={0.5} seed={8} colour="var(--near)" />
           <path d="M8 186q42-15 98-8t104-3 102 11z" fill="var(--near)" />
         </svg>
       )}

@@ -1,7 +1,10 @@
+import { FilePlus2, FolderPlus, FolderUp } from "lucide-react";
 import type { ReactNode } from "react";
 import { chooseFiles } from "../../lib/upload-port.ts";
 import { Button } from "../../ui/button.tsx";
 import { EmptyNote } from "../../ui/empty-note.tsx";
+import { openDialog } from "../../ui/overlay-store.ts";
+import { useMedia } from "../../ui/use-media.ts";
 
 /** For a folder that has entries, but none that pass its filters. */
 export function NothingMatches({ onClear }: { readonly onClear: () => void }): ReactNode {
@@ -20,17 +23,28 @@ export function EmptyFolder({
   readonly folderName: string;
 }): ReactNode {
   const target = { parentId: folderId, folderName };
+  const isTouch = useMedia("(pointer: coarse)");
   return (
     <EmptyNote
       isDropPlace
       title="Nothing here yet"
-      text="Drop files or folders anywhere in this window, or choose them."
+      text={
+        isTouch
+          ? "Upload photos and files from this device."
+          : "Drop files or folders anywhere in this window, or choose them."
+      }
     >
       <Button look="primary" size="large" onClick={() => chooseFiles(target, "files")}>
+        <FilePlus2 size={18} strokeWidth={1.75} aria-hidden />
         Upload files
       </Button>
       <Button size="large" onClick={() => chooseFiles(target, "folder")}>
+        <FolderUp size={18} strokeWidth={1.75} aria-hidden />
         Upload a folder
+      </Button>
+      <Button size="large" onClick={() => openDialog({ kind: "newFolder", parentId: folderId })}>
+        <FolderPlus size={18} strokeWidth={1.75} aria-hidden />
+        New folder
       </Button>
     </EmptyNote>
   );
