@@ -59,6 +59,9 @@ describe.skipIf(mustSkipBrowser("admin pages"))("the pages below the Admin overv
       .waitFor();
     await shown.administer({ case: "setHousekeeping", value: { isRepairPaused: true } });
     await action("Maintenance").getByRole("button").press("Enter");
+    await page.getByLabel(/^Why/).press("Escape");
+    await untilFocused(action("Maintenance").getByRole("button", { expanded: false }));
+    await page.keyboard.press("Enter");
     const start = page.getByRole("button", { name: "Start maintenance" });
     await expect.poll(() => start.isEnabled()).toBe(true);
     expect(await axeFindings(page)).toEqual([]);
