@@ -17,7 +17,7 @@ COPY --from=build /node /bin/node
 COPY --from=build /app /app
 USER holdfast
 WORKDIR /app
-ENV HOLDFAST_DATA=/data
+ENV HOLDFAST_DATA=/data NODE_OPTIONS=--import=/app/tools/bundles.mjs
 VOLUME /data
 EXPOSE 8080
 ENTRYPOINT ["/bin/node"]

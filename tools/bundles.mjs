@@ -1,20 +1,24 @@
 // The launcher loads this into every process (ADR 21). A program whose bundle is up to date is started from it, in half the
 // time that its hundreds of modules take; any other from its sources. Plain JavaScript, because Node 20 loads it too.
-import fs from "node:fs";
 import module from "node:module";
 import path from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 
-const root = path.dirname(path.dirname(fileURLToPath(import.meta.url)));
+// An `import` would read all of its exports, and so load Node's streams.
+const fs = module.createRequire(import.meta.url)("node:fs");
+
+/** Of the repository. */
+export const root = path.dirname(path.dirname(fileURLToPath(import.meta.url)));
 
 const roles = ["master", "chunkserver", "gateway"];
-const sourceOf = (name) => path.join(root, "packages", name, "src/main.ts");
+const sourceOf = (name) =>
+  path.join(root, "packages", name === "recovery" ? "master/src/recovery" : `${name}/src`, "main.ts");
 
 /**
  * The programs that are started often, with the folders of their bundles. `embedded` are those that it may import and
  * run in its own process: they are in its bundle, so that no module is loaded twice.
  */
-export const programs = [...roles, "cli", "supervisor"].map((name) => ({
+export const programs = [...roles, "cli", "supervisor", "recovery"].map((name) => ({
   source: sourceOf(name),
   embedded: name === "supervisor" ? roles.map(sourceOf) : [],
   folder: path.join(root, "node_modules/.cache/bundles", name),
@@ -26,12 +30,18 @@ export function stampOf(file) {
   return `${ctimeMs} ${size}`;
 }
 
-/** The files of a program's bundle by their sources; undefined if there is none, or any source has changed since. */
+/**
+ * The names in a program's folder: all `files` of its bundle, and its `entries` by the paths of their sources in the
+ * repository. Undefined if there is no bundle, or any source has changed since.
+ */
 export function freshBundle({ source, folder }) {
   try {
-    const { entries, stamps } = JSON.parse(fs.readFileSync(path.join(folder, "manifest.json"), "utf8"));
-    const isFresh = source in stamps && Object.entries(stamps).every(([file, stamp]) => stampOf(file) === stamp);
-    return isFresh ? entries : undefined;
+    const { entries, files, stamps } = JSON.parse(fs.readFileSync(path.join(folder, "manifest.json"), "utf8"));
+    // An image can't make bundles. Its sources never change, but copying them has changed their stamps.
+    const isImage = !fs.existsSync(path.join(root, "tools/make-bundles.mjs"));
+    const isUnchanged = ([file, stamp]) => stampOf(`${root}/${file}`) === stamp;
+    const isFresh = path.relative(root, source) in stamps && (isImage || Object.entries(stamps).every(isUnchanged));
+    return isFresh ? { entries, files } : undefined;
   } catch {
     return undefined;
   }
@@ -42,7 +52,9 @@ const program = programs.find(({ source }) => source === process.argv[1]);
 const isExamined = process.execArgv.some((flag) => /^--(import|inspect|cpu-prof)/.test(flag));
 const bundle = program === undefined || isExamined ? undefined : freshBundle(program);
 if (bundle !== undefined) {
-  const files = new Map(Object.entries(bundle).map(([source, file]) => [pathToFileURL(source).href, file]));
+  const files = new Map(
+    Object.entries(bundle.entries).map(([source, file]) => [pathToFileURL(path.join(root, source)).href, file]),
+  );
   const hooks = module.registerHooks({
     resolve(specifier, context, next) {
       const file = files.get(specifier);

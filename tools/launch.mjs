@@ -99,11 +99,14 @@ if (!isInstalled(fingerprint)) {
 
 // Without bundles, for example in a checkout that can't be written, everything runs from its sources.
 const startsPrograms = ["start", "build", "test", "soak", "chaos"].includes(name) || parameters[0] === "join";
-if (startsPrograms && programs.some((program) => freshBundle(program) === undefined))
-  spawnSync(nodeBinary, [path.join(root, "tools/make-bundles.mjs")], {
+if (startsPrograms && programs.some((program) => freshBundle(program) === undefined)) {
+  const { status } = spawnSync(nodeBinary, [path.join(root, "tools/make-bundles.mjs")], {
     stdio: name === "build" ? "inherit" : "ignore",
     env: variables({ areSettings: false }),
   });
+  // An image would take an older bundle for a fresh one.
+  if (name === "build" && status !== 0) process.exit(1);
+}
 
 // Settings of a cluster go through a pipe (packages/runtime/src/node/process-settings.ts): a password in the environment
 // could be read in /proc for as long as the cluster runs.

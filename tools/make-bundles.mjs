@@ -1,43 +1,62 @@
 // Makes the bundles that bundles.mjs starts programs from.
 import { mkdirSync, renameSync, writeFileSync } from "node:fs";
+import { isBuiltin } from "node:module";
 import path from "node:path";
-import { pathToFileURL } from "node:url";
 import { build } from "rolldown";
-import { freshBundle, programs, stampOf } from "./bundles.mjs";
+import { freshBundle, programs, root, stampOf } from "./bundles.mjs";
 
 /** These find native code or data beside their own files. */
 const leftInPlace = /^(level|sharp|@node-rs\/crc32)$/;
 
-/** Lets our modules find files and packages from where their sources are, and notes which ones were read. */
-function asFromSources(stamps) {
+/**
+ * Lets our modules find files and packages from where their sources are, and notes which ones were read. All paths are
+ * relative to the bundle's folder, so that it also works in an image.
+ */
+function asFromSources(folder, stamps) {
+  const relative = (file) => path.relative(folder, file).split(path.sep).join("/");
   return {
     name: "as-from-sources",
     resolveId: {
       filter: { id: leftInPlace },
       async handler(name, importer) {
-        return { id: pathToFileURL((await this.resolve(name, importer)).id).href, external: true };
+        return { id: relative((await this.resolve(name, importer)).id), external: true };
       },
     },
     transform(code, file) {
       if (file.includes("node_modules") || !path.isAbsolute(file)) return undefined;
-      stamps[file] = stampOf(file);
-      return code
-        .replaceAll("import.meta.dirname", () => JSON.stringify(path.dirname(file)))
-        .replaceAll("import.meta.url", () => JSON.stringify(pathToFileURL(file).href));
+      stamps[path.relative(root, file)] = stampOf(file);
+      const [quotedFile, quotedFolder] = [file, path.dirname(file)].map((each) => JSON.stringify(relative(each)));
+      return code.replaceAll(/import\.meta\.(url|dirname)/g, (own, key) =>
+        key === "url"
+          ? `new URL(${quotedFile}, ${own}).href`
+          : `process.getBuiltinModule("node:path").resolve(${own}, ${quotedFolder})`,
+      );
     },
   };
 }
 
 /**
- * An `import` of `node:http` reads all of its exports, and three of them load Node's whole fetch client: 70 ms of
- * processor time for every process (Node 26.10). A `require` leaves them alone.
+ * Loads each of Node's own modules when it is first used. An `import` would load it at once and read all of its exports,
+ * some of which load more: those of `node:http` the whole fetch client, for 70 ms of processor time (Node 26.10).
  */
-const httpWithoutFetch = {
-  name: "http-without-fetch",
-  resolveId: { filter: { id: /^(node:)?http$/ }, handler: () => "\0http.cjs" },
-  load: {
-    filter: { id: /http\.cjs$/ },
-    handler: (id) => (id === "\0http.cjs" ? 'module.exports = process.getBuiltinModule("node:http");' : undefined),
+const lazyBuiltins = {
+  name: "lazy-builtins",
+  resolveId(name, _importer, { kind }) {
+    if (kind !== "import-statement" || !isBuiltin(name)) return undefined;
+    // Some modules are classes, which a list of getters can't stand for.
+    if (typeof process.getBuiltinModule(name) !== "object") return undefined;
+    return `\0builtin-${name.replace("node:", "")}.cjs`;
+  },
+  load(id) {
+    const [, name] = /^\0builtin-(.+)\.cjs$/.exec(id) ?? [];
+    if (name === undefined) return undefined;
+    const keys = JSON.stringify(Object.keys(process.getBuiltinModule(name)));
+    return `let loaded;
+      for (const key of ${keys})
+        Object.defineProperty(exports, key, {
+          enumerable: true,
+          get: () => (loaded ??= process.getBuiltinModule("node:${name}"))[key],
+        });`;
   },
 };
 
@@ -49,16 +68,17 @@ function writeAtomically(file, text) {
 
 for (const { source, embedded, folder } of programs.filter((program) => freshBundle(program) === undefined)) {
   const others = [import.meta.filename, path.join(import.meta.dirname, "../pnpm-lock.yaml")];
-  const stamps = Object.fromEntries(others.map((file) => [file, stampOf(file)]));
+  const stamps = Object.fromEntries(others.map((file) => [path.relative(root, file), stampOf(file)]));
   const { output } = await build({
     input: [source, ...embedded],
     platform: "node",
-    plugins: [asFromSources(stamps), httpWithoutFetch],
+    plugins: [asFromSources(folder, stamps), lazyBuiltins],
+    makeAbsoluteExternalsRelative: false,
     preserveEntrySignatures: embedded.length === 0 ? false : "allow-extension",
     write: false,
     logLevel: "silent",
     // Older files stay, because a running process may load them later.
-    output: { entryFileNames: "[name]-[hash].mjs", chunkFileNames: "[name]-[hash].mjs" },
+    output: { entryFileNames: "[name]-[hash].mjs", chunkFileNames: "[name]-[hash].mjs", comments: false },
   });
   if (output.some(({ code }) => code.includes("import.meta.resolve(")))
     throw new Error(
@@ -67,7 +87,10 @@ for (const { source, embedded, folder } of programs.filter((program) => freshBun
   mkdirSync(folder, { recursive: true });
   for (const { fileName, code } of output) writeAtomically(path.join(folder, fileName), code);
   const entries = Object.fromEntries(
-    output.filter(({ isEntry }) => isEntry).map(({ facadeModuleId, fileName }) => [facadeModuleId, fileName]),
+    output
+      .filter(({ isEntry }) => isEntry)
+      .map(({ facadeModuleId, fileName }) => [path.relative(root, facadeModuleId), fileName]),
   );
-  writeAtomically(path.join(folder, "manifest.json"), JSON.stringify({ entries, stamps }));
+  const files = output.map(({ fileName }) => fileName);
+  writeAtomically(path.join(folder, "manifest.json"), JSON.stringify({ entries, files, stamps }));
 }

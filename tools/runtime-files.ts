@@ -4,7 +4,8 @@ import { root } from "./run-steps.ts";
 
 /**
  * Prints what the cluster's processes need to run, one path per line relative to the repository: the packages without
- * their tests, and of `node_modules` only what they depend on, directly or through others. For images.
+ * their tests, their bundles, and of `node_modules` only what they depend on, directly or through others. For images,
+ * after `npm run build`.
  */
 const processes = ["master", "chunkserver", "gateway", "cli", "supervisor"];
 
@@ -55,6 +56,13 @@ function linkOf(folder: string, name: string): string | undefined {
 for (const name of processes) visit(path.join(root, "packages", name));
 const page = path.join(root, "packages/web/dist");
 if (existsSync(page) && statSync(page).isDirectory() && readdirSync(page).length > 0) found.add(relative(page));
+const bundles = path.join(root, "node_modules/.cache/bundles");
+for (const name of existsSync(bundles) ? readdirSync(bundles) : []) {
+  const manifest = path.join(bundles, name, "manifest.json");
+  const { files } = JSON.parse(readFileSync(manifest, "utf8")) as { readonly files: readonly string[] };
+  for (const file of ["manifest.json", ...files]) found.add(relative(path.join(bundles, name, file)));
+}
+found.add("tools/bundles.mjs");
 found.add("package.json");
 found.add("LICENSE");
 // The version is read from these.

@@ -1,6 +1,6 @@
 import { rm } from "node:fs/promises";
 import { HoldfastError, must, plainBytes } from "@holdfast/base";
-import { Level } from "level";
+import type { Level } from "level";
 import type { KeyValueChange, KeyValueRange, KeyValueSnapshot, KeyValueStore } from "../ports/key-value-store.ts";
 import { diskCall, toDiskError } from "./disk-errors.ts";
 import { verifyLevelFiles } from "./level-files.ts";
@@ -16,6 +16,8 @@ export interface LevelStoreOptions {
  */
 export async function openLevelStore(path: string, options: LevelStoreOptions = {}): Promise<KeyValueStore> {
   await diskCall(`verify the store ${path}`, () => verifyLevelFiles(path));
+  // Loaded here, because only masters need it.
+  const { Level } = await import("level");
   const level = new Level<Buffer, Buffer>(path, {
     keyEncoding: "buffer",
     valueEncoding: "buffer",
