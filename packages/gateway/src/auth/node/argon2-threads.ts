@@ -25,5 +25,5 @@ export class Argon2Threads {
 }
 
 function startThread(): Worker {
-  return new Worker(new URL("./argon2-thread.ts", import.meta.url), { name: "argon2", env: {} });
+  return new Worker(new URL("./argon2-thread.mjs", import.meta.url), { name: "argon2", env: {} });
 }

@@ -3,7 +3,10 @@ import { readlinkSync } from "node:fs";
 import { setPriority } from "node:os";
 import { parentPort } from "node:worker_threads";
 
-/** Runs on a thread of its own: computes one Argon2id tag for each message. It imports nothing of ours, to start quickly. */
+/**
+ * Runs on a thread of its own: computes one Argon2id tag for each message. To start quickly it imports nothing of ours, and
+ * is plain JavaScript: Node would first load its TypeScript parser.
+ */
 const port = parentPort;
 if (port === null) throw new Error("This module is started as a worker thread.");
 
@@ -13,7 +16,7 @@ if (port === null) throw new Error("This module is started as a worker thread.")
  */
 const niceness = 10;
 
-function yieldToTransfers(): void {
+function yieldToTransfers() {
   try {
     setPriority(Number(readlinkSync("/proc/thread-self").split("/").at(-1)), niceness);
   } catch {
@@ -22,6 +25,6 @@ function yieldToTransfers(): void {
 }
 
 yieldToTransfers();
-port.on("message", (parameters: Parameters<typeof argon2Sync>[1]) => {
+port.on("message", (parameters) => {
   port.postMessage(new Uint8Array(argon2Sync("argon2id", parameters)));
 });
