@@ -5,6 +5,7 @@ import {
   type ClientHttp2Stream,
   type IncomingHttpHeaders,
 } from "node:http2";
+import { createSecureContext, type SecureContext } from "node:tls";
 import { HoldfastError } from "@holdfast/base";
 import type { Timers } from "@holdfast/runtime";
 import type { ClientByteCall, EncodedMessage, OpenCall } from "../../binding/byte-call.ts";
@@ -29,6 +30,8 @@ export class LeanConnection {
   readonly #secured: SecuredPeer | undefined;
   readonly #calls = new Set<LeanClientCall>();
   #session: ClientHttp2Session | undefined;
+  /** Kept while the certificates stay: making it costs more than an attempt to reach a server that is down. */
+  #tls: { readonly certificates: string; readonly context: SecureContext } | undefined;
 
   /** With `secured`, connects with TLS 1.3 and accepts only a server with that role. */
   constructor(address: string, timers: Timers, secured?: SecuredPeer) {
@@ -91,12 +94,14 @@ export class LeanConnection {
         "This process has no certificate of the cluster yet; it is asking for one.",
       );
     const { authority, own } = credentials;
-    const identity = own === undefined ? {} : { cert: own.certificate, key: own.privateKey };
+    const certificates = authority + (own?.certificate ?? "");
+    if (this.#tls?.certificates !== certificates) {
+      const identity = own === undefined ? {} : { cert: own.certificate, key: own.privateKey };
+      this.#tls = { certificates, context: createSecureContext({ ...identity, ca: authority, minVersion: "TLSv1.3" }) };
+    }
     return connect(`https://${this.#address}`, {
       ...options,
-      ...identity,
-      ca: authority,
-      minVersion: "TLSv1.3",
+      secureContext: this.#tls.context,
       checkServerIdentity: (_host, shown) => flawOfServer(shown, { clusterId: security.clusterId, role }),
     });
   }
