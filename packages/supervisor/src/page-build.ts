@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 import { createHash, randomBytes } from "node:crypto";
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { mkdir, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { HoldfastError } from "@holdfast/base";
@@ -9,7 +9,7 @@ import { ignoringCodes } from "@holdfast/runtime/node";
 /** A file in the built page with the hash of its sources. */
 const stampName = "source.sha256";
 
-/** Hash of all source files of the page. */
+/** Hash of all source files of the page. Every start reads these hundreds, which is cheaper without the thread pool. */
 async function pageFingerprint(root: string): Promise<string> {
   const hash = createHash("sha256");
   const names = await readdir(path.join(root, "packages/web"));
@@ -18,7 +18,7 @@ async function pageFingerprint(root: string): Promise<string> {
   const folders = [...sources.map((name) => `packages/web/${name}`), "packages/proto/src", "packages/base/src"];
   for (const folder of [...folders, "pnpm-lock.yaml"]) {
     for (const file of await filesIn(path.join(root, folder)))
-      hash.update(path.relative(root, file)).update(await readFile(file));
+      hash.update(path.relative(root, file)).update(readFileSync(file));
   }
   return hash.digest("hex");
 }
