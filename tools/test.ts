@@ -42,18 +42,23 @@ function jobsOf(chosen: readonly string[]): Job[] {
 }
 
 /**
- * Runs the jobs in their order, several at a time. Browsers wait for the end of `network`: whenever an address of this
- * machine comes or goes, Chromium fails the requests that it is opening (ERR_NETWORK_CHANGED), also those to 127.0.0.1.
+ * Runs the jobs in their order, several at a time. Browsers let others pass until `network` has ended: whenever an address
+ * of this machine comes or goes, Chromium fails the requests that it is opening (ERR_NETWORK_CHANGED), also to 127.0.0.1.
  */
 async function runJobs(jobs: readonly Job[], run: TestRun): Promise<readonly TestTally[]> {
   const waiting = [...jobs];
   const tallies: TestTally[] = [];
   let networkJob: Promise<TestTally> | undefined;
   const work = async (): Promise<void> => {
-    for (let job = waiting.shift(); job !== undefined; job = waiting.shift()) {
-      if (job.project === "browser") await networkJob;
-      const running = runJob(job, run);
-      if (job.project === "network") networkJob = running;
+    while (waiting.length > 0) {
+      const job = waiting.find(({ project }) => project !== "browser" || networkJob === undefined);
+      if (job === undefined) {
+        await networkJob;
+        continue;
+      }
+      waiting.splice(waiting.indexOf(job), 1);
+      let running = runJob(job, run);
+      if (job.project === "network") networkJob = running = running.finally(() => (networkJob = undefined));
       tallies.push(await running);
     }
   };
