@@ -66,14 +66,14 @@ test("a new password of the account does not end it, disabling the account does"
 });
 
 test("it stops when its time is over", async () => {
-  const { ask, world } = await withApp(hourMs);
+  const { advanceDate, ask } = await withApp(hourMs);
   expect(await ask()).toBe("in");
-  for (const machine of world.machines()) machine.wallOffsetMs += hourMs;
+  await advanceDate(hourMs);
   expect(await ask()).toBe("unauthenticated");
 });
 
 test("repeated use asks the masters nothing, and is recorded once an hour with the address", async () => {
-  const { ask, commands, gateway, masters, scope, settle, signIn, world } = await withApp();
+  const { advanceDate, ask, commands, gateway, masters, scope, settle, signIn, world } = await withApp();
   const { caller } = await signIn();
   await ask("192.0.2.1");
   const { getAppPassword } = masters.queries;
@@ -89,7 +89,9 @@ test("repeated use asks the masters nothing, and is recorded once an hour with t
   expect(commands.filter((name) => name === "recordUse")).toHaveLength(1);
   const [own] = await settle(gateway.appPasswords.list(caller, scope()));
   expect(own?.appPassword.lastAddress).toBe("192.0.2.1");
-  await world.runFor(hourMs);
+  // A gateway's own pause between two records does not follow the date.
+  await world.runFor(60_000);
+  await advanceDate(hourMs - 60_000);
   await ask("192.0.2.3");
   await world.runFor(100);
   const [later] = await settle(gateway.appPasswords.list(caller, scope()));
@@ -97,13 +99,13 @@ test("repeated use asks the masters nothing, and is recorded once an hour with t
 });
 
 test("dangerous changes need the password again after 10 minutes, and any gateway knows that it was given", async () => {
-  const { elsewhere, gateway, scope, settle, signIn, world } = await withApp();
+  const { advanceDate, elsewhere, gateway, scope, settle, signIn } = await withApp();
   const { caller, token } = await signIn();
   const { tokenSha256: hash, userId } = caller;
   const change = (): Promise<unknown> =>
     settle(gateway.sessions.authorise({ token, ip: undefined, permission: "confirmedPerson" }, scope()));
   await change();
-  await world.runFor(11 * 60_000);
+  await advanceDate(11 * 60_000);
   await expect(change()).rejects.toMatchObject({ kind: "passwordNeeded" });
   await expect(settle(gateway.sessions.confirm(caller, "wrong password", scope()))).rejects.toMatchObject({
     kind: "denied",
@@ -111,7 +113,7 @@ test("dangerous changes need the password again after 10 minutes, and any gatewa
   await expect(change()).rejects.toMatchObject({ kind: "passwordNeeded" });
   await elsewhere({ case: "confirmSession", value: create(ConfirmSessionSchema, { tokenSha256: hash, userId }) });
   await change();
-  await world.runFor(11 * 60_000);
+  await advanceDate(11 * 60_000);
   await settle(gateway.sessions.confirm(caller, ada.password, scope()));
   await change();
 });

@@ -117,9 +117,9 @@ describe("an account with channels", () => {
 
   test("has a time limit", async () => {
     const { ticket } = await passwordGiven();
-    await edge.world.runFor(5 * 60_000);
+    await edge.advanceDate(5 * 60_000);
     expect(await enter(ticket, newestCode())).toBe("precondition");
-    await edge.world.runFor(5 * 60_000);
+    await edge.advanceDate(5 * 60_000);
     expect(await enter(ticket, newestCode())).toBe("notFound");
   });
 });
@@ -153,9 +153,9 @@ describe("an account with an authenticator app", () => {
     const way = "authenticator";
     const answers: string[] = [];
     for (let count = 0; count < 18; count++) {
-      await edge.world.runFor(61_000);
+      await edge.advanceDate(61_000);
       const { ticket } = await passwordGiven();
-      await edge.world.runFor(61_000);
+      await edge.advanceDate(61_000);
       answers.push(await enter(ticket, wrong(shown(secret)), { way }));
     }
     expect(answers.slice(-3)).toEqual(["unauthenticated", "tooBusy", "tooBusy"]);
@@ -164,7 +164,7 @@ describe("an account with an authenticator app", () => {
     const account = { ...renewed, isAdmin: false, phone: "", channels: [], isForced: true };
     await edge.settle(apiOf(edge.gateway, caller, edge.scope()).createUser(account));
     const { ticket } = await passwordGiven(undefined, renewed);
-    await edge.world.runFor(61_000);
+    await edge.advanceDate(61_000);
     expect(await enter(ticket, shown(secret), { way })).toHaveLength(43);
   });
 

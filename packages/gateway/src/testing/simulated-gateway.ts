@@ -68,6 +68,8 @@ export interface SimulatedGateway extends ConnectedGateway {
   scope(signal?: AbortSignal): RequestScope;
   /** From now on simulated time follows real time. */
   followRealTime(): RealTime;
+  /** Sets the date of all machines ahead. Running for a simulated hour instead takes seconds. */
+  advanceDate(byMs: number): Promise<void>;
   /** Waits for a promise while simulated time advances. */
   settle<T>(promise: Promise<T>): Promise<T>;
   /** Reads a stream to its end. */
@@ -77,6 +79,9 @@ export interface SimulatedGateway extends ConnectedGateway {
   /** Starts a new session. */
   signIn(account?: typeof ada): Promise<StartedSession>;
 }
+
+/** A master believes a new date after its next comparison of clocks, which comes within this time. */
+const clockComparisonMs = 1200;
 
 const shape = {
   masterCount: 1,
@@ -162,6 +167,10 @@ export function createSimulatedGateway(
     followRealTime: () => {
       isLive = true;
       return followRealTime(world);
+    },
+    advanceDate: async (byMs) => {
+      for (const machine of world.machines()) machine.wallOffsetMs += byMs - clockComparisonMs;
+      await world.runFor(clockComparisonMs);
     },
     settle,
     readAll: (source) => settle(collect(source)),
