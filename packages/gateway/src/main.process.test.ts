@@ -32,7 +32,9 @@ function run(parameters: readonly string[], environment: Record<string, string> 
     directory,
     ...parameters,
   ];
-  const child = spawn(process.execPath, all, { env: { PATH: process.env["PATH"] ?? "", ...environment } });
+  // Node's own settings select the bundle and the compile cache.
+  const inherited = Object.entries(process.env).filter(([name]) => /^(PATH$|NODE_)/.test(name));
+  const child = spawn(process.execPath, all, { env: { ...Object.fromEntries(inherited), ...environment } });
   let output = "";
   for (const stream of [child.stdout, child.stderr]) stream.on("data", (bytes: Buffer) => (output += bytes.toString()));
   return { child, output: () => output, exit: once(child, "close").then(([code]) => code as number | null) };

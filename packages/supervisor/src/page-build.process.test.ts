@@ -1,13 +1,20 @@
-import { cp, mkdir, mkdtemp, readFile, rm, symlink } from "node:fs/promises";
+import { cp, mkdir, mkdtemp, readFile, rm, symlink, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, inject, test } from "vitest";
 import { ensurePageBuilt } from "./page-build.ts";
 
 const checkout = path.resolve(import.meta.dirname, "../../..");
 let root = "";
 
-/** A checkout of its own, with what is installed in this one. */
+const smallPage = {
+  "index.html": '<link rel="stylesheet" href="/small.css" /><script type="module" src="/small.js"></script>',
+  "small.css": "body { margin: 0; }",
+  "small.js": 'document.title = "small";',
+  "vite.config.ts": "export default {};",
+};
+
+/** A checkout of its own, with what is installed in this one. Only a soak builds the real page. */
 beforeAll(async () => {
   root = await mkdtemp(path.join(tmpdir(), "holdfast-page-"));
   for (const name of ["pnpm-lock.yaml", "tsconfig.base.json", "tsconfig.web.json"])
@@ -19,6 +26,8 @@ beforeAll(async () => {
     await mkdir(path.join(from, "node_modules"), { recursive: true });
     await symlink(path.join(from, "node_modules"), path.join(to, "node_modules"));
   }
+  if (inject("isSoak")) return;
+  for (const [name, text] of Object.entries(smallPage)) await writeFile(path.join(root, "packages/web", name), text);
 });
 afterAll(async () => rm(root, { recursive: true, force: true }));
 

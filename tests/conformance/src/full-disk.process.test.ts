@@ -120,7 +120,8 @@ it.skipIf(!isRoot)(
   async () => {
     const folder = await smallDisk(600 * 1024 * 1024);
     const dataPath = path.join(folder, "data");
-    let cluster = await startLocalCluster({ dataPath });
+    const flags = inject("isSoak") ? [] : ["--masters", "1"];
+    let cluster = await startLocalCluster({ dataPath, flags });
     cleanups.push(() => cluster.stop());
     await uploadUntilFull(await signIn(cluster.origin), "first");
     // Chunkservers must stop earlier than masters on the same disk, which refuse changes below 5 %.
@@ -130,7 +131,7 @@ it.skipIf(!isRoot)(
     if (inject("isSoak")) {
       await uploadUntilFull(await signIn(cluster.origin), "second");
       await cluster.stop();
-      cluster = await startLocalCluster({ dataPath });
+      cluster = await startLocalCluster({ dataPath, flags });
       await makeRoomAndUseIt(cluster.origin);
     }
     expect(cluster.output()).not.toMatch(/^\S+ ended/m);

@@ -3,7 +3,14 @@ export type { CommandResult } from "./command-line.ts";
 export { signIn, signInAsNewUser } from "./edge-client.ts";
 export type { EdgeClient, PutOptions } from "./edge-client.ts";
 export { freePort, freePorts } from "./free-port.ts";
-export { runSupervisor, smallestCluster, startLocalCluster, testUser, withoutWaits } from "./local-cluster.ts";
+export {
+  runSupervisor,
+  oneProcess,
+  smallestCluster,
+  startLocalCluster,
+  testUser,
+  withoutWaits,
+} from "./local-cluster.ts";
 export type { LocalCluster, LocalClusterOptions, StartedSupervisor } from "./local-cluster.ts";
 export { percentile, spread } from "./percentile.ts";
 export { readMetric } from "./read-metric.ts";

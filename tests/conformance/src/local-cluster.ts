@@ -13,6 +13,9 @@ export const testUser = { email: "ada@example.org", password: "correct horse bat
 /** Flags for three processes instead of eight: for tests in which neither Raft nor replicas are the subject. */
 export const smallestCluster = ["--masters", "1", "--chunkservers", "1", "--replication", "1"] as const;
 
+/** Flags for one process with all roles, which starts for half the cost: for tests that don't touch single processes. */
+export const oneProcess = ["--small"] as const;
+
 /** Flags for tests that wait for a repair or a trim. */
 export const withoutWaits = ["--preset", "test"] as const;
 

@@ -5,7 +5,7 @@ import path from "node:path";
 import { Liveness } from "@holdfast/proto/model/v1/model";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { type EdgeClient, signIn } from "./edge-client.ts";
-import { type LocalCluster, startLocalCluster } from "./local-cluster.ts";
+import { type LocalCluster, type LocalClusterOptions, oneProcess, startLocalCluster } from "./local-cluster.ts";
 import { NodeStart } from "./node-start.ts";
 import { waitFor } from "./wait-for.ts";
 
@@ -23,8 +23,8 @@ beforeAll(async () => {
 });
 afterAll(() => shared.cluster.destroy());
 
-async function started(dataPath?: string): Promise<{ cluster: LocalCluster; client: EdgeClient }> {
-  const cluster = await startLocalCluster({ flags: small, ...(dataPath === undefined ? {} : { dataPath }) });
+async function started(options: LocalClusterOptions = {}): Promise<{ cluster: LocalCluster; client: EdgeClient }> {
+  const cluster = await startLocalCluster({ flags: small, ...options });
   cleanups.push(() => cluster.destroy());
   return { cluster, client: await signIn(cluster.origin) };
 }
@@ -66,7 +66,7 @@ describe("the chunkservers of npm start", () => {
     expect(await cluster.stop()).toBe(0);
     expect(performance.now() - stoppedAtMs).toBeLessThan(12_000);
 
-    const again = await started(cluster.dataPath);
+    const again = await started({ dataPath: cluster.dataPath });
     const after = await again.client.admin.listLocalNodes({});
     expect(after.nodes.map(({ name, state }) => `${name} ${state}`)).toEqual([
       ...["node-1 stopped", "node-2 running", "node-3 running"],
@@ -145,7 +145,7 @@ describe("holdfast node start", () => {
   });
 
   it("is refused with the token of another cluster and in the directory of one", async () => {
-    const [one, other] = [shared, await started()];
+    const [one, other] = [shared, await started({ flags: [...small, ...oneProcess] })];
     const folder = await mkdtemp(path.join(tmpdir(), "holdfast-node-"));
     cleanups.push(() => rm(folder, { recursive: true, force: true }));
     const tokenOf = async ({ client }: { readonly client: EdgeClient }): Promise<string> =>

@@ -2,14 +2,16 @@ import { randomBytes } from "node:crypto";
 import { cp, mkdir, mkdtemp, readdir, readFile, rename, rm, stat, truncate } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { expect, it, onTestFinished } from "vitest";
+import { expect, inject, it, onTestFinished } from "vitest";
 import { CommandLine } from "./command-line.ts";
 import { signIn, type EdgeClient } from "./edge-client.ts";
 import { freePort } from "./free-port.ts";
-import { runSupervisor, startLocalCluster, withoutWaits } from "./local-cluster.ts";
+import { oneProcess, runSupervisor, startLocalCluster, withoutWaits } from "./local-cluster.ts";
 import { waitFor } from "./wait-for.ts";
 
-const shape = [...withoutWaits, "--chunkservers", "2", "--replication", "2"];
+/** The flags of every start. In a soak each role has a process of its own. */
+const common = [...withoutWaits, ...(inject("isSoak") ? [] : oneProcess), "--chunkservers", "2", "--replication", "2"];
+const shape = [...common, "--masters", "3"];
 
 interface Stored {
   readonly entryId: bigint;
@@ -123,7 +125,7 @@ it("a restore keeps a last replica that the backup marks for removal, and a node
   const folder = await mkdtemp(path.join(tmpdir(), "holdfast-losses-"));
   onTestFinished(() => rm(folder, { recursive: true }));
   const [dataPath, backup] = [path.join(folder, "data"), path.join(folder, "backup")];
-  const flags = [...withoutWaits, "--masters", "1", "--chunkservers", "2", "--replication", "2"];
+  const flags = [...common, "--masters", "1"];
   const cluster = await startLocalCluster({ dataPath, flags });
   onTestFinished(() => cluster.destroy());
   const client = await signIn(cluster.origin);

@@ -5,7 +5,7 @@ import path from "node:path";
 import { promisify } from "node:util";
 import { afterEach, describe, expect, it } from "vitest";
 import { signIn } from "./edge-client.ts";
-import { type LocalCluster, startLocalCluster, testUser } from "./local-cluster.ts";
+import { type LocalCluster, oneProcess, startLocalCluster, testUser } from "./local-cluster.ts";
 
 const root = path.resolve(import.meta.dirname, "../../..");
 const nobody = 65_534;
@@ -124,7 +124,7 @@ describe.skipIf(!canBeNobody)("another user of the machine", () => {
   it("loses access to an old cluster without certificates after its upgrade", async () => {
     const dataPath = await mkdtemp(path.join(tmpdir(), "holdfast-open-"));
     cleanups.push(() => rm(dataPath, { recursive: true, force: true }));
-    const before = await startLocalCluster({ flags: shape, dataPath });
+    const before = await startLocalCluster({ flags: [...shape, ...oneProcess], dataPath });
     const bytes = Buffer.alloc(5_000_000, "dear diary ");
     expect((await (await signIn(before.origin)).put("diary.txt", bytes)).status).toBe(201);
     expect(await before.stop()).toBe(0);

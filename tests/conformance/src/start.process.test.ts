@@ -119,20 +119,27 @@ async function expectStatus({ origin, dataPath }: LocalCluster, token: string): 
   expect((await admin("events", "--limit", "5")).stdout.toString().trim().split("\n").length).toBe(5);
 }
 
+/** Stops the default cluster, of which no process and no pid file remains. */
+async function expectCleanStop(cluster: LocalCluster): Promise<void> {
+  const pids = await Promise.all(
+    ["master-1", "master-2", "master-3", "node-1", "node-2", "node-3", "node-4", "gateway-1"].map(cluster.pid),
+  );
+  expect(pids.every((pid) => pid !== undefined)).toBe(true);
+  expect(await cluster.stop()).toBe(0);
+  for (const pid of pids) expect(() => process.kill(pid ?? 0, 0)).toThrow("ESRCH");
+  expect((await readdir(path.join(cluster.dataPath, "run"))).filter((name) => name.endsWith(".pid"))).toEqual([]);
+}
+
 describe("npm start", () => {
-  it("offers a one-time set-up link when there is no account, and stops cleanly", async () => {
-    const cluster = await started({ isWithoutUser: true });
+  it("offers a one-time set-up link when there is no account, and restarts a process a second after it died", async () => {
+    const cluster = await started({ isWithoutUser: true, flags: smallestCluster });
     expect(cluster.output()).toMatch(/link works once\): http:\/\/127\.0\.0\.1:\d+\/setup\?token=\S{20,}/);
-    const pids = await Promise.all(
-      ["master-1", "master-2", "master-3", "node-1", "node-2", "node-3", "node-4", "gateway-1"].map(cluster.pid),
-    );
-    expect(pids.every((pid) => pid !== undefined)).toBe(true);
-    expect(await cluster.stop()).toBe(0);
-    for (const pid of pids) expect(() => process.kill(pid ?? 0, 0)).toThrow("ESRCH");
-    expect((await readdir(path.join(cluster.dataPath, "run"))).filter((name) => name.endsWith(".pid"))).toEqual([]);
+    const killed = await cluster.kill("node-1");
+    await waitFor("node-1 to be back", async () => ![undefined, killed].includes(await cluster.pid("node-1")));
+    expect(cluster.output()).toContain("node-1 ended (signal SIGKILL); starting it again in 1 s");
   });
 
-  it("refuses a second instance on the same data, shows its status, and keeps everything over a restart", async () => {
+  it("refuses a second instance on the same data, shows its status, stops cleanly, and keeps everything over a restart", async () => {
     const cluster = await started();
     const second = await refusal(cluster.dataPath, await freePort());
     expect(second.code).toBe(1);
@@ -143,7 +150,7 @@ describe("npm start", () => {
     expect((await client.put("small.txt", small)).status).toBe(201);
     expect((await client.put("large.bin", large)).status).toBe(201);
     await expectStatus(cluster, client.token);
-    expect(await cluster.stop()).toBe(0);
+    await expectCleanStop(cluster);
 
     const startedAtMs = performance.now();
     const again = await startLocalCluster({ dataPath: cluster.dataPath });
@@ -159,15 +166,5 @@ describe("npm start", () => {
       const bytes = Buffer.from(await (await back.get(entry.entryId)).arrayBuffer());
       expect(bytes.equals(entry.name === "small.txt" ? small : large)).toBe(true);
     }
-  });
-
-  it("restarts a process a second after it died", async () => {
-    const cluster = await started({ flags: smallestCluster });
-    const killed = await cluster.kill("node-1");
-    await waitFor("node-1 to be back", async () => {
-      const pid = await cluster.pid("node-1");
-      return pid !== undefined && pid !== killed;
-    });
-    expect(cluster.output()).toContain("node-1 ended (signal SIGKILL); starting it again in 1 s");
   });
 });

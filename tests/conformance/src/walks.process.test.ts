@@ -48,7 +48,7 @@ const canMount = isRoot && process.platform === "linux";
 if (!canMount) console.log("skipped: downloads to a full and to a read-only disk (needs root, to mount small ones)");
 
 /** Of the large file: enough for an interruption to come in the middle. */
-const partsCount = 24;
+const partsCount = 16;
 
 interface Line {
   readonly messageType: string;

@@ -9,7 +9,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { CommandLine } from "../../../../tests/conformance/src/command-line.ts";
 import {
   type LocalCluster,
-  smallestCluster,
+  oneProcess,
   startLocalCluster,
   testUser,
 } from "../../../../tests/conformance/src/local-cluster.ts";
@@ -26,14 +26,14 @@ const signIn = (password: string = testUser.password) =>
 
 async function restart(...flags: string[]): Promise<void> {
   await cluster.stop();
-  cluster = await startLocalCluster({ dataPath, flags: [...smallestCluster, ...flags] });
+  cluster = await startLocalCluster({ dataPath, flags: [...oneProcess, ...flags] });
 }
 
 beforeAll(async () => {
   dataPath = await mkdtemp(path.join(tmpdir(), "holdfast-restarts-"));
   cluster = await startLocalCluster({
     dataPath,
-    flags: [...smallestCluster, "--recover-account", "nobody@example.org"],
+    flags: [...oneProcess, "--recover-account", "nobody@example.org"],
   });
   const options = { headers: { Authorization: `Bearer ${(await signIn()).token}` } };
   const security = createClient(SecurityService, transport());

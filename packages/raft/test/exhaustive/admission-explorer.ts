@@ -55,14 +55,20 @@ function admissionOf(place: number, members: readonly Member[]): Admission {
 
 /** Only the last answer of each member matters, and how often a folder id was new. */
 function keyOf(members: readonly Member[]): string {
-  return JSON.stringify(
-    members.map(({ cofounders, answers, ...member }) => [
-      ...[member, [...cofounders]],
-      [...new Map(answers)]
-        .sort(([left], [right]) => left - right)
-        .map(([peer, answer]) => [peer, { ...answer, cofounders: [...answer.cofounders] }]),
-    ]),
-  );
+  for (const member of members) if (!keysOfMembers.has(member)) keysOfMembers.set(member, keyOfMember(member));
+  return members.map((member) => keysOfMembers.get(member)).join();
+}
+
+/** A step changes one member and shares the others. */
+const keysOfMembers = new WeakMap<Member, string>();
+
+function keyOfMember({ cofounders, answers, ...member }: Member): string {
+  return JSON.stringify([
+    ...[member, [...cofounders]],
+    [...new Map(answers)]
+      .sort(([left], [right]) => left - right)
+      .map(([peer, answer]) => [peer, { ...answer, cofounders: [...answer.cofounders] }]),
+  ]);
 }
 
 /** Breadth-first search over all orders in which members ask, answer, decide, work and lose their folders. */

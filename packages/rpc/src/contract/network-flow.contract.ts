@@ -16,6 +16,11 @@ import {
   type NetworkHarness,
 } from "./network-harness.ts";
 
+const frameBytes = 256 * 1024;
+const frame = new Uint8Array(frameBytes);
+/** More than the 48 MiB that may be under way. */
+const frameCount = 200;
+
 /** Tests back-pressure and size limits. */
 export function networkFlowContract(start: () => Promise<NetworkHarness>): void {
   const { harness, listen, control, data } = networkUnderTest(start);
@@ -35,11 +40,9 @@ export function networkFlowContract(start: () => Promise<NetworkHarness>): void 
         },
       }),
     );
-    const frameBytes = 256 * 1024;
-    const frameCount = 400;
     let made = 0;
     async function* requests(): AsyncGenerator<WriteChunkRequest> {
-      for (; made < frameCount; made++) yield dataFrame(new Uint8Array(frameBytes));
+      for (; made < frameCount; made++) yield dataFrame(frame);
     }
     const call = collect(data(address).writeChunk(requests()));
     await harness().eventually(() => made > 2);
@@ -57,11 +60,10 @@ export function networkFlowContract(start: () => Promise<NetworkHarness>): void 
 
   test("a fast handler waits for a slow caller", async () => {
     let made = 0;
-    const frameBytes = 256 * 1024;
     const address = await listen(
       served({
         async *readChunk() {
-          for (; made < 400; made++) yield create(ReadChunkResponseSchema, { data: new Uint8Array(frameBytes) });
+          for (; made < frameCount; made++) yield create(ReadChunkResponseSchema, { data: frame });
         },
       }),
     );
@@ -76,7 +78,7 @@ export function networkFlowContract(start: () => Promise<NetworkHarness>): void 
     expect(made * frameBytes).toBeLessThan(48 * 1024 * 1024);
     let count = 1;
     while ((await harness().settle(answers.next())).done !== true) count++;
-    expect(count).toBe(400);
+    expect(count).toBe(frameCount);
   });
 
   test("a message over the limit is refused with tooLarge on the way out and back", async () => {

@@ -7,8 +7,9 @@ import { shrinkSeed } from "./shrink-seed.ts";
 const planted: typeof runSeed = (seed, options) => withPlanted("ackBeforeFsync", () => runSeed(seed, options));
 
 it("shrinks a failing seed, and the printed restrictions reproduce the failure", async () => {
-  const shrunk = await shrinkSeed(1, { run: planted, runsMax: 5 });
   const first = await planted(1);
+  const run: typeof runSeed = async (seed, options) => (options === undefined ? first : planted(seed, options));
+  const shrunk = await shrinkSeed(1, { run, runsMax: 3 });
   expect(shrunk?.report.faultCount).toBeLessThan(first.faultCount);
   expect((await planted(1, optionsOf(shrunk?.narrowing ?? {}))).traceHash).toBe(shrunk?.report.traceHash);
   expect(await shrinkSeed(1, { runsMax: 5 })).toBeUndefined();

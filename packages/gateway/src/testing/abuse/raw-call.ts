@@ -1,3 +1,5 @@
+import { once } from "node:events";
+import { request as httpRequest, type IncomingMessage } from "node:http";
 import type { DescMethod, JsonObject } from "@bufbuild/protobuf";
 
 /** What a gateway answered, as a thief would look through it. */
@@ -38,22 +40,33 @@ export async function callMethod(to: RawRequest, method: DescMethod, request: Js
   return isStream ? { ...answer, isServed: answer.isServed && !answer.body.startsWith("\u0002") } : answer;
 }
 
-/** Sends any request. */
+/** The method is GET by default. */
+interface RequestParts {
+  readonly method?: string;
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly body?: string | Uint8Array;
+}
+
+/** Sends any request. Not with `fetch`, which would cost more than the gateway's answer. */
 export async function sendRequest(
   { origin, credential, ip }: RawRequest,
   path: string,
-  { headers, ...init }: Omit<RequestInit, "headers"> & { readonly headers?: Readonly<Record<string, string>> },
+  { method = "GET", headers, body: sent }: RequestParts,
 ): Promise<RawAnswer> {
   const authorization = credential === undefined ? {} : { Authorization: `Bearer ${credential}` };
-  const response = await fetch(origin + path, {
-    ...init,
-    redirect: "manual",
-    headers: { ...headers, ...authorization, "X-Forwarded-For": ip },
+  const length = sent === undefined ? {} : { "Content-Length": Buffer.byteLength(sent) };
+  const request = httpRequest(origin + path, {
+    method,
+    headers: { ...headers, ...authorization, ...length, "X-Forwarded-For": ip },
   });
-  const body = Buffer.from(await response.arrayBuffer()).toString("latin1");
+  const [response] = (await once(request.end(sent), "response")) as [IncomingMessage];
+  let body = "";
+  response.on("data", (part: Buffer) => (body += part.toString("latin1")));
+  await once(response, "end");
+  const { statusCode = 0 } = response;
   const decoded = (body.match(/[\w+/-]{12,}={0,2}/g) ?? []).map((word) =>
     Buffer.from(word, "base64").toString("latin1"),
   );
-  const text = [JSON.stringify([...response.headers]), body, ...decoded].join("\n");
-  return { isServed: response.ok, text, body };
+  const text = [JSON.stringify(response.headers), body, ...decoded].join("\n");
+  return { isServed: statusCode >= 200 && statusCode < 300, text, body };
 }
