@@ -5,8 +5,8 @@ import { sparsePacksSet } from "../domain/files/content/state.ts";
 import { childNamed } from "../domain/files/entries/children.ts";
 import { childSortKey } from "../domain/files/entries/collation.ts";
 import type { EntryRecord } from "../domain/files/entries/entry-record.ts";
-import { ownerOf } from "../domain/files/entries/new-owners.ts";
 import { isGone } from "../domain/files/entries/lookup.ts";
+import { ownerOf } from "../domain/files/entries/new-owners.ts";
 import {
   childrenSet,
   childTable,
@@ -25,6 +25,7 @@ import { usageTable } from "../domain/kernel/state.ts";
 import { orderedCount, orderedHas, orderedPage } from "../domain/store/ordered-index.ts";
 import { parseTableKey } from "../domain/store/tables.ts";
 import { idKey, newestFirstKey } from "../domain/store/time-key.ts";
+import { checkShares } from "./check-shares.ts";
 import type { DomainWorld } from "./domain-world.ts";
 
 /** Checks that all tables about files are consistent: folders, paths, sums, uploads and chunks. */
@@ -41,6 +42,7 @@ export function checkAgreement(world: DomainWorld): void {
   checkSums(world, entries);
   checkEvictionIndex(world, entries);
   checkUploads(world);
+  checkShares(world.tables, entries, (tag) => rows(world, tag));
   checkChunks(world);
 }
 

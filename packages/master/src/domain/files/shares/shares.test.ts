@@ -1,0 +1,300 @@
+/** "line N" is a rule of ADR 46. */
+import { asAccount, roles, sharedWithMeId } from "@holdfast/base";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { afterEach, beforeEach, expect, test } from "vitest";
+import { checkAgreement } from "../../../testing/check-agreement.ts";
+import { commitFile, DomainWorld, moveEntry, startUpload } from "../../../testing/domain-world.ts";
+import { evolve } from "../../features.ts";
+import { usersTable } from "../../kernel/users.ts";
+import { decideContinueCopy } from "../copy/decide.ts";
+import { stepEntriesMax } from "../copy/step.ts";
+import { decideContinuePurge } from "../entries/decide-purge.ts";
+import { recentVersionsMax } from "../versions/retention.ts";
+import { decideRemoveOrphans, eventsToFreeReservedName } from "./decide.ts";
+
+const [ann, bob, cy] = [1, 2, 3] as const;
+const [secretId, tripsId, innerId, fileId] = [4, 5, 6, 7] as const;
+const { viewer, editor, manager } = roles;
+let world: DomainWorld;
+
+// Each root folder has its account's id. Ann has /Secret/Trips/Inner/plan.txt.
+beforeEach(() => {
+  world = new DomainWorld();
+  for (const name of ["ann", "bob", "cy"]) world.user(`${name}@example.org`);
+  world.file(ann, world.folder(ann, world.folder(ann, world.folder(ann, ann, "Secret"), "Trips"), "Inner"), "plan.txt");
+});
+afterEach(() => checkAgreement(world));
+
+const share = (entryId: number, granteeId: number, role: number, userId: number = ann) =>
+  world.run({ kind: "setShares", userId, entryId, granteeIds: [granteeId], granteeNames: [], role });
+const unshare = (entryId: number, granteeId: number, userId: number = ann) =>
+  world.run({ kind: "removeShare", userId, entryId, granteeId, granteeName: "" });
+const trash = (userId: number, entryId: number) =>
+  world.run({ kind: "trashEntry", userId, entryId, onlyIfEmpty: false });
+const restore = (userId: number, entryId: number, targetParentId = 0) =>
+  world.run({ kind: "restoreEntry", userId, entryId, targetParentId });
+const save = (userId: number, parentId: number, name: string, byte: number) =>
+  world.run(
+    commitFile({
+      userId,
+      parentId,
+      name,
+      conflict: ConflictPolicy.REPLACE,
+      sizeBytes: 1,
+      inlineContent: Uint8Array.of(byte),
+    }),
+  );
+const namesIn = (userId: number, path: string) =>
+  world.ask(asAccount(userId), "listFolder", { path }).entries.map(({ name }) => name);
+const received = (userId: number) => namesIn(userId, "/Shared with me");
+const stat = (userId: number, path: string) => world.ask(asAccount(userId), "resolvePath", { path });
+const trashOf = (userId: number) => {
+  const { entries, origins } = world.ask(asAccount(userId), "listTrash", {});
+  return entries.map(({ name }, at) => [
+    name,
+    origins[at]?.path,
+    origins[at]?.trashedBy?.email,
+    origins[at]?.owner?.email,
+  ]);
+};
+const finishCopies = () => {
+  while (world.apply(decideContinueCopy(world.tables, { evolve, isDiskLow: false })) > 0);
+};
+const fillBeyondOneStep = () => {
+  for (let number = 0; number < stepEntriesMax; number++) world.file(ann, innerId, `file ${number}`);
+};
+
+test("bad input is refused and changes nothing", () => {
+  share(tripsId, bob, editor);
+  const goneId = world.folder(ann, ann, "Gone");
+  trash(ann, goneId);
+  const eventCount = world.history.length;
+  const named = (...granteeNames: string[]) =>
+    world.run({ kind: "setShares", userId: ann, entryId: innerId, granteeIds: [], granteeNames, role: viewer });
+  expect([
+    named("CY@example.org", "nobody@example.org"),
+    share(tripsId, 99, viewer),
+    share(goneId, cy, viewer),
+  ]).toEqual(Array(3).fill("notFound"));
+  expect([
+    named(),
+    share(tripsId, cy, roles.owner),
+    share(tripsId, cy, 0),
+    share(ann, cy, viewer),
+    share(tripsId, ann, viewer),
+  ]).toEqual(Array(5).fill("invalidArgument"));
+  expect([share(tripsId, cy, viewer, bob), unshare(innerId, bob), unshare(tripsId, cy)]).toEqual([
+    "denied",
+    "precondition",
+    "notFound",
+  ]);
+  expect(world.history).toHaveLength(eventCount);
+});
+
+test("line 1: a move to another owner is a copy, and the original is in its owner's trash", () => {
+  share(tripsId, bob, editor);
+  expect(world.must(moveEntry({ userId: bob, entryId: fileId, targetParentId: bob })).entryId).not.toBe(fileId);
+  expect([namesIn(bob, "/"), namesIn(ann, "/Secret/Trips/Inner")]).toEqual([["plan.txt"], []]);
+  expect(trashOf(ann)).toEqual([["plan.txt", "/Secret/Trips/Inner", "bob@example.org", undefined]]);
+  expect(stat(bob, "/plan.txt").entry?.ownerId).toBe(BigInt(bob));
+});
+
+test.each([
+  ["is in the trash when its copy is complete", () => undefined, []],
+  ["stays if it got new content meanwhile", () => save(ann, innerId, "late", 1), ["Inner"]],
+  ["stays if the share ended meanwhile", () => unshare(tripsId, bob), ["Inner"]],
+])("line 1: a large folder %s", (_what, meanwhile, left) => {
+  fillBeyondOneStep();
+  share(tripsId, bob, editor);
+  expect(world.must(moveEntry({ userId: bob, entryId: innerId, targetParentId: bob })).isCopying).toBe(true);
+  expect(namesIn(ann, "/Secret/Trips")).toEqual(["Inner"]);
+  meanwhile();
+  finishCopies();
+  expect(namesIn(ann, "/Secret/Trips")).toEqual(left);
+  if (left.length === 0) expect(namesIn(bob, "/Inner")).toHaveLength(stepEntriesMax + 1);
+});
+
+test("a viewer's copy does not hold up the owner", () => {
+  fillBeyondOneStep();
+  share(tripsId, bob, viewer);
+  const copy = { entryId: tripsId, targetParentId: bob, targetName: "", conflict: ConflictPolicy.FAIL };
+  const { entryId } = world.must({ kind: "copyEntry", userId: bob, ...copy });
+  expect(trash(ann, fileId)).toEqual({ entryId: fileId });
+  expect(() => world.ask(asAccount(bob), "getCopy", { entryId: BigInt(entryId) })).toThrow(/incomplete/);
+});
+
+test("line 2: what an editor deletes is in both trashes, and they can put it back while an editor", () => {
+  share(tripsId, bob, editor);
+  share(tripsId, cy, editor);
+  trash(bob, innerId);
+  expect(trashOf(bob)).toEqual([["Inner", "/Shared with me/Trips", "bob@example.org", "ann@example.org"]]);
+  expect([trashOf(cy), restore(cy, innerId), restore(bob, innerId, bob)]).toEqual([[], "notFound", "invalidArgument"]);
+  expect(world.run({ kind: "purgeEntry", userId: bob, entryId: innerId })).toBe("denied");
+  world.must({ kind: "emptyTrash", userId: bob });
+  share(tripsId, bob, viewer);
+  expect([trashOf(bob), restore(bob, innerId)]).toEqual([[], "notFound"]);
+  share(tripsId, bob, editor);
+  restore(bob, innerId);
+  expect([trashOf(ann), trashOf(bob), namesIn(cy, "/Shared with me/Trips/Inner")]).toEqual([[], [], ["plan.txt"]]);
+});
+
+test("line 3: a share sleeps while a folder above it is in the trash, and goes with its entry", () => {
+  share(tripsId, bob, editor);
+  trash(ann, secretId);
+  expect([received(bob), save(bob, innerId, "new", 1)]).toEqual([[], "notFound"]);
+  restore(ann, secretId);
+  expect(received(bob)).toEqual(["Trips"]);
+  world.must({ kind: "purgeEntry", userId: ann, entryId: secretId });
+  while (world.apply(decideContinuePurge(world.tables, 10)) > 0);
+  expect([1, 2].map(() => world.apply(decideRemoveOrphans(world.tables, 10)))).toEqual([1, 0]);
+});
+
+test("line 4: deleting a received folder hides it for that person, who can show it again", () => {
+  share(tripsId, bob, manager);
+  share(tripsId, cy, viewer);
+  trash(bob, tripsId);
+  expect([received(bob), received(cy), trashOf(ann)]).toEqual([[], ["Trips"], []]);
+  expect(world.ask(asAccount(bob), "listSharedWithMe", {}).shares).toMatchObject([{ isHidden: true }]);
+  world.must({ kind: "setShareHidden", userId: bob, entryId: tripsId, isHidden: false });
+  expect(received(bob)).toEqual(["Trips"]);
+  expect(world.run(moveEntry({ userId: bob, entryId: tripsId, targetParentId: bob }))).toBe("denied");
+});
+
+test("line 5: a share outlives who made it, and those of a removed account go", () => {
+  share(tripsId, bob, manager);
+  share(tripsId, cy, viewer, bob);
+  world.must({ kind: "removeUser", userId: bob, heirId: 0 });
+  expect(world.ask(asAccount(ann), "listShares", { entryId: BigInt(tripsId) }).shares).toMatchObject([
+    { grantee: { id: BigInt(cy) } },
+  ]);
+  expect([world.apply(decideRemoveOrphans(world.tables, 10)), received(cy)]).toEqual([1, ["Trips"]]);
+});
+
+test("line 7: every change of a share, or in one, changes the ETags of the receiver's root and of Shared with me", () => {
+  const steps = [
+    () => undefined,
+    () => share(tripsId, bob, viewer),
+    () => save(ann, innerId, "plan.txt", 9),
+    () => share(innerId, bob, editor),
+    () => share(tripsId, bob, manager),
+    () => world.must(moveEntry({ userId: ann, entryId: tripsId, targetName: "Tours" })),
+    () => unshare(tripsId, bob),
+  ];
+  const etags = () => ["/", "/Shared with me"].map((path) => stat(bob, path).entry?.tag);
+  expect(new Set(steps.flatMap((step) => (step(), etags()))).size).toBe(2 * steps.length);
+  const before = etags();
+  save(ann, secretId, "beside", 1);
+  expect(etags()).toEqual(before);
+});
+
+test("line 8: Shared with me is always there, and can't be changed", () => {
+  const folder = { kind: "createFolder", userId: bob, keepExisting: false, modifiedAtMs: 0 } as const;
+  expect(received(bob)).toEqual([]);
+  expect([trash(bob, sharedWithMeId), save(bob, sharedWithMeId, "new", 1)]).toEqual(["denied", "denied"]);
+  expect(world.run({ ...folder, parentId: bob, name: "Shared with me" })).toBe("nameTaken");
+  expect(world.run({ ...folder, parentId: 0, parentPath: "/Shared with me/x", createParents: true, name: "y" })).toBe(
+    "denied",
+  );
+});
+
+test("line 8: an own folder that had the name before the upgrade gets a number", () => {
+  world = new DomainWorld(6);
+  world.user();
+  world.file(ann, world.folder(ann, ann, "Shared with me"), "mine");
+  world.fold([{ kind: "featureLevelRaised", level: 7 }, ...eventsToFreeReservedName(world.tables)]);
+  expect([received(ann), namesIn(ann, "/Shared with me (2)")]).toEqual([[], ["mine"]]);
+});
+
+test("line 8: two shares of one name get names that differ and stay, and a renaming takes nobody's name", () => {
+  const [secondId, thirdId] = [world.folder(cy, cy, "trips"), world.folder(ann, ann, "Older")];
+  share(thirdId, bob, editor);
+  share(tripsId, bob, viewer);
+  share(secondId, bob, viewer, cy);
+  world.must(moveEntry({ userId: ann, entryId: thirdId, targetName: "Trips" }));
+  const ids = () => received(bob).map((name) => [name, Number(stat(bob, `/Shared with me/${name}`).entry?.entryId)]);
+  expect(ids()).toEqual([
+    ["Trips", tripsId],
+    ["trips (2)", secondId],
+    ["Trips (3)", thirdId],
+  ]);
+  unshare(thirdId, bob);
+  unshare(tripsId, bob);
+  expect(ids()).toEqual([["trips (2)", secondId]]);
+});
+
+test("lines 9 and 11: the stronger role counts, and nothing above the topmost share is named", () => {
+  share(secretId, cy, viewer);
+  share(tripsId, bob, viewer);
+  share(innerId, bob, editor);
+  const { entry, ancestors } = stat(bob, "/Shared with me/Trips/Inner/plan.txt");
+  expect([...ancestors, entry].map((one) => [one?.name, one?.role])).toEqual([
+    ["", undefined],
+    ["Shared with me", viewer],
+    ["Trips", viewer],
+    ["Inner", editor],
+    ["plan.txt", editor],
+  ]);
+  expect([received(bob), ancestors[2]?.parentId]).toEqual([["Trips"], BigInt(sharedWithMeId)]);
+  const { shares } = world.ask(asAccount(bob), "listShares", { entryId: BigInt(innerId) });
+  expect(shares.map(({ grantee, isInherited, entryName }) => [grantee?.email, isInherited, entryName])).toEqual([
+    ["bob@example.org", false, "Inner"],
+    ["bob@example.org", true, "Trips"],
+    ["cy@example.org", true, ""],
+  ]);
+  world.must({ kind: "setStar", userId: bob, entryId: fileId, isStarred: true });
+  expect(world.ask(asAccount(bob), "listStarred", {}).entries[0]?.folderPath).toBe("/Shared with me/Trips/Inner");
+});
+
+test("line 10: a move is previewed with who gains and who loses access", () => {
+  const otherId = world.folder(ann, ann, "Other");
+  share(tripsId, bob, editor);
+  share(otherId, cy, viewer);
+  const preview = (userId: number, targetId: number) => {
+    const { effect } = world.ask(asAccount(userId), "previewMove", {
+      entryIds: [BigInt(fileId)],
+      targetParentId: BigInt(targetId),
+    });
+    return [effect?.gaining, effect?.losing, [effect?.newOwner]].map((list) => list?.map((one) => one?.email).join());
+  };
+  expect(preview(ann, otherId)).toEqual(["cy@example.org", "bob@example.org", ""]);
+  expect(preview(ann, tripsId)).toEqual(["", "", ""]);
+  expect(preview(bob, 0)).toEqual(["", "ann@example.org", "bob@example.org"]);
+});
+
+test("line 12: no number of an editor's saves removes somebody else's version", () => {
+  share(fileId, bob, editor);
+  share(fileId, cy, editor);
+  save(cy, sharedWithMeId, "plan.txt", 200);
+  for (let byte = 2; byte < 2 * recentVersionsMax; byte++) save(bob, sharedWithMeId, "plan.txt", byte);
+  const authors = world
+    .ask(asAccount(cy), "listVersions", { entryId: BigInt(fileId) })
+    .versions.map((one) => one.authorEmail);
+  expect(authors).toEqual([
+    ...Array<string>(recentVersionsMax).fill("bob@example.org"),
+    "cy@example.org",
+    "ann@example.org",
+  ]);
+  expect(save(bob, innerId, "other.txt", 1)).toBe("notFound");
+});
+
+test("a guest's file counts for the owner, whose figures the guest is not told", () => {
+  share(tripsId, bob, editor);
+  world.tables.set(usersTable, [ann], { ...world.tables.get(usersTable, [ann])!, quotaBytes: 2 });
+  expect(save(bob, tripsId, "fits", 1)).toMatchObject({ name: "fits" });
+  const refused = world.decide(startUpload({ userId: bob, parentId: tripsId, sizeBytes: 5 }));
+  expect(refused).toEqual({ ok: false, error: { kind: "quotaExceeded", message: expect.stringMatching(/^\D+$/) } });
+});
+
+test("an upload takes no more parts once its share has ended", () => {
+  share(tripsId, bob, editor);
+  world.must(startUpload({ userId: bob, parentId: tripsId }));
+  const upload = { userId: bob, uploadId: "a".repeat(32), sha256: new Uint8Array(32) };
+  const part = (number: number) =>
+    world.run({ kind: "storeUploadPart", ...upload, part: number, lengthBytes: 1024, chunks: world.written(1024) });
+  expect(part(0)).toEqual({});
+  unshare(tripsId, bob);
+  expect([part(1), world.run({ kind: "commitUpload", ...upload, sizeBytes: 1024, partSha256s: [] })]).toEqual([
+    "notFound",
+    "notFound",
+  ]);
+});
