@@ -194,7 +194,7 @@ function createSignIn(
 /** What reads and writes files, with the limits of its memory. */
 function assembleFiles(
   config: GatewayConfig,
-  { masters, bytes, timers, random, logger }: GatewayDeps,
+  { masters, bytes, clock, timers, random, logger }: GatewayDeps,
   feed: ChangeFeed,
 ): Pick<Gateway, "files" | "archives" | "isReceiving"> & { readonly isTransferring: () => boolean } {
   const waiting = { waitingMax: config.uploadsWaitingMax, waitMsMax: config.uploadsWaitMsMax };
@@ -202,7 +202,19 @@ function assembleFiles(
   const readBudget = new ByteBudget({ ...waiting, heldBytesMax: config.downloadsHeldBytesMax }, timers);
   const { inlineBytesMax, partSizeBytes, segmentBytes, uploadHeldBytesMax, downloadHeldBytesMax } = config;
   const held = { uploadHeldBytesMax, downloadHeldBytesMax, budget, readBudget };
-  const deps = { masters, bytes, feed, timers, random, logger, inlineBytesMax, partSizeBytes, segmentBytes, ...held };
+  const deps = {
+    masters,
+    bytes,
+    feed,
+    clock,
+    timers,
+    random,
+    logger,
+    inlineBytesMax,
+    partSizeBytes,
+    segmentBytes,
+    ...held,
+  };
   return {
     files: (caller, scope) => new FileSystem(deps, caller, scope),
     archives: createArchives(deps),

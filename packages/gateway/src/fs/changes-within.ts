@@ -6,7 +6,8 @@ import type { Requester } from "./requester.ts";
 
 const knownMax = 10_000;
 
-type FeedMessage = Pick<WatchResponse, "index" | "isReset" | "changes">;
+/** A message of a watch. */
+export type FeedMessage = Pick<WatchResponse, "index" | "isReset" | "changes">;
 
 /**
  * Shows an account's changes to a caller who is limited to one folder: only what is in the folder, and what leaves it as
@@ -42,9 +43,12 @@ export class ChangesWithin {
     return { index, isReset, changes: changes.flatMap((change) => this.#shown(change, insideIds) ?? []) };
   }
 
-  #shown(whole: Change, insideIds: ReadonlySet<bigint>): Change | undefined {
-    const { change } = whole;
-    if (change.case === "entryGone") return insideIds.has(change.value.parentId) ? whole : undefined;
+  #shown({ change }: Change, insideIds: ReadonlySet<bigint>): Change | undefined {
+    if (change.case === "entryGone") {
+      const { entryId, ownerId, parentId } = change.value;
+      const value = { entryId, ownerId, parentId };
+      return insideIds.has(parentId) ? create(ChangeSchema, { change: { case: "entryGone", value } }) : undefined;
+    }
     if (change.case !== "entry" || change.value.entry === undefined) return undefined;
     const { entry, sourceParentId } = change.value;
     const { entryId, ownerId, parentId, trashedAtMs } = entry;

@@ -1,5 +1,5 @@
 import type { Logger } from "@holdfast/observability";
-import type { Random, Timers } from "@holdfast/runtime";
+import type { Clock, Random, Timers } from "@holdfast/runtime";
 import type { ByteBudget } from "./byte-budget.ts";
 import type { ChangeFeed } from "./change-feed.ts";
 import type { FileBytes, Masters } from "./ports.ts";
@@ -9,6 +9,7 @@ export interface FileSystemDeps {
   readonly masters: Masters;
   readonly bytes: FileBytes;
   readonly feed: ChangeFeed;
+  readonly clock: Clock;
   readonly timers: Timers;
   readonly random: Random;
   readonly logger: Logger;

@@ -5,10 +5,13 @@ import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
 import type { FileSystemDeps } from "./deps.ts";
 import type { ByteRange, LocatedFile, RequestScope } from "./ports.ts";
 import type { Requester } from "./requester.ts";
+import { whileAllowed } from "./while-allowed.ts";
 
 /** A version of a file. Its content does not change, even if the file gets a new version. */
 export interface OpenFile {
   readonly entry: Entry;
+  /** Otherwise the caller's access can end at any moment, so nothing of it may be cached. */
+  readonly isOwn: boolean;
   readonly versionId: bigint;
   readonly sizeBytes: number;
   /** Modification time of this version, or the time of its upload if unknown. */
@@ -20,24 +23,28 @@ export interface OpenFile {
   contentKey(): string;
   /** The SHA-256 of each chunk, or of the whole content if it has none. */
   hashedRanges(): { readonly lengthBytes: number; readonly sha256: Uint8Array }[];
-  /** The range must be within the file. Errors (while iterating): dataLoss, unavailable, cancelled. */
+  /** The range must be within the file. Errors (while iterating): dataLoss, notFound (access has ended), unavailable, cancelled. */
   read(range: ByteRange, scope: RequestScope): AsyncIterable<Uint8Array>;
 }
 
 /** Implements `FileSystem.open`. */
 export async function openFile(
   deps: FileSystemDeps,
-  { query, caller }: Requester,
+  requester: Requester,
   which: { readonly entryId: bigint; readonly path?: string; readonly versionId: bigint },
 ): Promise<OpenFile> {
+  const { query, caller } = requester;
   const layout = await query("getFileLayout", { readsExtents: true, ...which });
   const entry = must(layout.entry, "a layout names its file");
   if (entry.kind !== EntryKind.FILE)
     throw new HoldfastError("invalidArgument", "A folder has no content of its own. Open one of its files.");
   verifyInlineContent(layout);
   const sizeBytes = layoutSizeBytes(layout);
+  const isOwn = entry.ownerId === caller.userId;
+  const checkedAtMs = deps.clock.monotonicMs();
   return {
     entry,
+    isOwn,
     versionId: which.versionId === 0n ? entry.versionId : which.versionId,
     sizeBytes,
     modifiedAtMs: Number(layout.modifiedAtMs),
@@ -49,9 +56,12 @@ export async function openFile(
     read(range, readScope) {
       assert(range.offsetBytes >= 0 && range.lengthBytes >= 0, "a range is not negative");
       assert(range.offsetBytes + range.lengthBytes <= sizeBytes, "a range ends within its file");
-      return layout.chunks.length === 0
-        ? inlineRange(layout.inlineContent, range)
-        : boundedRead(deps, { file: { layout, userId: caller.userId }, range }, readScope);
+      const content =
+        layout.chunks.length === 0
+          ? inlineRange(layout.inlineContent, range)
+          : boundedRead(deps, { file: { layout, userId: caller.userId }, range }, readScope);
+      const check = () => requester.with(readScope).query("getEntry", { entryId: entry.entryId });
+      return isOwn ? content : whileAllowed(content, { clock: deps.clock, check, checkedAtMs });
     },
   };
 }

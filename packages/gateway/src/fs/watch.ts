@@ -5,9 +5,10 @@ import {
   type WatchResponse as DriveWatchResponse,
 } from "@holdfast/proto/drive/v1/drive";
 import { WatchResponseSchema, type Change, type WatchResponse } from "@holdfast/proto/master/v1/master";
-import { ChangesWithin } from "./changes-within.ts";
+import { ChangesWithin, type FeedMessage } from "./changes-within.ts";
 import type { FileSystemDeps } from "./deps.ts";
 import type { Caller } from "./ports.ts";
+import { ReceivedChanges } from "./received-changes.ts";
 import type { Requester } from "./requester.ts";
 
 /** Interval of heartbeats on an idle watch. */
@@ -15,35 +16,56 @@ export const heartbeatIntervalMs = 5000;
 
 /** Implements `FileSystem.watch` with the change feed. */
 export async function* watchChanges(
-  { feed, timers }: FileSystemDeps,
+  deps: FileSystemDeps,
   requester: Requester,
   fromIndex: bigint,
 ): AsyncGenerator<DriveWatchResponse> {
   const { caller, scope } = requester;
-  const nowIndex = await feed.whenReady(scope.signal);
+  const nowIndex = await deps.feed.whenReady(scope.signal);
   // The feed may only be behind. An index beyond the leader's is from another log, such as the one before a restore.
   const leaderIndex = fromIndex > nowIndex ? (await requester.query("resolvePath", { path: "/" })).index : nowIndex;
   const isReset = fromIndex > leaderIndex;
-  const beginIndex = fromIndex === 0n || isReset ? leaderIndex : fromIndex;
+  let start: Start | undefined = { index: fromIndex === 0n || isReset ? leaderIndex : fromIndex, isReset };
+  const within = caller.access.folderId === 0n ? undefined : new ChangesWithin(requester);
+  while (start !== undefined) start = yield* watchFrom(deps, requester, start, within);
+}
+
+/** The first message of a watch, or of a part of it. */
+type Start = Pick<WatchResponse, "index" | "isReset">;
+
+/** The part of a watch during which the caller's shares stay the same. Returns where the next begins; undefined at the end. */
+async function* watchFrom(
+  { feed, timers }: FileSystemDeps,
+  requester: Requester,
+  start: Start,
+  within: ChangesWithin | undefined,
+): AsyncGenerator<DriveWatchResponse, Start | undefined> {
+  const { caller, scope } = requester;
+  const received = await ReceivedChanges.of(requester, start.index);
   const mailbox = feed.join(
-    isReset ? beginIndex : fromIndex,
-    (message) => message.index > beginIndex && changesFor(caller, message).length > 0,
+    start.index,
+    (message) =>
+      message.index > start.index &&
+      (received.isOutdatedBy(message) || changesFor(caller, received, message).length > 0),
   );
   const leave = (): void => feed.leave(mailbox);
   // With an empty mailbox the client has all changes up to the feed's index, so it can resume from there.
   const beat = timers.every(heartbeatIntervalMs, () => {
-    const feedIndex = feed.lastIndex ?? nowIndex;
+    const feedIndex = feed.lastIndex ?? 0n;
     if (mailbox.isEmpty)
-      mailbox.push(create(WatchResponseSchema, { index: feedIndex > beginIndex ? feedIndex : beginIndex }));
+      mailbox.push(create(WatchResponseSchema, { index: feedIndex > start.index ? feedIndex : start.index }));
   });
   scope.signal.addEventListener("abort", leave, { once: true });
+  if (scope.signal.aborted) leave();
   try {
-    yield create(DriveWatchResponseSchema, { index: beginIndex, isReset });
-    const within = caller.access.folderId === 0n ? undefined : new ChangesWithin(requester);
+    const visible = async (message: FeedMessage) =>
+      create(DriveWatchResponseSchema, within === undefined ? message : await within.visible(message));
+    yield await visible({ ...start, changes: [] });
     for await (const message of mailbox) {
-      const own = ownPartOf(message, caller);
-      yield create(DriveWatchResponseSchema, within === undefined ? own : await within.visible(own));
+      if (received.isOutdatedBy(message)) return { index: message.index, isReset: true };
+      yield await visible(partFor(caller, received, message));
     }
+    return undefined;
   } finally {
     beat.cancel();
     scope.signal.removeEventListener("abort", leave);
@@ -52,34 +74,36 @@ export async function* watchChanges(
 }
 
 /** An app password is not told what happened before it was made: those files may be deleted by now. */
-function ownPartOf(message: WatchResponse, caller: Caller): Pick<WatchResponse, "index" | "isReset" | "changes"> {
-  const { index, isReset, atMs } = message;
-  const changes = changesFor(caller, message);
+function partFor(caller: Caller, received: ReceivedChanges, message: WatchResponse): FeedMessage {
+  const { index, atMs } = message;
+  const changes = changesFor(caller, received, message);
   const isTooOld = changes.length > 0 && atMs < (caller.appPasswordCreatedAtMs ?? 0);
-  return isTooOld ? { index, isReset: true, changes: [] } : { index, isReset, changes };
+  return { index, isReset: isTooOld, changes: isTooOld ? [] : changes };
 }
 
-/** Returns the changes that concern the caller's entries. */
-export function changesFor(caller: Pick<Caller, "userId">, message: Pick<WatchResponse, "changes">): Change[] {
-  const mayRead = (ownerId = 0n): boolean => mayUseOwn(Number(caller.userId), "read", Number(ownerId));
-  return message.changes.filter(({ change }): boolean => {
-    switch (change.case) {
-      case "entry":
-        return mayRead(change.value.entry?.ownerId);
-      case "entryGone":
-      case "trashGone":
-        return mayRead(change.value.ownerId);
-      case "personalList":
-        return change.value.userId === caller.userId;
-      // These are for gateways. A change of a later release has no case.
-      case "access":
-      case "node":
-      case "sessionGone":
-      case "upload":
-      case "account":
-      case "placement":
-      case undefined:
-        return false;
-    }
-  });
+/** The changes of the caller's own entries and lists, and of what is shared with them. */
+function changesFor(caller: Caller, received: ReceivedChanges, { changes, atMs }: WatchResponse): Change[] {
+  return changes.flatMap((change) => (isOwn(caller, change) ? change : (received.shown(change, atMs) ?? [])));
+}
+
+function isOwn({ userId }: Caller, { change }: Change): boolean {
+  const mayRead = (ownerId = 0n): boolean => mayUseOwn(Number(userId), "read", Number(ownerId));
+  switch (change.case) {
+    case "entry":
+      return mayRead(change.value.entry?.ownerId);
+    case "entryGone":
+    case "trashGone":
+      return mayRead(change.value.ownerId);
+    case "personalList":
+      return change.value.userId === userId;
+    // These are for gateways. A change of a later release has no case.
+    case "access":
+    case "node":
+    case "sessionGone":
+    case "upload":
+    case "account":
+    case "placement":
+    case undefined:
+      return false;
+  }
 }

@@ -2,6 +2,7 @@ import { create, type DescService, type MessageInitShape, type MessageShape } fr
 import { HoldfastError } from "@holdfast/base";
 import { AdminService, DriveService } from "@holdfast/proto/drive/v1/drive";
 import type { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ShareService } from "@holdfast/proto/sharing/v1/sharing";
 import { Call } from "../api/call.ts";
 import { servedMethods } from "../api/connect-routes.ts";
 import { checkPermission } from "../auth/policy.ts";
@@ -16,9 +17,14 @@ type ClientOf<S extends DescService> = {
   ) => Promise<MessageShape<S["method"][Name]["output"]>>;
 };
 
-type Api = Omit<ClientOf<typeof DriveService> & ClientOf<typeof AdminService>, "watch" | "watchStatus">;
+type Api = Omit<
+  ClientOf<typeof DriveService> & ClientOf<typeof ShareService> & ClientOf<typeof AdminService>,
+  "watch" | "watchStatus"
+>;
 
-const methods = servedMethods.filter(({ method }) => [DriveService, AdminService].some((one) => one === method.parent));
+const methods = servedMethods.filter(({ method }) =>
+  [DriveService, ShareService, AdminService].some((one) => one === method.parent),
+);
 
 /** Calls the handlers for files and administration without HTTP, as a caller who has just given the password. */
 export function apiOf(gateway: Gateway, caller: Caller, scope: RequestScope): Api {

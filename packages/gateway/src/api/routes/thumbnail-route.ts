@@ -43,7 +43,8 @@ async function answer(
   const file = await gateway.files(await caller(), scope).open({ id: idOf(options.entryId) }, versionId);
   const tag = `"v${file.versionId}-${options.wanted}"`;
   // The content of a URL with a version never changes. Without one it is the newest version.
-  const caching = versionId === 0n ? "private, no-cache" : `private, max-age=${yearS}, immutable`;
+  const isLasting = versionId !== 0n && file.isOwn;
+  const caching = isLasting ? `private, max-age=${yearS}, immutable` : "private, no-cache";
   const conditions = { ifMatch: undefined, ifNoneMatch: header(request, "if-none-match"), ifRange: undefined };
   if (evaluateConditions(conditions, tag) === "notModified") {
     response.writeHead(304, { ETag: tag, "Cache-Control": caching }).end();

@@ -16,6 +16,7 @@ import type { FileSystemDeps } from "../deps.ts";
 import type { ByteRange, Caller, RequestScope } from "../ports.ts";
 import { openFile } from "../read-file.ts";
 import { Requester } from "../requester.ts";
+import { whileAllowed } from "../while-allowed.ts";
 import { archiveEntries } from "./archive-entries.ts";
 import { fillChecksums } from "./fill-checksums.ts";
 import { readZip } from "./read-zip.ts";
@@ -70,7 +71,7 @@ export interface Archives {
     selection: Selection,
     scope: RequestScope,
   ): Promise<Archive & { readonly leftOut: readonly LeftOut[] }>;
-  /** Errors: notFound (it has expired). */
+  /** Errors: notFound (it has expired, or something in it is no longer shared). */
   open(caller: Caller, archiveId: string, scope: RequestScope): Promise<OpenArchive>;
 }
 
@@ -104,6 +105,7 @@ export function createArchives(deps: FileSystemDeps): Archives {
         entries,
         name: name === "" ? nameOf(tree.entries) : name,
         folderId: caller.access.folderId,
+        guestEntryIds: tree.guestEntryIds,
       });
       const bytes = toBinary(ArchiveManifestSchema, manifest);
       const archiveId = toHex(deps.random.bytes(16));
@@ -119,6 +121,11 @@ export function createArchives(deps: FileSystemDeps): Archives {
       // The names in it may come from all of the account's files.
       if (caller.access.folderId !== 0n && caller.access.folderId !== manifest.folderId)
         throw new HoldfastError("notFound", "There is no such download (any more). Start it again.");
+      const entryIds = manifest.guestEntryIds;
+      const check = (checkScope: RequestScope) =>
+        new Requester(deps.masters, caller, checkScope).query("getTree", { entryIds, isCheck: true });
+      if (entryIds.length > 0) await check(scope);
+      const checkedAtMs = deps.clock.monotonicMs();
       return {
         archiveId,
         tag,
@@ -129,7 +136,9 @@ export function createArchives(deps: FileSystemDeps): Archives {
             const { entryId = 0n, versionId = 0n } = manifest.entries[entryIndex] ?? {};
             return openFile(deps, new Requester(deps.masters, caller, openScope), { entryId, versionId });
           };
-          return readZip({ layout, open }, range, readScope);
+          const content = readZip({ layout, open }, range, readScope);
+          if (entryIds.length === 0) return content;
+          return whileAllowed(content, { clock: deps.clock, check: () => check(readScope), checkedAtMs });
         },
       };
     },

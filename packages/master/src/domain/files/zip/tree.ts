@@ -32,10 +32,15 @@ export function* getTree(
   { index, view }: QueryContext & { readonly view: View },
 ): Slices<GetTreeResponse> {
   const entries: TreeEntry[] = [];
-  for (const wanted of request.entryIds) {
+  const guestEntryIds: bigint[] = [];
+  const { principal } = view;
+  for (const [position, wanted] of request.entryIds.entries()) {
+    if (position > 0 && position % sliceEntries === 0) yield;
     const entryId = requestInteger(wanted, "entry_ids");
     const found = view.find(entryId);
     if (found === undefined) throw absent("One of the files or folders");
+    if (principal.kind !== "account" || principal.userId !== found.ownerId) guestEntryIds.push(wanted);
+    if (request.isCheck === true) continue;
     for (const entry of walk(tables, entryId, 0)) {
       if (entry.depth === 0) entry.name = shownEntry(tables, view, found).name;
       if (entries.length === entriesMax)
@@ -47,7 +52,7 @@ export function* getTree(
       if (entries.length % sliceEntries === 0) yield;
     }
   }
-  return create(GetTreeResponseSchema, { entries, index });
+  return create(GetTreeResponseSchema, { entries, index, guestEntryIds });
 }
 
 function* walk(tables: TableReader, entryId: number, depth: number): Generator<TreeEntry, void, undefined> {

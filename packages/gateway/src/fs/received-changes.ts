@@ -1,0 +1,78 @@
+import { create } from "@bufbuild/protobuf";
+import { ignoringKinds, roleOf, sharedWithMeId } from "@holdfast/base";
+import { ChangeSchema, type Change, type HeldShare, type WatchResponse } from "@holdfast/proto/master/v1/master";
+import type { Entry } from "@holdfast/proto/model/v1/model";
+import type { Requester } from "./requester.ts";
+
+/**
+ * The changes of other people's entries that an account may see, by the shares that it held at one log index. The masters
+ * say with each change which shared entries it happened in, so no change needs a question to them.
+ */
+export class ReceivedChanges {
+  readonly #userId: bigint;
+  readonly #granteeIds: ReadonlySet<bigint>;
+  readonly #shares: ReadonlyMap<bigint, HeldShare>;
+  readonly #ancestorIds: ReadonlySet<bigint>;
+
+  private constructor(userId: bigint, groupIds: readonly bigint[], shares: readonly HeldShare[]) {
+    this.#userId = userId;
+    this.#granteeIds = new Set([userId, ...groupIds, ...(shares.length > 0 ? [0n] : [])]);
+    this.#shares = new Map(shares.map((share) => [share.entryId, share]));
+    this.#ancestorIds = new Set(shares.flatMap(({ ancestorIds }) => ancestorIds));
+  }
+
+  /** By the shares that the caller holds now, or at least at an index. Errors: unavailable, cancelled. */
+  static async of({ query, caller }: Requester, atLeastIndex: bigint): Promise<ReceivedChanges> {
+    // A leader of an earlier release does not know the query, and has no shares.
+    const held = await query("listHeldShares", { atLeastIndex }).catch(ignoringKinds("precondition"));
+    return new ReceivedChanges(caller.userId, held?.groupIds ?? [], held?.shares ?? []);
+  }
+
+  /** Whether a message changes the shares, their names, or whether they sleep. This object is of no use after it. */
+  isOutdatedBy({ isReset, changes }: WatchResponse): boolean {
+    return isReset || changes.some((change) => this.#changesShares(change));
+  }
+
+  #changesShares({ change }: Change): boolean {
+    if (change.case === "access") return this.#granteeIds.has(change.value.granteeId);
+    if (change.case === "entryGone") return this.#isOnTheWay(change.value.entryId);
+    if (change.case !== "entry" || change.value.entry === undefined) return false;
+    const { entry, sourceParentId } = change.value;
+    const isRenamed = (this.#shares.get(entry.entryId)?.name ?? entry.name) !== entry.name;
+    return isRenamed || (entry.parentId !== sourceParentId && this.#isOnTheWay(entry.entryId));
+  }
+
+  #isOnTheWay(entryId: bigint): boolean {
+    return this.#shares.has(entryId) || this.#ancestorIds.has(entryId);
+  }
+
+  /** A change of somebody else's entry as the account is shown it; undefined if not at all. What leaves its reach is gone. */
+  shown({ change }: Change, atMs: bigint): Change | undefined {
+    if (this.#shares.size === 0) return undefined;
+    // A replay may reach back to before a share.
+    const held = (ids: readonly bigint[]) =>
+      ids.flatMap((id) => this.#shares.get(id) ?? []).filter(({ sinceMs }) => sinceMs <= atMs);
+    if (change.case === "entryGone")
+      return held(change.value.sourceSharedIds).length > 0 ? gone(change.value) : undefined;
+    if (change.case !== "entry" || change.value.entry === undefined) return undefined;
+    const { entry, sourceParentId, sharedIds, sourceSharedIds } = change.value;
+    const shares = held(sharedIds);
+    const wasInside = held(sourceSharedIds).length > 0;
+    if (shares.length === 0) return wasInside ? gone({ ...entry, parentId: sourceParentId }) : undefined;
+    const shown = this.#entryIn(entry, shares);
+    const isTop = shown.parentId !== entry.parentId;
+    const value = { entry: shown, sourceParentId: isTop ? shown.parentId : wasInside ? sourceParentId : 0n };
+    return create(ChangeSchema, { change: { case: "entry", value } });
+  }
+
+  #entryIn(entry: Entry, held: readonly HeldShare[]): Entry {
+    const shares = held.map(({ entryId, role }) => ({ entryId: Number(entryId), role }));
+    const role = roleOf(Number(this.#userId), { ownerId: Number(entry.ownerId), shares });
+    const name = this.#shares.get(entry.entryId)?.shownName ?? "";
+    return name === "" ? { ...entry, role } : { ...entry, role, name, parentId: BigInt(sharedWithMeId) };
+  }
+}
+
+function gone({ entryId, parentId, ownerId }: Pick<Entry, "entryId" | "parentId" | "ownerId">): Change {
+  return create(ChangeSchema, { change: { case: "entryGone", value: { entryId, parentId, ownerId } } });
+}

@@ -1,0 +1,131 @@
+import { sharedWithMeId } from "@holdfast/base";
+import { Role } from "@holdfast/proto/model/v1/model";
+import { beforeEach, expect, test } from "vitest";
+import { apiOf } from "../testing/calls.ts";
+import { startSimulatedGateway, type ConnectedGateway, type SimulatedGateway } from "../testing/simulated-gateway.ts";
+import { once } from "./incoming-bytes.ts";
+import type { Caller } from "./ports.ts";
+
+const bobs = { email: "bob@example.org", password: "another long password" };
+let simulated: SimulatedGateway;
+/** The guest is at another gateway than the owner. */
+let other: ConnectedGateway;
+let owner: Caller;
+let guest: Caller;
+let secretId: bigint;
+let tripsId: bigint;
+
+const api = (caller = owner) => apiOf(simulated.gateway, caller, simulated.scope());
+const files = (caller = owner) => (caller === owner ? simulated : other).gateway.files(caller, simulated.scope());
+const settle = <T>(promise: Promise<T>) => simulated.settle(promise);
+const mkdir = async (id: bigint, name: string) => (await settle(files().mkdir({ parent: { id }, name }))).entryId;
+const write = (name: string, sizeBytes: number) =>
+  settle(files().write({ parent: { id: tripsId }, name }, { source: once(new Uint8Array(sizeBytes).fill(7)) }));
+const share = (entryId: bigint) => settle(api().setShares({ entryId, granteeNames: [bobs.email], role: Role.EDITOR }));
+const revoke = () => settle(api().removeShare({ entryId: tripsId, granteeName: bobs.email }));
+
+beforeEach(async () => {
+  simulated = await startSimulatedGateway();
+  other = simulated.addGateway();
+  ({ caller: owner } = await simulated.signIn());
+  await settle(api().createUser(bobs));
+  ({ caller: guest } = await simulated.signIn(bobs));
+  secretId = await mkdir(0n, "Secret");
+  tripsId = await mkdir(secretId, "Trips");
+});
+
+/** Opens the guest's watch. The function returns what it was told since the last call, after 300 ms. */
+function watch(fromIndex = 0n): () => Promise<string[]> {
+  const told: string[] = [];
+  const place = (id: bigint) => (id === BigInt(sharedWithMeId) ? "shared" : id === tripsId ? "Trips" : String(id));
+  void (async () => {
+    for await (const { isReset, changes } of files(guest).watch(fromIndex)) {
+      if (isReset) told.push("reset");
+      for (const { change } of changes)
+        if (change.case !== "entry") told.push(String(change.case));
+        else {
+          const { entry, sourceParentId, sharedIds } = change.value;
+          told.push(
+            `${entry?.name}: ${place(sourceParentId)} > ${place(entry?.parentId ?? 0n)}, role ${entry?.role}${sharedIds.join()}`,
+          );
+        }
+    }
+  })();
+  return async () => {
+    await simulated.world.runFor(300);
+    return told.splice(0);
+  };
+}
+
+test("line 11: a guest is told what happens in a share within 300 ms, and nothing of what is around it", async () => {
+  const told = watch();
+  await told();
+  await share(tripsId);
+  expect(await told()).toEqual(["reset"]);
+  const besideId = await mkdir(secretId, "Beside");
+  const innerId = await mkdir(tripsId, "Inner");
+  await settle(files().move({ id: secretId }, { name: "Renamed" }));
+  await settle(files().move({ id: besideId }, { parent: { id: tripsId } }));
+  await settle(files().move({ id: innerId }, { parent: { id: secretId }, name: "Private" }));
+  expect(await told()).toEqual(["Inner: 0 > Trips, role 2", "Beside: 0 > Trips, role 2", "entryGone"]);
+  await settle(files().remove({ id: secretId }));
+  await settle(api().restoreEntry({ entryId: secretId }));
+  expect(await told()).toEqual(["reset", "reset"]);
+  await revoke();
+  await mkdir(tripsId, "Later");
+  expect(await told()).toEqual(["reset"]);
+});
+
+test("a watch that resumes is not told what happened before the share", async () => {
+  const { index } = await settle(files(guest).stat({ path: "/" }));
+  await share(await mkdir(0n, "Other"));
+  await settle(api().createUser({ ...bobs, email: "cy@example.org" }));
+  await settle(api().setShares({ entryId: tripsId, granteeNames: ["cy@example.org"], role: Role.VIEWER }));
+  await mkdir(tripsId, "Before");
+  await simulated.world.runFor(5);
+  await share(tripsId);
+  expect(new Set(await watch(index)())).toEqual(new Set(["reset"]));
+});
+
+/** Reads one piece, revokes, and a second later reads on. Returns the kind of the error. */
+async function readAcrossRevocation(content: AsyncIterable<Uint8Array>): Promise<unknown> {
+  const pieces = content[Symbol.asyncIterator]();
+  await settle(pieces.next());
+  await revoke();
+  await simulated.world.runFor(1000);
+  return settle(pieces.next()).catch((error: { kind: string }) => error.kind);
+}
+
+test("a download under way ends within a second of the revocation", async () => {
+  await write("film", 300_000);
+  await share(tripsId);
+  const file = await settle(files(guest).open({ path: "/Shared with me/Trips/film" }));
+  const content = file.read({ offsetBytes: 0, lengthBytes: file.sizeBytes }, simulated.scope());
+  expect(await readAcrossRevocation(content)).toBe("notFound");
+});
+
+test("so does a zip whose files were read ahead, and it can't be resumed", async () => {
+  for (const name of ["a", "b", "c"]) await write(name, 70_000);
+  await share(tripsId);
+  const { archives } = other.gateway;
+  const { archiveId, sizeBytes } = await settle(
+    archives.make(guest, { entryIds: [tripsId], name: "" }, simulated.scope()),
+  );
+  const open = () => settle(archives.open(guest, archiveId, simulated.scope()));
+  const content = (await open()).read({ offsetBytes: 0, lengthBytes: sizeBytes }, simulated.scope());
+  expect(await readAcrossRevocation(content)).toBe("notFound");
+  await expect(open()).rejects.toMatchObject({ kind: "notFound" });
+});
+
+test("line 11: a search finds what is shared, with paths that begin at the share", async () => {
+  await write("plan inside", 1);
+  await mkdir(secretId, "plan beside");
+  const loneId = await mkdir(secretId, "plan alone");
+  await share(tripsId);
+  await share(loneId);
+  const { entries } = await settle(api(guest).search({ text: "plan", order: { by: 1 } }));
+  expect(entries.map(({ entry, folderPath }) => `${folderPath}/${entry?.name}`)).toEqual([
+    "/Shared with me/plan alone",
+    "/Shared with me/Trips/plan inside",
+  ]);
+});
