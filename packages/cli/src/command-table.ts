@@ -33,6 +33,7 @@ import { nodeStart } from "./commands/node.ts";
 import { put } from "./commands/put.ts";
 import { search } from "./commands/search.ts";
 import { serviceInstall } from "./commands/service.ts";
+import { shareAdd, shareHide, shareLs, shareRm, shareUnhide } from "./commands/share.ts";
 import { star, unstar } from "./commands/stars.ts";
 import { trashLs, trashPurge, trashRestore } from "./commands/trash.ts";
 import { uploadsCancel, uploadsLs } from "./commands/uploads.ts";
@@ -57,6 +58,7 @@ export const commandGroups: readonly CommandGroup[] = [
   { title: "Looking around", commands: [ls, stat, search, du, df] },
   { title: "Uploading and downloading", commands: [put, get, cat, uploadsLs, uploadsCancel] },
   { title: "Organising", commands: [mkdir, mv, cp, rm, star, unstar] },
+  { title: "Sharing", commands: [shareAdd, shareRm, shareLs, shareHide, shareUnhide] },
   {
     title: "Trash and versions",
     commands: [trashLs, trashRestore, trashPurge, versionsLs, versionsGet, versionsRestore, versionsKeep, versionsRm],

@@ -1,7 +1,7 @@
 import { optionName, optionsOf, sortWords } from "./arguments.ts";
 import type { Command } from "./command.ts";
 import { lookUp, subcommandsOf } from "./find-command.ts";
-import { childrenOf, isFolder, remotePath } from "./remote-path.ts";
+import { childrenOf, filledSharedWithMe, isFolder, remotePath } from "./remote-path.ts";
 import { openSession, type Session } from "./session.ts";
 import { quoteForBash, splitLine, type Shell } from "./shell-words.ts";
 import type { Value, ValueSource } from "./values.ts";
@@ -126,6 +126,9 @@ interface Question {
   readonly signal: AbortSignal;
 }
 
+/** The server suggests no more than these, so there may be others. */
+const granteesFoundMax = 10;
+
 const nameOf = ({ name }: { readonly name: string }): string => name;
 
 const listers: Record<ServerSource, (question: Question) => Promise<readonly string[]>> = {
@@ -137,6 +140,12 @@ const listers: Record<ServerSource, (question: Question) => Promise<readonly str
     const { versions } = await session.drive.listVersions({ entryId: entry?.entryId ?? 0n }, { signal });
     return versions.map(({ versionId }) => String(versionId));
   },
+  grantee: async ({ session, typed, signal }) => {
+    const { grantees } = await session.shares.findGrantees({ text: typed }, { signal });
+    return grantees.length < granteesFoundMax ? grantees.map(({ email, name }) => email || name) : [];
+  },
+  received: (question) => receivedNames(question, false),
+  hidden: (question) => receivedNames(question, true),
   appPassword: async ({ session, signal }) =>
     (await session.security.listAppPasswords({}, { signal })).appPasswords.map(nameOf),
   node: async ({ session, signal }) => (await session.admin.getStatus({}, { signal })).status?.nodes.map(nameOf) ?? [],
@@ -148,10 +157,17 @@ const listers: Record<ServerSource, (question: Question) => Promise<readonly str
 async function remotePaths({ session, typed, signal }: Question): Promise<readonly string[]> {
   const folder = typed === "" ? "/" : typed.slice(0, typed.lastIndexOf("/") + 1);
   const { entry } = await session.drive.getEntry({ path: remotePath(`/${folder}`) }, { signal });
-  const paths: string[] = [];
+  const paths = (entry?.parentId === 0n ? await filledSharedWithMe(session) : []).map(
+    ({ name }) => `${folder}${name}/`,
+  );
   for await (const child of childrenOf(session, entry?.entryId ?? 0n, signal))
     paths.push(`${folder}${child.name}${isFolder(child) ? "/" : ""}`);
   return paths;
+}
+
+async function receivedNames({ session, signal }: Question, isHidden: boolean): Promise<readonly string[]> {
+  const { shares } = await session.shares.listSharedWithMe({}, { signal });
+  return shares.flatMap((share) => (share.isHidden === isHidden ? (share.entry?.name ?? []) : []));
 }
 
 /** What is in the trash, or in the trashed folder that was typed so far. Folders end with "/". */

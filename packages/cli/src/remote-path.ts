@@ -1,4 +1,4 @@
-import { HoldfastError, ignoringKinds, normaliseName } from "@holdfast/base";
+import { HoldfastError, ignoringKinds, normaliseName, sharedWithMeId, sharedWithMeName } from "@holdfast/base";
 import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
 import { UsageError } from "./exit-code.ts";
 import type { Session } from "./session.ts";
@@ -20,6 +20,20 @@ export const remoteEntry: Value<string> = { name: "PATH", parse: remotePath, sou
 
 /** A folder in the Drive, as a value of a command. */
 export const remoteFolderPath: Value<string> = { ...remoteEntry, source: "remoteFolder" };
+
+/** The folder of what others share with the user. The server does not list it among the children of the root. */
+export const sharedWithMePath = `/${sharedWithMeName}`;
+
+/** Whether an id is that of this folder. */
+export function isSharedWithMe(entryId: bigint): boolean {
+  return entryId === BigInt(sharedWithMeId);
+}
+
+/** That folder, if it holds something; it is shown first in the root. */
+export async function filledSharedWithMe(session: Session): Promise<readonly Entry[]> {
+  const entry = await findEntry(session, sharedWithMePath);
+  return entry !== undefined && isSharedWithMe(entry.entryId) && entry.childCount > 0 ? [entry] : [];
+}
 
 /** Splits a path into its folder and its last name. Not for the root. */
 export function splitPath(path: string): { readonly folder: string; readonly name: string } {

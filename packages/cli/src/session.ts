@@ -6,6 +6,7 @@ import { AdminService, DriveService, SecurityService, SessionService } from "@ho
 import { FleetQueryService } from "@holdfast/proto/fleet/v1/fleet";
 import { FsckService } from "@holdfast/proto/fsck/v1/fsck";
 import { OverviewService } from "@holdfast/proto/machines/v1/machines";
+import { ShareService } from "@holdfast/proto/sharing/v1/sharing";
 import { toHoldfastError } from "./exit-code.ts";
 import { Failover } from "./failover.ts";
 import { loadProfile, rememberGateways, type Profile } from "./profile.ts";
@@ -21,6 +22,7 @@ export interface Session {
   readonly profile: Profile;
   readonly bodyLimit: BodyLimit;
   readonly drive: Client<typeof DriveService>;
+  readonly shares: Client<typeof ShareService>;
   readonly account: Client<typeof SessionService>;
   readonly security: Client<typeof SecurityService>;
   readonly admin: Client<typeof AdminService>;
@@ -46,6 +48,7 @@ export async function openSession(): Promise<Session> {
     profile,
     bodyLimit: new BodyLimit(),
     drive: edgeClient(DriveService, profile),
+    shares: edgeClient(ShareService, profile),
     account: edgeClient(SessionService, profile),
     security: edgeClient(SecurityService, profile),
     admin: edgeClient(AdminService, profile),

@@ -3,11 +3,22 @@ import type { Entry } from "@holdfast/proto/model/v1/model";
 import { defineCommand } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
 import { formatTable, formatTime } from "../output.ts";
-import { childrenOf, entryAt, folderAt, isFolder, joinPath, remoteEntry, splitPath, walk } from "../remote-path.ts";
+import {
+  childrenOf,
+  entryAt,
+  filledSharedWithMe,
+  folderAt,
+  isFolder,
+  joinPath,
+  remoteEntry,
+  splitPath,
+  walk,
+} from "../remote-path.ts";
 import { openSession, type Session } from "../session.ts";
 import { withRetries } from "../transfer/retry.ts";
 import { unreadableField, unreadableLabel, withUnreadableLabel } from "../transfer/unreadable.ts";
 import { entryDetails } from "./entry-details.ts";
+import { roleName } from "./share-words.ts";
 
 /** Formats an entry for `--json`. */
 function entryDocument(entry: Entry, path: string): Record<string, unknown> {
@@ -23,6 +34,9 @@ function entryDocument(entry: Entry, path: string): Record<string, unknown> {
     ...(isFolder(entry)
       ? { childCount: entry.childCount }
       : { versionId: String(entry.versionId), sha256: toHex(entry.sha256), ...unreadableField(entry) }),
+    ...(entry.role === undefined ? {} : { role: roleName(entry.role) }),
+    ...(entry.isShared === true ? { isShared: true } : {}),
+    ...(entry.hasLink === true ? { hasLink: true } : {}),
   };
 }
 
@@ -37,8 +51,11 @@ interface Row {
 
 /** The content of a folder, with paths relative to it; or the file itself. */
 async function rowsAt(session: Session, path: string, isRecursive: boolean): Promise<readonly Row[]> {
-  const top = await entryAt(session, path);
-  const rows: Row[] = [];
+  const [top, shared] = await Promise.all([
+    entryAt(session, path),
+    path === "/" && !isRecursive ? filledSharedWithMe(session) : [],
+  ]);
+  const rows: Row[] = shared.map((entry) => ({ path: entry.name, entry }));
   if (!isFolder(top)) rows.push({ path: splitPath(path).name, entry: top });
   else if (isRecursive) for await (const row of walk(session, top.entryId)) rows.push(row);
   else for await (const entry of childrenOf(session, top.entryId)) rows.push({ path: entry.name, entry });

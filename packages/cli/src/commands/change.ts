@@ -1,16 +1,33 @@
-import { HoldfastError } from "@holdfast/base";
+import { HoldfastError, must } from "@holdfast/base";
 import { defineCommand } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
-import { entryAt, findEntry, folderAt, isFolder, remoteFolderPath, remotePath, splitPath } from "../remote-path.ts";
+import {
+  entryAt,
+  findEntry,
+  folderAt,
+  isFolder,
+  isSharedWithMe,
+  remoteFolderPath,
+  remotePath,
+  sharedWithMePath,
+  splitPath,
+} from "../remote-path.ts";
 import { openSession, type Session } from "../session.ts";
 import { newRequestId, withRetries } from "../transfer/retry.ts";
 import { remoteText } from "../values.ts";
+import { awaitCopy } from "./copy.ts";
 import { placementArguments, placements } from "./placements.ts";
 
 /** Creates a folder, with `withParents` also its missing parents. Returns its id. */
 export async function makeFolder(session: Session, path: string, withParents: boolean): Promise<bigint> {
   if (path === "/") return (await entryAt(session, "/")).entryId;
   const { folder, name } = splitPath(path);
+  // Nothing can be made at these places, but what is there counts as existing.
+  const received = [path, folder].includes(sharedWithMePath) ? await findEntry(session, path) : undefined;
+  if (received !== undefined) {
+    if (withParents && isFolder(received)) return received.entryId;
+    throw new HoldfastError("nameTaken", `${path} exists.`);
+  }
   const parentId = withParents ? await existingOrMade(session, folder) : (await folderAt(session, folder)).entryId;
   const requestId = newRequestId();
   const { entry } = await withRetries(() =>
@@ -49,6 +66,7 @@ export const mkdir = defineCommand({
 export const rm = defineCommand({
   name: "rm",
   summary: "move to the trash, or delete permanently",
+  details: 'What is directly in "/Shared with me" is only hidden.',
   arguments: { path: { value: remoteText, isRepeated: true, help: "files or folders" } },
   options: {
     recursive: { short: "r", help: "remove folders with all they hold" },
@@ -65,7 +83,9 @@ export const rm = defineCommand({
     for (const path of paths) {
       if (path === "/") throw new UsageError("The root folder cannot be removed.");
       const entry = await entryAt(session, path);
-      if (isFolder(entry) && !recursive && entry.childCount > 0) {
+      const isReceived = isSharedWithMe(entry.parentId);
+      const onlyIfEmpty = isFolder(entry) && !recursive && !isReceived;
+      if (onlyIfEmpty && entry.childCount > 0 && !isSharedWithMe(entry.entryId)) {
         throw new HoldfastError(
           "notEmpty",
           `${path} is a folder that is not empty. Nothing was removed; use -r to remove it with all it holds.`,
@@ -74,9 +94,9 @@ export const rm = defineCommand({
       const requestId = newRequestId();
       const request = { requestId, entryId: entry.entryId };
       if (forever) await withRetries(() => session.drive.purgeEntry(request));
-      else
-        await withRetries(() => session.drive.trashEntry({ ...request, onlyIfEmpty: !recursive && isFolder(entry) }));
-      output.record({ path, removed: forever ? "forever" : "trash" });
+      else await withRetries(() => session.drive.trashEntry({ ...request, onlyIfEmpty }));
+      output.record({ path, removed: forever ? "forever" : isReceived ? "hidden" : "trash" });
+      if (isReceived) output.line(`${path} is only hidden; "holdfast share unhide" shows it again.`);
     }
   },
 });
@@ -84,14 +104,19 @@ export const rm = defineCommand({
 export const mv = defineCommand({
   name: "mv",
   summary: "rename or move",
-  details: "It never replaces what has that name already.",
+  details:
+    "It never replaces what has that name already. To a folder of another owner it makes a copy, and the original goes into its owner's trash with its older versions and shares.",
   arguments: placementArguments,
   examples: ["holdfast mv /draft.txt /letter.txt", "holdfast mv /a.jpg /b.jpg /Photos"],
-  async run(given, { output }) {
+  async run(given, { output, signal }) {
     const session = await openSession();
-    for await (const { source, target, request } of placements(session, given)) {
-      await withRetries(() => session.drive.moveEntry(request));
-      output.record({ source, target });
+    for await (const { source, target, entry, request } of placements(session, given)) {
+      const moved = await withRetries(() => session.drive.moveEntry(request));
+      const { entryId } = must(moved.entry, "the answer names what was moved");
+      const isCopy = entryId !== entry.entryId;
+      if (isCopy && isFolder(entry)) await awaitCopy(session, { entryId, target, source: entry }, { output, signal });
+      output.record({ source, target, ...(isCopy ? { isCopy, entryId: String(entryId) } : {}) });
+      if (isCopy) output.line(`${target} has another owner, so it is a copy. The original is in its owner's trash.`);
     }
   },
 });

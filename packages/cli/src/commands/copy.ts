@@ -1,10 +1,11 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { HoldfastError, must, unreadableReason, unreadableWords } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
-import { defineCommand } from "../command.ts";
+import type { Entry } from "@holdfast/proto/model/v1/model";
+import { defineCommand, type CommandContext } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
 import { isFolder, joinPath, walk } from "../remote-path.ts";
-import { openSession } from "../session.ts";
+import { openSession, type Session } from "../session.ts";
 import { withRetries } from "../transfer/retry.ts";
 import { requireNoProblems } from "../transfer/transfer-report.ts";
 import { withUnreadableLabel } from "../transfer/unreadable.ts";
@@ -12,6 +13,22 @@ import { placementArguments, placements } from "./placements.ts";
 
 const pollMs = 200;
 const pollsPerNote = 25;
+
+/** Waits until the server has filled the new folder `entryId` at the path `target`. Errors: why it could not; `cancelled`. */
+export async function awaitCopy(
+  session: Session,
+  { entryId, target, source }: { readonly entryId: bigint; readonly target: string; readonly source: Entry },
+  { output, signal }: Pick<CommandContext, "output" | "signal">,
+): Promise<void> {
+  for (let polls = 1; ; polls++) {
+    const { isCopying, fileCount } = await withRetries(() => session.drive.getCopy({ entryId }), signal);
+    if (!isCopying) return;
+    if (polls % pollsPerNote === 0) output.note(`${target}: ${fileCount} of ${source.treeFileCount} files`);
+    await delay(pollMs, undefined, { signal }).catch(() => {
+      throw new HoldfastError("cancelled", `The server goes on copying. To stop it, remove ${target}.`);
+    });
+  }
+}
 
 export const cp = defineCommand({
   name: "cp",
@@ -39,14 +56,7 @@ export const cp = defineCommand({
         signal,
       );
       const { entryId } = must(copy.entry, "the answer names the copy");
-      for (let polls = 1, { isCopying } = copy; isCopying; polls++) {
-        await delay(pollMs, undefined, { signal }).catch(() => {
-          throw new HoldfastError("cancelled", `The server goes on copying. To stop it, remove ${target}.`);
-        });
-        const progress = await withRetries(() => session.drive.getCopy({ entryId }), signal);
-        isCopying = progress.isCopying;
-        if (polls % pollsPerNote === 0) output.note(`${target}: ${progress.fileCount} of ${entry.treeFileCount} files`);
-      }
+      if (copy.isCopying) await awaitCopy(session, { entryId, target, source: entry }, { output, signal });
       output.record({ source, target, entryId: String(entryId) });
       if (!isFolder(entry)) continue;
       for await (const below of walk(session, entryId)) {

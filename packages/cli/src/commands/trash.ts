@@ -1,5 +1,5 @@
 import { formatBytes, HoldfastError, isHoldfastError, normaliseName } from "@holdfast/base";
-import type { Entry } from "@holdfast/proto/model/v1/model";
+import type { Entry, Profile } from "@holdfast/proto/model/v1/model";
 import { defineCommand } from "../command.ts";
 import { formatTable, formatTime } from "../output.ts";
 import { isFolder, joinPath } from "../remote-path.ts";
@@ -8,6 +8,7 @@ import { confirm } from "../terminal.ts";
 import { newRequestId, withRetries } from "../transfer/retry.ts";
 import { unreadableField } from "../transfer/unreadable.ts";
 import { anyText, yesOption } from "../values.ts";
+import { profileDocument, profileLabel } from "./share-words.ts";
 
 interface Trashed {
   readonly entry: Entry;
@@ -18,6 +19,10 @@ interface Trashed {
   readonly folderIds: readonly bigint[];
   /** 0 = never. */
   readonly expiresAtMs: number;
+  /** Set if that was not its owner. */
+  readonly trashedBy: Profile | undefined;
+  /** Set if it is in somebody else's trash. */
+  readonly owner: Profile | undefined;
 }
 
 /** All entries of the trash, or of a folder in it. */
@@ -36,6 +41,8 @@ async function listTrashed(session: Session, folder?: Trashed): Promise<readonly
         isFolderThere: origin?.isThere === true,
         folderIds: folder === undefined ? [] : [...folder.folderIds, folder.entry.entryId],
         expiresAtMs: Number(page.expiresAtMs[position] ?? 0n),
+        trashedBy: origin?.trashedBy,
+        owner: origin?.owner,
       });
     }
     cursor = page.cursor;
@@ -133,7 +140,7 @@ export const trashLs = defineCommand({
     const [folder] = word === undefined ? [] : await chosen(session, [word]);
     const all = folder === undefined || isFolder(folder.entry) ? await listTrashed(session, folder) : [folder];
     output.document({
-      entries: all.map(({ entry, path, isFolderThere, expiresAtMs }) => ({
+      entries: all.map(({ entry, path, isFolderThere, expiresAtMs, trashedBy, owner }) => ({
         entryId: String(entry.entryId),
         name: entry.name,
         ...unreadableField(entry),
@@ -143,6 +150,8 @@ export const trashLs = defineCommand({
         sizeBytes: Number(entry.sizeBytes),
         trashedAt: new Date(Number(entry.trashedAtMs)).toISOString(),
         expiresAt: expiresAtMs === 0 ? null : new Date(expiresAtMs).toISOString(),
+        ...(trashedBy && { trashedBy: profileDocument(trashedBy) }),
+        ...(owner && { owner: profileDocument(owner) }),
       })),
     });
     if (all.length === 0) output.line(folder === undefined ? "The trash is empty." : "The folder is empty.");
@@ -150,12 +159,19 @@ export const trashLs = defineCommand({
       output.line(
         formatTable(
           ["ID", "SIZE", "TRASHED", "EXPIRES", "WAS"],
-          all.map(({ entry, path, expiresAtMs }) => [
+          all.map(({ entry, path, expiresAtMs, trashedBy, owner }) => [
             Number(entry.entryId),
             formatBytes(Number(entry.sizeBytes + entry.treeBytes)),
             formatTime(Number(entry.trashedAtMs)),
             expiresAtMs === 0 ? "never" : formatTime(expiresAtMs),
-            `${path}${isFolder(entry) ? "/" : ""}${path.startsWith("/") ? "" : "  (its folder is gone)"}`,
+            [
+              `${path}${isFolder(entry) ? "/" : ""}`,
+              !path.startsWith("/") && "(its folder is gone)",
+              owner && `(belongs to ${profileLabel(owner)})`,
+              trashedBy && `(deleted by ${profileLabel(trashedBy)})`,
+            ]
+              .filter(Boolean)
+              .join("  "),
           ]),
         ),
       );
@@ -207,7 +223,12 @@ export const trashPurge = defineCommand({
       const request = { requestId: newRequestId() };
       await withRetries(() => session.drive.emptyTrash(request));
       output.record({ emptied: true });
-      output.line("The trash is empty.");
+      const { origins } = await withRetries(() => session.drive.listTrash({ limit: 1 }));
+      output.line(
+        origins[0]?.owner === undefined
+          ? "The trash is empty."
+          : "Your trash is empty. What you deleted from other people's folders stays in theirs.",
+      );
       return;
     }
     const doomed = await chosen(session, named);

@@ -4,7 +4,7 @@ import { HoldfastError, type UnreadableReason } from "@holdfast/base";
 import type { CommandContext } from "../command.ts";
 import { stdoutUntilClosed } from "../output.ts";
 import { Progress } from "../progress.ts";
-import { entryAt } from "../remote-path.ts";
+import { childrenOf, entryAt, isSharedWithMe } from "../remote-path.ts";
 import type { Session } from "../session.ts";
 import { downloadFile, streamFile, type RemoteContent } from "./download-file.ts";
 import { readAll, sendBytes } from "./http-bytes.ts";
@@ -27,7 +27,14 @@ export async function downloadZip(
   { output, signal }: CommandContext,
 ): Promise<void> {
   const entryIds: string[] = [];
-  for (const remote of remotes) entryIds.push(String((await entryAt(session, remote)).entryId));
+  for (const remote of remotes) {
+    const { entryId } = await entryAt(session, remote);
+    // The server zips what is in that folder, not the folder itself.
+    if (isSharedWithMe(entryId))
+      for await (const one of childrenOf(session, entryId)) entryIds.push(String(one.entryId));
+    else entryIds.push(String(entryId));
+  }
+  if (entryIds.length === 0) throw new HoldfastError("notFound", "Nothing is shared with you. Nothing was written.");
   const content = await withRetries(() => makeZip(session, entryIds, signal), signal);
   for (const leftOut of content.leftOut) {
     const { kind, message } = unreadableError(leftOut.reason);

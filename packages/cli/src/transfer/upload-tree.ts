@@ -5,7 +5,7 @@ import { isUnchanged } from "../local/plan.ts";
 import { locally } from "../local/local-failure.ts";
 import type { Found, LocalFolder } from "../local/walk-local.ts";
 import type { FileProgress } from "../progress.ts";
-import { childrenOf, joinPath } from "../remote-path.ts";
+import { childrenOf, isSharedWithMe, joinPath } from "../remote-path.ts";
 import type { Session } from "../session.ts";
 import { createLimit, forEachConcurrently, type Limit } from "./concurrency.ts";
 import { newRequestId, withRetries } from "./retry.ts";
@@ -106,6 +106,10 @@ async function makeRemote(
 ): Promise<RemoteFolder | undefined> {
   // For "folder/." the files go directly into the target.
   if (above === undefined || name === "") return above;
+  // Nothing can be made there, but the folders that are there can be filled.
+  const received = isSharedWithMe(above.id) ? await above.childNamed(name) : undefined;
+  if (received?.kind === EntryKind.FOLDER)
+    return remoteFolder({ session, signal }, received, joinPath(above.path, name));
   const request = {
     requestId: newRequestId(),
     parentId: above.id,

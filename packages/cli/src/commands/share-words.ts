@@ -1,0 +1,25 @@
+import { roles } from "@holdfast/base";
+import { ProfileKind, type Profile } from "@holdfast/proto/model/v1/model";
+
+const roleNames = new Map<number | undefined, string>(Object.entries(roles).map(([name, role]) => [role, name]));
+
+/** "viewer", "editor", "manager" or "owner"; "unknown" for a role of a later release. */
+export function roleName(role: number | undefined): string {
+  return roleNames.get(role) ?? "unknown";
+}
+
+/** A person, a group or a team folder for `--json`; `null` for an account that was removed. */
+export function profileDocument(profile: Profile | undefined): Record<string, unknown> | null {
+  if (profile === undefined) return null;
+  const { kind, name, email, memberCount, isDisabled } = profile;
+  if (kind === ProfileKind.PERSON) return { kind: "person", email, name, isDisabled };
+  return kind === ProfileKind.GROUP ? { kind: "group", name, memberCount } : { kind: "teamFolder", name };
+}
+
+/** The same for people. It begins with the word by which commands name them. */
+export function profileLabel(profile: Profile | undefined): string {
+  if (profile === undefined) return "a removed account";
+  const { kind, name, email, memberCount, isDisabled } = profile;
+  if (kind === ProfileKind.PERSON) return isDisabled ? `${email} (disabled)` : email;
+  return kind === ProfileKind.GROUP ? `${name} (group of ${memberCount})` : `${name} (team folder)`;
+}

@@ -1,0 +1,124 @@
+import { mkdir as makeLocal, mkdtemp, readdir, readFile, rm as removeFolder, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { apiOf } from "../../../gateway/src/testing/calls.ts";
+import { ada, startHttpGateway, type HttpGateway } from "../../../gateway/src/testing/http-gateway.ts";
+import { answerShell } from "../completion.ts";
+import { exitCodeOf } from "../exit-code.ts";
+import { requireCommand } from "../find-command.ts";
+import { recordedContext, type RecordedContext } from "../testing/recorded-context.ts";
+
+const bob = { email: "bob@example.org", password: "correct horse" };
+const shared = "/Shared with me";
+const tokens = { ada: "", bob: "" };
+let cluster: HttpGateway;
+let directory: string;
+let note: string;
+
+beforeAll(async () => {
+  cluster = await startHttpGateway();
+  const account = { ...bob, isAdmin: false, phone: "", channels: [], isForced: false };
+  await apiOf(cluster.gateway, cluster.caller, cluster.scope()).createUser(account);
+  tokens.ada = cluster.bearer.Authorization.slice("Bearer ".length);
+  tokens.bob = (await cluster.signIn(bob)).token;
+  directory = await mkdtemp(path.join(tmpdir(), "holdfast-share-"));
+  note = path.join(directory, "Trips/note.txt");
+  await makeLocal(path.dirname(note));
+  await writeFile(note, "ferry");
+  vi.stubEnv("HOLDFAST_SERVER", cluster.origin);
+  await run("ada", "mkdir", "-p", "/Trips/2026");
+  await cluster.put("plan.txt", Buffer.from("plan"));
+});
+afterAll(async () => {
+  vi.unstubAllEnvs();
+  await cluster.stop();
+  await removeFolder(directory, { recursive: true });
+});
+
+async function run(who: keyof typeof tokens, ...words: string[]): Promise<RecordedContext> {
+  vi.stubEnv("HOLDFAST_TOKEN", tokens[who]);
+  const context = recordedContext();
+  const { command, rest } = requireCommand(words);
+  await command.run(rest, context);
+  return context;
+}
+
+const lines = async (...line: Parameters<typeof run>) => (await run(...line)).lines;
+const json = async (...line: Parameters<typeof run>) => (await run(...line)).documents[0];
+const exitCode = (...line: Parameters<typeof run>) => run(...line).then(() => 0, exitCodeOf);
+
+test("line 9: shares are made and listed with where they come from; an unknown name changes nothing", async () => {
+  expect(await exitCode("ada", "share", "add", "/Trips", bob.email, "nobody@example.org")).toBe(3);
+  expect(await lines("bob", "ls", "/")).toEqual([]);
+  await run("ada", "share", "add", "/Trips", bob.email);
+  await run("ada", "share", "add", "/Trips/2026", bob.email, "--role", "editor");
+  expect(await json("ada", "share", "ls", "/Trips/2026")).toMatchObject({
+    owner: { email: ada.email },
+    shares: [
+      { email: bob.email, role: "editor", isInherited: false },
+      { email: bob.email, role: "viewer", inheritedFrom: "Trips" },
+    ],
+  });
+  expect(await json("ada", "share", "ls")).toMatchObject({ sharedByMe: [{ path: "/Trips" }, { path: "/Trips/2026" }] });
+  expect(await json("bob", "share", "ls")).toMatchObject({
+    sharedWithMe: [{ path: `${shared}/Trips`, role: "viewer" }],
+  });
+});
+
+test("line 7: what is received has a path, and a viewer is denied every change", async () => {
+  expect(await lines("bob", "ls", "/")).toEqual(["Shared with me/"]);
+  expect(await lines("bob", "ls", "-R", "/")).toEqual([]);
+  expect(await answerShell("fish", ["holdfast ls /Sh"])).toBe("words\n/Shared with me/\t");
+  expect(await exitCode("bob", "mkdir", "-p", `${shared}/Trips`)).toBe(0);
+  for (const words of [
+    ["mkdir", `${shared}/New`],
+    ["put", note, `${shared}/Trips`],
+    ["rm", "-r", `${shared}/Trips/2026`],
+    ["mv", `${shared}/Trips`, "/"],
+    ["share", "add", `${shared}/Trips`, bob.email],
+  ])
+    expect([words, await exitCode("bob", ...words)]).toEqual([words, 5]);
+});
+
+test("an editor uploads into a received folder and onto a received file, and downloads all of it", async () => {
+  for (const remote of ["/Trips", "/plan.txt"]) await run("ada", "share", "add", remote, bob.email, "--role", "editor");
+  await run("bob", "put", "-r", path.dirname(note), shared);
+  await run("bob", "put", note, `${shared}/plan.txt`);
+  expect(await json("bob", "versions", "ls", `${shared}/plan.txt`)).toMatchObject({
+    versions: [{ by: bob.email }, { by: ada.email }],
+  });
+  await run("bob", "get", "-r", shared, directory);
+  const got = await readdir(path.join(directory, shared), { recursive: true });
+  expect(got.toSorted()).toEqual(["Trips", "Trips/2026", "Trips/note.txt", "plan.txt"]);
+  await run("bob", "get", "--zip", shared, path.join(directory, "all.zip"));
+  expect(await readFile(path.join(directory, "all.zip"), "latin1")).toContain("Trips/note.txt");
+  expect(await json("bob", "du", shared)).toMatchObject({ bytes: 10, files: 2 });
+  expect(await json("bob", "stat", `${shared}/plan.txt`)).toMatchObject({ role: "editor" });
+  await run("bob", "star", `${shared}/Trips/note.txt`);
+  expect(await lines("bob", "ls", "--starred")).toEqual([`${shared}/Trips/note.txt`]);
+  await expect
+    .poll(() => json("bob", "search", "note"))
+    .toMatchObject({ entries: [{ path: `${shared}/Trips/note.txt` }] });
+  await run("bob", "cp", "-r", `${shared}/Trips`, "/Mine");
+  expect(await lines("bob", "ls", "/Mine")).toEqual(["2026/", "note.txt"]);
+});
+
+test("lines 1 and 2: a move to another owner leaves the original in the owner's trash, which says who did it", async () => {
+  expect((await lines("bob", "mv", `${shared}/Trips/2026`, "/"))[0]).toContain("The original is in its owner's trash");
+  expect(await json("ada", "trash", "ls")).toMatchObject({ entries: [{ trashedBy: { email: bob.email } }] });
+  expect((await lines("bob", "trash", "purge"))[0]).toContain("stays in theirs");
+  expect(await json("bob", "trash", "ls")).toMatchObject({ entries: [{ owner: { email: ada.email } }] });
+  expect(await exitCode("bob", "trash", "purge", "2026")).toBe(5);
+  expect(await lines("bob", "trash", "restore", "2026")).toEqual([`${shared}/Trips/2026`]);
+});
+
+test("line 4: removing what was received only hides it, until the share ends", async () => {
+  expect((await lines("bob", "rm", `${shared}/Trips`))[0]).toContain("only hidden");
+  await run("bob", "share", "hide", `${shared}/plan.txt`);
+  expect(await lines("bob", "ls", shared)).not.toContain("plan.txt");
+  await run("bob", "share", "unhide", "Trips", "plan.txt");
+  expect(await lines("bob", "ls", shared)).toEqual(["Trips/", "plan.txt"]);
+  await run("ada", "share", "rm", "/plan.txt", bob.email);
+  expect(await exitCode("bob", "cat", `${shared}/plan.txt`)).toBe(3);
+});

@@ -1,0 +1,194 @@
+import { HoldfastError, listWords, must, roles, sharedWithMeName } from "@holdfast/base";
+import type { ReceivedShare, Share, SharedEntry } from "@holdfast/proto/master/v1/master";
+import { ProfileKind, type Entry } from "@holdfast/proto/model/v1/model";
+import { defineCommand, type Command } from "../command.ts";
+import { formatTable, type Output } from "../output.ts";
+import { entryAt, isFolder, joinPath, remoteEntry, sharedWithMePath } from "../remote-path.ts";
+import { openSession, type Session } from "../session.ts";
+import { newRequestId, withRetries } from "../transfer/retry.ts";
+import { anyText, oneOf } from "../values.ts";
+import { profileDocument, profileLabel, roleName } from "./share-words.ts";
+
+const shareArguments = {
+  path: { value: remoteEntry, help: "a file or a folder" },
+  who: { value: anyText("WHO", "grantee"), isRepeated: true, help: "e-mail addresses of people, or names of groups" },
+} as const;
+
+export const shareAdd = defineCommand({
+  name: "share add",
+  summary: "share with people or groups, or change their role",
+  details:
+    "A viewer reads, downloads and copies. An editor also adds, replaces, renames, moves and deletes. A manager also shares. If one name is unknown, nothing is shared.",
+  arguments: shareArguments,
+  options: { role: { value: oneOf("viewer", "editor", "manager"), default: "viewer", help: "what they may do" } },
+  examples: ["holdfast share add /Trips jonna@example.org --role editor", "holdfast share add /Minutes.odt Board"],
+  async run({ path, who, role }, { output, signal }) {
+    const session = await openSession();
+    const { entryId } = await entryAt(session, path);
+    const request = { requestId: newRequestId(), entryId, granteeNames: [...who], role: roles[role] };
+    await withRetries(() => session.shares.setShares(request, { signal }), signal);
+    output.document({ path, entryId: String(entryId), who, role });
+    output.line(`${path} is shared with ${listWords(who)} as ${role}.`);
+  },
+});
+
+export const shareRm = defineCommand({
+  name: "share rm",
+  summary: "end the shares of people or groups",
+  arguments: shareArguments,
+  examples: ["holdfast share rm /Trips jonna@example.org"],
+  async run({ path, who }, { output, signal }) {
+    const session = await openSession();
+    const { entryId } = await entryAt(session, path);
+    for (const granteeName of who) {
+      const request = { requestId: newRequestId(), entryId, granteeName };
+      await withRetries(() => session.shares.removeShare(request, { signal }), signal);
+      output.record({ path, entryId: String(entryId), who: granteeName });
+      output.line(`The share of ${path} with ${granteeName} has ended.`);
+    }
+  },
+});
+
+export const shareLs = defineCommand({
+  name: "share ls",
+  summary: "list who has access to something, or all that you share and receive",
+  arguments: { path: { value: remoteEntry, isOptional: true, help: "a file or a folder" } },
+  examples: ["holdfast share ls", "holdfast share ls /Trips"],
+  async run({ path }, { output }) {
+    const session = await openSession();
+    await (path === undefined ? listAll(session, output) : listAccess(session, path, output));
+  },
+});
+
+async function listAccess(session: Session, path: string, output: Output): Promise<void> {
+  const { entryId } = await entryAt(session, path);
+  const { owner, shares, role } = await withRetries(() => session.shares.listShares({ entryId }));
+  output.document({
+    path,
+    entryId: String(entryId),
+    role: roleName(role),
+    owner: profileDocument(owner),
+    shares: shares.map(shareDocument),
+  });
+  const rows = shares.map((share) => [
+    profileLabel(share.grantee),
+    roleName(share.role),
+    share.isInherited ? `from ${share.entryName || "a folder above"}` : "",
+  ]);
+  output.line(formatTable(["WHO", "ROLE", "INHERITED"], [[profileLabel(owner), "owner", ""], ...rows]));
+}
+
+function shareDocument({ grantee, role, isInherited, entryName, sharedBy, sharedAtMs }: Share) {
+  return {
+    ...profileDocument(grantee),
+    role: roleName(role),
+    isInherited,
+    ...(isInherited ? { inheritedFrom: entryName || null } : {}),
+    sharedBy: profileDocument(sharedBy),
+    sharedAt: new Date(Number(sharedAtMs)).toISOString(),
+  };
+}
+
+async function listAll(session: Session, output: Output): Promise<void> {
+  const [given, received] = await Promise.all([sharedByMe(session), sharedWithMe(session)]);
+  output.document({
+    sharedByMe: given.map(({ entry, path, shares, linkCount }) => ({
+      ...entryFields(entry, path),
+      shares: shares.map(shareDocument),
+      linkCount,
+    })),
+    sharedWithMe: received.map(({ entry, path, owner, isHidden }) => ({
+      ...entryFields(entry, path),
+      role: roleName(entry.role),
+      owner: profileDocument(owner),
+      isHidden,
+    })),
+  });
+  const givenRows = given.flatMap(({ entry, path, shares, linkCount }) => [
+    ...shares.map(({ grantee, role }) => [shownPath(entry, path), profileLabel(grantee), roleName(role)]),
+    ...(linkCount > 0 ? [[shownPath(entry, path), linkCount === 1 ? "1 link" : `${linkCount} links`, ""]] : []),
+  ]);
+  const receivedRows = received.map(({ entry, path, owner, isHidden }) => [
+    shownPath(entry, path),
+    owner?.kind === ProfileKind.TEAM ? "team folder" : profileLabel(owner),
+    `${roleName(entry.role)}${isHidden ? " (hidden)" : ""}`,
+  ]);
+  output.line(given.length > 0 ? formatTable(["SHARED BY YOU", "WITH", "ROLE"], givenRows) : "You share nothing.");
+  output.line("");
+  output.line(
+    received.length > 0
+      ? formatTable(["SHARED WITH YOU", "OWNER", "ROLE"], receivedRows)
+      : "Nothing is shared with you.",
+  );
+}
+
+const shownPath = (entry: Entry, path: string): string => (isFolder(entry) ? `${path}/` : path);
+
+function entryFields(entry: Entry, path: string) {
+  return { path, name: entry.name, type: isFolder(entry) ? "folder" : "file", entryId: String(entry.entryId) };
+}
+
+interface Located {
+  readonly entry: Entry;
+  readonly path: string;
+}
+
+/** Each with all of its own shares. */
+async function sharedByMe(session: Session): Promise<readonly (SharedEntry & Located)[]> {
+  const all: (SharedEntry & Located)[] = [];
+  let cursor: Uint8Array = new Uint8Array();
+  do {
+    const request = { limit: 1_000, cursor };
+    const page = await withRetries(() => session.shares.listSharedByMe(request));
+    for (const one of page.entries) {
+      const entry = must(one.entry, "a row has its entry");
+      const isPart = one.shareCount > one.shares.length;
+      const { shares } = isPart ? await withRetries(() => session.shares.listShares({ entryId: entry.entryId })) : one;
+      const path = joinPath(one.folderPath, entry.name);
+      all.push({ ...one, entry, path, shares: shares.filter(({ isInherited }) => !isInherited) });
+    }
+    cursor = page.cursor;
+  } while (cursor.length > 0);
+  return all;
+}
+
+/** A hidden one has the path that it gets when it is shown again. */
+async function sharedWithMe(session: Session): Promise<readonly (ReceivedShare & Located)[]> {
+  const { shares } = await withRetries(() => session.shares.listSharedWithMe({}));
+  return shares.map((share) => {
+    const entry = must(share.entry, "a share has its entry");
+    return { ...share, entry, path: joinPath(sharedWithMePath, entry.name) };
+  });
+}
+
+function hidingCommand(verb: string, summary: string, isHidden: boolean): Command {
+  const value = { ...remoteEntry, name: "NAME", source: isHidden ? "received" : "hidden" } as const;
+  return defineCommand({
+    name: `share ${verb}`,
+    summary,
+    arguments: { name: { value, isRepeated: true, help: `names in "${sharedWithMeName}", or their paths` } },
+    examples: [`holdfast share ${verb} Trips`],
+    async run({ name: typed }, { output, signal }) {
+      const session = await openSession();
+      const received = await sharedWithMe(session);
+      // A mistyped name changes nothing.
+      const found = typed.map((word) => {
+        const share = received.find(({ path }) => path === word || path === sharedWithMePath + word);
+        if (share !== undefined) return share;
+        throw new HoldfastError("notFound", `"${word.slice(1)}" is not among what "holdfast share ls" lists for you.`);
+      });
+      for (const { entry, path } of found) {
+        const request = { requestId: newRequestId(), entryId: entry.entryId, isHidden };
+        await withRetries(() => session.shares.setShareHidden(request, { signal }), signal);
+        output.line(`${path} is ${isHidden ? "hidden. Nothing was deleted" : "shown again"}.`);
+      }
+      output.document({ entries: found.map(({ entry, path }) => ({ ...entryFields(entry, path), isHidden })) });
+    },
+  });
+}
+
+/** Hides received shares. One that is hidden already is no error. */
+export const shareHide = hidingCommand("hide", "hide what somebody shares with you", true);
+
+/** Shows hidden shares again. One that is not hidden is no error. */
+export const shareUnhide = hidingCommand("unhide", "show a hidden share again", false);
