@@ -60,8 +60,9 @@ export function createClusterStatus(options: ClusterStatusOptions): ClusterStatu
     const health = await chunks(`${cluster?.replication} ${rows.map((row) => Number(replicasCount(row))).join("")}`);
     const usage = tables.get(usageTable, [0]);
     const nodes = rows
-      .toSorted((left, right) => compareBytes(nameSortKey(left.name), nameSortKey(right.name)))
-      .map((row) => nodeToWire(row, tables, options.observer));
+      .map((row) => ({ row, sortKey: nameSortKey(row.name) }))
+      .sort((left, right) => compareBytes(left.sortKey, right.sortKey))
+      .map(({ row }) => nodeToWire(row, tables, options.observer));
     const deadPackBytes = options.packs.deadBytes();
     return create(GetClusterStatusResponseSchema, {
       masters: [...masters],

@@ -32,9 +32,8 @@ function findIndispensable<Group>(
   const holderOf = new Map(readable.map(({ nodeId }) => [nodeId, ownerOf.get(nodeId)]));
   const lastHolders = new Set<Group>();
   for (const { nodeIds, heldCount } of sets) {
-    const holders = nodeIds.map((nodeId) => holderOf.get(nodeId)).filter((holder) => holder !== undefined);
-    const [first] = holders;
-    if (heldCount > 0 && first !== undefined && holders.every((other) => other === first)) lastHolders.add(first);
+    const holder = heldCount > 0 ? onlyHolder(nodeIds, holderOf) : undefined;
+    if (holder !== undefined) lastHolders.add(holder);
   }
   const gateways = new Set(servingGateways(machines).map(groupOf));
   const reasonOf = (group: Group, members: readonly Machine[]): string => {
@@ -53,6 +52,20 @@ function findIndispensable<Group>(
       .map(([group, members]) => [group, reasonOf(group, members)] as const)
       .filter(([, reason]) => reason !== ""),
   );
+}
+
+/** Undefined if these nodes have no holder, or several. It runs for every copy set, so it allocates nothing. */
+function onlyHolder<Group>(
+  nodeIds: readonly number[],
+  holderOf: ReadonlyMap<number, Group | undefined>,
+): Group | undefined {
+  let only: Group | undefined;
+  for (const nodeId of nodeIds) {
+    const holder = holderOf.get(nodeId);
+    only ??= holder;
+    if (holder !== undefined && holder !== only) return undefined;
+  }
+  return only;
 }
 
 /** A gateway on loopback is no substitute for one on another host. */
