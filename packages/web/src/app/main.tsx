@@ -10,6 +10,10 @@ import { resetDrive } from "../features/files/drive-store.ts";
 import { gatewayUrl } from "../lib/base-path.ts";
 import { onPasswordNeeded, onSignedOut } from "../lib/rpc.ts";
 import { router } from "./router.tsx";
+import { isAdminPath, loadAdmin } from "./shell.tsx";
+
+// The Admin pages load while React starts and the gateway says who is signed in. Their route reports a failure.
+if (isAdminPath(router.state.location.pathname)) loadAdmin().catch(() => undefined);
 
 onSignedOut(() => {
   forgetSession();

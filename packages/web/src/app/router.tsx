@@ -29,11 +29,9 @@ const inside = createRoute({
   validateSearch: (search: Record<string, unknown>): { readonly preview?: number } =>
     Number.isSafeInteger(search["preview"]) ? { preview: Number(search["preview"]) } : {},
   beforeLoad: async ({ location }) => {
-    // The scripts load while the gateway says who is signed in. If they fail, the page's own route reports it.
-    const adminLoaded = isAdminPath(location.pathname) ? loadAdmin().catch(() => undefined) : undefined;
     try {
       const { isAdmin } = await loadSession();
-      if (isAdmin) (await adminLoaded)?.prefetchCluster();
+      if (isAdmin && isAdminPath(location.pathname)) (await loadAdmin().catch(() => undefined))?.prefetchCluster();
     } catch (thrown) {
       if (!isHoldfastError(thrown, "unauthenticated")) throw thrown;
       throw redirect({ to: "/signin", search: location.href === "/" ? {} : { next: location.href } });
