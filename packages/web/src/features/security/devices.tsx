@@ -6,7 +6,7 @@ import { problemOf } from "../../lib/query.ts";
 import { security, sessions } from "../../lib/rpc.ts";
 import { nowMs } from "../../lib/time.ts";
 import { Button } from "../../ui/button.tsx";
-import { capitalised, clientWords, isHandheld } from "./model/client-words.ts";
+import { capitalised, clientWords, isHandheld } from "../../lib/client-words.ts";
 import { SecurityItem, SecuritySection } from "./security-list.tsx";
 import styles from "./security-page.module.css";
 import { followChange, useSecurityQuery } from "./security-queries.ts";

@@ -7,7 +7,7 @@ import { problemOf } from "../../lib/query.ts";
 import { security } from "../../lib/rpc.ts";
 import { nowMs } from "../../lib/time.ts";
 import { Button } from "../../ui/button.tsx";
-import { clientWords } from "./model/client-words.ts";
+import { clientWords } from "../../lib/client-words.ts";
 import { SecurityItem } from "./security-list.tsx";
 import { followChange, usePasskeys } from "./security-queries.ts";
 

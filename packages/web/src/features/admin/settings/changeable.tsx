@@ -3,7 +3,7 @@ import { useState, type ReactNode } from "react";
 import { formatDuration, formatItems, formatRate } from "../../../lib/format.ts";
 import { CommandForm, InlineForm } from "../actions/command-form.tsx";
 import form from "../actions/form.module.css";
-import { formatAmount, parseAmount } from "../model/amount.ts";
+import { formatAmount, parseAmount } from "../../../lib/amount.ts";
 import type { Fleet } from "../model/fleet.ts";
 import pages from "../parts/pages.module.css";
 import { useAdmin } from "../use-admin.ts";

@@ -1,4 +1,4 @@
-import { clientWords } from "./client-words.ts";
+import { clientWords } from "../../../lib/client-words.ts";
 
 /** See `holdfast.master.v1.AccountIncident`. */
 export interface Incident {

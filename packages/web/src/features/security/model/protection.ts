@@ -1,6 +1,6 @@
 import { listWords } from "@holdfast/base";
 import { formatItems } from "../../../lib/format.ts";
-import { capitalised } from "./client-words.ts";
+import { capitalised } from "../../../lib/client-words.ts";
 
 /** What an account has besides its password. */
 export interface Factors {
