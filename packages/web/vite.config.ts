@@ -2,6 +2,7 @@ import { readdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { brotliCompressSync, constants, gzipSync } from "node:zlib";
+import { must } from "@holdfast/base";
 import react from "@vitejs/plugin-react";
 import { defineConfig, type Plugin } from "vite";
 import type * as development from "./dev/cluster.ts";
@@ -14,6 +15,8 @@ function compressed(): Plugin {
   return {
     name: "compressed",
     apply: "build",
+    // It is built last.
+    applyToEnvironment: ({ name }) => name === "client",
     async writeBundle(output) {
       const directory = output.dir ?? "dist";
       for (const item of await readdir(directory, { recursive: true, withFileTypes: true })) {
@@ -47,7 +50,13 @@ function proxied(): Plugin {
     async config(_config, { isPreview }) {
       if (isPreview === true) return {};
       const url = await developmentGateway();
-      return { server: { proxy: { "/api": url, "/holdfast.": url } } };
+      return { server: { proxy: { "/api": url, "/holdfast.": url, "^/s/[^/]+/(?!f/).": url } } };
+    },
+    configureServer({ middlewares }) {
+      middlewares.use((request, _response, next) => {
+        if (/^\/s\/[^/]+(\/f\/\d+)?\/?(\?|$)/.test(request.url ?? "")) request.url = "/link.html";
+        next();
+      });
     },
   };
 }
@@ -70,9 +79,11 @@ export default defineConfig(({ command }) => {
           "holdfast.fleet.v1.FleetControlService",
           "holdfast.fsck.v1.FsckService",
           "holdfast.machines.v1.OverviewService",
+          "holdfast.sharing.v1.LinkService",
+          "holdfast.sharing.v1.LinkAdminService",
         ],
         messages: ["holdfast.errors.v1.ErrorDetail"],
-        driveServices: /\.(Session|Security|Drive)Service$/,
+        driveServices: /\.(Session|Security|Link|Drive)Service$/,
       }),
       withoutJson(),
       withoutCircles(),
@@ -80,6 +91,17 @@ export default defineConfig(({ command }) => {
       compressed(),
       proxied(),
     ],
+    // The public page of links is a bundle of its own, made of the same sources. In one build with the Drive, what they
+    // share would be a further file, and both first views would be larger.
+    environments: {
+      link: { consumer: "client", build: { rolldownOptions: { input: "link.html" } } },
+      client: { build: { emptyOutDir: false } },
+    },
+    builder: {
+      async buildApp(builder) {
+        for (const name of ["link", "client"]) await builder.build(must(builder.environments[name], "it is declared"));
+      },
+    },
     // The gateway rewrites URLs in HTML files; scripts and styles use relative URLs.
     experimental: {
       renderBuiltUrl: (name, { hostType }) => (hostType === "html" ? `/${name}` : { relative: true }),

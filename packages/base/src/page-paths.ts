@@ -23,6 +23,7 @@ const pagePaths = [
   "/admin/masters",
   "/admin/timeline",
   "/admin/people",
+  "/admin/links",
   "/admin/settings",
   "/admin/add",
 ] as const;

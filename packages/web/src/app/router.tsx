@@ -140,6 +140,11 @@ const people = createRoute({
   path: "/people",
   component: lazyRouteComponent(() => import("../features/admin/people/people-page.tsx"), "PeoplePage"),
 });
+const links = createRoute({
+  getParentRoute: () => admin,
+  path: "/links",
+  component: lazyRouteComponent(() => import("../features/admin/links/links-page.tsx"), "LinksPage"),
+});
 const timeline = createRoute({
   getParentRoute: () => admin,
   path: "/timeline",
@@ -170,6 +175,7 @@ const adminPages = admin.addChildren([
   settings,
   addMachine,
   people,
+  links,
 ]);
 
 interface SignInSearch {

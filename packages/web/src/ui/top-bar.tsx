@@ -49,7 +49,7 @@ export function TopBar({ children }: { readonly children: ReactNode }): ReactNod
       >
         <CircleHelp size={18} />
       </IconButton>
-      <ThemeButton />
+      <ThemeButton className={styles["wideOnly"] ?? ""} />
       <AccountButton />
     </header>
   );
@@ -77,7 +77,7 @@ function ConnectionNote(): ReactNode {
   );
 }
 
-function ThemeButton(): ReactNode {
+export function ThemeButton({ className = "" }: { readonly className?: string }): ReactNode {
   const theme = useTheme((state) => state.theme);
   const isSystemDark = useMedia("(prefers-color-scheme: dark)");
   const Icon = theme === "dark" || (theme === "system" && isSystemDark) ? Moon : Sun;
@@ -89,7 +89,7 @@ function ThemeButton(): ReactNode {
       items: themeItems,
     });
   return (
-    <IconButton label="Theme" className={styles["wideOnly"] ?? ""} aria-haspopup="menu" onClick={choose}>
+    <IconButton label="Theme" className={className} aria-haspopup="menu" onClick={choose}>
       <Icon size={18} />
     </IconButton>
   );

@@ -9,12 +9,14 @@ import {
 } from "@holdfast/proto/fleet/v1/fleet";
 import { FsckService } from "@holdfast/proto/fsck/v1/fsck";
 import { OverviewService } from "@holdfast/proto/machines/v1/machines";
+import { LinkAdminService } from "@holdfast/proto/sharing/v1/links";
 import { translated, transport } from "../../lib/rpc.ts";
 
 export const admin = translated(createClient(AdminService, transport));
 export const overviewQueries = translated(createClient(OverviewService, transport));
 export const fleetQueries = translated(createClient(FleetQueryService, transport));
 export const fleetControl = translated(createClient(FleetControlService, transport));
+export const linkAdmin = translated(createClient(LinkAdminService, transport));
 export const fsck = translated(createClient(FsckService, transport));
 
 export type FleetCommand = NonNullable<MessageInitShape<typeof FleetCommandSchema>["command"]>;

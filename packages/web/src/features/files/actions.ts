@@ -34,6 +34,7 @@ const parentOf = (id: number): number => useDrive.getState().entries.get(id)?.pa
 const open = {
   label: "Open",
   shortcut: "Enter",
+  isForVisitors: true,
   isListOnly: true,
   run: ([id], list) => list.open(id),
 } satisfies Partial<EntryAction>;
@@ -51,6 +52,7 @@ function details(label: string, isOpen: boolean): EntryAction {
     label,
     icon: Info,
     shortcut: "Alt+Enter",
+    isForVisitors: true,
     isListOnly: true,
     startsGroup: true,
     appliesTo: () => useSelection.getState().isDetailsOpen === isOpen,
@@ -70,6 +72,7 @@ export const entryActions: readonly EntryAction[] = [
   {
     label: "Open in a new tab",
     icon: ExternalLink,
+    isForVisitors: true,
     isListOnly: true,
     appliesTo: (single) => single !== undefined,
     run: (ids) => entriesOf(ids).map((entry) => window.open(entryAddress(entry))),
@@ -83,7 +86,7 @@ export const entryActions: readonly EntryAction[] = [
       list.openFolder(parentOf(id));
     },
   },
-  { label: "Download", icon: Download, barWord: "Download", run: downloadEntries },
+  { label: "Download", icon: Download, barWord: "Download", isForVisitors: true, run: downloadEntries },
   {
     label: "Rename",
     icon: PencilLine,

@@ -108,5 +108,5 @@ function toCrumb(text: string, rootId: number): Crumb {
   const slash = text.indexOf("/");
   const id = Number(text.slice(0, slash));
   const name = text.slice(slash + 1);
-  return { id, name: id === rootId ? "My files" : name === "" ? "…" : name };
+  return { id, name: name || (id === rootId ? "My files" : "…") };
 }

@@ -1,6 +1,7 @@
 import { formatBytes } from "@holdfast/base";
 import { Check, ChevronDown, Copy, Download, X } from "lucide-react";
 import { useState, type MouseEvent, type ReactNode } from "react";
+import { isLinkPage } from "../../lib/base-path.ts";
 import { copyText } from "../../lib/copy-text.ts";
 import { kindName } from "../../lib/file-kind.ts";
 import { formatCount, formatItems, formatMoment } from "../../lib/format.ts";
@@ -88,7 +89,7 @@ function EntryDetails({ entry, place }: EntryDetailsProps): ReactNode {
       </div>
       <h2 className={styles["name"]}>{entry.name === "" ? "My files" : entry.name}</h2>
       <p className={styles["muted"]}>{(isFile ? fileWords(entry, tags) : folderWords(entry)).join(" · ")}</p>
-      {isFile && <ReplicaStatus entry={entry} />}
+      {isFile && !isLinkPage && <ReplicaStatus entry={entry} />}
       {entry.parentId !== 0 && !isInTrash && (
         <Button className={styles["download"] ?? ""} onClick={() => void downloadEntries([entry.id])}>
           <Download size={18} strokeWidth={1.75} />
@@ -97,7 +98,7 @@ function EntryDetails({ entry, place }: EntryDetailsProps): ReactNode {
       )}
       <Facts entry={entry} place={place} tags={tags} />
       {isFile && <Checksum entry={entry} />}
-      {isFile && !isInTrash && <VersionTimeline entry={entry} />}
+      {isFile && !isInTrash && !isLinkPage && <VersionTimeline entry={entry} />}
     </div>
   );
 }

@@ -1,5 +1,6 @@
 import { unreadableReason } from "@holdfast/base";
 import { contentUrl } from "../../lib/addresses.ts";
+import { isLinkPage } from "../../lib/base-path.ts";
 import { explainFailure } from "../../lib/failure.ts";
 import { drive } from "../../lib/rpc.ts";
 import { showToast } from "../../ui/toast-store.ts";
@@ -20,9 +21,10 @@ export async function downloadEntries(ids: readonly number[]): Promise<void> {
   }
 }
 
-/** A browser would show a failed download without the reason. The mark may be out of date, so it is asked for again. */
+/** A browser would show a failed download without the reason. The mark may be out of date and a link may have ended, so it asks first. */
 async function downloadFile(file: DriveEntry): Promise<void> {
-  const fresh = file.unreadable === undefined ? undefined : await drive.getEntry({ entryId: BigInt(file.id) });
+  const isDoubtful = file.unreadable !== undefined || isLinkPage;
+  const fresh = isDoubtful ? await drive.getEntry({ entryId: BigInt(file.id) }) : undefined;
   const reason = unreadableReason(fresh?.entry?.unreadable ?? 0);
   if (reason === undefined) {
     save(contentUrl(file));
@@ -32,7 +34,7 @@ async function downloadFile(file: DriveEntry): Promise<void> {
 
 /** Puts a file into Recent. Nothing waits for it, and a failure is not worth a message. */
 export function recordOpening(id: number): void {
-  drive.recordOpening({ entryId: BigInt(id) }).catch(() => undefined);
+  if (!isLinkPage) drive.recordOpening({ entryId: BigInt(id) }).catch(() => undefined);
 }
 
 /** The server's response contains the file name. */

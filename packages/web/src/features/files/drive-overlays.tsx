@@ -1,4 +1,5 @@
 import { useRef, useState, type FormEvent, type ReactNode } from "react";
+import { isLinkPage } from "../../lib/base-path.ts";
 import { explainFailure } from "../../lib/failure.ts";
 import { stemLength } from "../../lib/format.ts";
 import { useMutation } from "../../lib/query.ts";
@@ -148,20 +149,20 @@ export function RefusalsDialog({ dialog }: { readonly dialog: Extract<OpenDialog
   );
 }
 
-const shortcuts: readonly (readonly [string, string])[] = [
+const shortcuts: readonly (readonly [keys: string, meaning: string, needs?: "account"])[] = [
   ["↑ ↓ Home End PgUp PgDn", "Go through the list"],
   ["Any letter", "Jump to a name"],
-  ["/", "Search your files"],
+  ["/", "Search your files", "account"],
   ["Enter", "Open"],
   ["Space", "Select or unselect"],
   ["Shift + arrows", "Select a range"],
   ["Ctrl + A", "Select everything"],
   ["Esc", "Clear the selection"],
-  ["F2", "Rename"],
-  ["Ctrl + X, C, V", "Cut, copy, paste; also pictures and files"],
-  ["Ctrl + D", "Duplicate"],
-  ["Del", "Move to the trash"],
-  ["Ctrl + Z", "Undo"],
+  ["F2", "Rename", "account"],
+  ["Ctrl + X, C, V", "Cut, copy, paste; also pictures and files", "account"],
+  ["Ctrl + D", "Duplicate", "account"],
+  ["Del", "Move to the trash", "account"],
+  ["Ctrl + Z", "Undo", "account"],
   ["Alt + ↑", "To the folder above"],
   ["Alt + Enter", "Details"],
   ["Shift + F10", "Menu of the selected items, or of the folder"],
@@ -172,16 +173,17 @@ const shortcuts: readonly (readonly [string, string])[] = [
 
 export function ShortcutsDialog(): ReactNode {
   const version = useChrome((chrome) => chrome.version);
+  const shown = shortcuts.filter(([, , needs]) => needs === undefined || !isLinkPage);
   return (
     <Modal
       title="Keyboard shortcuts"
-      text={`They work in every list of files. This is Holdfast ${version}.`}
+      text={`They work in every list of files.${isLinkPage ? "" : ` This is Holdfast ${version}.`}`}
       onClose={closeDialog}
       footer={<Button onClick={closeDialog}>Close</Button>}
     >
       {/* With the focus in it, the arrow keys scroll it. */}
       <dl className={styles["keys"]} tabIndex={0}>
-        {shortcuts.map(([keys, meaning]) => (
+        {shown.map(([keys, meaning]) => (
           <div key={keys}>
             <dt>{meaning}</dt>
             <dd>

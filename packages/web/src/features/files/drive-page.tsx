@@ -37,7 +37,8 @@ export function DrivePage({ folderId: wantedId, rootId }: DrivePageProps): React
   );
 }
 
-function FolderList({ folderId, rootId }: DrivePageProps): ReactNode {
+/** The contents of a folder. It needs the folder's id as its `key`. */
+export function FolderList({ folderId, rootId }: DrivePageProps): ReactNode {
   const navigate = useNavigate();
   const onUp = () => {
     const id = useDrive.getState().ancestors.get(folderId)?.at(-1);
@@ -48,7 +49,7 @@ function FolderList({ folderId, rootId }: DrivePageProps): ReactNode {
 }
 
 /** Keeps showing the previous folder until the new one is loaded. */
-function useShownFolder(wantedId: number): number {
+export function useShownFolder(wantedId: number): number {
   const [shownId, setShownId] = useState(wantedId);
   const isReady = useDrive(
     (state) => state.folders.get(wantedId)?.totalCount !== undefined || state.failures.has(wantedId),

@@ -1,5 +1,6 @@
 import { FilePlus2, FolderPlus, FolderUp } from "lucide-react";
 import type { ReactNode } from "react";
+import { isLinkPage } from "../../lib/base-path.ts";
 import { chooseFiles } from "../../lib/upload-port.ts";
 import { Button } from "../../ui/button.tsx";
 import { EmptyNote } from "../../ui/empty-note.tsx";
@@ -8,8 +9,9 @@ import { useMedia } from "../../ui/use-media.ts";
 
 /** For a folder that has entries, but none that pass its filters. */
 export function NothingMatches({ onClear }: { readonly onClear: () => void }): ReactNode {
+  const hint = isLinkPage ? "" : " Search also looks into subfolders.";
   return (
-    <EmptyNote title="Nothing matches" text="The filters look only at this folder. Search also looks into subfolders.">
+    <EmptyNote title="Nothing matches" text={`The filters look only at this folder.${hint}`}>
       <Button onClick={onClear}>Show everything</Button>
     </EmptyNote>
   );
@@ -22,6 +24,7 @@ export function EmptyFolder({
   readonly folderId: number;
   readonly folderName: string;
 }): ReactNode {
+  if (isLinkPage) return <EmptyNote title="This folder is empty" text="What its owner adds later will be here too." />;
   const target = { parentId: folderId, folderName };
   const isTouch = useMedia("(pointer: coarse)");
   return (

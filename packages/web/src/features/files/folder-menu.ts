@@ -11,6 +11,7 @@ import {
   Star,
   StarOff,
 } from "lucide-react";
+import { isLinkPage } from "../../lib/base-path.ts";
 import { chooseFiles } from "../../lib/upload-port.ts";
 import { openDialog, openMenu, type MenuItem, type OpenMenu } from "../../ui/overlay-store.ts";
 import { paste, useClipboard } from "./clipboard.ts";
@@ -34,7 +35,7 @@ export function newItems(parentId: number): readonly MenuItem[] {
 /** The menu of the title and of empty space. `folderId`: the open folder; undefined in other lists. */
 export function openFolderMenu(folderId: number | undefined, place: Omit<OpenMenu, "label" | "items">): void {
   const all = { label: "Select all", icon: ListChecks, shortcut: "Ctrl+A", onSelect: () => changeSelection(selectAll) };
-  if (folderId === undefined) return openMenu({ label: "This list", items: [all], ...place });
+  if (folderId === undefined || isLinkPage) return openMenu({ label: "This list", items: [all], ...place });
   const pasting = { label: "Paste", icon: ClipboardPaste, shortcut: "Ctrl+V", onSelect: () => void paste(folderId) };
   const items = [
     ...newItems(folderId),

@@ -1,5 +1,6 @@
 import { useNavigate, useSearch } from "@tanstack/react-router";
 import { lazy, useCallback, useEffect, useLayoutEffect, useMemo } from "react";
+import { isLinkPage } from "../../lib/base-path.ts";
 import { formatCount, formatItems } from "../../lib/format.ts";
 import { nowMs } from "../../lib/time.ts";
 import { useThrottled } from "../../ui/use-throttled.ts";
@@ -21,6 +22,8 @@ const NothingMatches = lazy(() => import("./empty-folder.tsx").then((module) => 
 /** Folders with more entries than this are sorted again at most every `largeEveryMs`. */
 const largeRows = 2000;
 const largeEveryMs = 400;
+
+const actions = entryActions.filter(({ isForVisitors }) => isForVisitors === true || !isLinkPage);
 
 /** The source for the contents of a folder, filtered as the address says. The component that calls it needs the folder's id as its `key`. */
 export function useFolderSource(folderId: number): RowSource {
@@ -57,7 +60,7 @@ export function useFolderSource(folderId: number): RowSource {
     onVisible,
     order,
     sortBy: (chosen) => changeView(folderId, { order: chosen }),
-    actions: entryActions,
+    actions,
     filters: (total > 0 || conditions !== undefined) && <FilterChips chosen={chosen} onChange={choose} />,
     summary: total === 0 ? "" : part + formatItems(total, "item"),
     empty:

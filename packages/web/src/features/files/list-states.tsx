@@ -1,5 +1,6 @@
 import { CloudAlert } from "lucide-react";
 import { useEffect, useState, useTransition, type ReactNode } from "react";
+import { isLinkPage } from "../../lib/base-path.ts";
 import type { Failure } from "../../lib/failure.ts";
 import { after } from "../../lib/time.ts";
 import { Button } from "../../ui/button.tsx";
@@ -13,7 +14,7 @@ export const patienceMs = 150;
 const absent: Failure = {
   kind: "notFound",
   title: "It does not exist, or you have no access.",
-  advice: "Check the address, and with which account you are signed in.",
+  advice: `Check the address${isLinkPage ? "" : ", and with which account you are signed in"}.`,
   requestId: "",
 };
 

@@ -90,6 +90,8 @@ export interface EntryAction {
   readonly barWord?: string;
   /** Actions with the same value take turns in one button of the bar, which so keeps the focus. */
   readonly toggle?: string;
+  /** The public page of a link offers it too. */
+  readonly isForVisitors?: boolean;
   /** The viewer does not offer it. */
   readonly isListOnly?: boolean;
   /** If given, each row has a button with this label instead of the one for the menu. */

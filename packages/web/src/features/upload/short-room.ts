@@ -1,9 +1,11 @@
 import { distinctBytesFormat, safeInteger } from "@holdfast/base";
+import { isLinkPage } from "../../lib/base-path.ts";
 import { drive } from "../../lib/rpc.ts";
 import { isFinished, type UploadItem } from "./model/upload-item.ts";
 
 /** A warning if files need more space than is left; otherwise undefined. What fits is stored all the same. */
 export async function checkRoom(items: Iterable<UploadItem>): Promise<string | undefined> {
+  if (isLinkPage) return undefined;
   const usage = await drive.getUsage({}).catch(() => undefined);
   if (usage === undefined) return undefined;
   // What was stored until the answer came is counted there.

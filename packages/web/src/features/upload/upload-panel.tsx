@@ -2,6 +2,7 @@ import { formatBytes } from "@holdfast/base";
 import { Link } from "@tanstack/react-router";
 import { ChevronDown, ChevronUp, Pause, Play, RotateCcw, X } from "lucide-react";
 import { useEffect, useMemo, useRef, useState, type ReactNode } from "react";
+import { isLinkPage } from "../../lib/base-path.ts";
 import { formatDuration, formatItems, formatRate } from "../../lib/format.ts";
 import { after } from "../../lib/time.ts";
 import type { UploadOffer } from "../../lib/upload-port.ts";
@@ -42,7 +43,7 @@ export function UploadPanel({ offers, onTaken, account, partSizeBytes }: UploadP
   return (
     <div ref={keepToastsAbove} className={styles["corner"]}>
       <InterruptedUploads account={account} partSizeBytes={partSizeBytes} />
-      {!isEmpty && <Panel />}
+      {!isEmpty && <UploadProgress />}
     </div>
   );
 }
@@ -62,7 +63,8 @@ function keepToastsAbove(corner: HTMLDivElement): () => void {
   };
 }
 
-function Panel(): ReactNode {
+/** The uploads of this page, with their progress, problems and buttons. */
+export function UploadProgress(): ReactNode {
   const summary = useUploads((view) => view.summary);
   const preparing = useUploads((view) => view.preparing);
   const [isOpen, setOpen] = useState(true);
@@ -72,7 +74,8 @@ function Panel(): ReactNode {
   const hasFailed = summary.failed > 0;
   useEffect(() => {
     if (!isAllDone) return setOpen(true);
-    return after(collapseAfterMs, () => setOpen(false));
+    // On the page of a link it covers nothing, and is the sender's only receipt.
+    return isLinkPage ? undefined : after(collapseAfterMs, () => setOpen(false));
   }, [isAllDone, isAsking, hasFailed]);
   const changeAll = (how: Parameters<typeof changeItems>[1]) => changeItems(uploadQueue().items.values(), how);
   const close = () => {
@@ -174,7 +177,7 @@ function Problems(): ReactNode {
   const isWarningOver = summary.identical > 0 || problems.some(({ isOutOfRoom }) => isOutOfRoom);
   const warning = isWarningOver ? undefined : roomWarning;
   if (problems.length === 0 && warning === undefined) return null;
-  const storage = <Link to="/storage">Open Storage</Link>;
+  const storage = !isLinkPage && <Link to="/storage">Open Storage</Link>;
   return (
     <div className={styles["problems"]} role="alert" tabIndex={0}>
       {warning !== undefined && (

@@ -2,6 +2,7 @@ import { formatBytes } from "@holdfast/base";
 import { useNavigate } from "@tanstack/react-router";
 import { Check, CircleAlert, Pause, Play, RotateCcw, X } from "lucide-react";
 import type { ReactNode } from "react";
+import { isLinkPage } from "../../lib/base-path.ts";
 import { formatCount, formatItems } from "../../lib/format.ts";
 import { Button, IconButton } from "../../ui/button.tsx";
 import { TypeTile } from "../../ui/type-tile.tsx";
@@ -104,7 +105,7 @@ function RowButtons({ row: { folderName, items }, name, summary }: RowButtonsPro
   const folder = folderName === "" ? undefined : uploadQueue().batches.get(items[0].batchId)?.folders.get(folderName);
   return (
     <div className={styles["buttons"]}>
-      {folder?.state === "ready" && (
+      {folder?.state === "ready" && !isLinkPage && (
         <Button
           look="quiet"
           className={styles["show"] ?? ""}

@@ -1,7 +1,18 @@
 import { formatBytes } from "@holdfast/base";
 import type { Capacity } from "@holdfast/proto/machines/v1/machines";
 import { Link } from "@tanstack/react-router";
-import { Activity, ChartNoAxesGantt, Folder, Layers, Network, Plus, Server, Settings2, Users } from "lucide-react";
+import {
+  Activity,
+  ChartNoAxesGantt,
+  Folder,
+  Layers,
+  Link2,
+  Network,
+  Plus,
+  Server,
+  Settings2,
+  Users,
+} from "lucide-react";
 import type { ReactNode } from "react";
 import { formatCount } from "../../../lib/format.ts";
 import sidebar from "../../../ui/sidebar.module.css";
@@ -18,6 +29,7 @@ const pages: readonly { to: string; label: string; icon: typeof Layers }[] = [
   { to: "/admin/masters", label: "Masters", icon: Network },
   { to: "/admin/timeline", label: "Timeline", icon: ChartNoAxesGantt },
   { to: "/admin/people", label: "People", icon: Users },
+  { to: "/admin/links", label: "Links", icon: Link2 },
   { to: "/admin/settings", label: "Settings", icon: Settings2 },
 ];
 

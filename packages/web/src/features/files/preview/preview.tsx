@@ -205,7 +205,7 @@ function Strip({
 }
 
 /** Returns the entry and loads it if necessary, for example after a URL was opened directly. */
-function useEntry(id: number) {
+export function useEntry(id: number) {
   const entry = useDrive((state) => state.entries.get(id));
   // An entry that was here and is gone has been deleted.
   const knownId = useRef(0);

@@ -1,0 +1,31 @@
+/** The start of the public page, at a link's address. Its routes have the Drive's paths, so that the Drive's list works in it. */
+import "../ui/base.css";
+import "../ui/tokens.css";
+import { createRootRoute, createRoute, createRouter, RouterProvider } from "@tanstack/react-router";
+import { must } from "@holdfast/base";
+import { StrictMode } from "react";
+import { createRoot } from "react-dom/client";
+import { LinkPage } from "../features/link/link-page.tsx";
+import { followLink } from "../features/link/visit.ts";
+import { basePath } from "../lib/base-path.ts";
+
+const root = createRootRoute({
+  component: LinkPage,
+  // `?preview=ID` shows that file over the list.
+  validateSearch: ({ preview }: Record<string, unknown>) => ({
+    preview: Number.isSafeInteger(preview) ? preview : undefined,
+  }),
+});
+const routes = ["/", "/f/$folderId"].map((path) => createRoute({ getParentRoute: () => root, path }));
+const router = createRouter({ routeTree: root.addChildren(routes), basepath: basePath, scrollRestoration: false });
+
+followLink(router.history);
+
+// This address is relative to the first page; the browser would resolve it anew at every other one.
+for (const link of document.querySelectorAll<HTMLLinkElement>("link[rel=icon]")) link.setAttribute("href", link.href);
+
+createRoot(must(document.getElementById("root"), "the page has a root element")).render(
+  <StrictMode>
+    <RouterProvider router={router} />
+  </StrictMode>,
+);

@@ -1,0 +1,141 @@
+import type { Link, LinkPolicy } from "@holdfast/proto/model/v1/link";
+import type { Profile } from "@holdfast/proto/model/v1/model";
+import { formatBytes } from "@holdfast/base";
+import { useState, type ReactNode } from "react";
+import { formatItems, formatLastMinute, formatWhen } from "../../../lib/format.ts";
+import { obstacleOf, placesOf, usageOf } from "../../../lib/link-words.ts";
+import { problemOf, queryClient, useInfiniteQuery } from "../../../lib/query.ts";
+import { randomHex } from "../../../lib/random.ts";
+import { Button } from "../../../ui/button.tsx";
+import { showFailure } from "../../../ui/failure-toast.ts";
+import { openDialog } from "../../../ui/overlay-store.ts";
+import { showToast } from "../../../ui/toast-store.ts";
+import { useNow } from "../../../ui/use-now.ts";
+import form from "../actions/form.module.css";
+import { linkAdmin } from "../admin-client.ts";
+import { Actions, AdminSheet, Section } from "../parts/admin-sheet.tsx";
+import pages from "../parts/pages.module.css";
+import styles from "./links.module.css";
+import { PolicyForm } from "./policy-form.tsx";
+
+const reload = () => queryClient.invalidateQueries({ queryKey: ["allLinks"] });
+
+/** `/admin/links`: the policy, and every link. It shows no address, so it gives no access to files. */
+export function LinksPage(): ReactNode {
+  const [typed, setTyped] = useState("");
+  const address = typed.trim();
+  const { data, error, hasNextPage, fetchNextPage, isPlaceholderData } = useInfiniteQuery({
+    queryKey: ["allLinks", address],
+    initialPageParam: new Uint8Array() as Uint8Array,
+    queryFn: ({ pageParam, signal }) =>
+      linkAdmin.listAllLinks({ address, cursor: pageParam as Uint8Array }, { signal }),
+    getNextPageParam: ({ cursor }) => (cursor.length > 0 ? cursor : undefined),
+    placeholderData: (previous) => previous,
+  });
+  const first = data?.pages[0];
+  // It stays while a search fails.
+  const [policy, setPolicy] = useState<LinkPolicy>();
+  if (first?.policy !== undefined && first.policy !== policy) setPolicy(first.policy);
+  const links = data?.pages.flatMap((page) => page.links) ?? [];
+  return (
+    <AdminSheet title="Links">
+      {policy !== undefined && <PolicyForm policy={policy} onSaved={reload} />}
+      <Section title="All links" note={first !== undefined && address === "" && formatItems(first.totalCount, "link")}>
+        <div className={pages["stack"]} aria-busy={isPlaceholderData}>
+          <input
+            type="search"
+            className={`${form["input"]} ${styles["find"]}`}
+            aria-label="Find a link by its address"
+            placeholder="Paste an address to find its link"
+            value={typed}
+            onChange={({ target }) => setTyped(target.value)}
+          />
+          <p role="status" className={pages[error === null ? "muted" : "crit"]}>
+            {problemOf(error)}
+            {first?.links.length === 0 && (address === "" ? "Nobody has made a link." : "No link has this address.")}
+          </p>
+          {links.length > 0 && <LinkTable links={links} />}
+          {hasNextPage && <Button onClick={() => void fetchNextPage()}>Show more</Button>}
+        </div>
+      </Section>
+    </AdminSheet>
+  );
+}
+
+function LinkTable({ links }: { readonly links: readonly Link[] }): ReactNode {
+  return (
+    <table className={`${pages["table"]} ${styles["table"]}`} aria-label="Links">
+      <thead>
+        <tr>
+          {["File or folder", "Made by", "Restrictions", "Use"].map((title) => (
+            <th key={title} scope="col">
+              {title}
+            </th>
+          ))}
+          <th scope="col">
+            <span className="visually-hidden">Actions</span>
+          </th>
+        </tr>
+      </thead>
+      <tbody>
+        {links.map((link) => (
+          <LinkRow key={link.linkId} link={link} />
+        ))}
+      </tbody>
+    </table>
+  );
+}
+
+function LinkRow({ link }: { readonly link: Link }): ReactNode {
+  const nowMs = useNow();
+  const restrictions = [
+    link.hasPassword && "Password",
+    link.expiresAtMs > 0n && `Until ${formatLastMinute(Number(link.expiresAtMs))}`,
+    placesOf(link),
+    link.isUploadOnly && `Up to ${formatBytes(Number(link.uploadBytesMax))}`,
+  ].filter(Boolean);
+  return (
+    <tr>
+      <th scope="row">
+        {link.entryName}
+        <small className={styles["kind"]}>
+          {link.isUploadOnly ? "Upload-only folder" : link.isFolder ? "Folder" : "File"} of {nameOf(link.owner)}
+        </small>
+      </th>
+      <td data-title="Made by">
+        {nameOf(link.creator)}
+        <small className={pages["muted"]}>{formatWhen(Number(link.createdAtMs), nowMs)}</small>
+      </td>
+      <td data-title="Restrictions">{restrictions.join(" · ") || <span className={pages["muted"]}>none</span>}</td>
+      <td>
+        {usageOf(link, nowMs)}
+        <small className={pages["warn"]}>{obstacleOf(link)}</small>
+      </td>
+      <td className={pages["number"]}>
+        <Actions>
+          <Button aria-label={`End the link to ${link.entryName}`} onClick={() => askToEnd(link)}>
+            End
+          </Button>
+        </Actions>
+      </td>
+    </tr>
+  );
+}
+
+function nameOf(profile: Profile | undefined): string {
+  return profile === undefined ? "a removed account" : profile.name || profile.email;
+}
+
+function askToEnd({ linkId, entryName }: Link): void {
+  const end = async () => {
+    await linkAdmin.removeAnyLink({ requestId: randomHex(), linkId });
+    showToast("The link has ended");
+  };
+  openDialog({
+    kind: "confirm",
+    title: `End the link to “${entryName}”?`,
+    text: "Its address stops working at once, and permanently. The files stay as they are.",
+    verb: "End the link",
+    onConfirm: () => void end().catch(showFailure).finally(reload),
+  });
+}

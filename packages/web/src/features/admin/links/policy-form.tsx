@@ -1,0 +1,91 @@
+import type { LinkPolicy } from "@holdfast/proto/model/v1/link";
+import { useState, type FormEvent, type ReactNode } from "react";
+import { problemOf, useMutation } from "../../../lib/query.ts";
+import { randomHex } from "../../../lib/random.ts";
+import { Button } from "../../../ui/button.tsx";
+import { showToast } from "../../../ui/toast-store.ts";
+import form from "../actions/form.module.css";
+import { linkAdmin } from "../admin-client.ts";
+import { Actions } from "../parts/admin-sheet.tsx";
+import pages from "../parts/pages.module.css";
+import { NumberField, Setting } from "../settings/setting.tsx";
+import settings from "../settings/settings.module.css";
+
+const rules = [
+  { name: "isForbidden", label: "Forbid links" },
+  { name: "requiresPassword", label: "Demand a password" },
+  { name: "requiresExpiry", label: "Demand an end date" },
+] as const;
+
+type Rules = Partial<Record<(typeof rules)[number]["name"], boolean>>;
+
+/** What administrators demand of all links. */
+export function PolicyForm({ policy, onSaved }: { policy: LinkPolicy; onSaved: () => Promise<void> }): ReactNode {
+  const [ticked, setTicked] = useState<Rules>({});
+  const [typedDays, setTypedDays] = useState<string>();
+  const daysText = typedDays ?? String(policy.expiryDaysMax || "");
+  const requiresExpiry = ticked.requiresExpiry ?? policy.requiresExpiry;
+  const isValid = !requiresExpiry || /^([1-9]\d{0,3})?$/.test(daysText.trim());
+  const wanted = { ...policy, ...ticked, expiryDaysMax: requiresExpiry ? Number(daysText) : 0 };
+  const isChanged =
+    rules.some(({ name }) => wanted[name] !== policy[name]) || wanted.expiryDaysMax !== policy.expiryDaysMax;
+  const save = useMutation({
+    mutationFn: async () => {
+      await linkAdmin.setLinkPolicy({ requestId: randomHex(), policy: wanted });
+      await onSaved();
+      setTicked({});
+      setTypedDays(undefined);
+      showToast("The policy for links is saved");
+    },
+  });
+  const submit = (event: FormEvent) => {
+    event.preventDefault();
+    if (isValid && isChanged) save.mutate();
+  };
+  return (
+    <Setting
+      title="Policy"
+      text="It holds for existing links too: one that does not comply is paused until it does. Nothing is deleted."
+    >
+      <form className={pages["stack"]} onSubmit={submit}>
+        <div>
+          {rules.map(({ name, label }) => (
+            <label key={name} className={form["check"]}>
+              <input
+                type="checkbox"
+                checked={wanted[name]}
+                onChange={({ target }) => setTicked({ ...ticked, [name]: target.checked })}
+              />
+              {label}
+            </label>
+          ))}
+        </div>
+        {requiresExpiry && (
+          <div className={settings["fields"]}>
+            <NumberField
+              label="Days at most"
+              text={daysText}
+              hint={isValid ? "Empty: any date." : "A whole number above 0, or nothing."}
+              isValid={isValid}
+              onChange={setTypedDays}
+            />
+          </div>
+        )}
+        <p role="alert" className={form["problem"]}>
+          {problemOf(save.error)}
+        </p>
+        <div className={pages["buttons"]}>
+          <Actions>
+            <Button
+              look={isChanged ? "primary" : "plain"}
+              type="submit"
+              disabled={!isValid || !isChanged || save.isPending}
+            >
+              Save the policy
+            </Button>
+          </Actions>
+        </div>
+      </form>
+    </Setting>
+  );
+}

@@ -1,0 +1,19 @@
+import type { ReactNode } from "react";
+import { MenuHost } from "../../ui/menu-host.tsx";
+import { useOverlays } from "../../ui/overlay-store.ts";
+import { Toasts } from "../../ui/toasts.tsx";
+import { TooltipHost } from "../../ui/tooltip-host.tsx";
+import { ShortcutsDialog } from "../files/drive-overlays.tsx";
+
+/** The menus, tooltips, messages and the one dialog of the public page. */
+export function LinkOverlays(): ReactNode {
+  const dialog = useOverlays((state) => state.dialog);
+  return (
+    <>
+      <MenuHost />
+      <TooltipHost />
+      <Toasts />
+      {dialog?.kind === "shortcuts" && <ShortcutsDialog />}
+    </>
+  );
+}

@@ -1,0 +1,57 @@
+import { lazy, Suspense, useEffect, useState, type ReactNode } from "react";
+import { whenIdle } from "../../lib/time.ts";
+import { Logo } from "../../ui/logo.tsx";
+import { useOverlays } from "../../ui/overlay-store.ts";
+import { useToasts } from "../../ui/toast-store.ts";
+import { ThemeButton } from "../../ui/top-bar.tsx";
+import styles from "./link.module.css";
+import { SharedFolder } from "./shared-folder.tsx";
+import { LinkGone, PasswordStep, PlaceStep, VisitFailure } from "./steps.tsx";
+import { useVisit, type OpenLink } from "./visit.ts";
+
+const SharedFile = lazy(() => import("./shared-file.tsx").then((module) => ({ default: module.SharedFile })));
+const SendFiles = lazy(() => import("./send-files.tsx").then((module) => ({ default: module.SendFiles })));
+const Overlays = lazy(() => import("./link-overlays.tsx").then((module) => ({ default: module.LinkOverlays })));
+
+/** The public page: what a link shows, or the step that comes before it. */
+export function LinkPage(): ReactNode {
+  const { visit } = useVisit();
+  if (visit.step === "loading") return null;
+  return (
+    <div className={styles["frame"]}>
+      <header className={styles["top"]}>
+        <Logo size={24} />
+        Holdfast
+        <ThemeButton />
+      </header>
+      {visit.step === "password" && <PasswordStep />}
+      {visit.step === "gone" && <LinkGone />}
+      {visit.step === "failed" && <VisitFailure failure={visit.failure} />}
+      <Suspense>{visit.step === "open" && <Contents link={visit.link} />}</Suspense>
+      <LateOverlays />
+    </div>
+  );
+}
+
+function Contents({ link }: { readonly link: OpenLink }): ReactNode {
+  const [hasAsked, setAsked] = useState(false);
+  // When the place that they took is over, they are asked again.
+  if (hasAsked && link.placesLeft === undefined) setAsked(false);
+  if (link.isUploadOnly) return <SendFiles link={link} />;
+  if (link.placesLeft !== undefined && !hasAsked)
+    return <PlaceStep link={link} placesLeft={link.placesLeft} onOpen={() => setAsked(true)} />;
+  return link.isFolder ? <SharedFolder link={link} /> : <SharedFile link={link} />;
+}
+
+/** Menus, tooltips and messages are loaded when the browser is idle or when first used. */
+function LateOverlays(): ReactNode {
+  const [isIdle, setIdle] = useState(false);
+  const isOverlaid = useOverlays((state) => state.menu !== undefined || state.dialog !== undefined);
+  const isTold = useToasts((state) => state.toasts.length > 0);
+  useEffect(() => whenIdle(() => setIdle(true)), []);
+  return (
+    <div className={styles["messages"]} aria-live="polite">
+      <Suspense>{(isIdle || isOverlaid || isTold) && <Overlays />}</Suspense>
+    </div>
+  );
+}

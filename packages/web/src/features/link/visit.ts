@@ -1,0 +1,133 @@
+import { errorFromHttp, isHoldfastError } from "@holdfast/base";
+import type { RouterHistory } from "@tanstack/react-router";
+import { create } from "zustand";
+import { gatewayUrl, pageMark } from "../../lib/base-path.ts";
+import { explainFailure, type Failure } from "../../lib/failure.ts";
+import { onSignedOut } from "../../lib/rpc.ts";
+import { every } from "../../lib/time.ts";
+import { closeDialog, closeMenu } from "../../ui/overlay-store.ts";
+import { useToasts } from "../../ui/toast-store.ts";
+import { useDrive } from "../files/drive-store.ts";
+
+/** A link that works, as its visitor sees it. */
+export interface OpenLink {
+  readonly entryId: number;
+  readonly name: string;
+  readonly isFolder: boolean;
+  /** Of a folder: of all files below it. Undefined if the server does not tell. */
+  readonly sizeBytes: number | undefined;
+  readonly fileCount: number;
+  readonly isUploadOnly: boolean;
+  /** Can be empty. */
+  readonly sharerName: string;
+  /** 0 = never. */
+  readonly expiresAtMs: number;
+  /** Set if the link has a limit of visitors, and this one is not counted yet. Their first bytes take a place. */
+  readonly placesLeft: number | undefined;
+  readonly uploadBytesLeft: number;
+  readonly senderName: string;
+}
+
+/** `gone`: unknown, ended or revoked, which the server does not tell apart. */
+type Visit =
+  | { readonly step: "loading" | "password" | "gone" }
+  | { readonly step: "failed"; readonly failure: Failure }
+  | { readonly step: "open"; readonly link: OpenLink };
+
+/** `VisitResponse` in JSON, which leaves out what is zero and has large numbers as texts. */
+interface VisitAnswer {
+  readonly needsPassword?: boolean;
+  readonly isUploadOnly?: boolean;
+  readonly entry?: Partial<
+    Record<"entryId" | "name" | "kind" | "sizeBytes" | "treeBytes" | "treeFileCount" | "treeFolderCount", string>
+  >;
+  readonly sharerName?: string;
+  readonly expiresAtMs?: string;
+  readonly needsPlace?: boolean;
+  readonly placesLeft?: number;
+  readonly uploadBytesLeft?: string;
+  readonly senderName?: string;
+}
+
+const checkEveryMs = 30_000;
+let lastRequest: Promise<unknown> = Promise.resolve();
+let isCheckWaiting = false;
+
+export const useVisit = create<{ readonly visit: Visit }>(() => ({ visit: { step: "loading" } }));
+
+/**
+ * Begins or continues the visit, and shows the answer. Requests take turns, because each answer replaces the visitor's
+ * cookie. Errors: unauthenticated (a wrong password), tooBusy, invalidArgument, unavailable.
+ */
+export function sendVisit(request: { readonly password?: string; readonly senderName?: string }): Promise<void> {
+  const sent = lastRequest.then(async () => show(await ask(request)));
+  lastRequest = sent.catch(() => undefined);
+  return sent;
+}
+
+/** Asks whether the link still works. What is on screen stays if there is no answer. */
+export function checkLink(): void {
+  if (isCheckWaiting) return;
+  isCheckWaiting = true;
+  void lastRequest.then(() => (isCheckWaiting = false));
+  sendVisit({}).catch((thrown: unknown) => {
+    const { step } = useVisit.getState().visit;
+    if (step === "loading" || step === "failed") show({ step: "failed", failure: explainFailure(thrown) });
+  });
+}
+
+/** Visitors get no live changes. So the link is checked whenever something fails, at each step, and now and then. */
+export function followLink(history: RouterHistory): void {
+  const checkIfShown = () => document.hidden || checkLink();
+  checkLink();
+  every(checkEveryMs, () => useVisit.getState().visit.step === "gone" || checkIfShown());
+  document.addEventListener("visibilitychange", checkIfShown);
+  history.subscribe(checkLink);
+  onSignedOut(checkLink);
+  // A picture or a film could not be loaded.
+  addEventListener("error", ({ target }) => target instanceof Element && checkLink(), true);
+  useDrive.subscribe((now, before) => now.failures.size > before.failures.size && checkLink());
+  useToasts.subscribe(({ toasts }) => toasts.some(({ isError }) => isError) && checkLink());
+}
+
+function show(visit: Visit): void {
+  if (useVisit.getState().visit.step === "open" && visit.step !== "open") {
+    closeMenu();
+    closeDialog();
+    useToasts.setState({ toasts: [] });
+  }
+  useVisit.setState({ visit });
+}
+
+async function ask(request: object): Promise<Visit> {
+  const response = await fetch(gatewayUrl("visit"), {
+    method: "POST",
+    headers: [["Content-Type", "application/json"], [...pageMark]],
+    body: JSON.stringify(request),
+  }).catch(() => undefined);
+  if (response?.ok !== true) {
+    const error = errorFromHttp(response?.status ?? 0, (await response?.text()) ?? "");
+    if (isHoldfastError(error, "notFound")) return { step: "gone" };
+    throw error;
+  }
+  const answer = (await response.json()) as VisitAnswer;
+  return answer.needsPassword === true ? { step: "password" } : { step: "open", link: linkOf(answer) };
+}
+
+function linkOf({ entry = {}, ...answer }: VisitAnswer): OpenLink {
+  const isFolder = entry.kind === "ENTRY_KIND_FOLDER";
+  const isSizeKnown = !isFolder || entry.treeFolderCount !== undefined;
+  return {
+    entryId: Number(entry.entryId ?? 0),
+    name: entry.name ?? "",
+    isFolder,
+    sizeBytes: isSizeKnown ? Number((isFolder ? entry.treeBytes : entry.sizeBytes) ?? 0) : undefined,
+    fileCount: Number(entry.treeFileCount ?? 0),
+    isUploadOnly: answer.isUploadOnly === true,
+    sharerName: answer.sharerName ?? "",
+    expiresAtMs: Number(answer.expiresAtMs ?? 0),
+    placesLeft: answer.needsPlace === true ? (answer.placesLeft ?? 0) : undefined,
+    uploadBytesLeft: Number(answer.uploadBytesLeft ?? 0),
+    senderName: answer.senderName ?? "",
+  };
+}

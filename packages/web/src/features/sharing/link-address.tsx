@@ -1,0 +1,28 @@
+import { Check, Copy } from "lucide-react";
+import { useEffect, useRef, useState, type MouseEvent, type ReactNode } from "react";
+import { copyText } from "../../lib/copy-text.ts";
+import { after } from "../../lib/time.ts";
+import styles from "./link-section.module.css";
+
+const copiedMs = 2000;
+
+/** A link's address, with a button that copies it. If the browser refuses, it is selected for the keys. */
+export function LinkAddress({ address }: { readonly address: string }): ReactNode {
+  const input = useRef<HTMLInputElement>(null);
+  const [isCopied, setCopied] = useState(false);
+  useEffect(() => (isCopied ? after(copiedMs, () => setCopied(false)) : undefined), [isCopied]);
+  if (address === "")
+    return <p className={styles["note"]}>Its address can’t be shown again, because the cluster has a new key.</p>;
+  const copy = ({ currentTarget }: MouseEvent) =>
+    void copyText(address, currentTarget).then((isDone) => (isDone ? setCopied(true) : input.current?.select()));
+  const Icon = isCopied ? Check : Copy;
+  return (
+    <div className={styles["address"]}>
+      <input ref={input} readOnly value={address} aria-label="Address" onFocus={({ target }) => target.select()} />
+      <button type="button" onClick={copy}>
+        <Icon size={16} aria-hidden />
+        <span aria-live="polite">{isCopied ? "Copied" : "Copy"}</span>
+      </button>
+    </div>
+  );
+}

@@ -1,0 +1,15 @@
+import { createClient } from "@connectrpc/connect";
+import { LinkService } from "@holdfast/proto/sharing/v1/links";
+import { queryClient, useMutation } from "../../lib/query.ts";
+import { randomHex } from "../../lib/random.ts";
+import { translated, transport } from "../../lib/rpc.ts";
+
+export const links = translated(createClient(LinkService, transport));
+
+/** Changes links. It is pending until the links on screen were read again. */
+export function useLinkChange<Input = void>(change: (requestId: string, input: Input) => Promise<unknown>) {
+  return useMutation({
+    mutationFn: (input: Input) => change(randomHex(), input),
+    onSettled: () => queryClient.invalidateQueries({ queryKey: ["links"] }),
+  });
+}

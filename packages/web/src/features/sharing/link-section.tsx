@@ -1,0 +1,206 @@
+import type { Link, LinkPolicy } from "@holdfast/proto/model/v1/link";
+import { FolderUp, Inbox, Link2, Plus } from "lucide-react";
+import { useId, useRef, useState, type ReactNode } from "react";
+import { demandsOf, obstacleOf, usageOf } from "../../lib/link-words.ts";
+import { problemOf, useQuery } from "../../lib/query.ts";
+import { Button } from "../../ui/button.tsx";
+import { useNow } from "../../ui/use-now.ts";
+import { LinkAddress } from "./link-address.tsx";
+import { links, useLinkChange } from "./link-client.ts";
+import styles from "./link-section.module.css";
+import { defaultEndMs, LinkSettings, PasswordForm } from "./link-settings.tsx";
+import { LinkVisits } from "./link-visits.tsx";
+
+interface Linked {
+  readonly id: number;
+  readonly kind: "folder" | "file";
+}
+
+/** The lower part of the share dialog, for an entry's owner and its managers: its links, and those of folders above it. */
+export function LinkSection({ entry }: { readonly entry: Linked }): ReactNode {
+  const { data, error } = useQuery({
+    queryKey: ["links", entry.id],
+    queryFn: ({ signal }) => links.listLinks({ entryId: BigInt(entry.id) }, { signal }),
+  });
+  const policy = data?.policy;
+  // The first row is always there, so that its switch keeps the focus.
+  const first = data?.links.find(({ isUploadOnly }) => !isUploadOnly);
+  return (
+    <section className={styles["section"]} aria-label="Links" aria-busy={data === undefined && error === null}>
+      {data !== undefined && policy !== undefined && (
+        <>
+          <LinkCard entry={entry} link={first} policy={policy} />
+          {data.links.map(
+            (link) => link !== first && <LinkCard key={link.linkId} entry={entry} link={link} policy={policy} />,
+          )}
+          {data.inheritedLinks.map((link) => (
+            <InheritedLink key={link.linkId} link={link} />
+          ))}
+          {!policy.isForbidden && <FurtherLinks entry={entry} policy={policy} hasFirst={first !== undefined} />}
+          {demandsOf(policy) !== "" && <p className={styles["note"]}>{demandsOf(policy)}</p>}
+        </>
+      )}
+      <Problem error={error} />
+    </section>
+  );
+}
+
+/** Makes a link with what the policy demands: it picks an end date, and `form` asks for a password first. */
+function useNewLink(entry: Linked, policy: LinkPolicy) {
+  const [asked, setAsked] = useState<{ readonly isUploadOnly: boolean; readonly opener: HTMLElement }>();
+  const create = useLinkChange((requestId, settings: { isUploadOnly: boolean; password?: string }) => {
+    const expiresAtMs = BigInt(policy.requiresExpiry ? defaultEndMs(policy) : 0);
+    return links.createLink({ requestId, entryId: BigInt(entry.id), expiresAtMs, ...settings });
+  });
+  const close = () => {
+    asked?.opener.focus();
+    setAsked(undefined);
+  };
+  const start = (isUploadOnly: boolean, opener: HTMLElement) => {
+    if (policy.requiresPassword) setAsked({ isUploadOnly, opener });
+    else if (!create.isPending) create.mutate({ isUploadOnly });
+  };
+  const form =
+    asked === undefined ? (
+      <Problem error={create.error} />
+    ) : (
+      <PasswordForm
+        verb="Create the link"
+        hint="Tell it to your visitors in another way than the link."
+        onSave={(password) => create.mutateAsync({ isUploadOnly: asked.isUploadOnly, password })}
+        onClose={close}
+      />
+    );
+  return { start, form };
+}
+
+interface LinkCardProps {
+  readonly entry: Linked;
+  /** Undefined: its switch makes one. */
+  readonly link: Link | undefined;
+  readonly policy: LinkPolicy;
+}
+
+function LinkCard({ entry, link, policy }: LinkCardProps): ReactNode {
+  const titleId = useId();
+  const toggle = useRef<HTMLButtonElement>(null);
+  const [isEnding, setEnding] = useState(false);
+  const newLink = useNewLink(entry, policy);
+  const Icon = link?.isUploadOnly === true ? Inbox : Link2;
+  const title =
+    link === undefined
+      ? "Share by link"
+      : `Anyone with the link can ${link.isUploadOnly ? "send files here" : "view and download"}`;
+  const closeQuestion = () => {
+    setEnding(false);
+    toggle.current?.focus();
+  };
+  return (
+    <div className={styles["card"]} role="group" aria-labelledby={titleId}>
+      <div className={styles["head"]}>
+        <span className={styles["symbol"]} data-on={link !== undefined && obstacleOf(link) === ""}>
+          <Icon size={18} aria-hidden />
+        </span>
+        <div className={styles["words"]}>
+          <p id={titleId}>{title}</p>
+          {link === undefined ? <p className={styles["note"]}>For people without an account</p> : <Usage link={link} />}
+        </div>
+        <button
+          ref={toggle}
+          type="button"
+          role="switch"
+          className={styles["toggle"]}
+          aria-checked={link !== undefined}
+          aria-labelledby={titleId}
+          disabled={link === undefined && policy.isForbidden}
+          onClick={({ currentTarget }) =>
+            link === undefined ? newLink.start(false, currentTarget) : setEnding(!isEnding)
+          }
+        />
+      </div>
+      {newLink.form}
+      {link !== undefined && (
+        <div key={link.linkId} className={styles["card"]}>
+          {isEnding && <EndQuestion link={link} onClose={closeQuestion} />}
+          {obstacleOf(link) !== "" && <p className={styles["obstacle"]}>{obstacleOf(link)}.</p>}
+          <LinkAddress address={link.address} />
+          <LinkSettings link={link} policy={policy} />
+          {link.visitCount > 0 && <LinkVisits link={link} />}
+        </div>
+      )}
+    </div>
+  );
+}
+
+function Usage({ link }: { readonly link: Link }): ReactNode {
+  return <p className={styles["note"]}>{usageOf(link, useNow())}</p>;
+}
+
+/** Switching off can't be undone: the next link has another address. */
+function EndQuestion({ link, onClose }: { readonly link: Link; readonly onClose: () => void }): ReactNode {
+  const remove = useLinkChange(async (requestId) => {
+    await links.removeLink({ requestId, linkId: link.linkId });
+    onClose();
+  });
+  return (
+    <div className={styles["form"]}>
+      <p role="alert">End this link? Its address stops working at once, and permanently.</p>
+      <div className={styles["buttons"]}>
+        <Button look="danger" autoFocus onClick={() => remove.isPending || remove.mutate()}>
+          End the link
+        </Button>
+        <Button onClick={onClose}>Keep it</Button>
+      </div>
+      <Problem error={remove.error} />
+    </div>
+  );
+}
+
+function InheritedLink({ link }: { readonly link: Link }): ReactNode {
+  const obstacle = obstacleOf(link);
+  return (
+    <div className={styles["head"]}>
+      <span className={styles["symbol"]} data-on={obstacle === ""}>
+        <FolderUp size={18} aria-hidden />
+      </span>
+      <div className={styles["words"]}>
+        <p>The link to “{link.entryName}” includes this</p>
+        <p className={styles["note"]}>{obstacle || "To change or end it, open the sharing of that folder"}</p>
+      </div>
+    </div>
+  );
+}
+
+function FurtherLinks({ entry, policy, hasFirst }: Omit<LinkCardProps, "link"> & { hasFirst: boolean }): ReactNode {
+  const { start, form } = useNewLink(entry, policy);
+  if (!hasFirst && entry.kind === "file") return null;
+  return (
+    <div className={styles["card"]}>
+      <div className={styles["further"]}>
+        {hasFirst && (
+          <Button look="quiet" onClick={({ currentTarget }) => start(false, currentTarget)}>
+            <Plus size={16} aria-hidden />
+            Another link
+          </Button>
+        )}
+        {entry.kind === "folder" && (
+          <Button look="quiet" onClick={({ currentTarget }) => start(true, currentTarget)}>
+            <Inbox size={16} aria-hidden />
+            Upload-only link
+          </Button>
+        )}
+      </div>
+      {form}
+    </div>
+  );
+}
+
+function Problem({ error }: { readonly error: Error | null }): ReactNode {
+  return (
+    error !== null && (
+      <p role="alert" className={styles["problem"]}>
+        {problemOf(error)}
+      </p>
+    )
+  );
+}

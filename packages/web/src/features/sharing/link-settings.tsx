@@ -1,0 +1,221 @@
+/** The settings of a link: a chip for each, which opens its form. */
+import { formatBytes } from "@holdfast/base";
+import type { Link, LinkPolicy } from "@holdfast/proto/model/v1/link";
+import type { UpdateLinkRequest } from "@holdfast/proto/sharing/v1/links";
+import { CalendarDays, HardDrive, LockKeyhole, Users } from "lucide-react";
+import { useId, useRef, useState, type ComponentProps, type ReactNode } from "react";
+import { formatAmount, parseAmount } from "../../lib/amount.ts";
+import { formatDay, formatLastMinute } from "../../lib/format.ts";
+import { placesOf } from "../../lib/link-words.ts";
+import { problemOf, useMutation } from "../../lib/query.ts";
+import { nowMs } from "../../lib/time.ts";
+import { Button } from "../../ui/button.tsx";
+import { PasswordInput } from "../../ui/password-input.tsx";
+import { links, useLinkChange } from "./link-client.ts";
+import styles from "./link-section.module.css";
+import { dayAfter, endOfDayMs, lastDayOf } from "./model/end-date.ts";
+
+type Change = Partial<Pick<UpdateLinkRequest, "password" | "expiresAtMs" | "visitorsMax" | "uploadBytesMax">>;
+
+interface SettingProps {
+  readonly link: Link;
+  readonly policy: LinkPolicy;
+  readonly save: (change: Change) => Promise<unknown>;
+  readonly onClose: () => void;
+}
+
+const usualDays = 30;
+const gigabyte = 1e9;
+
+/** The end that is offered: that of the day in a month, or the latest that the policy allows. */
+export function defaultEndMs(policy: LinkPolicy): number {
+  return endOfDayMs(dayAfter(nowMs(), Math.min(usualDays, daysMaxOf(policy) ?? usualDays))) ?? 0;
+}
+
+function daysMaxOf({ requiresExpiry, expiryDaysMax }: LinkPolicy): number | undefined {
+  return requiresExpiry && expiryDaysMax > 0 ? expiryDaysMax : undefined;
+}
+
+export function LinkSettings({ link, policy }: Pick<SettingProps, "link" | "policy">): ReactNode {
+  const [openName, setOpenName] = useState("");
+  const opener = useRef<HTMLElement>(undefined);
+  const update = useLinkChange((requestId, change: Change) =>
+    links.updateLink({ requestId, linkId: link.linkId, ...change }),
+  );
+  const endsAtMs = Number(link.expiresAtMs);
+  const end = endsAtMs > 0 ? `${endsAtMs > nowMs() ? "Ends" : "Ended"} ${formatDay(endsAtMs - 1)}` : "";
+  const size = `Up to ${formatBytes(Number(link.uploadBytesMax))}`;
+  const settings = [
+    { name: "End date", value: end, icon: CalendarDays, Form: EndSetting },
+    { name: "Password", value: link.hasPassword ? "Password set" : "", icon: LockKeyhole, Form: PasswordSetting },
+    { name: "Visitor limit", value: placesOf(link), icon: Users, Form: VisitorsSetting },
+    ...(link.isUploadOnly ? [{ name: "Size limit", value: size, icon: HardDrive, Form: SizeSetting }] : []),
+  ];
+  const Open = settings.find(({ name }) => name === openName)?.Form;
+  const close = () => {
+    setOpenName("");
+    opener.current?.focus();
+  };
+  return (
+    <>
+      <div className={styles["chips"]}>
+        {settings.map(({ name, value, icon: Icon }) => (
+          <button
+            key={name}
+            type="button"
+            data-on={value !== ""}
+            aria-expanded={name === openName}
+            onClick={({ currentTarget }) => {
+              opener.current = currentTarget;
+              setOpenName(name === openName ? "" : name);
+            }}
+          >
+            <Icon size={16} aria-hidden />
+            {value || name}
+          </button>
+        ))}
+      </div>
+      {Open !== undefined && <Open link={link} policy={policy} save={update.mutateAsync} onClose={close} />}
+    </>
+  );
+}
+
+function EndSetting({ link, policy, save, onClose }: SettingProps): ReactNode {
+  const setMs = Number(link.expiresAtMs);
+  const [day, setDay] = useState(() => lastDayOf(setMs > nowMs() ? setMs : defaultEndMs(policy)));
+  // One that was set in another time zone, or by a program, stays as it is unless another day is chosen.
+  const endMs = setMs > 0 && day === lastDayOf(setMs) ? setMs : endOfDayMs(day);
+  const daysMax = daysMaxOf(policy);
+  const zone = Intl.DateTimeFormat().resolvedOptions().timeZone.replaceAll("_", " ");
+  return (
+    <SettingForm
+      label="Last day"
+      input={{
+        type: "date",
+        value: day,
+        min: dayAfter(nowMs(), 0),
+        max: daysMax === undefined ? "9999-12-30" : dayAfter(nowMs(), daysMax),
+        onChange: ({ target }) => setDay(target.value),
+      }}
+      hint={endMs === undefined ? "Choose a day." : `It works until ${formatLastMinute(endMs)} (${zone}).`}
+      onSave={endMs === undefined ? undefined : () => save({ expiresAtMs: BigInt(endMs) })}
+      onRemove={setMs > 0 && !policy.requiresExpiry ? () => save({ expiresAtMs: 0n }) : undefined}
+      onClose={onClose}
+    />
+  );
+}
+
+function PasswordSetting({ link, policy, save, onClose }: SettingProps): ReactNode {
+  return (
+    <PasswordForm
+      hint="Visitors who are there now must give it too. It can’t be shown again."
+      onSave={(password) => save({ password })}
+      onRemove={link.hasPassword && !policy.requiresPassword ? () => save({ password: "" }) : undefined}
+      onClose={onClose}
+    />
+  );
+}
+
+type PasswordFormProps = Pick<SettingFormProps, "hint" | "verb" | "onRemove" | "onClose"> & {
+  readonly onSave: (password: string) => Promise<unknown>;
+};
+
+export function PasswordForm({ onSave, ...rest }: PasswordFormProps): ReactNode {
+  const [password, setPassword] = useState("");
+  return (
+    <SettingForm
+      label="New password of the link"
+      input={{
+        type: "password",
+        autoComplete: "new-password",
+        minLength: 4,
+        maxLength: 256,
+        onChange: ({ target }) => setPassword(target.value),
+      }}
+      onSave={() => onSave(password)}
+      {...rest}
+    />
+  );
+}
+
+function VisitorsSetting({ link, save, onClose }: SettingProps): ReactNode {
+  const [text, setText] = useState(String(link.visitorsMax || 1));
+  const first = link.isUploadOnly ? "first upload" : "first preview or download";
+  return (
+    <SettingForm
+      label="Visitors at most"
+      input={{ type: "number", min: 1, max: 1000, value: text, onChange: ({ target }) => setText(target.value) }}
+      hint={`A visitor counts with their ${first}, and can go on for 12 hours. Opening the address costs nothing.`}
+      onSave={() => save({ visitorsMax: Number(text) })}
+      onRemove={link.visitorsMax > 0 ? () => save({ visitorsMax: 0 }) : undefined}
+      onClose={onClose}
+    />
+  );
+}
+
+function SizeSetting({ link, save, onClose }: SettingProps): ReactNode {
+  const [text, setText] = useState(formatAmount(Number(link.uploadBytesMax), gigabyte));
+  const sizeBytes = parseAmount(text, gigabyte) ?? 0;
+  const received = `It has received ${formatBytes(Number(link.uploadedBytes))}. That counts for the folder’s owner.`;
+  return (
+    <SettingForm
+      label="GB in all"
+      input={{ inputMode: "decimal", value: text, onChange: ({ target }) => setText(target.value) }}
+      hint={sizeBytes === 0 ? "Give a number above 0, such as 0.5." : received}
+      onSave={sizeBytes === 0 ? undefined : () => save({ uploadBytesMax: BigInt(sizeBytes) })}
+      onClose={onClose}
+    />
+  );
+}
+
+interface SettingFormProps {
+  readonly label: string;
+  readonly input: ComponentProps<"input">;
+  readonly hint: string;
+  /** Default: "Save". */
+  readonly verb?: string;
+  /** Undefined while the value is invalid. What it throws is shown. */
+  readonly onSave: (() => Promise<unknown>) | undefined;
+  readonly onRemove?: (() => Promise<unknown>) | undefined;
+  readonly onClose: () => void;
+}
+
+/** One field with its buttons. Esc closes it, and leaves the dialog open. */
+function SettingForm({ label, input, hint, verb = "Save", onSave, onRemove, onClose }: SettingFormProps): ReactNode {
+  const id = useId();
+  const { mutate, error, isPending } = useMutation({
+    mutationFn: (action: () => Promise<unknown>) => action(),
+    onSuccess: onClose,
+  });
+  const Input = input.type === "password" ? PasswordInput : "input";
+  return (
+    <form
+      className={styles["form"]}
+      onSubmit={(event) => {
+        event.preventDefault();
+        if (onSave !== undefined && !isPending) mutate(onSave);
+      }}
+      onKeyDown={(event) => {
+        if (event.key !== "Escape") return;
+        event.stopPropagation();
+        onClose();
+      }}
+    >
+      <label htmlFor={id}>{label}</label>
+      <div className={styles["buttons"]}>
+        <Input id={id} autoFocus required aria-invalid={onSave === undefined} aria-describedby={`${id}h`} {...input} />
+        <Button look="primary" type="submit">
+          {verb}
+        </Button>
+        {onRemove === undefined ? (
+          <Button onClick={onClose}>Cancel</Button>
+        ) : (
+          <Button onClick={() => mutate(onRemove)}>Remove</Button>
+        )}
+      </div>
+      <p id={`${id}h`} aria-live="polite" className={styles[error === null ? "note" : "problem"]}>
+        {problemOf(error) || hint}
+      </p>
+    </form>
+  );
+}

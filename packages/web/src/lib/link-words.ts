@@ -1,0 +1,43 @@
+/** Links in words, for those who manage them and for administrators. */
+import { formatBytes } from "@holdfast/base";
+import { LinkState, type Link, type LinkPolicy } from "@holdfast/proto/model/v1/link";
+import { formatCount, formatItems, formatWhen } from "./format.ts";
+
+const obstacles: Partial<Record<LinkState, string>> = {
+  [LinkState.ACTIVE]: "",
+  [LinkState.EXPIRED]: "Its end date has passed",
+  [LinkState.USED_UP]: "All its places for visitors are taken",
+  [LinkState.IN_TRASH]: "Paused while this is in the trash",
+  [LinkState.OWNER_DISABLED]: "Paused while the owner’s account is disabled",
+  [LinkState.FORBIDDEN]: "Paused while links are forbidden",
+  [LinkState.NEEDS_PASSWORD]: "Paused until it has a password",
+  [LinkState.NEEDS_EXPIRY]: "Paused until it has an end date that the policy allows",
+};
+
+/** Why a link does not work; empty if it does. */
+export function obstacleOf({ state }: Pick<Link, "state">): string {
+  return obstacles[state] ?? "It is unknown whether it works";
+}
+
+/** "12 visits, last yesterday", or what an upload-only link has received. */
+export function usageOf(link: Link, nowMs: number): string {
+  if (link.visitCount === 0) return "Not used yet";
+  const used =
+    link.uploadedFileCount === 0
+      ? formatItems(link.visitCount, "visit")
+      : `${formatItems(link.uploadedFileCount, "file")} received (${formatBytes(Number(link.uploadedBytes))})`;
+  return `${used}, last ${formatWhen(Number(link.lastVisitAtMs), nowMs)}`;
+}
+
+/** "2 of 5 visitors"; empty without a limit. */
+export function placesOf({ visitorCount, visitorsMax }: Link): string {
+  return visitorsMax === 0 ? "" : `${formatCount(visitorCount)} of ${formatItems(visitorsMax, "visitor")}`;
+}
+
+/** What the policy demands, as a sentence; empty if nothing. */
+export function demandsOf({ isForbidden, requiresPassword, requiresExpiry, expiryDaysMax }: LinkPolicy): string {
+  if (isForbidden) return "The administrators have forbidden links.";
+  const within = expiryDaysMax === 0 ? "" : ` within ${formatItems(expiryDaysMax, "day")}`;
+  const demands = [requiresPassword && "a password", requiresExpiry && `an end date${within}`].filter(Boolean);
+  return demands.length === 0 ? "" : `The administrators demand ${demands.join(" and ")} for every link.`;
+}
