@@ -17,6 +17,7 @@ import { entryKind, type EntryRecord } from "./entry-record.ts";
 import { keepBothName } from "./keep-both.ts";
 import { locateFolder, type LocatedEntry } from "./locate.ts";
 import type { NumberedEntry } from "./lookup.ts";
+import { ownerOf } from "./new-owners.ts";
 import { childrenSet, entryTable } from "./state.ts";
 
 /**
@@ -59,9 +60,14 @@ export function planMerge(
   const after: DomainEvent[] = [];
   const pairs = [{ fromId: found.entryId, toId: original.entryId }];
   const removals: DomainEvent[] = [];
-  const inUse = foldersInUse(tables, userId);
+  const inUse = new Set([userId, ownerOf(tables, original)].flatMap((id) => [...foldersInUse(tables, id)]));
   for (const { fromId, toId } of pairs) {
-    if (inUse.has(fromId)) return undefined;
+    const { shareCount, linkCount } = recordOf(tables, fromId);
+    // What was put into the remade folder must neither lose its shares, nor gain those of the original unasked.
+    const isShared = [shareCount, linkCount, recordOf(tables, toId).shareCount, recordOf(tables, toId).linkCount].some(
+      Boolean,
+    );
+    if (inUse.has(fromId) || isShared) return undefined;
     for (const entryId of orderedPage(tables, childrenSet(fromId), { offset: 0, limit: batchCostMax }).map(idAtEnd)) {
       const child = recordOf(tables, entryId);
       const namesake = childNamed(tables, toId, child.name);

@@ -149,6 +149,17 @@ test("line 3: a share sleeps while a folder above it is in the trash, and goes w
   expect([1, 2].map(() => world.apply(decideRemoveOrphans(world.tables, 10)))).toEqual([1, 0]);
 });
 
+test("line 3: a restored folder is not merged with one that was made again for it, if that would change who has access", () => {
+  share(innerId, bob, viewer);
+  trash(ann, innerId);
+  restore(ann, fileId);
+  restore(ann, innerId);
+  expect([namesIn(ann, "/Secret/Trips"), namesIn(bob, "/Shared with me/Inner (2)")]).toEqual([
+    ["Inner", "Inner (2)"],
+    [],
+  ]);
+});
+
 test("line 4: deleting a received folder hides it for that person, who can show it again", () => {
   share(tripsId, bob, manager);
   share(tripsId, cy, viewer);

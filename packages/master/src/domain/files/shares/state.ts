@@ -70,6 +70,8 @@ export function trashedByGuestSet(userId: number): OrderedSet {
   return { family: orderedFamily.trashedByGuest, group: userId };
 }
 
-/** Entries that were deleted permanently, and grantees that were removed, which still have shares; keys by `idKey`. */
+/** Entries that were deleted permanently and still have shares; keys by `idKey`. */
 export const goneEntriesSet: OrderedSet = { family: orderedFamily.orphanedShares, group: 0 };
+
+/** Grantees that were removed and still have shares; keys by `idKey`. */
 export const goneGranteesSet: OrderedSet = { family: orderedFamily.orphanedShares, group: 1 };
