@@ -1,4 +1,6 @@
+import { watch, type FSWatcher } from "node:fs";
 import { readFile } from "node:fs/promises";
+import path from "node:path";
 import { parseObject } from "@holdfast/base";
 
 /** Content of `addresses.json`, which a supervisor keeps up to date for the processes of its machine. */
@@ -9,7 +11,10 @@ export interface ClusterAddresses {
   readonly gateways: readonly string[];
 }
 
+/** Where the folder can't be watched. */
 const checkIntervalMs = 500;
+/** Some file systems accept a watcher and report nothing. */
+const watchedCheckIntervalMs = 10_000;
 
 /** Undefined if the file is missing, damaged or names no master. */
 export async function readAddresses(file: string): Promise<ClusterAddresses | undefined> {
@@ -27,7 +32,25 @@ export function followAddresses(file: string, onChanged: (addresses: ClusterAddr
     known = JSON.stringify(addresses);
     onChanged(addresses);
   };
-  void look();
-  const timer = setInterval(() => void look(), checkIntervalMs).unref();
-  return () => clearInterval(timer);
+  // One look after the other, so that older content never follows newer.
+  let looking = look();
+  const lookAgain = (): void => void (looking = looking.then(look));
+  const watcher = watchFile(file, lookAgain);
+  const timer = setInterval(lookAgain, watcher === undefined ? checkIntervalMs : watchedCheckIntervalMs).unref();
+  return () => {
+    watcher?.close();
+    clearInterval(timer);
+  };
+}
+
+/** Watches the folder, because the file is replaced as a whole. Undefined if the system refuses. */
+function watchFile(file: string, onChanged: () => void): FSWatcher | undefined {
+  try {
+    const watcher = watch(path.dirname(file), { persistent: false }, (_kind, name) => {
+      if (name === null || name === path.basename(file)) onChanged();
+    });
+    return watcher.on("error", () => undefined);
+  } catch {
+    return undefined;
+  }
 }
