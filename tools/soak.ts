@@ -49,7 +49,7 @@ const simulatedParts: readonly Step[] = [
 ];
 
 const parts: readonly Step[] = [
-  tests("long-forms", "--process", "--browser", ".soak.", ...filesWithLongForms()),
+  tests("long-forms", "--process", "--browser", "--sim", ".soak.", ...filesWithLongForms()),
   chaos("chaos", "process"),
   chaos("containers", "container"),
   script("bit-rot", "tests/chaos/src/main.ts", "--bit-rot", "--seed", seed),

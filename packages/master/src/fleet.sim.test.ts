@@ -10,7 +10,7 @@ import {
   WrittenChunkSchema,
   type GetFileLayoutResponse,
 } from "@holdfast/proto/master/v1/master";
-import { expect, test } from "vitest";
+import { expect, inject, test } from "vitest";
 import { FakeNode } from "../test/fake-node.ts";
 import { SimMasters } from "../test/sim-masters.ts";
 
@@ -164,7 +164,7 @@ class Story {
   }
 }
 
-test.each([1, 2, 3, 4, 5, 6, 142, 154])(
+test.each([1, 2, 142, 154, ...(inject("isSoak") ? [3, 4, 5, 6] : [])])(
   "seed %i: what the masters believe is what the nodes hold, and nothing needed was ever marked for removal",
   async (seed) => {
     const story = new Story(seed);

@@ -10,7 +10,7 @@ import {
   QueryService,
   type ExecuteResponse,
 } from "@holdfast/proto/master/v1/master";
-import { afterEach, expect, test } from "vitest";
+import { afterEach, expect, inject, test } from "vitest";
 import { waitFor } from "../../../tests/conformance/src/wait-for.ts";
 import { ProcessMasters } from "../test/process-masters.ts";
 
@@ -30,44 +30,46 @@ function execute(cluster: ProcessMasters, requestId: string, command: CommandIni
   });
 }
 
-test("real masters: execute, read, survive kill -9 of the leader under load and of all masters, and stop cleanly", async () => {
-  const cluster = (masters = await ProcessMasters.create(3));
-  cluster.startAll();
-  await cluster.leader();
-  const user = await execute(cluster, "user", {
-    case: "createUser",
-    value: { email: "a@b.example", passwordHash: "$argon2id$x" },
-  });
-  const { userId = 0n, entryId: folderId = 0n } = user.outcome ?? {};
-  const makeFolder = (number: number): Promise<ExecuteResponse> =>
-    execute(cluster, `folder-${number}`, {
-      case: "createFolder",
-      value: { parentId: folderId, name: `folder ${number}`, userId },
+// `npm test` shows the same in server.sim.test.ts, and with real processes in its chaos runs.
+if (inject("isSoak"))
+  test("real masters: execute, read, survive kill -9 of the leader under load and of all masters, and stop cleanly", async () => {
+    const cluster = (masters = await ProcessMasters.create(3));
+    cluster.startAll();
+    await cluster.leader();
+    const user = await execute(cluster, "user", {
+      case: "createUser",
+      value: { email: "a@b.example", passwordHash: "$argon2id$x" },
     });
-  await Promise.all(Array.from({ length: 100 }, (_, number) => makeFolder(number)));
+    const { userId = 0n, entryId: folderId = 0n } = user.outcome ?? {};
+    const makeFolder = (number: number): Promise<ExecuteResponse> =>
+      execute(cluster, `folder-${number}`, {
+        case: "createFolder",
+        value: { parentId: folderId, name: `folder ${number}`, userId },
+      });
+    await Promise.all(Array.from({ length: 100 }, (_, number) => makeFolder(number)));
 
-  const underLoad = Promise.all(Array.from({ length: 200 }, (_, number) => makeFolder(100 + number)));
-  const leader = await cluster.leader();
-  await cluster.end(leader, "SIGKILL");
-  await underLoad;
-  cluster.start(leader);
+    const underLoad = Promise.all(Array.from({ length: 200 }, (_, number) => makeFolder(100 + number)));
+    const leader = await cluster.leader();
+    await cluster.end(leader, "SIGKILL");
+    await underLoad;
+    cluster.start(leader);
 
-  for (const id of cluster.ids) await cluster.end(id, "SIGKILL").catch(() => undefined);
-  cluster.startAll();
-  const repeated = await makeFolder(7);
-  expect(repeated.outcome?.entryId).toBeGreaterThan(0n);
-  const list = await cluster.caller.call(QueryService, (client, options) =>
-    client.listFolder(create(ListFolderRequestSchema, { folderId, userId, limit: 1000 }), options),
-  );
-  expect(list.totalCount).toBe(300);
-  expect(new Set(list.entries.map((entry) => entry.name)).size).toBe(300);
-  expect((await cluster.agreed()).size).toBe(1);
-  const status = await cluster.caller.call(QueryService, (client, options) =>
-    client.getClusterStatus(create(GetClusterStatusRequestSchema), options),
-  );
-  expect(status.masters.map((master) => master.role).toSorted()).toEqual(["follower", "follower", "leader"]);
-  for (const id of cluster.ids) expect(await cluster.end(id, "SIGTERM")).toBe(0);
-});
+    for (const id of cluster.ids) await cluster.end(id, "SIGKILL").catch(() => undefined);
+    cluster.startAll();
+    const repeated = await makeFolder(7);
+    expect(repeated.outcome?.entryId).toBeGreaterThan(0n);
+    const list = await cluster.caller.call(QueryService, (client, options) =>
+      client.listFolder(create(ListFolderRequestSchema, { folderId, userId, limit: 1000 }), options),
+    );
+    expect(list.totalCount).toBe(300);
+    expect(new Set(list.entries.map((entry) => entry.name)).size).toBe(300);
+    expect((await cluster.agreed()).size).toBe(1);
+    const status = await cluster.caller.call(QueryService, (client, options) =>
+      client.getClusterStatus(create(GetClusterStatusRequestSchema), options),
+    );
+    expect(status.masters.map((master) => master.role).toSorted()).toEqual(["follower", "follower", "leader"]);
+    for (const id of cluster.ids) expect(await cluster.end(id, "SIGTERM")).toBe(0);
+  });
 
 test("a master recovers by itself after its data folder was deleted, while stopped or running", async () => {
   const cluster = (masters = await ProcessMasters.create(3));

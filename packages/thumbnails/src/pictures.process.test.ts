@@ -19,8 +19,12 @@ const see = async (name: string, bytes: Uint8Array, wanted?: Wanted): Promise<un
   return outcome.kind === "made" ? seen(outcome.bytes) : outcome;
 };
 
+/** Making a file costs as much as its thumbnails, so each is made once. */
+const madeByName = new Map<string, Uint8Array>();
+
 async function showsItself({ name, make, small, large }: ExampleFile): Promise<void> {
   const bytes = await make();
+  madeByName.set(name, bytes);
   expect(await see(name, bytes)).toEqual({ format: "webp", size: small, colours: quadrantColours });
   expect(await see(name, bytes, "large")).toEqual({ format: "webp", size: large, colours: quadrantColours });
 }
@@ -72,7 +76,7 @@ test("a HEIC with a broken embedded thumbnail, as Canon cameras write it, is dec
 });
 
 test.each(filesOfEachKind)("$name, damaged: the failure is cached", async ({ name, make }) => {
-  const bytes = Uint8Array.from(await make());
+  const bytes = new Uint8Array(madeByName.get(name) ?? (await make()));
   // The kind is still recognisable, but the rest is garbage.
   bytes.fill(0x55, 40);
   const source = sourceOf(name, bytes);

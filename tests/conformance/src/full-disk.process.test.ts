@@ -23,6 +23,7 @@ const diskBytes = 300 * 1024 * 1024;
 /** Longer than the timeouts for dead nodes, and than the intervals of scrubbing and heartbeats. */
 const fullMs = 15_000;
 const wholeMs = 90_000;
+const flags = ["--masters", inject("isSoak") ? "3" : "1"];
 
 async function smallDisk(sizeBytes = diskBytes): Promise<string> {
   const folder = await mkdtemp(path.join(tmpdir(), "holdfast-full-"));
@@ -58,7 +59,7 @@ it.skipIf(!isRoot)(
   { timeout: 180_000 },
   async () => {
     const folder = await smallDisk();
-    const cluster = await startLocalCluster({ dataPath: path.join(folder, "data") });
+    const cluster = await startLocalCluster({ dataPath: path.join(folder, "data"), flags });
     cleanups.push(() => cluster.stop());
     const client = await signIn(cluster.origin);
     const bytes = randomBytes(9_000_000);
@@ -120,7 +121,6 @@ it.skipIf(!isRoot)(
   async () => {
     const folder = await smallDisk(600 * 1024 * 1024);
     const dataPath = path.join(folder, "data");
-    const flags = inject("isSoak") ? [] : ["--masters", "1"];
     let cluster = await startLocalCluster({ dataPath, flags });
     cleanups.push(() => cluster.stop());
     await uploadUntilFull(await signIn(cluster.origin), "first");

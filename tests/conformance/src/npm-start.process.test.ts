@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterEach, describe, expect, it } from "vitest";
 import { freePort } from "./free-port.ts";
-import { smallestCluster } from "./local-cluster.ts";
+import { oneProcess, smallestCluster } from "./local-cluster.ts";
 import { waitFor } from "./wait-for.ts";
 
 const root = path.resolve(import.meta.dirname, "../../..");
@@ -25,7 +25,7 @@ class NpmStart {
       stream?.on("data", (part: Buffer) => (this.output += part.toString()));
   }
 
-  /** Waits until the cluster is ready. `command` can replace the command line of `npm start`. */
+  /** Waits until the cluster is ready. `command` can change the command line of `npm start`. */
   static async create(command = (words: readonly string[]): readonly string[] => words): Promise<NpmStart> {
     const dataPath = await mkdtemp(path.join(tmpdir(), "holdfast-npm-"));
     const words = ["npm", "start", "--", "--port", String(await freePort()), "--data", dataPath, ...smallestCluster];
@@ -115,7 +115,7 @@ describe.skipIf(!hasProc)("npm start", () => {
     start.child.kill("SIGKILL");
     await start.allEnd();
     expect(start.output).toContain("Stopped. All data is safe on disk.");
-    const again = await NpmStart.create();
+    const again = await NpmStart.create((words) => [...words, ...oneProcess]);
     const supervisor = await again.pid("supervisor");
     const status = await readFile(`/proc/${supervisor}/status`, "utf8");
     process.kill(Number(/^PPid:\s+(\d+)/m.exec(status)?.[1]), "SIGKILL");

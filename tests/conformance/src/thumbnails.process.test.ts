@@ -1,7 +1,7 @@
 import { readFile, rm } from "node:fs/promises";
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, inject, test } from "vitest";
 import { type EdgeClient, signIn } from "./edge-client.ts";
 import { type LocalCluster, smallestCluster, startLocalCluster } from "./local-cluster.ts";
 import { waitFor } from "./wait-for.ts";
@@ -53,7 +53,9 @@ test("npm start shows thumbnails, to users who may read the file", async () => {
 });
 
 test("many at once, while the gateway dies and its cache vanishes", async () => {
-  const files = await Promise.all(Array.from({ length: 200 }, (_, index) => store(`${index}.psd`)));
+  const files = await Promise.all(
+    Array.from({ length: inject("isSoak") ? 200 : 60 }, (_, index) => store(`${index}.psd`)),
+  );
   const first = Promise.allSettled(files.map(askUntilShown));
   await ask(files[0] ?? (await store("b.psd")));
   await cluster.kill("gateway-1");

@@ -3,10 +3,10 @@ import { unknownFiles } from "./file-kinds.ts";
 import type { Outcome } from "./run-case.ts";
 import { runSweep, sweepTable } from "./run-sweep.ts";
 
-/** A few cheap cases. `npm run soak` has them all. */
+/** A few cheap cases, which share one fixture. `npm run soak` has them all. */
 const expected: Readonly<Record<string, Outcome>> = {
   "raft-log/flip/1": "healed",
-  "leveldb-journal/flip/3": "healed",
+  "leveldb-journal/flip/1": "healed",
   "leveldb-table/flip/1": "healed",
   "backup/cut/1/restore": "wayOut",
 };

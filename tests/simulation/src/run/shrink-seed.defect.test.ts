@@ -12,5 +12,5 @@ it("shrinks a failing seed, and the printed restrictions reproduce the failure",
   const shrunk = await shrinkSeed(1, { run, runsMax: 3 });
   expect(shrunk?.report.faultCount).toBeLessThan(first.faultCount);
   expect((await planted(1, optionsOf(shrunk?.narrowing ?? {}))).traceHash).toBe(shrunk?.report.traceHash);
-  expect(await shrinkSeed(1, { runsMax: 5 })).toBeUndefined();
+  expect(await shrinkSeed(1, { run: async () => ({ ...first, violations: [] }), runsMax: 3 })).toBeUndefined();
 });
