@@ -2,7 +2,7 @@ import { must } from "@holdfast/base";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, describe, expect, inject, test } from "vitest";
 import { axeFindings } from "./src/accessibility.ts";
-import { launchBrowser, mustSkipBrowser, untilFocused, type Visitor } from "./src/browser.ts";
+import { goWithin, launchBrowser, mustSkipBrowser, untilFocused, type Visitor } from "./src/browser.ts";
 import { startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
 
 /** The tests run in order on one cluster in memory; the last one destroys its files. */
@@ -163,7 +163,7 @@ describe.skipIf(mustSkipBrowser("admin pages"))("the pages below the Admin overv
       await small.waitForURL("**/admin/machines/*");
       await small.getByRole("button", { name: "Failure drill" }).tap();
       await fits("Actions");
-      await small.goto("/admin/masters");
+      await goWithin(small, "/admin/masters");
       await small.getByText("had just started, and found no leader").waitFor();
       await fits("Masters");
       for (const [path, heading] of inject("isSoak")

@@ -8,7 +8,7 @@ import { CommandLine, freePort, smallestCluster, startLocalCluster, testUser } f
 import { beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { createSiteAuthority, issueSiteCertificate } from "../../packages/trust/src/index.ts";
 import { axeFindings } from "./src/accessibility.ts";
-import { launchBrowser, mustSkipBrowser, signIn } from "./src/browser.ts";
+import { goWithin, launchBrowser, mustSkipBrowser, signIn } from "./src/browser.ts";
 import { addAuthenticator } from "./src/virtual-authenticator.ts";
 
 const certutil = "/usr/bin/certutil";
@@ -63,7 +63,7 @@ describe.skipIf(mustSkipBrowser("HTTPS") || !existsSync(certutil))("npm start wi
     expect(cluster.output()).toContain(fingerprint256);
     expect(await axeFindings(page)).toEqual([]);
     await signIn(page, testUser, firstUrl);
-    await page.goto(`${firstUrl}/security`);
+    await goWithin(page, "/security");
     await page.getByRole("button", { name: "Add a passkey" }).click();
     await page.getByText("Passkeys work only after this device trusts").first().waitFor();
     await page.context().browser()?.close();
@@ -99,7 +99,7 @@ describe.skipIf(mustSkipBrowser("HTTPS") || !existsSync(certutil))("npm start wi
     const page = await openPage();
     await addAuthenticator(page);
     await signIn(page, testUser, firstUrl);
-    await page.goto(`${firstUrl}/security`);
+    await goWithin(page, "/security");
     await page.getByRole("button", { name: "Add a passkey" }).click();
     await page.getByRole("button", { name: /^Remove the passkey/ }).waitFor();
     await cluster.stop();

@@ -11,7 +11,7 @@ import {
 } from "@holdfast/tests-conformance";
 import { expect, onTestFinished, test } from "vitest";
 import { axeFindings } from "./src/accessibility.ts";
-import { dropFiles, launchBrowser, mustSkipBrowser, openVisitor, rowOf, signIn } from "./src/browser.ts";
+import { dropFiles, goWithin, launchBrowser, mustSkipBrowser, openVisitor, rowOf, signIn } from "./src/browser.ts";
 
 /** Three masters and four nodes, as after plain `npm start`, but in one process. */
 const firstMachine = ["--masters", "3", "--chunkservers", "4", "--backup-interval-seconds", "5"];
@@ -66,7 +66,7 @@ test.skipIf(mustSkipBrowser("machines"))(
     };
 
     await signIn(page, testUser);
-    await page.goto("/admin");
+    await goWithin(page, "/admin");
     await says("Everything depends on one machine, cellar.");
     await page.getByText("Keep the key of the backups").waitFor();
     await rm(path.join(cellar.dataPath, "backup.key"));

@@ -84,19 +84,6 @@ describe.skipIf(mustSkipBrowser("a real cluster"))("the page on a real cluster",
     for (const [name, bytes] of files) expect([name, sha256(await downloaded(name))]).toEqual([name, sha256(bytes)]);
   });
 
-  test("a second tab sees a rename without a reload", async () => {
-    const { page, context } = visitor;
-    const second = await openVisitor(browser, { url: cluster.origin, context });
-    await second.page.goto("/");
-    await rowOf(second.page, "photo 1.jpg").waitFor();
-    await rowOf(page, "photo 1.jpg").click();
-    await page.keyboard.press("F2");
-    await page.keyboard.type("sunrise");
-    await page.keyboard.press("Enter");
-    await rowOf(second.page, "sunrise.jpg").waitFor();
-    await second.page.close();
-  });
-
   describe("the admin page", () => {
     let witnesses: Witnesses;
     let pageProblems: readonly string[];

@@ -4,7 +4,9 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import {
   CommandLine,
+  type EdgeClient,
   type LocalCluster,
+  signIn as signInByApi,
   smallestCluster,
   startLocalCluster,
   testUser,
@@ -32,6 +34,7 @@ describe.skipIf(mustSkipBrowser("reverse proxies"))("behind a reverse proxy", ()
   let browser: Browser;
   let folder: string;
   let commandLine: CommandLine;
+  let edge: EdgeClient;
   const bytes = randomBytes(3_000_000);
 
   beforeAll(async () => {
@@ -39,7 +42,7 @@ describe.skipIf(mustSkipBrowser("reverse proxies"))("behind a reverse proxy", ()
     cluster = await startLocalCluster({ dataPath: path.join(folder, "data"), flags: smallestCluster });
     browser = await launchBrowser({ localNames: [host] });
     commandLine = new CommandLine(folder);
-    await logIn(cluster.origin);
+    edge = await signInByApi(cluster.origin);
   });
   afterAll(async () => {
     await browser.close();
@@ -53,16 +56,18 @@ describe.skipIf(mustSkipBrowser("reverse proxies"))("behind a reverse proxy", ()
     expect({ code, stderr }).toMatchObject({ code: 0 });
   }
 
-  /** Signs in, uploads 3 MB, waits for a change by the command line, and downloads the file. */
+  const makeFolder = (name: string) => edge.drive.createFolder({ requestId: randomBytes(16).toString("hex"), name });
+
+  /** Signs in, uploads 3 MB, waits for a change by somebody else, and downloads the file. */
   async function useDrive(url: string, name: string): Promise<Page> {
     // High enough that all rows are rendered.
-    const visitor = await openVisitor(browser, { url, height: 2000 });
+    const visitor = await openVisitor(browser, { url, height: 1200 });
     const { page } = visitor;
     await signIn(page, testUser, url);
     await writeFile(path.join(folder, name), bytes);
     await dropPaths(page, [path.join(folder, name)]);
     await rowOf(page, name).waitFor({ timeout: 60_000 });
-    await commandLine.ok(["mkdir", `/live ${name}`]);
+    await makeFolder(`live ${name}`);
     await rowOf(page, `live ${name}`).waitFor();
     await rowOf(page, name).click({ button: "right" });
     const arriving = page.waitForEvent("download");
@@ -109,16 +114,16 @@ describe.skipIf(mustSkipBrowser("reverse proxies"))("behind a reverse proxy", ()
       if (request.url().endsWith("/Watch")) streams.push(request.frame().page());
     });
     await signIn(first.page, testUser);
-    await commandLine.ok(["mkdir", "/seen by one"]);
+    await makeFolder("seen by one");
     await rowOf(first.page, "seen by one").waitFor();
     const second = await openVisitor(browser, { url, context: first.context });
     await second.page.goto("/");
     await rowOf(second.page, "seen by one").waitFor();
-    await commandLine.ok(["mkdir", "/seen by both"]);
+    await makeFolder("seen by both");
     for (const { page } of [first, second]) await rowOf(page, "seen by both").waitFor();
     expect(streams).toEqual([first.page]);
     await first.page.close({ runBeforeUnload: true });
-    await commandLine.ok(["mkdir", "/seen by the other"]);
+    await makeFolder("seen by the other");
     await rowOf(second.page, "seen by the other").waitFor();
     expect(streams).toEqual([first.page, second.page]);
     await first.context.close();
@@ -136,7 +141,6 @@ describe.skipIf(mustSkipBrowser("reverse proxies"))("behind a reverse proxy", ()
       const piped = await commandLine.run(["put", "-", "/piped.bin"], { input: bytes });
       expect([stored.code, piped.code]).toEqual([0, 0]);
       expect(sha256((await commandLine.ok(["cat", "/piped.bin"])).stdout)).toBe(sha256(bytes));
-      await logIn(cluster.origin);
     });
   });
 
@@ -166,7 +170,6 @@ describe.skipIf(mustSkipBrowser("reverse proxies"))("behind a reverse proxy", ()
         await logIn(`https://127.0.0.1:${proxy.port}/drive/`, trust);
         const listed = await commandLine.run(["cat", `/path-${name}`], { environment: trust });
         expect(sha256(listed.stdout)).toBe(sha256(bytes));
-        await logIn(`http://127.0.0.1:${port}`);
       });
     }
   });

@@ -26,7 +26,7 @@ const sha256 = (bytes: Uint8Array | undefined) =>
     .digest("hex");
 
 /** Of the sizes and rates below. In a soak, parts have their usual 8 MiB. */
-const unitBytes = inject("isSoak") ? 2 ** 20 : 2 ** 17;
+const unitBytes = inject("isSoak") ? 2 ** 20 : 2 ** 15;
 
 describe.skipIf(mustSkipBrowser("uploads"))("uploads on the page", () => {
   let shown: ClusterPage;

@@ -20,9 +20,10 @@ const flags = [
   "--disable-background-networking",
   "--disable-component-update",
   "--disable-sync",
-  // A page of a test is gone before the slowest compiler or a small heap would pay.
-  "--js-flags=--max-opt=2 --no-flush-bytecode --min-semi-space-size=64 --single-threaded-gc",
 ];
+
+/** In `npm test` a page is gone before optimized code pays. Soaks and measurements run scripts as a user's browser does. */
+const isShortLived = process.env["VITEST"] !== undefined && process.env["SOAK_SEED"] === undefined;
 
 /** A whole Chromium loads these pages of its own for every visitor, which takes two seconds. */
 const unusedFeatures = ["WebUIOmniboxPopup", "WebUIOmniboxAimPopup", "InitialWebUI", "PreloadTopChromeWebUI"];
@@ -82,6 +83,7 @@ export function launchBrowser({
     .map((name) => `MAP ${name} 127.0.0.1${localPort === undefined ? "" : `:${localPort}`}`)
     .join(",");
   const args = [...flags];
+  if (isShortLived) args.push("--js-flags=--max-opt=1 --no-flush-bytecode");
   if (rules !== "") args.push(`--host-resolver-rules=${rules}`);
   if (!isShell) args.push(`--disable-features=${[...unusedFeatures, ...disturbingFeatures].join()}`);
   return chromium.launch({
