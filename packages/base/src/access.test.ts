@@ -5,10 +5,18 @@ const [ownerId, rootId, folderId] = [7, 1, 2];
 const targets = [
   { entryId: rootId, ancestorIds: [] },
   { entryId: folderId, ancestorIds: [rootId] },
-  { entryId: 4, ancestorIds: [3, folderId, rootId] },
-  { entryId: 5, ancestorIds: [rootId] },
+  { entryId: 4, ancestorIds: [3, folderId, rootId], visitorId: 6 },
+  { entryId: 5, ancestorIds: [rootId], visitorId: 6 },
   { entryId: 3, ancestorIds: [folderId], isInTrash: true },
 ];
+const visitor = {
+  kind: "link",
+  linkId: 9,
+  entryId: folderId,
+  visitorId: 1,
+  passwordRevision: 0,
+  senderName: "",
+} as const;
 const signs = { allowed: "y", denied: "n", absent: "-" };
 
 // Columns: the root, the folder, inside it, beside it, inside it while it is in the trash. Each: read, add, change.
@@ -19,8 +27,9 @@ it.each<[string, string, Principal]>([
   ["--- --- --- --- ---", "another account", asAccount(8)],
   ["--- --- --- --- ---", "another account that names the folder", asAccount(8, folderId)],
   ["--- --- --- --- ---", "account 0", asAccount(0)],
-  ["--- ynn ynn --- ---", "a link for viewing", { kind: "link", entryId: folderId, role: "viewer" }],
-  ["--- nyn --- --- ---", "a link for uploading", { kind: "link", entryId: folderId, role: "uploader" }],
+  ["--- ynn ynn --- ---", "a link for viewing", { ...visitor, role: "viewer" }],
+  ["--- nyn --- --- ---", "a link for uploading", { ...visitor, role: "uploader" }],
+  ["--- nyn -y- --- ---", "the visitor who made the folder inside", { ...visitor, role: "uploader", visitorId: 6 }],
 ])("%s: %s", (expected, _who, principal) => {
   const cells = targets.map((target) =>
     (["read", "add", "change"] as const)

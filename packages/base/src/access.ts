@@ -1,8 +1,19 @@
 /** Who asks. */
-export type Principal =
-  | AccountPrincipal
-  | { readonly kind: "link"; readonly entryId: number; readonly role: "viewer" | "uploader" }
-  | { readonly kind: "cluster" };
+export type Principal = AccountPrincipal | LinkPrincipal | { readonly kind: "cluster" };
+
+/** The visitor of a link. See `holdfast.master.v1.LinkPrincipal`. */
+export interface LinkPrincipal {
+  readonly kind: "link";
+  readonly linkId: number;
+  readonly entryId: number;
+  readonly role: "viewer" | "uploader";
+  readonly visitorId: number;
+  readonly passwordRevision: number;
+  readonly senderName: string;
+}
+
+/** What a stranger is told of every link that is unknown or does not work, whatever the reason is. */
+export const linkGoneMessage = "This link does not exist, or it has ended. Ask the person who sent it for a new one.";
 
 /** A person, or a program with one of their app passwords. */
 export interface AccountPrincipal {
@@ -58,6 +69,8 @@ export interface AccessTarget {
   readonly isInTrash: boolean;
   /** The shares through which the account that asks reaches it, nearest first. */
   readonly shares?: readonly HeldShare[] | undefined;
+  /** Of a folder that came through an upload-only link: who made it. */
+  readonly visitorId?: number | undefined;
 }
 
 /** `absent`: the principal must not learn that the entry exists. */
@@ -73,8 +86,8 @@ export function judgeAccess(principal: Principal, action: Action, target: Access
     case "link":
       if (!isWithin(target, principal.entryId)) return "absent";
       if (principal.role === "viewer") return action === "read" ? "allowed" : "denied";
-      if (target.entryId !== principal.entryId) return "absent";
-      return action === "add" ? "allowed" : "denied";
+      if (target.entryId === principal.entryId) return action === "add" ? "allowed" : "denied";
+      return action === "add" && target.visitorId === principal.visitorId ? "allowed" : "absent";
   }
 }
 

@@ -1,5 +1,14 @@
-export { asAccount, judgeAccess, mayUseOwn, roleOf, roles, sharedWithMeId, sharedWithMeName } from "./access.ts";
-export type { AccessTarget, AccountPrincipal, Action, HeldShare, Principal } from "./access.ts";
+export {
+  asAccount,
+  judgeAccess,
+  linkGoneMessage,
+  mayUseOwn,
+  roleOf,
+  roles,
+  sharedWithMeId,
+  sharedWithMeName,
+} from "./access.ts";
+export type { AccessTarget, AccountPrincipal, Action, HeldShare, LinkPrincipal, Principal } from "./access.ts";
 export { joinAddress, splitAddress } from "./address.ts";
 export { assert, AssertionError, exhaustive, must } from "./assert.ts";
 export { AsyncQueue } from "./async-queue.ts";

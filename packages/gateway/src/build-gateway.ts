@@ -21,6 +21,8 @@ import {
   type FirstAccountsDeps,
   type SetupLink,
 } from "./auth/first-accounts.ts";
+import { LinkSecrets } from "./auth/link-secrets.ts";
+import { LinkVisits } from "./auth/link-visits.ts";
 import { createPasskeys, type Passkeys } from "./auth/passkeys.ts";
 import type { PasswordHasher } from "./auth/password-hasher.ts";
 import { reencryptSeeds } from "./auth/reencrypt.ts";
@@ -54,6 +56,8 @@ export interface Gateway extends Pick<GatewayDeps, "masters" | "clock" | "random
   readonly authenticators: Authenticators;
   readonly passkeys: Passkeys;
   readonly accountLinks: AccountLinks;
+  readonly linkSecrets: LinkSecrets;
+  readonly linkVisits: LinkVisits;
   readonly statusFeed: StatusFeed;
   readonly messages: Messages;
   readonly outbox: Outbox;
@@ -115,7 +119,7 @@ export function assembleGateway(config: GatewayConfig, deps: GatewayDeps): Gatew
   feed.start();
   const compaction = startCompaction(deps, config.compactionIntervalMs, stopping.signal);
   const accounts = runFirstAccounts(
-    { ...deps, gatewayName: config.name, hasher: deps.passwordHasher, encryptor },
+    { ...deps, gatewayName: config.name, hasher: deps.passwordHasher, encryptor, linkSecrets: signIn.linkSecrets },
     {
       accounts: config.firstAccounts,
       signal: stopping.signal,
@@ -167,7 +171,15 @@ function createSignIn(
   pace: SignInPace,
 ): Pick<
   Gateway,
-  "sessions" | "authenticators" | "passkeys" | "accountLinks" | "singleSignOn" | "messages" | "outbox"
+  | "sessions"
+  | "authenticators"
+  | "passkeys"
+  | "accountLinks"
+  | "linkSecrets"
+  | "linkVisits"
+  | "singleSignOn"
+  | "messages"
+  | "outbox"
 > & {
   readonly encryptor: Encryptor;
 } {
@@ -184,6 +196,8 @@ function createSignIn(
     passkeys: createPasskeys({ ...sessionsDeps, passkeyDomain }),
     authenticators: createAuthenticators({ masters, encryptor, clock, random }),
     accountLinks: createAccountLinks({ ...sessionsDeps, logger, pageUrl, onUsed: () => outbox.refreshFile() }),
+    linkSecrets: new LinkSecrets(sessionsDeps),
+    linkVisits: new LinkVisits(sessionsDeps),
     singleSignOn: signInProvider === undefined ? undefined : createSingleSignOn(sessionsDeps, signInProvider),
     messages,
     outbox,
@@ -224,18 +238,20 @@ function assembleFiles(
 }
 
 /**
- * Creates the first accounts, then re-encrypts the seeds. Never rejects: a failure is logged, and without accounts the
+ * Creates the first accounts, then re-encrypts seeds and the tokens of links. Never rejects: a failure is logged, and without accounts the
  * gateway is not ready.
  */
 async function runFirstAccounts(
-  deps: FirstAccountsDeps & { readonly encryptor: Encryptor },
+  deps: FirstAccountsDeps & { readonly encryptor: Encryptor; readonly linkSecrets: LinkSecrets },
   run: { readonly accounts: FirstAccounts; readonly signal: AbortSignal; readonly onSeeded: () => void },
 ): Promise<void> {
   try {
     const isSetUpNeeded = await seedFirstAccounts(deps, run.accounts, run.signal);
     run.onSeeded();
-    if (isSetUpNeeded) await followSetUp(deps, run.signal);
-    else await persistently(deps, run.signal, () => reencryptSeeds(deps, run.signal));
+    if (isSetUpNeeded) return await followSetUp(deps, run.signal);
+    // The seeds come last: their line in the log says that older keys can be given up.
+    await persistently(deps, run.signal, () => deps.linkSecrets.reencrypt(run.signal));
+    await persistently(deps, run.signal, () => reencryptSeeds(deps, run.signal));
   } catch (thrown) {
     if (run.signal.aborted && isHoldfastError(thrown, "cancelled")) return;
     deps.logger.error("gateway.first_accounts_failed", {

@@ -1,5 +1,6 @@
 import { createConnectMount } from "./api/connect-mount.ts";
 import { connectPrefixes } from "./api/connect-routes.ts";
+import { createLinkMount } from "./api/link-mount.ts";
 import { createPageMount } from "./api/page-mount.ts";
 import { createRoutesMount } from "./api/routes/mount.ts";
 import type { Gateway } from "./build-gateway.ts";
@@ -12,6 +13,7 @@ export function createHttpHandler(gateway: Gateway, config: HttpConfig, deps: Ht
   const connect = createConnectMount(gateway, config, deps.logger);
   const mounts: Mounts = [
     ["/api/", createRoutesMount(gateway)],
+    ["/s/", createLinkMount(gateway, config, deps)],
     ...connectPrefixes.map((prefix) => [prefix, connect] as const),
     ["/", createPageMount(gateway, config, deps)],
   ];

@@ -1,12 +1,14 @@
 import { create } from "@bufbuild/protobuf";
 import { must, toHex } from "@holdfast/base";
 import { StartSessionSchema } from "@holdfast/proto/master/v1/master";
+import { LinkService } from "@holdfast/proto/sharing/v1/links";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { AppPasswordRequest } from "../auth/app-passwords.ts";
 import { newToken, tokenSha256 } from "../auth/token.ts";
 import { sendRequest, type RawAnswer } from "../testing/abuse/raw-call.ts";
 import { everyTarget, type Target } from "../testing/abuse/targets.ts";
 import { createVictim, type Victim } from "../testing/abuse/victim.ts";
+import { clientOf } from "../testing/connect-clients.ts";
 import { ada, startHttpGateway, type HttpGateway } from "../testing/http-gateway.ts";
 import { startSimulatedGateway } from "../testing/simulated-gateway.ts";
 import { apiOf } from "../testing/calls.ts";
@@ -25,6 +27,8 @@ interface Intruder {
   readonly secrets?: readonly string[];
   /** The victim's own program: it may change something in its folder. */
   readonly hasFolder?: boolean;
+  /** The visitor of a link sends everything below its address, such as "/s/TOKEN". */
+  readonly linkPath?: string;
 }
 
 let edge: HttpGateway;
@@ -112,12 +116,18 @@ async function attack(intruder: Intruder): Promise<readonly string[]> {
   for (const { name, permission, requests } of targets) {
     const credential = await intruder.credential();
     // Where only the credential counts, one request is enough.
-    const isKnown = credential === undefined || intruder.isSomebody === true;
+    const { linkPath = "" } = intruder;
+    const isKnown =
+      linkPath === ""
+        ? credential === undefined || intruder.isSomebody === true
+        : await isServedBelow(edge.origin + linkPath, requests);
     if (permission === "nobody" && !isKnown) continue;
     batches.splice(0);
     const answers = await Promise.all(
       (isKnown ? requests : requests.slice(-1)).flatMap((send) =>
-        origins.map((origin) => send({ origin, credential, ip: `10.1.${addressCount >> 8}.${addressCount++ & 255}` })),
+        origins.map((origin) =>
+          send({ origin: origin + linkPath, credential, ip: `10.1.${addressCount >> 8}.${addressCount++ & 255}` }),
+        ),
       ),
     );
     requestCount += answers.length;
@@ -134,6 +144,11 @@ async function attack(intruder: Intruder): Promise<readonly string[]> {
   return [...new Set(successes)];
 }
 
+async function isServedBelow(origin: string, requests: Target["requests"]): Promise<boolean> {
+  const answer = await requests[0]?.({ origin, credential: undefined, ip: "10.0.0.3" });
+  return answer?.body.includes("There is nothing at this address") !== true;
+}
+
 /** Notes a use, or is the list of a zip file that is kept for a day. */
 const isHarmless = (event: object): boolean =>
   "kind" in event && ["appPasswordUsed", "archiveKept", "archiveEnded"].includes(String(event.kind));
@@ -145,6 +160,7 @@ function touches(event: object, { hasFolder = false }: Pick<Intruder, "hasFolder
   const isInFolder = hasFolder && fields.some(([name]) => /^(entry|parent|upload)Id$/.test(name));
   return fields.some(([name, value]: readonly [string, unknown]) => {
     if (typeof value === "number") {
+      if (name === "linkId") return BigInt(value) === victim.linkId;
       if (/(entry|folder|parent)Id$/i.test(name)) return victim.entryIds.includes(BigInt(value));
       return /^(user|heir|owner)Id$/.test(name) && BigInt(value) === victim.userId && !isInFolder;
     }
@@ -195,6 +211,26 @@ test("app passwords keep to their limits", { timeout: 120_000 }, async () => {
       secrets: victim.secrets.filter((secret) => secret !== ada.email),
       hasFolder: true,
     },
+  ];
+  for (const intruder of intruders) expect(await attack(intruder)).toEqual([]);
+});
+
+test("the visitors of a link keep to it, also with the owner's session", { timeout: 120_000 }, async () => {
+  const session = await signIn(ada, deviceToken);
+  const links = clientOf(edge, LinkService, session);
+  const linkTo = async (entryId: bigint | undefined, isUploadOnly: boolean) => {
+    const { address, linkId } = must((await links.createLink({ entryId: entryId ?? 0n, isUploadOnly })).link, "made");
+    return { linkId, linkPath: new URL(address).pathname };
+  };
+  const [viewing, uploading] = [await linkTo(victim.limitFolderId, false), await linkTo(victim.limitFolderId, true)];
+  const removed = await linkTo(victim.entryIds[0], false);
+  await links.removeLink({ linkId: removed.linkId });
+  const credential = async () => session;
+  const intruders: readonly Intruder[] = [
+    { name: "a link for viewing", ...viewing, credential, isSomebody: true },
+    { name: "an upload-only link", ...uploading, credential, isSomebody: true, hasFolder: true },
+    { name: "a removed link", ...removed, credential },
+    asNobody("the token of a link", viewing.linkPath.slice("/s/".length)),
   ];
   for (const intruder of intruders) expect(await attack(intruder)).toEqual([]);
 });

@@ -1,42 +1,55 @@
-import { createContextValues, type Interceptor } from "@connectrpc/connect";
+import { createContextKey, createContextValues, type Interceptor } from "@connectrpc/connect";
 import { connectNodeAdapter } from "@connectrpc/connect-node";
 import { HoldfastError, must } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import type { Gateway } from "../build-gateway.ts";
 import { sendError } from "../http/error-response.ts";
-import { header } from "../http/exchange.ts";
+import { header, type Exchange } from "../http/exchange.ts";
 import type { HttpConfig } from "../http/http-config.ts";
 import type { Mount } from "../http/http-handler.ts";
-import type { RequestInfo } from "../http/request-info.ts";
 import { callerKey, requestInfoKey } from "./call.ts";
 import { errorInterceptor } from "./connect-errors.ts";
 import { connectRoutes, methodPaths, permissionOfMethod } from "./connect-routes.ts";
 
 /** Serves the Connect services. */
 export function createConnectMount(gateway: Gateway, config: HttpConfig, logger: Logger): Mount {
-  const infoByRequest = new WeakMap<object, RequestInfo>();
-  const handler = connectNodeAdapter({
-    routes: connectRoutes(gateway),
-    interceptors: [errorInterceptor(logger), accessInterceptor(gateway)],
-    readMaxBytes: config.messageBytesMax,
-    contextValues: (request) => createContextValues().set(requestInfoKey, infoByRequest.get(request)),
-  });
   return {
     nameOf: (path) => (methodPaths.has(path) ? path.slice(path.lastIndexOf(".") + 1) : "unknown"),
     // The permission can depend on the message, so `accessInterceptor` checks it when that has been read.
     authenticate: async () => undefined,
-
-    async serve({ request, response, info }) {
-      if (header(request, "expect") !== undefined) response.writeContinue();
-      infoByRequest.set(request, info);
-      response.setHeader("Cache-Control", "no-store");
-      await new Promise<void>((resolve) => {
-        response.once("close", resolve);
-        handler(request, response);
-      });
-    },
-
+    serve: connectServer(gateway, config, { logger, access: accessInterceptor(gateway) }),
     sendError,
+  };
+}
+
+/** Passes a call's exchange to the interceptor that finds its caller. */
+export const exchangeKey = createContextKey<Exchange | undefined>(undefined);
+
+/** Answers Connect requests. `access` refuses them, or sets `callerKey`. */
+export function connectServer(
+  gateway: Gateway,
+  config: HttpConfig,
+  { logger, access }: { readonly logger: Logger; readonly access: Interceptor },
+): Mount["serve"] {
+  const exchanges = new WeakMap<object, Exchange>();
+  const handler = connectNodeAdapter({
+    routes: connectRoutes(gateway),
+    interceptors: [errorInterceptor(logger), access],
+    readMaxBytes: config.messageBytesMax,
+    contextValues(request) {
+      const exchange = exchanges.get(request);
+      return createContextValues().set(exchangeKey, exchange).set(requestInfoKey, exchange?.info);
+    },
+  });
+  return async (exchange) => {
+    const { request, response } = exchange;
+    if (header(request, "expect") !== undefined) response.writeContinue();
+    exchanges.set(request, exchange);
+    response.setHeader("Cache-Control", "no-store");
+    await new Promise<void>((resolve) => {
+      response.once("close", resolve);
+      handler(request, response);
+    });
   };
 }
 

@@ -5,6 +5,7 @@ import { AdminService, DriveService, SecurityService, SessionService } from "@ho
 import { FleetControlService, FleetQueryService } from "@holdfast/proto/fleet/v1/fleet";
 import { FsckService } from "@holdfast/proto/fsck/v1/fsck";
 import { OverviewService } from "@holdfast/proto/machines/v1/machines";
+import { LinkAdminService, LinkService } from "@holdfast/proto/sharing/v1/links";
 import { ShareService } from "@holdfast/proto/sharing/v1/sharing";
 import type { Permission } from "../auth/policy.ts";
 import type { Gateway } from "../build-gateway.ts";
@@ -13,6 +14,7 @@ import { adminHandlers } from "./admin-service.ts";
 import { Call, callerKey, requestInfoKey, type Handlers } from "./call.ts";
 import { fleetControlHandlers, fleetQueryHandlers, fsckHandlers, overviewHandlers } from "./cluster-services.ts";
 import { driveHandlers } from "./drive-service.ts";
+import { linkAdminHandlers, linkHandlers } from "./link-service.ts";
 import { securityHandlers } from "./security-service.ts";
 import { sessionHandlers } from "./session-service.ts";
 import { shareHandlers } from "./share-service.ts";
@@ -39,6 +41,8 @@ export const servedMethods: readonly ServedMethod[] = [
   ...methodsOf(SecurityService, securityHandlers),
   ...methodsOf(DriveService, driveHandlers),
   ...methodsOf(ShareService, shareHandlers),
+  ...methodsOf(LinkService, linkHandlers),
+  ...methodsOf(LinkAdminService, linkAdminHandlers),
   ...methodsOf(AdminService, adminHandlers),
   ...methodsOf(FleetQueryService, fleetQueryHandlers),
   ...methodsOf(FleetControlService, fleetControlHandlers),

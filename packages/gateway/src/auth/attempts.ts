@@ -14,7 +14,7 @@ const waitingMax = 200;
 
 /** Under what an attempt is counted. `value` is only sent as a hash. */
 export interface Attempt {
-  readonly kind: "account" | "device" | "address" | "message" | "authenticator";
+  readonly kind: "account" | "device" | "address" | "message" | "authenticator" | "link";
   readonly value: string;
 }
 
@@ -127,6 +127,6 @@ function tooMany(waitMs: number, attempts: readonly Attempt[]): HoldfastError {
   const time = seconds <= 120 ? `${seconds} s` : `${Math.ceil(seconds / 60)} minutes`;
   const advice = attempts.some(({ kind }) => kind === "authenticator")
     ? "A recovery code works at once. If these attempts were not yours, somebody has your password: change it."
-    : "The account is not locked.";
+    : `The ${attempts[0]?.kind === "link" ? "link" : "account"} is not locked.`;
   return new HoldfastError("tooBusy", `Too many attempts. Wait ${time}, then try again. ${advice}`);
 }

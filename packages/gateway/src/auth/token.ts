@@ -5,6 +5,7 @@ const tokenBytes = 32;
 const base64UrlDigits = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
 const appPasswordBytes = 20;
 const recoveryCodeBytes = 15;
+const linkTokenBytes = 16;
 const base32Digits = "abcdefghijklmnopqrstuvwxyz234567";
 
 /** Creates a random token of 256 bits: 43 characters that need no escaping in cookies, headers and links. */
@@ -18,6 +19,16 @@ export function newToken(random: Random): string {
  */
 export function newAppPassword(random: Random): string {
   return `hf-${(encodeBits(random.bytes(appPasswordBytes), base32Digits).match(/.{4}/g) ?? []).join("-")}`;
+}
+
+/** Creates the token of a link: 128 random bits as 26 letters and digits, which no chat program cuts short. */
+export function newLinkToken(random: Random): string {
+  return encodeBits(random.bytes(linkTokenBytes), base32Digits);
+}
+
+/** Whether a text has the form of a link's token. */
+export function isLinkTokenShaped(text: string): boolean {
+  return /^[a-z2-7]{26}$/.test(text);
 }
 
 /** Creates a recovery code of 120 random bits, such as "4kqz-...". */

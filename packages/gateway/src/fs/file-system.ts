@@ -104,9 +104,13 @@ export class FileSystem {
     }
   }
 
-  /** Opens a version; 0 = the current one. Errors: invalidArgument (a folder), dataLoss. */
+  /** Opens a version; 0 = the current one, the only one that a link has. Errors: invalidArgument (a folder), dataLoss. */
   async open(file: Ref, versionId = 0n): Promise<OpenFile> {
-    return openFile(this.#deps, this.#requester, { ...entryFields(file), versionId });
+    const opened = await openFile(this.#deps, this.#requester, { ...entryFields(file), versionId });
+    // Not up to the masters, because a zip goes on with the versions that it began with.
+    if (this.#requester.caller.visitor !== undefined && opened.versionId !== opened.entry.versionId)
+      throw new HoldfastError("notFound", "The version does not exist (any more).");
+    return opened;
   }
 
   /**

@@ -21,9 +21,21 @@ export interface Access {
   readonly folderId: bigint;
 }
 
-/** The signed-in user. Ids are `bigint` as on the wire; the gateway only compares them. */
+/** Somebody who came by a link. See `holdfast.master.v1.LinkPrincipal`. */
+interface Visitor {
+  readonly visitorId: bigint;
+  readonly senderName: string;
+  readonly passwordRevision: number;
+  readonly isUploadOnly: boolean;
+  /** As of the beginning of the request. */
+  readonly uploadBytesLeft: bigint;
+}
+
+/** The signed-in user, or the visitor of a link. Ids are `bigint` as on the wire; the gateway only compares them. */
 export interface Caller {
+  /** Of a visitor: the link's id, which no account has. */
   readonly userId: bigint;
+  readonly visitor?: Visitor;
   readonly email: string;
   /** The person's name, which can be empty; absent for an app password. */
   readonly name?: string;

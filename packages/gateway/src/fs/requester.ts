@@ -73,19 +73,24 @@ export function onBehalfOf(caller: Caller, { requestId, signal }: RequestScope):
 }
 
 /** How the event log names a caller. */
-export function actorOf({ userId }: Caller): string {
-  return `user:${userId}`;
+export function actorOf({ userId, visitor }: Caller): string {
+  return `${visitor === undefined ? "user" : "link"}:${userId}`;
 }
 
 /**
  * The masters answer a known request id with its first outcome. Ids are no secrets, so each caller has their own: nobody
  * learns the outcome of somebody else's request.
  */
-export function ownRequestId({ userId, access }: Caller, requestId: string): string {
-  return hash("sha256", `${userId}:${access.folderId}:${requestId}`).slice(0, 32);
+export function ownRequestId({ userId, access, visitor }: Caller, requestId: string): string {
+  return hash("sha256", `${userId}:${visitor?.visitorId ?? access.folderId}:${requestId}`).slice(0, 32);
 }
 
 function identify(caller: Caller) {
+  if (caller.visitor !== undefined) {
+    const link = { ...caller.visitor, linkId: caller.userId, entryId: caller.rootEntryId };
+    const principal = create(PrincipalSchema, { kind: { case: "link", value: link } });
+    return { principal, withinFolderId: link.entryId, appPasswordId: undefined };
+  }
   const account = { userId: caller.userId, folderId: caller.access.folderId, appPasswordId: restrictedId(caller) };
   const principal = create(PrincipalSchema, { kind: { case: "account", value: account } });
   return { principal, withinFolderId: account.folderId, appPasswordId: account.appPasswordId };

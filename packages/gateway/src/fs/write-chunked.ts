@@ -1,4 +1,4 @@
-import { isHoldfastError, toHex } from "@holdfast/base";
+import { formatBytes, HoldfastError, isHoldfastError, toHex } from "@holdfast/base";
 import type { CommitFile } from "@holdfast/proto/master/v1/master";
 import type { FileSystemDeps } from "./deps.ts";
 import { commitPart, placing, storedFileOf, type FileBody, type StoredFile } from "./file-commit.ts";
@@ -56,6 +56,12 @@ export async function writeChunked(
 /** Refuses a file that the masters would refuse after it was sent. Errors: notFound (its folder), quotaExceeded. */
 async function requireAcceptable({ query, caller, scope }: Requester, plannedFile: CommitFile): Promise<void> {
   const { parentId, parentPath, createParents } = plannedFile;
+  // A visitor may ask nothing about the folder or its owner.
+  if (caller.visitor !== undefined) {
+    if (plannedFile.sizeBytes <= caller.visitor.uploadBytesLeft) return;
+    const left = formatBytes(Number(caller.visitor.uploadBytesLeft));
+    throw new HoldfastError("quotaExceeded", `This was not stored, because the link accepts only ${left} more.`);
+  }
   if (parentPath === undefined) await query("getEntry", { entryId: parentId });
   else if (createParents !== true) await query("resolvePath", { path: parentPath });
   await query("getUsage", { plannedFile, plannedRequestId: ownRequestId(caller, scope.requestId) });

@@ -22,7 +22,14 @@ export interface SessionCookies {
   readJourney(header: string | undefined): string | undefined;
   /** Returns the `Set-Cookie` value that stores it; empty = delete it. */
   giveJourney(journey: ReceivedToken): string;
+  /** Reads what the visitor of a link brings back. */
+  readVisit(header: string | undefined): string | undefined;
+  /** Returns the `Set-Cookie` value that stores it. */
+  giveVisit(visit: ReceivedToken): string;
 }
+
+/** As long as an upload can be resumed. */
+const visitCookieS = 7 * 24 * 3600;
 
 /** Somebody may have to find a second factor at the provider. */
 const journeyCookieMs = 10 * 60_000;
@@ -41,6 +48,7 @@ export function sessionCookies(site: { readonly basePath: string; readonly isAlw
   const secureName = `${prefix}sid`;
   const plainName = "holdfast-sid";
   const deviceName = "holdfast-device";
+  const visitName = "holdfast-visit";
   const secureJourneyName = `${prefix}sign-in`;
   const plainJourneyName = "holdfast-sign-in";
   const attributes = (maxAgeMs: number, isSecure: boolean): string =>
@@ -65,6 +73,10 @@ export function sessionCookies(site: { readonly basePath: string; readonly isAlw
     // Other sites' pages lead back here, and browsers send no `SameSite=Strict` cookie then.
     giveJourney: ({ token, isSecure }) =>
       `${isSecure ? secureJourneyName : plainJourneyName}=${token}; ${attributes(token === "" ? 0 : journeyCookieMs, isSecure).replace("Strict", "Lax")}`,
+    readVisit: (header) => valueOf(header, visitName),
+    // Without a path it counts for the folder of the request: the link's address, under whatever path a proxy has put it.
+    giveVisit: ({ token, isSecure }) =>
+      `${visitName}=${token}; Max-Age=${visitCookieS}; HttpOnly; SameSite=Lax${isSecure ? "; Secure" : ""}`,
     giveDevice: ({ token, isSecure }) => `${deviceName}=${token}; ${attributes(deviceCookieMs, isSecure)}`,
   };
 }

@@ -17,6 +17,10 @@ export interface RequestInfo {
   readonly journey: string | undefined;
   /** Returns the `Set-Cookie` value that stores it; empty = delete it. */
   readonly journeyCookie: (journey: string) => string;
+  /** What the visitor of a link brings back; see `LinkVisits`. */
+  readonly visit: string | undefined;
+  /** Returns the `Set-Cookie` value that stores it. Only for an answer directly below the link's address. */
+  readonly visitCookie: (visit: string) => string;
   /** From an earlier sign-in of the same browser; see `issueDeviceToken`. */
   readonly deviceToken: string | undefined;
   /** Returns the `Set-Cookie` values that store a session in the browser. */

@@ -53,6 +53,8 @@ export class Site {
       address: this.#address === undefined ? ownAddress : `${linkTo(this.#address)}/`,
       journey: this.#cookies.readJourney(header(request, "cookie")),
       journeyCookie: (journey) => this.#cookies.giveJourney({ token: journey, isSecure }),
+      visit: this.#cookies.readVisit(header(request, "cookie")),
+      visitCookie: (visit) => this.#cookies.giveVisit({ token: visit, isSecure }),
       deviceToken: this.#cookies.readDevice(header(request, "cookie")),
       cookiesFor: ({ token, caller, deviceToken }) => [
         this.#cookies.give({ token, isSecure }, caller.idleMs),

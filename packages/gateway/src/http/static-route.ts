@@ -35,15 +35,22 @@ export class StaticRoute {
     const wanted = isKnown ? /text\/html|\*\/\*/ : /text\/html/;
     const isPageWanted = wanted.test(header(request, "accept") || "*/*");
     const file = named ?? (isPageWanted ? await findPageFile(files, "/index.html") : undefined);
-    if (file === undefined && files.size === 0) {
-      throw new HoldfastError(
-        "unavailable",
-        "The page is not built on this gateway. The rest works; build packages/web.",
-      );
-    }
+    if (file === undefined && files.size === 0) throw notBuilt();
     if (file === undefined) throw new HoldfastError("notFound", "There is nothing at this address.");
     if (file.contentType.startsWith("text/html")) await sendPage(exchange, file, isKnown ? 200 : 404);
     else await sendFile(exchange, file);
+  }
+
+  /** Serves another page of the build, with more HTML at the end of its head. Errors: unavailable. */
+  async serveWithHead(
+    exchange: Exchange,
+    { path, head, status }: { readonly path: string; readonly head: string; readonly status: 200 | 404 },
+  ): Promise<void> {
+    const file = await findPageFile(await this.#list(), path);
+    if (file === undefined) throw notBuilt();
+    setPageHeaders(exchange.request, exchange.response);
+    exchange.response.setHeader("Cache-Control", "no-store");
+    await sendHtml(exchange, file, { status, head });
   }
 
   /** Lists the files again from time to time, so that a page built later is found. */
@@ -57,6 +64,10 @@ export class StaticRoute {
   }
 }
 
+function notBuilt(): HoldfastError {
+  return new HoldfastError("unavailable", "The page is not built on this gateway. The rest works; build packages/web.");
+}
+
 function decodedPath(path: string): string {
   try {
     return decodeURIComponent(path);
@@ -65,14 +76,8 @@ function decodedPath(path: string): string {
   }
 }
 
-/**
- * Sends the page with URLs relative to its address in the browser, because a proxy may have put the Drive under an
- * unknown path.
- */
 async function sendPage(exchange: Exchange, file: PageFile, status: 200 | 404): Promise<void> {
-  const { request, response, url } = exchange;
-  const levels = url.pathname.split("/").length - 2;
-  const top = levels === 0 ? "./" : "../".repeat(levels);
+  const { request, response } = exchange;
   setPageHeaders(request, response);
   response.setHeader("Cache-Control", "no-cache");
   response.setHeader("ETag", file.tag);
@@ -81,8 +86,23 @@ async function sendPage(exchange: Exchange, file: PageFile, status: 200 | 404): 
     response.writeHead(304).end();
     return;
   }
+  await sendHtml(exchange, file, { status, head: "" });
+}
+
+/**
+ * Sends a page with URLs relative to its address in the browser, because a proxy may have put the Drive under an
+ * unknown path.
+ */
+async function sendHtml(
+  { request, response, url }: Exchange,
+  file: PageFile,
+  { status, head }: { readonly status: number; readonly head: string },
+): Promise<void> {
+  const levels = url.pathname.split("/").length - 2;
+  const top = levels === 0 ? "./" : "../".repeat(levels);
   const built = await readFile(file.diskPath, "utf8");
-  const text = Buffer.from(built.replaceAll(/\b(src|href)="\/(?!\/)/g, `$1="${top}`));
+  const relative = built.replaceAll(/\b(src|href)="\/(?!\/)/g, `$1="${top}`);
+  const text = Buffer.from(relative.replace("</head>", (end) => head + end));
   response.writeHead(status, { "Content-Type": file.contentType, "Content-Length": text.length });
   response.end(request.method === "HEAD" ? undefined : text);
 }

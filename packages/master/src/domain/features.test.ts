@@ -51,7 +51,15 @@ it("the principal decides, whatever account a command names", () => {
   const [ann, bob] = [world.user(), world.user("bob@example.org")];
   const entryId = world.file(ann.userId, ann.rootId, "secret");
   const trash = { kind: "trashEntry", userId: ann.userId, entryId, onlyIfEmpty: false } as const;
-  const principals = [asAccount(ann.userId), asAccount(bob.userId), { kind: "link", entryId, role: "viewer" }] as const;
+  const visitor = {
+    kind: "link",
+    role: "viewer",
+    linkId: 9,
+    visitorId: 1,
+    passwordRevision: 0,
+    senderName: "",
+  } as const;
+  const principals = [asAccount(ann.userId), asAccount(bob.userId), { ...visitor, entryId }];
   const results = principals.map((principal) => decide(world.tables, trash, principal, world.context));
   expect(results.map((result) => result.ok || result.error.kind)).toEqual([true, "notFound", "denied"]);
 });

@@ -13,6 +13,8 @@ import { decideLeaving } from "./files/copy/decide.ts";
 import { copyFeature } from "./files/copy/feature.ts";
 import { journalChange } from "./files/entries/change-journal.ts";
 import { entriesFeature } from "./files/entries/feature.ts";
+import { linksFeature } from "./files/links/feature.ts";
+import { checkVisitorQuery, decideForVisitor } from "./files/links/visitors.ts";
 import { recentFeature } from "./files/recent/feature.ts";
 import { sharesFeature } from "./files/shares/feature.ts";
 import { starsFeature } from "./files/stars/feature.ts";
@@ -55,6 +57,7 @@ const declarations = complete([
   ...uploadsFeature,
   ...copyFeature,
   ...sharesFeature,
+  ...linksFeature,
   ...starsFeature,
   ...recentFeature,
   ...zipFeature,
@@ -102,9 +105,14 @@ export function decide(
   context: DecideContext,
 ): DecideResult {
   const rules = rulesOfCommand(command);
-  const granted = checkSince(tables, rules.since) ?? grant(tables, principal, rules.access(command, tables));
-  if (!granted.ok) return granted;
-  const decided = rules.decide(tables, command, { ...context, evolve, foldersInUse, ...granted.value });
+  const byRules = (one: DomainCommand): DecideResult => {
+    const granted = checkSince(tables, rules.since) ?? grant(tables, principal, rules.access(one, tables));
+    return granted.ok ? rules.decide(tables, one, { ...context, evolve, foldersInUse, ...granted.value }) : granted;
+  };
+  const decided =
+    principal.kind === "link"
+      ? decideForVisitor(tables, command, { principal, atMs: context.atMs }, byRules)
+      : byRules(command);
   return decided.ok ? applyEventRules(tables, decided.value) : refused(refusalFor(principal, decided.error));
 }
 
@@ -116,7 +124,8 @@ export function* answerQuery(
   context: QueryContext,
 ): Slices<object> {
   const rules = must(queryRules.get(method), "the query is declared");
-  const granted = grant(tables, principal, rules.access(request));
+  const refusal = principal.kind === "link" ? checkVisitorQuery(tables, method, { ...context, principal }) : undefined;
+  const granted = refusal ?? grant(tables, principal, rules.access(request));
   if (!granted.ok) throw queryError(granted.error);
   const answer = rules.answer(tables, request, { ...context, ...granted.value });
   return Symbol.iterator in answer ? yield* answer : answer;

@@ -1,5 +1,6 @@
 import type { DomainEvent } from "../domain/kernel/events.ts";
 import { fleetSampleEvents } from "./sample-fleet-events.ts";
+import { linkSampleEvents } from "./sample-link-events.ts";
 import { packSampleEvents } from "./sample-pack-events.ts";
 import { peopleSampleEvents } from "./sample-people-events.ts";
 import { purgeSampleEvents } from "./sample-purge-events.ts";
@@ -311,6 +312,7 @@ export const sampleEvents: readonly DomainEvent[] = [
   { kind: "shareRemoved", entryId: 400, granteeId: 3, userId: 1 },
   { kind: "shareHidden", userId: 3, entryId: 400, isHidden: true },
   { kind: "entryTrashed", entryId: 400, sourceParentId: 1, guestId: 3 },
+  ...linkSampleEvents,
 ];
 
 /** Name of the file with the encoded event. */

@@ -57,7 +57,7 @@ export function principalFromWire(wire: WirePrincipal | undefined, older: OlderF
   const { kind } = plainOf(PrincipalSchema, wire);
   if (kind.case === "account") return { kind: "account", ...kind.value };
   if (kind.case === "link")
-    return { kind: "link", entryId: kind.value.entryId, role: kind.value.isUploadOnly ? "uploader" : "viewer" };
+    return { kind: "link", ...kind.value, role: kind.value.isUploadOnly ? "uploader" : "viewer" };
   return { kind: "cluster" };
 }
 

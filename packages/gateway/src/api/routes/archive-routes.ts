@@ -1,6 +1,6 @@
 import { HoldfastError, parseObject } from "@holdfast/base";
 import type { Gateway } from "../../build-gateway.ts";
-import type { Selection } from "../../fs/archive/archives.ts";
+import type { OpenArchive, Selection } from "../../fs/archive/archives.ts";
 import { answerContent } from "../../http/answer-content.ts";
 import { contentDisposition } from "../../http/content-disposition.ts";
 import { sendJson } from "../../http/error-response.ts";
@@ -29,9 +29,13 @@ export async function getArchive(
   exchange: Exchange,
   [archiveId = ""]: readonly string[],
 ): Promise<void> {
-  const { response, scope } = exchange;
+  await sendArchive(exchange, await gateway.archives.open(await exchange.caller(), archiveId, exchange.scope));
+}
+
+/** Answers `GET` or `HEAD` with a zip. */
+export async function sendArchive(exchange: Exchange, archive: OpenArchive): Promise<void> {
+  const { response } = exchange;
   const caller = await exchange.caller();
-  const archive = await gateway.archives.open(caller, archiveId, scope);
   response.setHeader("Content-Type", "application/zip");
   response.setHeader("Content-Disposition", contentDisposition("attachment", `${archive.name}.zip`));
   await answerContent(exchange, { ...archive, userId: caller.userId });

@@ -53,7 +53,7 @@ export interface LeftOut {
 }
 
 /** A zip whose content never changes. */
-export interface OpenArchive extends Archive {
+export interface OpenArchive extends Omit<Archive, "archiveId"> {
   /** Changes with any name, time, size or checksum. */
   readonly tag: string;
   /** Errors (while iterating): notFound (a file was purged), dataLoss, unavailable, cancelled. */
@@ -73,6 +73,8 @@ export interface Archives {
   ): Promise<Archive & { readonly leftOut: readonly LeftOut[] }>;
   /** Errors: notFound (it has expired, or something in it is no longer shared). */
   open(caller: Caller, archiveId: string, scope: RequestScope): Promise<OpenArchive>;
+  /** The zip of a folder as it is now. Nothing is kept: it has the same tag as long as the folder is the same. */
+  current(caller: Caller, entryId: bigint, scope: RequestScope): Promise<OpenArchive>;
 }
 
 /** Implements `Archives`. */
@@ -92,55 +94,74 @@ export function createArchives(deps: FileSystemDeps): Archives {
   };
 
   return {
-    async make(caller, { entryIds, name, skipUnreadable = false }, scope) {
-      if (entryIds.length === 0 || entryIds.length > chosenMax)
-        throw new HoldfastError("invalidArgument", `Choose 1 to ${chosenMax} files and folders. Nothing was made.`);
+    async make(caller, selection, scope) {
       const requester = new Requester(deps.masters, caller, scope);
-      const tree = await requester.query("getTree", { entryIds: [...entryIds] });
-      const leftOut = unreadableIn(tree.entries);
-      if (!skipUnreadable) requireNone(leftOut);
-      const readable = tree.entries.filter(({ unreadable }) => unreadableReason(unreadable) === undefined);
-      const entries = archiveEntries(await fillChecksums(deps, requester, readable));
-      const manifest = create(ArchiveManifestSchema, {
-        entries,
-        name: name === "" ? nameOf(tree.entries) : name,
-        folderId: caller.access.folderId,
-        guestEntryIds: tree.guestEntryIds,
-      });
-      const bytes = toBinary(ArchiveManifestSchema, manifest);
+      const { archive, bytes, leftOut } = await layOut(deps, requester, selection);
       const archiveId = toHex(deps.random.bytes(16));
       await requester.execute("keepArchive", { archiveId, manifest: await deflate(bytes) });
-      const archive = remember(archiveId, new LaidOutArchive(caller.userId, manifest, bytes));
-      return { archiveId, name: manifest.name, sizeBytes: archive.layout.sizeBytes, leftOut };
+      const { manifest, layout } = remember(archiveId, archive);
+      return { archiveId, name: manifest.name, sizeBytes: layout.sizeBytes, leftOut };
     },
 
     async open(caller, archiveId, scope) {
       const known = opened.get(archiveId);
       const isOwn = known !== undefined && mayUseOwn(Number(caller.userId), "read", Number(known.ownerId));
-      const { layout, manifest, tag } = remember(archiveId, isOwn ? known : await load(caller, archiveId, scope));
+      const archive = remember(archiveId, isOwn ? known : await load(caller, archiveId, scope));
       // The names in it may come from all of the account's files.
-      if (caller.access.folderId !== 0n && caller.access.folderId !== manifest.folderId)
+      if (caller.access.folderId !== 0n && caller.access.folderId !== archive.manifest.folderId)
         throw new HoldfastError("notFound", "There is no such download (any more). Start it again.");
-      const entryIds = manifest.guestEntryIds;
-      const check = (checkScope: RequestScope) =>
-        new Requester(deps.masters, caller, checkScope).query("getTree", { entryIds, isCheck: true });
-      if (entryIds.length > 0) await check(scope);
-      const checkedAtMs = deps.clock.monotonicMs();
-      return {
-        archiveId,
-        tag,
-        name: manifest.name,
-        sizeBytes: layout.sizeBytes,
-        read: (range, readScope) => {
-          const open = async (entryIndex: number, openScope: RequestScope) => {
-            const { entryId = 0n, versionId = 0n } = manifest.entries[entryIndex] ?? {};
-            return openFile(deps, new Requester(deps.masters, caller, openScope), { entryId, versionId });
-          };
-          const content = readZip({ layout, open }, range, readScope);
-          if (entryIds.length === 0) return content;
-          return whileAllowed(content, { clock: deps.clock, check: () => check(readScope), checkedAtMs });
-        },
+      return openArchive(deps, new Requester(deps.masters, caller, scope), archive);
+    },
+
+    async current(caller, entryId, scope) {
+      const requester = new Requester(deps.masters, caller, scope);
+      const { archive } = await layOut(deps, requester, { entryIds: [entryId], name: "" });
+      return openArchive(deps, requester, archive);
+    },
+  };
+}
+
+async function layOut(deps: FileSystemDeps, requester: Requester, selection: Selection) {
+  const { entryIds, name, skipUnreadable = false } = selection;
+  const { caller } = requester;
+  if (entryIds.length === 0 || entryIds.length > chosenMax)
+    throw new HoldfastError("invalidArgument", `Choose 1 to ${chosenMax} files and folders. Nothing was made.`);
+  const tree = await requester.query("getTree", { entryIds: [...entryIds] });
+  const leftOut = unreadableIn(tree.entries);
+  if (!skipUnreadable) requireNone(leftOut);
+  const readable = tree.entries.filter(({ unreadable }) => unreadableReason(unreadable) === undefined);
+  const entries = archiveEntries(await fillChecksums(deps, requester, readable));
+  const manifest = create(ArchiveManifestSchema, {
+    entries,
+    name: name === "" ? nameOf(tree.entries) : name,
+    folderId: caller.access.folderId,
+    guestEntryIds: tree.guestEntryIds,
+  });
+  const bytes = toBinary(ArchiveManifestSchema, manifest);
+  return { archive: new LaidOutArchive(caller.userId, manifest, bytes), bytes, leftOut };
+}
+
+async function openArchive(
+  deps: FileSystemDeps,
+  requester: Requester,
+  { layout, manifest, tag }: LaidOutArchive,
+): Promise<OpenArchive> {
+  const entryIds = manifest.guestEntryIds;
+  const check = (scope: RequestScope) => requester.with(scope).query("getTree", { entryIds, isCheck: true });
+  if (entryIds.length > 0) await check(requester.scope);
+  const checkedAtMs = deps.clock.monotonicMs();
+  return {
+    tag,
+    name: manifest.name,
+    sizeBytes: layout.sizeBytes,
+    read: (range, readScope) => {
+      const open = async (entryIndex: number, openScope: RequestScope) => {
+        const { entryId = 0n, versionId = 0n } = manifest.entries[entryIndex] ?? {};
+        return openFile(deps, requester.with(openScope), { entryId, versionId });
       };
+      const content = readZip({ layout, open }, range, readScope);
+      if (entryIds.length === 0) return content;
+      return whileAllowed(content, { clock: deps.clock, check: () => check(readScope), checkedAtMs });
     },
   };
 }

@@ -1,5 +1,7 @@
 import { must, toHex } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { LinkService } from "@holdfast/proto/sharing/v1/links";
+import { clientOf } from "../connect-clients.ts";
 import { ada, type HttpGateway } from "../http-gateway.ts";
 import type { FieldValues } from "./requests-naming.ts";
 import { apiOf } from "../calls.ts";
@@ -10,6 +12,7 @@ export interface Victim {
   readonly entryIds: readonly bigint[];
   readonly uploadId: string;
   readonly archiveId: string;
+  readonly linkId: bigint;
   /** Hashes of its sessions and app passwords, in hex. */
   readonly tokenHashes: Set<string>;
   /** An empty folder, which is not among `entryIds`. */
@@ -61,11 +64,14 @@ export async function createVictim(edge: HttpGateway, usedSecrets: readonly stri
   const ownSessions = await sessions.list(caller, scope());
   const ownAppPasswords = await appPasswords.list(caller, scope());
   const entryIds = [folderId, ...fileIds, caller.rootEntryId];
+  const links = clientOf(edge, LinkService, token);
+  const link = must((await links.createLink({ entryId: await folder(`${canary} by link`) })).link, "a link is made");
   return {
     userId: caller.userId,
     entryIds,
     uploadId,
     archiveId,
+    linkId: link.linkId,
     tokenHashes: new Set([
       ...ownSessions.map(({ session }) => toHex(session.tokenSha256)),
       ...ownAppPasswords.map(({ appPassword }) => toHex(appPassword.tokenSha256)),
@@ -77,6 +83,7 @@ export async function createVictim(edge: HttpGateway, usedSecrets: readonly stri
       [/^session_id$/, ownSessions.map(({ sessionId }) => sessionId)],
       [/^app_password_id$/, ownAppPasswords.map(({ appPasswordId }) => appPasswordId)],
       [/^upload_id$/, [uploadId]],
+      [/^link_id$/, [String(link.linkId)]],
       [/^path$/, [`/${folderName}`, `/${folderName}/${victimFileName}`]],
     ],
     others: [
@@ -85,6 +92,6 @@ export async function createVictim(edge: HttpGateway, usedSecrets: readonly stri
       [/^(token|ticket|link|secret)$/, usedSecrets],
       [/^(from|after)_index$/, [String(index)]],
     ],
-    secrets: [canary, ada.email],
+    secrets: [canary, ada.email, must(link.address.split("/").at(-1), "an address ends with a token")],
   };
 }

@@ -11,6 +11,21 @@ const needsAccount = refuse("denied", "Only somebody with an account can do this
 export const ownAccount: Resource<AccountPrincipal> = (_tables, principal) =>
   principal.kind === "account" ? ok(principal) : needsAccount;
 
+/**
+ * Whose new versions, unfinished uploads and zips a principal's are. A link counts like an account of its own, and each of
+ * its visitors like a restricted app password of that. Undefined for the cluster.
+ */
+export function writerOf(principal: Principal): AccountPrincipal | undefined {
+  if (principal.kind !== "link") return principal.kind === "account" ? principal : undefined;
+  return { kind: "account", userId: principal.linkId, folderId: 0, appPasswordId: principal.visitorId };
+}
+
+/** See `writerOf`. Errors: `denied`. */
+export const ownWriter: Resource<AccountPrincipal> = (_tables, principal) => {
+  const writer = writerOf(principal);
+  return writer === undefined ? needsAccount : ok(writer);
+};
+
 /** As `ownAccount`, for what concerns all of its files, such as the trash. */
 export const wholeAccount: Resource<AccountPrincipal> = (tables, principal) =>
   principal.kind === "account" && principal.folderId !== 0 ? limitedToFolder : ownAccount(tables, principal);

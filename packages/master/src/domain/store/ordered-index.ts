@@ -72,6 +72,9 @@ export const orderedFamily = {
   evictable: 44,
   evictableByApp: 45,
   evicting: 46,
+  linksOfEntry: 48,
+  linkTokens: 49,
+  orphanedLinks: 50,
   largeFiles: firstDerivedTag,
   uploadsOfUser: firstDerivedTag + 1,
 } as const;

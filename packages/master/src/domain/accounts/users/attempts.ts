@@ -67,6 +67,8 @@ const limits: Readonly<Record<string, Limit | undefined>> = {
   message: { code: 4, countMax: 5, perMs: hourMs },
   // Only somebody who has the password gets this far, and three of a million codes are right at any time.
   authenticator: { code: 5, freeCount: 5, waits: { minMs: 2000, maxMs: 4 * hourMs } },
+  // The password of a link.
+  link: { ...accountLimit, code: 6 },
 };
 
 /** A day without attempts, and the count starts again. */

@@ -1,7 +1,8 @@
+import { ok } from "@holdfast/base";
 import { entryName } from "../../files/entries/lookup.ts";
 import {
-  accountEvent,
   aboutFiles,
+  accountEvent,
   batchCostMax,
   defineCommand,
   defineController,
@@ -13,7 +14,7 @@ import {
 import { permittedByGateway } from "../../kernel/resources.ts";
 import { userName, usersTable } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { decideCountAttempts, evolveAttemptsCounted } from "./attempts.ts";
+import { decideCountAttempts, evolveAttemptsCounted, forgetAttempts } from "./attempts.ts";
 import { decideChangeUser, decideDisableUser, decideEndUserSessions, decideInviteUser } from "./decide-people.ts";
 import {
   decideConfirmSession,
@@ -61,6 +62,11 @@ export const usersFeature = [
   defineCommand("changePassword", { ...accountCommand, since: "first", decide: decideChangePassword }),
   defineCommand("issueSetupToken", { ...accountCommand, since: "first", decide: decideIssueSetupToken }),
   defineCommand("countAttempts", { ...accountCommand, since: "first", decide: decideCountAttempts }),
+  defineCommand("forgetAttempts", {
+    ...accountCommand,
+    since: "sharing",
+    decide: (tables, { keys }, context) => ok({ events: forgetAttempts(tables, keys, context), outcome: {} }),
+  }),
   defineCommand("inviteUser", { ...accountCommand, since: "first", decide: decideInviteUser }),
   defineCommand("changeUser", { ...accountCommand, since: "first", decide: decideChangeUser }),
   defineCommand("disableUser", { ...accountCommand, since: "first", decide: decideDisableUser }),

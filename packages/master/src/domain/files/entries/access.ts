@@ -18,7 +18,7 @@ import type { Refusal } from "../../kernel/decision.ts";
 import type { Resource } from "../../kernel/feature.ts";
 import { invalid, notFound, refuse } from "../../kernel/refusals.ts";
 import { requestInteger } from "../../kernel/request.ts";
-import { ownAccount, wholeAccount } from "../../kernel/resources.ts";
+import { ownAccount, ownWriter, wholeAccount } from "../../kernel/resources.ts";
 import { usersTable } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { hiddenIds, holderOf, sharesReaching, topOf } from "../shares/held.ts";
@@ -256,7 +256,7 @@ export function topIdOf(principal: Principal): number {
 
 /** The `access` of a command that stores a file. */
 export function accessToStore(file: FilePlace) {
-  return { writer: ownAccount, target: fileDestination(file) };
+  return { writer: ownWriter, target: fileDestination(file) };
 }
 
 /** The `access` of a move or a copy. Without a target it stays in its folder. */

@@ -75,6 +75,9 @@ export interface EntryRecord {
   readonly linkCount?: number | undefined;
   /** Who put it into the trash, if that was not its owner. */
   readonly guestId?: number | undefined;
+  /** Of a folder that came through an upload-only link: who made it, and the name that they gave it. */
+  readonly visitorId?: number | undefined;
+  readonly sentName?: string | undefined;
   /** Set while the file's only version has no row of its own. `readVersion` reads both kinds. */
   readonly onlyVersion?: OnlyVersion | undefined;
 }
@@ -114,6 +117,8 @@ const plainCodec = record<Omit<EntryRecord, "onlyVersion">>({
   treeRevision: later(optionalUint),
   clientChecksums: later(optionalText),
   ...sharingFields,
+  visitorId: later(optionalUint),
+  sentName: later(optionalText),
 });
 
 type Implied = "childCount" | "versionCount" | "oldestVersionId" | "isPurged" | "treeRevision";

@@ -9,7 +9,7 @@ import {
   defineQuery,
 } from "../../kernel/feature.ts";
 import { requestInteger } from "../../kernel/request.ts";
-import { optional, ownAccount, wholeAccount } from "../../kernel/resources.ts";
+import { optional, ownAccount, ownWriter, wholeAccount } from "../../kernel/resources.ts";
 import { userName } from "../../kernel/users.ts";
 import { releaseForVersions } from "../content/holders.ts";
 import { decideMoveToOwner } from "../copy/decide.ts";
@@ -49,7 +49,7 @@ export const entriesFeature = [
     onFullDisk: "refuse",
     identify: ({ parentId, name, keepExisting, parentPath }) => [parentId, name, keepExisting, parentPath],
     access: ({ parentId, parentPath, createParents }) => ({
-      writer: ownAccount,
+      writer: ownWriter,
       target: destination(idOrPath(parentId, parentPath), createParents),
     }),
     decide: (tables, folder, context) =>

@@ -32,7 +32,7 @@ export function locate(tables: TableReader, entryId: number): LocatedEntry | und
   const isInTrash = top.trashedAtMs > 0;
   // The trash of a removed account is hidden until the new owner has adopted it.
   if (isGone(tables, top) || (isInTrash && ownerOf(tables, top) !== top.ownerId)) return undefined;
-  return { entryId, entry, ancestorIds, sharedIds, ownerId: top.ownerId, isInTrash };
+  return { entryId, entry, ancestorIds, sharedIds, ownerId: top.ownerId, isInTrash, visitorId: entry.visitorId };
 }
 
 /** The folder that an event of a draft has just made, or that a running copy fills. */

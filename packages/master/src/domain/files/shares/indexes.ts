@@ -7,6 +7,7 @@ import { idKey } from "../../store/time-key.ts";
 import type { EntryRecord } from "../entries/entry-record.ts";
 import { touchFolders } from "../entries/etags.ts";
 import { entryKind, entryTable } from "../entries/state.ts";
+import { goneLinkedEntriesSet } from "../links/state.ts";
 import { familyOf, nameFamilyOf } from "./names.ts";
 import {
   goneEntriesSet,
@@ -64,10 +65,11 @@ export function unindexTrashed(tables: Tables, entryId: number, { guestId }: Ent
   if (guestId !== undefined) orderedRemove(tables, trashedByGuestSet(guestId), idKey(entryId));
 }
 
-/** When an entry is deleted permanently. Its shares follow in steps of `decideRemoveOrphans`. */
+/** When an entry is deleted permanently. Its shares and links follow in steps of controllers. */
 export function unindexPurged(tables: Tables, entryId: number, entry: EntryRecord): void {
   unindexTrashed(tables, entryId, entry);
   if (isShared(entry)) orderedRemove(tables, sharedBySet(entry.ownerId), idKey(entryId));
+  if (entry.linkCount !== undefined) orderedInsert(tables, goneLinkedEntriesSet, idKey(entryId));
   if (entry.shareCount === undefined) return;
   unindexName(tables, entryId, entry.name);
   orderedInsert(tables, goneEntriesSet, idKey(entryId));

@@ -1,7 +1,7 @@
 import { mayUseOwn, ok, type AccountPrincipal } from "@holdfast/base";
 import type { Resource } from "../../kernel/feature.ts";
 import { notFound } from "../../kernel/refusals.ts";
-import { optional, ownAccount } from "../../kernel/resources.ts";
+import { optional, ownWriter, writerOf } from "../../kernel/resources.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { destination, fileDestination, type Destination } from "../entries/access.ts";
 import { uploadTable, type UploadRecord } from "./state.ts";
@@ -23,10 +23,11 @@ export function isOthers({ appPasswordId }: AccountPrincipal, upload: UploadReco
 export function ownUpload(uploadId: string): Resource<UploadRecord | undefined> {
   return (tables, principal) => {
     const upload = readUpload(tables, uploadId);
-    if (upload === undefined || principal.kind !== "account" || !mayUseOwn(principal.userId, "change", upload.ownerId))
+    const writer = writerOf(principal);
+    if (upload === undefined || writer === undefined || !mayUseOwn(writer.userId, "change", upload.ownerId))
       return ok(undefined);
-    const isOutside = principal.folderId !== 0 && !destination(upload.parentId)(tables, principal).ok;
-    return isOutside || isOthers(principal, upload) ? notFound("The upload") : ok(upload);
+    const isOutside = writer.folderId !== 0 && !destination(upload.parentId)(tables, principal).ok;
+    return isOutside || isOthers(writer, upload) ? notFound("The upload") : ok(upload);
   };
 }
 
@@ -36,5 +37,5 @@ export function accessToContinue(uploadId: string) {
     const upload = readUpload(tables, uploadId);
     return optional(upload && fileDestination(upload))(tables, principal);
   };
-  return { writer: ownAccount, upload: ownUpload(uploadId), target };
+  return { writer: ownWriter, upload: ownUpload(uploadId), target };
 }

@@ -72,7 +72,8 @@ export function checkUploadLimit(tables: TableReader, userId: number): Refused |
   });
 }
 
-function entriesMaxOf({ entriesMax, quotaBytes }: UserRecord): number {
+/** How many files and folders an account may have. */
+export function entriesMaxOf({ entriesMax, quotaBytes }: UserRecord): number {
   if (entriesMax > 0) return entriesMax;
   const { quotaBytesEach, min, max } = defaultEntries;
   return quotaBytes === 0 ? max : Math.min(max, Math.max(min, Math.floor(quotaBytes / quotaBytesEach)));

@@ -14,13 +14,14 @@ import {
   type Resource,
 } from "../../kernel/feature.ts";
 import { absent, invalid, notFound } from "../../kernel/refusals.ts";
-import { ownAccount } from "../../kernel/resources.ts";
+import { ownWriter, writerOf } from "../../kernel/resources.ts";
 import { userName, usersTable } from "../../kernel/users.ts";
 import { orderedCount, orderedPage } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { restOfTimeKey } from "../../store/time-key.ts";
 import { ownView } from "../entries/access.ts";
 import { decideSaveChecksums, evolveVersionChecksummed } from "../entries/checksums.ts";
+import { linkTable } from "../links/state.ts";
 import { evolveArchiveEnded, evolveArchiveSaved } from "./evolve.ts";
 import { archivesSet, archiveTable, type ArchiveRecord } from "./state.ts";
 import { getTree } from "./tree.ts";
@@ -42,7 +43,8 @@ export function decideSaveArchive(
   const ownerId = context.account.userId;
   if (!/^[0-9a-f]{32}$/.test(archiveId)) return invalid("An archive id is 32 hex digits");
   if (tables.get(archiveTable, [archiveId]) !== undefined) return invalid("The archive id is in use");
-  if (tables.get(usersTable, [ownerId]) === undefined) return notFound("The account");
+  if ((tables.get(usersTable, [ownerId]) ?? tables.get(linkTable, [ownerId])) === undefined)
+    return notFound("The account");
   if (manifest.length > manifestBytesMax) return invalid("The archive has too many files; choose fewer");
   const events: DomainEvent[] = [];
   const own = archivesSet(ownerId);
@@ -72,8 +74,7 @@ export function decideExpireArchives(
 function ownArchive(archiveId: string): Resource<ArchiveRecord> {
   return (tables, principal) => {
     const archive = /^[0-9a-f]{32}$/.test(archiveId) ? tables.get(archiveTable, [archiveId]) : undefined;
-    const isOwn =
-      archive !== undefined && principal.kind === "account" && mayUseOwn(principal.userId, "read", archive.ownerId);
+    const isOwn = archive !== undefined && mayUseOwn(writerOf(principal)?.userId ?? 0, "read", archive.ownerId);
     return isOwn ? ok(archive) : notFound("The archive");
   };
 }
@@ -85,7 +86,7 @@ export const zipFeature = [
     since: "first",
     onFullDisk: "allow",
     identify: () => [],
-    access: () => ({ account: ownAccount }),
+    access: () => ({ account: ownWriter }),
     decide: decideSaveArchive,
   }),
   defineCommand("keepChecksums", {
@@ -100,7 +101,10 @@ export const zipFeature = [
     ...unannounced,
     since: "first",
     evolve: evolveArchiveSaved,
-    describe: (event, tables) => `Download of several files by ${userName(tables, event.ownerId)} begun`,
+    describe: ({ ownerId }, tables) =>
+      tables.get(linkTable, [ownerId]) === undefined
+        ? `Download of several files by ${userName(tables, ownerId)} begun`
+        : `Download of several files through link ${ownerId} begun`,
   }),
   defineEvent("archiveEnded", {
     ...unannounced,

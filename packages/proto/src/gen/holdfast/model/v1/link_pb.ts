@@ -263,7 +263,7 @@ export const LinkState = {
   EXPIRED: 2,
 
   /**
-   * All places are taken. Those visitors can go on for 12 hours each.
+   * All places are taken. Those visitors can go on: for 12 hours each, or for a week if they upload.
    *
    * @generated from enum value: LINK_STATE_USED_UP = 3;
    */

@@ -1,0 +1,169 @@
+/** Everything below a link's address, `/s/TOKEN`. Sessions and app passwords count for nothing here (ADR 47). */
+import type { IncomingMessage } from "node:http";
+import type { Interceptor } from "@connectrpc/connect";
+import { HoldfastError, must } from "@holdfast/base";
+import { DriveService } from "@holdfast/proto/drive/v1/drive";
+import type { Visit } from "../auth/link-visits.ts";
+import type { Gateway } from "../build-gateway.ts";
+import type { Caller } from "../fs/ports.ts";
+import { sendError } from "../http/error-response.ts";
+import { refuseMethod, type Exchange } from "../http/exchange.ts";
+import type { HttpConfig } from "../http/http-config.ts";
+import type { HttpDeps, Mount } from "../http/http-handler.ts";
+import { StaticRoute } from "../http/static-route.ts";
+import { callerKey } from "./call.ts";
+import { connectServer, exchangeKey } from "./connect-mount.ts";
+import {
+  getDownload,
+  getLinkPage,
+  getPreview,
+  postVisit,
+  requireCaller,
+  visitorRequestOf,
+} from "./routes/link-routes.ts";
+import { apiRoutes } from "./routes/mount.ts";
+
+/** `transfer`: it counts as a download or an upload. */
+type Use = "look" | "transfer";
+type Allowed = Readonly<Record<"viewer" | "uploader", Readonly<Record<string, Use | undefined>>>>;
+
+/** The methods of `DriveService` and the routes of the API that visitors have. There are no others. */
+const allowed: Allowed = {
+  viewer: {
+    GetEntry: "look",
+    ListFolder: "look",
+    PostArchive: "look",
+    GetArchive: "transfer",
+    GetContent: "transfer",
+    GetThumbnail: "transfer",
+    GetTags: "transfer",
+  },
+  uploader: {
+    CreateFolder: "transfer",
+    PutFiles: "transfer",
+    StartUpload: "transfer",
+    GetUpload: "look",
+    CommitUpload: "transfer",
+    AbortUpload: "look",
+    PutFile: "transfer",
+    PutPart: "transfer",
+  },
+};
+
+const reads = ["GET", "HEAD"];
+
+/** Something that is served below a link's address. */
+interface LinkRoute {
+  readonly name: string;
+  readonly methods: readonly string[];
+  /** Of the path after the token. */
+  readonly pattern: RegExp;
+  readonly serve: (exchange: Exchange, at: { readonly token: string; readonly rest: string }) => Promise<void>;
+}
+
+/** Serves links to their visitors. */
+export function createLinkMount(gateway: Gateway, config: HttpConfig, deps: HttpDeps): Mount {
+  // A visitor without a cookie must stay the same one during a request. The masters judge each step of it anew.
+  const visits = new WeakMap<IncomingMessage, Promise<Visit>>();
+  const visitOf = (exchange: Exchange): Promise<Visit> => {
+    const visit =
+      visits.get(exchange.request) ??
+      gateway.linkVisits.open(visitorRequestOf(exchange, splitPath(exchange.url.pathname).token), exchange.scope);
+    visits.set(exchange.request, visit);
+    return visit;
+  };
+  const routes = [...ownRoutes(gateway, config, deps, visitOf), ...sharedRoutes(gateway, config, deps, visitOf)];
+  const routeAt = (path: string) => routes.find(({ pattern }) => pattern.test(splitPath(path).rest));
+  return {
+    // Never the token.
+    nameOf: (path) => `Link.${routeAt(path)?.name ?? "unknown"}`,
+    // Each route asks for its visitor, because they refuse in different forms.
+    authenticate: async () => undefined,
+
+    async serve(exchange) {
+      const { request, response, url } = exchange;
+      response.setHeader("X-Robots-Tag", "noindex, nofollow");
+      const route = routeAt(url.pathname);
+      if (route === undefined) throw new HoldfastError("notFound", "There is nothing at this address.");
+      if (!route.methods.includes(request.method ?? "")) return refuseMethod(exchange, route.methods);
+      const caller = async () => requireCaller(await visitOf(exchange));
+      return route.serve({ ...exchange, caller }, splitPath(url.pathname));
+    },
+
+    sendError,
+  };
+}
+
+type VisitOf = (exchange: Exchange) => Promise<Visit>;
+
+function ownRoutes(gateway: Gateway, config: HttpConfig, { clock }: HttpDeps, visitOf: VisitOf): LinkRoute[] {
+  const page = new StaticRoute(config.webDirectory, clock);
+  return [
+    {
+      name: "Page",
+      methods: reads,
+      pattern: /^(\/f\/[0-9]+)?\/?$/,
+      serve: (exchange, { token }) => getLinkPage(gateway, exchange, { page, token }),
+    },
+    {
+      name: "Visit",
+      methods: ["POST"],
+      pattern: /^\/visit$/,
+      serve: (exchange, { token }) => postVisit(gateway, exchange, token),
+    },
+    {
+      name: "Download",
+      methods: reads,
+      pattern: /^\/download$/,
+      serve: (exchange) => getDownload(gateway, exchange, visitOf(exchange)),
+    },
+    {
+      name: "Preview",
+      methods: reads,
+      pattern: /^\/preview$/,
+      serve: async (exchange) => getPreview(gateway, exchange, await visitOf(exchange)),
+    },
+  ];
+}
+
+/** The handlers of the Drive, with the visitor as their caller. */
+function sharedRoutes(gateway: Gateway, config: HttpConfig, { logger }: HttpDeps, visitOf: VisitOf): LinkRoute[] {
+  const admit = async (exchange: Exchange, name: string): Promise<Caller> => {
+    const visit = await visitOf(exchange);
+    const caller = requireCaller(visit);
+    const use = allowed[visit.link.isUploadOnly ? "uploader" : "viewer"][name];
+    if (use === undefined)
+      throw new HoldfastError("denied", "This can't be done through this link. Nothing was changed.");
+    if (use === "transfer" && exchange.request.method !== "HEAD") await visit.record({ isTransfer: true });
+    return caller;
+  };
+  const access: Interceptor = (next) => async (request) => {
+    const exchange = must(request.contextValues.get(exchangeKey), "every call has its exchange");
+    request.contextValues.set(callerKey, await admit(exchange, request.method.name));
+    return next(request);
+  };
+  const serveConnect = connectServer(gateway, config, { logger, access });
+  const isAllowed = ({ name }: { readonly name: string }) => name in allowed.viewer || name in allowed.uploader;
+  const methods = DriveService.methods.filter(isAllowed).map(({ name }): LinkRoute => ({
+    name,
+    methods: ["POST"],
+    pattern: new RegExp(`^/${DriveService.typeName.replaceAll(".", "\\.")}/${name}$`),
+    serve(exchange, { rest }) {
+      exchange.request.url = rest;
+      return serveConnect(exchange);
+    },
+  }));
+  const plain = apiRoutes.filter(isAllowed).map((route): LinkRoute => ({
+    ...route,
+    async serve(exchange, { rest }) {
+      await admit(exchange, route.name);
+      await route.serve(gateway, exchange, must(route.pattern.exec(rest), "it matched").slice(1));
+    },
+  }));
+  return [...methods, ...plain];
+}
+
+function splitPath(path: string): { readonly token: string; readonly rest: string } {
+  const [, token = "", rest = ""] = /^\/s\/([^/]*)(.*)$/s.exec(path) ?? [];
+  return { token, rest };
+}

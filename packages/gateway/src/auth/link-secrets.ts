@@ -1,0 +1,65 @@
+import { create } from "@bufbuild/protobuf";
+import { encodeUtf8, HoldfastError, ignoringKinds, toHex } from "@holdfast/base";
+import { ListAllLinksRequestSchema, ResealLinkSchema, type SealedLink } from "@holdfast/proto/master/v1/master";
+import type { SessionsDeps } from "./session-deps.ts";
+import { newLinkToken, tokenSha256 } from "./token.ts";
+
+const purpose = "link token";
+/** Guesses are slowed, and need the address. */
+const passwordCharacters = { min: 4, max: 256 } as const;
+
+/** Tokens and passwords of links, in the forms in which the masters keep them. */
+export class LinkSecrets {
+  readonly #deps: Pick<SessionsDeps, "masters" | "encryptor" | "hasher" | "random">;
+
+  constructor(deps: Pick<SessionsDeps, "masters" | "encryptor" | "hasher" | "random">) {
+    this.#deps = deps;
+  }
+
+  /** The hash by which a new link is found, and its token encrypted. Errors: precondition (the cluster has no secret). */
+  async newToken(signal: AbortSignal): Promise<{ readonly tokenSha256: Uint8Array; readonly sealedToken: Uint8Array }> {
+    const token = newLinkToken(this.#deps.random);
+    const sealedToken = await this.#deps.encryptor.encrypt(purpose, encodeUtf8(token), signal);
+    return { tokenSha256: tokenSha256(token), sealedToken };
+  }
+
+  /** Undefined if the key that encrypted it was given up. */
+  async tokenOf({ sealedToken }: SealedLink, signal: AbortSignal): Promise<string | undefined> {
+    const clear = await this.#deps.encryptor
+      .decryptStored(purpose, sealedToken, signal)
+      .catch(ignoringKinds("precondition"));
+    return clear && Buffer.from(clear).toString("utf8");
+  }
+
+  /** Empty for no password. Errors: invalidArgument, tooBusy. */
+  async hashPassword(password: string): Promise<string> {
+    if (password === "") return "";
+    const { min, max } = passwordCharacters;
+    const { length } = Array.from(password);
+    if (length >= min && length <= max) return this.#deps.hasher.hash(password);
+    throw new HoldfastError(
+      "invalidArgument",
+      `A link's password has ${min} to ${max} characters. Nothing was changed.`,
+    );
+  }
+
+  /** Encrypts all tokens with the newest key, as `reencryptSeeds` does with seeds. Errors: unavailable, cancelled. */
+  async reencrypt(signal: AbortSignal): Promise<void> {
+    const { masters, encryptor, random } = this.#deps;
+    let cursor: Uint8Array = new Uint8Array(0);
+    do {
+      const page = await masters.queries.listAllLinks(create(ListAllLinksRequestSchema, { cursor }), { signal });
+      for (const one of page.links) {
+        const token = (await encryptor.isCurrent(one.sealedToken, signal))
+          ? undefined
+          : await this.tokenOf(one, signal);
+        if (token === undefined) continue;
+        const sealedToken = await encryptor.encrypt(purpose, encodeUtf8(token), signal);
+        const value = create(ResealLinkSchema, { linkId: one.link?.linkId ?? 0n, sealedToken });
+        const options = { requestId: toHex(random.bytes(16)), signal, actor: "sealing" };
+        await masters.execute({ case: "resealLink", value }, options);
+      }
+      ({ cursor } = page);
+    } while (cursor.length > 0);
+  }
+}

@@ -1,0 +1,102 @@
+/** Whether a link works, and who may manage it. */
+import { linkGoneMessage, ok, refused, type LinkPrincipal, type Result } from "@holdfast/base";
+import { LinkState } from "@holdfast/proto/model/v1/link";
+import type { Refusal } from "../../kernel/decision.ts";
+import type { Resource } from "../../kernel/feature.ts";
+import { notFound, refuse } from "../../kernel/refusals.ts";
+import { usersTable } from "../../kernel/users.ts";
+import { orderedFirstWithPrefix } from "../../store/ordered-index.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { idAtEnd } from "../../store/time-key.ts";
+import { anyEntry } from "../entries/access.ts";
+import { locate } from "../entries/locate.ts";
+import { linkTable, linkTokensSet, readLinkPolicy, type LinkPolicy, type LinkRecord } from "./state.ts";
+
+const dayMs = 24 * 3_600_000;
+
+/** The one answer for a link that is unknown or does not work. */
+export const linkGone = refused<Refusal>({ kind: "notFound", message: linkGoneMessage });
+
+/** A link's row with its id. */
+export interface FoundLink extends LinkRecord {
+  readonly linkId: number;
+}
+
+/** Undefined if there is none. */
+export function readLink(tables: TableReader, linkId: number): FoundLink | undefined {
+  const link = tables.get(linkTable, [linkId]);
+  return link && { ...link, linkId };
+}
+
+/** The link whose token has this hash, whether it works or not. */
+export function linkByToken(tables: TableReader, tokenSha256: Uint8Array): FoundLink | undefined {
+  const key = tokenSha256.length === 32 ? orderedFirstWithPrefix(tables, linkTokensSet, tokenSha256) : undefined;
+  return key && readLink(tables, idAtEnd(key));
+}
+
+/** Whether a link works for a new visitor, or the first reason why not. */
+export function stateOf(tables: TableReader, link: LinkRecord, nowMs: number): LinkState {
+  const policy = readLinkPolicy(tables);
+  const found = locate(tables, link.entryId);
+  if (policy.isForbidden) return LinkState.FORBIDDEN;
+  if (found === undefined || found.isInTrash) return LinkState.IN_TRASH;
+  if (tables.get(usersTable, [found.ownerId])?.isDisabled !== false) return LinkState.OWNER_DISABLED;
+  if (link.expiresAtMs !== 0 && link.expiresAtMs <= nowMs) return LinkState.EXPIRED;
+  if (policy.requiresPassword && link.passwordHash === "") return LinkState.NEEDS_PASSWORD;
+  if (!isExpiryAllowed(policy, link)) return LinkState.NEEDS_EXPIRY;
+  return link.visitorsMax !== 0 && link.visitorCount >= link.visitorsMax ? LinkState.USED_UP : LinkState.ACTIVE;
+}
+
+/** The policy's days are followed by the rest of the last one, wherever on earth it ends. */
+export function isExpiryAllowed(
+  { requiresExpiry, expiryDaysMax }: LinkPolicy,
+  { expiresAtMs, expirySetAtMs }: Pick<LinkRecord, "expiresAtMs" | "expirySetAtMs">,
+): boolean {
+  if (!requiresExpiry) return true;
+  // A day can have 25 hours.
+  const lifetimeMsMax = expiryDaysMax === 0 ? Infinity : (expiryDaysMax + 1) * dayMs + 3_600_000;
+  return expiresAtMs !== 0 && expiresAtMs - expirySetAtMs <= lifetimeMsMax;
+}
+
+/** Whether a visitor has to take a place before they download or upload. */
+export function needsPlace(link: LinkRecord, visitorId: number, nowMs: number): boolean {
+  return link.visitorsMax !== 0 && !link.places.some((one) => one.visitorId === visitorId && one.untilMs > nowMs);
+}
+
+/** A link that is used up goes on working for those who have its places. */
+export function worksFor(tables: TableReader, link: LinkRecord, visitorId: number, nowMs: number): boolean {
+  const state = stateOf(tables, link, nowMs);
+  return state === LinkState.ACTIVE || (state === LinkState.USED_UP && !needsPlace(link, visitorId, nowMs));
+}
+
+/** The link of a principal, if it works for them now. The dispatchers ask before every request. Errors: `notFound`. */
+export function workingLink(tables: TableReader, principal: LinkPrincipal, nowMs: number): Result<FoundLink, Refusal> {
+  const link = readLink(tables, principal.linkId);
+  const isTheirs =
+    link?.entryId === principal.entryId &&
+    link.isUploadOnly === (principal.role === "uploader") &&
+    link.passwordRevision === principal.passwordRevision;
+  return isTheirs && worksFor(tables, link, principal.visitorId, nowMs) ? ok(link) : linkGone;
+}
+
+/** A visitor with their link. */
+export interface Visitor extends Pick<LinkPrincipal, "visitorId" | "senderName"> {
+  readonly link: FoundLink;
+}
+
+/** The visitor who asks. Errors: `denied`, `notFound`. */
+export const ownVisit: Resource<Visitor> = (tables, principal) => {
+  if (principal.kind !== "link") return refuse("denied", "Only the visitor of a link can do this.");
+  const link = readLink(tables, principal.linkId);
+  return link === undefined ? linkGone : ok({ ...principal, link });
+};
+
+/** A link of an entry that the principal may share, also in the trash. Errors: `notFound`. */
+export function managedLink(linkId: number): Resource<FoundLink> {
+  return (tables, principal) => {
+    const link = readLink(tables, linkId);
+    return link !== undefined && anyEntry("share", link.entryId)(tables, principal).ok
+      ? ok(link)
+      : notFound("The link");
+  };
+}

@@ -1,0 +1,145 @@
+import { ok, toHex, type AccountPrincipal } from "@holdfast/base";
+import type { CommandOf } from "../../kernel/commands.ts";
+import type { DecideContext, DecideResult, Decision } from "../../kernel/decision.ts";
+import type { DomainEvent } from "../../kernel/events.ts";
+import { decided, invalid, refuse, unchanged, type Refused } from "../../kernel/refusals.ts";
+import { nextIds } from "../../kernel/state.ts";
+import { orderedPage } from "../../store/ordered-index.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { idAtEnd, restOfTimeKey } from "../../store/time-key.ts";
+import { entryKind } from "../entries/state.ts";
+import { checkShareable, type Sharing } from "../shares/decide.ts";
+import { uploadsOfUserSet } from "../uploads/state.ts";
+import { isExpiryAllowed, linkByToken, needsPlace, type FoundLink, type Visitor } from "./access.ts";
+import { goneLinkedEntriesSet, linkIdsOf, openPolicy, readLinkPolicy, visitMs, visitsMax, visitsOf } from "./state.ts";
+
+const hourMs = 3_600_000;
+const linksOfEntryMax = 20;
+/** The places are in the link's row. */
+const visitorsMaxMax = 1000;
+const defaultUploadBytesMax = 10 ** 10;
+const expiryDaysMaxMax = 3650;
+/** The end of the year 9999. */
+const expiresAtMsMax = 253_402_300_799_999;
+/** How long a visitor has their place. Uploads can be resumed for a week. */
+const placeMs = { download: 12 * hourMs, upload: 7 * 24 * hourMs } as const;
+/** At most `visitsMax` new visitors are recorded in this time, so that a popular link does not flood the log. */
+const crowdMs = 10 * 60_000;
+const clientLengthMax = 200;
+
+type Settings = Omit<CommandOf<"updateLink">, "kind" | "linkId">;
+type Clock = Pick<DecideContext, "atMs">;
+
+/** Another link to an entry. */
+export function decideCreateLink(
+  tables: TableReader,
+  command: CommandOf<"createLink">,
+  { account: { userId }, found, atMs }: Sharing & Clock,
+): DecideResult {
+  const { isUploadOnly, tokenSha256 } = command;
+  const { entry } = found;
+  if (readLinkPolicy(tables).isForbidden) return refuse("denied", "An administrator has turned links off.");
+  if (isUploadOnly && entry.kind !== entryKind.folder)
+    return invalid(`"${entry.name}" is a file. Only a folder can have an upload-only link`);
+  const problem = checkShareable(tables, found) ?? checkSettings(tables, command, { isUploadOnly, atMs });
+  if (problem !== undefined) return problem;
+  if (tokenSha256.length !== 32 || linkByToken(tables, tokenSha256) !== undefined)
+    return invalid("A link needs a token of its own");
+  if ((entry.linkCount ?? 0) >= linksOfEntryMax)
+    return refuse("precondition", `A file or folder can have ${linksOfEntryMax} links. Remove one first.`);
+  const [linkId = 0] = nextIds(tables, "user");
+  const uploadBytesMax = isUploadOnly ? command.uploadBytesMax || defaultUploadBytesMax : 0;
+  return ok({ events: [{ ...command, kind: "linkCreated", linkId, userId, uploadBytesMax }], outcome: { linkId } });
+}
+
+/** Changes the settings that the command has. */
+export function decideUpdateLink(
+  tables: TableReader,
+  command: CommandOf<"updateLink">,
+  { account: { userId }, link, atMs }: Clock & { readonly account: AccountPrincipal; readonly link: FoundLink },
+): DecideResult {
+  const { entryId, isUploadOnly } = link;
+  const problem = checkSettings(tables, command, { isUploadOnly, atMs });
+  if (problem !== undefined) return problem;
+  const isDefault = isUploadOnly && command.uploadBytesMax === 0;
+  const size = isDefault ? { uploadBytesMax: defaultUploadBytesMax } : {};
+  return decided({ ...command, kind: "linkUpdated", entryId, userId, ...size });
+}
+
+function checkSettings(
+  tables: TableReader,
+  { passwordHash, expiresAtMs, visitorsMax = 0, uploadBytesMax = 0 }: Settings,
+  { isUploadOnly, atMs }: Clock & { readonly isUploadOnly: boolean },
+): Refused | undefined {
+  const policy = readLinkPolicy(tables);
+  if (visitorsMax > visitorsMaxMax) return invalid(`A limit of visitors is at most ${visitorsMaxMax}`);
+  if (uploadBytesMax !== 0 && !isUploadOnly) return invalid("Only an upload-only link has a limit of size");
+  if (passwordHash === "" && policy.requiresPassword) return invalid("An administrator demands a password for links");
+  if (expiresAtMs === undefined) return undefined;
+  if (expiresAtMs !== 0 && expiresAtMs <= atMs) return invalid("The end date is in the past");
+  if (expiresAtMs > expiresAtMsMax) return invalid("The end date is after the year 9999");
+  if (isExpiryAllowed(policy, { expiresAtMs, expirySetAtMs: atMs })) return undefined;
+  const { expiryDaysMax: days } = policy;
+  const within = days === 0 ? "" : ` within ${days} ${days === 1 ? "day" : "days"}`;
+  return invalid(`An administrator demands an end date${within} for links`);
+}
+
+/** Ends a link, and gives up the unfinished uploads of its visitors. */
+export function decideRemoveLink(tables: TableReader, { linkId, entryId }: FoundLink, userId: number): DecideResult {
+  const givenUp = orderedPage(tables, uploadsOfUserSet(linkId), { offset: 0, limit: Infinity }).map(
+    (key): DomainEvent => ({ kind: "uploadGivenUp", uploadId: toHex(restOfTimeKey(key)) }),
+  );
+  return ok({ events: [{ kind: "linkRemoved", linkId, entryId, userId }, ...givenUp], outcome: {} });
+}
+
+/** The next links of entries that were deleted permanently. Their uploads expire by themselves. For a controller. */
+export function decideRemoveOrphanedLinks(tables: TableReader, eventsMax: number): Decision {
+  const events: DomainEvent[] = [];
+  for (const entryId of orderedPage(tables, goneLinkedEntriesSet, { offset: 0, limit: eventsMax }).map(idAtEnd))
+    for (const linkId of linkIdsOf(tables, entryId).slice(0, eventsMax - events.length))
+      events.push({ kind: "linkRemoved", linkId, entryId, userId: 0 });
+  return { events, outcome: {} };
+}
+
+/** Replaces the policy. */
+export function decideSetLinkPolicy({ policy = openPolicy }: CommandOf<"setLinkPolicy">): DecideResult {
+  if (policy.expiryDaysMax > expiryDaysMaxMax) return invalid(`The limit is at most ${expiryDaysMaxMax} days`);
+  if (policy.expiryDaysMax !== 0 && !policy.requiresExpiry)
+    return invalid("A limit of days needs the demand for an end date");
+  return decided({ kind: "linkPolicySet", ...policy });
+}
+
+/** Whether it would tell nothing new to record that a visitor is there, or with `isTransfer` that they transfer bytes. */
+export function isRecorded(
+  tables: TableReader,
+  { link, visitorId }: Omit<Visitor, "senderName">,
+  { isTransfer, atMs }: Clock & { readonly isTransfer: boolean },
+): boolean {
+  if (isTransfer && needsPlace(link, visitorId, atMs)) return false;
+  const visits = visitsOf(tables, link.linkId);
+  const visit = visits.find((one) => one.visitorId === visitorId && one.atMs + visitMs > atMs);
+  if (visit !== undefined) return !isTransfer || link.isUploadOnly || visit.hasDownloaded;
+  return (visits[visitsMax - 1]?.atMs ?? -Infinity) + crowdMs > atMs;
+}
+
+/** Records a visit, and gives the visitor a place if they need one. The dispatcher has seen that one is left. */
+export function decideRecordLinkVisit(
+  tables: TableReader,
+  { isTransfer, ip, client, originId }: CommandOf<"recordLinkVisit">,
+  { visitor, atMs }: Clock & { readonly visitor: Visitor },
+): DecideResult {
+  if (isRecorded(tables, visitor, { isTransfer, atMs })) return unchanged;
+  const { link, visitorId, senderName } = visitor;
+  const takesPlace = isTransfer && needsPlace(link, visitorId, atMs);
+  return decided({
+    kind: "linkVisited",
+    linkId: link.linkId,
+    visitorId,
+    ip,
+    client: client.replaceAll(/[^ -~]/g, "").slice(0, clientLengthMax),
+    senderName,
+    hasDownloaded: isTransfer && !link.isUploadOnly,
+    placeUntilMs: takesPlace ? atMs + placeMs[link.isUploadOnly ? "upload" : "download"] : 0,
+    originId,
+  });
+}

@@ -1,0 +1,119 @@
+import { must } from "@holdfast/base";
+import type { EventOf } from "../../kernel/events.ts";
+import type { EvolveContext } from "../../kernel/evolve-context.ts";
+import { noteId } from "../../kernel/state.ts";
+import { orderedCount, orderedHas, orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
+import type { Tables } from "../../store/tables.ts";
+import { idKey } from "../../store/time-key.ts";
+import { entryOf } from "../entries/evolve.ts";
+import { entryTable } from "../entries/state.ts";
+import { countSharing } from "../shares/indexes.ts";
+import {
+  goneLinkedEntriesSet,
+  linksSet,
+  linkTable,
+  linkTokensSet,
+  linkVisitsTable,
+  tokenKey,
+  visitMs,
+  visitsMax,
+  visitsOf,
+  type LinkRecord,
+} from "./state.ts";
+
+const unused = {
+  passwordRevision: 0,
+  visitorCount: 0,
+  places: [],
+  uploadedBytes: 0,
+  uploadedFileCount: 0,
+  uploadedFolderCount: 0,
+  visitCount: 0,
+  lastVisitAtMs: 0,
+} as const;
+
+/** Adds a link. */
+export function evolveLinkCreated(tables: Tables, event: EventOf<"linkCreated">, context: EvolveContext): void {
+  const { kind: _kind, linkId, ...fields } = event;
+  tables.set(linkTable, [linkId], { ...fields, ...unused, createdAtMs: context.atMs, expirySetAtMs: context.atMs });
+  noteId(tables, "user", linkId);
+  for (const group of [event.entryId, 0]) orderedInsert(tables, linksSet(group), idKey(linkId));
+  orderedInsert(tables, linkTokensSet, tokenKey(event.tokenSha256, linkId));
+  countSharing(tables, event.entryId, { links: 1 }, context);
+}
+
+/** A new password ends all visits. Without a limit of visitors, their count starts again. */
+export function evolveLinkUpdated(tables: Tables, event: EventOf<"linkUpdated">, { atMs }: EvolveContext): void {
+  const { linkId, passwordHash, expiresAtMs, visitorsMax, uploadBytesMax } = event;
+  changeLink(tables, linkId, ({ passwordRevision }) => ({
+    ...(passwordHash === undefined ? {} : { passwordHash, passwordRevision: passwordRevision + 1 }),
+    ...(expiresAtMs === undefined ? {} : { expiresAtMs, expirySetAtMs: atMs }),
+    ...(visitorsMax === undefined ? {} : { visitorsMax }),
+    ...(visitorsMax === 0 ? { visitorCount: 0, places: [] } : {}),
+    ...(uploadBytesMax === undefined ? {} : { uploadBytesMax }),
+  }));
+}
+
+/** The end of a link, also of one whose entry is gone. */
+export function evolveLinkRemoved(tables: Tables, event: EventOf<"linkRemoved">, context: EvolveContext): void {
+  const { linkId, entryId } = event;
+  orderedRemove(tables, linkTokensSet, tokenKey(linkOf(tables, linkId).tokenSha256, linkId));
+  for (const group of [entryId, 0]) orderedRemove(tables, linksSet(group), idKey(linkId));
+  tables.delete(linkTable, [linkId]);
+  if (visitsOf(tables, linkId).length > 0) tables.delete(linkVisitsTable, [linkId]);
+  if (!orderedHas(tables, goneLinkedEntriesSet, idKey(entryId))) countSharing(tables, entryId, { links: -1 }, context);
+  else if (orderedCount(tables, linksSet(entryId)) === 0) orderedRemove(tables, goneLinkedEntriesSet, idKey(entryId));
+}
+
+/** Puts a visit first in the list, and notes the place that it took. */
+export function evolveLinkVisited(tables: Tables, event: EventOf<"linkVisited">, { atMs }: EvolveContext): void {
+  const { linkId, visitorId, ip, client, senderName, hasDownloaded, originId, placeUntilMs: untilMs } = event;
+  const visits = visitsOf(tables, linkId);
+  const running = visits.find((one) => one.visitorId === visitorId && one.atMs + visitMs > atMs);
+  const visit = { uploadedFileCount: 0, uploadedBytes: 0, ...running, visitorId, atMs, ip, client, senderName };
+  const others = visits.filter((one) => one !== running).slice(0, visitsMax - 1);
+  tables.set(linkVisitsTable, [linkId], { visits: [{ ...visit, hasDownloaded }, ...others] });
+  changeLink(tables, linkId, ({ visitCount, visitorCount, places }) => ({
+    visitCount: visitCount + (running === undefined ? 1 : 0),
+    lastVisitAtMs: atMs,
+    ...(untilMs !== 0 && {
+      visitorCount: visitorCount + 1,
+      places: [...places.filter((place) => place.untilMs > atMs), { visitorId, originId, untilMs }],
+    }),
+  }));
+}
+
+/** Counts what a visitor has sent. A folder remembers them, because they may add to it. */
+export function evolveLinkUploaded(tables: Tables, event: EventOf<"linkUploaded">): void {
+  const { linkId, visitorId, senderName, entryId, sizeBytes, sentName } = event;
+  if (event.isFolder) {
+    tables.set(entryTable, [entryId], { ...entryOf(tables, entryId), visitorId, sentName });
+    return changeLink(tables, linkId, (link) => ({ uploadedFolderCount: link.uploadedFolderCount + 1 }));
+  }
+  const withFile = (sums: Pick<LinkRecord, "uploadedFileCount" | "uploadedBytes">) => ({
+    uploadedFileCount: sums.uploadedFileCount + 1,
+    uploadedBytes: sums.uploadedBytes + sizeBytes,
+  });
+  changeLink(tables, linkId, withFile);
+  const visits = visitsOf(tables, linkId);
+  const position = visits.findIndex((one) => one.visitorId === visitorId);
+  const visit = visits[position];
+  if (visit !== undefined)
+    tables.set(linkVisitsTable, [linkId], {
+      visits: visits.with(position, { ...visit, ...withFile(visit), senderName }),
+    });
+}
+
+/** Replaces the sealed token. */
+export function evolveLinkResealed(tables: Tables, { linkId, sealedToken }: EventOf<"linkResealed">): void {
+  changeLink(tables, linkId, () => ({ sealedToken }));
+}
+
+function changeLink(tables: Tables, linkId: number, changesOf: (link: LinkRecord) => Partial<LinkRecord>): void {
+  const link = linkOf(tables, linkId);
+  tables.set(linkTable, [linkId], { ...link, ...changesOf(link) });
+}
+
+function linkOf(tables: Tables, linkId: number): LinkRecord {
+  return must(tables.get(linkTable, [linkId]), "the link of an event is there");
+}

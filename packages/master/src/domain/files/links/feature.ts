@@ -1,0 +1,169 @@
+import {
+  aboutFiles,
+  batchCostMax,
+  clusterChange,
+  defineCommand,
+  defineController,
+  defineEvent,
+  defineQuery,
+  unannounced,
+} from "../../kernel/feature.ts";
+import { decided, notFound, unchanged } from "../../kernel/refusals.ts";
+import { requestInteger } from "../../kernel/request.ts";
+import { permittedByGateway, wholeAccount } from "../../kernel/resources.ts";
+import { aliveEntry, idOrPath, ownView } from "../entries/access.ts";
+import { entryName } from "../entries/lookup.ts";
+import { managedLink, ownVisit, readLink } from "./access.ts";
+import {
+  decideCreateLink,
+  decideRecordLinkVisit,
+  decideRemoveLink,
+  decideRemoveOrphanedLinks,
+  decideSetLinkPolicy,
+  decideUpdateLink,
+} from "./decide.ts";
+import {
+  evolveLinkCreated,
+  evolveLinkRemoved,
+  evolveLinkResealed,
+  evolveLinkUpdated,
+  evolveLinkUploaded,
+  evolveLinkVisited,
+} from "./evolve.ts";
+import { getLink, listAllLinks, listLinks, resolveLink } from "./queries.ts";
+import { linkPolicyTable, type LinkPolicy } from "./state.ts";
+
+/** Removing a link changes more rows than most events do. */
+const removedAtOnceMax = batchCostMax / 2;
+
+const aboutLink = {
+  ...aboutFiles,
+  since: "sharing",
+  changes: ({ entryId }: { readonly entryId: number }) => [{ kind: "entry", entryId } as const],
+  journal: "none",
+} as const;
+
+/** Links for people without an account (ADR 47). */
+export const linksFeature = [
+  // Tokens and the salts of passwords differ in a retry.
+  defineCommand("createLink", {
+    since: "sharing",
+    onFullDisk: "refuse",
+    identify: (link) => [link.entryId, link.isUploadOnly, link.passwordHash === "", link.visitorsMax],
+    access: ({ entryId }) => ({ account: wholeAccount, found: aliveEntry("share", entryId) }),
+    decide: decideCreateLink,
+  }),
+  defineCommand("updateLink", {
+    since: "sharing",
+    onFullDisk: "allow",
+    identify: (link) => [link.linkId, link.passwordHash?.length, link.expiresAtMs, link.visitorsMax],
+    access: ({ linkId }) => ({ account: wholeAccount, link: managedLink(linkId) }),
+    decide: decideUpdateLink,
+  }),
+  defineCommand("removeLink", {
+    since: "sharing",
+    onFullDisk: "allow",
+    identify: ({ linkId }) => [linkId],
+    access: ({ linkId }) => ({ account: wholeAccount, link: managedLink(linkId) }),
+    decide: (tables, _command, { account, link }) => decideRemoveLink(tables, link, account.userId),
+  }),
+  defineCommand("removeAnyLink", {
+    since: "sharing",
+    onFullDisk: "allow",
+    identify: ({ linkId }) => [linkId],
+    access: () => ({ account: wholeAccount }),
+    decide(tables, { linkId }, { account }) {
+      const link = readLink(tables, linkId);
+      return link === undefined ? notFound("The link") : decideRemoveLink(tables, link, account.userId);
+    },
+  }),
+  defineCommand("setLinkPolicy", {
+    since: "sharing",
+    onFullDisk: "allow",
+    identify: ({ policy }) => Object.values(policy ?? {}),
+    access: permittedByGateway,
+    decide: (_tables, command) => decideSetLinkPolicy(command),
+  }),
+  // Downloads go on with a full disk.
+  defineCommand("recordLinkVisit", {
+    since: "sharing",
+    onFullDisk: "allow",
+    identify: ({ isTransfer }) => [isTransfer],
+    access: () => ({ visitor: ownVisit }),
+    decide: decideRecordLinkVisit,
+  }),
+  defineCommand("resealLink", {
+    since: "sharing",
+    onFullDisk: "allow",
+    identify: ({ linkId }) => [linkId],
+    access: permittedByGateway,
+    decide: (tables, { linkId, sealedToken }) =>
+      readLink(tables, linkId) === undefined ? unchanged : decided({ kind: "linkResealed", linkId, sealedToken }),
+  }),
+
+  defineEvent("linkCreated", {
+    ...aboutLink,
+    evolve: evolveLinkCreated,
+    describe: ({ linkId, entryId }, tables) => `Link ${linkId} to ${entryName(tables, entryId)} made`,
+  }),
+  defineEvent("linkUpdated", {
+    ...aboutLink,
+    evolve: evolveLinkUpdated,
+    describe: ({ linkId, entryId }, tables) => `Link ${linkId} to ${entryName(tables, entryId)} changed`,
+  }),
+  defineEvent("linkRemoved", {
+    ...aboutLink,
+    evolve: evolveLinkRemoved,
+    describe: ({ linkId, entryId }, tables) => `Link ${linkId} to ${entryName(tables, entryId)} removed`,
+  }),
+  defineEvent("linkPolicySet", {
+    ...unannounced,
+    since: "sharing",
+    evolve: (tables, { kind: _kind, ...policy }) => tables.set(linkPolicyTable, [], policy),
+    describe: describePolicy,
+    timeline: clusterChange,
+  }),
+  defineEvent("linkVisited", {
+    ...unannounced,
+    since: "sharing",
+    evolve: evolveLinkVisited,
+    describe: ({ linkId }) => `Link ${linkId} used`,
+  }),
+  defineEvent("linkUploaded", {
+    ...unannounced,
+    since: "sharing",
+    evolve: evolveLinkUploaded,
+    describe: ({ linkId, entryId }, tables) => `${entryName(tables, entryId)} came through link ${linkId}`,
+  }),
+  defineEvent("linkResealed", {
+    ...unannounced,
+    since: "sharing",
+    evolve: evolveLinkResealed,
+    describe: ({ linkId }) => `Link ${linkId} encrypted with the newest key`,
+  }),
+
+  defineQuery("resolveLink", { access: permittedByGateway, answer: resolveLink, files: ({ entry }) => [entry] }),
+  defineQuery("getLink", {
+    access: ({ linkId }) => ({ account: wholeAccount, link: managedLink(requestInteger(linkId, "link_id")) }),
+    answer: (tables, _request, { link, nowMs }) => getLink(tables, link, nowMs),
+    files: "none",
+  }),
+  defineQuery("listLinks", {
+    access: ({ entryId }) => ({ account: wholeAccount, view: ownView, found: aliveEntry("share", idOrPath(entryId)) }),
+    answer: (tables, _request, context) => listLinks(tables, context),
+    files: "none",
+  }),
+  defineQuery("listAllLinks", { access: permittedByGateway, answer: listAllLinks, files: "none" }),
+
+  defineController("orphaned-links", {
+    interval: "expiryIntervalMs",
+    decide: (tables) => decideRemoveOrphanedLinks(tables, removedAtOnceMax),
+  }),
+];
+
+function describePolicy({ isForbidden, requiresPassword, requiresExpiry, expiryDaysMax }: LinkPolicy): string {
+  if (isForbidden) return "Links are turned off";
+  const expiry = expiryDaysMax === 0 ? "an end date" : `an end date within ${expiryDaysMax} days`;
+  const demands = [requiresPassword && "a password", requiresExpiry && expiry].filter(Boolean);
+  return demands.length === 0 ? "Links are allowed without conditions" : `Links need ${demands.join(" and ")}`;
+}

@@ -1,0 +1,123 @@
+import { must, type Principal } from "@holdfast/base";
+import {
+  GetLinkResponseSchema,
+  ListAllLinksResponseSchema,
+  ListLinksResponseSchema,
+  ResolveLinkResponseSchema,
+  type GetLinkResponse,
+  type ListAllLinksRequest,
+  type ListAllLinksResponse,
+  type ListLinksResponse,
+  type ResolveLinkRequest,
+  type ResolveLinkResponse,
+} from "@holdfast/proto/master/v1/master";
+import { EntryKind, EntrySchema, type Entry } from "@holdfast/proto/model/v1/model";
+import { messageOf } from "@holdfast/proto/plain";
+import type { QueryContext, Slices } from "../../kernel/feature.ts";
+import { profileOf } from "../../kernel/groups.ts";
+import { queryError } from "../../kernel/refusals.ts";
+import { pageLimit, requestInteger } from "../../kernel/request.ts";
+import { orderedCount, orderedPage, orderedRank } from "../../store/ordered-index.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { idAtEnd } from "../../store/time-key.ts";
+import { aliveEntry, viewOf } from "../entries/access.ts";
+import { locate, type LocatedEntry } from "../entries/locate.ts";
+import { shownEntry, type SeenEntry } from "../entries/shown.ts";
+import { entryKind } from "../entries/state.ts";
+import { linkByToken, linkGone, needsPlace, readLink, stateOf, worksFor, type FoundLink } from "./access.ts";
+import { isRecorded } from "./decide.ts";
+import { linkIdsOf, linksSet, readLinkPolicy, visitsOf } from "./state.ts";
+
+/** Links that are described before other work gets a turn. */
+const sliceLinks = 200;
+
+/** What a gateway needs to serve a visitor's request. */
+export function resolveLink(
+  tables: TableReader,
+  request: ResolveLinkRequest,
+  { nowMs }: QueryContext,
+): ResolveLinkResponse {
+  const link = linkByToken(tables, request.tokenSha256);
+  const originId = requestInteger(request.resumingOriginId, "resuming_origin_id");
+  const resumed = link?.places.findLast((one) => originId !== 0 && one.originId === originId && one.untilMs > nowMs);
+  const visitorId = resumed?.visitorId ?? requestInteger(request.visitorId, "visitor_id");
+  if (link === undefined || !worksFor(tables, link, visitorId, nowMs)) throw queryError(linkGone.error);
+  const found = must(locate(tables, link.entryId), "a link that works has its entry");
+  const answer = messageOf(ResolveLinkResponseSchema, {
+    ...link,
+    visitorId,
+    hasVisitorLimit: link.visitorsMax !== 0,
+    isVisitRecorded: isRecorded(tables, { link, visitorId }, { isTransfer: false, atMs: nowMs }),
+    isTransferRecorded: isRecorded(tables, { link, visitorId }, { isTransfer: true, atMs: nowMs }),
+    sharerName: profileOf(tables, link.userId)?.name || profileOf(tables, found.ownerId)?.name,
+    needsPlace: needsPlace(link, visitorId, nowMs),
+    placesLeft: Math.max(0, link.visitorsMax - link.visitorCount),
+    uploadBytesLeft: Math.max(0, link.uploadBytesMax - link.uploadedBytes),
+  });
+  answer.entry = entryForVisitor(tables, link, found);
+  return answer;
+}
+
+function entryForVisitor(tables: TableReader, link: FoundLink, found: LocatedEntry): Entry {
+  const { entryId } = found;
+  if (link.isUploadOnly) return messageOf(EntrySchema, { entryId, name: found.entry.name, kind: EntryKind.FOLDER });
+  const principal: Principal = { ...link, kind: "link", role: "viewer", visitorId: 0, senderName: "" };
+  return shownEntry(tables, viewOf(tables, principal), found);
+}
+
+/** A link with its visits. */
+export function getLink(tables: TableReader, link: FoundLink, nowMs: number): GetLinkResponse {
+  const [described] = describe(tables, link.linkId, nowMs);
+  return messageOf(GetLinkResponseSchema, { link: described, visits: visitsOf(tables, link.linkId) });
+}
+
+/** An entry's links, and those for viewing of the folders above it that the principal may share. */
+export function listLinks(tables: TableReader, { found, view, nowMs }: QueryContext & SeenEntry): ListLinksResponse {
+  const linksOf = (entryId: number) => linkIdsOf(tables, entryId).flatMap((id) => describe(tables, id, nowMs));
+  const inheritedLinks = found.ancestorIds
+    .filter((id) => orderedCount(tables, linksSet(id)) > 0 && aliveEntry("share", id)(tables, view.principal).ok)
+    .flatMap(linksOf)
+    .filter(({ link }) => !link.isUploadOnly);
+  const policy = readLinkPolicy(tables);
+  return messageOf(ListLinksResponseSchema, { links: linksOf(found.entryId), inheritedLinks, policy });
+}
+
+/** A page of all links, newest first. */
+export function* listAllLinks(
+  tables: TableReader,
+  request: ListAllLinksRequest,
+  { nowMs }: QueryContext,
+): Slices<ListAllLinksResponse> {
+  const limit = pageLimit(request.limit, { whenZero: 200, max: 1000 });
+  const totalCount = orderedCount(tables, linksSet(0));
+  const always = { totalCount, policy: readLinkPolicy(tables) };
+  if (request.tokenSha256.length > 0) {
+    const links = describe(tables, linkByToken(tables, request.tokenSha256)?.linkId ?? 0, nowMs);
+    return messageOf(ListAllLinksResponseSchema, { ...always, links });
+  }
+  const end = request.cursor.length === 0 ? totalCount : orderedRank(tables, linksSet(0), request.cursor);
+  const offset = Math.max(0, end - limit);
+  const keys = orderedPage(tables, linksSet(0), { offset, limit: end - offset });
+  const links = [];
+  for (const [position, key] of keys.toReversed().entries()) {
+    if (position > 0 && position % sliceLinks === 0) yield;
+    links.push(...describe(tables, idAtEnd(key), nowMs));
+  }
+  return messageOf(ListAllLinksResponseSchema, { ...always, links, cursor: offset === 0 ? undefined : keys[0] });
+}
+
+/** A `SealedLink` as plain data; none if the link or its entry is gone. */
+function describe(tables: TableReader, linkId: number, nowMs: number) {
+  const link = readLink(tables, linkId);
+  const found = link && locate(tables, link.entryId);
+  if (link === undefined || found === undefined) return [];
+  const facts = {
+    entryName: found.entry.name,
+    isFolder: found.entry.kind === entryKind.folder,
+    state: stateOf(tables, link, nowMs),
+    hasPassword: link.passwordHash !== "",
+    creator: profileOf(tables, link.userId),
+    owner: profileOf(tables, found.ownerId),
+  };
+  return [{ link: { ...link, ...facts }, sealedToken: link.sealedToken }];
+}

@@ -1,0 +1,162 @@
+import { concatBytes } from "@holdfast/base";
+import { idsIn } from "../../kernel/groups.ts";
+import { idPart } from "../../store/key-codec.ts";
+import { orderedFamily, type OrderedSet } from "../../store/ordered-index.ts";
+import { defineTable, type TableReader } from "../../store/tables.ts";
+import { idKey } from "../../store/time-key.ts";
+import { blob, flag, listOf, nested, record, text, uint } from "../../store/value-codec.ts";
+
+/** One of the places of a link with a limit of visitors. */
+export interface Place {
+  readonly visitorId: number;
+  /** See `RecordLinkVisit`. */
+  readonly originId: number;
+  readonly untilMs: number;
+}
+
+/** See `holdfast.events.v1.LinkCreated` and `holdfast.model.v1.Link`. Times are the leader's. */
+export interface LinkRecord {
+  readonly entryId: number;
+  /** Who made it. The link does not depend on that account. */
+  readonly userId: number;
+  readonly createdAtMs: number;
+  readonly isUploadOnly: boolean;
+  readonly tokenSha256: Uint8Array;
+  readonly sealedToken: Uint8Array;
+  readonly passwordHash: string;
+  readonly passwordRevision: number;
+  readonly expiresAtMs: number;
+  /** The policy limits the time from here to `expiresAtMs`. */
+  readonly expirySetAtMs: number;
+  readonly visitorsMax: number;
+  readonly visitorCount: number;
+  /** Those that had not run out when the last one was taken. */
+  readonly places: readonly Place[];
+  readonly uploadBytesMax: number;
+  readonly uploadedBytes: number;
+  readonly uploadedFileCount: number;
+  readonly uploadedFolderCount: number;
+  readonly visitCount: number;
+  readonly lastVisitAtMs: number;
+}
+
+/** Links; key: link id. The ids are of the kind "user", so that a link has unfinished uploads and zips of its own. */
+export const linkTable = defineTable({
+  name: "link",
+  tag: 0x2b,
+  keyParts: [idPart],
+  value: record<LinkRecord>({
+    entryId: uint,
+    userId: uint,
+    createdAtMs: uint,
+    isUploadOnly: flag,
+    tokenSha256: blob,
+    sealedToken: blob,
+    passwordHash: text,
+    passwordRevision: uint,
+    expiresAtMs: uint,
+    expirySetAtMs: uint,
+    visitorsMax: uint,
+    visitorCount: uint,
+    places: listOf(nested<Place>({ visitorId: uint, originId: uint, untilMs: uint })),
+    uploadBytesMax: uint,
+    uploadedBytes: uint,
+    uploadedFileCount: uint,
+    uploadedFolderCount: uint,
+    visitCount: uint,
+    lastVisitAtMs: uint,
+  }),
+});
+
+/** See `holdfast.model.v1.LinkVisit`. */
+export interface Visit {
+  readonly visitorId: number;
+  readonly atMs: number;
+  readonly ip: string;
+  readonly client: string;
+  readonly senderName: string;
+  readonly hasDownloaded: boolean;
+  readonly uploadedFileCount: number;
+  readonly uploadedBytes: number;
+}
+
+/** Visits that are kept of each link. Part of `evolve`: never change it. */
+export const visitsMax = 50;
+/** Who comes back after this time makes another visit. Never change it either. */
+export const visitMs = 12 * 3_600_000;
+
+/** The last visits, newest first; key: link id. */
+export const linkVisitsTable = defineTable({
+  name: "linkVisits",
+  tag: 0x2d,
+  keyParts: [idPart],
+  value: record<{ readonly visits: readonly Visit[] }>({
+    visits: listOf(
+      nested<Visit>({
+        visitorId: uint,
+        atMs: uint,
+        ip: text,
+        client: text,
+        senderName: text,
+        hasDownloaded: flag,
+        uploadedFileCount: uint,
+        uploadedBytes: uint,
+      }),
+    ),
+  }),
+});
+
+/** See `linkVisitsTable`. */
+export function visitsOf(tables: TableReader, linkId: number): readonly Visit[] {
+  return tables.get(linkVisitsTable, [linkId])?.visits ?? [];
+}
+
+/** See `holdfast.model.v1.LinkPolicy`. */
+export interface LinkPolicy {
+  readonly isForbidden: boolean;
+  readonly requiresPassword: boolean;
+  readonly requiresExpiry: boolean;
+  readonly expiryDaysMax: number;
+}
+
+/** One row; absent before the first change. Use `readLinkPolicy`. */
+export const linkPolicyTable = defineTable({
+  name: "linkPolicy",
+  tag: 0x2e,
+  keyParts: [],
+  value: record<LinkPolicy>({ isForbidden: flag, requiresPassword: flag, requiresExpiry: flag, expiryDaysMax: uint }),
+});
+
+/** The policy of an administrator who has set none. */
+export const openPolicy: LinkPolicy = {
+  isForbidden: false,
+  requiresPassword: false,
+  requiresExpiry: false,
+  expiryDaysMax: 0,
+};
+
+/** The policy in force. */
+export function readLinkPolicy(tables: TableReader): LinkPolicy {
+  return tables.get(linkPolicyTable, []) ?? openPolicy;
+}
+
+/** The links of an entry; all links for 0. Keys by `idKey`. */
+export function linksSet(entryId: number): OrderedSet {
+  return { family: orderedFamily.linksOfEntry, group: entryId };
+}
+
+/** The ids of an entry's links, oldest first. */
+export function linkIdsOf(tables: TableReader, entryId: number): readonly number[] {
+  return idsIn(tables, linksSet(entryId));
+}
+
+/** All links by the hash of their token; keys by `tokenKey`. */
+export const linkTokensSet: OrderedSet = { family: orderedFamily.linkTokens, group: 0 };
+
+/** The hash, then the id. */
+export function tokenKey(tokenSha256: Uint8Array, linkId: number): Uint8Array {
+  return concatBytes([tokenSha256, idKey(linkId)]);
+}
+
+/** Entries that were deleted permanently and still have links; keys by `idKey`. */
+export const goneLinkedEntriesSet: OrderedSet = { family: orderedFamily.orphanedLinks, group: 0 };

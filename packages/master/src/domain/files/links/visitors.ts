@@ -1,0 +1,151 @@
+/**
+ * What the visitors of links may ask, and how their uploads differ from those of an account. The decisions themselves are
+ * the usual ones: the dispatchers pass a visitor's request through here.
+ */
+import { checkName, formatBytes, ok, refused, type LinkPrincipal } from "@holdfast/base";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import type { CommandOf, DomainCommand } from "../../kernel/commands.ts";
+import type { DecideResult, Decision } from "../../kernel/decision.ts";
+import type { DomainEvent } from "../../kernel/events.ts";
+import { refuse, type Refused } from "../../kernel/refusals.ts";
+import { usersTable } from "../../kernel/users.ts";
+import { orderedCount } from "../../store/ordered-index.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { childNamed } from "../entries/children.ts";
+import { keepBothName } from "../entries/keep-both.ts";
+import { locate } from "../entries/locate.ts";
+import { unfinishedTable, uploadPartTable, uploadsOfUserSet, uploadTable } from "../uploads/state.ts";
+import { entriesMaxOf } from "../usage/limits.ts";
+import { workingLink, type FoundLink } from "./access.ts";
+
+const allowedRequests: Readonly<Record<LinkPrincipal["role"], ReadonlySet<string>>> = {
+  viewer: new Set([
+    "recordLinkVisit",
+    "getEntry",
+    "resolvePath",
+    "listFolder",
+    "getFileLayout",
+    "getTree",
+    "keepChecksums",
+    "keepArchive",
+    "getArchive",
+  ]),
+  uploader: new Set([
+    "recordLinkVisit",
+    "getEntry",
+    "createFolder",
+    "commitFile",
+    "startUpload",
+    "getUpload",
+    "storeUploadPart",
+    "commitUpload",
+    "abortUpload",
+  ]),
+};
+const notAllowed = refuse("denied", "This can't be done through this link.");
+
+/** Unfinished uploads of all visitors of a link. Its removal gives them up in one batch. */
+const uploadsMax = 100;
+/** Files and folders that a link accepts, and at most half of what its owner may have. */
+const entriesMax = 100_000;
+
+/** The refusal if a visitor may not ask this query now; otherwise undefined. */
+export function checkVisitorQuery(
+  tables: TableReader,
+  method: string,
+  { principal, nowMs }: { readonly principal: LinkPrincipal; readonly nowMs: number },
+): Refused | undefined {
+  if (!allowedRequests[principal.role].has(method)) return notAllowed;
+  const link = workingLink(tables, principal, nowMs);
+  return link.ok ? undefined : link;
+}
+
+/** Decides a visitor's command by `decideUsually`, so that it tells them nothing of what is in the folder. */
+export function decideForVisitor(
+  tables: TableReader,
+  command: DomainCommand,
+  { principal, atMs }: { readonly principal: LinkPrincipal; readonly atMs: number },
+  decideUsually: (command: DomainCommand) => DecideResult,
+): DecideResult {
+  const hasPath = "parentPath" in command && command.parentPath !== undefined;
+  if (!allowedRequests[principal.role].has(command.kind) || hasPath) return notAllowed;
+  const link = workingLink(tables, principal, atMs);
+  if (!link.ok) return link;
+  const result = decideUsually(withoutConflicts(tables, command, principal.visitorId));
+  if (!result.ok || principal.role === "viewer") return result;
+  const tooMuch = result.value.events.map((event) => checkLimits(tables, link.value, event)).find(Boolean);
+  return tooMuch ?? ok(asUploaded(result.value, principal, nameAsSent(tables, command)));
+}
+
+function withoutConflicts(tables: TableReader, command: DomainCommand, visitorId: number): DomainCommand {
+  if (command.kind === "createFolder")
+    return { ...command, name: folderNameFor(tables, command, visitorId), keepExisting: true };
+  if (command.kind !== "commitFile" && command.kind !== "startUpload") return command;
+  return { ...command, conflict: ConflictPolicy.KEEP_BOTH, ifVersionId: undefined };
+}
+
+/** The first name that is free, or that of the folder which this visitor has sent under the same name before. */
+function folderNameFor(tables: TableReader, { parentId, name }: CommandOf<"createFolder">, visitorId: number): string {
+  const isTaken = (one: string): boolean => {
+    const child = childNamed(tables, parentId, one);
+    return child !== undefined && (child.entry.visitorId !== visitorId || child.entry.sentName !== name);
+  };
+  // The decision refuses a malformed name, and the empty one.
+  if (checkName(name) !== undefined || !isTaken(name)) return name;
+  return keepBothName(name, { isFolder: true, isTaken }) ?? "";
+}
+
+function nameAsSent(tables: TableReader, command: DomainCommand): string {
+  if (command.kind === "commitUpload") return tables.get(uploadTable, [command.uploadId])?.name ?? "";
+  return ("name" in command ? command.name : undefined) ?? "";
+}
+
+/** Says in the log who sent it, and in the outcome nothing about the name that it got. */
+function asUploaded({ events, outcome }: Decision, principal: LinkPrincipal, name: string): Decision {
+  const { linkId, visitorId, senderName } = principal;
+  const uploaded = { kind: "linkUploaded", linkId, visitorId, senderName, sentName: name } as const;
+  const noted = events.flatMap((event): DomainEvent | DomainEvent[] => {
+    if (event.kind === "folderCreated")
+      return [event, { ...uploaded, entryId: event.entryId, isFolder: true, sizeBytes: 0 }];
+    if (event.kind !== "versionCommitted") return event;
+    const { entryId, sizeBytes } = event;
+    return [
+      { ...event, skipsRecent: true },
+      { ...uploaded, entryId, isFolder: false, sizeBytes },
+    ];
+  });
+  return { events: noted, outcome: outcome.name === undefined ? outcome : { ...outcome, name } };
+}
+
+/** The refusal if an event would take a link beyond its limits; otherwise undefined. */
+function checkLimits(tables: TableReader, link: FoundLink, event: DomainEvent): Refused | undefined {
+  const owner = tables.get(usersTable, [locate(tables, link.entryId)?.ownerId ?? 0]);
+  const unfinishedBytes = tables.get(unfinishedTable, [link.linkId])?.bytes ?? 0;
+  const leftBytes = link.uploadBytesMax - link.uploadedBytes;
+  if (event.kind === "versionCommitted") return checkSize(event.sizeBytes, leftBytes);
+  if (event.kind === "uploadPartStored") {
+    const formerBytes = tables.get(uploadPartTable, [event.uploadId, event.part])?.lengthBytes ?? 0;
+    // Unfinished uploads count for no quota, so they are held to its size here.
+    const roomBytes = Math.min(leftBytes, owner?.quotaBytes || Infinity);
+    return event.lengthBytes - formerBytes + unfinishedBytes > roomBytes ? full("It has no room for more.") : undefined;
+  }
+  if (event.kind === "uploadStarted")
+    return orderedCount(tables, uploadsOfUserSet(link.linkId)) >= uploadsMax
+      ? full("It has too many unfinished uploads.")
+      : checkSize(event.sizeBytes, leftBytes);
+  if (event.kind !== "fileCreated" && event.kind !== "folderCreated") return undefined;
+  const countMax = Math.min(entriesMax, owner === undefined ? 0 : entriesMaxOf(owner) / 2);
+  return link.uploadedFileCount + link.uploadedFolderCount >= countMax ? full("It accepts no more files.") : undefined;
+}
+
+function checkSize(sizeBytes: number, leftBytes: number): Refused | undefined {
+  if (sizeBytes <= leftBytes) return undefined;
+  return full(leftBytes <= 0 ? "It has no room for more." : `It accepts only ${formatBytes(leftBytes)} more.`);
+}
+
+function full(why: string): Refused {
+  return refused({
+    kind: "quotaExceeded",
+    message: `This was not stored, because of the link's limit. ${why} Ask the person who sent you the link.`,
+  });
+}

@@ -1,0 +1,34 @@
+import type { DomainEvent } from "../domain/kernel/events.ts";
+
+const link = { linkId: 90, entryId: 410, userId: 1 } as const;
+const visitor = { linkId: 90, visitorId: 2 ** 47, senderName: "Jonna" } as const;
+
+/** Part of `sampleEvents`: an upload-only link from its beginning to its end. */
+export const linkSampleEvents: readonly DomainEvent[] = [
+  { kind: "folderCreated", entryId: 410, parentId: 1, name: "Inbox", ownerId: 1, modifiedAtMs: 0 },
+  {
+    kind: "linkCreated",
+    ...link,
+    isUploadOnly: true,
+    tokenSha256: new Uint8Array(32).fill(9),
+    sealedToken: Uint8Array.of(1, 2, 3),
+    passwordHash: "$argon2id$one",
+    expiresAtMs: 1_900_000_000_000,
+    visitorsMax: 3,
+    uploadBytesMax: 10 ** 10,
+  },
+  { kind: "linkUpdated", ...link, passwordHash: "", expiresAtMs: 0, visitorsMax: 5, uploadBytesMax: 10 ** 9 },
+  { kind: "linkPolicySet", isForbidden: true, requiresPassword: true, requiresExpiry: true, expiryDaysMax: 30 },
+  {
+    kind: "linkVisited",
+    ...visitor,
+    ip: "192.0.2.7",
+    client: "curl/8.14.1",
+    hasDownloaded: true,
+    placeUntilMs: 1_900_000_000_000,
+    originId: 77,
+  },
+  { kind: "linkUploaded", ...visitor, entryId: 410, isFolder: true, sizeBytes: 5, sentName: "Inbox" },
+  { kind: "linkResealed", linkId: 90, sealedToken: Uint8Array.of(4, 5, 6) },
+  { kind: "linkRemoved", ...link },
+];
