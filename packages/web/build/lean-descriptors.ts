@@ -6,16 +6,17 @@ import type { Plugin } from "vite";
 
 const embedded = /fileDesc\("([A-Za-z0-9+/=]+)"/;
 const adminFolder = "/src/features/admin/";
-/** Ends the id of a generated file in the Admin pages' copy. */
-const adminMark = "?admin";
+/** Ends the id of a generated file in a copy other than the first view's. */
+const copyMark = /\?(admin|late)$/;
+const firstViewServices = /\.(Session|Drive)Service$/;
 
 /**
  * Generated code carries the description of its whole proto file, and the page's files import those of the masters and of
  * the log, of which the page speaks little. This plugin empties the descriptions of other services, and of messages that
  * no call of the named services can carry (their places stay, so that the generated code still finds its own).
  *
- * The Admin pages import a copy of their own, so that the first view describes only the Drive's calls. Messages are plain
- * objects, and can pass between the copies.
+ * There are three copies, so that the first view describes only its own calls. The Admin pages have one. The late one is
+ * for files named `x-client.ts`, and for the services of sharing. Messages are plain objects, and can pass between them.
  */
 export function leanDescriptors(options: {
   readonly folder: string;
@@ -36,16 +37,20 @@ export function leanDescriptors(options: {
       order: "pre",
       filter: { id: /^@holdfast\/proto\/|_pb(\.ts)?$/ },
       async handler(source, importer = "") {
-        if (!importer.includes(adminFolder) && !importer.endsWith(adminMark)) return undefined;
-        const resolved = await this.resolve(source, importer.replace(adminMark, ""));
-        return resolved?.id.endsWith("_pb.ts") === true ? { ...resolved, id: resolved.id + adminMark } : resolved;
+        const copy = copyFor(source, importer);
+        if (copy === undefined) return undefined;
+        const resolved = await this.resolve(source, importer.replace(copyMark, ""));
+        return resolved?.id.endsWith("_pb.ts") === true ? { ...resolved, id: `${resolved.id}?${copy}` } : resolved;
       },
     },
     transform(code, id) {
-      const isAdmin = id.endsWith(adminMark);
-      const text = isAdmin || id.endsWith("_pb.ts") ? embedded.exec(code)?.[1] : undefined;
+      const copy = copyMark.exec(id)?.[1];
+      const text = copy !== undefined || id.endsWith("_pb.ts") ? embedded.exec(code)?.[1] : undefined;
       if (text === undefined) return undefined;
-      const services = options.services.filter((name) => isAdmin || options.driveServices.test(name));
+      const services = options.services.filter((name) => {
+        if (copy === "late") return options.driveServices.test(name) && !firstViewServices.test(name);
+        return copy === "admin" || firstViewServices.test(name);
+      });
       const reachable = reachableMessages(files, { services, messages: options.messages });
       const file = decode(text);
       for (const service of file.service)
@@ -57,6 +62,13 @@ export function leanDescriptors(options: {
       return { code: code.replace(`"${text}"`, () => `btoa(${lean})`), map: null };
     },
   };
+}
+
+/** Undefined for the first view's copy. */
+function copyFor(source: string, importer: string): string | undefined {
+  if (importer.includes(adminFolder)) return "admin";
+  const isLate = /\/web\/src\/.*-client\.ts$/.test(importer) || source.startsWith("@holdfast/proto/sharing/");
+  return copyMark.exec(importer)?.[1] ?? (isLate ? "late" : undefined);
 }
 
 function readDescriptors(folder: string): readonly FileDescriptorProto[] {

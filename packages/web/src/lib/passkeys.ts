@@ -3,7 +3,8 @@ import type {
   PublicKeyCredentialRequestOptionsJSON,
 } from "@simplewebauthn/browser";
 import { HoldfastError } from "@holdfast/base";
-import { security, sessions } from "./rpc.ts";
+import { sessions } from "./rpc.ts";
+import { security } from "./security-client.ts";
 
 const library = () => import("@simplewebauthn/browser");
 

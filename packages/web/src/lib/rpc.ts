@@ -1,7 +1,7 @@
 import { Code, ConnectError, createClient } from "@connectrpc/connect";
 import { createConnectTransport } from "@connectrpc/connect-web";
 import { errorKindOfStatusCode, errorKinds, HoldfastError } from "@holdfast/base";
-import { DriveService, SecurityService, SessionService } from "@holdfast/proto/drive/v1/drive";
+import { DriveService, SessionService } from "@holdfast/proto/drive/v1/drive";
 import { basePath, pageMark } from "./base-path.ts";
 import { ErrorDetailSchema } from "@holdfast/proto/errors/v1/errors";
 
@@ -90,5 +90,4 @@ export const transport = createConnectTransport({
 });
 
 export const sessions = translated(createClient(SessionService, transport), true);
-export const security = translated(createClient(SecurityService, transport));
 export const drive = translated(createClient(DriveService, transport));

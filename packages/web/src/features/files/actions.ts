@@ -18,15 +18,12 @@ import {
 } from "lucide-react";
 import { openDialog } from "../../ui/overlay-store.ts";
 import { paste, putOnClipboard, useClipboard } from "./clipboard.ts";
-import { copyEntries } from "./copy-entries.ts";
 import { downloadEntries } from "./download.ts";
-import { entriesOf, useDrive } from "./drive-store.ts";
+import { areStarred, entriesOf, useDrive } from "./drive-store.ts";
 import { entryAddress } from "./entry-link.tsx";
 import { clear } from "./model/selection.ts";
-import { trashEntries } from "./operations.ts";
 import type { EntryAction } from "./row-source.ts";
 import { changeSelection, showVersions, toggleDetails, useSelection } from "./selection-store.ts";
-import { areStarred, setStars } from "./stars.ts";
 import { comeFrom } from "./use-list-place.ts";
 
 const parentOf = (id: number): number => useDrive.getState().entries.get(id)?.parentId ?? 0;
@@ -110,7 +107,7 @@ export const entryActions: readonly EntryAction[] = [
     barWord: "Star",
     toggle: "star",
     appliesTo: (_single, _source, ids) => !areStarred(ids),
-    run: (ids) => setStars(ids, true),
+    run: async (ids) => (await import("./stars.ts")).setStars(ids, true),
   },
   {
     label: "Remove star",
@@ -118,7 +115,7 @@ export const entryActions: readonly EntryAction[] = [
     barWord: "Remove star",
     toggle: "star",
     appliesTo: (_single, _source, ids) => areStarred(ids),
-    run: (ids) => setStars(ids, false),
+    run: async (ids) => (await import("./stars.ts")).setStars(ids, false),
   },
   { label: "Cut", icon: Scissors, shortcut: "Ctrl+X", startsGroup: true, isListOnly: true, run: clip("cut") },
   { label: "Copy", icon: Copy, shortcut: "Ctrl+C", isListOnly: true, run: clip("copy") },
@@ -127,7 +124,7 @@ export const entryActions: readonly EntryAction[] = [
     icon: CopyPlus,
     shortcut: "Ctrl+D",
     appliesTo: (single, source) => single !== undefined || source.folderId !== undefined,
-    run: (ids) => copyEntries(ids, parentOf(ids[0])),
+    run: async (ids) => (await import("./copy-entries.ts")).copyEntries(ids, parentOf(ids[0])),
   },
   {
     label: "Paste into this folder",
@@ -150,6 +147,6 @@ export const entryActions: readonly EntryAction[] = [
     barWord: "Trash",
     startsGroup: true,
     isDangerous: true,
-    run: trashEntries,
+    run: async (ids) => (await import("./operations.ts")).trashEntries(ids),
   },
 ];

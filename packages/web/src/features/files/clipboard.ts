@@ -2,9 +2,7 @@ import { create } from "zustand";
 import { copyText } from "../../lib/copy-text.ts";
 import { formatItems } from "../../lib/format.ts";
 import { showToast, closeToast } from "../../ui/toast-store.ts";
-import { copyEntries } from "./copy-entries.ts";
 import { entriesOf } from "./drive-store.ts";
-import { moveEntries } from "./operations.ts";
 
 interface Clipboard {
   readonly ids: ReadonlySet<number>;
@@ -37,12 +35,12 @@ export function clearClipboard(): void {
 }
 
 /** What was copied can be pasted again; what was cut is moved once. */
-export function paste(folderId: number): Promise<void> {
+export async function paste(folderId: number): Promise<void> {
   const { ids, mode } = useClipboard.getState();
   closeToast(hintToastId);
-  if (mode === "copy") return copyEntries([...ids], folderId);
+  if (mode === "copy") return (await import("./copy-entries.ts")).copyEntries([...ids], folderId);
   clearClipboard();
-  return moveEntries([...ids], folderId);
+  return (await import("./operations.ts")).moveEntries([...ids], folderId);
 }
 
 export function useIsCut(id: number | undefined): boolean {

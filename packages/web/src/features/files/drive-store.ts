@@ -55,6 +55,12 @@ export function entriesOf(ids: readonly number[]): DriveEntry[] {
   return ids.flatMap((id) => entries.get(id) ?? []);
 }
 
+/** Whether there are entries, and all of them have a star. */
+export function areStarred(ids: readonly number[]): boolean {
+  const { starredIds } = useDrive.getState();
+  return ids.length > 0 && ids.every((id) => starredIds.has(id));
+}
+
 export function folderPages(folderId: number): FolderPages {
   return useDrive.getState().folders.get(folderId) ?? emptyFolderPages;
 }

@@ -17,10 +17,9 @@ import { openDialog, openMenu, type MenuItem, type OpenMenu } from "../../ui/ove
 import { paste, useClipboard } from "./clipboard.ts";
 import { downloadEntries } from "./download.ts";
 import { folderName } from "./drag.ts";
-import { entriesOf } from "./drive-store.ts";
+import { areStarred, entriesOf } from "./drive-store.ts";
 import { clear, selectAll } from "./model/selection.ts";
 import { changeSelection, toggleDetails, useSelection } from "./selection-store.ts";
-import { areStarred, setStars } from "./stars.ts";
 
 /** What can be added to a folder. */
 export function newItems(parentId: number): readonly MenuItem[] {
@@ -66,7 +65,7 @@ function changeItems(entryId: number): readonly MenuItem[] {
     {
       label: isStarred ? "Remove star" : "Star",
       icon: isStarred ? StarOff : Star,
-      onSelect: () => void setStars(ids, !isStarred),
+      onSelect: () => void import("./stars.ts").then(({ setStars }) => setStars(ids, !isStarred)),
     },
   ];
 }

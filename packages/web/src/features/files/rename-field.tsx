@@ -3,7 +3,6 @@ import { stemLength } from "../../lib/format.ts";
 import { isComposing } from "../../ui/use-window-event.ts";
 import { nameProblem } from "./model/entry-name.ts";
 import type { DriveEntry } from "./model/entry.ts";
-import { renameEntry } from "./operations.ts";
 import styles from "./rename-field.module.css";
 import { startRename } from "./selection-store.ts";
 
@@ -25,7 +24,7 @@ export function RenameField({ entry }: { readonly entry: DriveEntry }): ReactNod
     if (found !== "") return;
     isClosed.current = true;
     const row = input.current?.closest<HTMLElement>("[data-row]");
-    if (isKept) void renameEntry(entry, name);
+    if (isKept) void import("./operations.ts").then(({ renameEntry }) => renameEntry(entry, name));
     startRename(undefined);
     row?.focus({ preventScroll: true });
   };

@@ -2,12 +2,6 @@ import { drive } from "../../lib/rpc.ts";
 import { runBulkAction, type BulkAction } from "./bulk-action.ts";
 import { entriesOf, useDrive } from "./drive-store.ts";
 
-/** Whether there are entries, and all of them have a star. */
-export function areStarred(ids: readonly number[]): boolean {
-  const { starredIds } = useDrive.getState();
-  return ids.length > 0 && ids.every((id) => starredIds.has(id));
-}
-
 /** What removes an entry from Starred can be undone, because it may be hard to find again. */
 const removal = {
   done: (what) => `Removed ${what} from Starred`,

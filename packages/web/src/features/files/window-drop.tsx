@@ -5,7 +5,6 @@ import { fields, isWithin, popups, useWindowEvent } from "../../ui/use-window-ev
 import { paste } from "./clipboard.ts";
 import { entriesType, folderName, noDrag, useDrag } from "./drag.ts";
 import { pastedName } from "./model/entry-name.ts";
-import { moveEntries } from "./operations.ts";
 import styles from "./window-drop.module.css";
 
 interface WindowDropProps {
@@ -38,7 +37,7 @@ export function WindowDrop({ folderId, rootId }: WindowDropProps): ReactNode {
     useDrag.setState(noDrag);
     if (targetId === undefined || event.dataTransfer === null || event.defaultPrevented) return;
     event.preventDefault();
-    if (ids.length > 0) void moveEntries(ids, targetId);
+    if (ids.length > 0) void import("./operations.ts").then(({ moveEntries }) => moveEntries(ids, targetId));
     else offerUpload({ parentId: targetId, folderName: folderName(targetId), ...contentsOfDrop(event.dataTransfer) });
   });
   usePaste(folderId, openId);

@@ -3,7 +3,7 @@ import { Folder, KeyRound, Plus } from "lucide-react";
 import { useState, type ReactNode } from "react";
 import { formatWhen } from "../../lib/format.ts";
 import { problemOf } from "../../lib/query.ts";
-import { security } from "../../lib/rpc.ts";
+import { security } from "../../lib/security-client.ts";
 import { nowMs } from "../../lib/time.ts";
 import { Button } from "../../ui/button.tsx";
 import { NewAppPasswordDialog } from "./new-app-password-dialog.tsx";

@@ -2,7 +2,7 @@ import { useRef, type FormEvent, type ReactNode } from "react";
 import type { PrepareAuthenticatorResponse } from "@holdfast/proto/drive/v1/drive";
 import { formText } from "../../lib/form-text.ts";
 import { failureOf, useMutation } from "../../lib/query.ts";
-import { security } from "../../lib/rpc.ts";
+import { security } from "../../lib/security-client.ts";
 import { Button } from "../../ui/button.tsx";
 import { Modal } from "../../ui/modal.tsx";
 import styles from "./dialogs.module.css";

@@ -2,7 +2,7 @@ import { Mail, Smartphone } from "lucide-react";
 import { lazy, Suspense, type ReactNode } from "react";
 import { formatItems } from "../../lib/format.ts";
 import { problemOf, useMutation } from "../../lib/query.ts";
-import { security } from "../../lib/rpc.ts";
+import { security } from "../../lib/security-client.ts";
 import { Button } from "../../ui/button.tsx";
 import { showFailure } from "../../ui/failure-toast.ts";
 import { SecurityItem } from "./security-list.tsx";

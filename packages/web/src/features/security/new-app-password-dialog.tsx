@@ -1,7 +1,7 @@
 import { useRef, useState, type FormEvent, type ReactNode } from "react";
 import { basePath } from "../../lib/base-path.ts";
 import { failureOf, useMutation } from "../../lib/query.ts";
-import { security } from "../../lib/rpc.ts";
+import { security } from "../../lib/security-client.ts";
 import { Button } from "../../ui/button.tsx";
 import { Modal } from "../../ui/modal.tsx";
 import { useSession } from "../auth/session.ts";

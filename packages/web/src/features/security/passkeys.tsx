@@ -4,7 +4,7 @@ import type { ReactNode } from "react";
 import { formatWhen } from "../../lib/format.ts";
 import { addPasskey, passkeyObstacle } from "../../lib/passkeys.ts";
 import { problemOf } from "../../lib/query.ts";
-import { security } from "../../lib/rpc.ts";
+import { security } from "../../lib/security-client.ts";
 import { nowMs } from "../../lib/time.ts";
 import { Button } from "../../ui/button.tsx";
 import { clientWords } from "../../lib/client-words.ts";

@@ -1,7 +1,7 @@
 import { useRef, type FormEvent, type ReactNode } from "react";
 import { formText } from "../../lib/form-text.ts";
 import { failureOf, useMutation } from "../../lib/query.ts";
-import { security } from "../../lib/rpc.ts";
+import { security } from "../../lib/security-client.ts";
 import { Button } from "../../ui/button.tsx";
 import { useChrome } from "../../ui/chrome-store.ts";
 import { Modal } from "../../ui/modal.tsx";

@@ -1,6 +1,6 @@
 import { Building2 } from "lucide-react";
 import type { ReactNode } from "react";
-import { security } from "../../lib/rpc.ts";
+import { security } from "../../lib/security-client.ts";
 import { Button } from "../../ui/button.tsx";
 import { showFailure } from "../../ui/failure-toast.ts";
 import { SecurityItem } from "./security-list.tsx";

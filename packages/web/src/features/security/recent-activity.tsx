@@ -1,7 +1,7 @@
 import { useState, type ReactNode } from "react";
 import { formatItems, formatMoment, formatWhen } from "../../lib/format.ts";
 import { problemOf } from "../../lib/query.ts";
-import { security } from "../../lib/rpc.ts";
+import { security } from "../../lib/security-client.ts";
 import { nowMs } from "../../lib/time.ts";
 import { Button } from "../../ui/button.tsx";
 import { tellIncidents, type Incident } from "./model/incident-words.ts";

@@ -2,7 +2,7 @@ import type { GetAuthenticatorResponse, ListPasskeysResponse } from "@holdfast/p
 import type { UseQueryResult } from "@tanstack/react-query";
 import { isPasskeyCancelled } from "../../lib/passkeys.ts";
 import { queryClient, useQuery } from "../../lib/query.ts";
-import { security } from "../../lib/rpc.ts";
+import { security } from "../../lib/security-client.ts";
 import { showFailure } from "../../ui/failure-toast.ts";
 import { showToast } from "../../ui/toast-store.ts";
 
