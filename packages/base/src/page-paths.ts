@@ -4,6 +4,8 @@ const pagePaths = [
   "/f/$folderId",
   "/recent",
   "/starred",
+  "/shared",
+  "/shared-by-me",
   "/trash",
   "/trash/$folderId",
   "/storage",

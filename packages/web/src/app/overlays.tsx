@@ -20,6 +20,10 @@ const VersionViewer = lazy(() =>
   import("../features/files/versions/version-viewer.tsx").then((module) => ({ default: module.VersionViewer })),
 );
 
+const ShareDialog = lazy(() =>
+  import("../features/sharing/share-dialog.tsx").then((module) => ({ default: module.ShareDialog })),
+);
+
 /** Menus, dialogs and tooltips. They are in a separate chunk, so that the list appears sooner. */
 export function Overlays({ rootId }: { readonly rootId: number }): ReactNode {
   const dialog = useOverlays((state) => state.dialog);
@@ -34,7 +38,9 @@ export function Overlays({ rootId }: { readonly rootId: number }): ReactNode {
       {dialog?.kind === "newFolder" && <NewFolderDialog parentId={dialog.parentId} />}
       {dialog?.kind === "rename" && <RenameDialog entryId={dialog.entryId} />}
       {dialog?.kind === "move" && <MoveDialog ids={dialog.ids} fromId={dialog.fromId} rootId={rootId} />}
+      {dialog?.kind === "copy" && <MoveDialog ids={dialog.ids} rootId={rootId} />}
       <Suspense fallback={null}>
+        {dialog?.kind === "share" && <ShareDialog key={dialog.entryId} entryId={dialog.entryId} />}
         {dialog?.kind === "version" && <VersionViewer entryId={dialog.entryId} versionId={dialog.versionId} />}
       </Suspense>
       {dialog?.kind === "versionName" && <VersionNameDialog dialog={dialog} />}

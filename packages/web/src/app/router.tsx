@@ -3,6 +3,7 @@ import {
   createRoute,
   createRouter,
   lazyRouteComponent,
+  Navigate,
   Outlet,
   redirect,
   useParams,
@@ -11,7 +12,7 @@ import type { ReactNode } from "react";
 import { loadSession, useSession } from "../features/auth/session.ts";
 import { DrivePage } from "../features/files/drive-page.tsx";
 import type { ChosenFilters } from "../features/files/model/filters.ts";
-import { isHoldfastError, type PagePath } from "@holdfast/base";
+import { isHoldfastError, sharedWithMeId, type PagePath } from "@holdfast/base";
 import { basePath } from "../lib/base-path.ts";
 import { isOwnPath } from "../lib/own-path.ts";
 import { StartFailure } from "./start-failure.tsx";
@@ -54,6 +55,17 @@ const starred = createRoute({
   getParentRoute: () => inside,
   path: "/starred",
   component: lazyRouteComponent(() => import("../features/files/starred-page.tsx"), "StarredPage"),
+});
+const loadShared = () => import("../features/sharing/shared-pages.tsx");
+const sharedWithMe = createRoute({
+  getParentRoute: () => inside,
+  path: "/shared",
+  component: lazyRouteComponent(loadShared, "SharedWithMePage"),
+});
+const sharedByMe = createRoute({
+  getParentRoute: () => inside,
+  path: "/shared-by-me",
+  component: lazyRouteComponent(loadShared, "SharedByMePage"),
 });
 const TrashPage = lazyRouteComponent(() => import("../features/files/trash-page.tsx"), "TrashPage");
 const trash = createRoute({ getParentRoute: () => inside, path: "/trash", component: TrashPage });
@@ -219,6 +231,8 @@ export const router = createRouter({
       folder,
       recent,
       starred,
+      sharedWithMe,
+      sharedByMe,
       trash,
       inTrash,
       storage,
@@ -257,6 +271,7 @@ function HomeView(): ReactNode {
 function FolderView(): ReactNode {
   const { folderId } = useParams({ from: "/inside/f/$folderId" });
   const rootId = useSession((state) => state.signedIn?.rootId);
+  if (folderId === String(sharedWithMeId)) return <Navigate to="/shared" search replace />;
   return rootId === undefined ? null : (
     <DrivePage folderId={/^\d+$/.test(folderId) ? Number(folderId) : 0} rootId={rootId} />
   );

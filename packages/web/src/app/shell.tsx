@@ -1,10 +1,12 @@
+import { sharedWithMeId } from "@holdfast/base";
 import { Link, Outlet, useNavigate, useParams, useRouterState } from "@tanstack/react-router";
-import { Activity, Clock, Plus, Star, Trash2 } from "lucide-react";
+import { Activity, Clock, Plus, Share2, Star, Trash2, Users } from "lucide-react";
 import { lazy, Suspense, useEffect, useState, type MouseEvent, type ReactNode } from "react";
 import { signOut, useSession } from "../features/auth/session.ts";
 import { clearClipboard } from "../features/files/clipboard.ts";
 import { resetDrive, useDrive } from "../features/files/drive-store.ts";
 import { newItems } from "../features/files/folder-menu.ts";
+import { useMay } from "../features/files/permissions.ts";
 import { WindowDrop } from "../features/files/window-drop.tsx";
 import { SearchField } from "../features/search/search-field.tsx";
 import { explainFailure } from "../lib/failure.ts";
@@ -95,6 +97,8 @@ function followLater(account: string): () => void {
 }
 
 const places = [
+  { to: "/shared", label: "Shared with me", icon: Users },
+  { to: "/shared-by-me", label: "Shared by me", icon: Share2 },
   { to: "/recent", label: "Recent", icon: Clock },
   { to: "/starred", label: "Starred", icon: Star },
   { to: "/trash", label: "Trash", icon: Trash2 },
@@ -106,6 +110,7 @@ function Sidebar(): ReactNode {
   const signedIn = useSession((state) => state.signedIn);
   const rootId = signedIn?.rootId ?? 0;
   const currentId = useCurrentFolder();
+  const isInShared = useDrive(({ ancestors }) => ancestors.get(currentId ?? 0)?.[1] === sharedWithMeId);
   return (
     <>
       <NewButton />
@@ -116,7 +121,12 @@ function Sidebar(): ReactNode {
       </div>
       <div className={sidebar["places"]}>
         {[...places, ...(signedIn?.isAdmin === true ? adminPlaces : [])].map(({ to, label, icon: Icon }) => (
-          <Link key={to} to={to} className={sidebar["place"]}>
+          <Link
+            key={to}
+            to={to}
+            className={sidebar["place"]}
+            aria-current={(to === "/shared" && isInShared) || undefined}
+          >
             <Icon size={20} strokeWidth={1.5} aria-hidden />
             {label}
           </Link>
@@ -133,6 +143,8 @@ function NewButton({ isRound = false }: { readonly isRound?: boolean }): ReactNo
   const currentId = useCurrentFolder();
   const rootId = useSession((state) => state.signedIn?.rootId ?? 0);
   const parentId = currentId ?? rootId;
+  const mayAdd = useMay("add", parentId);
+  if (isRound && !mayAdd) return null;
   const open = (event: MouseEvent<HTMLButtonElement>) =>
     openMenu({
       label: "New",
@@ -146,6 +158,7 @@ function NewButton({ isRound = false }: { readonly isRound?: boolean }): ReactNo
       className={isRound ? styles["round"] : sidebar["new"]}
       aria-haspopup="menu"
       aria-label="New"
+      disabled={!mayAdd}
       onClick={open}
     >
       <Plus size={isRound ? 24 : 20} aria-hidden />

@@ -1,3 +1,5 @@
+import type { FileVersion } from "./addresses.ts";
+
 /** Files or dropped items to upload; the latter can be folders. */
 export interface UploadOffer {
   readonly parentId: number;
@@ -8,6 +10,8 @@ export interface UploadOffer {
   readonly entries?: readonly FileSystemEntry[];
   /** Handles can be stored for continuing after a reload, but only some browsers have them. */
   readonly handles?: Promise<readonly FileSystemHandle[]>;
+  /** Set if the one file is a new version of this one, as the user saw it. */
+  readonly replaced?: FileVersion;
 }
 
 let receiver: (offer: UploadOffer) => void = () => undefined;
@@ -31,6 +35,20 @@ export function chooseFiles(
   input.multiple = true;
   if (kind === "folder") input.webkitdirectory = true;
   input.addEventListener("change", () => offerUpload({ ...target, files: Array.from(input.files ?? []) }));
+  input.click();
+}
+
+/** Opens the browser's file chooser and stores the selected file, whatever its name, as a new version of `replaced`. */
+export function chooseVersion(
+  replaced: FileVersion & { readonly parentId: number; readonly name: string },
+  folderName: string,
+): void {
+  const input = document.createElement("input");
+  input.type = "file";
+  input.addEventListener("change", () => {
+    const files = Array.from(input.files ?? [], (file) => new File([file], replaced.name, file));
+    offerUpload({ parentId: replaced.parentId, folderName, files, replaced });
+  });
   input.click();
 }
 

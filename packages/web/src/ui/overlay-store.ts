@@ -31,6 +31,8 @@ export type OpenDialog =
   | { readonly kind: "newFolder"; readonly parentId: number }
   | { readonly kind: "rename"; readonly entryId: number }
   | { readonly kind: "move"; readonly ids: readonly number[]; readonly fromId: number }
+  | { readonly kind: "copy"; readonly ids: readonly number[] }
+  | { readonly kind: "share"; readonly entryId: number }
   | { readonly kind: "version"; readonly entryId: number; readonly versionId: bigint }
   | { readonly kind: "versionName"; readonly entryId: number; readonly versionId: bigint; readonly name: string }
   | {
@@ -38,6 +40,8 @@ export type OpenDialog =
       readonly title: string;
       readonly text: string;
       readonly verb: string;
+      /** Of its button; default: "danger". */
+      readonly look?: "primary";
       readonly onConfirm: () => void;
     }
   | { readonly kind: "refusals"; readonly title: string; readonly refusals: readonly Refusal[] }

@@ -9,7 +9,9 @@ import { clearClipboard, paste, useClipboard } from "./clipboard.ts";
 import { orderWord } from "./column-headers.tsx";
 import { useDrive } from "./drive-store.ts";
 import { orderAfterClick } from "./model/entry-order.ts";
-import { clear, selectedCount } from "./model/selection.ts";
+import { idsInRange } from "./model/rows.ts";
+import { clear, isSelected, selectedCount } from "./model/selection.ts";
+import { useMay } from "./permissions.ts";
 import type { List, RowSource } from "./row-source.ts";
 import { actionsFor, openSelectionMenu, withSelected } from "./selected-entries.ts";
 import { changeSelection, useSelection } from "./selection-store.ts";
@@ -41,7 +43,8 @@ export function ActionRow({ list }: { readonly list: List }): ReactNode {
 
 function PasteButtons({ folderId }: { readonly folderId: number }): ReactNode {
   const count = useClipboard((state) => state.ids.size);
-  if (count === 0) return null;
+  const mayAdd = useMay("add", folderId);
+  if (count === 0 || !mayAdd) return null;
   return (
     <>
       <button type="button" className={`${styles["order"]} ${styles["paste"]}`} onClick={() => void paste(folderId)}>
@@ -99,6 +102,11 @@ function SelectionBar({ list, count }: { readonly list: List; readonly count: nu
   const sizeBytes = useDrive(({ entries }) =>
     ids.reduce((sum, id) => sum + (source.infoOf?.(id)?.sizeBytes ?? entries.get(id)?.sizeBytes ?? 0), 0),
   );
+  // The entries of a listing can have different owners and roles.
+  const judgedIds =
+    selection.mode === "all" && source.folderId === undefined
+      ? idsInRange(source.rows, 0, (source.rows.count ?? 0) - 1).filter((id) => isSelected(selection, id))
+      : ids;
   const isCounting = selection.mode === "all" && source.whole !== undefined && source.whole.count === undefined;
   return (
     <div className={styles["bar"]} role="toolbar" aria-label="Selected items">
@@ -107,7 +115,7 @@ function SelectionBar({ list, count }: { readonly list: List; readonly count: nu
       </IconButton>
       <span className={styles["selected"]}>{`${isCounting ? "More than " : ""}${formatCount(count)} selected`}</span>
       <span className={styles["bytes"]}>{sizeBytes === 0 ? "" : formatBytes(sizeBytes)}</span>
-      {actionsFor(source, ids).map(
+      {actionsFor(source, judgedIds).map(
         ({ label, toggle, barWord, icon: Icon, run }) =>
           barWord !== undefined && (
             <button

@@ -1,3 +1,4 @@
+import { sharedWithMeId } from "@holdfast/base";
 import {
   ClipboardPaste,
   Copy,
@@ -5,8 +6,11 @@ import {
   Download,
   ExternalLink,
   Eye,
+  EyeOff,
+  FileUp,
   FolderInput,
   FolderOpen,
+  FolderOutput,
   FolderSearch,
   History,
   Info,
@@ -15,13 +19,18 @@ import {
   Star,
   StarOff,
   Trash2,
+  UserPlus,
+  Users,
 } from "lucide-react";
+import { chooseVersion } from "../../lib/upload-port.ts";
 import { openDialog } from "../../ui/overlay-store.ts";
 import { paste, putOnClipboard, useClipboard } from "./clipboard.ts";
 import { downloadEntries } from "./download.ts";
+import { folderName } from "./drag.ts";
 import { areStarred, entriesOf, useDrive } from "./drive-store.ts";
 import { entryAddress } from "./entry-link.tsx";
 import { clear } from "./model/selection.ts";
+import { may } from "./permissions.ts";
 import type { EntryAction } from "./row-source.ts";
 import { changeSelection, showVersions, toggleDetails, useSelection } from "./selection-store.ts";
 import { comeFrom } from "./use-list-place.ts";
@@ -34,6 +43,11 @@ const open = {
   isForVisitors: true,
   isListOnly: true,
   run: ([id], list) => list.open(id),
+} satisfies Partial<EntryAction>;
+
+const share = {
+  shortcut: "Ctrl+S",
+  run: ([entryId]) => openDialog({ kind: "share", entryId }),
 } satisfies Partial<EntryAction>;
 
 function clip(mode: "copy" | "cut"): EntryAction["run"] {
@@ -77,7 +91,8 @@ export const entryActions: readonly EntryAction[] = [
   {
     label: "Go to its folder",
     icon: FolderSearch,
-    appliesTo: (single, source) => single !== undefined && source.folderId === undefined,
+    appliesTo: (single, source) =>
+      single !== undefined && source.folderId === undefined && single.parentId !== sharedWithMeId,
     run: ([id], list) => {
       comeFrom(id);
       list.openFolder(parentOf(id));
@@ -85,7 +100,22 @@ export const entryActions: readonly EntryAction[] = [
   },
   { label: "Download", icon: Download, barWord: "Download", isForVisitors: true, run: downloadEntries },
   {
+    ...share,
+    label: "Share…",
+    icon: UserPlus,
+    barWord: "Share",
+    needs: "share",
+    appliesTo: (single) => single !== undefined,
+  },
+  {
+    ...share,
+    label: "Who has access",
+    icon: Users,
+    appliesTo: (single) => single !== undefined && !may("share", single.id),
+  },
+  {
     label: "Rename",
+    needs: "change",
     icon: PencilLine,
     shortcut: "F2",
     barWord: "Rename",
@@ -96,11 +126,13 @@ export const entryActions: readonly EntryAction[] = [
     label: "Move to…",
     icon: FolderInput,
     barWord: "Move to…",
+    needs: "change",
     run: (ids) => {
       const fromId = parentOf(ids[0]);
       openDialog({ kind: "move", ids, fromId: ids.every((id) => parentOf(id) === fromId) ? fromId : 0 });
     },
   },
+  { label: "Copy to…", icon: FolderOutput, run: (ids) => openDialog({ kind: "copy", ids }) },
   {
     label: "Star",
     icon: Star,
@@ -117,18 +149,28 @@ export const entryActions: readonly EntryAction[] = [
     appliesTo: (_single, _source, ids) => areStarred(ids),
     run: async (ids) => (await import("./stars.ts")).setStars(ids, false),
   },
-  { label: "Cut", icon: Scissors, shortcut: "Ctrl+X", startsGroup: true, isListOnly: true, run: clip("cut") },
+  {
+    label: "Cut",
+    icon: Scissors,
+    shortcut: "Ctrl+X",
+    startsGroup: true,
+    isListOnly: true,
+    needs: "change",
+    run: clip("cut"),
+  },
   { label: "Copy", icon: Copy, shortcut: "Ctrl+C", isListOnly: true, run: clip("copy") },
   {
     label: "Duplicate",
     icon: CopyPlus,
     shortcut: "Ctrl+D",
+    needs: "change",
     appliesTo: (single, source) => single !== undefined || source.folderId !== undefined,
     run: async (ids) => (await import("./copy-entries.ts")).copyEntries(ids, parentOf(ids[0])),
   },
   {
     label: "Paste into this folder",
     icon: ClipboardPaste,
+    needs: "add",
     appliesTo: (single) => single?.kind === "folder" && useClipboard.getState().ids.size > 0,
     run: ([id]) => paste(id),
   },
@@ -141,7 +183,24 @@ export const entryActions: readonly EntryAction[] = [
     run: showVersions,
   },
   {
+    label: "Upload a new version…",
+    icon: FileUp,
+    needs: "edit",
+    appliesTo: (single) => single?.kind === "file",
+    run: (ids) => entriesOf(ids).map((file) => chooseVersion(file, folderName(file.parentId))),
+  },
+  {
+    label: "Hide for me",
+    icon: EyeOff,
+    shortcut: "Del",
+    barWord: "Hide",
+    startsGroup: true,
+    appliesTo: (_single, _source, ids) => ids.length > 0 && ids.every((id) => parentOf(id) === sharedWithMeId),
+    run: async (ids) => (await import("./received-shares.ts")).setHidden(ids, true),
+  },
+  {
     label: "Move to the trash",
+    needs: "change",
     icon: Trash2,
     shortcut: "Del",
     barWord: "Trash",

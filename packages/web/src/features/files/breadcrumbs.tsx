@@ -1,3 +1,4 @@
+import { sharedWithMeId } from "@holdfast/base";
 import { Link, useNavigate } from "@tanstack/react-router";
 import { ArrowLeft, ChevronDown, ChevronRight, Ellipsis, Folder } from "lucide-react";
 import { useMemo, type MouseEvent, type ReactNode } from "react";
@@ -21,9 +22,10 @@ interface Crumb {
 export function Breadcrumbs({ folderId, rootId }: { readonly folderId: number; readonly rootId: number }): ReactNode {
   const isNarrow = useMedia("(max-width: 639px)");
   const names = useDrive(
-    useShallow((state) =>
-      [...(state.ancestors.get(folderId) ?? []), folderId].map((id) => `${id}/${state.entries.get(id)?.name ?? ""}`),
-    ),
+    useShallow((state) => {
+      const ids = [...(state.ancestors.get(folderId) ?? []), folderId];
+      return ids.slice(ids[1] === sharedWithMeId ? 1 : 0).map((id) => `${id}/${state.entries.get(id)?.name ?? ""}`);
+    }),
   );
   const crumbs = useMemo(() => names.map((text): Crumb => toCrumb(text, rootId)), [names, rootId]);
   const shownMax = isNarrow ? 1 : 4;
@@ -72,6 +74,7 @@ function CurrentCrumb({ crumb }: { readonly crumb: Crumb }): ReactNode {
 }
 
 function addressOf({ id }: Crumb, rootId: number) {
+  if (id === sharedWithMeId) return { to: "/shared" } as const;
   return id === rootId ? ({ to: "/" } as const) : ({ to: "/f/$folderId", params: { folderId: String(id) } } as const);
 }
 

@@ -40,7 +40,7 @@ export async function paste(folderId: number): Promise<void> {
   closeToast(hintToastId);
   if (mode === "copy") return (await import("./copy-entries.ts")).copyEntries([...ids], folderId);
   clearClipboard();
-  return (await import("./operations.ts")).moveEntries([...ids], folderId);
+  return (await import("./move-entries.ts")).moveEntries([...ids], folderId);
 }
 
 export function useIsCut(id: number | undefined): boolean {

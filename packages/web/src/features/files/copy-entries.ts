@@ -1,4 +1,3 @@
-import { must } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { isRetryable } from "../../lib/failure.ts";
 import { formatItems } from "../../lib/format.ts";
@@ -36,10 +35,11 @@ export async function copyEntries(ids: readonly number[], targetId: number): Pro
         targetParentId: BigInt(targetId),
         conflict: ConflictPolicy.KEEP_BOTH,
       });
-      copyIds.push(adopt(entry, 0));
-      if (isCopying)
-        for await (const count of fileCounts(must(entry, "the answer names the copy").entryId, stop.signal))
-          rewordToast(toastId, `Copying ${source.name}: ${formatItems(count, "file")} so far`);
+      const copyId = adopt(entry, 0);
+      copyIds.push(copyId);
+      const tell = (count: number) =>
+        rewordToast(toastId, `Copying ${source.name}: ${formatItems(count, "file")} so far`);
+      if (isCopying) await awaitCopy(copyId, tell, stop.signal);
       copied.push(source);
     },
   });
@@ -50,13 +50,17 @@ export async function copyEntries(ids: readonly number[], targetId: number): Pro
   else if (copied.length > 0) showToast(`Copied ${told(copied)} to ${folderName(targetId)}`, { undo });
 }
 
-/** Yields the number of files in a new folder until the server has filled it. */
-async function* fileCounts(entryId: bigint, signal: AbortSignal): AsyncGenerator<number> {
+/** Waits until the server has filled a new folder, and tells how many files it has meanwhile. Errors: why it could not. */
+export async function awaitCopy(
+  folderId: number,
+  onProgress: (fileCount: number) => void,
+  signal = new AbortController().signal,
+): Promise<void> {
   while (!signal.aborted) {
     try {
-      const { isCopying, fileCount } = await drive.getCopy({ entryId });
+      const { isCopying, fileCount } = await drive.getCopy({ entryId: BigInt(folderId) });
       if (!isCopying) return;
-      yield Number(fileCount);
+      onProgress(Number(fileCount));
     } catch (thrown) {
       if (!isRetryable(thrown)) throw thrown;
     }

@@ -7,6 +7,7 @@ import { kindName } from "../../lib/file-kind.ts";
 import { formatCount, formatItems, formatMoment } from "../../lib/format.ts";
 import { Button, IconButton } from "../../ui/button.tsx";
 import { useNow } from "../../ui/use-now.ts";
+import { AccessSummary } from "../sharing/access-summary.tsx";
 import styles from "./details-panel.module.css";
 import { downloadEntries } from "./download.ts";
 import { folderName } from "./drag.ts";
@@ -96,6 +97,7 @@ function EntryDetails({ entry, place }: EntryDetailsProps): ReactNode {
           Download
         </Button>
       )}
+      {entry.parentId !== 0 && !isInTrash && <AccessSummary entry={entry} />}
       <Facts entry={entry} place={place} tags={tags} />
       {isFile && <Checksum entry={entry} />}
       {isFile && !isInTrash && !isLinkPage && <VersionTimeline entry={entry} />}

@@ -1,3 +1,4 @@
+import { sharedWithMeId, sharedWithMeName } from "@holdfast/base";
 import type { DragEvent } from "react";
 import { create } from "zustand";
 import { formatItems } from "../../lib/format.ts";
@@ -37,7 +38,7 @@ export function startDrag(event: DragEvent, ids: readonly number[]): void {
 /** The root folder has no name. */
 export function folderName(folderId: number): string {
   const name = useDrive.getState().entries.get(folderId)?.name ?? "";
-  return name === "" ? "My files" : name;
+  return name || (folderId === sharedWithMeId ? sharedWithMeName : "My files");
 }
 
 interface DropTarget {

@@ -118,7 +118,7 @@ export function ConfirmDialog({ dialog }: { readonly dialog: Extract<OpenDialog,
       footer={
         <>
           <Button onClick={closeDialog}>Cancel</Button>
-          <Button look="danger" onClick={confirm}>
+          <Button look={dialog.look ?? "danger"} onClick={confirm}>
             {dialog.verb}
           </Button>
         </>
@@ -161,8 +161,9 @@ const shortcuts: readonly (readonly [keys: string, meaning: string, needs?: "acc
   ["F2", "Rename", "account"],
   ["Ctrl + X, C, V", "Cut, copy, paste; also pictures and files", "account"],
   ["Ctrl + D", "Duplicate", "account"],
-  ["Del", "Move to the trash", "account"],
+  ["Del", "Move to the trash; hide what is shared with you", "account"],
   ["Ctrl + Z", "Undo", "account"],
+  ["Ctrl + S", "Share"],
   ["Alt + ↑", "To the folder above"],
   ["Alt + Enter", "Details"],
   ["Shift + F10", "Menu of the selected items, or of the folder"],

@@ -1,5 +1,5 @@
 import { Navigate, useNavigate } from "@tanstack/react-router";
-import { useEffect, useState, type ReactNode } from "react";
+import { lazy, Suspense, useEffect, useState, type ReactNode } from "react";
 import { after } from "../../lib/time.ts";
 import { Sheet } from "../../ui/sheet.tsx";
 import { Breadcrumbs } from "./breadcrumbs.tsx";
@@ -8,6 +8,10 @@ import { FileList, ViewButtons } from "./file-list.tsx";
 import { useFolderSource } from "./folder-source.tsx";
 import { patienceMs } from "./list-states.tsx";
 import { ensureRows } from "./load-folder.ts";
+
+const ShareButton = lazy(() =>
+  import("../sharing/access-summary.tsx").then((module) => ({ default: module.ShareButton })),
+);
 
 interface DrivePageProps {
   readonly folderId: number;
@@ -30,7 +34,12 @@ export function DrivePage({ folderId: wantedId, rootId }: DrivePageProps): React
     <Sheet
       title={`${name} · Holdfast`}
       lead={<Breadcrumbs folderId={folderId} rootId={rootId} />}
-      actions={<ViewButtons viewKey={folderId} />}
+      actions={
+        <>
+          <Suspense>{folderId !== rootId && <ShareButton folderId={folderId} />}</Suspense>
+          <ViewButtons viewKey={folderId} />
+        </>
+      }
     >
       <FolderList key={folderId} folderId={folderId} rootId={rootId} />
     </Sheet>

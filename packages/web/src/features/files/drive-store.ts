@@ -25,6 +25,8 @@ interface DriveState {
   readonly starredIds: ReadonlySet<number>;
   /** Increases with changes on the server, after which listings are loaded again. */
   readonly changeCount: number;
+  /** Increases with changes that may concern who has access to something. */
+  readonly sharingCount: number;
 }
 
 function initialState(): DriveState {
@@ -39,6 +41,7 @@ function initialState(): DriveState {
     fresh: new Set(),
     starredIds: new Set(),
     changeCount: 0,
+    sharingCount: 0,
   };
 }
 
@@ -151,6 +154,11 @@ export function applyGone(gone: { readonly id: number; readonly parentId: number
     }
     return { folders, tick: state.tick + 1 };
   });
+}
+
+/** Has listings and lists of people loaded again. */
+export function noteSharingChange(): void {
+  useDrive.setState((state) => ({ changeCount: state.changeCount + 1, sharingCount: state.sharingCount + 1 }));
 }
 
 /** Highlights entries for a moment. */

@@ -6,6 +6,7 @@ import { Button } from "../../ui/button.tsx";
 import { EmptyNote } from "../../ui/empty-note.tsx";
 import { openDialog } from "../../ui/overlay-store.ts";
 import { useMedia } from "../../ui/use-media.ts";
+import { useMay } from "./permissions.ts";
 
 /** For a folder that has entries, but none that pass its filters. */
 export function NothingMatches({ onClear }: { readonly onClear: () => void }): ReactNode {
@@ -27,6 +28,9 @@ export function EmptyFolder({
   if (isLinkPage) return <EmptyNote title="This folder is empty" text="What its owner adds later will be here too." />;
   const target = { parentId: folderId, folderName };
   const isTouch = useMedia("(pointer: coarse)");
+  const mayAdd = useMay("add", folderId);
+  if (!mayAdd)
+    return <EmptyNote title="Nothing here yet" text="You can view this folder. Its editors can add to it." />;
   return (
     <EmptyNote
       isDropPlace

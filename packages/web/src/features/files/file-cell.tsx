@@ -13,7 +13,8 @@ import { FolderPicture } from "./folder-picture.tsx";
 import type { DriveEntry } from "./model/entry.ts";
 import { RenameField } from "./rename-field.tsx";
 import { useSelection } from "./selection-store.ts";
-import { StarMark } from "./star-mark.tsx";
+import { EntryMarks } from "./entry-marks.tsx";
+import { useMay } from "./permissions.ts";
 import { Picture } from "./picture.tsx";
 import { UnreadableBadge } from "../../ui/unreadable-badge.tsx";
 
@@ -29,6 +30,7 @@ export const FileCell = memo(function FileCell({
   const entry = useDrive((state) => (id === undefined ? undefined : state.entries.get(id)));
   const isFresh = useDrive((state) => id !== undefined && state.fresh.has(id));
   const isCut = useIsCut(id);
+  const mayMove = useMay("change", id);
   const isRenaming = useSelection((state) => id !== undefined && state.renamingId === id);
   // Ten cells may come and go with each frame of a fast scroll: what only a pointer or the keyboard shows is made for them.
   const [isReached, setReached] = useState(false);
@@ -61,7 +63,7 @@ export const FileCell = memo(function FileCell({
       aria-selected={isSelected}
       data-name={entry.name}
       title={info?.note}
-      draggable={!isRenaming && entry.trashedAtMs === 0}
+      draggable={!isRenaming && entry.trashedAtMs === 0 && mayMove}
       {...drop.attributes}
       onPointerEnter={reach}
       onFocus={reach}
@@ -74,7 +76,7 @@ export const FileCell = memo(function FileCell({
       </div>
       <div className={styles["name"]}>
         {isRenaming ? <RenameField entry={entry} /> : <EntryLink entry={entry} className={styles["label"]} />}
-        <StarMark id={entry.id} />
+        <EntryMarks entry={entry} />
         {hasMenu && <MoreButton name={entry.name} />}
       </div>
       <Summary entry={entry} info={info} />

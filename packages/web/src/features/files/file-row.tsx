@@ -13,7 +13,8 @@ import { formatSize, type DriveEntry } from "./model/entry.ts";
 import { RenameField } from "./rename-field.tsx";
 import type { EntryAction, RowInfo } from "./row-source.ts";
 import { useSelection } from "./selection-store.ts";
-import { StarMark } from "./star-mark.tsx";
+import { EntryMarks } from "./entry-marks.tsx";
+import { may, useMay } from "./permissions.ts";
 import { SmallThumbnail } from "../../ui/thumbnail.tsx";
 import { UnreadableBadge } from "../../ui/unreadable-badge.tsx";
 
@@ -40,6 +41,7 @@ export const FileRow = memo(function FileRow({
   const entry = useDrive((state) => (id === undefined ? undefined : state.entries.get(id)));
   const isFresh = useDrive((state) => id !== undefined && state.fresh.has(id));
   const isCut = useIsCut(id);
+  const mayMove = useMay("change", id);
   const isRenaming = useSelection((state) => id !== undefined && state.renamingId === id);
   const drop = useDropTarget(entry?.kind === "folder" && entry.trashedAtMs === 0 ? id : undefined);
   const classes = [
@@ -61,7 +63,7 @@ export const FileRow = memo(function FileRow({
       style={style}
       data-row={row}
       data-name={entry.name}
-      draggable={!isRenaming && entry.trashedAtMs === 0}
+      draggable={!isRenaming && entry.trashedAtMs === 0 && mayMove}
       {...drop.attributes}
     >
       <div role="rowheader" className={styles["name"]}>
@@ -72,7 +74,7 @@ export const FileRow = memo(function FileRow({
           </span>
         </span>
         {isRenaming ? <RenameField entry={entry} /> : <EntryLink entry={entry} className={styles["label"]} />}
-        <StarMark id={entry.id} />
+        <EntryMarks entry={entry} />
         <UnreadableBadge reason={entry.unreadable} />
         {info !== undefined && !isRenaming && (
           <small className={styles["note"]} title={info.note}>
@@ -86,7 +88,10 @@ export const FileRow = memo(function FileRow({
         {info?.share !== undefined && <i style={{ width: `${info.share * 100}%`, ...kindColour(kindOf(entry)) }} />}
       </div>
       <div role="gridcell" className={styles["moreCell"]}>
-        <RowButtons name={entry.name} actions={actions} />
+        <RowButtons
+          name={entry.name}
+          actions={actions.filter(({ needs, rowLabel }) => rowLabel !== undefined && may(needs ?? "read", entry.id))}
+        />
       </div>
     </div>
   );

@@ -10,6 +10,7 @@ import {
   PencilLine,
   Star,
   StarOff,
+  UserPlus,
 } from "lucide-react";
 import { isLinkPage } from "../../lib/base-path.ts";
 import { chooseFiles } from "../../lib/upload-port.ts";
@@ -19,6 +20,7 @@ import { downloadEntries } from "./download.ts";
 import { folderName } from "./drag.ts";
 import { areStarred, entriesOf } from "./drive-store.ts";
 import { clear, selectAll } from "./model/selection.ts";
+import { may } from "./permissions.ts";
 import { changeSelection, toggleDetails, useSelection } from "./selection-store.ts";
 
 /** What can be added to a folder. */
@@ -36,10 +38,11 @@ export function openFolderMenu(folderId: number | undefined, place: Omit<OpenMen
   const all = { label: "Select all", icon: ListChecks, shortcut: "Ctrl+A", onSelect: () => changeSelection(selectAll) };
   if (folderId === undefined || isLinkPage) return openMenu({ label: "This list", items: [all], ...place });
   const pasting = { label: "Paste", icon: ClipboardPaste, shortcut: "Ctrl+V", onSelect: () => void paste(folderId) };
+  const mayAdd = may("add", folderId);
   const items = [
-    ...newItems(folderId),
-    { ...all, startsGroup: true },
-    ...(useClipboard.getState().ids.size > 0 ? [pasting] : []),
+    ...(mayAdd ? newItems(folderId) : []),
+    { ...all, startsGroup: mayAdd },
+    ...(useClipboard.getState().ids.size > 0 && mayAdd ? [pasting] : []),
     { label: "Download", icon: Download, startsGroup: true, onSelect: () => void downloadEntries([folderId]) },
     ...changeItems(folderId),
     { label: "Details", icon: Info, onSelect: showFolderDetails },
@@ -59,9 +62,17 @@ function changeItems(entryId: number): readonly MenuItem[] {
   const fromId = entriesOf(ids)[0]?.parentId ?? 0;
   const isStarred = areStarred(ids);
   if (fromId === 0) return [];
-  return [
+  const changes = [
     { label: "Rename", icon: PencilLine, onSelect: () => openDialog({ kind: "rename", entryId }) },
     { label: "Move to…", icon: FolderInput, onSelect: () => openDialog({ kind: "move", ids, fromId }) },
+  ];
+  return [
+    {
+      label: may("share", entryId) ? "Share…" : "Who has access",
+      icon: UserPlus,
+      onSelect: () => openDialog({ kind: "share", entryId }),
+    },
+    ...(may("change", entryId) ? changes : []),
     {
       label: isStarred ? "Remove star" : "Star",
       icon: isStarred ? StarOff : Star,

@@ -1,17 +1,19 @@
+import { sharedWithMeId } from "@holdfast/base";
 import { useNavigate } from "@tanstack/react-router";
-import { ChevronRight, HardDrive } from "lucide-react";
+import { ChevronRight, HardDrive, Users } from "lucide-react";
 import { useEffect, useRef, useState, type KeyboardEvent, type ReactNode } from "react";
 import { useShallow } from "zustand/react/shallow";
 import { after } from "../../lib/time.ts";
-import { useDropTarget } from "./drag.ts";
+import { folderName, useDropTarget } from "./drag.ts";
 import { useDrive } from "./drive-store.ts";
 import styles from "./folder-tree.module.css";
 import { loadPage } from "./load-folder.ts";
+import { useMay } from "./permissions.ts";
 
 interface FolderTreeProps {
   readonly rootId: number;
   readonly currentId: number | undefined;
-  /** If given, a click calls this instead of opening the folder. */
+  /** If given, a click calls this instead of opening the folder. Shared folders are offered too then. */
   readonly onChoose?: (id: number) => void;
   /** Folders that cannot be chosen, including their subfolders. */
   readonly disabledIds?: readonly number[];
@@ -22,7 +24,10 @@ const springMs = 700;
 /** The folder tree. Folders load when they are expanded, update live, and are drop targets. */
 export function FolderTree({ rootId, currentId, onChoose, disabledIds = [] }: FolderTreeProps): ReactNode {
   const ancestors = useDrive((state) => (currentId === undefined ? undefined : state.ancestors.get(currentId)));
-  const [expanded, setExpanded] = useState<ReadonlySet<number>>(new Set([rootId]));
+  const [expanded, setExpanded] = useState<ReadonlySet<number>>(new Set([rootId, sharedWithMeId]));
+  const hasShared =
+    (useChildFolders(sharedWithMeId, onChoose !== undefined)?.length ?? 0) > 0 && onChoose !== undefined;
+  const isOutside = ancestors?.[1] === sharedWithMeId && !hasShared;
   const tree = useRef<HTMLUListElement>(null);
   useEffect(() => {
     if (ancestors !== undefined && ancestors.length > 0) setExpanded((known) => new Set([...known, ...ancestors]));
@@ -34,7 +39,14 @@ export function FolderTree({ rootId, currentId, onChoose, disabledIds = [] }: Fo
       else next.delete(id);
       return next;
     });
-  const context: TreeContext = { rootId, currentId, expanded, setOpen, onChoose, disabledIds };
+  const context: TreeContext = {
+    rootId,
+    currentId: isOutside ? undefined : currentId,
+    expanded,
+    setOpen,
+    onChoose,
+    disabledIds,
+  };
   return (
     <ul
       ref={tree}
@@ -44,6 +56,7 @@ export function FolderTree({ rootId, currentId, onChoose, disabledIds = [] }: Fo
       onKeyDown={(event) => onTreeKey(event, context)}
     >
       <TreeNode id={rootId} parentId={0} level={1} context={context} />
+      {hasShared && <TreeNode id={sharedWithMeId} parentId={0} level={1} context={context} />}
     </ul>
   );
 }
@@ -69,7 +82,8 @@ function TreeNode({
   readonly context: TreeContext;
 }): ReactNode {
   const navigate = useNavigate();
-  const name = useDrive((state) => state.entries.get(id)?.name ?? "");
+  const name = useDrive(() => folderName(id));
+  const mayAdd = useMay("add", id);
   const isExpanded = context.expanded.has(id);
   const childIds = useChildFolders(id, isExpanded);
   const { isOver, attributes } = useDropTarget(id);
@@ -78,10 +92,12 @@ function TreeNode({
     [isOver, isExpanded, context, id],
   );
   const isRoot = id === context.rootId;
+  const isTop = level === 1;
+  const TopIcon = isRoot ? HardDrive : Users;
   const isCurrent = id === context.currentId;
   const isDisabled = context.disabledIds.includes(id);
   const choose = () => {
-    if (isDisabled) return;
+    if (isDisabled || !mayAdd) return;
     if (context.onChoose !== undefined) context.onChoose(id);
     else void (isRoot ? navigate({ to: "/" }) : navigate({ to: "/f/$folderId", params: { folderId: String(id) } }));
   };
@@ -92,23 +108,23 @@ function TreeNode({
         role="treeitem"
         aria-level={level}
         aria-selected={isCurrent}
-        aria-disabled={isDisabled}
+        aria-disabled={isDisabled || !mayAdd}
         {...(hasTwisty ? { "aria-expanded": isExpanded } : {})}
         data-id={id}
         data-parent={parentId}
         tabIndex={isCurrent || (context.currentId === undefined && isRoot) ? 0 : -1}
         className={[
           styles["line"],
-          isRoot ? styles["root"] : "",
+          isTop ? styles["root"] : "",
           isCurrent ? styles["current"] : "",
           isOver ? styles["over"] : "",
         ].join(" ")}
-        style={{ paddingLeft: isRoot ? 10 : 14 + (level - 1) * 12 }}
+        style={{ paddingLeft: isTop ? 10 : 14 + (level - 1) * 12 }}
         onClick={choose}
         {...attributes}
       >
-        {isRoot && <HardDrive size={20} strokeWidth={1.5} aria-hidden />}
-        {!isRoot && (
+        {isTop && <TopIcon size={20} strokeWidth={1.5} aria-hidden />}
+        {!isTop && (
           <span
             className={`${styles["twisty"]} ${isExpanded ? styles["open"] : ""}`}
             style={{ visibility: hasTwisty ? "visible" : "hidden" }}
@@ -121,7 +137,7 @@ function TreeNode({
             <ChevronRight size={14} />
           </span>
         )}
-        <span className={styles["name"]}>{isRoot ? "My files" : name}</span>
+        <span className={styles["name"]}>{name}</span>
       </div>
       {isExpanded && childIds !== undefined && childIds.length > 0 && (
         <ul role="group">

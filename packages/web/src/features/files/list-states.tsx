@@ -5,6 +5,7 @@ import type { Failure } from "../../lib/failure.ts";
 import { after } from "../../lib/time.ts";
 import { Button } from "../../ui/button.tsx";
 import gridStyles from "./file-grid.module.css";
+import { accessLost } from "./load-folder.ts";
 import styles from "./state-note.module.css";
 
 /** What loads faster than this appears without a placeholder. */
@@ -26,7 +27,7 @@ export function ListFailure({
   readonly failure: Failure;
   readonly onRetry: () => Promise<unknown>;
 }): ReactNode {
-  const failure = given.kind === "notFound" ? absent : given;
+  const failure = given.kind === "notFound" && given !== accessLost ? absent : given;
   const [isPending, start] = useTransition();
   return (
     <div className={styles["note"]} role="alert">

@@ -4,7 +4,17 @@ import { isRetryable } from "../../lib/failure.ts";
 import { drive, fromConnect, reportSignedOut } from "../../lib/rpc.ts";
 import { randomFraction } from "../../lib/random.ts";
 import { after, delay } from "../../lib/time.ts";
-import { applyEntry, applyGone, markFresh, unmarkFresh, useDrive } from "./drive-store.ts";
+import {
+  applyEntry,
+  applyGone,
+  entriesOf,
+  markFresh,
+  noteSharingChange,
+  setFolderPages,
+  unmarkFresh,
+  useDrive,
+} from "./drive-store.ts";
+import { loadPage } from "./load-folder.ts";
 import { entryFromWire } from "./model/entry.ts";
 import { takeOwnChange } from "./own-changes.ts";
 import { withAllStale, withFeedFrom } from "./model/folder-pages.ts";
@@ -82,6 +92,11 @@ export function takeMessage(message: FeedMessage): void {
       return { folders, changeCount: state.changeCount + 1 };
     });
   }
+  if (message.isReset) {
+    noteSharingChange();
+    // A folder may be shared again.
+    for (const folderId of useDrive.getState().failures.keys()) void loadPage(folderId, 0);
+  }
   applyChanges(message.changes, message.index);
   useDrive.setState((state) => ({
     connection: "live",
@@ -122,9 +137,11 @@ function applyChanges(changes: readonly Change[], atIndex: number): void {
   for (const { change } of changes) {
     if (change.case === "entry" && change.value.entry !== undefined) {
       const entry = entryFromWire(change.value.entry);
+      if ([entry, ...entriesOf([entry.id])].some(({ isShared }) => isShared)) noteSharingChange();
       applyEntry(entry, { sourceParentId: safeInteger(change.value.sourceParentId), atIndex });
       touched.push(entry.id);
     } else if (change.case === "entryGone") {
+      outdateSharedBelow(safeInteger(change.value.entryId));
       applyGone({ id: safeInteger(change.value.entryId), parentId: safeInteger(change.value.parentId), atIndex });
     }
   }
@@ -133,6 +150,14 @@ function applyChanges(changes: readonly Change[], atIndex: number): void {
   if (fresh.length === 0 || fresh.length > 100) return;
   markFresh(fresh);
   after(tintMs, () => unmarkFresh(fresh));
+}
+
+/** When somebody else's folder is gone, so is the access to what is in it. Loading an open folder again finds that out. */
+function outdateSharedBelow(goneId: number): void {
+  const { entries, folders, ancestors } = useDrive.getState();
+  if (entries.get(goneId)?.role === undefined) return;
+  for (const [id, pages] of folders)
+    if (id === goneId || ancestors.get(id)?.includes(goneId) === true) setFolderPages(id, withAllStale(pages));
 }
 
 /** Aborts when `outer` does or when the browser is online again. */

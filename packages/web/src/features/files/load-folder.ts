@@ -1,10 +1,18 @@
-import { safeInteger } from "@holdfast/base";
-import { explainFailure } from "../../lib/failure.ts";
+import { safeInteger, sharedWithMeId } from "@holdfast/base";
+import { explainFailure, type Failure } from "../../lib/failure.ts";
 import { drive } from "../../lib/rpc.ts";
 import { folderPages, storeEntries, setFolderPages, useDrive } from "./drive-store.ts";
 import { entryFromWire } from "./model/entry.ts";
-import { pageRowsMax, pagesToFetch, withPage } from "./model/folder-pages.ts";
+import { emptyFolderPages, pageRowsMax, pagesToFetch, withPage } from "./model/folder-pages.ts";
 import { idsInRange, rowsOfPages } from "./model/rows.ts";
+
+/** The failure of a shared folder that could be loaded before. */
+export const accessLost: Failure = {
+  kind: "notFound",
+  title: "You no longer have access to this folder.",
+  advice: "Its share has ended, or it was moved or deleted. Ask its owner if you still need it.",
+  requestId: "",
+};
 
 const requestsMax = 3;
 let wanted: { readonly folderId: number; readonly page: number }[] = [];
@@ -111,6 +119,9 @@ async function fetchPage(folderId: number, page: number): Promise<void> {
       };
     });
   } catch (thrown) {
-    useDrive.setState((state) => ({ failures: new Map(state.failures).set(folderId, explainFailure(thrown)) }));
+    const failure = explainFailure(thrown);
+    const isLost = failure.kind === "notFound" && useDrive.getState().ancestors.get(folderId)?.[1] === sharedWithMeId;
+    useDrive.setState((state) => ({ failures: new Map(state.failures).set(folderId, isLost ? accessLost : failure) }));
+    if (isLost) setFolderPages(folderId, emptyFolderPages);
   }
 }

@@ -8,6 +8,7 @@ import { Modal } from "../../ui/modal.tsx";
 import { closeDialog } from "../../ui/overlay-store.ts";
 import { useThrottled } from "../../ui/use-throttled.ts";
 import { isComposing } from "../../ui/use-window-event.ts";
+import { copyEntries } from "./copy-entries.ts";
 import { folderName } from "./drag.ts";
 import styles from "./drive-overlays.module.css";
 import { entriesOf, storeEntries } from "./drive-store.ts";
@@ -15,20 +16,23 @@ import { FolderTree } from "./folder-tree.tsx";
 import { loadPage } from "./load-folder.ts";
 import { nameProblem } from "./model/entry-name.ts";
 import { entryFromWire } from "./model/entry.ts";
-import { createFolder, moveEntries } from "./operations.ts";
+import { moveEntries } from "./move-entries.ts";
+import { createFolder } from "./operations.ts";
+import { may } from "./permissions.ts";
 
 const typingMs = 100;
 
 interface MoveDialogProps {
   readonly ids: readonly number[];
-  /** The folder that they are in; 0 if they are in several. */
-  readonly fromId: number;
+  /** The folder that they are moved from; 0 if they are in several. Without it they are copied. */
+  readonly fromId?: number;
   readonly rootId: number;
 }
 
-/** Moves entries without dragging. The target is chosen in the tree, found by its name, or made on the spot. */
+/** Moves or copies entries without dragging. The target is chosen in the tree, found by its name, or made on the spot. */
 export function MoveDialog({ ids, fromId, rootId }: MoveDialogProps): ReactNode {
-  const [targetId, setTargetId] = useState(fromId);
+  const [targetId, setTargetId] = useState(fromId ?? rootId);
+  const verb = fromId === undefined ? "Copy" : "Move";
   const [typed, setTyped] = useState("");
   const field = useRef<HTMLInputElement>(null);
   const folders = useRef<HTMLDivElement>(null);
@@ -36,7 +40,7 @@ export function MoveDialog({ ids, fromId, rootId }: MoveDialogProps): ReactNode 
   const what = ids.length === 1 ? `“${entriesOf(ids)[0]?.name ?? ""}”` : formatItems(ids.length, "item");
   const move = () => {
     closeDialog();
-    void moveEntries(ids, targetId);
+    void (fromId === undefined ? copyEntries : moveEntries)(ids, targetId);
   };
   /** After this, Enter moves. */
   const settleOn = (id: number) => {
@@ -53,7 +57,7 @@ export function MoveDialog({ ids, fromId, rootId }: MoveDialogProps): ReactNode 
   };
   return (
     <Modal
-      title={`Move ${what}`}
+      title={`${verb} ${what}`}
       onClose={closeDialog}
       // A phone's keyboard would cover the tree.
       initialFocus={matchMedia("(hover: none)").matches ? folders : field}
@@ -61,7 +65,7 @@ export function MoveDialog({ ids, fromId, rootId }: MoveDialogProps): ReactNode 
         <>
           <Button onClick={closeDialog}>Cancel</Button>
           <Button ref={moveButton} look="primary" disabled={targetId === fromId} onClick={move}>
-            {targetId === fromId ? "Choose a folder" : `Move to ${folderName(targetId)}`}
+            {targetId === fromId ? "Choose a folder" : `${verb} to ${folderName(targetId)}`}
           </Button>
         </>
       }
@@ -113,7 +117,7 @@ function FoundFolders({ typed, targetId, movedIds, onChoose }: FoundFoldersProps
         .flatMap(({ entry, folderPath }) => (entry === undefined ? [] : { ...entryFromWire(entry), folderPath }))
         .filter(({ id }) => !movedIds.includes(id));
       storeEntries(hits);
-      return { hits, hasMore: page.cursor !== 0n };
+      return { hits: hits.filter(({ id }) => may("add", id)), hasMore: page.cursor !== 0n };
     },
     placeholderData: (previous) => previous,
   });

@@ -1,5 +1,5 @@
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
-import { HoldfastError, extensionOf } from "@holdfast/base";
+import { extensionOf } from "@holdfast/base";
 import { randomHex } from "../../lib/random.ts";
 import { drive } from "../../lib/rpc.ts";
 import { applyEntry, applyGone, entriesOf, folderPages, setFolderPages, useDrive } from "./drive-store.ts";
@@ -23,24 +23,6 @@ export async function renameEntry(entry: DriveEntry, name: string): Promise<void
     done: () => (hasNewExtension ? `Renamed, with another extension: ${name}` : `Renamed to ${name}`),
     refused: "could not be renamed",
     act: () => move(entry, { parentId: entry.parentId, name }),
-    undo: putBack,
-  });
-}
-
-/** Moves entries to another folder. If a name exists there, the entry gets a number. */
-export async function moveEntries(ids: readonly number[], targetId: number): Promise<void> {
-  const { entries } = useDrive.getState();
-  const moving = entriesOf(ids).filter((entry) => entry.parentId !== targetId);
-  const targetName = entries.get(targetId)?.name;
-  const where = targetName === undefined || targetName === "" ? "My files" : targetName;
-  await runBulkAction(moving, {
-    done: (what) => `Moved ${what} to ${where}`,
-    doing: (what) => `Moving ${what} to ${where}`,
-    refused: "could not be moved",
-    act: (entry) => {
-      if (entry.id === targetId) throw new HoldfastError("wouldCycle", "A folder cannot go into itself");
-      return move(entry, { parentId: targetId, name: entry.name });
-    },
     undo: putBack,
   });
 }
@@ -114,7 +96,8 @@ export async function emptyTrash(): Promise<void> {
   useDrive.setState((state) => ({ changeCount: state.changeCount + 1 }));
 }
 
-async function putBack(changed: readonly DriveEntry[]): Promise<void> {
+/** Gives entries the folders and names that they had. */
+export async function putBack(changed: readonly DriveEntry[]): Promise<void> {
   await runBulkAction(changed, {
     refused: "could not be put back",
     act: (before) => move(current(before), { parentId: before.parentId, name: before.name }),
@@ -122,7 +105,10 @@ async function putBack(changed: readonly DriveEntry[]): Promise<void> {
 }
 
 /** Moves or renames an entry. A rename is shown at once and undone if the server refuses it. */
-async function move(entry: DriveEntry, target: { readonly parentId: number; readonly name: string }): Promise<void> {
+export async function move(
+  entry: DriveEntry,
+  target: { readonly parentId: number; readonly name: string },
+): Promise<void> {
   const isRename = target.parentId === entry.parentId;
   if (isRename) applyEntry({ ...entry, name: target.name }, { sourceParentId: entry.parentId, atIndex: 0 });
   try {

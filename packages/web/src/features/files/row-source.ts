@@ -1,3 +1,4 @@
+import type { Action } from "@holdfast/base";
 import type { LucideIcon } from "lucide-react";
 import type { ReactNode } from "react";
 import type { Failure } from "../../lib/failure.ts";
@@ -96,6 +97,8 @@ export interface EntryAction {
   readonly isListOnly?: boolean;
   /** If given, each row has a button with this label instead of the one for the menu. */
   readonly rowLabel?: (name: string) => string;
+  /** It is offered only if the user's role allows this on all selected entries. */
+  readonly needs?: Action;
   /** `single`: the entry, if exactly one is selected. `ids` can be empty if all rows are. Default: always. */
   readonly appliesTo?: (single: DriveEntry | undefined, source: RowSource, ids: readonly number[]) => boolean;
   /** `ids` is not empty. */

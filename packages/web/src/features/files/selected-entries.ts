@@ -3,13 +3,19 @@ import { explainFailure } from "../../lib/failure.ts";
 import { openMenu, type OpenMenu } from "../../ui/overlay-store.ts";
 import { showToast } from "../../ui/toast-store.ts";
 import { useDrive } from "./drive-store.ts";
+import { may } from "./permissions.ts";
 import type { EntryAction, List, RowSource } from "./row-source.ts";
 import { useSelection } from "./selection-store.ts";
 
 /** The actions of a source that apply to these entries. */
 export function actionsFor(source: RowSource, ids: readonly number[]): readonly EntryAction[] {
   const single = ids.length === 1 ? useDrive.getState().entries.get(ids[0] ?? 0) : undefined;
-  return source.actions.filter(({ appliesTo }) => appliesTo?.(single, source, ids) ?? true);
+  // With all rows selected, the first stands for them.
+  const judged = ids.length > 0 ? ids : [source.rows.idAt(0) ?? 0];
+  return source.actions.filter(
+    ({ needs, appliesTo }) =>
+      (needs === undefined || judged.every((id) => may(needs, id))) && (appliesTo?.(single, source, ids) ?? true),
+  );
 }
 
 export function openSelectionMenu(list: List, place: Omit<OpenMenu, "label" | "items">): void {

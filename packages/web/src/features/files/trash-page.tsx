@@ -6,9 +6,11 @@ import { ArrowLeft, ChevronRight, RotateCcw, Trash2 } from "lucide-react";
 import { useState, type ReactNode } from "react";
 import { explainFailure } from "../../lib/failure.ts";
 import { formatFolderPath, formatItems } from "../../lib/format.ts";
+import { nameFor, nameOf } from "../../lib/profile-words.ts";
 import { drive } from "../../lib/rpc.ts";
 import { nowMs } from "../../lib/time.ts";
 import { Button } from "../../ui/button.tsx";
+import { useChrome } from "../../ui/chrome-store.ts";
 import { EmptyNote } from "../../ui/empty-note.tsx";
 import { openDialog } from "../../ui/overlay-store.ts";
 import { showToast } from "../../ui/toast-store.ts";
@@ -19,7 +21,9 @@ import { entriesOf, forgetFolder } from "./drive-store.ts";
 import { ListingSheet, useListing, type ListingPage } from "./listing.tsx";
 import { serverOrder } from "./model/entry-order.ts";
 import { entryFromWire, type DriveEntry } from "./model/entry.ts";
+import { idsInRange } from "./model/rows.ts";
 import { emptyTrash, purgeEntries, restoreEntries } from "./operations.ts";
+import { may } from "./permissions.ts";
 import type { EntryAction } from "./row-source.ts";
 
 const actions: readonly EntryAction[] = [
@@ -37,6 +41,7 @@ const actions: readonly EntryAction[] = [
     shortcut: "Del",
     isDangerous: true,
     barWord: "Delete permanently",
+    needs: "purge",
     rowLabel: (name) => `Delete ${name} permanently`,
     run: (ids) => {
       const entries = entriesOf(ids);
@@ -90,7 +95,11 @@ function Trash({ folderId }: { readonly folderId: number }): ReactNode {
       ),
   });
   const count = trash.whole?.count ?? trash.rows.count ?? 0;
-  const askToEmpty = () => askToDelete(formatItems(count, "item"), () => void emptyTrash().catch(tellFailure));
+  // What the user deleted from other people's folders stays. How much that is is known once all rows are loaded.
+  const ownCount =
+    count - idsInRange(trash.rows, 0, (trash.rows.count ?? 0) - 1).filter((id) => !may("purge", id)).length;
+  const doomed = ownCount === count ? formatItems(count, "item") : "your own items";
+  const askToEmpty = () => askToDelete(doomed, () => void emptyTrash().catch(tellFailure));
   const restore = async (entry: DriveEntry) => {
     await restoreEntries([entry]);
     const isRestored = entriesOf([entry.id])[0]?.trashedAtMs === 0;
@@ -109,7 +118,7 @@ function Trash({ folderId }: { readonly folderId: number }): ReactNode {
   };
   const buttons =
     folder === undefined ? (
-      count > 0 && <Button onClick={askToEmpty}>Empty the trash</Button>
+      ownCount > 0 && <Button onClick={askToEmpty}>Empty the trash</Button>
     ) : (
       <Button aria-label="Restore folder" onClick={() => void restore(folder)}>
         <RotateCcw size={16} aria-hidden />
@@ -173,8 +182,8 @@ function pageOf(page: ListTrashResponse): ListingPage<Uint8Array> {
   return {
     rows: page.entries.map((entry, row) => ({
       entry,
-      note: `${isExpiring ? `${expiryText(safeInteger(page.expiresAtMs[row] ?? 0n))} · ` : ""}${originText(page.origins[row])}`,
-      place: originText(page.origins[row]),
+      note: `${peopleText(page.origins[row])}${isExpiring ? `${expiryText(safeInteger(page.expiresAtMs[row] ?? 0n))} · ` : ""}${originText(page.origins[row])}`,
+      place: peopleText(page.origins[row]) + originText(page.origins[row]),
       atMs: safeInteger(entry.trashedAtMs),
     })),
     next: page.cursor.length > 0 ? page.cursor : undefined,
@@ -188,9 +197,16 @@ function expiryText(expiresAtMs: number): string {
   return days < 1 ? "less than a day left" : `${formatItems(days, "day")} left`;
 }
 
+/** Who deleted an entry and whose it is, unless that is all the user. It ends with a separator. */
+function peopleText({ trashedBy, owner }: Partial<TrashOrigin> = {}): string {
+  const deleter = trashedBy === undefined ? "" : `deleted by ${nameFor(trashedBy, useChrome.getState().email)} · `;
+  return `${deleter}${owner === undefined ? "" : `belongs to ${nameOf(owner)} · `}`;
+}
+
 /** Describes the former folder of an entry. */
 function originText(origin: TrashOrigin | undefined): string {
   if (origin === undefined) return "";
+  if (origin.path === "" && origin.owner !== undefined) return "its folder is gone";
   return origin.path === "" ? "its folder is gone · goes back to My files" : `from ${formatFolderPath(origin.path)}`;
 }
 

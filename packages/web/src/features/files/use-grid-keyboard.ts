@@ -7,7 +7,7 @@ import { useDrive } from "./drive-store.ts";
 import { openFolderMenu } from "./folder-menu.ts";
 import { clear, focusOn, selectAll, selectedCount, selectOnly, selectRange, toggle } from "./model/selection.ts";
 import { emptyTypeAhead, findTyped, withLetter } from "./model/type-ahead.ts";
-import type { List, RowSource } from "./row-source.ts";
+import type { EntryAction, List, RowSource } from "./row-source.ts";
 import { actionsFor, openSelectionMenu, withSelected } from "./selected-entries.ts";
 import { changeSelection, toggleDetails, useSelection } from "./selection-store.ts";
 import { focusTarget, isListCovered } from "./use-list-focus.ts";
@@ -120,17 +120,17 @@ function listKey(grid: GridKeyboard, event: KeyboardEvent): boolean {
 function actionKey({ list, count }: GridKeyboard, event: KeyboardEvent): boolean {
   const { source } = list;
   const pressed = shortcutOf(event);
-  const action = source.actions.find(({ shortcut }) => shortcut === pressed);
+  const hasKey = ({ shortcut }: EntryAction) => shortcut === pressed;
   // Away from the list, the focused entry is not marked, and Ctrl+C may be meant for marked text.
   const isMeant =
     isWithin(event, "[role=grid]") ||
     (selectedCount(useSelection.getState().selection, count) > 0 && getSelection()?.type !== "Range");
-  if (action === undefined || !isMeant) return false;
+  if (!source.actions.some(hasKey) || !isMeant) return false;
   if (event.repeat) return true;
   const { focusId = 0 } = useSelection.getState().selection;
-  void withSelected(source, (ids) => {
-    if (actionsFor(source, ids).includes(action)) action.run(ids, list, "key");
-    else if (pressed === "F2" && source.has(focusId)) action.run([focusId], list, "key");
+  void withSelected(source, (selected) => {
+    const ids = pressed === "F2" && selected.length > 1 && source.has(focusId) ? ([focusId] as const) : selected;
+    actionsFor(source, ids).find(hasKey)?.run(ids, list, "key");
   });
   return true;
 }

@@ -1,10 +1,12 @@
 import { useRef, type ReactNode } from "react";
 import { nowMs } from "../../lib/time.ts";
 import { contentsOfDrop, offerUpload } from "../../lib/upload-port.ts";
+import { showToast } from "../../ui/toast-store.ts";
 import { fields, isWithin, popups, useWindowEvent } from "../../ui/use-window-event.ts";
 import { paste } from "./clipboard.ts";
 import { entriesType, folderName, noDrag, useDrag } from "./drag.ts";
 import { pastedName } from "./model/entry-name.ts";
+import { may } from "./permissions.ts";
 import styles from "./window-drop.module.css";
 
 interface WindowDropProps {
@@ -24,6 +26,8 @@ export function WindowDrop({ folderId, rootId }: WindowDropProps): ReactNode {
   const onOver = (event: DragEvent) => {
     const target = targetOf(event, openId);
     if (target.targetId !== undefined) event.preventDefault();
+    if (target.targetId !== undefined && !may("add", target.targetId) && event.dataTransfer !== null)
+      event.dataTransfer.dropEffect = "none";
     useDrag.setState(target);
   };
   useWindowEvent("dragenter", onOver);
@@ -37,18 +41,27 @@ export function WindowDrop({ folderId, rootId }: WindowDropProps): ReactNode {
     useDrag.setState(noDrag);
     if (targetId === undefined || event.dataTransfer === null || event.defaultPrevented) return;
     event.preventDefault();
-    if (ids.length > 0) void import("./operations.ts").then(({ moveEntries }) => moveEntries(ids, targetId));
+    if (isRefused(targetId)) return;
+    if (ids.length > 0) void import("./move-entries.ts").then(({ moveEntries }) => moveEntries(ids, targetId));
     else offerUpload({ parentId: targetId, folderName: folderName(targetId), ...contentsOfDrop(event.dataTransfer) });
   });
   usePaste(folderId, openId);
   if (uploadTargetId === undefined) return null;
+  const mayAdd = may("add", uploadTargetId);
   return (
-    <div className={`${styles["window"]} ${isAimed ? "" : styles["whole"]}`}>
+    <div className={`${styles["window"]} ${isAimed || !mayAdd ? "" : styles["whole"]}`}>
       <p role="status">
-        Drop to upload to <b>{folderName(uploadTargetId)}</b>
+        {mayAdd ? "Drop to upload to" : "You can’t add to"} <b>{folderName(uploadTargetId)}</b>
       </p>
     </div>
   );
+}
+
+/** Tells the user if their role does not let them add to a folder. */
+function isRefused(folderId: number): boolean {
+  const mayAdd = may("add", folderId);
+  if (!mayAdd) showToast(`You can’t add to ${folderName(folderId)}`, { detail: "Only its editors can." });
+  return !mayAdd;
 }
 
 function targetOf({ target, dataTransfer }: DragEvent, openId: number): typeof noDrag {
@@ -58,7 +71,7 @@ function targetOf({ target, dataTransfer }: DragEvent, openId: number): typeof n
   const aimed = target instanceof Element ? target.closest<HTMLElement>("[data-drop-folder]") : null;
   const aimedId = Number(aimed?.dataset["dropFolder"]);
   const isAimed = aimed !== null && (isFiles || (ids.length > 0 && !ids.includes(aimedId)));
-  return { ids, isAimed, targetId: isAimed ? aimedId : isFiles ? openId : undefined };
+  return { ids, isAimed: isAimed && may("add", aimedId), targetId: isAimed ? aimedId : isFiles ? openId : undefined };
 }
 
 /** Uploads pasted files and pictures. Without any, pastes the entries that were copied or cut. */
@@ -71,6 +84,7 @@ function usePaste(folderId: number | undefined, parentId: number): void {
     const { clipboardData } = event;
     if (clipboardData === null || isAccident.current || isWithin(event, `${fields}, ${popups}`)) return;
     event.preventDefault();
+    if (isRefused(parentId)) return;
     if (clipboardData.files.length === 0) return void (folderId !== undefined && paste(folderId));
     const contents = contentsOfDrop(clipboardData);
     const files = contents.files?.map((file) => new File([file], pastedName(file.name, nowMs()), file));

@@ -10,6 +10,8 @@ export interface ExistingFile extends Pictured {
   readonly isSame: boolean;
   /** Its content is lost. It is never the same then, because an upload is the way to get it back. */
   readonly isLost: boolean;
+  /** Others have access to it, and may be able to replace it too. */
+  readonly isShared: boolean;
 }
 
 interface LocalFile {
@@ -43,6 +45,7 @@ export async function findExisting(
       modifiedAtMs: safeInteger(entry.modifiedAtMs),
       isSame: !isLost && (await hasSameBytes(entry, local)),
       isLost,
+      isShared: [...folder.ancestors, folder.entry, entry].some((one) => one.isShared === true),
     };
   } catch (thrown) {
     if (isHoldfastError(thrown, "notFound")) return undefined;

@@ -4,7 +4,7 @@ import { drive } from "../../lib/rpc.ts";
 import { isFinished, type UploadItem } from "./model/upload-item.ts";
 
 /** A warning if files need more space than is left; otherwise undefined. What fits is stored all the same. */
-export async function checkRoom(items: Iterable<UploadItem>): Promise<string | undefined> {
+export async function checkRoom(items: Iterable<UploadItem>, folderId: number): Promise<string | undefined> {
   if (isLinkPage) return undefined;
   const usage = await drive.getUsage({}).catch(() => undefined);
   if (usage === undefined) return undefined;
@@ -13,6 +13,9 @@ export async function checkRoom(items: Iterable<UploadItem>): Promise<string | u
   for (const item of items) if (!isFinished(item)) neededBytes += item.sizeBytes;
   const freeBytes = safeInteger(usage.freeBytes);
   if (neededBytes <= freeBytes) return undefined;
+  // What goes into somebody else's folder counts for them, and their space is not known here.
+  const folder = await drive.getEntry({ entryId: BigInt(folderId) }).catch(() => undefined);
+  if (folder?.entry?.role !== undefined) return undefined;
   // Versions give way to the quota, not to a full cluster.
   const isQuotaShort = usage.quotaBytes > 0n && usage.usedBytes + BigInt(neededBytes) > usage.quotaBytes;
   const hasOlder = isQuotaShort && (usage.oldVersions?.bytes ?? 0n) > 0n;

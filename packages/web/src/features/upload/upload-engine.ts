@@ -15,6 +15,7 @@ import { hasUnfinished, summarize, type UploadSummary } from "./model/upload-sum
 import { classifyFailure, sendRequest, type ItemEffect, type RequestOutcome } from "./upload-requests.ts";
 import { forgetUpload, recallUpload, rememberUpload, type FileIdentity } from "./upload-memory.ts";
 import { BatchLog, takeOver, type BatchTarget, type SavedBatch, type SavedHandles } from "./saved-batches.ts";
+import { tellIfOvertaken } from "./overtaken.ts";
 import { checkRoom } from "./short-room.ts";
 import { chunkFiles, join, walkEntries, walkHandles, type WalkChunk } from "./walk-drop.ts";
 
@@ -36,6 +37,7 @@ interface OpenBatch {
   readonly log: BatchLog;
   /** Files that an earlier page has uploaded. */
   readonly earlierCount: number;
+  readonly replaced?: UploadOffer["replaced"];
   /** All its files are in the queue. */
   isCounted: boolean;
 }
@@ -100,7 +102,11 @@ export async function takeOffer(
   const target = { account, parentId: offer.parentId, folderName: offer.folderName };
   const log = new BatchLog(target);
   if (offer.handles !== undefined) log.keepHandles(offer.handles);
-  await queueFiles({ ...target, chunks, unreadable }, { log, earlierCount: 0, isCounted: false }, partSizeBytes);
+  await queueFiles(
+    { ...target, chunks, unreadable },
+    { log, earlierCount: 0, isCounted: false, replaced: offer.replaced },
+    partSizeBytes,
+  );
 }
 
 /** Continues an interrupted upload. */
@@ -125,7 +131,7 @@ async function queueFiles(
 ): Promise<void> {
   const { account, parentId, chunks, unreadable } = batch;
   const target = uploadQueue(partSizeBytes);
-  const batchId = target.openBatch(batch);
+  const batchId = target.openBatch(batch, open.replaced && "replace");
   useUploads.setState({ account });
   let found = 0;
   for await (const chunk of chunks) {
@@ -143,7 +149,7 @@ async function queueFiles(
   openBatches.set(batchId, open);
   isDirty = true;
   mirror();
-  void checkRoom(target.items.values()).then((warning) =>
+  void checkRoom(target.items.values(), parentId).then((warning) =>
     useUploads.setState(({ summary }) => ({ roomWarning: summary.moving > 0 ? warning : undefined })),
   );
   if (unreadable.length > 0)
@@ -240,6 +246,9 @@ function onOutcome(item: UploadItem, outcome: RequestOutcome): void {
   const target = uploadQueue();
   if (outcome.kind === "partStored") target.partStored(item.id, outcome.part);
   else if (outcome.kind === "completed") {
+    const existing = existingFiles.get(item.id);
+    const seen = existing?.isShared === true ? existing : openBatches.get(item.batchId)?.replaced;
+    if (seen !== undefined && item.sent?.choice === "replace") void tellIfOvertaken(item.name, seen);
     target.completed(item.id);
     finish(item);
   } else if (outcome.kind === "compared") {

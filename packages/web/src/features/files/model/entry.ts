@@ -31,6 +31,14 @@ export interface DriveEntry {
   readonly sha256: string;
   /** Set if the content can't be read. */
   readonly unreadable?: UnreadableReason | undefined;
+  /** A person or a team folder. */
+  readonly ownerId?: number;
+  /** One of `roles`; undefined for the user's own entries. */
+  readonly role?: number | undefined;
+  /** It has shares of its own. */
+  readonly isShared?: boolean | undefined;
+  /** It has links of its own. */
+  readonly hasLink?: boolean | undefined;
 }
 
 /** What is in a folder, at any depth. */
@@ -67,6 +75,10 @@ export function entryFromWire(wire: Entry): DriveEntry {
     versionId: safeInteger(wire.versionId),
     sha256: toHex(wire.sha256),
     unreadable: unreadableReason(wire.unreadable),
+    ownerId: safeInteger(wire.ownerId),
+    role: wire.role,
+    isShared: wire.isShared,
+    hasLink: wire.hasLink,
   };
 }
 

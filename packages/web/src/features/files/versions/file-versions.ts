@@ -9,6 +9,7 @@ import { showFailure } from "../../../ui/failure-toast.ts";
 import { showToast } from "../../../ui/toast-store.ts";
 import type { DriveEntry } from "../model/entry.ts";
 import { formatDayAndTime } from "../model/short-date.ts";
+import { may } from "../permissions.ts";
 
 /** A file's versions, newest first. They are loaded again whenever the file changes, here or elsewhere. */
 export function useVersions(entry: DriveEntry): { versions: readonly Version[] | undefined; error: Error | null } {
@@ -44,9 +45,9 @@ export function authorAndSize({ authorEmail, sizeBytes }: Version): string {
   return `${author} · ${formatBytes(safeInteger(sizeBytes))}`;
 }
 
-/** Whether its content can become the current one. */
-export function isRestorable({ isCurrent, unreadable }: Version): boolean {
-  return !isCurrent && unreadableReason(unreadable) !== "lost";
+/** Whether the user can make its content the file's current one. */
+export function isRestorable(file: DriveEntry, { isCurrent, unreadable }: Version): boolean {
+  return !isCurrent && may("edit", file.id) && unreadableReason(unreadable) !== "lost";
 }
 
 /** The fields that name a version in a command, with a new request id. */

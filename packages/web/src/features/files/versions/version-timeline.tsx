@@ -15,6 +15,7 @@ import { useNow } from "../../../ui/use-now.ts";
 import panelStyles from "../details-panel.module.css";
 import { save } from "../download.ts";
 import type { DriveEntry } from "../model/entry.ts";
+import { may } from "../permissions.ts";
 import { useSelection } from "../selection-store.ts";
 import {
   asOfVersion,
@@ -135,24 +136,35 @@ function menuOf(entry: DriveEntry, version: Version, title: string): MenuItem[] 
     });
   const items: (MenuItem | false)[] = [
     { label: "Show", icon: Eye, onSelect: () => show(entry, version) },
-    isRestorable(version) && { label: "Restore", icon: RotateCcw, onSelect: () => void restoreVersion(entry, version) },
+    isRestorable(entry, version) && {
+      label: "Restore",
+      icon: RotateCcw,
+      onSelect: () => void restoreVersion(entry, version),
+    },
     unreadableReason(version.unreadable) !== "lost" && {
       label: "Download",
       icon: Download,
       onSelect: () => save(versionUrl(asOfVersion(entry, version))),
     },
-    {
+    may("edit", entry.id) && {
       label: "Name and pin…",
       icon: PencilLine,
       startsGroup: true,
       onSelect: () => openDialog({ kind: "versionName", entryId: entry.id, versionId, name }),
     },
-    {
+    may("edit", entry.id) && {
       label: isKept ? "Unpin" : "Pin",
       icon: isKept ? PinOff : Pin,
       onSelect: () => void drive.keepVersion({ ...request(), isKept: !isKept }).catch(showFailure),
     },
-    !isCurrent && { label: "Delete…", icon: Trash2, startsGroup: true, isDangerous: true, onSelect: askToDelete },
+    !isCurrent &&
+      may("purge", entry.id) && {
+        label: "Delete…",
+        icon: Trash2,
+        startsGroup: true,
+        isDangerous: true,
+        onSelect: askToDelete,
+      },
   ];
   return items.filter((item) => item !== false);
 }
@@ -160,7 +172,7 @@ function menuOf(entry: DriveEntry, version: Version, title: string): MenuItem[] 
 /** What the older versions take of the quota, and the rules by which they go. */
 function Cost({ versions }: { readonly versions: readonly Version[] }): ReactNode {
   const older = versions.filter(({ isCurrent }) => !isCurrent);
-  if (older.length === 0) return <p>No older versions. They appear here when you replace this file.</p>;
+  if (older.length === 0) return <p>No older versions. They appear here when this file is replaced.</p>;
   const bytes = older.reduce((sum, { sizeBytes, isShared }) => sum + (isShared ? 0 : Number(sizeBytes)), 0);
   return (
     <details>

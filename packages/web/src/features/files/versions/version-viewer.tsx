@@ -144,7 +144,7 @@ function Head({ entry, version, all }: HeadProps): ReactNode {
           <Download size={18} />
         </IconButton>
       )}
-      {version !== undefined && isRestorable(version) && (
+      {version !== undefined && isRestorable(entry, version) && (
         <Button look="primary" onClick={() => restore(version)}>
           <RotateCcw size={18} strokeWidth={1.75} />
           Restore

@@ -67,8 +67,9 @@ export class UploadQueue {
   }
 
   /** Creates a batch, to which files and folders are added as they are found. */
-  openBatch(target: { readonly parentId: number; readonly folderName: string }): number {
+  openBatch(target: { readonly parentId: number; readonly folderName: string }, choice?: "replace"): number {
     const batchId = this.#nextId++;
+    if (choice !== undefined) this.#choices.set(batchId, choice);
     this.batches.set(batchId, makeBatch(batchId, target));
     return batchId;
   }

@@ -1,0 +1,87 @@
+import { HoldfastError, must } from "@holdfast/base";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { problemOf } from "../../lib/query.ts";
+import { randomHex } from "../../lib/random.ts";
+import { drive } from "../../lib/rpc.ts";
+import { useChrome } from "../../ui/chrome-store.ts";
+import { openDialog } from "../../ui/overlay-store.ts";
+import { closeToast, showToast } from "../../ui/toast-store.ts";
+import { runBulkAction, told } from "./bulk-action.ts";
+import { awaitCopy } from "./copy-entries.ts";
+import { folderName } from "./drag.ts";
+import { entriesOf } from "./drive-store.ts";
+import type { DriveEntry } from "./model/entry.ts";
+import { describeMove } from "./model/move-effect.ts";
+import { adopt, move, putBack } from "./operations.ts";
+import { isPrivate } from "./permissions.ts";
+
+/**
+ * Moves entries to another folder. If a name exists there, the entry gets a number. A move that changes who has access,
+ * or who the owner is, is only made after the user has been told and has agreed.
+ */
+export async function moveEntries(ids: readonly number[], targetId: number): Promise<void> {
+  const moving = entriesOf(ids).filter((entry) => entry.parentId !== targetId);
+  const warnings = await warningsOf(moving, targetId);
+  if (warnings.length === 0) return carryOut(moving, targetId);
+  openDialog({
+    kind: "confirm",
+    title: `Move ${moving.length === 1 ? `“${told(moving)}”` : told(moving)} to ${folderName(targetId)}?`,
+    text: warnings.join("\n\n"),
+    verb: "Move",
+    look: "primary",
+    onConfirm: () => void carryOut(moving, targetId),
+  });
+}
+
+async function warningsOf(moving: readonly DriveEntry[], targetId: number): Promise<readonly string[]> {
+  // The entries of one folder that have no shares or links of their own all have the same effect.
+  const samples = new Map(
+    moving.map((one) => [one.isShared === true || one.hasLink === true ? one.id : -one.parentId, one]),
+  );
+  const asked = [...samples.values()].filter(({ parentId }) => !isPrivate(parentId) || !isPrivate(targetId));
+  if (asked.length === 0) return [];
+  try {
+    const { shares } = await import("../../lib/share-client.ts");
+    const request = { entryIds: asked.map(({ id }) => BigInt(id)), targetParentId: BigInt(targetId) };
+    const { effect } = await shares.previewMove(request);
+    return describeMove(must(effect, "the answer has the effect"), useChrome.getState().email);
+  } catch (thrown) {
+    return [`It is unknown whether this changes who has access. ${problemOf(thrown as Error)}`];
+  }
+}
+
+async function carryOut(moving: readonly DriveEntry[], targetId: number): Promise<void> {
+  const where = folderName(targetId);
+  const [target] = entriesOf([targetId]);
+  const changesOwner = ({ ownerId }: DriveEntry) => target !== undefined && ownerId !== target.ownerId;
+  const moveOne = async (entry: DriveEntry) => {
+    if (entry.id === targetId) throw new HoldfastError("wouldCycle", "A folder cannot go into itself");
+    await (changesOwner(entry) ? moveToOwner(entry, targetId) : move(entry, { parentId: targetId, name: entry.name }));
+  };
+  await runBulkAction(moving, {
+    done: (what) => `Moved ${what} to ${where}`,
+    doing: (what) => `Moving ${what} to ${where}`,
+    refused: "could not be moved",
+    act: moveOne,
+    // Moving a copy back would make a third entry. The original is restored from the trash instead.
+    ...(moving.some(changesOwner) ? {} : { undo: putBack }),
+  });
+}
+
+/** The original leaves the list when the change feed says that it is in the trash. */
+async function moveToOwner(entry: DriveEntry, targetId: number): Promise<void> {
+  const answer = await drive.moveEntry({
+    requestId: randomHex(),
+    entryId: BigInt(entry.id),
+    targetParentId: BigInt(targetId),
+    conflict: ConflictPolicy.KEEP_BOTH,
+  });
+  const copyId = adopt(answer.entry, 0);
+  if (entry.kind === "file") return;
+  let toastId: number | undefined;
+  try {
+    await awaitCopy(copyId, () => void (toastId ??= showToast(`Still filling ${entry.name}`, { isBusy: true })));
+  } finally {
+    closeToast(toastId ?? 0);
+  }
+}

@@ -1,0 +1,108 @@
+/** Who has access, in short: above a folder and in the details. Both lead to the share dialog. */
+import type { Profile } from "@holdfast/proto/model/v1/model";
+import { UserPlus, Users } from "lucide-react";
+import type { ReactNode } from "react";
+import { formatCount } from "../../lib/format.ts";
+import { formatRole, nameOf } from "../../lib/profile-words.ts";
+import { Avatar } from "../../ui/avatar.tsx";
+import { Button } from "../../ui/button.tsx";
+import { useChrome } from "../../ui/chrome-store.ts";
+import { openDialog } from "../../ui/overlay-store.ts";
+import { useDrive } from "../files/drive-store.ts";
+import type { DriveEntry } from "../files/model/entry.ts";
+import { isPrivate, useMay } from "../files/permissions.ts";
+import styles from "./access-summary.module.css";
+import { useAccess } from "./use-access.ts";
+
+const avatarsMax = 3;
+const rowsMax = 5;
+
+interface Person {
+  readonly profile: Profile;
+  readonly role: string;
+}
+
+/** The owner first. The server is not asked about what is known to be private. */
+function usePeople(entryId: number): readonly Person[] | "private" | "loading" | "unknown" {
+  const isOnlyOwn = useDrive(() => isPrivate(entryId));
+  const { data, isError } = useAccess(entryId, !isOnlyOwn);
+  if (isOnlyOwn) return "private";
+  if (isError || data === undefined) return isError ? "unknown" : "loading";
+  const others = data.others.map(({ grantee, role }) => ({ profile: grantee, role: formatRole(role) }));
+  return data.owner === undefined ? others : [{ profile: data.owner, role: "owner" }, ...others];
+}
+
+/** The button above an open folder, with the avatars of the others who have access. */
+export function ShareButton({ folderId }: { readonly folderId: number }): ReactNode {
+  const isThere = useDrive(
+    ({ entries, failures }) => entries.has(folderId) && failures.get(folderId)?.kind !== "notFound",
+  );
+  return isThere && <FolderAccess folderId={folderId} />;
+}
+
+function FolderAccess({ folderId }: { readonly folderId: number }): ReactNode {
+  const people = usePeople(folderId);
+  const mayShare = useMay("share", folderId);
+  const email = useChrome((chrome) => chrome.email);
+  const others = typeof people === "string" ? [] : people.filter(({ profile }) => profile.email !== email);
+  const shown = others.slice(0, avatarsMax).map(({ profile }) => profile);
+  const moreCount = others.length - shown.length;
+  const [Icon, label] = mayShare ? [UserPlus, "Share"] : [Users, "Access"];
+  const names = shown.map(nameOf).join(", ") + (moreCount > 0 ? ` and ${formatCount(moreCount)} more` : "");
+  return (
+    <>
+      {shown.length > 0 && (
+        <span className={styles["avatars"]} role="img" aria-label={`Also has access: ${names}`} data-tip={names}>
+          {shown.map((profile) => (
+            <Avatar key={profile.id} profile={profile} sizePx={28} />
+          ))}
+          {moreCount > 0 && <small>+{formatCount(moreCount)}</small>}
+        </span>
+      )}
+      <Button
+        className={styles["button"] ?? ""}
+        aria-label={label}
+        onClick={() => openDialog({ kind: "share", entryId: folderId })}
+      >
+        <Icon size={18} strokeWidth={1.75} aria-hidden />
+        <span>{label}</span>
+      </Button>
+    </>
+  );
+}
+
+/** The section of the details. */
+export function AccessSummary({ entry }: { readonly entry: DriveEntry }): ReactNode {
+  const people = usePeople(entry.id);
+  const mayShare = useMay("share", entry.id);
+  const email = useChrome((chrome) => chrome.email);
+  return (
+    <section className={styles["summary"]} aria-label="Who has access">
+      <h3>Who has access</h3>
+      <button type="button" onClick={() => openDialog({ kind: "share", entryId: entry.id })}>
+        {mayShare ? "Share" : "Show all"}
+      </button>
+      {typeof people === "string" ? (
+        <p>{{ private: "Only you", loading: "…", unknown: "Unknown: no answer" }[people]}</p>
+      ) : (
+        <ul>
+          {people.slice(0, rowsMax).map(({ profile, role }) => (
+            <li key={profile.id}>
+              <Avatar profile={profile} sizePx={28} />
+              <span>{profile.email === email ? "You" : nameOf(profile)}</span>
+              <small>{role}</small>
+            </li>
+          ))}
+        </ul>
+      )}
+      {typeof people !== "string" && people.length > rowsMax && <p>and {formatCount(people.length - rowsMax)} more</p>}
+      {useDrive(() => hasLinkAbove(entry.id)) && <p>It can also be reached by a link.</p>}
+    </section>
+  );
+}
+
+function hasLinkAbove(entryId: number): boolean {
+  const { entries, ancestors } = useDrive.getState();
+  const parentId = entries.get(entryId)?.parentId ?? 0;
+  return [entryId, parentId, ...(ancestors.get(parentId) ?? [])].some((id) => entries.get(id)?.hasLink === true);
+}

@@ -1,0 +1,208 @@
+import { Dialog } from "@base-ui/react/dialog";
+import { must, roles } from "@holdfast/base";
+import type { Role } from "@holdfast/proto/model/v1/model";
+import { X } from "lucide-react";
+import { useRef, useState, type FormEvent, type ReactNode, type RefObject } from "react";
+import { explainFailure } from "../../lib/failure.ts";
+import { formatItems } from "../../lib/format.ts";
+import { formatRole, nameOf } from "../../lib/profile-words.ts";
+import { problemOf, queryClient, useMutation, useQuery } from "../../lib/query.ts";
+import { randomHex } from "../../lib/random.ts";
+import { drive } from "../../lib/rpc.ts";
+import { shares } from "../../lib/share-client.ts";
+import { Button, IconButton } from "../../ui/button.tsx";
+import { closeDialog } from "../../ui/overlay-store.ts";
+import overlay from "../../ui/overlay.module.css";
+import { SmallThumbnail } from "../../ui/thumbnail.tsx";
+import { entriesOf } from "../files/drive-store.ts";
+import { entryFromWire, formatSize, type DriveEntry } from "../files/model/entry.ts";
+import { AccessList } from "./access-list.tsx";
+import { GranteeField, withGrantees, type Chosen, type Grantee } from "./grantee-field.tsx";
+import type { Access } from "./model/access.ts";
+import { RoleMenu } from "./role-menu.tsx";
+import styles from "./share-dialog.module.css";
+import { useAccess } from "./use-access.ts";
+
+/** The most that one request takes. */
+const granteesAtOnceMax = 100;
+
+/** Who has access to a file or folder. Its owner and its managers change that here; others only read it. */
+export function ShareDialog({ entryId }: { readonly entryId: number }): ReactNode {
+  const entry = useEntry(entryId);
+  const { data, error } = useAccess(entryId);
+  const access = failureHides(error) ? undefined : data;
+  const input = useRef<HTMLInputElement>(null);
+  const popup = useRef<HTMLDivElement>(null);
+  const mayShare = !failureHides(error) && (access?.role ?? entry?.role ?? roles.owner) >= roles.manager;
+  const { change, outcome, tell } = useShareChange(entryId);
+  return (
+    <Dialog.Root open onOpenChange={(isOpen) => !isOpen && closeDialog()}>
+      <Dialog.Portal>
+        <Dialog.Backdrop className={overlay["backdrop"] ?? ""} />
+        <Dialog.Popup
+          ref={popup}
+          className={`${overlay["dialog"]} ${styles["dialog"]}`}
+          // A phone's keyboard would cover the list.
+          initialFocus={() => (matchMedia("(hover: none)").matches ? null : input.current) ?? popup.current}
+        >
+          <Head entry={entry} verb={mayShare ? "Share" : "Access to"} />
+          <div className={styles["body"]} aria-busy={data === undefined && error === null}>
+            {mayShare && <AddForm entryId={entryId} input={input} onShared={tell} />}
+            {outcome}
+            {error !== null && (
+              <p role="alert" className={styles["problem"]}>
+                {failureHides(error) ? "You no longer have access to it, or it was deleted." : problemOf(error)}
+              </p>
+            )}
+            {access !== undefined && <AccessList access={access} onChange={mayShare ? change : undefined} />}
+            {access !== undefined && !mayShare && (
+              <p className={styles["status"]}>Only its owner and its managers can share it.</p>
+            )}
+          </div>
+        </Dialog.Popup>
+      </Dialog.Portal>
+    </Dialog.Root>
+  );
+}
+
+/** Whether an error means that the last answer is no longer true. */
+function failureHides(error: Error | null): boolean {
+  return error !== null && explainFailure(error).kind === "notFound";
+}
+
+/** A folder above a result of a search is not loaded yet. */
+function useEntry(entryId: number): DriveEntry | undefined {
+  const [known] = useState(() => entriesOf([entryId])[0]);
+  const { data } = useQuery({
+    queryKey: ["entry to share", entryId],
+    queryFn: async () =>
+      entryFromWire(must((await drive.getEntry({ entryId: BigInt(entryId) })).entry, "it was found")),
+    enabled: known === undefined,
+  });
+  return known ?? data;
+}
+
+function Head({ entry, verb }: { readonly entry: DriveEntry | undefined; readonly verb: string }): ReactNode {
+  const fileCount = entry?.below?.fileCount ?? 0;
+  return (
+    <div className={styles["head"]}>
+      {entry !== undefined && <SmallThumbnail entry={entry} className={styles["picture"]} />}
+      <div className={styles["words"]}>
+        <Dialog.Title>{entry === undefined ? verb : `${verb} “${entry.name}”`}</Dialog.Title>
+        <small>
+          {fileCount > 0 && `${formatItems(fileCount, "file")} · `}
+          {entry && formatSize(entry)}
+        </small>
+      </div>
+      <IconButton label="Close" onClick={closeDialog}>
+        <X size={18} />
+      </IconButton>
+    </div>
+  );
+}
+
+/** Gives grantees a role. If one is unknown, none of the hundred in its request gets it. */
+async function setShares(entryId: number, grantees: readonly Grantee[], role: Role): Promise<void> {
+  for (let first = 0; first < grantees.length; first += granteesAtOnceMax) {
+    const some = grantees.slice(first, first + granteesAtOnceMax);
+    await shares.setShares({
+      requestId: randomHex(),
+      entryId: BigInt(entryId),
+      granteeIds: some.flatMap((one) => (typeof one === "string" ? [] : one.id)),
+      granteeNames: some.filter((one) => typeof one === "string"),
+      role,
+    });
+  }
+}
+
+const reloadAccess = () => queryClient.invalidateQueries({ queryKey: ["access"] });
+
+interface AddFormProps {
+  readonly entryId: number;
+  readonly input: RefObject<HTMLInputElement | null>;
+  readonly onShared: (message: string) => void;
+}
+
+function AddForm({ entryId, input, onShared }: AddFormProps): ReactNode {
+  const [chosen, setChosen] = useState<Chosen>({ grantees: [], text: "" });
+  const [role, setRole] = useState<Role>(roles.viewer);
+  const { mutate, isPending, error, reset } = useMutation({
+    mutationFn: (grantees: readonly Grantee[]) => setShares(entryId, grantees, role),
+    onSuccess: (_answer, grantees) => {
+      setChosen((now) => ({ ...now, grantees: now.grantees.filter((one) => !grantees.includes(one)) }));
+      const [first = ""] = grantees;
+      const who = grantees.length > 1 ? `all ${grantees.length}` : typeof first === "string" ? first : nameOf(first);
+      onShared(`Shared with ${who}.`);
+    },
+    onSettled: () => void reloadAccess(),
+  });
+  const submit = (event: FormEvent) => {
+    event.preventDefault();
+    const all = withGrantees(chosen);
+    setChosen(all);
+    input.current?.focus();
+    if (all.grantees.length > 0 && !isPending) mutate(all.grantees);
+  };
+  const edit = (edited: Chosen) => {
+    setChosen(edited);
+    if (error !== null) reset();
+  };
+  // The usual advice for what is not found is about files.
+  const problem = error !== null && failureHides(error) ? error.message : problemOf(error);
+  return (
+    <form onSubmit={submit}>
+      <GranteeField chosen={chosen} onChange={edit} problem={problem} input={input}>
+        <div className={styles["giving"]}>
+          <RoleMenu label="Their role" role={role} onChange={setRole} />
+          <Button look="primary" type="submit" aria-busy={isPending}>
+            Share
+          </Button>
+        </div>
+      </GranteeField>
+      <p role="alert" className={styles["problem"]}>
+        {problem}
+      </p>
+    </form>
+  );
+}
+
+/** Changes or ends a share. `outcome` is the line that says what was done last; after an end it has the focus and an undo. */
+function useShareChange(entryId: number) {
+  const [told, setTold] = useState<{ readonly text: string; readonly ended?: Access }>({ text: "" });
+  const line = useRef<HTMLDivElement>(null);
+  const { mutate, error, reset } = useMutation({
+    mutationFn: async ({ one: { grantee }, role }: { one: Access; role: Role }) => {
+      if (role !== 0) await setShares(entryId, [grantee], role);
+      else await shares.removeShare({ requestId: randomHex(), entryId: BigInt(entryId), granteeId: grantee.id });
+    },
+    onSuccess: (_answer, { one, role }) => {
+      const name = nameOf(one.grantee);
+      setTold(
+        role === 0
+          ? { text: `The share with ${name} has ended.`, ended: one }
+          : { text: `${name} ${formatRole(role)} now.` },
+      );
+    },
+    onSettled: () => void reloadAccess(),
+  });
+  const undo = (one: Access) => {
+    line.current?.focus();
+    mutate({ one, role: one.ownRole });
+  };
+  const { text, ended } = told;
+  const outcome = (
+    <div ref={line} tabIndex={-1} className={error === null ? styles["status"] : styles["problem"]}>
+      <span role="status">{problemOf(error) || text}</span>
+      {ended !== undefined && error === null && (
+        <button key={ended.grantee.id} type="button" autoFocus onClick={() => undo(ended)}>
+          Undo
+        </button>
+      )}
+    </div>
+  );
+  const tell = (message: string) => {
+    reset();
+    setTold({ text: message });
+  };
+  return { outcome, tell, change: (one: Access, role: Role) => mutate({ one, role }) };
+}

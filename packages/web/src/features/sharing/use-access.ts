@@ -1,0 +1,31 @@
+import type { Profile } from "@holdfast/proto/model/v1/model";
+import { useQuery, useRefetchOnChange } from "../../lib/query.ts";
+import { shares } from "../../lib/share-client.ts";
+import { useThrottled } from "../../ui/use-throttled.ts";
+import { useDrive } from "../files/drive-store.ts";
+import { accessOf, type Access } from "./model/access.ts";
+
+/** Who has access to an entry. */
+export interface EntryAccess {
+  readonly owner: Profile | undefined;
+  readonly others: readonly Access[];
+  /** The user's. */
+  readonly role: number;
+}
+
+const reloadEveryMs = 300;
+
+/** Loads who has access to an entry, and again after shares have changed or it was moved. */
+export function useAccess(entryId: number, isEnabled = true) {
+  const query = useQuery<EntryAccess>({
+    queryKey: ["access", entryId],
+    queryFn: async ({ signal }) => {
+      const answer = await shares.listShares({ entryId: BigInt(entryId) }, { signal });
+      return { owner: answer.owner, others: accessOf(answer.shares), role: answer.role };
+    },
+    enabled: isEnabled,
+  });
+  const change = useDrive(({ sharingCount, entries }) => `${sharingCount} ${entries.get(entryId)?.parentId}`);
+  useRefetchOnChange({ ...query, isFetching: query.isFetching || !isEnabled }, useThrottled(change, reloadEveryMs));
+  return query;
+}

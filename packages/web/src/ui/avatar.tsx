@@ -1,0 +1,28 @@
+import { ProfileKind, type Profile } from "@holdfast/proto/model/v1/model";
+import { Building2, Users } from "lucide-react";
+import type { CSSProperties, ReactNode } from "react";
+import { initialsOf } from "../lib/initials.ts";
+import styles from "./avatar.module.css";
+
+const colours = ["picture", "slides", "video", "sheet", "music", "document", "archive"];
+
+interface AvatarProps {
+  readonly profile: Pick<Profile, "id" | "kind" | "name" | "email">;
+  readonly sizePx?: number;
+}
+
+/** A person's initials, or the symbol of a group or a team folder, in a colour that stays. Screen readers skip it. */
+export function Avatar({ profile, sizePx = 36 }: AvatarProps): ReactNode {
+  const Icon = profile.kind === ProfileKind.GROUP ? Users : profile.kind === ProfileKind.TEAM ? Building2 : undefined;
+  const style = { "--size": `${sizePx}px`, "--hue": `var(--t-${colours[Number(profile.id) % colours.length]})` };
+  return (
+    <span
+      className={styles["avatar"]}
+      style={style as CSSProperties}
+      data-initials={Icon === undefined ? initialsOf(profile) : ""}
+      aria-hidden
+    >
+      {Icon !== undefined && <Icon size={sizePx / 2} />}
+    </span>
+  );
+}
