@@ -4,11 +4,18 @@ import { existsSync } from "node:fs";
 import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { CommandLine, freePort, smallestCluster, startLocalCluster, testUser } from "@holdfast/tests-conformance";
-import { beforeEach, describe, expect, onTestFinished, test } from "vitest";
+import {
+  CommandLine,
+  freePort,
+  oneProcess,
+  smallestCluster,
+  startLocalCluster,
+  testUser,
+} from "@holdfast/tests-conformance";
+import { beforeEach, describe, expect, inject, onTestFinished, test } from "vitest";
 import { createSiteAuthority, issueSiteCertificate } from "../../packages/trust/src/index.ts";
 import { axeFindings } from "./src/accessibility.ts";
-import { goWithin, launchBrowser, mustSkipBrowser, signIn } from "./src/browser.ts";
+import { launchBrowser, mustSkipBrowser, signIn } from "./src/browser.ts";
 import { addAuthenticator } from "./src/virtual-authenticator.ts";
 
 const certutil = "/usr/bin/certutil";
@@ -30,7 +37,7 @@ describe.skipIf(mustSkipBrowser("HTTPS") || !existsSync(certutil))("npm start wi
     const cluster = await startLocalCluster({
       dataPath: path.join(home, "data"),
       port,
-      flags: [...smallestCluster, ...flags],
+      flags: [...smallestCluster, ...(inject("isSoak") ? [] : oneProcess), ...flags],
     });
     onTestFinished(() => cluster.destroy());
     return cluster;
@@ -63,7 +70,7 @@ describe.skipIf(mustSkipBrowser("HTTPS") || !existsSync(certutil))("npm start wi
     expect(cluster.output()).toContain(fingerprint256);
     expect(await axeFindings(page)).toEqual([]);
     await signIn(page, testUser, firstUrl);
-    await goWithin(page, "/security");
+    await page.goto(`${firstUrl}/security`);
     await page.getByRole("button", { name: "Add a passkey" }).click();
     await page.getByText("Passkeys work only after this device trusts").first().waitFor();
     await page.context().browser()?.close();
@@ -99,7 +106,7 @@ describe.skipIf(mustSkipBrowser("HTTPS") || !existsSync(certutil))("npm start wi
     const page = await openPage();
     await addAuthenticator(page);
     await signIn(page, testUser, firstUrl);
-    await goWithin(page, "/security");
+    await page.goto(`${firstUrl}/security`);
     await page.getByRole("button", { name: "Add a passkey" }).click();
     await page.getByRole("button", { name: /^Remove the passkey/ }).waitFor();
     await cluster.stop();

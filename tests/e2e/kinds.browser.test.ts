@@ -137,8 +137,8 @@ describe.skipIf(mustSkipBrowser("kinds"))("each kind of file is shown", () => {
   test("the storage page lists large files, and axe finds nothing in it", async () => {
     await client.put("large.txt", Buffer.alloc(100_000, "x"), { conflict: "replace" });
     await goWithin(page, "/storage");
-    await page.getByRole("rowheader", { name: "large.txt" }).waitFor(limits);
     await page.getByText("Files below 66 kB are not listed.").waitFor();
+    await page.getByRole("rowheader", { name: "large.txt" }).waitFor(limits);
     expect(await axeFindings(page)).toEqual([]);
   });
 

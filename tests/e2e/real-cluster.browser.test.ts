@@ -100,6 +100,7 @@ describe.skipIf(mustSkipBrowser("a real cluster"))("the page on a real cluster",
     beforeAll(async () => {
       const { page, problems } = await openVisitor(browser, { url: cluster.origin, context: visitor.context });
       pageProblems = problems;
+      if (!inject("isSoak")) await page.emulateMedia({ reducedMotion: "reduce" });
       const holdfast = new CommandLine(path.join(folder, "profile"));
       witnesses = { cluster, page, holdfast, edge: await signIn(cluster.origin, account) };
       await page.goto("/admin");

@@ -6,6 +6,7 @@ import {
   CommandLine,
   type EdgeClient,
   type LocalCluster,
+  oneProcess,
   signIn as signInByApi,
   smallestCluster,
   startLocalCluster,
@@ -24,6 +25,7 @@ import {
 } from "./src/reverse-proxy.ts";
 
 const host = "drive.example.org";
+const shape = [...smallestCluster, ...oneProcess];
 const sha256 = (bytes: Buffer): string => createHash("sha256").update(bytes).digest("hex");
 const sessionCookie = async (page: Page) => (await page.context().cookies()).find(({ name }) => name.endsWith("sid"));
 const isMissing = new Map(proxyKinds.map((kind) => [kind, mustSkipProxy(kind)]));
@@ -35,11 +37,12 @@ describe.skipIf(mustSkipBrowser("reverse proxies"))("behind a reverse proxy", ()
   let folder: string;
   let commandLine: CommandLine;
   let edge: EdgeClient;
-  const bytes = randomBytes(3_000_000);
+  /** More than the MiB that nginx takes by default. */
+  const bytes = randomBytes(inject("isSoak") ? 3_000_000 : 1_200_000);
 
   beforeAll(async () => {
     folder = await mkdtemp(path.join(tmpdir(), "holdfast-proxies-"));
-    cluster = await startLocalCluster({ dataPath: path.join(folder, "data"), flags: smallestCluster });
+    cluster = await startLocalCluster({ dataPath: path.join(folder, "data"), flags: shape });
     browser = await launchBrowser({ localNames: [host] });
     commandLine = new CommandLine(folder);
     edge = await signInByApi(cluster.origin);
@@ -58,7 +61,7 @@ describe.skipIf(mustSkipBrowser("reverse proxies"))("behind a reverse proxy", ()
 
   const makeFolder = (name: string) => edge.drive.createFolder({ requestId: randomBytes(16).toString("hex"), name });
 
-  /** Signs in, uploads 3 MB, waits for a change by somebody else, and downloads the file. */
+  /** Signs in, uploads the bytes, waits for a change by somebody else, and downloads the file. */
   async function useDrive(url: string, name: string): Promise<Page> {
     // High enough that all rows are rendered.
     const visitor = await openVisitor(browser, { url, height: 1200 });
@@ -150,7 +153,7 @@ describe.skipIf(mustSkipBrowser("reverse proxies"))("behind a reverse proxy", ()
     const taken = left.replace("proxy_pass http://127.0.0.1:8080;", "proxy_pass http://127.0.0.1:8080/;");
     const { dataPath, port } = cluster;
     await cluster.stop();
-    const flags = [...smallestCluster, "--public-url", `https://${host}/drive/`, "--trusted-proxies", "127.0.0.1"];
+    const flags = [...shape, "--public-url", `https://${host}/drive/`, "--trusted-proxies", "127.0.0.1"];
     cluster = await startLocalCluster({ dataPath, port, flags });
     expect(cluster.output()).toContain(`Holdfast is ready: https://${host}/drive\n`);
     for (const [name, site] of Object.entries({ left, taken })) {

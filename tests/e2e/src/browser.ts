@@ -201,7 +201,10 @@ async function slowDown(page: Page): Promise<void> {
   }, latencyMs);
 }
 
-/** Goes to a path of the Drive as a link does. `page.goto` starts the page anew, which costs as much as ten clicks. */
+/**
+ * Goes to a path of the Drive as a link does; `page.goto` starts the page anew, which costs as much as ten clicks. The old
+ * view stays until the new one is loaded, so wait next for something that only the new one has.
+ */
 export async function goWithin(page: Page, path: string): Promise<void> {
   // The router follows the history.
   await page.evaluate((to) => history.pushState({}, "", to), path);
