@@ -15,7 +15,7 @@ const namedFilesMax = 5;
 /** Several entries are named after their folder, as in "Trips (3 items)". Empty for one: it gives its own name. */
 function archiveName(ids: readonly number[]): string {
   const [parentId = 0, ...others] = new Set(entriesOf(ids).map((entry) => entry.parentId));
-  if (ids.length === 1) return parentId === 0 ? folderName(parentId) : "";
+  if (ids.length === 1) return parentId === 0 ? folderName(ids[0] ?? 0) : "";
   const place = others.length === 0 && entriesOf([parentId]).length > 0 ? folderName(parentId) : "Holdfast";
   return `${place} (${ids.length} items)`;
 }

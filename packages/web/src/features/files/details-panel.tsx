@@ -97,7 +97,7 @@ function EntryDetails({ entry, place }: EntryDetailsProps): ReactNode {
           Download
         </Button>
       )}
-      {entry.parentId !== 0 && !isInTrash && <AccessSummary entry={entry} />}
+      {entry.parentId !== 0 && !isInTrash && !isLinkPage && <AccessSummary entry={entry} />}
       <Facts entry={entry} place={place} tags={tags} />
       {isFile && <Checksum entry={entry} />}
       {isFile && !isInTrash && !isLinkPage && <VersionTimeline entry={entry} />}

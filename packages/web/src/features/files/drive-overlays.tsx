@@ -163,7 +163,7 @@ const shortcuts: readonly (readonly [keys: string, meaning: string, needs?: "acc
   ["Ctrl + D", "Duplicate", "account"],
   ["Del", "Move to the trash; hide what is shared with you", "account"],
   ["Ctrl + Z", "Undo", "account"],
-  ["Ctrl + S", "Share"],
+  ["Ctrl + S", "Share", "account"],
   ["Alt + ↑", "To the folder above"],
   ["Alt + Enter", "Details"],
   ["Shift + F10", "Menu of the selected items, or of the folder"],

@@ -18,6 +18,7 @@ import { entriesOf } from "../files/drive-store.ts";
 import { entryFromWire, formatSize, type DriveEntry } from "../files/model/entry.ts";
 import { AccessList } from "./access-list.tsx";
 import { GranteeField, withGrantees, type Chosen, type Grantee } from "./grantee-field.tsx";
+import { LinkSection } from "./link-section.tsx";
 import type { Access } from "./model/access.ts";
 import { RoleMenu } from "./role-menu.tsx";
 import styles from "./share-dialog.module.css";
@@ -59,6 +60,7 @@ export function ShareDialog({ entryId }: { readonly entryId: number }): ReactNod
               <p className={styles["status"]}>Only its owner and its managers can share it.</p>
             )}
           </div>
+          {mayShare && entry !== undefined && <LinkSection entry={entry} />}
         </Dialog.Popup>
       </Dialog.Portal>
     </Dialog.Root>
