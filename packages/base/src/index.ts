@@ -60,7 +60,7 @@ export type { JoinToken } from "./join-token.ts";
 export { measureDisks, sumDisks, type DiskUse } from "./disk-use.ts";
 export { listFewWords, listWords } from "./list-words.ts";
 export { keptModifiedAtMs, checkModifiedAt } from "./modification-time.ts";
-export { checkName, checkPath, nameBytesMax, normaliseName } from "./name.ts";
+export { checkName, checkPath, nameBytesMax, normaliseGranteeName, normaliseName } from "./name.ts";
 export { nameCollisionKey, portableName } from "./portable-name.ts";
 export { describeCheck, describeReplicas, type ReplicaState } from "./replica-words.ts";
 export { ok, refused } from "./result.ts";

@@ -32,6 +32,11 @@ export function normaliseName(name: string): string {
   return name.normalize("NFC");
 }
 
+/** The stored form of the name of a group or a team folder. Two such names are the same if they differ only in case. */
+export function normaliseGranteeName(name: string): string {
+  return normaliseName(name.trim().replaceAll(/\s+/g, " "));
+}
+
 const pathLengthMax = 16_384;
 
 /** Describes what is wrong with the form of a path; undefined if it is valid. Whether its names exist is another matter. */

@@ -1,6 +1,7 @@
 import { logout, userCreate, whoami } from "./commands/account.ts";
 import { adminBackup } from "./commands/admin-backup.ts";
 import { adminNewEncryptionKey } from "./commands/admin-encryption-key.ts";
+import { adminEvents } from "./commands/admin-events.ts";
 import { adminFaultLs, adminFaultStop } from "./commands/admin-fault.ts";
 import { adminFsck } from "./commands/admin-fsck.ts";
 import { adminBalance, adminChunk, adminRepair, adminReplication, adminTrash } from "./commands/admin-housekeeping.ts";
@@ -17,7 +18,6 @@ import {
 } from "./commands/admin-node-command.ts";
 import { adminNodeReplace } from "./commands/admin-node-replace.ts";
 import { adminNodeLabel, adminNodeLs, adminNodeShow, adminNodeStart, adminNodeStop } from "./commands/admin-node.ts";
-import { adminEvents } from "./commands/admin-events.ts";
 import { adminHealth, adminMetricsToken, adminStatus } from "./commands/admin-status.ts";
 import { adminWeakest, adminWhatIf } from "./commands/admin-what-if.ts";
 import { appPasswordCreate, appPasswordLs, appPasswordRevoke } from "./commands/app-password.ts";
@@ -26,6 +26,15 @@ import { mkdir, mv, rm } from "./commands/change.ts";
 import { completion } from "./commands/completion.ts";
 import { cp } from "./commands/copy.ts";
 import { cat, get } from "./commands/get.ts";
+import {
+  groupAddMember,
+  groupCreate,
+  groupLs,
+  groupRemove,
+  groupRemoveMember,
+  groupRename,
+  groupShow,
+} from "./commands/group.ts";
 import { join } from "./commands/join.ts";
 import { login } from "./commands/login.ts";
 import { masterRecover } from "./commands/master-recover.ts";
@@ -33,8 +42,10 @@ import { nodeStart } from "./commands/node.ts";
 import { put } from "./commands/put.ts";
 import { search } from "./commands/search.ts";
 import { serviceInstall } from "./commands/service.ts";
+import { shareAccept, shareDecline, shareOffers, shareTransfer } from "./commands/share-transfer.ts";
 import { shareAdd, shareHide, shareLs, shareRm, shareUnhide } from "./commands/share.ts";
 import { star, unstar } from "./commands/stars.ts";
+import { teamAppoint, teamCreate, teamLs, teamRemove, teamSet } from "./commands/team.ts";
 import { trashLs, trashPurge, trashRestore } from "./commands/trash.ts";
 import { uploadsCancel, uploadsLs } from "./commands/uploads.ts";
 import { df, du } from "./commands/usage.ts";
@@ -47,6 +58,7 @@ import {
   userRemove,
   userRevokeSessions,
   userSet,
+  userShares,
   userTwoFactor,
 } from "./commands/user.ts";
 import { versionsGet, versionsKeep, versionsLs, versionsRestore, versionsRm } from "./commands/versions.ts";
@@ -59,6 +71,7 @@ export const commandGroups: readonly CommandGroup[] = [
   { title: "Uploading and downloading", commands: [put, get, cat, uploadsLs, uploadsCancel] },
   { title: "Organising", commands: [mkdir, mv, cp, rm, star, unstar] },
   { title: "Sharing", commands: [shareAdd, shareRm, shareLs, shareHide, shareUnhide] },
+  { title: "Team folders and owners", commands: [teamLs, shareTransfer, shareOffers, shareAccept, shareDecline] },
   {
     title: "Trash and versions",
     commands: [trashLs, trashRestore, trashPurge, versionsLs, versionsGet, versionsRestore, versionsKeep, versionsRm],
@@ -75,11 +88,18 @@ export const commandGroups: readonly CommandGroup[] = [
       userTwoFactor,
       userPasswordLink,
       userRevokeSessions,
+      userShares,
       userDisable,
       userEnable,
       userRemove,
     ],
   },
+  {
+    title: "Groups",
+    isForAdministrators: true,
+    commands: [groupLs, groupShow, groupCreate, groupRename, groupAddMember, groupRemoveMember, groupRemove],
+  },
+  { title: "Team folders", isForAdministrators: true, commands: [teamCreate, teamSet, teamAppoint, teamRemove] },
   {
     title: "Health",
     isForAdministrators: true,

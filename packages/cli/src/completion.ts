@@ -148,6 +148,10 @@ const listers: Record<ServerSource, (question: Question) => Promise<readonly str
   hidden: (question) => receivedNames(question, true),
   appPassword: async ({ session, signal }) =>
     (await session.security.listAppPasswords({}, { signal })).appPasswords.map(nameOf),
+  group: async ({ session, signal }) => (await session.teamAdmin.listGroups({}, { signal })).groups.map(nameOf),
+  team: async ({ session, signal }) => (await session.teams.listTeamFolders({}, { signal })).teamFolders.map(nameOf),
+  anyTeam: async ({ session, signal }) =>
+    (await session.teamAdmin.listAllTeamFolders({}, { signal })).teamFolders.map(nameOf),
   node: async ({ session, signal }) => (await session.admin.getStatus({}, { signal })).status?.nodes.map(nameOf) ?? [],
   machine: async ({ session, signal }) => (await session.overview.getOverview({}, { signal })).machines.map(nameOf),
   user: async ({ session, signal }) => (await session.admin.listUsers({}, { signal })).users.map(({ email }) => email),

@@ -7,6 +7,7 @@ import { FleetQueryService } from "@holdfast/proto/fleet/v1/fleet";
 import { FsckService } from "@holdfast/proto/fsck/v1/fsck";
 import { OverviewService } from "@holdfast/proto/machines/v1/machines";
 import { ShareService } from "@holdfast/proto/sharing/v1/sharing";
+import { TeamAdminService, TeamService } from "@holdfast/proto/sharing/v1/teams";
 import { toHoldfastError } from "./exit-code.ts";
 import { Failover } from "./failover.ts";
 import { loadProfile, rememberGateways, type Profile } from "./profile.ts";
@@ -23,6 +24,8 @@ export interface Session {
   readonly bodyLimit: BodyLimit;
   readonly drive: Client<typeof DriveService>;
   readonly shares: Client<typeof ShareService>;
+  readonly teams: Client<typeof TeamService>;
+  readonly teamAdmin: Client<typeof TeamAdminService>;
   readonly account: Client<typeof SessionService>;
   readonly security: Client<typeof SecurityService>;
   readonly admin: Client<typeof AdminService>;
@@ -49,6 +52,8 @@ export async function openSession(): Promise<Session> {
     bodyLimit: new BodyLimit(),
     drive: edgeClient(DriveService, profile),
     shares: edgeClient(ShareService, profile),
+    teams: edgeClient(TeamService, profile),
+    teamAdmin: edgeClient(TeamAdminService, profile),
     account: edgeClient(SessionService, profile),
     security: edgeClient(SecurityService, profile),
     admin: edgeClient(AdminService, profile),

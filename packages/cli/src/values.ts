@@ -13,6 +13,9 @@ export type ValueSource =
   | "received"
   | "hidden"
   | "appPassword"
+  | "group"
+  | "team"
+  | "anyTeam"
   | "node"
   | "machine"
   | "user";

@@ -198,6 +198,11 @@ export const gatewaySettings = defineSettings({
     default: "",
     help: "Its members are administrators, and nobody else who signs in there; empty = roles are given here.",
   },
+  oidcGroups: {
+    type: "text",
+    default: "",
+    help: 'Its groups that people can share with: names with commas between them, which may end in "*"; empty = none.',
+  },
   oidcMakesAccounts: {
     type: "boolean",
     default: false,

@@ -74,6 +74,7 @@ const gatewaySettings = {
   oidcScopes: { type: "text", default: "openid email profile", help: "scopes to ask for" },
   oidcGroupsClaim: { type: "text", default: "groups", isEmptyAllowed: true, help: "claim with a person's groups" },
   oidcAdminGroup: { type: "text", default: "", help: "group whose members are administrators" },
+  oidcGroups: { type: "text", default: "", help: 'its groups to share with, such as "staff,team-*"' },
   oidcMakesAccounts: { type: "boolean", default: false, help: "a first sign-in with the provider makes the account" },
   recoverAccount: {
     heading: "Backup and recovery",

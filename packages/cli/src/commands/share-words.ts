@@ -1,4 +1,4 @@
-import { roles } from "@holdfast/base";
+import { didYouMean, HoldfastError, normaliseGranteeName, roles } from "@holdfast/base";
 import { ProfileKind, type Profile } from "@holdfast/proto/model/v1/model";
 
 const roleNames = new Map<number | undefined, string>(Object.entries(roles).map(([name, role]) => [role, name]));
@@ -22,4 +22,13 @@ export function profileLabel(profile: Profile | undefined): string {
   const { kind, name, email, memberCount, isDisabled } = profile;
   if (kind === ProfileKind.PERSON) return isDisabled ? `${email} (disabled)` : email;
   return kind === ProfileKind.GROUP ? `${name} (group of ${memberCount})` : `${name} (team folder)`;
+}
+
+/** The group or team folder with a name in any case. `lack` begins the message of the error. Errors: `notFound`. */
+export function findNamed<T extends { readonly name: string }>(all: readonly T[], word: string, lack: string): T {
+  const wanted = normaliseGranteeName(word).toLowerCase();
+  const found = all.find(({ name }) => name.toLowerCase() === wanted);
+  if (found !== undefined) return found;
+  const names = all.map(({ name }) => name);
+  throw new HoldfastError("notFound", `${lack} named "${word}".${didYouMean(word, names)}`);
 }

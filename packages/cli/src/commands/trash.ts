@@ -1,5 +1,5 @@
 import { formatBytes, HoldfastError, isHoldfastError, normaliseName } from "@holdfast/base";
-import type { Entry, Profile } from "@holdfast/proto/model/v1/model";
+import { Role, type Entry, type Profile } from "@holdfast/proto/model/v1/model";
 import { defineCommand } from "../command.ts";
 import { formatTable, formatTime } from "../output.ts";
 import { isFolder, joinPath } from "../remote-path.ts";
@@ -8,7 +8,7 @@ import { confirm } from "../terminal.ts";
 import { newRequestId, withRetries } from "../transfer/retry.ts";
 import { unreadableField } from "../transfer/unreadable.ts";
 import { anyText, yesOption } from "../values.ts";
-import { profileDocument, profileLabel } from "./share-words.ts";
+import { findNamed, profileDocument, profileLabel } from "./share-words.ts";
 
 interface Trashed {
   readonly entry: Entry;
@@ -25,12 +25,29 @@ interface Trashed {
   readonly owner: Profile | undefined;
 }
 
+/** A session with the trash that it works on. */
+interface TrashSession extends Session {
+  /** 0 = the account's own. */
+  readonly teamFolderId: bigint;
+}
+
+const teamOption = { value: anyText("TEAM", "team"), help: "use the trash of a team folder that you manage" } as const;
+
+async function openTrash(team: string | undefined): Promise<TrashSession> {
+  const session = await openSession();
+  if (team === undefined) return { ...session, teamFolderId: 0n };
+  const { teamFolders } = await withRetries(() => session.teams.listTeamFolders({}));
+  const { entryId, name, role } = findNamed(teamFolders, team, "You have no team folder");
+  if (role !== Role.OWNER) throw new HoldfastError("denied", `Only the managers of ${name} can open its trash.`);
+  return { ...session, teamFolderId: entryId };
+}
+
 /** All entries of the trash, or of a folder in it. */
-async function listTrashed(session: Session, folder?: Trashed): Promise<readonly Trashed[]> {
+async function listTrashed(session: TrashSession, folder?: Trashed): Promise<readonly Trashed[]> {
   const all: Trashed[] = [];
   let cursor: Uint8Array = new Uint8Array();
   do {
-    const request = { folderId: folder?.entry.entryId ?? 0n, limit: 1_000, cursor };
+    const request = { folderId: folder?.entry.entryId ?? 0n, teamFolderId: session.teamFolderId, limit: 1_000, cursor };
     const page = await withRetries(() => session.drive.listTrash(request));
     for (const [position, entry] of page.entries.entries()) {
       const origin = page.origins[position];
@@ -42,7 +59,7 @@ async function listTrashed(session: Session, folder?: Trashed): Promise<readonly
         folderIds: folder === undefined ? [] : [...folder.folderIds, folder.entry.entryId],
         expiresAtMs: Number(page.expiresAtMs[position] ?? 0n),
         trashedBy: origin?.trashedBy,
-        owner: origin?.owner,
+        owner: session.teamFolderId === 0n ? origin?.owner : undefined,
       });
     }
     cursor = page.cursor;
@@ -51,7 +68,7 @@ async function listTrashed(session: Session, folder?: Trashed): Promise<readonly
 }
 
 /** Follows names from a trashed entry down. */
-async function findBelow(session: Session, top: Trashed, names: readonly string[]): Promise<Trashed | undefined> {
+async function findBelow(session: TrashSession, top: Trashed, names: readonly string[]): Promise<Trashed | undefined> {
   let found: Trashed | undefined = top;
   for (const name of names) {
     if (found === undefined || !isFolder(found.entry)) return undefined;
@@ -61,7 +78,7 @@ async function findBelow(session: Session, top: Trashed, names: readonly string[
 }
 
 /** An entry below a trashed folder, by its id. */
-async function findById(session: Session, all: readonly Trashed[], word: string): Promise<Trashed | undefined> {
+async function findById(session: TrashSession, all: readonly Trashed[], word: string): Promise<Trashed | undefined> {
   if (!/^[1-9]\d{0,14}$/.test(word)) return undefined;
   try {
     const { entry, ancestors } = await withRetries(() => session.drive.getEntry({ entryId: BigInt(word) }));
@@ -84,7 +101,7 @@ async function findById(session: Session, all: readonly Trashed[], word: string)
  * Finds an entry in the trash by id, or by name or former path if that is unique. Both may go on into a trashed folder.
  * Errors: `notFound`, `precondition`.
  */
-async function chooseTrashed(session: Session, all: readonly Trashed[], word: string): Promise<Trashed> {
+async function chooseTrashed(session: TrashSession, all: readonly Trashed[], word: string): Promise<Trashed> {
   const byId = all.find(({ entry }) => String(entry.entryId) === word);
   if (byId !== undefined) return byId;
   const wanted = normaliseName(word);
@@ -112,7 +129,7 @@ async function chooseTrashed(session: Session, all: readonly Trashed[], word: st
 }
 
 /** Finds all named entries before any of them is changed. What is in another one of them goes with that. */
-async function chosen(session: Session, words: readonly string[]): Promise<readonly Trashed[]> {
+async function chosen(session: TrashSession, words: readonly string[]): Promise<readonly Trashed[]> {
   const all = await listTrashed(session);
   const named = new Map<bigint, Trashed>();
   for (const word of words) {
@@ -134,9 +151,10 @@ export const trashLs = defineCommand({
       help: "look into this folder in the trash: its id, name or former path",
     },
   },
-  examples: ["holdfast trash ls", "holdfast trash ls Trips/2026"],
-  async run({ folder: word }, { output }) {
-    const session = await openSession();
+  options: { team: teamOption },
+  examples: ["holdfast trash ls", "holdfast trash ls Trips/2026", "holdfast trash ls --team Design"],
+  async run({ folder: word, team }, { output }) {
+    const session = await openTrash(team);
     const [folder] = word === undefined ? [] : await chosen(session, [word]);
     const all = folder === undefined || isFolder(folder.entry) ? await listTrashed(session, folder) : [folder];
     output.document({
@@ -185,8 +203,9 @@ export const trashRestore = defineCommand({
     "Folders on its path that are in the trash are made again. If its folder was deleted permanently, it goes into /. A name that is taken gets a number. A folder is merged with the one that was made again for it.",
   arguments: { entry: { value: anyText("ENTRY", "trashed"), isRepeated: true, help: entryHelp } },
   examples: ["holdfast trash restore draft.txt", "holdfast trash restore Trips/2026/ferry.jpg"],
-  async run({ entry: named }, { output }) {
-    const session = await openSession();
+  options: { team: teamOption },
+  async run({ entry: named, team }, { output }) {
+    const session = await openTrash(team);
     // A folder comes back before what was deleted from it earlier, which would otherwise make it anew.
     const ordered = (await chosen(session, named)).toSorted((one, other) =>
       Number(other.entry.trashedAtMs - one.entry.trashedAtMs),
@@ -213,17 +232,18 @@ export const trashPurge = defineCommand({
       help: `${entryHelp}; without any, the whole trash`,
     },
   },
-  options: { yes: yesOption },
+  options: { team: teamOption, yes: yesOption },
   examples: ["holdfast trash purge draft.txt", "holdfast trash purge  # empties the trash; asks first on a terminal"],
-  async run({ entry: named, yes }, { output, terminal }) {
-    const session = await openSession();
+  async run({ entry: named, team, yes }, { output, terminal }) {
+    const session = await openTrash(team);
+    const { teamFolderId } = session;
     if (named.length === 0) {
       if (terminal.isInteractive && !yes)
         await confirm(terminal, "Really delete all that is in the trash permanently?");
-      const request = { requestId: newRequestId() };
+      const request = { requestId: newRequestId(), ...(team === undefined ? {} : { teamFolderId }) };
       await withRetries(() => session.drive.emptyTrash(request));
       output.record({ emptied: true });
-      const { origins } = await withRetries(() => session.drive.listTrash({ limit: 1 }));
+      const { origins } = await withRetries(() => session.drive.listTrash({ teamFolderId, limit: 1 }));
       output.line(
         origins[0]?.owner === undefined
           ? "The trash is empty."

@@ -1,4 +1,4 @@
-import { formatBytes, HoldfastError } from "@holdfast/base";
+import { formatBytes, HoldfastError, must } from "@holdfast/base";
 import type { User } from "@holdfast/proto/master/v1/master";
 import { defineCommand, type CommandContext } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
@@ -7,6 +7,8 @@ import { openSession, type Session } from "../session.ts";
 import { confirm } from "../terminal.ts";
 import { withRetries } from "../transfer/retry.ts";
 import { anyText, orZero, size, wholeNumber, yesOption } from "../values.ts";
+import { accountSharesOf, askAboutShares, describeShares, sharesOption } from "./account-shares.ts";
+import { profileDocument } from "./share-words.ts";
 import { limitsOf } from "./usage.ts";
 
 const emailArgument = { email: { value: anyText("EMAIL", "user"), help: "the address of an account" } } as const;
@@ -163,12 +165,40 @@ function channelsOf(text: string): string[] {
 export const userDisable = defineCommand({
   name: "user disable",
   summary: "keep somebody out; their files stay",
+  details: "Its shares go on working, and links to its files pause. Enabling it again brings everything back.",
   arguments: emailArgument,
+  options: { shares: sharesOption },
   examples: ["holdfast user disable ada@example.org"],
   async run(given, context) {
-    await withUser(given.email, context, "can't sign in any more", (session, { userId }) =>
-      session.admin.changeUser({ userId, isDisabled: true }),
-    );
+    await withUser(given.email, context, "can't sign in any more", async (session, user) => {
+      const { userId } = user;
+      const endsShares = await askAboutShares(session, user, given, context);
+      await session.admin.changeUser({ userId, isDisabled: true });
+      if (endsShares) await session.teamAdmin.endAccountShares({ userId });
+    });
+  },
+});
+
+export const userShares = defineCommand({
+  name: "user shares",
+  summary: "show how much somebody shares, and with whom",
+  arguments: emailArgument,
+  examples: ["holdfast user shares ada@example.org"],
+  async run(given, { output }) {
+    const session = await openSession();
+    const user = await findUser(session, given.email);
+    const shares = must(await accountSharesOf(session, user), "an answer has its figures");
+    const { entryCount, shareCount, linkCount, granteeCount } = shares;
+    output.document({
+      email: user.email,
+      entryCount,
+      shareCount,
+      linkCount,
+      granteeCount,
+      grantees: shares.grantees.map((grantee) => profileDocument(grantee)),
+      soleTeamFolders: shares.soleTeamFolders.map(({ name }) => name),
+    });
+    output.line(describeShares(user, shares).join("\n") || `${user.email} shares nothing.`);
   },
 });
 
@@ -193,15 +223,19 @@ export const userRemove = defineCommand({
       value: anyText("EMAIL", "user"),
       help: "the account that gets its files, as a folder; needed if it has any",
     },
+    shares: sharesOption,
     yes: yesOption,
   },
   examples: ["holdfast user remove bo@example.org --files-to ada@example.org"],
-  async run({ filesTo: newOwnerEmail, ...given }, { output, terminal }) {
+  async run({ filesTo: newOwnerEmail, ...given }, context) {
+    const { output, terminal } = context;
     const session = await openSession();
-    const { email, userId } = await findUser(session, given.email);
+    const user = await findUser(session, given.email);
+    const { email, userId } = user;
     const newOwner = newOwnerEmail === undefined ? undefined : await findUser(session, newOwnerEmail);
+    const endsShares = await askAboutShares(session, user, given, context);
     if (terminal.isInteractive && !given.yes) await confirm(terminal, `Really remove ${email}? This can't be undone.`);
-    const { folderName } = await session.admin.removeUser({ userId, heirId: newOwner?.userId ?? 0n });
+    const { folderName } = await session.admin.removeUser({ userId, heirId: newOwner?.userId ?? 0n, endsShares });
     output.document({
       email,
       userId,
@@ -255,7 +289,11 @@ async function withUser(
 }
 
 async function findUser(session: Session, email: string): Promise<User> {
-  const { users } = await withRetries(() => session.admin.listUsers({}));
+  return userWith((await withRetries(() => session.admin.listUsers({}))).users, email);
+}
+
+/** The account with an address in any case. Errors: `notFound`. */
+export function userWith(users: readonly User[], email: string): User {
   const wanted = email.trim().toLowerCase();
   const found = users.find((user) => user.email === wanted);
   if (found === undefined) throw new HoldfastError("notFound", `There is no account ${wanted}. Nothing was changed.`);

@@ -10,6 +10,7 @@ import {
 import type { Permission } from "../auth/policy.ts";
 import { channelOf } from "../messages/policy.ts";
 import { createPasswordLink, createUser, inviteUser } from "./admin/accounts.ts";
+import { executeInBatches } from "./admin/batches.ts";
 import type { Call, Handlers } from "./call.ts";
 
 const testMessageLifetimeMs = 10 * 60 * 1000;
@@ -52,9 +53,12 @@ export const adminHandlers: Handlers<typeof AdminService> = {
   },
   removeUser: {
     requires: "confirmedAdministrator",
-    handle: async (request, { execute }) => ({
-      folderName: (await execute("removeUser", request)).outcome?.name ?? "",
-    }),
+    async handle({ userId, heirId, endsShares }, call) {
+      const { outcome } = endsShares
+        ? await executeInBatches(call, "removeUser", { userId, heirId, endsShares })
+        : await call.execute("removeUser", { userId, heirId });
+      return { folderName: outcome?.name ?? "" };
+    },
   },
   endUserSessions: { requires: "administrator", handle: (request, { execute }) => execute("endUserSessions", request) },
   createPasswordLink: { requires: "confirmedAdministrator", handle: createPasswordLink },

@@ -7,6 +7,7 @@ import { FsckService } from "@holdfast/proto/fsck/v1/fsck";
 import { OverviewService } from "@holdfast/proto/machines/v1/machines";
 import { LinkAdminService, LinkService } from "@holdfast/proto/sharing/v1/links";
 import { ShareService } from "@holdfast/proto/sharing/v1/sharing";
+import { TeamAdminService, TeamService } from "@holdfast/proto/sharing/v1/teams";
 import type { Permission } from "../auth/policy.ts";
 import type { Gateway } from "../build-gateway.ts";
 import { parseRequestId } from "../fs/request-id.ts";
@@ -18,6 +19,7 @@ import { linkAdminHandlers, linkHandlers } from "./link-service.ts";
 import { securityHandlers } from "./security-service.ts";
 import { sessionHandlers } from "./session-service.ts";
 import { shareHandlers } from "./share-service.ts";
+import { teamAdminHandlers, teamHandlers } from "./team-service.ts";
 
 interface AnyHandler {
   readonly requires: Permission | ((request: Message) => Permission);
@@ -44,6 +46,8 @@ export const servedMethods: readonly ServedMethod[] = [
   ...methodsOf(LinkService, linkHandlers),
   ...methodsOf(LinkAdminService, linkAdminHandlers),
   ...methodsOf(AdminService, adminHandlers),
+  ...methodsOf(TeamService, teamHandlers),
+  ...methodsOf(TeamAdminService, teamAdminHandlers),
   ...methodsOf(FleetQueryService, fleetQueryHandlers),
   ...methodsOf(FleetControlService, fleetControlHandlers),
   ...methodsOf(FsckService, fsckHandlers),

@@ -1,7 +1,9 @@
 import { assert, featureLevels, must, ok, refused, type Principal } from "@holdfast/base";
 import { appPasswordsFeature } from "./accounts/app-passwords/feature.ts";
+import { groupsFeature } from "./accounts/groups/feature.ts";
 import { outboxFeature } from "./accounts/outbox/feature.ts";
 import { signInFeature } from "./accounts/sign-in/feature.ts";
+import { teamsFeature } from "./accounts/teams/feature.ts";
 import { usersFeature } from "./accounts/users/feature.ts";
 import { chunksFeature } from "./cluster/chunks/feature.ts";
 import { machinesFeature } from "./cluster/machines/feature.ts";
@@ -18,6 +20,7 @@ import { checkVisitorQuery, decideForVisitor } from "./files/links/visitors.ts";
 import { recentFeature } from "./files/recent/feature.ts";
 import { sharesFeature } from "./files/shares/feature.ts";
 import { starsFeature } from "./files/stars/feature.ts";
+import { transfersFeature } from "./files/transfers/feature.ts";
 import { uploadsFeature } from "./files/uploads/feature.ts";
 import { usageFeature } from "./files/usage/feature.ts";
 import { versionsFeature } from "./files/versions/feature.ts";
@@ -62,7 +65,10 @@ const declarations = complete([
   ...recentFeature,
   ...zipFeature,
   ...usageFeature,
+  ...transfersFeature,
   ...usersFeature,
+  ...groupsFeature,
+  ...teamsFeature,
   ...signInFeature,
   ...appPasswordsFeature,
   ...outboxFeature,

@@ -203,6 +203,7 @@ class RecoveryRecordBuilder {
       ownerEmail: owner?.email ?? "",
       isOwnerAdmin: owner?.isAdmin ?? false,
       isOwnerDisabled: owner?.isDisabled ?? false,
+      teamName: owner?.isTeam === true ? owner.name : undefined,
     };
     if (entry.kind === entryKind.folder)
       return yield { ...place, isFolder: true, modifiedAtMs: BigInt(entry.modifiedAtMs) };

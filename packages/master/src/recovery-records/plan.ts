@@ -5,12 +5,14 @@ import { chunkTable, isHeld } from "../domain/cluster/chunks/tables.ts";
 import { childNamed } from "../domain/files/entries/children.ts";
 import { chooseName } from "../domain/files/entries/decide.ts";
 import { keepBothName } from "../domain/files/entries/keep-both.ts";
-import { entryKind } from "../domain/files/entries/state.ts";
+import { entryKind, entryTable } from "../domain/files/entries/state.ts";
 import { nextFileIds, readVersion } from "../domain/files/entries/versions.ts";
 import type { DomainEvent } from "../domain/kernel/events.ts";
+import { teamIdNamed } from "../domain/kernel/groups.ts";
 import { nextIds } from "../domain/kernel/state.ts";
-import { userByEmailTable, usersTable } from "../domain/kernel/users.ts";
+import { teamOf, userByEmailTable, usersTable } from "../domain/kernel/users.ts";
 import type { TableReader } from "../domain/store/tables.ts";
+import type { Location, RecordedOwner } from "./recovery-tree.ts";
 
 /** Batches of events. Each must be applied to the tables before the next is asked for. */
 export type Steps<T> = Generator<readonly DomainEvent[], T>;
@@ -19,33 +21,60 @@ export type Steps<T> = Generator<readonly DomainEvent[], T>;
  * Yields the events that put a recorded file into its owner's folder "Recovered", whatever the quota. Yields nothing if its
  * chunks are being deleted or have other bytes.
  */
-export function* planRecovered(tables: TableReader, record: Label): Steps<void> {
+export function* planRecovered(
+  tables: TableReader,
+  record: Label,
+  { folders, owner }: Pick<Location, "folders" | "owner">,
+): Steps<void> {
   if (!areChunksUsable(tables, record)) return;
-  const nextId = (kind: "entry" | "user"): number => nextIds(tables, kind)[0] ?? 1;
-  const ownerId = tables.get(userByEmailTable, [record.ownerEmail])?.userId ?? nextId("user");
-  if (tables.get(usersTable, [ownerId]) === undefined) {
-    yield [
-      {
-        kind: "userCreated",
-        userId: ownerId,
-        email: record.ownerEmail,
-        passwordHash: "",
-        isAdmin: record.isOwnerAdmin,
-        rootEntryId: nextId("entry"),
-        phone: "",
-        channels: [],
-      },
-    ];
-    if (record.isOwnerDisabled) yield [{ kind: "userDisabled", userId: ownerId }];
-  }
-  const { rootEntryId } = must(tables.get(usersTable, [ownerId]), "the owner exists by now");
-  const parentId = yield* planRecoveredFolder(tables, { ownerId, rootEntryId, folders: record.folders });
+  const { ownerId, rootEntryId } = yield* planOwner(tables, owner);
+  const parentId = yield* planRecoveredFolder(tables, { ownerId, rootEntryId, folders });
   const { entryId, versionId } = nextFileIds(tables);
   const name = freeName(tables, { parentId, entryId, name: record.name, isFolder: false });
   yield [
     { kind: "fileCreated", entryId, parentId, name, ownerId },
     ...contentEvents(tables, record, { entryId, versionId }),
   ];
+}
+
+/** Yields the events that make a recorded owner, if the backup lacks it. Returns its ids. */
+export function* planOwner(
+  tables: TableReader,
+  owner: RecordedOwner,
+): Steps<{ readonly ownerId: number; readonly rootEntryId: number }> {
+  const { teamName } = owner;
+  const ownerId = yield* teamName === undefined
+    ? planAccount(tables, owner)
+    : planTeam(tables, owner.ownerId, teamName);
+  return { ownerId, rootEntryId: must(tables.get(usersTable, [ownerId]), "the owner exists by now").rootEntryId };
+}
+
+function* planAccount(tables: TableReader, owner: RecordedOwner): Steps<number> {
+  const { ownerEmail: email, isOwnerAdmin: isAdmin } = owner;
+  const present = tables.get(userByEmailTable, [email]);
+  if (present !== undefined) return present.userId;
+  const [userId = 1] = nextIds(tables, "user");
+  const [rootEntryId = 1] = nextIds(tables, "entry");
+  yield [{ kind: "userCreated", userId, email, passwordHash: "", isAdmin, rootEntryId, phone: "", channels: [] }];
+  if (owner.isOwnerDisabled) yield [{ kind: "userDisabled", userId }];
+  return userId;
+}
+
+/** A new one has no members until an administrator appoints a manager. Another team with its name gets none of its files. */
+function* planTeam(tables: TableReader, recordedId: number, recordedName: string): Steps<number> {
+  if (teamOf(tables, recordedId) !== undefined) return recordedId;
+  const isTaken = (name: string): boolean => {
+    const rootId = teamOf(tables, teamIdNamed(tables, name) ?? 0)?.rootEntryId ?? 0;
+    return tables.get(entryTable, [rootId])?.shareCount !== undefined;
+  };
+  const numbered = isTaken(recordedName) ? keepBothName(recordedName, { isFolder: true, isTaken }) : undefined;
+  const name = numbered ?? recordedName;
+  const presentId = teamIdNamed(tables, name);
+  if (presentId !== undefined) return presentId;
+  const [teamId = 1] = nextIds(tables, "user");
+  const [rootEntryId = 1] = nextIds(tables, "entry");
+  yield [{ kind: "teamFolderCreated", teamId, rootEntryId, name, quotaBytes: 0 }];
+  return teamId;
 }
 
 /** The events that give a file of the backup the newer content of its recovery record. The former content becomes an older version. */

@@ -5,15 +5,16 @@ import { versionsOf } from "../domain/files/entries/versions.ts";
 import { idFloorCounter, readCounter } from "../domain/kernel/state.ts";
 import type { TableReader } from "../domain/store/tables.ts";
 
-/** The account in a recovery record. */
-export type RecordedOwner = Pick<Label, "ownerEmail" | "isOwnerAdmin" | "isOwnerDisabled">;
+/** The account or the team folder in a recovery record. */
+export interface RecordedOwner extends Pick<Label, "ownerEmail" | "isOwnerAdmin" | "isOwnerDisabled" | "teamName"> {
+  readonly ownerId: number;
+}
 
 /** Where an entry was according to its last recovery record. */
 export interface Place extends RecordedOwner {
   /** With `isTrashed`, the former folder. 0 for a root folder. */
   readonly parentId: number;
   readonly name: string;
-  readonly ownerId: number;
   readonly isTrashed: boolean;
   readonly revision: number;
   readonly modifiedAtMs: number;
@@ -150,7 +151,7 @@ export class RecoveryTree {
     const located = record.revision === 0n ? undefined : this.locate(Number(record.entryId), placeOf(record));
     if (located !== undefined) return located;
     const state = this.deletedIds.has(Number(record.entryId)) ? "deleted" : record.isInTrash ? "trashed" : "alive";
-    return { state, folders: record.folders, owner: record };
+    return { state, folders: record.folders, owner: placeOf(record) };
   }
 }
 
@@ -165,6 +166,7 @@ function placeOf(record: Label): Place {
     ownerEmail: record.ownerEmail,
     isOwnerAdmin: record.isOwnerAdmin,
     isOwnerDisabled: record.isOwnerDisabled,
+    teamName: record.teamName,
   };
 }
 

@@ -190,3 +190,26 @@ it("asks for a full listing when the journal does not reach back to a machine's 
   const needsFull = (changeNumber?: number) => positionAfter(tables, { versionId: 1, changeNumber }).needsFullListing;
   expect([needsFull(undefined), needsFull(4), needsFull(5)]).toEqual([true, true, false]);
 });
+
+it("repeats transfers, and brings back the files of a team folder that the backup lacks", async () => {
+  const history = new History();
+  const { world } = history;
+  const { userId, rootId } = history.account;
+  const logosId = world.folder(userId, rootId, "Logos");
+  const draftsId = world.folder(userId, logosId, "Drafts");
+  const fileId = world.file(userId, logosId, "old", Uint8Array.of(7));
+  await history.fetch();
+  const backup = await history.backUp();
+  world.must({ kind: "createTeamFolder", userId, name: "Design", quotaBytes: 0, managerName: "ann@example.org" });
+  world.must(moveEntry({ userId, entryId: fileId, targetParentId: draftsId }));
+  world.must({ kind: "offerTransfer", userId, entryId: logosId, receiverName: "Design", keptRole: 0 });
+  history.save(logosId, "new");
+  await history.fetch();
+  expect(await history.restore(backup)).toEqual([
+    "Design/Recovered/Logos/Drafts/old=7",
+    "Design/Recovered/Logos/new=1",
+  ]);
+  const none = new TestMaster();
+  await applyWithoutLog({ store: none.store, machine: none.stateMachine }, new DomainWorld().history, 1);
+  expect(await history.restore(none)).toEqual(["Design/Recovered/Logos/Drafts/old=7", "Design/Recovered/Logos/new=1"]);
+});

@@ -1,8 +1,8 @@
 import { must } from "@holdfast/base";
 import { runningCopies } from "../domain/files/copy/state.ts";
 import { purgeEvents, trashCount, versionPurged } from "../domain/files/entries/decide-purge.ts";
-import { ownerOf } from "../domain/files/entries/new-owners.ts";
 import { lineageOf, type NumberedEntry } from "../domain/files/entries/lookup.ts";
+import { ownerOf } from "../domain/files/entries/new-owners.ts";
 import { entryKind, entryTable, trashSet } from "../domain/files/entries/state.ts";
 import { readVersion } from "../domain/files/entries/versions.ts";
 import type { DomainEvent } from "../domain/kernel/events.ts";
@@ -10,8 +10,8 @@ import { usersTable } from "../domain/kernel/users.ts";
 import { orderedPage } from "../domain/store/ordered-index.ts";
 import type { TableReader } from "../domain/store/tables.ts";
 import { idAtEnd } from "../domain/store/time-key.ts";
-import type { RecoveryTree, Place } from "./recovery-tree.ts";
-import { freeName, planRecoveredFolder, type Steps } from "./plan.ts";
+import { freeName, planOwner, planRecoveredFolder, type Steps } from "./plan.ts";
+import type { Place, RecoveryTree } from "./recovery-tree.ts";
 
 interface Replay {
   readonly tables: TableReader;
@@ -48,6 +48,7 @@ export function* replayMoves(tables: TableReader, tree: RecoveryTree, deletedIds
   for (const entryId of deletedIds)
     if (!lineageOf(tables, entryId).some((above) => above.entryId !== entryId && deletedIds.has(above.entryId)))
       yield* trash(tables, entryId);
+  for (const move of moves) yield* transfer(tables, tree, move);
   // What ends in the trash goes first, because its name may be that of another entry in the end.
   for (const move of moves.toSorted((one, other) => Number(other.place.isTrashed) - Number(one.place.isTrashed)))
     yield* putBack({ tables, tree, deletedIds }, move);
@@ -114,6 +115,36 @@ function isAt(entry: NumberedEntry, { parentId, name, isTrashed }: Place): boole
 function* trash(tables: TableReader, entryId: number): Steps<void> {
   const { parentId } = must(tables.get(entryTable, [entryId]), "an entry that is trashed is there");
   if (parentId !== 0) yield [{ kind: "entryTrashed", entryId, sourceParentId: parentId }];
+}
+
+/** Gives an entry that waits in the trash to the owner that it had in the end. The removal of an account is not repeated. */
+function* transfer(tables: TableReader, tree: RecoveryTree, { entryId, place }: Move): Steps<void> {
+  const entry = must(tables.get(entryTable, [entryId]), "a moved entry waits in the trash");
+  const formerOwnerId = ownerOf(tables, entry);
+  const recorded = tree.locate(entryId, place)?.owner ?? place;
+  const formerRootId = tables.get(usersTable, [formerOwnerId])?.rootEntryId;
+  if (formerRootId === undefined || recorded.ownerId === formerOwnerId) return;
+  // The root folder of a removed account has its heir as the owner.
+  if (tree.placeOf(formerRootId)?.ownerId === recorded.ownerId) return;
+  const { ownerId, rootEntryId } = yield* planOwner(tables, recorded);
+  if (ownerId === formerOwnerId) return;
+  const isFolder = entry.kind === entryKind.folder;
+  const placeIn = (parentId: number) => ({
+    targetParentId: parentId,
+    targetName: freeName(tables, { parentId, entryId, name: place.name, isFolder }),
+  });
+  yield [
+    { kind: "entryRestored", entryId, ...placeIn(formerRootId) },
+    {
+      kind: "entryTransferred",
+      entryId,
+      formerOwnerId,
+      ownerId,
+      sourceParentId: formerRootId,
+      ...placeIn(rootEntryId),
+    },
+    { kind: "entryTrashed", entryId, sourceParentId: rootEntryId },
+  ];
 }
 
 /** Takes an entry out of the trash to its place. If its folder can't be had, it goes to "Recovered", or stays in the trash. */

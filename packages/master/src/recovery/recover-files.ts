@@ -110,10 +110,7 @@ export async function recoverFiles(
       await apply(planReplaced(tables, record));
       replacedCount++;
     } else if (fate === "alive") {
-      const { ownerEmail, isOwnerAdmin, isOwnerDisabled } = owner;
-      await applyAll(
-        planRecovered(tables, { ...record, folders: [...folders], ownerEmail, isOwnerAdmin, isOwnerDisabled }),
-      );
+      await applyAll(planRecovered(tables, record, { folders, owner }));
     }
   }
   const fileCount = countFiles() - fileCountBefore;

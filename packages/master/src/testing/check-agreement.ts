@@ -22,11 +22,15 @@ import { addSums, noSums, sumsOf } from "../domain/files/usage/sums.ts";
 import { decideIndexVersions, evictableSet, olderVersionsOf } from "../domain/files/versions/eviction-index.ts";
 import { featureLevels, hasLevel } from "../domain/kernel/feature-level.ts";
 import { usageTable } from "../domain/kernel/state.ts";
+import { teamOf } from "../domain/kernel/users.ts";
 import { orderedCount, orderedHas, orderedPage } from "../domain/store/ordered-index.ts";
 import { parseTableKey } from "../domain/store/tables.ts";
 import { idKey, newestFirstKey } from "../domain/store/time-key.ts";
 import { checkShares } from "./check-shares.ts";
 import type { DomainWorld } from "./domain-world.ts";
+
+/** The accounts and team folders that tests make. */
+const ownerIds = [1, 2, 3, 4];
 
 /** Checks that all tables about files are consistent: folders, paths, sums, uploads and chunks. */
 export function checkAgreement(world: DomainWorld): void {
@@ -77,16 +81,17 @@ function checkPaths(world: DomainWorld, entries: ReadonlyMap<number, EntryRecord
       if (parent !== undefined) current = parent;
     }
     // The chain of parents ends at a root folder, in the trash, or at a folder that is being deleted.
-    expect(current.name === "" || current.trashedAtMs > 0 || current.isPurged).toBe(true);
+    const isRoot = current.name === "" || current.name === teamOf(world.tables, current.ownerId)?.name;
+    expect(isRoot || current.trashedAtMs > 0 || current.isPurged).toBe(true);
     if (entry.trashedAtMs > 0) trashed.push(newestFirstKey(entry.trashedAtMs, entryId));
   }
-  const listed = [1, 2].reduce((sum, owner) => sum + orderedCount(world.tables, trashSet(owner)), 0);
+  const listed = ownerIds.reduce((sum, owner) => sum + orderedCount(world.tables, trashSet(owner)), 0);
   expect(listed).toBe(trashed.length);
 }
 
 function checkUsage(world: DomainWorld, entries: ReadonlyMap<number, EntryRecord>): void {
   const versions = versionIdsOf(world);
-  for (const owner of [1, 2]) {
+  for (const owner of ownerIds) {
     const files = [...entries].filter(([, entry]) => entry.ownerId === owner && entry.kind === entryKind.file);
     const ids = new Set(files.map(([entryId]) => entryId));
     let bytes = 0;
@@ -104,7 +109,7 @@ function checkEvictionIndex({ tables }: DomainWorld, entries: ReadonlyMap<number
   if (!hasLevel(tables, featureLevels.integrity)) return;
   for (const entryId of entries.keys()) expect(decideIndexVersions(tables, entryId).events).toEqual([]);
   const older = [...entries.values()].flatMap((entry) => olderVersionsOf(tables, entry));
-  for (const owner of [1, 2]) {
+  for (const owner of ownerIds) {
     const evictable = older.filter(({ ownerId, version }) => ownerId === owner && !version.isKept);
     expect(orderedCount(tables, evictableSet(owner))).toBe(evictable.length);
   }
@@ -120,7 +125,7 @@ function checkUploads(world: DomainWorld): void {
     expect(upload).toMatchObject({ partCount: parts.length, storedBytes });
     if (upload?.isCounted === true) unfinished.set(upload.ownerId, (unfinished.get(upload.ownerId) ?? 0) + storedBytes);
   }
-  for (const owner of [1, 2])
+  for (const owner of ownerIds)
     expect(world.tables.get(unfinishedTable, [owner])?.bytes ?? 0).toBe(unfinished.get(owner) ?? 0);
 }
 
@@ -145,7 +150,7 @@ function checkSums(world: DomainWorld, entries: ReadonlyMap<number, EntryRecord>
     const sums = expected.get(entryId) ?? noSums;
     if (!isBelowPurged(entries, entry)) expect(sumsOf(world.tables, entryId, entry)).toEqual(sums);
   }
-  for (const owner of [1, 2])
+  for (const owner of ownerIds)
     expect(world.tables.get(trashSumsTable, [owner]) ?? noSums).toEqual(trashes.get(owner) ?? noSums);
 }
 

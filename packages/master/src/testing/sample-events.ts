@@ -5,6 +5,7 @@ import { packSampleEvents } from "./sample-pack-events.ts";
 import { peopleSampleEvents } from "./sample-people-events.ts";
 import { purgeSampleEvents } from "./sample-purge-events.ts";
 import { codeWaySampleEvents, signInSampleEvents } from "./sample-sign-in-events.ts";
+import { sampleTeamEvents } from "./sample-team-events.ts";
 import {
   evictionSampleEvents,
   resaveSampleEvents,
@@ -313,6 +314,7 @@ export const sampleEvents: readonly DomainEvent[] = [
   { kind: "shareHidden", userId: 3, entryId: 400, isHidden: true },
   { kind: "entryTrashed", entryId: 400, sourceParentId: 1, guestId: 3 },
   ...linkSampleEvents,
+  ...sampleTeamEvents,
 ];
 
 /** Name of the file with the encoded event. */

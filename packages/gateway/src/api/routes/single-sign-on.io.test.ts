@@ -1,6 +1,8 @@
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
+import { create } from "@bufbuild/protobuf";
 import { silentLogger } from "@holdfast/observability";
+import { GetUserRequestSchema, ListGroupsRequestSchema } from "@holdfast/proto/master/v1/master";
 import { exportJWK, generateKeyPair, SignJWT, type CryptoKey, type JWK } from "jose";
 import { Provider } from "oidc-provider";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -9,7 +11,7 @@ import type { Caller } from "../../fs/ports.ts";
 import { ada, startHttpGateway, type HttpGateway } from "../../testing/http-gateway.ts";
 
 /** The provider's people, by the name with which they sign in there. */
-const people: Readonly<Record<string, Readonly<Record<string, unknown>>>> = {
+const people: Record<string, Readonly<Record<string, unknown>>> = {
   ada: { email: ada.email, email_verified: true, groups: ["/admins"] },
   bob: { email: "bob@example.org", email_verified: true, groups: ["/staff"] },
   impostor: { email: ada.email, email_verified: false },
@@ -42,7 +44,13 @@ beforeAll(async () => {
   } as const;
   const provider = createOpenidProvider({ ...settings, groupsClaim: "groups" }, silentLogger);
   edge = await startHttpGateway({
-    signInProvider: { provider, providerName: "Home", makesAccounts: true, adminGroup: "admins" },
+    signInProvider: {
+      provider,
+      providerName: "Home",
+      makesAccounts: true,
+      adminGroup: "admins",
+      groupPatterns: ["staff", "Lab-*"],
+    },
   });
   const handle = startProvider(`${edge.origin}/api/v1/sign-in/callback`, await exportJWK(keys.privateKey));
 });
@@ -224,4 +232,20 @@ describe("signing in with a provider", () => {
     expect(await end(providerKey)).toBe(200);
     await expect.poll(() => browser.whoAmI()).toBe(401);
   });
+});
+
+test("the chosen groups of the provider are filled at each sign-in, and a missing claim changes nothing", async () => {
+  const groupsAfter = async (groups: readonly string[] | undefined) => {
+    people["gus"] = { email: "gus@example.org", email_verified: true, groups };
+    await new Browser().signIn("gus");
+    const { user } = await edge.masters.queries.getUser(
+      create(GetUserRequestSchema, { email: "gus@example.org" }),
+      edge.scope(),
+    );
+    const request = create(ListGroupsRequestSchema, { memberId: user?.userId ?? 0n });
+    return (await edge.masters.queries.listGroups(request, edge.scope())).groups.map(({ name }) => name);
+  };
+  expect(await groupsAfter(["/staff", "lab-1", "other"])).toEqual(["lab-1", "staff"]);
+  expect(await groupsAfter(undefined)).toEqual(["lab-1", "staff"]);
+  expect(await groupsAfter([])).toEqual([]);
 });

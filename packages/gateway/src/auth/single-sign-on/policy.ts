@@ -27,9 +27,23 @@ export type Admission =
 /** The page has a sentence for each. */
 export type RefusalReason = "disabled" | "last-administrator" | "no-email" | "no-account" | "unverified-email";
 
+/**
+ * The provider's groups that a person is to be in here. A pattern is a name in any case, or its beginning and "*".
+ * Undefined: their groups stay as they are.
+ */
+export function chooseGroups(
+  patterns: readonly string[],
+  { groups }: Pick<ProviderIdentity, "groups">,
+): readonly string[] | undefined {
+  if (patterns.length === 0) return undefined;
+  const matches = (name: string, pattern: string) =>
+    pattern.endsWith("*") ? name.startsWith(pattern.slice(0, -1)) : name === pattern;
+  return groups?.filter((name) => patterns.some((pattern) => matches(name.toLowerCase(), pattern.toLowerCase())));
+}
+
 /** Decides what follows when the provider has signed somebody in. */
 export function admit(rules: AdmissionRules, { identity, connected, sameEmail }: Newcomer): Admission {
-  const isInAdminGroup = identity.groups.includes(rules.adminGroup);
+  const isInAdminGroup = identity.groups?.includes(rules.adminGroup) === true;
   const account = connected ?? sameEmail;
   if (account === undefined) {
     if (!rules.makesAccounts) return { kind: "refuse", reason: "no-account" };

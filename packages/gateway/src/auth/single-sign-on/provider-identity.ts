@@ -7,8 +7,8 @@ export interface ProviderIdentity {
   readonly email: string;
   readonly isEmailVerified: boolean;
   readonly name: string;
-  /** Without leading slashes. */
-  readonly groups: readonly string[];
+  /** Without leading slashes. Undefined if the claim is missing, which does not say that the person has no groups. */
+  readonly groups: readonly string[] | undefined;
   /** Id of the session at the provider; empty if it is not told. */
   readonly providerSession: string;
 }
@@ -18,14 +18,16 @@ export function identityOf(
   claims: Readonly<Record<string, unknown>>,
   { issuer, groupsClaim }: { readonly issuer: string; readonly groupsClaim: string },
 ): ProviderIdentity {
-  const groups = groupsClaim === "" ? [] : [claims[groupsClaim] ?? []].flat();
+  const claim = groupsClaim === "" ? undefined : claims[groupsClaim];
+  const groups: readonly unknown[] | undefined =
+    typeof claim === "string" || Array.isArray(claim) ? [claim].flat() : undefined;
   return {
     issuer,
     subject: textOf(claims["sub"]),
     email: textOf(claims["email"]).trim().toLowerCase(),
     isEmailVerified: claims["email_verified"] === true || claims["email_verified"] === "true",
     name: textOf(claims["name"]) || textOf(claims["preferred_username"]),
-    groups: groups.filter((group) => typeof group === "string").map((group) => group.replace(/^\//, "")),
+    groups: groups?.filter((group) => typeof group === "string").map((group) => group.replace(/^\//, "")),
     providerSession: textOf(claims["sid"]),
   };
 }

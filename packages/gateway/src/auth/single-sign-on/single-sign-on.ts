@@ -1,5 +1,14 @@
 import { create } from "@bufbuild/protobuf";
-import { decodeUtf8, encodeUtf8, fromHex, HoldfastError, isHoldfastError, must, toHex } from "@holdfast/base";
+import {
+  decodeUtf8,
+  encodeUtf8,
+  fromHex,
+  HoldfastError,
+  ignoringKinds,
+  isHoldfastError,
+  must,
+  toHex,
+} from "@holdfast/base";
 import {
   ChangeUserSchema,
   ConnectIdentitySchema,
@@ -8,6 +17,7 @@ import {
   EndProviderSessionsSchema,
   GetSessionRequestSchema,
   GetUserRequestSchema,
+  SetProviderGroupsSchema,
   type Identity,
   type User,
 } from "@holdfast/proto/master/v1/master";
@@ -17,7 +27,7 @@ import type { SessionsDeps, SignInOrigin, StartedSession } from "../session-deps
 import { startSession } from "../sign-in.ts";
 import { newToken } from "../token.ts";
 import type { OpenidProvider, RoundTrip } from "./openid-provider.ts";
-import { admit, type AdmissionRules, type RefusalReason } from "./policy.ts";
+import { admit, chooseGroups, type AdmissionRules, type RefusalReason } from "./policy.ts";
 import type { ProviderIdentity } from "./provider-identity.ts";
 
 /** What the browser keeps, encrypted, while the person is at the provider. */
@@ -77,12 +87,14 @@ export interface SignInProvider extends AdmissionRules {
   readonly provider: OpenidProvider;
   /** Shown to people. */
   readonly providerName: string;
+  /** Which of its groups become groups here: see `chooseGroups`. */
+  readonly groupPatterns?: readonly string[];
 }
 
 /** Implements `SingleSignOn`. */
 export function createSingleSignOn(
   deps: SessionsDeps,
-  { provider, providerName, ...rules }: SignInProvider,
+  { provider, providerName, groupPatterns = [], ...rules }: SignInProvider,
 ): SingleSignOn {
   const { clock, random, encryptor } = deps;
   const identitiesAt = async (userId: bigint, scope: RequestScope): Promise<readonly Identity[]> => {
@@ -114,6 +126,7 @@ export function createSingleSignOn(
       }
       const user = await admitted(deps, { identity, rules }, scope);
       if (typeof user === "string") return { kind: "refused", reason: user };
+      await setGroups(deps, { userId: user.userId, names: chooseGroups(groupPatterns, identity) }, scope);
       const { issuer, providerSession: sessionId } = identity;
       const started = await startSession(
         deps,
@@ -232,6 +245,19 @@ async function connect(
   const { issuer, subject } = identity;
   const value = create(ConnectIdentitySchema, { userId, identity: { issuer, subject } });
   await execute(deps, { case: "connectIdentity", value }, scope);
+}
+
+/** Until every machine is upgraded there are no groups, and people sign in without. */
+async function setGroups(
+  deps: SessionsDeps,
+  { userId, names }: { readonly userId: bigint; readonly names: readonly string[] | undefined },
+  scope: RequestScope,
+): Promise<void> {
+  if (names === undefined) return;
+  const value = create(SetProviderGroupsSchema, { userId, names: [...names] });
+  await execute(deps, { case: "setProviderGroups", value }, scope).catch(
+    ignoringKinds("precondition", "invalidArgument"),
+  );
 }
 
 async function userById(deps: SessionsDeps, userId: bigint, scope: RequestScope): Promise<User> {

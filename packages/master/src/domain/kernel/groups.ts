@@ -1,15 +1,18 @@
+import { normaliseGranteeName } from "@holdfast/base";
 import { ProfileKind, type Profile } from "@holdfast/proto/model/v1/model";
 import type { PlainOf } from "@holdfast/proto/plain";
 import { idPart } from "../store/key-codec.ts";
 import { orderedCount, orderedFamily, orderedPage, type OrderedSet } from "../store/ordered-index.ts";
 import { defineTable, type TableReader } from "../store/tables.ts";
 import { idAtEnd } from "../store/time-key.ts";
-import { listOf, nested, record, text, uint } from "../store/value-codec.ts";
-import { usersTable } from "./users.ts";
+import { later, listOf, nested, optionalFlag, record, text, uint } from "../store/value-codec.ts";
+import { teamOf, teamsSet, usersTable } from "./users.ts";
 
 /** A named set of people. */
 export interface GroupRecord {
   readonly name: string;
+  /** The sign-in provider says who is in it. */
+  readonly isFromProvider?: boolean | undefined;
 }
 
 /** Groups; key: group id. The ids are of the kind "user", so that one number names any grantee. */
@@ -17,7 +20,7 @@ export const groupTable = defineTable({
   name: "group",
   tag: 0x1a,
   keyParts: [idPart],
-  value: record<GroupRecord>({ name: text }),
+  value: record<GroupRecord>({ name: text, isFromProvider: later(optionalFlag) }),
 });
 
 /** All groups; keys by `idKey`. */
@@ -52,6 +55,17 @@ export function membershipsOf(tables: TableReader, userId: number): readonly Mem
 /** The ids in a set whose keys end with one. */
 export function idsIn(tables: TableReader, set: OrderedSet): readonly number[] {
   return orderedPage(tables, set, { offset: 0, limit: Infinity }).map(idAtEnd);
+}
+
+/** The ids of all groups, by their names in lower case. */
+export function groupIdsByName(tables: TableReader): ReadonlyMap<string, number> {
+  return new Map(idsIn(tables, groupsSet).map((id) => [tables.get(groupTable, [id])?.name.toLowerCase() ?? "", id]));
+}
+
+/** The id of the team folder with a name in any case. */
+export function teamIdNamed(tables: TableReader, name: string): number | undefined {
+  const wanted = normaliseGranteeName(name).toLowerCase();
+  return idsIn(tables, teamsSet).find((teamId) => teamOf(tables, teamId)?.name.toLowerCase() === wanted);
 }
 
 /** The members of a group, or the person with this id. */

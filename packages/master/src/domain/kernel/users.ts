@@ -2,7 +2,7 @@ import { encodeUtf8 } from "@holdfast/base";
 import { idPart, textPart } from "../store/key-codec.ts";
 import { orderedFamily, type OrderedSet } from "../store/ordered-index.ts";
 import { defineTable, type TableReader } from "../store/tables.ts";
-import { flag, later, listOf, optionalFlag, record, text, uint } from "../store/value-codec.ts";
+import { flag, later, listOf, optionalFlag, optionalUint, record, text, uint } from "../store/value-codec.ts";
 
 export interface UserRecord {
   readonly email: string;
@@ -28,9 +28,13 @@ export interface UserRecord {
   readonly uploadsMax: number;
   /** It owns a team folder, which is its root folder. It has no address, can't sign in, and is not in `usersSet`. */
   readonly isTeam?: boolean | undefined;
+  /** Of a team folder: the manager whom an administrator appointed last, that administrator, and the leader time. */
+  readonly appointedId?: number | undefined;
+  readonly appointedById?: number | undefined;
+  readonly appointedAtMs?: number | undefined;
 }
 
-/** Accounts; key: user id. */
+/** Accounts and team folders, which are the owners of files; key: user id. `personOf` and `teamOf` tell them apart. */
 export const usersTable = defineTable({
   name: "user",
   tag: 0x0a,
@@ -50,13 +54,32 @@ export const usersTable = defineTable({
     entriesMax: later(uint),
     uploadsMax: later(uint),
     isTeam: later(optionalFlag),
+    appointedId: later(optionalUint),
+    appointedById: later(optionalUint),
+    appointedAtMs: later(optionalUint),
   }),
 });
 
-/** An account in words for administrators. */
-export function userName(tables: TableReader, userId: number): string {
-  return tables.get(usersTable, [userId])?.email ?? `user ${userId}`;
+/** The account with an id; undefined for a team folder. */
+export function personOf(tables: TableReader, userId: number): UserRecord | undefined {
+  const user = tables.get(usersTable, [userId]);
+  return user?.isTeam === true ? undefined : user;
 }
+
+/** The team folder with an id; undefined for an account. */
+export function teamOf(tables: TableReader, teamId: number): UserRecord | undefined {
+  const team = tables.get(usersTable, [teamId]);
+  return team?.isTeam === true ? team : undefined;
+}
+
+/** An account or a team folder in words for administrators. */
+export function userName(tables: TableReader, userId: number): string {
+  const user = tables.get(usersTable, [userId]);
+  return user?.isTeam === true ? `team folder "${user.name}"` : (user?.email ?? `user ${userId}`);
+}
+
+/** All team folders; keys by `idKey`. */
+export const teamsSet: OrderedSet = { family: orderedFamily.teams, group: 0 };
 
 /** User ids; key: e-mail address, lower case. */
 export const userByEmailTable = defineTable({

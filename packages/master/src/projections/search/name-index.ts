@@ -90,8 +90,8 @@ export class NameIndex {
     const slot = entryId % blockEntries;
     const firstId = entryId - slot;
     const known = this.#blocks.get(firstId);
-    // Roots, and entries that were trashed or purged themselves, have no parent.
-    if (entry === undefined || entry.parentId === 0) {
+    // The only root folders with names are team folders.
+    if (entry === undefined || entry.name === "" || entry.trashedAtMs > 0 || entry.isPurged) {
       known?.setName(slot, "");
       if (known?.isEmpty === true && this.#blocks.delete(firstId)) this.#ordered = undefined;
       return;

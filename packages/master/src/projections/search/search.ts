@@ -9,7 +9,7 @@ import {
 } from "@holdfast/proto/master/v1/master";
 import { ownView } from "../../domain/files/entries/access.ts";
 import { readWireEntry } from "../../domain/files/entries/entry-message.ts";
-import { ownerOf } from "../../domain/files/entries/new-owners.ts";
+import { resolveOwnerId } from "../../domain/files/entries/new-owners.ts";
 import { entryWithFolderPath } from "../../domain/files/entries/shown.ts";
 import { sortedPage, type SortedRow } from "../../domain/files/entries/sorted-page.ts";
 import { holderOf } from "../../domain/files/shares/held.ts";
@@ -80,7 +80,10 @@ function* matches(
   const sharedIds = new Set(shared.filter(({ isInTrash }) => !isInTrash).map(({ entryId }) => entryId));
   const ownerIds = new Set([account.userId, ...shared.map(({ ownerId }) => ownerId)]);
   // It only spares the lookups of other accounts' names; `view` judges.
-  const seesOwner = memoised((ownerId) => ownerIds.has(ownerOf(tables, { ownerId })));
+  const seesOwner = memoised((storedId) => {
+    const { ownerId, isTransferring } = resolveOwnerId(tables, storedId);
+    return isTransferring || ownerIds.has(ownerId);
+  });
   const seesFolder = memoised((folderId) => {
     reads++;
     return view.find(folderId) !== undefined;

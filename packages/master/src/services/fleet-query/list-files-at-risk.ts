@@ -13,7 +13,7 @@ import { ownerOf } from "../../domain/files/entries/new-owners.ts";
 import { entryTable } from "../../domain/files/entries/state.ts";
 import { readVersion } from "../../domain/files/entries/versions.ts";
 import { clusterTable } from "../../domain/kernel/state.ts";
-import { usersTable } from "../../domain/kernel/users.ts";
+import { userName } from "../../domain/kernel/users.ts";
 import type { TableReader } from "../../domain/store/tables.ts";
 import { pathOf } from "./files-at-risk.ts";
 import type { FleetRead } from "./fleet-read.ts";
@@ -62,7 +62,7 @@ function describe(
     create(FileAtRiskSchema, {
       versionId: BigInt(versionId),
       path,
-      ownerEmail: tables.get(usersTable, [ownerOf(tables, entry)])?.email ?? "",
+      ownerEmail: userName(tables, ownerOf(tables, entry)),
       sizeBytes: BigInt(version.sizeBytes),
       isCurrent: entry.versionId === versionId,
       chunkId: BigInt(chunkId),

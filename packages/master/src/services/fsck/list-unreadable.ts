@@ -16,12 +16,12 @@ import { bucketOf } from "../../domain/cluster/chunks/inventory-digest.ts";
 import { chunkTable, copySetChunkTable } from "../../domain/cluster/chunks/tables.ts";
 import { holdersFrom } from "../../domain/files/content/holders.ts";
 import { unreadableToWire } from "../../domain/files/entries/entry-message.ts";
-import { ownerOf } from "../../domain/files/entries/new-owners.ts";
 import { lineageOf, type NumberedEntry } from "../../domain/files/entries/lookup.ts";
+import { ownerOf, resolveOwnerId } from "../../domain/files/entries/new-owners.ts";
 import { readVersion } from "../../domain/files/entries/versions.ts";
 import { uploadTable } from "../../domain/files/uploads/state.ts";
 import { requestInteger } from "../../domain/kernel/request.ts";
-import { usersTable } from "../../domain/kernel/users.ts";
+import { userName } from "../../domain/kernel/users.ts";
 import { readerOf, type TableReader } from "../../domain/store/tables.ts";
 
 /** A page ends after the item with which it has read this many rows, or holds this many items. */
@@ -101,7 +101,7 @@ function* describeVersion(
     create(UnreadableVersionSchema, {
       entryId: BigInt(version.entryId),
       versionId: BigInt(versionId),
-      ownerEmail: emailOf(tables, entry),
+      ownerEmail: userName(tables, ownerOf(tables, entry)),
       path: pathOf(lineage),
       isInTrash: lineage.at(-1)?.trashedAtMs !== 0,
       isCurrent: entry.versionId === versionId,
@@ -119,16 +119,12 @@ function describeUpload(tables: TableReader, chunkId: number): readonly Unreadab
   return [
     create(UnreadableUploadSchema, {
       uploadId: row.holderUploadId,
-      ownerEmail: emailOf(tables, upload),
+      ownerEmail: userName(tables, resolveOwnerId(tables, upload.ownerId).ownerId),
       path: pathOf([upload, ...lineageOf(tables, upload.parentId)]),
       unreadable: unreadableToWire[chunkAvailability(tables, chunkId, row)],
       chunkId: BigInt(chunkId),
     }),
   ];
-}
-
-function emailOf(tables: TableReader, owned: { readonly ownerId: number }): string {
-  return tables.get(usersTable, [ownerOf(tables, owned)])?.email ?? "";
 }
 
 function pathOf(lineage: readonly Pick<NumberedEntry, "name">[]): string {

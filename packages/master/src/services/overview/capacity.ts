@@ -8,11 +8,10 @@ import { roomForFiles, roomForUploads } from "../../domain/cluster/nodes/room.ts
 import { freeBytesAmong } from "../../domain/cluster/nodes/shared-disks.ts";
 import { unfinishedTable } from "../../domain/files/uploads/state.ts";
 import { folderSumsTable } from "../../domain/files/usage/state.ts";
+import { idsIn } from "../../domain/kernel/groups.ts";
 import { usageTable } from "../../domain/kernel/state.ts";
-import { usersSet, usersTable } from "../../domain/kernel/users.ts";
-import { orderedPage } from "../../domain/store/ordered-index.ts";
+import { teamsSet, usersSet, usersTable } from "../../domain/kernel/users.ts";
 import type { TableReader } from "../../domain/store/tables.ts";
-import { idAtEnd } from "../../domain/store/time-key.ts";
 
 /** What all accounts store, each byte counted once. */
 export interface StoredBytes {
@@ -29,11 +28,11 @@ export interface CapacityInput {
   readonly stored: StoredBytes;
 }
 
-/** Cost: three rows for each account. */
+/** Cost: three rows for each account and team folder. */
 export function readStoredBytes(tables: TableReader): StoredBytes {
   let fileBytes = 0;
   let uploadBytes = 0;
-  for (const userId of orderedPage(tables, usersSet, { offset: 0, limit: Infinity }).map(idAtEnd)) {
+  for (const userId of [...idsIn(tables, usersSet), ...idsIn(tables, teamsSet)]) {
     const user = tables.get(usersTable, [userId]);
     if (user === undefined) continue;
     fileBytes += tables.get(folderSumsTable, [user.rootEntryId])?.bytes ?? 0;

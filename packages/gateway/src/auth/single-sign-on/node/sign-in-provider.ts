@@ -13,6 +13,7 @@ export interface SignInProviderSettings {
   readonly oidcScopes: string;
   readonly oidcGroupsClaim: string;
   readonly oidcAdminGroup: string;
+  readonly oidcGroups: string;
   readonly oidcMakesAccounts: boolean;
 }
 
@@ -48,5 +49,6 @@ export async function openSignInProvider(
     providerName: settings.oidcName === "" ? new URL(issuer).host : settings.oidcName,
     makesAccounts: settings.oidcMakesAccounts,
     adminGroup: settings.oidcAdminGroup,
+    groupPatterns: settings.oidcGroups.split(",").flatMap((pattern) => pattern.trim() || []),
   };
 }

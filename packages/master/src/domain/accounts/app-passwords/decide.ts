@@ -2,9 +2,9 @@ import { ok, refused, utf8Length } from "@holdfast/base";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult } from "../../kernel/decision.ts";
 import type { EventOf } from "../../kernel/events.ts";
-import { featureLevels, checkFeatureLevel } from "../../kernel/feature-level.ts";
+import { checkFeatureLevel, featureLevels } from "../../kernel/feature-level.ts";
 import { invalid, notFound } from "../../kernel/refusals.ts";
-import { usersTable } from "../../kernel/users.ts";
+import { personOf } from "../../kernel/users.ts";
 import { orderedPage } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { restOfTimeKey } from "../../store/time-key.ts";
@@ -33,7 +33,7 @@ export function decideCreateAppPassword(
     const tooEarly = checkFeatureLevel(tables, featureLevels.integrity);
     if (tooEarly !== undefined) return tooEarly;
   }
-  const user = tables.get(usersTable, [userId]);
+  const user = personOf(tables, userId);
   if (user === undefined) return notFound("The account");
   if (user.isDisabled) return refused({ kind: "denied", message: "This account is disabled. Ask an administrator." });
   const present = appPasswordsOf(tables, userId);

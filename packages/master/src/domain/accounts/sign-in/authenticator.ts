@@ -2,7 +2,7 @@ import { equalBytes, ok } from "@holdfast/base";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
 import { invalid, notFound } from "../../kernel/refusals.ts";
-import { usersTable } from "../../kernel/users.ts";
+import { personOf } from "../../kernel/users.ts";
 import { idPart } from "../../store/key-codec.ts";
 import { defineTable, type TableReader } from "../../store/tables.ts";
 import { blob, listOf, record, uint } from "../../store/value-codec.ts";
@@ -31,7 +31,7 @@ const recoveryCodesMax = 20;
 /** Replaces the account's authenticator app and its recovery codes. */
 export function decideSetAuthenticator(tables: TableReader, command: CommandOf<"setAuthenticator">): DecideResult {
   const { userId, sealedSeed, lastStep, recoveryCodes } = command;
-  if (tables.get(usersTable, [userId]) === undefined) return notFound("The account");
+  if (personOf(tables, userId) === undefined) return notFound("The account");
   if (sealedSeed.length === 0 || sealedSeed.length > encryptedBytesMax)
     return invalid("The encrypted seed is not valid");
   if (recoveryCodes.length > recoveryCodesMax || recoveryCodes.some(({ length }) => length !== 32))

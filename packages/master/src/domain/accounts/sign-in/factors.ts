@@ -3,7 +3,7 @@ import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import { invalid, notFound } from "../../kernel/refusals.ts";
-import { usersTable } from "../../kernel/users.ts";
+import { personOf, usersTable } from "../../kernel/users.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { checkContact } from "../users/checks.ts";
 import { authenticatorTable } from "./authenticator.ts";
@@ -11,7 +11,7 @@ import { authenticatorTable } from "./authenticator.ts";
 /** An administrator says how an account gets its codes, or helps somebody who lost their phone. */
 export function decideSetFactors(tables: TableReader, command: CommandOf<"setCodeWays">): DecideResult {
   const { userId, phone, channels } = command;
-  if (tables.get(usersTable, [userId]) === undefined) return notFound("The account");
+  if (personOf(tables, userId) === undefined) return notFound("The account");
   const problem = checkContact(phone, channels);
   if (problem !== undefined) return invalid(`The account can't be changed: ${problem}`);
   if (channels.includes("sms") && phone === "")
@@ -26,7 +26,7 @@ export function endTwoFactor(tables: TableReader, userId: number): readonly Doma
 
 function changesTo(tables: TableReader, wanted: Omit<CommandOf<"setCodeWays">, "kind">): readonly DomainEvent[] {
   const { userId, phone, channels, isAuthenticatorRemoved } = wanted;
-  const user = must(tables.get(usersTable, [userId]), "the account exists");
+  const user = must(personOf(tables, userId), "the account exists");
   const events: DomainEvent[] = [];
   if (phone !== user.phone || channels.join() !== user.channels.join())
     events.push({ kind: "codeWaysSet", userId, phone, channels });
@@ -37,6 +37,6 @@ function changesTo(tables: TableReader, wanted: Omit<CommandOf<"setCodeWays">, "
 
 /** Codes go by another factor from now on. */
 export function evolveFactorsSet(tables: Tables, { userId, phone, channels }: EventOf<"codeWaysSet">): void {
-  const user = tables.get(usersTable, [userId]);
+  const user = personOf(tables, userId);
   if (user !== undefined) tables.set(usersTable, [userId], { ...user, phone, channels });
 }

@@ -4,7 +4,7 @@ import type { DecideResult } from "../../kernel/decision.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
 import { invalid, notFound } from "../../kernel/refusals.ts";
-import { usersTable } from "../../kernel/users.ts";
+import { personOf } from "../../kernel/users.ts";
 import { idPart, textPart } from "../../store/key-codec.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import { blob, listOf, record, text, uint } from "../../store/value-codec.ts";
@@ -82,7 +82,7 @@ export function decideAddPasskey(tables: TableReader, command: CommandOf<"addPas
     rpId !== "" &&
     transports.length <= 10;
   if (!isValid) return invalid("The passkey is not valid");
-  if (tables.get(usersTable, [userId]) === undefined) return notFound("The account");
+  if (personOf(tables, userId) === undefined) return notFound("The account");
   if (passkeyOf(tables, credentialId) !== undefined)
     return refused({ kind: "precondition", message: "This passkey is known already. Nothing was changed." });
   if (passkeysOf(tables, userId).length >= passkeysMax)

@@ -8,7 +8,7 @@ import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import { checkFeatureLevel, featureLevels } from "../../kernel/feature-level.ts";
 import { invalid, notFound } from "../../kernel/refusals.ts";
 import { clusterTable, nextIds } from "../../kernel/state.ts";
-import { userByEmailTable, usersSet, usersTable, type UserRecord } from "../../kernel/users.ts";
+import { personOf, userByEmailTable, usersSet, usersTable, type UserRecord } from "../../kernel/users.ts";
 import { orderedCount, orderedPage } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
@@ -73,7 +73,7 @@ function withoutPassword(
 /** Another name, role, state or quota, or other limits. */
 export function decideChangeUser(tables: TableReader, command: CommandOf<"changeUser">): DecideResult {
   const { userId } = command;
-  const user = tables.get(usersTable, [userId]);
+  const user = personOf(tables, userId);
   if (user === undefined) return notFound("The account");
   const name = command.name?.trim() ?? user.name;
   const problem = checkPersonName(name);
@@ -102,7 +102,7 @@ export function decideDisableUser(tables: TableReader, { userId }: CommandOf<"di
 
 /** Signed out everywhere. */
 export function decideEndUserSessions(tables: TableReader, { userId }: CommandOf<"endUserSessions">): DecideResult {
-  if (tables.get(usersTable, [userId]) === undefined) return notFound("The account");
+  if (personOf(tables, userId) === undefined) return notFound("The account");
   return ok({ events: endSessions(tables, userId), outcome: { userId } });
 }
 
@@ -112,7 +112,7 @@ export function checkLastAdministrator(
   userId: number,
   change: Pick<UserRecord, "isAdmin" | "isDisabled">,
 ): { readonly ok: false; readonly error: Refusal } | undefined {
-  const user = tables.get(usersTable, [userId]);
+  const user = personOf(tables, userId);
   const isOne = user !== undefined && canAdminister(user);
   if (!isOne || canAdminister({ ...user, ...change }) || hasOtherAdministrator(tables, userId)) return undefined;
   return refused({

@@ -3,7 +3,7 @@ import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Decision } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import { invalid, notFound } from "../../kernel/refusals.ts";
-import { usersTable } from "../../kernel/users.ts";
+import { personOf } from "../../kernel/users.ts";
 import { orderedCount, orderedPage } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { restOfTimeKey } from "../../store/time-key.ts";
@@ -11,7 +11,7 @@ import { appPasswordTable } from "../app-passwords/state.ts";
 import { usePasskey } from "../sign-in/passkeys.ts";
 import { signInExpirySet, signInTable } from "../sign-in/state.ts";
 import { countFailed, forgetAttempts } from "./attempts.ts";
-import { cutText, checkToken } from "./checks.ts";
+import { checkToken, cutText } from "./checks.ts";
 import { sessionExpirySet, sessionsSet, sessionTable, type SessionRecord } from "./state.ts";
 
 /** Sessions that one account may have; one more ends the oldest. */
@@ -34,7 +34,7 @@ export function decideStartSession(
   if (problem !== undefined) return invalid(`The session can't be started: ${problem}`);
   if (channel !== "browser" && channel !== "cli") return invalid('A session\'s channel is "browser" or "cli"');
   if (lifetimeMs < 1 || lifetimeMs > sessionLifetimeMsMax) return invalid("The life of a session is 1 ms to 400 days");
-  const user = tables.get(usersTable, [userId]);
+  const user = personOf(tables, userId);
   if (user === undefined) return notFound("The account");
   if (user.isDisabled) return refused({ kind: "denied", message: "This account is disabled. Ask an administrator." });
   if (command.passwordHash !== undefined && command.passwordHash !== user.passwordHash)

@@ -5,7 +5,7 @@ import type { DecideContext, DecideResult, Refusal } from "../../kernel/decision
 import type { DomainEvent } from "../../kernel/events.ts";
 import { invalid, notFound } from "../../kernel/refusals.ts";
 import { clusterTable, nextIds } from "../../kernel/state.ts";
-import { userByEmailTable, usersSet, usersTable, type UserRecord } from "../../kernel/users.ts";
+import { personOf, userByEmailTable, usersSet, usersTable, type UserRecord } from "../../kernel/users.ts";
 import { orderedCount } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { checkContact, checkEmail, checkPasswordHash, checkPersonName, checkToken, normaliseEmail } from "./checks.ts";
@@ -92,7 +92,7 @@ export function decideChangePassword(tables: TableReader, command: CommandOf<"ch
   const { userId, passwordHash, keepTokenSha256 } = command;
   const problem = checkPasswordHash(passwordHash);
   if (problem !== undefined) return invalid(`The password can't be changed: ${problem}`);
-  if (tables.get(usersTable, [userId]) === undefined) return notFound("The account");
+  if (personOf(tables, userId) === undefined) return notFound("The account");
   const events: DomainEvent[] = [{ kind: "userPasswordChanged", userId, passwordHash }, ...endLinks(tables, userId)];
   for (const event of endSessions(tables, userId)) {
     if (event.kind === "signInEnded" || !equalBytes(event.tokenSha256, keepTokenSha256)) events.push(event);

@@ -15,6 +15,7 @@ import { permittedByGateway } from "../../kernel/resources.ts";
 import { userName, usersTable } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { decideCountAttempts, evolveAttemptsCounted, forgetAttempts } from "./attempts.ts";
+import { decideEndAccountShares, getAccountShares } from "./account-shares.ts";
 import { decideChangeUser, decideDisableUser, decideEndUserSessions, decideInviteUser } from "./decide-people.ts";
 import {
   decideConfirmSession,
@@ -51,7 +52,13 @@ import {
   evolveAccountLinkIssued,
 } from "./links.ts";
 import { getSession, getUser, listSessions, listUsers } from "./queries.ts";
-import { decideAdoptTrash, decideRemoveUser, evolveEntryAdopted, evolveUserRemoved } from "./remove-user.ts";
+import {
+  changesOfInheritance,
+  decideAdoptTrash,
+  decideRemoveUser,
+  evolveEntryAdopted,
+  evolveUserRemoved,
+} from "./remove-user.ts";
 
 /** Entries of one batch that go to another trash. Each changes about ten rows. */
 const adoptedAtOnceMax = 100;
@@ -71,6 +78,13 @@ export const usersFeature = [
   defineCommand("changeUser", { ...accountCommand, since: "first", decide: decideChangeUser }),
   defineCommand("disableUser", { ...accountCommand, since: "first", decide: decideDisableUser }),
   defineCommand("removeUser", { ...accountCommand, since: "first", decide: decideRemoveUser }),
+  defineCommand("endAccountShares", {
+    since: "sharing",
+    onFullDisk: "allow",
+    identify: ({ accountId }) => [accountId],
+    access: permittedByGateway,
+    decide: decideEndAccountShares,
+  }),
   defineCommand("issuePasswordLink", { ...accountCommand, since: "first", decide: decideIssuePasswordLink }),
   defineCommand("setPasswordByLink", { ...accountCommand, since: "first", decide: decideSetPasswordByLink }),
   defineCommand("startSession", { ...accountCommand, since: "first", decide: decideStartSession }),
@@ -143,7 +157,7 @@ export const usersFeature = [
       event.heirId === 0
         ? "Account without files removed"
         : `Account removed; ${userName(tables, event.heirId)} has "${event.folderName}" now`,
-    changes: ({ rootEntryId }) => [{ kind: "entry", entryId: rootEntryId, sourceParentId: 0 }],
+    changes: changesOfInheritance,
     journal: ({ rootEntryId }) => ({ entryId: rootEntryId }),
     timeline: accountEvent,
   }),
@@ -230,6 +244,7 @@ export const usersFeature = [
 
   defineQuery("getUser", { access: permittedByGateway, answer: getUser, files: "none" }),
   defineQuery("listUsers", { access: permittedByGateway, answer: listUsers, files: "none" }),
+  defineQuery("getAccountShares", { access: permittedByGateway, answer: getAccountShares, files: "none" }),
   defineQuery("getSession", { access: permittedByGateway, answer: getSession, files: "none" }),
   defineQuery("listSessions", { access: permittedByGateway, answer: listSessions, files: "none" }),
 

@@ -3,7 +3,7 @@ import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { invalid, notFound } from "../../kernel/refusals.ts";
-import { usersTable } from "../../kernel/users.ts";
+import { personOf } from "../../kernel/users.ts";
 import { idPart, textPart } from "../../store/key-codec.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import { listOf, nested, record, text, uint } from "../../store/value-codec.ts";
@@ -64,7 +64,7 @@ export function decideConnectIdentity(tables: TableReader, command: CommandOf<"c
   const { issuer, subject } = identity;
   if (utf8Length(subject) > subjectBytesMax || utf8Length(issuer) > issuerBytesMax)
     return invalid("The account can't be connected: the identity is too long");
-  if (tables.get(usersTable, [userId]) === undefined) return notFound("The account");
+  if (personOf(tables, userId) === undefined) return notFound("The account");
   const owner = userOfIdentity(tables, identity);
   if (owner === userId) return ok({ events: [], outcome: { userId } });
   if (owner !== undefined)

@@ -3,7 +3,7 @@ import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import { invalid, notFound } from "../../kernel/refusals.ts";
-import { usersTable } from "../../kernel/users.ts";
+import { personOf, usersTable } from "../../kernel/users.ts";
 import { blobPart, idPart, textPart } from "../../store/key-codec.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import { blob, record, text, uint } from "../../store/value-codec.ts";
@@ -76,7 +76,7 @@ export function decideIssuePasswordLink(
   const { userId, tokenSha256, lifetimeMs } = command;
   const problem = checkLink(command);
   if (problem !== undefined) return invalid(`The link can't be made: ${problem}`);
-  const user = tables.get(usersTable, [userId]);
+  const user = personOf(tables, userId);
   if (user === undefined) return notFound("The account");
   if (user.isDisabled)
     return refused({ kind: "denied", message: "This account is disabled. Nothing was changed; enable it first." });
@@ -105,7 +105,7 @@ export function decideSetPasswordByLink(
     });
   }
   const isRecovery = tables.get(accountLinkTable, [tokenSha256])?.linkKind === "recovery";
-  const user = must(tables.get(usersTable, [userId]), "a valid link has an account");
+  const user = must(personOf(tables, userId), "a valid link has an account");
   const { isAdmin, isDisabled, quotaBytes } = user;
   const name = command.name?.trim() ?? user.name;
   return ok({

@@ -1,4 +1,5 @@
 import { create } from "@bufbuild/protobuf";
+import { asAccount } from "@holdfast/base";
 import {
   AccountLimitsSchema,
   AppPasswordSchema,
@@ -40,13 +41,14 @@ import {
   type UserActivity,
 } from "@holdfast/proto/master/v1/master";
 import { messageOf } from "@holdfast/proto/plain";
-import { formerPath } from "../../files/entries/lookup.ts";
+import { viewOf } from "../../files/entries/access.ts";
+import { shownFormerPath } from "../../files/entries/shown.ts";
 import { limitsOf } from "../../files/usage/limits.ts";
 import { usedBytes } from "../../files/usage/quota.ts";
 import type { QueryContext } from "../../kernel/feature.ts";
 import { absent } from "../../kernel/refusals.ts";
 import { requestInteger } from "../../kernel/request.ts";
-import { userByEmailTable, usersSet, usersTable, type UserRecord } from "../../kernel/users.ts";
+import { personOf, userByEmailTable, usersSet, usersTable, type UserRecord } from "../../kernel/users.ts";
 import { orderedCount, orderedPage } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd, restOfTimeKey } from "../../store/time-key.ts";
@@ -69,7 +71,7 @@ const sliceUsers = 500;
 /** An account with its password hash. */
 export function getUser(tables: TableReader, request: GetUserRequest, read: QueryContext): GetUserResponse {
   const userId = wantedUserId(tables, request, read);
-  const user = tables.get(usersTable, [userId]);
+  const user = personOf(tables, userId);
   if (user === undefined) throw absent("The account");
   return create(GetUserResponseSchema, {
     user: withAuthenticatorFlag(tables, userToWire(userId, user, { withHash: true })),
@@ -216,10 +218,12 @@ export function listAppPasswords(
   read: QueryContext,
 ): ListAppPasswordsResponse {
   const appPasswords: AppPassword[] = [];
-  for (const tokenSha256 of appPasswordsOf(tables, requestInteger(request.userId, "user_id"))) {
+  const userId = requestInteger(request.userId, "user_id");
+  const view = viewOf(tables, asAccount(userId));
+  for (const tokenSha256 of appPasswordsOf(tables, userId)) {
     const found = tables.get(appPasswordTable, [tokenSha256]);
     if (found === undefined) continue;
-    const folderPath = found.folderId === 0 ? "" : formerPath(tables, found.folderId);
+    const folderPath = found.folderId === 0 ? "" : shownFormerPath(tables, view, found.folderId);
     appPasswords.push({ ...appPasswordToWire(tokenSha256, found), folderPath });
   }
   return create(ListAppPasswordsResponseSchema, { appPasswords, index: read.index });

@@ -5,24 +5,27 @@ import { trashCount } from "../../files/entries/decide-purge.ts";
 import { chooseName } from "../../files/entries/decide.ts";
 import { touchFolders } from "../../files/entries/etags.ts";
 import { changeOwner, entryOf, stamp } from "../../files/entries/evolve.ts";
-import { adoptingSet, inheritedSet, newOwnerTable, ownerOf } from "../../files/entries/new-owners.ts";
+import { adoptingSet, inheritedSet, newOwnerTable, resolveOwnerId } from "../../files/entries/new-owners.ts";
 import { emptiedTable, entryTable, trashSet } from "../../files/entries/state.ts";
 import { forgetRecent } from "../../files/recent/feature.ts";
-import { unindexGrantee } from "../../files/shares/indexes.ts";
+import { reindexName, unindexGrantee, unindexPurged } from "../../files/shares/indexes.ts";
 import { forgetStars } from "../../files/stars/feature.ts";
 import { addToFolders, addToTrash, sumsOf } from "../../files/usage/sums.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult, Decision, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import type { EvolveContext } from "../../kernel/evolve-context.ts";
+import type { FeedChange } from "../../kernel/feature.ts";
 import { invalid, notFound } from "../../kernel/refusals.ts";
-import { userByEmailTable, userKey, usersSet, usersTable, type UserRecord } from "../../kernel/users.ts";
+import { personOf, userByEmailTable, userKey, usersSet, usersTable, type UserRecord } from "../../kernel/users.ts";
 import { orderedInsert, orderedPage, orderedRemove } from "../../store/ordered-index.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { idAtEnd, idKey, newestFirstKey } from "../../store/time-key.ts";
 import { endAppPasswords } from "../app-passwords/decide.ts";
+import { leaveGroups } from "../groups/memberships.ts";
 import { authenticatorTable } from "../sign-in/authenticator.ts";
 import { removePasskeys } from "../sign-in/passkeys.ts";
+import { nextEndings } from "./account-shares.ts";
 import { cutText } from "./checks.ts";
 import { checkLastAdministrator, hasFiles } from "./decide-people.ts";
 import { endSessions } from "./decide-sessions.ts";
@@ -35,14 +38,17 @@ const folderNameBytesMax = 200;
  * The end of an account. However many files it has, one small event hands them to somebody else; only its trash follows in
  * steps of `decideAdoptTrash`.
  */
-export function decideRemoveUser(tables: TableReader, { userId, heirId }: CommandOf<"removeUser">): DecideResult {
-  const user = tables.get(usersTable, [userId]);
+export function decideRemoveUser(tables: TableReader, command: CommandOf<"removeUser">): DecideResult {
+  const { userId, heirId } = command;
+  const user = personOf(tables, userId);
   if (user === undefined) return notFound("The account");
   if (heirId === userId) return invalid("Somebody else must get the files");
   const lastOne = checkLastAdministrator(tables, userId, { isAdmin: false, isDisabled: true });
   if (lastOne !== undefined) return lastOne;
   const folder = heirId === 0 ? withoutFiles(tables, userId, user) : folderFor(tables, user, heirId);
   if (!folder.ok) return folder;
+  const endings = command.endsShares === true ? nextEndings(tables, userId) : [];
+  if (endings.length > 0) return ok({ events: endings, outcome: { purgedCount: endings.length } });
   const { rootEntryId } = user;
   const removed = { kind: "userRemoved", userId, heirId, rootEntryId, folderName: folder.value } as const;
   const ended = [
@@ -64,7 +70,7 @@ function withoutFiles(tables: TableReader, userId: number, user: UserRecord): Re
 }
 
 function folderFor(tables: TableReader, user: UserRecord, heirId: number): Result<string, Refusal> {
-  const newOwner = tables.get(usersTable, [heirId]);
+  const newOwner = personOf(tables, heirId);
   if (newOwner === undefined) return notFound("The account that should get the files");
   const who = user.name === "" ? user.email : user.name;
   const name = cutText(`Files of ${who}`.normalize("NFC").replaceAll(/[\s/]+/g, " "), folderNameBytesMax);
@@ -85,7 +91,7 @@ export function decideAdoptTrash(tables: TableReader, costMax: number): Decision
   let left = costMax;
   for (const ownerKey of orderedPage(tables, adoptingSet, { offset: 0, limit: costMax })) {
     const removedId = idAtEnd(ownerKey);
-    const ownerId = ownerOf(tables, { ownerId: removedId });
+    const ownerId = resolveOwnerId(tables, removedId).ownerId;
     const limit = Math.min(left, trashCount(tables, removedId));
     for (const key of orderedPage(tables, trashSet(removedId), { offset: 0, limit })) {
       const entryId = idAtEnd(key);
@@ -99,30 +105,47 @@ export function decideAdoptTrash(tables: TableReader, costMax: number): Decision
 
 /** No account any more; its files are a folder of the new owner's. */
 export function evolveUserRemoved(tables: Tables, event: EventOf<"userRemoved">, context: EvolveContext): void {
-  const { userId, heirId, rootEntryId, folderName } = event;
-  const { email } = must(tables.get(usersTable, [userId]), "an event removes an account that is there");
+  const { userId } = event;
+  const { email } = must(personOf(tables, userId), "an event removes an account that is there");
   tables.delete(usersTable, [userId]);
   tables.delete(userByEmailTable, [email]);
   tables.delete(authenticatorTable, [userId]);
   forgetStars(tables, userId);
   forgetRecent(tables, userId);
   unindexGrantee(tables, userId);
+  leaveGroups(tables, userId);
   orderedRemove(tables, usersSet, userKey(email, userId));
-  if (heirId === 0) return tables.delete(entryTable, [rootEntryId]);
-  const newOwner = must(tables.get(usersTable, [heirId]), "an event names a new owner that is there");
-  const folder = {
-    ...entryOf(tables, rootEntryId),
-    parentId: newOwner.rootEntryId,
-    name: folderName,
-    ...stamp(context),
-  };
+  passFilesToHeir(tables, event, context);
+}
+
+type Inheritance = Omit<EventOf<"userRemoved">, "kind">;
+
+/** Makes the root folder of a removed account or team folder a folder of its heir, with its shares and links. */
+export function passFilesToHeir(tables: Tables, inheritance: Inheritance, context: EvolveContext): void {
+  const { userId, heirId, rootEntryId, folderName } = inheritance;
+  const root = entryOf(tables, rootEntryId);
+  if (heirId === 0) {
+    unindexPurged(tables, rootEntryId, root);
+    return tables.delete(entryTable, [rootEntryId]);
+  }
+  const newOwner = must(personOf(tables, heirId), "an event names a new owner that is there");
+  const folder = { ...root, parentId: newOwner.rootEntryId, name: folderName, ...stamp(context) };
   tables.set(entryTable, [rootEntryId], folder);
+  reindexName(tables, rootEntryId, { before: root, after: folder }, context);
   attach(tables, rootEntryId, folder);
   touchFolders(tables, newOwner.rootEntryId, context);
   addToFolders(tables, newOwner.rootEntryId, sumsOf(tables, rootEntryId, folder));
-  tables.set(newOwnerTable, [userId], { heirId });
+  tables.set(newOwnerTable, [userId], { ...tables.get(newOwnerTable, [userId]), heirId });
   orderedInsert(tables, inheritedSet(heirId), idKey(userId));
   if (trashCount(tables, userId) > 0) orderedInsert(tables, adoptingSet, idKey(userId));
+}
+
+/** Whoever holds a share may see another owner now, or a folder as their own. */
+export function changesOfInheritance({ rootEntryId }: Pick<Inheritance, "rootEntryId">): readonly FeedChange[] {
+  return [
+    { kind: "entry", entryId: rootEntryId, sourceParentId: 0 },
+    { kind: "access", granteeId: 0 },
+  ];
 }
 
 /** From the trash of a removed account to that of its new owner, where it is visible whatever was emptied before. */

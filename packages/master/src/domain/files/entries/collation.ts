@@ -77,3 +77,11 @@ export function fold(name: string): string {
   }
   return folded;
 }
+
+/** Items in the order of a text of theirs, whatever its case and accents. */
+export function sortedByText<T>(items: readonly T[], textOf: (item: T) => string): T[] {
+  return items
+    .map((item) => ({ item, key: fold(textOf(item)) }))
+    .sort((one, other) => (one.key < other.key ? -1 : Number(one.key > other.key)))
+    .map(({ item }) => item);
+}

@@ -8,8 +8,8 @@ import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd, newestFirstKey } from "../../store/time-key.ts";
 import { checkEtag } from "./decide.ts";
 import type { EntryRecord } from "./entry-record.ts";
-import { ownerOf } from "./new-owners.ts";
 import type { LocatedEntry } from "./locate.ts";
+import { ownerOf, resolveOwnerId } from "./new-owners.ts";
 import {
   childrenSet,
   emptiedSet,
@@ -50,7 +50,7 @@ export function purgeEvents(tables: TableReader, entryId: number, entry: EntryRe
 /** All that lies in the trash, permanently. Its entries follow in steps of `decideContinuePurge`. */
 export function decideEmptyTrash(tables: TableReader, userId: number): DecideResult {
   // That of a removed account is its new owner's.
-  const isOwn = ownerOf(tables, { ownerId: userId }) === userId;
+  const isOwn = resolveOwnerId(tables, userId).ownerId === userId;
   if (!isOwn || trashCount(tables, userId) === 0) return ok({ events: [], outcome: {} });
   return ok({ events: [{ kind: "trashEmptied", ownerId: userId }], outcome: {} });
 }

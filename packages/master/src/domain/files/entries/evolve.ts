@@ -12,7 +12,7 @@ import { indexVersion, olderVersionsOf, unindexVersion } from "../versions/evict
 import { attach, detach } from "./children.ts";
 import type { EntryRecord } from "./entry-record.ts";
 import { touchFolders } from "./etags.ts";
-import { ownerOf } from "./new-owners.ts";
+import { isPending, markPending, ownerOf } from "./new-owners.ts";
 import { emptiedTable, entryKind, entryTable, trashSet } from "./state.ts";
 import { versionsOf } from "./versions.ts";
 
@@ -75,8 +75,12 @@ function create(tables: Tables, created: Created, context: EvolveContext): void 
 }
 
 /** Another name or folder. */
-export function evolveEntryMoved(tables: Tables, event: EventOf<"entryMoved">, context: EvolveContext): void {
-  const entry = entryOf(tables, event.entryId);
+export function evolveEntryMoved(
+  tables: Tables,
+  event: Omit<EventOf<"entryMoved">, "kind" | "sourceName">,
+  context: EvolveContext,
+): void {
+  const entry = leavingEntry(tables, event.entryId);
   assert(entry.parentId === event.sourceParentId, "a moved entry was where the event says");
   const sums = event.targetParentId === entry.parentId ? noSums : sumsOf(tables, event.entryId, entry);
   addToFolders(tables, entry.parentId, sums, -1);
@@ -92,7 +96,7 @@ export function evolveEntryMoved(tables: Tables, event: EventOf<"entryMoved">, c
 
 /** Into the owner's trash. */
 export function evolveEntryTrashed(tables: Tables, event: EventOf<"entryTrashed">, context: EvolveContext): void {
-  const found = entryOf(tables, event.entryId);
+  const found = leavingEntry(tables, event.entryId);
   const entry = changeOwner(tables, event.entryId, found, ownerOf(tables, found));
   assert(entry.parentId === event.sourceParentId, "a trashed entry was where the event says");
   const sums = sumsOf(tables, event.entryId, entry);
@@ -159,6 +163,18 @@ export function changeOwner(tables: Tables, entryId: number, entry: EntryRecord,
   noteFileSize(tables, entryId, entry, 0);
   noteFileSize(tables, entryId, { ...owned, sizeBytes: 0 }, entry.sizeBytes);
   return owned;
+}
+
+/** As `changeOwner`, for an entry in a folder that was transferred. What is below it follows in later steps. */
+export function followTransfer(tables: Tables, entryId: number, entry: EntryRecord, ownerId: number): EntryRecord {
+  if (entry.childCount > 0) markPending(tables, entryId);
+  return changeOwner(tables, entryId, entry, ownerId);
+}
+
+/** An entry that is about to leave its place, where the steps after a transfer would miss it. The caller stores it. */
+function leavingEntry(tables: Tables, entryId: number): EntryRecord {
+  const entry = entryOf(tables, entryId);
+  return isPending(tables, entry) ? followTransfer(tables, entryId, entry, ownerOf(tables, entry)) : entry;
 }
 
 /** The time and revision for an entry that has just changed. */

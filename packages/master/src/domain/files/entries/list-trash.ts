@@ -25,6 +25,7 @@ import { trashCount } from "./decide-purge.ts";
 import { readWireEntry } from "./entry-message.ts";
 import type { EntryRecord } from "./entry-record.ts";
 import type { LocatedEntry } from "./locate.ts";
+import { wayBack } from "./lookup.ts";
 import { readPage } from "./queries.ts";
 import { entryWithAncestors, shownFormerPath } from "./shown.ts";
 import { sortedPage, type SortedRow } from "./sorted-page.ts";
@@ -69,10 +70,7 @@ export function* listTrash(
     const entry = rowOf(tables, Number(message.entryId));
     const trashedAtMs = folders[0]?.trashedAtMs ?? message.trashedAtMs;
     const originId = entry.originParentId || entry.parentId;
-    const origin = origins.get(originId) ?? {
-      path: shownFormerPath(tables, view, originId),
-      isThere: view.find(originId) !== undefined,
-    };
+    const origin = origins.get(originId) ?? originOf(tables, view, entry);
     origins.set(originId, origin);
     const isOwn = Number(message.ownerId) === account.userId;
     const found = isOwn ? undefined : findFor(tables, account, "read", Number(message.entryId));
@@ -87,6 +85,14 @@ export function* listTrash(
     yield;
   }
   return answer;
+}
+
+/** A folder that was transferred since counts as gone, because nothing is restored to another owner. */
+function originOf(tables: TableReader, view: View, entry: EntryRecord): Pick<TrashOrigin, "path" | "isThere"> {
+  const folderId = entry.originParentId || entry.parentId;
+  const formerId = wayBack(tables, { originParentId: folderId, parentId: 0 }).folderId;
+  if (wayBack(tables, entry).folderId !== formerId) return { path: "", isThere: false };
+  return { path: shownFormerPath(tables, view, folderId), isThere: view.find(folderId) !== undefined };
 }
 
 /** What an account has put into the trash of others, and may still restore. */

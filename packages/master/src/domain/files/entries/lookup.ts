@@ -3,6 +3,7 @@ import type { Refusal } from "../../kernel/decision.ts";
 import { invalid } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
 import type { EntryRecord } from "./entry-record.ts";
+import { ownerOf } from "./new-owners.ts";
 import { emptiedTable, entryTable } from "./state.ts";
 
 /** Maximum number of folders above a new or moved entry, including the root. */
@@ -70,17 +71,21 @@ export function entryName(tables: TableReader, entryId: number): string {
 
 /**
  * An entry's former place: the nearest folder that is outside the trash, and the trashed ones below that,
- * outermost first. The folder is 0 if it was deleted permanently.
+ * outermost first. The folder is 0 if it was deleted permanently, or was transferred to another than `ownerId`.
  */
 export function wayBack(
   tables: TableReader,
-  entry: Pick<EntryRecord, "originParentId" | "parentId">,
+  entry: Pick<EntryRecord, "originParentId" | "parentId"> & { readonly ownerId?: number },
 ): { readonly folderId: number; readonly trashed: EntryRecord[] } {
+  const { ownerId: storedId, parentId } = entry;
+  const ownerId = storedId === undefined ? undefined : ownerOf(tables, { ownerId: storedId, parentId });
   const trashed: EntryRecord[] = [];
   for (let folderId = entry.originParentId || entry.parentId; ;) {
     const lineage = lineageOf(tables, folderId);
     const top = lineage.at(-1);
-    if (top === undefined || top.trashedAtMs === 0) return { folderId: top === undefined ? 0 : folderId, trashed };
+    if (top === undefined || (ownerId !== undefined && ownerOf(tables, top) !== ownerId))
+      return { folderId: 0, trashed };
+    if (top.trashedAtMs === 0) return { folderId, trashed };
     for (const folder of lineage) trashed.unshift(folder);
     folderId = top.originParentId;
   }

@@ -1,9 +1,9 @@
-import { ok, roles, sharedWithMeName, type AccountPrincipal, type Result } from "@holdfast/base";
+import { normaliseGranteeName, ok, roles, sharedWithMeName, type AccountPrincipal, type Result } from "@holdfast/base";
 import { ProfileKind } from "@holdfast/proto/model/v1/model";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult, Decision, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
-import { groupsSet, groupTable, idsIn, profileName, profileOf } from "../../kernel/groups.ts";
+import { groupIdsByName, idsIn, profileName, profileOf } from "../../kernel/groups.ts";
 import { decided, invalid, refuse, unchanged, type Refused } from "../../kernel/refusals.ts";
 import { userByEmailTable, usersSet, usersTable } from "../../kernel/users.ts";
 import { orderedCount, orderedPage, type OrderedSet } from "../../store/ordered-index.ts";
@@ -14,6 +14,7 @@ import { keepBothName } from "../entries/keep-both.ts";
 import type { LocatedEntry } from "../entries/locate.ts";
 import { entryKind } from "../entries/state.ts";
 import { hiddenIds } from "./held.ts";
+import { checkManagerLeft } from "./managers.ts";
 import { aliasFor } from "./names.ts";
 import { goneEntriesSet, goneGranteesSet, granteesSet, receivedSet, shareTable } from "./state.ts";
 
@@ -67,20 +68,25 @@ export function decideSetShares(
     const alias = formerRole === 0 ? aliasFor(tables, granteeId, entryId, entry) : "";
     events.push({ kind: "shareSet", entryId, granteeId, role, userId, alias, formerRole });
   }
-  return ok({ events, outcome: {} });
+  const unmanaged = role === roles.manager ? undefined : checkManagerLeft(tables, found, seenIds);
+  return unmanaged ?? ok({ events, outcome: {} });
 }
 
 /** Ends one of the entry's own shares. */
 export function decideRemoveShare(
   tables: TableReader,
   command: Pick<CommandOf<"removeShare">, "granteeId" | "granteeName">,
-  { account: { userId }, found: { entryId, entry, sharedIds } }: Sharing,
+  { account: { userId }, found }: Sharing,
 ): DecideResult {
+  const { entryId, entry, sharedIds } = found;
   const grantee = findGrantee(tables, command.granteeId || command.granteeName);
   if (!grantee.ok) return grantee;
   const granteeId = grantee.value;
   const sharedId = sharedIds.find((id) => tables.get(shareTable, [id, granteeId]) !== undefined);
-  if (sharedId === entryId) return decided({ kind: "shareRemoved", entryId, granteeId, userId });
+  if (sharedId === entryId) {
+    const unmanaged = checkManagerLeft(tables, found, new Set([granteeId]));
+    return unmanaged ?? decided({ kind: "shareRemoved", entryId, granteeId, userId });
+  }
   const name = profileName(tables, granteeId);
   if (sharedId === undefined) return refuse("notFound", `"${entry.name}" is not shared with ${name}.`);
   return refuse("precondition", `${name} has access because a folder above "${entry.name}" is shared. End that share.`);
@@ -93,10 +99,8 @@ export function findGrantee(tables: TableReader, idOrName: number | string): Res
     if (kind === ProfileKind.PERSON || kind === ProfileKind.GROUP) return ok(idOrName);
     return refuse("notFound", "One of the people or groups does not exist (any more).");
   }
-  const name = idOrName.trim().normalize("NFC").toLowerCase();
-  const id =
-    tables.get(userByEmailTable, [name.slice(0, 300)])?.userId ??
-    idsIn(tables, groupsSet).find((groupId) => tables.get(groupTable, [groupId])?.name.toLowerCase() === name);
+  const name = normaliseGranteeName(idOrName).toLowerCase();
+  const id = tables.get(userByEmailTable, [name.slice(0, 300)])?.userId ?? groupIdsByName(tables).get(name);
   if (id !== undefined) return ok(id);
   return refuse("notFound", `No account has the address "${idOrName.slice(0, 300)}", and no group has that name.`);
 }

@@ -36,8 +36,9 @@ export function* usageByExtension(
     for (const { entryId, weight } of sampleOf(tables, largeFilesSet(ownerId), sampleSize)) {
       if (++readCount % sliceFiles === 0) yield;
       isEstimate ||= weight > 1;
-      const entry = view.find(entryId)?.entry;
-      if (entry === undefined) continue;
+      const found = view.find(entryId);
+      if (found?.ownerId !== userId) continue;
+      const { entry } = found;
       const extension = /.\.([^.]{1,16})$/.exec(entry.name)?.[1]?.toLowerCase() ?? "";
       sums.set(extension, (sums.get(extension) ?? 0) + weight * entry.sizeBytes);
     }

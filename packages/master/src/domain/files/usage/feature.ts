@@ -111,7 +111,7 @@ function* largestFiles(tables: TableReader, userId: number, view: View): Generat
   );
   for (const key of keys.toSorted(compareBytes).slice(0, visitsMax)) {
     const entryId = idAtEnd(key);
-    if (view.find(entryId) !== undefined) yield entryId;
+    if (view.find(entryId)?.ownerId === userId) yield entryId;
   }
 }
 

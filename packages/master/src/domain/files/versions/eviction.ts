@@ -108,7 +108,7 @@ function bytesOf(chosen: readonly Candidate[]): number {
 function* candidates(tables: TableReader, request: RoomRequest): Generator<Candidate, void, undefined> {
   const { save } = request;
   const writer = { userId: request.ownerId, folderId: request.writer.folderId };
-  const isInReach = memoised((entryId) => findFor(tables, writer, "change", entryId) !== undefined);
+  const isInReach = memoised((entryId) => findFor(tables, writer, "change", entryId)?.ownerId === request.ownerId);
   const versionsOfFile = memoised((entryId) =>
     entryId === save?.entryId
       ? save.versions

@@ -30,7 +30,7 @@ export function decidePurgeOlderVersions(
   let examinedCount = 0;
   for (const version of replacedBefore(tables, account.userId, replacedBeforeMs)) {
     if (chosen.length === purgeBatchCostMax || ++examinedCount > examinedMax) break;
-    if (findFor(tables, account, "purge", version.entryId) !== undefined) chosen.push(version);
+    if (findFor(tables, account, "purge", version.entryId)?.ownerId === account.userId) chosen.push(version);
   }
   // The versions of files that were deleted permanently stay in the index until these are freed.
   if (chosen.length === 0 && examinedCount > examinedMax)
@@ -53,8 +53,9 @@ export function* countOlderVersions(
       count.isPartial = seenIds.size === examinedMax;
       if (count.isPartial) break;
       if (seenIds.add(versionId).size % sliceVersions === 0 || contentId !== undefined) yield;
-      const entry = view.find(entryId)?.entry;
-      if (entry === undefined) continue;
+      const found = view.find(entryId);
+      if (found?.ownerId !== userId) continue;
+      const { entry } = found;
       count.versionCount++;
       // Versions that were restored from each other free their bytes only together.
       const sharing = contentId === undefined ? [] : [...versionsOf(tables, entry)];

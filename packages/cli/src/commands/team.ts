@@ -1,0 +1,152 @@
+import { formatBytes } from "@holdfast/base";
+import type { TeamFolder } from "@holdfast/proto/master/v1/master";
+import { Role } from "@holdfast/proto/model/v1/model";
+import { defineCommand } from "../command.ts";
+import { UsageError } from "../exit-code.ts";
+import { formatTable, formatTime } from "../output.ts";
+import { openSession, type Session } from "../session.ts";
+import { confirm } from "../terminal.ts";
+import { newRequestId, withRetries } from "../transfer/retry.ts";
+import { anyText, orZero, size, wholeNumber, yesOption } from "../values.ts";
+import { findNamed, profileDocument, profileLabel, roleName } from "./share-words.ts";
+
+const teamArgument = { value: anyText("TEAM", "anyTeam"), help: "the name of a team folder" } as const;
+const quotaOption = { value: orZero("none", size), help: "how much it may hold, such as 500GB" } as const;
+const managerValue = anyText("WHO", "grantee");
+
+export const teamLs = defineCommand({
+  name: "team ls",
+  summary: "list your team folders: role, used space, managers",
+  details: 'They are in "/Shared with me". Managers keep the members with "share add" and "share rm".',
+  options: { all: { help: "all of the cluster; for administrators" } },
+  examples: ["holdfast team ls", "holdfast team ls --all"],
+  async run({ all }, { output }) {
+    const { teams, teamAdmin } = await openSession();
+    const { teamFolders } = await withRetries<{ teamFolders: TeamFolder[] }>(() =>
+      all ? teamAdmin.listAllTeamFolders({}) : teams.listTeamFolders({}),
+    );
+    output.document({ teamFolders: teamFolders.map(teamDocument) });
+    const rows = teamFolders.map((team) => [
+      team.name,
+      memberRole(team) ?? "-",
+      formatBytes(Number(team.usedBytes)),
+      team.quotaBytes === 0n ? "-" : formatBytes(Number(team.quotaBytes)),
+      team.managers.map((manager) => profileLabel(manager)).join(", ") || "none",
+    ]);
+    output.line(rows.length === 0 ? "No team folders." : formatTable(["NAME", "ROLE", "USED", "OF", "MANAGERS"], rows));
+    for (const { name, appointment } of teamFolders) {
+      if (appointment === undefined) continue;
+      const [by, whom] = [appointment.administrator, appointment.manager].map((one) => profileLabel(one));
+      output.line(`${name}: the administrator ${by} appointed ${whom} on ${formatTime(Number(appointment.atMs))}.`);
+    }
+  },
+});
+
+function memberRole({ role }: TeamFolder): string | undefined {
+  return role === Role.UNSPECIFIED ? undefined : roleName(role === Role.OWNER ? Role.MANAGER : role);
+}
+
+function teamDocument(team: TeamFolder) {
+  const { teamId, name, quotaBytes, usedBytes, trashBytes, entryCount, entriesMax, memberCount, appointment } = team;
+  return {
+    teamId,
+    entryId: String(team.entryId),
+    name,
+    role: memberRole(team) ?? null,
+    quotaBytes,
+    usedBytes,
+    trashBytes,
+    entryCount,
+    entriesMax,
+    memberCount,
+    managers: team.managers.map((manager) => profileDocument(manager)),
+    appointment: appointment && {
+      manager: profileDocument(appointment.manager),
+      administrator: profileDocument(appointment.administrator),
+      at: new Date(Number(appointment.atMs)).toISOString(),
+    },
+  };
+}
+
+export const teamCreate = defineCommand({
+  name: "team create",
+  summary: "make a folder that belongs to no person",
+  arguments: { name: { value: anyText("NAME"), help: 'without "@" and "/"' } },
+  options: {
+    manager: { value: managerValue, isRequired: true, help: "its first manager: an e-mail address, or a group" },
+    quota: quotaOption,
+  },
+  examples: ["holdfast team create Design --manager ada@example.org --quota 500GB"],
+  async run({ name, manager, quota = 0 }, { output }) {
+    const session = await openSession();
+    const request = { requestId: newRequestId(), name, managerName: manager, quotaBytes: BigInt(quota) };
+    await withRetries(() => session.teamAdmin.createTeamFolder(request));
+    output.document(teamDocument(await findTeam(session, name)));
+    output.line(`The team folder ${name} was made. ${manager} can add its members.`);
+  },
+});
+
+export const teamSet = defineCommand({
+  name: "team set",
+  summary: "change a team folder's name or limits",
+  arguments: { team: teamArgument },
+  options: {
+    name: { value: anyText("NAME"), help: "its new name" },
+    quota: quotaOption,
+    maxEntries: {
+      value: orZero("default", wholeNumber(999_999_999_999)),
+      help: "how many files and folders it may hold",
+    },
+  },
+  examples: ["holdfast team set Design --quota 2TB"],
+  async run({ team: word, name, quota, maxEntries }, { output }) {
+    if ((name ?? quota ?? maxEntries) === undefined)
+      throw new UsageError("There is nothing to change. See: holdfast help team set");
+    const [quotaBytes, entriesMax] = [quota, maxEntries].map((one) => (one === undefined ? undefined : BigInt(one)));
+    const session = await openSession();
+    const { teamId } = await findTeam(session, word);
+    await withRetries(() => session.teamAdmin.changeTeamFolder({ teamId, name, quotaBytes, entriesMax }));
+    output.document(teamDocument(await findTeam(session, name ?? word)));
+    output.line(`The team folder ${name ?? word} was changed.`);
+  },
+});
+
+export const teamAppoint = defineCommand({
+  name: "team appoint",
+  summary: "give a team folder a manager when none is left",
+  details: "Its members see who appointed whom.",
+  arguments: { team: teamArgument, who: { value: managerValue, help: "an e-mail address, or a group" } },
+  examples: ["holdfast team appoint Design jonna@example.org"],
+  async run({ team: word, who }, { output }) {
+    const session = await openSession();
+    const { teamId, name } = await findTeam(session, word);
+    await session.teamAdmin.appointManager({ teamId, managerName: who });
+    output.document(teamDocument(await findTeam(session, name)));
+    output.line(`${who} manages ${name} now.`);
+  },
+});
+
+export const teamRemove = defineCommand({
+  name: "team remove",
+  summary: "remove a team folder; a manager gets its files",
+  details: "It becomes a folder of that manager, who also gets its trash. Members and links keep their access.",
+  arguments: { team: teamArgument },
+  options: {
+    filesTo: { value: anyText("EMAIL", "user"), help: "the manager who gets it; needed unless it is empty" },
+    yes: yesOption,
+  },
+  examples: ["holdfast team remove Design --files-to ada@example.org"],
+  async run({ team: word, filesTo, yes }, { output, terminal }) {
+    const session = await openSession();
+    const { teamId, name } = await findTeam(session, word);
+    if (terminal.isInteractive && !yes) await confirm(terminal, `Really remove the team folder ${name}?`);
+    const { folderName } = await session.teamAdmin.removeTeamFolder({ teamId, heirEmail: filesTo ?? "" });
+    output.document({ teamId, name, filesTo, folder: filesTo === undefined ? undefined : `/${folderName}` });
+    output.line(`${name} was removed.${filesTo === undefined ? "" : ` ${filesTo} has the files in /${folderName}.`}`);
+  },
+});
+
+async function findTeam(session: Session, word: string): Promise<TeamFolder> {
+  const { teamFolders } = await withRetries(() => session.teamAdmin.listAllTeamFolders({}));
+  return findNamed(teamFolders, word, "There is no team folder");
+}

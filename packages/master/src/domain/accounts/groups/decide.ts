@@ -1,0 +1,148 @@
+import { must, normaliseGranteeName, ok, type Result } from "@holdfast/base";
+import type { CommandOf } from "../../kernel/commands.ts";
+import type { DecideResult, Refusal } from "../../kernel/decision.ts";
+import type { DomainEvent } from "../../kernel/events.ts";
+import {
+  groupIdsByName,
+  groupsSet,
+  groupTable,
+  membershipsOf,
+  membersSet,
+  type GroupRecord,
+} from "../../kernel/groups.ts";
+import { decided, invalid, notFound, refuse, unchanged, type Refused } from "../../kernel/refusals.ts";
+import { nextIds } from "../../kernel/state.ts";
+import { personOf } from "../../kernel/users.ts";
+import { orderedCount, orderedHas, orderedPage } from "../../store/ordered-index.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { idAtEnd, idKey } from "../../store/time-key.ts";
+import { checkPersonName } from "../users/checks.ts";
+
+/** A name is looked up by reading all groups. */
+const groupsMax = 2000;
+const membersMax = 5000;
+/** Every access to somebody else's entry reads a row for each of a person's groups. */
+export const membershipsMax = 100;
+/** People who join or leave in one batch. */
+export const changedAtOnceMax = 250;
+const nameLengthMax = 100;
+
+const absentGroup = notFound("The group");
+
+/** An empty group that administrators keep. */
+export function decideCreateGroup(tables: TableReader, command: CommandOf<"createGroup">): DecideResult {
+  const name = chooseGroupName(tables, command.name, 0);
+  if (!name.ok) return name;
+  if (orderedCount(tables, groupsSet) >= groupsMax)
+    return refuse("precondition", `There can be ${groupsMax} groups. Remove one first.`);
+  const [groupId = 0] = nextIds(tables, "user");
+  const created = { kind: "groupCreated", groupId, name: name.value, isFromProvider: false } as const;
+  return ok({ events: [created], outcome: { userId: groupId } });
+}
+
+/** Another name. Its shares stay. */
+export function decideRenameGroup(tables: TableReader, command: CommandOf<"renameGroup">): DecideResult {
+  const { groupId } = command;
+  const group = tables.get(groupTable, [groupId]);
+  if (group === undefined) return absentGroup;
+  if (group.isFromProvider === true) return keptByProvider(group);
+  const name = chooseGroupName(tables, command.name, groupId);
+  if (!name.ok) return name;
+  return name.value === group.name ? unchanged : decided({ kind: "groupRenamed", groupId, name: name.value });
+}
+
+/** People can also be taken out of a provider's group, which would otherwise hear of it only at their next sign-in. */
+export function decideChangeGroupMembers(tables: TableReader, command: CommandOf<"changeGroupMembers">): DecideResult {
+  const { groupId } = command;
+  const group = tables.get(groupTable, [groupId]);
+  if (group === undefined) return absentGroup;
+  if (command.addedIds.length + command.removedIds.length > changedAtOnceMax)
+    return invalid(`Add and remove at most ${changedAtOnceMax} people at once`);
+  if (command.addedIds.some((userId) => command.removedIds.includes(userId)))
+    return invalid("Nobody can be added and removed at once");
+  const isMember = (userId: number) => orderedHas(tables, membersSet(groupId), idKey(userId));
+  const addedIds = [...new Set(command.addedIds)].filter((userId) => !isMember(userId));
+  const removedIds = [...new Set(command.removedIds)].filter(isMember);
+  if (addedIds.length > 0 && group.isFromProvider === true) return keptByProvider(group);
+  for (const userId of addedIds) {
+    const person = personOf(tables, userId);
+    if (person === undefined) return notFound("One of the accounts");
+    if (membershipsOf(tables, userId).length >= membershipsMax)
+      return refuse("precondition", `${person.email} is in ${membershipsMax} groups, and can't join more.`);
+  }
+  if (orderedCount(tables, membersSet(groupId)) + addedIds.length - removedIds.length > membersMax)
+    return refuse("precondition", `A group can have ${membersMax} members.`);
+  if (addedIds.length + removedIds.length === 0) return unchanged;
+  return decided({ kind: "groupMembersChanged", groupId, addedIds, removedIds });
+}
+
+/** One batch of members leaves; with the last, the group ends. */
+export function decideRemoveGroup(tables: TableReader, { groupId }: CommandOf<"removeGroup">): DecideResult {
+  const group = tables.get(groupTable, [groupId]);
+  if (group === undefined) return absentGroup;
+  const removedIds = orderedPage(tables, membersSet(groupId), { offset: 0, limit: changedAtOnceMax }).map(idAtEnd);
+  const events: DomainEvent[] = [];
+  if (removedIds.length > 0) events.push({ kind: "groupMembersChanged", groupId, addedIds: [], removedIds });
+  const isLast = removedIds.length === orderedCount(tables, membersSet(groupId));
+  if (isLast) events.push({ kind: "groupRemoved", groupId, name: group.name });
+  return ok({ events, outcome: { purgedCount: isLast ? 0 : removedIds.length } });
+}
+
+/** Follows what the provider says at a sign-in. What does not fit is left out, so that nobody is kept from signing in. */
+export function decideSetProviderGroups(
+  tables: TableReader,
+  { userId, names }: CommandOf<"setProviderGroups">,
+): DecideResult {
+  if (personOf(tables, userId) === undefined) return notFound("The account");
+  const wanted = new Map(
+    names
+      .map(normaliseGranteeName)
+      .filter((name) => checkGroupName(name) === undefined)
+      .map((name) => [name.toLowerCase(), name]),
+  );
+  const events: DomainEvent[] = [];
+  let room = membershipsMax;
+  for (const { groupId } of membershipsOf(tables, userId)) {
+    const group = must(tables.get(groupTable, [groupId]), "a group with a member is there");
+    if (wanted.delete(group.name.toLowerCase()) || group.isFromProvider !== true) room--;
+    else events.push({ kind: "groupMembersChanged", groupId, addedIds: [], removedIds: [userId] });
+  }
+  const groupIds = wanted.size === 0 ? new Map<string, number>() : groupIdsByName(tables);
+  const newIds = [...nextIds(tables, "user", Math.min(room, groupsMax - groupIds.size))];
+  for (const [key, name] of wanted) {
+    if (room === 0) break;
+    const presentId = groupIds.get(key);
+    const groupId = presentId ?? newIds.shift();
+    if (groupId === undefined || (presentId !== undefined && !isOpenToProvider(tables, presentId))) continue;
+    if (presentId === undefined) events.push({ kind: "groupCreated", groupId, name, isFromProvider: true });
+    events.push({ kind: "groupMembersChanged", groupId, addedIds: [userId], removedIds: [] });
+    room--;
+  }
+  return ok({ events, outcome: {} });
+}
+
+function isOpenToProvider(tables: TableReader, groupId: number): boolean {
+  const isFull = orderedCount(tables, membersSet(groupId)) >= membersMax;
+  return tables.get(groupTable, [groupId])?.isFromProvider === true && !isFull;
+}
+
+function keptByProvider({ name }: GroupRecord): Refused {
+  return refuse("precondition", `The sign-in provider keeps the group "${name}". Change it there.`);
+}
+
+function chooseGroupName(tables: TableReader, wanted: string, groupId: number): Result<string, Refusal> {
+  const name = normaliseGranteeName(wanted);
+  const problem = checkGroupName(name);
+  if (problem !== undefined) return invalid(`The name can't be used: ${problem}`);
+  const isFree = (groupIdsByName(tables).get(name.toLowerCase()) ?? groupId) === groupId;
+  return isFree ? ok(name) : refuse("nameTaken", `There is already a group named "${name}".`);
+}
+
+/** Describes what is wrong with the name of a group or a team folder; undefined if it is valid. */
+export function checkGroupName(name: string): string | undefined {
+  if (name === "") return "a name can't be empty";
+  if (name.length > nameLengthMax) return `it has more than ${nameLengthMax} characters`;
+  // Also the signs that only look like one.
+  if (name.normalize("NFKC").includes("@")) return 'with "@" it could be taken for an e-mail address';
+  return checkPersonName(name);
+}

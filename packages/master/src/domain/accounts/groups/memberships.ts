@@ -1,0 +1,34 @@
+import type { EventOf } from "../../kernel/events.ts";
+import type { EvolveContext } from "../../kernel/evolve-context.ts";
+import { membershipsOf, membershipsTable, membersSet } from "../../kernel/groups.ts";
+import { orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
+import type { Tables } from "../../store/tables.ts";
+import { idKey } from "../../store/time-key.ts";
+
+/** Keeps the members of groups and the groups of people in step. */
+
+/** People join and leave. Access follows at once, because it is judged by these rows. */
+export function evolveGroupMembersChanged(
+  tables: Tables,
+  { groupId, addedIds, removedIds }: EventOf<"groupMembersChanged">,
+  { atMs }: EvolveContext,
+): void {
+  for (const userId of removedIds) leave(tables, groupId, userId);
+  for (const userId of addedIds) {
+    orderedInsert(tables, membersSet(groupId), idKey(userId));
+    const memberships = [...membershipsOf(tables, userId), { groupId, sinceMs: atMs }];
+    tables.set(membershipsTable, [userId], { memberships });
+  }
+}
+
+/** For an account that is removed. Without groups it writes nothing, so that old logs keep their state hash. */
+export function leaveGroups(tables: Tables, userId: number): void {
+  for (const { groupId } of membershipsOf(tables, userId)) leave(tables, groupId, userId);
+}
+
+function leave(tables: Tables, groupId: number, userId: number): void {
+  orderedRemove(tables, membersSet(groupId), idKey(userId));
+  const memberships = membershipsOf(tables, userId).filter((one) => one.groupId !== groupId);
+  if (memberships.length === 0) tables.delete(membershipsTable, [userId]);
+  else tables.set(membershipsTable, [userId], { memberships });
+}

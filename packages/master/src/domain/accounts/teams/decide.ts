@@ -1,0 +1,134 @@
+import { checkName, normaliseGranteeName, ok, roles, type AccountPrincipal, type Result } from "@holdfast/base";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { findFor } from "../../files/entries/access.ts";
+import { chooseName } from "../../files/entries/decide.ts";
+import { locateFolder } from "../../files/entries/locate.ts";
+import { decideSetShares, findGrantee } from "../../files/shares/decide.ts";
+import { managersOf } from "../../files/shares/managers.ts";
+import { shareTable } from "../../files/shares/state.ts";
+import type { CommandOf } from "../../kernel/commands.ts";
+import type { DecideResult, Refusal } from "../../kernel/decision.ts";
+import { createDraft, type Draft } from "../../kernel/draft.ts";
+import type { DomainEvent } from "../../kernel/events.ts";
+import type { MayDraft } from "../../kernel/feature.ts";
+import { profileName, teamIdNamed } from "../../kernel/groups.ts";
+import { decided, invalid, notFound, refuse, unchanged } from "../../kernel/refusals.ts";
+import { nextIds } from "../../kernel/state.ts";
+import { personOf, teamOf, teamsSet } from "../../kernel/users.ts";
+import { orderedCount } from "../../store/ordered-index.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { checkGroupName } from "../groups/decide.ts";
+import { hasFiles } from "../users/decide-people.ts";
+
+/** They are listed all at once. */
+const teamsMax = 1000;
+
+interface ByAdministrator extends MayDraft {
+  readonly account: AccountPrincipal;
+}
+
+const absentTeam = notFound("The team folder");
+
+/** An empty team folder with its first manager. */
+export function decideCreateTeamFolder(
+  tables: TableReader,
+  command: CommandOf<"createTeamFolder">,
+  context: ByAdministrator,
+): DecideResult {
+  const name = chooseTeamName(tables, command.name, 0);
+  if (!name.ok) return name;
+  if (orderedCount(tables, teamsSet) >= teamsMax)
+    return refuse("precondition", `There can be ${teamsMax} team folders. Remove one first.`);
+  const [teamId = 0] = nextIds(tables, "user");
+  const [rootEntryId = 0] = nextIds(tables, "entry");
+  const draft = createDraft(tables, context);
+  draft.add([{ kind: "teamFolderCreated", teamId, rootEntryId, name: name.value, quotaBytes: command.quotaBytes }]);
+  const manager = addManager(draft, rootEntryId, command.managerName, context.account);
+  return manager.ok ? ok({ events: draft.events, outcome: { userId: teamId, entryId: rootEntryId } }) : manager;
+}
+
+/** Another name, or other limits. */
+export function decideChangeTeamFolder(tables: TableReader, command: CommandOf<"changeTeamFolder">): DecideResult {
+  const { teamId } = command;
+  const team = teamOf(tables, teamId);
+  if (team === undefined) return absentTeam;
+  const name = chooseTeamName(tables, command.name ?? team.name, teamId);
+  if (!name.ok) return name;
+  const { quotaBytes = team.quotaBytes, entriesMax = team.entriesMax } = command;
+  if (name.value === team.name && quotaBytes === team.quotaBytes && entriesMax === team.entriesMax) return unchanged;
+  return decided({ kind: "teamFolderChanged", teamId, name: name.value, quotaBytes, entriesMax });
+}
+
+/** Only while no manager is left, since an administrator could otherwise take any team's files. */
+export function decideAppointManager(
+  tables: TableReader,
+  { teamId, managerName }: CommandOf<"appointManager">,
+  context: ByAdministrator,
+): DecideResult {
+  const team = teamOf(tables, teamId);
+  if (team === undefined) return absentTeam;
+  const [presentId] = managersOf(tables, team.rootEntryId);
+  if (presentId !== undefined)
+    return refuse("precondition", `${profileName(tables, presentId)} manages "${team.name}". Ask them.`);
+  const draft = createDraft(tables, context);
+  const manager = addManager(draft, team.rootEntryId, managerName, context.account);
+  if (!manager.ok) return manager;
+  const { userId } = context.account;
+  draft.add([{ kind: "managerAppointed", teamId, managerId: manager.value, userId }]);
+  return ok({ events: draft.events, outcome: {} });
+}
+
+/** Returns the id of the person or the group. */
+function addManager(
+  draft: Draft,
+  rootEntryId: number,
+  name: string,
+  account: AccountPrincipal,
+): Result<number, Refusal> {
+  const { tables } = draft;
+  const manager = findGrantee(tables, name);
+  if (!manager.ok) return manager;
+  const share = { granteeIds: [manager.value], granteeNames: [], role: roles.manager };
+  const shared = decideSetShares(tables, share, { account, found: locateFolder(tables, rootEntryId) });
+  if (!shared.ok) return shared;
+  draft.add(shared.value.events);
+  if (managersOf(tables, rootEntryId).includes(manager.value)) return manager;
+  return refuse("precondition", `Nobody can sign in as ${profileName(tables, manager.value)}. Choose another manager.`);
+}
+
+/** It becomes a folder of one of its managers, as the files of a removed account do. So nothing is deleted. */
+export function decideRemoveTeamFolder(
+  tables: TableReader,
+  { teamId, heirEmail }: CommandOf<"removeTeamFolder">,
+  { account: { userId } }: ByAdministrator,
+): DecideResult {
+  const team = teamOf(tables, teamId);
+  if (team === undefined) return absentTeam;
+  const { name, rootEntryId } = team;
+  const removed = { kind: "teamFolderRemoved", teamId, heirId: 0, rootEntryId, folderName: "", name } as const;
+  if (heirEmail === "")
+    return hasFiles(tables, teamId, team)
+      ? refuse("precondition", `"${name}" or its trash is not empty. Say which of its managers gets it.`)
+      : decided(removed);
+  const found = findGrantee(tables, heirEmail);
+  if (!found.ok) return found;
+  const heirId = found.value;
+  const heir = personOf(tables, heirId);
+  if (heir === undefined || findFor(tables, { userId: heirId, folderId: 0 }, "share", rootEntryId) === undefined)
+    return refuse("precondition", `Only a person who manages "${name}" can get it.`);
+  const place = { parentId: heir.rootEntryId, name, conflict: ConflictPolicy.KEEP_BOTH, isFolder: true };
+  const folderName = chooseName(tables, place);
+  if (!folderName.ok) return folderName;
+  const events: DomainEvent[] = [{ ...removed, heirId, folderName: folderName.value }];
+  if (tables.get(shareTable, [rootEntryId, heirId]) !== undefined)
+    events.push({ kind: "shareRemoved", entryId: rootEntryId, granteeId: heirId, userId });
+  return ok({ events, outcome: { name: folderName.value } });
+}
+
+function chooseTeamName(tables: TableReader, wanted: string, teamId: number): Result<string, Refusal> {
+  const name = normaliseGranteeName(wanted);
+  const problem = checkGroupName(name) ?? checkName(name);
+  if (problem !== undefined) return invalid(`The name can't be used: ${problem}`);
+  const isFree = (teamIdNamed(tables, name) ?? teamId) === teamId;
+  return isFree ? ok(name) : refuse("nameTaken", `There is already a team folder named "${name}".`);
+}

@@ -1,0 +1,131 @@
+import { must, roleOf } from "@holdfast/base";
+import { ListTeamFoldersResponseSchema, type TeamFolder } from "@holdfast/proto/master/v1/master";
+import { messageOf, type PlainOf } from "@holdfast/proto/plain";
+import { ownView } from "../../files/entries/access.ts";
+import { sortedByText } from "../../files/entries/collation.ts";
+import { managersOf } from "../../files/shares/managers.ts";
+import { granteesSet } from "../../files/shares/state.ts";
+import { limitsOf } from "../../files/usage/limits.ts";
+import { usedBytes } from "../../files/usage/quota.ts";
+import { trashSumsTable } from "../../files/usage/state.ts";
+import { noSums } from "../../files/usage/sums.ts";
+import { accountEvent, defineCommand, defineEvent, defineQuery, unannounced } from "../../kernel/feature.ts";
+import { idsIn, profileName, profileOf } from "../../kernel/groups.ts";
+import { permittedByGateway, wholeAccount } from "../../kernel/resources.ts";
+import { teamOf, teamsSet, userName, type UserRecord } from "../../kernel/users.ts";
+import { orderedCount } from "../../store/ordered-index.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { changesOfInheritance } from "../users/remove-user.ts";
+import {
+  decideAppointManager,
+  decideChangeTeamFolder,
+  decideCreateTeamFolder,
+  decideRemoveTeamFolder,
+} from "./decide.ts";
+import {
+  evolveManagerAppointed,
+  evolveTeamFolderChanged,
+  evolveTeamFolderCreated,
+  evolveTeamFolderRemoved,
+} from "./evolve.ts";
+
+const teamCommand = { since: "sharing", onFullDisk: "allow", access: () => ({ account: wholeAccount }) } as const;
+const teamEvent = { ...unannounced, since: "sharing", timeline: accountEvent } as const;
+const managersShownMax = 20;
+/** Team folders that are read before other work gets a turn. */
+const sliceTeams = 20;
+
+/** Folders that belong to no person (ADR 48). Their members are the shares of their root folders. */
+export const teamsFeature = [
+  defineCommand("createTeamFolder", {
+    ...teamCommand,
+    onFullDisk: "refuse",
+    identify: ({ name, quotaBytes, managerName }) => [name, quotaBytes, managerName],
+    decide: decideCreateTeamFolder,
+  }),
+  defineCommand("changeTeamFolder", {
+    ...teamCommand,
+    access: permittedByGateway,
+    identify: ({ teamId, name, quotaBytes, entriesMax }) => [teamId, name, quotaBytes, entriesMax],
+    decide: decideChangeTeamFolder,
+  }),
+  defineCommand("appointManager", {
+    ...teamCommand,
+    identify: ({ teamId, managerName }) => [teamId, managerName],
+    decide: decideAppointManager,
+  }),
+  defineCommand("removeTeamFolder", {
+    ...teamCommand,
+    identify: ({ teamId, heirEmail }) => [teamId, heirEmail],
+    decide: decideRemoveTeamFolder,
+  }),
+
+  defineEvent("teamFolderCreated", {
+    ...teamEvent,
+    evolve: evolveTeamFolderCreated,
+    describe: ({ name }) => `Team folder "${name}" made`,
+    journal: ({ rootEntryId }) => ({ entryId: rootEntryId }),
+  }),
+  defineEvent("teamFolderChanged", {
+    ...teamEvent,
+    evolve: evolveTeamFolderChanged,
+    describe: ({ name }) => `Team folder "${name}" changed`,
+    changes: ({ teamId }, tables) => [
+      { kind: "entry", entryId: teamOf(tables, teamId)?.rootEntryId ?? 0 },
+      { kind: "access", granteeId: 0 },
+    ],
+    journal: ({ teamId }, tables) => ({ entryId: teamOf(tables, teamId)?.rootEntryId ?? 0 }),
+  }),
+  defineEvent("managerAppointed", {
+    ...teamEvent,
+    evolve: evolveManagerAppointed,
+    describe: ({ teamId, managerId }, tables) =>
+      `${profileName(tables, managerId)} appointed manager of ${userName(tables, teamId)}`,
+  }),
+  defineEvent("teamFolderRemoved", {
+    ...teamEvent,
+    evolve: evolveTeamFolderRemoved,
+    describe: ({ name, heirId }, tables) =>
+      `Team folder "${name}" removed; ${heirId === 0 ? "it was empty" : `${userName(tables, heirId)} has it now`}`,
+    changes: changesOfInheritance,
+    journal: ({ rootEntryId }) => ({ entryId: rootEntryId }),
+  }),
+
+  defineQuery("listTeamFolders", {
+    access: () => ({ account: wholeAccount, view: ownView }),
+    *answer(tables, { isAll }, { account, view }) {
+      const teamFolders: PlainOf<TeamFolder>[] = [];
+      for (const [position, teamId] of idsIn(tables, teamsSet).entries()) {
+        if (position > 0 && position % sliceTeams === 0) yield;
+        const team = must(teamOf(tables, teamId), "a listed team folder is there");
+        const found = view.find(team.rootEntryId);
+        const role = found === undefined ? 0 : roleOf(account.userId, found);
+        if (isAll || role !== 0) teamFolders.push({ ...describeTeam(tables, teamId, team), role });
+      }
+      return messageOf(ListTeamFoldersResponseSchema, { teamFolders: sortedByText(teamFolders, ({ name }) => name) });
+    },
+    files: "none",
+  }),
+];
+
+function describeTeam(tables: TableReader, teamId: number, team: UserRecord): Omit<PlainOf<TeamFolder>, "role"> {
+  const { rootEntryId: entryId, name, quotaBytes, appointedId = 0, appointedById = 0, appointedAtMs: atMs } = team;
+  const trash = tables.get(trashSumsTable, [teamId]) ?? noSums;
+  const { entryCount, entriesMax } = limitsOf(tables, teamId, team);
+  const appointed = { manager: profileOf(tables, appointedId), administrator: profileOf(tables, appointedById) };
+  return {
+    teamId,
+    entryId,
+    name,
+    quotaBytes,
+    usedBytes: usedBytes(tables, teamId),
+    trashBytes: trash.bytes + trash.oldBytes,
+    entryCount,
+    entriesMax,
+    memberCount: orderedCount(tables, granteesSet(entryId)),
+    managers: managersOf(tables, entryId)
+      .slice(0, managersShownMax)
+      .flatMap((id) => profileOf(tables, id) ?? []),
+    appointment: atMs === undefined ? undefined : { ...appointed, atMs },
+  };
+}

@@ -1,0 +1,102 @@
+/** What an account shares, for the administrator who is about to disable or remove it. */
+import { ok } from "@holdfast/base";
+import {
+  GetAccountSharesResponseSchema,
+  type GetAccountSharesRequest,
+  type GetAccountSharesResponse,
+} from "@holdfast/proto/master/v1/master";
+import { messageOf } from "@holdfast/proto/plain";
+import { findFor } from "../../files/entries/access.ts";
+import { locate, type LocatedEntry } from "../../files/entries/locate.ts";
+import { ownersOf } from "../../files/entries/new-owners.ts";
+import { linkIdsOf } from "../../files/links/state.ts";
+import { managersOf } from "../../files/shares/managers.ts";
+import { granteesSet, sharedBySet } from "../../files/shares/state.ts";
+import type { CommandOf } from "../../kernel/commands.ts";
+import type { DecideResult } from "../../kernel/decision.ts";
+import type { DomainEvent } from "../../kernel/events.ts";
+import type { Slices } from "../../kernel/feature.ts";
+import { idsIn, profileOf } from "../../kernel/groups.ts";
+import { absent, notFound } from "../../kernel/refusals.ts";
+import { requestInteger } from "../../kernel/request.ts";
+import { personOf, teamOf, teamsSet } from "../../kernel/users.ts";
+import { orderedPageAfter } from "../../store/ordered-index.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { idAtEnd } from "../../store/time-key.ts";
+
+const granteesShownMax = 20;
+/** Each changes about ten rows. */
+const endedAtOnceMax = 100;
+/** Rows that are read before other work gets a turn. */
+const sliceRows = 500;
+
+/** Counts, and with whom; no names of files. */
+export function* getAccountShares(
+  tables: TableReader,
+  request: GetAccountSharesRequest,
+): Slices<GetAccountSharesResponse> {
+  const userId = requestInteger(request.accountId, "account_id");
+  if (personOf(tables, userId) === undefined) throw absent("The account");
+  const counts = { entryCount: 0, shareCount: 0, linkCount: 0 };
+  const shareCounts = new Map<number, number>();
+  let rowCount = 0;
+  for (const { entryId, entry } of sharedEntriesOf(tables, userId)) {
+    const granteeIds = idsIn(tables, granteesSet(entryId)).filter((id) => id !== userId);
+    for (const id of granteeIds) shareCounts.set(id, (shareCounts.get(id) ?? 0) + 1);
+    counts.entryCount += granteeIds.length > 0 || entry.linkCount !== undefined ? 1 : 0;
+    counts.shareCount += granteeIds.length;
+    counts.linkCount += entry.linkCount ?? 0;
+    if (++rowCount % sliceRows === 0) yield;
+  }
+  const soleTeamIds: number[] = [];
+  for (const teamId of idsIn(tables, teamsSet)) {
+    const rootId = teamOf(tables, teamId)?.rootEntryId ?? 0;
+    if (findFor(tables, { userId, folderId: 0 }, "share", rootId) === undefined) continue;
+    if (managersOf(tables, rootId, userId).length === 0) soleTeamIds.push(teamId);
+    yield;
+  }
+  const most = [...shareCounts].sort((one, other) => other[1] - one[1]).slice(0, granteesShownMax);
+  const grantees = most.flatMap(([id]) => profileOf(tables, id) ?? []);
+  const soleTeamFolders = soleTeamIds.flatMap((id) => profileOf(tables, id) ?? []);
+  const shares = { ...counts, grantees, granteeCount: shareCounts.size, soleTeamFolders };
+  return messageOf(GetAccountSharesResponseSchema, { shares });
+}
+
+/** Ends one batch of the shares and links of an account's own files. What it has shared in others' folders stays. */
+export function decideEndAccountShares(
+  tables: TableReader,
+  { accountId }: CommandOf<"endAccountShares">,
+): DecideResult {
+  if (personOf(tables, accountId) === undefined) return notFound("The account");
+  const events = nextEndings(tables, accountId);
+  return ok({ events, outcome: { purgedCount: events.length } });
+}
+
+/** The events of that batch; none if nothing is left. */
+export function nextEndings(tables: TableReader, userId: number): readonly DomainEvent[] {
+  const events: DomainEvent[] = [];
+  for (const { entryId } of sharedEntriesOf(tables, userId))
+    if (events.push(...endingsOf(tables, entryId)) >= endedAtOnceMax) break;
+  return events.slice(0, endedAtOnceMax);
+}
+
+function endingsOf(tables: TableReader, entryId: number): readonly DomainEvent[] {
+  const ended = { entryId, userId: 0 };
+  return [
+    ...linkIdsOf(tables, entryId).map((linkId) => ({ kind: "linkRemoved", linkId, ...ended }) as const),
+    ...idsIn(tables, granteesSet(entryId)).map((granteeId) => ({ kind: "shareRemoved", granteeId, ...ended }) as const),
+  ];
+}
+
+/** Also those in the trash, whose shares would wake with them. */
+function* sharedEntriesOf(tables: TableReader, userId: number): Generator<LocatedEntry> {
+  for (const ownerId of ownersOf(tables, userId))
+    for (let key: Uint8Array | undefined = new Uint8Array(0); key !== undefined;) {
+      const keys = orderedPageAfter(tables, sharedBySet(ownerId), { key, limit: sliceRows });
+      for (const entryId of keys.map(idAtEnd)) {
+        const found = locate(tables, entryId);
+        if (found?.ownerId === userId) yield found;
+      }
+      key = keys[sliceRows - 1];
+    }
+}

@@ -1,0 +1,121 @@
+import { ok } from "@holdfast/base";
+import {
+  aboutFiles,
+  defineCommand,
+  defineController,
+  defineEvent,
+  defineQuery,
+  unannounced,
+  type FeedChange,
+  type Resource,
+} from "../../kernel/feature.ts";
+import { refuse } from "../../kernel/refusals.ts";
+import { wholeAccount } from "../../kernel/resources.ts";
+import { teamOf, userName } from "../../kernel/users.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { aliveEntry } from "../entries/access.ts";
+import type { LocatedEntry } from "../entries/locate.ts";
+import { entryName } from "../entries/lookup.ts";
+import {
+  decideAccept,
+  decideExpireOffers,
+  decideOfferTransfer,
+  endOffer,
+  evolveTransferOffered,
+  evolveTransferOfferEnded,
+  listOffers,
+  offerOf,
+} from "./offers.ts";
+import { decideFollowTransfers, evolveEntryTransferred, evolveTransferAdvanced } from "./transfer.ts";
+
+/** Giving a file or folder to another owner (ADR 48). */
+export const transfersFeature = [
+  defineCommand("offerTransfer", {
+    since: "sharing",
+    onFullDisk: "refuse",
+    identify: ({ entryId, receiverName, keptRole }) => [entryId, receiverName, keptRole],
+    access: ({ entryId }) => ({ account: wholeAccount, found: transferableEntry(entryId) }),
+    decide: decideOfferTransfer,
+  }),
+  defineCommand("acceptTransfer", {
+    since: "sharing",
+    onFullDisk: "refuse",
+    identify: ({ entryId }) => [entryId],
+    access: ({ entryId }) => ({ open: offerOf("accept", entryId) }),
+    decide: (tables, _command, context) => decideAccept(tables, context.open, context),
+  }),
+  defineCommand("endTransferOffer", {
+    since: "sharing",
+    onFullDisk: "allow",
+    identify: ({ entryId }) => [entryId],
+    access: ({ entryId }) => ({ open: offerOf("end", entryId) }),
+    decide: (tables, _command, { open }) => ok({ events: endOffer(tables, open.offer.entryId), outcome: {} }),
+  }),
+
+  defineEvent("transferOffered", {
+    ...unannounced,
+    since: "sharing",
+    evolve: evolveTransferOffered,
+    describe: ({ entryId, receiverId }, tables) =>
+      `${entryName(tables, entryId)} offered to ${userName(tables, receiverId)}`,
+    changes: changesOfOffer,
+  }),
+  defineEvent("transferOfferEnded", {
+    ...unannounced,
+    since: "sharing",
+    evolve: evolveTransferOfferEnded,
+    describe: ({ entryId }, tables) => `Offer of ${entryName(tables, entryId)} is over`,
+    changes: changesOfOffer,
+  }),
+  defineEvent("entryTransferred", {
+    ...aboutFiles,
+    since: "sharing",
+    evolve: evolveEntryTransferred,
+    describe: ({ targetName, formerOwnerId, ownerId }, tables) =>
+      `"${targetName}" transferred from ${userName(tables, formerOwnerId)} to ${userName(tables, ownerId)}`,
+    changes: ({ entryId, sourceParentId, formerOwnerId, ownerId }) => [
+      { kind: "entry", entryId, sourceParentId },
+      ...[formerOwnerId, ownerId, 0].map((granteeId) => ({ kind: "access", granteeId }) as const),
+    ],
+    journal: ({ entryId }) => ({ entryId }),
+  }),
+  defineEvent("transferAdvanced", {
+    ...unannounced,
+    since: "sharing",
+    evolve: evolveTransferAdvanced,
+    describe: ({ childCount }) => `${childCount} entries indexed under their new owner`,
+  }),
+
+  defineQuery("listTransferOffers", {
+    access: () => ({ account: wholeAccount }),
+    answer: (tables, _request, { account }) => listOffers(tables, account.userId),
+    files: "none",
+  }),
+
+  defineController("transfers", { interval: "purgeIntervalMs", decide: decideFollowTransfers }),
+  defineController("offer-expiry", {
+    interval: "expiryIntervalMs",
+    decide: (tables, { atMs }) => decideExpireOffers(tables, atMs),
+  }),
+];
+
+/** Giving away takes as much as deleting permanently. */
+function transferableEntry(entryId: number): Resource<LocatedEntry> {
+  return (tables, principal) => {
+    const found = aliveEntry("purge", entryId)(tables, principal);
+    if (found.ok || found.error.kind !== "denied") return found;
+    return refuse(
+      "denied",
+      "Only its owner can transfer this; in a team folder, its managers can transfer what is in it.",
+    );
+  };
+}
+
+/** The managers of a team folder are among those who hold a share. */
+function changesOfOffer(
+  { userId, receiverId }: { readonly userId: number; readonly receiverId: number },
+  tables: TableReader,
+): readonly FeedChange[] {
+  const granteeIds = [userId, teamOf(tables, receiverId) === undefined ? receiverId : 0];
+  return granteeIds.map((granteeId) => ({ kind: "access", granteeId }));
+}
