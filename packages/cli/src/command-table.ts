@@ -1,4 +1,5 @@
 import { logout, userCreate, whoami } from "./commands/account.ts";
+import { activity, notifications } from "./commands/activity.ts";
 import { adminBackup } from "./commands/admin-backup.ts";
 import { adminNewEncryptionKey } from "./commands/admin-encryption-key.ts";
 import { adminEvents } from "./commands/admin-events.ts";
@@ -67,7 +68,7 @@ import type { CommandGroup } from "./help.ts";
 /** All commands, as the help lists them. */
 export const commandGroups: readonly CommandGroup[] = [
   { title: "Signing in", commands: [login, logout, whoami, appPasswordCreate, appPasswordLs, appPasswordRevoke] },
-  { title: "Looking around", commands: [ls, stat, search, du, df] },
+  { title: "Looking around", commands: [ls, stat, search, du, df, activity, notifications] },
   { title: "Uploading and downloading", commands: [put, get, cat, uploadsLs, uploadsCancel] },
   { title: "Organising", commands: [mkdir, mv, cp, rm, star, unstar] },
   { title: "Sharing", commands: [shareAdd, shareRm, shareLs, shareHide, shareUnhide] },

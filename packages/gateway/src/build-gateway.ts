@@ -40,6 +40,7 @@ import { FileSystem } from "./fs/file-system.ts";
 import type { Caller, FileBytes, Masters, RequestScope } from "./fs/ports.ts";
 import type { GatewayConfig } from "./gateway-config.ts";
 import { createMessages, type Messages, type MessageTransport } from "./messages/messages.ts";
+import { NotificationEmails } from "./messages/notification-emails.ts";
 import { Readiness } from "./readiness.ts";
 
 /** What the mounts of a gateway work with, independent of HTTP and Connect. */
@@ -116,10 +117,13 @@ export function assembleGateway(config: GatewayConfig, deps: GatewayDeps): Gatew
   const readiness = new Readiness(masters, clock);
   const failures = new FailureReporter(deps);
   const stopping = new AbortController();
+  const { name: gatewayName, pageUrl } = config;
+  const emails = new NotificationEmails({ ...deps, ...signIn, gatewayName, pageUrl, signal: stopping.signal });
+  feed.listen((message) => emails.onChange(message));
   feed.start();
   const compaction = startCompaction(deps, config.compactionIntervalMs, stopping.signal);
   const accounts = runFirstAccounts(
-    { ...deps, gatewayName: config.name, hasher: deps.passwordHasher, encryptor, linkSecrets: signIn.linkSecrets },
+    { ...deps, gatewayName, hasher: deps.passwordHasher, encryptor, linkSecrets: signIn.linkSecrets },
     {
       accounts: config.firstAccounts,
       signal: stopping.signal,
@@ -158,7 +162,7 @@ export function assembleGateway(config: GatewayConfig, deps: GatewayDeps): Gatew
       await thumbnails.stop();
       statusFeed.stop();
       await feed.stop();
-      await Promise.all([accounts, compaction.stop(), failures.stop()]);
+      await Promise.all([accounts, compaction.stop(), emails.stopped(), failures.stop()]);
     },
   };
 }

@@ -6,11 +6,13 @@ import { FleetControlService, FleetQueryService } from "@holdfast/proto/fleet/v1
 import { FsckService } from "@holdfast/proto/fsck/v1/fsck";
 import { OverviewService } from "@holdfast/proto/machines/v1/machines";
 import { LinkAdminService, LinkService } from "@holdfast/proto/sharing/v1/links";
+import { ActivityService } from "@holdfast/proto/sharing/v1/activity";
 import { ShareService } from "@holdfast/proto/sharing/v1/sharing";
 import { TeamAdminService, TeamService } from "@holdfast/proto/sharing/v1/teams";
 import type { Permission } from "../auth/policy.ts";
 import type { Gateway } from "../build-gateway.ts";
 import { parseRequestId } from "../fs/request-id.ts";
+import { activityHandlers } from "./activity-service.ts";
 import { adminHandlers } from "./admin-service.ts";
 import { Call, callerKey, requestInfoKey, type Handlers } from "./call.ts";
 import { fleetControlHandlers, fleetQueryHandlers, fsckHandlers, overviewHandlers } from "./cluster-services.ts";
@@ -45,6 +47,7 @@ export const servedMethods: readonly ServedMethod[] = [
   ...methodsOf(ShareService, shareHandlers),
   ...methodsOf(LinkService, linkHandlers),
   ...methodsOf(LinkAdminService, linkAdminHandlers),
+  ...methodsOf(ActivityService, activityHandlers),
   ...methodsOf(AdminService, adminHandlers),
   ...methodsOf(TeamService, teamHandlers),
   ...methodsOf(TeamAdminService, teamAdminHandlers),

@@ -10,6 +10,8 @@ import { machinesFeature } from "./cluster/machines/feature.ts";
 import { nodesFeature } from "./cluster/nodes/feature.ts";
 import { operationsFeature } from "./cluster/operations/feature.ts";
 import { setupFeature } from "./cluster/setup/feature.ts";
+import { activityFeature } from "./files/activity/feature.ts";
+import { recordActivity } from "./files/activity/record.ts";
 import { contentFeature } from "./files/content/feature.ts";
 import { decideLeaving } from "./files/copy/decide.ts";
 import { copyFeature } from "./files/copy/feature.ts";
@@ -17,6 +19,8 @@ import { journalChange } from "./files/entries/change-journal.ts";
 import { entriesFeature } from "./files/entries/feature.ts";
 import { linksFeature } from "./files/links/feature.ts";
 import { checkVisitorQuery, decideForVisitor } from "./files/links/visitors.ts";
+import { notificationsFeature } from "./files/notifications/feature.ts";
+import { notifyOfEvent } from "./files/notifications/notify.ts";
 import { recentFeature } from "./files/recent/feature.ts";
 import { sharesFeature } from "./files/shares/feature.ts";
 import { starsFeature } from "./files/stars/feature.ts";
@@ -63,6 +67,8 @@ const declarations = complete([
   ...linksFeature,
   ...starsFeature,
   ...recentFeature,
+  ...activityFeature,
+  ...notificationsFeature,
   ...zipFeature,
   ...usageFeature,
   ...transfersFeature,
@@ -194,6 +200,8 @@ export function evolveBatch(tables: Tables, batch: EventBatch, context: EvolveCo
 /** Folds one event. */
 export function evolve(tables: Tables, event: DomainEvent, context: EvolveContext): void {
   const rules = rulesOfEvent(event);
+  recordActivity(tables, event, context);
+  notifyOfEvent(tables, event, context);
   rules.evolve(tables, event, context);
   if (rules.journal !== "none") journalChange(tables, rules.journal(event, tables), context);
 }

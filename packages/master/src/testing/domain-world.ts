@@ -28,6 +28,8 @@ export class DomainWorld {
   atMs = 1_000;
   /** Who sends the commands. */
   writer: Writer = { folderId: 0 };
+  /** Of the batches. Activity is recorded only for one like "user:7". */
+  actor = "test";
   private index = 0;
   private tokens = 0;
 
@@ -94,10 +96,11 @@ export class DomainWorld {
     this.index += 1;
     this.atMs += 1;
     this.history.push(...events);
-    const batch = { requestId, actor: "test", atMs: this.atMs, events, outcome: noBytes, sequence: this.index };
+    const { actor } = this;
+    const batch = { requestId, actor, atMs: this.atMs, events, outcome: noBytes, sequence: this.index };
     const buffer = new WriteBuffer(this.view);
     const rows = new DecodedRows(tablesOf(buffer));
-    evolveBatch(rows, batch, { index: this.index, atMs: this.atMs, actor: "test" });
+    evolveBatch(rows, batch, { index: this.index, atMs: this.atMs, actor });
     rows.flush();
     buffer.copyTo(this.view);
     this.largestBatchRows = Math.max(this.largestBatchRows, buffer.rowCount());

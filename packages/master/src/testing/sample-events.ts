@@ -1,4 +1,5 @@
 import type { DomainEvent } from "../domain/kernel/events.ts";
+import { activitySampleEvents } from "./sample-activity-events.ts";
 import { fleetSampleEvents } from "./sample-fleet-events.ts";
 import { linkSampleEvents } from "./sample-link-events.ts";
 import { packSampleEvents } from "./sample-pack-events.ts";
@@ -315,6 +316,7 @@ export const sampleEvents: readonly DomainEvent[] = [
   { kind: "entryTrashed", entryId: 400, sourceParentId: 1, guestId: 3 },
   ...linkSampleEvents,
   ...sampleTeamEvents,
+  ...activitySampleEvents,
 ];
 
 /** Name of the file with the encoded event. */

@@ -26,6 +26,9 @@ const FolderTree = lazy(() =>
 const UsageNote = lazy(() =>
   import("../features/storage/usage-note.tsx").then((module) => ({ default: module.UsageNote })),
 );
+const Bell = lazy(() =>
+  import("../features/notifications/notification-bell.tsx").then((module) => ({ default: module.NotificationBell })),
+);
 /** The frame of the Admin pages. */
 export const loadAdmin = () => import("../features/admin/frame/admin-layout.tsx");
 const AdminSidebar = lazy(() => loadAdmin().then((module) => ({ default: module.AdminSidebar })));
@@ -67,7 +70,13 @@ export function Shell(): ReactNode {
         />
       )}
       <div className={styles["view"]} id="view" tabIndex={-1}>
-        <TopBar>
+        <TopBar
+          bell={
+            <Suspense>
+              <Bell key={account} />
+            </Suspense>
+          }
+        >
           <Suspense>{isAdminPage ? <AdminSearch /> : <SearchField />}</Suspense>
         </TopBar>
         <Outlet />

@@ -28,7 +28,7 @@ const themeItems: readonly MenuItem[] = [
   { label: "Dark theme", icon: Moon, onSelect: () => setTheme("dark") },
 ];
 
-export function TopBar({ children }: { readonly children: ReactNode }): ReactNode {
+export function TopBar({ children, bell }: { readonly children: ReactNode; readonly bell: ReactNode }): ReactNode {
   const isDrawerOpen = useChrome((chrome) => chrome.isDrawerOpen);
   return (
     <header className={styles["header"]}>
@@ -50,6 +50,7 @@ export function TopBar({ children }: { readonly children: ReactNode }): ReactNod
         <CircleHelp size={18} />
       </IconButton>
       <ThemeButton className={styles["wideOnly"] ?? ""} />
+      <div className={styles["bell"]}>{bell}</div>
       <AccountButton />
     </header>
   );

@@ -71,7 +71,11 @@ export type FeedChange =
   | { readonly kind: "entry"; readonly entryId: number; readonly sourceParentId?: number }
   | { readonly kind: "entryGone"; readonly entryId: number; readonly ownerId: number }
   | { readonly kind: "trashGone"; readonly ownerId: number }
-  | { readonly kind: "personalList"; readonly userId: number; readonly list: "starred" | "recent" }
+  | {
+      readonly kind: "personalList";
+      readonly userId: number;
+      readonly list: "starred" | "recent" | "notifications" | "dueEmails";
+    }
   /** What is shared with a person or a group has changed; 0 = with anybody. */
   | { readonly kind: "access"; readonly granteeId: number }
   | { readonly kind: "node"; readonly nodeId: number }

@@ -79,6 +79,8 @@ export const orderedFamily = {
   linksOfEntry: 48,
   linkTokens: 49,
   orphanedLinks: 50,
+  activityTidying: 56,
+  notificationEmails: 57,
   largeFiles: firstDerivedTag,
   uploadsOfUser: firstDerivedTag + 1,
 } as const;

@@ -1,4 +1,4 @@
-import { formatBytes } from "@holdfast/base";
+import { formatBytes, sharedWithMeId } from "@holdfast/base";
 import { Check, ChevronDown, Copy, Download, X } from "lucide-react";
 import { useState, type MouseEvent, type ReactNode } from "react";
 import { isLinkPage } from "../../lib/base-path.ts";
@@ -8,6 +8,7 @@ import { formatCount, formatItems, formatMoment } from "../../lib/format.ts";
 import { Button, IconButton } from "../../ui/button.tsx";
 import { useNow } from "../../ui/use-now.ts";
 import { AccessSummary } from "../sharing/access-summary.tsx";
+import { ActivityList } from "./activity/activity-list.tsx";
 import styles from "./details-panel.module.css";
 import { downloadEntries } from "./download.ts";
 import { folderName } from "./drag.ts";
@@ -101,6 +102,7 @@ function EntryDetails({ entry, place }: EntryDetailsProps): ReactNode {
       <Facts entry={entry} place={place} tags={tags} />
       {isFile && <Checksum entry={entry} />}
       {isFile && !isInTrash && !isLinkPage && <VersionTimeline entry={entry} />}
+      {!isInTrash && !isLinkPage && entry.id !== sharedWithMeId && <ActivityList entryId={entry.id} />}
     </div>
   );
 }

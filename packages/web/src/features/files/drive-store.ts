@@ -27,6 +27,8 @@ interface DriveState {
   readonly changeCount: number;
   /** Increases with changes that may concern who has access to something. */
   readonly sharingCount: number;
+  /** Likewise, for notifications. */
+  readonly notificationChangeCount: number;
 }
 
 function initialState(): DriveState {
@@ -42,6 +44,7 @@ function initialState(): DriveState {
     starredIds: new Set(),
     changeCount: 0,
     sharingCount: 0,
+    notificationChangeCount: 0,
   };
 }
 

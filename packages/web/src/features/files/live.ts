@@ -79,6 +79,9 @@ async function readFeed(outer: AbortSignal, onMessage: (message: FeedMessage) =>
 /** Applies a message of the feed to the store. */
 export function takeMessage(message: FeedMessage): void {
   if (message.isReset || message.isStart || message.changes.some(isAboutStars)) void reloadStars();
+  // A share with the person, or its end, comes as a reset.
+  if (message.isReset || message.isStart || message.changes.some(isAboutNotifications))
+    useDrive.setState((state) => ({ notificationChangeCount: state.notificationChangeCount + 1 }));
   if (message.isReset || message.isStart) {
     useDrive.setState((state) => {
       const folders = new Map(state.folders);
@@ -106,6 +109,10 @@ export function takeMessage(message: FeedMessage): void {
 
 function isAboutStars({ change }: Change): boolean {
   return change.case === "personalList" && change.value.list === "starred";
+}
+
+function isAboutNotifications({ change }: Change): boolean {
+  return change.case === "personalList" && change.value.list === "notifications";
 }
 
 const stars = { isLoading: false, isOutdated: false };

@@ -13,6 +13,7 @@ import { requestInteger } from "../../kernel/request.ts";
 import { permittedByGateway, wholeAccount } from "../../kernel/resources.ts";
 import { aliveEntry, idOrPath, ownView } from "../entries/access.ts";
 import { entryName } from "../entries/lookup.ts";
+import { toldOfUpload } from "../notifications/notify.ts";
 import { managedLink, ownVisit, readLink } from "./access.ts";
 import {
   decideCreateLink,
@@ -134,6 +135,8 @@ export const linksFeature = [
     since: "sharing",
     evolve: evolveLinkUploaded,
     describe: ({ linkId, entryId }, tables) => `${entryName(tables, entryId)} came through link ${linkId}`,
+    changes: ({ linkId }, tables) =>
+      toldOfUpload(tables, linkId).map((userId) => ({ kind: "personalList", userId, list: "notifications" })),
   }),
   defineEvent("linkResealed", {
     ...unannounced,

@@ -8,6 +8,7 @@ import type { EntryRecord } from "../entries/entry-record.ts";
 import { touchFolders } from "../entries/etags.ts";
 import { entryKind, entryTable } from "../entries/state.ts";
 import { goneLinkedEntriesSet } from "../links/state.ts";
+import { forgetRecipient } from "../notifications/state.ts";
 import { familyOf, nameFamilyOf } from "./names.ts";
 import {
   goneEntriesSet,
@@ -77,6 +78,7 @@ export function unindexPurged(tables: Tables, entryId: number, entry: EntryRecor
 
 /** When a person or a group is removed. Their shares follow in steps of `decideRemoveOrphans`. */
 export function unindexGrantee(tables: Tables, granteeId: number): void {
+  forgetRecipient(tables, granteeId);
   if (tables.get(hiddenSharesTable, [granteeId]) !== undefined) tables.delete(hiddenSharesTable, [granteeId]);
   if (orderedCount(tables, receivedSet(granteeId)) > 0) orderedInsert(tables, goneGranteesSet, idKey(granteeId));
 }

@@ -1,0 +1,79 @@
+import { ActivityService } from "@holdfast/proto/sharing/v1/activity";
+import { defineCommand } from "../command.ts";
+import { formatTime } from "../output.ts";
+import { entryAt, remoteEntry } from "../remote-path.ts";
+import { edgeClient, openSession } from "../session.ts";
+import { newRequestId, withRetries } from "../transfer/retry.ts";
+import { oneOf, wholeNumber } from "../values.ts";
+
+/** Other people chose these names, so they must not steer the terminal. */
+function sentenceOf({ who, text }: { readonly who: string; readonly text: string }): string {
+  return `${who} ${text}`.replaceAll(/\p{Cc}/gu, " ");
+}
+
+export const activity = defineCommand({
+  name: "activity",
+  summary: "show who did what to a file, or in a folder, the newest first",
+  arguments: { path: { value: remoteEntry, help: "a file or a folder" } },
+  options: { limit: { value: wholeNumber(1000), help: "show at most so many lines; default 50" } },
+  examples: ["holdfast activity /Projects"],
+  async run({ path, limit = 50 }, { output, signal }) {
+    const session = await openSession();
+    const { entryId } = await entryAt(session, path);
+    const client = edgeClient(ActivityService, session.profile);
+    const { lines, hasMore } = await withRetries(() => client.listActivity({ entryId, limit }, { signal }), signal);
+    output.document({
+      activity: lines.map((line) => ({
+        at: new Date(Number(line.atMs)).toISOString(),
+        kind: line.kind,
+        by: line.actorEmail,
+        text: `${line.who} ${line.text}`,
+        count: line.count,
+        ...(line.entryId !== 0n && { entryId: String(line.entryId) }),
+      })),
+      hasMore,
+    });
+    for (const line of lines) output.line(`${formatTime(Number(line.atMs))}  ${sentenceOf(line)}`);
+    if (lines.length === 0) output.line("No activity.");
+    if (hasMore) output.line("There is older activity; --limit shows more.");
+  },
+});
+
+export const notifications = defineCommand({
+  name: "notifications",
+  summary: "list what was shared with you or sent to you; * marks what is unread",
+  options: {
+    read: { help: "mark them as read" },
+    email: { value: oneOf("on", "off"), help: "get them by e-mail too, or not" },
+  },
+  examples: ["holdfast notifications --read", "holdfast notifications --email off"],
+  async run({ read, email }, { output, signal }) {
+    const client = edgeClient(ActivityService, (await openSession()).profile);
+    if (email !== undefined) {
+      const request = { requestId: newRequestId(), wantsEmails: email === "on" };
+      await withRetries(() => client.setNotificationEmails(request, { signal }), signal);
+    }
+    const answer = await withRetries(() => client.listNotifications({}, { signal }), signal);
+    const unread = answer.notifications.filter(({ isUnread }) => isUnread);
+    if (read && unread[0] !== undefined) {
+      const request = { requestId: newRequestId(), throughNumber: unread[0].number };
+      await withRetries(() => client.markNotificationsRead(request, { signal }), signal);
+    }
+    output.document({
+      notifications: answer.notifications.map((one) => ({
+        at: new Date(Number(one.atMs)).toISOString(),
+        kind: one.kind,
+        text: `${one.who} ${one.text}`,
+        path: one.path,
+        entryId: String(one.entryId),
+        isUnread: one.isUnread,
+      })),
+      unreadCount: unread.length,
+      wantsEmails: answer.wantsEmails,
+    });
+    if (email !== undefined) return output.line(`Notifications by e-mail are ${email}.`);
+    for (const one of answer.notifications)
+      output.line(`${one.isUnread ? "*" : " "} ${formatTime(Number(one.atMs))}  ${sentenceOf(one)}`);
+    if (answer.notifications.length === 0) output.line("No notifications.");
+  },
+});

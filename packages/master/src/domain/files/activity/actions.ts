@@ -1,0 +1,95 @@
+/** Which events are activity, and whose. */
+import type { DomainEvent } from "../../kernel/events.ts";
+import { usersTable } from "../../kernel/users.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { folderCopyTable } from "../copy/state.ts";
+import { locate, type LocatedEntry } from "../entries/locate.ts";
+import { wayBack } from "../entries/lookup.ts";
+import { entryKind, entryTable } from "../entries/state.ts";
+import { clusterActorId, visitorActorId, type ActivityItem, type ActivityKind } from "./state.ts";
+
+/** One thing that was done to an entry. */
+export interface Action extends Partial<Pick<ActivityItem, "formerName" | "granteeId" | "role">> {
+  readonly kind: ActivityKind;
+  readonly ownerId: number;
+  readonly entryId: number;
+  readonly name: string;
+  readonly isFolder: boolean;
+  /** Where it happened; undefined for a root folder. */
+  readonly folder: LocatedEntry | undefined;
+  readonly source?: LocatedEntry | undefined;
+  /** The entry has shares of its own, or gets one. */
+  readonly isShared: boolean;
+  readonly sender?: string | undefined;
+}
+
+/** The action of an event, as the tables stand before it. */
+export function actionOf(tables: TableReader, event: DomainEvent): Action | undefined {
+  const on = (kind: ActivityKind, entryId: number, fields: Partial<Action> = {}) => {
+    const found = locate(tables, entryId);
+    return found && { ...actionOn(tables, kind, found), ...fields };
+  };
+  if (event.kind === "fileCreated" || event.kind === "folderCreated") {
+    const { kind, entryId, name, parentId } = event;
+    const folder = locate(tables, parentId);
+    const isFolder = kind === "folderCreated";
+    return folder && { kind: "added", ownerId: folder.ownerId, entryId, name, isFolder, folder, isShared: false };
+  }
+  if (event.kind === "versionCommitted")
+    return tables.get(entryTable, [event.entryId])?.versionCount === 0 ? undefined : on("saved", event.entryId);
+  if (event.kind === "entryMoved") {
+    const { entryId, sourceParentId, targetParentId, sourceName: formerName, targetName: name } = event;
+    if (sourceParentId === targetParentId) return on("renamed", entryId, { name, formerName });
+    const [source, folder] = [locate(tables, sourceParentId), locate(tables, targetParentId)];
+    return on("moved", entryId, { name, formerName, source, folder });
+  }
+  if (event.kind === "entryTrashed")
+    return locate(tables, event.sourceParentId)?.isInTrash === false ? on("trashed", event.entryId) : undefined;
+  if (event.kind === "entryRestored")
+    return on("restored", event.entryId, { name: event.targetName, folder: locate(tables, event.targetParentId) });
+  // Without an owner it is a step below what was deleted before.
+  if (event.kind === "entryPurged") return event.ownerId === 0 ? undefined : on("purged", event.entryId);
+  if (event.kind === "trashEmptied") {
+    const rootId = tables.get(usersTable, [event.ownerId])?.rootEntryId ?? 0;
+    return on("trashEmptied", rootId);
+  }
+  if (event.kind === "shareSet")
+    return on("shared", event.entryId, { granteeId: event.granteeId, role: event.role, isShared: true });
+  if (event.kind === "shareRemoved" && event.userId !== 0)
+    return on("unshared", event.entryId, { granteeId: event.granteeId });
+  if (event.kind === "linkUploaded") return on("added", event.entryId, { sender: event.senderName });
+  if (event.kind === "linkCreated") return on("linkCreated", event.entryId);
+  if (event.kind === "linkUpdated") return on("linkChanged", event.entryId);
+  if (event.kind === "linkRemoved" && event.userId !== 0) return on("linkEnded", event.entryId);
+  return undefined;
+}
+
+function actionOn(tables: TableReader, kind: ActivityKind, { entryId, entry, ownerId }: LocatedEntry): Action {
+  const folderId = entry.trashedAtMs > 0 ? wayBack(tables, entry).folderId : entry.parentId;
+  return {
+    kind,
+    ownerId,
+    entryId,
+    name: entry.name,
+    isFolder: entry.kind === entryKind.folder,
+    folder: locate(tables, folderId),
+    isShared: entry.shareCount !== undefined,
+  };
+}
+
+/**
+ * Who did it; undefined if that is unknown. All commands of a batch have one actor (`requestsOfGroup`). The leader goes on
+ * with the copy of a folder for whoever began it.
+ */
+export function actorIdOf(tables: TableReader, actor: string, event: DomainEvent, action: Action): number | undefined {
+  if (actor.startsWith("user:")) return Number(/^user:(\d{1,15})$/.exec(actor)?.[1]) || undefined;
+  // It follows the events that make the entry, and has the sender's name.
+  if (actor.startsWith("link:")) return event.kind === "linkUploaded" ? visitorActorId : undefined;
+  if (actor !== "controller:folder-copy") return actor.startsWith("controller:") ? clusterActorId : undefined;
+  if (event.kind === "entryTrashed") return event.guestId ?? action.ownerId;
+  for (const folderId of action.folder === undefined ? [] : [action.folder.entryId, ...action.folder.ancestorIds]) {
+    const userId = tables.get(folderCopyTable, [folderId])?.userId ?? 0;
+    if (userId !== 0) return userId;
+  }
+  return undefined;
+}

@@ -1,0 +1,63 @@
+import { must } from "@holdfast/base";
+import type { Decision } from "../../kernel/decision.ts";
+import type { EventOf } from "../../kernel/events.ts";
+import type { EvolveContext } from "../../kernel/evolve-context.ts";
+import { batchCostMax } from "../../kernel/feature.ts";
+import { usersTable } from "../../kernel/users.ts";
+import { orderedInsert, orderedPage, orderedRemove } from "../../store/ordered-index.ts";
+import type { TableReader, Tables } from "../../store/tables.ts";
+import { idAtEnd, oldestFirstKey } from "../../store/time-key.ts";
+import { locate } from "../entries/locate.ts";
+import { withoutOldestRow } from "./record.ts";
+import {
+  activityRowsOf,
+  activityTable,
+  ownerActivityTable,
+  tidyingSet,
+  tidyIntervalMs,
+  type ActivityItem,
+} from "./state.ts";
+
+/** How long activity is kept. */
+export const activityLifetimeMs = 180 * 86_400_000;
+
+/** The next step for the owner whose day has come. All rows of a removed owner expire. For a controller. */
+export function decideTidyActivity(tables: TableReader, atMs: number): Decision {
+  const [ownerId] = orderedPage(tables, tidyingSet, { offset: 0, limit: 1 }).map(idAtEnd);
+  const tidyAtMs = ownerId === undefined ? undefined : tables.get(ownerActivityTable, [ownerId])?.tidyAtMs;
+  if (ownerId === undefined || tidyAtMs === undefined || tidyAtMs > atMs) return { events: [], outcome: {} };
+  const isRemoved = tables.get(usersTable, [ownerId]) === undefined;
+  const expired: { actorId: number; number: number }[] = [];
+  const scrubbed: typeof expired = [];
+  let isDone = true;
+  for (const { actorId, number, row } of activityRowsOf(tables, ownerId)) {
+    if (isRemoved || atMs - row.firstAtMs >= activityLifetimeMs) expired.push({ actorId, number });
+    else if (row.items.some((item) => namesDeleted(tables, item))) scrubbed.push({ actorId, number });
+    isDone = expired.length + scrubbed.length < batchCostMax;
+    if (!isDone) break;
+  }
+  return { events: [{ kind: "activityTidied", ownerId, expired, scrubbed, isDone }], outcome: {} };
+}
+
+function namesDeleted(tables: TableReader, { entryId, name }: ActivityItem): boolean {
+  return name !== "" && locate(tables, entryId) === undefined;
+}
+
+/** Deletes rows and names. After the last step the owner has a day's rest, or no activity any more. */
+export function evolveActivityTidied(tables: Tables, event: EventOf<"activityTidied">, { atMs }: EvolveContext): void {
+  const { ownerId } = event;
+  const owner = tables.get(ownerActivityTable, [ownerId]);
+  if (owner === undefined) return;
+  let { actors } = owner;
+  for (const { actorId } of event.expired) actors = withoutOldestRow(tables, ownerId, actors, actorId);
+  for (const { actorId, number } of event.scrubbed) {
+    const row = must(tables.get(activityTable, [ownerId, actorId, number]), "a scrubbed row is there");
+    const items = row.items.map((item) => (namesDeleted(tables, item) ? { ...item, name: "", formerName: "" } : item));
+    tables.set(activityTable, [ownerId, actorId, number], { ...row, items });
+  }
+  orderedRemove(tables, tidyingSet, oldestFirstKey(owner.tidyAtMs, ownerId));
+  if (actors.length === 0) return tables.delete(ownerActivityTable, [ownerId]);
+  const tidyAtMs = event.isDone ? atMs + tidyIntervalMs : owner.tidyAtMs;
+  orderedInsert(tables, tidyingSet, oldestFirstKey(tidyAtMs, ownerId));
+  tables.set(ownerActivityTable, [ownerId], { ...owner, tidyAtMs, actors });
+}

@@ -1,0 +1,116 @@
+/**
+ * Notifications by e-mail. A recipient waits in the tables until their time has come; then the leader says so, and the
+ * first gateway that claims the e-mail sends it.
+ */
+import { ok } from "@holdfast/base";
+import { ListDueEmailsResponseSchema, type ListDueEmailsResponse } from "@holdfast/proto/master/v1/master";
+import { messageOf } from "@holdfast/proto/plain";
+import type { CommandOf } from "../../kernel/commands.ts";
+import type { DecideResult, Decision } from "../../kernel/decision.ts";
+import type { DomainEvent, EventOf } from "../../kernel/events.ts";
+import type { EvolveContext } from "../../kernel/evolve-context.ts";
+import { batchCostMax, type Slices } from "../../kernel/feature.ts";
+import { groupTable, membersSet } from "../../kernel/groups.ts";
+import { invalid, unchanged } from "../../kernel/refusals.ts";
+import { readCounter } from "../../kernel/state.ts";
+import { usersTable } from "../../kernel/users.ts";
+import { orderedHas, orderedInsert, orderedPage, orderedPageAfter, orderedRemove } from "../../store/ordered-index.ts";
+import type { TableReader, Tables } from "../../store/tables.ts";
+import { idAtEnd, idKey } from "../../store/time-key.ts";
+import { notificationsFor, storedFor } from "./inbox.ts";
+import { changeRecipient, dueEmailsSet, notificationCounter, recipientOf, waitingEmailsSet } from "./state.ts";
+
+/** A person gets an e-mail at most so often, and at most so many in a day. Each tells all that is new. */
+export const emailPauseMs = 10 * 60_000;
+export const dailyEmailsMax = 10;
+const dayMs = 86_400_000;
+const claimedAtOnceMax = 20;
+
+/** Lets a person or a group wait for an e-mail, from a leader time on. */
+export function queueEmail(tables: Tables, recipientId: number, fromMs: number): void {
+  const { refusesEmails, dueAtMs, emailedAtMs, lastQueuedId } = recipientOf(tables, recipientId);
+  if (lastQueuedId !== 0) return changeRecipient(tables, recipientId, { isQueuedAgain: true });
+  if (refusesEmails || orderedHas(tables, dueEmailsSet, idKey(recipientId))) return;
+  const afterPauseMs = (emailedAtMs.at(-1) ?? -Infinity) + emailPauseMs;
+  const nextDayMs = (emailedAtMs.at(-dailyEmailsMax) ?? -Infinity) + dayMs;
+  const allowedAtMs = Math.max(1, fromMs, afterPauseMs, nextDayMs);
+  if (dueAtMs === 0 || allowedAtMs < dueAtMs) changeRecipient(tables, recipientId, { dueAtMs: allowedAtMs });
+}
+
+/** The next people whose time has come, or the next members of a group. For a controller. */
+export function decideDueEmails(tables: TableReader, atMs: number): Decision {
+  const ids = orderedPage(tables, waitingEmailsSet, { offset: 0, limit: batchCostMax })
+    .map(idAtEnd)
+    .filter((id) => recipientOf(tables, id).dueAtMs <= atMs);
+  const [groupId] = ids.filter((id) => tables.get(groupTable, [id]) !== undefined);
+  const events: DomainEvent[] = [];
+  if (groupId !== undefined) {
+    const key = idKey(recipientOf(tables, groupId).lastQueuedId);
+    const userIds = orderedPageAfter(tables, membersSet(groupId), { key, limit: batchCostMax }).map(idAtEnd);
+    events.push({ kind: "groupEmailsQueued", groupId, userIds, isDone: userIds.length < batchCostMax });
+  } else if (ids.length > 0) events.push({ kind: "emailsFellDue", userIds: ids });
+  return { events, outcome: {} };
+}
+
+/** The members wait in place of their group. */
+export function evolveGroupEmailsQueued(
+  tables: Tables,
+  { groupId, userIds, isDone }: EventOf<"groupEmailsQueued">,
+  { atMs }: EvolveContext,
+): void {
+  for (const userId of userIds) queueEmail(tables, userId, atMs);
+  if (!isDone) return changeRecipient(tables, groupId, { lastQueuedId: userIds.at(-1) ?? 0 });
+  const dueAtMs = recipientOf(tables, groupId).isQueuedAgain ? atMs : 0;
+  changeRecipient(tables, groupId, { dueAtMs, lastQueuedId: 0, isQueuedAgain: false });
+}
+
+/** From waiting to due. */
+export function evolveEmailsFellDue(tables: Tables, { userIds }: EventOf<"emailsFellDue">): void {
+  for (const userId of userIds) {
+    changeRecipient(tables, userId, { dueAtMs: 0 });
+    orderedInsert(tables, dueEmailsSet, idKey(userId));
+  }
+}
+
+/** What a person has neither read nor been sent; nothing if they get no e-mails. */
+function unsentFor(tables: TableReader, userId: number) {
+  const { refusesEmails, readThroughNumber, emailedThroughNumber } = recipientOf(tables, userId);
+  if (refusesEmails || tables.get(usersTable, [userId])?.isDisabled !== false) return [];
+  return notificationsFor(tables, userId, Math.max(readThroughNumber, emailedThroughNumber));
+}
+
+/** The next e-mails that a gateway may claim. */
+export function* listDueEmails(tables: TableReader): Slices<ListDueEmailsResponse> {
+  const emails = [];
+  for (const userId of orderedPage(tables, dueEmailsSet, { offset: 0, limit: claimedAtOnceMax }).map(idAtEnd)) {
+    const notifications = unsentFor(tables, userId);
+    emails.push({ userId, address: tables.get(usersTable, [userId])?.email, notifications });
+    if (notifications.length > claimedAtOnceMax) yield;
+  }
+  return messageOf(ListDueEmailsResponseSchema, { emails, throughNumber: readCounter(tables, notificationCounter) });
+}
+
+/** Gives a gateway those of the e-mails that no other has taken. */
+export function decideClaimEmails(tables: TableReader, command: CommandOf<"claimEmails">): DecideResult {
+  if (command.userIds.length > claimedAtOnceMax) return invalid(`Claim at most ${claimedAtOnceMax} e-mails at once`);
+  const throughNumber = Math.min(command.throughNumber, readCounter(tables, notificationCounter));
+  const dueIds = [...new Set(command.userIds)].filter((id) => orderedHas(tables, dueEmailsSet, idKey(id)));
+  if (dueIds.length === 0) return unchanged;
+  const userIds = dueIds.filter((id) => unsentFor(tables, id).some(({ number }) => number <= throughNumber));
+  const skippedUserIds = dueIds.filter((id) => !userIds.includes(id));
+  const claimed = { kind: "emailsClaimed", userIds, skippedUserIds, throughNumber } as const;
+  return ok({ events: [claimed], outcome: { claimedUserIds: userIds } });
+}
+
+/** They are not due any more. For what came after the gateway had asked, they wait again. */
+export function evolveEmailsClaimed(tables: Tables, event: EventOf<"emailsClaimed">, { atMs }: EvolveContext): void {
+  const { userIds, skippedUserIds, throughNumber } = event;
+  for (const userId of userIds) {
+    const emailedAtMs = [...recipientOf(tables, userId).emailedAtMs, atMs].slice(-dailyEmailsMax);
+    changeRecipient(tables, userId, { emailedAtMs, emailedThroughNumber: throughNumber });
+  }
+  for (const userId of [...userIds, ...skippedUserIds]) {
+    orderedRemove(tables, dueEmailsSet, idKey(userId));
+    if ((storedFor(tables, userId)[0]?.number ?? 0) > throughNumber) queueEmail(tables, userId, atMs);
+  }
+}

@@ -1,0 +1,61 @@
+import { ProfileKind } from "@holdfast/proto/model/v1/model";
+import type { DomainEvent } from "../../kernel/events.ts";
+import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
+import { profileOf } from "../../kernel/groups.ts";
+import { addToCounter, readCounter } from "../../kernel/state.ts";
+import type { TableReader, Tables } from "../../store/tables.ts";
+import { visitorActorId } from "../activity/state.ts";
+import { locate } from "../entries/locate.ts";
+import { linkTable } from "../links/state.ts";
+import { queueEmail } from "./emails.ts";
+import { inboxMax } from "./inbox.ts";
+import { inboxTable, notificationCounter, recipientOf, type StoredNotification } from "./state.ts";
+
+/** The e-mail about received files waits so long for more of them. */
+const gatheringMs = 5 * 60_000;
+
+type News = Pick<StoredNotification, "kind" | "actorId" | "entryId"> &
+  Partial<Pick<StoredNotification, "sender" | "role">>;
+
+/** Tells those whom an event concerns, before it is applied. */
+export function notifyOfEvent(tables: Tables, event: DomainEvent, context: EvolveContext): void {
+  if (event.kind === "shareSet" && event.formerRole === 0 && event.granteeId !== event.userId) {
+    const { granteeId, userId: actorId, entryId, role } = event;
+    notify(tables, granteeId, { kind: "shared", actorId, entryId, role }, context);
+  } else if (event.kind === "linkUploaded" && !event.isFolder) {
+    const entryId = tables.get(linkTable, [event.linkId])?.entryId ?? 0;
+    const news = { kind: "filesReceived", actorId: visitorActorId, sender: event.senderName, entryId };
+    for (const userId of toldOfUpload(tables, event.linkId)) notify(tables, userId, news, context);
+  }
+}
+
+/** Who is told of files that come through a link: the folder's owner if that is a person, and who made the link. */
+export function toldOfUpload(tables: TableReader, linkId: number): readonly number[] {
+  const link = tables.get(linkTable, [linkId]);
+  const userIds = link === undefined ? [] : [locate(tables, link.entryId)?.ownerId ?? 0, link.userId];
+  return [...new Set(userIds)].filter((id) => profileOf(tables, id)?.kind === ProfileKind.PERSON);
+}
+
+/** It replaces an earlier one of the same actor about the same entry. In a full inbox, the actor with the most loses one. */
+function notify(tables: Tables, recipientId: number, news: News, context: EvolveContext): void {
+  const { kind, actorId, entryId, sender = "", role = 0 } = news;
+  const { atMs } = context;
+  const before = tables.get(inboxTable, [recipientId])?.notifications ?? [];
+  const same = before.find(
+    (one) => one.kind === kind && one.actorId === actorId && one.entryId === entryId && one.sender === sender,
+  );
+  const isUnread = same !== undefined && same.number > recipientOf(tables, recipientId).readThroughNumber;
+  addToCounter(tables, notificationCounter, 1);
+  const number = readCounter(tables, notificationCounter);
+  const count = isUnread ? same.count + 1 : 1;
+  const fresh = { number, kind, atMs, datedAtMs: dateOf(context), actorId, sender, entryId, role, count };
+  const all = [fresh, ...before.filter((one) => one !== same)];
+  const dropped = all.length > inboxMax ? oldestOfBusiest(all) : undefined;
+  tables.set(inboxTable, [recipientId], { notifications: all.filter((one) => one !== dropped) });
+  queueEmail(tables, recipientId, kind === "filesReceived" ? atMs + gatheringMs : atMs);
+}
+
+function oldestOfBusiest(notifications: readonly StoredNotification[]): StoredNotification | undefined {
+  const byActor = [...Map.groupBy(notifications, ({ actorId }) => actorId).values()];
+  return byActor.reduce((most, own) => (own.length >= most.length ? own : most)).at(-1);
+}

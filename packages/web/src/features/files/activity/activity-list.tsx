@@ -1,0 +1,69 @@
+import { isHoldfastError, safeInteger } from "@holdfast/base";
+import type { ActivityLine } from "@holdfast/proto/master/v1/master";
+import { useRef, type ReactNode } from "react";
+import { activityClient } from "../../../lib/activity-client.ts";
+import { formatMoment } from "../../../lib/format.ts";
+import { problemOf, useInfiniteQuery, useRefetchOnChange } from "../../../lib/query.ts";
+import { Button } from "../../../ui/button.tsx";
+import { useNow } from "../../../ui/use-now.ts";
+import { useThrottled } from "../../../ui/use-throttled.ts";
+import { useDrive } from "../drive-store.ts";
+import { formatDayAndTime } from "../model/short-date.ts";
+import styles from "./activity-list.module.css";
+
+const pageLines = 20;
+const refreshMs = 1000;
+
+/** Who did what to an entry and below it, newest first. It is loaded again when files change. */
+export function ActivityList({ entryId }: { readonly entryId: number }): ReactNode {
+  const query = useInfiniteQuery({
+    queryKey: ["activity", entryId],
+    initialPageParam: 0,
+    queryFn: ({ pageParam: offset, signal }) =>
+      activityClient.listActivity({ entryId: BigInt(entryId), offset, limit: pageLines }, { signal }),
+    getNextPageParam: ({ hasMore }, pages) => (hasMore ? pages.length * pageLines : undefined),
+  });
+  const changeCount = useDrive((state) => state.changeCount);
+  useRefetchOnChange(query, useThrottled(changeCount, refreshMs));
+  const section = useRef<HTMLElement>(null);
+  const lines = query.data?.pages.flatMap((page) => page.lines);
+  const showMore = async () => {
+    const { hasNextPage } = await query.fetchNextPage();
+    if (!hasNextPage) section.current?.focus({ preventScroll: true });
+  };
+  return (
+    <section ref={section} className={styles["activity"]} tabIndex={-1} aria-label="Activity">
+      <h3>Activity</h3>
+      {isHoldfastError(query.error, "precondition") ? (
+        <p>{query.error.message}</p>
+      ) : (
+        query.error !== null && <p role="alert">{problemOf(query.error)}</p>
+      )}
+      {lines?.length === 0 && <p>No activity yet.</p>}
+      <ol>
+        {lines?.map((line, position) => (
+          <Line key={position} line={line} />
+        ))}
+      </ol>
+      {query.hasNextPage && (
+        <Button className={styles["more"] ?? ""} onClick={() => void showMore()}>
+          Show older activity
+        </Button>
+      )}
+    </section>
+  );
+}
+
+function Line({ line }: { readonly line: ActivityLine }): ReactNode {
+  const nowMs = useNow();
+  const atMs = safeInteger(line.atMs);
+  return (
+    <li>
+      <b title={line.actorEmail || undefined}>
+        <bdi>{line.who}</bdi>
+      </b>{" "}
+      {line.text}
+      <small title={formatMoment(atMs)}>{formatDayAndTime(atMs, nowMs)}</small>
+    </li>
+  );
+}
