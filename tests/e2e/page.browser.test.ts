@@ -1,7 +1,9 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
+import { Role } from "@holdfast/proto/model/v1/model";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { Requester } from "../../packages/gateway/src/fs/requester.ts";
 import { axeFindings, axeFindingsInBothThemes } from "./src/accessibility.ts";
 import { goWithin, mustSkipBrowser, rowOf, signIn, untilFocused } from "./src/browser.ts";
 import { distFolder } from "./src/built-page.ts";
@@ -119,6 +121,27 @@ describe.skipIf(mustSkipBrowser("page"))("the page as a whole", () => {
     await node.getByText(/^live, /).waitFor();
     expect(problems).toEqual([]);
     await leave();
+  });
+
+  test("a share rings the bell, which leads to the folder and its live activity", async () => {
+    const { cluster } = shown;
+    const { page, problems, leave } = await shown.enter({ account: guestAccount, path: "/" });
+    const bell = (name: string) => page.getByRole("button", { name, exact: true });
+    await bell("Notifications").waitFor();
+    const entryId = await shown.makeFolder("Minutes", (await shown.find("/Invoices"))?.entryId);
+    const asOwner = () => new Requester(cluster.masters, cluster.caller, cluster.scope());
+    await asOwner().execute("setShares", { entryId, granteeNames: [guestAccount.email], role: Role.VIEWER });
+    await bell("Notifications, 1 unread").click();
+    await page.getByRole("link", { name: "shared “Minutes” with you" }).click();
+    await bell("Notifications").waitFor();
+    await page.getByRole("button", { name: "Show details" }).click();
+    const lines = page.getByRole("region", { name: "Activity" });
+    await lines.getByText("shared “Minutes”").waitFor();
+    await shown.makeFolder("March", entryId);
+    await lines.getByText("made the folder “March”").waitFor();
+    expect(problems).toEqual([]);
+    await leave();
+    await asOwner().execute("purgeEntry", { entryId });
   });
 
   test("everything by keyboard alone: sign in, open, select, rename, delete, undo, menu, move, search", async () => {

@@ -33,6 +33,10 @@ export function NotificationBell(): ReactNode {
     if (throughNumber !== undefined)
       activityClient.markNotificationsRead({ requestId: randomHex(), throughNumber }).catch(showFailure);
   }, [throughNumber]);
+  const isOpen = markedAfter !== undefined;
+  useEffect(() => {
+    if (isOpen) panel.current?.focus();
+  }, [isOpen]);
   const newestRead = all?.find(({ isUnread }) => !isUnread)?.number ?? 0n;
   return (
     <>
@@ -49,6 +53,7 @@ export function NotificationBell(): ReactNode {
         id={panelId}
         popover="auto"
         role="dialog"
+        tabIndex={-1}
         aria-label="Notifications"
         className={styles["panel"]}
         onToggle={({ newState }) => setMarkedAfter(newState === "open" ? newestRead : undefined)}

@@ -23,8 +23,20 @@ export interface Action extends Partial<Pick<ActivityItem, "formerName" | "grant
   readonly sender?: string | undefined;
 }
 
-/** The action of an event, as the tables stand before it. */
-export function actionOf(tables: TableReader, event: DomainEvent): Action | undefined {
+/** The actions of an event, as the tables stand before it. A transfer is one for each of the two owners. */
+export function actionsOf(tables: TableReader, event: DomainEvent): readonly Action[] {
+  if (event.kind !== "entryTransferred") {
+    const action = actionOf(tables, event);
+    return action === undefined ? [] : [action];
+  }
+  const { entryId, ownerId, targetParentId, targetName } = event;
+  const found = locate(tables, entryId);
+  if (found === undefined) return [];
+  const left = { ...actionOn(tables, "handedOver", found), granteeId: ownerId };
+  return [left, { ...left, ownerId, name: targetName, folder: locate(tables, targetParentId) }];
+}
+
+function actionOf(tables: TableReader, event: DomainEvent): Action | undefined {
   const on = (kind: ActivityKind, entryId: number, fields: Partial<Action> = {}) => {
     const found = locate(tables, entryId);
     return found && { ...actionOn(tables, kind, found), ...fields };
@@ -77,12 +89,17 @@ function actionOn(tables: TableReader, kind: ActivityKind, { entryId, entry, own
   };
 }
 
+/** The account that is the actor of a batch, if one is. */
+export function userIdOf(actor: string): number | undefined {
+  return Number(/^user:(\d{1,15})$/.exec(actor)?.[1]) || undefined;
+}
+
 /**
  * Who did it; undefined if that is unknown. All commands of a batch have one actor (`requestsOfGroup`). The leader goes on
  * with the copy of a folder for whoever began it.
  */
 export function actorIdOf(tables: TableReader, actor: string, event: DomainEvent, action: Action): number | undefined {
-  if (actor.startsWith("user:")) return Number(/^user:(\d{1,15})$/.exec(actor)?.[1]) || undefined;
+  if (actor.startsWith("user:")) return userIdOf(actor);
   // It follows the events that make the entry, and has the sender's name.
   if (actor.startsWith("link:")) return event.kind === "linkUploaded" ? visitorActorId : undefined;
   if (actor !== "controller:folder-copy") return actor.startsWith("controller:") ? clusterActorId : undefined;

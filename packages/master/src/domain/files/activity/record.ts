@@ -6,7 +6,7 @@ import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { orderedInsert } from "../../store/ordered-index.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { oldestFirstKey } from "../../store/time-key.ts";
-import { actionOf, actorIdOf, type Action } from "./actions.ts";
+import { actionsOf, actorIdOf, type Action } from "./actions.ts";
 import {
   activityTable,
   ownerActivityTable,
@@ -40,10 +40,14 @@ const neverCounted: ReadonlySet<ActivityKind> = new Set([
 /** Notes what an event does, before it is applied. */
 export function recordActivity(tables: Tables, event: DomainEvent, context: EvolveContext): void {
   // Drafts have no actor.
-  const action = context.actor === "" ? undefined : actionOf(tables, event);
-  if (action === undefined || !hasLevel(tables, featureLevels.sharing)) return;
-  const actorId = actorIdOf(tables, context.actor, event, action);
-  if (actorId === undefined) return;
+  if (context.actor === "") return;
+  for (const action of actionsOf(tables, event)) {
+    const actorId = actorIdOf(tables, context.actor, event, action);
+    if (actorId !== undefined && hasLevel(tables, featureLevels.sharing)) record(tables, action, actorId, context);
+  }
+}
+
+function record(tables: Tables, action: Action, actorId: number, context: EvolveContext): void {
   const { ownerId, kind, sender = "" } = action;
   const { atMs } = context;
   const owner = tables.get(ownerActivityTable, [ownerId]) ?? beginActivity(tables, ownerId, atMs);

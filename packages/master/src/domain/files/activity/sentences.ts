@@ -75,7 +75,7 @@ export function counted(count: number, noun: string): string {
 
 function predicateOf(
   tables: TableReader,
-  { kind, items }: Happening,
+  { kind, actorId, items }: Happening,
   reader: { readonly userId: number; readonly entryId: number },
 ): string {
   const first = must(items[0], "a line has an item");
@@ -112,7 +112,7 @@ function predicateOf(
     linkCreated: () => `made a link to ${it}`,
     linkChanged: () => `changed a link to ${it}`,
     linkEnded: () => `ended a link to ${it}`,
-    handedOver: () => `handed ${it} over to ${whom()}`,
+    handedOver: () => (actorId === first.granteeId ? `became the owner of ${it}` : `transferred ${it} to ${whom()}`),
   };
   return predicates[kind as ActivityKind]();
 }

@@ -1,13 +1,14 @@
-import { asAccount, roleOf, roles } from "@holdfast/base";
+import { asAccount, roleOf, roles, sharedWithMeId, sharedWithMeName } from "@holdfast/base";
 import type { Notification } from "@holdfast/proto/master/v1/master";
 import { EntryKind } from "@holdfast/proto/model/v1/model";
 import type { PlainOf } from "@holdfast/proto/plain";
-import { groupTable } from "../../kernel/groups.ts";
+import { groupTable, profileName } from "../../kernel/groups.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { asRole, counted, subjectOf } from "../activity/sentences.ts";
 import { viewOf } from "../entries/access.ts";
 import { entryWithFolderPath } from "../entries/shown.ts";
 import { holderOf } from "../shares/held.ts";
+import { offerOf } from "../transfers/offers.ts";
 import { inboxTable, recipientOf, type StoredNotification } from "./state.ts";
 
 /** Notifications of one person or group. */
@@ -27,42 +28,60 @@ export function storedFor(
     .toSorted((one, other) => other.number - one.number);
 }
 
-/** A person's notifications after a number, in words. Those about what they can't read now are left out. */
+/** A person's notifications after a number, in words. Those about what they can't reach now are left out. */
 export function notificationsFor(
   tables: TableReader,
   userId: number,
   afterNumber = 0,
 ): readonly PlainOf<Notification>[] {
-  const view = viewOf(tables, asAccount(userId));
   const { readThroughNumber } = recipientOf(tables, userId);
   const shown: PlainOf<Notification>[] = [];
   for (const one of storedFor(tables, userId)) {
-    const { number, kind, entryId } = one;
+    const { number, kind, datedAtMs: atMs } = one;
     if (number <= afterNumber || shown.length === inboxMax) break;
-    const { entry, folderPath } = entryWithFolderPath(tables, view, entryId) ?? {};
-    const found = view.find(entryId);
-    if (entry === undefined || found === undefined) continue;
-    // A group may be given what is a member's own.
-    if (kind === "shared" && found.ownerId === userId) continue;
-    if (kind === "filesReceived" && roleOf(userId, found) < roles.manager) continue;
-    const groupName = tables.get(groupTable, [one.granteeId])?.name;
-    shown.push({
-      number,
-      kind,
-      atMs: one.datedAtMs,
-      who: subjectOf(tables, one, userId),
-      text: predicateOf(one, `“${entry.name}”`, groupName === undefined ? "you" : `your group ${groupName}`),
-      isUnread: number > readThroughNumber,
-      entryId,
-      folderId: entry.kind === EntryKind.FOLDER ? entryId : Number(entry.parentId),
-      path: `${folderPath === "/" ? "" : folderPath}/${entry.name}`,
-    });
+    const target = targetOf(tables, userId, one);
+    if (target === undefined) continue;
+    const { name, owner, ...place } = target;
+    const groupName = kind === "shared" ? tables.get(groupTable, [one.granteeId])?.name : undefined;
+    const whom = groupName === undefined ? owner : `your group ${groupName}`;
+    const words = { who: subjectOf(tables, one, userId), text: predicateOf(one, name, whom) };
+    shown.push({ number, kind, atMs, ...words, isUnread: number > readThroughNumber, ...place });
   }
   return shown;
 }
 
+/** Where a notification leads a person, what they call that, and who gets it. Undefined if it is not for them any more. */
+function targetOf(tables: TableReader, userId: number, { kind, entryId }: StoredNotification) {
+  const principal = asAccount(userId);
+  const nameOfOwner = (id: number) => (id === userId ? "you" : `the team folder ${profileName(tables, id)}`);
+  if (kind === "offered") {
+    const open = offerOf("accept", entryId)(tables, principal);
+    if (!open.ok) return undefined;
+    const place = { entryId: sharedWithMeId, folderId: sharedWithMeId, path: `/${sharedWithMeName}` };
+    return { ...place, name: `“${open.value.found.entry.name}”`, owner: nameOfOwner(open.value.offer.receiverId) };
+  }
+  const view = viewOf(tables, principal);
+  const found = view.find(entryId);
+  const { entry, folderPath } = entryWithFolderPath(tables, view, entryId) ?? {};
+  if (entry === undefined || found === undefined) return undefined;
+  const role = roleOf(userId, found);
+  // A group may be given what is a member's own.
+  if (kind === "shared" && found.ownerId === userId) return undefined;
+  if ((kind === "filesReceived" && role < roles.manager) || (kind === "handedOver" && role < roles.owner))
+    return undefined;
+  return {
+    entryId,
+    folderId: entry.kind === EntryKind.FOLDER ? entryId : Number(entry.parentId),
+    path: `${folderPath === "/" ? "" : folderPath}/${entry.name}`,
+    name: `${found.entry.parentId === 0 ? "the team folder " : ""}“${entry.name}”`,
+    owner: kind === "handedOver" ? nameOfOwner(found.ownerId) : "you",
+  };
+}
+
 function predicateOf({ kind, role, count }: StoredNotification, name: string, whom: string): string {
   if (kind === "filesReceived") return `sent ${counted(count, "file")} to ${name} through a link`;
-  if (kind === "handedOver") return `handed ${name} over to ${whom}`;
+  if (kind === "offered") return `offers to transfer ${name} to ${whom}`;
+  if (kind === "accepted") return `accepted ${name}, and owns it now`;
+  if (kind === "handedOver") return `transferred ${name} to ${whom}`;
   return `shared ${name} with ${whom} ${asRole(role)}`;
 }

@@ -85,3 +85,19 @@ it("a share with a large group is one small batch, and each member gets one e-ma
   expect(told(userIds[0])).toEqual(["*shared “Plans” with your group All as viewer"]);
   expect(send()).toEqual(userIds);
 });
+
+it("an offer is told while it holds, and both owners have the transfer in their activity", () => {
+  const { world, ann, bob, told } = setUp();
+  const entryId = world.folder(ann.userId, ann.rootId, "Plans");
+  const receiverName = "bob@example.org";
+  world.must({ kind: "offerTransfer", userId: ann.userId, entryId, receiverName, keptRole: roles.viewer });
+  expect(told()).toEqual(["*offers to transfer “Plans” to you"]);
+  world.actor = `user:${bob}`;
+  world.must({ kind: "acceptTransfer", userId: bob, entryId });
+  expect([told(), told(ann.userId)]).toEqual([[], ["*accepted “Plans”, and owns it now"]]);
+  const oldestLine = (userId: number, id: number) =>
+    world.ask(asAccount(userId), "listActivity", { entryId: BigInt(id) }).lines.at(-1)?.text;
+  expect([oldestLine(ann.userId, ann.rootId), oldestLine(bob, entryId)]).toEqual(
+    Array(2).fill("became the owner of “Plans”"),
+  );
+});

@@ -1,18 +1,24 @@
+import { roles } from "@holdfast/base";
 import { ProfileKind } from "@holdfast/proto/model/v1/model";
 import type { DomainEvent } from "../../kernel/events.ts";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
-import { profileOf } from "../../kernel/groups.ts";
+import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
+import { idsIn, profileOf } from "../../kernel/groups.ts";
 import { addToCounter, readCounter } from "../../kernel/state.ts";
+import { teamOf } from "../../kernel/users.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
-import { visitorActorId } from "../activity/state.ts";
+import { userIdOf } from "../activity/actions.ts";
+import { clusterActorId, visitorActorId } from "../activity/state.ts";
 import { locate } from "../entries/locate.ts";
 import { linkTable } from "../links/state.ts";
+import { granteesSet, shareTable } from "../shares/state.ts";
 import { queueEmail } from "./emails.ts";
 import { inboxMax } from "./inbox.ts";
 import { inboxTable, notificationCounter, recipientOf, type StoredNotification } from "./state.ts";
 
 /** The e-mail about received files waits so long for more of them. */
 const gatheringMs = 5 * 60_000;
+const toldManagersMax = 20;
 
 type News = Pick<StoredNotification, "kind" | "actorId" | "entryId"> &
   Partial<Pick<StoredNotification, "sender" | "role">>;
@@ -26,7 +32,26 @@ export function notifyOfEvent(tables: Tables, event: DomainEvent, context: Evolv
     const entryId = tables.get(linkTable, [event.linkId])?.entryId ?? 0;
     const news = { kind: "filesReceived", actorId: visitorActorId, sender: event.senderName, entryId };
     for (const userId of toldOfUpload(tables, event.linkId)) notify(tables, userId, news, context);
+  } else if (event.kind === "transferOffered") {
+    const news = { kind: "offered", actorId: event.userId, entryId: event.entryId };
+    for (const id of actingFor(tables, event.receiverId)) notify(tables, id, news, context);
+  } else if (event.kind === "entryTransferred") {
+    const { entryId, ownerId, formerOwnerId } = event;
+    const actorId = userIdOf(context.actor) ?? clusterActorId;
+    const [kind, toldId] = actorId === ownerId ? ["accepted", formerOwnerId] : ["handedOver", ownerId];
+    for (const id of actingFor(tables, toldId)) notify(tables, id, { kind, actorId, entryId }, context);
+  } else if (event.kind === "userRemoved" && event.heirId !== 0 && hasLevel(tables, featureLevels.sharing)) {
+    const news = { kind: "handedOver", actorId: userIdOf(context.actor) ?? clusterActorId, entryId: event.rootEntryId };
+    for (const id of actingFor(tables, event.heirId)) notify(tables, id, news, context);
   }
+}
+
+/** The person, or the first people and groups that manage the team folder. */
+function actingFor(tables: TableReader, ownerId: number): readonly number[] {
+  const rootId = teamOf(tables, ownerId)?.rootEntryId;
+  if (rootId === undefined) return [ownerId];
+  const isManager = (id: number) => tables.get(shareTable, [rootId, id])?.role === roles.manager;
+  return idsIn(tables, granteesSet(rootId)).filter(isManager).slice(0, toldManagersMax);
 }
 
 /** Who is told of files that come through a link: the folder's owner if that is a person, and who made the link. */

@@ -8769,7 +8769,7 @@ export type Notification = Message<"holdfast.master.v1.Notification"> & {
   number: bigint;
 
   /**
-   * "shared", "handedOver" or "filesReceived". More may follow.
+   * "shared" or "filesReceived"; of transfers "offered", "accepted" or "handedOver". More may follow.
    *
    * @generated from field: string kind = 2;
    */
@@ -8798,7 +8798,7 @@ export type Notification = Message<"holdfast.master.v1.Notification"> & {
   isUnread: boolean;
 
   /**
-   * What it leads to.
+   * What it leads to. An offer leads to "Shared with me".
    *
    * @generated from field: uint64 entry_id = 7;
    */
