@@ -1,4 +1,4 @@
-import { isHoldfastError, type ContactChannel } from "@holdfast/base";
+import { ignoringKinds, isHoldfastError, type ContactChannel } from "@holdfast/base";
 import type { Logger, Metrics } from "@holdfast/observability";
 import type { Clock, Random, Timers } from "@holdfast/runtime";
 import { noThumbnails, type Thumbnails } from "@holdfast/thumbnails";
@@ -253,8 +253,10 @@ async function runFirstAccounts(
     const isSetUpNeeded = await seedFirstAccounts(deps, run.accounts, run.signal);
     run.onSeeded();
     if (isSetUpNeeded) return await followSetUp(deps, run.signal);
-    // The seeds come last: their line in the log says that older keys can be given up.
-    await persistently(deps, run.signal, () => deps.linkSecrets.reencrypt(run.signal));
+    // A leader of an earlier release has no links. The seeds come last, because their line in the log marks the end.
+    await persistently(deps, run.signal, () => deps.linkSecrets.reencrypt(run.signal)).catch(
+      ignoringKinds("precondition"),
+    );
     await persistently(deps, run.signal, () => reencryptSeeds(deps, run.signal));
   } catch (thrown) {
     if (run.signal.aborted && isHoldfastError(thrown, "cancelled")) return;

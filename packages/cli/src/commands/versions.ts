@@ -54,6 +54,7 @@ export const versionsLs = defineCommand({
         modifiedAt: new Date(Number(version.modifiedAtMs)).toISOString(),
         arrivedAt: new Date(Number(version.arrivedAtMs)).toISOString(),
         by: version.authorEmail,
+        ...(version.isFromLink === true && { isFromLink: true }),
         isCurrent: version.isCurrent,
         isKept: version.isKept,
         name: version.name,
@@ -65,7 +66,7 @@ export const versionsLs = defineCommand({
       Number(version.versionId),
       formatBytes(Number(version.sizeBytes)),
       formatTime(Number(version.arrivedAtMs)),
-      version.authorEmail || "a removed account",
+      version.authorEmail || (version.isFromLink === true ? "through a link" : "a removed account"),
       [version.isCurrent && "current", version.isKept && "pinned", unreadableLabel(version), version.name]
         .filter(Boolean)
         .join(", "),

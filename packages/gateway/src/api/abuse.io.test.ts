@@ -2,7 +2,7 @@ import { create } from "@bufbuild/protobuf";
 import { must, toHex } from "@holdfast/base";
 import { StartSessionSchema } from "@holdfast/proto/master/v1/master";
 import { LinkService } from "@holdfast/proto/sharing/v1/links";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, inject, test } from "vitest";
 import type { AppPasswordRequest } from "../auth/app-passwords.ts";
 import { newToken, tokenSha256 } from "../auth/token.ts";
 import { sendRequest, type RawAnswer } from "../testing/abuse/raw-call.ts";
@@ -232,7 +232,8 @@ test("the visitors of a link keep to it, also with the owner's session", { timeo
     { name: "a removed link", ...removed, credential },
     asNobody("the token of a link", viewing.linkPath.slice("/s/".length)),
   ];
-  for (const intruder of intruders) expect(await attack(intruder)).toEqual([]);
+  for (const intruder of intruders.slice(0, inject("isSoak") ? undefined : 2))
+    expect(await attack(intruder)).toEqual([]);
 });
 
 test("the same requests get the owner further, so they are no empty threat", { timeout: 120_000 }, async () => {

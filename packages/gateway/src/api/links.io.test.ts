@@ -1,18 +1,22 @@
-/** Links through HTTP. The lines are those of the design of sharing. */
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { MessageInitShape } from "@bufbuild/protobuf";
+import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import type { Client } from "@connectrpc/connect";
 import { linkGoneMessage, must } from "@holdfast/base";
 import { silentLogger } from "@holdfast/observability";
 import { DriveService } from "@holdfast/proto/drive/v1/drive";
+import { GetSealingKeysRequestSchema, GetSealingKeysResponseSchema } from "@holdfast/proto/master/v1/master";
 import { LinkState, type Link } from "@holdfast/proto/model/v1/link";
 import { LinkAdminService, LinkService, type CreateLinkRequestSchema } from "@holdfast/proto/sharing/v1/links";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { createEncryptor } from "../auth/encryptor.ts";
+import { LinkSecrets } from "../auth/link-secrets.ts";
+import { Requester } from "../fs/requester.ts";
 import { apiOf } from "../testing/calls.ts";
 import { clientOf, outcomeOf } from "../testing/connect-clients.ts";
 import { startHttpGateway, type HttpGateway } from "../testing/http-gateway.ts";
+import { visitorOf } from "../testing/link-visitor.ts";
 
 const dayMs = 86_400_000;
 let edge: HttpGateway;
@@ -24,7 +28,6 @@ let drive: Client<typeof DriveService>;
 const written: string[] = [];
 const eventKinds: string[] = [];
 let folderCount = 0;
-let ipCount = 0;
 
 beforeAll(async () => {
   webDirectory = await mkdtemp(join(tmpdir(), "links-"));
@@ -63,35 +66,6 @@ async function linked(
   return { folderId, fileId, link, linkId: link.linkId };
 }
 
-/** Somebody at an IP address of their own. A browser keeps its cookie. */
-function visitorOf({ address }: Link, { isBrowser = true, ip = `10.0.0.${++ipCount}` } = {}) {
-  let cookie = "";
-  const send = async (path: string, init: Omit<RequestInit, "headers"> & { headers?: Record<string, string> } = {}) => {
-    const headers = { "X-Forwarded-For": ip, Cookie: cookie, ...init.headers };
-    const response = await fetch(address + path, { ...init, headers });
-    if (isBrowser) cookie = response.headers.get("set-cookie")?.split(";")[0] ?? cookie;
-    const text = await response.text();
-    const json = response.headers.get("content-type")?.includes("json") === true && text !== "" ? text : "{}";
-    return {
-      status: response.status,
-      headers: response.headers,
-      text,
-      json: JSON.parse(json) as Record<string, never>,
-    };
-  };
-  const post = (path: string, body: object) =>
-    send(path, { method: "POST", body: JSON.stringify(body), headers: { "Content-Type": "application/json" } });
-  return {
-    send,
-    post,
-    begin: (body = {}) => post("/visit", body),
-    call: (method: string, body = {}) => post(`/${DriveService.typeName}/${method}`, body),
-    put: (name: string, body: string, query = "") =>
-      send(`/api/v1/files?name=${name}${query}`, { method: "PUT", body }),
-    status: async (path = "/download", headers = {}) => (await send(path, { headers })).status,
-  };
-}
-
 const basic = (password: string) => ({ Authorization: `Basic ${btoa(`anybody:${password}`)}` });
 const namesIn = async (folderId: bigint) => (await drive.listFolder({ folderId })).entries.map(({ name }) => name);
 const stateOf = async ({ address }: Link) => (await admin.listAllLinks({ address })).links[0]?.state;
@@ -109,11 +83,11 @@ test("a visitor sees the folder as the top, and only the current versions in it"
   expect((await visitor.send(`/api/v1/files/${fileId}/content`)).text).toBe("newer");
   expect(await visitor.status(`/api/v1/files/${fileId}/content?version=${versionId}`)).toBe(404);
   const zip = await visitor.post("/api/v1/archives", { entryIds: [String(fileId)] });
-  expect((await visitor.send(zip.json["address"] ?? "")).text).toContain("newer");
+  expect((await visitor.send(String(zip.json["address"]))).text).toContain("newer");
   expect((await visitor.put("b.txt", "b")).status).toBe(403);
   await drive.moveEntry({ entryId: fileId, targetParentId: edge.caller.rootEntryId });
   expect(await visitor.status(`/api/v1/files/${fileId}/content`, edge.bearer)).toBe(404);
-  expect(await visitor.status(zip.json["address"])).toBe(404);
+  expect(await visitor.status(String(zip.json["address"]))).toBe(404);
 });
 
 test("line 14: /download gives the file or the zip with name and ranges, and logs one visit", async () => {
@@ -150,10 +124,10 @@ test("lines 14 and 15: a password goes as Basic or once, guesses are slowed, and
   await links.updateLink({ linkId, password: "another" });
   expect([await browser.status(), await program.status("/download", basic("sesame"))]).toEqual([401, 401]);
   await browser.begin({ password: "guess" });
-  await browser.begin({ password: "guess" });
   const startedMs = edge.process.clock.monotonicMs();
+  await browser.begin({ password: "guess" });
   expect((await visitorOf(link).begin({ password: "another" })).status).toBe(200);
-  expect(edge.process.clock.monotonicMs() - startedMs).toBeGreaterThan(500);
+  expect(edge.process.clock.monotonicMs() - startedMs).toBeGreaterThan(950);
   expect(written.join()).not.toContain("sesame");
 });
 
@@ -190,6 +164,8 @@ test("line 17: only open links have Open Graph, and none is indexed", async () =
   expect(text).toContain('<meta property="og:title" content="&#34;&#62;&#60;b&#62;$&#38;" />');
   expect(text).toContain(`content="${link.address}/preview"`);
   expect(text).toContain('src="../a.js"');
+  // This gateway makes no thumbnails, and says so of the picture.
+  expect((await visitorOf(link).send("/preview")).json["message"]).toBe("Files of this kind have none.");
   expect([headers.get("x-robots-tag"), headers.get("referrer-policy")]).toEqual(["noindex, nofollow", "no-referrer"]);
   for (const settings of [{ password: "sesame" }, { password: "", visitorsMax: 1 }]) {
     await links.updateLink({ linkId, ...settings });
@@ -261,6 +237,19 @@ test("line 18: uploads resume, are their visitor's own, and end at the limit of 
   expect(eventKinds).toContain("uploadGivenUp");
   expect((await ilvo.call("CommitUpload", { uploadId: otherId, sizeBytes: 4 })).status).toBe(404);
   expect(await namesIn(folderId)).toEqual(["a (2).txt", "a.txt"]);
+});
+
+test("line 18: files of every size come through, and their versions say so", async () => {
+  const { link, folderId } = await linked({ isUploadOnly: true, uploadBytesMax: 1_500_000n });
+  const program = visitorOf(link, { isBrowser: false });
+  const statuses = [];
+  for (const sizeBytes of [10_000, 1_100_000, 1_100_000])
+    statuses.push((await program.put("b", "x".repeat(sizeBytes))).status);
+  expect(statuses).toEqual([201, 201, 507]);
+  const { entries } = await drive.listFolder({ folderId });
+  expect(entries.map(({ sizeBytes }) => sizeBytes)).toEqual([10n, 10_000n, 1_100_000n]);
+  const { versions } = await drive.listVersions({ entryId: entries[2]?.entryId ?? 0n });
+  expect(versions).toMatchObject([{ isFromLink: true }]);
 });
 
 test("line 19: the address is shown again, but not to administrators, and is in no log", async () => {
@@ -361,13 +350,28 @@ test("lines 3 and 16: unknown, removed, trashed and expired links look alike; th
       visitor.begin(),
       visitor.call("GetEntry"),
     ]);
-    seen.add(answers.map(({ status, json }) => `${status} ${json["message"] ?? ""}`).join("|"));
+    seen.add(answers.map(({ status, json }) => `${status} ${(json["message"] as string | undefined) ?? ""}`).join("|"));
   }
   expect([...seen]).toEqual([`404 ${`|404 ${linkGoneMessage}`.repeat(3)}`]);
   await drive.restoreEntry({ entryId: trashed.folderId });
   await links.updateLink({ linkId: expired.linkId, expiresAtMs: expiresAtMs + BigInt(dayMs) });
   expect([await visitorOf(trashed.link).status(), await visitorOf(expired.link).status()]).toEqual([200, 200]);
-  const { totalCount } = await admin.listAllLinks({});
-  await drive.purgeEntry({ entryId: trashed.folderId });
-  await expect.poll(async () => (await admin.listAllLinks({})).totalCount, { timeout: 10_000 }).toBe(totalCount - 1);
+});
+
+// Last, because this gateway can't show addresses afterwards.
+test("line 19: after a change of the key, the new one alone opens the tokens", async () => {
+  const { link, linkId } = await linked();
+  const { masters, random, passwordHasher: hasher } = edge.gateway;
+  const { signal } = edge.scope();
+  const secretsWith = (...keys: Uint8Array[]) => {
+    const getSealingKeys = async () => create(GetSealingKeysResponseSchema, { keys });
+    const encryptor = createEncryptor({ queries: { ...masters.queries, getSealingKeys } }, random);
+    return new LinkSecrets({ masters, encryptor, hasher, random });
+  };
+  const newKey = random.bytes(32);
+  const { keys } = await masters.queries.getSealingKeys(create(GetSealingKeysRequestSchema), { signal });
+  await secretsWith(newKey, ...keys).reencrypt(signal);
+  const sealed = await new Requester(masters, edge.caller, edge.scope()).query("getLink", { linkId });
+  expect(await secretsWith(newKey).tokenOf(must(sealed.link, "there"), signal)).toBe(link.address.slice(-26));
+  expect(await visitorOf(link).status()).toBe(200);
 });

@@ -11,13 +11,21 @@ const needsAccount = refuse("denied", "Only somebody with an account can do this
 export const ownAccount: Resource<AccountPrincipal> = (_tables, principal) =>
   principal.kind === "account" ? ok(principal) : needsAccount;
 
+/** Above the ids of app passwords, and those of guests (`withWriterIn`). */
+export const firstVisitorWriterId = 2 ** 50;
+
 /**
  * Whose new versions, unfinished uploads and zips a principal's are. A link counts like an account of its own, and each of
  * its visitors like a restricted app password of that. Undefined for the cluster.
  */
 export function writerOf(principal: Principal): AccountPrincipal | undefined {
   if (principal.kind !== "link") return principal.kind === "account" ? principal : undefined;
-  return { kind: "account", userId: principal.linkId, folderId: 0, appPasswordId: principal.visitorId };
+  return {
+    kind: "account",
+    userId: principal.linkId,
+    folderId: 0,
+    appPasswordId: firstVisitorWriterId + principal.visitorId,
+  };
 }
 
 /** See `writerOf`. Errors: `denied`. */

@@ -1,5 +1,6 @@
 import { Check, Copy } from "lucide-react";
 import { useEffect, useRef, useState, type MouseEvent, type ReactNode } from "react";
+import { gatewayUrl } from "../../lib/base-path.ts";
 import { copyText } from "../../lib/copy-text.ts";
 import { after } from "../../lib/time.ts";
 import styles from "./link-section.module.css";
@@ -7,7 +8,9 @@ import styles from "./link-section.module.css";
 const copiedMs = 2000;
 
 /** A link's address, with a button that copies it. If the browser refuses, it is selected for the keys. */
-export function LinkAddress({ address }: { readonly address: string }): ReactNode {
+export function LinkAddress({ address: told }: { readonly address: string }): ReactNode {
+  // Without `--public-url` a gateway does not know under which path a proxy has put it.
+  const address = told.replace(`//${location.host}/s/`, () => `//${location.host}${gatewayUrl("s/")}`);
   const input = useRef<HTMLInputElement>(null);
   const [isCopied, setCopied] = useState(false);
   useEffect(() => (isCopied ? after(copiedMs, () => setCopied(false)) : undefined), [isCopied]);

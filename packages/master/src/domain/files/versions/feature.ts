@@ -14,7 +14,7 @@ import {
   type Resource,
 } from "../../kernel/feature.ts";
 import { invalid, notFound, refuse } from "../../kernel/refusals.ts";
-import { ownAccount, wholeAccount } from "../../kernel/resources.ts";
+import { firstVisitorWriterId, ownAccount, wholeAccount } from "../../kernel/resources.ts";
 import { userName, usersTable } from "../../kernel/users.ts";
 import { orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
@@ -122,6 +122,7 @@ function listVersions(tables: TableReader, entry: EntryRecord): ListVersionsResp
     arrivedAtMs: version.createdAtMs,
     // In earlier releases only the owner could store a version.
     authorEmail: tables.get(usersTable, [version.authorId ?? entry.ownerId])?.email ?? "",
+    isFromLink: (version.appPasswordId ?? 0) > firstVisitorWriterId ? true : undefined,
     isCurrent: version.versionId === entry.versionId,
     isShared: version.versionId !== entry.versionId && !counted.has(version),
     originVersionId: version.contentId === version.versionId ? undefined : version.contentId,

@@ -40,8 +40,9 @@ export function versionTitle(version: Version, all: readonly Version[], atMs = n
 }
 
 /** "You · 2.4 MB". */
-export function authorAndSize({ authorEmail, sizeBytes }: Version): string {
-  const author = authorEmail === useChrome.getState().email ? "You" : authorEmail || "A removed account";
+export function authorAndSize({ authorEmail, isFromLink, sizeBytes }: Version): string {
+  const nameless = isFromLink === true ? "Through a link" : "A removed account";
+  const author = authorEmail === useChrome.getState().email ? "You" : authorEmail || nameless;
   return `${author} · ${formatBytes(safeInteger(sizeBytes))}`;
 }
 
