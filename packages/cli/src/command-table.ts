@@ -7,6 +7,7 @@ import { adminFaultLs, adminFaultStop } from "./commands/admin-fault.ts";
 import { adminFsck } from "./commands/admin-fsck.ts";
 import { adminBalance, adminChunk, adminRepair, adminReplication, adminTrash } from "./commands/admin-housekeeping.ts";
 import { adminJoinTokenCreate, adminJoinTokenLs, adminJoinTokenRevoke } from "./commands/admin-join-token.ts";
+import { adminLinksLs, adminLinksPolicy, adminLinksRm } from "./commands/admin-links.ts";
 import { adminMachineAdd, adminMachineLs, adminMachineRemove, adminMachineSet } from "./commands/admin-machine.ts";
 import { adminOutbox, adminTestMessage } from "./commands/admin-messages.ts";
 import {
@@ -44,6 +45,7 @@ import { put } from "./commands/put.ts";
 import { search } from "./commands/search.ts";
 import { serviceInstall } from "./commands/service.ts";
 import { shareAccept, shareDecline, shareOffers, shareTransfer } from "./commands/share-transfer.ts";
+import { shareLink, shareLinksLs, shareLinksRm, shareLinksSet, shareLinksVisits } from "./commands/share-link.ts";
 import { shareAdd, shareHide, shareLs, shareRm, shareUnhide } from "./commands/share.ts";
 import { star, unstar } from "./commands/stars.ts";
 import { teamAppoint, teamCreate, teamLs, teamRemove, teamSet } from "./commands/team.ts";
@@ -77,6 +79,7 @@ export const commandGroups: readonly CommandGroup[] = [
     title: "Trash and versions",
     commands: [trashLs, trashRestore, trashPurge, versionsLs, versionsGet, versionsRestore, versionsKeep, versionsRm],
   },
+  { title: "Links", commands: [shareLink, shareLinksLs, shareLinksSet, shareLinksRm, shareLinksVisits] },
   { title: "On this machine", commands: [join, serviceInstall, nodeStart, masterRecover, completion] },
   {
     title: "Accounts",
@@ -95,6 +98,7 @@ export const commandGroups: readonly CommandGroup[] = [
       userRemove,
     ],
   },
+  { title: "Everybody's links", isForAdministrators: true, commands: [adminLinksLs, adminLinksRm, adminLinksPolicy] },
   {
     title: "Groups",
     isForAdministrators: true,

@@ -6,6 +6,7 @@ import { AdminService, DriveService, SecurityService, SessionService } from "@ho
 import { FleetQueryService } from "@holdfast/proto/fleet/v1/fleet";
 import { FsckService } from "@holdfast/proto/fsck/v1/fsck";
 import { OverviewService } from "@holdfast/proto/machines/v1/machines";
+import { LinkAdminService, LinkService } from "@holdfast/proto/sharing/v1/links";
 import { ShareService } from "@holdfast/proto/sharing/v1/sharing";
 import { TeamAdminService, TeamService } from "@holdfast/proto/sharing/v1/teams";
 import { toHoldfastError } from "./exit-code.ts";
@@ -26,6 +27,8 @@ export interface Session {
   readonly shares: Client<typeof ShareService>;
   readonly teams: Client<typeof TeamService>;
   readonly teamAdmin: Client<typeof TeamAdminService>;
+  readonly links: Client<typeof LinkService>;
+  readonly linkAdmin: Client<typeof LinkAdminService>;
   readonly account: Client<typeof SessionService>;
   readonly security: Client<typeof SecurityService>;
   readonly admin: Client<typeof AdminService>;
@@ -54,6 +57,8 @@ export async function openSession(): Promise<Session> {
     shares: edgeClient(ShareService, profile),
     teams: edgeClient(TeamService, profile),
     teamAdmin: edgeClient(TeamAdminService, profile),
+    links: edgeClient(LinkService, profile),
+    linkAdmin: edgeClient(LinkAdminService, profile),
     account: edgeClient(SessionService, profile),
     security: edgeClient(SecurityService, profile),
     admin: edgeClient(AdminService, profile),

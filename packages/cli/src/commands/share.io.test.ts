@@ -122,3 +122,31 @@ test("line 4: removing what was received only hides it, until the share ends", a
   await run("ada", "share", "rm", "/plan.txt", bob.email);
   expect(await exitCode("bob", "cat", `${shared}/plan.txt`)).toBe(3);
 });
+
+test("line 16: a link is made, listed, changed and ended; a date means the end of that day here", async () => {
+  const [address = ""] = await lines("ada", "share", "link", "/plan.txt", "--expires", "2999-01-17", "--count", "2");
+  expect(await (await fetch(`${address}/download`)).text()).toBe("ferry");
+  const expiresAt = new Date(new Date(2999, 0, 18).getTime() - 1).toISOString();
+  expect(await json("ada", "share", "ls", "/plan.txt")).toMatchObject({
+    links: [{ address, expiresAt, visitorCount: 1 }],
+  });
+  expect(await json("bob", "share", "ls", `${shared}/Trips`)).toMatchObject({ links: null });
+  expect(await json("ada", "share", "links", "visits", address)).toMatchObject({ visits: [{ hasDownloaded: true }] });
+  const changed = await json("ada", "share", "links", "set", address, "--expires", "never");
+  expect(changed).toMatchObject({ address, expiresAt: null, visitorsMax: 2 });
+  for (const date of ["2999-02-30", "2001-01-01"])
+    expect(await exitCode("ada", "share", "link", "/Trips", "--expires", date)).toBe(2);
+  await run("ada", "share", "links", "rm", address);
+  expect((await fetch(`${address}/download`)).status).toBe(404);
+});
+
+test("administrators set the policy, and end a link by its address", async () => {
+  const [address = ""] = await lines("bob", "share", "link", "/Mine", "--upload-only", "--max-size", "1MB");
+  expect(await json("ada", "admin", "links", "policy", "--max-days", "7")).toMatchObject({ requiresExpiry: true });
+  expect(await json("ada", "admin", "links", "ls")).toMatchObject({ links: [{ address: null, state: "needsExpiry" }] });
+  await run("ada", "admin", "links", "policy", "--expiry", "optional");
+  expect((await lines("bob", "share", "links", "ls"))[0]).toMatch(/works +0 +upload only, 0 B of 1(\.0)? MB/);
+  expect(await exitCode("bob", "admin", "links", "rm", address)).toBe(5);
+  await run("ada", "admin", "links", "rm", address);
+  expect(await json("bob", "share", "links", "ls")).toEqual({ links: [] });
+});

@@ -1,4 +1,4 @@
-import { HoldfastError, listWords, must, roles, sharedWithMeName } from "@holdfast/base";
+import { HoldfastError, ignoringKinds, listWords, must, roles, sharedWithMeName } from "@holdfast/base";
 import type { ReceivedShare, Share, SharedEntry } from "@holdfast/proto/master/v1/master";
 import { ProfileKind, type Entry } from "@holdfast/proto/model/v1/model";
 import { defineCommand, type Command } from "../command.ts";
@@ -7,6 +7,8 @@ import { entryAt, isFolder, joinPath, remoteEntry, sharedWithMePath } from "../r
 import { openSession, type Session } from "../session.ts";
 import { newRequestId, withRetries } from "../transfer/retry.ts";
 import { anyText, oneOf } from "../values.ts";
+import { linkDocument, linkTable } from "./link-words.ts";
+import { linksReaching } from "./share-link.ts";
 import { profileDocument, profileLabel, roleName } from "./share-words.ts";
 
 const shareArguments = {
@@ -63,12 +65,15 @@ export const shareLs = defineCommand({
 async function listAccess(session: Session, path: string, output: Output): Promise<void> {
   const { entryId } = await entryAt(session, path);
   const { owner, shares, role } = await withRetries(() => session.shares.listShares({ entryId }));
+  // Only managers are told of links.
+  const links = await linksReaching(session, entryId).catch(ignoringKinds("denied"));
   output.document({
     path,
     entryId: String(entryId),
     role: roleName(role),
     owner: profileDocument(owner),
     shares: shares.map(shareDocument),
+    links: links?.map(linkDocument) ?? null,
   });
   const rows = shares.map((share) => [
     profileLabel(share.grantee),
@@ -76,6 +81,7 @@ async function listAccess(session: Session, path: string, output: Output): Promi
     share.isInherited ? `from ${share.entryName || "a folder above"}` : "",
   ]);
   output.line(formatTable(["WHO", "ROLE", "INHERITED"], [[profileLabel(owner), "owner", ""], ...rows]));
+  if (links !== undefined && links.length > 0) output.line(`\n${linkTable(links)}`);
 }
 
 function shareDocument({ grantee, role, isInherited, entryName, sharedBy, sharedAtMs }: Share) {

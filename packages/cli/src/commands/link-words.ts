@@ -1,0 +1,79 @@
+import { formatBytes } from "@holdfast/base";
+import { LinkState, type Link } from "@holdfast/proto/model/v1/link";
+import { formatTable, formatTime } from "../output.ts";
+import type { Session } from "../session.ts";
+import { profileDocument } from "./share-words.ts";
+
+/** For `--json`, and for people. */
+const stateWords: ReadonlyMap<LinkState, readonly [string, string]> = new Map([
+  [LinkState.ACTIVE, ["active", "works"]],
+  [LinkState.EXPIRED, ["expired", "has ended"]],
+  [LinkState.USED_UP, ["usedUp", "used up"]],
+  [LinkState.IN_TRASH, ["inTrash", "in the trash"]],
+  [LinkState.OWNER_DISABLED, ["ownerDisabled", "owner disabled"]],
+  [LinkState.FORBIDDEN, ["forbidden", "links are off"]],
+  [LinkState.NEEDS_PASSWORD, ["needsPassword", "needs a password"]],
+  [LinkState.NEEDS_EXPIRY, ["needsExpiry", "needs an earlier end"]],
+]);
+
+/** Whether a link works, for people. */
+export function stateLabel({ state }: Link): string {
+  return stateWords.get(state)?.[1] ?? "unknown";
+}
+
+/** A link's kind and settings, for people. */
+export function settingsLabel(link: Link): string {
+  const [received, sizeMax] = [link.uploadedBytes, link.uploadBytesMax].map((bytes) => formatBytes(Number(bytes)));
+  const words = [
+    link.isUploadOnly ? `upload only, ${received} of ${sizeMax}` : "view",
+    link.hasPassword && "password",
+    link.expiresAtMs !== 0n && `ends ${formatTime(Number(link.expiresAtMs))}`,
+    link.visitorsMax !== 0 && `${link.visitorCount} of ${link.visitorsMax} visitors`,
+  ];
+  return words.filter(Boolean).join(", ");
+}
+
+/** A link for `--json`. */
+export function linkDocument(link: Link): Record<string, unknown> {
+  const { isUploadOnly, hasPassword, visitorCount, visitCount, uploadBytesMax, uploadedBytes, uploadedFileCount } =
+    link;
+  const time = (ms: bigint) => (ms === 0n ? null : new Date(Number(ms)).toISOString());
+  return {
+    linkId: String(link.linkId),
+    address: link.address || null,
+    entryId: String(link.entryId),
+    name: link.entryName,
+    state: stateWords.get(link.state)?.[0] ?? "unknown",
+    isUploadOnly,
+    hasPassword,
+    expiresAt: time(link.expiresAtMs),
+    visitorsMax: link.visitorsMax || null,
+    visitorCount,
+    ...(isUploadOnly && { uploadBytesMax, uploadedBytes, uploadedFileCount }),
+    visitCount,
+    lastVisitAt: time(link.lastVisitAtMs),
+    createdAt: time(link.createdAtMs),
+    createdBy: profileDocument(link.creator),
+    owner: profileDocument(link.owner),
+  };
+}
+
+/** Links with their addresses, for people. */
+export function linkTable(links: readonly Link[]): string {
+  const rows = links.map((link) => [
+    String(link.linkId),
+    link.entryName,
+    link.address || "unknown",
+    stateLabel(link),
+    link.visitCount,
+    settingsLabel(link),
+  ]);
+  return formatTable(["LINK", "TO", "ADDRESS", "STATE", "VISITS", "SETTINGS"], rows);
+}
+
+/** Without `--public-url` a gateway does not know under which path a proxy has put it. The server in use has that path. */
+export function withServerPath({ profile }: Session, link: Link): Link {
+  const address = URL.parse(link.address);
+  const isBare = address?.host === URL.parse(profile.server)?.host && address?.pathname.startsWith("/s/") === true;
+  return isBare ? { ...link, address: profile.server + address.pathname } : link;
+}
