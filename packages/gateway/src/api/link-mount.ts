@@ -1,5 +1,4 @@
 /** Everything below a link's address, `/s/TOKEN`. Sessions and app passwords count for nothing here (ADR 47). */
-import type { IncomingMessage } from "node:http";
 import type { Interceptor } from "@connectrpc/connect";
 import { HoldfastError, must } from "@holdfast/base";
 import { DriveService } from "@holdfast/proto/drive/v1/drive";
@@ -64,7 +63,7 @@ interface LinkRoute {
 /** Serves links to their visitors. */
 export function createLinkMount(gateway: Gateway, config: HttpConfig, deps: HttpDeps): Mount {
   // A visitor without a cookie must stay the same one during a request. The masters judge each step of it anew.
-  const visits = new WeakMap<IncomingMessage, Promise<Visit>>();
+  const visits = new WeakMap<Exchange["request"], Promise<Visit>>();
   const visitOf = (exchange: Exchange): Promise<Visit> => {
     const visit =
       visits.get(exchange.request) ??
