@@ -1,0 +1,79 @@
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { axeFindings } from "./src/accessibility.ts";
+import { dropFiles, mustSkipBrowser, rowOf, untilFocused } from "./src/browser.ts";
+import { guest, seedAccount, startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
+
+describe.skipIf(mustSkipBrowser("sharing"))("sharing on the page", () => {
+  let shown: ClusterPage;
+  beforeAll(async () => {
+    shown = await startClusterPage();
+  });
+  afterAll(() => shown.stop());
+
+  test("lines 1, 2, 4 and 10 to 12: two people share a folder, work in it, and stop", async () => {
+    const parent = String((await shown.find("/Design/2026"))?.entryId);
+    const store = (text: string) => shown.cluster.put("plan.txt", Buffer.from(text), { parent, conflict: "replace" });
+    await store("first");
+    const visitors = [
+      await shown.enter({ path: `/f/${parent}` }),
+      await shown.enter({ account: guest, path: "/shared" }),
+    ] as const;
+    const [{ page: owner }, { page }] = visitors;
+    const dialog = owner.getByRole("dialog", { name: "Share “2026”" });
+    const choose = async (role: "menuitem" | "menuitemradio", name: string) => {
+      await dialog.getByRole("button", { name: `${guest.email}: can` }).click();
+      await owner.getByRole(role, { name }).click();
+    };
+
+    await owner.getByRole("button", { name: "Share", exact: true }).click();
+    await untilFocused(dialog.getByRole("combobox"));
+    await owner.keyboard.insertText("gue");
+    await dialog.getByRole("option", { name: guest.email }).waitFor();
+    await owner.keyboard.press("Enter");
+    await owner.keyboard.press("Enter");
+    await dialog.getByText(`Shared with ${guest.email}.`).waitFor();
+    expect(await axeFindings(owner, "[role=dialog]")).toEqual([]);
+
+    await rowOf(page, "2026").getByText(`${seedAccount.email} · you can view`).click();
+    await page.keyboard.press("Delete");
+    await page.getByText("Hid 2026, only for you. Nothing was deleted.").waitFor();
+    await page.getByText("All is hidden").waitFor();
+    await page.getByRole("button", { name: "Undo" }).click();
+    await rowOf(page, "2026").dblclick();
+    await rowOf(page, "plan.txt").click();
+    const crumbs = page.getByRole("navigation", { name: "Breadcrumb" }).getByRole("link");
+    await expect.poll(() => crumbs.allInnerTexts()).toEqual(["Shared with me"]);
+    const offered = () => page.getByRole("toolbar").innerText();
+    await expect.poll(offered).toMatch(/Download\s+Star$/);
+    await dropFiles(page, [{ name: "plan.txt", text: "the guest's" }]);
+    await page.getByText("You can’t add to 2026").waitFor();
+
+    await choose("menuitemradio", "Can edit");
+    await expect.poll(offered).toMatch(/Trash$/);
+    await dropFiles(page, [{ name: "plan.txt", text: "the guest's" }]);
+    await page.getByRole("button", { name: "Replace" }).click();
+    await store("the owner's");
+    await page.getByRole("button", { name: "Upload 1 file" }).click();
+    await page.getByText(`${seedAccount.email} also replaced “plan.txt” meanwhile`).waitFor();
+
+    await rowOf(page, "plan.txt")
+      .getByRole("link")
+      .dragTo(page.getByRole("treeitem", { name: "My files" }));
+    const question = page.getByRole("dialog", { name: "Move “plan.txt” to My files?" });
+    await question.getByText(`The original goes to the trash of ${seedAccount.email}`).waitFor();
+    await question.getByText(`This takes access from ${seedAccount.email}.`).waitFor();
+    await question.getByRole("button", { name: "Move" }).click();
+    await rowOf(page, "plan.txt").waitFor({ state: "detached" });
+    await expect.poll(() => page.getByRole("button", { name: "Undo" }).count()).toBe(0);
+
+    await choose("menuitem", "Remove access");
+    await page.getByText("You no longer have access to this folder.").waitFor();
+    await untilFocused(dialog.getByRole("button", { name: "Undo" }));
+    await owner.keyboard.press("Enter");
+    await rowOf(page, "Drafts").waitFor();
+    await page.getByRole("link", { name: "Trash" }).click();
+    await rowOf(page, "plan.txt").getByText(`deleted by you · belongs to ${seedAccount.email}`).waitFor();
+    await expect.poll(() => page.getByRole("button", { name: /permanently|Empty the trash/ }).count()).toBe(0);
+    expect(visitors.flatMap(({ problems }) => problems)).toEqual([]);
+  });
+});
