@@ -9,7 +9,7 @@ import { closeToast, showToast } from "../../ui/toast-store.ts";
 import { runBulkAction, told } from "./bulk-action.ts";
 import { awaitCopy } from "./copy-entries.ts";
 import { folderName } from "./drag.ts";
-import { entriesOf } from "./drive-store.ts";
+import { applyGone, entriesOf } from "./drive-store.ts";
 import type { DriveEntry } from "./model/entry.ts";
 import { describeMove } from "./model/move-effect.ts";
 import { adopt, move, putBack } from "./operations.ts";
@@ -68,7 +68,7 @@ async function carryOut(moving: readonly DriveEntry[], targetId: number): Promis
   });
 }
 
-/** The original leaves the list when the change feed says that it is in the trash. */
+/** The answer is the copy. A folder goes to the trash only when its copy is complete. */
 async function moveToOwner(entry: DriveEntry, targetId: number): Promise<void> {
   const answer = await drive.moveEntry({
     requestId: randomHex(),
@@ -77,10 +77,11 @@ async function moveToOwner(entry: DriveEntry, targetId: number): Promise<void> {
     conflict: ConflictPolicy.KEEP_BOTH,
   });
   const copyId = adopt(answer.entry, 0);
-  if (entry.kind === "file") return;
   let toastId: number | undefined;
+  const tell = () => void (toastId ??= showToast(`Still filling ${entry.name}`, { isBusy: true }));
   try {
-    await awaitCopy(copyId, () => void (toastId ??= showToast(`Still filling ${entry.name}`, { isBusy: true })));
+    if (entry.kind === "folder") await awaitCopy(copyId, tell);
+    applyGone({ id: entry.id, parentId: entry.parentId, atIndex: 0 });
   } finally {
     closeToast(toastId ?? 0);
   }

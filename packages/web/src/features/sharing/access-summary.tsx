@@ -75,6 +75,7 @@ function FolderAccess({ folderId }: { readonly folderId: number }): ReactNode {
 export function AccessSummary({ entry }: { readonly entry: DriveEntry }): ReactNode {
   const people = usePeople(entry.id);
   const mayShare = useMay("share", entry.id);
+  const hasLink = useDrive(() => hasLinkAbove(entry.id));
   const email = useChrome((chrome) => chrome.email);
   return (
     <section className={styles["summary"]} aria-label="Who has access">
@@ -96,7 +97,7 @@ export function AccessSummary({ entry }: { readonly entry: DriveEntry }): ReactN
         </ul>
       )}
       {typeof people !== "string" && people.length > rowsMax && <p>and {formatCount(people.length - rowsMax)} more</p>}
-      {useDrive(() => hasLinkAbove(entry.id)) && <p>It can also be reached by a link.</p>}
+      {hasLink && <p>It can also be reached by a link.</p>}
     </section>
   );
 }
