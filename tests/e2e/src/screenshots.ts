@@ -63,6 +63,15 @@ try {
   await phone.page.getByRole("button", { name: "Grid", exact: true }).tap();
   await thumbnailsOf(phone.page);
   await phone.page.screenshot({ path: path.join(folder, "drive-phone.png") });
+  await phone.context.close();
+  for (const name of ["Jonna Berg", "Ilvo Marsh", "Adaja Noor"]) {
+    const email = `${name.toLowerCase().replace(/ .*/, "")}@example.org`;
+    const { userId } = await edge.admin.createUser({ email, password: randomBytes(16).toString("hex") });
+    await edge.admin.changeUser({ userId, name });
+  }
+  const requestId = randomBytes(16).toString("hex");
+  await edge.drive.moveEntry({ requestId, entryId: prints, targetParentId: boat });
+  await shootSharing(boat, prints);
 } finally {
   await browser.close();
   await cluster.destroy();
@@ -73,11 +82,39 @@ process.exit();
 async function shootDetails(page: Page): Promise<void> {
   await page.locator("[data-name='First light over the fells.jpg']").click();
   await page.getByRole("button", { name: "Show details" }).click();
-  await page.getByText(/^3 replicas/).click();
+  await page.getByText(/^3 copies/).click();
   await thumbnailsOf(page);
   await page.screenshot({ path: path.join(folder, "drive-details.png") });
   await page.getByRole("button", { name: "Hide details" }).click();
   await page.getByRole("button", { name: "Clear the selection" }).click();
+}
+
+/** The share dialog of a folder in a shared one. */
+async function shootSharing(outerId: bigint, innerId: bigint): Promise<void> {
+  const { page } = await openVisitor(browser, { url: cluster.origin });
+  await signIn(page, testUser);
+  const dialog = page.getByRole("dialog");
+  const choose = async (typed: string) => {
+    await dialog.getByRole("combobox").fill(typed);
+    await dialog.getByRole("option", { name: typed }).click();
+  };
+  for (const [folderId, name, role] of [
+    [outerId, "Ilvo", "Can view"],
+    [innerId, "Jonna", "Can edit"],
+  ] as const) {
+    await page.goto(`/f/${folderId}`);
+    await page.getByRole("button", { name: "Grid", exact: true }).click();
+    await page.getByRole("button", { name: "Share", exact: true }).click();
+    await choose(name);
+    await dialog.getByRole("button", { name: "Their role" }).click();
+    await page.getByRole("menuitemradio", { name: role }).click();
+    await dialog.getByRole("button", { name: "Share", exact: true }).click();
+    await dialog.getByRole("listitem").getByText(name).first().waitFor();
+  }
+  await choose("Adaja");
+  await page.mouse.move(700, 20);
+  await page.waitForTimeout(4_000);
+  await page.screenshot({ path: path.join(folder, "share.png") });
 }
 
 /** Waits for all visible thumbnails. */
