@@ -110,10 +110,12 @@ describe.skipIf(mustSkipBrowser("people"))("people", () => {
 
   test("whoever is disabled is signed out, and comes back with a new password", async () => {
     await choose(eva.email, "Disable");
+    await admin.page.getByText("They share none of their files.").waitFor();
+    await admin.page.getByRole("button", { name: "Disable", exact: true }).click();
     await personOf(admin.page, eva.email).getByText("disabled").waitFor();
     await invited.page.reload();
     await invited.page.getByRole("button", { name: "Sign in" }).waitFor();
-    await admin.page.getByRole("button", { name: "Undo" }).click();
+    await choose(eva.email, "Enable");
     await personOf(admin.page, eva.email).getByText("disabled").waitFor({ state: "detached" });
     await choose(eva.email, "Link for a new password");
     await invited.page.goto(await linkOf(admin.page));

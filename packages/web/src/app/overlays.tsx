@@ -24,6 +24,10 @@ const ShareDialog = lazy(() =>
   import("../features/sharing/share-dialog.tsx").then((module) => ({ default: module.ShareDialog })),
 );
 
+const TransferDialog = lazy(() =>
+  import("../features/sharing/transfer-dialog.tsx").then((module) => ({ default: module.TransferDialog })),
+);
+
 /** Menus, dialogs and tooltips. They are in a separate chunk, so that the list appears sooner. */
 export function Overlays({ rootId }: { readonly rootId: number }): ReactNode {
   const dialog = useOverlays((state) => state.dialog);
@@ -41,6 +45,7 @@ export function Overlays({ rootId }: { readonly rootId: number }): ReactNode {
       {dialog?.kind === "copy" && <MoveDialog ids={dialog.ids} rootId={rootId} />}
       <Suspense fallback={null}>
         {dialog?.kind === "share" && <ShareDialog key={dialog.entryId} entryId={dialog.entryId} />}
+        {dialog?.kind === "transfer" && <TransferDialog entryId={dialog.entryId} />}
         {dialog?.kind === "version" && <VersionViewer entryId={dialog.entryId} versionId={dialog.versionId} />}
       </Suspense>
       {dialog?.kind === "versionName" && <VersionNameDialog dialog={dialog} />}

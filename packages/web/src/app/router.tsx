@@ -70,6 +70,11 @@ const sharedByMe = createRoute({
 const TrashPage = lazyRouteComponent(() => import("../features/files/trash-page.tsx"), "TrashPage");
 const trash = createRoute({ getParentRoute: () => inside, path: "/trash", component: TrashPage });
 const inTrash = createRoute({ getParentRoute: () => inside, path: "/trash/$folderId", component: TrashPage });
+const teamTrash = createRoute({
+  getParentRoute: () => inside,
+  path: "/trash/team/$teamFolderId",
+  component: TrashPage,
+});
 const storage = createRoute({
   getParentRoute: () => inside,
   path: "/storage",
@@ -152,6 +157,16 @@ const people = createRoute({
   path: "/people",
   component: lazyRouteComponent(() => import("../features/admin/people/people-page.tsx"), "PeoplePage"),
 });
+const groups = createRoute({
+  getParentRoute: () => admin,
+  path: "/groups",
+  component: lazyRouteComponent(() => import("../features/admin/teams/groups-page.tsx"), "GroupsPage"),
+});
+const teams = createRoute({
+  getParentRoute: () => admin,
+  path: "/teams",
+  component: lazyRouteComponent(() => import("../features/admin/teams/team-folders-page.tsx"), "TeamFoldersPage"),
+});
 const links = createRoute({
   getParentRoute: () => admin,
   path: "/links",
@@ -187,6 +202,8 @@ const adminPages = admin.addChildren([
   settings,
   addMachine,
   people,
+  groups,
+  teams,
   links,
 ]);
 
@@ -235,6 +252,7 @@ export const router = createRouter({
       sharedByMe,
       trash,
       inTrash,
+      teamTrash,
       storage,
       found,
       profile,

@@ -32,7 +32,7 @@ export type OpenDialog =
   | { readonly kind: "rename"; readonly entryId: number }
   | { readonly kind: "move"; readonly ids: readonly number[]; readonly fromId: number }
   | { readonly kind: "copy"; readonly ids: readonly number[] }
-  | { readonly kind: "share"; readonly entryId: number }
+  | { readonly kind: "share" | "transfer"; readonly entryId: number }
   | { readonly kind: "version"; readonly entryId: number; readonly versionId: bigint }
   | { readonly kind: "versionName"; readonly entryId: number; readonly versionId: bigint; readonly name: string }
   | {

@@ -10,6 +10,7 @@ import {
 import { FsckService } from "@holdfast/proto/fsck/v1/fsck";
 import { OverviewService } from "@holdfast/proto/machines/v1/machines";
 import { LinkAdminService } from "@holdfast/proto/sharing/v1/links";
+import { TeamAdminService } from "@holdfast/proto/sharing/v1/teams";
 import { translated, transport } from "../../lib/rpc.ts";
 
 export const admin = translated(createClient(AdminService, transport));
@@ -17,6 +18,7 @@ export const overviewQueries = translated(createClient(OverviewService, transpor
 export const fleetQueries = translated(createClient(FleetQueryService, transport));
 export const fleetControl = translated(createClient(FleetControlService, transport));
 export const linkAdmin = translated(createClient(LinkAdminService, transport));
+export const teamAdmin = translated(createClient(TeamAdminService, transport));
 export const fsck = translated(createClient(FsckService, transport));
 
 export type FleetCommand = NonNullable<MessageInitShape<typeof FleetCommandSchema>["command"]>;

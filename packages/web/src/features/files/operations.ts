@@ -91,8 +91,8 @@ export async function purgeEntries(entries: readonly DriveEntry[]): Promise<void
 }
 
 /** Errors: unavailable. */
-export async function emptyTrash(): Promise<void> {
-  await drive.emptyTrash({ requestId: randomHex() });
+export async function emptyTrash(teamFolderId?: bigint): Promise<void> {
+  await drive.emptyTrash({ requestId: randomHex(), ...(teamFolderId === undefined ? {} : { teamFolderId }) });
   useDrive.setState((state) => ({ changeCount: state.changeCount + 1 }));
 }
 

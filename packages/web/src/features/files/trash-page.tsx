@@ -1,8 +1,8 @@
-import { safeInteger } from "@holdfast/base";
+import { roles, safeInteger } from "@holdfast/base";
 import type { ListTrashResponse } from "@holdfast/proto/drive/v1/drive";
-import type { TrashOrigin } from "@holdfast/proto/master/v1/master";
+import type { TeamFolder, TrashOrigin } from "@holdfast/proto/master/v1/master";
 import { Link, useNavigate, useParams } from "@tanstack/react-router";
-import { ArrowLeft, ChevronRight, RotateCcw, Trash2 } from "lucide-react";
+import { ArrowLeft, ChevronDown, ChevronRight, RotateCcw, Trash2 } from "lucide-react";
 import { useState, type ReactNode } from "react";
 import { explainFailure } from "../../lib/failure.ts";
 import { formatFolderPath, formatItems } from "../../lib/format.ts";
@@ -12,9 +12,11 @@ import { nowMs } from "../../lib/time.ts";
 import { Button } from "../../ui/button.tsx";
 import { useChrome } from "../../ui/chrome-store.ts";
 import { EmptyNote } from "../../ui/empty-note.tsx";
-import { openDialog } from "../../ui/overlay-store.ts";
+import { openDialog, openMenu } from "../../ui/overlay-store.ts";
 import { showToast } from "../../ui/toast-store.ts";
 import { useMedia } from "../../ui/use-media.ts";
+import { useTeamFolders } from "../sharing/team-client.ts";
+import teamStyles from "../sharing/teams.module.css";
 import { openActions } from "./actions.ts";
 import crumbStyles from "./breadcrumbs.module.css";
 import { entriesOf, forgetFolder } from "./drive-store.ts";
@@ -53,34 +55,43 @@ const actions: readonly EntryAction[] = [
 
 const dayMs = 24 * 3_600_000;
 
-/** `/trash`: deleted entries, newest first. `/trash/:folderId`: what is in a deleted folder. */
+/**
+ * `/trash`: deleted entries, newest first. `/trash/team/:teamFolderId`: those of a team folder. `/trash/:folderId`: what is
+ * in a deleted folder.
+ */
 export function TrashPage(): ReactNode {
-  const { folderId }: { readonly folderId?: string } = useParams({ strict: false });
-  if (folderId === undefined) return <Trash folderId={0} />;
-  // No entry has the highest id, so a malformed one is not found.
-  return (
-    <Trash key={folderId} folderId={/^[1-9]\d{0,14}$/.test(folderId) ? Number(folderId) : Number.MAX_SAFE_INTEGER} />
-  );
+  const params: { readonly folderId?: string; readonly teamFolderId?: string } = useParams({ strict: false });
+  const [folderId, teamFolderId] = [idOf(params.folderId), idOf(params.teamFolderId)];
+  return <Trash key={`${folderId} ${teamFolderId}`} folderId={folderId} teamFolderId={BigInt(teamFolderId)} />;
 }
 
-/** `folderId`: 0 = the trash itself. */
-function Trash({ folderId }: { readonly folderId: number }): ReactNode {
+/** 0 for none. No entry has the highest id, so a malformed one is not found. */
+function idOf(text: string | undefined): number {
+  if (text === undefined) return 0;
+  return /^[1-9]\d{0,14}$/.test(text) ? Number(text) : Number.MAX_SAFE_INTEGER;
+}
+
+/** `folderId`: 0 = the trash itself. `teamFolderId`: 0 = the user's own. */
+function Trash({ folderId, teamFolderId }: { readonly folderId: number; readonly teamFolderId: bigint }): ReactNode {
   const navigate = useNavigate();
   const isNarrow = useMedia("(max-width: 639px)");
   const [answer, setAnswer] = useState<ListTrashResponse>();
   const days = answer?.retentionDays ?? 0;
   const folders = answer?.folders.map(entryFromWire) ?? [];
   const folder = folders.at(-1);
+  const managed = (useTeamFolders().data ?? []).filter(({ role }: { role: number }) => role === roles.owner);
+  const team = managed.find(({ entryId, teamId }) => entryId === teamFolderId || Number(teamId) === folder?.ownerId);
   const waits = days === 0 ? "until you delete it permanently" : `for ${formatItems(days, "day")}`;
   const trash = useListing<Uint8Array>({
     viewKey: "trash",
     label: "Deleted items",
+    input: String(teamFolderId),
     load: async (cursor = new Uint8Array(), signal, order) => {
-      const page = await drive.listTrash({ folderId: BigInt(folderId), cursor, order }, { signal });
+      const page = await drive.listTrash({ folderId: BigInt(folderId), teamFolderId, cursor, order }, { signal });
       // Its entries are stored as deleted now, which must not outlast a restore of the folder.
       forgetFolder(folderId);
       setAnswer(page);
-      return pageOf(page);
+      return pageOf(page, teamFolderId !== 0n);
     },
     isTrash: true,
     isSortedByServer: true,
@@ -89,7 +100,10 @@ function Trash({ folderId }: { readonly folderId: number }): ReactNode {
     dateTitle: "Deleted",
     empty:
       folderId === 0 ? (
-        <EmptyNote title="The trash is empty" text={`What you delete waits here ${waits}.`} />
+        <EmptyNote
+          title="The trash is empty"
+          text={`What ${teamFolderId === 0n ? "you" : "its members"} delete waits here ${waits}.`}
+        />
       ) : (
         <EmptyNote title="This folder is empty" text="It is in the trash." />
       ),
@@ -99,7 +113,7 @@ function Trash({ folderId }: { readonly folderId: number }): ReactNode {
   const ownCount =
     count - idsInRange(trash.rows, 0, (trash.rows.count ?? 0) - 1).filter((id) => !may("purge", id)).length;
   const doomed = ownCount === count ? formatItems(count, "item") : "your own items";
-  const askToEmpty = () => askToDelete(doomed, () => void emptyTrash().catch(tellFailure));
+  const askToEmpty = () => askToDelete(doomed, () => void emptyTrash(teamFolderId || undefined).catch(tellFailure));
   const restore = async (entry: DriveEntry) => {
     await restoreEntries([entry]);
     const isRestored = entriesOf([entry.id])[0]?.trashedAtMs === 0;
@@ -114,7 +128,8 @@ function Trash({ folderId }: { readonly folderId: number }): ReactNode {
         {trash.summary} · {rule}
       </>
     ),
-    onUp: () => void (folder && navigate(addressOf(folders.at(-2)))),
+    filters: folderId === 0 && managed.length > 0 ? <TrashChoice managed={managed} team={team} /> : undefined,
+    onUp: () => void (folder && navigate(addressOf(folders.at(-2), team))),
   };
   const buttons =
     folder === undefined ? (
@@ -125,18 +140,56 @@ function Trash({ folderId }: { readonly folderId: number }): ReactNode {
         {!isNarrow && "Restore folder"}
       </Button>
     );
-  const lead = folder && <TrashPath above={folders.slice(0, -1)} name={folder.name} />;
+  const lead = folder && <TrashPath above={folders.slice(0, -1)} name={folder.name} team={team} />;
   return <ListingSheet title={folder?.name ?? "Trash"} lead={lead} source={source} buttons={buttons} />;
 }
 
-function addressOf(folder: DriveEntry | undefined) {
+/** Switches between the user's own trash and those of the team folders that they manage. */
+function TrashChoice({
+  managed,
+  team,
+}: {
+  readonly managed: readonly TeamFolder[];
+  readonly team: TeamFolder | undefined;
+}): ReactNode {
+  const navigate = useNavigate();
+  const choose = (anchor: Element) =>
+    openMenu({
+      label: "Whose trash",
+      anchor,
+      items: [undefined, ...managed].map((one) => ({
+        label: one?.name ?? "My files",
+        onSelect: () => void navigate(addressOf(undefined, one)),
+      })),
+    });
+  const name = team?.name ?? "My files";
+  return (
+    <Button aria-label={`Whose trash: ${name}`} aria-haspopup="menu" onClick={(event) => choose(event.currentTarget)}>
+      <span className={teamStyles["chosen"]}>{name}</span>
+      <ChevronDown size={16} aria-hidden />
+    </Button>
+  );
+}
+
+/** Without a folder: the trash itself. */
+function addressOf(folder: DriveEntry | undefined, team: TeamFolder | undefined) {
+  if (folder === undefined && team !== undefined)
+    return { to: "/trash/team/$teamFolderId", params: { teamFolderId: String(team.entryId) } } as const;
   return folder === undefined
     ? ({ to: "/trash" } as const)
     : ({ to: "/trash/$folderId", params: { folderId: String(folder.id) } } as const);
 }
 
 /** The trash, the last two folders above, and the folder's name. A phone shows only an arrow to the folder above. */
-function TrashPath({ above, name }: { readonly above: readonly DriveEntry[]; readonly name: string }): ReactNode {
+function TrashPath({
+  above,
+  name,
+  team,
+}: {
+  readonly above: readonly DriveEntry[];
+  readonly name: string;
+  readonly team: TeamFolder | undefined;
+}): ReactNode {
   const isNarrow = useMedia("(max-width: 639px)");
   const parent = above.at(-1);
   return (
@@ -145,7 +198,7 @@ function TrashPath({ above, name }: { readonly above: readonly DriveEntry[]; rea
         {isNarrow ? (
           <li>
             <Link
-              {...addressOf(parent)}
+              {...addressOf(parent, team)}
               className={crumbStyles["more"]}
               aria-label={`Up to ${parent?.name ?? "Trash"}`}
             >
@@ -155,7 +208,7 @@ function TrashPath({ above, name }: { readonly above: readonly DriveEntry[]; rea
         ) : (
           [undefined, ...above.slice(-2)].map((folder) => (
             <li key={folder?.id ?? 0} className={crumbStyles["crumb"]}>
-              <Link {...addressOf(folder)} activeOptions={{ exact: true }} className={crumbStyles["link"]}>
+              <Link {...addressOf(folder, team)} activeOptions={{ exact: true }} className={crumbStyles["link"]}>
                 {folder?.name ?? "Trash"}
               </Link>
               <ChevronRight size={16} className={crumbStyles["divider"]} aria-hidden />
@@ -177,13 +230,15 @@ function TrashPath({ above, name }: { readonly above: readonly DriveEntry[]; rea
   );
 }
 
-function pageOf(page: ListTrashResponse): ListingPage<Uint8Array> {
+/** `isOfTeam`: all belongs to one team folder, so no row says that. */
+function pageOf(page: ListTrashResponse, isOfTeam: boolean): ListingPage<Uint8Array> {
+  const people = page.origins.map((origin) => peopleText(isOfTeam ? { ...origin, owner: undefined } : origin));
   const isExpiring = (page.retentionDays ?? 0) > 0;
   return {
     rows: page.entries.map((entry, row) => ({
       entry,
-      note: `${peopleText(page.origins[row])}${isExpiring ? `${expiryText(safeInteger(page.expiresAtMs[row] ?? 0n))} · ` : ""}${originText(page.origins[row])}`,
-      place: peopleText(page.origins[row]) + originText(page.origins[row]),
+      note: `${people[row] ?? ""}${isExpiring ? `${expiryText(safeInteger(page.expiresAtMs[row] ?? 0n))} · ` : ""}${originText(page.origins[row])}`,
+      place: (people[row] ?? "") + originText(page.origins[row]),
       atMs: safeInteger(entry.trashedAtMs),
     })),
     next: page.cursor.length > 0 ? page.cursor : undefined,

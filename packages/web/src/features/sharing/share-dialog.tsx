@@ -22,6 +22,7 @@ import { LinkSection } from "./link-section.tsx";
 import type { Access } from "./model/access.ts";
 import { RoleMenu } from "./role-menu.tsx";
 import styles from "./share-dialog.module.css";
+import { Ownership } from "./team-folders.tsx";
 import { useAccess } from "./use-access.ts";
 
 /** The most that one request takes. */
@@ -61,6 +62,7 @@ export function ShareDialog({ entryId }: { readonly entryId: number }): ReactNod
             )}
           </div>
           {mayShare && entry !== undefined && <LinkSection entry={entry} />}
+          {access !== undefined && <Ownership entryId={entryId} isInFolder={(entry?.parentId ?? 0) !== 0} />}
         </Dialog.Popup>
       </Dialog.Portal>
     </Dialog.Root>

@@ -13,6 +13,7 @@ import { ListingSheet, useListing, type ListingPage } from "../files/listing.tsx
 import { serverOrder } from "../files/model/entry-order.ts";
 import { setHidden } from "../files/received-shares.ts";
 import type { EntryAction } from "../files/row-source.ts";
+import { OffersButton } from "./transfer-dialog.tsx";
 
 const hiddenActions: readonly EntryAction[] = [
   ...openActions,
@@ -53,7 +54,13 @@ export function SharedWithMePage(): ReactNode {
   const toggle = (isHidden || hiddenCount > 0) && (
     <Button onClick={() => showHidden(!isHidden)}>{isHidden ? "Back" : `Hidden (${formatCount(hiddenCount)})`}</Button>
   );
-  return <ListingSheet title={title} source={source} listKey={title} buttons={toggle} />;
+  const buttons = (
+    <>
+      <OffersButton />
+      {toggle}
+    </>
+  );
+  return <ListingSheet title={title} source={source} listKey={title} buttons={buttons} />;
 }
 
 function receivedRow({ entry, owner }: ReceivedShare) {

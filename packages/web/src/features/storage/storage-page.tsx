@@ -9,6 +9,7 @@ import { Sheet, SheetTitle } from "../../ui/sheet.tsx";
 import { Switch } from "../../ui/switch.tsx";
 import { FileList, ViewButtons } from "../files/file-list.tsx";
 import { useListing, type ListingPage } from "../files/listing.tsx";
+import { TeamFoldersSection } from "../sharing/team-folders.tsx";
 import { ComesBack } from "./comes-back.tsx";
 import styles from "./storage-page.module.css";
 import { UnfinishedUploads } from "./unfinished-uploads.tsx";
@@ -24,6 +25,7 @@ export function StoragePage(): ReactNode {
     <Sheet title="Storage · Holdfast" lead={<SheetTitle>Storage</SheetTitle>}>
       <div ref={page} className={styles["page"]} tabIndex={0} role="region" aria-label="Storage">
         {usage !== undefined && <Sum usage={usage} breakdown={breakdown} />}
+        <TeamFoldersSection />
         <UnfinishedUploads onCancel={() => page.current?.focus()} />
         <div className={styles["columns"]}>
           <Largest />

@@ -5,6 +5,8 @@ import {
   Activity,
   ChartNoAxesGantt,
   Folder,
+  Folders,
+  Group,
   Layers,
   Link2,
   Network,
@@ -29,6 +31,8 @@ const pages: readonly { to: string; label: string; icon: typeof Layers }[] = [
   { to: "/admin/masters", label: "Masters", icon: Network },
   { to: "/admin/timeline", label: "Timeline", icon: ChartNoAxesGantt },
   { to: "/admin/people", label: "People", icon: Users },
+  { to: "/admin/groups", label: "Groups", icon: Group },
+  { to: "/admin/teams", label: "Team folders", icon: Folders },
   { to: "/admin/links", label: "Links", icon: Link2 },
   { to: "/admin/settings", label: "Settings", icon: Settings2 },
 ];

@@ -8,12 +8,14 @@ import { shownName, type Person } from "./person.ts";
 export function personActions(person: Person, isSelf: boolean): readonly MenuItem[] {
   const name = shownName(person);
   const userId = BigInt(person.userId);
-  const disable = (isDisabled: boolean) => () => admin.changeUser({ userId, isDisabled });
+  const enable = () => admin.changeUser({ userId, isDisabled: false });
   // The click that chose it would count as one outside the dialog and close it.
-  const open = (kind: "change" | "codes" | "remove") => () => void after(0, () => openPeopleDialog({ kind, person }));
+  const open = (kind: "change" | "codes" | "groups" | "disable" | "remove") => () =>
+    void after(0, () => openPeopleDialog({ kind, person }));
   const items: Readonly<Record<string, MenuItem>> = {
     change: { label: "Name, role and space…", onSelect: open("change") },
     codes: { label: "Codes for signing in…", onSelect: open("codes") },
+    groups: { label: "Groups…", onSelect: open("groups") },
     remove: { label: "Remove…", isDangerous: true, onSelect: open("remove") },
     invite: {
       label: "New invitation link",
@@ -33,20 +35,14 @@ export function personActions(person: Person, isSelf: boolean): readonly MenuIte
     },
     enable: {
       label: "Enable",
-      onSelect: () => void carryOut({ work: disable(false), done: `${name} can sign in again` }),
+      onSelect: () => void carryOut({ work: enable, done: `${name} can sign in again` }),
     },
-    disable: {
-      label: "Disable",
-      isDangerous: true,
-      startsGroup: true,
-      onSelect: () =>
-        void carryOut({ work: disable(true), done: `${name} can't sign in any more`, undo: disable(false) }),
-    },
+    disable: { label: "Disable…", isDangerous: true, startsGroup: true, onSelect: open("disable") },
   };
   const names = {
-    active: ["change", "codes", "password", ...(isSelf ? [] : ["signOut", "disable", "remove"])],
-    invited: ["change", "codes", "invite", "disable", "remove"],
-    disabled: ["change", "enable", "remove"],
+    active: ["change", "groups", "codes", "password", ...(isSelf ? [] : ["signOut", "disable", "remove"])],
+    invited: ["change", "groups", "codes", "invite", "disable", "remove"],
+    disabled: ["change", "groups", "enable", "remove"],
   }[person.standing];
   return names.flatMap((each) => items[each] ?? []);
 }

@@ -12,6 +12,8 @@ import { showToast } from "../../../ui/toast-store.ts";
 import { admin } from "../admin-client.ts";
 import { Problem } from "../actions/problem.tsx";
 import styles from "../actions/form.module.css";
+import { GroupsDialog } from "../teams/memberships.tsx";
+import { DisableDialog } from "./account-shares.tsx";
 import { CodesDialog } from "./codes-dialog.tsx";
 import { RemoveDialog } from "./remove-dialog.tsx";
 import { closePeopleDialog, invite, reloadPeople, usePeopleDialog, type IssuedLink } from "./people-store.ts";
@@ -25,6 +27,8 @@ export function PeopleDialogs(): ReactNode {
   if (dialog === undefined) return null;
   if (dialog.kind === "link") return <LinkDialog issued={dialog.issued} />;
   if (dialog.kind === "codes") return <CodesDialog person={dialog.person} />;
+  if (dialog.kind === "groups") return <GroupsDialog person={dialog.person} onClose={closePeopleDialog} />;
+  if (dialog.kind === "disable") return <DisableDialog person={dialog.person} />;
   if (dialog.kind === "remove") return <RemoveDialog person={dialog.person} />;
   return dialog.kind === "invite" ? <InviteDialog /> : <ChangeDialog person={dialog.person} />;
 }

@@ -19,7 +19,7 @@ export interface IssuedLink {
 
 export type PeopleDialog =
   | { readonly kind: "invite" }
-  | { readonly kind: "change" | "codes" | "remove"; readonly person: Person }
+  | { readonly kind: "change" | "codes" | "groups" | "disable" | "remove"; readonly person: Person }
   | { readonly kind: "link"; readonly issued: IssuedLink };
 
 export const usePeopleDialog = create<{ readonly dialog: PeopleDialog | undefined }>(() => ({ dialog: undefined }));
@@ -48,16 +48,15 @@ export function closePeopleDialog(): void {
   usePeopleDialog.setState({ dialog: undefined });
 }
 
-/** Changes something, says so and loads the accounts again. `undo` takes it back. */
+/** Changes something, says so and loads the accounts again. */
 export async function carryOut(change: {
   readonly work: () => Promise<unknown>;
   readonly done: string;
-  readonly undo?: () => Promise<unknown>;
 }): Promise<void> {
-  const { work, done, undo } = change;
+  const { work, done } = change;
   try {
     await work();
-    showToast(done, undo === undefined ? {} : { undo: () => undo().then(reloadPeople) });
+    showToast(done);
     await reloadPeople();
   } catch (thrown) {
     showFailure(thrown);

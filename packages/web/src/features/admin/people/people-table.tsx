@@ -71,7 +71,7 @@ function PersonRow({ person }: { readonly person: Person }): ReactNode {
         {factorsOf(person) || <span className={styles["quiet"]}>none</span>}
       </td>
       <td role="cell" data-title="Stored">
-        <Stored person={person} />
+        <Stored {...person} />
       </td>
       <td role="cell" data-title="Signed in">
         <SignedIn person={person} />
@@ -100,7 +100,8 @@ function Standing({ person }: { readonly person: Person }): ReactNode {
   return <span className={styles["sub"]}>○ invited, {formatDuration(leftMs)} left</span>;
 }
 
-function Stored({ person: { usedBytes, quotaBytes } }: { readonly person: Person }): ReactNode {
+/** What an account or a team folder stores; with a quota also as a bar. */
+export function Stored({ usedBytes, quotaBytes }: Pick<Person, "usedBytes" | "quotaBytes">): ReactNode {
   if (quotaBytes === 0) return formatBytes(usedBytes);
   const percent = Math.min(100, (usedBytes / quotaBytes) * 100);
   return (

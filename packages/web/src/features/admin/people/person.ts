@@ -70,7 +70,8 @@ export function matching(people: readonly Person[], text: string): readonly Pers
   });
 }
 
-function folded(text: string): string {
+/** Without case and accents. */
+export function folded(text: string): string {
   return text.normalize("NFD").replaceAll(/\p{M}/gu, "").toLowerCase();
 }
 

@@ -8,6 +8,7 @@ import { showToast } from "../../../ui/toast-store.ts";
 import { admin } from "../admin-client.ts";
 import { Problem } from "../actions/problem.tsx";
 import styles from "../actions/form.module.css";
+import { AccountShares } from "./account-shares.tsx";
 import { closePeopleDialog, reloadPeople, usePeople } from "./people-store.ts";
 import { shownName, type Person } from "./person.ts";
 
@@ -21,18 +22,18 @@ export function RemoveDialog({ person }: { readonly person: Person }): ReactNode
   const name = shownName(person);
   const isEmpty = person.standing === "invited" && person.usedBytes === 0;
   const newOwner = others.find(({ email }) => email === newOwnerEmail.trim().toLowerCase());
-  const remove = async () => {
+  const remove = async (endsShares: boolean) => {
     const heirId = BigInt(isEmpty ? 0 : (newOwner?.userId ?? 0));
-    const { folderName } = await admin.removeUser({ userId: BigInt(person.userId), heirId });
+    const { folderName } = await admin.removeUser({ userId: BigInt(person.userId), heirId, endsShares });
     closePeopleDialog();
     const detail = newOwner === undefined || isEmpty ? "" : `${shownName(newOwner)} has the files in “${folderName}”.`;
     showToast(`${name} was removed`, { detail });
     await reloadPeople();
   };
   const { mutate, error, isPending } = useMutation({ mutationFn: remove });
-  const submit = (event: FormEvent) => {
+  const submit = (event: FormEvent<HTMLFormElement>) => {
     event.preventDefault();
-    mutate();
+    mutate(new FormData(event.currentTarget).get("shares") === "end");
   };
   return (
     <Modal
@@ -80,6 +81,7 @@ export function RemoveDialog({ person }: { readonly person: Person }): ReactNode
             </span>
           </label>
         )}
+        <AccountShares person={person} keeping="They go on working, under the new owner." />
         <Problem text={problemOf(error)} />
       </form>
     </Modal>

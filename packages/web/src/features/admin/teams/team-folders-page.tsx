@@ -1,0 +1,158 @@
+import { formatBytes, HoldfastError, listWords } from "@holdfast/base";
+import type { TeamFolder } from "@holdfast/proto/master/v1/master";
+import { Plus } from "lucide-react";
+import { useState, type ReactNode } from "react";
+import { formatCount, formatItems } from "../../../lib/format.ts";
+import { nameOf } from "../../../lib/profile-words.ts";
+import { useQuery } from "../../../lib/query.ts";
+import { randomHex } from "../../../lib/random.ts";
+import { Button } from "../../../ui/button.tsx";
+import { teamAdmin } from "../admin-client.ts";
+import { AdminSheet } from "../parts/admin-sheet.tsx";
+import { usePeople } from "../people/people-store.ts";
+import { Stored } from "../people/people-table.tsx";
+import { quotaFromText, quotaToText } from "../people/person.ts";
+import { useGroups } from "./memberships.tsx";
+import { Field, FormDialog, NamedTable, type NamedRow } from "./parts.tsx";
+import styles from "./teams.module.css";
+
+const refreshMs = 30_000;
+
+/** `/admin/teams`: the folders that belong to no person. */
+export function TeamFoldersPage(): ReactNode {
+  const { data: teamFolders, error } = useQuery({
+    queryKey: ["admin", "team folders"],
+    queryFn: async () => (await teamAdmin.listAllTeamFolders({})).teamFolders,
+    refetchInterval: refreshMs,
+  });
+  const [dialog, show] = useState<ReactNode>();
+  const close = () => show(undefined);
+  const rowOf = (team: TeamFolder): NamedRow => {
+    const props = { team, onClose: close };
+    const appoint = { label: "Appoint a manager…", onSelect: () => show(<AppointDialog {...props} />) };
+    return {
+      name: team.name,
+      cells: [
+        listWords(team.managers.map(nameOf)) || <span className={styles["warning"]}>◐ none is left</span>,
+        formatCount(team.memberCount),
+        <Stored key="stored" usedBytes={Number(team.usedBytes)} quotaBytes={Number(team.quotaBytes)} />,
+      ],
+      actions: [
+        ...(team.managers.length === 0 ? [appoint] : []),
+        { label: "Name and space…", onSelect: () => show(<SettingsDialog {...props} />) },
+        { label: "Remove…", isDangerous: true, onSelect: () => show(<RemoveDialog {...props} />) },
+      ],
+    };
+  };
+  return (
+    <AdminSheet
+      title="Team folders"
+      actions={
+        <Button look="primary" data-main-action onClick={() => show(<SettingsDialog onClose={close} />)}>
+          <Plus size={16} aria-hidden />
+          New team folder
+        </Button>
+      }
+    >
+      <NamedTable
+        label="Team folders"
+        titles={["Managers", "Members", "Stored"]}
+        rows={teamFolders?.map(rowOf)}
+        error={error}
+        empty="No team folders yet. A team folder belongs to no person: it has its own space and trash, and stays when people leave."
+      />
+      {dialog}
+    </AdminSheet>
+  );
+}
+
+interface TeamDialogProps {
+  readonly team: TeamFolder;
+  readonly onClose: () => void;
+}
+
+/** Without a team it makes one. */
+function SettingsDialog({ team, onClose }: Partial<TeamDialogProps> & Pick<TeamDialogProps, "onClose">): ReactNode {
+  const save = async (field: (name: string) => string) => {
+    const quota = quotaFromText(field("quota"));
+    if (quota === undefined) throw new HoldfastError("invalidArgument", "The space is not a number of GB, such as 50.");
+    const settings = { name: field("name"), quotaBytes: BigInt(quota) };
+    if (team !== undefined) await teamAdmin.changeTeamFolder({ teamId: team.teamId, ...settings });
+    else await teamAdmin.createTeamFolder({ requestId: randomHex(), ...settings, managerName: field("manager") });
+    return `${settings.name} was ${team === undefined ? "made" : "changed"}`;
+  };
+  const [title, verb] = team === undefined ? ["New team folder", "Create team folder"] : [team.name, "Save"];
+  return (
+    <FormDialog title={title} verb={verb} save={save} onClose={onClose}>
+      <Field label="Name" name="name" defaultValue={team?.name} maxLength={100} required />
+      <Field
+        label="Space in GB"
+        name="quota"
+        inputMode="decimal"
+        placeholder="No limit"
+        defaultValue={quotaToText(Number(team?.quotaBytes ?? 0))}
+        hint="For files, their older versions and the trash."
+      />
+      {team === undefined && <ManagerField hint="They add the members. You get no access by making it." />}
+    </FormDialog>
+  );
+}
+
+function ManagerField({ hint }: { readonly hint: string }): ReactNode {
+  const people = (usePeople().data ?? []).filter(({ standing }) => standing !== "disabled");
+  const groups = (useGroups().data ?? []).map(({ name }) => ({ value: name, label: "Group" }));
+  const suggestions = [...people.map(({ email, name }) => ({ value: email, label: name })), ...groups];
+  return (
+    <Field
+      label="Manager"
+      name="manager"
+      placeholder="E-mail address or group"
+      required
+      hint={hint}
+      suggestions={suggestions}
+    />
+  );
+}
+
+function AppointDialog({ team: { teamId, name }, onClose }: TeamDialogProps): ReactNode {
+  const save = async (field: (name: string) => string) => {
+    await teamAdmin.appointManager({ teamId, managerName: field("manager") });
+    return `${field("manager")} manages ${name} now`;
+  };
+  return (
+    <FormDialog title={`Appoint a manager of ${name}`} verb="Appoint" save={save} onClose={onClose}>
+      <ManagerField hint="They get all of its files. Its members see that you appointed them." />
+    </FormDialog>
+  );
+}
+
+function RemoveDialog({ team, onClose }: TeamDialogProps): ReactNode {
+  const { teamId, name, managers } = team;
+  const isEmpty = team.entryCount === 0n;
+  const save = async (field: (name: string) => string) => {
+    const { folderName } = await teamAdmin.removeTeamFolder({ teamId, heirEmail: field("heir") });
+    return isEmpty ? `${name} was removed` : `${field("heir")} has the files in “${folderName}”`;
+  };
+  const suggestions = managers.flatMap(({ email, name: label }) => (email === "" ? [] : { value: email, label }));
+  const held = `${formatItems(Number(team.entryCount), "item")}, ${formatBytes(Number(team.usedBytes))}`;
+  const text = isEmpty
+    ? "It and its trash are empty."
+    : "Nothing is deleted. It becomes a folder of one of its managers, who also gets its trash. Members and links keep their access.";
+  return (
+    <FormDialog title={`Remove ${name}?`} text={text} verb="Remove" isDangerous save={save} onClose={onClose}>
+      {!isEmpty && (
+        <Field
+          label={`The manager who gets it (${held})`}
+          name="heir"
+          type="email"
+          required
+          defaultValue={suggestions[0]?.value}
+          suggestions={suggestions}
+          hint={
+            managers.length === 0 ? "It has no manager. Appoint one first." : "It counts for their space from then on."
+          }
+        />
+      )}
+    </FormDialog>
+  );
+}

@@ -1,0 +1,28 @@
+import { createClient } from "@connectrpc/connect";
+import { TeamService } from "@holdfast/proto/sharing/v1/teams";
+import { useQuery, useRefetchOnChange } from "../../lib/query.ts";
+import { translated, transport } from "../../lib/rpc.ts";
+import { useThrottled } from "../../ui/use-throttled.ts";
+import { useDrive } from "../files/drive-store.ts";
+
+export const teams = translated(createClient(TeamService, transport));
+
+const reloadEveryMs = 1000;
+
+/** The team folders of which the user is a member. */
+export function useTeamFolders() {
+  return useLive("team folders", async (signal) => (await teams.listTeamFolders({}, { signal })).teamFolders);
+}
+
+/** The transfers that wait for the user, and those that the user has offered. */
+export function useOffers() {
+  return useLive("offers", async (signal) => (await teams.listTransferOffers({}, { signal })).offers);
+}
+
+/** Loads again after shares have changed. */
+function useLive<Data>(name: string, load: (signal: AbortSignal) => Promise<Data>) {
+  const query = useQuery({ queryKey: [name], queryFn: ({ signal }) => load(signal) });
+  const sharingCount = useDrive((state) => state.sharingCount);
+  useRefetchOnChange(query, useThrottled(sharingCount, reloadEveryMs));
+  return query;
+}
