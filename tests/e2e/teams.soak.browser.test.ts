@@ -1,0 +1,83 @@
+import { must } from "@holdfast/base";
+import type { Page } from "playwright-core";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { axeFindings } from "./src/accessibility.ts";
+import { goWithin, mustSkipBrowser, rowOf } from "./src/browser.ts";
+import { guest, seedAccount, startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
+
+/** The pages for what `packages/cli/src/commands/team.io.test.ts` does on the command line. The tests run in order. */
+describe.skipIf(mustSkipBrowser("teams"))("groups, team folders and transfers", () => {
+  let shown: ClusterPage;
+  let admin: Page;
+  let member: Page;
+
+  beforeAll(async () => {
+    shown = await startClusterPage();
+    admin = (await shown.enter({ path: "/admin/groups" })).page;
+    member = (await shown.enter({ account: guest, path: "/shared" })).page;
+  });
+  afterAll(async () => shown.stop());
+
+  const press = (page: Page, name: string) => page.getByRole("button", { name, exact: true }).click();
+  const fill = (label: string, text: string) => admin.getByLabel(label, { exact: true }).fill(text);
+  const submit = async (verb: string) => {
+    await press(admin, verb);
+    await admin.getByRole("dialog").waitFor({ state: "detached" });
+  };
+  const choose = async (name: string, action: string) => {
+    await press(admin, `Actions on ${name}`);
+    await admin.getByRole("menuitem", { name: action }).click();
+  };
+  const idOf = async (path: string) => must(await shown.find(path), "the entry is there").entryId;
+
+  test("a group manages a team folder, and its member has the trash", async () => {
+    await press(admin, "New group");
+    await fill("Name", "Board");
+    await submit("Create group");
+    await choose("Board", "Members");
+    for (const { email } of [seedAccount, guest]) await admin.getByRole("checkbox", { name: email }).check();
+    await submit("Save");
+    await goWithin(admin, "/admin/teams");
+    await press(admin, "New team folder");
+    await fill("Name", "Studio");
+    await fill("Manager", "Board");
+    await submit("Create team folder");
+    await rowOf(member, "Studio").waitFor();
+
+    const id = await shown.makeFolder("Drafts", await idOf("/Shared with me/Studio"));
+    await shown.cluster.gateway.files(shown.cluster.caller, shown.cluster.scope()).remove({ id });
+    await member.setViewportSize({ width: 390, height: 700 });
+    await goWithin(member, "/trash");
+    await press(member, "Whose trash: My files");
+    await member.getByRole("menuitem", { name: "Studio" }).click();
+    await rowOf(member, "Drafts").waitFor();
+    await press(member, "Restore Drafts");
+    await expect.poll(() => shown.names("/Shared with me/Studio")).toEqual(["Drafts"]);
+  });
+
+  test("line 5: a folder is offered and accepted, and its former owner's open page follows", async () => {
+    await goWithin(member, "/shared");
+    await goWithin(admin, `/f/${await idOf("/Recipes")}`);
+    await press(admin, "Share");
+    await press(admin, "Transfer ownership…");
+    await admin.getByLabel("New owner").fill(guest.email);
+    await submit("Transfer");
+    await press(member, "Offers (1)");
+    await member.getByRole("button", { name: "Accept Recipes" }).waitFor();
+    expect(await axeFindings(member, "[role=dialog]")).toEqual([]);
+    await press(member, "Accept Recipes");
+    await admin.getByRole("navigation", { name: "Breadcrumb" }).getByText("Shared with me").waitFor();
+  });
+
+  test("line 5: the administrator sees what an account shares, and ends it with the account", async () => {
+    await goWithin(admin, "/admin/people");
+    await choose(guest.email, "Groups");
+    await admin.getByRole("checkbox", { name: "Board" }).uncheck();
+    await submit("Save");
+    await choose(guest.email, "Disable");
+    await admin.getByText(`They share 1 item with ${seedAccount.email}`).waitFor();
+    await admin.getByRole("radio", { name: "End them all" }).check();
+    await submit("Disable");
+    expect(await shown.names("/Shared with me")).toEqual(["Studio"]);
+  });
+});
