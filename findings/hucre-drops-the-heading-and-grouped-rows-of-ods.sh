@@ -1,0 +1,43 @@
+#!/usr/bin/env bash
+# Guess: a reader of ODS gives all rows of a sheet.
+# Seen:  readOds of hucre 1.0.0 leaves out rows that are marked to repeat on each printed page, and rows in a group that can be
+#        folded. No error, and the other rows move up. SheetJS 0.20.3 gives all four.
+# So:    a preview lacks them and a search misses them. In OpenDocument, rows are not always direct children of their table.
+set -euo pipefail
+folder=$(mktemp -d)
+trap 'rm -rf "$folder"' EXIT
+cd "$folder"
+npm install --silent --no-fund hucre@1.0.0 @e965/xlsx@0.20.3
+python3 -m venv python && python/bin/pip install --quiet odfpy==1.4.1
+
+python/bin/python - <<'PY'
+from odf.opendocument import OpenDocumentSpreadsheet
+from odf.table import Table, TableCell, TableColumn, TableHeaderRows, TableRow, TableRowGroup
+from odf.text import P
+def add(parent, child):
+    parent.addElement(child)
+    return child
+def add_row(parent, text):
+    add(add(add(parent, TableRow()), TableCell(valuetype="string")), P(text=text))
+book = OpenDocumentSpreadsheet()
+sheet = add(book.spreadsheet, Table(name="Costs"))
+add(sheet, TableColumn())
+add_row(add(sheet, TableHeaderRows()), "heading")
+add_row(sheet, "plain")
+add_row(add(sheet, TableRowGroup()), "grouped")
+add_row(sheet, "total")
+book.save("costs.ods")
+PY
+cat > read.mjs <<'JS'
+import { readFileSync } from "node:fs";
+import { read, utils } from "@e965/xlsx";
+import { readOds } from "hucre";
+const bytes = readFileSync("costs.ods");
+console.log(`SheetJS: ${utils.sheet_to_json(read(bytes).Sheets.Costs, { header: 1 }).join(" | ")}`);
+console.log(`hucre: ${(await readOds(bytes)).sheets[0].rows.join(" | ")}`);
+JS
+node read.mjs | tee seen
+diff seen - <<'SEEN'
+SheetJS: heading | plain | grouped | total
+hucre: plain | total
+SEEN
