@@ -1,5 +1,6 @@
 import { safeInteger } from "@holdfast/base";
 import type { Notification } from "@holdfast/proto/master/v1/master";
+import { ProfileKind } from "@holdfast/proto/model/v1/model";
 import type { ListNotificationsResponse } from "@holdfast/proto/sharing/v1/activity";
 import { Link } from "@tanstack/react-router";
 import { Bell } from "lucide-react";
@@ -7,9 +8,9 @@ import { useEffect, useId, useRef, useState, type ReactNode } from "react";
 import { activityClient } from "../../lib/activity-client.ts";
 import { isRetryable } from "../../lib/failure.ts";
 import { formatMoment, formatWhen } from "../../lib/format.ts";
-import { initialsOf } from "../../lib/initials.ts";
 import { randomHex } from "../../lib/random.ts";
 import { delay } from "../../lib/time.ts";
+import { Avatar } from "../../ui/avatar.tsx";
 import { IconButton } from "../../ui/button.tsx";
 import { showFailure } from "../../ui/failure-toast.ts";
 import { useNow } from "../../ui/use-now.ts";
@@ -135,10 +136,10 @@ function Item({ notification: { who, text, entryId, folderId, ...rest }, isNew, 
       params={{ folderId: String(folderId) }}
       search={entryId === folderId ? {} : { preview: safeInteger(entryId) }}
       className={styles["item"]}
-      data-initials={initialsOf({ name: who.replace(/@.*| \(visitor\)$/, ""), email: who })}
       onClick={onFollow}
     >
-      <span>
+      <Avatar profile={rest.actor ?? { id: 0n, kind: ProfileKind.PERSON, name: "", email: who }} sizePx={32} />
+      <span className={styles["words"]}>
         <b>
           <bdi>{who}</bdi>
         </b>{" "}

@@ -2,7 +2,7 @@ import { asAccount, roleOf, roles, sharedWithMeId, sharedWithMeName } from "@hol
 import type { Notification } from "@holdfast/proto/master/v1/master";
 import { EntryKind } from "@holdfast/proto/model/v1/model";
 import type { PlainOf } from "@holdfast/proto/plain";
-import { groupTable, profileName } from "../../kernel/groups.ts";
+import { groupTable, profileName, profileOf } from "../../kernel/groups.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { asRole, counted, subjectOf } from "../activity/sentences.ts";
 import { viewOf } from "../entries/access.ts";
@@ -45,18 +45,26 @@ export function notificationsFor(
     const groupName = kind === "shared" ? tables.get(groupTable, [one.granteeId])?.name : undefined;
     const whom = groupName === undefined ? owner : `your group ${groupName}`;
     const words = { who: subjectOf(tables, one, userId), text: predicateOf(one, name, whom) };
-    shown.push({ number, kind, atMs, ...words, isUnread: number > readThroughNumber, ...place });
+    shown.push({
+      number,
+      kind,
+      atMs,
+      actor: profileOf(tables, one.actorId),
+      ...words,
+      isUnread: number > readThroughNumber,
+      ...place,
+    });
   }
   return shown;
 }
 
 /** Where a notification leads a person, what they call that, and who gets it. Undefined if it is not for them any more. */
-function targetOf(tables: TableReader, userId: number, { kind, entryId }: StoredNotification) {
+function targetOf(tables: TableReader, userId: number, { kind, entryId, actorId }: StoredNotification) {
   const principal = asAccount(userId);
   const nameOfOwner = (id: number) => (id === userId ? "you" : `the team folder ${profileName(tables, id)}`);
   if (kind === "offered") {
     const open = offerOf("accept", entryId)(tables, principal);
-    if (!open.ok) return undefined;
+    if (!open.ok || open.value.offer.userId !== actorId) return undefined;
     const place = { entryId: sharedWithMeId, folderId: sharedWithMeId, path: `/${sharedWithMeName}` };
     return { ...place, name: `“${open.value.found.entry.name}”`, owner: nameOfOwner(open.value.offer.receiverId) };
   }
