@@ -57,6 +57,8 @@ it("tells who did what, to a file and in the folders above it", () => {
 
 it("line 11: a guest learns nothing about other folders, or from before the share", () => {
   const { world, ann, bob, secret, plans, other, share, move, lines } = setUp();
+  const granteeIds = [world.user("eve@example.org").userId];
+  world.must({ kind: "setShares", userId: ann, entryId: plans, granteeIds, granteeNames: [], role: roles.viewer });
   world.file(ann, plans, "early");
   const inner = world.folder(ann, other, "Inner");
   share(plans, roles.viewer);
