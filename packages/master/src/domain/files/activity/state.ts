@@ -61,8 +61,9 @@ export interface ActivityRow {
   readonly items: readonly ActivityItem[];
 }
 
-/** The actors that are no account: all visitors of links, and the cluster itself. No account reaches the second id. */
+/** The actor that stands for all visitors of links. */
 export const visitorActorId = 0;
+/** The actor of what the cluster does by itself. No account reaches this id. */
 export const clusterActorId = 2 ** 52;
 
 /** What happened to an owner's files; key: owner, actor, a running number. */
@@ -129,6 +130,7 @@ export const ownerActivityTable = defineTable({
 /** The owners that have activity; keys by `oldestFirstKey` of `tidyAtMs`. */
 export const tidyingSet: OrderedSet = { family: orderedFamily.activityTidying, group: 0 };
 
+/** So long the name of a permanently deleted entry can stay. */
 export const tidyIntervalMs = 86_400_000;
 
 /** All rows of an owner, each actor's oldest first. */

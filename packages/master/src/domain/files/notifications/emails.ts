@@ -20,8 +20,9 @@ import { idAtEnd, idKey } from "../../store/time-key.ts";
 import { notificationsFor, storedFor } from "./inbox.ts";
 import { changeRecipient, dueEmailsSet, notificationCounter, recipientOf, waitingEmailsSet } from "./state.ts";
 
-/** A person gets an e-mail at most so often, and at most so many in a day. Each tells all that is new. */
+/** A person gets an e-mail at most so often. Each tells all that is new. */
 export const emailPauseMs = 10 * 60_000;
+/** For one person, in any 24 hours. */
 export const dailyEmailsMax = 10;
 const dayMs = 86_400_000;
 const claimedAtOnceMax = 20;
