@@ -72,9 +72,11 @@ export function formatDate(atMs: number): string {
   return atMs <= 0 ? "–" : dateFormat(atMs);
 }
 
-/** The last minute before an end, so that the end of a day is named by that day: "31 January 2027 at 23:59". */
+const minuteFormat = dateFormatOf({ dateStyle: "medium", timeStyle: "short" });
+
+/** The last minute before an end, so that the end of a day is named by that day: "31 Jan 2027, 23:59". */
 export function formatLastMinute(endsAtMs: number): string {
-  return formatDate(endsAtMs - 1);
+  return minuteFormat(endsAtMs - 1);
 }
 
 const exactFormat = dateFormatOf({ dateStyle: "medium", timeStyle: "medium" });

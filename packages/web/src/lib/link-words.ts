@@ -19,14 +19,14 @@ export function obstacleOf({ state }: Pick<Link, "state">): string {
   return obstacles[state] ?? "It is unknown whether it works";
 }
 
-/** "12 visits, last yesterday", or what an upload-only link has received. */
+/** "12 visits · last used yesterday", or what an upload-only link has received. */
 export function usageOf(link: Link, nowMs: number): string {
   if (link.visitCount === 0) return "Not used yet";
   const used =
     link.uploadedFileCount === 0
       ? formatItems(link.visitCount, "visit")
       : `${formatItems(link.uploadedFileCount, "file")} received (${formatBytes(Number(link.uploadedBytes))})`;
-  return `${used}, last ${formatWhen(Number(link.lastVisitAtMs), nowMs)}`;
+  return `${used} · last used ${formatWhen(Number(link.lastVisitAtMs), nowMs)}`;
 }
 
 /** "2 of 5 visitors"; empty without a limit. */

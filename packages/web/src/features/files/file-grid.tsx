@@ -1,4 +1,5 @@
 import { lazy, Suspense, useEffect, useRef, type ReactNode } from "react";
+import { isLinkPage } from "../../lib/base-path.ts";
 import { useMedia } from "../../ui/use-media.ts";
 import { useVisibleLines } from "../../ui/use-visible-lines.ts";
 import { ColumnHeaders } from "./column-headers.tsx";
@@ -36,7 +37,9 @@ export function FileGrid({ list, isViewing }: { readonly list: List; readonly is
   const scroller = useRef<HTMLDivElement>(null);
   const width = useElementWidth(scroller);
   const { columns, lineHeightPx } =
-    layout === "list" ? listLayout(isNarrow, hasNotes) : cellLayout(width, isNarrow ? "phone" : "wide");
+    layout === "list"
+      ? listLayout(isNarrow, hasNotes)
+      : cellLayout(width, isNarrow ? "phone" : isLinkPage ? "large" : "wide");
   const count = rows.count ?? 0;
   const lines = Math.ceil(count / columns);
   const focusRow = selection.focusId === undefined ? -1 : (rows.rowOf(selection.focusId) ?? -1);

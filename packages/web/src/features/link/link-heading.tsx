@@ -19,7 +19,7 @@ interface LinkHeadingProps {
 /** Who shares what, and until when. */
 export function LinkHeading({ link, facts, children }: LinkHeadingProps): ReactNode {
   const { sharerName: name, expiresAtMs, isUploadOnly } = link;
-  const until = expiresAtMs === 0 ? "" : `${isUploadOnly ? "open" : "here"} until ${formatLastMinute(expiresAtMs)}`;
+  const until = expiresAtMs === 0 ? "" : `until ${formatLastMinute(expiresAtMs)}`;
   return (
     <div className={styles["heading"]}>
       <title>{`${link.name} · Holdfast`}</title>

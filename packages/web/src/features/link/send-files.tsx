@@ -43,7 +43,7 @@ export function SendFiles({ link }: { readonly link: OpenLink }): ReactNode {
     <main className={styles["send"]}>
       <div className={styles["column"]}>
         <LinkHeading link={link} facts={`Room for ${formatBytes(link.uploadBytesLeft)}`}>
-          <h1>Send files to “{name}”</h1>
+          <h1>{link.sharerName === "" ? `Send files to “${name}”` : name}</h1>
         </LinkHeading>
         <div className={form["field"]}>
           <label htmlFor="sender">Your name (optional)</label>
@@ -80,7 +80,7 @@ function DropPlace({ link }: { readonly link: OpenLink }): ReactNode {
   const Icon = isDone ? Check : Upload;
   const arrived = `${formatItems(summary.done, "file")} (${formatBytes(summary.totalBytes)}) ${summary.done === 1 ? "has" : "have"} arrived`;
   return (
-    <div className={`${styles["place"]} ${isDone ? styles["thanks"] : ""}`}>
+    <div className={`${styles["place"]} ${isDone ? styles["thanks"] : summary.total > 0 ? styles["busy"] : ""}`}>
       <span className={styles["symbol"]}>
         <Icon size={24} strokeWidth={1.75} aria-hidden />
       </span>

@@ -140,12 +140,12 @@ export function PasswordForm({ onSave, ...rest }: PasswordFormProps): ReactNode 
 
 function VisitorsSetting({ link, save, onClose }: SettingProps): ReactNode {
   const [text, setText] = useState(String(link.visitorsMax || 1));
-  const first = link.isUploadOnly ? "first upload" : "first preview or download";
+  const [first, span] = link.isUploadOnly ? ["upload", "a week"] : ["preview or download", "12 hours"];
   return (
     <SettingForm
       label="Visitors at most"
       input={{ type: "number", min: 1, max: 1000, value: text, onChange: ({ target }) => setText(target.value) }}
-      hint={`A visitor counts with their ${first}, and can go on for 12 hours. Opening the address costs nothing.`}
+      hint={`A visitor counts with their first ${first}, and can go on for ${span}. Opening the address costs nothing.`}
       onSave={() => save({ visitorsMax: Number(text) })}
       onRemove={link.visitorsMax > 0 ? () => save({ visitorsMax: 0 }) : undefined}
       onClose={onClose}

@@ -5,6 +5,7 @@
  */
 import { parseObject } from "@holdfast/base";
 import { createStore, delMany, entries, keys, set } from "idb-keyval";
+import { isLinkPage } from "../../lib/base-path.ts";
 import { randomHex } from "../../lib/random.ts";
 import { heldNames, holdName } from "../../lib/tab-lock.ts";
 import { nowMs } from "../../lib/time.ts";
@@ -69,8 +70,9 @@ export class BatchLog {
   }
 
   /** The file with this path is stored. */
-  done(path: string): void {
+  done(path: string, file: File): void {
     if (this.#hasHandles) this.#donePaths.push(path);
+    if (isLinkPage) this.#donePaths.push(sentKey(path, file));
   }
 
   save(progress: BatchProgress, isClosed: boolean): void {
@@ -129,6 +131,22 @@ export async function loadHandles({ batchKey, hasHandles }: SavedBatch): Promise
   return { roots: saved.roots, donePaths: new Set(paths) };
 }
 
+/**
+ * Tells which files interrupted batches have stored. A link's visitor can't compare with the folder, and a file that is sent
+ * again would be kept twice.
+ */
+export async function loadSentFiles(account: string): Promise<(path: string, file: File) => boolean> {
+  const batchKeys = new Set(savedBatches(account).map(({ batchKey }) => batchKey));
+  const all = batchKeys.size === 0 ? [] : await entries<string, readonly string[]>(store).catch(() => []);
+  const sent = new Set(all.flatMap(([key, part]) => (batchKeys.has(key.slice(0, key.indexOf("/"))) ? part : [])));
+  return (path, file) => sent.has(sentKey(path, file));
+}
+
+/** No path begins with a slash. */
+function sentKey(path: string, { size, lastModified }: File): string {
+  return `/${size}/${lastModified}/${path}`;
+}
+
 /** These names were dropped on the target again, so earlier batches don't miss them any more. */
 export function takeOver({ account, parentId }: BatchTarget, dropped: ReadonlySet<string>): void {
   for (const batch of savedBatches(account)) {
@@ -146,7 +164,7 @@ export function forgetBatch(batch: Pick<SavedBatch, "batchKey" | "hasHandles">):
 
 function remove({ batchKey, hasHandles }: Pick<SavedBatch, "batchKey" | "hasHandles">): void {
   inStorage(() => localStorage.removeItem(prefix + batchKey));
-  if (!hasHandles) return;
+  if (!hasHandles && !isLinkPage) return;
   const isOwn = (key: string) => key.split("/")[0] === batchKey;
   keys<string>(store)
     .then((all) => delMany(all.filter(isOwn), store))

@@ -1,5 +1,6 @@
 import { backOffMs, isHoldfastError } from "@holdfast/base";
 import { create } from "zustand";
+import { isLinkPage } from "../../lib/base-path.ts";
 import { explainFailure, isRetryable } from "../../lib/failure.ts";
 import { randomFraction, randomHex } from "../../lib/random.ts";
 import { drive, fromConnect, reportSignedOut } from "../../lib/rpc.ts";
@@ -16,6 +17,7 @@ import { classifyFailure, sendRequest, type ItemEffect, type RequestOutcome } fr
 import { forgetUpload, recallUpload, rememberUpload, type FileIdentity } from "./upload-memory.ts";
 import { BatchLog, takeOver, type BatchTarget, type SavedBatch, type SavedHandles } from "./saved-batches.ts";
 import { tellIfOvertaken } from "./overtaken.ts";
+import { withoutSent } from "./sent-files.ts";
 import { checkRoom } from "./short-room.ts";
 import { chunkFiles, join, walkEntries, walkHandles, type WalkChunk } from "./walk-drop.ts";
 
@@ -103,7 +105,7 @@ export async function takeOffer(
   const log = new BatchLog(target);
   if (offer.handles !== undefined) log.keepHandles(offer.handles);
   await queueFiles(
-    { ...target, chunks, unreadable },
+    { ...target, chunks: isLinkPage ? withoutSent(chunks, account, log) : chunks, unreadable },
     { log, earlierCount: 0, isCounted: false, replaced: offer.replaced },
     partSizeBytes,
   );
@@ -264,7 +266,7 @@ function onOutcome(item: UploadItem, outcome: RequestOutcome): void {
 }
 
 function finish(item: UploadItem): void {
-  openBatches.get(item.batchId)?.log.done(join(item.folderPath, item.name));
+  openBatches.get(item.batchId)?.log.done(join(item.folderPath, item.name), fileOf(item));
   if (identities.delete(item.id)) forgetUpload(item.uploadId);
   stops.delete(item.id);
 }

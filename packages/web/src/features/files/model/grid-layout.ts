@@ -4,12 +4,12 @@ export interface GridLayout {
   readonly lineHeightPx: number;
 }
 
-const cellWidthMinPx = 178;
 const gapPx = 4;
-/** Spacing around and below the picture in a cell. */
+/** The least width of a cell, and the spacing around and below its picture. */
 const sizes = {
-  wide: { paddingPx: 16, belowPx: 68, edgePx: 24 },
-  phone: { paddingPx: 12, belowPx: 62, edgePx: 16 },
+  large: { cellWidthMinPx: 250, paddingPx: 16, belowPx: 68, edgePx: 24 },
+  wide: { cellWidthMinPx: 178, paddingPx: 16, belowPx: 68, edgePx: 24 },
+  phone: { cellWidthMinPx: 178, paddingPx: 12, belowPx: 62, edgePx: 16 },
 } as const;
 
 /** One entry per line. `hasNotes`: a second line of text is below each name. */
@@ -19,7 +19,7 @@ export function listLayout(isNarrow: boolean, hasNotes = false): GridLayout {
 
 /** Pictures with a ratio of 4:3, at least two per line. `widthPx`: width of the scrolling area. */
 export function cellLayout(widthPx: number, size: keyof typeof sizes): GridLayout {
-  const { paddingPx, belowPx, edgePx } = sizes[size];
+  const { cellWidthMinPx, paddingPx, belowPx, edgePx } = sizes[size];
   const innerPx = Math.max(0, widthPx - edgePx);
   const columns = Math.max(2, Math.floor((innerPx + gapPx) / (cellWidthMinPx + gapPx)));
   const cellPx = (innerPx - gapPx * (columns - 1)) / columns;

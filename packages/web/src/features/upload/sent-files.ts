@@ -1,0 +1,23 @@
+import { formatItems } from "../../lib/format.ts";
+import { showToast } from "../../ui/toast-store.ts";
+import { loadSentFiles, type BatchLog } from "./saved-batches.ts";
+import { join, type WalkChunk } from "./walk-drop.ts";
+
+/** Leaves out what an interrupted batch has sent through a link, and notes it as done in the new one. */
+export async function* withoutSent(
+  chunks: AsyncIterable<WalkChunk> | Iterable<WalkChunk>,
+  account: string,
+  log: BatchLog,
+): AsyncGenerator<WalkChunk> {
+  const wasSent = await loadSentFiles(account);
+  let sentCount = 0;
+  for await (const { folders, files } of chunks) {
+    const { sent = [], missing = [] } = Object.groupBy(files, ({ folderPath, file }) =>
+      wasSent(join(folderPath, file.name), file) ? "sent" : "missing",
+    );
+    for (const { folderPath, file } of sent) log.done(join(folderPath, file.name), file);
+    sentCount += sent.length;
+    yield { folders, files: missing };
+  }
+  if (sentCount > 0) showToast(`${formatItems(sentCount, "file")} had arrived already`);
+}
