@@ -282,8 +282,11 @@ describe.skipIf(mustSkipBrowser("page"))("the page as a whole", () => {
     await leave();
   });
 
-  test("the first view of Drive stays within its budget", async () => {
-    const html = await readFile(join(distFolder, "index.html"), "utf8");
+  test.for([
+    ["Drive", "index.html"],
+    ["a link's public page", "link.html"],
+  ] as const)("the first view of %s stays within its budget", async ([, name]) => {
+    const html = await readFile(join(distFolder, name), "utf8");
     const sizes = { js: 0, css: 0 };
     for (const match of html.matchAll(/(?:src|href)="(\/[^"]+\.(js|css))"/g))
       sizes[match[2] as "js" | "css"] += gzipSync(await readFile(join(distFolder, match[1] ?? ""))).length;

@@ -15,6 +15,7 @@ import {
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, inject, test } from "vitest";
 import { dropPaths, launchBrowser, mustSkipBrowser, openVisitor, rowOf, signIn } from "./src/browser.ts";
+import { makeLink } from "./src/links.ts";
 import {
   documentedConfiguration,
   leastConfigurations,
@@ -78,6 +79,27 @@ describe.skipIf(mustSkipBrowser("reverse proxies"))("behind a reverse proxy", ()
     expect(sha256(await readFile(await (await arriving).path()))).toBe(sha256(bytes));
     expect(visitor.problems).toEqual([]);
     return page;
+  }
+
+  /** Puts a subfolder into a folder, and visits a link to that folder without the owner's session. */
+  async function visitLink(page: Page, name: string): Promise<void> {
+    const { entry } = await edge.drive.getEntry({ path: `/${name}` });
+    await edge.drive.createFolder({ parentId: entry?.entryId ?? 0n, name: "inner" });
+    const { pathname } = await makeLink(page, name);
+    expect(pathname).toMatch(/^\/drive\/s\/[^/]+$/);
+    const cookies = await page.context().cookies();
+    const drive = page.url();
+    await page.context().clearCookies();
+    await page.goto(pathname);
+    await rowOf(page, "inner").dblclick();
+    await page.getByText("This folder is empty").waitFor();
+    await page.reload();
+    await page.getByRole("link", { name }).click();
+    const arriving = page.waitForEvent("download");
+    await page.getByRole("button", { name: "Download all" }).click();
+    expect(String(await readFile(await (await arriving).path()))).toContain("inner/");
+    await page.context().addCookies(cookies);
+    await page.goto(drive);
   }
 
   async function through(proxy: ReverseProxy, work: () => Promise<void>): Promise<void> {
@@ -161,6 +183,7 @@ describe.skipIf(mustSkipBrowser("reverse proxies"))("behind a reverse proxy", ()
       await through(proxy, async () => {
         const page = await useDrive(`https://${host}:${proxy.port}/drive/`, `path-${name}`);
         expect(await sessionCookie(page)).toMatchObject({ name: "__Secure-sid", path: "/drive/", secure: true });
+        await visitLink(page, `live path-${name}`);
         await rowOf(page, `live path-${name}`).dblclick();
         await page.waitForURL(/\/drive\/f\/\d+$/);
         await page.reload();

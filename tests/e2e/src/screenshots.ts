@@ -4,6 +4,7 @@ import path from "node:path";
 import { signIn as signInToEdge, startLocalCluster, testUser, waitFor } from "@holdfast/tests-conformance";
 import type { Page } from "playwright-core";
 import { launchBrowser, openVisitor, signIn } from "./browser.ts";
+import { makeLink } from "./links.ts";
 import { makeSampleFiles } from "./sample-files.ts";
 
 /** Creates the pictures of the Drive in README.md from a real cluster: `node tests/e2e/src/screenshots.ts [folder]`. */
@@ -14,9 +15,9 @@ const browser = await launchBrowser({ isWhole: true });
 try {
   const edge = await signInToEdge(cluster.origin);
   const samples = await makeSampleFiles(browser);
-  const makeFolder = async (name: string) => {
+  const makeFolder = async (name: string, parentId = 0n) => {
     const requestId = randomBytes(16).toString("hex");
-    return (await edge.drive.createFolder({ requestId, name })).entry?.entryId ?? 0n;
+    return (await edge.drive.createFolder({ requestId, name, parentId })).entry?.entryId ?? 0n;
   };
   const [boat, prints, papers] = [
     await makeFolder("Boat days"),
@@ -72,6 +73,10 @@ try {
   const requestId = randomBytes(16).toString("hex");
   await edge.drive.moveEntry({ requestId, entryId: prints, targetParentId: boat });
   await shootSharing(boat, prints);
+  const album = await makeFolder("Summer in the north");
+  for (const parentId of [album, await makeFolder("For printing", album)])
+    for (const { name, bytes } of samples) await edge.put(name, bytes, { parentId });
+  await shootLink("Summer in the north");
 } finally {
   await browser.close();
   await cluster.destroy();
@@ -115,6 +120,21 @@ async function shootSharing(outerId: bigint, innerId: bigint): Promise<void> {
   await page.mouse.move(700, 20);
   await page.waitForTimeout(4_000);
   await page.screenshot({ path: path.join(folder, "share.png") });
+}
+
+/** The public page of a folder, for a visitor without an account. */
+async function shootLink(name: string): Promise<void> {
+  const owner = await openVisitor(browser, { url: cluster.origin });
+  await signIn(owner.page, testUser);
+  await owner.page.request.post("/holdfast.drive.v1.SessionService/ChangeName", {
+    data: { name: "Mirte Terpstra" },
+    headers: { "X-Holdfast-Page": "1" },
+    failOnStatusCode: true,
+  });
+  const { page } = await openVisitor(browser, { url: cluster.origin });
+  await page.goto((await makeLink(owner.page, name)).href);
+  await thumbnailsOf(page);
+  await page.screenshot({ path: path.join(folder, "public-link.png") });
 }
 
 /** Waits for all visible thumbnails. */

@@ -1,0 +1,139 @@
+import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { basename, join } from "node:path";
+import type { Page } from "playwright-core";
+import { afterAll, beforeAll, describe, expect, inject, onTestFinished, test } from "vitest";
+import { axeFindings } from "./src/accessibility.ts";
+import { goWithin, launchBrowser, mustSkipBrowser, openVisitor, rowOf, type Visitor } from "./src/browser.ts";
+import { startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
+import { openLinks } from "./src/links.ts";
+
+/** Not localhost, so the visitor's browser has no secure context. */
+const host = "nas.example.org";
+
+/** The tests run in order: the owner makes links to one folder, and a visitor on a phone uses them. */
+describe.skipIf(mustSkipBrowser("links"))("links", () => {
+  let shown: ClusterPage;
+  let owner: Visitor;
+  let visitor: Visitor;
+  let address = "";
+  const requested: string[] = [];
+
+  beforeAll(async () => {
+    shown = await startClusterPage({ browser: await launchBrowser({ localNames: [host] }) });
+    const parent = String((await shown.find("/Design/2026"))?.entryId);
+    await shown.cluster.put("plan.txt", Buffer.from("Tiles first."), { parent });
+    owner = await shown.enter();
+    const url = shown.cluster.origin.replace("127.0.0.1", host);
+    visitor = await openVisitor(shown.browser, { url, width: 390, height: 844, isTouch: true });
+    visitor.page.on("request", (request) => requested.push(new URL(request.url()).pathname));
+  });
+  afterAll(async () => {
+    await shown.browser.close();
+    await shown.stop();
+  });
+
+  const button = (page: Page, name: string | RegExp) => page.getByRole("button", { name, exact: true });
+  const lastAddress = async () => new URL(await owner.page.getByLabel("Address").last().inputValue()).pathname;
+  async function set(chip: string, label: string, value: string): Promise<void> {
+    await button(owner.page, chip).click();
+    await owner.page.getByLabel(label).fill(value);
+    await owner.page.keyboard.press("Enter");
+    await owner.page.getByLabel(label).waitFor({ state: "detached" });
+  }
+
+  test("lines 16 and 19: the owner sets an end, a password and a limit, and finds the address again", async () => {
+    const { page } = owner;
+    await (await openLinks(page, "Design")).getByRole("switch").click();
+    address = await lastAddress();
+    await set("End date", "Last day", "2099-01-17");
+    await set("Password", "New password of the link", "open sesame");
+    await set("Visitor limit", "Visitors at most", "1");
+    await page.keyboard.press("Escape");
+    await openLinks(page, "Design");
+    await button(page, "Ends 17 Jan").click();
+    await page.getByText("It works until 17 Jan 2099, 23:59").waitFor();
+    expect(await lastAddress()).toBe(address);
+    if (inject("isSoak")) expect(await axeFindings(page, "[role=dialog]")).toEqual([]);
+  });
+
+  test("lines 13 and 15: after the password a visitor is asked before any bytes, then views and downloads", async () => {
+    const { page } = visitor;
+    await page.goto(address);
+    await page.getByLabel("Password", { exact: true }).fill("open sesame");
+    await page.keyboard.press("Enter");
+    await page.getByText("Opening it takes the last place").waitFor();
+    expect(requested.filter((path) => path.includes("/api/") || path.includes("DriveService"))).toEqual([]);
+    await button(page, "Open the folder").tap();
+    await rowOf(page, "2026").tap();
+    await rowOf(page, "plan.txt").tap();
+    await page.getByRole("dialog").getByText("Tiles first.").waitFor();
+    await page.goBack();
+    await button(page, "Actions for plan.txt").tap();
+    await expect
+      .poll(() => page.getByRole("menuitem").allInnerTexts())
+      .toEqual(["Open", "Open in a new tab", "Download", "Show details"]);
+    await page.getByRole("menuitem", { name: "Show details" }).tap();
+    await button(page, "Close the details").tap();
+    await page.goBack();
+    const arriving = page.waitForEvent("download");
+    await button(page, "Download all").tap();
+    expect((await arriving).suggestedFilename()).toBe("Design.zip");
+    expect(String(await readFile(await (await arriving).path()))).toContain("Tiles first.");
+    expect(await axeFindings(page)).toEqual([]);
+    const calls = requested.filter((path) => !/^\/(assets\/|theme\.js|favicon\.svg)/.test(path));
+    const allowed = /^(|\/visit|\/holdfast\S+\/(ListFolder|GetEntry)|\/api\/v1\/(archives.*|files\/\d+\/content))$/;
+    expect(calls.filter((path) => !path.startsWith(address) || !allowed.test(path.slice(address.length)))).toEqual([]);
+  });
+
+  test("a link that an administrator ends is gone for a visitor who is there", async () => {
+    const { page } = owner;
+    await page.keyboard.press("Escape");
+    await page.keyboard.press("Escape");
+    await goWithin(page, "/admin/links");
+    await button(page, "End the link to Design").click();
+    await button(page, "End the link").click();
+    await page.getByText("Nobody has made a link.").waitFor();
+    await rowOf(visitor.page, "2026").tap();
+    await visitor.page.getByRole("heading", { name: "This link does not work" }).waitFor();
+  });
+
+  test("line 18: a sender sees nothing of the folder, gives a name and is thanked, and the owner sees who it was", async () => {
+    await goWithin(owner.page, "/");
+    await (await openLinks(owner.page, "Design")).getByRole("button", { name: "Upload-only link" }).click();
+    const { page } = visitor;
+    await page.goto(await lastAddress());
+    await page.getByLabel("Your name").fill("Jonna");
+    const choosing = page.waitForEvent("filechooser");
+    await button(page, "Choose files").tap();
+    await (await choosing).setFiles({ name: "2026", mimeType: "text/plain", buffer: Buffer.from("A quote.") });
+    await page.getByText("1 file (8 B) has arrived").waitFor();
+    expect(await shown.names("/Design")).toEqual(["2026", "2026 (2)"]);
+    await owner.page.keyboard.press("Escape");
+    await (await openLinks(owner.page, "Design")).getByText("Who used it").click();
+    await owner.page.getByText("Jonna · Sent 1 file (8 B)").waitFor();
+    expect([...owner.problems, ...visitor.problems]).toEqual([]);
+  });
+
+  if (inject("isSoak"))
+    test("line 18: a folder that is chosen again after a reload arrives once", async () => {
+      const { page } = visitor;
+      const folder = await mkdtemp(join(tmpdir(), "holdfast-link-"));
+      onTestFinished(() => rm(folder, { recursive: true }));
+      for (const name of ["a.txt", "b.txt"]) await writeFile(join(folder, name), name);
+      const choose = async (name: string) => {
+        const choosing = page.waitForEvent("filechooser");
+        await button(page, name).tap();
+        await (await choosing).setFiles(folder);
+      };
+      await page.route(/name=b\.txt/, () => undefined);
+      await choose("Choose a folder");
+      await page.getByText("1 of 2 files").waitFor();
+      page.on("dialog", (question) => void question.accept());
+      await page.reload();
+      await page.unrouteAll();
+      await choose("Choose the folder");
+      await page.getByText("Thank you").waitFor();
+      expect(await shown.names(`/Design/${basename(folder)}`)).toEqual(["a.txt", "b.txt"]);
+    });
+});

@@ -1,0 +1,20 @@
+import type { Locator, Page } from "playwright-core";
+
+/** Opens the share dialog of an entry in the list, and returns its links once they are loaded. */
+export async function openLinks(page: Page, name: string): Promise<Locator> {
+  await page.locator(`[data-row][data-name=${JSON.stringify(name)}]`).click({ button: "right" });
+  await page.getByRole("menuitem", { name: /^Share/ }).click();
+  const section = page.getByRole("region", { name: "Links" });
+  await section.getByRole("switch").first().waitFor();
+  return section;
+}
+
+/** Makes a link to an entry in the list, closes the dialog again, and returns the link's address. */
+export async function makeLink(page: Page, name: string): Promise<URL> {
+  const section = await openLinks(page, name);
+  await section.getByRole("switch").click();
+  const address = await section.getByLabel("Address").inputValue();
+  await page.keyboard.press("Escape");
+  await section.waitFor({ state: "detached" });
+  return new URL(address);
+}
