@@ -12,7 +12,11 @@ import { teamIdNamed } from "../domain/kernel/groups.ts";
 import { nextIds } from "../domain/kernel/state.ts";
 import { teamOf, userByEmailTable, usersTable } from "../domain/kernel/users.ts";
 import type { TableReader } from "../domain/store/tables.ts";
-import type { Location, RecordedOwner } from "./recovery-tree.ts";
+
+/** The account or the team folder in a recovery record. */
+export interface RecordedOwner extends Pick<Label, "ownerEmail" | "isOwnerAdmin" | "isOwnerDisabled" | "teamName"> {
+  readonly ownerId: number;
+}
 
 /** Batches of events. Each must be applied to the tables before the next is asked for. */
 export type Steps<T> = Generator<readonly DomainEvent[], T>;
@@ -24,7 +28,7 @@ export type Steps<T> = Generator<readonly DomainEvent[], T>;
 export function* planRecovered(
   tables: TableReader,
   record: Label,
-  { folders, owner }: Pick<Location, "folders" | "owner">,
+  { folders, owner }: { readonly folders: readonly string[]; readonly owner: RecordedOwner },
 ): Steps<void> {
   if (!areChunksUsable(tables, record)) return;
   const { ownerId, rootEntryId } = yield* planOwner(tables, owner);

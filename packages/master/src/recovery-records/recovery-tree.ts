@@ -4,11 +4,7 @@ import { entryTable } from "../domain/files/entries/state.ts";
 import { versionsOf } from "../domain/files/entries/versions.ts";
 import { idFloorCounter, readCounter } from "../domain/kernel/state.ts";
 import type { TableReader } from "../domain/store/tables.ts";
-
-/** The account or the team folder in a recovery record. */
-export interface RecordedOwner extends Pick<Label, "ownerEmail" | "isOwnerAdmin" | "isOwnerDisabled" | "teamName"> {
-  readonly ownerId: number;
-}
+import type { RecordedOwner } from "./plan.ts";
 
 /** Where an entry was according to its last recovery record. */
 export interface Place extends RecordedOwner {

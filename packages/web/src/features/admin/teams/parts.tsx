@@ -14,7 +14,7 @@ import { Problem } from "../actions/problem.tsx";
 import table from "../people/people-page.module.css";
 
 /** Loads groups, team folders and accounts again. */
-export function reloadTeams(): Promise<void> {
+function reloadTeams(): Promise<void> {
   return queryClient.invalidateQueries({ queryKey: ["admin"] });
 }
 
