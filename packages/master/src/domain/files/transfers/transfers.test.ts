@@ -3,13 +3,19 @@ import { asAccount, roles } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { checkAgreement } from "../../../testing/check-agreement.ts";
-import { commitFile, DomainWorld, moveEntry } from "../../../testing/domain-world.ts";
+import { commitFile, DomainWorld, moveEntry, startUpload } from "../../../testing/domain-world.ts";
+import { evolve } from "../../features.ts";
+import type { DomainCommand } from "../../kernel/commands.ts";
 import { idsIn } from "../../kernel/groups.ts";
+import { decideContinueCopy } from "../copy/decide.ts";
+import { stepEntriesMax } from "../copy/step.ts";
 import { readWireEntry } from "../entries/entry-message.ts";
 import { locate } from "../entries/locate.ts";
 import { pendingFoldersSet, resolveOwnerId } from "../entries/new-owners.ts";
+import { readLink, stateOf } from "../links/access.ts";
 import { decideExpireOffers } from "./offers.ts";
 import { decideFollowTransfers } from "./transfer.ts";
+import { LinkState } from "@holdfast/proto/model/v1/link";
 import fc from "fast-check";
 
 const [ann, bob, cy] = [1, 2, 3] as const;
@@ -59,6 +65,38 @@ test("line 5: a transfer waits for consent, and keeps ids, versions and shares",
   expect(world.ask(asAccount(bob), "listSharedByMe", {}).entries).toMatchObject([{ shareCount: 1 }, { shareCount: 1 }]);
   expect([ann, bob].map((userId) => world.ask(asAccount(userId), "getUsage", {}).oldVersions?.bytes)).toEqual([0n, 1n]);
   expect(offersOf(bob)).toEqual([]);
+});
+
+test("line 5: a link follows a transfer and a removal, sleeps with its present owner, and can be ended", () => {
+  const settings = { isUploadOnly: false, passwordHash: "", expiresAtMs: 0, visitorsMax: 0, uploadBytesMax: 0 };
+  const tokens = { tokenSha256: world.token(), sealedToken: Uint8Array.of(1) };
+  const link = { kind: "createLink", userId: ann, entryId: innerId, ...settings, ...tokens } as const;
+  const { linkId = 0 } = world.must(link);
+  const stateAfter = (command: DomainCommand) => {
+    world.must(command);
+    const found = readLink(world.tables, linkId);
+    return found && stateOf(world.tables, found, world.atMs);
+  };
+  giveTrips();
+  expect([
+    stateAfter({ kind: "changeUser", userId: ann, isDisabled: true }),
+    stateAfter({ kind: "endAccountShares", accountId: ann }),
+    stateAfter({ kind: "changeUser", userId: bob, isDisabled: true }),
+    stateAfter({ kind: "removeUser", userId: bob, heirId: cy }),
+    stateAfter({ kind: "endAccountShares", accountId: cy }),
+  ]).toEqual([LinkState.ACTIVE, LinkState.ACTIVE, LinkState.OWNER_DISABLED, LinkState.ACTIVE, undefined]);
+});
+
+test("it waits for its owner's copy, and an upload under way arrives at the new owner's", () => {
+  for (let number = 0; number < stepEntriesMax; number++) world.file(ann, innerId, `file ${number}`);
+  const upload = { userId: ann, uploadId: "a".repeat(32) };
+  world.must(startUpload({ ...upload, parentId: innerId, name: "late" }));
+  world.must({ kind: "copyEntry", userId: ann, entryId: tripsId, targetParentId: ann, targetName: "", conflict: 1 });
+  expect(giveTrips(roles.editor)).toEqual([{}, "precondition"]);
+  while (world.apply(decideContinueCopy(world.tables, { evolve, isDiskLow: false })) > 0);
+  accept(bob);
+  world.must({ kind: "commitUpload", ...upload, sizeBytes: 0, sha256: new Uint8Array(), partSha256s: [] });
+  expect(stat(bob, "/Trips/Inner/late")).toMatchObject({ ownerId: BigInt(bob) });
 });
 
 test("bad input is refused and changes nothing", () => {
