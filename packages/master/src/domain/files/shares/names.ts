@@ -9,13 +9,16 @@ import type { TableReader } from "../../store/tables.ts";
 import { entryKind, type EntryRecord } from "../entries/entry-record.ts";
 import { keepBothName } from "../entries/keep-both.ts";
 import { entryTable } from "../entries/state.ts";
-import { holderOf, shareOf, type Holder } from "./held.ts";
+import { holderOf, receivedIds, shareOf, type Holder } from "./held.ts";
 import { nameFamilyTable, type NamedShare } from "./state.ts";
+
+/** In a larger family it is less work to read all of a person's share ids than to ask for each member. */
+const lookupsMax = 100;
 
 /** What a name has in common with all that it can become by getting a number, which may also shorten it. */
 export function nameFamilyOf(name: string): string {
-  const [beginning = ""] = nameCollisionKey(name).split(/[.(\s]/, 1);
-  return Array.from(beginning).slice(0, 32).join("");
+  const [beginning = ""] = nameCollisionKey(name).split(/[.(]/, 1);
+  return Array.from(beginning).slice(0, 32).join("").trimEnd();
 }
 
 /** The entries with shares in the family of a name. */
@@ -25,8 +28,10 @@ export function familyOf(tables: TableReader, name: string): readonly NamedShare
 
 /** A person's names for the entries that they receive in the family of a name, by entry id. */
 export function receivedNames(tables: TableReader, holder: Holder, name: string): ReadonlyMap<number, string> {
-  const wishes = familyOf(tables, name).flatMap(({ entryId, sinceMs }) => {
-    const share = shareOf(tables, holder, entryId);
+  const family = familyOf(tables, name);
+  const heldIds = family.length > lookupsMax ? receivedIds(tables, holder) : undefined;
+  const wishes = family.flatMap(({ entryId, sinceMs }) => {
+    const share = heldIds?.has(entryId) === false ? undefined : shareOf(tables, holder, entryId);
     const entry = share && tables.get(entryTable, [entryId]);
     if (share === undefined || entry === undefined) return [];
     const wanted = share.aliasOf === entry.name ? share.alias : entry.name;

@@ -1,7 +1,7 @@
 /** "line N" is a rule of ADR 46. */
 import { asAccount, roles, sharedWithMeId } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { checkAgreement } from "../../../testing/check-agreement.ts";
 import { commitFile, DomainWorld, moveEntry, startUpload } from "../../../testing/domain-world.ts";
 import { evolve } from "../../features.ts";
@@ -231,6 +231,24 @@ test("line 8: two shares of one name get names that differ and stay, and a renam
   unshare(thirdId, bob);
   unshare(tripsId, bob);
   expect(ids()).toEqual([["trips (2)", secondId]]);
+});
+
+test.each([
+  ["that they have themselves, with the same first word", bob, (number: number) => `Trips ${number}`],
+  ["of the same name that others have", cy, () => "Trips"],
+])("a path to a share costs no more reads with many shares %s", (_what, granteeId, nameOf) => {
+  share(tripsId, bob, viewer);
+  const countReads = () => {
+    const reads = vi.spyOn(world.view, "get");
+    stat(bob, "/Shared with me/Trips/Inner");
+    const count = reads.mock.calls.length;
+    reads.mockRestore();
+    return count;
+  };
+  const before = countReads();
+  for (let number = 0; number < 110; number++)
+    share(world.folder(ann, world.folder(ann, secretId, `in ${number}`), nameOf(number)), granteeId, viewer);
+  expect(countReads()).toBeLessThan(before + 10);
 });
 
 test("lines 9 and 11: the stronger role counts, and nothing above the topmost share is named", () => {
