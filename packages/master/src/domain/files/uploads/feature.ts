@@ -100,7 +100,7 @@ export const uploadsFeature = [
   }),
 
   defineQuery("getUpload", {
-    access: ({ uploadId }) => ({ upload: ownUpload(uploadId) }),
+    access: ({ uploadId }) => ({ upload: ownUpload(uploadId), view: ownView }),
     answer: getUpload,
     files: "none",
   }),

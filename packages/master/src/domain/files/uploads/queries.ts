@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { toHex, type AccountPrincipal } from "@holdfast/base";
+import { sharedWithMeId, sharedWithMeName, toHex, type AccountPrincipal } from "@holdfast/base";
 import {
   GetFileLayoutResponseSchema,
   GetUploadResponseSchema,
@@ -22,7 +22,9 @@ import { restOfTimeKey } from "../../store/time-key.ts";
 import { wholeChunk } from "../content/content.ts";
 import { extentLayout } from "../content/layout.ts";
 import type { View } from "../entries/access.ts";
-import { shownFormerPath } from "../entries/shown.ts";
+import { childNamed } from "../entries/children.ts";
+import { shownEntry, shownFormerPath } from "../entries/shown.ts";
+import { entryTable } from "../entries/state.ts";
 import { isOthers } from "./access.ts";
 import { uploadLifetimeMs } from "./decide.ts";
 import { uploadPartTable, uploadsOfUserSet, uploadTable, type UploadRecord } from "./state.ts";
@@ -31,7 +33,7 @@ import { uploadPartTable, uploadsOfUserSet, uploadTable, type UploadRecord } fro
 export function getUpload(
   tables: TableReader,
   request: GetUploadRequest,
-  options: QueryContext & { readonly upload: UploadRecord | undefined },
+  options: QueryContext & { readonly upload: UploadRecord | undefined; readonly view: View },
 ): GetUploadResponse {
   const { uploadId } = request;
   const { upload } = options;
@@ -49,8 +51,7 @@ export function getUpload(
     clusterId: tables.get(clusterTable, [])?.clusterId ?? "",
   });
   return create(GetUploadResponseSchema, {
-    parentId: BigInt(upload.parentId),
-    name: upload.name,
+    ...shownPlace(tables, options.view, upload),
     sizeBytes: BigInt(upload.sizeBytes),
     partSizeBytes: upload.partSizeBytes,
     parts,
@@ -74,8 +75,36 @@ export function listUploads(
     const upload = tables.get(uploadTable, [uploadId]);
     if (upload === undefined || upload.expiresAtMs <= nowMs || isOthers(account, upload)) return [];
     if (account.folderId !== 0 && view.find(upload.parentId) === undefined) return [];
-    const folderPath = shownFormerPath(tables, view, upload.parentId);
-    return [{ ...upload, uploadId, folderPath, startedAtMs: upload.expiresAtMs - uploadLifetimeMs }];
+    const { parentId, name } = shownPlace(tables, view, upload);
+    const isReceived = Number(parentId) === sharedWithMeId;
+    const folderPath = isReceived ? `/${sharedWithMeName}` : shownFormerPath(tables, view, upload.parentId);
+    return [
+      {
+        ...upload,
+        uploadId,
+        parentId: Number(parentId),
+        name,
+        folderPath,
+        startedAtMs: upload.expiresAtMs - uploadLifetimeMs,
+      },
+    ];
   });
   return messageOf(ListUploadsResponseSchema, { uploads, cursor: keys.length === limit ? keys.at(-1) : undefined });
+}
+
+/**
+ * Where an upload goes, as who began it is shown that. A file that is shared by itself is in "Shared with me". The id of
+ * somebody else's folder that they can't see is 0.
+ */
+function shownPlace(
+  tables: TableReader,
+  view: View,
+  { parentId, name, ownerId }: UploadRecord,
+): { readonly parentId: bigint; readonly name: string } {
+  const isOwn = (tables.get(entryTable, [parentId])?.ownerId ?? ownerId) === ownerId;
+  if (isOwn || view.principal.kind !== "account" || view.find(parentId) !== undefined)
+    return { parentId: BigInt(parentId), name };
+  const file = view.find(childNamed(tables, parentId, name)?.entryId ?? 0);
+  const shown = file && shownEntry(tables, view, file);
+  return { parentId: shown?.parentId ?? 0n, name: shown?.name ?? name };
 }
