@@ -192,4 +192,9 @@ export const defectBank: readonly PlantedDefect[] = [
       inAuth("sessions.ts", "cache.drop(hash)", "undefined"),
     ],
   },
+  {
+    name: "revokedShareHolds",
+    what: "a revoked share still holds while its entry has another one",
+    patches: [inDomain("files/shares/evolve.ts", "tables.delete(shareTable, [entryId, granteeId])", "undefined")],
+  },
 ];

@@ -11,6 +11,7 @@ import { Administrator } from "../workload/administrator.ts";
 import { type Gateways, PatientCaller, type PatientCallerDeps } from "../workload/patient-caller.ts";
 import { SessionProbe, signInAtLast } from "../workload/session-probe.ts";
 import { SharedNames } from "../workload/shared-names.ts";
+import { SharingPeople } from "../workload/sharing-people.ts";
 import { SimulatedClient } from "../workload/simulated-client.ts";
 import { WorkloadMeter } from "../workload/workload-meter.ts";
 import { SimulatedCluster } from "../world/simulated-cluster.ts";
@@ -57,6 +58,7 @@ class SeedRun {
   readonly #replicaChecker: ReplicaChecker;
   readonly #shared: SharedNames;
   readonly #meter: WorkloadMeter;
+  readonly #sharing: SharingPeople | undefined;
   readonly #violations: string[] = [];
   #injector: FaultInjector | undefined;
   #stepCount = 0;
@@ -79,6 +81,10 @@ class SeedRun {
     cluster.onApplied((batch) => this.#replicaChecker.onApplied(batch));
     this.#shared = new SharedNames(world);
     this.#meter = new WorkloadMeter(world, () => this.#replicaChecker.clusterInfo.isRepairing);
+    const { faultSpanMs: spanMs, hasSharing = false } = this.#shape;
+    const steps = { meter: this.#meter, spanMs, stepsMax: options.stepsMax ?? Number.POSITIVE_INFINITY };
+    const callerDeps = (name: string) => this.#callerDeps(name);
+    this.#sharing = hasSharing ? new SharingPeople({ world, callerDeps, ...steps }) : undefined;
     options.recorder?.attach({ world, cluster, meter: this.#meter });
     this.#watch();
   }
@@ -100,31 +106,34 @@ class SeedRun {
       return;
     }
     await started;
+    const sharing = this.#sharing;
+    if (sharing !== undefined) await this.#settle("the first shares", sharing.setUp(caller), startLimitMs);
     const nodeIdOn = (machine: string): number | undefined => this.#replicaChecker.clusterInfo.nodeOn(machine)?.nodeId;
     const administrator = new Administrator({ ...setup, caller, nodeIdOn });
     const clients = this.#startClients(caller);
     const probe = new SessionProbe(world, this.#callerDeps("probe"));
-    const probing = probe.run();
+    const probing = Promise.all([probe.run(), sharing?.run()]);
     const { injector, faultsEndMs } = this.#injectFaults(administrator);
     await world.runFor(faultsEndMs);
     injector.healAll([...this.#cluster.hosts()].filter((host) => host.startCount > 0));
     this.#options.recorder?.note("phase", "everything is healed");
     for (const { client } of clients) client.finish();
     probe.finish();
+    sharing?.finish();
     await this.#settle("the clients' last steps", Promise.all(clients.map(({ ended }) => ended)));
     await this.#settle("the administrator's commands", administrator.settled());
-    await this.#settle("signing out", probing);
+    await this.#settle("signing out, and the last steps of sharing", probing);
     await this.#verify(
       clients.map(({ client }) => client),
       caller,
       probe,
     );
-    this.#stepCount = clients.reduce((sum, { client }) => sum + client.stepCount, 0);
+    this.#stepCount = clients.reduce((sum, { client }) => sum + client.stepCount, sharing?.stepCount ?? 0);
   }
 
   finish(): SimulationReport {
-    const linearity = this.#shared.findViolation();
-    if (linearity !== undefined) this.report(linearity);
+    for (const violation of [this.#shared.findViolation(), this.#sharing?.findViolation()])
+      if (violation !== undefined) this.report(violation);
     const counts = this.#injector?.counts ?? new Map();
     return {
       seed: this.#seed,
@@ -147,6 +156,7 @@ class SeedRun {
     const served = Promise.all(clients.map((client) => client.writeAndRead()));
     await this.#settle("writing and reading after everything was healed", served, serviceLimitMs);
     await this.#settle("reading everything back", Promise.all(clients.map((client) => client.verifyAll())));
+    if (this.#sharing !== undefined) await this.#settle("reading what is shared", this.#sharing.verifyAll());
     const shortage = await awaitFullReplicas(world, calm);
     if (shortage !== undefined) this.report(`not every chunk got its full number of replicas back: ${shortage}`);
     if (this.#shape.losesNode) {

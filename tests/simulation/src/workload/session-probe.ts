@@ -4,17 +4,23 @@ import type { SimWorld } from "@holdfast/runtime/sim";
 import { sessionStaleMsMax, simulatedUser } from "../world/process-configs.ts";
 import { PatientCaller, type PatientCallerDeps } from "./patient-caller.ts";
 
-async function signIn(patient: PatientCaller): Promise<StartedSession | undefined> {
+type Account = Readonly<Record<keyof typeof simulatedUser, string>>;
+
+async function signIn(patient: PatientCaller, account: Account = simulatedUser): Promise<StartedSession | undefined> {
   const origin = { ip: "10.0.0.99", client: "simulation" };
-  const attempt = { ...simulatedUser, ...origin, channel: "cli", keepSignedIn: true } as const;
+  const attempt = { ...account, ...origin, channel: "cli", keepSignedIn: true } as const;
   const outcome = await patient.call(({ sessions }, scope) => sessions.signIn(attempt, scope));
   return outcome.kind === "done" && "token" in outcome.value ? outcome.value : undefined;
 }
 
 /** Signs in; retries until the account exists. */
-export async function signInAtLast(patient: PatientCaller, { process }: PatientCallerDeps): Promise<StartedSession> {
+export async function signInAtLast(
+  patient: PatientCaller,
+  { process }: PatientCallerDeps,
+  account?: Account,
+): Promise<StartedSession> {
   for (;;) {
-    const session = await signIn(patient);
+    const session = await signIn(patient, account);
     if (session !== undefined) return session;
     await process.timers.sleep(200);
   }

@@ -25,6 +25,8 @@ export interface WorldShape {
   readonly clockDriftMax: number;
   /** Whether a node dies permanently at the end. */
   readonly losesNode: boolean;
+  /** Whether three more people and the visitor of a link share files. Default false. */
+  readonly hasSharing?: boolean;
   /** Default: every node may join. */
   readonly joinSecret?: string;
 }
@@ -68,5 +70,6 @@ export function drawShape(random: SeededRandom): WorldShape {
     diskMsPerMiB: random.chance(0.3) ? random.between(50, 1_000) : 2,
     clockDriftMax: random.chance(0.3) ? random.between(0.000_1, 0.03) : 0,
     losesNode: random.chance(0.12),
+    hasSharing: random.chance(0.4),
   };
 }

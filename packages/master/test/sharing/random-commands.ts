@@ -1,0 +1,160 @@
+/** Random commands of three people and the visitors of links, given to the masters' domain and to a plain model. */
+import fc from "fast-check";
+import { expect } from "vitest";
+import {
+  applySharing,
+  emptyAccounts,
+  isPerson,
+  people,
+  type SharingInput,
+  type SharingState,
+} from "../../../../tests/linearizability/src/index.ts";
+import { checkAgreement } from "../../src/testing/check-agreement.ts";
+import { DomainDriver } from "./domain-driver.ts";
+
+/** Repeated for their weight. */
+const kinds = [
+  ...["create", "create", "create", "write", "move", "move", "move", "copy"],
+  ...["trash", "trash", "trash", "restore", "restore", "purge", "emptyTrash"],
+  ...["share", "share", "share", "share", "unshare", "unshare", "unhide", "link", "unlink"],
+] as const;
+
+/** Copies stay small enough to be made in one step. */
+const entriesMax = 20;
+
+/** Numbers choose among what there is, so that every list of steps makes sense, also when it is shrunk. */
+const choice = fc.nat(59);
+const step = fc.record({ kind: fc.constantFrom(...kinds), by: choice, entry: choice, other: choice, variant: choice });
+type Step = typeof step extends fc.Arbitrary<infer T> ? T : never;
+
+/** Most commands of a run would be refused without something that is shared. */
+const opening: readonly SharingInput[] = [
+  { by: "ann", kind: "create", key: "ann", made: "above" },
+  { by: "ann", kind: "create", key: "above", made: "shared" },
+  { by: "ann", kind: "create", key: "shared", made: "inner" },
+  { by: "ann", kind: "create", key: "inner", made: "file", content: "first" },
+  { by: "ann", kind: "share", key: "shared", person: "bob", role: 3 },
+  { by: "ann", kind: "share", key: "shared", person: "cy", role: 1 },
+  { by: "ann", kind: "link", key: "inner", made: "link", isUploadOnly: false },
+];
+
+/**
+ * Throws with the shortest run in which the domain answers differently from the model. Returns how often each kind of
+ * command got each answer, as in "move by guest: denied".
+ */
+export function compareWithModel(
+  parameters: Pick<fc.Parameters, "numRuns" | "endOnFailure">,
+): ReadonlyMap<string, number> {
+  const counts = new Map<string, number>();
+  const run = (steps: readonly Step[]): void => {
+    const comparison = new Comparison(counts);
+    for (const input of opening) comparison.execute(input);
+    for (const one of steps) comparison.take(one);
+    comparison.finish();
+  };
+  fc.assert(fc.property(fc.array(step, { minLength: 1, maxLength: 60, size: "max" }), run), parameters);
+  return counts;
+}
+
+class Comparison {
+  readonly #driver = new DomainDriver();
+  readonly #counts: Map<string, number>;
+  readonly #story: string[] = [];
+  /** All that ever existed, so that what is gone is asked for too. */
+  readonly #isFolderByKey = new Map<string, boolean>(people.map((key) => [key, true]));
+  readonly #links: string[] = [];
+  #state: SharingState = emptyAccounts;
+
+  constructor(counts: Map<string, number>) {
+    this.#counts = counts;
+  }
+
+  /** Executes the step's command; then everybody looks at what it was about. */
+  take(one: Step): void {
+    const input = this.#inputOf(one);
+    if (input === undefined) return;
+    this.execute(input);
+    if (one.variant % 3 === 0) this.#driver.tidy();
+    this.#look("key" in input ? [input.key] : []);
+  }
+
+  finish(): void {
+    this.#look([...this.#isFolderByKey.keys()]);
+    checkAgreement(this.#driver.world);
+  }
+
+  execute(input: SharingInput): void {
+    const before = this.#state;
+    const { state, answer } = applySharing(before, input);
+    if (answer === undefined || state.length > entriesMax) return;
+    const actual = this.#driver.execute(input, state);
+    const line = Object.values(input).join(" ");
+    if (actual !== answer) expect(actual, [...this.#story, line].join("\n")).toBe(answer);
+    if (!kinds.some((kind) => kind === input.kind)) return;
+    this.#story.push(`${line} -> ${answer}`);
+    this.#state = state;
+    for (const { key, content } of state) this.#isFolderByKey.set(key, content === undefined);
+    if (input.kind === "link" && answer === "done") this.#links.push(input.made);
+    const { owner = input.by } = before.find(({ key }) => "key" in input && key === input.key) ?? {};
+    const who = isPerson(input.by) ? (owner === input.by ? "owner" : "guest") : "visitor";
+    const label = `${input.kind} by ${who}: ${answer}`;
+    this.#counts.set(label, (this.#counts.get(label) ?? 0) + 1);
+  }
+
+  #look(keys: readonly string[]): void {
+    for (const by of [...people, ...this.#links.slice(-2)])
+      for (const key of keys) {
+        this.execute({ by, kind: "stat", key });
+        this.execute({ by, kind: this.#isFolderByKey.get(key) === true ? "list" : "read", key });
+      }
+    for (const by of people) for (const kind of ["listReceived", "listTrash"] as const) this.execute({ by, kind });
+  }
+
+  #inputOf({ kind, ...step }: Step): SharingInput | undefined {
+    const { entry, other, variant } = step;
+    const state = this.#state;
+    const pick = <T>(all: readonly T[], number: number): T => all[number % all.length] as T;
+    const all = [...this.#isFolderByKey.keys()];
+    const [folders = [], files = []] = [true, false].map((is) =>
+      all.filter((one) => this.#isFolderByKey.get(one) === is),
+    );
+    const trashed = state.filter(({ trashedBy }) => trashedBy !== undefined);
+    const shared = state.filter(({ shares }) => Object.keys(shares).length > 0);
+    // Mostly an entry to which the command applies, and rarely a root folder.
+    const among = (fitting: SharingState) =>
+      fitting.length > 0 && variant % 5 > 0 ? pick(fitting, entry).key : pick(all, entry);
+    const key = among(state.slice(people.length));
+    const [by, person] = [pick(people, step.by), pick(people, other)];
+    const made = `e${this.#story.length}`;
+    switch (kind) {
+      case "create": {
+        const link = pick(this.#links, other);
+        const linked = state.find(({ links, content }) => link in links && content === undefined)?.key;
+        if (variant % 4 === 0) return { by: link, kind, key: linked ?? pick(folders, entry), made, content: made };
+        return { by, kind, key: pick(folders, entry), made, ...(variant % 4 === 1 ? { content: made } : {}) };
+      }
+      case "write":
+        return { by, kind, key: pick(files, entry), content: made };
+      case "move":
+      case "copy":
+        return { by, kind, key, target: pick(folders, other), made };
+      case "trash":
+      case "purge":
+        return { by, kind, key };
+      case "restore":
+        return { by, kind, key: among(trashed) };
+      case "emptyTrash":
+        return { by, kind };
+      case "share":
+        return { by, kind, key, person, role: pick([1, 2, 3] as const, variant) };
+      case "unshare":
+        return { by, kind, key: among(shared), person };
+      case "unhide":
+        return { by, kind, key: among(shared) };
+      case "link":
+        return { by, kind, key, made, isUploadOnly: other % 2 === 0 };
+      case "unlink":
+        return { by, kind, link: pick(this.#links, other) };
+    }
+  }
+}

@@ -1,0 +1,317 @@
+/**
+ * The rules of sharing (ADR 46 and 47), written down once more in the plainest way: one tree, searched for every answer. It
+ * uses no code of the product, and knows no names, groups or team folders.
+ */
+import { refusedStep, type Model } from "./model.ts";
+
+/** Each has a root folder with their name as its key. */
+export const people = ["ann", "bob", "cy"] as const;
+export type Person = (typeof people)[number];
+
+const [viewer, editor, manager, owner] = [1, 2, 3, 4] as const;
+
+/** `by` is a person, or the key of a link for its visitor. `key` names an entry, and `made` a new entry or link. */
+export type SharingInput = { readonly by: string } & (
+  | { readonly kind: "listReceived" | "listTrash" | "emptyTrash" }
+  | { readonly kind: "stat" | "list" | "read" | "trash" | "restore" | "purge" | "unhide"; readonly key: string }
+  /** Without content it makes a folder. */
+  | { readonly kind: "create"; readonly key: string; readonly made: string; readonly content?: string }
+  | { readonly kind: "write"; readonly key: string; readonly content: string }
+  /** A copy has the key `made`, and what is below it `made.KEY`. */
+  | { readonly kind: "move" | "copy"; readonly key: string; readonly target: string; readonly made: string }
+  | { readonly kind: "share"; readonly key: string; readonly person: Person; readonly role: 1 | 2 | 3 }
+  | { readonly kind: "unshare"; readonly key: string; readonly person: Person }
+  | { readonly kind: "link"; readonly key: string; readonly made: string; readonly isUploadOnly: boolean }
+  | { readonly kind: "unlink"; readonly link: string }
+);
+
+export interface ModelEntry {
+  readonly key: string;
+  readonly owner: string;
+  /** Stays when the entry goes to the trash. A root folder has none. */
+  parent?: string;
+  /** A folder has none. */
+  content?: string;
+  trashedBy?: string;
+  readonly shares: Record<string, { role: number; isHidden: boolean }>;
+  readonly links: Record<string, "view" | "upload">;
+}
+
+/** Oldest first. */
+export type SharingState = readonly ModelEntry[];
+
+/** Three accounts without files. */
+export const emptyAccounts: SharingState = people.map((key) => ({ key, owner: key, shares: {}, links: {} }));
+
+/**
+ * The answer is "done", what was read, or a refusal: "notFound", "denied", or "refused" for any other and for every refusal
+ * of a visitor. It is undefined where the model has no rule: for a restore that makes folders again, and for writing under
+ * the name of a file that is gone.
+ */
+export function applySharing(
+  state: SharingState,
+  input: SharingInput,
+): { readonly state: SharingState; readonly answer: string | undefined } {
+  const drive = new Drive(isReadOnly(input) ? state : structuredClone(state), input.by);
+  try {
+    const answer = drive.execute(input);
+    return { state: drive.entries, answer };
+  } catch (thrown) {
+    if (!(thrown instanceof Refusal)) throw thrown;
+    return { state, answer: isPerson(input.by) ? thrown.message : "refused" };
+  }
+}
+
+/** The same for a check of linearizability. All operations have one key. */
+export const sharingModel: Model<SharingState, SharingInput, string> = {
+  initial: emptyAccounts,
+  step(before, input, output) {
+    const { state, answer } = applySharing(before, input);
+    return output === undefined || output === answer ? state : refusedStep;
+  },
+  keyOf: (state) => JSON.stringify(state),
+  isReadOnly,
+  describe: ({ by: _by, kind, ...rest }, output) =>
+    `${kind} ${Object.values(rest).join(" ")} -> ${output ?? "unknown"}`,
+};
+
+/** Whether it is one of `people`, and not a link. */
+export function isPerson(by: string): by is Person {
+  return people.some((person) => person === by);
+}
+
+/** The answer to "stat". `path`: the keys from the topmost folder that is seen down to the entry. */
+export function statAnswer(role: number, path: readonly string[]): string {
+  return `role ${role} at ${path.join("/")}`;
+}
+
+/** The answer to a listing. */
+export function listAnswer(keys: readonly string[]): string {
+  return `[${keys.toSorted().join()}]`;
+}
+
+function isReadOnly({ kind }: SharingInput): boolean {
+  return kind === "stat" || kind === "read" || kind.startsWith("list");
+}
+
+class Refusal extends Error {}
+
+function refuseIf(condition: boolean, kind: "notFound" | "denied" | "refused"): void {
+  if (condition) throw new Refusal(kind);
+}
+
+/** All entries, as one person or visitor works with them. */
+class Drive {
+  entries: SharingState;
+  readonly #by: string;
+
+  constructor(entries: SharingState, by: string) {
+    this.entries = entries;
+    this.#by = by;
+  }
+
+  execute(input: SharingInput): string | undefined {
+    const by = this.#by;
+    switch (input.kind) {
+      case "stat": {
+        const entry = this.#need(input.key, viewer);
+        const lineage = this.#lineage(entry);
+        const top = this.#isInTrash(entry) ? undefined : this.#topOf(entry);
+        const path = lineage.slice(0, top === undefined ? undefined : lineage.indexOf(top) + 1);
+        return statAnswer(this.#role(entry), path.map(({ key }) => key).reverse());
+      }
+      case "list": {
+        const { key } = this.#need(input.key, viewer);
+        return this.#listed((one) => one.parent === key && one.trashedBy === undefined);
+      }
+      case "read":
+        return this.#need(input.key, viewer).content;
+      case "listReceived":
+        return this.#listed((one) => this.#isReceived(one) && one.shares[by]?.isHidden === false);
+      case "listTrash":
+        return this.#listed((one) => one.trashedBy !== undefined && this.#role(one) > 0);
+      case "create":
+        this.#add(this.#needFolder(input.key), input.made, input.content);
+        return "done";
+      case "write":
+        return this.#write(input.key, input.content);
+      case "move":
+      case "copy":
+        return this.#transfer(input);
+      case "trash":
+        return this.#trash(input.key);
+      case "restore":
+        return this.#restore(input.key);
+      case "purge":
+        this.#purge([this.#needPlace(this.#need(input.key, viewer), owner)]);
+        return "done";
+      case "emptyTrash":
+        this.#purge(this.entries.filter((one) => one.owner === by && one.trashedBy !== undefined));
+        return "done";
+      case "share":
+      case "unshare":
+      case "unhide":
+      case "link":
+      case "unlink":
+        this.#changeSharing(input);
+        return "done";
+    }
+  }
+
+  #changeSharing(input: SharingInput): void {
+    if (input.kind === "share") {
+      const entry = this.#needAlive(input.key, manager);
+      refuseIf(entry.parent === undefined || entry.owner === input.person, "refused");
+      entry.shares[input.person] = { isHidden: false, ...entry.shares[input.person], role: input.role };
+    } else if (input.kind === "unshare") {
+      const entry = this.#needAlive(input.key, manager);
+      const source = this.#lineage(entry).find(({ shares }) => input.person in shares);
+      refuseIf(source === undefined, "notFound");
+      refuseIf(source !== entry, "refused");
+      delete entry.shares[input.person];
+    } else if (input.kind === "unhide") {
+      const share = this.#needAlive(input.key, viewer).shares[this.#by];
+      if (share === undefined) throw new Refusal("refused");
+      share.isHidden = false;
+    } else if (input.kind === "link") {
+      const entry = this.#needAlive(input.key, manager);
+      refuseIf(entry.parent === undefined || (input.isUploadOnly && entry.content !== undefined), "refused");
+      entry.links[input.made] = input.isUploadOnly ? "upload" : "view";
+    } else if (input.kind === "unlink") {
+      const entry = this.entries.find(({ links }) => input.link in links);
+      if (entry === undefined || this.#role(entry) < manager) throw new Refusal("notFound");
+      delete entry.links[input.link];
+    }
+  }
+
+  #write(key: string, content: string): string | undefined {
+    const file = this.#find(key);
+    if (file === undefined || file.trashedBy !== undefined) return undefined;
+    if (this.#role(file) < editor || this.#isInTrash(file)) this.#needAlive(file.parent ?? "", editor);
+    file.content = content;
+    return "done";
+  }
+
+  #transfer({ kind, key, target, made }: Extract<SharingInput, { kind: "move" | "copy" }>): string {
+    const entry = this.#need(key, viewer);
+    refuseIf(kind === "move" && this.#roleAbove(entry) < editor, "denied");
+    refuseIf(this.#isInTrash(entry), "notFound");
+    const folder = this.#needFolder(target);
+    refuseIf(entry.parent === undefined || this.#lineage(folder).includes(entry), "refused");
+    if (kind === "move" && folder.owner === entry.owner) {
+      entry.parent = folder.key;
+      return "done";
+    }
+    const copy = (from: ModelEntry, into: ModelEntry, copyKey: string): void => {
+      const children = this.entries.filter((one) => one.parent === from.key && one.trashedBy === undefined);
+      const copied = this.#add(into, copyKey, from.content);
+      for (const child of children) copy(child, copied, `${made}.${child.key}`);
+    };
+    copy(entry, folder, made);
+    if (kind === "move") entry.trashedBy = this.#by;
+    return "done";
+  }
+
+  #trash(key: string): string {
+    const entry = this.#needAlive(key, viewer);
+    const share = entry.shares[this.#by];
+    if (share !== undefined && this.#isReceived(entry)) share.isHidden = true;
+    else this.#needPlace(entry, editor).trashedBy = this.#by;
+    return "done";
+  }
+
+  #restore(key: string): string | undefined {
+    const entry = this.#need(key, viewer);
+    refuseIf(this.#roleAbove(entry) < editor, "denied");
+    refuseIf(!this.#isInTrash(entry), "notFound");
+    const folder = this.#find(entry.parent);
+    if (folder !== undefined && this.#isInTrash(folder)) return undefined;
+    entry.parent = folder?.key ?? entry.owner;
+    delete entry.trashedBy;
+    return "done";
+  }
+
+  #purge(tops: readonly ModelEntry[]): void {
+    this.entries = this.entries.filter((one) => !this.#lineage(one).some((above) => tops.includes(above)));
+  }
+
+  #add(folder: ModelEntry, key: string, content: string | undefined): ModelEntry {
+    const entry = { key, owner: folder.owner, parent: folder.key, shares: {}, links: {} };
+    const added = content === undefined ? entry : { ...entry, content };
+    this.entries = [...this.entries, added];
+    return added;
+  }
+
+  #listed(isListed: (entry: ModelEntry) => boolean): string {
+    return listAnswer(this.entries.filter(isListed).map(({ key }) => key));
+  }
+
+  #need(key: string, role: number): ModelEntry {
+    const entry = this.#find(key);
+    if (entry === undefined || this.#role(entry) === 0) throw new Refusal("notFound");
+    refuseIf(this.#role(entry) < role, "denied");
+    return entry;
+  }
+
+  #needAlive(key: string, role: number): ModelEntry {
+    const entry = this.#need(key, role);
+    refuseIf(this.#isInTrash(entry), "notFound");
+    return entry;
+  }
+
+  #needFolder(key: string): ModelEntry {
+    const folder = this.#find(key);
+    return folder?.links[this.#by] === "upload" && !this.#isInTrash(folder) ? folder : this.#needAlive(key, editor);
+  }
+
+  /** For taking an entry out of its folder. */
+  #needPlace(entry: ModelEntry, role: number): ModelEntry {
+    refuseIf(this.#roleAbove(entry) < role, "denied");
+    refuseIf(entry.parent === undefined, "refused");
+    return entry;
+  }
+
+  /** 0 = none. */
+  #role(entry: ModelEntry): number {
+    const by = this.#by;
+    if (entry.owner === by) return owner;
+    const lineage = this.#lineage(entry);
+    if (!this.#isInTrash(entry))
+      return Math.max(...lineage.map(({ shares, links }) => (links[by] === "view" ? viewer : (shares[by]?.role ?? 0))));
+    // In the trash, only for who put it there, while they are an editor of the place to which it would go back.
+    let place: ModelEntry | undefined = entry;
+    while (place !== undefined && this.#isInTrash(place)) place = this.#find(place.parent);
+    const role = place === undefined || lineage.at(-1)?.trashedBy !== by ? 0 : this.#role(place);
+    return role >= editor ? role : 0;
+  }
+
+  /** The role without the entry's own shares. */
+  #roleAbove(entry: ModelEntry): number {
+    return this.#role({ ...entry, shares: {}, links: {} });
+  }
+
+  /** The topmost of the entry and its folders that is shared with them; one that they have hidden only if all are. */
+  #topOf(entry: ModelEntry): ModelEntry | undefined {
+    const by = this.#by;
+    const shared = this.#lineage(entry).filter(({ shares, links }) => by in shares || by in links);
+    return shared.findLast(({ shares }) => shares[by]?.isHidden !== true) ?? shared.at(-1);
+  }
+
+  #isReceived(entry: ModelEntry): boolean {
+    return !this.#isInTrash(entry) && this.#topOf(entry) === entry;
+  }
+
+  #isInTrash(entry: ModelEntry): boolean {
+    return this.#lineage(entry).at(-1)?.trashedBy !== undefined;
+  }
+
+  /** An entry and the folders above it, up to a root folder or to what was put into the trash. */
+  #lineage(entry: ModelEntry): readonly ModelEntry[] {
+    const folder = entry.trashedBy === undefined ? this.#find(entry.parent) : undefined;
+    return folder === undefined ? [entry] : [entry, ...this.#lineage(folder)];
+  }
+
+  #find(key: string | undefined): ModelEntry | undefined {
+    return this.entries.find((one) => one.key === key);
+  }
+}

@@ -1,0 +1,233 @@
+import { decodeUtf8, encodeUtf8, must, roles, sharedWithMeId } from "@holdfast/base";
+import type { Caller, Gateway, RequestScope } from "@holdfast/gateway";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import type { Entry } from "@holdfast/proto/model/v1/model";
+import type { SeededRandom, SimWorld } from "@holdfast/runtime/sim";
+import {
+  checkLinearizability,
+  HistoryRecorder,
+  isPerson,
+  listAnswer,
+  people,
+  sharingModel,
+  statAnswer,
+  type Person,
+  type SharingInput,
+} from "@holdfast/tests-linearizability";
+import { newLinkToken, tokenSha256 } from "../../../../packages/gateway/src/auth/token.ts";
+import { once } from "../../../../packages/gateway/src/fs/incoming-bytes.ts";
+import { Requester } from "../../../../packages/gateway/src/fs/requester.ts";
+import { apiOf } from "../../../../packages/gateway/src/testing/calls.ts";
+import { simulatedUser } from "../world/process-configs.ts";
+import { PatientCaller, type PatientCallerDeps } from "./patient-caller.ts";
+import { signInAtLast } from "./session-probe.ts";
+import type { WorkloadMeter } from "./workload-meter.ts";
+
+export interface SharingPeopleDeps {
+  readonly world: SimWorld;
+  readonly meter: WorkloadMeter;
+  /** Of a new client process with this name. */
+  readonly callerDeps: (name: string) => PatientCallerDeps;
+  /** How long they will work. Their steps are spread over it. */
+  readonly spanMs: number;
+  /** Maximum number of steps of each person. */
+  readonly stepsMax: number;
+}
+
+/** Of each person, on average. */
+const stepsInSpan = 10;
+const checkStepsMax = 200_000;
+const onConflict = ConflictPolicy.REPLACE;
+
+/** Ann has /top/inner/file and /beside. Only `inner` moves and goes to the trash, so the model has a rule for everything. */
+const opening: readonly SharingInput[] = [
+  { by: "ann", kind: "create", key: "ann", made: "top" },
+  { by: "ann", kind: "create", key: "ann", made: "beside" },
+  { by: "ann", kind: "create", key: "top", made: "inner" },
+  { by: "ann", kind: "create", key: "inner", made: "file", content: "first" },
+  { by: "ann", kind: "share", key: "top", person: "bob", role: roles.manager },
+  { by: "ann", kind: "share", key: "top", person: "cy", role: roles.editor },
+  { by: "ann", kind: "link", key: "top", made: "link", isUploadOnly: false },
+];
+
+/**
+ * Three people and the visitor of a link, who share, revoke, read and write at the same time through all gateways. Their
+ * history must be linearizable, so whoever asks after a revocation was acknowledged is refused.
+ */
+export class SharingPeople {
+  stepCount = 0;
+  readonly #deps: SharingPeopleDeps;
+  readonly #recorder = new HistoryRecorder<SharingInput, string>();
+  readonly #callers = new Map<string, Caller>();
+  readonly #entryIds = new Map<string, bigint>();
+  readonly #tokens = new Map<string, string>();
+  /** Of the links whose creation was acknowledged, oldest first. */
+  readonly #linkIds = new Map<string, bigint>();
+  #madeCount = 0;
+  #isWanted = true;
+
+  constructor(deps: SharingPeopleDeps) {
+    this.#deps = deps;
+  }
+
+  /** Makes the accounts, and what they share at first. */
+  async setUp(administrator: Caller): Promise<void> {
+    const deps = this.#deps.callerDeps("sharing");
+    const patient = new PatientCaller(deps);
+    for (const person of people) {
+      const account = { email: `${person}@example.org`, password: simulatedUser.password };
+      await patient.call((gateway, scope) => apiOf(gateway, administrator, scope).createUser(account));
+      const { caller } = await signInAtLast(patient, deps, account);
+      this.#callers.set(person, caller);
+      this.#entryIds.set(person, caller.rootEntryId);
+    }
+    for (const input of opening) await this.#record(patient, input, deps.random);
+  }
+
+  /** Runs until `finish` is called and the current steps are complete. */
+  async run(): Promise<void> {
+    const { callerDeps, spanMs, stepsMax } = this.#deps;
+    const runOne = async (who: Person | "visitor"): Promise<void> => {
+      const deps = callerDeps(who);
+      const { process, random } = deps;
+      const patient = new PatientCaller(deps);
+      for (let count = 0; this.#isWanted && count < stepsMax; count++, this.stepCount++) {
+        await this.#record(patient, this.#draw(who, random), random);
+        await process.timers.sleep(random.between(1, (2 * spanMs) / stepsInSpan));
+      }
+    };
+    await Promise.all([...people, "visitor" as const].map(runOne));
+  }
+
+  finish(): void {
+    this.#isWanted = false;
+  }
+
+  /** Everybody reads once more, so that no change goes unobserved. */
+  async verifyAll(): Promise<void> {
+    const deps = this.#deps.callerDeps("last look");
+    const patient = new PatientCaller(deps);
+    for (const by of [...people, ...this.#linkIds.keys()])
+      for (const kind of ["stat", "read"] as const) await this.#record(patient, { by, kind, key: "file" }, deps.random);
+  }
+
+  /** Describes why the history is not linearizable; undefined if it is, or if the check would take too long. */
+  findViolation(): string | undefined {
+    const verdict = checkLinearizability(sharingModel, this.#recorder.history(), { stepsMax: checkStepsMax });
+    return verdict.kind === "notLinearizable" ? `not linearizable: ${verdict.report}` : undefined;
+  }
+
+  #draw(by: Person | "visitor", random: SeededRandom): SharingInput {
+    const pick = <T>(...all: readonly T[]): T => all[random.integer(all.length)] as T;
+    const link = pick(...[...this.#linkIds.keys()].slice(-2));
+    const kind = pick("stat", "read");
+    if (by === "visitor") return { by: link, kind, key: "file" };
+    const made = `${by}-${this.#madeCount++}`;
+    const [key, person] = [pick("top", "top", "inner", "file"), pick<Person>("bob", "cy")];
+    const ofEverybody: readonly SharingInput[] = [
+      { by, kind: "write", key: "file", content: made },
+      { by, kind: "share", key, person, role: pick(roles.viewer, roles.editor, roles.manager) },
+      { by, kind: "unshare", key, person },
+      { by, kind: pick("trash", "restore", "restore"), key: "inner" },
+    ];
+    if (by !== "ann")
+      return random.chance(0.5)
+        ? pick(...ofEverybody)
+        : pick<SharingInput>({ by, kind, key: "file" }, { by, kind: pick("listReceived", "listTrash") });
+    return pick<SharingInput>(
+      ...ofEverybody,
+      { by, kind: "unshare", key: "top", person },
+      { by, kind: "move", key: "inner", target: pick("top", "top", "beside"), made },
+      random.chance(0.5) ? { by, kind: "unlink", link } : { by, kind: "link", key, made, isUploadOnly: false },
+    );
+  }
+
+  async #record(patient: PatientCaller, input: SharingInput, random: SeededRandom): Promise<void> {
+    const { world, meter } = this.#deps;
+    if (input.kind === "link") this.#tokens.set(input.made, newLinkToken(random));
+    const operation = { process: input.by, key: "sharing", invokeAt: world.nowMs(), input };
+    const open = this.#recorder.begin(operation);
+    const done = meter.begin(
+      isPerson(input.by) ? input.by : "visitor",
+      `sharing: ${Object.values(input).slice(1).join(" ")}`,
+      0,
+    );
+    let attemptCount = 0;
+    const outcome = await patient.call((gateway, scope) => {
+      attemptCount++;
+      return this.#execute(input, gateway, scope);
+    });
+    done(outcome.kind);
+    if (outcome.kind === "done") return this.#recorder.end(open, outcome.value, world.nowMs());
+    const { kind } = outcome.error;
+    const isTold = isPerson(input.by) && (kind === "notFound" || kind === "denied");
+    this.#recorder.end(open, isTold ? kind : "refused", world.nowMs());
+    // Refusals are not remembered, so an attempt that was given up may still arrive and succeed.
+    if (attemptCount > 1) this.#recorder.begin({ ...operation });
+  }
+
+  async #execute(input: SharingInput, gateway: Gateway, scope: RequestScope): Promise<string> {
+    const caller = this.#callers.get(input.by) ?? (await this.#visit(input.by, gateway, scope));
+    const [files, api] = [gateway.files(caller, scope), apiOf(gateway, caller, scope)];
+    const { execute } = new Requester(gateway.masters, caller, scope);
+    const id = "key" in input ? this.#idOf(input.key) : BigInt(sharedWithMeId);
+    const granteeId = ("person" in input && this.#callers.get(input.person)?.userId) || 0n;
+    const write = (parentId: bigint, name: string, content: string) =>
+      files.write({ parent: { id: parentId }, name }, { source: once(encodeUtf8(content)) }, { onConflict });
+    if (input.kind === "stat") {
+      const { entry, ancestors } = await files.stat({ id });
+      const shown = ancestors.slice(ancestors.findIndex(({ entryId }) => Number(entryId) === sharedWithMeId) + 1);
+      return statAnswer(
+        entry.role ?? (isPerson(input.by) ? roles.owner : roles.viewer),
+        this.#keysOf([...shown, entry]),
+      );
+    }
+    if (input.kind === "read") {
+      const file = await files.open({ id });
+      let content = "";
+      for await (const part of file.read({ offsetBytes: 0, lengthBytes: file.sizeBytes }, scope))
+        content += decodeUtf8(part);
+      return content;
+    }
+    if (input.kind === "listReceived") return listAnswer(this.#keysOf((await files.listPage({ id })).entries));
+    if (input.kind === "listTrash") return listAnswer(this.#keysOf((await api.listTrash({})).entries));
+    if (input.kind === "create") {
+      const { made, content } = input;
+      const created = content === undefined ? files.mkdir({ parent: { id }, name: made }) : write(id, made, content);
+      this.#entryIds.set(made, (await created).entryId);
+    } else if (input.kind === "link") {
+      const token = tokenSha256(this.#tokens.get(input.made) ?? "");
+      const { outcome } = await execute("createLink", { entryId: id, tokenSha256: token });
+      this.#linkIds.set(input.made, outcome?.linkId ?? 0n);
+    } else if (input.kind === "write") await write(this.#idOf("inner"), input.key, input.content);
+    else if (input.kind === "move") await files.move({ id }, { parent: { id: this.#idOf(input.target) } });
+    else if (input.kind === "trash") await files.remove({ id });
+    else if (input.kind === "restore") await api.restoreEntry({ entryId: id });
+    else if (input.kind === "share") await api.setShares({ entryId: id, granteeIds: [granteeId], role: input.role });
+    else if (input.kind === "unshare") await api.removeShare({ entryId: id, granteeId });
+    else if (input.kind === "unlink") await execute("removeLink", { linkId: this.#linkIds.get(input.link) ?? 0n });
+    else throw new Error(`nobody here does "${input.kind}"`);
+    return "done";
+  }
+
+  async #visit(link: string, gateway: Gateway, scope: RequestScope): Promise<Caller> {
+    const request = {
+      token: this.#tokens.get(link) ?? "",
+      cookie: undefined,
+      password: "",
+      ip: "10.0.0.98",
+      client: "",
+    };
+    return must((await gateway.linkVisits.open(request, scope)).caller, "the link has no password");
+  }
+
+  #idOf(key: string): bigint {
+    return must(this.#entryIds.get(key), "only known entries are named");
+  }
+
+  #keysOf(entries: readonly Entry[]): readonly string[] {
+    return entries.map(
+      ({ entryId }) => [...this.#entryIds].find(([, id]) => id === entryId)?.[0] ?? `entry ${entryId}`,
+    );
+  }
+}
