@@ -4,6 +4,7 @@ import { measureMetadataSize } from "./versus/metadata-size.ts";
 import { measureRealInput } from "./files/real-input.ts";
 import { measureScale, type ScaleState, scaleStates } from "./scale/scale.ts";
 import { measureSearch } from "./files/search.ts";
+import { measureSharing } from "./files/sharing.ts";
 import { measureSignIns } from "./accounts/sign-ins.ts";
 import { measureSmallFiles } from "./files/small-files.ts";
 import { measureThumbnails } from "./files/thumbnails.ts";
@@ -33,6 +34,7 @@ const benches: Readonly<Record<string, (options: BenchOptions) => Promise<readon
       profiles,
     }),
   search: ({ entries }) => withCluster((cluster) => measureSearch(cluster, entries)),
+  sharing: ({ shares }) => withCluster((cluster) => measureSharing(cluster, shares)),
   "app-passwords": () => measureAppPasswords(),
   thumbnails: (options) => measureThumbnails(options.photos),
   "sign-ins": () => withCluster(measureSignIns, ["--trusted-proxies", "127.0.0.1"]),
@@ -42,6 +44,7 @@ interface BenchOptions {
   readonly gibibytes: number;
   readonly files: number;
   readonly entries: number;
+  readonly shares: number;
   readonly photos: number;
   readonly treeFiles: number;
   readonly largeGibibytes: readonly number[];
@@ -78,6 +81,7 @@ Benches: ${Object.keys(benches).join(", ")}
   --gib N             size of the file of "transfer" (1)
   --files N           files of each kind of "small-files" (3000)
   --entries N         entries of "search" (1000000)
+  --shares N          shares and people of "sharing", whose large folder has a hundred times as many entries (1000)
   --tree N            files of the tree of "real-input" (10000)
   --no-large          "real-input" without its large files
   --advertise-host A  everything inside by mutual TLS, as for nodes on other machines (an address of this machine)
@@ -126,6 +130,7 @@ function parseWords() {
       gib: { type: "string", default: "1" },
       files: { type: "string", default: "3000" },
       entries: { type: "string", default: "1000000" },
+      shares: { type: "string", default: "1000" },
       photos: { type: "string", default: "1000" },
       tree: { type: "string", default: "10000" },
       nodes: { type: "string", default: "1000" },
@@ -149,6 +154,7 @@ const options: BenchOptions = {
   gibibytes: numberOf(values.gib, "gib"),
   files: numberOf(values.files, "files"),
   entries: numberOf(values.entries, "entries"),
+  shares: numberOf(values.shares, "shares"),
   photos: numberOf(values.photos, "photos"),
   treeFiles: numberOf(values.tree, "tree"),
   nodes: numberOf(values.nodes, "nodes"),

@@ -2,6 +2,7 @@ import { createHash, randomBytes } from "node:crypto";
 import { type Client, createClient } from "@connectrpc/connect";
 import { createConnectTransport } from "@connectrpc/connect-node";
 import { AdminService, DriveService, SessionService } from "@holdfast/proto/drive/v1/drive";
+import { ShareService } from "@holdfast/proto/sharing/v1/sharing";
 import { testUser } from "./local-cluster.ts";
 
 /** A signed-in client without retries. */
@@ -10,6 +11,7 @@ export interface EdgeClient {
   readonly token: string;
   readonly drive: Client<typeof DriveService>;
   readonly admin: Client<typeof AdminService>;
+  readonly share: Client<typeof ShareService>;
   readonly rootId: bigint;
   /** Uploads a whole file. */
   put(name: string, bytes: Uint8Array, options?: PutOptions): Promise<Response>;
@@ -50,6 +52,7 @@ export async function signIn(
     rootId,
     drive: createClient(DriveService, transport),
     admin: createClient(AdminService, transport),
+    share: createClient(ShareService, transport),
     put(name, bytes, options = {}) {
       const query = new URLSearchParams({
         parent: String(options.parentId ?? rootId),

@@ -1,0 +1,151 @@
+import { sharedWithMeId } from "@holdfast/base";
+import { Role } from "@holdfast/proto/model/v1/model";
+import { percentile, signIn, signInAsNewUser, spread } from "@holdfast/tests-conformance";
+import type { EdgeClient, LocalCluster } from "@holdfast/tests-conformance";
+import type { Measurement } from "../measurement.ts";
+
+const entriesPerShare = 100;
+const filesPerRequest = 250;
+const granteesPerRequest = 100;
+/** Requests in flight while the cluster is filled. */
+const fillerCount = 8;
+
+/** Does something once. Only what it passes to `timed` counts. */
+type Trial = (timed: (request: () => Promise<unknown>) => Promise<void>, round: number) => Promise<void>;
+
+/**
+ * What sharing costs at the gateway: a person with `shareCount` shares, a share with as many people, and a shared folder
+ * with a hundred times as many entries. Each figure is measured by turns with the one that it is compared to.
+ */
+export async function measureSharing(cluster: LocalCluster, shareCount: number): Promise<readonly Measurement[]> {
+  const entryCount = shareCount * entriesPerShare;
+  const owner = await signIn(cluster.origin);
+  const [guest, other] = [await signInAsNewUser(owner), await signInAsNewUser(owner)];
+  const [guestId, otherId] = [await userIdOf(guest), await userIdOf(other)];
+  const { large, small, crowded, projects } = await fill(owner, shareCount);
+  const share = (entryId: bigint, granteeId: bigint) =>
+    owner.share.setShares({ entryId, granteeIds: [granteeId], role: Role.EDITOR });
+  await inParallel([large, crowded, ...projects], (entryId) => share(entryId, guestId));
+
+  const rounds = Math.min(300, shareCount);
+  const compare = async (what: string, measured: Trial, [base, baseline]: readonly [string, Trial]) => {
+    const [durationsMs = [], baselineMs = []] = await byTurns([measured, baseline], rounds);
+    const ratio = percentile(durationsMs, 0.5) / percentile(baselineMs, 0.5);
+    const detail = `${spread(durationsMs)} against ${spread(baselineMs)}`;
+    return { what: `sharing: ${what}`, value: Math.round(100 * ratio), unit: `% of ${base}`, detail };
+  };
+  const listing =
+    ({ drive }: EdgeClient, folderId: bigint, length = 1): Trial =>
+    (timed, round) =>
+      timed(() => drive.listFolder({ folderId, offset: (round * 104_729) % length }));
+  const stat =
+    ({ drive }: EdgeClient, pathOf: (round: number) => string): Trial =>
+    (timed, round) =>
+      timed(() => drive.getEntry({ path: pathOf(round) }));
+  const changing =
+    (entryId: bigint, what: "sharing" | "revoking"): Trial =>
+    async (timed) => {
+      const steps = {
+        sharing: () => share(entryId, otherId),
+        revoking: () => owner.share.removeShare({ entryId, granteeId: otherId }),
+      };
+      for (const [name, step] of Object.entries(steps)) await (name === what ? timed(step) : step());
+    };
+  const projectPath = (round: number) => `/${projectName(round % projects.length)}`;
+  const own = "the owner's";
+  const measurements = [
+    await compare(`a page of a folder with ${entryCount} entries`, listing(guest, large, entryCount), [
+      own,
+      listing(owner, large, entryCount),
+    ]),
+    await compare(`listing a folder that is shared with ${shareCount} people`, listing(guest, crowded), [
+      own,
+      listing(owner, crowded),
+    ]),
+    await compare(
+      `a path below "Shared with me" with ${shareCount} shares`,
+      stat(guest, (round) => `/Shared with me${projectPath(round)}`),
+      [own, stat(owner, projectPath)],
+    ),
+    await compare(`a page of "Shared with me" with ${shareCount} shares`, listing(guest, BigInt(sharedWithMeId)), [
+      "a folder's",
+      listing(owner, large),
+    ]),
+    await compare(`the root with ${shareCount} shares`, listing(guest, guest.rootId), [
+      "one without",
+      listing(other, other.rootId),
+    ]),
+  ];
+  const folders = { [`with ${entryCount} entries`]: large, [`that ${shareCount} people have`]: crowded };
+  for (const [which, entryId] of Object.entries(folders))
+    for (const what of ["sharing", "revoking"] as const)
+      measurements.push(
+        await compare(`${what} a folder ${which}`, changing(entryId, what), ["an empty one", changing(small, what)]),
+      );
+  return measurements;
+}
+
+/** They begin with the same word, as the names of one person's folders often do. */
+function projectName(number: number): string {
+  return `Project ${number}`;
+}
+
+async function fill({ drive, admin, share }: EdgeClient, shareCount: number) {
+  const folder = async (name: string) => (await drive.createFolder({ name })).entry?.entryId ?? 0n;
+  const addFiles = async (parentId: bigint, count: number): Promise<void> => {
+    await inParallel(batchesOf(numbers(count), filesPerRequest), async (batch) => {
+      const { results } = await drive.putFiles({
+        files: batch.map((number) => ({ parentId, name: `file ${number}` })),
+      });
+      const { error } = results.find((result) => result.error !== undefined) ?? {};
+      if (error !== undefined) throw new Error(`A file was not stored: ${error.message}`);
+    });
+  };
+  const [large, small, crowded] = [await folder("Large"), await folder("Small"), await folder("Crowded")];
+  await addFiles(large, shareCount * entriesPerShare);
+  await addFiles(crowded, 200);
+  const projects = await inParallel(numbers(shareCount), (number) => folder(projectName(number)));
+  // Invited people need no password, whose hash would take longer than all the rest.
+  const userIds = await inParallel(numbers(shareCount), async (number) => {
+    const invitation = { email: `person-${number}@example.org`, pageUrl: "http://127.0.0.1/" };
+    return (await admin.inviteUser(invitation)).userId;
+  });
+  for (const granteeIds of batchesOf(userIds, granteesPerRequest))
+    await share.setShares({ entryId: crowded, granteeIds, role: Role.VIEWER });
+  return { large, small, crowded, projects };
+}
+
+/** The durations of each trial in ms. The order changes in every round, and a tenth more rounds come first to warm up. */
+async function byTurns(trials: readonly Trial[], rounds: number): Promise<readonly (readonly number[])[]> {
+  const runs = trials.map((trial) => ({ trial, durationsMs: [] as number[] }));
+  for (let round = 0; round < 1.1 * rounds; round++)
+    for (const { trial, durationsMs } of round % 2 === 0 ? runs : runs.toReversed())
+      await trial(async (request) => {
+        const startMs = performance.now();
+        await request();
+        durationsMs.push(performance.now() - startMs);
+      }, round);
+  return runs.map(({ durationsMs }) => durationsMs.slice(-rounds));
+}
+
+async function userIdOf({ drive }: EdgeClient): Promise<bigint> {
+  return (await drive.getEntry({ path: "/" })).entry?.ownerId ?? 0n;
+}
+
+async function inParallel<T, R>(items: readonly T[], work: (item: T) => Promise<R>): Promise<R[]> {
+  const results: R[] = [];
+  const left = items.entries();
+  const takeNext = async (): Promise<void> => {
+    for (const [position, item] of left) results[position] = await work(item);
+  };
+  await Promise.all(numbers(fillerCount).map(takeNext));
+  return results;
+}
+
+function numbers(count: number): number[] {
+  return Array.from({ length: count }, (_, number) => number);
+}
+
+function batchesOf<T>(items: readonly T[], size: number): T[][] {
+  return numbers(Math.ceil(items.length / size)).map((batch) => items.slice(batch * size, (batch + 1) * size));
+}
