@@ -43,7 +43,7 @@ function filesWithLongForms(): readonly string[] {
 /** These need nothing but a processor, and run beside the others. */
 const simulatedParts: readonly Step[] = [
   tests("properties", "--unit"),
-  tests("port-properties", "--sim", "--io", "file-reader", "node-ports", "sim-ports"),
+  tests("port-properties", "--sim", "--io", "file-reader", "node-ports", "sim-ports", "access-table"),
   simulation("seeds", "--seeds", "1000"),
   simulation("defects", "--defects"),
 ];

@@ -1,6 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { must, toHex } from "@holdfast/base";
 import { StartSessionSchema } from "@holdfast/proto/master/v1/master";
+import { Role } from "@holdfast/proto/model/v1/model";
 import { LinkService } from "@holdfast/proto/sharing/v1/links";
 import { afterAll, beforeAll, expect, inject, test } from "vitest";
 import type { AppPasswordRequest } from "../auth/app-passwords.ts";
@@ -29,6 +30,8 @@ interface Intruder {
   readonly hasFolder?: boolean;
   /** The visitor of a link sends everything below its address, such as "/s/TOKEN". */
   readonly linkPath?: string;
+  /** A guest of the victim's folder may cause these kinds of events in it. */
+  readonly guestEvents?: readonly string[];
 }
 
 let edge: HttpGateway;
@@ -113,7 +116,12 @@ async function attack(intruder: Intruder): Promise<readonly string[]> {
   const secrets = intruder.secrets ?? victim.secrets;
   const successes: string[] = [];
   let requestCount = 0;
-  for (const { name, permission, requests } of targets) {
+  // To be quick: for what a share has no part in, a guest is like any other person, whom both gateways have refused.
+  const isGuest = intruder.guestEvents !== undefined;
+  const attacked = targets.filter(
+    ({ permission }) => !isGuest || !/^(nobody|confirmed|administrator)/.test(permission),
+  );
+  for (const { name, permission, requests } of attacked) {
     const credential = await intruder.credential();
     // Where only the credential counts, one request is enough.
     const { linkPath = "" } = intruder;
@@ -125,9 +133,11 @@ async function attack(intruder: Intruder): Promise<readonly string[]> {
     batches.splice(0);
     const answers = await Promise.all(
       (isKnown ? requests : requests.slice(-1)).flatMap((send) =>
-        origins.map((origin) =>
-          send({ origin: origin + linkPath, credential, ip: `10.1.${addressCount >> 8}.${addressCount++ & 255}` }),
-        ),
+        origins
+          .slice(isGuest ? 1 : 0)
+          .map((origin) =>
+            send({ origin: origin + linkPath, credential, ip: `10.1.${addressCount >> 8}.${addressCount++ & 255}` }),
+          ),
       ),
     );
     requestCount += answers.length;
@@ -138,7 +148,8 @@ async function attack(intruder: Intruder): Promise<readonly string[]> {
     // Anybody can make a gateway count attempts, and send a link for a new password to the owner.
     const changes = batches.filter(({ actor }) => actor !== "sign-in");
     for (const event of changes.flatMap(({ events }) => events))
-      if (touches(event, intruder)) successes.push(`${name} led to ${JSON.stringify(event)}`);
+      if (touches(event, intruder) && !isOfGuest(event, intruder))
+        successes.push(`${name} led to ${JSON.stringify(event)}`);
   }
   console.log(`${intruder.name}: ${requestCount} requests, ${successes.length} successes`);
   return [...new Set(successes)];
@@ -167,6 +178,15 @@ function touches(event: object, { hasFolder = false }: Pick<Intruder, "hasFolder
     if (value instanceof Uint8Array) return victim.tokenHashes.has(toHex(value));
     return value === victim.uploadId;
   });
+}
+
+/** Whether the intruder's share allows an event. It gives nothing in the victim's root folder and trash. */
+function isOfGuest(event: object, { guestEvents = [] }: Intruder): boolean {
+  const outsideIds = victim.entryIds.slice(-2).map(Number);
+  const isOutside = Object.entries(event).some(
+    ([name, id]) => /(entry|parent)Id$/i.test(name) && outsideIds.includes(id),
+  );
+  return "kind" in event && guestEvents.includes(String(event.kind)) && !isOutside;
 }
 
 const asNobody = (name: string, credential: string | undefined): Intruder => ({
@@ -234,6 +254,30 @@ test("the visitors of a link keep to it, also with the owner's session", { timeo
   ];
   for (const intruder of intruders.slice(0, inject("isSoak") ? undefined : 2))
     expect(await attack(intruder)).toEqual([]);
+});
+
+test("guests keep to their role, and lose all of it with their share", { timeout: 360_000 }, async () => {
+  const api = () => apiOf(edge.gateway, edge.caller, edge.scope());
+  const entryId = must(victim.entryIds[0], "the victim has a folder");
+  const guest = { credential: async () => signIn(mallory), isSomebody: true };
+  const secrets = [...victim.secrets.slice(2), "canary in the trash", "canary by link"];
+  const ofViewers = ["starChanged", "fileOpened", "shareHidden"];
+  const ofEditors = ["folderCreated", "fileCreated", "versionCommitted", "versionResaved", "uploadStarted"];
+  const roles = [
+    ["a viewer", Role.VIEWER, ofViewers],
+    ["an editor", Role.EDITOR, [...ofViewers, ...ofEditors, "entryMoved", "entryTrashed", "entryRestored"]],
+  ] as const;
+  for (const [name, role, guestEvents] of roles) {
+    await api().setShares({ entryId, granteeNames: [mallory.email], role });
+    expect.soft(await attack({ ...guest, name, secrets, guestEvents })).toEqual([]);
+  }
+  await api().removeShare({ entryId, granteeName: mallory.email });
+  // They have made copies, which have the names and the content of that time.
+  const later = "written after the share";
+  await edge.put(later, Buffer.from(later), { parent: String(entryId) });
+  expect(await attack({ ...guest, name: "a former editor", secrets: [...secrets, later], guestEvents: [] })).toEqual(
+    [],
+  );
 });
 
 test("the same requests get the owner further, so they are no empty threat", { timeout: 120_000 }, async () => {

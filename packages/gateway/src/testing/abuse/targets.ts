@@ -34,6 +34,9 @@ export function everyTarget(gateway: Gateway, victim: Victim): readonly Target[]
 const ownValues: FieldValues = [
   [/^upload_id$/, ["ef".repeat(16)]],
   [/^email$/, ["mallory@example.org"]],
+  // The third account, so that a request to share would succeed if it were allowed.
+  [/^grantee_ids?$/, ["3"]],
+  [/^grantee_names?$/, ["eve@example.org"]],
   [/password$/, ["battery staple"]],
   [/^channel$/, ["cli"]],
   [/^way$/, ["email"]],

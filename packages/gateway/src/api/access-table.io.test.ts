@@ -1,0 +1,216 @@
+/**
+ * Who may do what, cell by cell, through every way in. The entries are:
+ *
+ *     above/
+ *       folder/        is shared
+ *         subfolder/
+ *           file
+ *         trashed      a file that the owner has put into the trash
+ *         deleted      a file that the guest has put into the trash, while an editor
+ *       alone          a file that is shared by itself
+ *       beside         a file that is not shared
+ *
+ * A cell has a letter for each action that is allowed; `testing/access-table/ways.ts` has their requests.
+ *
+ *     r  read: details, listing, bytes, thumbnails, zip      a  add to a folder
+ *     v  versions, activity, search, live changes            e  edit a file: replace it, restore or pin a version
+ *     w  see who has access                                  m  rename, move, trash, restore
+ *     c  copy a file, star it, have it among the recent      s  share, revoke, make and see links
+ *                                                            p  delete permanently, also a version
+ *
+ * All else is refused and changes nothing. With "-" the answers are those for an entry that never existed, and no answer
+ * has its name, its content or its id. Rows marked "soak" run only in `npm run soak -- port-properties`.
+ */
+import { Role } from "@holdfast/proto/model/v1/model";
+import { afterAll, beforeAll, expect, inject, test } from "vitest";
+import type { RawAnswer } from "../testing/abuse/raw-call.ts";
+import { newName, newPerson, placeNames, Scene, type Entrance, type Place } from "../testing/access-table/scene.ts";
+import { Asker, ways, type Way } from "../testing/access-table/ways.ts";
+import { namesAsThumbnails } from "../testing/fake-thumbnails.ts";
+import { startHttpGateway, type HttpGateway } from "../testing/http-gateway.ts";
+
+const table = `
+  who                            | folder  subfolder file     alone    above   beside   trashed deleted
+  owner                          | rvwamsp rvwamsp   rvwcemsp rvwcemsp rvwamsp rvwcemsp rvmp    rvmp
+  manager                        | rvwas   rvwams    rvwcems  rvwces   -       -        -       rvm
+  editor                         | rvwa    rvwam     rvwcem   rvwce    -       -        -       rvm
+  viewer                         | rvw     rvw       rvwc     rvwc     -       -        -       -
+  editor through a group         | rvwa    rvwam     rvwcem   rvwce    -       -        -       rvm
+  former editor                  | -       -         -        -        -       -        -       -
+  former member of a group       | -       -         -        -        -       -        -       -       | soak
+  stranger                       | -       -         -        -        -       -        -       -       | soak
+  administrator                  | -       -         -        -        -       -        -       -
+  team folder: manager           | rvwamsp rvwamsp   rvwcemsp rvwcemsp rvwamsp rvwcemsp rvmp    rvmp
+  team folder: editor            | rvwam   rvwam     rvwcem   rvwcem   rvwam   rvwcem   -       rvm     | soak
+  team folder: viewer            | rvw     rvw       rvwc     rvwc     rvw     rvwc     -       -       | soak
+  team folder: administrator     | -       -         -        -        -       -        -       -       | soak
+  team folder: restricted app    | rvwams  rvwams    rvwcems  rvwcems  rvwams  rvwcems  rvm     rvm     | soak
+  manager's read-only app        | rvw     rvw       rvw      rvw      -       -        -       rv
+  editor's app that may delete   | rvwa    rvwam     rvwcem   rvwce    -       -        -       rvm     | soak
+  manager's app for the folder   | rva     rvam      rvcem    -        -       -        -       -
+  former editor's app for it     | -       -         -        -        -       -        -       -       | soak
+  view link of the folder        | r       r         r        -        -       -        -       -
+  view link of the file alone    | -       -         -        r        -       -        -       -       | soak
+  upload link of the folder      | a       -         -        -        -       -        -       -
+`;
+
+const guestId = ({ guest }: Scene) => guest.caller.userId;
+const asGuest = (role: Role) => async (scene: Scene) => (await scene.share(guestId(scene), role), scene.session());
+const asMember = (role: Role) => async (scene: Scene) => {
+  await scene.api().setShares({ entryId: scene.rootId, granteeIds: [guestId(scene)], role });
+  return scene.session();
+};
+const asAdministrator = async (scene: Scene) => scene.session(await scene.edge.signIn());
+const withApp = (role: Role, limits: (scene: Scene) => Parameters<Scene["appPassword"]>[1]) => async (scene: Scene) => {
+  await asGuest(role)(scene);
+  return scene.appPassword(scene.guest, limits(scene));
+};
+const forFolder = (scene: Scene) => ({ folderId: scene.place("folder").entryId });
+
+/** How each row gets its access. */
+const entrances: Readonly<Record<string, (scene: Scene) => Promise<Entrance>>> = {
+  owner: async (scene) => scene.session(scene.owner),
+  manager: asGuest(Role.MANAGER),
+  editor: asGuest(Role.EDITOR),
+  viewer: asGuest(Role.VIEWER),
+  "editor through a group": async (scene) => (await scene.share(await scene.group(), Role.EDITOR), scene.session()),
+  "former editor": async (scene) => scene.session(),
+  async "former member of a group"(scene) {
+    const groupId = await scene.group();
+    await scene.share(groupId, Role.MANAGER);
+    await scene.leave(groupId);
+    return scene.session();
+  },
+  stranger: async (scene) => scene.session(await newPerson(scene.edge)),
+  administrator: asAdministrator,
+  "team folder: manager": asMember(Role.MANAGER),
+  "team folder: editor": asMember(Role.EDITOR),
+  "team folder: viewer": asMember(Role.VIEWER),
+  "team folder: administrator": asAdministrator,
+  "team folder: restricted app": (scene) => scene.appPassword(scene.owner, {}),
+  "manager's read-only app": withApp(Role.MANAGER, () => ({ isReadOnly: true })),
+  "editor's app that may delete": withApp(Role.EDITOR, () => ({ mayDeletePermanently: true })),
+  "manager's app for the folder": withApp(Role.MANAGER, forFolder),
+  async "former editor's app for it"(scene) {
+    const entrance = await withApp(Role.EDITOR, forFolder)(scene);
+    await scene.unshare(guestId(scene));
+    return entrance;
+  },
+  "view link of the folder": (scene) => scene.link("folder"),
+  "view link of the file alone": (scene) => scene.link("alone"),
+  "upload link of the folder": (scene) => scene.link("folder", true),
+};
+
+const rows = table
+  .trim()
+  .split("\n")
+  .slice(1)
+  .map((line) => line.split("|").map((part) => part.trim()))
+  .filter(([, , run]) => run !== "soak" || inject("isSoak"))
+  .map(([who = "", cells = ""]) => [who, cells.split(/ +/)] as const);
+
+let edge: HttpGateway;
+/** The kinds of events that people and links have caused. */
+const events: string[] = [];
+
+beforeAll(async () => {
+  edge = await startHttpGateway({ thumbnails: namesAsThumbnails });
+  edge.cluster.onApplied(({ actor, events: applied }) => {
+    if (/^(user|link):/.test(actor)) events.push(...applied.map(({ kind }) => kind));
+  });
+});
+afterAll(async () => edge.stop());
+
+interface Cell extends Place {
+  readonly letters: string;
+}
+
+test.each(rows)("%s", async (who, row) => {
+  const scene = await Scene.create(edge, { isTeam: who.startsWith("team folder") });
+  const asker = new Asker((await entrances[who]?.(scene)) ?? expect.unreachable());
+  const cells = placeNames.map((name, column): Cell => ({ ...scene.place(name), letters: row[column] ?? "" }));
+  const wrong: string[] = [];
+  const checkTold = (wayName: string): void => void wrong.push(...leaks(asker.told.splice(0).join(), cells, wayName));
+  if (asker.entrance.credential !== undefined) {
+    wrong.push(...(await checkLiveChanges(scene, asker, cells)));
+    checkTold("live changes");
+  }
+  for (const [method, service] of lists) {
+    await asker.call(method, {}, service);
+    checkTold(method);
+  }
+  for (const way of ways) {
+    wrong.push(...(await checkWay(way, { scene, asker }, cells)));
+    checkTold(way.name);
+  }
+  expect(wrong).toEqual([]);
+});
+
+/** What names entries without being asked for one. */
+const lists = [
+  ...["ListFolder", "ListTrash", "ListStarred", "ListRecent", "ListLargest"].map(
+    (method) => [method, "drive"] as const,
+  ),
+  ["ListSharedWithMe", "share"],
+  ["ListSharedByMe", "share"],
+  ["ListNotifications", "activity"],
+] as const;
+
+/** These note a use, or concern only the person's own "Shared with me". */
+const harmlessEvents = new Set(["appPasswordUsed", "linkVisited", "shareHidden"]);
+
+async function checkWay(way: Way, who: { readonly scene: Scene; readonly asker: Asker }, cells: readonly Cell[]) {
+  const nothing = { entryId: 999_999n, parentId: 999_998n, olderVersionId: 999_997n, name: "nosuchname" };
+  let unknown: RawAnswer | undefined;
+  const askUnknown = async () => (unknown ??= await way.ask({ ...who, ...nothing, kind: "file" }));
+  const wrong: string[] = [];
+  // The newest first, so that a folder is deleted after what it holds.
+  const ordered = cells.toSorted((one, other) => Number(other.entryId - one.entryId));
+  for (const cell of ordered.filter(({ kind }) => way.kinds.includes(kind))) {
+    events.splice(0);
+    const answer = await way.ask({ ...who, ...cell });
+    const changes = events.filter((kind) => !harmlessEvents.has(kind));
+    const complain = (what: string) => wrong.push(`${way.name} of ${cell.name} ${what}: ${answer.body.slice(0, 200)}`);
+    if (answer.isServed !== cell.letters.includes(way.letter)) complain(answer.isServed ? "works" : "fails");
+    else if (!answer.isServed && changes.length > 0) complain(`is refused, but leads to ${changes.join()}`);
+    else if (cell.letters === "-" && wordsOf(answer) !== wordsOf(await askUnknown())) complain("tells that it exists");
+    if (way.name === "restore" && answer.isServed) await who.scene.api().trashEntry({ entryId: cell.entryId });
+  }
+  return wrong;
+}
+
+/** Without the request's id, which the details of an error also have in base64. */
+function wordsOf({ body }: RawAnswer): string {
+  return body.replaceAll(/"(requestId|value)":"[^"]*"/g, "");
+}
+
+/** The owner changes every entry outside the trash. The watch must tell of exactly those with a "v". */
+async function checkLiveChanges(scene: Scene, asker: Asker, cells: readonly Cell[]): Promise<readonly string[]> {
+  const { index } = await scene.files().stat({ path: "/" });
+  const changed = cells.filter(({ kind }) => kind !== "trashed");
+  for (const { kind, entryId, parentId, name } of changed)
+    if (kind === "file") await scene.save({ parentId, name });
+    else await scene.files().mkdir({ parent: { id: entryId }, name: `in ${name}` });
+  // The last thing that they are told: a folder of their own, or if they can make none, the reset after a new share.
+  const last = newName();
+  if (!(await asker.call("CreateFolder", { name: last })).isServed) {
+    const { entryId } = await scene.files().mkdir({ parent: { id: 0n }, name: last });
+    await scene.api().setShares({ entryId, granteeIds: [guestId(scene)], role: Role.VIEWER });
+  }
+  let told = "";
+  for await (const message of scene.watch(asker.entrance, index)) {
+    told += message;
+    if (message.includes(last) || message.includes('"isReset":true')) break;
+  }
+  asker.told.push(told);
+  return changed
+    .filter((cell) => told.includes(cell.name) !== cell.letters.includes("v"))
+    .map(({ name }) => `live changes of ${name}: ${told}`);
+}
+
+function leaks(told: string, cells: readonly Cell[], wayName: string): readonly string[] {
+  return cells.flatMap(({ letters, name, entryId }) => {
+    const [found] = new RegExp(`.{0,80}(${name}|(entry|parent|folder)Id":"${entryId}").{0,80}`, "i").exec(told) ?? [];
+    return letters === "-" && found !== undefined ? `${wayName} names ${name}: ${found}` : [];
+  });
+}

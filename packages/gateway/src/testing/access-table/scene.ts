@@ -1,0 +1,196 @@
+/** Entries of every kind around one shared folder, and the people who come to them. */
+import { must } from "@holdfast/base";
+import { DriveService } from "@holdfast/proto/drive/v1/drive";
+import { Role } from "@holdfast/proto/model/v1/model";
+import { LinkService } from "@holdfast/proto/sharing/v1/links";
+import { TeamAdminService } from "@holdfast/proto/sharing/v1/teams";
+import type { AppPasswordRequest } from "../../auth/app-passwords.ts";
+import { once } from "../../fs/incoming-bytes.ts";
+import type { Caller } from "../../fs/ports.ts";
+import { apiOf } from "../calls.ts";
+import { clientOf } from "../connect-clients.ts";
+import type { HttpGateway } from "../http-gateway.ts";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+
+/** The columns of the access table, whose test describes them. */
+export const placeNames = ["folder", "subfolder", "file", "alone", "above", "beside", "trashed", "deleted"] as const;
+type PlaceName = (typeof placeNames)[number];
+
+export interface Place {
+  readonly kind: "folder" | "file" | "trashed";
+  readonly entryId: bigint;
+  readonly parentId: bigint;
+  /** Also the beginning of a file's content. No other text contains it. */
+  readonly name: string;
+  readonly olderVersionId: bigint;
+}
+
+/** A signed-in account. */
+export interface Person {
+  readonly caller: Caller;
+  readonly token: string;
+}
+
+/** How somebody's requests are sent. */
+export interface Entrance {
+  /** The gateway's, or the address of a link. */
+  readonly origin: string;
+  readonly credential: string | undefined;
+  /** What it calls "/". */
+  readonly topId: bigint;
+  /** A visitor's. */
+  readonly cookie?: string;
+}
+
+let nameCount = 0;
+
+/** A name that was not given before. */
+export function newName(): string {
+  return `name${++nameCount}`;
+}
+
+/** Makes an account and signs it in. */
+export async function newPerson(edge: HttpGateway): Promise<Person> {
+  const account = { email: `${newName()}@example.org`, password: "a long password" };
+  await apiOf(edge.gateway, edge.caller, edge.scope()).createUser(account);
+  return edge.signIn(account);
+}
+
+/** The entries of one row of the access table. At first they are shared only with a bystander. */
+export class Scene {
+  readonly edge: HttpGateway;
+  /** Owns the entries, or manages their team folder. */
+  readonly owner: Person;
+  /** Was an editor for a moment, and deleted a file then. */
+  readonly guest: Person;
+  readonly bystander: Person;
+  /** The owner's root folder, or the team folder. */
+  readonly rootId: bigint;
+  readonly #places = new Map<PlaceName, Place>();
+
+  private constructor(edge: HttpGateway, [owner, guest, bystander]: readonly [Person, Person, Person], rootId: bigint) {
+    this.edge = edge;
+    this.owner = owner;
+    this.guest = guest;
+    this.bystander = bystander;
+    this.rootId = rootId;
+  }
+
+  /** Makes new accounts and entries. */
+  static async create(edge: HttpGateway, { isTeam = false } = {}): Promise<Scene> {
+    const people = [await newPerson(edge), await newPerson(edge), await newPerson(edge)] as const;
+    const { email, rootEntryId } = people[0].caller;
+    const team = isTeam ? await teamAdminOf(edge).createTeamFolder({ name: newName(), managerName: email }) : undefined;
+    const scene = new Scene(edge, people, team?.entryId ?? rootEntryId);
+    await scene.#fill();
+    return scene;
+  }
+
+  async #fill(): Promise<void> {
+    const { guest, bystander } = this;
+    const aboveId = await this.#add("above", "folder", this.rootId);
+    const folderId = await this.#add("folder", "folder", aboveId);
+    await this.#add("file", "file", await this.#add("subfolder", "folder", folderId));
+    await this.#add("alone", "file", aboveId);
+    await this.#add("beside", "file", aboveId);
+    await this.api().trashEntry({ entryId: await this.#add("trashed", "trashed", folderId) });
+    const deletedId = await this.#add("deleted", "trashed", folderId);
+    // Whoever was an editor may have left traces in their own lists.
+    await this.share(guest.caller.userId, Role.EDITOR);
+    for (const { entryId } of [this.place("file"), this.place("alone"), this.place("deleted")]) {
+      await this.api(guest).setStar({ entryId, isStarred: true });
+      await this.api(guest).recordOpening({ entryId });
+    }
+    await this.api(guest).trashEntry({ entryId: deletedId });
+    await this.unshare(guest.caller.userId);
+    await this.share(bystander.caller.userId, Role.VIEWER);
+    await this.api().setShares({ entryId: aboveId, granteeIds: [bystander.caller.userId], role: Role.VIEWER });
+  }
+
+  async #add(placeName: PlaceName, kind: Place["kind"], parentId: bigint): Promise<bigint> {
+    const name = `canary${placeName}`;
+    const { entryId, versionId } =
+      kind === "folder"
+        ? await this.files().mkdir({ parent: { id: parentId }, name })
+        : await this.save({ parentId, name });
+    if (kind !== "folder") await this.save({ parentId, name });
+    this.#places.set(placeName, { kind, entryId, parentId, name, olderVersionId: versionId });
+    return entryId;
+  }
+
+  place(name: PlaceName): Place {
+    return must(this.#places.get(name), "every place is made");
+  }
+
+  api(person = this.owner) {
+    return apiOf(this.edge.gateway, person.caller, this.edge.scope());
+  }
+
+  files(person = this.owner) {
+    return this.edge.gateway.files(person.caller, this.edge.scope());
+  }
+
+  /** The owner stores a new version, of at least this size. */
+  save({ parentId, name }: Pick<Place, "parentId" | "name">, sizeBytes = 0) {
+    const source = once(Buffer.from(`${name} ${newName()}`.padEnd(sizeBytes)));
+    return this.files().write({ parent: { id: parentId }, name }, { source }, { onConflict: ConflictPolicy.REPLACE });
+  }
+
+  /** Shares `folder` and `alone`. */
+  async share(granteeId: bigint, role: Role): Promise<void> {
+    for (const { entryId } of [this.place("folder"), this.place("alone")])
+      await this.api().setShares({ entryId, granteeIds: [granteeId], role });
+  }
+
+  async unshare(granteeId: bigint): Promise<void> {
+    for (const { entryId } of [this.place("folder"), this.place("alone")])
+      await this.api().removeShare({ entryId, granteeId });
+  }
+
+  /** Makes a group with the guest as its member. */
+  async group(): Promise<bigint> {
+    const { groupId } = await teamAdminOf(this.edge).createGroup({ name: newName() });
+    await teamAdminOf(this.edge).changeGroupMembers({ groupId, addedIds: [this.guest.caller.userId] });
+    return groupId;
+  }
+
+  async leave(groupId: bigint): Promise<void> {
+    await teamAdminOf(this.edge).changeGroupMembers({ groupId, removedIds: [this.guest.caller.userId] });
+  }
+
+  session({ caller, token } = this.guest): Entrance {
+    return { origin: this.edge.origin, credential: token, topId: caller.rootEntryId };
+  }
+
+  /** By default one that is restricted: it may not delete permanently. */
+  async appPassword({ caller }: Person, limits: Partial<AppPasswordRequest>): Promise<Entrance> {
+    const request = { name: newName(), isReadOnly: false, folderId: 0n, lifetimeMs: 0n, ...limits };
+    const credential = await this.edge.gateway.appPasswords.create(caller, request, this.edge.scope());
+    return { origin: this.edge.origin, credential, topId: request.folderId || caller.rootEntryId };
+  }
+
+  /** Makes a link, and begins a visit. */
+  async link(name: PlaceName, isUploadOnly = false): Promise<Entrance & { readonly linkId: bigint }> {
+    const { entryId } = this.place(name);
+    const { link } = await clientOf(this.edge, LinkService, this.owner.token).createLink({ entryId, isUploadOnly });
+    const { address, linkId } = must(link, "the link is made");
+    const visit = await fetch(`${address}/visit`, { method: "POST", body: "{}" });
+    const cookie = must(visit.headers.get("set-cookie")?.split(";")[0], "a visitor gets a cookie");
+    return { origin: address, credential: undefined, topId: entryId, cookie, linkId };
+  }
+
+  /** Opens a watch from a log index on. It gives each message as JSON. */
+  async *watch({ credential }: Entrance, fromIndex: bigint): AsyncGenerator<string, void> {
+    const stop = new AbortController();
+    try {
+      for await (const message of clientOf(this.edge, DriveService, credential).watch({ fromIndex }, stop))
+        yield JSON.stringify(message, (_key, value: unknown) => (typeof value === "bigint" ? String(value) : value));
+    } finally {
+      stop.abort();
+    }
+  }
+}
+
+function teamAdminOf(edge: HttpGateway) {
+  return clientOf(edge, TeamAdminService, edge.bearer.Authorization.slice("Bearer ".length));
+}

@@ -1,0 +1,235 @@
+/** The ways in which each action of the access table can be asked for over HTTP. */
+import { randomBytes } from "node:crypto";
+import { sharedWithMeId } from "@holdfast/base";
+import { pageMark } from "../../http/same-origin.ts";
+import { sendRequest, type RawAnswer } from "../abuse/raw-call.ts";
+import { newName, type Entrance, type Place, type Scene } from "./scene.ts";
+
+const services = {
+  drive: "holdfast.drive.v1.DriveService",
+  share: "holdfast.sharing.v1.ShareService",
+  link: "holdfast.sharing.v1.LinkService",
+  activity: "holdfast.sharing.v1.ActivityService",
+  teamAdmin: "holdfast.sharing.v1.TeamAdminService",
+};
+
+/** Sends somebody's requests, and keeps all that they were told. */
+export class Asker {
+  readonly entrance: Entrance;
+  readonly told: string[] = [];
+
+  constructor(entrance: Entrance) {
+    this.entrance = entrance;
+  }
+
+  async send(path: string, { headers, ...parts }: Parameters<typeof sendRequest>[2] = {}): Promise<RawAnswer> {
+    const { cookie } = this.entrance;
+    const visit = cookie === undefined ? {} : { Cookie: cookie, [pageMark]: "1" };
+    const to = { ...this.entrance, ip: "10.0.0.1" };
+    const answer = await sendRequest(to, path, { ...parts, headers: { ...headers, ...visit } });
+    this.told.push(answer.text);
+    return answer;
+  }
+
+  post(path: string, fields: object): Promise<RawAnswer> {
+    const body = JSON.stringify(fields, (_key, value: unknown) => (typeof value === "bigint" ? String(value) : value));
+    return this.send(path, { method: "POST", headers: { "Content-Type": "application/json" }, body });
+  }
+
+  call(method: string, fields: object = {}, service: keyof typeof services = "drive"): Promise<RawAnswer> {
+    return this.post(`/${services[service]}/${method}`, fields);
+  }
+
+  /** Returns the answer, and the address of the zip if it was made. */
+  async makeZip(entryId: bigint): Promise<RawAnswer & { readonly address?: string }> {
+    const made = await this.post("/api/v1/archives", { entryIds: [entryId] });
+    const address = /\/api\/v1\/archives\/[^"]+/.exec(made.body)?.[0];
+    return address === undefined ? made : { ...made, address };
+  }
+
+  /** Starts an upload and sends its only part. `commit` ends it. */
+  async beginUpload(target: { readonly parentId: bigint; readonly name: string; readonly conflict?: string }) {
+    const [uploadId, content] = [randomBytes(16).toString("hex"), newName()];
+    const started = await this.call("StartUpload", { uploadId, ...target });
+    const sendPart = () => this.send(`/api/v1/uploads/${uploadId}/parts/0`, { method: "PUT", body: content });
+    const answer = started.isServed ? await sendPart() : started;
+    const commit = () => this.call("CommitUpload", { uploadId, sizeBytes: content.length });
+    return { ...answer, uploadId, sendPart, commit };
+  }
+}
+
+/** Somebody who tries something with an entry. */
+export interface Attempt extends Place {
+  readonly asker: Asker;
+  readonly scene: Scene;
+}
+
+export interface Way {
+  /** The action's letter in the table. */
+  readonly letter: string;
+  readonly name: string;
+  /** The kinds of entries for which it makes sense. */
+  readonly kinds: readonly Place["kind"][];
+  /** `isServed`: it had its effect. */
+  readonly ask: (attempt: Attempt) => Promise<RawAnswer>;
+}
+
+const [folders, files, trashed] = [["folder"], ["file"], ["trashed"]] as const;
+const [alive, allFiles, all] = [
+  [...folders, ...files],
+  [...files, ...trashed],
+  [...folders, ...files, ...trashed],
+];
+
+const way = (letter: string, name: string, kinds: Way["kinds"], ask: Way["ask"]): Way => ({ letter, name, kinds, ask });
+
+/** A method that takes the entry's id, and perhaps more. */
+const about =
+  (method: string, more: (attempt: Attempt) => object = () => ({}), service?: keyof typeof services): Way["ask"] =>
+  (attempt) =>
+    attempt.asker.call(method, { entryId: attempt.entryId, ...more(attempt) }, service);
+
+const fileRoute =
+  (rest: (attempt: Attempt) => string): Way["ask"] =>
+  (attempt) =>
+    attempt.asker.send(`/api/v1/files/${attempt.entryId}/${rest(attempt)}`);
+
+const olderVersion = ({ olderVersionId }: Attempt) => ({ versionId: olderVersionId });
+const intoTop = ({ asker }: Attempt) => ({ targetParentId: asker.entrance.topId, targetName: newName() });
+const bystander = ({ scene }: Attempt) => ({ granteeIds: [scene.bystander.caller.userId], role: "ROLE_EDITOR" });
+
+/** In the order in which they are tried: what destroys comes last. */
+export const ways: readonly Way[] = [
+  way("r", "details", all, about("GetEntry")),
+  way("r", "listing", folders, ({ asker, entryId }) => asker.call("ListFolder", { folderId: entryId })),
+  way(
+    "r",
+    "bytes",
+    allFiles,
+    fileRoute(() => "content"),
+  ),
+  way(
+    "r",
+    "thumbnail",
+    allFiles,
+    fileRoute(() => "thumbnail"),
+  ),
+  way(
+    "r",
+    "tags",
+    allFiles,
+    fileRoute(() => "tags"),
+  ),
+  way("r", "zip", alive, async ({ asker, entryId }) => {
+    const made = await asker.makeZip(entryId);
+    return made.address === undefined ? made : asker.send(made.address);
+  }),
+
+  way("v", "versions", allFiles, about("ListVersions")),
+  way(
+    "v",
+    "older bytes",
+    allFiles,
+    fileRoute(({ olderVersionId }) => `content?version=${olderVersionId}`),
+  ),
+  way("v", "hashes", allFiles, about("GetFileHashes")),
+  way("v", "replicas", allFiles, about("GetFileReplicas")),
+  way("v", "activity", alive, about("ListActivity", undefined, "activity")),
+  way("v", "search", alive, search),
+
+  way("w", "who has access", alive, about("ListShares", undefined, "share")),
+
+  way(
+    "c",
+    "star",
+    files,
+    about("SetStar", () => ({ isStarred: true })),
+  ),
+  way("c", "recent", files, about("RecordOpening")),
+  way("c", "copy", files, about("CopyEntry", intoTop)),
+
+  way("a", "new folder", folders, ({ asker, entryId }) =>
+    asker.call("CreateFolder", { parentId: entryId, name: newName() }),
+  ),
+  way("a", "new file", folders, ({ asker, entryId }) => put(asker, { parentId: entryId, name: newName() })),
+  way("a", "upload in parts", folders, ({ asker, entryId }) => upload(asker, { parentId: entryId, name: newName() })),
+  way("a", "many files", folders, async ({ asker, entryId }) => {
+    const answer = await asker.call("PutFiles", { files: [{ parentId: entryId, name: newName() }] });
+    return { ...answer, isServed: answer.isServed && !answer.body.includes('"error"') };
+  }),
+
+  way("e", "replace", files, async (attempt) => put(attempt.asker, await addressOf(attempt))),
+  way("e", "replace in parts", files, async (attempt) =>
+    upload(attempt.asker, { ...(await addressOf(attempt)), conflict: "CONFLICT_POLICY_REPLACE" }),
+  ),
+  way("e", "restore a version", files, about("RestoreVersion", olderVersion)),
+  way(
+    "e",
+    "pin a version",
+    files,
+    about("KeepVersion", (attempt) => ({ ...olderVersion(attempt), isKept: true })),
+  ),
+
+  way("m", "rename", alive, thenPutBack(about("MoveEntry", () => ({ targetName: newName() })))),
+  way("m", "move", alive, thenPutBack(about("MoveEntry", intoTop))),
+  way("m", "trash", alive, thenPutBack(about("TrashEntry"))),
+  way("m", "restore", trashed, about("RestoreEntry")),
+
+  way("s", "share", alive, about("SetShares", bystander, "share")),
+  way("s", "revoke", alive, async ({ asker, scene, entryId }) => {
+    const granteeId = scene.bystander.caller.userId;
+    return asker.call("RemoveShare", { entryId, granteeId }, "share");
+  }),
+  way("s", "make a link", alive, about("CreateLink", undefined, "link")),
+  way("s", "see links", alive, about("ListLinks", undefined, "link")),
+
+  way("p", "unpin a version", files, about("KeepVersion", olderVersion)),
+  way("p", "delete a version", files, about("PurgeVersion", olderVersion)),
+  way("p", "delete permanently", all, about("PurgeEntry")),
+];
+
+async function search({ asker, entryId, name }: Attempt): Promise<RawAnswer> {
+  const answer = await asker.call("Search", { text: name, order: { by: 1 } });
+  // An app password's folder is its "/", which no search finds.
+  const isTop = entryId === asker.entrance.topId && (await asker.call("GetEntry", { entryId })).isServed;
+  const isFound = isTop || answer.body.includes(`"entryId":"${entryId}"`);
+  return { ...answer, isServed: answer.isServed && isFound };
+}
+
+function put(asker: Asker, { parentId, name }: Pick<Place, "parentId" | "name">): Promise<RawAnswer> {
+  return asker.send(`/api/v1/files?parent=${parentId}&name=${name}&conflict=replace`, {
+    method: "PUT",
+    body: newName(),
+  });
+}
+
+async function upload(asker: Asker, target: Parameters<Asker["beginUpload"]>[0]): Promise<RawAnswer> {
+  const begun = await asker.beginUpload(target);
+  if (!begun.isServed) return begun;
+  await asker.call("GetUpload", { uploadId: begun.uploadId });
+  await asker.call("ListUploads");
+  return begun.commit();
+}
+
+/** A file that is shared by itself is replaced in "Shared with me". Whoever does not see a file knows its folder's id. */
+async function addressOf({ asker, entryId, parentId, name }: Attempt): Promise<Pick<Place, "parentId" | "name">> {
+  const isReceived = (await asker.call("GetEntry", { entryId })).body.includes(
+    `"parentId":"${sharedWithMeId}","name":"${name}"`,
+  );
+  return { parentId: isReceived ? BigInt(sharedWithMeId) : parentId, name };
+}
+
+/** Undoes what was done. It counts as done only if the owner's entry has left its place: a received share is merely hidden. */
+function thenPutBack(ask: Way["ask"]): Way["ask"] {
+  return async (attempt) => {
+    const { scene, asker, entryId, parentId, name } = attempt;
+    const answer = await ask(attempt);
+    if (!answer.isServed) return answer;
+    const { entry } = await scene.files().stat({ id: entryId });
+    const hasLeft = entry.parentId !== parentId || entry.name !== name;
+    if (entry.trashedAtMs > 0n) await scene.api().restoreEntry({ entryId });
+    else if (hasLeft) await scene.files().move({ id: entryId }, { parent: { id: parentId }, name });
+    else await asker.call("SetShareHidden", { entryId, isHidden: false }, "share");
+    return { ...answer, isServed: hasLeft };
+  };
+}
