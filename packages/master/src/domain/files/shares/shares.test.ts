@@ -1,5 +1,5 @@
 /** "line N" is a rule of ADR 46. */
-import { asAccount, roles, sharedWithMeId } from "@holdfast/base";
+import { asAccount, must, roles, sharedWithMeId } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { checkAgreement } from "../../../testing/check-agreement.ts";
@@ -308,7 +308,7 @@ test("line 12: no number of an editor's saves removes somebody else's version", 
 
 test("a guest's file counts for the owner, whose figures the guest is not told", () => {
   share(tripsId, bob, editor);
-  world.tables.set(usersTable, [ann], { ...world.tables.get(usersTable, [ann])!, quotaBytes: 2 });
+  world.tables.set(usersTable, [ann], { ...must(world.tables.get(usersTable, [ann]), "Ann"), quotaBytes: 2 });
   expect(save(bob, tripsId, "fits", 1)).toMatchObject({ name: "fits" });
   const refused = world.decide(startUpload({ userId: bob, parentId: tripsId, sizeBytes: 5 }));
   expect(refused).toEqual({ ok: false, error: { kind: "quotaExceeded", message: expect.stringMatching(/^\D+$/) } });
