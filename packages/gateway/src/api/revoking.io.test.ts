@@ -128,19 +128,20 @@ test.concurrent.each(Object.entries(cases))("nothing goes on a second after %s",
 
   await second;
   stall.resolve();
-  for (const receivedBytes of await Promise.all(downloads.map((readRest) => readRest())))
+  for (const receivedBytes of await Promise.all(downloads.map(({ ended }) => ended))) {
+    expect(receivedBytes).toBeGreaterThan(0);
     expect(receivedBytes).toBeLessThan(sizeBytes / 2);
+  }
 });
 
-/** Waits for the beginning of a download. The function reads on until it ends or breaks, and returns its length. */
-async function begin({ origin, credential, cookie = "" }: Entrance, path: string): Promise<() => Promise<number>> {
+/** Waits for the beginning of a download. `ended` gives its length when it is complete or broken. */
+async function begin({ origin, credential, cookie = "" }: Entrance, path: string) {
   const headers = credential === undefined ? { Cookie: cookie } : { Authorization: `Bearer ${credential}` };
   const { status, body } = await fetch(origin + path, { headers });
   expect(status).toBe(200);
-  return async () => {
-    let receivedBytes = 0;
-    const counter = new WritableStream<Uint8Array>({ write: ({ length }) => void (receivedBytes += length) });
-    await body?.pipeTo(counter).catch(() => undefined);
-    return receivedBytes;
-  };
+  let receivedBytes = 0;
+  const counter = new WritableStream<Uint8Array>({ write: ({ length }) => void (receivedBytes += length) });
+  // At once: Node cancels a body that nobody reads when its response is collected as garbage.
+  const reading = body?.pipeTo(counter).catch(() => undefined);
+  return { ended: Promise.resolve(reading).then(() => receivedBytes) };
 }
