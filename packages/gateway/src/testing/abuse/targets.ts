@@ -32,6 +32,8 @@ export function everyTarget(gateway: Gateway, victim: Victim): readonly Target[]
 
 /** What intruders put into fields that can't name anything of the victim's. */
 const ownValues: FieldValues = [
+  // The gateway then draws one. A malformed or a used one would be refused before anybody asks about access.
+  [/^request_id$/, [""]],
   [/^upload_id$/, ["ef".repeat(16)]],
   [/^email$/, ["mallory@example.org"]],
   // The third account, so that a request to share would succeed if it were allowed.
