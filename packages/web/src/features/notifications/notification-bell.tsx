@@ -53,7 +53,8 @@ export function NotificationBell(): ReactNode {
         ref={panel}
         id={panelId}
         popover="auto"
-        role="dialog"
+        // While the page has a dialog, the list leaves the keys to it.
+        role={isOpen ? "dialog" : undefined}
         tabIndex={-1}
         aria-label="Notifications"
         className={styles["panel"]}
