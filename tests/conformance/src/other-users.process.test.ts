@@ -30,7 +30,8 @@ async function innerServices(): Promise<readonly Service[]> {
   const services: Service[] = [];
   const folder = path.join(root, "proto");
   for (const file of await readdir(folder, { recursive: true })) {
-    if (!file.endsWith(".proto") || file.includes(`${path.sep}drive${path.sep}`)) continue;
+    // Gateways serve these to people, over HTTP.
+    if (!file.endsWith(".proto") || /^holdfast.(drive|sharing)\b/.test(file)) continue;
     const text = await readFile(path.join(folder, file), "utf8");
     const [, packageName = ""] = /^package ([\w.]+);/m.exec(text) ?? [];
     for (const [, name = "", body = ""] of text.matchAll(/^service (\w+) \{(.*?)^\}/gms)) {

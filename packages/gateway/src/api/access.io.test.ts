@@ -68,10 +68,23 @@ describe("every method that is served", () => {
     expect(refusals).toBeGreaterThan(100);
   });
 
-  test("is closed to app passwords, except for files and the question whose they are", () => {
+  test("is closed to app passwords, except for files, their sharing and the question whose they are", () => {
     const isOpen = (path: string): boolean => /^(read|write|purge)/.test(permissionOfMethod(path, undefined) ?? "");
     const others = [...methodPaths].filter((path) => isOpen(path) && !path.includes("DriveService"));
-    expect(others).toEqual(["/holdfast.drive.v1.SessionService/WhoAmI"]);
+    expect(others.map((path) => path.slice(path.lastIndexOf("/") + 1))).toEqual([
+      "WhoAmI",
+      ...[
+        "SetShares",
+        "RemoveShare",
+        "SetShareHidden",
+        "ListShares",
+        "ListSharedWithMe",
+        "ListSharedByMe",
+        "PreviewMove",
+      ],
+      ...["CreateLink", "UpdateLink", "ListLinks", "ListLinkVisits", "RemoveLink"],
+      ...["ListActivity", "ListNotifications", "MarkNotificationsRead", "ListTeamFolders"],
+    ]);
   });
 });
 
