@@ -21,7 +21,7 @@ import { requestInteger } from "../../kernel/request.ts";
 import { ownAccount, ownWriter, wholeAccount } from "../../kernel/resources.ts";
 import { usersTable } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { hiddenIds, holderOf, sharesReaching, topOf } from "../shares/held.ts";
+import { hiddenFor, holderOf, sharesReaching, topOf } from "../shares/held.ts";
 import { receivedNamed } from "../shares/received.ts";
 import { childNamed } from "./children.ts";
 import { entryKind } from "./entry-record.ts";
@@ -68,7 +68,7 @@ export function trashableEntry(ref: EntryRef): Resource<LocatedEntry & { readonl
     if (!found.ok) return found;
     const { entryId, shares = [] } = found.value;
     const receiver = receiverOf(principal);
-    const isReceived = receiver !== undefined && topOf(shares, hiddenIds(tables, receiver.userId)) === entryId;
+    const isReceived = receiver !== undefined && topOf(shares, hiddenFor(tables, receiver.userId)) === entryId;
     return isReceived ? ok({ ...found.value, isReceived }) : judge(tables, principal, "change", entryId);
   };
 }

@@ -9,7 +9,7 @@ import type { Entry } from "@holdfast/proto/model/v1/model";
 import { absent } from "../../kernel/refusals.ts";
 import { usersTable } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { hiddenIds, holderOf, shareOf, topOf } from "../shares/held.ts";
+import { hiddenFor, holderOf, shareOf, topOf } from "../shares/held.ts";
 import { receivedNames } from "../shares/names.ts";
 import { bareSharedFolder, type Received } from "../shares/received.ts";
 import { topIdOf, type View } from "./access.ts";
@@ -35,7 +35,7 @@ interface Top {
 function topFor(tables: TableReader, principal: Principal, { shares, isInTrash }: LocatedEntry): Top {
   const entryId = topIdOf(principal);
   if (entryId !== 0 || principal.kind !== "account" || shares === undefined || isInTrash) return { entryId };
-  return { entryId: topOf(shares, hiddenIds(tables, principal.userId)) ?? 0, receiverId: principal.userId };
+  return { entryId: topOf(shares, hiddenFor(tables, principal.userId)) ?? 0, receiverId: principal.userId };
 }
 
 function nameOfTop(tables: TableReader, { entryId, receiverId }: Top, name: string): string {

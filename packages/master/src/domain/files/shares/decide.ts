@@ -13,7 +13,7 @@ import { childNamed } from "../entries/children.ts";
 import { keepBothName } from "../entries/keep-both.ts";
 import type { LocatedEntry } from "../entries/locate.ts";
 import { entryKind } from "../entries/state.ts";
-import { hiddenIds } from "./held.ts";
+import { hiddenFor } from "./held.ts";
 import { checkManagerLeft } from "./managers.ts";
 import { aliasFor } from "./names.ts";
 import { goneEntriesSet, goneGranteesSet, granteesSet, receivedSet, shareTable } from "./state.ts";
@@ -114,7 +114,7 @@ export function decideSetShareHidden(
   const { userId } = account;
   const { entryId, entry, shares } = found;
   if (shares?.[0]?.entryId !== entryId) return invalid(`"${entry.name}" is not an entry of "${sharedWithMeName}"`);
-  if (hiddenIds(tables, userId).includes(entryId) === isHidden) return unchanged;
+  if (hiddenFor(tables, userId)(entryId) === isHidden) return unchanged;
   return decided({ kind: "shareHidden", userId, entryId, isHidden });
 }
 

@@ -6,7 +6,6 @@ import type { Tables } from "../../store/tables.ts";
 import { idKey } from "../../store/time-key.ts";
 import { entryOf } from "../entries/evolve.ts";
 import { entryTable } from "../entries/state.ts";
-import { hiddenIds } from "./held.ts";
 import { countSharing } from "./indexes.ts";
 import {
   goneEntriesSet,
@@ -29,8 +28,9 @@ export function evolveShareSet(tables: Tables, event: EventOf<"shareSet">, conte
   orderedInsert(tables, granteesSet(entryId), idKey(granteeId));
   orderedInsert(tables, receivedSet(granteeId), idKey(entryId));
   addToCounter(tables, shareCounter, 1);
-  if (hiddenIds(tables, granteeId).includes(entryId))
-    evolveShareHidden(tables, { userId: granteeId, entryId, isHidden: false });
+  // For a person this holds even within the millisecond in which they hid it.
+  if (tables.get(hiddenSharesTable, [granteeId])?.entries.some((one) => one.entryId === entryId) === true)
+    evolveShareHidden(tables, { userId: granteeId, entryId, isHidden: false }, context);
 }
 
 /** The end of a share, also of one whose entry or grantee is gone. */
@@ -49,11 +49,12 @@ export function evolveShareRemoved(tables: Tables, event: EventOf<"shareRemoved"
 export function evolveShareHidden(
   tables: Tables,
   { userId, entryId, isHidden }: Omit<EventOf<"shareHidden">, "kind">,
+  { atMs }: EvolveContext,
 ): void {
-  const others = hiddenIds(tables, userId).filter(
-    (id) => id !== entryId && tables.get(entryTable, [id])?.shareCount !== undefined,
+  const others = (tables.get(hiddenSharesTable, [userId])?.entries ?? []).filter(
+    (one) => one.entryId !== entryId && tables.get(entryTable, [one.entryId])?.shareCount !== undefined,
   );
-  const entryIds = isHidden ? [...others, entryId] : others;
-  if (entryIds.length === 0) tables.delete(hiddenSharesTable, [userId]);
-  else tables.set(hiddenSharesTable, [userId], { entryIds });
+  const entries = isHidden ? [...others, { entryId, atMs }] : others;
+  if (entries.length === 0) tables.delete(hiddenSharesTable, [userId]);
+  else tables.set(hiddenSharesTable, [userId], { entries });
 }

@@ -65,12 +65,27 @@ export function receivedIds(tables: TableReader, holder: Holder): ReadonlySet<nu
   return new Set(holder.grantees.flatMap(({ granteeId }) => idsIn(tables, receivedSet(granteeId))));
 }
 
-/** The received shares that a person has hidden. */
-export function hiddenIds(tables: TableReader, userId: number): readonly number[] {
-  return tables.get(hiddenSharesTable, [userId])?.entryIds ?? [];
+type IsHidden = (entryId: number) => boolean;
+
+/**
+ * Tells whether a person has hidden a received entry. A share that reached them later shows it again, so nothing has to be
+ * written for each member of a group.
+ */
+export function hiddenFor(tables: TableReader, userId: number): IsHidden {
+  const entries = tables.get(hiddenSharesTable, [userId])?.entries;
+  if (entries === undefined) return () => false;
+  const { grantees } = holderOf(tables, userId);
+  return (entryId) => {
+    const hidden = entries.find((one) => one.entryId === entryId);
+    if (hidden === undefined) return false;
+    return grantees.every(({ granteeId, sinceMs }) => {
+      const share = tables.get(shareTable, [entryId, granteeId]);
+      return share === undefined || Math.max(share.atMs, sinceMs) <= hidden.atMs;
+    });
+  };
 }
 
 /** The share at which a person's paths to an entry begin: the topmost that is not hidden, or else the topmost. */
-export function topOf(shares: readonly HeldShare[], hidden: readonly number[]): number | undefined {
-  return (shares.findLast(({ entryId }) => !hidden.includes(entryId)) ?? shares.at(-1))?.entryId;
+export function topOf(shares: readonly HeldShare[], isHidden: IsHidden): number | undefined {
+  return (shares.findLast(({ entryId }) => !isHidden(entryId)) ?? shares.at(-1))?.entryId;
 }

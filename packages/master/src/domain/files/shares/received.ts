@@ -9,7 +9,7 @@ import { childSortKey } from "../entries/collation.ts";
 import { etagOf } from "../entries/etags.ts";
 import { locate, type LocatedEntry } from "../entries/locate.ts";
 import { sumsOf } from "../usage/sums.ts";
-import { hiddenIds, holderOf, receivedIds, sharesReaching, topOf, type Holder } from "./held.ts";
+import { hiddenFor, holderOf, receivedIds, sharesReaching, topOf, type Holder } from "./held.ts";
 import { nameFamilyOf, receivedNames } from "./names.ts";
 
 /** Shares that are read before other work gets a turn. */
@@ -26,7 +26,7 @@ export interface Received {
 
 /** All that is shared with a person, in no order. */
 export function* allReceived(tables: TableReader, holder: Holder): Slices<readonly Received[]> {
-  const hidden = hiddenIds(tables, holder.userId);
+  const isHidden = hiddenFor(tables, holder.userId);
   const namesByFamily = new Map<string, ReadonlyMap<number, string>>();
   const nameOf = ({ entryId, entry }: LocatedEntry): string => {
     const family = nameFamilyOf(entry.name);
@@ -41,8 +41,8 @@ export function* allReceived(tables: TableReader, holder: Holder): Slices<readon
     const located = locate(tables, entryId);
     if (located === undefined || located.ownerId === holder.userId) continue;
     const shares = located.isInTrash ? [] : sharesReaching(tables, holder, located);
-    const name = topOf(shares, hidden) === entryId ? nameOf(located) : "";
-    all.push({ found: { ...located, shares }, name, isHidden: hidden.includes(entryId) });
+    const name = topOf(shares, isHidden) === entryId ? nameOf(located) : "";
+    all.push({ found: { ...located, shares }, name, isHidden: isHidden(entryId) });
   }
   return all;
 }
@@ -64,9 +64,9 @@ export function receivedNamed(tables: TableReader, userId: number, name: string)
   const [entryId] = [...receivedNames(tables, holder, name)].find(([, given]) => given === name) ?? [];
   const located = entryId === undefined ? undefined : locate(tables, entryId);
   if (located === undefined || located.isInTrash || located.ownerId === userId) return undefined;
-  const hidden = hiddenIds(tables, userId);
-  const isTop = topOf(sharesReaching(tables, holder, located), hidden) === entryId;
-  return isTop && !hidden.includes(located.entryId) ? entryId : undefined;
+  const isHidden = hiddenFor(tables, userId);
+  const isTop = topOf(sharesReaching(tables, holder, located), isHidden) === entryId;
+  return isTop && !isHidden(located.entryId) ? entryId : undefined;
 }
 
 /** The folder itself as it stands among the ancestors of an entry: without totals and ETag, which cost reads. */

@@ -171,6 +171,23 @@ test("line 4: deleting a received folder hides it for that person, who can show 
   expect(world.run(moveEntry({ userId: bob, entryId: tripsId, targetParentId: bob }))).toBe("denied");
 });
 
+test("line 4: what was hidden shows again when it is shared anew with a group, or the person joins that again", () => {
+  const groupId = world.must({ kind: "createGroup", name: "Board" }).userId;
+  const join = () => world.must({ kind: "changeGroupMembers", groupId, addedIds: [bob], removedIds: [] });
+  const leave = () => world.must({ kind: "changeGroupMembers", groupId, addedIds: [], removedIds: [bob] });
+  const afterHiding = (...steps: (() => unknown)[]) => {
+    trash(bob, tripsId);
+    for (const step of steps) step();
+    return received(bob);
+  };
+  const give = (role: number) => () => share(tripsId, groupId, role);
+  join();
+  give(viewer)();
+  expect(afterHiding(() => unshare(tripsId, groupId), give(viewer))).toEqual(["Trips"]);
+  expect(afterHiding(leave, join)).toEqual(["Trips"]);
+  expect(afterHiding(give(editor), () => share(tripsId, cy, viewer))).toEqual([]);
+});
+
 test("line 5: a share outlives who made it, and those of a removed account go", () => {
   share(tripsId, bob, manager);
   share(tripsId, cy, viewer, bob);

@@ -39,12 +39,20 @@ export const nameFamilyTable = defineTable({
   }),
 });
 
-/** The received shares that a person has hidden; key: user id. */
+/** An entry that a person hid, and the leader time at which they did. */
+export interface HiddenShare {
+  readonly entryId: number;
+  readonly atMs: number;
+}
+
+/** The received shares that a person has hidden; key: user id. `hiddenFor` says which of them still count. */
 export const hiddenSharesTable = defineTable({
   name: "hiddenShares",
   tag: 0x19,
   keyParts: [idPart],
-  value: record<{ readonly entryIds: readonly number[] }>({ entryIds: listOf(uint) }),
+  value: record<{ readonly entries: readonly HiddenShare[] }>({
+    entries: listOf(nested<HiddenShare>({ entryId: uint, atMs: uint })),
+  }),
 });
 
 /** Counter of the rows in `shareTable`. */
