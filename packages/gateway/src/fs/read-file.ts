@@ -5,7 +5,7 @@ import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
 import type { FileSystemDeps } from "./deps.ts";
 import type { ByteRange, LocatedFile, RequestScope } from "./ports.ts";
 import type { Requester } from "./requester.ts";
-import { whileAllowed } from "./while-allowed.ts";
+import { checkOfOwner, whileAllowed } from "./while-allowed.ts";
 
 /** A version of a file. Its content does not change, even if the file gets a new version. */
 export interface OpenFile {
@@ -60,8 +60,9 @@ export async function openFile(
         layout.chunks.length === 0
           ? inlineRange(layout.inlineContent, range)
           : boundedRead(deps, { file: { layout, userId: caller.userId }, range }, readScope);
-      const check = () => requester.with(readScope).query("getEntry", { entryId: entry.entryId });
-      return isOwn ? content : whileAllowed(content, { clock: deps.clock, check, checkedAtMs });
+      const ask = () => requester.with(readScope).query("getEntry", { entryId: entry.entryId });
+      const check = isOwn ? checkOfOwner(ask, deps.timers) : ask;
+      return whileAllowed(content, { clock: deps.clock, check, checkedAtMs });
     },
   };
 }

@@ -1,10 +1,11 @@
-import { sharedWithMeId } from "@holdfast/base";
+import { HoldfastError, sharedWithMeId } from "@holdfast/base";
 import { Role } from "@holdfast/proto/model/v1/model";
 import { beforeEach, expect, test } from "vitest";
 import { apiOf } from "../testing/calls.ts";
 import { startSimulatedGateway, type ConnectedGateway, type SimulatedGateway } from "../testing/simulated-gateway.ts";
 import { once } from "./incoming-bytes.ts";
 import type { Caller } from "./ports.ts";
+import { Requester } from "./requester.ts";
 
 const bobs = { email: "bob@example.org", password: "another long password" };
 let simulated: SimulatedGateway;
@@ -115,6 +116,44 @@ test("so does a zip whose files were read ahead, and it can't be resumed", async
   const content = (await open()).read({ offsetBytes: 0, lengthBytes: sizeBytes }, simulated.scope());
   expect(await readAcrossRevocation(content)).toBe("notFound");
   await expect(open()).rejects.toMatchObject({ kind: "notFound" });
+});
+
+/** Reads one piece as the owner, does something, and a second later reads on. Returns "goes on" or the kind of the error. */
+async function readOwnAcross(change: () => unknown): Promise<string> {
+  await write("film", 300_000);
+  const file = await settle(files().open({ path: "/Secret/Trips/film" }));
+  const pieces = file.read({ offsetBytes: 0, lengthBytes: file.sizeBytes }, simulated.scope())[Symbol.asyncIterator]();
+  await settle(pieces.next());
+  await change();
+  await simulated.world.runFor(1000);
+  return settle(pieces.next()).then(
+    () => "goes on",
+    (error: { kind: string }) => error.kind,
+  );
+}
+
+test.each([
+  ["no role", Role.UNSPECIFIED, "notFound"],
+  ["a role", Role.VIEWER, "goes on"],
+])("the owner's download is judged anew after a transfer that leaves them %s", async (_what, keptRole, expected) => {
+  const transfer = async () => {
+    const by = (caller: Caller) => new Requester(simulated.masters, caller, simulated.scope());
+    await settle(by(owner).execute("offerTransfer", { entryId: tripsId, receiverName: bobs.email, keptRole }));
+    await settle(by(guest).execute("acceptTransfer", { entryId: tripsId }));
+  };
+  expect(await readOwnAcross(transfer)).toBe(expected);
+});
+
+test("the owner's download goes on while their file is in the trash", async () => {
+  expect(await readOwnAcross(() => settle(files().remove({ id: tripsId })))).toBe("goes on");
+});
+
+test.each([
+  ["are silent", () => new Promise<never>(() => undefined)],
+  ["fail", () => Promise.reject(new HoldfastError("unavailable", "There is no leader."))],
+])("the owner's download goes on while the masters %s", async (_what, getEntry) => {
+  const { masters } = simulated;
+  expect(await readOwnAcross(() => (masters.queries = { ...masters.queries, getEntry }))).toBe("goes on");
 });
 
 test("line 11: a search finds what is shared, with paths that begin at the share", async () => {
