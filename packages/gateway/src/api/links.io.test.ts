@@ -148,6 +148,8 @@ test("line 13: the limit counts visitors who get bytes, and they can go on", asy
   expect([await browser.status(), await program.status("/download", rest), await program.status()]).toEqual([
     200, 206, 404,
   ]);
+  // A player that has asked for the first two bytes, or a download manager that gets to the first piece last.
+  expect(await program.status("/download", { Range: "bytes=0-5" })).toBe(206);
   expect([await late.status(content, rest), await late.status(`/api/v1/files/${fileId}/thumbnail`)]).toEqual([
     404, 404,
   ]);

@@ -29,7 +29,7 @@ export interface VisitorRequest {
   /** Undefined if a proxy hides it. */
   readonly ip: string | undefined;
   readonly client: string;
-  /** "begin": they get a cookie. "resume": they ask for the rest of a download. */
+  /** "begin": they get a cookie. "resume": they ask for a range, which may continue a download. */
   readonly intent?: "begin" | "resume" | undefined;
 }
 

@@ -23,7 +23,8 @@ const senderNameLengthMax = 100;
 export function visitorRequestOf({ request, info }: Exchange, token: string): VisitorRequest {
   const authorization = header(request, "authorization") ?? "";
   const password = /^basic /i.test(authorization) ? (credentialOf(authorization) ?? "") : "";
-  const intent = /^bytes=(0*[1-9]|-)/.test(header(request, "range") ?? "") ? "resume" : undefined;
+  // Also from 0: players ask for the first bytes and then for all, and download managers keep no order.
+  const intent = header(request, "range") === undefined ? undefined : "resume";
   return { token, cookie: info.visit, password, ip: info.ip, client: info.client, intent };
 }
 
