@@ -54,6 +54,7 @@ describe.skipIf(mustSkipBrowser("links"))("links", () => {
     await button(page, "Ends 17 Jan").click();
     await page.getByText("It works until 17 Jan 2099, 23:59").waitFor();
     expect(await lastAddress()).toBe(address);
+    await page.getByText("This address works only on this computer").waitFor();
     if (inject("isSoak")) expect(await axeFindings(page, "[role=dialog]")).toEqual([]);
   });
 
@@ -84,6 +85,13 @@ describe.skipIf(mustSkipBrowser("links"))("links", () => {
     const calls = requested.filter((path) => !/^\/(assets\/|theme\.js|favicon\.svg)/.test(path));
     const allowed = /^(|\/visit|\/holdfast\S+\/(ListFolder|GetEntry)|\/api\/v1\/(archives.*|files\/\d+\/content))$/;
     expect(calls.filter((path) => !path.startsWith(address) || !allowed.test(path.slice(address.length)))).toEqual([]);
+  });
+
+  test("a visitor whose folder is gone finds the way back", async () => {
+    const { page } = visitor;
+    await page.goto(`${address}/f/999999`);
+    await button(page, "Show what is shared").tap();
+    await rowOf(page, "2026").waitFor();
   });
 
   test("a link that an administrator ends is gone for a visitor who is there", async () => {

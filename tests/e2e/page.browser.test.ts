@@ -134,6 +134,8 @@ describe.skipIf(mustSkipBrowser("page"))("the page as a whole", () => {
     await bell("Notifications, 1 unread").click();
     await page.getByRole("link", { name: "shared “Minutes” with you" }).click();
     await bell("Notifications").waitFor();
+    // The lists leave their keys to anything that calls itself a dialog, even if it is hidden.
+    await page.locator("[role=dialog]").waitFor({ state: "detached" });
     await page.getByRole("button", { name: "Show details" }).click();
     const lines = page.getByRole("region", { name: "Activity" });
     await lines.getByText("shared “Minutes”").waitFor();

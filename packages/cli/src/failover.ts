@@ -1,6 +1,6 @@
 import { setMaxListeners } from "node:events";
 import { setTimeout as delay } from "node:timers/promises";
-import { HoldfastError } from "@holdfast/base";
+import { HoldfastError, isLoopbackUrl } from "@holdfast/base";
 
 const patienceMs = 2000;
 
@@ -57,7 +57,7 @@ export class Failover {
 }
 
 function isProtected(url: string): boolean {
-  return /^(https:|http:\/\/(127(\.\d+){3}|localhost|\[::1\])([:/]|$))/.test(url);
+  return url.startsWith("https:") || isLoopbackUrl(url);
 }
 
 function firstToSay(word: string, path: string, servers: readonly string[]): Promise<string | undefined> {

@@ -31,7 +31,7 @@ export function describeShares({ email }: User, shares: AccountShares | undefine
   const what = entryCount === 1 ? "1 file or folder" : `${entryCount} files and folders`;
   const teams = listWords(soleTeamFolders.map(({ name }) => name));
   return [
-    ...(entryCount === 0 ? [] : [`${email} shares ${what} ${ways.filter(Boolean).join(", and ")}.`]),
+    ...(entryCount === 0 ? [] : [`${email} shares ${what} ${ways.filter(Boolean).join(" or ")}.`]),
     ...(teams === "" ? [] : [`Nobody else manages ${teams}. Without this account, use "holdfast team appoint".`]),
   ];
 }

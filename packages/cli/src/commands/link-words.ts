@@ -17,7 +17,8 @@ const stateWords: ReadonlyMap<LinkState, readonly [string, string]> = new Map([
 ]);
 
 /** Whether a link works, for people. */
-export function stateLabel({ state }: Link): string {
+export function stateLabel({ state, expiresAtMs }: Link): string {
+  if (state === LinkState.NEEDS_EXPIRY && expiresAtMs === 0n) return "needs an end date";
   return stateWords.get(state)?.[1] ?? "unknown";
 }
 
@@ -27,7 +28,8 @@ export function settingsLabel(link: Link): string {
   const words = [
     link.isUploadOnly ? `upload only, ${received} of ${sizeMax}` : "view",
     link.hasPassword && "password",
-    link.expiresAtMs !== 0n && `ends ${formatTime(Number(link.expiresAtMs))}`,
+    // The last minute in which it works, as in the page: midnight would name the next day.
+    link.expiresAtMs !== 0n && `ends ${formatTime(Number(link.expiresAtMs) - 1)}`,
     link.visitorsMax !== 0 && `${link.visitorCount} of ${link.visitorsMax} visitors`,
   ];
   return words.filter(Boolean).join(", ");

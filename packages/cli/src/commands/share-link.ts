@@ -1,4 +1,4 @@
-import { formatBytes, HoldfastError, must } from "@holdfast/base";
+import { formatBytes, HoldfastError, isLoopbackUrl, must } from "@holdfast/base";
 import type { Link, LinkVisit } from "@holdfast/proto/model/v1/link";
 import { defineCommand } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
@@ -69,7 +69,10 @@ export const shareLink = defineCommand({
     const link = withServerPath(session, must(answer.link, "a new link is in the answer"));
     output.document({ path, ...linkDocument(link) });
     output.line(link.address);
-    if (terminal.isInteractive && !output.isJson) output.note(`Link ${link.linkId}: ${settingsLabel(link)}.`);
+    if (!terminal.isInteractive || output.isJson) return;
+    output.note(`Link ${link.linkId}: ${settingsLabel(link)}.`);
+    if (isLoopbackUrl(link.address))
+      output.note("This address works only on this computer. For others, sign in by the address in the network.");
   },
 });
 

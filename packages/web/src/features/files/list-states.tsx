@@ -1,6 +1,6 @@
 import { CloudAlert } from "lucide-react";
 import { useEffect, useState, useTransition, type ReactNode } from "react";
-import { isLinkPage } from "../../lib/base-path.ts";
+import { basePath, isLinkPage } from "../../lib/base-path.ts";
 import type { Failure } from "../../lib/failure.ts";
 import { after } from "../../lib/time.ts";
 import { Button } from "../../ui/button.tsx";
@@ -15,7 +15,9 @@ export const patienceMs = 150;
 const absent: Failure = {
   kind: "notFound",
   title: "It does not exist, or you have no access.",
-  advice: `Check the address${isLinkPage ? "" : ", and with which account you are signed in"}.`,
+  advice: isLinkPage
+    ? "It may have been moved or deleted."
+    : "Check the address, and with which account you are signed in.",
   requestId: "",
 };
 
@@ -39,6 +41,9 @@ export function ListFailure({
           <Button onClick={() => start(async () => void (await onRetry()))} disabled={isPending}>
             {isPending ? "Trying…" : "Try again"}
           </Button>
+        )}
+        {failure.kind === "notFound" && isLinkPage && (
+          <Button onClick={() => location.assign(basePath)}>Show what is shared</Button>
         )}
         {failure.requestId !== "" && <p className={styles["request"]}>Request {failure.requestId}</p>}
       </div>

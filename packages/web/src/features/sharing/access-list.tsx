@@ -57,7 +57,7 @@ export function AccessList({ access: { owner, others }, onChange }: AccessListPr
           </Button>
         )}
         {wanted !== "" && matching.length === 0 && <p role="status">Nobody with such a name has a share.</p>}
-        {hasGroup && others.length > 1 && <p>Who also has access through a group has the stronger of the two roles.</p>}
+        {hasGroup && others.length > 1 && <p>If somebody is also in a group, the stronger role counts.</p>}
       </div>
     </>
   );

@@ -1,3 +1,4 @@
+import { isLoopbackUrl } from "@holdfast/base";
 import { Check, Copy } from "lucide-react";
 import { useEffect, useRef, useState, type MouseEvent, type ReactNode } from "react";
 import { gatewayUrl } from "../../lib/base-path.ts";
@@ -20,12 +21,20 @@ export function LinkAddress({ address: told }: { readonly address: string }): Re
     void copyText(address, currentTarget).then((isDone) => (isDone ? setCopied(true) : input.current?.select()));
   const Icon = isCopied ? Check : Copy;
   return (
-    <div className={styles["address"]}>
-      <input ref={input} readOnly value={address} aria-label="Address" onFocus={({ target }) => target.select()} />
-      <button type="button" onClick={copy}>
-        <Icon size={16} aria-hidden />
-        <span aria-live="polite">{isCopied ? "Copied" : "Copy"}</span>
-      </button>
-    </div>
+    <>
+      <div className={styles["address"]}>
+        <input ref={input} readOnly value={address} aria-label="Address" onFocus={({ target }) => target.select()} />
+        <button type="button" onClick={copy}>
+          <Icon size={16} aria-hidden />
+          <span aria-live="polite">{isCopied ? "Copied" : "Copy"}</span>
+        </button>
+      </div>
+      {isLoopbackUrl(address) && (
+        <p className={styles["note"]}>
+          This address works only on this computer. For others, open Holdfast by its address in the network, and copy
+          the link there.
+        </p>
+      )}
+    </>
   );
 }

@@ -1,5 +1,5 @@
 import { Dialog } from "@base-ui/react/dialog";
-import { must, roles } from "@holdfast/base";
+import { listFewWords, must, roles } from "@holdfast/base";
 import type { Role } from "@holdfast/proto/model/v1/model";
 import { X } from "lucide-react";
 import { useRef, useState, type FormEvent, type ReactNode, type RefObject } from "react";
@@ -134,9 +134,8 @@ function AddForm({ entryId, input, onShared }: AddFormProps): ReactNode {
     mutationFn: (grantees: readonly Grantee[]) => setShares(entryId, grantees, role),
     onSuccess: (_answer, grantees) => {
       setChosen((now) => ({ ...now, grantees: now.grantees.filter((one) => !grantees.includes(one)) }));
-      const [first = ""] = grantees;
-      const who = grantees.length > 1 ? `all ${grantees.length}` : typeof first === "string" ? first : nameOf(first);
-      onShared(`Shared with ${who}.`);
+      const names = grantees.map((one) => (typeof one === "string" ? one : nameOf(one)));
+      onShared(`Shared with ${listFewWords(names)}.`);
     },
     onSettled: () => void reloadAccess(),
   });

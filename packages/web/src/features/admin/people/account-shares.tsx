@@ -32,7 +32,7 @@ export function AccountShares({ person, keeping }: { readonly person: Person; re
       ) : (
         <fieldset className={form["group"]}>
           <legend>
-            They share {formatItems(entryCount, "item")} {ways.filter(Boolean).join(", and ")}
+            They share {formatItems(entryCount, "item")} {ways.filter(Boolean).join(" or ")}
           </legend>
           <label className={form["choice"]}>
             <input type="radio" name="shares" value="keep" defaultChecked />

@@ -43,7 +43,7 @@ export function MembersDialog({ group, onClose }: { readonly group: Group; reado
   };
   const text = isFromProvider
     ? "The sign-in provider fills this group. Whom you take out is back at their next sign-in if it still names them."
-    : "Members get what is shared with the group. Who leaves loses that at once.";
+    : "Members get what is shared with the group. Whoever leaves loses that at once.";
   const choices = people.data?.map(({ userId, email, name: label }) => ({
     id: BigInt(userId),
     label: label || email,
