@@ -66,8 +66,12 @@ describe.skipIf(mustSkipBrowser("sharing"))("sharing on the page", () => {
     await rowOf(page, "plan.txt").waitFor({ state: "detached" });
     await expect.poll(() => page.getByRole("button", { name: "Undo" }).count()).toBe(0);
 
+    const selected = page.getByRole("toolbar", { name: "Selected items" });
+    await rowOf(page, "Drafts").click();
+    await selected.waitFor();
     await choose("menuitem", "Remove access");
     await page.getByText("You no longer have access to this folder.").waitFor();
+    await selected.waitFor({ state: "detached" });
     await untilFocused(dialog.getByRole("button", { name: "Undo" }));
     await owner.keyboard.press("Enter");
     await rowOf(page, "Drafts").waitFor();

@@ -25,6 +25,11 @@ export function FileList({ source }: { readonly source: RowSource }): ReactNode 
   const isDetailsOpen = useSelection((state) => state.isDetailsOpen);
   const { previewId, openPreview, closePreview } = usePreviewAddress();
   useLayoutEffect(() => resetSelection, []);
+  // Rows that are gone, as when a share has ended, can't stay selected.
+  const hasFailed = source.rows.count === undefined && source.failure !== undefined;
+  useLayoutEffect(() => {
+    if (hasFailed) resetSelection();
+  }, [hasFailed]);
   const openFolder = (id: number) => void navigate({ to: "/f/$folderId", params: { folderId: String(id) } });
   const open = (id: number) => {
     const entry = useDrive.getState().entries.get(id);
