@@ -181,9 +181,9 @@ export function changesOfEvent(event: DomainEvent, tables: TableReader): readonl
 }
 
 /** Whether a command is refused while the disk of the leading master is nearly full. */
-export function isRefusedOnFullDisk(command: DomainCommand): boolean {
+export function isRefusedOnFullDisk(tables: TableReader, command: DomainCommand): boolean {
   const { onFullDisk } = rulesOfCommand(command);
-  return (typeof onFullDisk === "function" ? onFullDisk(command) : onFullDisk) === "refuse";
+  return (typeof onFullDisk === "function" ? onFullDisk(command, tables) : onFullDisk) === "refuse";
 }
 
 /**

@@ -94,7 +94,7 @@ function createCallQueue(): <T>(call: () => Promise<T>) => Promise<T> {
 export function createCommandService(options: CommandServiceOptions): ServedService {
   const { store, submitter, guarded } = options;
   const submit = async (command: DomainCommand, submission: Submission): Promise<SubmitResult> => {
-    if (!isRefusedOnFullDisk(command)) return submitter.submit(submission);
+    if (!isRefusedOnFullDisk(readerOf(store), command)) return submitter.submit(submission);
     try {
       return await guarded.submit(submission);
     } catch (error) {

@@ -47,14 +47,14 @@ export interface SparesFolders {
  */
 export type RequestIdentity = readonly unknown[] | { readonly aspects: readonly (readonly unknown[] | undefined)[] };
 
-/** "allow" is for commands that free space, or without which none can be freed. */
+/** "allow" is for commands that free space, or without which none can be freed, and for those that take access away. */
 type OnFullDisk = "allow" | "refuse";
 
 /** Everything that the master has to know about a command. */
 export interface CommandRules<C, R extends Resources> {
   readonly since: Since;
   /** While the disk of the leading master is nearly full. */
-  readonly onFullDisk: OnFullDisk | ((command: C) => OnFullDisk);
+  readonly onFullDisk: OnFullDisk | ((command: C, tables: TableReader) => OnFullDisk);
   readonly identify: (command: C) => RequestIdentity;
   readonly access: (command: C, tables: TableReader) => R;
   /** Gets what `access` named. It never learns the principal, so it can't judge access in a way of its own. */

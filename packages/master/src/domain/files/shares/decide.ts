@@ -72,6 +72,17 @@ export function decideSetShares(
   return unmanaged ?? ok({ events, outcome: {} });
 }
 
+/** Whether all grantees have a share of the entry already, with this role or a stronger one. */
+export function isLowering(
+  tables: TableReader,
+  { entryId, granteeIds, granteeNames, role }: CommandOf<"setShares">,
+): boolean {
+  return [...granteeIds, ...granteeNames].slice(0, granteesAtOnceMax).every((idOrName) => {
+    const grantee = findGrantee(tables, idOrName);
+    return grantee.ok && (tables.get(shareTable, [entryId, grantee.value])?.role ?? 0) >= role;
+  });
+}
+
 /** Ends one of the entry's own shares. */
 export function decideRemoveShare(
   tables: TableReader,
@@ -100,7 +111,8 @@ export function findGrantee(tables: TableReader, idOrName: number | string): Res
     return refuse("notFound", "One of the people or groups does not exist (any more).");
   }
   const name = normaliseGranteeName(idOrName).toLowerCase();
-  const id = tables.get(userByEmailTable, [name.slice(0, 300)])?.userId ?? groupIdsByName(tables).get(name);
+  const person = name.includes("\0") ? undefined : tables.get(userByEmailTable, [name.slice(0, 300)]);
+  const id = person?.userId ?? groupIdsByName(tables).get(name);
   if (id !== undefined) return ok(id);
   return refuse("notFound", `No account has the address "${idOrName.slice(0, 300)}", and no group has that name.`);
 }

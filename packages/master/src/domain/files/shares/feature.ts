@@ -16,7 +16,7 @@ import { userName } from "../../kernel/users.ts";
 import { aliveEntry, destination, idOrPath, ownView } from "../entries/access.ts";
 import type { LocatedEntry } from "../entries/locate.ts";
 import { entryName } from "../entries/lookup.ts";
-import { decideRemoveOrphans, decideRemoveShare, decideSetShareHidden, decideSetShares } from "./decide.ts";
+import { decideRemoveOrphans, decideRemoveShare, decideSetShareHidden, decideSetShares, isLowering } from "./decide.ts";
 import { evolveShareHidden, evolveShareRemoved, evolveShareSet } from "./evolve.ts";
 import { previewMove } from "./preview-move.ts";
 import { findGrantees, listHeldShares, listSharedByMe, listSharedWithMe, listShares } from "./queries.ts";
@@ -28,7 +28,7 @@ const roleNames = new Map<number, string>(Object.entries(roles).map(([name, role
 export const sharesFeature = [
   defineCommand("setShares", {
     since: "sharing",
-    onFullDisk: "refuse",
+    onFullDisk: (command, tables) => (isLowering(tables, command) ? "allow" : "refuse"),
     identify: ({ entryId, granteeIds, granteeNames, role }) => [entryId, granteeIds, granteeNames, role],
     access: ({ entryId }) => ({ account: wholeAccount, found: aliveEntry("share", entryId) }),
     decide: decideSetShares,

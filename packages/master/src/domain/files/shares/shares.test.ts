@@ -4,7 +4,7 @@ import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { checkAgreement } from "../../../testing/check-agreement.ts";
 import { commitFile, DomainWorld, moveEntry, startUpload } from "../../../testing/domain-world.ts";
-import { evolve } from "../../features.ts";
+import { evolve, isRefusedOnFullDisk } from "../../features.ts";
 import { usersTable } from "../../kernel/users.ts";
 import { decideContinueCopy } from "../copy/decide.ts";
 import { stepEntriesMax } from "../copy/step.ts";
@@ -73,9 +73,10 @@ test("bad input is refused and changes nothing", () => {
     world.run({ kind: "setShares", userId: ann, entryId: innerId, granteeIds: [], granteeNames, role: viewer });
   expect([
     named("CY@example.org", "nobody@example.org"),
+    named("cy\0@example.org"),
     share(tripsId, 99, viewer),
     share(goneId, cy, viewer),
-  ]).toEqual(Array(3).fill("notFound"));
+  ]).toEqual(Array(4).fill("notFound"));
   expect([
     named(),
     share(tripsId, cy, roles.owner),
@@ -89,6 +90,20 @@ test("bad input is refused and changes nothing", () => {
     "notFound",
   ]);
   expect(world.history).toHaveLength(eventCount);
+});
+
+test("on a full disk a role can be lowered, but nobody gets more", () => {
+  share(tripsId, bob, editor);
+  const isRefused = (role: number, ...granteeIds: number[]) =>
+    isRefusedOnFullDisk(world.tables, {
+      kind: "setShares",
+      userId: ann,
+      entryId: tripsId,
+      granteeIds,
+      granteeNames: [],
+      role,
+    });
+  expect([isRefused(viewer, bob), isRefused(manager, bob), isRefused(viewer, bob, cy)]).toEqual([false, true, true]);
 });
 
 test("line 1: a move to another owner is a copy, and the original is in its owner's trash", () => {
