@@ -36,7 +36,8 @@ export function readStoredBytes(tables: TableReader): StoredBytes {
     const user = tables.get(usersTable, [userId]);
     if (user === undefined) continue;
     fileBytes += tables.get(folderSumsTable, [user.rootEntryId])?.bytes ?? 0;
-    uploadBytes += tables.get(unfinishedTable, [userId])?.bytes ?? 0;
+    const { bytes = 0, linkBytes = 0 } = tables.get(unfinishedTable, [userId]) ?? {};
+    uploadBytes += bytes + linkBytes;
   }
   return { fileBytes, uploadBytes, trashBytes: Math.max(0, (tables.get(usageTable, [0])?.bytes ?? 0) - fileBytes) };
 }

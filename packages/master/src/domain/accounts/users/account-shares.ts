@@ -9,11 +9,12 @@ import { messageOf } from "@holdfast/proto/plain";
 import { findFor } from "../../files/entries/access.ts";
 import { locate, type LocatedEntry } from "../../files/entries/locate.ts";
 import { ownersOf } from "../../files/entries/new-owners.ts";
+import { linkEnding } from "../../files/links/decide.ts";
 import { linkIdsOf } from "../../files/links/state.ts";
 import { managersOf } from "../../files/shares/managers.ts";
 import { granteesSet, sharedBySet } from "../../files/shares/state.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
-import type { DecideResult } from "../../kernel/decision.ts";
+import type { DecideResult, Decision } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
 import type { Slices } from "../../kernel/feature.ts";
 import { idsIn, profileOf } from "../../kernel/groups.ts";
@@ -68,24 +69,27 @@ export function decideEndAccountShares(
   { accountId }: CommandOf<"endAccountShares">,
 ): DecideResult {
   if (personOf(tables, accountId) === undefined) return notFound("The account");
-  const events = nextEndings(tables, accountId);
-  return ok({ events, outcome: { purgedCount: events.length } });
+  return ok(nextEndings(tables, accountId));
 }
 
-/** The events of that batch; none if nothing is left. */
-export function nextEndings(tables: TableReader, userId: number): readonly DomainEvent[] {
+/** That batch, with the number of its shares and links; no events if nothing is left. */
+export function nextEndings(tables: TableReader, userId: number): Decision {
   const events: DomainEvent[] = [];
-  for (const { entryId } of sharedEntriesOf(tables, userId))
-    if (events.push(...endingsOf(tables, entryId)) >= endedAtOnceMax) break;
-  return events.slice(0, endedAtOnceMax);
+  let purgedCount = 0;
+  for (const ending of endingsOf(tables, userId)) {
+    purgedCount++;
+    if (events.push(...ending) >= endedAtOnceMax) break;
+  }
+  return { events, outcome: { purgedCount } };
 }
 
-function endingsOf(tables: TableReader, entryId: number): readonly DomainEvent[] {
-  const ended = { entryId, userId: 0 };
-  return [
-    ...linkIdsOf(tables, entryId).map((linkId) => ({ kind: "linkRemoved", linkId, ...ended }) as const),
-    ...idsIn(tables, granteesSet(entryId)).map((granteeId) => ({ kind: "shareRemoved", granteeId, ...ended }) as const),
-  ];
+/** The events for each link and each share. */
+function* endingsOf(tables: TableReader, userId: number): Generator<readonly DomainEvent[]> {
+  for (const { entryId } of sharedEntriesOf(tables, userId)) {
+    for (const linkId of linkIdsOf(tables, entryId)) yield linkEnding(tables, { linkId, entryId }, 0);
+    for (const granteeId of idsIn(tables, granteesSet(entryId)))
+      yield [{ kind: "shareRemoved", entryId, granteeId, userId: 0 }];
+  }
 }
 
 /** Also those in the trash, whose shares would wake with them. */

@@ -47,8 +47,8 @@ export function decideRemoveUser(tables: TableReader, command: CommandOf<"remove
   if (lastOne !== undefined) return lastOne;
   const folder = heirId === 0 ? withoutFiles(tables, userId, user) : folderFor(tables, user, heirId);
   if (!folder.ok) return folder;
-  const endings = command.endsShares === true ? nextEndings(tables, userId) : [];
-  if (endings.length > 0) return ok({ events: endings, outcome: { purgedCount: endings.length } });
+  const endings = command.endsShares === true ? nextEndings(tables, userId) : undefined;
+  if (endings !== undefined && endings.events.length > 0) return ok(endings);
   const { rootEntryId } = user;
   const removed = { kind: "userRemoved", userId, heirId, rootEntryId, folderName: folder.value } as const;
   const ended = [

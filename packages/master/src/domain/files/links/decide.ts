@@ -84,20 +84,29 @@ function checkSettings(
   return invalid(`An administrator demands an end date${within} for links`);
 }
 
-/** Ends a link, and gives up the unfinished uploads of its visitors. */
-export function decideRemoveLink(tables: TableReader, { linkId, entryId }: FoundLink, userId: number): DecideResult {
+/** See `linkEnding`. */
+export function decideRemoveLink(tables: TableReader, link: FoundLink, userId: number): DecideResult {
+  return ok({ events: linkEnding(tables, link, userId), outcome: {} });
+}
+
+/** The events that end a link, and give up the unfinished uploads of its visitors. */
+export function linkEnding(
+  tables: TableReader,
+  { linkId, entryId }: Pick<FoundLink, "linkId" | "entryId">,
+  userId: number,
+): readonly DomainEvent[] {
   const givenUp = orderedPage(tables, uploadsOfUserSet(linkId), { offset: 0, limit: Infinity }).map(
     (key): DomainEvent => ({ kind: "uploadGivenUp", uploadId: toHex(restOfTimeKey(key)) }),
   );
-  return ok({ events: [{ kind: "linkRemoved", linkId, entryId, userId }, ...givenUp], outcome: {} });
+  return [{ kind: "linkRemoved", linkId, entryId, userId }, ...givenUp];
 }
 
-/** The next links of entries that were deleted permanently. Their uploads expire by themselves. For a controller. */
+/** The next links of entries that were deleted permanently. The last may go beyond `eventsMax`. For a controller. */
 export function decideRemoveOrphanedLinks(tables: TableReader, eventsMax: number): Decision {
   const events: DomainEvent[] = [];
   for (const entryId of orderedPage(tables, goneLinkedEntriesSet, { offset: 0, limit: eventsMax }).map(idAtEnd))
-    for (const linkId of linkIdsOf(tables, entryId).slice(0, eventsMax - events.length))
-      events.push({ kind: "linkRemoved", linkId, entryId, userId: 0 });
+    for (const linkId of linkIdsOf(tables, entryId))
+      if (events.push(...linkEnding(tables, { linkId, entryId }, 0)) >= eventsMax) return { events, outcome: {} };
   return { events, outcome: {} };
 }
 

@@ -1,3 +1,4 @@
+import type { CommandOf } from "../../kernel/commands.ts";
 import {
   aboutFiles,
   batchCostMax,
@@ -50,14 +51,14 @@ export const linksFeature = [
   defineCommand("createLink", {
     since: "sharing",
     onFullDisk: "refuse",
-    identify: (link) => [link.entryId, link.isUploadOnly, link.passwordHash === "", link.visitorsMax],
+    identify: (link) => [link.entryId, link.isUploadOnly, link.passwordHash === "", ...limitsOf(link)],
     access: ({ entryId }) => ({ account: wholeAccount, found: aliveEntry("share", entryId) }),
     decide: decideCreateLink,
   }),
   defineCommand("updateLink", {
     since: "sharing",
     onFullDisk: "allow",
-    identify: (link) => [link.linkId, link.passwordHash?.length, link.expiresAtMs, link.visitorsMax],
+    identify: (link) => [link.linkId, link.passwordHash?.length, ...limitsOf(link)],
     access: ({ linkId }) => ({ account: wholeAccount, link: managedLink(linkId) }),
     decide: decideUpdateLink,
   }),
@@ -163,6 +164,10 @@ export const linksFeature = [
     decide: (tables) => decideRemoveOrphanedLinks(tables, removedAtOnceMax),
   }),
 ];
+
+function limitsOf(link: Omit<CommandOf<"updateLink">, "kind" | "linkId">): readonly unknown[] {
+  return [link.expiresAtMs, link.visitorsMax, link.uploadBytesMax];
+}
 
 function describePolicy({ isForbidden, requiresPassword, requiresExpiry, expiryDaysMax }: LinkPolicy): string {
   if (isForbidden) return "Links are turned off";

@@ -2,11 +2,11 @@
  * What the visitors of links may ask, and how their uploads differ from those of an account. The decisions themselves are
  * the usual ones: the dispatchers pass a visitor's request through here.
  */
-import { checkName, formatBytes, ok, refused, type LinkPrincipal } from "@holdfast/base";
+import { checkName, formatBytes, must, ok, refused, type LinkPrincipal } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { CommandOf, DomainCommand } from "../../kernel/commands.ts";
 import type { DecideResult, Decision } from "../../kernel/decision.ts";
-import type { DomainEvent } from "../../kernel/events.ts";
+import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import { refuse, type Refused } from "../../kernel/refusals.ts";
 import { usersTable } from "../../kernel/users.ts";
 import { orderedCount } from "../../store/ordered-index.ts";
@@ -15,7 +15,7 @@ import { childNamed } from "../entries/children.ts";
 import { keepBothName } from "../entries/keep-both.ts";
 import { locate } from "../entries/locate.ts";
 import { unfinishedTable, uploadPartTable, uploadsOfUserSet, uploadTable } from "../uploads/state.ts";
-import { entriesMaxOf } from "../usage/limits.ts";
+import { entriesMaxOf, uploadsMaxOf } from "../usage/limits.ts";
 import { workingLink, type FoundLink } from "./access.ts";
 
 const allowedRequests: Readonly<Record<LinkPrincipal["role"], ReadonlySet<string>>> = {
@@ -117,25 +117,44 @@ function asUploaded({ events, outcome }: Decision, principal: LinkPrincipal, nam
   return { events: noted, outcome: outcome.name === undefined ? outcome : { ...outcome, name } };
 }
 
-/** The refusal if an event would take a link beyond its limits; otherwise undefined. */
+/** The refusal if an event would take a link beyond its limits, or all links of its owner; otherwise undefined. */
 function checkLimits(tables: TableReader, link: FoundLink, event: DomainEvent): Refused | undefined {
-  const owner = tables.get(usersTable, [locate(tables, link.entryId)?.ownerId ?? 0]);
-  const unfinishedBytes = tables.get(unfinishedTable, [link.linkId])?.bytes ?? 0;
+  const ownerId = locate(tables, link.entryId)?.ownerId ?? 0;
+  const owner = tables.get(usersTable, [ownerId]);
   const leftBytes = link.uploadBytesMax - link.uploadedBytes;
   if (event.kind === "versionCommitted") return checkSize(event.sizeBytes, leftBytes);
   if (event.kind === "uploadPartStored") {
-    const formerBytes = tables.get(uploadPartTable, [event.uploadId, event.part])?.lengthBytes ?? 0;
+    const held = heldWith(tables, event, ownerId);
     // Unfinished uploads count for no quota, so they are held to its size here.
-    const roomBytes = Math.min(leftBytes, owner?.quotaBytes || Infinity);
-    return event.lengthBytes - formerBytes + unfinishedBytes > roomBytes ? full("It has no room for more.") : undefined;
+    const fits = held.linkBytes <= leftBytes && held.ownerBytes <= (owner?.quotaBytes || Infinity);
+    return fits ? undefined : full("It has no room for more.");
   }
-  if (event.kind === "uploadStarted")
-    return orderedCount(tables, uploadsOfUserSet(link.linkId)) >= uploadsMax
-      ? full("It has too many unfinished uploads.")
-      : checkSize(event.sizeBytes, leftBytes);
+  if (event.kind === "uploadStarted") {
+    const ownerCount = tables.get(unfinishedTable, [ownerId])?.linkUploadCount ?? 0;
+    const fits =
+      orderedCount(tables, uploadsOfUserSet(link.linkId)) < uploadsMax &&
+      ownerCount < (owner === undefined ? 0 : uploadsMaxOf(owner));
+    return fits ? checkSize(event.sizeBytes, leftBytes) : full("It has too many unfinished uploads.");
+  }
   if (event.kind !== "fileCreated" && event.kind !== "folderCreated") return undefined;
   const countMax = Math.min(entriesMax, owner === undefined ? 0 : entriesMaxOf(owner) / 2);
   return link.uploadedFileCount + link.uploadedFolderCount >= countMax ? full("It accepts no more files.") : undefined;
+}
+
+/** The bytes in the unfinished uploads of a link, and of all links of its owner, once a part is stored. */
+function heldWith(
+  tables: TableReader,
+  { uploadId, part, lengthBytes }: EventOf<"uploadPartStored">,
+  ownerId: number,
+): { readonly linkBytes: number; readonly ownerBytes: number } {
+  const upload = must(tables.get(uploadTable, [uploadId]), "a part belongs to an upload that is there");
+  const moreBytes = lengthBytes - (tables.get(uploadPartTable, [uploadId, part])?.lengthBytes ?? 0);
+  // After a transfer, the earlier parts pass to the new owner with this one.
+  const passedBytes = upload.receiverId === ownerId ? 0 : upload.storedBytes;
+  return {
+    linkBytes: (tables.get(unfinishedTable, [upload.ownerId])?.bytes ?? 0) + moreBytes,
+    ownerBytes: (tables.get(unfinishedTable, [ownerId])?.linkBytes ?? 0) + passedBytes + moreBytes,
+  };
 }
 
 function checkSize(sizeBytes: number, leftBytes: number): Refused | undefined {

@@ -3,6 +3,8 @@ import type { EventOf } from "../../kernel/events.ts";
 import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
 import type { Tables } from "../../store/tables.ts";
+import { locate } from "../entries/locate.ts";
+import { linkTable } from "../links/state.ts";
 import {
   unfinishedTable,
   uploadExpiryKey,
@@ -10,6 +12,7 @@ import {
   uploadPartTable,
   uploadsOfUserSet,
   uploadTable,
+  type UnfinishedRecord,
   type UploadRecord,
 } from "./state.ts";
 
@@ -17,7 +20,10 @@ import {
 export function evolveUploadStarted(tables: Tables, event: EventOf<"uploadStarted">): void {
   const { kind: _kind, uploadId, ...fields } = event;
   const isCounted = hasLevel(tables, featureLevels.compactRows);
-  tables.set(uploadTable, [uploadId], { ...fields, partCount: 0, partLimit: 0, storedBytes: 0, isCounted });
+  const isThroughLink = tables.get(linkTable, [event.ownerId]) !== undefined;
+  const receiver = isThroughLink && { receiverId: locate(tables, event.parentId)?.ownerId };
+  const upload = { ...fields, ...receiver, partCount: 0, partLimit: 0, storedBytes: 0, isCounted };
+  changeUpload(tables, uploadId, undefined, upload);
   orderedInsert(tables, uploadExpirySet, uploadExpiryKey(event.expiresAtMs, uploadId));
   orderedInsert(tables, uploadsOfUserSet(event.ownerId), uploadExpiryKey(event.expiresAtMs, uploadId));
 }
@@ -28,13 +34,13 @@ export function evolveUploadPartStored(tables: Tables, event: EventOf<"uploadPar
   const upload = must(tables.get(uploadTable, [uploadId]), "a part belongs to an upload that is there");
   const former = tables.get(uploadPartTable, [uploadId, part]);
   tables.set(uploadPartTable, [uploadId, part], { chunkIds, lengthBytes, sha256, crc32 });
-  tables.set(uploadTable, [uploadId], {
+  changeUpload(tables, uploadId, upload, {
     ...upload,
+    ...(upload.receiverId !== undefined && { receiverId: locate(tables, upload.parentId)?.ownerId }),
     partCount: upload.partCount + (former === undefined ? 1 : 0),
     partLimit: Math.max(upload.partLimit, part + 1),
     storedBytes: upload.storedBytes + lengthBytes - (former?.lengthBytes ?? 0),
   });
-  countUnfinished(tables, upload, lengthBytes - (former?.lengthBytes ?? 0));
   const kept = new Set(chunkIds);
   return (former?.chunkIds ?? []).filter((chunkId) => !kept.has(chunkId));
 }
@@ -54,13 +60,12 @@ export function evolveUploadPartDropped(tables: Tables, event: EventOf<"uploadPa
   const upload = must(tables.get(uploadTable, [uploadId]), "a part belongs to an upload that is there");
   const stored = tables.get(uploadPartTable, [uploadId, part]);
   tables.delete(uploadPartTable, [uploadId, part]);
-  tables.set(uploadTable, [uploadId], {
+  changeUpload(tables, uploadId, upload, {
     ...upload,
     partCount: upload.partCount - (stored === undefined ? 0 : 1),
     partLimit: part,
     storedBytes: upload.storedBytes - (stored?.lengthBytes ?? 0),
   });
-  countUnfinished(tables, upload, -(stored?.lengthBytes ?? 0));
   return stored?.chunkIds ?? [];
 }
 
@@ -75,16 +80,34 @@ export function evolveUploadEnded(tables: Tables, event: EventOf<"uploadEnded">)
     tables.delete(uploadPartTable, [uploadId, part]);
     if (!isCommitted) for (const chunkId of stored.chunkIds) chunkIds.push(chunkId);
   }
-  tables.delete(uploadTable, [uploadId]);
+  changeUpload(tables, uploadId, upload, undefined);
   orderedRemove(tables, uploadExpirySet, uploadExpiryKey(upload.expiresAtMs, uploadId));
   orderedRemove(tables, uploadsOfUserSet(upload.ownerId), uploadExpiryKey(upload.expiresAtMs, uploadId));
-  countUnfinished(tables, upload, -upload.storedBytes);
   return chunkIds;
 }
 
-function countUnfinished(tables: Tables, { ownerId, isCounted }: UploadRecord, changeBytes: number): void {
-  if (!isCounted || changeBytes === 0) return;
-  const bytes = (tables.get(unfinishedTable, [ownerId])?.bytes ?? 0) + changeBytes;
-  if (bytes === 0) tables.delete(unfinishedTable, [ownerId]);
-  else tables.set(unfinishedTable, [ownerId], { bytes });
+/** Writes or deletes an upload's row, and keeps `unfinishedTable` in step. */
+function changeUpload(
+  tables: Tables,
+  uploadId: string,
+  before: UploadRecord | undefined,
+  after: UploadRecord | undefined,
+): void {
+  if (after === undefined) tables.delete(uploadTable, [uploadId]);
+  else tables.set(uploadTable, [uploadId], after);
+  const { ownerId, isCounted } = must(before ?? after, "an upload changes");
+  const bytes = (after?.storedBytes ?? 0) - (before?.storedBytes ?? 0);
+  if (isCounted && bytes !== 0) addUnfinished(tables, ownerId, { bytes });
+  if (before?.receiverId !== undefined)
+    addUnfinished(tables, before.receiverId, { bytes: 0, linkBytes: -before.storedBytes, linkUploadCount: -1 });
+  if (after?.receiverId !== undefined)
+    addUnfinished(tables, after.receiverId, { bytes: 0, linkBytes: after.storedBytes, linkUploadCount: 1 });
+}
+
+function addUnfinished(tables: Tables, ownerId: number, change: UnfinishedRecord): void {
+  const row = tables.get(unfinishedTable, [ownerId]);
+  const sum = (field: keyof UnfinishedRecord) => (row?.[field] ?? 0) + (change[field] ?? 0) || undefined;
+  const sums = { bytes: sum("bytes") ?? 0, linkBytes: sum("linkBytes"), linkUploadCount: sum("linkUploadCount") };
+  if (sums.bytes === 0 && sums.linkUploadCount === undefined) tables.delete(unfinishedTable, [ownerId]);
+  else tables.set(unfinishedTable, [ownerId], sums);
 }

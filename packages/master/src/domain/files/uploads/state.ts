@@ -29,6 +29,8 @@ export interface UploadRecord {
   readonly isCounted: boolean;
   /** See `UploadStarted`. */
   readonly appPasswordId?: number | undefined;
+  /** Set if it comes through a link: who owned its folder when it began or got its last part. */
+  readonly receiverId?: number | undefined;
 }
 
 /** Uploads; key: upload id, 32 hex digits. */
@@ -51,15 +53,30 @@ export const uploadTable = defineTable({
     ifVersionId: later(optionalUint),
     isCounted: later(flag),
     appPasswordId: later(optionalUint),
+    receiverId: later(optionalUint),
   }),
 });
 
-/** The bytes in an account's unfinished uploads; key: owner. There is no row for 0. */
+/** What unfinished uploads hold. */
+export interface UnfinishedRecord {
+  /** In the account's own uploads. */
+  readonly bytes: number;
+  /** In those that have it as their `receiverId`; absent for 0. */
+  readonly linkBytes?: number | undefined;
+  /** The number of these; absent for 0. */
+  readonly linkUploadCount?: number | undefined;
+}
+
+/** Key: an account, a team folder or a link. There is no row while all is 0. */
 export const unfinishedTable = defineTable({
   name: "unfinished",
   tag: 0x1d,
   keyParts: [idPart],
-  value: record<{ readonly bytes: number }>({ bytes: uint }),
+  value: record<UnfinishedRecord>({
+    bytes: uint,
+    linkBytes: later(optionalUint),
+    linkUploadCount: later(optionalUint),
+  }),
 });
 
 /** A stored part. */

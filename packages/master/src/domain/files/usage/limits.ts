@@ -36,7 +36,7 @@ export function limitsOf(tables: TableReader, userId: number, user: UserRecord):
     entryCount: entryCountOf(tables, userId, user),
     entriesMax: entriesMaxOf(user),
     uploadCount: orderedCount(tables, uploadsOfUserSet(userId)),
-    uploadsMax: user.uploadsMax || defaultUploadsMax,
+    uploadsMax: uploadsMaxOf(user),
   };
 }
 
@@ -70,6 +70,11 @@ export function checkUploadLimit(tables: TableReader, userId: number): Refused |
     kind: "quotaExceeded",
     message: `This account has ${uploadCount} unfinished upload${uploadCount === 1 ? "" : "s"}, and ${why}. This one was not begun. Cancel some ${whereUploadsAre}.`,
   });
+}
+
+/** How many unfinished uploads an account may have. The visitors of all its links may have as many again. */
+export function uploadsMaxOf({ uploadsMax }: UserRecord): number {
+  return uploadsMax || defaultUploadsMax;
 }
 
 /** How many files and folders an account may have. */
