@@ -190,7 +190,7 @@ export function describeChunkStore(
         const chunk = await writeChunk(store, 6, sampleBytes(200_000));
         await damage(chunk, 150_000);
         await expect(readAll(store, wholeOf(chunk))).rejects.toMatchObject({ kind: "dataLoss" });
-        await expect(readAll(store, wholeOf(chunk))).rejects.toMatchObject({ kind: "notFound" });
+        await expect(readAll(store, wholeOf(chunk))).rejects.toMatchObject({ kind: "dataLoss" });
         expect(inventory.events).toEqual(["added 6.1", "corrupt 6.1"]);
         await writeChunk(store, 6, sampleBytes(200_000));
         expect(await readAll(store, wholeOf(chunk))).toEqual(sampleBytes(200_000));

@@ -108,7 +108,7 @@ export interface ChunkStore {
   beginWrite(chunk: NewChunk): Promise<ChunkWrite>;
   /**
    * Reads a range in pieces of at most 512 KiB. Every 64 KiB block is verified before its piece is returned.
-   * Errors: notFound, invalidArgument (range), dataLoss (the replica is damaged and was moved to quarantine), tooBusy.
+   * Errors: notFound, invalidArgument (range), dataLoss (the replica is damaged and is in quarantine), tooBusy.
    */
   read(range: ChunkRange): AsyncIterable<Uint8Array>;
   /** Reads a range of a quarantined replica, unverified, and less if its file is too short. Errors: notFound. */

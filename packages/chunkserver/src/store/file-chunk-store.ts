@@ -26,7 +26,7 @@ import { HashOnlyWrite, storedWithOtherBytes } from "./hash-only-write.ts";
 import { KeyedMutex } from "./keyed-mutex.ts";
 import { loadInventory } from "./load-inventory.ts";
 import { Quarantine } from "./quarantine.ts";
-import { removalUncertain, noSuchReplica } from "./store-errors.ts";
+import { removalUncertain, noSuchReplica, replicaSetAside } from "./store-errors.ts";
 import { StoredReplicas } from "./stored-replicas.ts";
 import { trimmedMeanwhile, WritingReplicas } from "./writing-replicas.ts";
 
@@ -154,7 +154,7 @@ export class FileChunkStore implements ChunkStore {
 
   async *read(range: ChunkRange): AsyncGenerator<Uint8Array, void, undefined> {
     const lengthBytes = this.#index.lengthOf(range);
-    if (lengthBytes === undefined) throw noSuchReplica(range);
+    if (lengthBytes === undefined) throw this.hasQuarantined(range) ? replicaSetAside(range) : noSuchReplica(range);
     const { startBytes, endBytes } = checkRange(range, lengthBytes);
     if (this.#activeReadCount >= this.#options.limits.activeReadsMax) throw tooBusy("reads");
     this.#activeReadCount++;
@@ -192,6 +192,7 @@ export class FileChunkStore implements ChunkStore {
   }
 
   async verify(key: ChunkKey): Promise<boolean> {
+    if (!this.has(key)) return true;
     // Read the footer and the checksum table from disk again: they can be damaged too, and the cache would hide that.
     this.#replicas.dropCached(key);
     try {

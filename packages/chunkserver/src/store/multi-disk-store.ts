@@ -18,7 +18,7 @@ import type {
 } from "./chunk-store.ts";
 import { Evacuation } from "./evacuation.ts";
 import type { FileChunkStore } from "./file-chunk-store.ts";
-import { removalUncertain, noSuchReplica } from "./store-errors.ts";
+import { removalUncertain, noSuchReplica, replicaSetAside } from "./store-errors.ts";
 
 export interface StoreDisk {
   readonly path: string;
@@ -117,7 +117,8 @@ export class MultiDiskStore implements ChunkStore {
 
   async *read(range: ChunkRange): AsyncGenerator<Uint8Array, void, undefined> {
     const store = this.#holderOf(range);
-    if (store === undefined) throw noSuchReplica(range);
+    if (store === undefined)
+      throw this.#quarantineOf(range) === undefined ? noSuchReplica(range) : replicaSetAside(range);
     try {
       yield* store.read(range);
     } catch (error) {
@@ -125,8 +126,12 @@ export class MultiDiskStore implements ChunkStore {
     }
   }
 
+  #quarantineOf(key: ChunkKey) {
+    return this.#disks.find((disk) => disk.store?.hasQuarantined(key) === true)?.store;
+  }
+
   async *readQuarantined(range: ChunkRange): AsyncGenerator<Uint8Array, void, undefined> {
-    const store = this.#disks.find((disk) => disk.store?.hasQuarantined(range) === true)?.store;
+    const store = this.#quarantineOf(range);
     if (store === undefined) throw noSuchReplica(range);
     yield* store.readQuarantined(range);
   }

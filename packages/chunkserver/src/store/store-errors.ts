@@ -14,3 +14,12 @@ export function removalUncertain(key: ChunkKey): HoldfastError {
     "Nothing else is affected. Replace the disk or start the node anew, and the command is carried out.";
   return new HoldfastError("diskFailed", message);
 }
+
+/**
+ * The error for a replica that is damaged. Later readers get it too: their report of a missing replica would be undone by
+ * an earlier report of the node that is still on its way.
+ */
+export function replicaSetAside({ chunkId }: ChunkKey): HoldfastError {
+  const message = `This node's replica of chunk ${chunkId} is damaged and was set aside. Read another replica.`;
+  return new HoldfastError("dataLoss", message);
+}

@@ -8,7 +8,7 @@ import type { ChunkPaths } from "./chunk-paths.ts";
 import type { ChunkKey, HeldChunk, InventoryListener } from "./chunk-store.ts";
 import type { Quarantine } from "./quarantine.ts";
 import type { KeyedMutex } from "./keyed-mutex.ts";
-import { noSuchReplica } from "./store-errors.ts";
+import { noSuchReplica, replicaSetAside } from "./store-errors.ts";
 import { TailCache } from "./tail-cache.ts";
 import { readTail, readVerified } from "./verified-reader.ts";
 
@@ -126,8 +126,7 @@ export class StoredReplicas {
       listener.corrupt({ chunkId, generation, lengthBytes });
       await this.#options.serial.run(chunkFileName(chunk), () => this.#quarantine(chunk));
     }
-    const message = `This node's replica of chunk ${chunkId} is damaged and was set aside. Read another replica.`;
-    return new HoldfastError("dataLoss", message);
+    return replicaSetAside(chunk);
   }
 
   async #quarantine(chunk: HeldChunk): Promise<void> {
