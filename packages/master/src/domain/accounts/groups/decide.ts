@@ -140,7 +140,7 @@ function chooseGroupName(tables: TableReader, wanted: string, groupId: number): 
 
 /** Describes what is wrong with the name of a group or a team folder; undefined if it is valid. */
 export function checkGroupName(name: string): string | undefined {
-  if (name === "") return "a name can't be empty";
+  if (/^[\s\p{Default_Ignorable_Code_Point}]*$/u.test(name)) return "a name can't be empty";
   if (name.length > nameLengthMax) return `it has more than ${nameLengthMax} characters`;
   // Also the signs that only look like one.
   if (name.normalize("NFKC").includes("@")) return 'with "@" it could be taken for an e-mail address';

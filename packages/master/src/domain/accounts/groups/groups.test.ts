@@ -44,7 +44,7 @@ test("a member has the group's access until leaving, and their watches are told"
 test("bad input is refused and changes nothing", () => {
   const otherId = world.must({ kind: "createGroup", name: "Other" }).userId;
   const eventCount = world.history.length;
-  const names = ["", "bob@example.org", "bob\uff20example.org", "a\u202eb", "x".repeat(101), "board"];
+  const names = ["", "\u200b", "bob@example.org", "bob\uff20example.org", "a\u202eb", "x".repeat(101), "board"];
   expect([
     ...names.map((name) => world.run({ kind: "createGroup", name })),
     world.run({ kind: "renameGroup", groupId: otherId, name: "BOARD" }),
@@ -53,7 +53,7 @@ test("bad input is refused and changes nothing", () => {
     change(boardId, [otherId]),
     change(boardId, [bob], [bob]),
   ]).toEqual([
-    ...Array(5).fill("invalidArgument"),
+    ...Array(6).fill("invalidArgument"),
     "nameTaken",
     "nameTaken",
     ...Array(3).fill("notFound"),
