@@ -139,6 +139,11 @@ export const clusterSettings = defineSettings({
     help: "further folders for its first node, one for each further disk, with commas",
   },
   small: { type: "boolean", default: false, help: "one process for everything; chosen by itself below 2 GB of memory" },
+  processes: {
+    type: "boolean",
+    default: false,
+    help: "a process and a pid file for every role, also below 2 GB of memory",
+  },
   join: {
     heading: "Joining a cluster",
     type: "text",

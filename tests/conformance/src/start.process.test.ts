@@ -93,6 +93,11 @@ describe("npm start refuses with a reason", () => {
     expect(output).toContain("--chunkservers: must be a whole number");
     expect(output).toContain("--colour: no such setting");
   });
+
+  it("one process and many at once", async () => {
+    const { code, output } = await refusal(await temporaryFolder(), await freePort(), ["--small", "--processes"]);
+    expect([code, output]).toEqual([1, expect.stringContaining("Choose one of them")]);
+  });
 });
 
 /** The command line shows the default cluster in the documented format. */
