@@ -4,13 +4,13 @@ import { fileURLToPath } from "node:url";
 import { brotliCompressSync, constants, gzipSync } from "node:zlib";
 import { must } from "@holdfast/base";
 import react from "@vitejs/plugin-react";
-import { defineConfig, type Plugin } from "vite";
+import { defineConfig, minifySync, type Plugin } from "vite";
 import type * as development from "./dev/cluster.ts";
-import { adminChunk, iconsChunk, withoutCircles } from "./build/admin-chunk.ts";
+import { adminChunk, adminPreloads, iconsChunk, withoutCircles } from "./build/admin-chunk.ts";
 import { leanDescriptors } from "./build/lean-descriptors.ts";
 import { withoutJson } from "./build/without-json.ts";
 
-/** Writes compressed versions of all text files, which gateways send directly. */
+/** Minifies theme.js and writes compressed versions of all text files, which gateways send directly. */
 function compressed(): Plugin {
   return {
     name: "compressed",
@@ -19,6 +19,9 @@ function compressed(): Plugin {
     applyToEnvironment: ({ name }) => name === "client",
     async writeBundle(output) {
       const directory = output.dir ?? "dist";
+      // Vite copies public files as they are, and this one is part of every first view.
+      const theme = join(directory, "theme.js");
+      await writeFile(theme, minifySync(theme, await readFile(theme, "utf8")).code);
       for (const item of await readdir(directory, { recursive: true, withFileTypes: true })) {
         if (!item.isFile() || !/\.(js|css|html|svg)$/.test(item.name)) continue;
         const path = join(item.parentPath, item.name);
@@ -91,6 +94,7 @@ export default defineConfig(({ command }) => {
       }),
       withoutJson(),
       withoutCircles(),
+      adminPreloads(),
       react(),
       compressed(),
       proxied(),

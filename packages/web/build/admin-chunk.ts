@@ -24,6 +24,23 @@ export const adminChunk: Rolldown.CodeSplittingGroup = {
 /** The icons that the first view lacks. Each would be a file, or lie in a file that imports `adminChunk`. */
 export const iconsChunk: Rolldown.CodeSplittingGroup = { name: "icons", test: /\/lucide-react\/.*\/icons\// };
 
+/** Lists the files that `adminChunk` needs in index.html. public/theme.js preloads them, only below `/admin`. */
+export function adminPreloads(): Plugin {
+  return {
+    name: "admin-preloads",
+    transformIndexHtml(html, { bundle = {} }) {
+      const chunks = Object.values(bundle).filter((file) => file.type === "chunk");
+      const needed = new Set(chunks.filter(({ name }) => name === "admin"));
+      for (const { imports } of needed)
+        for (const chunk of chunks) if (imports.includes(chunk.fileName)) needed.add(chunk);
+      const names = [...needed]
+        .filter(({ fileName }) => !html.includes(fileName))
+        .flatMap(({ fileName, viteMetadata }) => [fileName, ...(viteMetadata?.importedCss ?? [])]);
+      return html.replace('data-admin-files=""', `data-admin-files="${names.join(" ")}"`);
+    },
+  };
+}
+
 /** Fails the build if files import each other: one of them would run first, and find the other's values undefined. */
 export function withoutCircles(): Plugin {
   return {

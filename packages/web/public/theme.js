@@ -16,4 +16,12 @@
   } catch (error) {
     void error; // Storage may be forbidden: the system's theme is used then.
   }
+  // The Admin pages' files load beside the main script instead of after it. The build lists them.
+  var script = document.currentScript;
+  if (!script.dataset.adminFiles || !/\/admin(\/|$)/.test(location.pathname)) return;
+  script.dataset.adminFiles.split(" ").forEach(function (name) {
+    var kind = name.endsWith(".css") ? { rel: "preload", as: "style" } : { rel: "modulepreload" };
+    var source = { href: new URL(name, script.src).href, crossOrigin: "" };
+    document.head.append(Object.assign(document.createElement("link"), kind, source));
+  });
 })();

@@ -4,16 +4,13 @@ import { RouterProvider } from "@tanstack/react-router";
 import { must } from "@holdfast/base";
 import { StrictMode } from "react";
 import { createRoot } from "react-dom/client";
-import { forgetSession } from "../features/auth/session.ts";
+import { forgetSession, loadSession } from "../features/auth/session.ts";
 import { clearClipboard } from "../features/files/clipboard.ts";
 import { resetDrive } from "../features/files/drive-store.ts";
 import { gatewayUrl } from "../lib/base-path.ts";
 import { onPasswordNeeded, onSignedOut } from "../lib/rpc.ts";
 import { router } from "./router.tsx";
 import { isAdminPath, loadAdmin } from "./shell.tsx";
-
-// The Admin pages load while React starts and the gateway says who is signed in. Their route reports a failure.
-if (isAdminPath(router.state.location.pathname)) loadAdmin().catch(() => undefined);
 
 onSignedOut(() => {
   forgetSession();
@@ -32,8 +29,18 @@ onPasswordNeeded(async () => (await import("../ui/password-question.ts")).askFor
 for (const link of document.querySelectorAll<HTMLLinkElement>("link[rel$=icon], link[rel=manifest]"))
   link.setAttribute("href", link.href);
 
-createRoot(must(document.getElementById("root"), "the page has a root element")).render(
-  <StrictMode>
-    <RouterProvider router={router} />
-  </StrictMode>,
-);
+if (isAdminPath(router.state.location.pathname)) {
+  // The gateway and the leader work while React starts. The routes report failures.
+  loadSession().catch(() => undefined);
+  void loadAdmin()
+    .then(({ askEarly }) => askEarly())
+    .then(render, render);
+} else render();
+
+function render(): void {
+  createRoot(must(document.getElementById("root"), "the page has a root element")).render(
+    <StrictMode>
+      <RouterProvider router={router} />
+    </StrictMode>,
+  );
+}

@@ -46,7 +46,8 @@ export function Shell(): ReactNode {
   const isAdminPage = useAdminPage();
   useChromeState();
   const account = useSession((state) => state.signedIn?.email ?? "");
-  useEffect(() => followLater(account), [account]);
+  const isStarting = useChrome((chrome) => chrome.isAdminStarting);
+  useEffect(() => (isStarting ? undefined : followLater(account)), [account, isStarting]);
   return (
     <div className={styles["frame"]}>
       <a className={styles["skip"]} href="#view">
@@ -70,13 +71,7 @@ export function Shell(): ReactNode {
         />
       )}
       <div className={styles["view"]} id="view" tabIndex={-1}>
-        <TopBar
-          bell={
-            <Suspense>
-              <Bell key={account} />
-            </Suspense>
-          }
-        >
+        <TopBar bell={<Suspense>{!isStarting && <Bell key={account} />}</Suspense>}>
           <Suspense>{isAdminPage ? <AdminSearch /> : <SearchField />}</Suspense>
         </TopBar>
         <Outlet />
@@ -87,7 +82,7 @@ export function Shell(): ReactNode {
         </div>
       )}
       <WindowDrop folderId={folderId} rootId={rootId} />
-      <Late />
+      <Late isStarting={isStarting} />
     </div>
   );
 }
@@ -177,13 +172,13 @@ function NewButton({ isRound = false }: { readonly isRound?: boolean }): ReactNo
 }
 
 /** Menus, dialogs, tooltips and the upload engine. They are loaded when the browser is idle or when first used. */
-function Late(): ReactNode {
+function Late({ isStarting }: { readonly isStarting: boolean }): ReactNode {
   const [isIdle, setIdle] = useState(false);
   const [offers, setOffers] = useState<readonly UploadOffer[]>([]);
   const isOverlaid = useOverlays((state) => state.menu !== undefined || state.dialog !== undefined);
   const isTold = useToasts((state) => state.toasts.length > 0);
   const signedIn = useSession((state) => state.signedIn);
-  useEffect(() => whenIdle(() => setIdle(true)), []);
+  useEffect(() => (isStarting ? undefined : whenIdle(() => setIdle(true))), [isStarting]);
   useEffect(() => onUploadOffered((offer) => setOffers((known) => [...known, offer])), []);
   if (signedIn === undefined) return null;
   return (

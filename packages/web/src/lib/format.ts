@@ -27,7 +27,7 @@ export function formatDuration(durationMs: number): string {
 }
 
 /** A format is made when first used: that takes milliseconds, and the first one loads the browser's calendar data. */
-function dateFormatOf(options: Intl.DateTimeFormatOptions): (atMs: number) => string {
+export function dateFormatOf(options: Intl.DateTimeFormatOptions): (atMs: number) => string {
   let format: Intl.DateTimeFormat | undefined;
   return (atMs) => (format ??= new Intl.DateTimeFormat("en-GB", options)).format(atMs);
 }

@@ -8,6 +8,8 @@ export interface Chrome {
   /** For example "0.1.0". */
   readonly version: string;
   readonly isDrawerOpen: boolean;
+  /** The tab was opened at an Admin page, which waits for its first answer. Other code loads after that. */
+  readonly isAdminStarting: boolean;
   /** State of the change feed; "lost" is shown to the user. */
   readonly connection: "connecting" | "live" | "lost";
   readonly onSignOut: () => void;
@@ -22,6 +24,7 @@ export const useChrome = create<Chrome>(() => ({
   name: "",
   version: "",
   isDrawerOpen: false,
+  isAdminStarting: false,
   connection: "connecting",
   onSignOut: () => undefined,
   onProfile: () => undefined,

@@ -22,10 +22,15 @@ interface SessionState {
 /** Undefined if nobody is signed in or the server was not asked yet. */
 export const useSession = create<SessionState>(() => ({ signedIn: undefined, providerAddress: "" }));
 
+let loading: Promise<SignedIn> | undefined;
+
 /** Asks the server who is signed in and caches the answer. Errors: unauthenticated, unavailable. */
 export async function loadSession(): Promise<SignedIn> {
   const known = useSession.getState().signedIn;
-  if (known !== undefined) return known;
+  return known ?? (loading ??= askWhoIsSignedIn().finally(() => (loading = undefined)));
+}
+
+async function askWhoIsSignedIn(): Promise<SignedIn> {
   const answer = await sessions.whoAmI({});
   const signedIn = fromAccount(answer.account, { partSizeBytes: answer.partSizeBytes, version: answer.version });
   useSession.setState({ signedIn });

@@ -1,7 +1,10 @@
+import type { GetOverviewResponse } from "@holdfast/proto/machines/v1/machines";
 import { create } from "zustand";
 import { explainFailure, type Failure } from "../../../lib/failure.ts";
-import { after, delay, nowMs } from "../../../lib/time.ts";
-import { admin, overviewQueries } from "../admin-client.ts";
+import { fromConnect } from "../../../lib/rpc.ts";
+import { after, delay, nowMs, whenIdle } from "../../../lib/time.ts";
+import { useChrome } from "../../../ui/chrome-store.ts";
+import { admin, overviewQueries, plainOverviewQueries } from "../admin-client.ts";
 import { snapshotFromWire, type Snapshot } from "../model/snapshot.ts";
 
 interface ClusterState {
@@ -21,6 +24,24 @@ export const useClusterStore = create<ClusterState>(() => nothing);
 
 let following: AbortController | undefined;
 let cancelExpiry: () => void = () => undefined;
+/** Gives undefined if nobody was signed in. */
+let earlyAnswer: Promise<GetOverviewResponse | undefined> | undefined;
+
+/** Asks for the first overview while the tab starts, before the session is known. It is dropped if it is not used soon. */
+export function askEarly(): void {
+  earlyAnswer = plainOverviewQueries.getOverview({ withStatus: true }).catch((thrown: unknown) => {
+    const error = fromConnect(thrown);
+    if (error.kind !== "unauthenticated") throw error;
+    return undefined;
+  });
+  const endStart = () => useChrome.setState({ isAdminStarting: false });
+  useChrome.setState({ isAdminStarting: true });
+  void earlyAnswer.then(() => whenIdle(endStart), endStart);
+  after(overdueAfterMs, () => {
+    earlyAnswer = undefined;
+    endStart();
+  });
+}
 
 /** Begins to follow before the frame is drawn, so that the leader works meanwhile. Stops if no frame takes over. */
 export function prefetchCluster(): void {
@@ -65,7 +86,9 @@ async function refresh(signal: AbortSignal): Promise<void> {
 }
 
 async function readSnapshot(signal: AbortSignal): Promise<Snapshot> {
-  const overview = await overviewQueries.getOverview({ withStatus: true }, { signal });
+  const early = earlyAnswer;
+  earlyAnswer = undefined;
+  const overview = (await early) ?? (await overviewQueries.getOverview({ withStatus: true }, { signal }));
   // A leader of an earlier version does not send the status along.
   return snapshotFromWire(overview, overview.status ?? (await admin.getStatus({}, { signal })).status);
 }

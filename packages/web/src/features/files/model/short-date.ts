@@ -1,7 +1,9 @@
-const clockFormat = new Intl.DateTimeFormat("en-GB", { hour: "2-digit", minute: "2-digit" });
-const secondsFormat = new Intl.DateTimeFormat("en-GB", { timeStyle: "medium" });
-const dayFormat = new Intl.DateTimeFormat("en-GB", { day: "numeric", month: "short" });
-const yearFormat = new Intl.DateTimeFormat("en-GB", { day: "numeric", month: "short", year: "numeric" });
+import { dateFormatOf } from "../../../lib/format.ts";
+
+const clockFormat = dateFormatOf({ hour: "2-digit", minute: "2-digit" });
+const secondsFormat = dateFormatOf({ timeStyle: "medium" });
+const dayFormat = dateFormatOf({ day: "numeric", month: "short" });
+const yearFormat = dateFormatOf({ day: "numeric", month: "short", year: "numeric" });
 
 /** "Today, 09:12", "Yesterday, 18:03", "12 Mar, 09:12", "12 Mar 2024, 09:12". */
 export function formatDayAndTime(atMs: number, nowMs: number, withSeconds = false): string {
@@ -9,6 +11,6 @@ export function formatDayAndTime(atMs: number, nowMs: number, withSeconds = fals
   const [at, now, yesterday] = [new Date(atMs), new Date(nowMs), new Date(nowMs)];
   yesterday.setDate(now.getDate() - 1);
   const named = { [now.toDateString()]: "Today", [yesterday.toDateString()]: "Yesterday" }[at.toDateString()];
-  const day = named ?? (at.getFullYear() === now.getFullYear() ? dayFormat : yearFormat).format(at);
-  return `${day}, ${(withSeconds ? secondsFormat : clockFormat).format(at)}`;
+  const day = named ?? (at.getFullYear() === now.getFullYear() ? dayFormat : yearFormat)(atMs);
+  return `${day}, ${(withSeconds ? secondsFormat : clockFormat)(atMs)}`;
 }
