@@ -199,8 +199,7 @@ export class FileChunkStore implements ChunkStore {
       for await (const _piece of this.read({ ...key, offsetBytes: 0, lengthBytes: undefined })) void _piece;
       return true;
     } catch (error) {
-      if (isHoldfastError(error, "notFound")) return true;
-      if (isHoldfastError(error, "dataLoss")) return false;
+      if (isHoldfastError(error, "notFound", "dataLoss")) return error.kind === "notFound";
       throw error;
     }
   }
