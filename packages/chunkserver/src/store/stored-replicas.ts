@@ -1,4 +1,4 @@
-import { HoldfastError, isHoldfastError } from "@holdfast/base";
+import { type HoldfastError, isHoldfastError } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import type { Disk, DiskFile } from "@holdfast/runtime";
 import type { ChunkTail } from "./chunk-file.ts";
