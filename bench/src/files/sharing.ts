@@ -29,6 +29,7 @@ export async function measureSharing(cluster: LocalCluster, shareCount: number):
 
   const rounds = Math.min(300, shareCount);
   const compare = async (what: string, measured: Trial, [base, baseline]: readonly [string, Trial]) => {
+    console.log(`sharing: ${what} ...`);
     const [durationsMs = [], baselineMs = []] = await byTurns([measured, baseline], rounds);
     const ratio = percentile(durationsMs, 0.5) / percentile(baselineMs, 0.5);
     const detail = `${spread(durationsMs)} against ${spread(baselineMs)}`;
@@ -102,9 +103,11 @@ async function fill({ drive, admin, share }: EdgeClient, shareCount: number) {
     });
   };
   const [large, small, crowded] = [await folder("Large"), await folder("Small"), await folder("Crowded")];
+  console.log(`sharing: storing ${shareCount * entriesPerShare} files ...`);
   await addFiles(large, shareCount * entriesPerShare);
   await addFiles(crowded, 200);
   const projects = await inParallel(numbers(shareCount), (number) => folder(projectName(number)));
+  console.log(`sharing: inviting ${shareCount} people ...`);
   // Invited people need no password, whose hash would take longer than all the rest.
   const userIds = await inParallel(numbers(shareCount), async (number) => {
     const invitation = { email: `person-${number}@example.org`, pageUrl: "http://127.0.0.1/" };
