@@ -224,21 +224,23 @@ export class FleetObserver {
     const nowMs = this.#clock.monotonicMs();
     if (this.#cache !== undefined && nowMs - this.#cache.atMs < cacheMs) return this.#cache.nodes;
     const view = this.#viewNow();
-    const heard = [...this.#observed.values()].flatMap(({ load, details, ...node }) => {
+    const heard = [...this.#observed.values()].flatMap(({ nodeId, load, details, lastHeartbeatMs, isStreamOpen }) => {
       if (load === undefined) return [];
-      const liveness = livenessOf({ ...node, name: "", isDown: false }, view);
+      const liveness = livenessOf({ nodeId, lastHeartbeatMs, isStreamOpen, name: "", isDown: false }, view);
       const disks = (details?.disks ?? []).filter(({ state }) => state !== "failed");
-      return [{ ...load, nodeId: node.nodeId, liveness, isAlive: liveness !== "dead", disks }];
+      const { freeBytes, capacityBytes } = load;
+      return [{ nodeId, load, liveness, isAlive: liveness !== "dead", disks, freeBytes, capacityBytes }];
     });
     const shares = shareDisks(heard);
     const nodes = new Map<number, ObservedNode>();
-    for (const { isAlive: _isAlive, disks: _disks, ...node } of heard) {
-      const { nodeId } = node;
+    for (const { nodeId, load, liveness } of heard) {
       const share = must(shares.get(nodeId), "every node that was heard has its share");
       const warning = this.#warnings.get(nodeId);
       nodes.set(nodeId, {
-        ...node,
+        ...load,
         ...share,
+        nodeId,
+        liveness,
         isCompared: this.#comparedNodeIds.has(nodeId),
         ...(warning === undefined ? {} : { warning }),
       });

@@ -30,7 +30,9 @@ export function nodeToWire(row: NodeRow, tables: TableReader, observer: FleetObs
   const observed = observer?.observedNodes().get(row.nodeId);
   const room = isSilent ? undefined : observed;
   const latency = isSilent ? undefined : last?.details?.latency;
-  return create(NodeSchema, {
+  // Not by `create`: V8 turns an object that gets this many fields one by one into a slow dictionary.
+  return {
+    $typeName: NodeSchema.typeName,
     nodeId: row.nodeId,
     name: row.name,
     address: row.address,
@@ -73,5 +75,5 @@ export function nodeToWire(row: NodeRow, tables: TableReader, observer: FleetObs
     drillIds: drillsOf(tables, row.nodeId).map(({ drillId }) => BigInt(drillId)),
     diskState: load?.diskState ?? "",
     scrub: last?.details?.scrub,
-  });
+  };
 }
