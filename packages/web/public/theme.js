@@ -19,6 +19,15 @@
   // The Admin pages' files load beside the main script instead of after it. The build lists them.
   var script = document.currentScript;
   if (!script.dataset.adminFiles || !/\/admin(\/|$)/.test(location.pathname)) return;
+  // Meanwhile the leader answers. `takeEarlyAnswer` in src/features/admin/frame/cluster-store.ts reads the response.
+  window.earlyOverview = fetch(new URL("holdfast.machines.v1.OverviewService/GetOverview", script.src), {
+    method: "POST",
+    headers: { "Content-Type": "application/proto", "X-Holdfast-Page": "1" },
+    body: Uint8Array.of(0xe0, 0x12, 1), // with_status (field 300) = true
+    signal: AbortSignal.timeout(15000),
+  }).catch(function () {
+    return undefined;
+  });
   script.dataset.adminFiles.split(" ").forEach(function (name) {
     var kind = name.endsWith(".css") ? { rel: "preload", as: "style" } : { rel: "modulepreload" };
     var source = { href: new URL(name, script.src).href, crossOrigin: "" };

@@ -33,7 +33,7 @@ if (isAdminPath(router.state.location.pathname)) {
   // The gateway and the leader work while React starts. The routes report failures.
   loadSession().catch(() => undefined);
   void loadAdmin()
-    .then(({ askEarly }) => askEarly())
+    .then(({ takeEarlyAnswer }) => takeEarlyAnswer())
     .then(render, render);
 } else render();
 

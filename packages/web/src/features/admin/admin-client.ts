@@ -14,9 +14,7 @@ import { TeamAdminService } from "@holdfast/proto/sharing/v1/teams";
 import { translated, transport } from "../../lib/rpc.ts";
 
 export const admin = translated(createClient(AdminService, transport));
-/** Fails with Connect's errors and does not report the end of a session, so it may be used before one is known. */
-export const plainOverviewQueries = createClient(OverviewService, transport);
-export const overviewQueries = translated(plainOverviewQueries);
+export const overviewQueries = translated(createClient(OverviewService, transport));
 export const fleetQueries = translated(createClient(FleetQueryService, transport));
 export const fleetControl = translated(createClient(FleetControlService, transport));
 export const linkAdmin = translated(createClient(LinkAdminService, transport));

@@ -12,7 +12,7 @@ import { useKeptFocus } from "./use-kept-focus.ts";
 
 export { AdminSearch } from "./admin-search.tsx";
 export { AdminSidebar } from "./admin-sidebar.tsx";
-export { askEarly, prefetchCluster } from "./cluster-store.ts";
+export { takeEarlyAnswer, prefetchCluster } from "./cluster-store.ts";
 
 const Dialogs = lazy(() => import("../actions/action-form.tsx").then((module) => ({ default: module.AdminDialogs })));
 

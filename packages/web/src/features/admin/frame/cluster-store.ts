@@ -1,10 +1,10 @@
-import type { GetOverviewResponse } from "@holdfast/proto/machines/v1/machines";
+import { fromBinary } from "@bufbuild/protobuf";
+import { GetOverviewResponseSchema, type GetOverviewResponse } from "@holdfast/proto/machines/v1/machines";
 import { create } from "zustand";
 import { explainFailure, type Failure } from "../../../lib/failure.ts";
-import { fromConnect } from "../../../lib/rpc.ts";
 import { after, delay, nowMs, whenIdle } from "../../../lib/time.ts";
 import { useChrome } from "../../../ui/chrome-store.ts";
-import { admin, overviewQueries, plainOverviewQueries } from "../admin-client.ts";
+import { admin, overviewQueries } from "../admin-client.ts";
 import { snapshotFromWire, type Snapshot } from "../model/snapshot.ts";
 
 interface ClusterState {
@@ -24,19 +24,21 @@ export const useClusterStore = create<ClusterState>(() => nothing);
 
 let following: AbortController | undefined;
 let cancelExpiry: () => void = () => undefined;
-/** Gives undefined if nobody was signed in. */
+/** Gives undefined if the request failed. It is then repeated in the usual way, which reports why. */
 let earlyAnswer: Promise<GetOverviewResponse | undefined> | undefined;
 
-/** Asks for the first overview while the tab starts, before the session is known. It is dropped if it is not used soon. */
-export function askEarly(): void {
-  earlyAnswer = plainOverviewQueries.getOverview({ withStatus: true }).catch((thrown: unknown) => {
-    const error = fromConnect(thrown);
-    if (error.kind !== "unauthenticated") throw error;
-    return undefined;
-  });
+/** Reads the overview that public/theme.js asked for before the scripts had loaded. It is dropped if it is not used soon. */
+export function takeEarlyAnswer(): void {
+  earlyAnswer = Promise.resolve((window as { earlyOverview?: Promise<Response | undefined> }).earlyOverview)
+    .then(async (response) =>
+      response?.ok === true
+        ? fromBinary(GetOverviewResponseSchema, new Uint8Array(await response.arrayBuffer()))
+        : undefined,
+    )
+    .catch(() => undefined);
   const endStart = () => useChrome.setState({ isAdminStarting: false });
   useChrome.setState({ isAdminStarting: true });
-  void earlyAnswer.then(() => whenIdle(endStart), endStart);
+  void earlyAnswer.then(() => whenIdle(endStart));
   after(overdueAfterMs, () => {
     earlyAnswer = undefined;
     endStart();
