@@ -6,7 +6,7 @@ import { must } from "@holdfast/base";
 import react from "@vitejs/plugin-react";
 import { defineConfig, minifySync, type Plugin } from "vite";
 import type * as development from "./dev/cluster.ts";
-import { adminChunk, adminPreloads, iconsChunk, withoutCircles } from "./build/admin-chunk.ts";
+import { adminChunk, adminPreloads, smallModulesChunk, withoutCircles } from "./build/admin-chunk.ts";
 import { leanDescriptors } from "./build/lean-descriptors.ts";
 import { withoutJson } from "./build/without-json.ts";
 
@@ -124,7 +124,7 @@ export default defineConfig(({ command }) => {
       // All that the first view imports is one chunk, because a single file compresses better. A test in tests/e2e fails
       // if it gets too large.
       rolldownOptions: {
-        output: { codeSplitting: { groups: [{ name: "drive", tags: ["$initial"] }, adminChunk, iconsChunk] } },
+        output: { codeSplitting: { groups: [{ name: "drive", tags: ["$initial"] }, adminChunk, smallModulesChunk] } },
       },
     },
   };

@@ -21,8 +21,14 @@ export const adminChunk: Rolldown.CodeSplittingGroup = {
   includeDependenciesRecursively: false,
 };
 
-/** The icons that the first view lacks. Each would be a file, or lie in a file that imports `adminChunk`. */
-export const iconsChunk: Rolldown.CodeSplittingGroup = { name: "icons", test: /\/lucide-react\/.*\/icons\// };
+/**
+ * The icons that the first view lacks, and the modules of a few lines that the Admin overview shares with other pages. Each
+ * would be a file, or lie in a file that imports `adminChunk`.
+ */
+export const smallModulesChunk: Rolldown.CodeSplittingGroup = {
+  name: "small-modules",
+  test: /\/lucide-react\/.*\/icons\/|\/src\/(disk-use|list-words|plain|lib\/random|ui\/failure-toast)\.ts$/,
+};
 
 /** Lists the files that `adminChunk` needs in index.html. public/theme.js preloads them, only below `/admin`. */
 export function adminPreloads(): Plugin {
