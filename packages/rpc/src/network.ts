@@ -4,6 +4,9 @@ import type { ServedService, ServiceClient } from "./service.ts";
 /**
  * Port for calls between processes of a cluster: gRPC in production (`@holdfast/rpc/node`), a simulated network in
  * tests (`@holdfast/rpc/sim`).
+ *
+ * Each side has its own messages, with one exception: a byte array of more than 4 KiB may be the same memory for sender
+ * and receiver. Neither may change it while the other can still read it.
  */
 export interface Network {
   /**

@@ -10,6 +10,11 @@ export interface CallContext {
   readonly peer: string;
   /** The client's identity from its certificate. Undefined without TLS and for calls that need no certificate. */
   readonly caller?: PeerIdentity | undefined;
+  /**
+   * True if the client runs in this process, so that the messages have crossed no wire. It says nothing about where the
+   * client has the data from: a node may be forwarding bytes that it has not verified yet.
+   */
+  readonly isSameProcess?: boolean;
 }
 
 export interface CallOptions {

@@ -2,73 +2,100 @@ import type { DescMethod, DescService, Message } from "@bufbuild/protobuf";
 import { HoldfastError, toHex } from "@holdfast/base";
 import type { Random } from "@holdfast/runtime";
 import type { CallOptions, ServiceClient } from "../service.ts";
-import type { ClientByteCall, EncodedMessage, OpenCall } from "./byte-call.ts";
-import { decodeMessage, encodeMessage } from "./message-codec.ts";
+import type { ClientCall, Codec, OpenCall } from "./call.ts";
 
-/** Starts a call. Never throws; errors come from `receive`. */
-export type OpenByteCall = (call: OpenCall) => ClientByteCall;
+/** A request or a stream of them, as the method's kind says. */
+export type CallInput = Message | AsyncIterable<Message>;
+export type CallOutput = Promise<Message> | AsyncIterable<Message>;
 
-/** Creates a typed client for a service on top of a transport. */
-export function bindClient<S extends DescService>(service: S, open: OpenByteCall, random: Random): ServiceClient<S> {
+/** A way to a server. */
+export interface Transport<Sent, Received> {
+  readonly codec: Codec<Sent, Received>;
+  /** Starts a call. Errors of the call come from its `receive`. */
+  open(call: OpenCall): ClientCall<Sent, Received>;
+  /** A cheaper way for unary calls, if there is one. */
+  unary?(request: Sent, call: OpenCall): Promise<Received>;
+}
+
+/** "/package.Service/Method". */
+export function pathOf(method: DescMethod): string {
+  return `/${method.parent.typeName}/${method.name}`;
+}
+
+/** Creates a typed client for a service. `route` chooses the transport of each call; what it throws, the call throws. */
+export function bindClient<S extends DescService>(
+  service: S,
+  route: (method: DescMethod, path: string) => Transport<unknown, unknown>,
+  random: Random,
+): ServiceClient<S> {
   const methods: Record<string, unknown> = {};
   for (const method of service.methods) {
-    const path = `/${service.typeName}/${method.name}`;
-    const openMethod = (options: CallOptions | undefined): ClientByteCall =>
-      open({
-        path,
-        requestId: options?.requestId ?? toHex(random.bytes(8)),
-        timeoutMs: options?.timeoutMs,
-        signal: options?.signal,
-      });
-    methods[method.localName] = bindMethod(method, openMethod);
+    const path = pathOf(method);
+    const callBy = callsByKind[method.methodKind];
+    methods[method.localName] = (input: CallInput, options?: CallOptions): CallOutput => {
+      const requestId = options?.requestId ?? toHex(random.bytes(8));
+      const open = { path, requestId, timeoutMs: options?.timeoutMs, signal: options?.signal };
+      return callBy({ method, route, open }, input as never);
+    };
   }
   // There is one entry per method, with the type for its kind (`ClientMethod`).
   return methods as unknown as ServiceClient<S>;
 }
 
-function bindMethod(method: DescMethod, open: (options: CallOptions | undefined) => ClientByteCall): unknown {
-  switch (method.methodKind) {
-    case "unary":
-      return async (request: Message, options?: CallOptions) => {
-        const message = encodeMessage(method.input, request);
-        const call = open(options);
-        sendLast(call, message);
-        return receiveOnly(method, call);
-      };
-    case "client_streaming":
-      return async (requests: AsyncIterable<Message>, options?: CallOptions) => {
-        const call = open(options);
-        const stop = pump(method, requests, call);
-        try {
-          return await receiveOnly(method, call);
-        } finally {
-          stop();
-        }
-      };
-    case "server_streaming":
-      return (request: Message, options?: CallOptions) => {
-        const message = encodeMessage(method.input, request);
-        const call = open(options);
-        sendLast(call, message);
-        return responses(method, call, () => undefined);
-      };
-    case "bidi_streaming":
-      return (requests: AsyncIterable<Message>, options?: CallOptions) => {
-        const call = open(options);
-        return responses(method, call, pump(method, requests, call));
-      };
-  }
+interface WantedCall {
+  readonly method: DescMethod;
+  readonly route: (method: DescMethod, path: string) => Transport<unknown, unknown>;
+  readonly open: OpenCall;
 }
+
+/** A call that has been started. */
+interface RunningCall {
+  readonly method: DescMethod;
+  readonly codec: Codec<unknown, unknown>;
+  readonly call: ClientCall<unknown, unknown>;
+}
+
+const callsByKind = {
+  async unary({ method, route, open }: WantedCall, request: Message): Promise<Message> {
+    const transport = route(method, open.path);
+    const { codec } = transport;
+    const message = codec.encode(method.input, request);
+    if (transport.unary !== undefined) return decodeAnswer(method, codec, await transport.unary(message, open));
+    return receiveOnly({ method, codec, call: sendLast(transport.open(open), message) });
+  },
+  async client_streaming({ method, route, open }: WantedCall, requests: AsyncIterable<Message>): Promise<Message> {
+    const transport = route(method, open.path);
+    const running = { method, codec: transport.codec, call: transport.open(open) };
+    const stop = pump(running, requests);
+    try {
+      return await receiveOnly(running);
+    } finally {
+      stop();
+    }
+  },
+  server_streaming({ method, route, open }: WantedCall, request: Message): AsyncIterable<Message> {
+    const transport = route(method, open.path);
+    const { codec } = transport;
+    const message = codec.encode(method.input, request);
+    return responses({ method, codec, call: sendLast(transport.open(open), message) }, undefined);
+  },
+  bidi_streaming({ method, route, open }: WantedCall, requests: AsyncIterable<Message>): AsyncIterable<Message> {
+    const transport = route(method, open.path);
+    const running = { method, codec: transport.codec, call: transport.open(open) };
+    return responses(running, pump(running, requests));
+  },
+};
 
 /** If sending fails, `receive` reports the error of the call. */
 const toldByReceive = (_error: unknown): void => undefined;
 
-function sendLast(call: ClientByteCall, message: EncodedMessage): void {
+function sendLast(call: RunningCall["call"], message: unknown): RunningCall["call"] {
   call.send(message).catch(toldByReceive);
   call.finish();
+  return call;
 }
 
-async function receiveOnly(method: DescMethod, call: ClientByteCall): Promise<Message> {
+async function receiveOnly({ method, codec, call }: RunningCall): Promise<Message> {
   const first = await call.receive();
   if (first === undefined) throw new HoldfastError("unavailable", `${method.name} ended without an answer; try again`);
   if ((await call.receive()) !== undefined) {
@@ -79,53 +106,43 @@ async function receiveOnly(method: DescMethod, call: ClientByteCall): Promise<Me
     call.cancel(error);
     throw error;
   }
-  return decodeAnswer(method, first, call);
+  return decodeAnswer(method, codec, first);
 }
 
-function decodeAnswer(method: DescMethod, bytes: Uint8Array, call: ClientByteCall): Message {
+function decodeAnswer(method: DescMethod, codec: RunningCall["codec"], received: unknown): Message {
   try {
-    return decodeMessage(method.output, bytes);
+    return codec.decode(method.output, received);
   } catch (cause) {
-    const error = new HoldfastError(
-      "unavailable",
-      `the answer to ${method.name} cannot be read; is the other side of another version?`,
-      { cause },
-    );
-    call.cancel(error);
-    throw error;
+    const message = `the answer to ${method.name} cannot be read; is the other side of another version?`;
+    throw new HoldfastError("unavailable", message, { cause });
   }
 }
 
-/** If the consumer leaves the loop early, the call is cancelled. */
-async function* responses(method: DescMethod, call: ClientByteCall, stop: () => void): AsyncGenerator<Message> {
+/** If the consumer leaves the loop early, or an answer can't be read, the call is cancelled. */
+async function* responses(
+  { method, codec, call }: RunningCall,
+  stop: (() => void) | undefined,
+): AsyncGenerator<Message> {
   let isOver = false;
   try {
     for (;;) {
-      const bytes = await call.receive().catch((error: unknown) => {
-        isOver = true;
-        throw error;
-      });
-      if (bytes === undefined) {
-        isOver = true;
-        return;
-      }
-      yield decodeAnswer(method, bytes, call);
+      // A `receive` that returns nothing or throws has seen the end of the call.
+      isOver = true;
+      const received = await call.receive();
+      if (received === undefined) return;
+      isOver = false;
+      yield decodeAnswer(method, codec, received);
     }
   } finally {
     if (!isOver) call.cancel(new HoldfastError("cancelled", `the caller of ${method.name} wanted no more answers`));
-    stop();
+    stop?.();
   }
 }
 
 /** Sends the requests of an iterable as fast as the transport accepts them. Call the returned function to stop. */
-function pump(method: DescMethod, requests: AsyncIterable<Message>, call: ClientByteCall): () => void {
+function pump({ method, codec, call }: RunningCall, requests: AsyncIterable<Message>): () => void {
   const iterator = requests[Symbol.asyncIterator]();
   let isStopped = false;
-  const send = (message: EncodedMessage): Promise<void> =>
-    call.send(message).catch((error: unknown) => {
-      stop();
-      toldByReceive(error);
-    });
   const stop = (): void => {
     if (isStopped) return;
     isStopped = true;
@@ -139,7 +156,7 @@ function pump(method: DescMethod, requests: AsyncIterable<Message>, call: Client
         if (next.done === true) return call.finish();
         // The call has ended, so this request is not needed any more.
         if (isStopped) return;
-        await send(encodeMessage(method.input, next.value));
+        await call.send(codec.encode(method.input, next.value)).catch(stop);
       }
     } catch (cause) {
       const sentence = `the requests of ${method.name} ended with an error`;

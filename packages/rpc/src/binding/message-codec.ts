@@ -1,7 +1,7 @@
 import { fromBinary, toBinary, type DescMessage, type MessageShape } from "@bufbuild/protobuf";
 import { HoldfastError, plainBytes } from "@holdfast/base";
 import { encodeBulk } from "./bulk-field.ts";
-import { messageBytesMax, sizeOf, type EncodedMessage } from "./byte-call.ts";
+import { messageBytesMax, sizeOf, type Codec, type EncodedMessage } from "./call.ts";
 
 /** Encodes a message. Errors: `tooLarge`; `invalidArgument` if a field's value does not fit its type. */
 export function encodeMessage<D extends DescMessage>(schema: D, message: MessageShape<D>): EncodedMessage {
@@ -36,3 +36,6 @@ function toBytes<D extends DescMessage>(schema: D, message: MessageShape<D>): Ui
     );
   }
 }
+
+/** Protobuf's binary format, for every transport between processes. */
+export const wireCodec: Codec<EncodedMessage, Uint8Array> = { encode: encodeMessage, decode: decodeMessage };

@@ -4,150 +4,143 @@ import { durationHistogram, type Counter, type Metrics } from "@holdfast/observa
 import type { Clock } from "@holdfast/runtime";
 import { toHoldfastError, type IncidentPorts } from "../errors/wire-error.ts";
 import type { CallContext, ServedService } from "../service.ts";
-import type { ServerByteCall } from "./byte-call.ts";
-import { decodeMessage, encodeMessage } from "./message-codec.ts";
+import type { Codec, ServerCall, UnaryServerCall } from "./call.ts";
+import { pathOf } from "./client-binding.ts";
 
-type Unary = (request: Message, context: CallContext) => Promise<Message>;
-type ServerStreaming = (request: Message, context: CallContext) => AsyncIterable<Message>;
-type ClientStreaming = (requests: AsyncIterable<Message>, context: CallContext) => Promise<Message>;
-type BidiStreaming = (requests: AsyncIterable<Message>, context: CallContext) => AsyncIterable<Message>;
+type Input = Message | AsyncIterable<Message>;
+/** `serve` has checked that input and output are those of the method's kind. */
+type Handler = (input: Input, context: CallContext) => Promise<Message> | AsyncIterable<Message>;
 
 export interface ServerPorts extends IncidentPorts {
   readonly clock: Clock;
   readonly metrics: Metrics;
 }
 
-/** Handles one call; never throws. */
-export type AnswerCall = (call: ServerByteCall) => Promise<void>;
-
-/** Limits the number of concurrent calls of a server. */
-export class CallLimit {
-  readonly #callsMax: number;
-  #callCount = 0;
-
-  constructor(callsMax: number) {
-    this.#callsMax = callsMax;
-  }
-
-  /** Returns whether a call may start. If so, call `leave` at its end. */
-  tryEnter(): boolean {
-    if (this.#callCount >= this.#callsMax) return false;
-    this.#callCount++;
-    return true;
-  }
-
-  leave(): void {
-    this.#callCount--;
-  }
+/** The calls in progress of one listener. */
+interface CallLimit {
+  readonly callsMax: number;
+  callCount: number;
 }
 
-/** Returns a function for each method path ("/package.Service/Method") that handles its calls. */
+/**
+ * Returns the methods of the services by path ("/package.Service/Method"). Together they handle `callsMax` calls at a
+ * time; more are refused with `tooBusy`.
+ */
 export function bindServices(
   services: readonly ServedService[],
   ports: ServerPorts,
-  limit: CallLimit,
-): ReadonlyMap<string, AnswerCall> {
-  const answers = new Map<string, AnswerCall>();
-  for (const { service, handlers } of services) {
-    for (const method of service.methods) {
-      const path = `/${service.typeName}/${method.name}`;
-      const answer = bindHandler(method, handlers[method.localName]);
-      answers.set(path, measured(path, limited(path, answer, limit), ports));
+  callsMax: number,
+): ReadonlyMap<string, ServedMethod> {
+  const limit: CallLimit = { callsMax, callCount: 0 };
+  const methods = services.flatMap(({ service, handlers }) =>
+    service.methods.map((method) => new ServedMethod(method, handlers[method.localName] as Handler, ports, limit)),
+  );
+  return new Map(methods.map((method) => [method.path, method]));
+}
+
+/** A method with its handler. It limits, counts and times the calls of every transport. */
+export class ServedMethod {
+  readonly path: string;
+  readonly method: DescMethod;
+  readonly #handler: Handler;
+  readonly #ports: ServerPorts;
+  readonly #limit: CallLimit;
+  readonly #duration: ReturnType<typeof durationHistogram>;
+  readonly #counters = new Map<string, Counter>();
+
+  constructor(method: DescMethod, handler: Handler, ports: ServerPorts, limit: CallLimit) {
+    this.path = pathOf(method);
+    this.method = method;
+    this.#handler = handler;
+    this.#ports = ports;
+    this.#limit = limit;
+    this.#duration = durationHistogram(ports.metrics, {
+      name: "holdfast_rpc_server_call_duration_seconds",
+      help: "Time from a call's start to its end",
+      labels: { method: this.path.slice(1) },
+    });
+  }
+
+  /** Handles a call of any kind; never rejects. */
+  async answer<S, R>(call: ServerCall<S, R>, codec: Codec<S, R>): Promise<void> {
+    const { method } = this;
+    const { methodKind, output } = method;
+    const startMs = this.#ports.clock.monotonicMs();
+    try {
+      this.#enter();
+      const isOneRequest = methodKind === "unary" || methodKind === "server_streaming";
+      const input = isOneRequest ? onlyRequest(method, await call.receive(), codec) : requestsOf(method, call, codec);
+      const answers = this.#handler(input, call);
+      if (methodKind === "unary" || methodKind === "client_streaming")
+        await call.send(codec.encode(output, await (answers as Promise<Message>)));
+      else for await (const answer of answers as AsyncIterable<Message>) await call.send(codec.encode(output, answer));
+      call.end();
+      this.#leave("ok", startMs);
+    } catch (thrown) {
+      this.#fail(call, thrown, startMs);
     }
   }
-  return answers;
-}
 
-type Answer = (call: ServerByteCall) => Promise<void>;
-
-function limited(path: string, answer: Answer, limit: CallLimit): Answer {
-  return async (call) => {
-    if (!limit.tryEnter())
-      throw new HoldfastError(
-        "tooBusy",
-        `too many requests at once for ${path}; nothing was done, try again in a moment`,
-      );
+  /** Handles a unary call with a single `await`; never rejects. */
+  async answerUnary<S, R>(request: R, call: UnaryServerCall<S>, codec: Codec<S, R>): Promise<void> {
+    const { input, output } = this.method;
+    const startMs = this.#ports.clock.monotonicMs();
     try {
-      await answer(call);
-    } finally {
-      limit.leave();
+      this.#enter();
+      const answer = await (this.#handler(codec.decode(input, request), call) as Promise<Message>);
+      call.respond(codec.encode(output, answer));
+      this.#leave("ok", startMs);
+    } catch (thrown) {
+      this.#fail(call, thrown, startMs);
     }
-  };
-}
+  }
 
-function measured(path: string, answer: Answer, ports: ServerPorts): AnswerCall {
-  const labels = { method: path.slice(1) };
-  const duration = durationHistogram(ports.metrics, {
-    name: "holdfast_rpc_server_call_duration_seconds",
-    help: "Time from a call's start to its end",
-    labels,
-  });
-  const counters = new Map<string, Counter>();
-  const count = (kind: string): void => {
-    let counter = counters.get(kind);
+  /** A call that is refused here is counted too, until `#leave`. */
+  #enter(): void {
+    if (++this.#limit.callCount <= this.#limit.callsMax) return;
+    const message = `too many requests at once for ${this.path}; nothing was done, try again in a moment`;
+    throw new HoldfastError("tooBusy", message);
+  }
+
+  #fail(call: Omit<UnaryServerCall, "respond">, thrown: unknown, startMs: number): void {
+    // After the client has cancelled, errors of the handler are only a consequence of that.
+    const error =
+      !(thrown instanceof HoldfastError) && call.signal.aborted
+        ? new HoldfastError("cancelled", "the caller gave up", { cause: thrown })
+        : toHoldfastError(thrown, this.#ports, { method: this.path, requestId: call.requestId });
+    call.end(error);
+    this.#leave(error.kind, startMs);
+  }
+
+  #leave(kind: string, startMs: number): void {
+    this.#limit.callCount--;
+    let counter = this.#counters.get(kind);
     if (counter === undefined) {
-      const name = "holdfast_rpc_server_calls_total";
-      counter = ports.metrics.counter({ name, help: "Calls answered, by outcome", labels: { ...labels, kind } });
-      counters.set(kind, counter);
+      counter = this.#ports.metrics.counter({
+        name: "holdfast_rpc_server_calls_total",
+        help: "Calls answered, by outcome",
+        labels: { method: this.path.slice(1), kind },
+      });
+      this.#counters.set(kind, counter);
     }
     counter.add();
-  };
-  return async (call) => {
-    const startMs = ports.clock.monotonicMs();
-    try {
-      await answer(call);
-      call.end();
-      count("ok");
-    } catch (thrown) {
-      // After the client has cancelled, errors of the handler are only a consequence of that.
-      const error =
-        call.signal.aborted && !(thrown instanceof HoldfastError)
-          ? new HoldfastError("cancelled", "the caller gave up", { cause: thrown })
-          : toHoldfastError(thrown, ports, { method: path, requestId: call.requestId });
-      call.end(error);
-      count(error.kind);
-    }
-    duration.observe(ports.clock.monotonicMs() - startMs);
-  };
-}
-
-function bindHandler(method: DescMethod, handler: unknown): Answer {
-  // `serve` has checked the handler's type, so the casts are safe.
-  switch (method.methodKind) {
-    case "unary":
-      return async (call) => {
-        const request = await receiveOnly(method, call);
-        await call.send(encodeMessage(method.output, await (handler as Unary)(request, call)));
-      };
-    case "server_streaming":
-      return async (call) => {
-        const request = await receiveOnly(method, call);
-        await sendAll(method, (handler as ServerStreaming)(request, call), call);
-      };
-    case "client_streaming":
-      return async (call) => {
-        const response = await (handler as ClientStreaming)(requestsOf(method, call), call);
-        await call.send(encodeMessage(method.output, response));
-      };
-    case "bidi_streaming":
-      return (call) => sendAll(method, (handler as BidiStreaming)(requestsOf(method, call), call), call);
+    this.#duration.observe(this.#ports.clock.monotonicMs() - startMs);
   }
 }
 
-async function receiveOnly(method: DescMethod, call: ServerByteCall): Promise<Message> {
-  const bytes = await call.receive();
-  if (bytes === undefined) throw new HoldfastError("invalidArgument", `${method.name} came without a request`);
-  return decodeMessage(method.input, bytes);
+function onlyRequest<S, R>(method: DescMethod, received: R | undefined, codec: Codec<S, R>): Message {
+  if (received === undefined) throw new HoldfastError("invalidArgument", `${method.name} came without a request`);
+  return codec.decode(method.input, received);
 }
 
-async function* requestsOf(method: DescMethod, call: ServerByteCall): AsyncGenerator<Message> {
+async function* requestsOf<S, R>(
+  method: DescMethod,
+  call: ServerCall<S, R>,
+  codec: Codec<S, R>,
+): AsyncGenerator<Message> {
   for (;;) {
-    const bytes = await call.receive();
-    if (bytes === undefined) return;
-    yield decodeMessage(method.input, bytes);
+    const received = await call.receive();
+    if (received === undefined) return;
+    yield codec.decode(method.input, received);
   }
-}
-
-async function sendAll(method: DescMethod, responses: AsyncIterable<Message>, call: ServerByteCall): Promise<void> {
-  for await (const response of responses) await call.send(encodeMessage(method.output, response));
 }

@@ -30,6 +30,12 @@ export function toWireError(error: HoldfastError, requestId: string): WireError 
   return { status: codeByKind[error.kind].status, message, detail: toBinary(ErrorDetailSchema, detail) };
 }
 
+/** What `toWireError` and `fromWireError` make of an error, for calls within a process. */
+export function asReceived({ kind, message, leaderAddress = "" }: HoldfastError, requestId: string): HoldfastError {
+  const detail = leaderAddress === "" ? { requestId } : { requestId, leaderAddress };
+  return new HoldfastError(kind, message.slice(0, messageLengthMax), detail);
+}
+
 /** Decodes the error of a failed call. Without a detail, for example from a proxy, it is derived from the status. */
 export function fromWireError(status: number, message: string, detail: Uint8Array | undefined): HoldfastError {
   if (detail !== undefined) {

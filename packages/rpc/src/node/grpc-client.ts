@@ -1,7 +1,8 @@
 import type { Client, ClientDuplexStream, ServiceError } from "@grpc/grpc-js";
 import { HoldfastError } from "@holdfast/base";
 import type { Clock } from "@holdfast/runtime";
-import type { ClientByteCall, EncodedMessage, OpenCall } from "../binding/byte-call.ts";
+import type { ClientCall, EncodedMessage, OpenCall } from "../binding/call.ts";
+import { wireCodec } from "../binding/message-codec.ts";
 import { errorTrailer, fromWireError } from "../errors/wire-error.ts";
 import { channelOptions, requestIdHeader } from "./grpc-options.ts";
 import { loadGrpc } from "./load-grpc.ts";
@@ -11,6 +12,7 @@ const asIs = (message: Buffer): Buffer => message;
 
 /** A grpc-js connection to one address. All methods use the streaming interface, which is the same on the wire. */
 export class GrpcConnection {
+  readonly codec = wireCodec;
   readonly #grpc = loadGrpc();
   readonly #client: Client;
   readonly #clock: Clock;
@@ -22,7 +24,7 @@ export class GrpcConnection {
   }
 
   /** Starts a call. Errors come from its `receive`. */
-  open(call: OpenCall): ClientByteCall {
+  open(call: OpenCall): ClientCall {
     const metadata = new this.#grpc.Metadata();
     metadata.set(requestIdHeader, call.requestId);
     const options = call.timeoutMs === undefined ? {} : { deadline: this.#clock.wallMs() + call.timeoutMs };
@@ -39,7 +41,7 @@ export class GrpcConnection {
   }
 }
 
-class GrpcClientCall implements ClientByteCall {
+class GrpcClientCall implements ClientCall {
   readonly #stream: ClientDuplexStream<Buffer, Buffer>;
   /** Settles when the call has ended; undefined = success. */
   readonly #outcome: Promise<HoldfastError | undefined>;

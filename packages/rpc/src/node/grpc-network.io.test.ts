@@ -22,6 +22,7 @@ const network = (leanFor: LeanFor, callsMax?: number): Network =>
     ...ports,
     metrics: createMetrics(),
     isTrustedNetwork: true,
+    hasDirectCalls: false,
     leanFor,
     ...(callsMax === undefined ? {} : { callsMax }),
   });

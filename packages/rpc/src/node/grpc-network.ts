@@ -1,32 +1,28 @@
 import type { DescService } from "@bufbuild/protobuf";
-import { assert, HoldfastError } from "@holdfast/base";
-import type { Logger, Metrics } from "@holdfast/observability";
-import type { Clock, Random, Timers } from "@holdfast/runtime";
-import { bindClient } from "../binding/client-binding.ts";
-import type { Network } from "../network.ts";
-import type { ClientByteCall, OpenCall } from "../binding/byte-call.ts";
+import { assert, HoldfastError, splitAddress } from "@holdfast/base";
+import type { Timers } from "@holdfast/runtime";
+import type { EncodedMessage } from "../binding/call.ts";
+import { bindClient, type Transport } from "../binding/client-binding.ts";
+import type { Listener, Network } from "../network.ts";
+import { roleServing } from "../permissions.ts";
+import type { ServedService, ServiceClient } from "../service.ts";
+import { DirectClient } from "./direct/direct-client.ts";
+import { LocalListener } from "./direct/local-listener.ts";
+import { Dispatcher, type DispatcherOptions } from "./dispatcher.ts";
 import { GrpcConnection } from "./grpc-client.ts";
 import { listenGrpc } from "./grpc-server.ts";
-import { LeanConnection, type SecuredPeer } from "./lean/lean-client.ts";
+import { LeanConnection } from "./lean/lean-client.ts";
 import { listenLean } from "./lean/lean-server.ts";
-import { roleServing } from "../permissions.ts";
-import type { NetworkSecurity } from "./network-security.ts";
 
-export interface GrpcNetworkOptions {
-  readonly clock: Clock;
+export interface GrpcNetworkOptions extends DispatcherOptions {
   readonly timers: Timers;
-  readonly random: Random;
-  readonly logger: Logger;
-  readonly metrics: Metrics;
-  /** Maximum number of concurrent calls per listener; more are refused with `tooBusy`. Default 4096. */
-  readonly callsMax?: number;
+  /** False sends calls by gRPC even to listeners of this process; for tests of gRPC. Default true. */
+  readonly hasDirectCalls?: boolean;
   /**
    * Which services use our own transport instead of grpc-js: all (default), only those for file data, or none. Both are
    * compatible.
    */
   readonly leanFor?: "bulk" | "everything" | "nothing";
-  /** Mutual TLS. Undefined = no encryption, which is only allowed on a trusted network. */
-  readonly security?: NetworkSecurity;
   /** Allows connections without encryption. An administrator sets it if nobody else uses this network or machine. */
   readonly isTrustedNetwork?: boolean;
 }
@@ -34,8 +30,7 @@ export interface GrpcNetworkOptions {
 /** Services that transport file data. */
 const bulkServices: ReadonlySet<string> = new Set(["holdfast.chunk.v1.ChunkDataService"]);
 
-interface Connection {
-  open(call: OpenCall): ClientByteCall;
+interface Connection extends Transport<EncodedMessage, Uint8Array> {
   close(): void;
 }
 
@@ -44,52 +39,91 @@ interface Connection {
  * unless the network is declared as trusted; that includes loopback, which every user of the machine can reach. There
  * are separate connections for file data and for small calls, so that these do not wait. Our own transport needs half
  * the CPU of grpc-js for a unary call (a 1 KiB file took 3.9 ms instead of 6.2 ms in the whole cluster). A listener
- * uses it for all its services if it uses it for one.
+ * uses it for all its services if it uses it for one. Calls to a listener of the same process go directly to its handlers.
  */
 export function createGrpcNetwork(options: GrpcNetworkOptions): Network {
-  const connections = new Map<string, Connection>();
-  const leanFor = options.leanFor ?? "everything";
-  const isLean = (service: DescService): boolean =>
-    leanFor === "everything" || (leanFor === "bulk" && bulkServices.has(service.typeName));
-  let isClosed = false;
-  const { security } = options;
-  const securedPeer = ({ typeName }: DescService): SecuredPeer | undefined =>
-    security === undefined ? undefined : { security, role: roleServing(typeName) };
-  assert(security === undefined || leanFor === "everything", "only the lean transport speaks TLS");
-  const requireSafe = (address: string, deed: string): void => {
-    if (security !== undefined || options.isTrustedNetwork === true) return;
+  assert(options.security === undefined || (options.leanFor ?? "everything") === "everything", "only lean speaks TLS");
+  return new GrpcNetwork(options);
+}
+
+class GrpcNetwork implements Network {
+  readonly #options: GrpcNetworkOptions;
+  readonly #direct: DirectClient | undefined;
+  readonly #connections = new Map<string, Connection>();
+  readonly #clients = new Map<DescService, Map<string, unknown>>();
+  #isClosed = false;
+
+  constructor(options: GrpcNetworkOptions) {
+    this.#options = options;
+    this.#direct = options.hasDirectCalls === false ? undefined : new DirectClient(options);
+  }
+
+  client<S extends DescService>(service: S, address: string): ServiceClient<S> {
+    let byAddress = this.#clients.get(service);
+    if (byAddress === undefined) this.#clients.set(service, (byAddress = new Map<string, unknown>()));
+    if (!byAddress.has(address)) byAddress.set(address, this.#createClient(service, address));
+    // It was made for this service.
+    return byAddress.get(address) as ServiceClient<S>;
+  }
+
+  async listen(address: string, services: readonly ServedService[]): Promise<Listener> {
+    const ports = this.#options;
+    this.#requireSafe(address, "Listening on");
+    const dispatcher = new Dispatcher(services, ports);
+    const isForLean = ports.security !== undefined || services.some(({ service }) => this.#isLean(service));
+    const remote = await (isForLean ? listenLean : listenGrpc)({ address, dispatcher, ports });
+    const local = new LocalListener(remote.address, dispatcher, ports);
+    let closing: Promise<unknown> | undefined;
+    return {
+      address: remote.address,
+      close: async (graceMs = 0) => {
+        await (closing ??= Promise.all([local.close(graceMs), remote.close(graceMs)]));
+      },
+    };
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    this.#direct?.close();
+    for (const connection of this.#connections.values()) connection.close();
+    this.#connections.clear();
+  }
+
+  #createClient<S extends DescService>(service: S, address: string): ServiceClient<S> {
+    const target = splitAddress(address);
+    const role = roleServing(service.typeName);
+    const route = (_method: unknown, path: string): Transport<unknown, unknown> => {
+      if (this.#isClosed) throw new HoldfastError("unavailable", "this process is stopping and makes no new calls");
+      this.#requireSafe(address, "Talking to");
+      return this.#direct?.transportTo(target, path, role) ?? this.#connectionTo(address, service);
+    };
+    return bindClient(service, route, this.#options.random);
+  }
+
+  #connectionTo(address: string, service: DescService): Connection {
+    const { clock, timers, security } = this.#options;
+    const key = `${bulkServices.has(service.typeName) ? "bulk" : "control"} ${address}`;
+    const known = this.#connections.get(key);
+    if (known !== undefined) return known;
+    const secured = security === undefined ? undefined : { security, role: roleServing(service.typeName) };
+    const made = this.#isLean(service)
+      ? new LeanConnection(address, timers, secured)
+      : new GrpcConnection(address, clock);
+    this.#connections.set(key, made);
+    return made;
+  }
+
+  #isLean(service: DescService): boolean {
+    const { leanFor = "everything" } = this.#options;
+    return leanFor === "everything" || (leanFor === "bulk" && bulkServices.has(service.typeName));
+  }
+
+  #requireSafe(address: string, deed: string): void {
+    if (this.#options.security !== undefined || this.#options.isTrustedNetwork === true) return;
     throw new HoldfastError(
       "precondition",
       `${deed} ${address} in the clear is refused, and this process has no certificate. Nothing was changed. ` +
         "Give it the cluster's authority, or say --trusted-network if nobody else is on this network and this machine.",
     );
-  };
-  const connectionTo = (address: string, service: DescService): Connection => {
-    if (isClosed) throw new HoldfastError("unavailable", "this process is stopping and makes no new calls");
-    requireSafe(address, "Talking to");
-    const key = `${bulkServices.has(service.typeName) ? "bulk" : "control"} ${address}`;
-    const known = connections.get(key);
-    if (known !== undefined) return known;
-    const made = isLean(service)
-      ? new LeanConnection(address, options.timers, securedPeer(service))
-      : new GrpcConnection(address, options.clock);
-    connections.set(key, made);
-    return made;
-  };
-  return {
-    client: (service, address) =>
-      bindClient(service, (call) => connectionTo(address, service).open(call), options.random),
-    listen: async (address, services) => {
-      requireSafe(address, "Listening on");
-      const isForLean = security !== undefined || services.some(({ service }) => isLean(service));
-      const listen = isForLean ? listenLean : listenGrpc;
-      const secured = security === undefined ? {} : { security };
-      return listen({ address, services, ports: options, callsMax: options.callsMax ?? 4096, ...secured });
-    },
-    close: async () => {
-      isClosed = true;
-      for (const connection of connections.values()) connection.close();
-      connections.clear();
-    },
-  };
+  }
 }

@@ -1,6 +1,6 @@
 import type { ChannelOptions, Server } from "@grpc/grpc-js";
 import type { Logger } from "@holdfast/observability";
-import { messageBytesMax } from "../binding/byte-call.ts";
+import { messageBytesMax } from "../binding/call.ts";
 
 /** Metadata key of the request id. */
 export const requestIdHeader = "holdfast-request-id";

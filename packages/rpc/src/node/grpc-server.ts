@@ -1,13 +1,13 @@
 import type { Server, ServerDuplexStream } from "@grpc/grpc-js";
 import { HoldfastError, toHex } from "@holdfast/base";
 import type { Timers } from "@holdfast/runtime";
-import { callerGone, type EncodedMessage, type ServerByteCall } from "../binding/byte-call.ts";
-import { bindServices, CallLimit, type AnswerCall, type ServerPorts } from "../binding/server-binding.ts";
+import { callerGone, type EncodedMessage, type ServerCall } from "../binding/call.ts";
+import { wireCodec } from "../binding/message-codec.ts";
+import type { ServedMethod, ServerPorts } from "../binding/server-binding.ts";
 import { errorTrailer, toWireError } from "../errors/wire-error.ts";
 import type { Listener } from "../network.ts";
-import type { ServedService } from "../service.ts";
+import type { Dispatcher } from "./dispatcher.ts";
 import { joined } from "./grpc-client.ts";
-import type { NetworkSecurity } from "./network-security.ts";
 import { raiseServerWindows, requestIdHeader, serverOptions } from "./grpc-options.ts";
 import { loadGrpc } from "./load-grpc.ts";
 import { readMessage, writeMessage } from "./message-stream.ts";
@@ -18,28 +18,17 @@ const lastAnswersMs = 200;
 
 export interface GrpcServerOptions {
   readonly address: string;
-  readonly services: readonly ServedService[];
+  readonly dispatcher: Dispatcher;
   readonly ports: ServerPorts & { readonly timers: Timers };
-  readonly callsMax: number;
-  /** Undefined = no encryption, and everybody may call. */
-  readonly security?: NetworkSecurity;
 }
 
 /** Serves with grpc-js. Errors: `precondition` if the address cannot be used. */
 export async function listenGrpc(options: GrpcServerOptions): Promise<Listener> {
   const { ports } = options;
   const server = new (loadGrpc().Server)(serverOptions);
-  const answers = bindServices(options.services, ports, new CallLimit(options.callsMax));
   const openCalls = new Set<GrpcServerCall>();
-  for (const { service } of options.services) {
-    const definition = service.methods.map(
-      (method) => [method.localName, definitionOf(`/${service.typeName}/${method.name}`)] as const,
-    );
-    const handlers = definition.map(
-      ([name, { path }]) => [name, handlerOf(answers.get(path), openCalls, ports)] as const,
-    );
-    server.addService(Object.fromEntries(definition), Object.fromEntries(handlers));
-  }
+  for (const [path, method] of options.dispatcher.methods)
+    server.register(path, handlerOf(method, openCalls, ports), asIs, asIs, "bidi");
   const port = await bind(server, options.address);
   raiseServerWindows(server, ports.logger);
   const host = options.address.slice(0, options.address.lastIndexOf(":"));
@@ -53,18 +42,6 @@ export async function listenGrpc(options: GrpcServerOptions): Promise<Listener> 
   };
 }
 
-function definitionOf(path: string) {
-  return {
-    path,
-    requestStream: true,
-    responseStream: true,
-    requestSerialize: asIs,
-    requestDeserialize: asIs,
-    responseSerialize: asIs,
-    responseDeserialize: asIs,
-  };
-}
-
 function bind(server: Server, address: string): Promise<number> {
   return new Promise((resolve, reject) => {
     server.bindAsync(address, loadGrpc().ServerCredentials.createInsecure(), (cause, port) => {
@@ -74,16 +51,15 @@ function bind(server: Server, address: string): Promise<number> {
   });
 }
 
-function handlerOf(answer: AnswerCall | undefined, openCalls: Set<GrpcServerCall>, ports: ServerPorts) {
+function handlerOf(method: ServedMethod, openCalls: Set<GrpcServerCall>, ports: ServerPorts) {
   return (stream: ServerDuplexStream<Buffer, Buffer>): void => {
-    if (answer === undefined) throw new Error("invariant broken: every served method was bound");
     const given = stream.metadata.get(requestIdHeader)[0];
     const call = new GrpcServerCall(
       stream,
       typeof given === "string" && given !== "" ? given : toHex(ports.random.bytes(8)),
     );
     openCalls.add(call);
-    answer(call).then(
+    method.answer(call, wireCodec).then(
       () => openCalls.delete(call),
       (error: unknown) => ports.logger.error("rpc.answer_failed", { message: String(error) }),
     );
@@ -107,7 +83,7 @@ async function closeServer(
   all.cancel();
 }
 
-class GrpcServerCall implements ServerByteCall {
+class GrpcServerCall implements ServerCall {
   readonly requestId: string;
   readonly peer: string;
   readonly #stream: ServerDuplexStream<Buffer, Buffer>;

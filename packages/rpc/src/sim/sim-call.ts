@@ -3,11 +3,11 @@ import type { SimProcess } from "@holdfast/runtime/sim";
 import {
   callerGone,
   sizeOf,
-  type ClientByteCall,
+  type ClientCall,
   type EncodedMessage,
   type OpenCall,
-  type ServerByteCall,
-} from "../binding/byte-call.ts";
+  type ServerCall,
+} from "../binding/call.ts";
 import { fromWireError, toWireError } from "../errors/wire-error.ts";
 import { brokenConnection, createLane, type SimLane, type SimLinks } from "./sim-links.ts";
 import { SimPipe, type PipeItem } from "./sim-pipe.ts";
@@ -26,7 +26,7 @@ export class SimCall {
   readonly client: SimProcess;
   readonly targetMachine: string;
   readonly openedAtMs: number;
-  readonly clientEnd: ClientByteCall;
+  readonly clientEnd: ClientCall;
   server: SimProcess | undefined;
   readonly #open: OpenCall;
   readonly #links: SimLinks;
@@ -73,7 +73,7 @@ export class SimCall {
   }
 
   /** Starts the server's side of the call. */
-  accept(server: SimProcess): ServerByteCall {
+  accept(server: SimProcess): ServerCall {
     this.server = server;
     const { timeoutMs } = this.#open;
     if (timeoutMs !== undefined) {
@@ -138,7 +138,7 @@ export class SimCall {
     this.#settleOver();
   }
 
-  #createClientEnd(): ClientByteCall {
+  #createClientEnd(): ClientCall {
     return {
       send: async (message) => {
         if (this.#isClientOver) throw overCall();

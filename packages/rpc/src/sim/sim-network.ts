@@ -1,9 +1,10 @@
 import { HoldfastError } from "@holdfast/base";
 import { createMetrics, silentLogger, type Logger, type Metrics } from "@holdfast/observability";
 import type { SimProcess, SimWorld } from "@holdfast/runtime/sim";
-import type { ClientByteCall, OpenCall } from "../binding/byte-call.ts";
+import type { ClientCall, OpenCall } from "../binding/call.ts";
 import { bindClient } from "../binding/client-binding.ts";
-import { bindServices, CallLimit, type AnswerCall } from "../binding/server-binding.ts";
+import { wireCodec } from "../binding/message-codec.ts";
+import { bindServices, type ServedMethod } from "../binding/server-binding.ts";
 import type { Listener, Network } from "../network.ts";
 import type { ServedService } from "../service.ts";
 import { SimCall } from "./sim-call.ts";
@@ -45,7 +46,7 @@ const freePortMin = 40_000;
 
 interface SimServer {
   readonly process: SimProcess;
-  readonly answers: ReadonlyMap<string, AnswerCall>;
+  readonly methods: ReadonlyMap<string, ServedMethod>;
   readonly calls: Set<SimCall>;
 }
 
@@ -72,15 +73,13 @@ class Hub implements SimNetwork {
     let isClosed = false;
     process.onEnd(() => this.#loseProcess(process));
     return {
-      client: (service, address) =>
-        bindClient(
-          service,
-          (call) => {
-            if (isClosed) throw new HoldfastError("unavailable", "this process is stopping and makes no new calls");
-            return this.#open(process, address, call);
-          },
-          process.random,
-        ),
+      client: (service, address) => {
+        const open = (call: OpenCall): ClientCall => {
+          if (isClosed) throw new HoldfastError("unavailable", "this process is stopping and makes no new calls");
+          return this.#open(process, address, call);
+        };
+        return bindClient(service, () => ({ codec: wireCodec, open }), process.random);
+      },
       listen: async (address, services) => this.#listen(process, address, { services, ports }),
       close: async () => {
         isClosed = true;
@@ -141,7 +140,7 @@ class Hub implements SimNetwork {
     this.#links.setDefaultQuality(quality);
   }
 
-  #open(client: SimProcess, address: string, open: OpenCall): ClientByteCall {
+  #open(client: SimProcess, address: string, open: OpenCall): ClientCall {
     const targetMachine = address.slice(0, address.lastIndexOf(":"));
     const call = new SimCall({
       links: this.#links,
@@ -174,12 +173,12 @@ class Hub implements SimNetwork {
 
   #arrive(call: SimCall, address: string, path: string): void {
     const server = this.#servers.get(address);
-    const answer = server?.answers.get(path);
+    const method = server?.methods.get(path);
     if (server === undefined) {
       call.refuse(
         new HoldfastError("unavailable", `nobody answers at ${address}; try another server or try again in a moment`),
       );
-    } else if (answer === undefined) {
+    } else if (method === undefined) {
       call.refuse(
         new HoldfastError("precondition", "the other side does not know this request; is it of another version?"),
       );
@@ -187,7 +186,7 @@ class Hub implements SimNetwork {
       server.calls.add(call);
       // `answer` never rejects; errors of the handler become the outcome of the call.
       const serverEnd = call.accept(server.process);
-      server.process.enter(() => void answer(serverEnd));
+      server.process.enter(() => void method.answer(serverEnd, wireCodec));
     }
   }
 
@@ -206,8 +205,8 @@ class Hub implements SimNetwork {
       logger: served.ports.logger ?? silentLogger,
       metrics: served.ports.metrics ?? createMetrics(),
     };
-    const answers = bindServices(served.services, ports, new CallLimit(served.ports.callsMax ?? 4096));
-    const server: SimServer = { process, answers, calls: new Set() };
+    const methods = bindServices(served.services, ports, served.ports.callsMax ?? 4096);
+    const server: SimServer = { process, methods, calls: new Set() };
     this.#servers.set(address, server);
     return { address, close: (graceMs = 0) => this.#close(address, server, graceMs) };
   }

@@ -18,7 +18,7 @@ import {
 import { serve, type Network, type PeerIdentity, type PeerRole } from "@holdfast/rpc";
 import { createGrpcNetwork, type TlsCredentials } from "@holdfast/rpc/node";
 import { createNodeClock, createNodeRandom, createNodeTimers } from "@holdfast/runtime/node";
-import { afterEach, describe, expect, test } from "vitest";
+import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { createAuthority, openAuthority, type CertificateAuthority } from "../authority.ts";
 import { ClusterTrust } from "../cluster-trust.ts";
 import { fingerprintOf } from "../fingerprint.ts";
@@ -38,6 +38,8 @@ afterEach(async () => {
   for (const cleanup of cleanups.splice(0).reverse()) await cleanup();
 });
 
+let hasDirectCalls = false;
+
 /** A process with its certificates and its network. */
 class Party {
   readonly trust: ClusterTrust;
@@ -46,7 +48,8 @@ class Party {
 
   constructor(credentials: TlsCredentials, ofCluster = clusterId) {
     this.trust = new ClusterTrust(ofCluster, credentials);
-    this.network = createGrpcNetwork({ ...ports, logger: this.logger, metrics: createMetrics(), security: this.trust });
+    const options = { ...ports, logger: this.logger, metrics: createMetrics(), security: this.trust };
+    this.network = createGrpcNetwork({ ...options, hasDirectCalls });
     cleanups.push(() => this.network.close());
   }
 
@@ -81,10 +84,10 @@ class World {
   }
 }
 
-let seen: PeerIdentity | undefined;
+let seen: object | undefined;
 const fleet = serve(FleetService, {
-  pollDrills: async (_request, { caller }) => {
-    seen = caller;
+  pollDrills: async (_request, { caller, isSameProcess = false }) => {
+    seen = { caller, isSameProcess };
     return create(PollDrillsResponseSchema);
   },
   heartbeat: () => {
@@ -102,12 +105,17 @@ const control = serve(ChunkControlService, {
 const poll = (party: Party, address: string): Promise<unknown> =>
   party.network.client(FleetService, address).pollDrills(create(PollDrillsRequestSchema), { timeoutMs: 10_000 });
 
-describe("mutual TLS", () => {
+describe.each([
+  { way: "by mutual TLS", isDirect: false },
+  { way: "within a process", isDirect: true },
+])("calls $way", ({ isDirect }) => {
+  beforeEach(() => void (hasDirectCalls = isDirect));
+
   test("a handler gets the client's identity from its certificate; other roles are refused", async () => {
     const world = await World.create();
     const address = await (await world.party("master", "1")).listen(fleet);
     await poll(await world.party("node", nodeUuid), address);
-    expect(seen).toEqual({ clusterId, role: "node", id: nodeUuid });
+    expect(seen).toEqual({ caller: { clusterId, role: "node", id: nodeUuid }, isSameProcess: isDirect });
     await expect(poll(await world.party("gateway", "gateway-1"), address)).rejects.toMatchObject({
       kind: "denied",
       message: expect.stringContaining("A gateway may not call holdfast.master.v1.FleetService/PollDrills"),

@@ -8,7 +8,8 @@ import {
 import { createSecureContext, type SecureContext } from "node:tls";
 import { HoldfastError } from "@holdfast/base";
 import type { Timers } from "@holdfast/runtime";
-import type { ClientByteCall, EncodedMessage, OpenCall } from "../../binding/byte-call.ts";
+import type { ClientCall, EncodedMessage, OpenCall } from "../../binding/call.ts";
+import { wireCodec } from "../../binding/message-codec.ts";
 import { grpcStatus } from "../../errors/code-table.ts";
 import { errorTrailer, fromWireError } from "../../errors/wire-error.ts";
 import type { PeerRole } from "../../peer-identity.ts";
@@ -17,7 +18,7 @@ import type { NetworkSecurity } from "../network-security.ts";
 import { MessageChannel } from "./message-channel.ts";
 import { http2Settings, sessionMemoryMb, configureSession } from "./session-settings.ts";
 import { formatTimeout } from "./timeout-header.ts";
-import { flawOfChain, flawOfServer } from "./tls-peer.ts";
+import { flawOfChain, flawOfServer } from "../tls-peer.ts";
 import { wholeAnswerHeader } from "./whole-answer.ts";
 
 /** Without this limit, connecting to a machine that is switched off takes minutes. */
@@ -25,6 +26,7 @@ const connectMsMax = 5_000;
 
 /** A gRPC client directly on `node:http2`. It needs half the CPU of grpc-js. */
 export class LeanConnection {
+  readonly codec = wireCodec;
   readonly #address: string;
   readonly #timers: Timers;
   readonly #secured: SecuredPeer | undefined;
@@ -41,7 +43,7 @@ export class LeanConnection {
   }
 
   /** Starts a call. Errors come from its `receive`. */
-  open(open: OpenCall): ClientByteCall {
+  open(open: OpenCall): ClientCall {
     const session = this.#connected();
     const stream = session.request({
       ":method": "POST",
@@ -112,7 +114,7 @@ export interface SecuredPeer {
   readonly role: PeerRole;
 }
 
-class LeanClientCall implements ClientByteCall {
+class LeanClientCall implements ClientCall {
   readonly #stream: ClientHttp2Stream;
   readonly #channel: MessageChannel;
   readonly #release: (() => void)[] = [];

@@ -27,6 +27,7 @@ beforeEach(() => {
     logger,
     metrics: createMetrics(),
     isTrustedNetwork: true,
+    hasDirectCalls: false,
     leanFor: "everything",
   });
 });

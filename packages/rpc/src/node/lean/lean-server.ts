@@ -9,10 +9,9 @@ import {
   type ServerHttp2Stream,
 } from "node:http2";
 import { HoldfastError, must, toHex } from "@holdfast/base";
-import { limitWarnings } from "@holdfast/observability";
 import type { Timers } from "@holdfast/runtime";
-import { callerGone, type EncodedMessage, type ServerByteCall } from "../../binding/byte-call.ts";
-import { bindServices, CallLimit } from "../../binding/server-binding.ts";
+import { callerGone, type EncodedMessage, type ServerCall } from "../../binding/call.ts";
+import { wireCodec } from "../../binding/message-codec.ts";
 import { grpcStatus } from "../../errors/code-table.ts";
 import { errorTrailer, toWireError } from "../../errors/wire-error.ts";
 import type { Listener } from "../../network.ts";
@@ -23,7 +22,7 @@ import { MessageChannel } from "./message-channel.ts";
 import type { NetworkSecurity } from "../network-security.ts";
 import { http2Settings, sessionMemoryMb, configureSession } from "./session-settings.ts";
 import { parseTimeout } from "./timeout-header.ts";
-import { readPeer, refusalFor, type TlsPeer } from "./tls-peer.ts";
+import { readPeer, type TlsPeer } from "../tls-peer.ts";
 import { wholeAnswerHeader } from "./whole-answer.ts";
 
 /** How long to wait until the last answers are sent after `close`. */
@@ -33,12 +32,10 @@ const uselessSendingMs = 1_000;
 
 /** Serves gRPC directly on `node:http2`. Errors: `precondition` if the address cannot be used. */
 export async function listenLean(options: GrpcServerOptions): Promise<Listener> {
-  const { ports } = options;
-  const answers = bindServices(options.services, ports, new CallLimit(options.callsMax));
-  const { security } = options;
+  const { ports, dispatcher } = options;
+  const { security } = dispatcher;
   const server = security === undefined ? createServer(sessionOptions) : createTlsServer(security);
   const peers = new WeakMap<object, TlsPeer>();
-  const warn = limitWarnings(ports.logger, ports.clock);
   const sessions = new Set<ServerHttp2Session>();
   const calls = new Set<LeanServerCall>();
   server.on("session", (session) => {
@@ -49,8 +46,8 @@ export async function listenLean(options: GrpcServerOptions): Promise<Listener> 
     configureSession(session, ports.timers);
   });
   server.on("stream", (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => {
-    const answer = answers.get(headers[":path"] ?? "");
-    if (answer === undefined) return refuseUnknown(stream);
+    const method = dispatcher.methods.get(headers[":path"] ?? "");
+    if (method === undefined) return refuseUnknown(stream);
     const peer = peers.get(stream.session ?? stream);
     const requestId = headers[requestIdHeader];
     const call = new LeanServerCall(stream, headers, {
@@ -58,13 +55,10 @@ export async function listenLean(options: GrpcServerOptions): Promise<Listener> 
       timers: ports.timers,
       caller: peer !== undefined && "identity" in peer ? peer.identity : undefined,
     });
-    const refusal = security === undefined ? undefined : refusalFor(headers[":path"] ?? "", peer ?? nobody, security);
-    if (refusal !== undefined) {
-      warn("rpc.call_refused", { path: headers[":path"] ?? "", peer: call.peer, reason: refusal.message });
-      return call.end(refusal);
-    }
+    const refusal = dispatcher.refusalOf(method.path, peer, call.peer);
+    if (refusal !== undefined) return call.end(refusal);
     calls.add(call);
-    answer(call).then(
+    method.answer(call, wireCodec).then(
       () => calls.delete(call),
       (error: unknown) => ports.logger.error("rpc.answer_failed", { message: String(error) }),
     );
@@ -82,7 +76,6 @@ export async function listenLean(options: GrpcServerOptions): Promise<Listener> 
 }
 
 const sessionOptions = { settings: http2Settings, maxSessionMemory: sessionMemoryMb };
-const nobody: TlsPeer = { flaw: "The connection is gone." };
 
 /**
  * Accepts connections with any certificate or none, so that each call can be refused with an explanation. A failed
@@ -148,7 +141,7 @@ interface CallInfo {
   readonly caller: PeerIdentity | undefined;
 }
 
-class LeanServerCall implements ServerByteCall {
+class LeanServerCall implements ServerCall {
   readonly requestId: string;
   readonly peer: string;
   readonly caller: PeerIdentity | undefined;

@@ -1,7 +1,7 @@
 import type { Http2Stream } from "node:http2";
 import type { HoldfastError } from "@holdfast/base";
 import type { Timer, Timers } from "@holdfast/runtime";
-import { sizeOf, type EncodedMessage } from "../../binding/byte-call.ts";
+import { sizeOf, type EncodedMessage } from "../../binding/call.ts";
 import { frameMessage, MessageParser } from "./message-frames.ts";
 
 /** If more data than this waits to be sent, `send` waits. */

@@ -1,5 +1,5 @@
 import { HoldfastError } from "@holdfast/base";
-import { messageBytesMax, sizeOf, type EncodedMessage } from "../../binding/byte-call.ts";
+import { messageBytesMax, sizeOf, type EncodedMessage } from "../../binding/call.ts";
 
 /**
  * gRPC's message framing: one byte of flags (1 = compressed), four bytes of length, the message.

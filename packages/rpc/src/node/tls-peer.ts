@@ -1,9 +1,10 @@
+import { createPrivateKey, X509Certificate } from "node:crypto";
 import type { ServerHttp2Session } from "node:http2";
 import { TLSSocket, type PeerCertificate } from "node:tls";
 import { HoldfastError } from "@holdfast/base";
-import { describeIdentity, identityOfUri, type PeerIdentity, type PeerRole } from "../../peer-identity.ts";
-import { explainsRefusals, isOpenToAnybody, refusalOfCall } from "../../permissions.ts";
-import type { NetworkSecurity } from "../network-security.ts";
+import { describeIdentity, identityOfUri, type PeerIdentity, type PeerRole } from "../peer-identity.ts";
+import { explainsRefusals, isOpenToAnybody, refusalOfCall } from "../permissions.ts";
+import type { NetworkSecurity, TlsCredentials } from "./network-security.ts";
 
 /** The client's identity, or why its certificate does not prove one. */
 export type TlsPeer = { readonly identity: PeerIdentity } | { readonly flaw: string };
@@ -13,8 +14,40 @@ export function readPeer(session: ServerHttp2Session, { clusterId }: NetworkSecu
   const socket = session.socket;
   if (!(socket instanceof TLSSocket)) return { flaw: "This connection is not encrypted." };
   const certificate = socket.getPeerX509Certificate();
-  if (certificate === undefined) return { flaw: "No certificate of this cluster was shown." };
+  if (certificate === undefined) return withoutCertificate;
   if (!socket.authorized) return { flaw: flawOfChain(String(socket.authorizationError)) };
+  return peerNamedIn(certificate, clusterId);
+}
+
+const withoutCertificate: TlsPeer = { flaw: "No certificate of this cluster was shown." };
+
+/**
+ * The peer that a handshake would see in these credentials, for calls within a process. Undefined unless the
+ * certificate is signed by `authority`, is valid now and belongs to its key.
+ */
+export function peerOfCredentials(
+  { own }: TlsCredentials,
+  { authority, clusterId, nowMs }: { readonly authority: string; readonly clusterId: string; readonly nowMs: number },
+): TlsPeer | undefined {
+  if (own === undefined) return withoutCertificate;
+  try {
+    const issuer = new X509Certificate(authority);
+    const certificate = new X509Certificate(own.certificate);
+    const isValid =
+      [issuer, certificate].every(
+        (one) => one.validFromDate.getTime() <= nowMs && nowMs <= one.validToDate.getTime(),
+      ) &&
+      certificate.checkIssued(issuer) &&
+      certificate.verify(issuer.publicKey) &&
+      certificate.checkPrivateKey(createPrivateKey(own.privateKey));
+    return isValid ? peerNamedIn(certificate, clusterId) : undefined;
+  } catch {
+    // It is no certificate, or no key.
+    return undefined;
+  }
+}
+
+function peerNamedIn(certificate: X509Certificate, clusterId: string): TlsPeer {
   const identity = identityIn(certificate.subjectAltName);
   if (identity === undefined) return { flaw: "The certificate names no process of a Holdfast cluster." };
   if (identity.clusterId !== clusterId) return { flaw: `The certificate is for cluster ${identity.clusterId}.` };

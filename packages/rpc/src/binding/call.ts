@@ -1,0 +1,92 @@
+import type { DescMessage, Message } from "@bufbuild/protobuf";
+import { HoldfastError } from "@holdfast/base";
+import type { CallContext } from "../service.ts";
+
+/** An encoded message as pieces that are sent one after another, so that large data is not copied. */
+export type EncodedMessage = readonly Uint8Array[];
+
+/** Converts messages to and from the form in which a transport carries them. */
+export interface Codec<Sent, Received> {
+  /** Errors: `tooLarge`; `invalidArgument` if a field's value does not fit its type. */
+  encode(schema: DescMessage, message: Message): Sent;
+  /** Errors: `invalidArgument` if it is malformed. */
+  decode(schema: DescMessage, received: Received): Message;
+}
+
+/**
+ * The client's side of a call. Each transport (gRPC, direct, simulator) implements it. Calls of `send` must not
+ * overlap, nor may those of `receive`.
+ */
+export interface ClientCall<Sent = EncodedMessage, Received = Uint8Array> {
+  /** Settles when more can be sent. Rejects if the call has ended. */
+  send(message: Sent): Promise<void>;
+  /** Tells the server that no more requests follow. */
+  finish(): void;
+  /** Returns the next message, or undefined after a successful call. Rejects with the call's `HoldfastError`. */
+  receive(): Promise<Received | undefined>;
+  /** Ends the call; a pending `receive` rejects with this error. Idempotent. */
+  cancel(error: HoldfastError): void;
+}
+
+/** The server's side of a call. */
+export interface ServerCall<Sent = EncodedMessage, Received = Uint8Array> extends CallContext {
+  /**
+   * Returns the next message, or undefined after the client's last one. Rejects with `cancelled` if the call has ended.
+   */
+  receive(): Promise<Received | undefined>;
+  /** Settles when more can be sent. Rejects with `cancelled` if the call has ended. */
+  send(message: Sent): Promise<void>;
+  /** Ends the call, successfully or with an error. Only the first call counts. */
+  end(error?: HoldfastError): void;
+}
+
+/** The server's side of a unary call whose request is at hand. It needs no queues. */
+export interface UnaryServerCall<Sent = EncodedMessage> extends CallContext {
+  /** Ends the call with its answer. Throws `cancelled` if the call has ended. */
+  respond(message: Sent): void;
+  /** Ends the call, unless it has ended. */
+  end(error: HoldfastError): void;
+}
+
+export interface OpenCall {
+  /** "/package.Service/Method". */
+  readonly path: string;
+  readonly requestId: string;
+  readonly timeoutMs: number | undefined;
+  readonly signal: AbortSignal | undefined;
+}
+
+/** Larger messages are refused with `tooLarge` before they are sent. */
+export const messageBytesMax = 16 * 1024 * 1024;
+
+/** Sum of the lengths of all pieces. */
+export function sizeOf(message: EncodedMessage): number {
+  let size = 0;
+  for (const piece of message) size += piece.length;
+  return size;
+}
+
+/** The error of a `ServerCall` whose client has ended the call. */
+export function callerGone(): HoldfastError {
+  return new HoldfastError("cancelled", "the caller is gone");
+}
+
+/** The error of a call whose signal has aborted. */
+export function callerGaveUp(signal: AbortSignal): HoldfastError {
+  return new HoldfastError("cancelled", "the caller gave up", { cause: signal.reason });
+}
+
+/** The error of a call whose time is over. */
+export function noAnswerInTime(): HoldfastError {
+  return new HoldfastError("deadline", "no answer came in time; the request may or may not have been carried out");
+}
+
+/** The error of a call that its server ends because it stops. */
+export function serverStopping(): HoldfastError {
+  return new HoldfastError("unavailable", "the server is stopping; try another one or try again in a moment");
+}
+
+/** The error of a call whose own network is closed. */
+export function clientStopping(): HoldfastError {
+  return new HoldfastError("unavailable", "this process is stopping");
+}

@@ -1,0 +1,131 @@
+import { create, ScalarType, type DescField, type DescMessage, type DescOneof, type Message } from "@bufbuild/protobuf";
+import { concatBytes, plainBytes } from "@holdfast/base";
+import { messageBytesMax, type Codec } from "../../binding/call.ts";
+import { decodeMessage, encodeMessage } from "../../binding/message-codec.ts";
+
+/** A message on its way within a process. */
+export interface CopiedMessage {
+  readonly message: Message;
+  /** At least its encoded size. */
+  readonly sizeBytes: number;
+}
+
+/** Byte arrays up to this length are copied. Longer ones are file data, which sender and receiver share. */
+export const copiedBytesMax = 4096;
+
+/** The longest tag with the longest number or length. */
+const fieldBytesMax = 15;
+
+/**
+ * Gives the receiver what encoding and decoding would, for a fraction of the time. So a sender may keep and change its
+ * message, and a receiver its copy; only long byte arrays are shared. A message with anything unusual in it, such as a
+ * number out of range or half a surrogate pair, is really encoded and decoded, and is refused or mended as on the wire.
+ */
+export const copyCodec: Codec<CopiedMessage, CopiedMessage> = {
+  encode(schema, original) {
+    const tally = { sizeBytes: fieldBytesMax };
+    const message = copierOf(schema)(original, tally) as Message;
+    if (tally.sizeBytes <= messageBytesMax) return { message, sizeBytes: tally.sizeBytes };
+    const bytes = concatBytes(encodeMessage(schema, original));
+    return { message: decodeMessage(schema, bytes), sizeBytes: bytes.length };
+  },
+  decode: (_schema, { message }) => message,
+};
+
+interface Tally {
+  /** Infinite once something unusual was found. */
+  sizeBytes: number;
+}
+
+type Copier = (value: unknown, tally: Tally) => unknown;
+type Fields = Record<string, unknown>;
+
+const unusual: Copier = (_value, tally) => void (tally.sizeBytes = Infinity);
+
+const copiers = new WeakMap<DescMessage, Copier>();
+
+function copierOf(schema: DescMessage): Copier {
+  let copier = copiers.get(schema);
+  if (copier === undefined) copiers.set(schema, (copier = messageCopier(schema)));
+  return copier;
+}
+
+function messageCopier(schema: DescMessage): Copier {
+  // Worked out at the first use, because a message may contain itself.
+  let members: readonly { readonly name: string; readonly copy: Copier }[] | undefined;
+  return (value, tally) => {
+    const original = value as Fields | null | undefined;
+    if (original?.["$typeName"] !== schema.typeName || original["$unknown"] !== undefined) return unusual(value, tally);
+    members ??= schema.members.map((member) => ({
+      name: member.localName,
+      copy: member.kind === "oneof" ? oneofCopier(member) : fieldCopier(member),
+    }));
+    const copied = create(schema) as unknown as Fields;
+    for (const { name, copy } of members) {
+      const field = original[name];
+      // Most fields have their default.
+      if (field === copied[name]) continue;
+      tally.sizeBytes += fieldBytesMax;
+      copied[name] = copy(field, tally);
+    }
+    return copied;
+  };
+}
+
+function oneofCopier({ fields }: DescOneof): Copier {
+  const cases = new Map<unknown, Copier>(fields.map((field) => [field.localName, fieldCopier(field)]));
+  return (value, tally) => {
+    const chosen = value as Fields | null | undefined;
+    const name = chosen?.["case"];
+    if (name === undefined) return { case: undefined };
+    return { case: name, value: (cases.get(name) ?? unusual)(chosen?.["value"], tally) };
+  };
+}
+
+function fieldCopier(field: DescField): Copier {
+  if (field.fieldKind === "map") return unusual;
+  const copy =
+    field.message === undefined
+      ? (scalarCopiers[field.scalar ?? ScalarType.INT32] ?? unusual)
+      : copierOf(field.message);
+  if (field.fieldKind !== "list") return copy;
+  return (value, tally) => {
+    if (!Array.isArray(value)) return unusual(value, tally);
+    tally.sizeBytes += value.length * fieldBytesMax;
+    const items: unknown[] = [];
+    for (const item of value) items.push(copy(item, tally));
+    return items;
+  };
+}
+
+const int32: Copier = (value, tally) =>
+  typeof value === "number" && (value | 0) === value ? value | 0 : unusual(value, tally);
+const uint32: Copier = (value, tally) =>
+  typeof value === "number" && value >>> 0 === value ? value >>> 0 : unusual(value, tally);
+const int64: Copier = (value, tally) =>
+  typeof value === "bigint" && BigInt.asIntN(64, value) === value ? value : unusual(value, tally);
+const uint64: Copier = (value, tally) =>
+  typeof value === "bigint" && BigInt.asUintN(64, value) === value ? value : unusual(value, tally);
+
+/** The types that our protocols use. Enums are `INT32`. */
+const scalarCopiers: Partial<Record<ScalarType, Copier>> = {
+  [ScalarType.BOOL]: (value, tally) => (typeof value === "boolean" ? value : unusual(value, tally)),
+  [ScalarType.DOUBLE]: (value, tally) => (typeof value === "number" ? value : unusual(value, tally)),
+  [ScalarType.INT32]: int32,
+  [ScalarType.UINT32]: uint32,
+  [ScalarType.FIXED32]: uint32,
+  [ScalarType.INT64]: int64,
+  [ScalarType.SINT64]: int64,
+  [ScalarType.UINT64]: uint64,
+  [ScalarType.STRING]: (value, tally) => {
+    // Decoding drops a byte order mark at the start.
+    if (typeof value !== "string" || !value.isWellFormed() || value.startsWith("\uFEFF")) return unusual(value, tally);
+    tally.sizeBytes += 3 * value.length;
+    return value;
+  },
+  [ScalarType.BYTES]: (value, tally) => {
+    if (!(value instanceof Uint8Array)) return unusual(value, tally);
+    tally.sizeBytes += value.length;
+    return value.length > copiedBytesMax ? plainBytes(value) : new Uint8Array(value);
+  },
+};
