@@ -1,5 +1,6 @@
 // The door for a newcomer's machine: plain JavaScript for Node 20, no dependency. Installs what is missing (the pinned
-// pnpm, a new enough Node, the dependencies), then runs the asked command under the pinned Node.
+// pnpm, a new enough Node, the dependencies), then runs the asked command under the pinned Node. It also restarts
+// the process of a machine after a crash (ADR 52).
 import { spawn, spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -108,48 +109,85 @@ if (startsPrograms && programs.some((program) => freshBundle(program) === undefi
   if (name === "build" && status !== 0) process.exit(1);
 }
 
-// Settings of a cluster go through a pipe (packages/runtime/src/node/process-settings.ts): a password in the environment
-// could be read in /proc for as long as the cluster runs.
 const isCluster = name === "start";
-const child = spawn(nodeBinary, [...script.map((part) => path.join(root, part)), ...parameters], {
-  stdio: ["inherit", "inherit", "inherit", ...(isCluster ? ["pipe"] : [])],
-  cwd: name === "holdfast" ? process.cwd() : root,
-  env: {
-    ...(isCluster ? variables({ areSettings: false }) : process.env),
-    ...(isCluster ? { HOLDFAST_SETTINGS_FD: "3" } : {}),
-    ...(isCluster || parameters[0] === "join" ? { HOLDFAST_PARENT_PID: String(process.pid) } : {}),
-    HOLDFAST_CALLER_DIRECTORY: process.env.INIT_CWD ?? process.cwd(),
-    // Compiled code is kept between starts: a later start of the cluster takes three quarters of the time.
-    NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE ?? path.join(root, "node_modules", ".cache", "compile"),
-    NODE_OPTIONS: `${process.env.NODE_OPTIONS ?? ""} --import=${new URL("bundles.mjs", import.meta.url).href}`.trim(),
-    PATH: `${path.join(root, "node_modules", ".bin")}${path.delimiter}${process.env.PATH ?? ""}`,
-  },
-});
-if (isCluster) {
-  child.stdio[3].on("error", () => undefined);
-  child.stdio[3].end(JSON.stringify(variables({ areSettings: true })));
+/** The command runs a machine's roles, and may ask for restarts (packages/supervisor/src/launcher.ts). */
+const isMachine = isCluster || parameters[0] === "join";
+const bulkOptionsFile = path.join(root, "packages/runtime/src/node/bulk-options.json");
+
+/** Undefined between a crash and the restart. */
+let child;
+let isRestarted = false;
+let isStopping = false;
+let quickCrashCount = 0;
+
+/** Starts the command. `restartReason` says how its previous run ended. */
+function run(restartReason) {
+  const startedAtMs = performance.now();
+  const { nodeFlags = [], environment } = isCluster ? JSON.parse(readFileSync(bulkOptionsFile, "utf8")) : {};
+  child = spawn(nodeBinary, [...nodeFlags, ...script.map((part) => path.join(root, part)), ...parameters], {
+    stdio: ["inherit", "inherit", "inherit", ...(isCluster ? ["pipe"] : [])],
+    cwd: name === "holdfast" ? process.cwd() : root,
+    env: {
+      ...environment,
+      ...(isCluster ? { ...variables({ areSettings: false }), HOLDFAST_SETTINGS_FD: "3" } : process.env),
+      ...(isMachine ? { HOLDFAST_PARENT_PID: String(process.pid), HOLDFAST_LAUNCHER_PID: String(process.pid) } : {}),
+      HOLDFAST_RESTART_REASON: restartReason,
+      HOLDFAST_CALLER_DIRECTORY: process.env.INIT_CWD ?? process.cwd(),
+      // Compiled code is kept between starts: a later start of the cluster takes three quarters of the time.
+      NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE ?? path.join(root, "node_modules", ".cache", "compile"),
+      NODE_OPTIONS: `${process.env.NODE_OPTIONS ?? ""} --import=${new URL("bundles.mjs", import.meta.url).href}`.trim(),
+      PATH: `${path.join(root, "node_modules", ".bin")}${path.delimiter}${process.env.PATH ?? ""}`,
+    },
+  });
+  if (isCluster) {
+    // Settings go through a pipe (packages/runtime/src/node/process-settings.ts): a password in the environment could be
+    // read in /proc for as long as the cluster runs.
+    child.stdio[3].on("error", () => undefined);
+    child.stdio[3].end(JSON.stringify(variables({ areSettings: true })));
+  }
+  child.on("error", (error) => {
+    console.error(`Could not run ${nodeBinary}: ${error.message}`);
+    process.exit(1);
+  });
+  child.on("exit", (code, signal) => {
+    child = undefined;
+    // 0: stopped. 1 and 2: refused to start, or removed from its cluster.
+    const isCrash = signal === null ? code > 2 : !["SIGINT", "SIGTERM", "SIGHUP"].includes(signal);
+    if (!isCrash || !isRestarted || isStopping)
+      process.exit(signal === null ? code : 128 + (constants.signals[signal] ?? 0));
+    restartLater(signal === null ? `exit code ${code}` : `signal ${signal}`, performance.now() - startedAtMs);
+  });
 }
 
-// Whoever is asked to stop passes it on; the child ignores a signal that reaches it twice.
-for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => child.kill(signal));
+/** After 1 s, and up to 10 s if it keeps dying at once; as packages/supervisor/src/deaths.ts does for a role. */
+function restartLater(reason, livedMs) {
+  quickCrashCount = livedMs > 10_000 ? 0 : quickCrashCount + 1;
+  const delaySeconds = Math.min(10, Math.max(1, quickCrashCount - 3));
+  console.error(`Holdfast ended (${reason}); starting it again in ${delaySeconds} s`);
+  setTimeout(() => run(reason), delaySeconds * 1000);
+}
+
+/** Passes a signal on; the child ignores one that reaches it twice. */
+function stop(signal) {
+  isStopping = true;
+  if (child === undefined) process.exit(0);
+  child.kill(signal);
+}
+
+for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, stop);
+if (isMachine) process.on("SIGUSR2", () => (isRestarted = true));
 // npm can be killed without a word to what it started. Whoever starts this file without npm may go away.
 const parent = process.ppid;
 let followsParent = process.env.npm_lifecycle_event !== undefined;
 setInterval(() => {
   if (!followsParent || process.ppid === parent) return;
   followsParent = false;
-  child.kill("SIGTERM");
+  stop("SIGTERM");
 }, 500);
 // A terminal that closes ends what it shows. With `nohup` it shows nothing: npm dies all the same, but the command goes on.
 const hasTerminal = [0, 1, 2].some((descriptor) => isatty(descriptor));
 process.on("SIGHUP", () => {
-  if (hasTerminal) child.kill("SIGHUP");
+  if (hasTerminal) stop("SIGHUP");
   else followsParent = false;
 });
-child.on("error", (error) => {
-  console.error(`Could not run ${nodeBinary}: ${error.message}`);
-  process.exit(1);
-});
-child.on("exit", (code, signal) => {
-  process.exit(signal === null ? (code ?? 1) : 128 + (constants.signals[signal] ?? 0));
-});
+run(undefined);

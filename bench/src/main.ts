@@ -11,7 +11,7 @@ import { measureThumbnails } from "./files/thumbnails.ts";
 import { measureTransfer } from "./files/transfer.ts";
 import type { Measurement } from "./measurement.ts";
 import { printReport } from "./report.ts";
-import { startLocalCluster } from "@holdfast/tests-conformance";
+import { separateProcesses, startLocalCluster } from "@holdfast/tests-conformance";
 import { measureVersus } from "./versus/versus.ts";
 
 /** Each benchmark runs on a new cluster, so that one does not fill the caches for another. */
@@ -22,8 +22,9 @@ const benches: Readonly<Record<string, (options: BenchOptions) => Promise<readon
   transfer: (options) => withCluster((cluster) => measureTransfer(cluster, options.gibibytes)),
   "small-files": (options) => withCluster((cluster) => measureSmallFiles(cluster, options.files)),
   "real-input": (options) =>
-    withCluster((cluster) =>
-      measureRealInput(cluster, { files: options.treeFiles, largeGibibytes: options.largeGibibytes }),
+    withCluster(
+      (cluster) => measureRealInput(cluster, { files: options.treeFiles, largeGibibytes: options.largeGibibytes }),
+      separateProcesses,
     ),
   scale: ({ nodes, chunks, chunksPerFile, seconds, only, folder, profiles }) =>
     measureScale({

@@ -9,14 +9,16 @@ export interface Measurement {
   readonly detail?: string;
 }
 
-const names = ["gateway-1", "master-1", "master-2", "master-3", "node-1", "node-2", "node-3", "node-4"];
+/** Roles have processes only with `--processes`; otherwise they run in the supervisor's. */
+const names = ["supervisor", "gateway-1", "master-1", "master-2", "master-3", "node-1", "node-2", "node-3", "node-4"];
 
 /** Reads the peak resident memory of every process of the cluster from the kernel. */
 export async function measureMemory(cluster: LocalCluster, when: string): Promise<readonly Measurement[]> {
   const measurements: Measurement[] = [];
   for (const name of names) {
     const pid = await cluster.pid(name);
-    const status = pid === undefined ? "" : await readFile(`/proc/${pid}/status`, "utf8").catch(() => "");
+    if (pid === undefined) continue;
+    const status = await readFile(`/proc/${pid}/status`, "utf8").catch(() => "");
     const peak = Number(/VmHWM:\s+(\d+) kB/.exec(status)?.[1] ?? 0) / 1024;
     const now = Number(/VmRSS:\s+(\d+) kB/.exec(status)?.[1] ?? 0) / 1024;
     measurements.push({

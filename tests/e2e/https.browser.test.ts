@@ -7,7 +7,7 @@ import path from "node:path";
 import {
   CommandLine,
   freePort,
-  oneProcess,
+  separateProcesses,
   smallestCluster,
   startLocalCluster,
   testUser,
@@ -37,7 +37,7 @@ describe.skipIf(mustSkipBrowser("HTTPS") || !existsSync(certutil))("npm start wi
     const cluster = await startLocalCluster({
       dataPath: path.join(home, "data"),
       port,
-      flags: [...smallestCluster, ...(inject("isSoak") ? [] : oneProcess), ...flags],
+      flags: [...smallestCluster, ...(inject("isSoak") ? separateProcesses : []), ...flags],
     });
     onTestFinished(() => cluster.destroy());
     return cluster;

@@ -4,7 +4,13 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { must } from "@holdfast/base";
-import { CommandLine, type LocalCluster, signIn, startLocalCluster } from "@holdfast/tests-conformance";
+import {
+  CommandLine,
+  type LocalCluster,
+  separateProcesses,
+  signIn,
+  startLocalCluster,
+} from "@holdfast/tests-conformance";
 import type { Browser } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, inject, test } from "vitest";
 import { axeFindings } from "./src/accessibility.ts";
@@ -23,7 +29,7 @@ describe.skipIf(mustSkipBrowser("a real cluster"))("the page on a real cluster",
 
   beforeAll(async () => {
     folder = await mkdtemp(path.join(tmpdir(), "holdfast-e2e-"));
-    cluster = await startLocalCluster({ isWithoutUser: true });
+    cluster = await startLocalCluster({ isWithoutUser: true, flags: separateProcesses });
     browser = await launchBrowser({ isWhole: true });
     visitor = await openVisitor(browser, { url: cluster.origin, hasMotion: true });
   });

@@ -58,7 +58,7 @@ describe.skipIf(mustSkipBrowser("a real fleet"))("the admin page on a real clust
       .locator("[data-node='node-5']")
       .getByText(/^live, /)
       .waitFor();
-    expect(await cluster.pid("node-5")).toBeGreaterThan(0);
+    expect(await cluster.isRunning("node-5")).toBe(true);
   });
 
   test("an old node is drained with its progress shown, and removed; the file is whole", async () => {
@@ -92,8 +92,8 @@ describe.skipIf(mustSkipBrowser("a real fleet"))("the admin page on a real clust
     await page.locator("[data-node='node-1.old']").waitFor({ state: "detached", timeout: 180_000 });
     expect(await idOf("node-1")).not.toBe(oldId);
     await page.getByRole("button", { name: "End process node-1" }).click();
-    await expect.poll(() => cluster.pid("node-1"), { timeout: 20_000 }).toBeUndefined();
-    expect(await cluster.pid("node-6")).toBeGreaterThan(0);
+    await expect.poll(() => cluster.isRunning("node-1"), { timeout: 20_000 }).toBe(false);
+    expect(await cluster.isRunning("node-6")).toBe(true);
     await holdfast.ok(["admin", "health", "--wait", "--timeout", "120s", "--strict"]);
     const { stdout } = await holdfast.ok(["get", "/kept.bin", "-"]);
     expect(sha256(stdout)).toBe(sha256(content));

@@ -6,7 +6,6 @@ import {
   CommandLine,
   type EdgeClient,
   type LocalCluster,
-  oneProcess,
   signIn as signInByApi,
   smallestCluster,
   startLocalCluster,
@@ -26,7 +25,6 @@ import {
 } from "./src/reverse-proxy.ts";
 
 const host = "drive.example.org";
-const shape = [...smallestCluster, ...oneProcess];
 const sha256 = (bytes: Buffer): string => createHash("sha256").update(bytes).digest("hex");
 const sessionCookie = async (page: Page) => (await page.context().cookies()).find(({ name }) => name.endsWith("sid"));
 const isMissing = new Map(proxyKinds.map((kind) => [kind, mustSkipProxy(kind)]));
@@ -43,7 +41,7 @@ describe.skipIf(mustSkipBrowser("reverse proxies"))("behind a reverse proxy", ()
 
   beforeAll(async () => {
     folder = await mkdtemp(path.join(tmpdir(), "holdfast-proxies-"));
-    cluster = await startLocalCluster({ dataPath: path.join(folder, "data"), flags: shape });
+    cluster = await startLocalCluster({ dataPath: path.join(folder, "data"), flags: smallestCluster });
     browser = await launchBrowser({ localNames: [host] });
     commandLine = new CommandLine(folder);
     edge = await signInByApi(cluster.origin);
@@ -175,7 +173,7 @@ describe.skipIf(mustSkipBrowser("reverse proxies"))("behind a reverse proxy", ()
     const taken = left.replace("proxy_pass http://127.0.0.1:8080;", "proxy_pass http://127.0.0.1:8080/;");
     const { dataPath, port } = cluster;
     await cluster.stop();
-    const flags = [...shape, "--public-url", `https://${host}/drive/`, "--trusted-proxies", "127.0.0.1"];
+    const flags = [...smallestCluster, "--public-url", `https://${host}/drive/`, "--trusted-proxies", "127.0.0.1"];
     cluster = await startLocalCluster({ dataPath, port, flags });
     expect(cluster.output()).toContain(`Holdfast is ready: https://${host}/drive\n`);
     for (const [name, site] of Object.entries({ left, taken })) {

@@ -58,7 +58,7 @@ export async function measureSearch(empty: LocalCluster, entryCount: number): Pr
         words.map((word) => `${word} .json`),
         false,
       ),
-      ...(await measureMemory(cluster, "with all names")).filter(({ what }) => what.includes("master")),
+      ...(await measureMemory(cluster, "with all names")),
     ];
   } finally {
     await cluster.destroy();

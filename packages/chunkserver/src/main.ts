@@ -214,7 +214,7 @@ function configOf(values: SettingsOf<typeof settings.table>, joining: Omit<Joini
   };
 }
 
-/** The chunkserver. On small machines the supervisor runs it in its own process. */
+/** The chunkserver. Without `--processes` the supervisor runs it in its own process. */
 export const program = defineProgram({
   name: "holdfast-chunkserver",
   settings,
@@ -222,6 +222,7 @@ export const program = defineProgram({
   createLogger: (values, write) =>
     createJsonLogger({ clock, write, levelMin: values.logLevel, fields: { role: "chunkserver", node: values.name } }),
   start: async (values, logger) => {
+    await using cleanup = new AsyncDisposableStack();
     const metrics = createMetrics();
     const ports = {
       clock,
@@ -238,6 +239,7 @@ export const program = defineProgram({
       sizeBytes: ballastBytes,
       onChanged: (state) => logger[state === "given" ? "warn" : "info"]("process.ballast", { state }),
     });
+    cleanup.defer(() => ballast.stop());
     const { token, ...joining } = await readJoining(values);
     const directories = [values.data, ...values.moreData].map((path) => resolve(path));
     const enrolment = await openEnrolment(
@@ -250,11 +252,13 @@ export const program = defineProgram({
       },
       ports,
     );
+    cleanup.defer(() => enrolment?.stop());
     const network = createGrpcNetwork({
       ...ports,
       isTrustedNetwork: values.trustedNetwork,
       ...(enrolment === undefined ? {} : { security: enrolment.trust }),
     });
+    cleanup.defer(() => network.close());
     const host = hostOf(values.listen);
     const hostIdentity = (): ReturnType<typeof hostIdentityFrom> => hostIdentityFrom(networkInterfaces(), host);
     const onRefused = (error: HoldfastError): void => {
@@ -267,6 +271,7 @@ export const program = defineProgram({
       onRefused,
       ...(enrolment === undefined ? {} : { enrol: enrolment.enrol, onNodesRefused: enrolment.onNodesRefused }),
     });
+    cleanup.defer(() => chunkserver.stop());
     ballast.start();
     const health = await startHealthServer({
       // The health endpoint uses plain HTTP. In a cluster with certificates it therefore listens on loopback only.
@@ -275,15 +280,9 @@ export const program = defineProgram({
       logger,
       readiness: () => chunkserver.readiness(),
     });
-    return {
-      stop: async () => {
-        enrolment?.stop();
-        await health.stop();
-        await chunkserver.stop();
-        await network.close();
-        ballast.stop();
-      },
-    };
+    cleanup.defer(() => health.stop());
+    const running = cleanup.move();
+    return { stop: () => running.disposeAsync() };
   },
 });
 

@@ -100,29 +100,36 @@ function pageUrlOf({ host, port }: GatewaySettings, { publicAddress, tls }: Http
   return `${tls === undefined ? "http" : "https"}://${shownHost(host)}:${port}`;
 }
 
-/** The gateway. On small machines the supervisor runs it in its own process. */
+/** The gateway. Without `--processes` the supervisor runs it in its own process. */
 export const program = defineProgram({
   name: "holdfast-gateway",
   settings: gatewaySettings,
   createLogger: (values, write) =>
     createJsonLogger({ clock, write, levelMin: values.logLevel, fields: { role: "gateway", node: values.name } }),
   start: async (values, logger) => {
+    await using cleanup = new AsyncDisposableStack();
     const metrics = createMetrics();
     const ports = { clock, logger, metrics, timers: createNodeTimers(), random: createNodeRandom() };
     let addresses: ReturnType<Gateway["addresses"]> = { masters: values.masters, gateways: [] };
     const stopFollowing = followAddresses(values.addressesFile, ({ masters, gateways }) => {
       addresses = { masters: masters.map(({ address }) => address), gateways };
     });
+    cleanup.defer(stopFollowing);
     const enrolment = await openEnrolment(values, () => addresses.masters, ports);
-    const plainHttp = httpConfigOf(values);
-    const tls = await openTls(values, plainHttp, ports);
-    const http = { ...plainHttp, tls: tls?.config };
-    const config = await gatewayConfigOf(values, http, enrolment);
+    cleanup.defer(() => enrolment?.stop());
     const network = createGrpcNetwork({
       ...ports,
       isTrustedNetwork: values.trustedNetwork,
       ...(enrolment === undefined ? {} : { security: enrolment.trust }),
     });
+    cleanup.defer(() => network.close());
+    const plainHttp = httpConfigOf(values);
+    const tls = await openTls(values, plainHttp, ports);
+    // These stop side by side, because the server waits for streams that only the gateway's stop ends.
+    const parts: { stop(): Promise<void> }[] = tls === undefined ? [] : [tls];
+    cleanup.defer(async () => void (await Promise.all(parts.map((part) => part.stop()))));
+    const http = { ...plainHttp, tls: tls?.config };
+    const config = await gatewayConfigOf(values, http, enrolment);
     const passwordHasher = createArgon2PasswordHasher(ports.random);
     let isReceiving = (): boolean => false;
     const thumbnails =
@@ -148,20 +155,15 @@ export const program = defineProgram({
       ...(signInProvider === undefined ? {} : { signInProvider }),
       ...supervisorOf(values),
     });
-    const stopMeasuring = measureEventLoopDelay(metrics);
+    parts.push(gateway);
+    cleanup.defer(measureEventLoopDelay(metrics));
     isReceiving = gateway.isReceiving;
     const server = await startHttpServer(http, createHttpHandler(gateway, http, ports));
+    parts.push(server);
     tls?.keepRenewed(server);
     logger.info("gateway.listening", { address: server.address });
-    return {
-      stop: async () => {
-        stopMeasuring();
-        stopFollowing();
-        enrolment?.stop();
-        await Promise.all([gateway.stop(), server.stop(), tls?.stop()]);
-        await network.close();
-      },
-    };
+    const running = cleanup.move();
+    return { stop: () => running.disposeAsync() };
   },
 });
 

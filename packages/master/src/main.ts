@@ -66,13 +66,14 @@ async function openStoreWithin(ballast: MaintainedBallast, path: string): Promis
   return openLevelStore(path, writeBufferSizeBytes === 0 ? {} : { writeBufferSizeBytes });
 }
 
-/** The master. On small machines the supervisor runs it in its own process. */
+/** The master. Without `--processes` the supervisor runs it in its own process. */
 export const program = defineProgram({
   name: "holdfast-master",
   settings: defineSettings(masterSettings),
   createLogger: (values, write) =>
     createJsonLogger({ clock, write, levelMin: values.logLevel, fields: { process: values.name } }),
   start: async (values, logger) => {
+    await using cleanup = new AsyncDisposableStack();
     const joinSecret = await readJoinSecret(values);
     const added = await readAddedEncryptionKeys(values.sealingKeysFile);
     const config = configFromSettings(values, { absolutePath: (path) => resolve(path), joinSecret });
@@ -80,6 +81,7 @@ export const program = defineProgram({
     const random = createNodeRandom();
     const metrics = createMetrics();
     const certificates = await openCertificates(config, values.authorityFile, { clock, timers, logger });
+    cleanup.defer(() => certificates?.stop());
     const ballast = await maintainBallast({
       disk: createNodeDisk(),
       random,
@@ -88,6 +90,7 @@ export const program = defineProgram({
       sizeBytes: values.ballastBytes,
       onChanged: (state) => logger[state === "given" ? "warn" : "info"]("process.ballast", { state }),
     });
+    cleanup.defer(() => ballast.stop());
     const network = createGrpcNetwork({
       clock,
       timers,
@@ -97,6 +100,7 @@ export const program = defineProgram({
       isTrustedNetwork: values.trustedNetwork,
       ...(certificates === undefined ? {} : { security: certificates.trust }),
     });
+    cleanup.defer(() => network.close());
     const authority = certificates?.authority ?? "";
     const ports = {
       clock,
@@ -114,23 +118,15 @@ export const program = defineProgram({
     };
     if ((await ports.disk.stat(`${config.data}/raft`)) === undefined) await probeLevelStore(`${config.data}/probe`);
     const master = await buildMaster(config, ports);
+    cleanup.defer(() => master.stop());
     ballast.start();
-    const stopFollowing = followAddresses(values.addressesFile, ({ masters }) => master.setAddresses(masters));
-    const failed = master.failed.then((error) => Promise.reject(error));
+    cleanup.defer(followAddresses(values.addressesFile, ({ masters }) => master.setAddresses(masters)));
     const address = `${values.healthHost}:${values.healthPort}`;
     const health = await startHealthServer({ address, metrics, logger, readiness: () => master.readiness() });
     logger.info("master.listening", { id: config.id, address: master.address, health: health.address });
-    return {
-      failed,
-      stop: async () => {
-        stopFollowing();
-        certificates?.stop();
-        await health.stop();
-        await master.stop();
-        await network.close();
-        ballast.stop();
-      },
-    };
+    cleanup.defer(() => health.stop());
+    const running = cleanup.move();
+    return { failed: master.failed.then((error) => Promise.reject(error)), stop: () => running.disposeAsync() };
   },
   ownFolders: (values) => [values.data],
   pidFile: (values) => (values.pidFile === "" ? undefined : values.pidFile),

@@ -6,6 +6,7 @@ import { closeToOthers, ignoringCodes } from "@holdfast/runtime/node";
 import { claimDataDirectory, type DataDirectory, hasIdentity, isOurProcess, refuseRunning } from "./data-directory.ts";
 import { makeRoomToStart } from "./full-disk.ts";
 import { findOpenKeyFiles } from "./key-files.ts";
+import { requestRestarts } from "./launcher.ts";
 import { keepLogsShort } from "./log-files.ts";
 import { gatewayUrls } from "./machine/condition.ts";
 import { joinCluster, tokenOf } from "./machine/join.ts";
@@ -30,7 +31,7 @@ export interface LocalCluster {
   setupLink(): Promise<string | undefined>;
   /** One-time link for `--recover-account`; undefined if that account is missing or disabled. */
   recoveryLink(): Promise<string | undefined>;
-  /** Stops the processes in reverse order and releases the data directory. */
+  /** Stops the roles in reverse order and releases the data directory. */
   stop(): Promise<void>;
 }
 
@@ -43,13 +44,15 @@ const readyTimeoutMs = 80_000;
 const notReadyPauseMs = 15_000;
 
 /**
- * Starts all processes and waits until users can sign in and upload. If it fails, everything is stopped. Errors:
+ * Starts all roles and waits until users can sign in and upload. If it fails, everything is stopped. Errors:
  * `precondition`.
  */
 export async function startCluster(asked: GivenSettings, options: ClusterOptions): Promise<LocalCluster> {
   await using cleanup = new AsyncDisposableStack();
   const data = await openData(asked, options);
   cleanup.defer(() => data.release());
+  // Not earlier, because a restart does not repeat `--restore`.
+  if (!data.settings.noRestart && !data.settings.processes) requestRestarts(options.environment);
   cleanup.defer(keepLogsShort(data.runPath));
   const openReason = await closeToOthers(data.path);
   if (openReason !== undefined) options.report(openReason);

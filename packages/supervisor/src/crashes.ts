@@ -14,12 +14,10 @@ export interface Crash {
   readonly isRestarted: boolean;
 }
 
-/** That of the supervisor, and with `--small` of all that ran inside it. Only its next start can tell. */
-export const wholeCrash: Crash = {
-  name: "Holdfast",
-  reason: "it was killed or failed, or its machine went down",
-  isRestarted: true,
-};
+/** That of the supervisor and of all roles that ran inside it. Only its next start can tell. */
+export function wholeCrash(reason = "it was killed or failed, or its machine went down"): Crash {
+  return { name: "Holdfast", reason, isRestarted: true };
+}
 
 interface Period {
   readonly beganAtMs: number;

@@ -1,21 +1,15 @@
-import { appendFileSync } from "node:fs";
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
-import { HoldfastError } from "@holdfast/base";
-import {
-  closeToOthers,
-  isLasting,
-  type MainLogger,
-  type MainProgram,
-  type SettingsTable,
-} from "@holdfast/runtime/node";
+import { HoldfastError, isHoldfastError } from "@holdfast/base";
+import { openLogFile } from "@holdfast/observability/node";
+import { isLasting, runProgram, type MainLogger, type MainProgram, type SettingsTable } from "@holdfast/runtime/node";
 import { Deaths } from "./deaths.ts";
 import type { ProcessPlan, Supervised, SupervisionOptions } from "./supervised-process.ts";
 
 /**
- * Runs a program inside the supervisor's own process, for `--small`. It is restarted when it gives up; an uncaught error ends
- * the whole process, which a service manager then restarts.
+ * Runs a master, node or gateway inside the supervisor's own process. When it gives up, it is restarted alone. An uncaught
+ * error ends the whole process, which the launcher then restarts.
  */
 export class EmbeddedProcess implements Supervised {
   readonly plan: ProcessPlan;
@@ -23,7 +17,10 @@ export class EmbeddedProcess implements Supervised {
   state: Supervised["state"] = "stopped";
   refusal = "";
   readonly #options: SupervisionOptions;
-  readonly #stopWanted = Promise.withResolvers<"stop">();
+  readonly #stopWanted = Promise.withResolvers<void>();
+  #isStopping = false;
+  /** A run that failed could not be stopped, so it may still hold its folder or its ports. */
+  #hasLeftovers = false;
   #ended: Promise<void> = Promise.resolve();
 
   constructor(plan: ProcessPlan, options: SupervisionOptions) {
@@ -39,34 +36,44 @@ export class EmbeddedProcess implements Supervised {
     this.#ended = this.#supervise().finally(() => (this.state = "stopped"));
   }
 
-  /** A start that still waits for others after `graceMs` is left behind; every start can recover from a crash. */
+  /** What has not stopped after `graceMs` is left behind; every start can recover from a crash. */
   async stop(graceMs: number): Promise<void> {
-    this.#stopWanted.resolve("stop");
-    await Promise.race([this.#ended, delay(graceMs, undefined, { ref: false })]);
+    this.#isStopping = true;
+    this.#stopWanted.resolve();
+    const isLate = await Promise.race([this.#ended, delay(graceMs, true, { ref: false })]);
+    if (isLate === true) this.#options.report(`${this.plan.name} did not stop within ${graceMs / 1_000} s`);
   }
 
   async #supervise(): Promise<void> {
     const { report, isRestarted, ending, onCrash } = this.#options;
-    while (!ending.aborted) {
+    const { name } = this.plan;
+    while (!this.#isStopping && !ending.aborted) {
       const startedAtMs = performance.now();
+      this.state = "running";
       try {
         return await this.#run();
       } catch (error) {
-        const message = error instanceof Error ? error.message : String(error);
-        onCrash({ name: this.plan.name, reason: message, isRestarted: isRestarted && !isLasting(error) });
-        if (isLasting(error)) this.refusal = message;
-        if (isLasting(error) || !isRestarted) return report(`${this.plan.name} cannot go on: ${message}`);
-        const delayMs = this.deaths.note(message, performance.now() - startedAtMs);
-        report(`${this.plan.name} ended (${message}); starting it again in ${delayMs / 1_000} s`);
+        if (this.#isStopping || ending.aborted) return;
+        const reason = error instanceof Error ? error.message : String(error);
+        // Nobody handles this rejection: only the end of the process releases what is left.
+        if (this.#hasLeftovers && isHoldfastError(error, "precondition"))
+          throw new Error(`${name} cannot be restarted alone: ${reason}`, { cause: error });
+        onCrash({ name, reason, isRestarted: isRestarted && !isLasting(error) });
+        if (isLasting(error)) {
+          this.refusal = reason;
+          return report(`${name} cannot start: ${reason}`);
+        }
+        const delayMs = this.deaths.note(reason, performance.now() - startedAtMs);
+        if (!isRestarted) return report(`${name} ended (${reason}); not started again (--no-restart)`);
+        report(`${name} ended (${reason}); starting it again in ${delayMs / 1_000} s`);
         this.state = "restarting";
-        if ((await Promise.race([this.#stopWanted.promise, delay(delayMs)])) === "stop") return;
+        await Promise.race([this.#stopWanted.promise, delay(delayMs)]);
       }
     }
   }
 
   async #run(): Promise<void> {
-    this.state = "running";
-    const { script, parameters, settings } = this.plan;
+    const { name, script, parameters, settings } = this.plan;
     const { program } = (await import(pathToFileURL(script).href)) as {
       program: MainProgram<SettingsTable, MainLogger>;
     };
@@ -76,23 +83,21 @@ export class EmbeddedProcess implements Supervised {
         "invalidArgument",
         `Settings are wrong: ${parsed.kind === "problems" ? parsed.problems.join("; ") : "--help"}`,
       );
-    for (const folder of program.ownFolders?.(parsed.values) ?? []) await closeToOthers(folder);
-    const running = await program.start(
-      parsed.values,
-      program.createLogger(parsed.values, (line) => this.#log(line)),
-    );
+    using log = openLogFile(path.join(this.#options.runPath, `${name}.log`));
+    const logger = program.createLogger(parsed.values, log.write);
+    let stop = async (): Promise<void> => undefined;
+    const onStarted = (stopStarted: typeof stop): void => {
+      stop = stopStarted;
+      this.#hasLeftovers = false;
+    };
     try {
-      await Promise.race([this.#stopWanted.promise, ...(running.failed === undefined ? [] : [running.failed])]);
-    } finally {
-      await running.stop();
-    }
-  }
-
-  #log(line: string): void {
-    try {
-      appendFileSync(path.join(this.#options.runPath, `${this.plan.name}.log`), line);
-    } catch {
-      // A full disk must not stop the cluster.
+      await runProgram(program, parsed.values, { logger, stopWanted: this.#stopWanted.promise, onStarted });
+    } catch (error) {
+      await stop().catch((thrown: unknown) => {
+        this.#hasLeftovers = true;
+        logger.error("process.stop_failed", { message: String(thrown) });
+      });
+      throw error;
     }
   }
 }

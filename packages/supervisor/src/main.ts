@@ -5,6 +5,7 @@ import { HoldfastError, isHoldfastError } from "@holdfast/base";
 import { openLogOutput } from "@holdfast/observability/node";
 import {
   type EnvironmentSettings,
+  ensureBulkOptions,
   environmentOf,
   flagOf,
   followParent,
@@ -13,6 +14,7 @@ import {
 } from "@holdfast/runtime/node";
 import { type LocalCluster, removedMessage, startCluster } from "./cluster.ts";
 import { explainFullDisk } from "./full-disk.ts";
+import { crashOnUncaught, restartReasonOf } from "./launcher.ts";
 import { clusterSettings, startHelp, missingTransports, type ClusterSettings } from "./settings.ts";
 
 const root = path.resolve(import.meta.dirname, "../../..");
@@ -72,6 +74,8 @@ function explainFailure(thrown: unknown, dataPath: string): HoldfastError {
 
 /** Runs the cluster until it is stopped. Returns the exit code. */
 async function main(): Promise<number> {
+  ensureBulkOptions();
+  crashOnUncaught(report);
   const environment = takeSettings();
   const parsed = clusterSettings.parse({ argv: process.argv.slice(2), env: environment });
   if (parsed.kind === "help") {
@@ -84,14 +88,16 @@ async function main(): Promise<number> {
     );
     return 2;
   }
+  // These are meant for one start, not for a restart after a crash.
+  const values = { ...parsed.values, ...(restartReasonOf(environment) && { restore: "", recoverAccount: "" }) };
   const stopWanted = watchForStop(environment);
   let cluster: LocalCluster;
   const callerDirectory = environment["HOLDFAST_CALLER_DIRECTORY"] ?? process.cwd();
   try {
-    const asked = { values: parsed.values, given: givenOf(parsed.values, environment) };
+    const asked = { values, given: givenOf(values, environment) };
     cluster = await startCluster(asked, { root, callerDirectory, environment, report, signal: stopWanted });
   } catch (thrown) {
-    const error = explainFailure(thrown, path.resolve(callerDirectory, parsed.values.data));
+    const error = explainFailure(thrown, path.resolve(callerDirectory, values.data));
     if (error.kind === "cancelled") return 0;
     report(`Holdfast cannot start. ${error.message}`);
     return error.kind === "wrongCluster" ? 2 : 1;
@@ -102,9 +108,9 @@ async function main(): Promise<number> {
   }
   const setupLink = await cluster.setupLink();
   if (setupLink !== undefined) output.write(`Make the first account here (the link works once): ${setupLink.trim()}\n`);
-  const { recoverAccount } = parsed.values;
+  const { recoverAccount } = values;
   if (recoverAccount !== "") output.write(describeRecovery(recoverAccount, await cluster.recoveryLink()));
-  const missing = missingTransports(parsed.values);
+  const missing = missingTransports(values);
   if (missing !== "" && cluster.origin !== undefined) {
     report(
       `No way to send ${missing} is set (docs/operations/messages.md): codes and links wait in the outbox, npx holdfast admin outbox.`,

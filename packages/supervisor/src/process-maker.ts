@@ -1,5 +1,5 @@
 import path from "node:path";
-import type { EnvironmentSettings } from "@holdfast/runtime/node";
+import { bulkOptions, type EnvironmentSettings } from "@holdfast/runtime/node";
 import type { Crash } from "./crashes.ts";
 import type { DataDirectory } from "./data-directory.ts";
 import { EmbeddedProcess } from "./embedded-process.ts";
@@ -37,12 +37,10 @@ export function createProcessMaker(options: ProcessMakerOptions): ProcessMaker {
       {
         name: planned.name,
         script: path.join(root, "packages", planned.package, "src/main.ts"),
-        nodeFlags: nodeFlagsOf(planned),
+        ...(planned.package === "master" ? { nodeFlags: [], environment: {} } : bulkOptions),
         get parameters() {
           return plan().parameters;
         },
-        // Disk operations use Node's thread pool, whose size must be set in the environment.
-        environment: planned.package === "chunkserver" ? { UV_THREADPOOL_SIZE: "8" } : {},
         settings: planned.package === "gateway" ? accountSettings(options) : {},
       },
       supervision,
@@ -54,15 +52,4 @@ export function createProcessMaker(options: ProcessMakerOptions): ProcessMaker {
 function accountSettings({ settings, data }: ProcessMakerOptions): EnvironmentSettings {
   const given = Object.entries(settings).filter(([name]) => name.startsWith("DFS_"));
   return { DFS_USER_STORE: path.join(data.path, "user_store.json"), ...Object.fromEntries(given) };
-}
-
-/**
- * File data is in buffers outside of V8's heap. By default V8 runs a full garbage collection after every few MB of
- * them, which took a third of a chunkserver's CPU time. With these flags the buffers count towards a heap of this size
- * (MiB) and are freed by cheap minor collections.
- */
-const bulkNodeFlags = ["--external-memory-accounted-in-global-limit", "--initial-heap-size=256"] as const;
-
-function nodeFlagsOf(planned: PlannedProcess): readonly string[] {
-  return planned.package === "master" ? [] : bulkNodeFlags;
 }

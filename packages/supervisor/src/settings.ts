@@ -138,11 +138,15 @@ export const clusterSettings = defineSettings({
     valueName: "DIR,...",
     help: "further folders for its first node, one for each further disk, with commas",
   },
-  small: { type: "boolean", default: false, help: "one process for everything; chosen by itself below 2 GB of memory" },
+  small: {
+    type: "boolean",
+    default: false,
+    help: "a new cluster gets one master and one node; chosen by itself below 2 GB of memory",
+  },
   processes: {
     type: "boolean",
     default: false,
-    help: "a process and a pid file for every role, also below 2 GB of memory",
+    help: "a process and a pid file for every role, instead of one process for all",
   },
   join: {
     heading: "Joining a cluster",
@@ -167,7 +171,7 @@ export const clusterSettings = defineSettings({
     default: "3",
     help: "how many masters the cluster begins with",
   },
-  chunkservers: { type: "integer", unit: "processes", min: 1, max: 64, default: 4, help: "how many chunkservers" },
+  chunkservers: { type: "integer", unit: "nodes", min: 1, max: 64, default: 4, help: "how many chunkservers" },
   replication: { type: "integer", unit: "replicas", min: 1, max: 10, default: 3, help: "replicas of a chunk" },
   basePort: {
     type: "integer",
@@ -191,7 +195,7 @@ export const clusterSettings = defineSettings({
     default: "auto",
     help: "times and rates; auto = demo while the cluster is one machine, then production",
   },
-  noRestart: { type: "boolean", default: false, help: "leave a process that died as it is" },
+  noRestart: { type: "boolean", default: false, help: "leave a process or a role that died as it is" },
   ...gatewaySettings,
   backupIntervalSeconds: {
     type: "integer",

@@ -18,7 +18,7 @@ Exit code 1 when something was lost, wrong, resurrected, or out of order.
 npm run chaos -- --month                 an administrator's month on five machines, by the lines of docs/operations
 npm run chaos -- --bit-rot [--cases PATTERN] [--seed N]
                every kind of file with a flipped bit, cut short, and missing; a case is named like leveldb-journal/flip/3
-npm run chaos -- --month --short         four of its days, on machines with --small
+npm run chaos -- --month --short         four of its days, on machines with --small --processes
 npm run chaos -- --leader-kills 50       time without writes when the leader is killed under load
 npm run chaos -- --rolling-restarts 3    every process restarted in turn under load, so many times
 npm run chaos -- --upgrade-from COMMIT [--leader-last]

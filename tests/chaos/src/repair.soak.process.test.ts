@@ -1,6 +1,6 @@
 import { createHash, randomBytes } from "node:crypto";
 import { Liveness } from "@holdfast/proto/model/v1/model";
-import { type EdgeClient, signIn, startLocalCluster, waitFor } from "@holdfast/tests-conformance";
+import { type EdgeClient, separateProcesses, signIn, startLocalCluster, waitFor } from "@holdfast/tests-conformance";
 import { expect, it, onTestFinished } from "vitest";
 import { type Acknowledged, findLosses } from "./uploading-client.ts";
 
@@ -40,7 +40,7 @@ async function untilEvent(client: EdgeClient, type: string): Promise<void> {
 }
 
 it("a chunkserver that stays away is reported as down, its chunks are repaired, and later it is reported as up", async () => {
-  const cluster = await startLocalCluster({ flags });
+  const cluster = await startLocalCluster({ flags: [...flags, ...separateProcesses] });
   onTestFinished(() => cluster.destroy());
   const client = await signIn(cluster.origin);
   const victim = async () => (await nodesOf(client)).find(({ name }) => name === "node-2");

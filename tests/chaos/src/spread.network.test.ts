@@ -4,7 +4,7 @@ import { mkdtemp, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { decodeJoinToken, encodeJoinToken, type JoinToken } from "@holdfast/base";
-import { oneProcess, waitFor, withoutWaits } from "@holdfast/tests-conformance";
+import { waitFor, withoutWaits } from "@holdfast/tests-conformance";
 import { afterEach, expect, it } from "vitest";
 import { Lan } from "./cluster/lan.ts";
 
@@ -84,16 +84,7 @@ class World {
   }
 
   async start(): Promise<void> {
-    const shape = [
-      ...withoutWaits,
-      ...oneProcess,
-      "--masters",
-      "3",
-      "--chunkservers",
-      "3",
-      "--chunk-size-bytes",
-      "1048576",
-    ];
+    const shape = [...withoutWaits, "--masters", "3", "--chunkservers", "3", "--chunk-size-bytes", "1048576"];
     const where = ["--data", path.join(this.folder, "data"), "--advertise-host", this.lan.addressOf("home")];
     const cluster = this.run("home", ["packages/supervisor/src/main.ts", ...where, ...shape], {
       environment: { DFS_DEFAULT_USER_EMAIL: user.email, DFS_DEFAULT_USER_PASSWORD: user.password },

@@ -1,6 +1,7 @@
 import {
   type EdgeClient,
   type LocalCluster,
+  separateProcesses,
   signIn,
   signInAsNewUser,
   smallestCluster,
@@ -17,7 +18,7 @@ const flags = ["--chunk-size-bytes", "1048576", ...(inject("isSoak") ? [] : smal
 let cluster: LocalCluster;
 let admin: EdgeClient;
 beforeAll(async () => {
-  cluster = await startLocalCluster({ flags });
+  cluster = await startLocalCluster({ flags: [...flags, ...separateProcesses] });
   admin = await signIn(cluster.origin);
 });
 afterAll(() => cluster.destroy());
@@ -36,6 +37,7 @@ async function leaderName(): Promise<string> {
 async function killAndAwaitRestart(name: string): Promise<void> {
   const killed = await cluster.kill(name);
   await waitFor(`${name} to be back`, async () => ![undefined, killed].includes(await cluster.pid(name)));
+  expect(cluster.output()).toContain(`${name} ended (signal SIGKILL); starting it again in 1 s`);
 }
 
 /**
@@ -86,7 +88,7 @@ describe("kill -9 in the middle of uploads loses nothing acknowledged", () => {
   });
 
   // The last test, because it ends the cluster.
-  it("everything at once, then a new start", async () => {
+  it("everything at once, then a new start in one process", async () => {
     const client = await signInAsNewUser(admin);
     const acknowledged = await uploadDuring(client, () => cluster.killEverything());
     const again = await startLocalCluster({ dataPath: cluster.dataPath, port: cluster.port, flags });

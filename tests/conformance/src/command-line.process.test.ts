@@ -7,7 +7,7 @@ import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { startBreakingLine } from "./breaking-line.ts";
 import { CommandLine } from "./command-line.ts";
-import { type LocalCluster, oneProcess, startLocalCluster, testUser } from "./local-cluster.ts";
+import { type LocalCluster, startLocalCluster, testUser } from "./local-cluster.ts";
 
 let cluster: LocalCluster;
 let folder: string;
@@ -15,7 +15,7 @@ let holdfast: CommandLine;
 
 beforeAll(async () => {
   folder = await mkdtemp(path.join(tmpdir(), "holdfast-cli-"));
-  cluster = await startLocalCluster({ flags: oneProcess });
+  cluster = await startLocalCluster({ flags: ["--small"] });
   holdfast = new CommandLine(path.join(folder, "profile"));
   await holdfast.ok(["login", "--server", cluster.origin, "--email", testUser.email, "--password-stdin"], {
     input: `${testUser.password}\n`,

@@ -7,7 +7,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { Liveness } from "@holdfast/proto/model/v1/model";
 import { afterEach, expect, inject, it } from "vitest";
 import { type EdgeClient, signIn } from "./edge-client.ts";
-import { startLocalCluster } from "./local-cluster.ts";
+import { separateProcesses, startLocalCluster } from "./local-cluster.ts";
 import { waitFor } from "./wait-for.ts";
 
 const cleanups: (() => unknown)[] = [];
@@ -23,7 +23,7 @@ const diskBytes = 300 * 1024 * 1024;
 /** Longer than the timeouts for dead nodes, and than the intervals of scrubbing and heartbeats. */
 const fullMs = 15_000;
 const wholeMs = 90_000;
-const flags = ["--masters", inject("isSoak") ? "3" : "1"];
+const flags = inject("isSoak") ? separateProcesses : ["--masters", "1"];
 
 async function smallDisk(sizeBytes = diskBytes): Promise<string> {
   const folder = await mkdtemp(path.join(tmpdir(), "holdfast-full-"));
@@ -70,7 +70,8 @@ it.skipIf(!isRoot)(
 
     const free = await fill(folder);
     await waitFor("a writer to be told", async () => (await client.put("during", bytes)).status === 507);
-    await cluster.kill("node-1");
+    // Without a soak, only the last test of this file starts a node on a full disk.
+    if (inject("isSoak")) await cluster.kill("node-1");
     await delay(fullMs);
     expect(await hashOf(client, entryId)).toBe(sha256);
     const { status } = await client.admin.getStatus({});

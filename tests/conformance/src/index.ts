@@ -4,8 +4,10 @@ export { signIn, signInAsNewUser } from "./edge-client.ts";
 export type { EdgeClient, PutOptions } from "./edge-client.ts";
 export { freePort, freePorts } from "./free-port.ts";
 export {
+  readHealthOrigin,
+  readPid,
   runSupervisor,
-  oneProcess,
+  separateProcesses,
   smallestCluster,
   startLocalCluster,
   testUser,

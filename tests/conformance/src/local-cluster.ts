@@ -2,6 +2,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import { bulkOptions } from "../../../packages/runtime/src/node/bulk-options.ts";
 import { clusterBasePort, freePort } from "./free-port.ts";
 import { waitFor } from "./wait-for.ts";
 
@@ -10,11 +11,11 @@ const root = path.resolve(import.meta.dirname, "../../..");
 /** The account that is created by `DFS_DEFAULT_USER_*`. */
 export const testUser = { email: "ada@example.org", password: "correct horse battery" } as const;
 
-/** Flags for three processes instead of eight: for tests in which neither Raft nor replicas are the subject. */
+/** Flags for three roles instead of eight: for tests in which neither Raft nor replicas are the subject. */
 export const smallestCluster = ["--masters", "1", "--chunkservers", "1", "--replication", "1"] as const;
 
-/** Flags for one process with all roles, which starts for half the cost: for tests that don't touch single processes. */
-export const oneProcess = ["--small"] as const;
+/** Flags for a process and a pid file for every role, which costs more than twice as much: for tests that kill or pause one. */
+export const separateProcesses = ["--processes"] as const;
 
 /** Flags for tests that wait for a repair or a trim. */
 export const withoutWaits = ["--preset", "test"] as const;
@@ -30,15 +31,19 @@ export interface LocalClusterOptions {
   readonly environment?: Readonly<Record<string, string>>;
 }
 
-/** A cluster of real processes, started like `npm start`. */
+/** A cluster that was started like `npm start`, but without the launcher: a killed supervisor is not restarted. */
 export interface LocalCluster {
   readonly origin: string;
   readonly port: number;
   readonly dataPath: string;
   /** The output of the supervisor. */
   output(): string;
-  /** Process id of, for example, "master-1" or "supervisor"; undefined if it does not run. */
+  /** Process id of "supervisor", or with `separateProcesses` of a role such as "master-1"; undefined if there is none. */
   pid(name: string): Promise<number | undefined>;
+  /** Where a master or a node serves `/healthz`, `/readyz` and `/metrics`. */
+  healthOrigin(name: string): Promise<string>;
+  /** Whether a master or a node answers at `/healthz`. */
+  isRunning(name: string): Promise<boolean>;
   /** Sends SIGKILL; returns the process id. */
   kill(name: string): Promise<number>;
   /** Kills the supervisor and all other processes at once. */
@@ -71,10 +76,7 @@ export async function startLocalCluster(options: LocalClusterOptions = {}): Prom
     child.kill("SIGTERM");
     throw new Error(`${String(error)}\n${started.output()}`, { cause: error });
   }
-  const pid = async (name: string): Promise<number | undefined> => {
-    const text = await readFile(path.join(dataPath, "run", `${name}.pid`), "utf8").catch(() => "");
-    return text.trim() === "" ? undefined : Number(text);
-  };
+  const pid = (name: string): Promise<number | undefined> => readPid(dataPath, name);
   const stop = async (): Promise<number> => {
     if (child.exitCode === null && child.signalCode === null) child.kill("SIGTERM");
     return started.exited;
@@ -85,9 +87,12 @@ export async function startLocalCluster(options: LocalClusterOptions = {}): Prom
     dataPath,
     output: started.output,
     pid,
+    healthOrigin: (name) => readHealthOrigin(dataPath, name),
+    isRunning: async (name) =>
+      (await fetch(`${await readHealthOrigin(dataPath, name)}/healthz`).catch(() => undefined))?.ok === true,
     async kill(name) {
       const found = await pid(name);
-      if (found === undefined) throw new Error(`${name} is not running`);
+      if (found === undefined) throw new Error(`${name} has no process; a role gets one with separateProcesses`);
       process.kill(found, "SIGKILL");
       return found;
     },
@@ -104,6 +109,18 @@ export async function startLocalCluster(options: LocalClusterOptions = {}): Prom
       if (options.dataPath === undefined) await rm(dataPath, { recursive: true, force: true });
     },
   };
+}
+
+/** See `LocalCluster.pid`. */
+export async function readPid(dataPath: string, name: string): Promise<number | undefined> {
+  const text = await readFile(path.join(dataPath, "run", `${name}.pid`), "utf8").catch(() => "");
+  return text.trim() === "" ? undefined : Number(text);
+}
+
+/** See `LocalCluster.healthOrigin`. */
+export async function readHealthOrigin(dataPath: string, name: string): Promise<string> {
+  const ports = JSON.parse(await readFile(path.join(dataPath, "run/ports.json"), "utf8")) as Record<string, number>;
+  return `http://127.0.0.1:${ports[`${name}-health`]}`;
 }
 
 /** A supervisor process, which may refuse to start. */
@@ -124,11 +141,16 @@ export function runSupervisor(
   const child = spawn(
     process.execPath,
     [
+      ...bulkOptions.nodeFlags,
       path.join(root, "packages/supervisor/src/main.ts"),
       ...["--port", String(options.port), "--data", options.dataPath],
       ...(options.flags ?? []),
     ],
-    { cwd: root, stdio: ["ignore", "pipe", "pipe"], env: { ...process.env, ...account, ...options.environment } },
+    {
+      cwd: root,
+      stdio: ["ignore", "pipe", "pipe"],
+      env: { ...bulkOptions.environment, ...process.env, ...account, ...options.environment },
+    },
   );
   let output = "";
   const collect = (part: Buffer): void => {

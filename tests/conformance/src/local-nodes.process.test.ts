@@ -5,7 +5,7 @@ import path from "node:path";
 import { Liveness } from "@holdfast/proto/model/v1/model";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { type EdgeClient, signIn } from "./edge-client.ts";
-import { type LocalCluster, type LocalClusterOptions, oneProcess, startLocalCluster } from "./local-cluster.ts";
+import { type LocalCluster, type LocalClusterOptions, startLocalCluster } from "./local-cluster.ts";
 import { NodeStart } from "./node-start.ts";
 import { waitFor } from "./wait-for.ts";
 
@@ -58,7 +58,7 @@ describe("the chunkservers of npm start", () => {
     expect((await client.admin.startLocalNode({})).name).toBe("node-3");
     await waitForLiveness(client, "node-3", Liveness.LIVE);
     await client.admin.stopLocalNode({ name: "node-1" });
-    expect(await cluster.pid("node-1")).toBeUndefined();
+    expect([await cluster.isRunning("node-1"), await cluster.isRunning("node-2")]).toEqual([false, true]);
     await expect(client.admin.startLocalNode({ name: "node-77" })).rejects.toThrow("There is no node");
     for (const name of ["join.secret", "run/supervisor.secret"])
       expect((await stat(path.join(cluster.dataPath, name))).mode & 0o777).toBe(0o600);
@@ -73,17 +73,23 @@ describe("the chunkservers of npm start", () => {
     ]);
     expect((await again.client.admin.startLocalNode({ name: "node-1" })).name).toBe("node-1");
     await waitForLiveness(again.client, "node-1", Liveness.LIVE);
+    // A stopped node has released its folder and its ports, although the process lives on.
+    await again.client.admin.stopLocalNode({ name: "node-2" });
+    await again.client.admin.startLocalNode({ name: "node-2" });
+    await waitFor("node-2 to run", () => again.cluster.isRunning("node-2"));
+    expect(again.cluster.output()).not.toContain("node-2 ended");
   });
 
-  it("have no secrets in flags or logs", async () => {
+  // other-users.process.test.ts looks at the flags of their processes.
+  it("have no secrets in logs", async () => {
     const { cluster } = shared;
     const secrets = await Promise.all(
       ["join.secret", "run/supervisor.secret"].map((name) => readFile(path.join(cluster.dataPath, name), "utf8")),
     );
     for (const name of ["master-1", "node-1", "gateway-1"]) {
-      const flags = await readFile(`/proc/${await cluster.pid(name)}/cmdline`, "utf8");
       const log = await readFile(path.join(cluster.dataPath, "run", `${name}.log`), "utf8");
-      for (const secret of secrets) expect(flags + log).not.toContain(secret.trim());
+      expect(log).toContain('"process.starting"');
+      for (const secret of secrets) expect(log).not.toContain(secret.trim());
     }
   });
 });
@@ -145,7 +151,7 @@ describe("holdfast node start", () => {
   });
 
   it("is refused with the token of another cluster and in the directory of one", async () => {
-    const [one, other] = [shared, await started({ flags: [...small, ...oneProcess] })];
+    const [one, other] = [shared, await started()];
     const folder = await mkdtemp(path.join(tmpdir(), "holdfast-node-"));
     cleanups.push(() => rm(folder, { recursive: true, force: true }));
     const tokenOf = async ({ client }: { readonly client: EdgeClient }): Promise<string> =>

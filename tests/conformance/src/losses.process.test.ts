@@ -6,11 +6,18 @@ import { expect, inject, it, onTestFinished } from "vitest";
 import { CommandLine } from "./command-line.ts";
 import { signIn, type EdgeClient } from "./edge-client.ts";
 import { freePort } from "./free-port.ts";
-import { oneProcess, runSupervisor, startLocalCluster, withoutWaits } from "./local-cluster.ts";
+import { runSupervisor, separateProcesses, startLocalCluster, withoutWaits } from "./local-cluster.ts";
 import { waitFor } from "./wait-for.ts";
 
 /** The flags of every start. In a soak each role has a process of its own. */
-const common = [...withoutWaits, ...(inject("isSoak") ? [] : oneProcess), "--chunkservers", "2", "--replication", "2"];
+const common = [
+  ...withoutWaits,
+  ...(inject("isSoak") ? separateProcesses : []),
+  "--chunkservers",
+  "2",
+  "--replication",
+  "2",
+];
 const shape = [...common, "--masters", "3"];
 
 interface Stored {

@@ -6,7 +6,7 @@ import path from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { startMailServer, type MailServer } from "../../../packages/gateway/src/testing/mail-server.ts";
 import { CommandLine } from "./command-line.ts";
-import { type LocalCluster, oneProcess, startLocalCluster, testUser } from "./local-cluster.ts";
+import { type LocalCluster, startLocalCluster, testUser } from "./local-cluster.ts";
 import { waitFor } from "./wait-for.ts";
 
 const texts: { readonly headers: IncomingHttpHeaders; readonly body: string }[] = [];
@@ -31,7 +31,7 @@ beforeAll(async () => {
   const smsUrl = `http://127.0.0.1:${(smsProvider.address() as AddressInfo).port}/`;
   cluster = await startLocalCluster({
     flags: [
-      ...oneProcess,
+      "--small",
       ...["--smtp-host", "127.0.0.1", "--smtp-port", String(mail.port), "--mail-from", "Files <files@example.org>"],
       ...["--sms-url", smsUrl, "--sms-headers-file", headers, "--sms-body", '{"number":"{to}","message":"{text}"}'],
     ],

@@ -1,14 +1,16 @@
 import { type ChildProcess, spawn } from "node:child_process";
+import { randomBytes } from "node:crypto";
 import { mkdtemp, readdir, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterEach, describe, expect, it } from "vitest";
+import { signIn } from "./edge-client.ts";
 import { freePort } from "./free-port.ts";
-import { oneProcess, smallestCluster } from "./local-cluster.ts";
+import { separateProcesses, smallestCluster, testUser } from "./local-cluster.ts";
 import { waitFor } from "./wait-for.ts";
 
 const root = path.resolve(import.meta.dirname, "../../..");
-const password = "correct horse battery";
+const { email, password } = testUser;
 
 /** Runs `npm start` with the smallest cluster. */
 class NpmStart {
@@ -35,7 +37,7 @@ class NpmStart {
       stdio: ["ignore", "pipe", "pipe"],
       // A separate process group, as a shell creates for each command.
       detached: true,
-      env: { ...process.env, DFS_DEFAULT_USER_EMAIL: "ada@example.org", DFS_DEFAULT_USER_PASSWORD: password },
+      env: { ...process.env, DFS_DEFAULT_USER_EMAIL: email, DFS_DEFAULT_USER_PASSWORD: password },
     });
     const started = new NpmStart(child, dataPath);
     cleanups.push(() => started.#cleanUp());
@@ -57,6 +59,11 @@ class NpmStart {
     const pids = (await readdir("/proc")).filter((name) => /^\d+$/.test(name)).map(Number);
     const lines = await Promise.all(pids.map((pid) => readFile(`/proc/${pid}/cmdline`, "utf8").catch(() => "")));
     return pids.filter((_, index) => lines[index]?.includes(this.dataPath));
+  }
+
+  /** From each ready line. */
+  get origins(): readonly string[] {
+    return this.output.match(/(?<=^Holdfast is ready: )\S+/gm) ?? [];
   }
 
   async allEnd(): Promise<void> {
@@ -91,8 +98,8 @@ if (!hasProc) console.log("skipped: how npm start ends (needs /proc)");
 describe.skipIf(!hasProc)("npm start", () => {
   it("ends cleanly, and npm last, when npm alone is asked to (kill, a container, systemd's KillMode=process)", async () => {
     const start = await NpmStart.create();
-    for (const name of ["supervisor", "master-1", "node-1", "gateway-1"])
-      expect(await readFile(`/proc/${await start.pid(name)}/environ`, "utf8")).not.toContain(password);
+    // npm, the launcher and the supervisor with all roles.
+    expect((await start.processes()).length).toBeLessThanOrEqual(3);
     start.child.kill("SIGTERM");
     expect(await start.exited).toBe(0);
     expect(await start.processes()).toEqual([]);
@@ -100,7 +107,9 @@ describe.skipIf(!hasProc)("npm start", () => {
   });
 
   it("ends cleanly when every process is asked at once (systemd's control group, a machine that goes down)", async () => {
-    const start = await NpmStart.create();
+    const start = await NpmStart.create((words) => [...words, ...separateProcesses]);
+    for (const name of ["supervisor", "master-1", "node-1", "gateway-1"])
+      expect(await readFile(`/proc/${await start.pid(name)}/environ`, "utf8")).not.toContain(password);
     for (const pid of await start.processes()) process.kill(pid, "SIGTERM");
     expect(await start.exited).toBe(0);
     await start.allEnd();
@@ -115,26 +124,47 @@ describe.skipIf(!hasProc)("npm start", () => {
     start.child.kill("SIGKILL");
     await start.allEnd();
     expect(start.output).toContain("Stopped. All data is safe on disk.");
-    const again = await NpmStart.create((words) => [...words, ...oneProcess]);
+    const again = await NpmStart.create();
     const supervisor = await again.pid("supervisor");
     const status = await readFile(`/proc/${supervisor}/status`, "utf8");
     process.kill(Number(/^PPid:\s+(\d+)/m.exec(status)?.[1]), "SIGKILL");
     await again.allEnd();
   });
 
-  it("ends when its terminal is closed, and continues with nohup", async () => {
+  it("ends with its process when that is killed and --no-restart was given", async () => {
+    const start = await NpmStart.create((words) => [...words, "--no-restart"]);
+    process.kill(await start.pid("supervisor"), "SIGKILL");
+    expect(await start.exited).toBe(137);
+    expect(await start.processes()).toEqual([]);
+  });
+
+  it("ends when its terminal is closed", async () => {
     const shown = await NpmStart.create((words) => ["script", "-qec", words.join(" "), "/dev/null"]);
     // When the terminal program ends, the kernel sends SIGHUP to its processes.
     shown.child.kill("SIGKILL");
     await shown.allEnd();
-    const hidden = await NpmStart.create();
-    process.kill(-(hidden.child.pid ?? 0), "SIGHUP");
-    await hidden.exited;
-    // A restart of the node takes longer than noticing the end of npm, so this shows that the cluster continues.
-    const node = await hidden.pid("node-1");
-    process.kill(node, "SIGKILL");
-    await waitFor("node-1 to be back", async () => ![0, node].includes(await hidden.pid("node-1").catch(() => 0)));
-    process.kill(await hidden.pid("supervisor"), "SIGTERM");
-    await hidden.allEnd();
+  });
+
+  it("continues with nohup, and starts again after kill -9, with nothing lost and the crash as an event", async () => {
+    const start = await NpmStart.create((words) => [...words, "--recover-account", email]);
+    process.kill(-(start.child.pid ?? 0), "SIGHUP");
+    await start.exited;
+    const client = await signIn(start.origins[0] ?? "");
+    const files = [randomBytes(100), randomBytes(20_000), randomBytes(5_000_000)];
+    for (const [position, bytes] of files.entries()) expect((await client.put(`${position}`, bytes)).status).toBe(201);
+    // A restart takes longer than noticing the end of npm, so this also shows that the cluster continues.
+    process.kill(await start.pid("supervisor"), "SIGKILL");
+    await waitFor("another ready line", () => start.origins.length === 2, 60_000);
+    expect(start.output).toContain("Holdfast ended (signal SIGKILL); starting it again in 1 s");
+    expect(start.output.match(/This link gives/g)).toHaveLength(1);
+    const { entries } = await client.drive.listFolder({});
+    const read = entries.map(async ({ entryId }) => Buffer.from(await (await client.get(entryId)).arrayBuffer()));
+    expect(await Promise.all(read)).toEqual(files);
+    await expect
+      .poll(async () => (await client.admin.listEvents({ limit: 50 })).events.map(({ summary }) => summary))
+      .toContainEqual(expect.stringMatching(/^Holdfast .*crashed and was started again/));
+    process.kill(await start.pid("supervisor"), "SIGTERM");
+    await start.allEnd();
+    expect(start.output).toContain("Stopped. All data is safe on disk.");
   });
 });

@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
-import { smallestCluster, startLocalCluster } from "./local-cluster.ts";
+import { separateProcesses, smallestCluster, startLocalCluster } from "./local-cluster.ts";
 import { waitFor } from "./wait-for.ts";
 
 it("all processes end after their supervisor was killed", async () => {
-  const cluster = await startLocalCluster({ flags: smallestCluster });
+  const cluster = await startLocalCluster({ flags: [...smallestCluster, ...separateProcesses] });
   const names = ["master-1", "node-1", "gateway-1"];
   const pids = await Promise.all(names.map((name) => cluster.pid(name)));
   await cluster.kill("supervisor");

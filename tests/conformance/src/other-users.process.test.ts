@@ -5,7 +5,7 @@ import path from "node:path";
 import { promisify } from "node:util";
 import { afterEach, describe, expect, it } from "vitest";
 import { signIn } from "./edge-client.ts";
-import { type LocalCluster, oneProcess, startLocalCluster, testUser } from "./local-cluster.ts";
+import { type LocalCluster, separateProcesses, startLocalCluster, testUser } from "./local-cluster.ts";
 
 const root = path.resolve(import.meta.dirname, "../../..");
 const nobody = 65_534;
@@ -93,39 +93,43 @@ async function investigate(cluster: LocalCluster): Promise<Findings> {
 /** gRPC status codes. */
 const [ok, unimplemented, unauthenticated] = ["0", "12", "16"];
 
+async function expectNothingGivenAway(cluster: LocalCluster): Promise<void> {
+  const found = await investigate(cluster);
+  expect(found.uid).toBe(nobody);
+  expect(found.readableFiles).toEqual([]);
+  expect(found.services.filter(({ secured, inTheClear }) => [secured, inTheClear].includes(ok ?? ""))).toEqual([]);
+  // Without encryption there is no answer at all.
+  expect(found.services.filter(({ inTheClear }) => /^\d+$/.test(inTheClear))).toEqual([]);
+  for (const { name, methods } of await innerServices()) {
+    // This service accepts calls without a certificate and checks other credentials.
+    if (name === "holdfast.master.v1.JoinService") continue;
+    for (const method of methods) {
+      const answers = found.services.filter((each) => each.path === `/${name}/${method}`).map((each) => each.secured);
+      expect(new Set(answers), `${name}/${method}`).toEqual(new Set([unimplemented, unauthenticated]));
+    }
+  }
+  const joinSecret = (await readFile(path.join(cluster.dataPath, "join.secret"), "utf8")).trim();
+  const supervisorSecret = (await readFile(path.join(cluster.dataPath, "run/supervisor.secret"), "utf8")).trim();
+  for (const secret of [testUser.password, testUser.email, "diary", joinSecret, supervisorSecret])
+    expect(found.told.filter((text) => text.includes(secret))).toEqual([]);
+}
+
 describe.skipIf(!canBeNobody)("another user of the machine", () => {
   it("is refused by every service of every process, reads no file and no environment, and sees no secrets", async () => {
-    const cluster = await startLocalCluster({ flags: shape });
+    const cluster = await startLocalCluster({ flags: [...shape, ...separateProcesses] });
     cleanups.push(() => cluster.destroy());
     const client = await signIn(cluster.origin);
     expect((await client.put("diary.txt", Buffer.alloc(5_000_000, "dear diary "))).status).toBe(201);
-    const found = await investigate(cluster);
-    expect(found.uid).toBe(nobody);
-    expect(found.readableFiles).toEqual([]);
-    expect(found.services.filter(({ secured, inTheClear }) => [secured, inTheClear].includes(ok ?? ""))).toEqual([]);
-    // Without encryption there is no answer at all.
-    expect(found.services.filter(({ inTheClear }) => /^\d+$/.test(inTheClear))).toEqual([]);
-    for (const { name, methods } of await innerServices()) {
-      // This service accepts calls without a certificate and checks other credentials.
-      if (name === "holdfast.master.v1.JoinService") continue;
-      for (const method of methods) {
-        const answers = found.services.filter((each) => each.path === `/${name}/${method}`).map((each) => each.secured);
-        expect(new Set(answers), `${name}/${method}`).toEqual(new Set([unimplemented, unauthenticated]));
-      }
-    }
-    const joinSecret = (await readFile(path.join(cluster.dataPath, "join.secret"), "utf8")).trim();
-    const supervisorSecret = (await readFile(path.join(cluster.dataPath, "run/supervisor.secret"), "utf8")).trim();
-    for (const secret of [testUser.password, testUser.email, "diary", joinSecret, supervisorSecret])
-      expect(found.told.filter((text) => text.includes(secret))).toEqual([]);
+    await expectNothingGivenAway(cluster);
     // This test passes the password in the supervisor's environment; the launcher does not (npm-start.process.test.ts).
     for (const name of ["master-1", "node-1", "gateway-1"])
       expect(await readFile(`/proc/${await cluster.pid(name)}/environ`, "utf8")).not.toContain(testUser.password);
   });
 
-  it("loses access to an old cluster without certificates after its upgrade", async () => {
+  it("gets nothing from one process either, not even after the upgrade of an old cluster without certificates", async () => {
     const dataPath = await mkdtemp(path.join(tmpdir(), "holdfast-open-"));
     cleanups.push(() => rm(dataPath, { recursive: true, force: true }));
-    const before = await startLocalCluster({ flags: [...shape, ...oneProcess], dataPath });
+    const before = await startLocalCluster({ flags: shape, dataPath });
     const bytes = Buffer.alloc(5_000_000, "dear diary ");
     expect((await (await signIn(before.origin)).put("diary.txt", bytes)).status).toBe(201);
     expect(await before.stop()).toBe(0);
@@ -144,6 +148,6 @@ describe.skipIf(!canBeNobody)("another user of the machine", () => {
     const { entries } = await client.drive.listFolder({});
     const back = await client.get(entries[0]?.entryId ?? 0n);
     expect(Buffer.from(await back.arrayBuffer()).equals(bytes)).toBe(true);
-    expect((await investigate(after)).readableFiles).toEqual([]);
+    await expectNothingGivenAway(after);
   });
 });

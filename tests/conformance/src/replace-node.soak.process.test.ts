@@ -138,8 +138,8 @@ it("a new local process replaces a node and takes over its name", async () => {
   await world.isWhole();
   await world.holdsAs(before);
   await world.admin("node", "stop", "node-2", "--yes");
-  expect(await world.cluster.pid("node-4")).toBeUndefined();
-  expect(await world.cluster.pid("node-2")).toBeGreaterThan(0);
+  expect(await world.cluster.isRunning("node-4")).toBe(false);
+  expect(await world.cluster.isRunning("node-2")).toBe(true);
   // The node has joined, so its token is deleted, and it restarts with its identity.
   await world.admin("node", "start", "node-2");
   expect(await readdir(world.cluster.dataPath)).not.toContain("node-4.join");

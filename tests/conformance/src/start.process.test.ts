@@ -1,13 +1,19 @@
+import { randomBytes } from "node:crypto";
 import { createServer } from "node:http";
 import { mkdtemp, readdir, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterEach, describe, expect, it } from "vitest";
 import { CommandLine } from "./command-line.ts";
-import { signIn } from "./edge-client.ts";
+import { type EdgeClient, signIn } from "./edge-client.ts";
 import { freePort } from "./free-port.ts";
-import { type LocalCluster, runSupervisor, smallestCluster, startLocalCluster } from "./local-cluster.ts";
-import { waitFor } from "./wait-for.ts";
+import {
+  type LocalCluster,
+  runSupervisor,
+  separateProcesses,
+  smallestCluster,
+  startLocalCluster,
+} from "./local-cluster.ts";
 
 const cleanups: (() => Promise<unknown>)[] = [];
 afterEach(async () => {
@@ -93,11 +99,6 @@ describe("npm start refuses with a reason", () => {
     expect(output).toContain("--chunkservers: must be a whole number");
     expect(output).toContain("--colour: no such setting");
   });
-
-  it("one process and many at once", async () => {
-    const { code, output } = await refusal(await temporaryFolder(), await freePort(), ["--small", "--processes"]);
-    expect([code, output]).toEqual([1, expect.stringContaining("Choose one of them")]);
-  });
 });
 
 /** The command line shows the default cluster in the documented format. */
@@ -124,52 +125,65 @@ async function expectStatus({ origin, dataPath }: LocalCluster, token: string): 
   expect((await admin("events", "--limit", "5")).stdout.toString().trim().split("\n").length).toBe(5);
 }
 
-/** Stops the default cluster, of which no process and no pid file remains. */
-async function expectCleanStop(cluster: LocalCluster): Promise<void> {
-  const pids = await Promise.all(
-    ["master-1", "master-2", "master-3", "node-1", "node-2", "node-3", "node-4", "gateway-1"].map(cluster.pid),
-  );
-  expect(pids.every((pid) => pid !== undefined)).toBe(true);
+const roleNames = ["master-1", "master-2", "master-3", "node-1", "node-2", "node-3", "node-4", "gateway-1"];
+
+/** Stops a cluster, which has pid files of these names. No process and no pid file remains. */
+async function expectCleanStop(cluster: LocalCluster, names: readonly string[]): Promise<void> {
+  const pidFiles = async () =>
+    (await readdir(path.join(cluster.dataPath, "run"))).filter((name) => name.endsWith(".pid"));
+  expect((await pidFiles()).sort()).toEqual(names.map((name) => `${name}.pid`).sort());
+  const pids = await Promise.all(names.map(cluster.pid));
   expect(await cluster.stop()).toBe(0);
   for (const pid of pids) expect(() => process.kill(pid ?? 0, 0)).toThrow("ESRCH");
-  expect((await readdir(path.join(cluster.dataPath, "run"))).filter((name) => name.endsWith(".pid"))).toEqual([]);
+  expect(await pidFiles()).toEqual([]);
+  expect(cluster.output()).not.toMatch(/ ended | did not stop /);
+}
+
+/** Checks that the cluster has these files and no others, and adds a small and a large one to both. */
+async function expectFilesAndAddSome({ origin }: LocalCluster, files: Map<string, Buffer>): Promise<EdgeClient> {
+  const client = await signIn(origin);
+  const { entries } = await client.drive.listFolder({});
+  expect(entries.map(({ name }) => name).sort()).toEqual([...files.keys()].sort());
+  for (const { name, entryId } of entries)
+    expect(Buffer.from(await (await client.get(entryId)).arrayBuffer())).toEqual(files.get(name));
+  for (const bytes of [randomBytes(5), randomBytes(5_000_000)]) {
+    const name = `file ${files.size}`;
+    expect((await client.put(name, bytes)).status).toBe(201);
+    files.set(name, bytes);
+  }
+  return client;
+}
+
+/** Every role has figures of its own, although all share a process. */
+async function expectMetricsByRole(cluster: LocalCluster): Promise<void> {
+  const read = async (name: string) => (await fetch(`${await cluster.healthOrigin(name)}/metrics`)).text();
+  const masters = await Promise.all(roleNames.filter((name) => name.startsWith("master")).map(read));
+  expect(masters.filter((text) => /^holdfast_raft_is_leader 1$/m.test(text))).toHaveLength(1);
+  expect(masters.join("")).not.toContain("holdfast_chunkserver_");
+  expect(await read("node-1")).not.toContain("holdfast_raft_");
 }
 
 describe("npm start", () => {
-  it("offers a one-time set-up link when there is no account, and restarts a process a second after it died", async () => {
+  it("offers a one-time set-up link when there is no account", async () => {
     const cluster = await started({ isWithoutUser: true, flags: smallestCluster });
     expect(cluster.output()).toMatch(/link works once\): http:\/\/127\.0\.0\.1:\d+\/setup\?token=\S{20,}/);
-    const killed = await cluster.kill("node-1");
-    await waitFor("node-1 to be back", async () => ![undefined, killed].includes(await cluster.pid("node-1")));
-    expect(cluster.output()).toContain("node-1 ended (signal SIGKILL); starting it again in 1 s");
   });
 
-  it("refuses a second instance on the same data, shows its status, stops cleanly, and keeps everything over a restart", async () => {
+  it("refuses a second instance, shows its status, stops cleanly, and opens its data with and without --processes", async () => {
+    const files = new Map<string, Buffer>();
     const cluster = await started();
-    const second = await refusal(cluster.dataPath, await freePort());
+    const { dataPath } = cluster;
+    const second = await refusal(dataPath, await freePort());
     expect(second.code).toBe(1);
     expect(second.output).toContain("Holdfast is already running on");
-    const client = await signIn(cluster.origin);
-    const small = Buffer.from("hello");
-    const large = Buffer.alloc(9_000_000, "0123456789abcdef");
-    expect((await client.put("small.txt", small)).status).toBe(201);
-    expect((await client.put("large.bin", large)).status).toBe(201);
-    await expectStatus(cluster, client.token);
-    await expectCleanStop(cluster);
+    await expectStatus(cluster, (await expectFilesAndAddSome(cluster, files)).token);
+    await expectMetricsByRole(cluster);
+    await expectCleanStop(cluster, ["supervisor"]);
 
-    const startedAtMs = performance.now();
-    const again = await startLocalCluster({ dataPath: cluster.dataPath });
-    cleanups.push(() => again.stop());
-    console.log(`second start: ${Math.round(performance.now() - startedAtMs)} ms`);
-    const back = await signIn(again.origin);
-    const { entries } = await back.drive.listFolder({});
-    expect(entries.map((entry) => [entry.name, Number(entry.sizeBytes)])).toEqual([
-      ["large.bin", large.length],
-      ["small.txt", small.length],
-    ]);
-    for (const entry of entries) {
-      const bytes = Buffer.from(await (await back.get(entry.entryId)).arrayBuffer());
-      expect(bytes.equals(entry.name === "small.txt" ? small : large)).toBe(true);
-    }
+    const separate = await started({ dataPath, flags: separateProcesses });
+    await expectFilesAndAddSome(separate, files);
+    await expectCleanStop(separate, ["supervisor", ...roleNames]);
+
+    await expectFilesAndAddSome(await started({ dataPath }), files);
   });
 });

@@ -3,7 +3,7 @@ import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { afterAll, beforeAll, expect, inject, test } from "vitest";
 import { type EdgeClient, signIn } from "./edge-client.ts";
-import { type LocalCluster, smallestCluster, startLocalCluster } from "./local-cluster.ts";
+import { type LocalCluster, separateProcesses, smallestCluster, startLocalCluster } from "./local-cluster.ts";
 import { waitFor } from "./wait-for.ts";
 
 const testdata = path.resolve(import.meta.dirname, "../../../packages/thumbnails/testdata");
@@ -12,7 +12,7 @@ let cluster: LocalCluster;
 let ada: EdgeClient;
 let picture: Buffer;
 beforeAll(async () => {
-  cluster = await startLocalCluster({ flags: smallestCluster });
+  cluster = await startLocalCluster({ flags: [...smallestCluster, ...separateProcesses] });
   ada = await signIn(cluster.origin);
   picture = await readFile(path.join(testdata, "layers.psd"));
 });

@@ -7,7 +7,7 @@ import path from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { CommandLine } from "./command-line.ts";
 import { signIn, type EdgeClient } from "./edge-client.ts";
-import { type LocalCluster, smallestCluster, startLocalCluster, testUser } from "./local-cluster.ts";
+import { type LocalCluster, separateProcesses, smallestCluster, startLocalCluster, testUser } from "./local-cluster.ts";
 import { waitFor } from "./wait-for.ts";
 
 let cluster: LocalCluster;
@@ -16,7 +16,7 @@ let folder: string;
 let folderId: bigint;
 
 beforeAll(async () => {
-  cluster = await startLocalCluster({ flags: smallestCluster });
+  cluster = await startLocalCluster({ flags: [...smallestCluster, ...separateProcesses] });
   client = await signIn(cluster.origin);
   folder = await mkdtemp(path.join(tmpdir(), "holdfast-zip-"));
   const { entry } = await client.drive.createFolder({ requestId: randomBytes(16).toString("hex"), name: "trip" });

@@ -8,7 +8,7 @@ import { launchBrowser, openVisitor, signInByCookie } from "./browser.ts";
 const folder = path.resolve(process.argv[2] ?? path.join(import.meta.dirname, "../../../docs/images"));
 await mkdir(folder, { recursive: true });
 const cluster = await startLocalCluster({
-  flags: ["--name", "cellar", "--no-restart", "--chunk-size-bytes", "1048576"],
+  flags: ["--name", "cellar", "--processes", "--no-restart", "--chunk-size-bytes", "1048576"],
 });
 const browser = await launchBrowser({ isWhole: true });
 try {

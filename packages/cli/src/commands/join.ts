@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { decodeJoinToken, must } from "@holdfast/base";
+import { decodeJoinToken } from "@holdfast/base";
 import { defineCommand } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
 import { anyText, localFolder, oneOf } from "../values.ts";
@@ -42,8 +42,8 @@ export const join = defineCommand({
     const decoded = token === "" ? undefined : decodeJoinToken(token);
     if (decoded?.ok === false) throw new UsageError(`${decoded.error} Nothing was changed.`);
     // This process becomes the supervisor, so that signals reach it and no memory is spent on waiting for it.
-    const replaceProcess = must(process.execve?.bind(process), "Holdfast's servers run on POSIX systems");
-    replaceProcess(process.execPath, [process.execPath, supervisorScript, ...flags], {
+    const { replaceProcess } = await import("@holdfast/runtime/node");
+    replaceProcess(supervisorScript, flags, {
       ...process.env,
       HOLDFAST_JOIN: token,
       HOLDFAST_CALLER_DIRECTORY: process.cwd(),

@@ -10,9 +10,6 @@ import { anyText, localFolder } from "../values.ts";
 import path from "node:path";
 
 const chunkserverScript = path.resolve(import.meta.dirname, "../../../chunkserver/src/main.ts");
-/** The same flags as in packages/supervisor/src/process-maker.ts, which explains them. */
-const nodeFlags = ["--external-memory-accounted-in-global-limit", "--initial-heap-size=256"];
-const threadPoolSize = "8";
 /** npm and the launcher may each forward the same Ctrl+C, so a second signal only counts after this time. */
 const repeatedSignalMs = 2_000;
 
@@ -56,12 +53,12 @@ export const nodeStart = defineCommand({
   async run(given, { output }) {
     const { parameters, settings } = chunkserverCall(given);
     // Imported here so that other commands start faster.
-    const { isShownInTerminal, spawnWithSettings } = await import("@holdfast/runtime/node");
+    const { bulkOptions, isShownInTerminal, spawnWithSettings } = await import("@holdfast/runtime/node");
     const child = spawnWithSettings({
       program: process.execPath,
-      parameters: [...nodeFlags, chunkserverScript, ...parameters],
+      parameters: [...bulkOptions.nodeFlags, chunkserverScript, ...parameters],
       stdio: ["ignore", "ignore", "pipe"],
-      environment: { UV_THREADPOOL_SIZE: threadPoolSize },
+      environment: bulkOptions.environment,
       settings,
     });
     passOnSignals(child, isShownInTerminal() ? ["SIGINT", "SIGTERM", "SIGHUP"] : ["SIGINT", "SIGTERM"]);

@@ -78,10 +78,10 @@ WorkingDirectory=${escaped(service.directory)}
 Environment=${quoted(`PATH=${service.searchPath}`)}
 ExecStart=${command.map((word) => quoted(word).replaceAll("$", () => "$$")).join(" ")}
 UMask=0077
-# The first process stops the others in order, so that requests under way are finished.
+# Holdfast stops its roles in order, so that requests under way are finished.
 KillMode=mixed
 TimeoutStopSec=90
-# A process that the kernel kills for its memory is restarted alone.
+# Holdfast itself restarts a process that the kernel kills for its memory.
 OOMPolicy=continue
 Restart=on-failure
 RestartSec=5

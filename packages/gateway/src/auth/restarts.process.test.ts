@@ -7,12 +7,7 @@ import { SecurityService, SessionService } from "@holdfast/proto/drive/v1/drive"
 import { TOTP } from "otpauth";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { CommandLine } from "../../../../tests/conformance/src/command-line.ts";
-import {
-  type LocalCluster,
-  oneProcess,
-  startLocalCluster,
-  testUser,
-} from "../../../../tests/conformance/src/local-cluster.ts";
+import { type LocalCluster, startLocalCluster, testUser } from "../../../../tests/conformance/src/local-cluster.ts";
 
 let dataPath: string;
 let cluster: LocalCluster;
@@ -26,14 +21,14 @@ const signIn = (password: string = testUser.password) =>
 
 async function restart(...flags: string[]): Promise<void> {
   await cluster.stop();
-  cluster = await startLocalCluster({ dataPath, flags: [...oneProcess, ...flags] });
+  cluster = await startLocalCluster({ dataPath, flags: ["--small", ...flags] });
 }
 
 beforeAll(async () => {
   dataPath = await mkdtemp(path.join(tmpdir(), "holdfast-restarts-"));
   cluster = await startLocalCluster({
     dataPath,
-    flags: [...oneProcess, "--recover-account", "nobody@example.org"],
+    flags: ["--small", "--recover-account", "nobody@example.org"],
   });
   const options = { headers: { Authorization: `Bearer ${(await signIn()).token}` } };
   const security = createClient(SecurityService, transport());

@@ -11,6 +11,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { CommandLine } from "../../../../tests/conformance/src/command-line.ts";
 import {
   type LocalCluster,
+  separateProcesses,
   smallestCluster,
   startLocalCluster,
 } from "../../../../tests/conformance/src/local-cluster.ts";
@@ -57,7 +58,10 @@ beforeAll(async () => {
   const mail = ["--smtp-host", "localhost", "--smtp-port", String(mailServer.port), "--smtp-user", "files@example.org"];
   const mailFiles = ["--smtp-password-file", "mail.password", "--smtp-authority-file", "mail.crt"];
   const paths = mailFiles.map((word) => (word.startsWith("--") ? word : path.join(folder, word)));
-  cluster = await startLocalCluster({ flags: [...smallestCluster, ...mail, ...paths], isWithoutUser: true });
+  cluster = await startLocalCluster({
+    flags: [...smallestCluster, ...separateProcesses, ...mail, ...paths],
+    isWithoutUser: true,
+  });
 });
 afterAll(async () => {
   await cluster.destroy();

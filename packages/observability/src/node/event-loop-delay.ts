@@ -9,6 +9,10 @@ const intervalMs = 1000;
  */
 const resolutionMs = 50;
 
+/** All roles of a process share its event loop, and so one monitor. */
+const observers = new Set<(delayMs: number) => void>();
+let stopMonitor = (): void => undefined;
+
 /**
  * Measures the longest delay of the event loop in each second, which shows whether something blocks the process.
  * Returns a function that stops it.
@@ -16,13 +20,23 @@ const resolutionMs = 50;
 export function measureEventLoopDelay(metrics: Metrics): () => void {
   const delays = durationHistogram(metrics, {
     name: "holdfast_process_event_loop_delay_seconds",
-    help: "Longest delay of the event loop in each second, too low by up to 50 ms",
+    help: "Longest delay of the event loop in each second, too low by up to 50 ms; equal for all roles of one process",
   });
+  const observe = (delayMs: number): void => delays.observe(delayMs);
+  if (observers.size === 0) stopMonitor = startMonitor();
+  observers.add(observe);
+  return () => {
+    if (observers.delete(observe) && observers.size === 0) stopMonitor();
+  };
+}
+
+function startMonitor(): () => void {
   const monitor = monitorEventLoopDelay({ resolution: resolutionMs });
   monitor.enable();
   const timer = setInterval(() => {
     // In nanoseconds; includes the interval of the monitor's own timer.
-    delays.observe(Math.max(0, monitor.max / 1e6 - resolutionMs));
+    const delayMs = Math.max(0, monitor.max / 1e6 - resolutionMs);
+    for (const observe of observers) observe(delayMs);
     monitor.reset();
   }, intervalMs);
   timer.unref();

@@ -34,7 +34,6 @@ export async function startHealthServer(options: HealthServerOptions): Promise<H
       response.destroy();
     });
   });
-  const stopMeasuring = measureEventLoopDelay(options.metrics);
   const split = options.address.lastIndexOf(":");
   const host = options.address.slice(0, split);
   const port = Number(options.address.slice(split + 1));
@@ -46,6 +45,7 @@ export async function startHealthServer(options: HealthServerOptions): Promise<H
     });
     server.listen(port, host, resolve);
   });
+  const stopMeasuring = measureEventLoopDelay(options.metrics);
   // True for every TCP server that listens.
   const bound = server.address() as AddressInfo;
   return {

@@ -1,6 +1,7 @@
+import { closeSync, openSync, writeSync } from "node:fs";
 import type { Clock } from "@holdfast/runtime";
 import type { LogFields, Logger } from "../logger.ts";
-import { openLogOutput } from "./log-output.ts";
+import { LogOutput, openLogOutput } from "./log-output.ts";
 
 const levels = ["debug", "info", "warn", "error"] as const;
 export type LogLevel = (typeof levels)[number];
@@ -43,7 +44,27 @@ function standardErrorWriter({ clock, fields }: JsonLoggerOptions): (line: strin
   return (line) => output.write(line);
 }
 
-function lineOf(clock: Clock, level: LogLevel, event: string, fields: LogFields): string {
+/**
+ * Appends a logger's lines to a file, which stays open until this is disposed; later lines are dropped. Never throws: lines
+ * that can't be written are counted in the next one that can.
+ */
+export function openLogFile(file: string): Disposable & { readonly write: (line: string) => void } {
+  let descriptor: number | undefined;
+  let isClosed = false;
+  const output = new LogOutput(
+    (bytes) => writeSync((descriptor ??= openSync(file, "a")), bytes),
+    (lineCount) => lineOf({ wallMs: Date.now }, "warn", "log.lines_lost", { lineCount }),
+  );
+  return {
+    write: (line) => (isClosed ? undefined : output.write(line)),
+    [Symbol.dispose]: () => {
+      if (!isClosed && descriptor !== undefined) closeSync(descriptor);
+      isClosed = true;
+    },
+  };
+}
+
+function lineOf(clock: Pick<Clock, "wallMs">, level: LogLevel, event: string, fields: LogFields): string {
   const time = new Date(clock.wallMs()).toISOString();
   return `${JSON.stringify({ time, level, event, ...fields })}\n`;
 }

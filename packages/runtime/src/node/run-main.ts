@@ -28,7 +28,8 @@ export interface MainProgram<T extends SettingsTable, L extends MainLogger> {
   /**
    * Starts the process. If it throws a `HoldfastError`, the process ends with its message and exit code 1, or 2 if a
    * restart would not help: a setting or a file is wrong or of a newer version (`invalidArgument`), or the data belong
-   * to another cluster (`wrongCluster`) or are lost (`dataLoss`).
+   * to another cluster (`wrongCluster`) or are lost (`dataLoss`). A start that fails leaves nothing open, because the
+   * supervisor may repeat it in the same process.
    */
   readonly start: (values: SettingsOf<T>, logger: L) => Promise<RunningProcess>;
   /** Data folders of this process. Permissions of other users are removed from them. */
@@ -80,32 +81,56 @@ export async function runMain<T extends SettingsTable, L extends MainLogger>(
   }
   const logger = program.createLogger(parsed.values);
   endOnUncaught(logger);
-  logger.info("process.starting", { ...program.settings.printable(parsed.values), pid: process.pid });
-  for (const folder of program.ownFolders?.(parsed.values) ?? []) {
-    const reason = await closeToOthers(folder);
-    if (reason !== undefined) logger.error("process.folder_open_to_others", { folder, reason });
-  }
-  const stopWanted = stopSignal(logger, environment);
   try {
-    const starting = program.start(parsed.values, logger);
+    await runProgram(program, parsed.values, { logger, stopWanted: stopSignal(logger, environment) });
+    process.exit(0);
+  } catch (error) {
+    process.stderr.write(`${program.name} failed: ${error instanceof Error ? error.message : String(error)}\n`);
+    process.exit(isLasting(error) ? exitLasting : 1);
+  }
+}
+
+export interface ProgramRun<L extends MainLogger> {
+  readonly logger: L;
+  readonly stopWanted: Promise<void>;
+  /** Called when it has started, with a function that stops it in time. After a failure only the caller can stop it. */
+  readonly onStarted?: (stop: () => Promise<void>) => void;
+}
+
+/**
+ * Runs a program until it has stopped, and logs each step. A start that still waits for others when it has to stop is
+ * left behind after a while. Errors: those of its start and its stop, and the one with which it gives up.
+ */
+export async function runProgram<T extends SettingsTable, L extends MainLogger>(
+  program: MainProgram<T, L>,
+  values: SettingsOf<T>,
+  { logger, stopWanted, onStarted }: ProgramRun<L>,
+): Promise<void> {
+  logger.info("process.starting", { ...program.settings.printable(values), pid: process.pid });
+  try {
+    for (const folder of program.ownFolders?.(values) ?? []) {
+      const reason = await closeToOthers(folder);
+      if (reason !== undefined) logger.error("process.folder_open_to_others", { folder, reason });
+    }
+    const starting = program.start(values, logger);
     const running = await Promise.race([starting, stopWanted.then(() => startedInTime(starting))]);
     if (running === undefined) {
-      logger.info("process.stopped_while_starting", { name: program.name });
-      process.exit(0);
+      starting.then((late) => late.stop()).catch((error: unknown) => logger.error("process.failed", describe(error)));
+      return logger.info("process.stopped_while_starting", { name: program.name });
     }
-    const pidFile = program.pidFile?.(parsed.values);
+    const stop = (): Promise<void> => stopInTime(running, program.stopTimeoutMs ?? 15_000);
+    onStarted?.(stop);
+    const pidFile = program.pidFile?.(values);
     if (pidFile !== undefined) await writeFile(pidFile, `${process.pid}\n`);
     logger.info("process.started", { name: program.name });
     // Node keeps compiled code only at a clean exit, but it is the start after a crash that has to be quick.
     flushCompileCache();
     await Promise.race([stopWanted, ...(running.failed === undefined ? [] : [running.failed])]);
-    await stopInTime(running, program.stopTimeoutMs ?? 15_000);
+    await stop();
     logger.info("process.stopped", { name: program.name });
-    process.exit(0);
   } catch (error) {
     logger.error("process.failed", describe(error));
-    process.stderr.write(`${program.name} failed: ${error instanceof Error ? error.message : String(error)}\n`);
-    process.exit(isLasting(error) ? exitLasting : 1);
+    throw error;
   }
 }
 

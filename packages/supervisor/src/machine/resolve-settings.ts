@@ -18,13 +18,15 @@ export interface GivenSettings {
 /** The cluster that a small machine begins with, and the share of a machine that joins. */
 export const smallShape = { masters: "1", chunkservers: 1 } as const;
 
+/** Whether this machine, or its container, has less than 2 GB. */
+export function hasLittleMemory(): boolean {
+  return Math.min(totalmem(), process.constrainedMemory() || Infinity) < smallBelowBytes;
+}
+
 /** Fills in what was not given from this machine's memory, network and earlier starts. Changes nothing. */
 export async function resolveSettings({ values, given }: GivenSettings, dataPath: string): Promise<ClusterSettings> {
   const state = await readMachineState(dataPath);
-  if (values.processes && given.small === true)
-    throw new HoldfastError("invalidArgument", "--small is one process and --processes is many. Choose one of them.");
-  const hasLittleMemory = Math.min(totalmem(), process.constrainedMemory() || Infinity) < smallBelowBytes;
-  const small = given.small ?? (hasLittleMemory && !values.processes);
+  const small = given.small ?? (hasLittleMemory() && !values.processes);
   const isNew = !["holdfast.json", "node-2"].some((name) => existsSync(path.join(dataPath, name)));
   const { masters } = await readKnownAddresses(dataPath, values.moved);
   const others = masters.filter(({ id }) => state?.masterIds.includes(id) !== true).map(({ address }) => address);

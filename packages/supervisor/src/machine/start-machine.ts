@@ -9,6 +9,7 @@ import { Backups } from "../backups/backups.ts";
 import { RecoveryRecordStore } from "../backups/recovery-records.ts";
 import { Crashes, wholeCrash } from "../crashes.ts";
 import type { DataDirectory } from "../data-directory.ts";
+import { restartReasonOf } from "../launcher.ts";
 import { ensurePageBuilt } from "../page-build.ts";
 import { portNamesOf } from "../plan.ts";
 import { openPortRegistry } from "../port-registry.ts";
@@ -23,6 +24,7 @@ import { openLeaderLink } from "../leader-link.ts";
 import { PendingMoves, readKnownAddresses, readMachineState, withPreset, type MachineState } from "./machine-file.ts";
 import { openNodes, serveLocalNodes } from "./nodes.ts";
 import { Reporter, type ReporterOptions } from "./reporter.ts";
+import { hasLittleMemory } from "./resolve-settings.ts";
 import { Roles, type FixedShape } from "./roles.ts";
 
 export interface ClusterOptions {
@@ -45,7 +47,7 @@ export interface RunningMachine {
   readonly processes: () => readonly Supervised[];
 }
 
-const smallUploadsHeldBytes = 64 << 20;
+const littleMemoryUploadsHeldBytes = 64 << 20;
 
 /** Starts what this machine ran last, and follows the leader from then on. `cleanup` stops it, the gateway first. */
 export async function startMachine(
@@ -83,14 +85,14 @@ export async function startMachine(
   await portRegistry.take(state.masterIds.flatMap((id) => portNamesOf(`master-${id}`)));
   const supervisorAddress = state.isFirst ? `127.0.0.1:${(await portRegistry.take(["supervisor"]))["supervisor"]}` : "";
   const fixed = { ...shapeOf(settings, data, state, callerDirectory), pagePath, supervisorAddress };
-  const crashes = crashesAtStart(data);
+  const crashes = crashesAtStart(data, options);
   const make = createProcessMaker({
     root,
     data,
     report,
     onCrash: (crash) => crashes.note(crash, performance.now()),
     isRestarted: !settings.noRestart,
-    isEmbedded: settings.small,
+    isEmbedded: !settings.processes,
     settings: options.environment,
     ending: options.signal,
   });
@@ -122,9 +124,9 @@ export async function startMachine(
   };
 }
 
-function crashesAtStart({ hasCrashed }: DataDirectory): Crashes {
+function crashesAtStart({ hasCrashed }: DataDirectory, { environment }: ClusterOptions): Crashes {
   const crashes = new Crashes(Date.now());
-  if (hasCrashed) crashes.note(wholeCrash, performance.now());
+  if (hasCrashed) crashes.note(wholeCrash(restartReasonOf(environment)), performance.now());
   return crashes;
 }
 
@@ -225,7 +227,7 @@ function shapeOf(
     replication: settings.chunkservers === 1 ? 1 : settings.replication,
     gatewayFlags: [
       ...gatewayFlags(settings, callerDirectory),
-      ...(settings.small ? ["--uploads-held-bytes", String(smallUploadsHeldBytes)] : []),
+      ...(hasLittleMemory() ? ["--uploads-held-bytes", String(littleMemoryUploadsHeldBytes)] : []),
     ],
     authority: {
       keyFile: path.join(data.path, "authority.pem"),

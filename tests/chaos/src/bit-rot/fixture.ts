@@ -40,7 +40,7 @@ const timeoutMs = 120_000;
 export async function prepareFixture(dataPath: string, shape: Shape, seed: number): Promise<Fixture> {
   let token = "";
   const run = async <T>(flags: readonly string[], work: (cluster: RunningCluster) => Promise<T>): Promise<T> => {
-    await using cluster = await RunningCluster.start(dataPath, shape, ["--small", ...flags]);
+    await using cluster = await RunningCluster.start(dataPath, shape, flags);
     cluster.token = token;
     await waitFor("a start", () => cluster.isReady || cluster.hasEnded, timeoutMs);
     if (!cluster.isReady) throw new Error(`An undamaged cluster did not start:\n${cluster.output}`);

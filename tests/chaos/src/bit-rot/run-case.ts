@@ -1,6 +1,6 @@
 import { cp, readFile, rm, stat } from "node:fs/promises";
 import path from "node:path";
-import { CommandLine } from "@holdfast/tests-conformance";
+import { CommandLine, separateProcesses } from "@holdfast/tests-conformance";
 import { SeededChance } from "../workload/seeded-chance.ts";
 import type { SweepCase } from "./cases.ts";
 import { chooseFiles, damageFile } from "./damage.ts";
@@ -100,14 +100,14 @@ async function startAndExamine(
   requireRepaired: () => Promise<void>,
 ): Promise<Finding & { readonly output: string }> {
   if (kind.needsHttps === true) {
-    await using cluster = await RunningCluster.start(dataPath, shape, ["--small", ...httpsFlags]);
+    await using cluster = await RunningCluster.start(dataPath, shape, httpsFlags);
     const finding = await examineStart(cluster);
     if (finding.kind !== "sound") return { ...finding, output: cluster.output };
   }
   const isFirstMasterLeading = shape.masterCount > 1 && damagedPaths.every((file) => file.startsWith("master-1/"));
   // One process starts faster than seven, but its masters can't be paused one by one.
   await using cluster = await RunningCluster.start(dataPath, shape, [
-    ...(isFirstMasterLeading ? [] : ["--small"]),
+    ...(isFirstMasterLeading ? separateProcesses : []),
     ...flags,
   ]);
   cluster.token = fixture.token;

@@ -1,10 +1,15 @@
-import { readFile } from "node:fs/promises";
-import path from "node:path";
 import { type Client, createClient } from "@connectrpc/connect";
 import { createConnectTransport } from "@connectrpc/connect-node";
 import { AdminService, DriveService } from "@holdfast/proto/drive/v1/drive";
 import { OverviewService } from "@holdfast/proto/machines/v1/machines";
-import { freePort, readMetric, runSupervisor, type StartedSupervisor } from "@holdfast/tests-conformance";
+import {
+  freePort,
+  readHealthOrigin,
+  readMetric,
+  readPid,
+  runSupervisor,
+  type StartedSupervisor,
+} from "@holdfast/tests-conformance";
 import type { Shape } from "./cases.ts";
 
 /** Flags for a start that uses the site authority. */
@@ -85,7 +90,9 @@ export class RunningCluster {
     const unready: string[] = [];
     for (const name of [...this.#namesOf("master"), ...this.#namesOf("node")]) {
       const signal = AbortSignal.timeout(requestTimeoutMs);
-      const answer = await fetch(`${await this.#healthOrigin(name)}/readyz`, { signal }).catch(() => undefined);
+      const answer = await fetch(`${await readHealthOrigin(this.dataPath, name)}/readyz`, { signal }).catch(
+        () => undefined,
+      );
       if (answer?.ok !== true) unready.push(name);
     }
     return unready;
@@ -93,7 +100,7 @@ export class RunningCluster {
 
   /** A gauge of a master's Raft node, such as "is_leader"; 0 if the master does not answer. */
   async raftGauge(master: string, gauge: string): Promise<number> {
-    return readMetric(`${await this.#healthOrigin(master)}/metrics`, `holdfast_raft_${gauge}`);
+    return readMetric(`${await readHealthOrigin(this.dataPath, master)}/metrics`, `holdfast_raft_${gauge}`);
   }
 
   /** The first master that says that it leads, apart from `ignored`. */
@@ -105,8 +112,8 @@ export class RunningCluster {
 
   /** Only with a process for every role. Throws if the process does not run. */
   async pidOf(name: string): Promise<number> {
-    const pid = Number(await readFile(path.join(this.dataPath, "run", `${name}.pid`), "utf8"));
-    if (pid > 1) return pid;
+    const pid = await readPid(this.dataPath, name);
+    if (pid !== undefined) return pid;
     throw new Error(`${name} has no process id yet`);
   }
 
@@ -118,10 +125,5 @@ export class RunningCluster {
 
   #namesOf(role: "master" | "node"): readonly string[] {
     return Array.from({ length: this.shape.masterCount }, (_, position) => `${role}-${position + 1}`);
-  }
-
-  async #healthOrigin(name: string): Promise<string> {
-    const ports = JSON.parse(await readFile(path.join(this.dataPath, "run/ports.json"), "utf8"));
-    return `http://127.0.0.1:${ports[`${name}-health`]}`;
   }
 }

@@ -1,4 +1,5 @@
 import path from "node:path";
+import { bulkOptions } from "../../../../packages/runtime/src/node/bulk-options.ts";
 import type { Endpoint, ProcessPlan } from "./cluster-driver.ts";
 
 /** The initial account. */
@@ -45,9 +46,6 @@ export function joinSecretFileOf(shape: ClusterShape): string {
   return path.join(shape.basePath, "run", "join.secret");
 }
 
-/** The same flags as in packages/supervisor/src/process-maker.ts, which explains them. */
-const bulkNodeFlags = ["--external-memory-accounted-in-global-limit", "--initial-heap-size=256"];
-
 /** Returns how to start a process. `endpointOf` returns the addresses of the others. */
 export function planProcess(shape: ClusterShape, name: string, endpointOf: (name: string) => Endpoint): ProcessPlan {
   const role = roleOf(name);
@@ -63,7 +61,7 @@ export function planProcess(shape: ClusterShape, name: string, endpointOf: (name
   return {
     name,
     command: [
-      ...(role === "master" ? [] : bulkNodeFlags),
+      ...(role === "master" ? [] : bulkOptions.nodeFlags),
       ...preload,
       `packages/${script}/src/main.ts`,
       ...parameters(shape, name, endpointOf),
@@ -73,7 +71,7 @@ export function planProcess(shape: ClusterShape, name: string, endpointOf: (name
     environment: {
       CHAOS_CLOCK_FILE: clockFileOf(shape, name),
       ...(shape.planted.length === 0 ? {} : { CHAOS_PLANTED: shape.planted.join(",") }),
-      ...(role === "node" ? { UV_THREADPOOL_SIZE: "8" } : {}),
+      ...(role === "master" ? {} : bulkOptions.environment),
       ...(role === "gateway"
         ? { DFS_DEFAULT_USER_EMAIL: chaosUser.email, DFS_DEFAULT_USER_PASSWORD: chaosUser.password }
         : {}),

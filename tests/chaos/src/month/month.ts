@@ -31,12 +31,14 @@ const days: readonly Day[] = [
 
 /**
  * An administrator's first month, by the lines of docs/operations. After each day every acknowledged file is compared.
- * The short form has fewer days, on small machines. Needs root; throws at the first thing that is wrong.
+ * The short form has fewer days, on machines with `--small --processes`. Needs root; throws at the first thing that is wrong.
  */
 export async function runMonth(form: "short" | "whole", report: (line: string) => void): Promise<void> {
   await using cleanup = new AsyncDisposableStack();
   const site = await Site.create(cleanup);
-  for (const host of Object.values(site.hosts)) host.environment = { HOLDFAST_SMALL: String(form === "short") };
+  const isShort = String(form === "short");
+  for (const host of Object.values(site.hosts))
+    host.environment = { HOLDFAST_SMALL: isShort, HOLDFAST_PROCESSES: isShort };
   for (const { title, run, isSeamless } of days.filter((day) => form === "whole" || day.isInShortForm === true)) {
     const startedAtMs = performance.now();
     try {

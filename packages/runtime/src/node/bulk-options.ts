@@ -1,0 +1,32 @@
+import { must } from "@holdfast/base";
+import options from "./bulk-options.json" with { type: "json" };
+
+/**
+ * How to start a process that moves file data. It is JSON because `tools/launch.mjs` reads it too.
+ *
+ * - File data is in buffers outside of V8's heap. By default V8 runs a full garbage collection after every few MB of them,
+ *   which took a third of a chunkserver's CPU time. With the flags the buffers count towards a heap of this size (MiB) and
+ *   are freed by cheap minor collections.
+ * - Disk operations use Node's thread pool. A master's log must not wait there behind the syncs of chunks.
+ */
+export const bulkOptions: {
+  readonly nodeFlags: readonly string[];
+  readonly environment: Readonly<Record<string, string>>;
+} = options;
+
+/**
+ * Replaces this process by one that runs `script` with `bulkOptions`. The process id stays. Variables that are set already
+ * are kept.
+ */
+export function replaceProcess(script: string, parameters: readonly string[], environment: NodeJS.ProcessEnv): never {
+  const execve = must(process.execve?.bind(process), "Holdfast's servers run on POSIX systems");
+  const command = [process.execPath, ...bulkOptions.nodeFlags, ...process.execArgv, script, ...parameters];
+  return execve(process.execPath, command, { ...bulkOptions.environment, ...environment });
+}
+
+/** Starts this program anew unless it has `bulkOptions`, which Node reads only at its start. Call it before anything else. */
+export function ensureBulkOptions(): void {
+  if (bulkOptions.nodeFlags.every((flag) => process.execArgv.includes(flag))) return;
+  const [, script = "", ...parameters] = process.argv;
+  replaceProcess(script, parameters, process.env);
+}
