@@ -1,3 +1,5 @@
+import { existsSync } from "node:fs";
+import path from "node:path";
 import { parseArgs } from "node:util";
 import { measureAppPasswords } from "./accounts/app-passwords.ts";
 import { measureMetadataSize } from "./versus/metadata-size.ts";
@@ -12,12 +14,12 @@ import { measureTransfer } from "./files/transfer.ts";
 import type { Measurement } from "./measurement.ts";
 import { printReport } from "./report.ts";
 import { separateProcesses, startLocalCluster } from "@holdfast/tests-conformance";
-import { measureVersus } from "./versus/versus.ts";
+import { measureVersus, type VersusOptions } from "./versus/versus.ts";
 
 /** Each benchmark runs on a new cluster, so that one does not fill the caches for another. */
 const benches: Readonly<Record<string, (options: BenchOptions) => Promise<readonly Measurement[]>>> = {
-  versus: (options) =>
-    measureVersus({ ...options, against: values.against, weed: values.weed, pattern: new RegExp(values.workloads) }),
+  // It prints tables of its own.
+  versus: () => measureVersus(versusOptions()).then(() => []),
   "metadata-size": ({ files }) => measureMetadataSize(values.against, files),
   transfer: (options) => withCluster((cluster) => measureTransfer(cluster, options.gibibytes)),
   "small-files": (options) => withCluster((cluster) => measureSmallFiles(cluster, options.files)),
@@ -73,12 +75,39 @@ async function withCluster<T>(
   }
 }
 
+function versusOptions(): VersusOptions {
+  const absolute = (file: string): string => path.resolve(process.env["INIT_CWD"] ?? "", file);
+  const existing = (file: string): string =>
+    existsSync(absolute(file)) ? absolute(file) : refuse(`there is no ${file}`);
+  if (values.chart !== undefined) {
+    existing(path.dirname(values.chart));
+    if ((values.weed ?? values.minio) === undefined) refuse("--chart needs --weed or --minio");
+  }
+  return {
+    against: values.against.map(existing),
+    weed: values.weed && existing(values.weed),
+    minio: values.minio && existing(values.minio),
+    pattern: new RegExp(values.workloads),
+    runCount: Math.ceil(numberOf(values.runs, "runs")),
+    scale: numberOf(values.scale, "scale"),
+    hasProcesses: values.processes,
+    hasHosts: values.hosts,
+    chartFile: values.chart && absolute(values.chart),
+  };
+}
+
 const usage = `npm run bench -- [BENCH ...] [options]
 Whole-system figures, each on a cluster of its own. Without a name all but "scale" run (about 10 minutes).
 Benches: ${Object.keys(benches).join(", ")}
   --against PATH      another checkout, installed, that "versus" and "metadata-size" compare with this one; may be repeated
-  --weed PATH         the program of SeaweedFS, for "versus"
-  --workloads REGEX   only these workloads of "versus", such as "16 KiB|listings"
+  --weed PATH, --minio PATH
+                      the programs of SeaweedFS and MinIO, for "versus"; MinIO also needs curl
+  --workloads REGEX   only these rows of "versus", such as "16 KiB down|lookups|at rest"
+  --runs N            "versus" gives the medians of so many runs, each with new stores (1)
+  --processes         "versus" starts Holdfast with a process for each role
+  --hosts             "versus" starts Holdfast on hosts in network namespaces, with the gateway away from masters and replicas; needs root
+  --chart FILE        "versus" writes its comparison with the peers as an SVG
+  --scale N           "versus" multiplies times and sizes by this, such as 0.1 to try it out (1)
   --gib N             size of the file of "transfer" (1)
   --files N           files of each kind of "small-files" (3000)
   --entries N         entries of "search" (1000000)
@@ -128,6 +157,12 @@ function parseWords() {
       against: { type: "string", multiple: true, default: [] },
       workloads: { type: "string", default: "" },
       weed: { type: "string" },
+      minio: { type: "string" },
+      runs: { type: "string", default: "1" },
+      processes: { type: "boolean", default: false },
+      hosts: { type: "boolean", default: false },
+      chart: { type: "string" },
+      scale: { type: "string", default: "1" },
       gib: { type: "string", default: "1" },
       files: { type: "string", default: "3000" },
       entries: { type: "string", default: "1000000" },
@@ -178,5 +213,5 @@ for (const name of chosen.length > 0 ? chosen : Object.keys(benches).filter((nam
   console.log(`measuring ${name} ...`);
   measurements.push(...((await benches[name]?.(options)) ?? []));
 }
-printReport(measurements);
+if (measurements.length > 0) printReport(measurements);
 process.exit();

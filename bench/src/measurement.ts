@@ -1,5 +1,6 @@
 import { readFile } from "node:fs/promises";
 import type { LocalCluster } from "@holdfast/tests-conformance";
+import { cpuMsOf } from "./process-tree.ts";
 
 export interface Measurement {
   readonly what: string;
@@ -31,17 +32,9 @@ export async function measureMemory(cluster: LocalCluster, when: string): Promis
   return measurements;
 }
 
+/** Processor time that all processes of the cluster have used so far. */
 export async function cpuSeconds(cluster: LocalCluster): Promise<number> {
-  return cpuSecondsOf(await Promise.all(names.map((name) => cluster.pid(name))));
-}
-
-/** Processor time that the processes have used so far. */
-export async function cpuSecondsOf(pids: readonly (number | undefined)[]): Promise<number> {
-  let ticks = 0;
-  for (const pid of pids) {
-    const stat = pid === undefined ? "" : await readFile(`/proc/${pid}/stat`, "utf8").catch(() => "");
-    const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
-    ticks += Number(fields[11] ?? 0) + Number(fields[12] ?? 0);
-  }
-  return ticks / 100;
+  const pid = await cluster.pid("supervisor");
+  if (pid === undefined) throw new Error("the cluster has ended");
+  return cpuMsOf([pid]) / 1000;
 }

@@ -5,8 +5,8 @@ import path from "node:path";
 import type { KeyValueChange } from "@holdfast/runtime";
 import { openLevelStore } from "@holdfast/runtime/node";
 import type { Measurement } from "../measurement.ts";
-import { concurrently } from "../files/small-files.ts";
-import { buildsOf, startHoldfast } from "./stores.ts";
+import { Connection } from "./connection.ts";
+import { buildOf, startHoldfast, thisBuild } from "./holdfast.ts";
 
 /**
  * Outcomes of requests, digests of nodes, event log and ledgers stop growing (docs/reference/formats/projections.md).
@@ -19,14 +19,17 @@ export async function measureMetadataSize(
   fileCount: number,
 ): Promise<readonly Measurement[]> {
   const measurements: Measurement[] = [];
-  for (const { name, checkout } of buildsOf(against)) {
+  for (const build of [thisBuild, ...against.map(buildOf)]) {
     await using folder = await mkdtempDisposable(path.join(tmpdir(), "holdfast-metadata-"));
     await using running = new AsyncDisposableStack();
-    const cluster = await startHoldfast(name, checkout, folder.path, running);
-    await concurrently(
-      fileCount,
-      async (number) => void (await cluster.put(`file-${number}.jpg`, randomBytes(16_384))),
-    );
+    const layout = { hasProcesses: false, hasHosts: false };
+    const cluster = await startHoldfast(build, layout, { folder: folder.path, cleanup: running });
+    let number = 0;
+    const runClient = async (): Promise<void> => {
+      using connection = await Connection.open(cluster.origin);
+      while (number < fileCount) await cluster.upload(connection, "", `file-${number++}.jpg`, [randomBytes(16_384)]);
+    };
+    await Promise.all(Array.from({ length: 16 }, runClient));
     await running.disposeAsync();
     const store = await openLevelStore(path.join(folder.path, "data/master-1/projections"));
     const rows: KeyValueChange[] = [];
@@ -34,7 +37,7 @@ export async function measureMetadataSize(
     await store.close();
     const plainBytes = rows.reduce((sum, { key, value }) => sum + key.length + (value?.length ?? 0), 0);
     measurements.push({
-      what: `metadata of a file: ${name}`,
+      what: `metadata of a file: ${build.name}`,
       value: Math.round((await bytesOnDisk(rows, path.join(folder.path, "rows"))) / fileCount),
       unit: "bytes",
       detail: `${(rows.length / fileCount).toFixed(2)} rows; ${Math.round(plainBytes / fileCount)} bytes before compression`,

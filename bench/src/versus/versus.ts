@@ -1,160 +1,142 @@
-import { execFileSync } from "node:child_process";
-import { randomBytes } from "node:crypto";
-import { mkdtemp, rm } from "node:fs/promises";
+import { rmSync } from "node:fs";
+import { mkdtemp, rm, statfs, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { percentile } from "@holdfast/tests-conformance";
-import type { Measurement } from "../measurement.ts";
-import { makeTree } from "../files/real-input.ts";
-import { buildsOf, startHoldfast, startSeaweed, type Store } from "./stores.ts";
+import { describeMachine } from "../report.ts";
+import { drawChart } from "./chart.ts";
+import { type Build, buildOf, type Layout, startHoldfast, thisBuild } from "./holdfast.ts";
+import { startMinio, startSeaweed } from "./peers.ts";
+import { costs, type Measure, namesOf, rateOf, rowsOf } from "./results.ts";
+import type { Place, Store } from "./store.ts";
+import { conditions, detailTable, headlines, summaryTable, whereBehind } from "./tables.ts";
+import { runByTurns, type StoreRun } from "./turns.ts";
+import { type Workload, workloads } from "./workloads.ts";
 
-export interface VersusOptions {
+export interface VersusOptions extends Layout {
   /** Other checkouts, with their packages installed. */
   readonly against: readonly string[];
-  /** The program of SeaweedFS. */
+  /** The programs of SeaweedFS and MinIO. */
   readonly weed: string | undefined;
-  /** Only the workloads whose names match. */
+  readonly minio: string | undefined;
+  /** Only the rows whose names match. */
   readonly pattern: RegExp;
-  readonly treeFiles: number;
-  readonly gibibytes: number;
+  readonly runCount: number;
+  /** See `workloads`. */
+  readonly scale: number;
+  /** Where the chart of the comparison with the peers is written. */
+  readonly chartFile: string | undefined;
 }
 
-interface Workload {
-  readonly what: string;
-  readonly unit: "files" | "folders" | "pages" | "MB";
-  readonly roundCount: number;
-  /** Each client repeats its operation for so long in a round; 0 = once. */
-  readonly roundMs: number;
-  readonly unitsPerOperation: number;
-  readonly clientCount: number;
-  /** Undefined if the store can't do it. */
-  readonly operation: (store: Store) => ((name: string) => Promise<unknown>) | undefined;
+/** This build and the stores that take turns with it. */
+interface Comparison {
+  readonly others: readonly ((place: Place) => Promise<Store>)[];
+  readonly isWithPeers: boolean;
+  readonly workloads: readonly Workload[];
+  readonly measures: readonly Measure[];
+  readonly runs: (readonly StoreRun[])[];
 }
 
-const mebibyte = 2 ** 20;
+/** What one store has written at the end of a run, with a margin. */
+const storeBytesMax = 8e9;
 
-/** Gives this build, other builds and SeaweedFS the same work by turns. Each figure is the median of the rounds. */
-export async function measureVersus(options: VersusOptions): Promise<readonly Measurement[]> {
+/**
+ * Gives this build and other stores the same work by turns, and prints the results as Markdown.
+ *
+ * The peers take turns with this build, and then each other build does, on new clusters. They don't all run at once,
+ * because what a store takes of the processor while it waits must not favour us: 4a71fd04 takes a sixth of a core, which
+ * would hurt a peer that uses all cores more than a build that uses one.
+ */
+export async function measureVersus(options: VersusOptions): Promise<void> {
   await using cleanup = new AsyncDisposableStack();
   const folder = await mkdtemp(path.join(tmpdir(), "holdfast-versus-"));
   cleanup.defer(() => rm(folder, { recursive: true }));
-  const stores: Store[] = [];
-  for (const { name, checkout } of buildsOf(options.against))
-    stores.push(await startHoldfast(name, checkout, `${folder}/${stores.length}`, cleanup));
-  if (options.weed !== undefined) stores.push(...(await startSeaweed(options.weed, `${folder}/weed`, cleanup)));
-  const measurements: Measurement[] = [];
-  for (const workload of await workloads(options, `${folder}/tree`))
-    if (options.pattern.test(workload.what)) measurements.push(...(await byTurns(workload, stores)));
-  return measurements;
-}
-
-async function workloads({ treeFiles, gibibytes }: VersusOptions, tree: string): Promise<readonly Workload[]> {
-  const bytes = randomBytes(mebibyte);
-  const pieceCount = Math.ceil(gibibytes * 1024);
-  // The speed of a shared machine drifts by a third within a minute, so rounds are short and many.
-  const many = { unit: "files", roundCount: 21, roundMs: 1500, unitsPerOperation: 1, clientCount: 16 } as const;
-  const large = {
-    unit: "MB",
-    roundCount: 5,
-    roundMs: 0,
-    unitsPerOperation: (pieceCount * mebibyte) / 1e6,
-    clientCount: 1,
-  } as const;
-  const put = (sizeBytes: number) => (store: Store) => (name: string) => store.put(name, bytes.subarray(0, sizeBytes));
-  const downloads = new Map<Store, () => Promise<number>>();
-  return [
-    { ...many, what: "16 KiB files, 16 clients", operation: put(16_384) },
-    { ...many, what: "16 KiB files, 1 client", operation: put(16_384), clientCount: 1 },
-    { ...many, what: "empty files, 16 clients", operation: put(0) },
-    { ...many, what: "folders, 16 clients", unit: "folders", operation: (store) => store.createFolder },
-    { ...many, what: "listings of all these, 4 clients", unit: "pages", clientCount: 4, operation: listAnyPage },
-    {
-      ...large,
-      what: "put -r of real files up to 128 KiB",
-      unit: "files",
-      unitsPerOperation: await makeTree(tree, treeFiles, 128 * 1024),
-      operation: ({ putTree, createFolder }) =>
-        putTree && ((name) => Promise.resolve(createFolder?.(name)).then(() => putTree(tree, name))),
-    },
-    {
-      ...large,
-      what: `${gibibytes} GiB up`,
-      operation: (store) => async (name) => downloads.set(store, await store.put(name, bytes, pieceCount)),
-    },
-    {
-      ...large,
-      what: `${gibibytes} GiB down`,
-      operation: (store) => async () => {
-        if ((await downloads.get(store)?.()) !== pieceCount * mebibyte)
-          throw new Error(`${store.name} gave another size`);
-      },
-    },
-  ];
-}
-
-/** Pages all over the folder that the workloads before have filled, so that many rows are read for the first time. */
-function listAnyPage({ listPage }: Store): (() => Promise<void>) | undefined {
-  let entryCount = 0;
-  if (listPage === undefined) return undefined;
-  return async () => {
-    entryCount = await listPage(Math.floor(Math.random() * Math.max(0, entryCount - 200)));
-  };
-}
-
-async function byTurns(workload: Workload, stores: readonly Store[]): Promise<readonly Measurement[]> {
-  const rounds = [];
-  for (let round = 0; round < workload.roundCount; round++)
-    for (const store of stores) {
-      const operation = workload.operation(store);
-      if (operation === undefined) continue;
-      const figures = await runOnce(workload, store, operation);
-      console.log(`${workload.what}: ${store.name}: ${Math.round(figures.rate)} ${workload.unit}/s`);
-      rounds.push({ name: store.name, ...figures });
+  for (const signal of ["SIGINT", "SIGTERM"])
+    process.on(signal, () => {
+      // The listeners before this one stop the stores.
+      process.on("exit", () => rmSync(folder, { recursive: true, force: true, maxRetries: 10 }));
+      process.exit(130);
+    });
+  const caption = captionOf(options);
+  const comparisons = planComparisons(options, path.join(folder, "tree"));
+  for (let number = 1; number <= options.runCount; number++)
+    for (const comparison of comparisons) {
+      console.error(`run ${number} of ${options.runCount}: starting ${comparison.others.length + 1} stores ...`);
+      comparison.runs.push(await runOnce(comparison, options, path.join(folder, "stores")));
     }
-  let ownRate: number | undefined;
-  return [...Map.groupBy(rounds, ({ name }) => name)].map(([name, own]) => {
-    const median = (figure: "rate" | "cpuMs" | "p50" | "p99") =>
-      percentile(
-        own.map((round) => round[figure]),
-        0.5,
-      );
-    const rates = own.map(({ rate }) => rate);
-    const details = [
-      `rounds from ${Math.round(Math.min(...rates))} to ${Math.round(Math.max(...rates))}`,
-      `${median("cpuMs").toFixed(2)} core-s per 1,000 ${workload.unit}`,
-    ];
-    if (workload.roundMs > 0) details.push(`p50 ${median("p50").toFixed(1)}, p99 ${median("p99").toFixed(1)} ms`);
-    if (ownRate !== undefined) details.push(`this build: **${(ownRate / median("rate")).toFixed(2)} times**`);
-    ownRate ??= median("rate");
-    return {
-      what: `${workload.what}: ${name}`,
-      value: Math.round(median("rate")),
-      unit: `${workload.unit}/s`,
-      detail: details.join("; "),
-    };
-  });
+  for (const comparison of comparisons) await report(comparison, caption, options.chartFile);
 }
 
-async function runOnce(workload: Workload, store: Store, operation: (name: string) => Promise<unknown>) {
-  // What the store before has left unsynced must not slow this one.
-  execFileSync("sync");
-  const prefix = randomBytes(4).toString("hex");
-  const durationsMs: number[] = [];
-  let nameCount = 0;
-  const [cpuBefore, startedAtMs] = [await store.cpuSeconds(), performance.now()];
-  const runClient = async (): Promise<void> => {
-    do {
-      const sentAtMs = performance.now();
-      await operation(`${prefix}-${nameCount++}`);
-      durationsMs.push(performance.now() - sentAtMs);
-    } while (performance.now() - startedAtMs < workload.roundMs);
+function planComparisons(options: VersusOptions, treePath: string): readonly Comparison[] {
+  const { weed, minio, pattern } = options;
+  const all = workloads(options.scale, treePath);
+  const chosen = all.filter(({ what }) => pattern.test(what));
+  if (chosen.length === 0 && !isRestWanted(options))
+    throw new Error(`--workloads matches none of: ${[...all.map(({ what }) => what), "at rest"].join("; ")}`);
+  const peers = [
+    ...(weed === undefined ? [] : [(place: Place) => startSeaweed(weed, place)]),
+    ...(minio === undefined ? [] : [(place: Place) => startMinio(minio, place)]),
+  ];
+  const shared = chosen.filter(({ isHoldfastOnly }) => isHoldfastOnly !== true);
+  const isApart = options.hasProcesses || options.hasHosts;
+  const withoutGoal = ({ goal: _goal, ...cost }: Measure): Measure => cost;
+  const withPeers: Comparison = {
+    others: peers,
+    isWithPeers: true,
+    workloads: shared,
+    // The goals for costs are those of one process.
+    measures: [...shared.map(rateOf), ...(isApart ? costs.map(withoutGoal) : costs)],
+    runs: [],
   };
-  await Promise.all(Array.from({ length: workload.clientCount }, runClient));
-  const units = durationsMs.length * workload.unitsPerOperation;
-  return {
-    rate: (1000 * units) / (performance.now() - startedAtMs),
-    cpuMs: (1000 * ((await store.cpuSeconds()) - cpuBefore)) / units,
-    p50: percentile(durationsMs, 0.5),
-    p99: percentile(durationsMs, 0.99),
-  };
+  const withBuilds = (builds: readonly Build[]): Comparison => ({
+    others: builds.map((build) => (place) => startHoldfast(build, options, place)),
+    isWithPeers: false,
+    workloads: chosen,
+    measures: [
+      ...chosen.map(({ what, unit, goalApart = 1 }) => rateOf({ what, unit, goal: isApart ? goalApart : 1 })),
+      ...costs.map(withoutGoal),
+    ],
+    runs: [],
+  });
+  const planned = [
+    ...(peers.length > 0 ? [withPeers] : []),
+    ...options.against.map((checkout) => withBuilds([buildOf(checkout)])),
+  ];
+  return planned.length > 0 ? planned : [withBuilds([])];
+}
+
+function isRestWanted({ pattern }: VersusOptions): boolean {
+  return pattern.test("at rest");
+}
+
+async function runOnce(comparison: Comparison, options: VersusOptions, folder: string): Promise<readonly StoreRun[]> {
+  const starts = [(place: Place) => startHoldfast(thisBuild, options, place), ...comparison.others];
+  const { bavail, bsize } = await statfs(path.dirname(folder));
+  const neededBytes = starts.length * storeBytesMax * options.scale;
+  if (bavail * bsize < neededBytes)
+    throw new Error(`this needs ${neededBytes / 1e9} GB in ${tmpdir()}; TMPDIR chooses another folder`);
+  await using cleanup = new AsyncDisposableStack();
+  cleanup.defer(() => rm(folder, { recursive: true, force: true }));
+  const stores: Store[] = [];
+  for (const start of starts) stores.push(await start({ folder: path.join(folder, String(stores.length)), cleanup }));
+  return await runByTurns(stores, comparison.workloads, isRestWanted(options) ? 10_000 * options.scale : 0);
+}
+
+async function report(
+  { runs, measures, isWithPeers }: Comparison,
+  caption: string,
+  chartFile: string | undefined,
+): Promise<void> {
+  const rows = rowsOf(runs, measures);
+  const parts = [summaryTable(runs, rows), caption, ...(namesOf(runs).length > 1 ? [whereBehind(runs, rows)] : [])];
+  console.log(`\n${[...parts, detailTable(runs, rows), conditions(runs)].join("\n\n")}`);
+  if (!isWithPeers || chartFile === undefined) return;
+  await writeFile(chartFile, drawChart(namesOf(runs), rows));
+  console.log(`\nFor the README:\n${headlines(runs, rows)}`);
+}
+
+function captionOf({ runCount, hasProcesses, hasHosts, scale }: VersusOptions): string {
+  const flags = `${hasProcesses ? " with `--processes`" : ""}${hasHosts ? " on hosts in network namespaces" : ""}`;
+  const count = runCount === 1 ? "One run" : `Medians of ${runCount} runs`;
+  const warning = scale === 1 ? "" : ` **Sizes and times were scaled by ${scale}: these figures are not comparable.**`;
+  return `${count} of ${buildOf(thisBuild.checkout).name}${flags}. ${describeMachine()}.${warning}`;
 }

@@ -1,0 +1,60 @@
+import { readdirSync, readFileSync } from "node:fs";
+
+/** Resident memory of several processes, in MiB. */
+export interface Memory {
+  /** What each has for itself, and once each file that any of them has mapped, such as their program. */
+  readonly mebibytes: number;
+  /** The sum of what `ps` shows, which counts a program once for each process that runs it. */
+  readonly rssMebibytes: number;
+}
+
+/** The parent of every process at the last look. Reading all of them each time would take many milliseconds. */
+let parentPids = new Map<number, number>();
+
+/** These processes and all their descendants. */
+export function processTree(rootPids: readonly number[]): readonly number[] {
+  const pids = readdirSync("/proc").map(Number).filter(Number.isInteger);
+  parentPids = new Map(pids.map((pid) => [pid, parentPids.get(pid) ?? Number(readStat(pid)[1])]));
+  const tree = pids.filter((pid) => rootPids.includes(pid));
+  for (const parentPid of tree) tree.push(...pids.filter((pid) => parentPids.get(pid) === parentPid));
+  return tree;
+}
+
+/** Processor time of a process tree so far, with that of children that have ended. It grows in steps of 10 ms. */
+export function cpuMsOf(rootPids: readonly number[]): number {
+  const ticks = processTree(rootPids).flatMap((pid) => readStat(pid).slice(11, 15));
+  return 10 * ticks.reduce((sum, field) => sum + Number(field), 0);
+}
+
+/** Unlike PSS, it does not shrink when an outsider, such as this bench, runs the same program. */
+export function memoryOf(rootPids: readonly number[]): Memory {
+  let [ownKibibytes, rssKibibytes] = [0, 0];
+  const filesKibibytes = new Map<string, number>();
+  for (const pid of processTree(rootPids)) {
+    const mapped = new Map<string, number>();
+    const mappings = /^\w+-\w+ \S+ \w+ (\S+ \d+)[^]*?^Rss: +(\d+)[^]*?^Anonymous: +(\d+)/gm;
+    for (const [, file = "", rss, anonymous] of readProcessFile(pid, "smaps").matchAll(mappings)) {
+      rssKibibytes += Number(rss);
+      ownKibibytes += Number(anonymous);
+      mapped.set(file, (mapped.get(file) ?? 0) + Number(rss) - Number(anonymous));
+    }
+    for (const [file, size] of mapped) filesKibibytes.set(file, Math.max(size, filesKibibytes.get(file) ?? 0));
+  }
+  const kibibytes = [...filesKibibytes.values()].reduce((sum, size) => sum + size, ownKibibytes);
+  return { mebibytes: kibibytes / 1024, rssMebibytes: rssKibibytes / 1024 };
+}
+
+/** The fields of `/proc/PID/stat` that follow the program's name. */
+function readStat(pid: number): readonly string[] {
+  const stat = readProcessFile(pid, "stat");
+  return stat.slice(stat.lastIndexOf(")") + 2).split(" ");
+}
+
+function readProcessFile(pid: number, name: string): string {
+  try {
+    return readFileSync(`/proc/${pid}/${name}`, "latin1");
+  } catch {
+    // The process has ended.
+    return "";
+  }
+}

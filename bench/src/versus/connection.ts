@@ -1,0 +1,170 @@
+import { once } from "node:events";
+import { connect, type Socket } from "node:net";
+
+export interface Request {
+  readonly method: "GET" | "HEAD" | "POST" | "PUT";
+  /** Path and query, percent-encoded. */
+  readonly target: string;
+  /** Lines that each end with CR LF. */
+  readonly headers?: string;
+  readonly body?: readonly Uint8Array[];
+  /** Otherwise the body of a successful response is only counted. */
+  readonly isBodyKept?: boolean;
+}
+
+export interface Response {
+  /** Bytes of the body that arrived; for HEAD, its Content-Length. */
+  readonly sizeBytes: number;
+  /** Empty without `isBodyKept`. */
+  readonly body: Buffer;
+}
+
+interface Exchange extends PromiseWithResolvers<Response> {
+  readonly request: Request;
+  readonly pieces: Buffer[];
+  expectedLine: "status" | "header" | "chunkSize" | "trailer";
+  status: number;
+  /** Undefined = the body is chunked. */
+  contentLength: number | undefined;
+  /** Of the body or of its current chunk. */
+  remainingBytes: number;
+  sizeBytes: number;
+}
+
+/** All connections read into it; each read is dealt with before the next. */
+const readBuffer = Buffer.allocUnsafeSlow(1 << 20);
+const silenceMsMax = 120_000;
+
+/**
+ * A kept HTTP/1.1 connection for one request at a time: the one client of all stores. It shares the cores with them,
+ * and `node:http` would be the limit, because it allocates a buffer for every read and streams for every request.
+ */
+export class Connection {
+  readonly #socket: Socket;
+  readonly #host: string;
+  #exchange: Exchange | undefined;
+  #line = "";
+
+  private constructor({ host, hostname, port }: URL) {
+    this.#host = host;
+    const callback = (length: number): boolean => {
+      this.#read(readBuffer.subarray(0, length));
+      return true;
+    };
+    this.#socket = connect({
+      host: hostname,
+      port: Number(port),
+      noDelay: true,
+      onread: { buffer: readBuffer, callback },
+    })
+      .setTimeout(silenceMsMax, () => this.#socket.destroy(new Error(`${host} is silent`)))
+      .on("error", (error) => this.#exchange?.reject(error))
+      .on("close", () => this.#exchange?.reject(new Error(`${host} closed the connection`)));
+  }
+
+  static async open(origin: string): Promise<Connection> {
+    const connection = new Connection(new URL(origin));
+    await once(connection.#socket, "connect");
+    return connection;
+  }
+
+  /** Rejects unless the status is 2xx and the whole body has arrived. */
+  send(request: Request): Promise<Response> {
+    if (this.#socket.destroyed) return Promise.reject(new Error(`${this.#host} closed the connection`));
+    const { method, target, headers = "", body } = request;
+    const { promise, resolve, reject } = Promise.withResolvers<Response>();
+    this.#exchange = {
+      promise,
+      resolve,
+      reject,
+      request,
+      pieces: [],
+      expectedLine: "status",
+      status: 0,
+      contentLength: undefined,
+      remainingBytes: 0,
+      sizeBytes: 0,
+    };
+    const length = body === undefined ? "" : `Content-Length: ${sizeOf(body)}\r\n`;
+    this.#socket.cork();
+    this.#socket.write(`${method} ${target} HTTP/1.1\r\nHost: ${this.#host}\r\n${headers}${length}\r\n`, "latin1");
+    for (const piece of body ?? []) this.#socket.write(piece);
+    this.#socket.uncork();
+    return promise;
+  }
+
+  [Symbol.dispose](): void {
+    this.#socket.destroy();
+  }
+
+  #read(bytes: Buffer): void {
+    for (let at = 0; at < bytes.length && this.#exchange !== undefined;)
+      at =
+        this.#exchange.remainingBytes > 0
+          ? this.#readBody(this.#exchange, bytes, at)
+          : this.#readLine(this.#exchange, bytes, at);
+  }
+
+  /** Returns where it stopped. */
+  #readBody(exchange: Exchange, bytes: Buffer, at: number): number {
+    const count = Math.min(exchange.remainingBytes, bytes.length - at);
+    if (exchange.request.isBodyKept === true || exchange.status >= 300)
+      exchange.pieces.push(Buffer.from(bytes.subarray(at, at + count)));
+    exchange.remainingBytes -= count;
+    exchange.sizeBytes += count;
+    if (exchange.sizeBytes === exchange.contentLength) this.#finish(exchange);
+    return at + count;
+  }
+
+  /** Returns where it stopped. */
+  #readLine(exchange: Exchange, bytes: Buffer, at: number): number {
+    const end = bytes.indexOf(10, at) + 1 || bytes.length;
+    this.#line += bytes.toString("latin1", at, end);
+    if (this.#line.endsWith("\n")) {
+      this.#takeLine(exchange, this.#line.slice(0, -2));
+      this.#line = "";
+    }
+    return end;
+  }
+
+  #takeLine(exchange: Exchange, line: string): void {
+    switch (exchange.expectedLine) {
+      case "status":
+        exchange.status = Number(line.slice(9, 12));
+        exchange.expectedLine = "header";
+        return;
+      case "header":
+        if (/^content-length:/i.test(line)) exchange.contentLength = Number(line.slice(15));
+        if (line === "") this.#beginBody(exchange);
+        return;
+      case "chunkSize":
+        // An empty line ends the chunk before.
+        if (line === "") return;
+        exchange.remainingBytes = Number.parseInt(line, 16);
+        if (exchange.remainingBytes === 0) exchange.expectedLine = "trailer";
+        return;
+      case "trailer":
+        if (line === "") this.#finish(exchange);
+    }
+  }
+
+  #beginBody(exchange: Exchange): void {
+    const { contentLength, status, request } = exchange;
+    if (request.method === "HEAD" || status === 204 || contentLength === 0) {
+      exchange.sizeBytes = contentLength ?? 0;
+      this.#finish(exchange);
+    } else if (contentLength === undefined) exchange.expectedLine = "chunkSize";
+    else exchange.remainingBytes = contentLength;
+  }
+
+  #finish({ request, status, sizeBytes, pieces, resolve, reject }: Exchange): void {
+    this.#exchange = undefined;
+    const body = Buffer.concat(pieces);
+    if (status >= 200 && status < 300) resolve({ sizeBytes, body });
+    else reject(new Error(`${request.method} ${request.target}: HTTP ${status} ${body.toString().slice(0, 300)}`));
+  }
+}
+
+function sizeOf(body: readonly Uint8Array[]): number {
+  return body.reduce((sum, piece) => sum + piece.length, 0);
+}

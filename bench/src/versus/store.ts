@@ -1,0 +1,90 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { closeSync, mkdirSync, openSync, readFileSync } from "node:fs";
+import path from "node:path";
+import { waitFor } from "@holdfast/tests-conformance";
+import type { Connection, Response } from "./connection.ts";
+
+export interface StoredFile {
+  readonly path: string;
+  /** Where it is downloaded. */
+  readonly target: string;
+}
+
+/** A running store. What it can't do is left out. */
+export interface Store {
+  readonly name: string;
+  /** How it runs: version, replicas, syncs. */
+  readonly description: string;
+  readonly origin: string;
+  /** All its processes are these or their descendants. */
+  readonly pids: readonly number[];
+  /** `folder` is "" or `deepFolder`. */
+  upload(connection: Connection, folder: string, name: string, body: readonly Uint8Array[]): Promise<StoredFile>;
+  download(connection: Connection, file: StoredFile, isBodyKept?: boolean): Promise<Response>;
+  /** Asks for a file by its path. Returns its size. */
+  lookUp(connection: Connection, file: StoredFile): Promise<number>;
+  readonly createFolder?: (connection: Connection, name: string) => Promise<unknown>;
+  /** Lists up to 200 entries of `deepFolder`. Returns how many it got. */
+  readonly listPage?: (connection: Connection, offset: number) => Promise<number>;
+  /** Uploads a local folder into a folder that exists. */
+  readonly putTree?: (localPath: string, name: string) => Promise<unknown>;
+  /** Rejects if the store has not run as described. */
+  readonly verify?: () => Promise<void>;
+}
+
+/** Where a store keeps its files, and what stops it. */
+export interface Place {
+  readonly folder: string;
+  readonly cleanup: AsyncDisposableStack;
+}
+
+/** The folder of the small files that are read. */
+export const deepFolder = "/photos/2026/summer";
+
+export const binaryContent = "Content-Type: application/octet-stream\r\n";
+
+export interface Server {
+  readonly pid: number;
+  /** Waits for a condition. Rejects with the end of the server's output if that ends or takes minutes. */
+  until(what: string, condition: (output: string) => boolean | Promise<boolean>): Promise<void>;
+}
+
+/** Starts a program in a new folder. Its output goes to a file there, so that the client does not have to read it. */
+export async function startServer(
+  { folder, cleanup }: Place,
+  [program = "", ...parameters]: readonly string[],
+  settings: Readonly<Record<string, string>> = {},
+  stopSignal: NodeJS.Signals = "SIGKILL",
+): Promise<Server> {
+  mkdirSync(folder, { recursive: true });
+  const logFile = path.join(folder, "output.log");
+  const log = openSync(logFile, "w");
+  // What the launcher has set for this process belongs to this checkout.
+  const inherited = Object.entries(process.env).filter(([name]) => !/^(NODE_(OPTIONS|COMPILE)|HOLDFAST_)/.test(name));
+  const env = { ...Object.fromEntries(inherited), ...settings };
+  const child = spawn(program, parameters, { cwd: folder, env, stdio: ["ignore", log, log] });
+  closeSync(log);
+  await once(child, "spawn");
+  const stop = (): boolean => child.kill(stopSignal);
+  process.on("exit", stop);
+  cleanup.defer(async () => {
+    process.off("exit", stop);
+    if (stop()) await once(child, "exit");
+  });
+  const output = (): string => readFileSync(logFile, "utf8");
+  return {
+    pid: child.pid ?? 0,
+    until: (what, condition) =>
+      waitFor(
+        what,
+        () => {
+          if (child.exitCode !== null) throw new Error(`ended with ${child.exitCode} before ${what}`);
+          return condition(output());
+        },
+        240_000,
+      ).catch((cause: unknown) => {
+        throw new Error(`${program}: ${String(cause)}\n${output().slice(-2000)}`, { cause });
+      }),
+  };
+}

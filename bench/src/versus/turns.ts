@@ -1,0 +1,166 @@
+import { execFileSync } from "node:child_process";
+import { setTimeout as delay } from "node:timers/promises";
+import { percentile } from "@holdfast/tests-conformance";
+import { cpuMsOf, type Memory, memoryOf, processTree } from "../process-tree.ts";
+import { Connection } from "./connection.ts";
+import type { Store } from "./store.ts";
+import type { Operation, Workload } from "./workloads.ts";
+
+/** What a store made of a workload. */
+export interface Figures {
+  /** Units a second: the median of the rounds. */
+  readonly rate: number;
+  /** Of all operations of all rounds. */
+  readonly p50Ms: number;
+  readonly p99Ms: number;
+  /** Processor time of the store for a unit, with what it had put off until after the round. */
+  readonly cpuMs: number;
+  /** Percent of a core that the client took during the rounds. */
+  readonly clientPercent: number;
+  /** Percent of a core that the other stores took meanwhile. */
+  readonly othersPercent: number;
+}
+
+/** Everything that was measured of a store between its start and its end. */
+export interface StoreRun extends Pick<Store, "name" | "description"> {
+  readonly processCount: number;
+  /** By `Workload.what`. */
+  readonly figures: ReadonlyMap<string, Figures>;
+  /** Undefined if it was not asked for. */
+  readonly rest: (Memory & { readonly cpuPercent: number }) | undefined;
+  readonly memoryAfter: Memory;
+  /** The errors of rounds that were repeated. */
+  readonly failures: readonly string[];
+}
+
+interface Round {
+  readonly durationsMs: readonly number[];
+  readonly elapsedMs: number;
+  readonly storeCpuMs: number;
+  readonly clientCpuMs: number;
+  readonly othersCpuMs: number;
+}
+
+interface Contestant {
+  readonly store: Store;
+  /** The processes of the stores that wait meanwhile. */
+  readonly otherPids: readonly number[];
+  readonly figures: Map<string, Figures>;
+  readonly failures: string[];
+}
+
+const failuresMax = 5;
+
+/** Watches new stores at rest for `restMs` (0 = not), then gives them each workload by turns. */
+export async function runByTurns(
+  stores: readonly Store[],
+  workloads: readonly Workload[],
+  restMs: number,
+): Promise<readonly StoreRun[]> {
+  const rests = restMs > 0 ? await watchRest(stores, restMs) : [];
+  const contestants = stores.map((store): Contestant => {
+    const otherPids = stores.flatMap((other) => (other === store ? [] : other.pids));
+    return { store, otherPids, figures: new Map(), failures: [] };
+  });
+  for (const workload of workloads) await runWorkload(workload, contestants);
+  const runs = contestants.map(({ store: { name, description, pids }, figures, failures }, position) => {
+    const processCount = processTree(pids).length;
+    return { name, description, processCount, figures, failures, rest: rests[position], memoryAfter: memoryOf(pids) };
+  });
+  for (const store of stores) await store.verify?.();
+  return runs;
+}
+
+async function watchRest(stores: readonly Store[], restMs: number): Promise<readonly StoreRun["rest"][]> {
+  // What a start leaves to do is no part of rest.
+  await delay(restMs);
+  const beforeMs = stores.map(({ pids }) => cpuMsOf(pids));
+  await delay(restMs);
+  const usedMs = stores.map(({ pids }, position) => cpuMsOf(pids) - (beforeMs[position] ?? 0));
+  return stores.map(({ pids }, position) => ({
+    ...memoryOf(pids),
+    cpuPercent: (100 * (usedMs[position] ?? 0)) / restMs,
+  }));
+}
+
+async function runWorkload(workload: Workload, contestants: readonly Contestant[]): Promise<void> {
+  const turns: { readonly contestant: Contestant; readonly operation: Operation; readonly rounds: Round[] }[] = [];
+  for (const contestant of contestants) {
+    turns.push({ contestant, operation: await workload.prepare(contestant.store), rounds: [] });
+    await settle(contestant.store);
+  }
+  for (let number = -workload.warmUpCount; number < workload.roundCount; number++)
+    // Every other round goes backwards, so that no store always follows the same one.
+    for (const { contestant, operation, rounds } of number % 2 === 0 ? turns : turns.toReversed()) {
+      const round = await runRound(workload, contestant, operation);
+      if (number >= 0) rounds.push(round);
+    }
+  for (const { contestant, rounds } of turns) {
+    const figures = figuresOf(workload, rounds);
+    contestant.figures.set(workload.what, figures);
+    console.error(`${workload.what}: ${contestant.store.name}: ${Math.round(figures.rate)} ${workload.unit}/s`);
+  }
+}
+
+/** Repeats a round in which an operation fails, and notes that for the report. */
+async function runRound(workload: Workload, contestant: Contestant, operation: Operation): Promise<Round> {
+  const { store, otherPids, failures } = contestant;
+  using connections = new DisposableStack();
+  const clients: Connection[] = [];
+  while (clients.length < workload.clientCount) clients.push(connections.use(await Connection.open(store.origin)));
+  const durationsMs: number[] = [];
+  const [storeBeforeMs, othersBeforeMs] = [cpuMsOf(store.pids), cpuMsOf(otherPids)];
+  const [clientBefore, startedAtMs] = [process.cpuUsage(), performance.now()];
+  const runClient = async (connection: Connection): Promise<void> => {
+    let nowMs = performance.now();
+    do {
+      const sentAtMs = nowMs;
+      await operation(connection);
+      nowMs = performance.now();
+      durationsMs.push(nowMs - sentAtMs);
+    } while (nowMs - startedAtMs < workload.roundMs);
+  };
+  const outcomes = await Promise.allSettled(clients.map(runClient));
+  const elapsedMs = performance.now() - startedAtMs;
+  const { user, system } = process.cpuUsage(clientBefore);
+  const othersCpuMs = cpuMsOf(otherPids) - othersBeforeMs;
+  const storeCpuMs = (await settle(store)) - storeBeforeMs;
+  const failed = outcomes.find((outcome) => outcome.status === "rejected");
+  if (failed === undefined)
+    return { durationsMs, elapsedMs, storeCpuMs, othersCpuMs, clientCpuMs: (user + system) / 1000 };
+  if (failures.push(`${workload.what}: ${String(failed.reason)}`) > failuresMax)
+    throw new Error(`${store.name} keeps failing:\n${failures.join("\n")}`);
+  return runRound(workload, contestant, operation);
+}
+
+/**
+ * What a store has put off or left unsynced must not slow the next one. So this waits, for some seconds at most, until
+ * it has been nearly idle for a moment. Returns its processor time before that moment.
+ */
+async function settle({ pids }: Store): Promise<number> {
+  const [momentMs, idleCpuMsMax] = [60, 10];
+  execFileSync("sync");
+  let cpuMs = cpuMsOf(pids);
+  for (let waitedMs = 0; waitedMs < 5000; waitedMs += momentMs) {
+    await delay(momentMs);
+    const laterMs = cpuMsOf(pids);
+    if (laterMs - cpuMs <= idleCpuMsMax) break;
+    cpuMs = laterMs;
+  }
+  return cpuMs;
+}
+
+function figuresOf({ unitsPerOperation }: Workload, rounds: readonly Round[]): Figures {
+  const total = (key: Exclude<keyof Round, "durationsMs">): number =>
+    rounds.reduce((sum, round) => sum + round[key], 0);
+  const rates = rounds.map(({ durationsMs, elapsedMs }) => (1000 * unitsPerOperation * durationsMs.length) / elapsedMs);
+  const allMs = rounds.flatMap(({ durationsMs }) => durationsMs);
+  return {
+    rate: percentile(rates, 0.5),
+    p50Ms: percentile(allMs, 0.5),
+    p99Ms: percentile(allMs, 0.99),
+    cpuMs: total("storeCpuMs") / (unitsPerOperation * allMs.length),
+    clientPercent: (100 * total("clientCpuMs")) / total("elapsedMs"),
+    othersPercent: (100 * total("othersCpuMs")) / total("elapsedMs"),
+  };
+}
