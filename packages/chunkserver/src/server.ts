@@ -290,7 +290,7 @@ function listen(
   return ports.network.listen(deps.address, [
     serve(ChunkDataService, data),
     serve(ChunkControlService, createChunkControlService(deps)),
-    serve(ChunkFileService, createChunkFileService(deps)),
+    serve(ChunkFileService, createChunkFileService({ ...deps, metrics: ports.metrics })),
     serve(ChunkScrubService, createChunkScrubService({ ...deps, clock: ports.clock })),
     serve(ChunkRecoveryService, createChunkRecoveryService(deps)),
   ]);

@@ -1,7 +1,12 @@
 import { create } from "@bufbuild/protobuf";
 import { must } from "@holdfast/base";
 import { createMetrics } from "@holdfast/observability";
-import { ChunkControlService, GetNodeStatusRequestSchema } from "@holdfast/proto/chunk/v1/chunk";
+import {
+  ChunkControlService,
+  ChunkFileService,
+  GetNodeStatusRequestSchema,
+  ReadExtentRequestSchema,
+} from "@holdfast/proto/chunk/v1/chunk";
 import { DrillKind } from "@holdfast/proto/fleet/v1/fleet";
 import { RunDrillsSchema } from "@holdfast/proto/master/v1/master";
 import { describe, expect, it } from "vitest";
@@ -170,6 +175,22 @@ describe("a slow drill", () => {
       expect(fleet.world.nowMs() - beganMs).toBeGreaterThan(900);
       await fleet.until(() => (fleet.leader.reports.at(-1)?.latency?.writeP95TenthMs ?? 0) > 9000, 5000);
       expect(fleet.leader.reports.at(-1)?.drillIds).toEqual([1n]);
+      sendCommand(fleet, node, []);
+      await fleet.until(() => active("slow") === "0");
+    }));
+
+  it("delays small reads from a file that is open already, and the reports count them", () =>
+    withNode(async (fleet, node) => {
+      await sendChunk(fleet.client, { chunkId: 1, bytes: sampleBytes(1000), nodes: [node] });
+      const wanted = { clusterId: "c1", chunkId: 1n, generation: 1, lengthBytes: 1000 };
+      const read = () =>
+        fleet.client.client(ChunkFileService, node.address).readExtent(create(ReadExtentRequestSchema, wanted));
+      await read();
+      sendCommand(fleet, node, [{ kind: DrillKind.SLOW, delayMs: 300 }]);
+      await fleet.until(() => active("slow") === "1");
+      await read();
+      await fleet.until(() => (fleet.leader.reports.at(-1)?.latency?.readP95TenthMs ?? 0) >= 3000, 5000);
+      expect(Number(fleet.leader.reports.at(-1)?.latency?.readBytesPerSecond)).toBe(200);
       sendCommand(fleet, node, []);
       await fleet.until(() => active("slow") === "0");
     }));

@@ -81,6 +81,14 @@ export class MeasuredStore implements ChunkStore {
     }
   }
 
+  async readUnverified(range: ChunkRange): Promise<Uint8Array> {
+    const beganMs = this.#clock.monotonicMs();
+    const bytes = await this.#meter.whileBusy(() => this.#store.readUnverified(range));
+    if (this.#isTimed) this.#meter.noteRead(this.#clock.monotonicMs() - beganMs);
+    this.#meter.addReadBytes(bytes.length);
+    return bytes;
+  }
+
   readQuarantined(range: ChunkRange): AsyncIterable<Uint8Array> {
     return this.#store.readQuarantined(range);
   }

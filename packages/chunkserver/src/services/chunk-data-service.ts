@@ -1,6 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { AsyncQueue } from "@holdfast/base";
-import type { Metrics } from "@holdfast/observability";
+import type { Counter, Metrics } from "@holdfast/observability";
 import { ReadChunkResponseSchema } from "@holdfast/proto/chunk/v1/chunk";
 import type {
   ChunkDataService,
@@ -21,13 +21,15 @@ export interface ChunkDataServiceOptions extends ChunkReceiverOptions {
   readonly backgroundReads: Pick<BackgroundReads, "read">;
 }
 
+/** Counts what readers get, whichever way. */
+export function readBytesCounter(metrics: Metrics): Counter {
+  return metrics.counter({ name: "holdfast_chunkserver_read_bytes_total", help: "Bytes of chunks sent to readers." });
+}
+
 /** Handlers of `ChunkDataService`: writing and reading chunks. */
 export function createChunkDataService(options: ChunkDataServiceOptions): ServiceHandlers<typeof ChunkDataService> {
   const { node, metrics } = options;
-  const readBytes = metrics.counter({
-    name: "holdfast_chunkserver_read_bytes_total",
-    help: "Bytes of chunks sent to readers.",
-  });
+  const readBytes = readBytesCounter(metrics);
   const writtenChunks = metrics.counter({
     name: "holdfast_chunkserver_written_chunks_total",
     help: "Chunk writes received to their end.",

@@ -1,19 +1,35 @@
 import { create } from "@bufbuild/protobuf";
-import { LocateChunkResponseSchema, type ChunkFileService } from "@holdfast/proto/chunk/v1/chunk";
+import type { Metrics } from "@holdfast/observability";
+import {
+  LocateChunkResponseSchema,
+  ReadExtentResponseSchema,
+  type ChunkFileService,
+} from "@holdfast/proto/chunk/v1/chunk";
 import type { ServiceHandlers } from "@holdfast/rpc";
-import { checkCluster, chunkKeyFromWire } from "../wire/chunk-requests-from-wire.ts";
+import { checkCluster, chunkKeyFromWire, extentFromWire } from "../wire/chunk-requests-from-wire.ts";
 import type { ChunkControlServiceOptions } from "./chunk-control-service.ts";
+import { readBytesCounter } from "./chunk-data-service.ts";
 
-/** Handlers of `ChunkFileService`, for a gateway on the same machine (ADR 28). */
+/** Handlers of `ChunkFileService`, for a gateway that verifies the bytes itself (ADR 28, ADR 54). */
 export function createChunkFileService({
   store,
   node,
-}: ChunkControlServiceOptions): ServiceHandlers<typeof ChunkFileService> {
+  metrics,
+}: ChunkControlServiceOptions & { readonly metrics: Metrics }): ServiceHandlers<typeof ChunkFileService> {
+  const readBytes = readBytesCounter(metrics);
   return {
     async locateChunk(request) {
       checkCluster(node().clusterId, request.clusterId);
-      const { path } = await store.locate(chunkKeyFromWire(request));
+      const { path, lengthBytes } = await store.locate(chunkKeyFromWire(request));
+      readBytes.add(lengthBytes);
       return create(LocateChunkResponseSchema, { path });
+    },
+
+    async readExtent(request) {
+      checkCluster(node().clusterId, request.clusterId);
+      const data = await store.readUnverified(extentFromWire(request));
+      readBytes.add(data.length);
+      return create(ReadExtentResponseSchema, { data });
     },
   };
 }

@@ -1,6 +1,6 @@
 import { hash } from "node:crypto";
 import { crc32 } from "node:zlib";
-import { concatBytes } from "@holdfast/base";
+import { concatBytes, equalBytes } from "@holdfast/base";
 import { describe, expect, it } from "vitest";
 import type { ChunkRange, ChunkStore, HeldChunk, InventoryListener } from "./chunk-store.ts";
 
@@ -99,6 +99,8 @@ export function describeChunkStore(
         ] as const) {
           const read = await readAll(store, { chunkId: 2, generation: 1, offsetBytes, lengthBytes });
           expect(read).toEqual(bytes.subarray(offsetBytes, offsetBytes + lengthBytes));
+          const unverified = await store.readUnverified({ chunkId: 2, generation: 1, offsetBytes, lengthBytes });
+          expect(equalBytes(unverified, read)).toBe(true);
         }
       }));
 
@@ -107,6 +109,7 @@ export function describeChunkStore(
         await writeChunk(store, 2, sampleBytes(10));
         const range = { chunkId: 2, generation: 1, offsetBytes: 0, lengthBytes: 11 };
         await expect(readAll(store, range)).rejects.toMatchObject({ kind: "invalidArgument" });
+        await expect(store.readUnverified(range)).rejects.toMatchObject({ kind: "invalidArgument" });
         await expect(readAll(store, { ...range, offsetBytes: 10, lengthBytes: undefined })).rejects.toMatchObject({
           kind: "invalidArgument",
         });

@@ -113,7 +113,12 @@ export interface ChunkStore {
   read(range: ChunkRange): AsyncIterable<Uint8Array>;
   /** Reads a range of a quarantined replica, unverified, and less if its file is too short. Errors: notFound. */
   readQuarantined(range: ChunkRange): AsyncIterable<Uint8Array>;
-  /** Finds the file of a replica, and verifies its first block. Errors: those of `read`. */
+  /**
+   * Reads a range in one piece for a reader that has its checksum: unverified, and less if the file is too short. Errors:
+   * those of `read`.
+   */
+  readUnverified(range: ChunkRange): Promise<Uint8Array>;
+  /** Finds the file of a replica, and reads its first byte. Errors: those of `read`. */
   locate(key: ChunkKey): Promise<LocatedChunk>;
   /** Reads a replica's footer. Returns undefined if there is no such replica. Errors: dataLoss. */
   info(key: ChunkKey): Promise<CheckedInfo | undefined>;

@@ -1,4 +1,5 @@
 import { toHex } from "@holdfast/base";
+import type { Disk } from "@holdfast/runtime";
 import { createSimWorld } from "@holdfast/runtime/sim";
 import { describe, expect, it } from "vitest";
 import { inWorld, openStoreInWorld } from "../testing/store-in-world.ts";
@@ -215,4 +216,50 @@ describe("FileChunkStore", () => {
       expect(footer.subarray(32, 64)).toEqual(sha256Of(sampleBytes(65_537)));
       expect(toHex(footer.subarray(64, 67))).toBe("633100");
     }));
+});
+
+describe("the files that small reads keep open", () => {
+  async function start() {
+    const world = createSimWorld(5);
+    const counts = { opened: 0, open: 0 };
+    const wrap = (disk: Disk): Disk => ({
+      ...disk,
+      async open(path, mode) {
+        const file = await disk.open(path, mode);
+        if (mode !== "read") return file;
+        const close = file.close.bind(file);
+        counts.opened++;
+        counts.open++;
+        return Object.assign(file, { close: () => close().then(() => void counts.open--) });
+      },
+    });
+    const subject = await openStoreInWorld(world, {}, { wrap });
+    const chunk = await world.settle(writeChunk(subject.store, 1, sampleBytes(1000)), 1000);
+    const read = () => world.settle(subject.store.readUnverified(wholeOf(chunk)), 1000);
+    return { ...subject, counts, chunk, read };
+  }
+
+  it("are opened once, and closed within ten seconds however much they are read", async () => {
+    const { world, counts, read } = await start();
+    for (let second = 0; second < 10; second++) {
+      await read();
+      await world.runFor(1005);
+    }
+    expect(counts).toEqual({ opened: 1, open: 0 });
+  });
+
+  it("are closed when their replica is trimmed", async () => {
+    const { world, store, chunk, counts, read } = await start();
+    await read();
+    await world.settle(store.trim(chunk, 1), 1000);
+    expect(counts.open).toBe(0);
+    await expect(read()).rejects.toMatchObject({ kind: "notFound" });
+  });
+
+  it("are reported as damaged if they are gone", async () => {
+    const { world, process, inventory, read } = await start();
+    await world.settle(process.disk.remove(fileOf(1)), 1000);
+    await expect(read()).rejects.toMatchObject({ kind: "dataLoss" });
+    expect(inventory.events).toContain("corrupt 1.1");
+  });
 });

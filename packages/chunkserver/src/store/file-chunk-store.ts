@@ -4,7 +4,7 @@ import { equalBytes, HoldfastError, isHoldfastError, toHex } from "@holdfast/bas
 import { ChunkFolders } from "./chunk-folders.ts";
 import { ChunkIndex } from "./chunk-index.ts";
 import { chunkFileName, ChunkPaths, trashName } from "./chunk-paths.ts";
-import { checkNewChunk, checkRange } from "./chunk-requests.ts";
+import { checkNewChunk } from "./chunk-requests.ts";
 import type {
   CheckedInfo,
   ChunkInfo,
@@ -26,7 +26,7 @@ import { HashOnlyWrite, storedWithOtherBytes } from "./hash-only-write.ts";
 import { KeyedMutex } from "./keyed-mutex.ts";
 import { loadInventory } from "./load-inventory.ts";
 import { Quarantine } from "./quarantine.ts";
-import { removalUncertain, noSuchReplica, replicaSetAside } from "./store-errors.ts";
+import { removalUncertain, noSuchReplica, tooBusy } from "./store-errors.ts";
 import { StoredReplicas } from "./stored-replicas.ts";
 import { trimmedMeanwhile, WritingReplicas } from "./writing-replicas.ts";
 
@@ -50,7 +50,6 @@ export class FileChunkStore implements ChunkStore {
   readonly #trash: ChunkTrash;
   readonly #quarantine: Quarantine;
   readonly #replicas: StoredReplicas;
-  #activeReadCount = 0;
   #onIdle: (() => void) | undefined;
   #isClosed = false;
 
@@ -152,17 +151,12 @@ export class FileChunkStore implements ChunkStore {
     return write;
   }
 
-  async *read(range: ChunkRange): AsyncGenerator<Uint8Array, void, undefined> {
-    const lengthBytes = this.#index.lengthOf(range);
-    if (lengthBytes === undefined) throw this.hasQuarantined(range) ? replicaSetAside(range) : noSuchReplica(range);
-    const { startBytes, endBytes } = checkRange(range, lengthBytes);
-    if (this.#activeReadCount >= this.#options.limits.activeReadsMax) throw tooBusy("reads");
-    this.#activeReadCount++;
-    try {
-      yield* this.#replicas.pieces({ ...range, lengthBytes }, startBytes, endBytes);
-    } finally {
-      this.#activeReadCount--;
-    }
+  read(range: ChunkRange): AsyncGenerator<Uint8Array, void, undefined> {
+    return this.#replicas.read(range);
+  }
+
+  readUnverified(range: ChunkRange): Promise<Uint8Array> {
+    return this.#replicas.readUnverified(range);
   }
 
   readQuarantined(range: ChunkRange): AsyncIterable<Uint8Array> {
@@ -176,7 +170,7 @@ export class FileChunkStore implements ChunkStore {
   async locate(key: ChunkKey): Promise<LocatedChunk> {
     const lengthBytes = this.#index.lengthOf(key);
     if (lengthBytes === undefined) throw noSuchReplica(key);
-    for await (const _piece of this.read({ ...key, offsetBytes: 0, lengthBytes: 1 })) void _piece;
+    await this.readUnverified({ ...key, offsetBytes: 0, lengthBytes: 1 });
     return { ...key, lengthBytes, path: this.#paths.file(key) };
   }
 
@@ -324,7 +318,7 @@ export class FileChunkStore implements ChunkStore {
       isLowOnSpace,
       disks: [{ path, fileSystemId, state, sizeBytes, capacityBytes, usedBytes, waitingBytes, freeBytes }],
       activeWriteCount: this.#writes.size,
-      activeReadCount: this.#activeReadCount,
+      activeReadCount: this.#replicas.activeReadCount,
     };
   }
 
@@ -332,6 +326,7 @@ export class FileChunkStore implements ChunkStore {
     this.#isClosed = true;
     this.#health.stop();
     this.#trash.stop();
+    this.#replicas.stop();
     await Promise.all([...this.#writes].map((write) => write.abort()));
     // Wait for writes that are committing.
     if (this.#writes.size > 0) await new Promise<void>((resolve) => (this.#onIdle = resolve));
@@ -389,11 +384,4 @@ export async function openFileChunkStore(options: FileChunkStoreOptions): Promis
   const store = new FileChunkStore(options);
   await store.start();
   return store;
-}
-
-function tooBusy(what: string): HoldfastError {
-  return new HoldfastError(
-    "tooBusy",
-    `This node has too many ${what} in progress; nothing was done. Use another node or try later.`,
-  );
 }

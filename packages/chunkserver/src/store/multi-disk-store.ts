@@ -116,14 +116,27 @@ export class MultiDiskStore implements ChunkStore {
   }
 
   async *read(range: ChunkRange): AsyncGenerator<Uint8Array, void, undefined> {
-    const store = this.#holderOf(range);
-    if (store === undefined)
-      throw this.#quarantineOf(range) === undefined ? noSuchReplica(range) : replicaSetAside(range);
+    const store = this.#requireHolderOf(range);
     try {
       yield* store.read(range);
     } catch (error) {
       throw this.#noteReadError(store, error);
     }
+  }
+
+  async readUnverified(range: ChunkRange): Promise<Uint8Array> {
+    const store = this.#requireHolderOf(range);
+    try {
+      return await store.readUnverified(range);
+    } catch (error) {
+      throw this.#noteReadError(store, error);
+    }
+  }
+
+  #requireHolderOf(key: ChunkKey): FileChunkStore {
+    const store = this.#holderOf(key);
+    if (store === undefined) throw this.#quarantineOf(key) === undefined ? noSuchReplica(key) : replicaSetAside(key);
+    return store;
   }
 
   #quarantineOf(key: ChunkKey) {

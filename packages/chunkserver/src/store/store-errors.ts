@@ -23,3 +23,9 @@ export function replicaSetAside({ chunkId }: ChunkKey): HoldfastError {
   const message = `This node's replica of chunk ${chunkId} is damaged and was set aside. Read another replica.`;
   return new HoldfastError("dataLoss", message);
 }
+
+/** Error for a store that has reached its limit of operations. */
+export function tooBusy(what: "reads" | "writes"): HoldfastError {
+  const message = `This node has too many ${what} in progress; nothing was done. Use another node or try later.`;
+  return new HoldfastError("tooBusy", message);
+}

@@ -1,19 +1,23 @@
 import { type HoldfastError, isHoldfastError } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
-import type { Disk, DiskFile } from "@holdfast/runtime";
+import type { Disk, DiskFile, Timers } from "@holdfast/runtime";
 import type { ChunkTail } from "./chunk-file.ts";
 import type { ChunkIndex } from "./chunk-index.ts";
 import { chunkFileName } from "./chunk-paths.ts";
 import type { ChunkPaths } from "./chunk-paths.ts";
-import type { ChunkKey, HeldChunk, InventoryListener } from "./chunk-store.ts";
+import { checkRange } from "./chunk-requests.ts";
+import type { ChunkKey, ChunkRange, HeldChunk, InventoryListener } from "./chunk-store.ts";
 import type { Quarantine } from "./quarantine.ts";
 import type { KeyedMutex } from "./keyed-mutex.ts";
-import { noSuchReplica, replicaSetAside } from "./store-errors.ts";
+import { OpenFiles } from "./open-files.ts";
+import { noSuchReplica, replicaSetAside, tooBusy } from "./store-errors.ts";
 import { TailCache } from "./tail-cache.ts";
 import { readTail, readVerified } from "./verified-reader.ts";
 
 export interface StoredReplicasOptions {
   readonly disk: Disk;
+  readonly timers: Timers;
+  readonly limits: { readonly activeReadsMax: number };
   readonly quarantine: Quarantine;
   readonly logger: Logger;
   readonly paths: ChunkPaths;
@@ -27,17 +31,54 @@ export interface StoredReplicasOptions {
   readonly onOrphaned: (key: ChunkKey) => void;
 }
 
-/** Reads the files of replicas. Checks all data, and moves a damaged replica to quarantine. */
+/** Reads the files of replicas, and moves a replica to quarantine when it finds it damaged. */
 export class StoredReplicas {
   readonly #options: StoredReplicasOptions;
   readonly #tails = new TailCache();
+  readonly #openFiles: OpenFiles;
+  #activeReadCount = 0;
 
   constructor(options: StoredReplicasOptions) {
     this.#options = options;
+    this.#openFiles = new OpenFiles(options.timers, (chunk) => this.#open(chunk));
   }
 
-  /** Returns verified pieces of a replica. Errors: dataLoss, notFound (trimmed meanwhile), those of the disk. */
-  async *pieces(chunk: HeldChunk, startBytes: number, endBytes: number): AsyncGenerator<Uint8Array, void, undefined> {
+  get activeReadCount(): number {
+    return this.#activeReadCount;
+  }
+
+  /** See `ChunkStore.read`. */
+  async *read(range: ChunkRange): AsyncGenerator<Uint8Array, void, undefined> {
+    const { chunk, startBytes, endBytes } = this.#admit(range);
+    try {
+      yield* this.#pieces(chunk, startBytes, endBytes);
+    } finally {
+      this.#activeReadCount--;
+    }
+  }
+
+  /** See `ChunkStore.readUnverified`. */
+  async readUnverified(range: ChunkRange): Promise<Uint8Array> {
+    const { chunk, startBytes, endBytes } = this.#admit(range);
+    try {
+      return await this.#openFiles.read(chunk, startBytes, endBytes - startBytes);
+    } finally {
+      this.#activeReadCount--;
+    }
+  }
+
+  /** Checks a read and counts it as active. */
+  #admit(range: ChunkRange): { readonly chunk: HeldChunk; readonly startBytes: number; readonly endBytes: number } {
+    const { index, quarantine, limits } = this.#options;
+    const lengthBytes = index.lengthOf(range);
+    if (lengthBytes === undefined) throw quarantine.has(range) ? replicaSetAside(range) : noSuchReplica(range);
+    const { startBytes, endBytes } = checkRange(range, lengthBytes);
+    if (this.#activeReadCount >= limits.activeReadsMax) throw tooBusy("reads");
+    this.#activeReadCount++;
+    return { chunk: { chunkId: range.chunkId, generation: range.generation, lengthBytes }, startBytes, endBytes };
+  }
+
+  async *#pieces(chunk: HeldChunk, startBytes: number, endBytes: number): AsyncGenerator<Uint8Array, void, undefined> {
     const file = await this.#open(chunk);
     try {
       const { table } = await this.tailOf(chunk, file);
@@ -51,7 +92,7 @@ export class StoredReplicas {
     }
   }
 
-  /** Returns the verified footer and checksum table of a replica. Errors: as `pieces`. */
+  /** Returns the verified footer and checksum table of a replica. Errors: dataLoss, notFound, those of the disk. */
   async tailOf(chunk: HeldChunk, openFile?: DiskFile): Promise<ChunkTail> {
     const cached = this.#tails.get(chunk);
     if (cached !== undefined) return cached;
@@ -98,10 +139,16 @@ export class StoredReplicas {
     this.#tails.delete(key);
   }
 
-  /** Removes a replica from the inventory and the cache. */
+  /** Removes a replica from the inventory and the cache, and closes its file. */
   forget(key: ChunkKey): void {
     this.#options.index.remove(key);
     this.#tails.delete(key);
+    this.#openFiles.close(key);
+  }
+
+  /** Closes all files. */
+  stop(): void {
+    this.#openFiles.stop();
   }
 
   async #open(chunk: HeldChunk): Promise<DiskFile> {

@@ -1,5 +1,10 @@
 import { HoldfastError } from "@holdfast/base";
-import type { ReadChunkRequest, WriteChunkRequest, WriteHeader } from "@holdfast/proto/chunk/v1/chunk";
+import type {
+  ReadChunkRequest,
+  ReadExtentRequest,
+  WriteChunkRequest,
+  WriteHeader,
+} from "@holdfast/proto/chunk/v1/chunk";
 import type { ChunkKey, ChunkRange, NewChunk } from "../store/chunk-store.ts";
 
 /** Maximum data in one frame. */
@@ -25,6 +30,13 @@ export function newChunkFromWire(header: WriteHeader): NewChunk {
 export function chunkRangeFromWire(request: ReadChunkRequest): ChunkRange {
   const lengthBytes = request.lengthBytes === 0 ? undefined : request.lengthBytes;
   return { ...chunkKeyFromWire(request), offsetBytes: request.offsetBytes, lengthBytes };
+}
+
+/** Converts a request for one piece. Errors: invalidArgument. */
+export function extentFromWire(request: ReadExtentRequest): ChunkRange {
+  const { generation, offsetBytes, lengthBytes } = request;
+  if (lengthBytes > frameBytesMax) throw invalid(`one piece has at most ${frameBytesMax} bytes`);
+  return { chunkId: chunkKeyFromWire(request).chunkId, generation, offsetBytes, lengthBytes };
 }
 
 /** Returns the header, which must be the first frame. Errors: invalidArgument. */

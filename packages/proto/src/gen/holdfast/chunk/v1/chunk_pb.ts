@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/chunk/v1/chunk.proto.
  */
 export const file_holdfast_chunk_v1_chunk: GenFile = /*@__PURE__*/
-  fileDesc("Ch1ob2xkZmFzdC9jaHVuay92MS9jaHVuay5wcm90bxIRaG9sZGZhc3QuY2h1bmsudjEikgEKEVdyaXRlQ2h1bmtSZXF1ZXN0EjAKBmhlYWRlchgBIAEoCzIeLmhvbGRmYXN0LmNodW5rLnYxLldyaXRlSGVhZGVySAASDgoEZGF0YRgCIAEoDEgAEjIKB3RyYWlsZXIYAyABKAsyHy5ob2xkZmFzdC5jaHVuay52MS5Xcml0ZVRyYWlsZXJIAEIHCgVmcmFtZSKwAQoLV3JpdGVIZWFkZXISEgoKY2x1c3Rlcl9pZBgBIAEoCRIQCghjaHVua19pZBgCIAEoBBISCgpnZW5lcmF0aW9uGAMgASgNEhQKDGxlbmd0aF9ieXRlcxgEIAEoDRIxCgdmb3J3YXJkGAUgAygLMiAuaG9sZGZhc3QuY2h1bmsudjEuRm9yd2FyZFRhcmdldBIeChVyZXNlcnZlX3JlcGxpY2FfY291bnQYhAIgASgNIjEKDUZvcndhcmRUYXJnZXQSDwoHbm9kZV9pZBgBIAEoDRIPCgdhZGRyZXNzGAIgASgJIh4KDFdyaXRlVHJhaWxlchIOCgZzaGEyNTYYASABKAwiggEKEldyaXRlQ2h1bmtSZXNwb25zZRIPCgdub2RlX2lkGAEgASgNEhIKCmlzX2R1cmFibGUYAiABKAgSEgoKZXJyb3Jfa2luZBgDIAEoDRIVCg1lcnJvcl9tZXNzYWdlGAQgASgJEhIKBWNyYzMyGAUgASgHSACIAQFCCAoGX2NyYzMyIqsBChBSZWFkQ2h1bmtSZXF1ZXN0EhIKCmNsdXN0ZXJfaWQYASABKAkSEAoIY2h1bmtfaWQYAiABKAQSEgoKZ2VuZXJhdGlvbhgDIAEoDRIUCgxvZmZzZXRfYnl0ZXMYBCABKA0SFAoMbGVuZ3RoX2J5dGVzGAUgASgNEhUKDWlzX2JhY2tncm91bmQYBiABKAgSGgoSaXNfZnJvbV9xdWFyYW50aW5lGAcgASgIIiEKEVJlYWRDaHVua1Jlc3BvbnNlEgwKBGRhdGEYASABKAwiTgoSTG9jYXRlQ2h1bmtSZXF1ZXN0EhIKCmNsdXN0ZXJfaWQYASABKAkSEAoIY2h1bmtfaWQYAiABKAQSEgoKZ2VuZXJhdGlvbhgDIAEoDSIjChNMb2NhdGVDaHVua1Jlc3BvbnNlEgwKBHBhdGgYASABKAkiTAoQU3RhdENodW5rUmVxdWVzdBISCgpjbHVzdGVyX2lkGAEgASgJEhAKCGNodW5rX2lkGAIgASgEEhIKCmdlbmVyYXRpb24YAyABKA0iawoRU3RhdENodW5rUmVzcG9uc2USEgoKaXNfcHJlc2VudBgBIAEoCBIUCgxsZW5ndGhfYnl0ZXMYAiABKA0SDgoGc2hhMjU2GAMgASgMEhIKBWNyYzMyGAQgASgHSACIAQFCCAoGX2NyYzMyIj8KFkdldFZlcmlmaWNhdGlvblJlcXVlc3QSEgoKY2x1c3Rlcl9pZBgBIAEoCRIRCgljaHVua19pZHMYAiADKAQiOQoXR2V0VmVyaWZpY2F0aW9uUmVzcG9uc2USEwoGYWdlX21zGAEgASgESACIAQFCCQoHX2FnZV9tcyIWChRHZXROb2RlU3RhdHVzUmVxdWVzdCKkAQoVR2V0Tm9kZVN0YXR1c1Jlc3BvbnNlEhIKCmNsdXN0ZXJfaWQYASABKAkSEQoJbm9kZV91dWlkGAIgASgJEg8KB25vZGVfaWQYAyABKA0SEwoLY2h1bmtfY291bnQYBCABKAQSEgoKdXNlZF9ieXRlcxgFIAEoBBIWCg5jYXBhY2l0eV9ieXRlcxgGIAEoBBISCgpkaXNrX3N0YXRlGAcgASgJIkUKB1JlcGxpY2ESEAoIY2h1bmtfaWQYASABKAQSEgoKZ2VuZXJhdGlvbhgCIAEoDRIUCgxsZW5ndGhfYnl0ZXMYAyABKA0iOQoTTGlzdFJlcGxpY2FzUmVxdWVzdBISCgpjbHVzdGVyX2lkGAEgASgJEg4KBmJ1Y2tldBgCIAEoDSJEChRMaXN0UmVwbGljYXNSZXNwb25zZRIsCghyZXBsaWNhcxgBIAMoCzIaLmhvbGRmYXN0LmNodW5rLnYxLlJlcGxpY2EiJgoQTGlzdFRyYXNoUmVxdWVzdBISCgpjbHVzdGVyX2lkGAEgASgJIkEKEUxpc3RUcmFzaFJlc3BvbnNlEiwKCHJlcGxpY2FzGAEgAygLMhouaG9sZGZhc3QuY2h1bmsudjEuUmVwbGljYSJRChVSZXN0b3JlUmVwbGljYVJlcXVlc3QSEgoKY2x1c3Rlcl9pZBgBIAEoCRIQCghjaHVua19pZBgCIAEoBBISCgpnZW5lcmF0aW9uGAMgASgNIiwKFlJlc3RvcmVSZXBsaWNhUmVzcG9uc2USEgoKaXNfcHJlc2VudBgBIAEoCCJQChRSZWFkUGFja0luZGV4UmVxdWVzdBISCgpjbHVzdGVyX2lkGAEgASgJEhAKCGNodW5rX2lkGAIgASgEEhIKCmdlbmVyYXRpb24YAyABKA0iWgoVUmVhZFBhY2tJbmRleFJlc3BvbnNlEjEKB2V4dGVudHMYASADKAsyIC5ob2xkZmFzdC5jaHVuay52MS5JbmRleGVkRXh0ZW50Eg4KBnNoYTI1NhgCIAEoDCJfCg1JbmRleGVkRXh0ZW50EhIKCnZlcnNpb25faWQYASABKAQSFAoMb2Zmc2V0X2J5dGVzGAIgASgNEhQKDGxlbmd0aF9ieXRlcxgDIAEoDRIOCgZzaGEyNTYYBCABKAwyywEKEENodW5rRGF0YVNlcnZpY2USXQoKV3JpdGVDaHVuaxIkLmhvbGRmYXN0LmNodW5rLnYxLldyaXRlQ2h1bmtSZXF1ZXN0GiUuaG9sZGZhc3QuY2h1bmsudjEuV3JpdGVDaHVua1Jlc3BvbnNlKAEwARJYCglSZWFkQ2h1bmsSIy5ob2xkZmFzdC5jaHVuay52MS5SZWFkQ2h1bmtSZXF1ZXN0GiQuaG9sZGZhc3QuY2h1bmsudjEuUmVhZENodW5rUmVzcG9uc2UwATLRAQoTQ2h1bmtDb250cm9sU2VydmljZRJWCglTdGF0Q2h1bmsSIy5ob2xkZmFzdC5jaHVuay52MS5TdGF0Q2h1bmtSZXF1ZXN0GiQuaG9sZGZhc3QuY2h1bmsudjEuU3RhdENodW5rUmVzcG9uc2USYgoNR2V0Tm9kZVN0YXR1cxInLmhvbGRmYXN0LmNodW5rLnYxLkdldE5vZGVTdGF0dXNSZXF1ZXN0GiguaG9sZGZhc3QuY2h1bmsudjEuR2V0Tm9kZVN0YXR1c1Jlc3BvbnNlMnAKEENodW5rRmlsZVNlcnZpY2USXAoLTG9jYXRlQ2h1bmsSJS5ob2xkZmFzdC5jaHVuay52MS5Mb2NhdGVDaHVua1JlcXVlc3QaJi5ob2xkZmFzdC5jaHVuay52MS5Mb2NhdGVDaHVua1Jlc3BvbnNlMn0KEUNodW5rU2NydWJTZXJ2aWNlEmgKD0dldFZlcmlmaWNhdGlvbhIpLmhvbGRmYXN0LmNodW5rLnYxLkdldFZlcmlmaWNhdGlvblJlcXVlc3QaKi5ob2xkZmFzdC5jaHVuay52MS5HZXRWZXJpZmljYXRpb25SZXNwb25zZTKcAwoUQ2h1bmtSZWNvdmVyeVNlcnZpY2USXwoMTGlzdFJlcGxpY2FzEiYuaG9sZGZhc3QuY2h1bmsudjEuTGlzdFJlcGxpY2FzUmVxdWVzdBonLmhvbGRmYXN0LmNodW5rLnYxLkxpc3RSZXBsaWNhc1Jlc3BvbnNlElgKCUxpc3RUcmFzaBIjLmhvbGRmYXN0LmNodW5rLnYxLkxpc3RUcmFzaFJlcXVlc3QaJC5ob2xkZmFzdC5jaHVuay52MS5MaXN0VHJhc2hSZXNwb25zZTABEmUKDlJlc3RvcmVSZXBsaWNhEiguaG9sZGZhc3QuY2h1bmsudjEuUmVzdG9yZVJlcGxpY2FSZXF1ZXN0GikuaG9sZGZhc3QuY2h1bmsudjEuUmVzdG9yZVJlcGxpY2FSZXNwb25zZRJiCg1SZWFkUGFja0luZGV4EicuaG9sZGZhc3QuY2h1bmsudjEuUmVhZFBhY2tJbmRleFJlcXVlc3QaKC5ob2xkZmFzdC5jaHVuay52MS5SZWFkUGFja0luZGV4UmVzcG9uc2ViBnByb3RvMw");
+  fileDesc("Ch1ob2xkZmFzdC9jaHVuay92MS9jaHVuay5wcm90bxIRaG9sZGZhc3QuY2h1bmsudjEikgEKEVdyaXRlQ2h1bmtSZXF1ZXN0EjAKBmhlYWRlchgBIAEoCzIeLmhvbGRmYXN0LmNodW5rLnYxLldyaXRlSGVhZGVySAASDgoEZGF0YRgCIAEoDEgAEjIKB3RyYWlsZXIYAyABKAsyHy5ob2xkZmFzdC5jaHVuay52MS5Xcml0ZVRyYWlsZXJIAEIHCgVmcmFtZSKwAQoLV3JpdGVIZWFkZXISEgoKY2x1c3Rlcl9pZBgBIAEoCRIQCghjaHVua19pZBgCIAEoBBISCgpnZW5lcmF0aW9uGAMgASgNEhQKDGxlbmd0aF9ieXRlcxgEIAEoDRIxCgdmb3J3YXJkGAUgAygLMiAuaG9sZGZhc3QuY2h1bmsudjEuRm9yd2FyZFRhcmdldBIeChVyZXNlcnZlX3JlcGxpY2FfY291bnQYhAIgASgNIjEKDUZvcndhcmRUYXJnZXQSDwoHbm9kZV9pZBgBIAEoDRIPCgdhZGRyZXNzGAIgASgJIh4KDFdyaXRlVHJhaWxlchIOCgZzaGEyNTYYASABKAwiggEKEldyaXRlQ2h1bmtSZXNwb25zZRIPCgdub2RlX2lkGAEgASgNEhIKCmlzX2R1cmFibGUYAiABKAgSEgoKZXJyb3Jfa2luZBgDIAEoDRIVCg1lcnJvcl9tZXNzYWdlGAQgASgJEhIKBWNyYzMyGAUgASgHSACIAQFCCAoGX2NyYzMyIqsBChBSZWFkQ2h1bmtSZXF1ZXN0EhIKCmNsdXN0ZXJfaWQYASABKAkSEAoIY2h1bmtfaWQYAiABKAQSEgoKZ2VuZXJhdGlvbhgDIAEoDRIUCgxvZmZzZXRfYnl0ZXMYBCABKA0SFAoMbGVuZ3RoX2J5dGVzGAUgASgNEhUKDWlzX2JhY2tncm91bmQYBiABKAgSGgoSaXNfZnJvbV9xdWFyYW50aW5lGAcgASgIIiEKEVJlYWRDaHVua1Jlc3BvbnNlEgwKBGRhdGEYASABKAwiTgoSTG9jYXRlQ2h1bmtSZXF1ZXN0EhIKCmNsdXN0ZXJfaWQYASABKAkSEAoIY2h1bmtfaWQYAiABKAQSEgoKZ2VuZXJhdGlvbhgDIAEoDSIjChNMb2NhdGVDaHVua1Jlc3BvbnNlEgwKBHBhdGgYASABKAkieQoRUmVhZEV4dGVudFJlcXVlc3QSEgoKY2x1c3Rlcl9pZBgBIAEoCRIQCghjaHVua19pZBgCIAEoBBISCgpnZW5lcmF0aW9uGAMgASgNEhQKDG9mZnNldF9ieXRlcxgEIAEoDRIUCgxsZW5ndGhfYnl0ZXMYBSABKA0iIgoSUmVhZEV4dGVudFJlc3BvbnNlEgwKBGRhdGEYASABKAwiTAoQU3RhdENodW5rUmVxdWVzdBISCgpjbHVzdGVyX2lkGAEgASgJEhAKCGNodW5rX2lkGAIgASgEEhIKCmdlbmVyYXRpb24YAyABKA0iawoRU3RhdENodW5rUmVzcG9uc2USEgoKaXNfcHJlc2VudBgBIAEoCBIUCgxsZW5ndGhfYnl0ZXMYAiABKA0SDgoGc2hhMjU2GAMgASgMEhIKBWNyYzMyGAQgASgHSACIAQFCCAoGX2NyYzMyIj8KFkdldFZlcmlmaWNhdGlvblJlcXVlc3QSEgoKY2x1c3Rlcl9pZBgBIAEoCRIRCgljaHVua19pZHMYAiADKAQiOQoXR2V0VmVyaWZpY2F0aW9uUmVzcG9uc2USEwoGYWdlX21zGAEgASgESACIAQFCCQoHX2FnZV9tcyIWChRHZXROb2RlU3RhdHVzUmVxdWVzdCKkAQoVR2V0Tm9kZVN0YXR1c1Jlc3BvbnNlEhIKCmNsdXN0ZXJfaWQYASABKAkSEQoJbm9kZV91dWlkGAIgASgJEg8KB25vZGVfaWQYAyABKA0SEwoLY2h1bmtfY291bnQYBCABKAQSEgoKdXNlZF9ieXRlcxgFIAEoBBIWCg5jYXBhY2l0eV9ieXRlcxgGIAEoBBISCgpkaXNrX3N0YXRlGAcgASgJIkUKB1JlcGxpY2ESEAoIY2h1bmtfaWQYASABKAQSEgoKZ2VuZXJhdGlvbhgCIAEoDRIUCgxsZW5ndGhfYnl0ZXMYAyABKA0iOQoTTGlzdFJlcGxpY2FzUmVxdWVzdBISCgpjbHVzdGVyX2lkGAEgASgJEg4KBmJ1Y2tldBgCIAEoDSJEChRMaXN0UmVwbGljYXNSZXNwb25zZRIsCghyZXBsaWNhcxgBIAMoCzIaLmhvbGRmYXN0LmNodW5rLnYxLlJlcGxpY2EiJgoQTGlzdFRyYXNoUmVxdWVzdBISCgpjbHVzdGVyX2lkGAEgASgJIkEKEUxpc3RUcmFzaFJlc3BvbnNlEiwKCHJlcGxpY2FzGAEgAygLMhouaG9sZGZhc3QuY2h1bmsudjEuUmVwbGljYSJRChVSZXN0b3JlUmVwbGljYVJlcXVlc3QSEgoKY2x1c3Rlcl9pZBgBIAEoCRIQCghjaHVua19pZBgCIAEoBBISCgpnZW5lcmF0aW9uGAMgASgNIiwKFlJlc3RvcmVSZXBsaWNhUmVzcG9uc2USEgoKaXNfcHJlc2VudBgBIAEoCCJQChRSZWFkUGFja0luZGV4UmVxdWVzdBISCgpjbHVzdGVyX2lkGAEgASgJEhAKCGNodW5rX2lkGAIgASgEEhIKCmdlbmVyYXRpb24YAyABKA0iWgoVUmVhZFBhY2tJbmRleFJlc3BvbnNlEjEKB2V4dGVudHMYASADKAsyIC5ob2xkZmFzdC5jaHVuay52MS5JbmRleGVkRXh0ZW50Eg4KBnNoYTI1NhgCIAEoDCJfCg1JbmRleGVkRXh0ZW50EhIKCnZlcnNpb25faWQYASABKAQSFAoMb2Zmc2V0X2J5dGVzGAIgASgNEhQKDGxlbmd0aF9ieXRlcxgDIAEoDRIOCgZzaGEyNTYYBCABKAwyywEKEENodW5rRGF0YVNlcnZpY2USXQoKV3JpdGVDaHVuaxIkLmhvbGRmYXN0LmNodW5rLnYxLldyaXRlQ2h1bmtSZXF1ZXN0GiUuaG9sZGZhc3QuY2h1bmsudjEuV3JpdGVDaHVua1Jlc3BvbnNlKAEwARJYCglSZWFkQ2h1bmsSIy5ob2xkZmFzdC5jaHVuay52MS5SZWFkQ2h1bmtSZXF1ZXN0GiQuaG9sZGZhc3QuY2h1bmsudjEuUmVhZENodW5rUmVzcG9uc2UwATLRAQoTQ2h1bmtDb250cm9sU2VydmljZRJWCglTdGF0Q2h1bmsSIy5ob2xkZmFzdC5jaHVuay52MS5TdGF0Q2h1bmtSZXF1ZXN0GiQuaG9sZGZhc3QuY2h1bmsudjEuU3RhdENodW5rUmVzcG9uc2USYgoNR2V0Tm9kZVN0YXR1cxInLmhvbGRmYXN0LmNodW5rLnYxLkdldE5vZGVTdGF0dXNSZXF1ZXN0GiguaG9sZGZhc3QuY2h1bmsudjEuR2V0Tm9kZVN0YXR1c1Jlc3BvbnNlMssBChBDaHVua0ZpbGVTZXJ2aWNlElwKC0xvY2F0ZUNodW5rEiUuaG9sZGZhc3QuY2h1bmsudjEuTG9jYXRlQ2h1bmtSZXF1ZXN0GiYuaG9sZGZhc3QuY2h1bmsudjEuTG9jYXRlQ2h1bmtSZXNwb25zZRJZCgpSZWFkRXh0ZW50EiQuaG9sZGZhc3QuY2h1bmsudjEuUmVhZEV4dGVudFJlcXVlc3QaJS5ob2xkZmFzdC5jaHVuay52MS5SZWFkRXh0ZW50UmVzcG9uc2UyfQoRQ2h1bmtTY3J1YlNlcnZpY2USaAoPR2V0VmVyaWZpY2F0aW9uEikuaG9sZGZhc3QuY2h1bmsudjEuR2V0VmVyaWZpY2F0aW9uUmVxdWVzdBoqLmhvbGRmYXN0LmNodW5rLnYxLkdldFZlcmlmaWNhdGlvblJlc3BvbnNlMpwDChRDaHVua1JlY292ZXJ5U2VydmljZRJfCgxMaXN0UmVwbGljYXMSJi5ob2xkZmFzdC5jaHVuay52MS5MaXN0UmVwbGljYXNSZXF1ZXN0GicuaG9sZGZhc3QuY2h1bmsudjEuTGlzdFJlcGxpY2FzUmVzcG9uc2USWAoJTGlzdFRyYXNoEiMuaG9sZGZhc3QuY2h1bmsudjEuTGlzdFRyYXNoUmVxdWVzdBokLmhvbGRmYXN0LmNodW5rLnYxLkxpc3RUcmFzaFJlc3BvbnNlMAESZQoOUmVzdG9yZVJlcGxpY2ESKC5ob2xkZmFzdC5jaHVuay52MS5SZXN0b3JlUmVwbGljYVJlcXVlc3QaKS5ob2xkZmFzdC5jaHVuay52MS5SZXN0b3JlUmVwbGljYVJlc3BvbnNlEmIKDVJlYWRQYWNrSW5kZXgSJy5ob2xkZmFzdC5jaHVuay52MS5SZWFkUGFja0luZGV4UmVxdWVzdBooLmhvbGRmYXN0LmNodW5rLnYxLlJlYWRQYWNrSW5kZXhSZXNwb25zZWIGcHJvdG8z");
 
 /**
  * @generated from message holdfast.chunk.v1.WriteChunkRequest
@@ -313,6 +313,66 @@ export const LocateChunkResponseSchema: GenMessage<LocateChunkResponse> = /*@__P
   messageDesc(file_holdfast_chunk_v1_chunk, 8);
 
 /**
+ * @generated from message holdfast.chunk.v1.ReadExtentRequest
+ */
+export type ReadExtentRequest = Message<"holdfast.chunk.v1.ReadExtentRequest"> & {
+  /**
+   * The reader's cluster.
+   *
+   * @generated from field: string cluster_id = 1;
+   */
+  clusterId: string;
+
+  /**
+   * @generated from field: uint64 chunk_id = 2;
+   */
+  chunkId: bigint;
+
+  /**
+   * @generated from field: uint32 generation = 3;
+   */
+  generation: number;
+
+  /**
+   * @generated from field: uint32 offset_bytes = 4;
+   */
+  offsetBytes: number;
+
+  /**
+   * 1 byte to 1 MiB.
+   *
+   * @generated from field: uint32 length_bytes = 5;
+   */
+  lengthBytes: number;
+};
+
+/**
+ * Describes the message holdfast.chunk.v1.ReadExtentRequest.
+ * Use `create(ReadExtentRequestSchema)` to create a new message.
+ */
+export const ReadExtentRequestSchema: GenMessage<ReadExtentRequest> = /*@__PURE__*/
+  messageDesc(file_holdfast_chunk_v1_chunk, 9);
+
+/**
+ * @generated from message holdfast.chunk.v1.ReadExtentResponse
+ */
+export type ReadExtentResponse = Message<"holdfast.chunk.v1.ReadExtentResponse"> & {
+  /**
+   * Less than was asked for if the file is damaged.
+   *
+   * @generated from field: bytes data = 1;
+   */
+  data: Uint8Array;
+};
+
+/**
+ * Describes the message holdfast.chunk.v1.ReadExtentResponse.
+ * Use `create(ReadExtentResponseSchema)` to create a new message.
+ */
+export const ReadExtentResponseSchema: GenMessage<ReadExtentResponse> = /*@__PURE__*/
+  messageDesc(file_holdfast_chunk_v1_chunk, 10);
+
+/**
  * @generated from message holdfast.chunk.v1.StatChunkRequest
  */
 export type StatChunkRequest = Message<"holdfast.chunk.v1.StatChunkRequest"> & {
@@ -339,7 +399,7 @@ export type StatChunkRequest = Message<"holdfast.chunk.v1.StatChunkRequest"> & {
  * Use `create(StatChunkRequestSchema)` to create a new message.
  */
 export const StatChunkRequestSchema: GenMessage<StatChunkRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_chunk_v1_chunk, 9);
+  messageDesc(file_holdfast_chunk_v1_chunk, 11);
 
 /**
  * @generated from message holdfast.chunk.v1.StatChunkResponse
@@ -377,7 +437,7 @@ export type StatChunkResponse = Message<"holdfast.chunk.v1.StatChunkResponse"> &
  * Use `create(StatChunkResponseSchema)` to create a new message.
  */
 export const StatChunkResponseSchema: GenMessage<StatChunkResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_chunk_v1_chunk, 10);
+  messageDesc(file_holdfast_chunk_v1_chunk, 12);
 
 /**
  * @generated from message holdfast.chunk.v1.GetVerificationRequest
@@ -403,7 +463,7 @@ export type GetVerificationRequest = Message<"holdfast.chunk.v1.GetVerificationR
  * Use `create(GetVerificationRequestSchema)` to create a new message.
  */
 export const GetVerificationRequestSchema: GenMessage<GetVerificationRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_chunk_v1_chunk, 11);
+  messageDesc(file_holdfast_chunk_v1_chunk, 13);
 
 /**
  * @generated from message holdfast.chunk.v1.GetVerificationResponse
@@ -422,7 +482,7 @@ export type GetVerificationResponse = Message<"holdfast.chunk.v1.GetVerification
  * Use `create(GetVerificationResponseSchema)` to create a new message.
  */
 export const GetVerificationResponseSchema: GenMessage<GetVerificationResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_chunk_v1_chunk, 12);
+  messageDesc(file_holdfast_chunk_v1_chunk, 14);
 
 /**
  * @generated from message holdfast.chunk.v1.GetNodeStatusRequest
@@ -435,7 +495,7 @@ export type GetNodeStatusRequest = Message<"holdfast.chunk.v1.GetNodeStatusReque
  * Use `create(GetNodeStatusRequestSchema)` to create a new message.
  */
 export const GetNodeStatusRequestSchema: GenMessage<GetNodeStatusRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_chunk_v1_chunk, 13);
+  messageDesc(file_holdfast_chunk_v1_chunk, 15);
 
 /**
  * @generated from message holdfast.chunk.v1.GetNodeStatusResponse
@@ -494,7 +554,7 @@ export type GetNodeStatusResponse = Message<"holdfast.chunk.v1.GetNodeStatusResp
  * Use `create(GetNodeStatusResponseSchema)` to create a new message.
  */
 export const GetNodeStatusResponseSchema: GenMessage<GetNodeStatusResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_chunk_v1_chunk, 14);
+  messageDesc(file_holdfast_chunk_v1_chunk, 16);
 
 /**
  * @generated from message holdfast.chunk.v1.Replica
@@ -521,7 +581,7 @@ export type Replica = Message<"holdfast.chunk.v1.Replica"> & {
  * Use `create(ReplicaSchema)` to create a new message.
  */
 export const ReplicaSchema: GenMessage<Replica> = /*@__PURE__*/
-  messageDesc(file_holdfast_chunk_v1_chunk, 15);
+  messageDesc(file_holdfast_chunk_v1_chunk, 17);
 
 /**
  * @generated from message holdfast.chunk.v1.ListReplicasRequest
@@ -547,7 +607,7 @@ export type ListReplicasRequest = Message<"holdfast.chunk.v1.ListReplicasRequest
  * Use `create(ListReplicasRequestSchema)` to create a new message.
  */
 export const ListReplicasRequestSchema: GenMessage<ListReplicasRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_chunk_v1_chunk, 16);
+  messageDesc(file_holdfast_chunk_v1_chunk, 18);
 
 /**
  * @generated from message holdfast.chunk.v1.ListReplicasResponse
@@ -564,7 +624,7 @@ export type ListReplicasResponse = Message<"holdfast.chunk.v1.ListReplicasRespon
  * Use `create(ListReplicasResponseSchema)` to create a new message.
  */
 export const ListReplicasResponseSchema: GenMessage<ListReplicasResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_chunk_v1_chunk, 17);
+  messageDesc(file_holdfast_chunk_v1_chunk, 19);
 
 /**
  * @generated from message holdfast.chunk.v1.ListTrashRequest
@@ -583,7 +643,7 @@ export type ListTrashRequest = Message<"holdfast.chunk.v1.ListTrashRequest"> & {
  * Use `create(ListTrashRequestSchema)` to create a new message.
  */
 export const ListTrashRequestSchema: GenMessage<ListTrashRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_chunk_v1_chunk, 18);
+  messageDesc(file_holdfast_chunk_v1_chunk, 20);
 
 /**
  * @generated from message holdfast.chunk.v1.ListTrashResponse
@@ -600,7 +660,7 @@ export type ListTrashResponse = Message<"holdfast.chunk.v1.ListTrashResponse"> &
  * Use `create(ListTrashResponseSchema)` to create a new message.
  */
 export const ListTrashResponseSchema: GenMessage<ListTrashResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_chunk_v1_chunk, 19);
+  messageDesc(file_holdfast_chunk_v1_chunk, 21);
 
 /**
  * @generated from message holdfast.chunk.v1.RestoreReplicaRequest
@@ -629,7 +689,7 @@ export type RestoreReplicaRequest = Message<"holdfast.chunk.v1.RestoreReplicaReq
  * Use `create(RestoreReplicaRequestSchema)` to create a new message.
  */
 export const RestoreReplicaRequestSchema: GenMessage<RestoreReplicaRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_chunk_v1_chunk, 20);
+  messageDesc(file_holdfast_chunk_v1_chunk, 22);
 
 /**
  * @generated from message holdfast.chunk.v1.RestoreReplicaResponse
@@ -648,7 +708,7 @@ export type RestoreReplicaResponse = Message<"holdfast.chunk.v1.RestoreReplicaRe
  * Use `create(RestoreReplicaResponseSchema)` to create a new message.
  */
 export const RestoreReplicaResponseSchema: GenMessage<RestoreReplicaResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_chunk_v1_chunk, 21);
+  messageDesc(file_holdfast_chunk_v1_chunk, 23);
 
 /**
  * @generated from message holdfast.chunk.v1.ReadPackIndexRequest
@@ -677,7 +737,7 @@ export type ReadPackIndexRequest = Message<"holdfast.chunk.v1.ReadPackIndexReque
  * Use `create(ReadPackIndexRequestSchema)` to create a new message.
  */
 export const ReadPackIndexRequestSchema: GenMessage<ReadPackIndexRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_chunk_v1_chunk, 22);
+  messageDesc(file_holdfast_chunk_v1_chunk, 24);
 
 /**
  * @generated from message holdfast.chunk.v1.ReadPackIndexResponse
@@ -703,7 +763,7 @@ export type ReadPackIndexResponse = Message<"holdfast.chunk.v1.ReadPackIndexResp
  * Use `create(ReadPackIndexResponseSchema)` to create a new message.
  */
 export const ReadPackIndexResponseSchema: GenMessage<ReadPackIndexResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_chunk_v1_chunk, 23);
+  messageDesc(file_holdfast_chunk_v1_chunk, 25);
 
 /**
  * @generated from message holdfast.chunk.v1.IndexedExtent
@@ -739,7 +799,7 @@ export type IndexedExtent = Message<"holdfast.chunk.v1.IndexedExtent"> & {
  * Use `create(IndexedExtentSchema)` to create a new message.
  */
 export const IndexedExtentSchema: GenMessage<IndexedExtent> = /*@__PURE__*/
-  messageDesc(file_holdfast_chunk_v1_chunk, 24);
+  messageDesc(file_holdfast_chunk_v1_chunk, 26);
 
 /**
  * Transfers the data of chunks.
@@ -801,14 +861,15 @@ export const ChunkControlService: GenService<{
   serviceDesc(file_holdfast_chunk_v1_chunk, 1);
 
 /**
- * For a gateway on the node's machine, which reads the files of replicas itself.
+ * For a gateway, which compares what it reads with the checksums in the log. The node verifies nothing here. If the
+ * bytes differ, the gateway calls ReadChunk, so that the node finds the damage.
  *
  * @generated from service holdfast.chunk.v1.ChunkFileService
  */
 export const ChunkFileService: GenService<{
   /**
-   * Names the file of a replica. The chunk's data is at the start of the file, and the reader has to verify it. Counts as
-   * a read of the whole replica. Errors: those of ReadChunk.
+   * Names the file of a replica, for a gateway on the node's machine. The chunk's data is at the start of the file.
+   * Counts as a read of the whole replica. Errors: those of ReadChunk.
    *
    * @generated from rpc holdfast.chunk.v1.ChunkFileService.LocateChunk
    */
@@ -816,6 +877,16 @@ export const ChunkFileService: GenService<{
     methodKind: "unary";
     input: typeof LocateChunkRequestSchema;
     output: typeof LocateChunkResponseSchema;
+  },
+  /**
+   * Reads a small file in one piece. Errors: those of ReadChunk.
+   *
+   * @generated from rpc holdfast.chunk.v1.ChunkFileService.ReadExtent
+   */
+  readExtent: {
+    methodKind: "unary";
+    input: typeof ReadExtentRequestSchema;
+    output: typeof ReadExtentResponseSchema;
   },
 }> = /*@__PURE__*/
   serviceDesc(file_holdfast_chunk_v1_chunk, 2);

@@ -1,0 +1,77 @@
+import type { DiskFile, Timer, Timers } from "@holdfast/runtime";
+import type { ChunkKey, HeldChunk } from "./chunk-store.ts";
+
+/** For each disk. Further files are closed after each read. */
+const keptFilesMax = 256;
+/** An open file hides that somebody has deleted or replaced it, and keeps its disk from being unmounted. */
+const keptMsMax = 10_000;
+
+interface OpenFile {
+  readonly file: Promise<DiskFile>;
+  readonly generation: number;
+  readCount: number;
+}
+
+/** Keeps the files of replicas open for a few seconds. Opening and closing cost twice as much as a small read. */
+export class OpenFiles {
+  readonly #timers: Timers;
+  readonly #open: (chunk: HeldChunk) => Promise<DiskFile>;
+  readonly #keptByChunkId = new Map<number, OpenFile>();
+  #expiry: Timer | undefined;
+  #isStopped = false;
+
+  constructor(timers: Timers, open: (chunk: HeldChunk) => Promise<DiskFile>) {
+    this.#timers = timers;
+    this.#open = open;
+  }
+
+  /** As `DiskFile.read`. Errors: those of opening, and of the disk. */
+  async read(chunk: HeldChunk, positionBytes: number, lengthBytes: number): Promise<Uint8Array> {
+    const open = this.#fileOf(chunk);
+    open.readCount++;
+    try {
+      return await (await open.file).read(positionBytes, lengthBytes);
+    } catch (error) {
+      if (this.#keptByChunkId.get(chunk.chunkId) === open) this.#keptByChunkId.delete(chunk.chunkId);
+      throw error;
+    } finally {
+      open.readCount--;
+      if (this.#keptByChunkId.get(chunk.chunkId) !== open) closeIfUnused(open);
+    }
+  }
+
+  /** Closes the file of a replica as soon as no read uses it, so that deleting it frees its space. */
+  close({ chunkId }: Pick<ChunkKey, "chunkId">): void {
+    const open = this.#keptByChunkId.get(chunkId);
+    if (open === undefined) return;
+    this.#keptByChunkId.delete(chunkId);
+    closeIfUnused(open);
+  }
+
+  /** Closes all files, and keeps none from now on. */
+  stop(): void {
+    this.#isStopped = true;
+    this.#expiry?.cancel();
+    this.#closeAll();
+  }
+
+  #fileOf(chunk: HeldChunk): OpenFile {
+    const kept = this.#keptByChunkId.get(chunk.chunkId);
+    if (kept?.generation === chunk.generation) return kept;
+    const open = { file: this.#open(chunk), generation: chunk.generation, readCount: 0 };
+    if (kept !== undefined || this.#isStopped || this.#keptByChunkId.size >= keptFilesMax) return open;
+    this.#keptByChunkId.set(chunk.chunkId, open);
+    this.#expiry ??= this.#timers.after(keptMsMax, () => this.#closeAll());
+    return open;
+  }
+
+  #closeAll(): void {
+    this.#expiry = undefined;
+    for (const chunkId of this.#keptByChunkId.keys()) this.close({ chunkId });
+  }
+}
+
+function closeIfUnused({ file, readCount }: OpenFile): void {
+  // A reader has been told if it could not be opened. Nothing was written, so a failure to close loses nothing.
+  if (readCount === 0) file.then((opened) => opened.close()).catch(() => undefined);
+}
