@@ -1,12 +1,17 @@
 import { createHash } from "node:crypto";
 import { create } from "@bufbuild/protobuf";
-import { equalBytes, HoldfastError, toHex, unreadableReason, unreadableWords } from "@holdfast/base";
+import { equalBytes, HoldfastError, isHoldfastError, toHex, unreadableReason, unreadableWords } from "@holdfast/base";
 import type { ErrorKind } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
-import { ChunkDataService, ReadChunkRequestSchema } from "@holdfast/proto/chunk/v1/chunk";
+import {
+  ChunkDataService,
+  ChunkFileService,
+  ReadChunkRequestSchema,
+  ReadExtentRequestSchema,
+} from "@holdfast/proto/chunk/v1/chunk";
 import { ReportBadReplicaSchema } from "@holdfast/proto/master/v1/master";
 import type { ChunkLayout, ChunkPlace } from "@holdfast/proto/master/v1/master";
-import type { Network } from "@holdfast/rpc";
+import type { CallOptions, Network } from "@holdfast/rpc";
 import type { Random, Timer, Timers } from "@holdfast/runtime";
 import { crc32 } from "@node-rs/crc32";
 import type { ChunkRead } from "./chunk-plan.ts";
@@ -15,6 +20,11 @@ import type { MasterClient } from "./master-client.ts";
 import type { OngoingRead, ReplicaChoice } from "./replica-choice.ts";
 import { cancelledError, toHoldfastError } from "./request-scope.ts";
 import type { RequestScope } from "./request-scope.ts";
+
+/** Extents up to this size, which include all files in packs, come in one message. */
+export const smallExtentBytesMax = 128 * 1024;
+/** How long a node of a release without `ReadExtent` is not asked for it. */
+const olderReleaseMs = 60_000;
 
 export interface ReadLimits {
   /**
@@ -52,15 +62,15 @@ export type ChunkFrames = readonly Uint8Array[];
 
 /** Reads chunks from the replica that answers fastest. */
 export class ChunkReader {
-  readonly #options: ChunkReaderOptions;
+  readonly #options: HedgedReadOptions;
 
   constructor(options: ChunkReaderOptions) {
-    this.#options = options;
+    this.#options = { ...options, olderNodes: new Set() };
   }
 
   /**
-   * Reads and verifies data of a chunk. The node verifies every block; whole extents are also verified here by their
-   * checksum. If a replica is slow, the next one is asked as well; damaged replicas are reported. Errors: dataLoss,
+   * Reads and verifies data of a chunk: a whole extent here by its checksum, a part of one on the node by those of its
+   * blocks. If a replica is slow, the next one is asked as well; damaged replicas are reported. Errors: dataLoss,
    * unavailable (no replica could be read), tooBusy, cancelled.
    */
   read(wanted: WantedChunk, scope: RequestScope): Promise<ChunkFrames> {
@@ -69,8 +79,15 @@ export class ChunkReader {
   }
 }
 
+interface HedgedReadOptions extends ChunkReaderOptions {
+  /** Addresses of the nodes that don't know `ReadExtent`. */
+  readonly olderNodes: Set<string>;
+}
+
+type ReadCall = CallOptions & { readonly signal: AbortSignal };
+
 class HedgedRead {
-  readonly #options: ChunkReaderOptions;
+  readonly #options: HedgedReadOptions;
   readonly #wanted: WantedChunk;
   readonly #scope: RequestScope;
   readonly #untried: ChunkPlace[];
@@ -80,19 +97,20 @@ class HedgedRead {
   #hedge: { readonly timer: Timer; readonly place: ChunkPlace } | undefined;
   #lastError: HoldfastError | undefined;
 
-  constructor(options: ChunkReaderOptions, wanted: WantedChunk, scope: RequestScope) {
+  constructor(options: HedgedReadOptions, wanted: WantedChunk, scope: RequestScope) {
     this.#options = options;
     this.#wanted = wanted;
     this.#scope = scope;
-    this.#untried = options.replicas.order(wanted.layout.places);
+    this.#untried = options.replicas.order(wanted.layout);
   }
 
   run(): Promise<ChunkFrames> {
-    const onAbort = (): void => this.#end(() => this.#outcome.reject(cancelledError()));
-    this.#scope.signal.addEventListener("abort", onAbort, { once: true });
+    this.#scope.signal.addEventListener("abort", this.#onAbort);
     this.#tryNext();
-    return this.#outcome.promise.finally(() => this.#scope.signal.removeEventListener("abort", onAbort));
+    return this.#outcome.promise;
   }
+
+  readonly #onAbort = (): void => this.#end(() => this.#outcome.reject(cancelledError()));
 
   #tryNext(): void {
     const place = this.#untried.shift();
@@ -130,19 +148,65 @@ class HedgedRead {
     const cancel = new AbortController();
     this.#tries.add(cancel);
     try {
-      const frames = await this.#fetch(place, cancel.signal, () => this.#noteFirst(place, ongoing));
+      const frames = await this.#fetch(place, cancel.signal, ongoing);
+      this.#tries.delete(cancel);
       ongoing.end("read");
       this.#end(() => this.#outcome.resolve(frames));
     } catch (thrown) {
-      ongoing.end(this.#isOver ? "givenUp" : "failed");
-      if (!this.#isOver) this.#noteFailure(place, toHoldfastError(thrown));
-    } finally {
       this.#tries.delete(cancel);
-      if (!this.#isOver) this.#tryNext();
+      ongoing.end(this.#isOver ? "givenUp" : "failed");
+      if (this.#isOver) return;
+      this.#noteFailure(place, toHoldfastError(thrown));
+      this.#tryNext();
     }
   }
 
-  async #fetch(place: ChunkPlace, signal: AbortSignal, onFirst: () => void): Promise<ChunkFrames> {
+  async #fetch(place: ChunkPlace, signal: AbortSignal, ongoing: OngoingRead): Promise<ChunkFrames> {
+    const { layout, read, isFromQuarantine = false } = this.#wanted;
+    const call = { signal, requestId: this.#scope.requestId, timeoutMs: this.#options.limits.tryTimeoutMs };
+    const onFirst = (): void => this.#noteFirst(place, ongoing);
+    if (read.isWhole && !isFromQuarantine) {
+      const frames = await (read.lengthBytes <= smallExtentBytesMax
+        ? this.#fetchSmall(place, call, ongoing)
+        : this.#fetchLocal(place, call, onFirst));
+      // If they don't match, the node reads them too, finds the damage and sets its replica aside.
+      if (frames !== undefined && matches(layout, frames)) return frames;
+    }
+    return this.#fetchStream(place, call, onFirst);
+  }
+
+  /** Unverified. Undefined if the node does not know the call. */
+  async #fetchSmall({ address }: ChunkPlace, call: ReadCall, ongoing: OngoingRead): Promise<ChunkFrames | undefined> {
+    const { network, timers, olderNodes } = this.#options;
+    if (olderNodes.has(address)) return undefined;
+    const { clusterId, layout } = this.#wanted;
+    const { chunkId, generation, offsetBytes, lengthBytes } = layout;
+    const request = create(ReadExtentRequestSchema, { clusterId, chunkId, generation, offsetBytes, lengthBytes });
+    try {
+      const { data } = await network.client(ChunkFileService, address).readExtent(request, call);
+      ongoing.first();
+      return [data];
+    } catch (error) {
+      if (!isHoldfastError(error, "precondition")) throw error;
+      olderNodes.add(address);
+      timers.after(olderReleaseMs, () => olderNodes.delete(address));
+      return undefined;
+    }
+  }
+
+  /** Unverified. Undefined unless the extent is a chunk on this machine. */
+  async #fetchLocal({ address }: ChunkPlace, call: ReadCall, onFirst: () => void): Promise<ChunkFrames | undefined> {
+    const { clusterId, layout } = this.#wanted;
+    const { chunkId, generation, offsetBytes, lengthBytes } = layout;
+    if (offsetBytes !== 0) return undefined;
+    return this.#options.localReplicas?.tryRead(
+      { address, clusterId, chunkId, generation, lengthBytes },
+      call,
+      onFirst,
+    );
+  }
+
+  async #fetchStream(place: ChunkPlace, call: ReadCall, onFirst: () => void): Promise<ChunkFrames> {
     const { clusterId, layout, read, isFromQuarantine = false } = this.#wanted;
     const { chunkId, generation } = layout;
     const { lengthBytes } = read;
@@ -156,16 +220,9 @@ class HedgedRead {
       isFromQuarantine,
     });
     const client = this.#options.network.client(ChunkDataService, place.address);
-    const options = { signal, requestId: this.#scope.requestId, timeoutMs: this.#options.limits.tryTimeoutMs };
-    if (read.isWhole && offsetBytes === 0 && !isFromQuarantine) {
-      const replica = { address: place.address, clusterId, chunkId, generation, lengthBytes };
-      const pieces = await this.#options.localReplicas?.tryRead(replica, options, onFirst);
-      // If they don't match, the node reads them too, finds the damage and sets its replica aside.
-      if (pieces !== undefined && matches(layout, pieces)) return pieces;
-    }
     const frames: Uint8Array[] = [];
     let receivedBytes = 0;
-    for await (const { data } of client.readChunk(request, options)) {
+    for await (const { data } of client.readChunk(request, call)) {
       if (receivedBytes === 0) onFirst();
       receivedBytes += data.length;
       frames.push(data);
@@ -211,6 +268,7 @@ class HedgedRead {
     if (this.#isOver) return;
     this.#isOver = true;
     this.#hedge?.timer.cancel();
+    this.#scope.signal.removeEventListener("abort", this.#onAbort);
     settle();
     for (const cancel of this.#tries) cancel.abort();
   }
@@ -218,6 +276,7 @@ class HedgedRead {
 
 /** Prefers the CRC-32, which costs a fraction of the SHA-256. Chunks of earlier releases have none. */
 function matches(layout: ChunkLayout, frames: ChunkFrames): boolean {
+  if (frames.reduce((sum, frame) => sum + frame.length, 0) !== layout.lengthBytes) return false;
   if (layout.crc32 !== undefined) return frames.reduce((sum, frame) => crc32(frame, sum), 0) === layout.crc32;
   return equalBytes(frames.reduce((hash, frame) => hash.update(frame), createHash("sha256")).digest(), layout.sha256);
 }

@@ -3,6 +3,7 @@ import type { GetFileReplicasResponse, WrittenChunk } from "@holdfast/proto/mast
 import type { FileReplicas } from "@holdfast/proto/model/v1/model";
 import type { Network } from "@holdfast/rpc";
 import type { Clock, Random, Timers } from "@holdfast/runtime";
+import { BufferPool } from "./buffer-pool.ts";
 import type { ByteRange } from "./chunk-plan.ts";
 import { ChunkReader } from "./chunk-reader.ts";
 import type { ReadLimits } from "./chunk-reader.ts";
@@ -11,7 +12,7 @@ import { ChunkWriter } from "./chunk-writer.ts";
 import { ClusterInfoSource } from "./cluster-info.ts";
 import { compactPacks, isCompactionPending, salvagePacks } from "./compact-packs.ts";
 import { checksumOfFile } from "./file-checksum.ts";
-import { readBytes, type LocatedFile } from "./file-reader.ts";
+import { readAtOnce, readBytes, type LocatedFile } from "./file-reader.ts";
 import { writeBytes, type FileWriterOptions } from "./file-writer.ts";
 import type { WrittenBytes } from "./file-writer.ts";
 import { GrantPool } from "./grant-pool.ts";
@@ -73,6 +74,10 @@ export interface FileBytes {
   withVerificationTimes(counted: GetFileReplicasResponse, scope: RequestScope): Promise<FileReplicas>;
   /** Reads and verifies a range. Errors: dataLoss, unavailable, cancelled, invalidArgument. */
   read(file: LocatedFile, range: ByteRange, scope: RequestScope): AsyncIterable<Uint8Array>;
+  /** The same in one piece, which costs less for up to `smallExtentBytesMax`. */
+  readAtOnce(file: LocatedFile, range: ByteRange, scope: RequestScope): Promise<Uint8Array>;
+  /** Lets later reads overwrite a piece that `read` has given. Optional; it saves new memory. */
+  readonly recycle: (piece: Uint8Array) => void;
 }
 
 const defaultLimits: SendLimits & ReadLimits = {
@@ -93,9 +98,10 @@ export function createFileBytes(options: FileBytesOptions): FileBytes {
   const chunks = new ChunkWriter({ network, timers, random, logger, grants, limits, isRoomComing });
   const toAllReplicas = new ChunkWriter({ ...options, grants, limits: { ...limits, graceMs: limits.stallMs } });
   const writer = { clusterInfo, chunks };
-  const replicas = new ReplicaChoice(clock);
   const { machine } = options;
-  const localReplicas = machine && new LocalReplicas({ network, clock, timers, machine });
+  const buffers = new BufferPool(timers);
+  const localReplicas = machine && new LocalReplicas({ network, clock, timers, machine, buffers });
+  const replicas = new ReplicaChoice(clock, (address) => localReplicas?.isLocal(address) === true);
   const reader = {
     masters,
     timers,
@@ -113,5 +119,7 @@ export function createFileBytes(options: FileBytesOptions): FileBytes {
     checksum: (file, scope) => checksumOfFile({ ...reader, network }, file, scope),
     withVerificationTimes: (counted, scope) => addVerificationTimes({ network, clock }, counted, scope),
     read: (file, range, scope) => readBytes(reader, file, range, scope),
+    readAtOnce: (file, range, scope) => readAtOnce(reader, file, range, scope),
+    recycle: (piece) => buffers.recycle(piece),
   };
 }

@@ -1,5 +1,12 @@
 import { create } from "@bufbuild/protobuf";
-import { backOffMs, HoldfastError, isHoldfastError, unreadableReason, unreadableWords } from "@holdfast/base";
+import {
+  backOffMs,
+  concatBytes,
+  HoldfastError,
+  isHoldfastError,
+  unreadableReason,
+  unreadableWords,
+} from "@holdfast/base";
 import { GetFileLayoutRequestSchema } from "@holdfast/proto/master/v1/master";
 import type { ChunkLayout, GetFileLayoutResponse } from "@holdfast/proto/master/v1/master";
 import { linkAbort, type Timers } from "@holdfast/runtime";
@@ -40,15 +47,7 @@ export async function* readBytes(
   range: ByteRange,
   scope: RequestScope,
 ): AsyncGenerator<Uint8Array> {
-  const reads = planChunkReads(
-    file.layout.chunks.map(({ lengthBytes }) => lengthBytes),
-    range,
-  );
-  const plannedBytes = reads.reduce((total, { lengthBytes }) => total + lengthBytes, 0);
-  if (plannedBytes !== range.lengthBytes)
-    throw new HoldfastError("invalidArgument", "The range is not within the file.");
-  // Before the first byte, so that a download is refused with the reason instead of breaking off.
-  for (const read of reads) requireNotLost(chunkAt(file.layout, read));
+  const reads = readsOf(file, range);
   const stop = linkAbort(scope.signal);
   const inner = { requestId: scope.requestId, signal: stop.signal };
   const ahead: { readonly read: ChunkRead; readonly frames: Promise<ChunkFrames> }[] = [];
@@ -77,6 +76,31 @@ export async function* readBytes(
     stop.release();
     stop.abort();
   }
+}
+
+/** Reads a short range in one piece. Errors: those of `readBytes`. */
+export async function readAtOnce(
+  options: FileReaderOptions,
+  file: LocatedFile,
+  range: ByteRange,
+  scope: RequestScope,
+): Promise<Uint8Array> {
+  const frames: Uint8Array[] = [];
+  for (const read of readsOf(file, range)) frames.push(...(await readOne(options, file, read, scope)));
+  return (frames.length === 1 ? frames[0] : undefined) ?? concatBytes(frames);
+}
+
+function readsOf({ layout }: LocatedFile, range: ByteRange): readonly ChunkRead[] {
+  const reads = planChunkReads(
+    layout.chunks.map(({ lengthBytes }) => lengthBytes),
+    range,
+  );
+  const plannedBytes = reads.reduce((total, { lengthBytes }) => total + lengthBytes, 0);
+  if (plannedBytes !== range.lengthBytes)
+    throw new HoldfastError("invalidArgument", "The range is not within the file.");
+  // Before the first byte, so that a download is refused with the reason instead of breaking off.
+  for (const read of reads) requireNotLost(chunkAt(layout, read));
+  return reads;
 }
 
 async function readOne(

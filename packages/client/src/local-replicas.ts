@@ -3,11 +3,9 @@ import { ignoringKinds, isHoldfastError } from "@holdfast/base";
 import { ChunkFileService, LocateChunkRequestSchema } from "@holdfast/proto/chunk/v1/chunk";
 import type { CallOptions, Network } from "@holdfast/rpc";
 import { linkAbort, Semaphore, type Clock, type Disk, type Timers } from "@holdfast/runtime";
+import { pooledBufferBytes, type BufferPool } from "./buffer-pool.ts";
 import { cancelledError } from "./request-scope.ts";
 
-/** For smaller chunks, asking and opening cost more than they save. */
-const chunkBytesMin = 1024 * 1024;
-const pieceBytes = 1024 * 1024;
 /** Node.js has four threads for files. A disk that hangs must not get them all. */
 const readsMax = 3;
 /** A read that gets no bytes for so long, also while it waits for its turn, is left to the node. */
@@ -27,6 +25,7 @@ export interface LocalReplicasOptions {
   readonly clock: Clock;
   readonly timers: Timers;
   readonly machine: OwnMachine;
+  readonly buffers: BufferPool;
 }
 
 /** A whole chunk on one node. */
@@ -46,14 +45,26 @@ interface ChunkFile {
 
 type ReadCall = CallOptions & { readonly signal: AbortSignal };
 
+interface Locality {
+  /** What is known so far. */
+  isLocal: boolean;
+  readonly known: Promise<boolean>;
+  readonly untilMs: number;
+}
+
 /** Reads the replicas of nodes on the same machine straight from their files (ADR 28). */
 export class LocalReplicas {
   readonly #options: LocalReplicasOptions;
-  readonly #byAddress = new Map<string, { readonly isLocal: Promise<boolean>; readonly untilMs: number }>();
+  readonly #byAddress = new Map<string, Locality>();
   readonly #reads = new Semaphore(readsMax);
 
   constructor(options: LocalReplicasOptions) {
     this.#options = options;
+  }
+
+  /** Whether a node is known to be on this machine, with files that can be read here. */
+  isLocal(address: string): boolean {
+    return this.#localityOf(address).isLocal;
   }
 
   /**
@@ -62,12 +73,12 @@ export class LocalReplicas {
    */
   async tryRead(wanted: WantedReplica, call: ReadCall, onLocated: () => void): Promise<Uint8Array[] | undefined> {
     const { address, lengthBytes } = wanted;
-    if (lengthBytes < chunkBytesMin || !(await this.#isLocal(address))) return undefined;
+    if (!(await this.#localityOf(address).known)) return undefined;
     const path = await this.#locate(wanted, call);
     if (path !== undefined) onLocated();
     const pieces = path === undefined ? undefined : await this.#read({ path, lengthBytes }, call.signal);
     if (call.signal.aborted) throw cancelledError();
-    if (pieces === undefined) void this.#remember(address, Promise.resolve(false));
+    if (pieces === undefined) this.#remember(address, false, Promise.resolve(false));
     return pieces;
   }
 
@@ -83,7 +94,7 @@ export class LocalReplicas {
 
   /** Returns undefined if the read is cancelled, stalls or fails, as it does for the files of another user. */
   async #read(file: ChunkFile, signal: AbortSignal): Promise<Uint8Array[] | undefined> {
-    const { machine, timers } = this.#options;
+    const { timers } = this.#options;
     if (signal.aborted) return undefined;
     const stop = linkAbort(signal);
     const stopped = new Promise<undefined>((resolve) =>
@@ -94,7 +105,7 @@ export class LocalReplicas {
     // A call to the disk can't be interrupted, so it keeps its turn after the caller has gone on without it.
     const reading = this.#reads.run(async () => {
       if (stop.signal.aborted) return undefined;
-      for await (const piece of piecesOf(machine.disk, file)) {
+      for await (const piece of piecesOf(this.#options, file)) {
         if (stop.signal.aborted) return undefined;
         pieces.push(piece);
         stall.cancel();
@@ -113,24 +124,32 @@ export class LocalReplicas {
     }
   }
 
-  #isLocal(address: string): Promise<boolean> {
+  #localityOf(address: string): Locality {
     const { clock, machine } = this.#options;
-    const known = this.#byAddress.get(address);
-    if (known !== undefined && clock.monotonicMs() < known.untilMs) return known.isLocal;
-    return this.#remember(address, machine.hasAddress(address));
+    const last = this.#byAddress.get(address);
+    if (last !== undefined && clock.monotonicMs() < last.untilMs) return last;
+    return this.#remember(address, last?.isLocal ?? false, machine.hasAddress(address));
   }
 
-  #remember(address: string, isLocal: Promise<boolean>): Promise<boolean> {
-    this.#byAddress.set(address, { isLocal, untilMs: this.#options.clock.monotonicMs() + rememberMs });
-    return isLocal;
+  #remember(address: string, isLocalMeanwhile: boolean, answer: Promise<boolean>): Locality {
+    const locality: Locality = {
+      isLocal: isLocalMeanwhile,
+      known: answer.then((isLocal) => (locality.isLocal = isLocal)),
+      untilMs: this.#options.clock.monotonicMs() + rememberMs,
+    };
+    this.#byAddress.set(address, locality);
+    return locality;
   }
 }
 
-async function* piecesOf(disk: OwnMachine["disk"], { path, lengthBytes }: ChunkFile): AsyncGenerator<Uint8Array> {
-  const file = await disk.open(path, "read");
+async function* piecesOf(
+  { machine, buffers }: LocalReplicasOptions,
+  { path, lengthBytes }: ChunkFile,
+): AsyncGenerator<Uint8Array> {
+  const file = await machine.disk.open(path, "read");
   try {
-    for (let offset = 0; offset < lengthBytes; offset += pieceBytes)
-      yield await file.read(offset, Math.min(pieceBytes, lengthBytes - offset));
+    for (let offset = 0; offset < lengthBytes; offset += pooledBufferBytes)
+      yield await file.read(offset, Math.min(pooledBufferBytes, lengthBytes - offset), buffers.take());
   } finally {
     await file.close();
   }

@@ -1,4 +1,4 @@
-import type { ChunkPlace } from "@holdfast/proto/master/v1/master";
+import type { ChunkLayout, ChunkPlace } from "@holdfast/proto/master/v1/master";
 import type { Clock } from "@holdfast/runtime";
 
 /** How long a node is asked last after a failed or unanswered read. */
@@ -6,6 +6,8 @@ const avoidanceMs = 5000;
 /** Weight of the newest measurement in a node's moving averages. */
 const averageWeight = 0.2;
 const expectedMsAtFirst = 20;
+/** A node on this machine loses its precedence if it needs so many times as long as another one to begin. */
+const slowFactor = 2;
 
 interface NodeLoad {
   activeCount: number;
@@ -13,6 +15,8 @@ interface NodeLoad {
   averageMs: number;
   /** Time to the first byte. It distinguishes a node that hangs from one that has much to send. */
   averageFirstMs: number;
+  /** When it last began to send. */
+  answeredAtMs: number;
   avoidedUntilMs: number;
 }
 
@@ -25,23 +29,33 @@ export interface OngoingRead {
   end(outcome: "read" | "failed" | "givenUp"): void;
 }
 
-/** Orders the replicas of a chunk by the load and speed of their nodes, which it measures with every read. */
+/** Orders the replicas of a chunk by where their nodes are, and by their load and speed, which it measures with every read. */
 export class ReplicaChoice {
   readonly #clock: Clock;
+  readonly #isLocal: (address: string) => boolean;
   readonly #loads = new Map<number, NodeLoad>();
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, isLocal: (address: string) => boolean) {
     this.#clock = clock;
+    this.#isLocal = isLocal;
   }
 
-  /** Sorts the places, best first. Equally good ones keep the order of the masters. */
-  order(places: readonly ChunkPlace[]): ChunkPlace[] {
+  /**
+   * Sorts the places, best first. Nodes on this machine come first unless they are slow, and for a chunk always in the same
+   * order, so that only one of its replicas takes room in the page cache. Equally good others keep the order of the masters.
+   */
+  order({ chunkId, places }: Pick<ChunkLayout, "chunkId" | "places">): ChunkPlace[] {
     const nowMs = this.#clock.monotonicMs();
-    const cost = ({ nodeId }: ChunkPlace): number => {
-      const load = this.#loads.get(nodeId);
-      if (load === undefined) return expectedMsAtFirst;
-      const penaltyMs = load.avoidedUntilMs > nowMs ? 1_000_000 : 0;
-      return penaltyMs + (load.activeCount + 1) * load.averageMs;
+    let quickestMs = Infinity;
+    for (const { nodeId } of places) quickestMs = Math.min(quickestMs, this.#loadOf(nodeId).averageFirstMs);
+    const slowMs = slowFactor * Math.max(quickestMs, expectedMsAtFirst);
+    const cost = ({ nodeId, address }: ChunkPlace): number => {
+      const load = this.#loadOf(nodeId);
+      const expectedMs = (load.activeCount + 1) * load.averageMs;
+      if (load.avoidedUntilMs > nowMs) return 1_000_000 + expectedMs;
+      // A slow node is asked now and then, or its recovery would go unnoticed.
+      const isSlow = load.averageFirstMs > slowMs && nowMs - load.answeredAtMs < avoidanceMs;
+      return this.#isLocal(address) && !isSlow ? -1 - weightOf(chunkId, nodeId) : expectedMs;
     };
     return places
       .map((place) => ({ place, cost: cost(place) }))
@@ -58,6 +72,7 @@ export class ReplicaChoice {
     return {
       first: () => {
         load.averageFirstMs += averageWeight * (elapsedMs() - load.averageFirstMs);
+        load.answeredAtMs = this.#clock.monotonicMs();
         load.avoidedUntilMs = 0;
       },
       late: () => void (load.avoidedUntilMs = this.#clock.monotonicMs() + avoidanceMs),
@@ -81,10 +96,17 @@ export class ReplicaChoice {
         activeCount: 0,
         averageMs: expectedMsAtFirst,
         averageFirstMs: expectedMsAtFirst,
+        answeredAtMs: 0,
         avoidedUntilMs: 0,
       };
       this.#loads.set(nodeId, load);
     }
     return load;
   }
+}
+
+/** Spreads the chunks evenly over their nodes (rendezvous hashing). */
+function weightOf(chunkId: bigint, nodeId: number): number {
+  const mixed = Math.imul(Math.imul(Number(chunkId), 0x9e3779b1) ^ Math.imul(nodeId, 0x85ebca6b), 0xc2b2ae35);
+  return Math.imul(mixed ^ (mixed >>> 15), 0x27d4eb2f) >>> 0;
 }

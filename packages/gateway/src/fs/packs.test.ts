@@ -133,7 +133,9 @@ test.each([
     }
     return names;
   };
-  expect(await unreadableNames()).toContain("b");
+  // For a part of a file the nodes verify the whole block, so each of them finds its damage.
+  const part = read(must(files[1], "it was written"), { offsetBytes: 0, lengthBytes: 1 });
+  await expect(part).rejects.toMatchObject({ kind: "dataLoss" });
   await world.runFor(60_000);
   expect(await unreadableNames()).toEqual(lostNames);
   expect(perEntry("extentsMoved")).toEqual([1]);

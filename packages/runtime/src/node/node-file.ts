@@ -1,6 +1,6 @@
 import { constants } from "node:fs";
 import { open, writeFile, type FileHandle } from "node:fs/promises";
-import { HoldfastError, plainBytes } from "@holdfast/base";
+import { HoldfastError } from "@holdfast/base";
 import type { Disk, DiskFile } from "../ports/disk.ts";
 import { DirectWriter } from "./direct-writer.ts";
 import { diskCall, ignoringCodes } from "./disk-errors.ts";
@@ -78,17 +78,17 @@ class NodeFile implements DiskFile {
     });
   }
 
-  read(positionBytes: number, lengthBytes: number): Promise<Uint8Array> {
+  read(positionBytes: number, lengthBytes: number, buffer?: Uint8Array): Promise<Uint8Array> {
     return this.#call("read", async () => {
       // No need to clear the buffer: only bytes that were read are returned.
-      const target = Buffer.allocUnsafeSlow(lengthBytes);
+      const target = buffer ?? Buffer.allocUnsafeSlow(lengthBytes);
       let done = 0;
       while (done < lengthBytes) {
         const { bytesRead } = await this.#handle.read(target, done, lengthBytes - done, positionBytes + done);
         if (bytesRead === 0) break;
         done += bytesRead;
       }
-      return plainBytes(target.subarray(0, done));
+      return new Uint8Array(target.buffer, target.byteOffset, done);
     });
   }
 

@@ -70,8 +70,11 @@ export interface DiskFile {
    * write. Earlier writes may not be durable.
    */
   writePartsDurably(parts: readonly Uint8Array[], positionBytes: number): Promise<void>;
-  /** Reads up to `lengthBytes`; less only at the end of the file. The caller may change the result. */
-  read(positionBytes: number, lengthBytes: number): Promise<Uint8Array>;
+  /**
+   * Reads up to `lengthBytes`; less only at the end of the file. The caller may change the result. It may be a view of
+   * `buffer`, which has at least `lengthBytes`; that saves new memory.
+   */
+  read(positionBytes: number, lengthBytes: number, buffer?: Uint8Array): Promise<Uint8Array>;
   /** Makes all written data and the size durable (fdatasync). */
   syncData(): Promise<void>;
   /** Cuts the file, or extends it with zeros. */

@@ -278,8 +278,12 @@ class SimFile implements DiskFile {
     await this.syncData();
   }
 
-  read(positionBytes: number, lengthBytes: number): Promise<Uint8Array> {
-    return this.#run("read", { bytes: lengthBytes }, () => this.#inode.read(positionBytes, lengthBytes));
+  read(positionBytes: number, lengthBytes: number, buffer?: Uint8Array): Promise<Uint8Array> {
+    return this.#run("read", { bytes: lengthBytes }, () => {
+      const bytes = this.#inode.read(positionBytes, lengthBytes);
+      buffer?.set(bytes);
+      return buffer?.subarray(0, bytes.length) ?? bytes;
+    });
   }
 
   syncData(): Promise<void> {
