@@ -105,7 +105,13 @@ export const program = defineProgram({
   name: "holdfast-gateway",
   settings: gatewaySettings,
   createLogger: (values, write) =>
-    createJsonLogger({ clock, write, levelMin: values.logLevel, fields: { role: "gateway", node: values.name } }),
+    createJsonLogger({
+      clock,
+      write,
+      levelMin: values.logLevel,
+      fields: { role: "gateway", node: values.name },
+      bufferedEvents: ["http.request"],
+    }),
   start: async (values, logger) => {
     await using cleanup = new AsyncDisposableStack();
     const metrics = createMetrics();

@@ -12,20 +12,24 @@ export interface JsonLoggerOptions {
   readonly levelMin?: LogLevel;
   /** Added to every line, such as role and node. */
   readonly fields?: LogFields;
-  /** Receives each line with its newline. Default: writes to standard error. */
-  readonly write?: ((line: string) => void) | undefined;
+  /** Receives whole lines, each with its newline. Default: writes to standard error. */
+  readonly write?: ((lines: string) => void) | undefined;
+  /** Events that come by the thousand. At the level info they are written up to 100 ms late, so a crash can lose them. */
+  readonly bufferedEvents?: readonly string[];
 }
 
 /** Writes one JSON object per line: time, level, event, then the fields. */
 export function createJsonLogger(options: JsonLoggerOptions): Logger {
-  const write = options.write ?? standardErrorWriter(options);
+  const output = new LineBuffer(options.write ?? standardErrorWriter(options));
   const lowest = levels.indexOf(options.levelMin ?? "info");
   const bind = (bound: LogFields): Logger => {
     const at =
       (level: LogLevel) =>
       (event: string, fields?: LogFields): void => {
         if (levels.indexOf(level) < lowest) return;
-        write(lineOf(options.clock, level, event, { ...bound, ...fields }));
+        output.add(lineOf(options.clock, level, event, { ...bound, ...fields }));
+        if (level !== "info" || options.bufferedEvents?.includes(event) !== true) output.flush();
+        else output.flushSoon();
       };
     return {
       debug: at("debug"),
@@ -36,6 +40,40 @@ export function createJsonLogger(options: JsonLoggerOptions): Logger {
     };
   };
   return bind(options.fields ?? {});
+}
+
+const bufferMs = 100;
+const bufferedLengthMax = 64 * 1024;
+
+/** Gathers lines in their order, to save a system call for each. */
+class LineBuffer {
+  readonly #write: (lines: string) => void;
+  #lines = "";
+  #timer: NodeJS.Timeout | undefined;
+
+  constructor(write: (lines: string) => void) {
+    this.#write = write;
+  }
+
+  add(line: string): void {
+    this.#lines += line;
+  }
+
+  readonly flush = (): void => {
+    if (this.#timer !== undefined) process.off("exit", this.flush);
+    clearTimeout(this.#timer);
+    this.#timer = undefined;
+    const lines = this.#lines;
+    this.#lines = "";
+    this.#write(lines);
+  };
+
+  flushSoon(): void {
+    if (this.#lines.length > bufferedLengthMax) return this.flush();
+    if (this.#timer !== undefined) return;
+    this.#timer = setTimeout(this.flush, bufferMs).unref();
+    process.on("exit", this.flush);
+  }
 }
 
 function standardErrorWriter({ clock, fields }: JsonLoggerOptions): (line: string) => void {

@@ -52,3 +52,12 @@ it("keeps counting if the disk is full again meanwhile", () => {
   log.output.write("c\n");
   expect(log.text).toBe("lo\nlost 2\nc\n");
 });
+
+it("counts each line of a write that is cut short", () => {
+  const log = file();
+  log.room = 3;
+  log.output.write("a\nb\nc\nd\n");
+  log.room = undefined;
+  log.output.write("e\n");
+  expect(log.text).toBe("a\nb\nlost 3\ne\n");
+});

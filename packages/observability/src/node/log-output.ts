@@ -1,5 +1,7 @@
 import { fstatSync, writeSync } from "node:fs";
 
+const newline = 0x0a;
+
 /** Writes bytes and returns how many were written; throws if none can be. */
 export type ByteSink = (bytes: Uint8Array) => number;
 
@@ -19,15 +21,16 @@ export class LogOutput {
     this.#describeLoss = describeLoss;
   }
 
-  /** Expects a line with its newline. Never throws. */
-  write(line: string): void {
+  /** Expects whole lines, each with its newline. Never throws. */
+  write(lines: string): void {
     const end = this.#isTorn ? "\n" : "";
     const loss = this.#lostCount > 0 ? this.#describeLoss(this.#lostCount) : "";
-    const bytes = new TextEncoder().encode(`${end}${loss}${line}`);
+    const bytes = Buffer.from(`${end}${loss}${lines}`);
     const taken = this.#take(bytes);
     const isWhole = taken === bytes.length;
     if (taken > 0) this.#isTorn = !isWhole;
-    this.#lostCount = isWhole ? 0 : this.#lostCount + 1;
+    const lostBytes = bytes.subarray(Math.max(taken, bytes.length - Buffer.byteLength(lines)));
+    this.#lostCount = isWhole ? 0 : this.#lostCount + lostBytes.filter((byte) => byte === newline).length;
   }
 
   #take(bytes: Uint8Array): number {

@@ -16,6 +16,17 @@ test("a log line is one JSON object with bound and own fields; lower levels are 
   ]);
 });
 
+test("buffered events are written together: soon, or before the next other line", async () => {
+  const writes: string[] = [];
+  const write = (lines: string) => writes.push(lines.match(/(?<="event":")\w+/g)?.join(" ") ?? "");
+  const logger = createJsonLogger({ clock, write, bufferedEvents: ["often"] });
+  for (const event of ["often", "often", "rare", "often"]) logger.info(event);
+  logger.warn("often");
+  logger.info("often");
+  expect(writes).toEqual(["often often rare", "often often"]);
+  await expect.poll(() => writes[2]).toBe("often");
+});
+
 test("a recording logger keeps its newest lines, children's included", () => {
   const logger = createRecordingLogger(2);
   logger.info("one");
