@@ -86,7 +86,7 @@ beforeAll(async () => {
   await endEverywhere();
   ended.ticket = await signIn(eve);
   victim = await createVictim(edge, [ended.session, ended.ticket]);
-  targets = everyTarget(edge.gateway, victim);
+  targets = everyTarget(victim);
   edge.cluster.onApplied((batch) => void batches.push(batch));
 });
 afterAll(async () => edge.stop());

@@ -1,5 +1,4 @@
 import { create, type DescService } from "@bufbuild/protobuf";
-import type { ConnectRouter } from "@connectrpc/connect";
 import { must } from "@holdfast/base";
 import { AdminService, DriveService, SecurityService } from "@holdfast/proto/drive/v1/drive";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -7,7 +6,7 @@ import { checkPermission, type Permitted } from "../auth/policy.ts";
 import { apiOf } from "../testing/calls.ts";
 import { clientOf, makeAppPassword, outcomeOf } from "../testing/connect-clients.ts";
 import { startHttpGateway, type HttpGateway } from "../testing/http-gateway.ts";
-import { connectRoutes, methodPaths, permissionOfMethod } from "./connect-routes.ts";
+import { methodByPath, permissionOfMethod, servedMethods } from "./connect-routes.ts";
 
 let edge: HttpGateway;
 beforeAll(async () => {
@@ -16,10 +15,7 @@ beforeAll(async () => {
 afterAll(async () => edge.stop());
 
 function servedServices(): readonly DescService[] {
-  const services: DescService[] = [];
-  const router = { service: (service: DescService) => void services.push(service) };
-  connectRoutes(edge.gateway)(router as unknown as ConnectRouter);
-  return services;
+  return [...new Set(servedMethods.map(({ method }) => method.parent))];
 }
 
 describe("every method that is served", () => {
@@ -70,7 +66,7 @@ describe("every method that is served", () => {
 
   test("is closed to app passwords, except for files, their sharing and the question whose they are", () => {
     const isOpen = (path: string): boolean => /^(read|write|purge)/.test(permissionOfMethod(path, undefined) ?? "");
-    const others = [...methodPaths].filter((path) => isOpen(path) && !path.includes("DriveService"));
+    const others = [...methodByPath.keys()].filter((path) => isOpen(path) && !path.includes("DriveService"));
     expect(others.map((path) => path.slice(path.lastIndexOf("/") + 1))).toEqual([
       "WhoAmI",
       ...[

@@ -1,11 +1,11 @@
 import type { DescMethod, DescService, MessageInitShape, MessageShape } from "@bufbuild/protobuf";
-import { createContextKey, type HandlerContext } from "@connectrpc/connect";
 import { must } from "@holdfast/base";
 import type { Permission } from "../auth/policy.ts";
 import type { Gateway } from "../build-gateway.ts";
 import type { FileSystem } from "../fs/file-system.ts";
 import type { Caller, RequestScope } from "../fs/ports.ts";
 import { Requester } from "../fs/requester.ts";
+import type { Exchange } from "../http/exchange.ts";
 import type { RequestInfo } from "../http/request-info.ts";
 
 /** A handler for each method of a service. A method or a permission that is missing is a type error. */
@@ -24,26 +24,20 @@ interface Handler<M extends DescMethod> {
 type Answer<M extends DescMethod> = keyof ResponseFields<M> extends never ? object | void : ResponseFields<M>;
 type ResponseFields<M extends DescMethod> = Omit<MessageInitShape<M["output"]>, "$typeName" | "$unknown">;
 
-/** Passes what the headers say from the HTTP layer to Connect. */
-export const requestInfoKey = createContextKey<RequestInfo | undefined>(undefined);
-
-/** Passes the caller, whose permission was checked. */
-export const callerKey = createContextKey<Caller | undefined>(undefined);
-
 /** What a handler works with. Each part is made when the handler takes it. */
 export class Call {
   readonly gateway: Gateway;
   /** Its id is the request's `request_id` if the client has sent one. */
   readonly scope: RequestScope;
   readonly #caller: Caller | undefined;
-  readonly #context: HandlerContext | undefined;
+  readonly #exchange: Exchange | undefined;
 
-  /** Tests and the simulator have no `context`. */
-  constructor(gateway: Gateway, caller: Caller | undefined, scope: RequestScope, context?: HandlerContext) {
+  /** Tests and the simulator have no `exchange`. */
+  constructor(gateway: Gateway, caller: Caller | undefined, scope: RequestScope, exchange?: Exchange) {
     this.gateway = gateway;
     this.scope = scope;
     this.#caller = caller;
-    this.#context = context;
+    this.#exchange = exchange;
   }
 
   /** Not for methods that require nobody. */
@@ -68,20 +62,19 @@ export class Call {
   }
 
   get info(): RequestInfo {
-    return must(this.#context?.values.get(requestInfoKey), "the HTTP layer sets the info of every call");
+    return this.#http.info;
   }
 
   /** Replaces the cookies of the response; the check of the caller may have renewed one. */
   setCookies(cookies: readonly string[]): void {
-    this.#responseHeader.delete("Set-Cookie");
-    for (const cookie of cookies) this.addCookie(cookie);
+    this.#http.response.setHeader("Set-Cookie", [...cookies]);
   }
 
   addCookie(cookie: string): void {
-    this.#responseHeader.append("Set-Cookie", cookie);
+    this.#http.response.appendHeader("Set-Cookie", cookie);
   }
 
-  get #responseHeader(): Headers {
-    return must(this.#context, "cookies are only set over HTTP").responseHeader;
+  get #http(): Exchange {
+    return must(this.#exchange, "headers and cookies only exist over HTTP");
   }
 }

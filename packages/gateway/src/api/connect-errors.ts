@@ -1,9 +1,7 @@
-import { Code, ConnectError, type Interceptor } from "@connectrpc/connect";
+import { Code, ConnectError } from "@connectrpc/connect";
 import { errorKinds, type HoldfastError, type ErrorKind } from "@holdfast/base";
-import type { Logger } from "@holdfast/observability";
 import { ErrorDetailSchema, type ErrorDetail, type ErrorKind as WireErrorKind } from "@holdfast/proto/errors/v1/errors";
-import { logUnexpected, outsideError } from "../http/error-response.ts";
-import { requestInfoKey } from "./call.ts";
+import { outsideError } from "../http/error-response.ts";
 
 /** Connect's status code for each error kind; a missing kind is a type error. */
 export const connectCodeByKind = {
@@ -53,33 +51,4 @@ export function toConnectError(thrown: unknown, requestId: string): ConnectError
     [{ desc: ErrorDetailSchema, value }],
     thrown,
   );
-}
-
-/** Converts errors of handlers to `ConnectError`, and logs bugs. */
-export function errorInterceptor(logger: Logger): Interceptor {
-  return (next) => async (request) => {
-    const requestId = request.contextValues.get(requestInfoKey)?.requestId ?? "";
-    const mapped = (thrown: unknown): ConnectError => {
-      if (!(thrown instanceof ConnectError)) logUnexpected(logger, thrown, requestId);
-      return toConnectError(thrown, requestId);
-    };
-    try {
-      const response = await next(request);
-      if (!response.stream) return response;
-      return { ...response, message: mappedStream(response.message, mapped) };
-    } catch (thrown) {
-      throw mapped(thrown);
-    }
-  };
-}
-
-async function* mappedStream<T>(
-  messages: AsyncIterable<T>,
-  mapped: (thrown: unknown) => ConnectError,
-): AsyncIterable<T> {
-  try {
-    yield* messages;
-  } catch (thrown) {
-    throw mapped(thrown);
-  }
 }

@@ -1,87 +1,144 @@
-import { createContextKey, createContextValues, type Interceptor } from "@connectrpc/connect";
+import { create, type DescService, type Message } from "@bufbuild/protobuf";
+import {
+  createContextKey,
+  createContextValues,
+  type ConnectRouter,
+  type HandlerContext,
+  type ServiceImpl,
+} from "@connectrpc/connect";
 import { connectNodeAdapter } from "@connectrpc/connect-node";
 import { HoldfastError, must } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import type { Gateway } from "../build-gateway.ts";
-import { sendError } from "../http/error-response.ts";
+import type { Caller } from "../fs/ports.ts";
+import { parseRequestId } from "../fs/request-id.ts";
+import { compressedBytesMin, isPlainUnary, serveUnary } from "../http/connect-unary.ts";
+import { logUnexpected, sendError } from "../http/error-response.ts";
 import { header, type Exchange } from "../http/exchange.ts";
 import type { HttpConfig } from "../http/http-config.ts";
 import type { Mount } from "../http/http-handler.ts";
-import { callerKey, requestInfoKey } from "./call.ts";
-import { errorInterceptor } from "./connect-errors.ts";
-import { connectRoutes, methodPaths, permissionOfMethod } from "./connect-routes.ts";
+import { Call } from "./call.ts";
+import { toConnectError } from "./connect-errors.ts";
+import { methodByPath, permissionOfMethod, servedMethods, type ServedMethod } from "./connect-routes.ts";
+
+/** A call whose request has been read. */
+interface IncomingCall {
+  readonly exchange: Exchange;
+  readonly served: ServedMethod;
+  readonly request: Message;
+  readonly signal: AbortSignal;
+}
+
+/** Returns who makes a call, or undefined if it is open to everybody. Throws if they may not. */
+export type Admit = (call: IncomingCall) => Promise<Caller | undefined>;
+
+interface ConnectDeps {
+  readonly gateway: Gateway;
+  readonly logger: Logger;
+  readonly admit: Admit;
+}
 
 /** Serves the Connect services. */
 export function createConnectMount(gateway: Gateway, config: HttpConfig, logger: Logger): Mount {
   return {
-    nameOf: (path) => (methodPaths.has(path) ? path.slice(path.lastIndexOf(".") + 1) : "unknown"),
-    // The permission can depend on the message, so `accessInterceptor` checks it when that has been read.
+    nameOf: (path) => (methodByPath.has(path) ? path.slice(path.lastIndexOf(".") + 1) : "unknown"),
+    // The permission can depend on the message, so it is checked when that has been read.
     authenticate: async () => undefined,
-    serve: connectServer(gateway, config, { logger, access: accessInterceptor(gateway) }),
+    serve: connectServer(config, { gateway, logger, admit: (call) => admitAccount(gateway, call) }),
     sendError,
   };
 }
 
-/** Passes a call's exchange to the interceptor that finds its caller. */
-export const exchangeKey = createContextKey<Exchange | undefined>(undefined);
+/** Lets only those calls through whose caller has the method's permission. */
+async function admitAccount(gateway: Gateway, call: IncomingCall): Promise<Caller | undefined> {
+  const { exchange, served, request, signal } = call;
+  const permission = permissionOfMethod(served.path, served.method.methodKind === "unary" ? request : undefined);
+  if (permission === undefined)
+    throw new HoldfastError("denied", `Nobody may call ${served.path}. Nothing was changed.`);
+  if (permission === "nobody") return undefined;
+  const { info, response } = exchange;
+  const { token, ip, requestId } = info;
+  const caller = await gateway.sessions.authorise({ token, ip, permission }, { requestId, signal });
+  info.onSignedIn(caller);
+  const { gateways } = gateway.addresses();
+  // Clients move on to one of these when this gateway is away.
+  if (gateways.length > 0 && !response.headersSent) response.setHeader("Holdfast-Gateways", gateways.join(" "));
+  return caller;
+}
 
-/** Answers Connect requests. `access` refuses them, or sets `callerKey`. */
-export function connectServer(
-  gateway: Gateway,
-  config: HttpConfig,
-  { logger, access }: { readonly logger: Logger; readonly access: Interceptor },
-): Mount["serve"] {
+const exchangeKey = createContextKey<Exchange | undefined>(undefined);
+
+/** Answers Connect requests. The library serves streams, gRPC-Web and whatever else `serveUnary` does not. */
+export function connectServer(config: HttpConfig, deps: ConnectDeps): Mount["serve"] {
   const exchanges = new WeakMap<object, Exchange>();
   const handler = connectNodeAdapter({
-    routes: connectRoutes(gateway),
-    interceptors: [errorInterceptor(logger), access],
+    routes: (router) => addRoutes(router, deps),
     readMaxBytes: config.messageBytesMax,
-    contextValues(request) {
-      const exchange = exchanges.get(request);
-      return createContextValues().set(exchangeKey, exchange).set(requestInfoKey, exchange?.info);
-    },
+    compressMinBytes: compressedBytesMin,
+    contextValues: (request) => createContextValues().set(exchangeKey, exchanges.get(request)),
   });
-  return async (exchange) => {
+  return (exchange) => {
     const { request, response } = exchange;
+    response.setHeader("Cache-Control", "no-store");
+    const served = methodByPath.get(request.url ?? "");
+    if (served !== undefined && isPlainUnary(exchange, served.method))
+      return serveUnary(exchange, { method: served.method, bytesMax: config.messageBytesMax }, (message, signal) =>
+        answer(deps, { exchange, served, request: message, signal }),
+      );
     if (header(request, "expect") !== undefined) response.writeContinue();
     exchanges.set(request, exchange);
-    response.setHeader("Cache-Control", "no-store");
-    await new Promise<void>((resolve) => {
+    return new Promise<void>((resolve) => {
       response.once("close", resolve);
       handler(request, response);
     });
   };
 }
 
-/**
- * Lets only those calls through whose caller has the method's permission, and passes the caller to the handler. Streams
- * end when that is over: it is checked again before every message, mostly in the cache, and heartbeats guarantee a
- * regular check.
- */
-function accessInterceptor(gateway: Gateway): Interceptor {
-  return (next) => async (request) => {
-    const path = `/${request.service.typeName}/${request.method.name}`;
-    const permission = permissionOfMethod(path, request.stream ? undefined : request.message);
-    if (permission === undefined) throw new HoldfastError("denied", `Nobody may call ${path}. Nothing was changed.`);
-    if (permission === "nobody") return next(request);
-    const info = must(request.contextValues.get(requestInfoKey), "the HTTP layer sets the info of every call");
-    const { token, ip, requestId } = info;
-    const authorise = () =>
-      gateway.sessions.authorise({ token, ip, permission }, { requestId, signal: request.signal });
-    const caller = await authorise();
-    info.onSignedIn(caller);
-    request.contextValues.set(callerKey, caller);
-    const response = await next(request);
-    const { gateways } = gateway.addresses();
-    // Clients move on to one of these when this gateway is away.
-    if (gateways.length > 0) response.header.set("Holdfast-Gateways", gateways.join(" "));
-    return response.stream ? { ...response, message: whileAllowed(response.message, authorise) } : response;
-  };
+function addRoutes(router: ConnectRouter, deps: ConnectDeps): void {
+  const implementationOf =
+    (served: ServedMethod) =>
+    (request: Message, { values, signal }: HandlerContext) => {
+      const call = { exchange: must(values.get(exchangeKey), "every call has its exchange"), served, request, signal };
+      return served.method.methodKind === "unary" ? answer(deps, call) : answerAsStream(deps, call);
+    };
+  for (const [service, methods] of Map.groupBy(servedMethods, ({ method }) => method.parent)) {
+    const byName = Object.fromEntries(methods.map((one) => [one.method.localName, implementationOf(one)]));
+    router.service(service, byName as unknown as ServiceImpl<DescService>);
+  }
 }
 
-async function* whileAllowed<T>(messages: AsyncIterable<T>, authorise: () => Promise<unknown>): AsyncGenerator<T> {
-  for await (const message of messages) {
-    await authorise();
-    yield message;
+async function answer(deps: ConnectDeps, call: IncomingCall): Promise<Message> {
+  try {
+    const fields = await handle(deps, call, await deps.admit(call));
+    return create(call.served.method.output, fields as Record<string, unknown> | undefined);
+  } catch (thrown) {
+    throw failure(deps, call, thrown);
   }
+}
+
+/**
+ * A stream ends when its caller may no longer have it. That is checked again before every message, mostly in the cache, and
+ * heartbeats guarantee a regular check.
+ */
+async function* answerAsStream(deps: ConnectDeps, call: IncomingCall): AsyncGenerator<unknown> {
+  try {
+    for await (const message of handle(deps, call, await deps.admit(call)) as AsyncIterable<unknown>) {
+      await deps.admit(call);
+      yield message;
+    }
+  } catch (thrown) {
+    throw failure(deps, call, thrown);
+  }
+}
+
+function handle({ gateway }: ConnectDeps, call: IncomingCall, caller: Caller | undefined): unknown {
+  const { exchange, served, request, signal } = call;
+  const ownId = "requestId" in request ? parseRequestId(String(request.requestId)) : undefined;
+  const scope = { requestId: ownId ?? exchange.info.requestId, signal };
+  return served.handle(request, new Call(gateway, caller, scope, exchange));
+}
+
+function failure({ logger }: ConnectDeps, { exchange }: IncomingCall, thrown: unknown): Error {
+  logUnexpected(logger, thrown, exchange.info.requestId);
+  return toConnectError(thrown, exchange.info.requestId);
 }

@@ -1,5 +1,4 @@
 import type { DescMethod, DescService, Message } from "@bufbuild/protobuf";
-import type { ConnectRouter, HandlerContext, ServiceImpl } from "@connectrpc/connect";
 import { must } from "@holdfast/base";
 import { AdminService, DriveService, SecurityService, SessionService } from "@holdfast/proto/drive/v1/drive";
 import { FleetControlService, FleetQueryService } from "@holdfast/proto/fleet/v1/fleet";
@@ -10,11 +9,9 @@ import { ActivityService } from "@holdfast/proto/sharing/v1/activity";
 import { ShareService } from "@holdfast/proto/sharing/v1/sharing";
 import { TeamAdminService, TeamService } from "@holdfast/proto/sharing/v1/teams";
 import type { Permission } from "../auth/policy.ts";
-import type { Gateway } from "../build-gateway.ts";
-import { parseRequestId } from "../fs/request-id.ts";
 import { activityHandlers } from "./activity-service.ts";
 import { adminHandlers } from "./admin-service.ts";
-import { Call, callerKey, requestInfoKey, type Handlers } from "./call.ts";
+import type { Call, Handlers } from "./call.ts";
 import { fleetControlHandlers, fleetQueryHandlers, fsckHandlers, overviewHandlers } from "./cluster-services.ts";
 import { driveHandlers } from "./drive-service.ts";
 import { linkAdminHandlers, linkHandlers } from "./link-service.ts";
@@ -31,12 +28,18 @@ interface AnyHandler {
 /** A method with its handler. */
 export interface ServedMethod extends AnyHandler {
   readonly method: DescMethod;
+  /** Such as "/holdfast.drive.v1.DriveService/GetEntry". */
+  readonly path: string;
 }
 
 function methodsOf<S extends DescService>(service: S, handlers: Handlers<S>): readonly ServedMethod[] {
   // A handler only gets requests of its own method.
   const byName = handlers as unknown as Readonly<Record<string, AnyHandler>>;
-  return service.methods.map((method) => ({ method, ...must(byName[method.localName], "a method has a handler") }));
+  return service.methods.map((method) => ({
+    method,
+    path: `/${service.typeName}/${method.name}`,
+    ...must(byName[method.localName], "a method has a handler"),
+  }));
 }
 
 /** All methods of all Connect services. */
@@ -57,37 +60,15 @@ export const servedMethods: readonly ServedMethod[] = [
   ...methodsOf(OverviewService, overviewHandlers),
 ];
 
-const methodByPath = new Map(servedMethods.map((one) => [`/${one.method.parent.typeName}/${one.method.name}`, one]));
+/** The same by their paths. */
+export const methodByPath: ReadonlyMap<string, ServedMethod> = new Map(servedMethods.map((one) => [one.path, one]));
 
-/** Paths of all Connect methods. */
-export const methodPaths: ReadonlySet<string> = new Set(methodByPath.keys());
-
-/** How they begin, such as "/holdfast.drive.v1.". */
-export const connectPrefixes = [...new Set([...methodPaths].map((path) => path.slice(0, path.lastIndexOf(".") + 1)))];
+/** How the paths begin, such as "/holdfast.drive.v1.". */
+export const connectPrefixes = [...new Set(servedMethods.map(({ path }) => path.slice(0, path.lastIndexOf(".") + 1)))];
 
 /** What a Connect method requires; undefined = nobody may call it. `request`: undefined for a stream. */
 export function permissionOfMethod(path: string, request: Message | undefined): Permission | undefined {
   const requires = methodByPath.get(path)?.requires;
   if (typeof requires !== "function") return requires;
   return request === undefined ? undefined : requires(request);
-}
-
-/** Registers all Connect services of a gateway. */
-export function connectRoutes(gateway: Gateway): (router: ConnectRouter) => void {
-  const callOf = (request: Message, context: HandlerContext): Call => {
-    const info = must(context.values.get(requestInfoKey), "the HTTP layer sets the info of every call");
-    const ownId = "requestId" in request ? parseRequestId(String(request.requestId)) : undefined;
-    const scope = { requestId: ownId ?? info.requestId, signal: context.signal };
-    return new Call(gateway, context.values.get(callerKey), scope, context);
-  };
-  const implementationOf = ({ method, handle }: ServedMethod) =>
-    method.methodKind === "unary"
-      ? async (request: Message, context: HandlerContext) => (await handle(request, callOf(request, context))) ?? {}
-      : (request: Message, context: HandlerContext) => handle(request, callOf(request, context));
-  return (router) => {
-    for (const [service, methods] of Map.groupBy(servedMethods, ({ method }) => method.parent)) {
-      const byName = Object.fromEntries(methods.map((one) => [one.method.localName, implementationOf(one)]));
-      router.service(service, byName as unknown as ServiceImpl<DescService>);
-    }
-  };
 }

@@ -1,5 +1,4 @@
 /** Everything below a link's address, `/s/TOKEN`. Sessions and app passwords count for nothing here (ADR 47). */
-import type { Interceptor } from "@connectrpc/connect";
 import { HoldfastError, must } from "@holdfast/base";
 import { DriveService } from "@holdfast/proto/drive/v1/drive";
 import type { Visit } from "../auth/link-visits.ts";
@@ -10,8 +9,7 @@ import { refuseMethod, type Exchange } from "../http/exchange.ts";
 import type { HttpConfig } from "../http/http-config.ts";
 import type { HttpDeps, Mount } from "../http/http-handler.ts";
 import { StaticRoute } from "../http/static-route.ts";
-import { callerKey } from "./call.ts";
-import { connectServer, exchangeKey } from "./connect-mount.ts";
+import { connectServer } from "./connect-mount.ts";
 import {
   getDownload,
   getLinkPage,
@@ -136,12 +134,11 @@ function sharedRoutes(gateway: Gateway, config: HttpConfig, { logger }: HttpDeps
     if (use === "transfer" && exchange.request.method !== "HEAD") await visit.record({ isTransfer: true });
     return caller;
   };
-  const access: Interceptor = (next) => async (request) => {
-    const exchange = must(request.contextValues.get(exchangeKey), "every call has its exchange");
-    request.contextValues.set(callerKey, await admit(exchange, request.method.name));
-    return next(request);
-  };
-  const serveConnect = connectServer(gateway, config, { logger, access });
+  const serveConnect = connectServer(config, {
+    gateway,
+    logger,
+    admit: ({ exchange, served }) => admit(exchange, served.method.name),
+  });
   const isAllowed = ({ name }: { readonly name: string }) => name in allowed.viewer || name in allowed.uploader;
   const methods = DriveService.methods.filter(isAllowed).map(({ name }): LinkRoute => ({
     name,

@@ -1,4 +1,4 @@
-import { HoldfastError, must } from "@holdfast/base";
+import { HoldfastError, isHoldfastError, must } from "@holdfast/base";
 import type { WatchResponse } from "@holdfast/proto/drive/v1/drive";
 import type { ListFolderRequest, ListFolderResponse } from "@holdfast/proto/master/v1/master";
 import type { Entry, FileReplicas } from "@holdfast/proto/model/v1/model";
@@ -106,7 +106,14 @@ export class FileSystem {
 
   /** Opens a version; 0 = the current one, the only one that a link has. Errors: invalidArgument (a folder), dataLoss. */
   async open(file: Ref, versionId = 0n): Promise<OpenFile> {
-    const opened = await openFile(this.#deps, this.#requester, { ...entryFields(file), versionId });
+    let opened: OpenFile;
+    try {
+      opened = await openFile(this.#deps, this.#requester, { ...entryFields(file), versionId });
+    } catch (error) {
+      // A leader before 0.1.0 ignores the path.
+      if ("id" in file || !isHoldfastError(error, "notFound")) throw error;
+      return this.open({ id: (await this.stat(file)).entry.entryId }, versionId);
+    }
     // Not up to the masters, because a zip goes on with the versions that it began with.
     if (this.#requester.caller.visitor !== undefined && opened.versionId !== opened.entry.versionId)
       throw new HoldfastError("notFound", "The version does not exist (any more).");

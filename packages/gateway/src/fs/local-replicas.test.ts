@@ -42,8 +42,36 @@ async function start(through: (open: OwnMachine["disk"]["open"]) => OwnMachine["
     const reads = await Promise.all(Array.from({ length: count }, () => readAll(opened.read(range, scope(signal)))));
     for (const read of reads) expect(Buffer.compare(read, wanted)).toBe(0);
   };
-  return { machine, openedPaths, readOften, events, disk, settle, world };
+  const open = () => settle(gateway.files(caller, scope()).open({ id: entryId }));
+  return { machine, openedPaths, readOften, events, disk, settle, world, open, scope };
 }
+
+test("the memory of a piece is used again only after it was given back", async () => {
+  const { machine, open, scope, settle } = await start();
+  machine.hasAddress = async () => true;
+  const file = await open();
+  const readPiece = async () => {
+    const pieces = file.read({ offsetBytes: 0, lengthBytes: chunkSizeBytes }, scope())[Symbol.asyncIterator]();
+    return (await settle(pieces.next())).value as Uint8Array;
+  };
+  const [first, second] = [await readPiece(), await readPiece()];
+  file.recycle(first);
+  file.recycle(first);
+  const buffers = [first, second, await readPiece(), await readPiece()].map(({ buffer }) => buffer);
+  expect(buffers.map((buffer) => buffers.indexOf(buffer))).toEqual([0, 1, 0, 3]);
+});
+
+test("a small extent comes from the node on this machine, and from another one if it is damaged there", async () => {
+  const { open, scope, settle, world, events, readOften, openedPaths, disk } = await start();
+  await readOften();
+  // The last 100 bytes are a chunk of their own, which has the next id.
+  const path = must(openedPaths[0], "a file was read").replace(/(.)\.1$/, (_, digit) => `${Number(digit) + 1}.1`);
+  await settle((await settle(disk.open(path, "readWrite"))).write(Uint8Array.of(255), 0));
+  const piece = await settle((await open()).readAtOnce({ offsetBytes: chunkSizeBytes, lengthBytes: 100 }, scope()));
+  expect(piece).toEqual(content.subarray(chunkSizeBytes));
+  await world.runFor(2000);
+  expect(events).toContain("replicaLost");
+});
 
 test("a large chunk of a node on the gateway's machine is read from its file", async () => {
   const { readOften, openedPaths } = await start();

@@ -5,7 +5,7 @@ import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
 import type { FileSystemDeps } from "./deps.ts";
 import type { ByteRange, LocatedFile, RequestScope } from "./ports.ts";
 import type { Requester } from "./requester.ts";
-import { checkOfOwner, whileAllowed } from "./while-allowed.ts";
+import { checkOfOwner, isCheckDue, whileAllowed } from "./while-allowed.ts";
 
 /** A version of a file. Its content does not change, even if the file gets a new version. */
 export interface OpenFile {
@@ -25,6 +25,10 @@ export interface OpenFile {
   hashedRanges(): { readonly lengthBytes: number; readonly sha256: Uint8Array }[];
   /** The range must be within the file. Errors (while iterating): dataLoss, notFound (access has ended), unavailable, cancelled. */
   read(range: ByteRange, scope: RequestScope): AsyncIterable<Uint8Array>;
+  /** The same in one piece, for a short range. */
+  readAtOnce(range: ByteRange, scope: RequestScope): Promise<Uint8Array>;
+  /** Lets later reads overwrite a piece that `read` has given. Optional; it saves new memory. */
+  readonly recycle: (piece: Uint8Array) => void;
 }
 
 /** Implements `FileSystem.open`. */
@@ -41,7 +45,13 @@ export async function openFile(
   verifyInlineContent(layout);
   const sizeBytes = layoutSizeBytes(layout);
   const isOwn = entry.ownerId === caller.userId;
-  const checkedAtMs = deps.clock.monotonicMs();
+  const { clock, timers, bytes, readBudget } = deps;
+  const checkedAtMs = clock.monotonicMs();
+  const file = { layout, userId: caller.userId };
+  const checkIn = (readScope: RequestScope) => {
+    const ask = () => requester.with(readScope).query("getEntry", { entryId: entry.entryId });
+    return isOwn ? checkOfOwner(ask, timers) : ask;
+  };
   return {
     entry,
     isOwn,
@@ -54,17 +64,31 @@ export async function openFile(
         ? [{ lengthBytes: sizeBytes, sha256: createHash("sha256").update(layout.inlineContent).digest() }]
         : layout.chunks.map(({ lengthBytes, sha256 }) => ({ lengthBytes, sha256 })),
     read(range, readScope) {
-      assert(range.offsetBytes >= 0 && range.lengthBytes >= 0, "a range is not negative");
-      assert(range.offsetBytes + range.lengthBytes <= sizeBytes, "a range ends within its file");
+      assertWithin(range, sizeBytes);
       const content =
-        layout.chunks.length === 0
-          ? inlineRange(layout.inlineContent, range)
-          : boundedRead(deps, { file: { layout, userId: caller.userId }, range }, readScope);
-      const ask = () => requester.with(readScope).query("getEntry", { entryId: entry.entryId });
-      const check = isOwn ? checkOfOwner(ask, deps.timers) : ask;
-      return whileAllowed(content, { clock: deps.clock, check, checkedAtMs });
+        layout.chunks.length === 0 ? inlinePieces(layout, range) : boundedRead(deps, { file, range }, readScope);
+      return whileAllowed(content, { clock, check: checkIn(readScope), checkedAtMs });
     },
+    async readAtOnce(range, readScope) {
+      assertWithin(range, sizeBytes);
+      // Without room in the budget it goes on all the same, as a larger read does with one piece.
+      const release = readBudget.tryAcquire(range.lengthBytes);
+      try {
+        const piece =
+          layout.chunks.length === 0 ? inlineRange(layout, range) : await bytes.readAtOnce(file, range, readScope);
+        if (isCheckDue({ clock, checkedAtMs })) await checkIn(readScope)();
+        return piece;
+      } finally {
+        release?.();
+      }
+    },
+    recycle: bytes.recycle,
   };
+}
+
+function assertWithin({ offsetBytes, lengthBytes }: ByteRange, sizeBytes: number): void {
+  assert(offsetBytes >= 0 && lengthBytes >= 0, "a range is not negative");
+  assert(offsetBytes + lengthBytes <= sizeBytes, "a range ends within its file");
 }
 
 /**
@@ -114,6 +138,10 @@ function layoutSizeBytes(layout: GetFileLayoutResponse): number {
   return layout.chunks.reduce((total, chunk) => total + chunk.lengthBytes, 0);
 }
 
-async function* inlineRange(content: Uint8Array, range: ByteRange): AsyncGenerator<Uint8Array> {
-  if (range.lengthBytes > 0) yield content.subarray(range.offsetBytes, range.offsetBytes + range.lengthBytes);
+function inlineRange({ inlineContent }: GetFileLayoutResponse, { offsetBytes, lengthBytes }: ByteRange): Uint8Array {
+  return inlineContent.subarray(offsetBytes, offsetBytes + lengthBytes);
+}
+
+async function* inlinePieces(layout: GetFileLayoutResponse, range: ByteRange): AsyncGenerator<Uint8Array> {
+  if (range.lengthBytes > 0) yield inlineRange(layout, range);
 }

@@ -105,6 +105,16 @@ test("a download under way ends within a second of the revocation", async () => 
   expect(await readAcrossRevocation(content)).toBe("notFound");
 });
 
+test("so does a small one that the nodes have kept waiting", async () => {
+  await write("note", 10_000);
+  await share(tripsId);
+  const file = await settle(files(guest).open({ path: "/Shared with me/Trips/note" }));
+  await revoke();
+  await simulated.world.runFor(1000);
+  const read = file.readAtOnce({ offsetBytes: 0, lengthBytes: file.sizeBytes }, simulated.scope());
+  await expect(settle(read)).rejects.toMatchObject({ kind: "notFound" });
+});
+
 test("so does a zip whose files were read ahead, and it can't be resumed", async () => {
   for (const name of ["a", "b", "c"]) await write(name, 70_000);
   await share(tripsId);

@@ -6,23 +6,30 @@ const recheckIntervalMs = 500;
 /** How long the download of an owner waits for the masters. */
 const ownerWaitMs = 250;
 
-/**
- * Passes on content for as long as the caller may have it. `check` asks the masters and throws if not. It
- * was answered at `checkedAtMs` of the monotonic clock, and is asked again before any piece that would be sent too long after.
- */
+/** The last answer of the masters that the caller may have a file. */
+export interface Allowance {
+  readonly clock: Clock;
+  /** Asks the masters again, and throws if not. */
+  readonly check: () => Promise<unknown>;
+  /** By the monotonic clock. */
+  readonly checkedAtMs: number;
+}
+
+/** Whether the masters have to be asked again before bytes are sent. */
+export function isCheckDue({ clock, checkedAtMs }: Omit<Allowance, "check">): boolean {
+  return clock.monotonicMs() >= checkedAtMs + recheckIntervalMs;
+}
+
+/** Passes on content for as long as the caller may have it. */
 export async function* whileAllowed(
   source: AsyncIterable<Uint8Array>,
-  {
-    clock,
-    check,
-    checkedAtMs,
-  }: { readonly clock: Clock; readonly check: () => Promise<unknown>; readonly checkedAtMs: number },
+  { clock, check, checkedAtMs: firstAtMs }: Allowance,
 ): AsyncGenerator<Uint8Array> {
-  let dueAtMs = checkedAtMs + recheckIntervalMs;
+  let checkedAtMs = firstAtMs;
   for await (const piece of source) {
-    if (clock.monotonicMs() >= dueAtMs) {
+    if (isCheckDue({ clock, checkedAtMs })) {
       await check();
-      dueAtMs = clock.monotonicMs() + recheckIntervalMs;
+      checkedAtMs = clock.monotonicMs();
     }
     yield piece;
   }

@@ -1,25 +1,27 @@
 import { HoldfastError } from "@holdfast/base";
-import type { ByteRange, RequestScope } from "../fs/ports.ts";
+import { smallExtentBytesMax } from "@holdfast/client";
+import type { ByteRange } from "../fs/ports.ts";
+import type { OpenFile } from "../fs/read-file.ts";
 import { evaluateConditions, isRangeWanted } from "./conditional.ts";
 import { sendJson } from "./error-response.ts";
 import { header, type Exchange } from "./exchange.ts";
 import { parseRange } from "./range.ts";
-import { sendBody } from "./send-body.ts";
+import { endBody, sendBody } from "./send-body.ts";
 
-/** Content that never changes as long as its tag is the same. */
-export interface TaggedContent {
-  /** A strong `ETag`. */
-  readonly tag: string;
-  readonly sizeBytes: number;
-  /** The user who downloads it. */
-  readonly userId: bigint;
-  read(range: ByteRange, scope: RequestScope): AsyncIterable<Uint8Array>;
-}
+/** A file or a zip. */
+export type Content = Pick<OpenFile, "sizeBytes" | "read"> & Partial<Pick<OpenFile, "readAtOnce" | "recycle">>;
 
-/** Answers `GET` and `HEAD` with conditions and ranges. The caller sets the content type before. Source: RFC 9110. */
-export async function answerContent(exchange: Exchange, content: TaggedContent): Promise<void> {
-  const { request, response, scope, info, readers } = exchange;
-  const { tag, sizeBytes, userId } = content;
+/**
+ * Answers `GET` and `HEAD` with conditions and ranges. The caller sets the content type before. `tag` is a strong `ETag`;
+ * `userId` is the user who downloads. Source: RFC 9110.
+ */
+export async function answerContent(
+  exchange: Exchange,
+  content: Content,
+  { tag, userId }: { readonly tag: string; readonly userId: bigint },
+): Promise<void> {
+  const { request, response, info } = exchange;
+  const { sizeBytes } = content;
   response.setHeader("ETag", tag);
   response.setHeader("Accept-Ranges", "bytes");
   response.setHeader("Cache-Control", "private, no-cache");
@@ -57,14 +59,22 @@ export async function answerContent(exchange: Exchange, content: TaggedContent):
     response.setHeader("Content-Range", `bytes ${range.offsetBytes}-${lastByte}/${sizeBytes}`);
   }
   response.statusCode = requested.kind === "part" ? 206 : 200;
-  if (request.method === "HEAD") {
-    response.end();
-    return;
-  }
+  if (request.method === "HEAD") response.end();
+  else await sendRange(exchange, content, { range, userId });
+}
+
+async function sendRange(
+  { response, scope, readers, checkCallerAgain }: Exchange,
+  content: Content,
+  { range, userId }: { readonly range: ByteRange; readonly userId: bigint },
+): Promise<void> {
+  const download = { userId, readers, signal: scope.signal };
+  if (content.readAtOnce !== undefined && range.lengthBytes <= smallExtentBytesMax)
+    return endBody(response, download, await content.readAtOnce(range, scope));
   const read = async function* (rest: ByteRange): AsyncGenerator<Uint8Array> {
     // The session may have ended while the download was paused.
-    if (response.headersSent) await exchange.caller();
+    if (response.headersSent) await checkCallerAgain();
     yield* content.read(rest, scope);
   };
-  await sendBody(response, { range, read, userId, readers, signal: scope.signal });
+  await sendBody(response, { ...download, range, read, recycle: content.recycle });
 }

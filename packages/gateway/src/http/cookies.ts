@@ -82,7 +82,8 @@ export function sessionCookies(site: { readonly basePath: string; readonly isAlw
 }
 
 function valueOf(header: string | undefined, name: string): string | undefined {
-  for (const pair of (header ?? "").split(";")) {
+  if (header?.includes(name) !== true) return undefined;
+  for (const pair of header.split(";")) {
     const equals = pair.indexOf("=");
     if (equals > 0 && pair.slice(0, equals).trim() === name) return pair.slice(equals + 1).trim();
   }

@@ -1,5 +1,5 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { HoldfastError } from "@holdfast/base";
+import { concatBytes, HoldfastError, plainBytes } from "@holdfast/base";
 import type { Caller, RequestScope } from "../fs/ports.ts";
 import type { RequestInfo } from "./request-info.ts";
 import type { PausedReaders } from "./paused-readers.ts";
@@ -13,11 +13,10 @@ export interface Exchange {
   readonly scope: RequestScope;
   /** All paused downloads of this gateway. */
   readonly readers: PausedReaders;
-  /**
-   * Returns who makes the request, which is checked again each time. Not for what is open to everybody.
-   * Errors: unauthenticated, denied, unavailable.
-   */
+  /** Returns who makes the request. Not for what is open to everybody. Errors: unauthenticated (a link's password). */
   readonly caller: () => Promise<Caller>;
+  /** For a request that takes long. Errors: unauthenticated, denied, unavailable. */
+  readonly checkCallerAgain: () => Promise<unknown>;
 }
 
 /** Returns the first value of a header. */
@@ -31,28 +30,50 @@ export function header(request: IncomingMessage, name: string): string | undefin
  * breaks.
  */
 export async function* bodyOf(exchange: Exchange): AsyncGenerator<Uint8Array> {
-  const { request, response } = exchange;
-  if (header(request, "expect")?.toLowerCase() === "100-continue") response.writeContinue();
-  const message = "The connection broke before the whole body arrived. Nothing of it was stored.";
+  const { request } = exchange;
+  askForBody(exchange);
   try {
     // Keep the connection open if the body is refused, because the response still has to be sent.
     for await (const bytes of request.iterator({ destroyOnReturn: false })) yield bytes as Uint8Array;
   } catch (cause) {
-    throw new HoldfastError("cancelled", message, { cause });
+    throw brokenBody(cause);
   }
-  if (!request.complete) throw new HoldfastError("cancelled", message);
+  if (!request.complete) throw brokenBody();
+}
+
+/** Reads a short body in one piece; undefined if it has more than `bytesMax`. Errors: those of `bodyOf`. */
+export function readBody(exchange: Exchange, bytesMax: number): Promise<Uint8Array | undefined> {
+  const { request } = exchange;
+  if (request.destroyed) return Promise.reject(brokenBody());
+  if (Number(header(request, "content-length")) > bytesMax) return Promise.resolve(undefined);
+  askForBody(exchange);
+  return new Promise((resolve, reject) => {
+    const pieces: Uint8Array[] = [];
+    let lengthBytes = 0;
+    request.on("data", (piece: Uint8Array) => {
+      lengthBytes += piece.length;
+      if (lengthBytes > bytesMax) resolve(undefined);
+      else pieces.push(plainBytes(piece));
+    });
+    request.on("end", () => resolve((pieces.length === 1 ? pieces[0] : undefined) ?? concatBytes(pieces)));
+    request.on("close", () => void (request.readableEnded || reject(brokenBody())));
+  });
+}
+
+function askForBody({ request, response }: Exchange): void {
+  if (header(request, "expect")?.toLowerCase() === "100-continue") response.writeContinue();
+}
+
+function brokenBody(cause?: unknown): HoldfastError {
+  const message = "The connection broke before the whole body arrived. Nothing of it was stored.";
+  return new HoldfastError("cancelled", message, { cause });
 }
 
 /** Reads a short body as UTF-8. Errors: tooLarge, with the message `refusal`; those of `bodyOf`. */
 export async function readBodyText(exchange: Exchange, bytesMax: number, refusal: string): Promise<string> {
-  const pieces: Uint8Array[] = [];
-  let lengthBytes = 0;
-  for await (const piece of bodyOf(exchange)) {
-    lengthBytes += piece.length;
-    if (lengthBytes > bytesMax) throw new HoldfastError("tooLarge", refusal);
-    pieces.push(piece);
-  }
-  return Buffer.concat(pieces).toString("utf8");
+  const body = await readBody(exchange, bytesMax);
+  if (body === undefined) throw new HoldfastError("tooLarge", refusal);
+  return Buffer.from(body).toString("utf8");
 }
 
 /** Returns `Content-Length`; undefined if missing. Errors: invalidArgument. */
@@ -80,7 +101,9 @@ export function idOf(text: string): bigint {
 
 /** Decodes a query parameter and refuses invalid UTF-8 instead of replacing it. Errors: invalidArgument. */
 export function queryText(url: URL, name: string): string | undefined {
-  for (const pair of url.search.slice(1).split("&")) {
+  const { search } = url;
+  if (search === "") return undefined;
+  for (const pair of search.slice(1).split("&")) {
     const equals = pair.indexOf("=");
     if ((equals < 0 ? pair : pair.slice(0, equals)) !== name) continue;
     try {

@@ -26,7 +26,7 @@ export interface Mount {
   /** What logs and metrics call a request. There must be few such names, whatever the path is. */
   nameOf(path: string): string;
   /**
-   * Who makes the request; undefined if it is open to everybody. Called before `serve`, and again by `Exchange.caller`.
+   * Who makes the request; undefined if it is open to everybody. Called before `serve`, and by `Exchange.checkCallerAgain`.
    * Errors: unauthenticated, denied, passwordNeeded, unavailable.
    */
   authenticate(exchange: Exchange): Promise<Caller | undefined>;
@@ -43,43 +43,55 @@ export function serveMounts(mounts: Mounts, config: HttpConfig, deps: HttpDeps &
   const site = new Site(config, deps.logger);
   const readers = new PausedReaders(config.pausedReaders, deps.metrics);
   const log = new RequestLog(deps);
-  const dispatch = async (mount: Mount, raw: Omit<Exchange, "scope" | "caller">): Promise<void> => {
-    const gone = new AbortController();
-    raw.response.once("close", () => {
-      if (!raw.response.writableFinished) gone.abort();
-    });
-    const exchange: Exchange = {
-      ...raw,
-      scope: { requestId: raw.info.requestId, signal: gone.signal },
-      caller: async () => must(await mount.authenticate(exchange), "what is open to everybody has no caller"),
-    };
-    site.requireOwnPage(raw.request);
-    await mount.authenticate(exchange);
-    await mount.serve(exchange);
-  };
 
-  return (request, response) => {
+  const serve = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
     const requestId = toHex(deps.random.bytes(16));
     setCommonHeaders(response, { isSecure: site.isAlwaysSecure, requestId });
     const url = addressOf(request, site.basePath);
     const path = url?.pathname ?? "";
     const mount = mounts.find(([prefix]) => path.startsWith(prefix))?.[1];
     log.follow(response, { method: request.method ?? "", route: mount?.nameOf(path) ?? "bad", requestId });
-    const work =
-      url === undefined || mount === undefined
-        ? Promise.reject(badAddress())
-        : dispatch(mount, { request, response, url, readers, info: site.infoOf(request, response, requestId) });
-    work
-      .catch((thrown: unknown) => {
-        // The client has disconnected, which can cause errors that are not bugs.
-        if (response.destroyed) return;
-        logUnexpected(deps.logger, thrown, requestId);
-        if (response.headersSent) response.destroy();
-        else (mount?.sendError ?? sendError)(response, thrown, requestId);
-      })
-      .finally(() => endUnreadBody(request, response))
-      .catch((thrown: unknown) => logUnexpected(deps.logger, thrown, requestId));
+    try {
+      if (url === undefined || mount === undefined) throw badAddress();
+      site.requireOwnPage(request);
+      const exchange: Exchange = {
+        request,
+        response,
+        url,
+        readers,
+        info: site.infoOf(request, response, requestId),
+        scope: { requestId, signal: signalOf(response) },
+        caller: async () => must(caller, "what is open to everybody has no caller"),
+        checkCallerAgain: () => mount.authenticate(exchange),
+      };
+      const caller: Caller | undefined = await mount.authenticate(exchange);
+      await mount.serve(exchange);
+    } catch (thrown) {
+      // The client has disconnected, which can cause errors that are not bugs.
+      if (response.destroyed) return;
+      logUnexpected(deps.logger, thrown, requestId);
+      if (response.headersSent) response.destroy();
+      else (mount?.sendError ?? sendError)(response, thrown, requestId);
+    } finally {
+      endUnreadBody(request, response);
+    }
   };
+
+  return (request, response) => {
+    serve(request, response).catch((thrown: unknown) => {
+      logUnexpected(deps.logger, thrown, String(response.getHeader("X-Request-Id")));
+      response.destroy();
+    });
+  };
+}
+
+/** Aborts if the client disconnects before it has its answer. */
+function signalOf(response: ServerResponse): AbortSignal {
+  const gone = new AbortController();
+  response.on("close", () => {
+    if (!response.writableFinished) gone.abort();
+  });
+  return gone.signal;
 }
 
 /** Returns the URL within the Drive, without its base path. Undefined if the request has no valid path or no host. */

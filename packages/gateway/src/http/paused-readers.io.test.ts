@@ -12,18 +12,22 @@ const bytes = randomBytes(24_000_000);
 const idleTimeoutMs = 1000;
 let edge: HttpGateway;
 let path = "";
+let recycledBytes = 0;
 beforeAll(async () => {
   edge = await startHttpGateway({
     http: { idleTimeoutMs, pausedReaders: { pauseMsMin: 30, perAccountMax: 2, totalMax: 10 } },
   });
   path = `/api/v1/files/${await edge.store("film.bin", Buffer.from("film"))}/content`;
   // The content does not come from the nodes: on a busy machine they would take longer than the idle timeout.
-  const film: Pick<OpenFile, "sizeBytes" | "read"> = {
+  const film: Pick<OpenFile, "sizeBytes" | "read" | "recycle"> = {
     sizeBytes: bytes.length,
     read: async function* ({ offsetBytes, lengthBytes }) {
       const end = offsetBytes + lengthBytes;
-      for (let at = offsetBytes; at < end; at += 65_536) yield bytes.subarray(at, Math.min(end, at + 65_536));
+      for (let at = offsetBytes; at < end; at += 65_536)
+        yield Buffer.from(bytes.subarray(at, Math.min(end, at + 65_536)));
     },
+    // As the next download would overwrite it.
+    recycle: (piece) => void (recycledBytes += piece.fill(0).length),
   };
   const { files } = edge.gateway;
   Object.assign(edge.gateway, {
@@ -66,6 +70,7 @@ test("a download that pauses longer than all timeouts is complete", async () => 
   for await (const piece of response) received.push(piece as Buffer);
   expect(Buffer.concat(received).equals(bytes)).toBe(true);
   await untilPaused(0);
+  expect(recycledBytes).toBe(bytes.length);
 });
 
 test("if too many downloads pause, the oldest one is closed", async () => {

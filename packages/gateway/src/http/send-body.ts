@@ -1,21 +1,24 @@
-import { once } from "node:events";
 import type { ServerResponse } from "node:http";
-import { linkAbort } from "@holdfast/runtime";
 import type { ByteRange } from "../fs/ports.ts";
 import type { PausedReaders } from "./paused-readers.ts";
 
 /** Size of the send buffer. With less, the connection would be idle while the next data is fetched. */
 const unsentBytesMax = 1024 * 1024;
 
-/** Content that can be read again from any offset. */
-export interface RereadableBody {
-  readonly range: ByteRange;
-  readonly read: (range: ByteRange) => AsyncIterable<Uint8Array>;
+export interface Download {
   /** The user who downloads it. */
   readonly userId: bigint;
   readonly readers: PausedReaders;
   /** Aborts when the connection is closed. */
   readonly signal: AbortSignal;
+}
+
+/** Content that can be read again from any offset. */
+export interface RereadableBody extends Download {
+  readonly range: ByteRange;
+  readonly read: (range: ByteRange) => AsyncIterable<Uint8Array>;
+  /** Gets each piece back once it has been sent. */
+  readonly recycle: ((piece: Uint8Array) => void) | undefined;
 }
 
 /**
@@ -35,7 +38,9 @@ export async function sendBody(response: ServerResponse, body: RereadableBody): 
       for await (const piece of body.read({ offsetBytes, lengthBytes: endBytes - offsetBytes })) {
         if (body.signal.aborted) return;
         offsetBytes += piece.length;
-        if (response.write(piece) || response.writableLength <= unsentBytesMax) continue;
+        // Until the callback, the socket still reads from the piece.
+        const hasRoom = response.write(piece, (error) => void (error ?? body.recycle?.(piece)));
+        if (hasRoom || response.writableLength <= unsentBytesMax) continue;
         isPaused = offsetBytes < endBytes && !(await happensSoon(response, "drain", body));
         if (isPaused) break;
       }
@@ -47,49 +52,50 @@ export async function sendBody(response: ServerResponse, body: RereadableBody): 
     if (response.writableNeedDrain && !body.signal.aborted) await untilReadOn(response, "drain", body);
     throw error;
   }
-  response.end();
-  if (response.writableFinished || (await happensSoon(response, "finish", body))) return;
-  if (!response.writableFinished && !body.signal.aborted) await untilReadOn(response, "finish", body);
+  await endBody(response, body);
+}
+
+/** Ends a response, with `lastPiece` if there is one, and waits until the client has taken all of it. */
+export async function endBody(response: ServerResponse, download: Download, lastPiece?: Uint8Array): Promise<void> {
+  response.end(lastPiece);
+  if (response.writableFinished) return;
+  response.setTimeout(0);
+  if (await happensSoon(response, "finish", download)) return;
+  if (!response.writableFinished) await untilReadOn(response, "finish", download);
 }
 
 type Progress = "drain" | "finish";
 
 /** Waits until the client reads on. Returns false if it takes so long that it counts as paused. */
-async function happensSoon(
-  response: ServerResponse,
-  event: Progress,
-  { readers, signal }: RereadableBody,
-): Promise<boolean> {
-  const patience = linkAbort(signal);
-  const limit = setTimeout(() => patience.abort(), readers.limits.pauseMsMin);
-  try {
-    return await happens(response, event, patience.signal);
-  } finally {
-    clearTimeout(limit);
-    patience.release();
-  }
+function happensSoon(response: ServerResponse, event: Progress, { readers, signal }: Download): Promise<boolean> {
+  return happens(response, event, { signal, timeoutMs: readers.limits.pauseMsMin });
 }
 
 /** Waits for a paused client until it reads on or must make room for others. */
-async function untilReadOn(
-  response: ServerResponse,
-  event: Progress,
-  { readers, signal, userId }: RereadableBody,
-): Promise<void> {
+async function untilReadOn(response: ServerResponse, event: Progress, download: Download): Promise<void> {
+  const { readers, signal, userId } = download;
+  if (signal.aborted) return;
   const leave = readers.enter(userId, () => response.destroy());
-  try {
-    await happens(response, event, signal);
-  } finally {
-    leave();
-  }
+  await happens(response, event, { signal });
+  leave();
 }
 
-async function happens(response: ServerResponse, event: Progress, signal: AbortSignal): Promise<boolean> {
-  try {
-    await once(response, event, { signal });
-    return true;
-  } catch (thrown) {
-    if (signal.aborted) return false;
-    throw thrown;
-  }
+/** Returns false if the connection is closed or the time is over first. */
+function happens(
+  response: ServerResponse,
+  event: Progress,
+  { signal, timeoutMs }: { readonly signal: AbortSignal; readonly timeoutMs?: number },
+): Promise<boolean> {
+  if (signal.aborted) return Promise.resolve(false);
+  return new Promise((resolve) => {
+    const settle = (hasHappened: boolean): void => {
+      clearTimeout(limit);
+      response.off(event, succeed).off("close", giveUp);
+      resolve(hasHappened);
+    };
+    const succeed = (): void => settle(true);
+    const giveUp = (): void => settle(false);
+    const limit = timeoutMs === undefined ? undefined : setTimeout(giveUp, timeoutMs);
+    response.on(event, succeed).on("close", giveUp);
+  });
 }

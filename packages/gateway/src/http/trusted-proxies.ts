@@ -22,9 +22,11 @@ export interface ForwardingClaims {
 /** Reads the client's address from `X-Forwarded-*` and `Forwarded` headers, which only count from trusted proxies. */
 export class TrustedProxies {
   readonly #trusted = new BlockList();
+  readonly #hasAny: boolean;
 
   /** Accepts addresses and networks such as "10.0.0.5", "10.0.0.0/8" and "::1". Errors: invalidArgument. */
   constructor(proxies: readonly string[]) {
+    this.#hasAny = proxies.length > 0;
     for (const text of proxies) {
       const [address = "", prefix, ...rest] = text.split("/");
       const version = isIP(address);
@@ -63,7 +65,7 @@ export class TrustedProxies {
   }
 
   #isTrusted(address: string): boolean {
-    const version = isIP(address);
+    const version = this.#hasAny ? isIP(address) : 0;
     return version !== 0 && this.#trusted.check(address, version === 4 ? "ipv4" : "ipv6");
   }
 }

@@ -38,7 +38,7 @@ export async function sendArchive(exchange: Exchange, archive: OpenArchive): Pro
   const caller = await exchange.caller();
   response.setHeader("Content-Type", "application/zip");
   response.setHeader("Content-Disposition", contentDisposition("attachment", `${archive.name}.zip`));
-  await answerContent(exchange, { ...archive, userId: caller.userId });
+  await answerContent(exchange, archive, { tag: archive.tag, userId: caller.userId });
 }
 
 async function readSelection(exchange: Exchange): Promise<Selection> {

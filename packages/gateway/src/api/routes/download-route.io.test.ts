@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { startHttpGateway, type HttpGateway } from "../../testing/http-gateway.ts";
 
 let edge: HttpGateway;
@@ -80,6 +80,24 @@ describe("reading", () => {
     expect(disposition).toBe(
       `attachment; filename="n_me _1_ _.txt"; filename*=UTF-8''n%C3%A4me%20%221%22%20%F0%9F%9A%80.txt`,
     );
+  });
+
+  test("a path is downloaded with one check of the session and one query", async () => {
+    const small = randomBytes(16_384);
+    await edge.store("a&b +ä.bin", small);
+    const get = (path: string) =>
+      fetch(`${edge.origin}/api/v1/content?path=${encodeURIComponent(path)}`, { headers: edge.bearer });
+    const { sessions, masters } = edge.gateway;
+    const spies = [
+      vi.spyOn(sessions, "authorise"),
+      vi.spyOn(masters.queries, "getFileLayout"),
+      vi.spyOn(masters.queries, "resolvePath"),
+    ];
+    expect(Buffer.from(await (await get("/a&b +ä.bin")).arrayBuffer()).equals(small)).toBe(true);
+    expect(spies.map(({ mock }) => mock.calls.length)).toEqual([1, 1, 0]);
+    for (const spy of spies) spy.mockRestore();
+    const statuses = await Promise.all(["/other", "/", "relative"].map(async (path) => (await get(path)).status));
+    expect(statuses).toEqual([404, 404, 400]);
   });
 
   test("unknown entries, folders and malformed ids", async () => {

@@ -1,5 +1,7 @@
+import { HoldfastError } from "@holdfast/base";
 import type { Gateway } from "../../build-gateway.ts";
 import type { OpenFile } from "../../fs/read-file.ts";
+import type { Ref } from "../../fs/refs.ts";
 import { answerContent } from "../../http/answer-content.ts";
 import { versionEtag } from "../../http/conditional.ts";
 import { contentDisposition } from "../../http/content-disposition.ts";
@@ -12,12 +14,23 @@ export async function getContent(
   exchange: Exchange,
   [entryId = ""]: readonly string[],
 ): Promise<void> {
+  return download(gateway, exchange, { id: idOf(entryId) });
+}
+
+/** `GET|HEAD /api/v1/content?path=<path>`: the same for a path. */
+export async function getContentByPath(gateway: Gateway, exchange: Exchange): Promise<void> {
+  const path = queryText(exchange.url, "path");
+  if (path === undefined) throw new HoldfastError("invalidArgument", "The query must name the file (path=/...).");
+  return download(gateway, exchange, { path });
+}
+
+async function download(gateway: Gateway, exchange: Exchange, at: Ref): Promise<void> {
   const { url, scope } = exchange;
   const caller = await exchange.caller();
   const versionId = idOf(queryText(url, "version") ?? "0");
-  const file = await gateway.files(caller, scope).open({ id: idOf(entryId) }, versionId);
+  const file = await gateway.files(caller, scope).open(at, versionId);
   setFileHeaders(exchange, file, queryText(url, "inline") === "1");
-  await answerContent(exchange, { ...file, tag: versionEtag(file.versionId), userId: caller.userId });
+  await answerContent(exchange, file, { tag: versionEtag(file.versionId), userId: caller.userId });
 }
 
 function setFileHeaders({ response }: Exchange, file: OpenFile, isInline: boolean): void {

@@ -6,7 +6,7 @@ import { refuseMethod, type Exchange } from "../../http/exchange.ts";
 import type { Mount } from "../../http/http-handler.ts";
 import { getArchive, postArchive } from "./archive-routes.ts";
 import { postBackup } from "./backup-route.ts";
-import { getContent } from "./download-route.ts";
+import { getContent, getContentByPath } from "./download-route.ts";
 import { getClusterMetrics, getMetricsToken } from "./health-routes.ts";
 import { beginSingleSignOn, endProviderSessions, finishSingleSignOn } from "./single-sign-on-routes.ts";
 import { getTags, getThumbnail } from "./thumbnail-route.ts";
@@ -45,6 +45,13 @@ export const apiRoutes: readonly Route[] = [
     methods: ["GET", "HEAD"],
     pattern: /^\/api\/v1\/files\/([^/]+)\/content$/,
     serve: getContent,
+  },
+  {
+    name: "GetContentByPath",
+    requires: "read",
+    methods: ["GET", "HEAD"],
+    pattern: /^\/api\/v1\/content$/,
+    serve: getContentByPath,
   },
   {
     name: "GetThumbnail",

@@ -1,10 +1,8 @@
-import { create, type DescMethod, type DescService } from "@bufbuild/protobuf";
-import type { ConnectRouter } from "@connectrpc/connect";
+import { create, type DescMethod } from "@bufbuild/protobuf";
 import { must } from "@holdfast/base";
-import { connectRoutes, permissionOfMethod } from "../../api/connect-routes.ts";
+import { permissionOfMethod, servedMethods } from "../../api/connect-routes.ts";
 import { apiRoutes } from "../../api/routes/mount.ts";
 import type { Permission } from "../../auth/policy.ts";
-import type { Gateway } from "../../build-gateway.ts";
 import { callMethod, sendRequest, type RawAnswer, type RawRequest } from "./raw-call.ts";
 import { canName, requestsNaming, type FieldValues } from "./requests-naming.ts";
 import { victimFileName, type Victim } from "./victim.ts";
@@ -19,14 +17,10 @@ export interface Target {
 }
 
 /** Everything that the gateway serves, so that a new method or route can't be forgotten. */
-export function everyTarget(gateway: Gateway, victim: Victim): readonly Target[] {
-  const services: DescService[] = [];
-  const router = { service: (service: DescService) => void services.push(service) };
-  connectRoutes(gateway)(router as unknown as ConnectRouter);
-  const methods = services.flatMap((service) => service.methods);
+export function everyTarget(victim: Victim): readonly Target[] {
   return [
     ...apiRoutes.map((route) => routeTarget(route, victim)),
-    ...methods.map((method) => methodTarget(method, victim)),
+    ...servedMethods.map(({ method }) => methodTarget(method, victim)),
   ];
 }
 

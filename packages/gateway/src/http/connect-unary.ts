@@ -1,0 +1,81 @@
+/**
+ * Unary calls of the Connect protocol in their usual form. The library's general handler costs twice as much as a query of
+ * the masters, with its `Headers`, signals and generators. Source: https://connectrpc.com/docs/protocol.
+ */
+import type { ServerResponse } from "node:http";
+import { promisify } from "node:util";
+import { constants, gzip } from "node:zlib";
+import { fromBinary, fromJsonString, toBinary, toJsonString, type DescMethod, type Message } from "@bufbuild/protobuf";
+import { Code, ConnectError } from "@connectrpc/connect";
+import { codeToHttpStatus, errorToJsonBytes } from "@connectrpc/connect/protocol-connect";
+import { linkAbort } from "@holdfast/runtime";
+import { header, readBody, type Exchange } from "./exchange.ts";
+
+/** A shorter answer takes a few packets either way. */
+export const compressedBytesMin = 4096;
+
+const compress = promisify(gzip);
+const utf8 = new TextDecoder();
+
+/** Answers a call. Errors: only `ConnectError`. */
+export type UnaryHandler = (request: Message, signal: AbortSignal) => Promise<Message>;
+
+/** Whether `serveUnary` can answer a request: it is uncompressed, and its headers need no refusal. */
+export function isPlainUnary({ request }: Exchange, method: DescMethod): boolean {
+  const contentType = header(request, "content-type");
+  return (
+    method.methodKind === "unary" &&
+    request.method === "POST" &&
+    (contentType === "application/proto" || contentType === "application/json") &&
+    header(request, "content-encoding") === undefined &&
+    /^[1-9][0-9]{0,7}$/.test(header(request, "connect-timeout-ms") ?? "1")
+  );
+}
+
+/** Reads the message, calls `handle`, and sends its answer or its error. Errors: cancelled if the connection breaks. */
+export async function serveUnary(
+  exchange: Exchange,
+  { method, bytesMax }: { readonly method: DescMethod; readonly bytesMax: number },
+  handle: UnaryHandler,
+): Promise<void> {
+  const { request, response } = exchange;
+  const isBinary = header(request, "content-type") === "application/proto";
+  const body = await readBody(exchange, bytesMax);
+  let answer: Message;
+  try {
+    if (body === undefined) throw new ConnectError(`A message has at most ${bytesMax} bytes.`, Code.ResourceExhausted);
+    answer = await handleInTime(exchange, decode(method, body, isBinary), handle);
+  } catch (thrown) {
+    if (!(thrown instanceof ConnectError)) throw thrown;
+    return send(response, codeToHttpStatus(thrown.code), "application/json", errorToJsonBytes(thrown, undefined));
+  }
+  let bytes = isBinary ? toBinary(method.output, answer) : Buffer.from(toJsonString(method.output, answer));
+  if (bytes.length >= compressedBytesMin && /(^|,)\s*gzip\s*(,|$)/.test(header(request, "accept-encoding") ?? "")) {
+    bytes = await compress(bytes, { level: constants.Z_BEST_SPEED });
+    response.setHeader("Content-Encoding", "gzip");
+  }
+  send(response, 200, isBinary ? "application/proto" : "application/json", bytes);
+}
+
+function decode({ input }: DescMethod, body: Uint8Array, isBinary: boolean): Message {
+  try {
+    return isBinary ? fromBinary(input, body) : fromJsonString(input, utf8.decode(body), { ignoreUnknownFields: true });
+  } catch (thrown) {
+    throw ConnectError.from(thrown, Code.InvalidArgument);
+  }
+}
+
+function handleInTime({ request, scope }: Exchange, message: Message, handle: UnaryHandler): Promise<Message> {
+  const timeoutMs = header(request, "connect-timeout-ms");
+  if (timeoutMs === undefined) return handle(message, scope.signal);
+  const patience = linkAbort(scope.signal);
+  const limit = setTimeout(() => patience.abort(), Number(timeoutMs));
+  return handle(message, patience.signal).finally(() => {
+    clearTimeout(limit);
+    patience.release();
+  });
+}
+
+function send(response: ServerResponse, status: number, contentType: string, bytes: Uint8Array): void {
+  response.writeHead(status, { "Content-Type": contentType, "Content-Length": bytes.length }).end(bytes);
+}
