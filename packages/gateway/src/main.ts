@@ -80,7 +80,7 @@ function supervisorOf({ supervisor, supervisorSecretFile }: GatewaySettings): { 
 }
 
 function setupLinkOf(values: GatewaySettings, http: HttpConfig): SetupLink {
-  if (values.runDirectory === "") return { publish: async () => undefined, withdraw: async () => undefined };
+  if (values.runDirectory === "") return { withdraw: async () => undefined };
   return createFileSetupLink(resolve(values.runDirectory), pageUrlOf(values, http));
 }
 

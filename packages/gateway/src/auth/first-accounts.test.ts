@@ -8,7 +8,7 @@ import {
   startSimulatedGateway,
   type SimulatedGateway,
 } from "../testing/simulated-gateway.ts";
-import { followSetUp } from "./first-accounts.ts";
+import { followSetUp, seedFirstAccounts } from "./first-accounts.ts";
 import { createMemoryPasswordHasher } from "./memory-password-hasher.ts";
 
 const none = { defaultUser: undefined, imported: [] };
@@ -76,6 +76,24 @@ describe("accounts at the start", () => {
     await expect(setUp({ email: "eve@example.org" })).rejects.toMatchObject({ kind: "denied" });
     await world.runFor(5000);
     expect(setupTokens).toEqual([]);
+  });
+
+  test("a gateway that can't give out a set-up link leaves that of another gateway valid", async () => {
+    const simulated = await startSimulatedGateway({ firstAccounts: none });
+    const { gateway, masters, process, world, setupTokens, scope, settle } = simulated;
+    await world.runFor(1000);
+    const other = {
+      masters,
+      hasher: createMemoryPasswordHasher(),
+      setupLink: { withdraw: async () => undefined },
+      timers: process.timers,
+      random: process.random,
+      logger: silentLogger,
+      gatewayName: "gateway-2",
+    };
+    expect(await settle(seedFirstAccounts(other, none, new AbortController().signal))).toBe(true);
+    const request = { ...ada, token: setupTokens[0] ?? "", name: "", ip: "10.0.0.1", client: "test" };
+    expect((await settle(gateway.sessions.setUp(request, scope()))).caller.isAdmin).toBe(true);
   });
 
   test("the set-up link is renewed before it expires", async () => {

@@ -17,8 +17,8 @@ import type { ImportedAccount } from "./user-store.ts";
 
 /** Port that gives the one-time set-up link to the person who started the cluster. */
 export interface SetupLink {
-  /** Replaces the previous link. The token is a secret. */
-  publish(token: string): Promise<void>;
+  /** Replaces the previous link. The token is a secret. Undefined = this gateway has no way to give it to anybody. */
+  readonly publish?: (token: string) => Promise<void>;
   /** Removes the link because an account exists. */
   withdraw(): Promise<void>;
 }
@@ -102,6 +102,8 @@ export async function followSetUp(deps: FirstAccountsDeps, signal: AbortSignal):
 }
 
 async function issueSetupToken(deps: FirstAccountsDeps, signal: AbortSignal): Promise<void> {
+  // A new token ends the link that another gateway has given out.
+  if (deps.setupLink.publish === undefined) return;
   const token = newToken(deps.random);
   const value = create(IssueSetupTokenSchema, {
     tokenSha256: tokenSha256(token),
