@@ -1,7 +1,9 @@
+export { alignedInterval, untilNextMultipleMs } from "./aligned-interval.ts";
 export { ballastFileName } from "./ballast/ballast.ts";
 export { maintainBallast, type MaintainedBallast } from "./ballast/maintain-ballast.ts";
 export { linkAbort } from "./linked-abort.ts";
 export type { LinkedAbort } from "./linked-abort.ts";
+export { OnDemandWork, untilWoken } from "./on-demand-work.ts";
 export type { Clock } from "./ports/clock.ts";
 export type { DirectoryLock, Disk, DiskFile, DiskSpace, DiskStat } from "./ports/disk.ts";
 export type { KeyValueChange, KeyValueRange, KeyValueSnapshot, KeyValueStore } from "./ports/key-value-store.ts";
