@@ -57,7 +57,7 @@ export function assemble(core: Core): MasterDeps {
   const fleetProgress = new FleetProgress();
   const clocks = compareClocks(core, clusterClock);
   const reserveBytes = config.diskReserveBytes ?? masterReserveBytesDefault;
-  const guard = new DiskGuard({ disk: ports.disk, timers, logger, path: config.data, reserveBytes });
+  const guard = new DiskGuard({ ...ports, path: config.data, reserveBytes });
   const { auditor, upkeep } = checkTables(core, guard);
   const views = viewMasters(core, { clock, clocks, guard, auditor });
   const controllers = createControllers({
@@ -74,6 +74,11 @@ export function assemble(core: Core): MasterDeps {
     sendCommand,
   });
   const search = new ReplicaSearch({ ...ports, ...common, store, copySets });
+  const runner = new ControllerRunner({ controllers: [...controllers, search], timers, clock, logger });
+  stateMachine.onWritten(() => runner.wakeAll());
+  clusterClock.onJump(() => runner.wakeAll());
+  observer.onChange(() => runner.wakeObservers());
+  progress.onChange(() => runner.wakeObservers());
   const { history, service: historyService } = recordHistory(core, { ...common, ...views, progress, guard });
   const freedSpace = new FreedSpace(ports.clock);
   stateMachine.onApplied(({ events }) => freedSpace.note(events));
@@ -94,7 +99,7 @@ export function assemble(core: Core): MasterDeps {
   ];
   return {
     services,
-    controllers: new ControllerRunner({ controllers: [...controllers, search], timers, logger }),
+    controllers: runner,
     fleet,
     feed,
     observer,
@@ -155,8 +160,10 @@ function createCommon({ config, ports, store, packs, stateMachine, raft }: Core)
 function checkTables({ config, ports, tables, hashes, stateMachine, raft }: Core, guard: DiskGuard) {
   const raftSettings = resolveSettings(config.raft);
   const place = { ...ports, data: config.data };
+  const auditor = new StateAuditor({ ...ports, hashes, raft, noteRepair: (reason) => noteRepair(place, reason) });
+  stateMachine.onWritten(() => auditor.wake());
   return {
-    auditor: new StateAuditor({ ...ports, hashes, raft, noteRepair: (reason) => noteRepair(place, reason) }),
+    auditor,
     upkeep: new TableUpkeep({
       ...ports,
       tables,

@@ -1,9 +1,10 @@
 import { howToMakeRoom, isHoldfastError, masterReserveBytes, refused } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
-import type { Disk, Timer, Timers } from "@holdfast/runtime";
+import { alignedInterval, type Clock, type Disk, type Timer, type Timers } from "@holdfast/runtime";
 import type { Submission, Submitter, SubmitResult } from "./application/submission.ts";
 import type { Refusal } from "./domain/kernel/decision.ts";
 
+/** Other programs fill the disk too, and the system tells nobody. */
 const checkIntervalMs = 5000;
 
 const nearlyFull: Refusal = {
@@ -14,6 +15,7 @@ const nearlyFull: Refusal = {
 export interface DiskGuardOptions {
   readonly disk: Disk;
   readonly timers: Timers;
+  readonly clock: Clock;
   readonly logger: Logger;
   readonly path: string;
   /** When less is free, callers' changes are refused. */
@@ -39,9 +41,7 @@ export class DiskGuard {
   /** Checks now and then regularly. Resolves after the first check. */
   async start(): Promise<void> {
     await this.#look();
-    this.#timer = this.#options.timers.every(checkIntervalMs, () => {
-      void this.#look();
-    });
+    this.#timer = alignedInterval(this.#options, checkIntervalMs, () => void this.#look());
   }
 
   stop(): void {

@@ -86,6 +86,7 @@ export const program = defineProgram({
       disk: createNodeDisk(),
       random,
       timers,
+      clock,
       folder: config.data,
       sizeBytes: values.ballastBytes,
       onChanged: (state) => logger[state === "given" ? "warn" : "info"]("process.ballast", { state }),

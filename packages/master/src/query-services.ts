@@ -39,7 +39,7 @@ interface MasterViews {
 
 /** Creates the views that queries and controllers share. */
 export function viewMasters(
-  { config, ports, store, raft, tables: { repaired } }: Core,
+  { config, store, raft, tables: { repaired } }: Core,
   { clock, clocks, guard, auditor }: Pick<QueryDeps, "clock" | "clocks" | "guard"> & Pick<MasterDeps, "auditor">,
 ): MasterViews {
   const { self: own, peers } = masterNames(config, raft);
@@ -54,8 +54,7 @@ export function viewMasters(
       isStateDisputed: auditor.isDisputed,
     });
   };
-  const clockAheadMs = (masterId: number): number => clocks.aheadMs(masterId);
-  return { self, masters: createMasterList({ network: ports.network, clock, self, peers, clockAheadMs, raft }) };
+  return { self, masters: createMasterList({ clock, self, peers, clocks, raft }) };
 }
 
 function queryService(

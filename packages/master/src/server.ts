@@ -229,7 +229,10 @@ function raftConfigOf(config: MasterConfig): Parameters<typeof openRaftNode>[0] 
 function followLeadership(raft: RaftNode, { controllers, fleet, observer, machines, logger }: MasterDeps): () => void {
   let isLeading = false;
   return raft.subscribe((event) => {
-    if (event.kind === "membershipChanged") fleet.onMastersChanged();
+    if (event.kind === "membershipChanged") {
+      fleet.onMastersChanged();
+      controllers.wakeAll();
+    }
     if (event.kind === "readyToLead") {
       logger.info("master.leading", { term: event.term });
       isLeading = true;

@@ -10,7 +10,7 @@ export interface CopySetSource {
 }
 
 /**
- * All copy sets in memory. The planners, health counts and forecasts read all of them at least every second, and a
+ * All copy sets in memory. The planners, health counts and forecasts read all of them up to every second, and a
  * large cluster has tens of thousands. They are loaded on first use and then updated by every batch of changes.
  */
 export class CopySetIndex implements CopySetSource {

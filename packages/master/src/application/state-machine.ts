@@ -56,6 +56,7 @@ export class ProjectionsStateMachine implements StateMachine {
   private readonly options: ProjectionsOptions;
   private readonly listeners = new Set<AppliedListener>();
   private readonly replacedListeners = new Set<ReplacedListener>();
+  private readonly writtenListeners: (() => void)[] = [];
   private readonly voids = new Set<number>();
   readonly snapshots?: SnapshotSupport;
   private applied: LogIndex;
@@ -76,6 +77,7 @@ export class ProjectionsStateMachine implements StateMachine {
         this.applied = index;
         this.voids.clear();
         for (const listener of this.replacedListeners) listener(index);
+        for (const listener of this.writtenListeners) listener();
       },
     });
   }
@@ -110,6 +112,11 @@ export class ProjectionsStateMachine implements StateMachine {
   onReplaced(listener: ReplacedListener): () => void {
     this.replacedListeners.add(listener);
     return () => this.replacedListeners.delete(listener);
+  }
+
+  /** Calls back whenever the tables or their applied index have changed, once readers can see it. */
+  onWritten(listener: () => void): void {
+    this.writtenListeners.push(listener);
   }
 
   async apply(entries: readonly CommittedEntry[], throughIndex: LogIndex): Promise<void> {
@@ -223,6 +230,7 @@ export class ProjectionsStateMachine implements StateMachine {
     if (format > 1) await this.options.formats?.raiseFormat(format);
     const written = this.options.store.write(changes);
     this.applied = index;
+    for (const listener of this.writtenListeners) listener();
     await written;
   }
 

@@ -9,7 +9,7 @@ import {
 } from "@holdfast/proto/master/v1/master";
 import type { RaftNode } from "@holdfast/raft";
 import type { Network } from "@holdfast/rpc";
-import { RecurringWork, type Clock, type Timers } from "@holdfast/runtime";
+import { OnDemandWork, untilWoken, type Clock, type Timers } from "@holdfast/runtime";
 import { judge, type Verdict } from "./plan.ts";
 import type { StateHashAt, StateHashes } from "../application/state-hashes.ts";
 
@@ -32,20 +32,20 @@ export interface StateAuditorOptions {
 }
 
 /**
- * Compares this master's tables with those of the other masters from time to time. Raft keeps the logs equal, but a bug,
+ * Compares this master's tables with those of the other masters after they have changed. Raft keeps the logs equal, but a bug,
  * a memory error or damage from before the tables had a digest could make the tables differ. A master that a majority contradicts hands leadership over and exits;
  * after the restart it gets a snapshot from the others. Without a majority the difference is only reported.
  */
 export class StateAuditor {
   readonly #options: StateAuditorOptions;
-  readonly #comparisons: RecurringWork;
+  readonly #comparisons: OnDemandWork;
   readonly #agreedIndex: Gauge;
   #isDisputed = false;
   #disputeLoggedAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: StateAuditorOptions) {
     this.#options = options;
-    this.#comparisons = new RecurringWork(options.timers, auditIntervalMs, () => this.#compare());
+    this.#comparisons = new OnDemandWork({ ...options, intervalMs: auditIntervalMs }, () => this.#compare());
     this.#agreedIndex = options.metrics.gauge({
       name: "holdfast_master_agreed_index",
       help: "Newest log index at which a majority of masters, this one included, was seen to have the same tables",
@@ -58,7 +58,12 @@ export class StateAuditor {
   }
 
   start(): void {
-    this.#comparisons.start();
+    this.#comparisons.start(auditIntervalMs);
+  }
+
+  /** Call it when the tables have changed. */
+  wake(): void {
+    this.#comparisons.wake();
   }
 
   /** Resolves when no comparison is running. */
@@ -66,13 +71,14 @@ export class StateAuditor {
     return this.#comparisons.stop();
   }
 
-  async #compare(): Promise<void> {
+  /** It is repeated until a majority has agreed on the tables as they are now. Returns when the next one is due. */
+  async #compare(): Promise<number> {
     const { raft, hashes } = this.#options;
     const { id, voters } = raft.status();
     // Learners are compared when they have become voters.
     if (!voters.includes(id) || voters.length === 1) {
       this.#isDisputed = false;
-      return;
+      return untilWoken;
     }
     const addresses = voters.filter((voter) => voter !== id).map((voter) => raft.addressOf(voter));
     const others = await Promise.all(addresses.map((address) => this.#ask(address)));
@@ -81,12 +87,15 @@ export class StateAuditor {
       others.map((answer) => fromWire(answer?.hashes)),
       voters.length,
     );
+    const digests = hashes.listDigests();
     const ofRows = judge(
-      hashes.listDigests(),
+      digests,
       others.map((answer) => fromWire(answer?.digests)),
       voters.length,
     );
     await this.#act(ofChanges.kind === "diverged" || ofRows.kind === "equal" ? ofChanges : ofRows);
+    const isAgreed = ofChanges.kind === "equal" && ofRows.kind === "equal" && ofRows.index === digests.at(-1)?.index;
+    return isAgreed ? untilWoken : 0;
   }
 
   async #ask(address: string | undefined): Promise<GetStateHashesResponse | undefined> {

@@ -1,7 +1,7 @@
 import { HoldfastError, isHoldfastError } from "@holdfast/base";
 import type { Counter, Logger, Metrics } from "@holdfast/observability";
 import type { RaftNode, RaftSettings } from "@holdfast/raft";
-import { RecurringWork, type Clock, type Timers } from "@holdfast/runtime";
+import { OnDemandWork, untilWoken, type Clock, type Timers } from "@holdfast/runtime";
 import type { ProjectionsStateMachine } from "../application/state-machine.ts";
 import type { StoredTables } from "../application/stored-tables.ts";
 import { isSnapshotDue, scrubIntervalMs } from "./plan.ts";
@@ -31,7 +31,7 @@ export interface TableUpkeepOptions {
  */
 export class TableUpkeep {
   readonly #options: TableUpkeepOptions;
-  readonly #work: RecurringWork;
+  readonly #work: OnDemandWork;
   readonly #scrubs: Counter;
   #scrubbedAtMs: number;
   #snapshotFailedAtMs = Number.NEGATIVE_INFINITY;
@@ -41,7 +41,8 @@ export class TableUpkeep {
 
   constructor(options: TableUpkeepOptions) {
     this.#options = options;
-    this.#work = new RecurringWork(options.timers, options.raftSettings.compactionCheckMs, () => this.#step());
+    const intervalMs = options.raftSettings.compactionCheckMs;
+    this.#work = new OnDemandWork({ ...options, intervalMs }, () => this.#step());
     // Opening the tables has read all rows.
     this.#scrubbedAtMs = options.clock.monotonicMs();
     this.#scrubs = options.metrics.counter({
@@ -50,10 +51,11 @@ export class TableUpkeep {
     });
     options.stateMachine.keepLogAfter(options.tables.snapshotFile.index);
     options.stateMachine.onReplaced(() => (this.#isSnapshotUseless = true));
+    options.stateMachine.onWritten(() => this.#work.wake());
   }
 
   start(): void {
-    this.#work.start();
+    this.#work.start(this.#options.raftSettings.compactionCheckMs);
   }
 
   /** Cancels the work in progress and waits for its end. */
@@ -62,15 +64,18 @@ export class TableUpkeep {
     return this.#work.stop();
   }
 
-  async #step(): Promise<void> {
+  /** Returns when the next step is due, in ms. */
+  async #step(): Promise<number> {
     const { tables, clock, logger, scrubIntervalMsMin } = this.#options;
     const intervalMs = scrubIntervalMs(tables.projections.digest.rowCount, scrubIntervalMsMin);
     try {
       if (clock.monotonicMs() - this.#scrubbedAtMs >= intervalMs) await this.#scrub();
-      await this.#renewSnapshot();
+      const snapshotInMs = await this.#renewSnapshot();
+      return Math.min(snapshotInMs, this.#scrubbedAtMs + intervalMs - clock.monotonicMs());
     } catch (error) {
       if (!isHoldfastError(error)) throw error;
       if (!this.#isStopped) logger.warn("master.table_upkeep_failed", { kind: error.kind, message: error.message });
+      return 0;
     }
   }
 
@@ -89,7 +94,8 @@ export class TableUpkeep {
     }
   }
 
-  async #renewSnapshot(): Promise<void> {
+  /** Returns when to look again if the tables stay as they are, in ms. */
+  async #renewSnapshot(): Promise<number> {
     const { tables, stateMachine, raft, raftSettings, clock, isDiskLow } = this.#options;
     const { snapshotFile, projections } = tables;
     if (this.#isSnapshotUseless) {
@@ -103,10 +109,14 @@ export class TableUpkeep {
       rowCount: projections.digest.rowCount,
       settings: raftSettings,
     });
-    if (!isDue || clock.monotonicMs() - this.#snapshotFailedAtMs < snapshotRetryMs) return;
+    // After a failure Raft may shorten its log at any time, which makes a snapshot due.
+    const retryInMs = this.#snapshotFailedAtMs + snapshotRetryMs - clock.monotonicMs();
+    if (retryInMs > 0) return retryInMs;
+    if (!isDue) return untilWoken;
     try {
       if (isDiskLow()) throw new HoldfastError("noSpace", "there is no room for a snapshot of the tables");
       await this.#writeSnapshot();
+      return untilWoken;
     } catch (error) {
       // A log that can't be shortened would fill the disk. The other masters and the backups are still there.
       stateMachine.keepLogAfter(undefined);

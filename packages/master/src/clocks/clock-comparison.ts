@@ -2,14 +2,21 @@ import { create } from "@bufbuild/protobuf";
 import { isHoldfastError } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { GetMasterStatusRequestSchema, QueryService } from "@holdfast/proto/master/v1/master";
+import type { Master } from "@holdfast/proto/model/v1/model";
 import type { Network } from "@holdfast/rpc";
-import { RecurringWork, type Clock, type Timers } from "@holdfast/runtime";
-import type { ClusterClock } from "./cluster-clock.ts";
+import { alignedInterval, OnDemandWork, type Clock, type Timer, type Timers } from "@holdfast/runtime";
+import { jumpMsMin, type ClusterClock } from "./cluster-clock.ts";
 import { agreedOffsetMs, clockWarning } from "./plan.ts";
+
+interface Peer {
+  readonly id: number;
+  readonly address: string;
+}
 
 export interface ClockComparisonOptions {
   readonly self: number;
-  readonly peers: () => readonly { readonly id: number; readonly address: string }[];
+  /** The masters whose clocks count. */
+  readonly peers: () => readonly Peer[];
   /** This machine's clock. */
   readonly machine: Clock;
   /** Receives the result. */
@@ -19,37 +26,67 @@ export interface ClockComparisonOptions {
   readonly logger: Logger;
 }
 
-const comparisonIntervalMs = 1000;
+/** What another master said of itself. */
+interface Answer {
+  readonly id: number;
+  readonly master: Master | undefined;
+  /**
+   * How far its clock is ahead of the monotonic one here, because this machine's may be set while others still answer.
+   * Undefined if its version is too old to tell.
+   */
+  readonly baseMs: number | undefined;
+}
+
+/** While a majority agrees with this clock. Clocks drift slowly, and a master whose clock is set compares at once. */
+const agreedIntervalMs = 30_000;
+const doubtIntervalMs = 1000;
 /** Short until most masters have answered once, so that a new leader knows the time when it is elected. */
 const firstIntervalMs = 100;
+/** The system tells nobody when its clock is set. */
+const jumpCheckMs = 1000;
 const answerTimeoutMs = 1000;
 
 /**
- * Compares this machine's clock with those of the other masters from time to time. Followers do so too, because any of
- * them may become leader.
+ * Compares this machine's clock with those of the other masters: when it was set, whenever the masters are asked for
+ * their status, and from time to time. Followers do so too, because any of them may become leader.
  */
 export class ClockComparison {
   readonly #options: ClockComparisonOptions;
-  readonly #comparisons: RecurringWork;
+  readonly #comparisons: OnDemandWork;
+  #jumpCheck: Timer | undefined;
   /** By master id: how far its clock is ahead of the correct time. */
   #aheadMs: ReadonlyMap<number, number> = new Map();
-  #comparedMs = Number.NEGATIVE_INFINITY;
+  /** Whether the last comparison found a majority, and this clock in it. */
+  #isAgreed = false;
+  #comparedAtMs = Number.NEGATIVE_INFINITY;
   #warning = "";
 
   constructor(options: ClockComparisonOptions) {
     this.#options = options;
-    this.#comparisons = new RecurringWork(options.timers, firstIntervalMs, async () => {
-      const sinceMs = options.machine.monotonicMs() - this.#comparedMs;
-      if (!options.clusterClock.isCompared || sinceMs >= comparisonIntervalMs) await this.#compare();
+    const { timers, machine, clusterClock, peers } = options;
+    const dueInMs = (): number => {
+      if (!clusterClock.isCompared) return 0;
+      return this.#comparedAtMs + (this.#isAgreed ? agreedIntervalMs : doubtIntervalMs) - machine.monotonicMs();
+    };
+    this.#comparisons = new OnDemandWork({ timers, clock: machine, intervalMs: firstIntervalMs }, async () => {
+      if (dueInMs() <= 0) await this.askMasters(peers(), answerTimeoutMs);
+      return dueInMs();
     });
   }
 
   start(): void {
-    this.#comparisons.start();
+    const { timers, machine, clusterClock } = this.#options;
+    this.#comparisons.start(firstIntervalMs);
+    this.#jumpCheck = alignedInterval({ timers, clock: machine }, jumpCheckMs, () => {
+      if (!this.#isAgreed || Math.abs(machine.wallMs() - clusterClock.wallMs()) < jumpMsMin) return;
+      this.#comparedAtMs = Number.NEGATIVE_INFINITY;
+      this.#comparisons.wake();
+    });
   }
 
-  /** Resolves when no comparison is running. */
+  /** Resolves when no comparison of its own is running. */
   stop(): Promise<void> {
+    this.#jumpCheck?.cancel();
     return this.#comparisons.stop();
   }
 
@@ -61,24 +98,37 @@ export class ClockComparison {
     return this.#aheadMs.get(masterId) ?? 0;
   }
 
-  async #compare(): Promise<void> {
+  /** Asks all other masters for their status, and compares the clocks. Returns the status of those that answer, by id. */
+  async askMasters(asked: readonly Peer[], timeoutMs: number): Promise<ReadonlyMap<number, Master | undefined>> {
+    const askedAtMs = this.#options.machine.monotonicMs();
+    const answers = (await Promise.all(asked.map((peer) => this.#ask(peer, timeoutMs)))).flatMap((one) => one ?? []);
+    this.#comparedAtMs = askedAtMs;
+    this.#isAgreed = this.#compare(answers) === 0;
+    if (!this.#isAgreed) this.#comparisons.wake();
+    return new Map(answers.map(({ id, master }) => [id, master]));
+  }
+
+  /** Returns how far the correct time is ahead of this clock; undefined without a majority. */
+  #compare(answers: readonly Answer[]): number | undefined {
     const { self, machine, clusterClock } = this.#options;
     const peers = this.#options.peers();
-    this.#comparedMs = machine.monotonicMs();
-    const offsets = await Promise.all(peers.map(async (peer) => ({ id: peer.id, offsetMs: await this.#ask(peer) })));
-    const known = offsets.flatMap(({ id, offsetMs }) => (offsetMs === undefined ? [] : [{ id, offsetMs }]));
+    const ownBaseMs = machine.wallMs() - machine.monotonicMs();
+    const known = answers
+      .filter(({ id }) => peers.some((peer) => peer.id === id))
+      .map(({ id, baseMs = ownBaseMs }) => ({ id, offsetMs: baseMs - ownBaseMs }));
     const rightMs = agreedOffsetMs(
       known.map(({ offsetMs }) => offsetMs),
       peers.length + 1,
     );
     if (rightMs === undefined) {
       if (known.length > 0) this.#tell("the masters' clocks differ, and no majority says which is right");
-      return;
+      return undefined;
     }
     clusterClock.set(rightMs);
     const all = [{ id: self, offsetMs: 0 }, ...known];
     this.#aheadMs = new Map(all.map(({ id, offsetMs }) => [id, Math.round(offsetMs - rightMs)]));
     this.#tell(clockWarning(-rightMs));
+    return rightMs;
   }
 
   #tell(warning: string): void {
@@ -87,21 +137,16 @@ export class ClockComparison {
     this.#warning = warning;
   }
 
-  /**
-   * How far another master's clock is ahead of this machine's. Undefined if it does not answer or its version is too
-   * old to do so.
-   */
-  async #ask({ address }: { readonly address: string }): Promise<number | undefined> {
+  /** Undefined if it does not answer. */
+  async #ask({ id, address }: Peer, timeoutMs: number): Promise<Answer | undefined> {
     const { network, machine } = this.#options;
     const askedMs = machine.monotonicMs();
     try {
       const client = network.client(QueryService, address);
-      const { clockMs } = await client.getMasterStatus(create(GetMasterStatusRequestSchema), {
-        timeoutMs: answerTimeoutMs,
-      });
-      if (clockMs === 0n) return 0;
+      const { master, clockMs } = await client.getMasterStatus(create(GetMasterStatusRequestSchema), { timeoutMs });
       // The other clock was read about halfway through the call.
-      return Number(clockMs) + (machine.monotonicMs() - askedMs) / 2 - machine.wallMs();
+      const baseMs = Number(clockMs) - (askedMs + machine.monotonicMs()) / 2;
+      return { id, master, baseMs: clockMs === 0n ? undefined : baseMs };
     } catch (error) {
       if (isHoldfastError(error)) return undefined;
       throw error;

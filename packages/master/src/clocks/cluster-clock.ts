@@ -1,5 +1,8 @@
 import type { Clock } from "@holdfast/runtime";
 
+/** A clock that is off by this much against the monotonic one was set. */
+export const jumpMsMin = 250;
+
 /**
  * The time on which a majority of the masters agrees. Between two comparisons (clock-comparison.ts) it advances with
  * the monotonic clock, so a change of this machine's clock has no effect until the other masters confirm it. Before the
@@ -7,7 +10,10 @@ import type { Clock } from "@holdfast/runtime";
  */
 export class ClusterClock implements Clock {
   readonly #machine: Clock;
+  readonly #listeners: (() => void)[] = [];
   #isCompared = false;
+  /** The sum of all corrections since the listeners were called. */
+  #correctedMs = 0;
   #known: { readonly wallMs: number; readonly monotonicMs: number };
 
   constructor(machine: Clock) {
@@ -28,9 +34,19 @@ export class ClusterClock implements Clock {
     return this.#machine.monotonicMs();
   }
 
+  /** Calls back after the first comparison and whenever this clock has jumped: timers for its times are wrong then. */
+  onJump(listener: () => void): void {
+    this.#listeners.push(listener);
+  }
+
   /** `offsetMs`: how far the correct time is ahead of this machine's clock. */
   set(offsetMs: number): void {
+    const wallMs = this.#machine.wallMs() + offsetMs;
+    this.#correctedMs += wallMs - this.wallMs();
+    this.#known = { wallMs, monotonicMs: this.#machine.monotonicMs() };
+    if (this.#isCompared && Math.abs(this.#correctedMs) < jumpMsMin) return;
     this.#isCompared = true;
-    this.#known = { wallMs: this.#machine.wallMs() + offsetMs, monotonicMs: this.#machine.monotonicMs() };
+    this.#correctedMs = 0;
+    for (const listener of this.#listeners) listener();
   }
 }

@@ -1,20 +1,25 @@
 import { HoldfastError } from "@holdfast/base";
 import { createRecordingLogger } from "@holdfast/observability";
+import { untilWoken } from "@holdfast/runtime";
 import { createSimWorld } from "@holdfast/runtime/sim";
 import { describe, expect, test } from "vitest";
-import { ControllerRunner } from "./controller.ts";
+import { ControllerRunner, type Controller } from "./controller.ts";
 import { planGarbage } from "./garbage/plan.ts";
 
 describe("ControllerRunner", () => {
-  function runnerOf(step: (isLeading: () => boolean) => Promise<void>): {
+  function runnerOf(
+    step: Controller["step"],
+    ...others: Controller[]
+  ): {
     runner: ControllerRunner;
     world: ReturnType<typeof createSimWorld>;
     logger: ReturnType<typeof createRecordingLogger>;
   } {
     const world = createSimWorld(1);
     const logger = createRecordingLogger();
-    const { timers } = world.machine("m").startProcess();
-    const runner = new ControllerRunner({ controllers: [{ name: "test", intervalMs: 100, step }], timers, logger });
+    const { timers, clock } = world.machine("m").startProcess();
+    const controllers = [{ name: "test", intervalMs: 100, step }, ...others];
+    const runner = new ControllerRunner({ controllers, timers, clock, logger });
     return { runner, world, logger };
   }
 
@@ -27,10 +32,27 @@ describe("ControllerRunner", () => {
       starts.push(world.nowMs());
       await world.machine("m").startProcess().timers.sleep(250);
       running -= 1;
+      return 0;
     });
     runner.start();
     await world.runFor(1000);
     expect(starts).toEqual([0, 350, 700]);
+  });
+
+  test("a change of the tables wakes all controllers, an observation only those that use them", async () => {
+    const steps: string[] = [];
+    const stepOf = (name: string) => async () => (steps.push(name), untilWoken);
+    const observer = { name: "observer", intervalMs: 100, usesObservations: true, step: stepOf("observer") };
+    const { runner, world } = runnerOf(stepOf("plain"), observer);
+    const stepsAfter = async (change: () => void) => {
+      change();
+      await world.runFor(60_000);
+      return steps.splice(0);
+    };
+    expect(await stepsAfter(() => runner.wakeAll())).toEqual([]);
+    expect(await stepsAfter(() => runner.start())).toEqual(["plain", "observer"]);
+    expect(await stepsAfter(() => runner.wakeObservers())).toEqual(["observer"]);
+    expect(await stepsAfter(() => runner.wakeAll())).toEqual(["plain", "observer"]);
   });
 
   test("a refused step is logged and retried; the end of leadership stops all steps, and a running one can see it", async () => {
@@ -41,6 +63,7 @@ describe("ControllerRunner", () => {
       if (stepCount === 1) throw new HoldfastError("tooBusy", "busy");
       await world.machine("m").startProcess().timers.sleep(500);
       seen.push(isLeading());
+      return 0;
     });
     runner.start();
     await world.runFor(300);

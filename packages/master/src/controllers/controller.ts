@@ -1,32 +1,38 @@
 import { isHoldfastError } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
-import type { Timer, Timers } from "@holdfast/runtime";
+import { OnDemandWork, type Clock, type Timers } from "@holdfast/runtime";
 
-/** A background task of the leader. Each step looks at the state, plans, and submits changes. */
+/**
+ * A background task of the leader. Each step looks at the state, plans, and submits changes. A step runs when the tables
+ * have changed, when leader time has jumped, or when the step before said so (ADR 56).
+ */
 export interface Controller {
   readonly name: string;
-  /** Pause between two steps. */
+  /** The least pause between two steps, and the longest time until a change is noticed. */
   readonly intervalMs: number;
+  /** Whether it also depends on what the leader knows besides the tables: nodes' reports, the progress of repair. */
+  readonly usesObservations?: boolean;
   /**
    * Runs one step. The submitted changes are checked again when they are decided, so a step may use outdated state.
-   * `isLeading` becomes false when leadership ends; long steps check it between batches.
+   * `isLeading` becomes false when leadership ends; long steps check it between batches. Returns in how many ms the next
+   * step is due if nothing changes: 0 while work is left, or `untilWoken`.
    */
-  readonly step: (isLeading: () => boolean) => Promise<void>;
+  readonly step: (isLeading: () => boolean) => Promise<number>;
 }
 
 export interface ControllerRunnerOptions {
   readonly controllers: readonly Controller[];
   readonly timers: Timers;
+  readonly clock: Clock;
   readonly logger: Logger;
 }
 
-/**
- * Runs the controllers while this master leads, each at its own interval. Steps of the same controller never overlap.
- */
+/** Runs the controllers while this master leads. Steps of the same controller never overlap. */
 export class ControllerRunner {
   readonly #options: ControllerRunnerOptions;
-  #leadership: { isOver: boolean; readonly timers: Set<Timer> } | undefined;
-  readonly #running = new Set<Promise<void>>();
+  /** Empty unless this master leads. */
+  #running: readonly { readonly controller: Controller; readonly work: OnDemandWork }[] = [];
+  #stopped: Promise<unknown> = Promise.resolve();
 
   constructor(options: ControllerRunnerOptions) {
     this.#options = options;
@@ -35,47 +41,48 @@ export class ControllerRunner {
   /** Call it when leadership begins. Every controller runs its first step at once. */
   start(): void {
     this.stop();
-    const leadership = { isOver: false, timers: new Set<Timer>() };
-    this.#leadership = leadership;
-    for (const controller of this.#options.controllers) this.#schedule(controller, leadership, 0);
+    const { controllers, timers, clock } = this.#options;
+    const isLeading = (): boolean => this.#running === running;
+    const running = controllers.map((controller) => {
+      const pace = {
+        timers,
+        clock,
+        get intervalMs() {
+          return controller.intervalMs;
+        },
+      };
+      return { controller, work: new OnDemandWork(pace, () => this.#step(controller, isLeading)) };
+    });
+    this.#running = running;
+    for (const { work } of running) work.start();
+  }
+
+  /** Call it when the tables have changed, or leader time has jumped. */
+  wakeAll(): void {
+    for (const { work } of this.#running) work.wake();
+  }
+
+  /** Call it when an observation has changed; see `Controller.usesObservations`. */
+  wakeObservers(): void {
+    for (const { controller, work } of this.#running) if (controller.usesObservations === true) work.wake();
   }
 
   /** Call it when leadership ends. Idempotent. */
   stop(): void {
-    if (this.#leadership === undefined) return;
-    this.#leadership.isOver = true;
-    for (const timer of this.#leadership.timers) timer.cancel();
-    this.#leadership = undefined;
+    const ends = this.#running.map(({ work }) => work.stop());
+    this.#running = [];
+    this.#stopped = Promise.all([this.#stopped, ...ends]).then(() => undefined);
   }
 
-  /** Resolves when no step is running. */
+  /** After `stop`, resolves when no step is running. */
   async settled(): Promise<void> {
-    while (this.#running.size > 0) await Promise.all(this.#running);
+    await this.#stopped;
   }
 
-  #schedule(
-    controller: Controller,
-    leadership: { isOver: boolean; readonly timers: Set<Timer> },
-    delayMs: number,
-  ): void {
-    if (leadership.isOver) return;
-    const timer = this.#options.timers.after(delayMs, () => {
-      leadership.timers.delete(timer);
-      const running = this.#step(controller, () => !leadership.isOver).finally(() => {
-        this.#running.delete(running);
-        this.#schedule(controller, leadership, controller.intervalMs);
-      });
-      this.#running.add(running);
-    });
-    leadership.timers.add(timer);
-  }
-
-  /**
-   * Refusals (not leader any more, too busy) are retried with the next step. Other errors are bugs and end the process.
-   */
-  async #step(controller: Controller, isLeading: () => boolean): Promise<void> {
+  /** After a refusal (not leader any more, too busy) the step is repeated. Other errors are bugs and end the process. */
+  async #step(controller: Controller, isLeading: () => boolean): Promise<number> {
     try {
-      await controller.step(isLeading);
+      return await controller.step(isLeading);
     } catch (error) {
       if (!isHoldfastError(error)) throw error;
       this.#options.logger.info("controller.step_failed", {
@@ -83,6 +90,7 @@ export class ControllerRunner {
         kind: error.kind,
         message: error.message,
       });
+      return 0;
     }
   }
 }

@@ -1,5 +1,5 @@
 import type { Logger, Metrics } from "@holdfast/observability";
-import type { Clock, KeyValueStore, Timers } from "@holdfast/runtime";
+import { untilWoken, type Clock, type KeyValueStore, type Timers } from "@holdfast/runtime";
 import type { Submitter } from "../application/submission.ts";
 import { decideInitialise } from "../domain/cluster/setup/initialise.ts";
 import { controllerRules, decideStep } from "../domain/features.ts";
@@ -68,6 +68,7 @@ export function createControllers(options: ControllersOptions): readonly Control
         name,
         intervalMs: typeof rules.interval === "number" ? rules.interval : preset[rules.interval],
         decide: (tables, atMs) => decideStep(tables, rules, { atMs, isDiskLow: options.isDiskLow() }),
+        ...(rules.dueAtMs === "never" ? {} : { dueAtMs: rules.dueAtMs }),
       }),
     ),
   ];
@@ -80,13 +81,14 @@ function createInitialiser({ config, store, submitter, logger }: ControllersOpti
     intervalMs: 1000,
     step: async () => {
       const cluster = readerOf(store).get(clusterTable, []);
-      if (cluster !== undefined) return;
+      if (cluster !== undefined) return untilWoken;
       const { clusterId, chunkSizeBytes, replication } = config;
       logger.info("master.initialising", { clusterId, chunkSizeBytes, replication });
       await submitter.submit({
         actor: "setup",
         decide: (tables) => decideInitialise(tables, { clusterId, chunkSizeBytes, replication }),
       });
+      return untilWoken;
     },
   };
 }

@@ -1,5 +1,5 @@
 import type { Metrics } from "@holdfast/observability";
-import type { KeyValueStore } from "@holdfast/runtime";
+import { untilWoken, type KeyValueStore } from "@holdfast/runtime";
 import type { CopySetSource } from "../application/copy-set-index.ts";
 import { countChunks } from "../observed/count-chunks.ts";
 import { listDrills } from "../domain/cluster/nodes/drills.ts";
@@ -42,6 +42,7 @@ export function createGauges({ store, copySets, observer, metrics }: GaugesOptio
   return {
     name: "gauges",
     intervalMs: 5000,
+    usesObservations: true,
     step: async () => {
       const tables = readerOf(store);
       const counts = { unknown: 0, live: 0, suspect: 0, dead: 0 };
@@ -52,6 +53,7 @@ export function createGauges({ store, copySets, observer, metrics }: GaugesOptio
       const { $typeName: _, ...health } = await countChunks(copySets, tables);
       for (const [state, count] of Object.entries(health))
         if (typeof count === "bigint") chunks(state).set(Number(count));
+      return untilWoken;
     },
   };
 }

@@ -1,4 +1,5 @@
 import type { Logger } from "@holdfast/observability";
+import { untilWoken } from "@holdfast/runtime";
 import { PartnerOrder } from "../domain/cluster/chunks/placement/partner-order.ts";
 import { chunkTable, isHeld } from "../domain/cluster/chunks/tables.ts";
 import { clusterTable, readHousekeeping } from "../domain/kernel/state.ts";
@@ -18,7 +19,7 @@ import type { RepairProgress } from "./repair/progress.ts";
 import { Repairer } from "./repair/repairer.ts";
 import { Trimmer } from "./trim/trimmer.ts";
 
-/** Between two checks when the last one found nothing to do. */
+/** The least time between two steps when the last one found nothing to do. */
 const idleCheckMs = 1000;
 
 export interface ReplicationControllerOptions
@@ -36,6 +37,7 @@ export function createReplicationController(options: ReplicationControllerOption
   let replication = new Replication({ ...options, preset });
   return {
     name: "copies",
+    usesObservations: true,
     get intervalMs() {
       return preset.repair.intervalMs;
     },
@@ -87,19 +89,21 @@ class Replication {
     this.#trimmer = new Trimmer({ ...shared, extraGraceMs });
   }
 
-  async step(isLeading: () => boolean): Promise<void> {
+  async step(isLeading: () => boolean): Promise<number> {
     const { clock, preset } = this.#options;
     this.#noteTerm();
     const cluster = this.#tables.get(clusterTable, []);
-    if (cluster === undefined || clock.monotonicMs() < this.#idleUntilMs) return;
+    if (cluster === undefined) return untilWoken;
+    if (clock.monotonicMs() < this.#idleUntilMs) return this.#idleUntilMs - clock.monotonicMs();
     const sources = { ...this.#options, tables: this.#tables };
     const clusterView = await readClusterView(sources, { cluster, memory: this.#memory, order: this.#order });
     this.#order = clusterView.order;
     const givenUp = this.#review(clusterView);
     const repairs = this.#repairer.plan(clusterView);
     const moves = await this.#balancer.plan(clusterView, repairs);
-    if (!isLeading()) return;
-    const sentCount = await this.#send(clusterView, { copies: [...repairs.copies, ...moves], isLeading });
+    if (!isLeading()) return 0;
+    const copies = [...repairs.copies, ...moves];
+    const sentCount = await this.#send(clusterView, { copies, isLeading });
     this.#showProgress(clusterView, repairs.stoppedReason);
     const trimCount = isLeading() ? await this.#trimmer.trim(clusterView, repairs) : 0;
     if (isLeading()) {
@@ -110,6 +114,15 @@ class Replication {
     const isBusy = sentCount > 0 || trimCount > 0 || this.#memory.active(clusterView.nowMs).length > 0;
     const { intervalMs } = preset.repair;
     if (!isBusy) this.#idleUntilMs = clock.monotonicMs() + Math.max(idleCheckMs, intervalMs) - intervalMs;
+    return isBusy || copies.length > 0 || this.#balancer.hasWork ? 0 : this.#dueInMs(clusterView);
+  }
+
+  /** When time alone changes what the planners do or show. */
+  #dueInMs({ wanting, over, memory, ageMs }: ClusterView): number {
+    const { delayMs, extraGraceMs } = this.#options.preset.repair;
+    // The status counts the wait for a repair down, and its rates fade.
+    if (!memory.isEmpty || wanting.some((chunk) => ageMs(chunk) < delayMs)) return 0;
+    return Math.min(...over.map((chunk) => extraGraceMs - ageMs(chunk)).filter((leftMs) => leftMs > 0));
   }
 
   /** A new leadership remembers nothing: streams, commands and what it saw belonged to the one before. */

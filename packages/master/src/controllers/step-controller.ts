@@ -1,5 +1,5 @@
 import { ok } from "@holdfast/base";
-import type { Clock, KeyValueStore } from "@holdfast/runtime";
+import { untilWoken, type Clock, type KeyValueStore } from "@holdfast/runtime";
 import type { Submitter } from "../application/submission.ts";
 import type { Decision } from "../domain/kernel/decision.ts";
 import { readerOf, type TableReader } from "../domain/store/tables.ts";
@@ -13,6 +13,8 @@ export interface StepControllerOptions {
   readonly clock: Clock;
   /** The next limited batch of work at this time; without events when nothing is left. Pure. */
   readonly decide: (tables: TableReader, atMs: number) => Decision;
+  /** The leader time at which `decide` finds work although the tables stay as they are. Absent: never. */
+  readonly dueAtMs?: (tables: TableReader) => number;
 }
 
 /**
@@ -20,19 +22,22 @@ export interface StepControllerOptions {
  * steps without work submit nothing.
  */
 export function createStepController(options: StepControllerOptions): Controller {
-  const { name, intervalMs, store, submitter, clock, decide } = options;
+  const { name, intervalMs, store, submitter, clock, decide, dueAtMs } = options;
+  const applied = readerOf(store);
   return {
     name,
     intervalMs,
     step: async (isLeading) => {
       while (isLeading()) {
-        if (decide(readerOf(store), Math.floor(clock.wallMs())).events.length === 0) return;
+        const nowMs = Math.floor(clock.wallMs());
+        if (decide(applied, nowMs).events.length === 0) return (dueAtMs?.(applied) ?? untilWoken) - nowMs;
         const result = await submitter.submit({
           actor: `controller:${name}`,
           decide: (tables, context) => ok(decide(tables, context.atMs)),
         });
-        if (result.events.length === 0) return;
+        if (result.events.length === 0) break;
       }
+      return 0;
     },
   };
 }

@@ -17,7 +17,9 @@ const restMs = 3_600_000;
  * Thins out old versions, and indexes those of earlier releases for a full quota. It reads all entries slowly, so it needs
  * no index itself.
  */
-export function createThinningController(options: Omit<StepControllerOptions, "name" | "decide">): Controller {
+export function createThinningController(
+  options: Omit<StepControllerOptions, "name" | "decide" | "dueAtMs">,
+): Controller {
   const { intervalMs, store, clock } = options;
   let afterId = 0;
   let restsUntilMs = 0;
@@ -29,7 +31,7 @@ export function createThinningController(options: Omit<StepControllerOptions, "n
       const level = readLevel(readerOf(store));
       // A new level brings new work for entries that were passed already.
       if (level !== levelOfPass) [afterId, restsUntilMs, levelOfPass] = [0, 0, level];
-      if (clock.monotonicMs() < restsUntilMs) return;
+      if (clock.monotonicMs() < restsUntilMs) return restsUntilMs - clock.monotonicMs();
       const range = { prefix: [afterId + 1], through: [Number.MAX_SAFE_INTEGER], limit: stepRowsMax } as const;
       const entryIds: number[] = [];
       let rowCount = 0;
@@ -47,6 +49,7 @@ export function createThinningController(options: Omit<StepControllerOptions, "n
         };
         await createStepController({ ...options, name: "thinning", decide }).step(isLeading);
       }
+      return Math.max(0, restsUntilMs - clock.monotonicMs());
     },
   };
 }

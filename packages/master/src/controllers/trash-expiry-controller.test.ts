@@ -37,6 +37,7 @@ async function setUp(level: number = featureLevels.housekeeping) {
     isThere: (entryId: number) => lineageOf(master.tables, entryId).length > 0,
     setDays: (days: number) =>
       master.execute({ kind: "fleet", request: { case: "setTrashRetention", value: { days } }, candidateChunkIds: [] }),
+    step: () => controller.step(() => true),
     /** The controller runs now, and after each step. */
     async pass(days: number, stepDays = 1) {
       await controller.step(() => true);
@@ -89,6 +90,23 @@ test.each<[string, number, (scene: Scene) => Promise<unknown>]>([
   const entryId = await onItsLastDay(scene);
   await happen(scene);
   await expectDaysLeft(scene, entryId, days);
+});
+
+test("the controller sleeps without a trash, and else until the next note of the time or the next expiry", async () => {
+  const scene = await setUp();
+  const { master, step, isThere } = scene;
+  expect(await step()).toBe(Infinity);
+  await scene.setDays(1);
+  master.clock.nowMs += 1000;
+  await scene.trashedFile();
+  master.clock.nowMs += 123_456;
+  const entryId = await scene.trashedFile();
+  const trashedAtMs = master.clock.nowMs;
+  let stepCount = 0;
+  for (let dueInMs = await step(); isThere(entryId) && stepCount < 100; dueInMs = await step(), stepCount++)
+    master.clock.nowMs += dueInMs;
+  expect(master.clock.nowMs - trashedAtMs).toBe(dayMs);
+  expect(stepCount).toBeLessThanOrEqual(26);
 });
 
 test("what was trashed before the upgrade gets the full time from then on", async () => {

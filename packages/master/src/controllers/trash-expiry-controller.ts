@@ -1,6 +1,11 @@
-import type { Timers } from "@holdfast/runtime";
+import { untilWoken, type Timers } from "@holdfast/runtime";
 import { tableRange } from "../application/table-range.ts";
-import { decideExpireTrash, decideNoteTrashTime, findExpired } from "../domain/files/entries/trash-expiry.ts";
+import {
+  decideExpireTrash,
+  decideNoteTrashTime,
+  findExpired,
+  trashDueAtMs,
+} from "../domain/files/entries/trash-expiry.ts";
 import { trashSumsTable } from "../domain/files/usage/state.ts";
 import { readerOf } from "../domain/store/tables.ts";
 import type { Controller } from "./controller.ts";
@@ -23,14 +28,18 @@ export function createTrashExpiryController(
       // Only a trash that holds something has totals.
       const ownerIds: number[] = [];
       for await (const [[ownerId]] of tableRange(store, trashSumsTable)) ownerIds.push(ownerId);
+      let dueAtMs = untilWoken;
       for (const ownerId of ownerIds) {
         await submit((tables, atMs) => decideNoteTrashTime(tables, ownerId, atMs));
-        for (const entryIds of findExpired(readerOf(store), ownerId, Math.floor(clock.wallMs()))) {
+        const nowMs = Math.floor(clock.wallMs());
+        dueAtMs = Math.min(dueAtMs, trashDueAtMs(readerOf(store), ownerId, nowMs));
+        for (const entryIds of findExpired(readerOf(store), ownerId, nowMs)) {
           await submit((tables, atMs) => decideExpireTrash(tables, entryIds, atMs));
           await timers.sleep(0);
-          if (!isLeading()) return;
+          if (!isLeading()) return 0;
         }
       }
+      return dueAtMs - clock.wallMs();
     },
   };
 }

@@ -1,6 +1,7 @@
 import { must, ok, refused, type Result } from "@holdfast/base";
 import type { Clock } from "@holdfast/runtime";
 import {
+  livenessLastsMs,
   livenessOf,
   type LivenessInfo,
   type LivenessLimits,
@@ -13,7 +14,7 @@ import type { ObservedNode, Refusal } from "../domain/kernel/decision.ts";
 import { shareDisks } from "../domain/cluster/nodes/shared-disks.ts";
 import type { NodeRow } from "../domain/cluster/nodes/tables.ts";
 import type { TableReader } from "../domain/store/tables.ts";
-import type { NodeDetails, NodeLoad } from "./node-report.ts";
+import { isSameLoad, type NodeDetails, type NodeLoad } from "./node-report.ts";
 
 /** A node that wants to open a heartbeat stream. */
 export interface StreamClaim {
@@ -70,13 +71,16 @@ export class FleetObserver {
   readonly #warningLimits: WarningLimits;
   readonly #observed = new Map<number, Observed>();
   readonly #comparedNodeIds = new Set<number>();
+  readonly #listeners: (() => void)[] = [];
+  /** The liveness and the warning of every node at the last `judge`. */
+  #judged = "";
   #watchingSinceMs: number;
   #streamCount = 0;
   #slowness: ReadonlyMap<number, Slowness> = new Map();
   #warnings: ReadonlyMap<number, NodeWarning> = new Map();
   /** By node id: when its streams broke recently, oldest first. */
   readonly #breaksMs = new Map<number, number[]>();
-  #cache: { readonly atMs: number; readonly nodes: ReadonlyMap<number, ObservedNode> } | undefined;
+  #cache: { readonly atMs: number; readonly nodes: ReadonlyMap<number, ObservedNode>; isOutdated: boolean } | undefined;
 
   /** `dateMs`: the correct time, because `clock` may be ahead of it. */
   constructor(
@@ -89,6 +93,16 @@ export class FleetObserver {
     this.#limits = limits.liveness;
     this.#warningLimits = limits.warning;
     this.#watchingSinceMs = clock.monotonicMs();
+  }
+
+  /** Calls back when this view has changed. A heartbeat that says what the last one said is no change. */
+  onChange(listener: () => void): void {
+    this.#listeners.push(listener);
+  }
+
+  #noteChange(): void {
+    if (this.#cache !== undefined) this.#cache.isOutdated = true;
+    for (const listener of this.#listeners) listener();
   }
 
   /**
@@ -155,6 +169,7 @@ export class FleetObserver {
       details: same?.details,
       clockAheadMs: same?.clockAheadMs ?? 0,
     });
+    this.#noteChange();
     return ok(this.#streamCount);
   }
 
@@ -167,8 +182,11 @@ export class FleetObserver {
     const observed = this.#observed.get(nodeId);
     if (observed === undefined || observed.streamNumber !== streamNumber) return "superseded";
     if (report.sequence <= observed.sequence) return "stale";
+    const nowMs = this.#clock.monotonicMs();
+    if (nowMs - observed.lastHeartbeatMs >= this.#limits.suspectAfterMs || !isSameLoad(observed, report))
+      this.#noteChange();
     observed.sequence = report.sequence;
-    observed.lastHeartbeatMs = this.#clock.monotonicMs();
+    observed.lastHeartbeatMs = nowMs;
     observed.load = report.load;
     observed.details = report.details;
     const clockMs = report.details?.clockMs ?? 0;
@@ -184,10 +202,14 @@ export class FleetObserver {
     this.#cache = undefined;
     const breaksMs = this.#breaksMs.get(nodeId) ?? [];
     this.#breaksMs.set(nodeId, [...breaksMs, this.#clock.monotonicMs()].slice(-breaksMax));
+    this.#noteChange();
   }
 
-  /** Updates which nodes have a warning. Called in every step of the liveness controller. `atMs`: leader time. */
-  judge(tables: TableReader, rows: readonly NodeRow[], atMs: number): void {
+  /**
+   * Updates which nodes have a warning, and notices what time alone has changed. Called in every step of the liveness
+   * controller. `atMs`: leader time. Returns for how many ms the result holds if nothing changes.
+   */
+  judge(tables: TableReader, rows: readonly NodeRow[], atMs: number): number {
     const limits = this.#warningLimits;
     const nowMs = this.#clock.monotonicMs();
     const samples = [...this.#observed.values()].flatMap(({ nodeId, details, isStreamOpen }) =>
@@ -197,6 +219,11 @@ export class FleetObserver {
     const breaksOf = (nodeId: number): StreamBreaks => this.#breaksOf(nodeId, nowMs);
     this.#warnings = planWarnings(tables, rows, { atMs, slowness: this.#slowness, breaksOf, limits });
     this.#cache = undefined;
+    const judged = rows.map((row) => `${this.livenessOf(row)} ${this.#warnings.has(row.nodeId)}`).join();
+    if (judged !== this.#judged) this.#noteChange();
+    this.#judged = judged;
+    const isTurningSlow = [...this.#slowness.values()].some(({ otherwiseSinceMs }) => otherwiseSinceMs !== undefined);
+    return isTurningSlow || this.#warnings.size > 0 ? 0 : livenessLastsMs(this.view(rows));
   }
 
   /** Why a node is used only when no other one can be; undefined for most nodes. */
@@ -222,7 +249,11 @@ export class FleetObserver {
   /** The nodes that reported to this leader, by id, as input for decisions. At most 100 ms old. */
   observedNodes(): ReadonlyMap<number, ObservedNode> {
     const nowMs = this.#clock.monotonicMs();
-    if (this.#cache !== undefined && nowMs - this.#cache.atMs < cacheMs) return this.#cache.nodes;
+    if (this.#cache !== undefined && nowMs - this.#cache.atMs < cacheMs) {
+      // The caller may be a controller that was woken for the very change which it does not see.
+      if (this.#cache.isOutdated) this.#noteChange();
+      return this.#cache.nodes;
+    }
     const view = this.#viewNow();
     const heard = [...this.#observed.values()].flatMap(({ nodeId, load, details, lastHeartbeatMs, isStreamOpen }) => {
       if (load === undefined) return [];
@@ -245,12 +276,13 @@ export class FleetObserver {
         ...(warning === undefined ? {} : { warning }),
       });
     }
-    this.#cache = { atMs: nowMs, nodes };
+    this.#cache = { atMs: nowMs, nodes, isOutdated: false };
     return nodes;
   }
 
   /** See `ObservedNode.isCompared`. */
   noteCompared(nodeId: number): void {
+    if (!this.#comparedNodeIds.has(nodeId)) this.#noteChange();
     this.#comparedNodeIds.add(nodeId);
   }
 

@@ -57,6 +57,29 @@ export interface NodeDetails {
   readonly scrub?: ScrubStatus | undefined;
 }
 
+interface Measured {
+  readonly load: NodeLoad | undefined;
+  readonly details?: NodeDetails | undefined;
+}
+
+/** Whether two reports say the same in all that decisions use. The node's clock and its scrub are only shown. */
+export function isSameLoad(before: Measured, now: Measured): boolean {
+  const [disks = [], disksBefore = []] = [now.details?.disks, before.details?.disks];
+  return (
+    haveSameValues(before.load, now.load) &&
+    haveSameValues(before.details?.latency, now.details?.latency) &&
+    before.details?.activeFetchCount === now.details?.activeFetchCount &&
+    disks.length === disksBefore.length &&
+    disks.every((disk, position) => haveSameValues(disksBefore[position], disk))
+  );
+}
+
+function haveSameValues<T extends object>(left: T | undefined, right: T | undefined): boolean {
+  if (left === undefined || right === undefined) return left === right;
+  for (const key in right) if (left[key] !== right[key]) return false;
+  return true;
+}
+
 /** A disk as its node reports it. */
 export interface NodeDisk {
   readonly path: string;

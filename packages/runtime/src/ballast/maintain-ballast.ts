@@ -1,5 +1,7 @@
+import { OnDemandWork, untilWoken } from "../on-demand-work.ts";
+import type { Clock } from "../ports/clock.ts";
 import type { Disk } from "../ports/disk.ts";
-import type { Timer, Timers } from "../ports/timers.ts";
+import type { Timers } from "../ports/timers.ts";
 import { Ballast, type BallastOptions } from "./ballast.ts";
 import { diskWithBallast } from "./disk-with-ballast.ts";
 
@@ -15,6 +17,7 @@ export interface MaintainedBallast {
   readonly sizeBytes: () => Promise<number>;
 }
 
+/** While there is no ballast. */
 const checkIntervalMs = 5000;
 
 /**
@@ -22,19 +25,18 @@ const checkIntervalMs = 5000;
  * until `start`, because the folder may belong to somebody else. Never rejects.
  */
 export async function maintainBallast(
-  options: BallastOptions & { readonly timers: Timers },
+  options: BallastOptions & { readonly timers: Timers; readonly clock: Clock },
 ): Promise<MaintainedBallast> {
-  const { disk, timers } = options;
   const ballast = new Ballast(options);
   await ballast.begin();
-  let timer: Timer | undefined;
+  const holding = new OnDemandWork({ ...options, intervalMs: checkIntervalMs }, async () => {
+    await ballast.hold();
+    return ballast.isHeld ? untilWoken : 0;
+  });
   return {
-    disk: diskWithBallast(disk, ballast),
-    start: () => {
-      timer = timers.every(checkIntervalMs, () => void ballast.hold());
-      void ballast.hold();
-    },
-    stop: () => timer?.cancel(),
+    disk: diskWithBallast(options.disk, { give: () => ballast.give().then(() => holding.wake()) }),
+    start: () => holding.start(),
+    stop: () => void holding.stop(),
     sizeBytes: () => ballast.sizeBytes(),
   };
 }

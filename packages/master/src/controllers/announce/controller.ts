@@ -1,5 +1,5 @@
 import type { RaftNode } from "@holdfast/raft";
-import type { Clock, KeyValueStore } from "@holdfast/runtime";
+import { untilWoken, type Clock, type KeyValueStore } from "@holdfast/runtime";
 import type { CopySetSource } from "../../application/copy-set-index.ts";
 import type { Submitter } from "../../application/submission.ts";
 import {
@@ -44,8 +44,9 @@ export function createAnnounceController(options: AnnounceControllerOptions): Co
   return {
     name: "announce",
     intervalMs: 1000,
+    usesObservations: true,
     step: async () => {
-      if (options.isDiskLow()) return;
+      if (options.isDiskLow()) return 0;
       const { id: masterId, term, election } = raft.status();
       if (term !== lead.term) lead = { term, sinceMs: clock.monotonicMs() };
       if (election?.term === term && clock.monotonicMs() - lead.sinceMs < electionDelayMsMax) {
@@ -64,6 +65,8 @@ export function createAnnounceController(options: AnnounceControllerOptions): Co
         const { under, missing } = await countChunks(copySets, applied);
         if (under === 0n) await announce((tables, atMs) => decideRepairEnded(tables, Number(missing), atMs));
       }
+      // A repair that began too soon after the last one is recorded later.
+      return shortCount > 0 && (activeChunks > 0 || bytesPerSecond > 0 || lastShortCount === 0) ? 0 : untilWoken;
     },
   };
 }

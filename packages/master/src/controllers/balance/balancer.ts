@@ -40,9 +40,15 @@ export class Balancer {
   #plan: BalancePlan = { moves: [], plannedMoves: 0, plannedBytes: 0, spreadPerMille: 0, isStuck: false };
   /** Why nothing may be begun now, or empty. */
   #restReason = "";
+  #isPlanOutdated = false;
 
   constructor(options: BalancerOptions) {
     this.#options = options;
+  }
+
+  /** Whether it has to plan again even if nothing changes. */
+  get hasWork(): boolean {
+    return this.#isPlanOutdated || (this.#plan.moves.length > 0 && this.#restReason === "");
   }
 
   /** Commands that go out now: moves that nobody answered for, those that an earlier leader began, and new ones. */
@@ -53,7 +59,8 @@ export class Balancer {
     const again = this.#again(clusterView, nowMs);
     // A new leader has not heard all nodes yet: with half of them the fair shares would be others.
     const isUnsure = clusterView.nodes.some((node) => node.liveness === "unknown");
-    if (nowMs < this.#nextCheckMs || isUnsure) return again;
+    this.#isPlanOutdated = nowMs < this.#nextCheckMs || isUnsure;
+    if (this.#isPlanOutdated) return again;
     this.#nextCheckMs = nowMs + limits.intervalMs;
     const active = this.#activeMoves(clusterView, nowMs);
     const { nodes, sets, order, cluster } = clusterView;

@@ -1,5 +1,5 @@
 import { ok } from "@holdfast/base";
-import type { KeyValueStore } from "@holdfast/runtime";
+import { untilWoken, type KeyValueStore } from "@holdfast/runtime";
 import type { Submitter } from "../../application/submission.ts";
 import { decideDropDamaged } from "../../domain/cluster/chunks/decide-damaged.ts";
 import { corruptTable } from "../../domain/cluster/chunks/tables.ts";
@@ -25,16 +25,19 @@ export function createDamagedController({ intervalMs, store, submitter }: Damage
   return {
     name: "damaged",
     intervalMs,
+    usesObservations: true,
     step: async (isLeading) => {
+      const isFirstPage = fromChunkId === 0;
       const chunkIds: number[] = [];
       const range = { prefix: [fromChunkId], through: [], limit: chunksPerCheckMax } as const;
       for await (const [[chunkId]] of tableRange(store, corruptTable, range)) chunkIds.push(chunkId);
       fromChunkId = chunkIds.length < chunksPerCheckMax ? 0 : (chunkIds.at(-1) ?? 0) + 1;
-      if (chunkIds.length === 0 || !isLeading()) return;
+      if (chunkIds.length === 0 || !isLeading()) return isFirstPage ? untilWoken : 0;
       await submitter.submit({
         actor: "controller:damaged",
         decide: (tables, context) => ok({ events: decideDropDamaged(tables, chunkIds, context), outcome: {} }),
       });
+      return isFirstPage && fromChunkId === 0 ? untilWoken : 0;
     },
   };
 }

@@ -1,5 +1,5 @@
 import { featureLevels, ok } from "@holdfast/base";
-import type { KeyValueStore } from "@holdfast/runtime";
+import { untilWoken, type KeyValueStore } from "@holdfast/runtime";
 import type { Submitter } from "../../application/submission.ts";
 import { eventsToFreeReservedName } from "../../domain/files/shares/decide.ts";
 import { eventsToReach, hasLevel, newestFeatureLevel } from "../../domain/kernel/feature-level.ts";
@@ -17,7 +17,7 @@ export interface FeatureLevelControllerOptions {
   readonly masters: () => Promise<LevelReports["masters"]>;
 }
 
-/** Raises the feature level when the last master or gateway has been upgraded. */
+/** Raises the feature level when the last master or gateway has been upgraded. Until then it keeps asking them. */
 export function createFeatureLevelController(options: FeatureLevelControllerOptions): Controller {
   const { raft, submitter, machines } = options;
   const applied = readerOf(options.store);
@@ -25,11 +25,11 @@ export function createFeatureLevelController(options: FeatureLevelControllerOpti
     name: "feature-level",
     intervalMs: 1000,
     step: async (isLeading) => {
-      if (hasLevel(applied, newestFeatureLevel) || applied.get(clusterTable, []) === undefined) return;
+      if (hasLevel(applied, newestFeatureLevel) || applied.get(clusterTable, []) === undefined) return untilWoken;
       const masters = await options.masters();
       const eventsFor = (tables: TableReader) =>
         eventsToReach(tables, planFeatureLevel(tables, { members: raft.status(), masters, machines }).commonLevel);
-      if (!isLeading() || eventsFor(applied).length === 0) return;
+      if (!isLeading() || eventsFor(applied).length === 0) return 0;
       await submitter.submit({
         actor: "controller:feature-level",
         decide: (tables) => {
@@ -39,6 +39,7 @@ export function createFeatureLevelController(options: FeatureLevelControllerOpti
           return ok({ events: [...raised, ...(beginsSharing ? eventsToFreeReservedName(tables) : [])], outcome: {} });
         },
       });
+      return 0;
     },
   };
 }

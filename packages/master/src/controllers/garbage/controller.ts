@@ -1,5 +1,5 @@
 import { ok } from "@holdfast/base";
-import type { Clock, KeyValueStore } from "@holdfast/runtime";
+import { untilWoken, type Clock, type KeyValueStore } from "@holdfast/runtime";
 import type { Submitter } from "../../application/submission.ts";
 import { decideTrimGarbage } from "../../domain/cluster/chunks/decide-replicas.ts";
 import { garbageTable, grantExpiryTable } from "../../domain/cluster/chunks/tables.ts";
@@ -28,18 +28,17 @@ export function createGarbageController(options: GarbageControllerOptions): Cont
     intervalMs,
     step: async (isLeading) => {
       while (isLeading()) {
-        const chunkIds = planGarbage({
-          ...(await observe(store)),
-          nowMs: clock.wallMs(),
-          chunksMax: chunksPerBatchMax,
-        });
-        if (chunkIds.length === 0) return;
+        const seen = await observe(store);
+        const nowMs = clock.wallMs();
+        const chunkIds = planGarbage({ ...seen, nowMs, chunksMax: chunksPerBatchMax });
+        if (chunkIds.length === 0) return (seen.granted[0]?.expiresAtMs ?? untilWoken) - nowMs;
         const result = await submitter.submit({
           actor: "controller:garbage",
           decide: (tables, context) => ok({ events: decideTrimGarbage(tables, chunkIds, context), outcome: {} }),
         });
-        if (result.events.length === 0) return;
+        if (result.events.length === 0) break;
       }
+      return 0;
     },
   };
 }

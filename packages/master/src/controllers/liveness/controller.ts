@@ -11,8 +11,11 @@ import type { Controller } from "../controller.ts";
 import { planLiveness } from "../../observed/liveness/plan.ts";
 
 const checkIntervalMs = 500;
-/** If a step is this late, the process itself was paused, and heartbeats may be waiting unread. */
-const lateCheckMs = 2000;
+/**
+ * If a step is this late, the process itself was paused, and heartbeats may be waiting unread. A step is due when the
+ * first node would be suspect, so a pause that goes unnoticed is too short to make one look dead.
+ */
+const lateCheckMs = 1500;
 
 export interface LivenessControllerOptions {
   readonly store: KeyValueStore;
@@ -25,7 +28,7 @@ export interface LivenessControllerOptions {
 /** Commits NodeDown and NodeUp when a node's observed liveness differs from the committed state. */
 export function createLivenessController(options: LivenessControllerOptions): Controller {
   const { store, submitter, observer, clock, logger } = options;
-  let lastCheck: { readonly atMs: number; readonly isStillLeading: () => boolean } | undefined;
+  let nextCheck: { readonly atMs: number; readonly isStillLeading: () => boolean } | undefined;
   let warned: ReadonlySet<number> = new Set();
   const noteWarnings = (rows: readonly NodeRow[]): void => {
     const now = new Set<number>();
@@ -41,19 +44,20 @@ export function createLivenessController(options: LivenessControllerOptions): Co
   return {
     name: "liveness",
     intervalMs: checkIntervalMs,
+    usesObservations: true,
     step: async (isLeading) => {
       const nowMs = clock.monotonicMs();
-      if (lastCheck?.isStillLeading() === true && nowMs - lastCheck.atMs > lateCheckMs) {
-        logger.warn("liveness.late_look", { lateMs: Math.round(nowMs - lastCheck.atMs - checkIntervalMs) });
+      if (nextCheck?.isStillLeading() === true && nowMs - nextCheck.atMs > lateCheckMs) {
+        logger.warn("liveness.late_look", { lateMs: Math.round(nowMs - nextCheck.atMs) });
         observer.forgive();
       }
-      lastCheck = { atMs: nowMs, isStillLeading: isLeading };
       const tables = readerOf(store);
       const rows = listNodes(tables);
-      observer.judge(tables, rows, Math.max(Math.floor(clock.wallMs()), readProgress(tables).atMs));
+      const dueInMs = observer.judge(tables, rows, Math.max(Math.floor(clock.wallMs()), readProgress(tables).atMs));
+      nextCheck = { atMs: nowMs + Math.max(checkIntervalMs, dueInMs), isStillLeading: isLeading };
       noteWarnings(rows);
       const plan = planLiveness(observer.view(rows));
-      if (plan.down.length === 0 && plan.up.length === 0) return;
+      if (plan.down.length === 0 && plan.up.length === 0) return dueInMs;
       for (const { nodeId, reason } of plan.down) logger.warn("liveness.node_down", { nodeId, reason });
       for (const nodeId of plan.up) logger.info("liveness.node_up", { nodeId });
       await submitter.submit({
@@ -61,6 +65,7 @@ export function createLivenessController(options: LivenessControllerOptions): Co
         decide: (tables, { atMs }) =>
           ok({ events: [...decideNodesDown(tables, plan.down, atMs), ...decideNodesUp(tables, plan.up)], outcome: {} }),
       });
+      return 0;
     },
   };
 }

@@ -1,6 +1,6 @@
 import type { Logger } from "@holdfast/observability";
 import type { PeerId, RaftNode } from "@holdfast/raft";
-import type { Clock, KeyValueStore } from "@holdfast/runtime";
+import { untilWoken, type Clock, type KeyValueStore } from "@holdfast/runtime";
 import type { Submitter } from "../../application/submission.ts";
 import { decideAssignment } from "../../domain/cluster/machines/decide-commands.ts";
 import { readLevel } from "../../domain/kernel/feature-level.ts";
@@ -8,7 +8,7 @@ import { listAllMachines } from "../../domain/cluster/machines/state.ts";
 import { readerOf } from "../../domain/store/tables.ts";
 import type { MachineObserver } from "../../observed/machine-observer.ts";
 import type { Controller } from "../controller.ts";
-import { planMasters, type MastersStep } from "./plan.ts";
+import { areMastersSettled, planMasters, type MastersStep } from "./plan.ts";
 
 export interface MastersControllerOptions {
   readonly raft: RaftNode;
@@ -22,36 +22,31 @@ export interface MastersControllerOptions {
 /** Raft forgets at each check of its quorum who answered, so a member counts as answering for this long. */
 const answerLastsMs = 1000;
 
-/** Changes Raft's members until they are the masters that machines should run. */
+/** Changes Raft's members until they are the masters that machines should run. Meanwhile it keeps watching who answers. */
 export function createMastersController(options: MastersControllerOptions): Controller {
   const { raft, store, machines, clock, logger } = options;
   const answeredAtMs = new Map<number, number>();
-  let before = { term: 0, commitIndex: 0 };
+  /** The step before, unless the controller has slept since. */
+  let before: { readonly term: number; readonly commitIndex: number; readonly watchingSinceMs: number } | undefined;
   return {
     name: "masters",
     intervalMs: 250,
     step: async () => {
       const rows = listAllMachines(readerOf(store));
-      if (rows.length < 2) return;
+      if (rows.length < 2) return untilWoken;
       const { id: leaderId, term, commitIndex, voters, learners, peers } = raft.status();
       const nowMs = clock.monotonicMs();
       for (const { id, isActive } of peers) if (isActive) answeredAtMs.set(id, nowMs);
-      const readyIds = peers
-        .filter(
-          ({ id, matchIndex }) =>
-            matchIndex >= before.commitIndex && nowMs - (answeredAtMs.get(id) ?? -Infinity) < answerLastsMs,
-        )
-        .map(({ id }) => id);
-      const isFirstCheck = before.term !== term;
-      before = { term, commitIndex };
-      if (isFirstCheck) return;
+      const last = before?.term === term ? before : undefined;
+      const answering = peers.filter(({ id }) => nowMs - (answeredAtMs.get(id) ?? -Infinity) < answerLastsMs);
+      const readyIds = answering.filter(({ matchIndex }) => matchIndex >= (last?.commitIndex ?? 0)).map(({ id }) => id);
       const memberIds = [...voters, ...learners];
       const level = readLevel(readerOf(store));
       // Such a master stops at the next new event, so no majority may depend on it.
       const outdatedIds = rows
         .filter(({ machineId }) => (machines.conditionOf(machineId)?.featureLevel ?? level) < level)
         .flatMap(({ masters }) => masters.map(({ id }) => id));
-      const step = planMasters({
+      const view = {
         leaderId,
         members: memberIds.map((id) => ({
           id,
@@ -59,10 +54,17 @@ export function createMastersController(options: MastersControllerOptions): Cont
           isReady: id === leaderId || (readyIds.includes(id) && !outdatedIds.includes(id)),
         })),
         machines: rows.map((row) => ({ ...row, isAway: machines.livenessOf(row.machineId) === "away" })),
-      });
-      if (step === undefined) return;
+      };
+      before = areMastersSettled(view)
+        ? undefined
+        : { term, commitIndex, watchingSinceMs: last?.watchingSinceMs ?? nowMs };
+      if (before === undefined) return untilWoken;
+      const isWatchedLongEnough = answering.length === peers.length || nowMs - before.watchingSinceMs >= answerLastsMs;
+      const step = last !== undefined && isWatchedLongEnough ? planMasters(view) : undefined;
+      if (step === undefined) return 0;
       logger.info("masters.step", { step: JSON.stringify(step) });
       await carryOut(options, step, memberIds);
+      return 0;
     },
   };
 }

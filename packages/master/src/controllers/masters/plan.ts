@@ -38,6 +38,17 @@ export function planMasters(view: MastersView): MastersStep | undefined {
   );
 }
 
+/** Whether there is no next step, whichever members are ready and whichever machines are away. */
+export function areMastersSettled({ leaderId, members, machines }: MastersView): boolean {
+  if (machines.some(({ masters }) => masters.some(({ isLeaving }) => isLeaving))) return false;
+  const atBest = {
+    leaderId,
+    members: members.map((member) => ({ ...member, isReady: true })),
+    machines: machines.map((machine) => ({ ...machine, isAway: false })),
+  };
+  return planMasters(atBest) === undefined;
+}
+
 function startOrStop({ machines, members }: MastersView): MastersStep | undefined {
   for (const { machineId, wantsMaster, masters, isAway } of machines) {
     for (const { id, address, isLeaving } of masters) {

@@ -1,5 +1,5 @@
 import { ok } from "@holdfast/base";
-import type { KeyValueStore } from "@holdfast/runtime";
+import { untilWoken, type KeyValueStore } from "@holdfast/runtime";
 import type { Submitter } from "../../application/submission.ts";
 import { decideForgetReplicas } from "../../domain/cluster/chunks/decide-forget.ts";
 import { copySetsOfNode } from "../../domain/cluster/chunks/node-copy-sets.ts";
@@ -38,6 +38,7 @@ export function createRemovedController({ intervalMs, store, submitter }: Remove
           });
         }
       }
+      return untilWoken;
     },
   };
 }

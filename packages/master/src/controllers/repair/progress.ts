@@ -29,15 +29,24 @@ const noCopying: CopyRate = { bytesPerSecond: 0, expectedBytesPerSecond: 0 };
 
 /** The latest progress of repair, for the status. Only the leader's is up to date. */
 export class RepairProgress {
+  readonly #listeners: (() => void)[] = [];
   #repair = nothing;
   #copyRate = noCopying;
+
+  /** Calls back when the numbers of chunks or the rate have changed. */
+  onChange(listener: () => void): void {
+    this.#listeners.push(listener);
+  }
 
   get(): RepairNumbers {
     return this.#repair;
   }
 
   set(numbers: RepairNumbers): void {
+    const before = this.#repair;
     this.#repair = numbers;
+    const keys = ["waitingChunks", "activeChunks", "bytesPerSecond"] as const;
+    if (keys.some((key) => numbers[key] !== before[key])) for (const listener of this.#listeners) listener();
   }
 
   /** Total copy rate, including draining and balancing. */

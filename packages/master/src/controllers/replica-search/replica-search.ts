@@ -10,7 +10,7 @@ import {
   type Replica,
 } from "@holdfast/proto/chunk/v1/chunk";
 import type { Network } from "@holdfast/rpc";
-import type { KeyValueStore, Timers } from "@holdfast/runtime";
+import { untilWoken, type KeyValueStore, type Timers } from "@holdfast/runtime";
 import type { CopySetSource } from "../../application/copy-set-index.ts";
 import type { Submission, Submitter } from "../../application/submission.ts";
 import { isAway, isSearchPending, unreadableSets } from "../../domain/cluster/chunks/availability.ts";
@@ -59,6 +59,7 @@ const sliceReplicasMax = 500;
 export class ReplicaSearch implements Controller {
   readonly name = "replica-search";
   readonly intervalMs = 1000;
+  readonly usesObservations = true;
   readonly #options: ReplicaSearchOptions;
   readonly #tables: TableReader;
   /** The situation in which the last complete search began. */
@@ -69,18 +70,20 @@ export class ReplicaSearch implements Controller {
     this.#tables = readerOf(options.store);
   }
 
-  async step(isLeading: () => boolean): Promise<void> {
+  async step(isLeading: () => boolean): Promise<number> {
     const tables = this.#tables;
     const situation = await this.#observe();
     if (situation.unreadableCounts.size === 0) this.#searched = undefined;
     else if (!this.#covers(situation)) {
-      if (!(await this.#search(situation, isLeading))) return;
+      if (!(await this.#search(situation, isLeading))) return 0;
       this.#searched = situation;
     }
-    if (!isSearchPending(tables) || !hasLevel(tables, featureLevels.integrity)) return;
+    if (!isSearchPending(tables) || !hasLevel(tables, featureLevels.integrity)) return untilWoken;
     // Without any node the restored masters know nothing yet.
-    if (situation.nodes.length === 0 || situation.uncheckedNodes.length > 0 || listNodes(tables).some(isAway)) return;
+    if (situation.nodes.length === 0 || situation.uncheckedNodes.length > 0 || listNodes(tables).some(isAway))
+      return untilWoken;
     await this.#submit((now) => [{ kind: "replicaSearchEnded", idFloor: readCounter(now, idFloorCounter) }]);
+    return untilWoken;
   }
 
   /** The names of the running nodes on which a missing chunk may still be found, or a chunk be found missing. */

@@ -75,6 +75,11 @@ export class CopyMemory {
     return [...this.#active.values()].map((sent) => ({ ...sent, sentAgoMs: nowMs - sent.lastSentMs }));
   }
 
+  /** Whether it holds nothing that time would change: no command, no node to avoid, no rate. */
+  get isEmpty(): boolean {
+    return this.#active.size === 0 && this.#avoidedUntilMs.size === 0 && this.#periods.length === 0;
+  }
+
   /** Moves for balance that ended well since this leader began. */
   get doneMoves(): number {
     return this.#doneMoves;

@@ -190,6 +190,11 @@ export interface ControllerRules {
   readonly interval: number | "purgeIntervalMs" | "expiryIntervalMs";
   /** The next limited batch of work; without events when nothing is left. */
   readonly decide: (tables: TableReader, context: ControllerContext) => Decision;
+  /**
+   * `decide` is asked again when the tables have changed, and at this leader time: the earliest at which it finds work in
+   * the tables as they are, or Infinity. "never": time alone brings no work.
+   */
+  readonly dueAtMs: "never" | ((tables: TableReader) => number);
 }
 
 export interface ControllerContext extends MayDraft {

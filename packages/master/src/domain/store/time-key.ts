@@ -1,4 +1,6 @@
 import { ByteWriter } from "@holdfast/base";
+import { orderedPage, type OrderedSet } from "./ordered-index.ts";
+import type { TableReader } from "./tables.ts";
 
 /** A key that sorts by time, oldest first: eight bytes of time, then `rest`. */
 export function oldestFirstKey(atMs: number, rest: number | Uint8Array): Uint8Array {
@@ -12,6 +14,12 @@ export function oldestFirstKey(atMs: number, rest: number | Uint8Array): Uint8Ar
 /** The same, newest first. */
 export function newestFirstKey(atMs: number, rest: number | Uint8Array): Uint8Array {
   return oldestFirstKey(Number.MAX_SAFE_INTEGER - atMs, rest);
+}
+
+/** The earliest time in a set of keys made by `oldestFirstKey`; Infinity if it is empty. */
+export function earliestTimeMs(tables: TableReader, set: OrderedSet): number {
+  const [key] = orderedPage(tables, set, { offset: 0, limit: 1 });
+  return key === undefined ? Infinity : idAtEnd(key.subarray(0, 8));
 }
 
 /** The part after the time. */

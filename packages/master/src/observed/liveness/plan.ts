@@ -59,6 +59,20 @@ export function planLiveness(view: LivenessView): LivenessPlan {
   return { down, up };
 }
 
+/**
+ * For how many ms nothing has to be looked at if no report comes: until the first live node is suspect. 0 while a node
+ * is neither live nor down.
+ */
+export function livenessLastsMs(view: LivenessView): number {
+  let lastsMs = Number.POSITIVE_INFINITY;
+  for (const node of view.nodes) {
+    if (livenessOf(node, view) !== (node.isDown ? "dead" : "live")) return 0;
+    if (!node.isDown)
+      lastsMs = Math.min(lastsMs, (node.lastHeartbeatMs ?? 0) + view.limits.suspectAfterMs - view.nowMs);
+  }
+  return lastsMs;
+}
+
 function reasonOf(node: LivenessInfo, view: LivenessView): string {
   const limitSeconds = Math.round(view.limits.deadAfterMs / 100) / 10;
   if (node.lastHeartbeatMs === undefined) return `not heard since this leader began to listen, limit ${limitSeconds} s`;

@@ -7,7 +7,7 @@ import {
   type HeartbeatResponse,
 } from "@holdfast/proto/master/v1/master";
 import { describeIdentity, errorKindToWire, type PeerIdentity } from "@holdfast/rpc";
-import type { Clock, KeyValueStore, Timer, Timers } from "@holdfast/runtime";
+import type { Clock, KeyValueStore, Timers } from "@holdfast/runtime";
 import type { NodeDigests } from "../../application/node-digests.ts";
 import type { OneAtATime } from "../../application/one-at-a-time.ts";
 import type { Submitter } from "../../application/submission.ts";
@@ -30,8 +30,6 @@ import { TrimSender } from "./trim-sender.ts";
 
 /** When more commands are waiting for a slow stream, new ones are dropped and sent again later. */
 const waitingCommandsMax = 2000;
-/** Trim commands that were not carried out are sent again at this interval. */
-const trimRoundMs = 2000;
 /** Maximum number of remembered replicas whose chunk was not committed yet. */
 const earlyReplicasMax = 20_000;
 
@@ -61,7 +59,6 @@ interface Joined {
   readonly buckets: BucketChecker;
   readonly trims: TrimSender;
   readonly drills: DrillSender;
-  readonly trimRound: Timer;
 }
 
 /**
@@ -124,7 +121,7 @@ export class HeartbeatSession {
     this.commands.end();
     const joined = this.#joined;
     if (joined === undefined) return;
-    joined.trimRound.cancel();
+    joined.trims.stop();
     joined.replicas.stop();
     this.#options.observer.closeStream(joined.nodeId, joined.streamNumber);
   }
@@ -146,7 +143,7 @@ export class HeartbeatSession {
 
   /** Call it when a trim command for this node was committed. */
   onTrimOrdered(chunkId: number, generation: number): void {
-    if (this.commands.length < waitingCommandsMax) this.#joined?.trims.send(chunkId, generation);
+    this.#joined?.trims.send(chunkId, generation);
   }
 
   /** Call it when a drill on this node began or ended. */
@@ -237,14 +234,11 @@ export class HeartbeatSession {
     });
     const send = (command: HeartbeatResponse): boolean =>
       this.commands.length < waitingCommandsMax && this.commands.push(command);
-    const trims = new TrimSender({ nodeId, term: this.#term, store, send });
-    const sendAll = (): void => {
-      trims.sendAll().catch((error: unknown) => this.commands.fail(error));
-    };
-    sendAll();
+    const onFailed = (error: unknown): void => this.commands.fail(error);
+    const trims = new TrimSender({ nodeId, term: this.#term, store, timers, clock, send, onFailed });
+    trims.start();
     const drills = new DrillSender({ nodeId, term: this.#term, store, clock, send });
-    const trimRound = timers.every(trimRoundMs, sendAll);
-    return { nodeId, nodeUuid, streamNumber, replicas, buckets, trims, drills, trimRound };
+    return { nodeId, nodeUuid, streamNumber, replicas, buckets, trims, drills };
   }
 
   /** Processes a report. Returns false when the stream has ended. */

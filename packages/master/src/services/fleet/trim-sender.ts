@@ -1,11 +1,13 @@
 import { create } from "@bufbuild/protobuf";
 import { HeartbeatResponseSchema, type HeartbeatResponse } from "@holdfast/proto/master/v1/master";
-import type { KeyValueStore } from "@holdfast/runtime";
+import { OnDemandWork, untilWoken, type Clock, type KeyValueStore, type Timers } from "@holdfast/runtime";
 import { trimTable } from "../../domain/cluster/chunks/tables.ts";
 import { tableRange } from "../../application/table-range.ts";
 
 /** Maximum number of commands per round. The others follow in later rounds. */
 const commandsPerRoundMax = 1000;
+/** Commands that were not carried out are sent again at this interval. */
+const roundMs = 2000;
 
 export interface TrimSenderOptions {
   readonly nodeId: number;
@@ -15,6 +17,10 @@ export interface TrimSenderOptions {
    */
   readonly term: number;
   readonly store: KeyValueStore;
+  readonly timers: Timers;
+  readonly clock: Clock;
+  /** Called when the commands can't be read. */
+  readonly onFailed: (error: unknown) => void;
   /** Returns false when the stream's queue is full. */
   readonly send: (command: HeartbeatResponse) => boolean;
 }
@@ -22,41 +28,42 @@ export interface TrimSenderOptions {
 /** Sends a node its committed trim commands, and repeats them until they are carried out. */
 export class TrimSender {
   readonly #options: TrimSenderOptions;
-  #isSending = false;
-  /** Number of commands committed since the stream began. */
-  #commandCount = 0;
-  /** Value of `#commandCount` when a round found no commands. Until it changes, another round is unnecessary. */
-  #settledAt = -1;
+  readonly #rounds: OnDemandWork;
 
   constructor(options: TrimSenderOptions) {
     this.#options = options;
+    this.#rounds = new OnDemandWork({ ...options, intervalMs: roundMs }, () => this.#sendAll());
   }
 
-  /** Sends all open commands. Does nothing while another call is running. */
-  async sendAll(): Promise<void> {
-    if (this.#isSending || this.#settledAt === this.#commandCount) return;
-    this.#isSending = true;
-    const commandCount = this.#commandCount;
-    let isEmpty = true;
-    try {
-      const { store, nodeId } = this.#options;
-      for await (const [[, chunkId], row] of tableRange(store, trimTable, {
-        prefix: [nodeId],
-        limit: commandsPerRoundMax,
-      })) {
-        isEmpty = false;
-        if (!this.#send(chunkId, row.generation)) return;
-      }
-      if (isEmpty) this.#settledAt = commandCount;
-    } finally {
-      this.#isSending = false;
-    }
+  /** Sends the open commands. */
+  start(): void {
+    this.#rounds.start();
+  }
+
+  stop(): void {
+    void this.#rounds.stop();
   }
 
   /** Sends a command that was just committed. */
   send(chunkId: number, generation: number): void {
-    this.#commandCount += 1;
+    this.#rounds.wake();
     this.#send(chunkId, generation);
+  }
+
+  /** Returns when the next round is due. */
+  async #sendAll(): Promise<number> {
+    const { store, nodeId, onFailed } = this.#options;
+    const range = { prefix: [nodeId], limit: commandsPerRoundMax } as const;
+    let isEmpty = true;
+    try {
+      for await (const [[, chunkId], row] of tableRange(store, trimTable, range)) {
+        isEmpty = false;
+        if (!this.#send(chunkId, row.generation)) break;
+      }
+    } catch (error) {
+      onFailed(error);
+    }
+    return isEmpty ? untilWoken : 0;
   }
 
   #send(chunkId: number, generation: number): boolean {

@@ -1,4 +1,5 @@
 import { beforeEach, describe, expect, it } from "vitest";
+import { checkDeadline } from "../../../testing/check-deadline.ts";
 import { createUser, DomainWorld } from "../../../testing/domain-world.ts";
 import type { DomainCommand } from "../../kernel/commands.ts";
 import { userByEmailTable, usersSet, usersTable } from "../../kernel/users.ts";
@@ -162,6 +163,7 @@ describe("sessions", () => {
       world.must(startSession(userId, token, lifetimeMs));
       return token;
     });
+    expect(checkDeadline("session-expiry", world.tables)).toBeLessThan(world.atMs + 100);
     const atMs = world.atMs + 350;
     expect(world.apply(decideExpireSessions(world.tables, { atMs, eventsMax: 1 }))).toBe(1);
     expect(world.tables.get(sessionTable, [tokens[1] ?? world.token()])).toBeUndefined();

@@ -14,8 +14,9 @@ import {
 import { permittedByGateway } from "../../kernel/resources.ts";
 import { userName, usersTable } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { decideCountAttempts, evolveAttemptsCounted, forgetAttempts } from "./attempts.ts";
+import { earliestTimeMs } from "../../store/time-key.ts";
 import { decideEndAccountShares, getAccountShares } from "./account-shares.ts";
+import { decideCountAttempts, evolveAttemptsCounted, forgetAttempts } from "./attempts.ts";
 import { decideChangeUser, decideDisableUser, decideEndUserSessions, decideInviteUser } from "./decide-people.ts";
 import {
   decideConfirmSession,
@@ -59,6 +60,7 @@ import {
   evolveEntryAdopted,
   evolveUserRemoved,
 } from "./remove-user.ts";
+import { sessionExpirySet } from "./state.ts";
 
 /** Entries of one batch that go to another trash. Each changes about ten rows. */
 const adoptedAtOnceMax = 100;
@@ -250,10 +252,12 @@ export const usersFeature = [
 
   defineController("adopted-trash", {
     interval: "purgeIntervalMs",
+    dueAtMs: "never",
     decide: (tables) => decideAdoptTrash(tables, adoptedAtOnceMax),
   }),
   defineController("session-expiry", {
     interval: "expiryIntervalMs",
+    dueAtMs: (tables) => earliestTimeMs(tables, sessionExpirySet),
     decide: (tables, { atMs }) => decideExpireSessions(tables, { atMs, eventsMax: batchCostMax }),
   }),
 ];

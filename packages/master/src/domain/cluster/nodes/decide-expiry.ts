@@ -3,6 +3,9 @@ import type { TableReader } from "../../store/tables.ts";
 import { decideExpireDrills } from "./decide-drills.ts";
 import { decideEndMaintenance } from "./decide-intents.ts";
 import { decideExpireJoinTokens } from "./decide-join-tokens.ts";
+import { listDrills } from "./drills.ts";
+import { joinTokenTable, outJoinTokenIds } from "./join-tokens.ts";
+import { intentDetailsTable, listNodes, nodeIntent } from "./tables.ts";
 
 /** Ends expired maintenance, drills and join tokens. */
 export function decideFleetExpiry(tables: TableReader, atMs: number): Decision {
@@ -10,4 +13,15 @@ export function decideFleetExpiry(tables: TableReader, atMs: number): Decision {
     (decide) => decide(tables, atMs).events,
   );
   return { events, outcome: {} };
+}
+
+/** The leader time at which the first maintenance, drill or join token expires; Infinity if there is none. */
+export function fleetExpiryDueAtMs(tables: TableReader): number {
+  return Math.min(
+    ...listNodes(tables)
+      .filter(({ intent }) => intent === nodeIntent.maintenance)
+      .map(({ nodeId }) => tables.get(intentDetailsTable, [nodeId])?.endsAtMs ?? 0),
+    ...listDrills(tables).map(({ endsAtMs }) => endsAtMs),
+    ...outJoinTokenIds(tables).map((id) => tables.get(joinTokenTable, [id])?.expiresAtMs ?? 0),
+  );
 }

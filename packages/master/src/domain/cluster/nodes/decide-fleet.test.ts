@@ -1,5 +1,6 @@
 import { must } from "@holdfast/base";
 import { describe, expect, test } from "vitest";
+import { checkDeadline } from "../../../testing/check-deadline.ts";
 import type { AdminCommand } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, ObservedNode } from "../../kernel/decision.ts";
 import { clusterTable, readCounter, readHousekeeping } from "../../kernel/state.ts";
@@ -11,8 +12,8 @@ import { decideFleetExpiry } from "./decide-expiry.ts";
 import { decideFleet } from "./decide-fleet.ts";
 import { decideNodesDown } from "./decide.ts";
 import { drillTable, listDrills } from "./drills.ts";
-import { replicasCount, isExcused, readStandings } from "./standing.ts";
-import { nodeIntent, intentDetailsTable, nodeTable } from "./tables.ts";
+import { isExcused, readStandings, replicasCount } from "./standing.ts";
+import { intentDetailsTable, nodeIntent, nodeTable } from "./tables.ts";
 import fc from "fast-check";
 
 /** Five nodes with three replicas of every chunk. Commands take effect at once. */
@@ -43,6 +44,7 @@ class World extends ChunkWorld {
 
   /** Advances the time and ends what has expired. */
   pass(ms: number): void {
+    checkDeadline("fleet-expiry", this.tables);
     this.atMs += ms;
     this.fold(...decideFleetExpiry(this.tables, this.atMs).events);
   }

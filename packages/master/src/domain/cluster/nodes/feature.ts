@@ -12,7 +12,7 @@ import {
 import { permittedByGateway } from "../../kernel/resources.ts";
 import { clusterTable, housekeepingTable, noteId } from "../../kernel/state.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
-import { decideFleetExpiry } from "./decide-expiry.ts";
+import { decideFleetExpiry, fleetExpiryDueAtMs } from "./decide-expiry.ts";
 import { decideFleet } from "./decide-fleet.ts";
 import { decideRetire } from "./decide-replacement.ts";
 import { addDrill, drillTable, endDrill } from "./drills.ts";
@@ -21,10 +21,10 @@ import { addJoinToken, endJoinToken, joinTokenState, joinTokenTable } from "./jo
 import { replicasText } from "./refusals.ts";
 import { replacementTable, tokenReplacesTable } from "./replacements.ts";
 import {
+  intentDetailsTable,
   nodeByNameTable,
   nodeByUuidTable,
   nodeIntent,
-  intentDetailsTable,
   nodeTable,
   type IntentDetailsRow,
   type NodeRow,
@@ -316,8 +316,12 @@ export const nodesFeature = [
   }),
 
   // Replaced nodes that nothing depends on any more are removed.
-  defineController("replacement", { interval: 1000, decide: decideRetire }),
-  defineController("fleet-expiry", { interval: 500, decide: (tables, { atMs }) => decideFleetExpiry(tables, atMs) }),
+  defineController("replacement", { interval: 1000, dueAtMs: "never", decide: decideRetire }),
+  defineController("fleet-expiry", {
+    interval: 500,
+    dueAtMs: fleetExpiryDueAtMs,
+    decide: (tables, { atMs }) => decideFleetExpiry(tables, atMs),
+  }),
 ];
 
 const activatedWords = new Map([

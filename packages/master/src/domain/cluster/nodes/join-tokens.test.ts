@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { checkDeadline } from "../../../testing/check-deadline.ts";
 import type { AdminCommand } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
 import { ChunkWorld } from "../chunks/testing/chunk-world.ts";
@@ -93,6 +94,7 @@ describe("join tokens", () => {
     world.issue(2, minuteMs);
     world.issue(3);
     world.run({ case: "revokeJoinToken", value: { joinTokenId: 3, isAll: false } });
+    expect(checkDeadline("fleet-expiry", world.tables)).toBeLessThanOrEqual(world.atMs + minuteMs);
     world.atMs += 2 * minuteMs;
     expect(world.refusal(proof, change)).toContain(reason);
     world.fold(...decideFleetExpiry(world.tables, world.atMs).events);

@@ -1,5 +1,6 @@
 import { asAccount, roles, type LinkPrincipal } from "@holdfast/base";
 import { expect, it } from "vitest";
+import { checkDeadline } from "../../../testing/check-deadline.ts";
 import { commitFile, DomainWorld, moveEntry } from "../../../testing/domain-world.ts";
 import { decide } from "../../features.ts";
 import { ownerItemsMax } from "./record.ts";
@@ -140,6 +141,7 @@ it("a busy guest pushes out only their own activity", () => {
 it("the name of a deleted file is gone after a day, and all activity after half a year", () => {
   const { world, ann, plans, lines } = setUp();
   const tidyAfter = (waitMs: number) => {
+    checkDeadline("activity-tidying", world.tables);
     world.atMs += waitMs;
     while (world.apply(decideTidyActivity(world.tables, world.atMs)) > 0);
   };

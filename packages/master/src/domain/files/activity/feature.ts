@@ -4,8 +4,10 @@ import { defineController, defineEvent, defineQuery, unannounced } from "../../k
 import { profileName } from "../../kernel/groups.ts";
 import { pageLimit } from "../../kernel/request.ts";
 import { ownAccount } from "../../kernel/resources.ts";
+import { earliestTimeMs } from "../../store/time-key.ts";
 import { aliveEntry, idOrPath, ownView } from "../entries/access.ts";
 import { listActivity } from "./list.ts";
+import { tidyingSet } from "./state.ts";
 import { decideTidyActivity, evolveActivityTidied } from "./tidy.ts";
 
 /** Who did what to files and folders (ADR 49). `recordActivity` writes it for the events of other features. */
@@ -29,6 +31,7 @@ export const activityFeature = [
 
   defineController("activity-tidying", {
     interval: "expiryIntervalMs",
+    dueAtMs: (tables) => earliestTimeMs(tables, tidyingSet),
     decide: (tables, { atMs }) => decideTidyActivity(tables, atMs),
   }),
 ];

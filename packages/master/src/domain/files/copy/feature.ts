@@ -56,7 +56,7 @@ export const copyFeature = [
     files: "none",
   }),
 
-  defineController("folder-copy", { interval: "purgeIntervalMs", decide: decideContinueCopy }),
+  defineController("folder-copy", { interval: "purgeIntervalMs", dueAtMs: "never", decide: decideContinueCopy }),
 ];
 
 /** How far the copy is that made a folder. */

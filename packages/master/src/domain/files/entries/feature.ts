@@ -202,6 +202,7 @@ export const entriesFeature = [
 
   defineController("purge", {
     interval: "purgeIntervalMs",
+    dueAtMs: "never",
     decide: (tables) => decideContinuePurge(tables, batchCostMax),
   }),
 ];

@@ -2,7 +2,7 @@ import { dayMs, readTrashRetention, type TrashRetention } from "../../cluster/se
 import type { Decision } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
 import { batchCostMax } from "../../kernel/feature.ts";
-import { orderedPage, orderedPageAfter, type OrderedSet } from "../../store/ordered-index.ts";
+import { orderedPage, orderedPageAfter, orderedRank, type OrderedSet } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd, newestFirstKey } from "../../store/time-key.ts";
 import { freedAtOnceMax, purgeEvents, trashCount } from "./decide-purge.ts";
@@ -37,13 +37,31 @@ function hasPinnedVersion(tables: TableReader, entry: EntryRecord): boolean {
 /** Once an hour, while something has been in this trash for that long: the event which shows that time really passed. */
 export function decideNoteTrashTime(tables: TableReader, ownerId: number, atMs: number): Decision {
   const retention = readTrashRetention(tables, atMs);
-  const count = trashCount(tables, ownerId);
-  if (retention === undefined || retention.days === 0 || count === 0) return { events: [], outcome: {} };
-  const [oldest] = orderedPage(tables, trashSet(ownerId), { offset: count - 1, limit: 1 });
-  const trashedAtMs = (oldest && tables.get(entryTable, [idAtEnd(oldest)]))?.trashedAtMs ?? atMs;
-  const isDue = atMs - Math.max(trashedAtMs, retention.notedAtMs) >= noteEveryMs;
+  if (retention === undefined || retention.days === 0 || atMs < noteDueAtMs(tables, ownerId, retention))
+    return { events: [], outcome: {} };
   const { days, sinceMs } = retention;
-  return { events: isDue ? [{ kind: "trashTimeNoted", days, sinceMs }] : [], outcome: {} };
+  return { events: [{ kind: "trashTimeNoted", days, sinceMs }], outcome: {} };
+}
+
+/** The leader time at which a trash has work that it has not at `nowMs`: a note of the time, or an entry that expires. */
+export function trashDueAtMs(tables: TableReader, ownerId: number, nowMs: number): number {
+  const retention = readTrashRetention(tables, nowMs);
+  if (retention === undefined || retention.days === 0) return Infinity;
+  const keptMs = retention.days * dayMs;
+  const isTooEarly = nowMs - keptMs < retention.sinceMs;
+  const youngerCount = orderedRank(tables, trashSet(ownerId), newestFirstKey(nowMs - keptMs, 0));
+  const beganAtMs = isTooEarly ? retention.sinceMs : trashedAtMsOf(tables, ownerId, youngerCount - 1);
+  return Math.min(beganAtMs + keptMs, noteDueAtMs(tables, ownerId, retention));
+}
+
+function noteDueAtMs(tables: TableReader, ownerId: number, { notedAtMs }: TrashRetention): number {
+  return Math.max(trashedAtMsOf(tables, ownerId, trashCount(tables, ownerId) - 1), notedAtMs) + noteEveryMs;
+}
+
+/** Of the entry at a position of a trash, where the newest comes first. Infinity if there is none. */
+function trashedAtMsOf(tables: TableReader, ownerId: number, offset: number): number {
+  const [key] = offset < 0 ? [] : orderedPage(tables, trashSet(ownerId), { offset, limit: 1 });
+  return (key && tables.get(entryTable, [idAtEnd(key)]))?.trashedAtMs ?? Infinity;
 }
 
 /**

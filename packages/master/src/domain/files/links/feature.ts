@@ -161,6 +161,7 @@ export const linksFeature = [
 
   defineController("orphaned-links", {
     interval: "expiryIntervalMs",
+    dueAtMs: "never",
     decide: (tables) => decideRemoveOrphanedLinks(tables, removedAtOnceMax),
   }),
 ];

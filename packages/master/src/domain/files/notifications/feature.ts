@@ -12,6 +12,7 @@ import { profileName } from "../../kernel/groups.ts";
 import { decided, unchanged } from "../../kernel/refusals.ts";
 import { permittedByGateway, wholeAccount } from "../../kernel/resources.ts";
 import { userName, usersTable } from "../../kernel/users.ts";
+import { earliestTimeMs } from "../../store/time-key.ts";
 import { counted } from "../activity/sentences.ts";
 import {
   decideClaimEmails,
@@ -22,7 +23,7 @@ import {
   listDueEmails,
 } from "./emails.ts";
 import { notificationsFor, storedFor } from "./inbox.ts";
-import { changeRecipient, recipientOf } from "./state.ts";
+import { changeRecipient, recipientOf, waitingEmailsSet } from "./state.ts";
 
 /** What people are told, in the page and by e-mail (ADR 49). `notifyOfEvent` writes it for the events of other features. */
 export const notificationsFeature = [
@@ -107,6 +108,7 @@ export const notificationsFeature = [
 
   defineController("notification-emails", {
     interval: "purgeIntervalMs",
+    dueAtMs: (tables) => earliestTimeMs(tables, waitingEmailsSet),
     decide: (tables, { atMs }) => decideDueEmails(tables, atMs),
   }),
 ];

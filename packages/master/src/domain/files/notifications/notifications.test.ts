@@ -1,5 +1,6 @@
 import { asAccount, roles } from "@holdfast/base";
 import { expect, it } from "vitest";
+import { checkDeadline } from "../../../testing/check-deadline.ts";
 import { DomainWorld } from "../../../testing/domain-world.ts";
 import { groupTable, membershipsTable, membersSet } from "../../kernel/groups.ts";
 import { orderedInsert } from "../../store/ordered-index.ts";
@@ -16,6 +17,7 @@ function setUp() {
     return entryId;
   };
   const listDue = () => {
+    checkDeadline("notification-emails", world.tables);
     while (world.apply(decideDueEmails(world.tables, world.atMs)) > 0);
     const { emails, throughNumber } = world.ask({ kind: "cluster" }, "listDueEmails", {});
     const userIds = emails.map(({ userId }) => Number(userId));

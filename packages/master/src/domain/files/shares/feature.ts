@@ -113,6 +113,7 @@ export const sharesFeature = [
 
   defineController("orphaned-shares", {
     interval: "expiryIntervalMs",
+    dueAtMs: "never",
     decide: (tables) => decideRemoveOrphans(tables, batchCostMax),
   }),
 ];

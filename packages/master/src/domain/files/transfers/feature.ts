@@ -19,6 +19,7 @@ import { entryName } from "../entries/lookup.ts";
 import {
   decideAccept,
   decideExpireOffers,
+  firstOfferExpiryMs,
   decideOfferTransfer,
   endOffer,
   evolveTransferOffered,
@@ -92,9 +93,10 @@ export const transfersFeature = [
     files: "none",
   }),
 
-  defineController("transfers", { interval: "purgeIntervalMs", decide: decideFollowTransfers }),
+  defineController("transfers", { interval: "purgeIntervalMs", dueAtMs: "never", decide: decideFollowTransfers }),
   defineController("offer-expiry", {
     interval: "expiryIntervalMs",
+    dueAtMs: firstOfferExpiryMs,
     decide: (tables, { atMs }) => decideExpireOffers(tables, atMs),
   }),
 ];

@@ -20,7 +20,7 @@ import {
   type OrderedSet,
 } from "../../store/ordered-index.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
-import { idAtEnd, oldestFirstKey } from "../../store/time-key.ts";
+import { earliestTimeMs, idAtEnd, oldestFirstKey } from "../../store/time-key.ts";
 import { record, uint } from "../../store/value-codec.ts";
 import { aliveEntry, findFor } from "../entries/access.ts";
 import type { LocatedEntry } from "../entries/locate.ts";
@@ -152,6 +152,11 @@ export function endOffer(tables: TableReader, entryId: number): readonly DomainE
   const offer = tables.get(offerTable, [entryId]);
   if (offer === undefined) return [];
   return [{ kind: "transferOfferEnded", entryId, userId: offer.userId, receiverId: offer.receiverId }];
+}
+
+/** The leader time at which the first offer expires; Infinity if there is none. */
+export function firstOfferExpiryMs(tables: TableReader): number {
+  return earliestTimeMs(tables, offersBySet(0));
 }
 
 /** The next offers that have expired. For a controller. */

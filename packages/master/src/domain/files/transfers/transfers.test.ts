@@ -1,8 +1,10 @@
 /** "line N" is a rule of ADR 46. */
 import { asAccount, roles } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { LinkState } from "@holdfast/proto/model/v1/link";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { checkAgreement } from "../../../testing/check-agreement.ts";
+import { checkDeadline } from "../../../testing/check-deadline.ts";
 import { commitFile, DomainWorld, moveEntry, startUpload } from "../../../testing/domain-world.ts";
 import { evolve } from "../../features.ts";
 import type { DomainCommand } from "../../kernel/commands.ts";
@@ -15,7 +17,6 @@ import { pendingFoldersSet, resolveOwnerId } from "../entries/new-owners.ts";
 import { readLink, stateOf } from "../links/access.ts";
 import { decideExpireOffers } from "./offers.ts";
 import { decideFollowTransfers } from "./transfer.ts";
-import { LinkState } from "@holdfast/proto/model/v1/link";
 import fc from "fast-check";
 
 const [ann, bob, cy] = [1, 2, 3] as const;
@@ -135,6 +136,7 @@ test("an offer can be declined, is void in the trash, and expires", () => {
   offer(ann, tripsId, "bob@example.org");
   trash(ann, secretId);
   expect([accept(bob), offersOf(bob)]).toEqual(["notFound", []]);
+  expect(checkDeadline("offer-expiry", world.tables)).toBeLessThan(15 * 86_400_000);
   expect([13, 15].map((days) => world.apply(decideExpireOffers(world.tables, days * 86_400_000)))).toEqual([0, 1]);
 });
 

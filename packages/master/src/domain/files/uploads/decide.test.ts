@@ -1,15 +1,16 @@
-import { beforeEach, describe, expect, it } from "vitest";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
-import type { DomainCommand, WrittenChunk } from "../../kernel/commands.ts";
+import { beforeEach, describe, expect, it } from "vitest";
+import { checkDeadline } from "../../../testing/check-deadline.ts";
+import { commitFile, DomainWorld, startUpload, testChunkSizeBytes } from "../../../testing/domain-world.ts";
 import { chunkTable, garbageTable } from "../../cluster/chunks/tables.ts";
+import type { DomainCommand, WrittenChunk } from "../../kernel/commands.ts";
+import { usageTable } from "../../kernel/state.ts";
+import { orderedCount, orderedInsert } from "../../store/ordered-index.ts";
+import { idKey } from "../../store/time-key.ts";
 import { childNamed } from "../entries/children.ts";
 import { entryTable } from "../entries/state.ts";
 import { readVersion } from "../entries/versions.ts";
-import { orderedCount, orderedInsert } from "../../store/ordered-index.ts";
-import { usageTable } from "../../kernel/state.ts";
-import { idKey } from "../../store/time-key.ts";
 import { clusterUploadsMax } from "../usage/limits.ts";
-import { commitFile, DomainWorld, startUpload, testChunkSizeBytes } from "../../../testing/domain-world.ts";
 import { decideExpireUploads, fileChunksMax, uploadLifetimeMs, uploadPartsMax } from "./decide.ts";
 import { uploadExpirySet, uploadPartTable, uploadTable } from "./state.ts";
 
@@ -160,6 +161,7 @@ describe("upload in parts", () => {
     world.must(part(0, chunks));
     expect(world.apply(decideExpireUploads(world.tables, { atMs: world.atMs, costMax: 10 }))).toBe(0);
     const atMs = world.atMs + uploadLifetimeMs;
+    expect(checkDeadline("upload-expiry", world.tables)).toBeLessThanOrEqual(atMs);
     world.atMs = atMs;
     expect(world.run(commit(10))).toBe("notFound");
     expect(world.apply(decideExpireUploads(world.tables, { atMs, costMax: 10 }))).toBe(1);

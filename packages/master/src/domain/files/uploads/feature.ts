@@ -10,6 +10,7 @@ import {
   type RequestIdentity,
 } from "../../kernel/feature.ts";
 import { ownAccount } from "../../kernel/resources.ts";
+import { earliestTimeMs } from "../../store/time-key.ts";
 import { holdForUpload, releaseForUpload } from "../content/holders.ts";
 import { accessToStore, ownView } from "../entries/access.ts";
 import { decideIn, named } from "../entries/decide.ts";
@@ -30,6 +31,7 @@ import {
   evolveUploadStarted,
 } from "./evolve.ts";
 import { getUpload, listUploads } from "./queries.ts";
+import { uploadExpirySet } from "./state.ts";
 
 /** Uploads in parts, which go on after any interruption. */
 export const uploadsFeature = [
@@ -112,6 +114,7 @@ export const uploadsFeature = [
 
   defineController("upload-expiry", {
     interval: "expiryIntervalMs",
+    dueAtMs: (tables) => earliestTimeMs(tables, uploadExpirySet),
     decide: (tables, { atMs }) => decideExpireUploads(tables, { atMs, costMax: batchCostMax }),
   }),
 ];

@@ -230,6 +230,7 @@ export const versionsFeature = [
 
   defineController("eviction", {
     interval: "purgeIntervalMs",
+    dueAtMs: "never",
     decide: (tables, { atMs }) => decideContinueEviction(tables, atMs),
   }),
 ];

@@ -18,7 +18,7 @@ import { ownWriter, writerOf } from "../../kernel/resources.ts";
 import { userName, usersTable } from "../../kernel/users.ts";
 import { orderedCount, orderedPage } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { restOfTimeKey } from "../../store/time-key.ts";
+import { earliestTimeMs, restOfTimeKey } from "../../store/time-key.ts";
 import { ownView } from "../entries/access.ts";
 import { decideSaveChecksums, evolveVersionChecksummed } from "../entries/checksums.ts";
 import { linkTable } from "../links/state.ts";
@@ -131,6 +131,7 @@ export const zipFeature = [
 
   defineController("archive-expiry", {
     interval: "expiryIntervalMs",
+    dueAtMs: (tables) => earliestTimeMs(tables, archivesSet(0)),
     decide: (tables, { atMs }) => decideExpireArchives(tables, { atMs, eventsMax: batchCostMax }),
   }),
 ];
