@@ -37,8 +37,6 @@ import type { ChunkStore, InventoryListener, StoreStatus } from "./store/chunk-s
 import { openFileChunkStore } from "./store/file-chunk-store.ts";
 import { openMultiDiskStore } from "./store/open-multi-disk-store.ts";
 
-const gaugeIntervalMs = 1000;
-
 export interface Chunkserver {
   readonly address: string;
   /** The node's identity; it changes when the node joins. */
@@ -78,7 +76,7 @@ async function start(
   realPorts: ChunkserverPorts,
   { onStop, stop }: Lifetime,
 ): Promise<Chunkserver> {
-  const { clock, logger, timers } = realPorts;
+  const { clock, logger } = realPorts;
   const drills = new Drills({ ...realPorts, dataDirectories: dataDirectoriesOf(config) });
   const ports = { ...realPorts, disk: drills.disk, network: drills.network };
   const { directories, identity, term } = await claimDirectories(config, ports, onStop);
@@ -97,9 +95,9 @@ async function start(
   const meter = new LatencyMeter(clock);
   const measured = new MeasuredStore(store, { meter, clock });
   const background = new MeasuredStore(store, { meter, clock, isTimed: false });
-  const throttle = new CopyThrottle({ timers, meter, store, policy: config.replicate.throttle });
+  const throttle = new CopyThrottle({ ...ports, meter, store, policy: config.replicate.throttle });
   throttle.start();
-  onStop(async () => throttle.stop());
+  onStop(() => throttle.stop());
 
   const address = listenAddressOf(config, masterAddresses());
   const backgroundReads = backgroundReadsOf(config, ports, { store: background, throttle });
@@ -131,8 +129,8 @@ async function start(
   onStop(() => reporter.stop());
   scrubber.start();
   onStop(() => scrubber.stop());
-  const gauges = timers.every(gaugeIntervalMs, showStatus(ports.metrics, store));
-  onStop(async () => gauges.cancel());
+  writes.onAdded(() => scrubber.wake());
+  ports.metrics.beforeRender(showStatus(ports.metrics, store));
   // Registered last, so that it runs first: an active drill could block the other steps.
   onStop(async () => drills.stop());
 

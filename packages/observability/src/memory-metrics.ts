@@ -14,6 +14,7 @@ interface Family {
 /** Keeps all metrics of a process in memory and renders them in the Prometheus text format. */
 export function createMetrics(): Metrics {
   const families = new Map<string, Family>();
+  const updates: (() => void)[] = [];
   const seriesOf = <T extends Series>(kind: Family["kind"], description: MetricDescription, make: () => T): T => {
     assert(/^[a-z][a-z0-9_]*$/.test(description.name), "a metric's name is lower-case words joined by _");
     let family = families.get(description.name);
@@ -34,11 +35,14 @@ export function createMetrics(): Metrics {
     counter: (description) => seriesOf("counter", description, () => new MemoryCounter()),
     gauge: (description) => seriesOf("gauge", description, () => new MemoryGauge()),
     histogram: (description, bounds) => seriesOf("histogram", description, () => new MemoryHistogram(bounds)),
-    render: () =>
-      [...families]
+    beforeRender: (update) => void updates.push(update),
+    render: () => {
+      for (const update of updates) update();
+      return [...families]
         .sort(byName)
         .map(([name, family]) => renderFamily(name, family))
-        .join(""),
+        .join("");
+    },
   };
 }
 

@@ -25,6 +25,8 @@ export interface Metrics {
   counter(description: MetricDescription): Counter;
   gauge(description: MetricDescription): Gauge;
   histogram(description: MetricDescription, bounds: readonly number[]): Histogram;
+  /** Calls `update` before every `render`, for gauges that need not be set while nobody reads them. */
+  beforeRender(update: () => void): void;
   /** Prometheus text format. */
   render(): string;
 }

@@ -1,6 +1,6 @@
 import { AsyncQueue } from "@holdfast/base";
 import type { HeartbeatRequest } from "@holdfast/proto/master/v1/master";
-import type { Clock, Timer, Timers } from "@holdfast/runtime";
+import { alignedInterval, type Clock, type Timer, type Timers } from "@holdfast/runtime";
 import type { Drills } from "../drills/drills.ts";
 import type { HighestTerm } from "../identity/highest-term.ts";
 import type { NodeIdentity } from "../identity/node-identity.ts";
@@ -33,7 +33,7 @@ export interface ReportIntervals {
 }
 
 export interface ReportStreamOptions {
-  readonly clock: Pick<Clock, "wallMs">;
+  readonly clock: Clock;
   readonly timers: Timers;
   readonly store: ChunkStore;
   readonly identity: NodeIdentity;
@@ -73,7 +73,7 @@ export class ReportStream {
     const { timers, intervals, deltas, cancel } = this.#options;
     deltas.startStream();
     this.#report();
-    this.#interval = timers.every(intervals.reportIntervalMs, () => this.#report());
+    this.#interval = alignedInterval(this.#options, intervals.reportIntervalMs, () => this.#report());
     this.#welcomeLimit = timers.after(intervals.welcomeTimeoutMs, () => cancel.abort());
   }
 

@@ -27,7 +27,7 @@ export interface ReporterIntervals extends ReportIntervals {
 
 export interface ReporterOptions {
   readonly network: Network;
-  readonly clock: Pick<Clock, "wallMs">;
+  readonly clock: Clock;
   readonly timers: Timers;
   readonly random: Random;
   readonly logger: Logger;

@@ -44,6 +44,7 @@ class Window {
 export class LatencyMeter {
   readonly #clock: Clock;
   readonly #windows = Array.from({ length: windowCount }, () => new Window());
+  #onRequest: (() => void) | undefined;
   #busyCount = 0;
   #busyNotedMs = 0;
 
@@ -52,14 +53,21 @@ export class LatencyMeter {
     for (const window of this.#windows) window.reset(Number.NEGATIVE_INFINITY);
   }
 
+  /** Sets the one function that is called after every read and write that is noted. */
+  onRequest(listener: () => void): void {
+    this.#onRequest = listener;
+  }
+
   /** `durationMs`: how long the disk took to store a chunk, without the time spent waiting for the sender. */
   noteWrite(durationMs: number): void {
     count(this.#window().writes, durationMs);
+    this.#onRequest?.();
   }
 
   /** `durationMs`: how long the first bytes of a read took. */
   noteRead(durationMs: number): void {
     count(this.#window().reads, durationMs);
+    this.#onRequest?.();
   }
 
   addWrittenBytes(bytes: number): void {

@@ -1,4 +1,4 @@
-import type { Timer, Timers } from "@holdfast/runtime";
+import { OnDemandWork, untilWoken, type Clock, type Timers } from "@holdfast/runtime";
 import type { LatencyMeter } from "../measure/latency-meter.ts";
 import type { ChunkStore } from "../store/chunk-store.ts";
 import { nextQuietMs, nextShare } from "./policy.ts";
@@ -6,7 +6,8 @@ import type { ThrottlePolicy } from "./policy.ts";
 
 export interface CopyThrottleOptions {
   readonly timers: Timers;
-  readonly meter: Pick<LatencyMeter, "recent">;
+  readonly clock: Clock;
+  readonly meter: Pick<LatencyMeter, "recent" | "onRequest">;
   readonly store: Pick<ChunkStore, "status">;
   readonly policy: ThrottlePolicy;
 }
@@ -17,7 +18,7 @@ const quietChecksMin = 4;
 /** Slows copying between nodes down while clients read or write here, so that they hardly notice it. */
 export class CopyThrottle {
   readonly #options: CopyThrottleOptions;
-  #timer: Timer | undefined;
+  readonly #checks: OnDemandWork;
   #share = 1;
   #quietMs: number | undefined;
   #copyingCount = 0;
@@ -29,6 +30,8 @@ export class CopyThrottle {
 
   constructor(options: CopyThrottleOptions) {
     this.#options = options;
+    this.#checks = new OnDemandWork({ ...options, intervalMs: checkIntervalMs }, async () => this.#look());
+    options.meter.onRequest(() => this.#checks.wake());
   }
 
   /** Share of the rate limit that copying may use, from `shareMin` to 1. */
@@ -37,11 +40,11 @@ export class CopyThrottle {
   }
 
   start(): void {
-    this.#timer = this.#options.timers.every(checkIntervalMs, () => this.#look());
+    this.#checks.start(checkIntervalMs);
   }
 
-  stop(): void {
-    this.#timer?.cancel();
+  stop(): Promise<void> {
+    return this.#checks.stop();
   }
 
   async copying<T>(work: () => Promise<T>): Promise<T> {
@@ -56,10 +59,12 @@ export class CopyThrottle {
   /** Marks the start of a replica. Call the returned function at its end. */
   begin(): () => void {
     this.#copyingCount++;
+    this.#checks.wake();
     return () => void this.#copyingCount--;
   }
 
-  #look(): void {
+  /** Returns when to look again. */
+  #look(): number {
     const { meter, store, policy } = this.#options;
     const { readP95Ms, isActive } = meter.recent();
     this.#quietChecks = this.#copyingCount > 0 ? 0 : this.#quietChecks + 1;
@@ -68,5 +73,6 @@ export class CopyThrottle {
     const streamCount = Math.max(0, activeReadCount + activeWriteCount - this.#copyingCount);
     const view = { isActive: isActive || streamCount > 0, streamCount, readP95Ms, quietReadP95Ms: this.#quietMs };
     this.#share = nextShare(this.#share, view, policy);
+    return view.isActive || this.#share < 1 || this.#quietChecks < quietChecksMin ? 0 : untilWoken;
   }
 }

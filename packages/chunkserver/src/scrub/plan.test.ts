@@ -45,12 +45,12 @@ describe("planScrub", () => {
       change: { verifiedAtMs: [9000, 99_000, 9500] },
       step: { kind: "verify", bucket: 1 },
     },
-    { what: "nothing on an empty disk", change: { usedBytes: 0 }, step: { kind: "wait", delayMs: 50 } },
+    { what: "nothing on an empty disk", change: { usedBytes: 0 }, step: { kind: "wait", delayMs: Infinity } },
     { what: "nothing while others work", change: { foregroundCount: 2 }, step: { kind: "wait", delayMs: 50 } },
     {
       what: "nothing that was just verified",
       change: { verifiedAtMs: [9001, 9001, 9001] },
-      step: { kind: "wait", delayMs: 50 },
+      step: { kind: "wait", delayMs: 1 },
     },
   ])("takes $what", ({ change, step }) => expect(planScrub(view(change), policy)).toEqual(step));
 

@@ -32,7 +32,7 @@ export interface ScrubPolicy {
   readonly bytesPerSecondMin: number;
   /** Scrubbing pauses while there are this many client requests. */
   readonly foregroundCountMax: number;
-  /** Pause before checking again whether there is work. */
+  /** The least pause before checking again whether there is work. */
   readonly idleMs: number;
   /** Minimum time between two verifications of a bucket. */
   readonly againAfterMs: number;
@@ -41,13 +41,13 @@ export interface ScrubPolicy {
 }
 
 export type ScrubStep =
-  | { readonly kind: "wait"; readonly delayMs: number }
-  | { readonly kind: "verify"; readonly bucket: number };
+  /** `delayMs`: Infinity = until there is a replica. */
+  { readonly kind: "wait"; readonly delayMs: number } | { readonly kind: "verify"; readonly bucket: number };
 
 /** Picks the bucket with the oldest verification. Waits if that is recent enough or if clients need the disk. */
 export function planScrub(view: ScrubView, policy: ScrubPolicy): ScrubStep {
-  const wait = { kind: "wait", delayMs: policy.idleMs } as const;
-  if (view.foregroundCount >= policy.foregroundCountMax || view.usedBytes === 0) return wait;
+  if (view.usedBytes === 0) return { kind: "wait", delayMs: Infinity };
+  if (view.foregroundCount >= policy.foregroundCountMax) return { kind: "wait", delayMs: policy.idleMs };
   let oldest = 0;
   let oldestAtMs = Number.POSITIVE_INFINITY;
   for (let bucket = 0; bucket < view.verifiedAtMs.length; bucket++) {
@@ -59,8 +59,9 @@ export function planScrub(view: ScrubView, policy: ScrubPolicy): ScrubStep {
     oldestAtMs = atMs;
     if (atMs === 0) break;
   }
-  const isDue = view.nowMs - oldestAtMs >= policy.againAfterMs || oldestAtMs < (view.requestedAtMs ?? 0);
-  return isDue ? { kind: "verify", bucket: oldest } : wait;
+  const delayMs = oldestAtMs + policy.againAfterMs - view.nowMs;
+  const isDue = delayMs <= 0 || oldestAtMs < (view.requestedAtMs ?? 0);
+  return isDue ? { kind: "verify", bucket: oldest } : { kind: "wait", delayMs };
 }
 
 /** How far the regular pass and a requested one are. An empty node has nothing left to verify. */

@@ -11,6 +11,7 @@ const rememberedMin = 16_384;
 export class RecentWrites implements InventoryListener {
   readonly #clock: Clock;
   readonly #next: InventoryListener;
+  #onAdded: (() => void) | undefined;
   #newer = new Map<number, number>();
   #older = new Map<number, number>();
 
@@ -24,10 +25,16 @@ export class RecentWrites implements InventoryListener {
     return this.#newer.get(chunkId) ?? this.#older.get(chunkId) ?? 0;
   }
 
+  /** Sets the one function that is called after a replica was added. */
+  onAdded(listener: () => void): void {
+    this.#onAdded = listener;
+  }
+
   added(chunk: HeldChunk): void {
     if (this.#newer.size === rememberedMin) [this.#older, this.#newer] = [this.#newer, new Map<number, number>()];
     this.#newer.set(chunk.chunkId, this.#clock.wallMs());
     this.#next.added(chunk);
+    this.#onAdded?.();
   }
 
   trimmed(chunk: HeldChunk): void {

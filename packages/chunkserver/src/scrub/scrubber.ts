@@ -1,6 +1,6 @@
 import { isHoldfastError, parseObject } from "@holdfast/base";
 import type { Counter, Logger, Metrics } from "@holdfast/observability";
-import type { Clock, Timers } from "@holdfast/runtime";
+import { OnDemandWork, untilWoken, type Clock, type Timers } from "@holdfast/runtime";
 import type { DataDirectories } from "../identity/data-directories.ts";
 import { bucketCount } from "../store/chunk-index.ts";
 import type { ChunkStore, HeldChunk } from "../store/chunk-store.ts";
@@ -28,13 +28,15 @@ export class Scrubber {
   readonly #verifiedBytes: Counter;
   readonly #stopping = new AbortController();
   #verifiedAtMs: number[] = Array.from({ length: bucketCount }, () => 0);
-  #running: Promise<void> | undefined;
+  readonly #work: OnDemandWork;
+  #isLoaded = false;
   #isUnsaved = false;
   #savedAtMs = 0;
   #requestedAtMs = 0;
 
   constructor(options: ScrubberOptions) {
     this.#options = options;
+    this.#work = new OnDemandWork({ ...options, intervalMs: options.policy.idleMs }, () => this.#run());
     this.#verifiedBytes = options.metrics.counter({
       name: "holdfast_chunkserver_scrubbed_bytes_total",
       help: "Bytes of chunks re-read by the scrub.",
@@ -49,6 +51,12 @@ export class Scrubber {
   requestPass(): void {
     const { requestedAtMs, requestedPerMille } = this.progress();
     if (requestedAtMs === 0 || requestedPerMille === 1000) this.#requestedAtMs = this.#options.clock.wallMs();
+    this.wake();
+  }
+
+  /** Call it when a replica was added, because the scrub of an empty node sleeps. */
+  wake(): void {
+    this.#work.wake();
   }
 
   #view(): ScrubView {
@@ -71,12 +79,12 @@ export class Scrubber {
   }
 
   start(): void {
-    this.#running = this.#run();
+    this.#work.start();
   }
 
   async stop(): Promise<void> {
     this.#stopping.abort();
-    await this.#running;
+    await this.#work.stop();
     if (!this.#isUnsaved) return;
     try {
       await this.#saveIfThereIsSpace();
@@ -86,21 +94,26 @@ export class Scrubber {
     }
   }
 
-  async #run(): Promise<void> {
-    const { policy, logger } = this.#options;
+  /** Verifies the buckets that are due. Returns when there is more to do, in ms. */
+  async #run(): Promise<number> {
+    const { policy, clock, logger } = this.#options;
     try {
-      await this.#load();
+      if (!this.#isLoaded) await this.#load();
+      this.#isLoaded = true;
       while (!this.#stopping.signal.aborted) {
         const step = planScrub(this.#view(), policy);
-        if (step.kind === "wait") await this.#options.timers.sleep(step.delayMs, this.#stopping.signal);
-        else await this.#verifyBucket(step.bucket);
+        if (step.kind === "verify") await this.#verifyBucket(step.bucket);
         if (this.#isSaveDue()) await this.#saveIfThereIsSpace();
+        const saveInMs = this.#isUnsaved ? this.#savedAtMs + policy.saveIntervalMs - clock.monotonicMs() : untilWoken;
+        if (step.kind === "wait") return Math.min(step.delayMs, saveInMs);
       }
     } catch (error) {
-      if (isHoldfastError(error, "cancelled")) return;
+      if (isHoldfastError(error, "cancelled")) return untilWoken;
       // The node keeps serving. An administrator has to find out why the disk failed.
       logger.error("chunkserver.scrub_stopped", { reason: String(error) });
+      void this.#work.stop();
     }
+    return untilWoken;
   }
 
   async #verifyBucket(bucket: number): Promise<void> {

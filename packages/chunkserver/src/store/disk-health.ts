@@ -1,6 +1,6 @@
 import { fitsInReserve, HoldfastError, isHoldfastError } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
-import type { Disk, DiskSpace, Timer, Timers } from "@holdfast/runtime";
+import { alignedInterval, type Clock, type Disk, type DiskSpace, type Timer, type Timers } from "@holdfast/runtime";
 import type { DiskState, NewChunk } from "./chunk-store.ts";
 import type { ChunkTrash } from "./chunk-trash.ts";
 import { isLowOnSpace, reserveBytesOf, trashExcessBytes } from "./disk-room.ts";
@@ -20,6 +20,7 @@ const othersOnDiskMax = 8;
 export interface DiskHealthOptions {
   readonly disk: Disk;
   readonly timers: Timers;
+  readonly clock: Clock;
   readonly logger: Logger;
   readonly dataDirectory: string;
   /** Configured limit for chunk files; undefined = no limit but the file system's. */
@@ -57,7 +58,7 @@ export class DiskHealth {
   /** Reads the free space now and then at every interval. Errors: those of `Disk.space`. */
   async start(): Promise<void> {
     await this.#look();
-    this.#timer = this.#options.timers.every(this.#options.spaceCheckIntervalMs, () => void this.#checkQuietly());
+    this.#timer = alignedInterval(this.#options, this.#options.spaceCheckIntervalMs, () => void this.#checkQuietly());
   }
 
   stop(): void {

@@ -76,6 +76,7 @@ export class FileChunkStore implements ChunkStore {
     this.#health = new DiskHealth({
       disk,
       timers,
+      clock,
       logger,
       dataDirectory,
       capacityBytesMax,
