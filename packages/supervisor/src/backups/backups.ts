@@ -36,6 +36,8 @@ export class Backups {
   /** The check of the newest backup at the start, or the making of a new one. */
   #working: Promise<void> | undefined;
   #failure = "";
+  /** The time of the newest backup when the folder was last read. */
+  #newestSeenMs = 0;
 
   constructor(options: BackupsOptions) {
     this.#options = options;
@@ -43,6 +45,11 @@ export class Backups {
     this.#keyFile = path.join(options.dataPath, "backup.key");
     this.#isKeyNew = options.isKeyNew;
     this.#working = this.#checkNewest().finally(() => (this.#working = undefined));
+  }
+
+  /** Why the last attempt failed; otherwise empty. */
+  get failure(): string {
+    return this.#failure;
   }
 
   /** Its part of `MachineCondition`. */
@@ -68,7 +75,8 @@ export class Backups {
     if (intervalMs === 0 || this.newRecipient !== "" || this.#working !== undefined) return;
     if (mayMakeKey && (recipient === "" || this.#isKeyNew)) return this.#makeKey();
     if (performance.now() - this.#triedAtMs < Math.min(pauseMs, intervalMs)) return;
-    if (!this.#isNewestUseless && Date.now() - (await this.#newestMs()) < intervalMs) return;
+    const isRecent = (atMs: number): boolean => atMs <= Date.now() && Date.now() - atMs < intervalMs;
+    if (!this.#isNewestUseless && (isRecent(this.#newestSeenMs) || isRecent(await this.#newestMs()))) return;
     this.#working = this.#fetch(signal).finally(() => (this.#working = undefined));
   }
 
@@ -130,7 +138,8 @@ export class Backups {
   }
 
   async #newestMs(): Promise<number> {
-    return Math.max(0, ...(await this.#timesMs()));
+    this.#newestSeenMs = Math.max(0, ...(await this.#timesMs()));
+    return this.#newestSeenMs;
   }
 
   /** Backups from the future were made while the clock was wrong; they must not keep new ones from being made. */

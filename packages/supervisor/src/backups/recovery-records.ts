@@ -63,6 +63,11 @@ export class RecoveryRecordStore {
     this.#updating ??= this.#tryUpdate(signal, false).finally(() => (this.#updating = undefined));
   }
 
+  /** By the leader's last answer; undefined before the first. It changes with every recovery and restore. */
+  get idFloor(): number | undefined {
+    return this.#latest.index === 0n ? undefined : this.#latest.idFloor;
+  }
+
   /**
    * The newest version that this machine's recovery records from before a recovery know of; 0 if it has none. Undefined until the
    * leader has answered, or if the folder can't be read.

@@ -10,6 +10,7 @@ import { probeCertificateEndMs } from "../probe-gateway.ts";
 import { gatewayFeatures, type ClusterSettings } from "../settings.ts";
 import type { Supervised } from "../supervised-process.ts";
 import type { MachineReport } from "../leader-link.ts";
+import type { WatchedFiles } from "../watched-files.ts";
 import type { Roles } from "./roles.ts";
 
 const keyFilesCheckMs = 10_000;
@@ -33,6 +34,7 @@ export function describeMachine(
   settings: ClusterSettings,
   deps: {
     readonly dataPath: string;
+    readonly files: WatchedFiles;
     readonly roles: Roles;
     readonly nodes: LocalNodes;
     readonly processes: () => readonly Supervised[];
@@ -40,7 +42,7 @@ export function describeMachine(
     readonly records: RecoveryRecordStore;
   },
 ): () => Promise<MachineReport> {
-  const { dataPath, roles, nodes, processes, backups, records } = deps;
+  const { dataPath, files, roles, nodes, processes, backups, records } = deps;
   // Read once: after `git pull` the old version still runs.
   const version = readVersion();
   const urls = gatewayUrls(settings);
@@ -57,8 +59,11 @@ export function describeMachine(
     if (performance.now() - keyFiles.checkedAtMs > keyFilesCheckMs)
       keyFiles = { open: await findOpenKeyFiles(dataPath), checkedAtMs: performance.now() };
     const { blocks, bfree, bavail, bsize } = await statfs(dataPath, { bigint: true });
-    const joined = await Promise.all(nodes.list().map(({ name }) => readJoinedNode(dataPath, name)));
-    const earlierVersionId = await records.earlierVersionId();
+    const names = nodes.list().map(({ name }) => name);
+    const joined = await files.remember("nodes", names, () =>
+      Promise.all(names.map((name) => readJoinedNode(dataPath, name))),
+    );
+    const earlierVersionId = await files.remember("records", [records.idFloor], () => records.earlierVersionId());
     const failing = processes()
       .map(({ plan, refusal, deaths }) => ({ name: plan.name, reason: refusal || deaths.trouble }))
       .filter(({ reason }) => reason !== "");
@@ -67,7 +72,7 @@ export function describeMachine(
       gatewayUrl: gateway === undefined ? "" : (URL.parse(urls.shown)?.href.replace(/\/$/, "") ?? ""),
       replicationGoal: roles.state.isFirst && settings.chunkservers === 1 ? settings.replication : 0,
       condition: {
-        ...(await backups.condition()),
+        ...(await files.remember("backups", backups.failure, () => backups.condition())),
         version,
         featureLevel: newestFeatureLevel,
         diskUsedBytes: (blocks - bfree) * bsize,

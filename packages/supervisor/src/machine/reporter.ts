@@ -4,12 +4,14 @@ import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { isHoldfastError } from "@holdfast/base";
 import type { ReportResponse } from "@holdfast/proto/machines/v1/machines";
+import { untilNextMultipleMs } from "@holdfast/runtime";
 import { spareCopies } from "@holdfast/runtime/node";
 import type { Backups } from "../backups/backups.ts";
 import type { RecoveryRecordStore } from "../backups/recovery-records.ts";
 import type { Crashes } from "../crashes.ts";
 import type { LeaderLink, MachineReport } from "../leader-link.ts";
 import { repairKeys } from "../protected-files.ts";
+import type { WatchedFiles } from "../watched-files.ts";
 import type { PendingMoves } from "./machine-file.ts";
 import type { Roles } from "./roles.ts";
 
@@ -18,6 +20,8 @@ const keyCheckIntervalMs = 60_000;
 
 export interface ReporterOptions {
   readonly dataPath: string;
+  /** Of the data folder. */
+  readonly files: WatchedFiles;
   readonly link: LeaderLink;
   readonly roles: Roles;
   readonly moves: PendingMoves;
@@ -70,7 +74,7 @@ export class Reporter {
       } catch (error) {
         if (!signal.aborted) this.#tell(this.#explain(error));
       }
-      await delay(intervalMs, undefined, { signal }).catch(() => undefined);
+      await delay(untilNextMultipleMs(performance.now(), intervalMs), undefined, { signal }).catch(() => undefined);
     }
   }
 
@@ -82,15 +86,17 @@ export class Reporter {
   }
 
   async #exchange(signal: AbortSignal): Promise<void> {
-    const { dataPath, link, roles, backups, tokenSecret, describe } = this.#options;
+    const { dataPath, files, link, roles, backups, tokenSecret, describe } = this.#options;
     const { state, shape } = roles;
+    const readCredential = async (): Promise<string> =>
+      shape.joinSecretFile === "" ? tokenSecret : (await readFile(shape.joinSecretFile, "utf8")).trim();
     const unreported = this.#options.crashes.unreported(performance.now());
     const report = {
       ...(await describe()),
       crashes: unreported.crashes,
       name: state.name,
       host: state.host,
-      credential: shape.joinSecretFile === "" ? tokenSecret : (await readFile(shape.joinSecretFile, "utf8")).trim(),
+      credential: await files.remember("credential", shape.joinSecretFile, readCredential),
       masters: shape.masters.filter(({ id }) => state.masterIds.includes(id)),
       ...(this.#options.wantsGateway && !this.isSettled ? { wantsGateway: true } : {}),
       backupRecipient: backups.newRecipient,
@@ -103,10 +109,9 @@ export class Reporter {
       if (missingKeys(dataPath, answer).length > 0) return;
     }
     const { name, masterIds, hasGateway, masters, gatewayUrls, isRemoved } = answer;
-    await roles.apply(
-      { ...state, name, masterIds, hasGateway },
-      { masters: isRemoved ? shape.masters : this.#options.moves.applyTo(masters), gateways: gatewayUrls },
-    );
+    const wanted = { ...state, name, masterIds, hasGateway };
+    const known = { masters: isRemoved ? shape.masters : this.#options.moves.applyTo(masters), gateways: gatewayUrls };
+    await files.remember("roles", [wanted, known], () => roles.apply(wanted, known));
     if (isRemoved) return this.removed.resolve();
     if (masterIds.some((id) => !state.masterIds.includes(id)))
       this.#options.report(`${name} runs a master from now on.`);

@@ -18,6 +18,7 @@ import { protectFiles, requireSoundKeys } from "../protected-files.ts";
 import { saveSecretFile, newSecret } from "../secret-file.ts";
 import { gatewayFlags, type ClusterSettings } from "../settings.ts";
 import type { Supervised } from "../supervised-process.ts";
+import { WatchedFiles } from "../watched-files.ts";
 import { describeMachine } from "./condition.ts";
 import { tokenOf } from "./join.ts";
 import { openLeaderLink } from "../leader-link.ts";
@@ -132,7 +133,7 @@ function crashesAtStart({ hasCrashed }: DataDirectory, { environment }: ClusterO
 
 async function followLeader(
   settings: ClusterSettings,
-  deps: Omit<Parameters<typeof describeMachine>[1], "backups" | "records"> &
+  deps: Omit<Parameters<typeof describeMachine>[1], "backups" | "records" | "files"> &
     Pick<ReporterOptions, "crashes" | "report">,
   moves: PendingMoves,
   cleanup: AsyncDisposableStack,
@@ -154,9 +155,12 @@ async function followLeader(
     report,
   });
   const records = new RecoveryRecordStore(dataPath, link, report);
-  const describe = describeMachine(settings, { ...deps, backups, records });
+  const folderNames = (): string[] => ["", "backups", ...deps.nodes.list().map(({ name }) => name)];
+  const files = cleanup.use(new WatchedFiles(() => folderNames().map((name) => path.join(dataPath, name))));
+  const describe = describeMachine(settings, { ...deps, files, backups, records });
   const reporter = new Reporter({
     dataPath,
+    files,
     link,
     roles,
     moves,
