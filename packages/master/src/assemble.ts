@@ -11,7 +11,7 @@ import { StateAuditor } from "./audit/state-auditor.ts";
 import { TableUpkeep } from "./audit/table-upkeep.ts";
 import { ClockComparison } from "./clocks/clock-comparison.ts";
 import { ClusterClock } from "./clocks/cluster-clock.ts";
-import { ControllerRunner } from "./controllers/controller.ts";
+import { ControllerRunner, type Controller } from "./controllers/controller.ts";
 import { createControllers } from "./controllers/create-controllers.ts";
 import { FleetProgress } from "./controllers/fleet-progress.ts";
 import { presetInForce, type PresetInForce } from "./controllers/preset-in-force.ts";
@@ -74,11 +74,6 @@ export function assemble(core: Core): MasterDeps {
     sendCommand,
   });
   const search = new ReplicaSearch({ ...ports, ...common, store, copySets });
-  const runner = new ControllerRunner({ controllers: [...controllers, search], timers, clock, logger });
-  stateMachine.onWritten(() => runner.wakeAll());
-  clusterClock.onJump(() => runner.wakeAll());
-  observer.onChange(() => runner.wakeObservers());
-  progress.onChange(() => runner.wakeObservers());
   const { history, service: historyService } = recordHistory(core, { ...common, ...views, progress, guard });
   const freedSpace = new FreedSpace(ports.clock);
   stateMachine.onApplied(({ events }) => freedSpace.note(events));
@@ -99,7 +94,7 @@ export function assemble(core: Core): MasterDeps {
   ];
   return {
     services,
-    controllers: runner,
+    controllers: createRunner(core, { ...common, progress }, [...controllers, search]),
     fleet,
     feed,
     observer,
@@ -155,6 +150,20 @@ function createCommon({ config, ports, store, packs, stateMachine, raft }: Core)
         writeCopiesMin,
       }),
   };
+}
+
+/** Connects the controllers to all that wakes them, but for changes of Raft's members. */
+function createRunner(
+  { ports, stateMachine }: Core,
+  { clusterClock, observer, progress }: Common & { readonly progress: RepairProgress },
+  controllers: readonly Controller[],
+): ControllerRunner {
+  const runner = new ControllerRunner({ ...ports, controllers });
+  stateMachine.onWritten(() => runner.wakeAll());
+  clusterClock.onJump(() => runner.wakeAll());
+  observer.onChange(() => runner.wakeObservers());
+  progress.onChange(() => runner.wakeObservers());
+  return runner;
 }
 
 function checkTables({ config, ports, tables, hashes, stateMachine, raft }: Core, guard: DiskGuard) {
