@@ -12,6 +12,7 @@ const ownNames = new Set([
   "lock",
   "chunks",
   "tmp",
+  "prepared",
   "trash",
   "quarantine",
   "labels",

@@ -4,12 +4,14 @@ import type { ChunkKey } from "./chunk-store.ts";
 export class ChunkPaths {
   readonly chunks: string;
   readonly temporary: string;
+  readonly prepared: string;
   readonly trash: string;
   readonly quarantine: string;
 
   constructor(dataDirectory: string) {
     this.chunks = `${dataDirectory}/chunks`;
     this.temporary = `${dataDirectory}/tmp`;
+    this.prepared = `${dataDirectory}/prepared`;
     this.trash = `${dataDirectory}/trash`;
     this.quarantine = `${dataDirectory}/quarantine`;
   }

@@ -83,7 +83,7 @@ describe("replicas in the trash", () => {
 
 describe("two nodes on one disk", () => {
   it("leave 5 % of it free, whichever node writes", async () => {
-    const world = createSimWorld("shared");
+    const world = createSimWorld("shared 2");
     const one = await openStoreInWorld(world, {}, { capacityBytes: 40 * mebibyte });
     const other = await openStoreInWorld(world, {}, { dataDirectory: "/other" });
     const fill = async (store: typeof one.store, firstId: number): Promise<void> => {

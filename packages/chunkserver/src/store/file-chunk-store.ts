@@ -1,13 +1,12 @@
 import { Semaphore } from "@holdfast/runtime";
 import { crc32OfTable } from "./block-checksums.ts";
-import { equalBytes, HoldfastError, isHoldfastError, toHex } from "@holdfast/base";
+import { HoldfastError, isHoldfastError, toHex } from "@holdfast/base";
 import { ChunkFolders } from "./chunk-folders.ts";
 import { ChunkIndex } from "./chunk-index.ts";
 import { chunkFileName, ChunkPaths, trashName } from "./chunk-paths.ts";
 import { checkNewChunk } from "./chunk-requests.ts";
 import type {
   CheckedInfo,
-  ChunkInfo,
   ChunkKey,
   ChunkRange,
   ChunkStore,
@@ -25,10 +24,12 @@ import { FileChunkWrite } from "./file-chunk-write.ts";
 import { HashOnlyWrite, storedWithOtherBytes } from "./hash-only-write.ts";
 import { KeyedMutex } from "./keyed-mutex.ts";
 import { loadInventory } from "./load-inventory.ts";
+import { PreparedFiles } from "./prepared-files.ts";
+import { Publisher } from "./publisher.ts";
 import { Quarantine } from "./quarantine.ts";
 import { removalUncertain, noSuchReplica, tooBusy } from "./store-errors.ts";
 import { StoredReplicas } from "./stored-replicas.ts";
-import { trimmedMeanwhile, WritingReplicas } from "./writing-replicas.ts";
+import { WritingReplicas } from "./writing-replicas.ts";
 
 /**
  * Stores each chunk in a file of its own (docs/reference/formats/chunk-file.md). Create it with `openFileChunkStore`.
@@ -44,6 +45,8 @@ export class FileChunkStore implements ChunkStore {
   readonly #syncs: Semaphore;
   readonly #syncer: DirectorySyncer;
   readonly #folders: ChunkFolders;
+  readonly #prepared: PreparedFiles;
+  readonly #publisher: Publisher;
   /** File names of replicas that are not in the inventory but may still be on disk. */
   readonly #orphanedFiles = new Set<string>();
   readonly #health: DiskHealth;
@@ -86,15 +89,18 @@ export class FileChunkStore implements ChunkStore {
       ...(options.onFailed === undefined ? {} : { onFailed: options.onFailed }),
     });
     const syncFolder = (folder: string): Promise<void> => this.#syncFolder(folder);
+    const shared = { ...options, paths: this.#paths, index: this.#index, serial: this.#serial, syncFolder };
     this.#quarantine = new Quarantine({ ...options, folder: this.#paths.quarantine });
-    this.#replicas = new StoredReplicas({
-      ...options,
-      quarantine: this.#quarantine,
-      paths: this.#paths,
-      index: this.#index,
-      serial: this.#serial,
-      syncFolder,
-      onOrphaned: (key) => this.#orphanedFiles.add(chunkFileName(key)),
+    const onOrphaned = (key: ChunkKey): void => void this.#orphanedFiles.add(chunkFileName(key));
+    this.#replicas = new StoredReplicas({ ...shared, quarantine: this.#quarantine, onOrphaned });
+    this.#prepared = new PreparedFiles({ ...shared, folders: this.#folders, health: this.#health });
+    this.#publisher = new Publisher({
+      ...shared,
+      folders: this.#folders,
+      prepared: this.#prepared,
+      writing: this.#writing,
+      orphanedFiles: this.#orphanedFiles,
+      info: (key) => this.info(key),
     });
   }
 
@@ -105,6 +111,7 @@ export class FileChunkStore implements ChunkStore {
     for (const folder of [chunks, temporary, trash, quarantine]) await disk.makeDirectory(folder);
     await disk.syncDirectory(dataDirectory);
     for (const name of await disk.list(temporary)) await disk.remove(`${temporary}/${name}`);
+    await this.#prepared.recover();
     await this.#quarantine.start();
     await loadInventory({
       ...this.#options,
@@ -145,7 +152,7 @@ export class FileChunkStore implements ChunkStore {
             buffered: this.#buffered,
             clusterId: clusterId(),
             temporaryPath: `${this.#paths.temporary}/${toHex(random.bytes(12))}`,
-            publish: (info, temporaryPath) => this.#publish(info, temporaryPath),
+            publisher: this.#publisher,
             ended,
           });
     this.#writes.add(write);
@@ -205,7 +212,10 @@ export class FileChunkStore implements ChunkStore {
       this.#writing.noteTrimmed(chunkFileName(key));
       await this.removeDamaged(key);
       const lengthBytes = this.#index.lengthOf(key);
-      if (lengthBytes === undefined && !this.mayReturn(key)) return listener.trimmed({ ...key, lengthBytes: 0 });
+      if (lengthBytes === undefined && !this.mayReturn(key)) {
+        await this.#prepared.forget(key);
+        return listener.trimmed({ ...key, lengthBytes: 0 });
+      }
       await this.#moveToTrash(key, term);
       await this.#finishRemoval(key);
       this.#health.noteTrashed();
@@ -260,6 +270,7 @@ export class FileChunkStore implements ChunkStore {
   async #finishRemoval(key: ChunkKey): Promise<void> {
     if (this.#health.state === "failed") throw removalUncertain(key);
     await Promise.all([this.#syncFolder(this.#paths.folder(key.chunkId)), this.#syncFolder(this.#paths.trash)]);
+    await this.#prepared.forget(key);
     this.#orphanedFiles.delete(chunkFileName(key));
   }
 
@@ -271,7 +282,7 @@ export class FileChunkStore implements ChunkStore {
     return this.#trash.restore(key, async (path, chunk) => {
       if (!(await this.#replicas.isIntact(path, chunk))) return false;
       await this.#folders.ensure(key.chunkId);
-      return this.#serial.run(chunkFileName(key), () => this.#moveToFinalName(chunk, path));
+      return this.#publisher.move(chunk, path);
     });
   }
 
@@ -331,44 +342,7 @@ export class FileChunkStore implements ChunkStore {
     await Promise.all([...this.#writes].map((write) => write.abort()));
     // Wait for writes that are committing.
     if (this.#writes.size > 0) await new Promise<void>((resolve) => (this.#onIdle = resolve));
-  }
-
-  async #publish(info: ChunkInfo, temporaryPath: string): Promise<void> {
-    await this.#folders.ensure(info.chunkId);
-    for (;;) {
-      const stored = await this.#undamagedInfo(info);
-      if (stored !== undefined) {
-        await this.#options.disk.remove(temporaryPath);
-        if (!equalBytes(stored.sha256, info.sha256)) throw storedWithOtherBytes(info);
-        return;
-      }
-      if (await this.#serial.run(chunkFileName(info), () => this.#moveToFinalName(info, temporaryPath))) return;
-    }
-  }
-
-  /** Moves the finished file to its final name. Returns false if another write of the same replica was faster. */
-  async #moveToFinalName(info: HeldChunk, temporaryPath: string): Promise<boolean> {
-    if (this.has(info)) return false;
-    if (this.#writing.isTrimmed(chunkFileName(info))) throw trimmedMeanwhile(info);
-    // If the sync fails, the file may exist although the replica is not in the inventory.
-    this.#orphanedFiles.add(chunkFileName(info));
-    await this.#options.disk.rename(temporaryPath, this.#paths.file(info));
-    await this.#syncFolder(this.#paths.folder(info.chunkId));
-    this.#orphanedFiles.delete(chunkFileName(info));
-    const { chunkId, generation, lengthBytes } = info;
-    this.#index.add({ chunkId, generation, lengthBytes });
-    this.#options.listener.added({ chunkId, generation, lengthBytes });
-    return true;
-  }
-
-  /** As `info`, but returns undefined for a damaged replica, which is then in quarantine. */
-  async #undamagedInfo(key: ChunkKey): Promise<CheckedInfo | undefined> {
-    try {
-      return await this.info(key);
-    } catch (error) {
-      if (isHoldfastError(error, "dataLoss")) return undefined;
-      throw error;
-    }
+    await this.#prepared.stop();
   }
 
   async #syncFolder(folder: string): Promise<void> {

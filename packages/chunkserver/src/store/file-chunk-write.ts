@@ -29,8 +29,12 @@ export interface ChunkWriteHost {
   readonly buffered: { bytes: number; readonly bytesMax: number };
   readonly clusterId: string;
   readonly temporaryPath: string;
-  /** Moves the synced file to its final name; settles when the name is durable. */
-  publish(info: ChunkInfo, temporaryPath: string): Promise<void>;
+  readonly publisher: {
+    /** Moves the synced file to its final name; settles when the name is durable. */
+    publish(info: ChunkInfo, temporaryPath: string): Promise<void>;
+    /** Stores the replica in a prepared file, which `fill` writes. Returns false if that is not possible. */
+    publishPrepared(info: ChunkInfo, fill: (path: string) => Promise<void>): Promise<boolean>;
+  };
   /** Called once, when the write has succeeded, failed or was aborted. */
   ended(): void;
 }
@@ -111,18 +115,25 @@ export class FileChunkWrite implements ChunkWrite {
 
   /** A small chunk has not reached the disk yet, and is written in one step. */
   async #createFile(info: ChunkInfo): Promise<void> {
-    const { disk, health, syncs, temporaryPath } = this.#host;
+    const { disk, publisher, temporaryPath } = this.#host;
     const bytes = concatBytes(this.#queued);
     assert(bytes.length === chunkFileSizeBytes(this.#chunk.lengthBytes), "the whole file is written at once");
+    const fill = (path: string) => this.#writeDurably(bytes.length, () => disk.overwriteDurably(path, bytes));
+    if (await publisher.publishPrepared(info, fill)) return this.#dropQueued();
     this.#isFileBegun = true;
+    await this.#writeDurably(bytes.length, () => disk.createDurably(temporaryPath, bytes));
+    this.#dropQueued();
+    await publisher.publish(info, temporaryPath);
+  }
+
+  async #writeDurably(lengthBytes: number, write: () => Promise<void>): Promise<void> {
+    const { health, syncs } = this.#host;
     try {
       health.assertWorking();
-      await syncs.run(() => health.runWrite(this.#chunk, bytes.length, () => disk.createDurably(temporaryPath, bytes)));
+      await syncs.run(() => health.runWrite(this.#chunk, lengthBytes, write));
     } catch (error) {
       throw health.noteFailure(error, "write");
     }
-    this.#dropQueued();
-    await this.#host.publish(info, temporaryPath);
   }
 
   async #finishFile(info: ChunkInfo): Promise<void> {
@@ -133,7 +144,7 @@ export class FileChunkWrite implements ChunkWrite {
       "the whole file was written before its sync",
     );
     const file = await this.#sync();
-    await Promise.all([this.#host.publish(info, this.#host.temporaryPath), file.close()]);
+    await Promise.all([this.#host.publisher.publish(info, this.#host.temporaryPath), file.close()]);
   }
 
   async #removeTemporary(): Promise<void> {

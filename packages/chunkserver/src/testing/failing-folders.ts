@@ -24,6 +24,8 @@ export class FailingFolders {
     return {
       open: (path, mode) => checked(path, async () => this.#file(path, await disk.open(path, mode), checked)),
       createDurably: (path, bytes) => checked(path, () => disk.createDurably(path, bytes), true),
+      overwriteDurably: (path, bytes) => checked(path, () => disk.overwriteDurably(path, bytes), true),
+      link: (source, target) => checked(source, () => disk.link(source, target)),
       readFile: (path) => checked(path, () => disk.readFile(path)),
       rename: (source, target) => checked(source, () => disk.rename(source, target)),
       remove: (path) => checked(path, () => disk.remove(path)),

@@ -28,7 +28,12 @@ export interface StoreInWorld {
 }
 
 /** Opens a store on a simulated machine. Also reopens it after a crash. */
-export async function openStoreInWorld(
+export function openStoreInWorld(...parameters: Parameters<typeof startStoreInWorld>): Promise<StoreInWorld> {
+  return parameters[0].settle(startStoreInWorld(...parameters), 60_000);
+}
+
+/** The same, but the caller runs the world. */
+export async function startStoreInWorld(
   world: SimWorld,
   limits: Partial<ChunkStoreLimits> = {},
   diskOptions?: SimDiskOptions & {
@@ -40,7 +45,7 @@ export async function openStoreInWorld(
   const machine = world.machine("node", diskOptions);
   const process = machine.startProcess();
   const inventory = new RecordingInventory();
-  const opened = openFileChunkStore({
+  const store = await openFileChunkStore({
     disk: diskOptions?.wrap?.(process.disk) ?? process.disk,
     clock: process.clock,
     timers: process.timers,
@@ -52,7 +57,7 @@ export async function openStoreInWorld(
     leaderTrashRetentionMs: () => diskOptions?.leaderTrashRetentionMs?.(),
     limits: { ...testLimits, ...limits },
   });
-  return { world, machine, process, inventory, store: await world.settle(opened, 60_000) };
+  return { world, machine, process, inventory, store };
 }
 
 /** Runs a test with a new store in a new world. */

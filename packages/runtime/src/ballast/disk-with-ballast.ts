@@ -31,6 +31,8 @@ export function diskWithBallast(disk: Disk, ballast: Pick<Ballast, "give">): Dis
     makeDirectory: (path) => withRoom(() => disk.makeDirectory(path)),
     rename: (source, target) => withRoom(() => disk.rename(source, target)),
     createDurably: (path, bytes) => disk.createDurably(path, bytes),
+    overwriteDurably: (path, bytes) => disk.overwriteDurably(path, bytes),
+    link: (source, target) => withRoom(() => disk.link(source, target)),
     readFile: (path) => disk.readFile(path),
     remove: (path) => disk.remove(path),
     list: (path) => disk.list(path),

@@ -112,6 +112,22 @@ export function diskContract(name: string, start: () => Promise<DiskHarness>): v
       expect(text(await disk.readFile(at("a")))).toBe("hello");
     });
 
+    test("only a file that exists is overwritten", async () => {
+      expect(await kindOf(disk.overwriteDurably(at("a"), bytes("hello")))).toBe("notFound");
+      await disk.createDurably(at("a"), bytes(""));
+      await disk.overwriteDurably(at("a"), bytes("hello"));
+      expect(text(await disk.readFile(at("a")))).toBe("hello");
+    });
+
+    test("a link is a second name that outlives the first, and replaces nothing", async () => {
+      await disk.createDurably(at("a"), bytes("hello"));
+      await disk.link(at("a"), at("b"));
+      expect(await kindOf(disk.link(at("a"), at("b")))).toBe("precondition");
+      await disk.remove(at("a"));
+      expect(await kindOf(disk.link(at("a"), at("c")))).toBe("notFound");
+      expect(text(await disk.readFile(at("b")))).toBe("hello");
+    });
+
     test("a gap reads as zeros; truncate cuts and extends", async () => {
       const file = await disk.open(at("a"), "create");
       await file.write(bytes("ab"), 3);

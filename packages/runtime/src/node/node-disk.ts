@@ -1,5 +1,5 @@
 import { closeSync, fsync, open } from "node:fs";
-import { mkdir, readdir, readFile, rename, stat, statfs, unlink } from "node:fs/promises";
+import { link, mkdir, readdir, readFile, rename, stat, statfs, unlink } from "node:fs/promises";
 import { dirname } from "node:path";
 import { promisify } from "node:util";
 import { ignoringKinds, plainBytes } from "@holdfast/base";
@@ -7,7 +7,7 @@ import type { Disk } from "../ports/disk.ts";
 import { lockNodeDirectory } from "./directory-lock.ts";
 import { diskCall } from "./disk-errors.ts";
 import { findFileSystemId } from "./file-system-id.ts";
-import { createFileDurably, openNodeFile } from "./node-file.ts";
+import { createFileDurably, openNodeFile, overwriteFileDurably } from "./node-file.ts";
 
 const openDescriptor = promisify(open);
 const syncDescriptor = promisify(fsync);
@@ -18,8 +18,10 @@ export function createNodeDisk(): Disk {
   return {
     open: openNodeFile,
     createDurably: createFileDurably,
+    overwriteDurably: overwriteFileDurably,
     readFile: (path) => diskCall(`read ${path}`, async () => plainBytes(await readFile(path))),
     rename: (source, target) => diskCall(`rename ${source} to ${target}`, () => rename(source, target)),
+    link: (source, target) => diskCall(`link ${source} to ${target}`, () => link(source, target)),
     remove: (path) => diskCall(`remove ${path}`, () => unlink(path)),
     makeDirectory,
     list: async (path) => {

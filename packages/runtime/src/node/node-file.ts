@@ -19,12 +19,20 @@ export async function openNodeFile(path: string, mode: Parameters<Disk["open"]>[
   return new NodeFile(path, handle, mode === "createUncached" ? new DirectWriter(handle) : undefined);
 }
 
-/** See `Disk.createDurably`. Without `flush`, Node opens, writes and closes in one job of its thread pool. */
+/** See `Disk.createDurably`. */
 export function createFileDurably(path: string, bytes: Uint8Array): Promise<void> {
-  const flag = constants.O_WRONLY | constants.O_CREAT | constants.O_EXCL | constants.O_DSYNC;
-  return diskCall(`create ${path}`, () =>
-    writeFile(path, bytes, isWriteSyncKnown ? { flag } : { flag: "wx", flush: true }),
-  );
+  const flag = constants.O_WRONLY | constants.O_CREAT | constants.O_EXCL;
+  return diskCall(`create ${path}`, () => writeFileDurably(path, bytes, flag));
+}
+
+/** See `Disk.overwriteDurably`. */
+export function overwriteFileDurably(path: string, bytes: Uint8Array): Promise<void> {
+  return diskCall(`write ${path}`, () => writeFileDurably(path, bytes, constants.O_WRONLY));
+}
+
+/** Without `flush`, Node opens, writes and closes in one job of its thread pool. */
+function writeFileDurably(path: string, bytes: Uint8Array, flag: number): Promise<void> {
+  return writeFile(path, bytes, isWriteSyncKnown ? { flag: flag | constants.O_DSYNC } : { flag, flush: true });
 }
 
 async function openOrCreate(path: string): Promise<FileHandle> {

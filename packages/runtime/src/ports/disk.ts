@@ -17,10 +17,17 @@ export interface Disk {
    * error the file may exist.
    */
   createDurably(path: string, bytes: Uint8Array): Promise<void>;
+  /** The same for a file that exists and is not longer than `bytes`. Errors: `notFound`. */
+  overwriteDurably(path: string, bytes: Uint8Array): Promise<void>;
   /** Reads a whole, small file. */
   readFile(path: string): Promise<Uint8Array>;
   /** Renames a file atomically. An existing target is replaced. */
   rename(source: string, target: string): Promise<void>;
+  /**
+   * Gives a file a second name (a hard link). Errors: `precondition` if the target exists, `diskFailed` also if the file
+   * system has no such links.
+   */
+  link(source: string, target: string): Promise<void>;
   /** Removes a file. Errors: `notFound` if it does not exist. */
   remove(path: string): Promise<void>;
   /** Creates a folder and its parents durably; does nothing if it exists. */

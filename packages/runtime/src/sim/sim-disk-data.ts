@@ -16,7 +16,7 @@ interface NameChange {
  * journaling file systems, a rename never loses the file under both names.
  */
 export class SimDiskData {
-  /** Called before a process renames a file, or removes it (`target` undefined); used by checkers. */
+  /** Called before a process renames or links a file, or removes it (`target` undefined); used by checkers. */
   onMove: ((source: string, target: string | undefined) => void) | undefined;
   #names = new Map<string, Named>([["/", "directory"]]);
   #durableNames = new Map<string, Named>([["/", "directory"]]);
@@ -60,6 +60,14 @@ export class SimDiskData {
       }
     }
     this.#change({ isRename: true, parts });
+  }
+
+  link(source: string, target: string): void {
+    const named = this.file(source);
+    if (this.#names.has(target)) throw new HoldfastError("precondition", `${target} exists already`);
+    this.#mustBeDirectory(parentOf(target));
+    this.onMove?.(source, target);
+    this.#change({ isRename: false, parts: [{ path: target, named }] });
   }
 
   remove(path: string): void {
@@ -114,7 +122,7 @@ export class SimDiskData {
 
   usedBytes(): number {
     let sum = 0;
-    for (const named of this.#names.values()) if (named !== "directory") sum += named.sizeBytes;
+    for (const named of new Set(this.#names.values())) if (named !== "directory") sum += named.sizeBytes;
     return sum;
   }
 

@@ -215,12 +215,17 @@ export function createSimDiskView(disk: SimDisk, user: DiskUser): Disk {
       const file = await run(`open ${path}`, () => new SimFile(disk, user, path, data.create(path)));
       await file.writePartsDurably([bytes], 0);
     },
+    overwriteDurably: async (path, bytes) => {
+      const file = await run(`open ${path}`, () => new SimFile(disk, user, path, data.file(path)));
+      await file.writePartsDurably([bytes], 0);
+    },
     readFile: (path) =>
       run(`read ${path}`, () => {
         const inode = data.file(path);
         return inode.read(0, inode.sizeBytes);
       }),
     rename: (source, target) => run(`rename ${source} ${target}`, () => data.rename(source, target)),
+    link: (source, target) => run(`link ${source} ${target}`, () => data.link(source, target)),
     remove: (path) => run(`remove ${path}`, () => data.remove(path)),
     makeDirectory: (path) => run(`mkdir ${path}`, () => data.makeDirectory(path)),
     list: (path) => run(`list ${path}`, () => data.list(path)),

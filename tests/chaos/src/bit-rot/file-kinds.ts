@@ -123,6 +123,7 @@ export const fileKinds: readonly FileKind[] = [
         String.raw`/holdfast\.ballast$`,
         String.raw`^master-\d+/history(\.new)?$`,
         String.raw`^node-1/labels-before-`,
+        String.raw`^node-\d+/prepared/`,
         String.raw`${tables}(LOCK|LOG|LOG\.old)$`,
         String.raw`${lock}(LOCK|LOG|LOG\.old|\d+\.log)$`,
       ].join("|"),

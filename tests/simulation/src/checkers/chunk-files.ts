@@ -15,6 +15,7 @@ export interface ExpectedReplica {
 type Inode = NonNullable<ReturnType<SimMachine["disk"]["data"]["durableFile"]>>;
 
 const chunksFolder = "/data/chunks/";
+const preparedFolder = "/data/prepared";
 const blockBytes = 64 * 1024;
 const footerBytes = 128;
 
@@ -27,8 +28,13 @@ export class ChunkFiles {
 
   /** Whether the replica would survive a power cut completely. */
   isDurable(machine: SimMachine, replica: ExpectedReplica): boolean {
-    const inode = machine.disk.data.durableFile(pathOf(replica));
-    return inode !== undefined && this.#contentOf(inode, replica.lengthBytes) === replica.sha256;
+    const { data } = machine.disk;
+    const isWhole = (inode: Inode | undefined): boolean =>
+      inode !== undefined && this.#contentOf(inode, replica.lengthBytes) === replica.sha256;
+    if (isWhole(data.durableFile(pathOf(replica)))) return true;
+    if (data.stat(preparedFolder) === undefined) return false;
+    const prepared = data.list(preparedFolder).map((name) => data.durableFile(`${preparedFolder}/${name}`));
+    return prepared.some((inode) => inode !== undefined && hasFooterOf(inode, replica) && isWhole(inode));
   }
 
   /** Whether a file with this replica's name exists, regardless of its content. */
@@ -57,6 +63,12 @@ export function chunkIdOf(path: string): number | undefined {
   if (!path.startsWith(chunksFolder)) return undefined;
   const name = /^([0-9a-f]{16})\.\d+$/.exec(path.slice(path.lastIndexOf("/") + 1));
   return name?.[1] === undefined ? undefined : Number.parseInt(name[1], 16);
+}
+
+function hasFooterOf(inode: Inode, { chunkId, generation }: ExpectedReplica): boolean {
+  if (inode.sizeBytes < footerBytes) return false;
+  const footer = new DataView(inode.read(inode.sizeBytes - footerBytes, footerBytes).buffer);
+  return footer.getBigUint64(16) === BigInt(chunkId) && footer.getUint32(24) === generation;
 }
 
 /** Returns the hash of the data if data, checksum table and footer match. */

@@ -32,7 +32,12 @@ export const defectBank: readonly PlantedDefect[] = [
   {
     name: "ackBeforeNameIsDurable",
     what: "a chunkserver acknowledges a replica whose name is not synced",
-    patches: [inStore("file-chunk-store.ts", "this.#syncFolder(this.#paths.folder(info.chunkId))", "undefined")],
+    patches: [inStore("publisher.ts", "syncFolder(paths.folder(chunk.chunkId))", "undefined")],
+  },
+  {
+    name: "preparedFileNotSynced",
+    what: "a chunkserver acknowledges a replica in a prepared file whose name is not synced",
+    patches: [inStore("prepared-files.ts", "this.#sync(this.#options.paths.prepared)", "undefined")],
   },
   {
     name: "logNotSynced",

@@ -1,0 +1,208 @@
+import { hash } from "node:crypto";
+import { equalBytes, ignoringKinds, isHoldfastError, toHex } from "@holdfast/base";
+import type { Logger } from "@holdfast/observability";
+import type { Disk, Random, Timer, Timers } from "@holdfast/runtime";
+import { chunkLengthFromFileSize, decodeFooter, decodeTail, footerSizeBytes } from "./chunk-file.ts";
+import type { ChunkFolders } from "./chunk-folders.ts";
+import { chunkFileName, type ChunkPaths } from "./chunk-paths.ts";
+import type { ChunkKey } from "./chunk-store.ts";
+import type { DiskHealth } from "./disk-health.ts";
+
+/** The writes of so long share the syncs of their folders. */
+const refillDelayMs = 100;
+const emptyCountMax = 64;
+
+const noBytes = new Uint8Array(0);
+
+export interface PreparedFilesOptions {
+  readonly disk: Disk;
+  readonly timers: Timers;
+  readonly random: Random;
+  readonly logger: Logger;
+  readonly paths: ChunkPaths;
+  readonly folders: ChunkFolders;
+  readonly health: DiskHealth;
+  readonly syncFolder: (folder: string) => Promise<void>;
+}
+
+/**
+ * Empty files in `prepared/` whose names are durable already, so that a small replica needs one sync instead of two in a
+ * row (ADR 55). A filled file gets its final name as a second one, and loses the first when the second is durable. After a
+ * crash in between, its footer says which replica it is.
+ */
+export class PreparedFiles {
+  readonly #options: PreparedFilesOptions;
+  #emptyPaths: string[] = [];
+  /** The replica's file name for each path that was written to, until no power cut can bring that path back. */
+  readonly #taken = new Map<string, string>();
+  /** Files whose write has ended since the last refill, with the folder of their final name. */
+  #filled: { readonly path: string; readonly folder: string }[] = [];
+  /** Writes since the last refill, whether they got a file or not. */
+  #askedCount = 0;
+  #wantedCount = 0;
+  #timer: Timer | undefined;
+  #refilling: Promise<void> | undefined;
+  #isStopped = false;
+
+  constructor(options: PreparedFilesOptions) {
+    this.#options = options;
+  }
+
+  /** Gives the complete replicas in the folder their final names, and empties it. Errors: those of the disk. */
+  async recover(): Promise<void> {
+    const { disk, paths, syncFolder } = this.#options;
+    const names = await disk.list(paths.prepared).catch(ignoringKinds("notFound"));
+    if (names === undefined) return;
+    for (const name of names) {
+      await this.#recoverFile(`${paths.prepared}/${name}`);
+      await this.#remove(`${paths.prepared}/${name}`);
+    }
+    // Also without names: a process that was killed may have removed one without a sync.
+    await syncFolder(paths.prepared);
+  }
+
+  /**
+   * Stores a replica whose folder exists; `fill` writes the whole file durably. Returns false if no file is ready. Errors:
+   * those of `fill` and of the disk; a restart may then find the replica.
+   */
+  async store(key: ChunkKey, fill: (path: string) => Promise<void>): Promise<boolean> {
+    this.#askedCount++;
+    this.#refillLater();
+    const path = this.#emptyPaths.pop();
+    if (path === undefined) return false;
+    this.#taken.set(path, chunkFileName(key));
+    try {
+      await fill(path);
+      await this.#giveFinalName(path, key);
+      return true;
+    } catch (error) {
+      // Somebody has deleted the file.
+      if (isHoldfastError(error, "notFound")) return false;
+      throw error;
+    } finally {
+      this.#filled.push({ path, folder: this.#options.paths.folder(key.chunkId) });
+      this.#refillLater();
+    }
+  }
+
+  /** Makes sure that a trimmed replica can't come back from this folder. Errors: diskFailed, noSpace. */
+  async forget(key: ChunkKey): Promise<void> {
+    const name = chunkFileName(key);
+    const paths = [...this.#taken].filter(([, taken]) => taken === name).map(([path]) => path);
+    if (paths.length === 0) return;
+    for (const path of paths) await this.#remove(path);
+    await this.#syncRemovals(paths);
+  }
+
+  /** Empties the folder. Call it when no write is in progress. Never rejects. */
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    this.#timer?.cancel();
+    await this.#refilling;
+    await this.#quietly(async () => {
+      for (const path of this.#emptyPaths.splice(0)) await this.#remove(path);
+      const removedPaths = await this.#removeFilled();
+      if (removedPaths.length > 0) await this.#syncRemovals(removedPaths);
+    });
+  }
+
+  async #recoverFile(path: string): Promise<void> {
+    const { disk, paths, folders, syncFolder } = this.#options;
+    const bytes = (await disk.readFile(path).catch(ignoringKinds("diskFailed"))) ?? noBytes;
+    const key = completeReplicaIn(bytes);
+    if (key === undefined) return;
+    if ((await disk.stat(paths.file(key))) === undefined) {
+      // Its sync may have failed or never begun, and a second one would prove nothing. So it is written again.
+      await disk.overwriteDurably(path, bytes);
+      await folders.ensure(key.chunkId);
+      await this.#giveFinalName(path, key);
+    }
+    await syncFolder(paths.folder(key.chunkId));
+  }
+
+  async #giveFinalName(path: string, key: ChunkKey): Promise<void> {
+    const { disk, paths, syncFolder } = this.#options;
+    try {
+      await disk.link(path, paths.file(key));
+    } catch {
+      // The file system has no hard links, or a damaged replica still has the name.
+      await disk.rename(path, paths.file(key));
+      await syncFolder(paths.folder(key.chunkId));
+    }
+  }
+
+  #refillLater(): void {
+    if (this.#timer !== undefined || this.#isStopped) return;
+    this.#timer = this.#options.timers.after(refillDelayMs, () => {
+      this.#refilling = this.#quietly(() => this.#refill()).then(() => {
+        this.#timer = undefined;
+        if (this.#askedCount + this.#filled.length > 0) this.#refillLater();
+      });
+    });
+  }
+
+  async #refill(): Promise<void> {
+    const { disk, paths, random, health } = this.#options;
+    this.#wantedCount = Math.min(emptyCountMax, Math.max(this.#wantedCount, 2 * this.#askedCount));
+    this.#askedCount = 0;
+    const removedPaths = await this.#removeFilled();
+    await disk.makeDirectory(paths.prepared);
+    const newPaths: string[] = [];
+    const missingCount = health.state === "ok" ? this.#wantedCount - this.#emptyPaths.length : 0;
+    await this.#quietly(async () => {
+      while (newPaths.length < missingCount && !this.#isStopped) {
+        const path = `${paths.prepared}/${toHex(random.bytes(12))}`;
+        await disk.createDurably(path, noBytes);
+        newPaths.push(path);
+      }
+    });
+    if (removedPaths.length + newPaths.length > 0) await this.#syncRemovals(removedPaths);
+    this.#emptyPaths.push(...newPaths);
+  }
+
+  /** Syncs the final names and removes the first ones. If a sync fails, these stay until the next start. */
+  async #removeFilled(): Promise<readonly string[]> {
+    const filled = this.#filled;
+    this.#filled = [];
+    for (const folder of new Set(filled.map((file) => file.folder))) await this.#sync(folder);
+    this.#options.health.assertWorking();
+    for (const { path } of filled) await this.#remove(path);
+    return filled.map(({ path }) => path);
+  }
+
+  async #syncRemovals(removedPaths: readonly string[]): Promise<void> {
+    await this.#sync(this.#options.paths.prepared);
+    for (const path of removedPaths) this.#taken.delete(path);
+  }
+
+  async #sync(folder: string): Promise<void> {
+    this.#options.health.assertWorking();
+    await this.#options.syncFolder(folder);
+  }
+
+  async #remove(path: string): Promise<void> {
+    await this.#options.disk.remove(path).catch(ignoringKinds("notFound"));
+  }
+
+  /** Without prepared files, writes go on with two syncs. */
+  async #quietly(work: () => Promise<void>): Promise<void> {
+    const { health, logger } = this.#options;
+    try {
+      await work();
+    } catch (error) {
+      if (!isHoldfastError(error)) throw error;
+      health.noteFailure(error, "write");
+      if (health.state === "ok") logger.warn("chunkserver.preparing_failed", { reason: error.message });
+    }
+  }
+}
+
+/** Which replica the bytes of a file are; undefined if it is empty or was written only in part. */
+function completeReplicaIn(bytes: Uint8Array): ChunkKey | undefined {
+  const lengthBytes = chunkLengthFromFileSize(bytes.length);
+  const footer = decodeFooter(bytes.subarray(-footerSizeBytes));
+  if (lengthBytes === undefined || !footer.ok) return undefined;
+  if (!decodeTail(bytes.subarray(lengthBytes), { ...footer.value, lengthBytes }).ok) return undefined;
+  const sha256 = hash("sha256", bytes.subarray(0, lengthBytes), "buffer");
+  return equalBytes(sha256, footer.value.sha256) ? footer.value : undefined;
+}

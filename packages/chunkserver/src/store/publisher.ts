@@ -1,0 +1,107 @@
+import { equalBytes, isHoldfastError } from "@holdfast/base";
+import type { Disk } from "@holdfast/runtime";
+import type { ChunkFolders } from "./chunk-folders.ts";
+import type { ChunkIndex } from "./chunk-index.ts";
+import { chunkFileName, type ChunkPaths } from "./chunk-paths.ts";
+import type { ChunkInfo, ChunkKey, HeldChunk, InventoryListener } from "./chunk-store.ts";
+import { storedWithOtherBytes } from "./hash-only-write.ts";
+import type { KeyedMutex } from "./keyed-mutex.ts";
+import type { PreparedFiles } from "./prepared-files.ts";
+import { trimmedMeanwhile, type WritingReplicas } from "./writing-replicas.ts";
+
+export interface PublisherOptions {
+  readonly disk: Disk;
+  readonly paths: ChunkPaths;
+  readonly folders: ChunkFolders;
+  readonly prepared: PreparedFiles;
+  readonly index: ChunkIndex;
+  readonly listener: InventoryListener;
+  /** Serialises operations on the same file name. */
+  readonly serial: KeyedMutex;
+  readonly writing: WritingReplicas;
+  /** File names of replicas that are not in the inventory but may still be on disk. */
+  readonly orphanedFiles: Set<string>;
+  /** See `ChunkStore.info`. */
+  readonly info: (key: ChunkKey) => Promise<ChunkInfo | undefined>;
+  readonly syncFolder: (folder: string) => Promise<void>;
+}
+
+/** Gives new replicas their final names, and adds them to the inventory when no power cut can lose them any more. */
+export class Publisher {
+  readonly #options: PublisherOptions;
+
+  constructor(options: PublisherOptions) {
+    this.#options = options;
+  }
+
+  /**
+   * Publishes a synced temporary file, or deletes it if the same replica is there. Errors: checksumMismatch (it is there
+   * with other bytes), precondition (trimmed meanwhile), those of the disk.
+   */
+  async publish(info: ChunkInfo, temporaryPath: string): Promise<void> {
+    const { disk, folders } = this.#options;
+    await folders.ensure(info.chunkId);
+    for (;;) {
+      const stored = await this.#undamagedInfo(info);
+      if (stored !== undefined) {
+        await disk.remove(temporaryPath);
+        if (!equalBytes(stored.sha256, info.sha256)) throw storedWithOtherBytes(info);
+        return;
+      }
+      if (await this.move(info, temporaryPath)) return;
+    }
+  }
+
+  /** Moves a synced file into its folder, which exists. Returns false if the replica is there. Errors: as `publish`. */
+  move(chunk: HeldChunk, sourcePath: string): Promise<boolean> {
+    const { disk, paths, index, serial, writing, syncFolder } = this.#options;
+    return serial.run(chunkFileName(chunk), async () => {
+      if (index.lengthOf(chunk) !== undefined) return false;
+      if (writing.isTrimmed(chunkFileName(chunk))) throw trimmedMeanwhile(chunk);
+      return this.#add(chunk, async () => {
+        await disk.rename(sourcePath, paths.file(chunk));
+        await syncFolder(paths.folder(chunk.chunkId));
+        return true;
+      });
+    });
+  }
+
+  /**
+   * Lets `fill` write a replica into a prepared file, and publishes it. Returns false if no file is ready, or if anything
+   * is known of this replica already; `publish` has to be used then. Errors: those of `fill` and of the disk.
+   */
+  async publishPrepared(chunk: HeldChunk, fill: (path: string) => Promise<void>): Promise<boolean> {
+    const { folders, prepared, index, serial, writing, orphanedFiles } = this.#options;
+    const name = chunkFileName(chunk);
+    await folders.ensure(chunk.chunkId);
+    // A restart would find the file as soon as it is filled, so a trim has to wait for that too.
+    return serial.run(name, async () => {
+      if (index.lengthOf(chunk) !== undefined || writing.isTrimmed(name) || orphanedFiles.has(name)) return false;
+      return this.#add(chunk, () => prepared.store(chunk, fill));
+    });
+  }
+
+  /** `store` makes the replica durable, or returns false and leaves nothing. */
+  async #add({ chunkId, generation, lengthBytes }: HeldChunk, store: () => Promise<boolean>): Promise<boolean> {
+    const { index, listener, orphanedFiles } = this.#options;
+    const chunk = { chunkId, generation, lengthBytes };
+    // After an error the file may exist although the replica is not in the inventory.
+    orphanedFiles.add(chunkFileName(chunk));
+    const isStored = await store();
+    orphanedFiles.delete(chunkFileName(chunk));
+    if (!isStored) return false;
+    index.add(chunk);
+    listener.added(chunk);
+    return true;
+  }
+
+  /** As `info`, but returns undefined for a damaged replica, which is then in quarantine. */
+  async #undamagedInfo(key: ChunkKey): Promise<ChunkInfo | undefined> {
+    try {
+      return await this.#options.info(key);
+    } catch (error) {
+      if (isHoldfastError(error, "dataLoss")) return undefined;
+      throw error;
+    }
+  }
+}
