@@ -1,6 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { HoldfastError } from "@holdfast/base";
-import { ChunkDataService, WriteChunkRequestSchema } from "@holdfast/proto/chunk/v1/chunk";
+import { ChunkDataService, WriteChunkRequestSchema, WriteHeaderSchema } from "@holdfast/proto/chunk/v1/chunk";
 import type { WriteChunkRequest, WriteChunkResponse } from "@holdfast/proto/chunk/v1/chunk";
 import type { ChunkPlace } from "@holdfast/proto/master/v1/master";
 import { errorKindFromWire } from "@holdfast/rpc";
@@ -28,6 +28,7 @@ export interface ChunkToSend {
   readonly chunkId: bigint;
   readonly generation: number;
   readonly bytes: Uint8Array;
+  /** Computed from `bytes` in this process; nodes in it rely on that. */
   readonly sha256: Uint8Array;
   /** See `WriteHeader`. */
   readonly reserveReplicaCount?: number;
@@ -115,13 +116,8 @@ class SendOnce {
   *#frameValues(): Generator<WriteChunkRequest["frame"]> {
     const { clusterId, chunkId, generation, bytes, sha256, reserveReplicaCount = 0 } = this.#chunk;
     const forward = this.#destination.places.slice(1).map(({ nodeId, address }) => ({ nodeId, address }));
-    const { frame } = create(WriteChunkRequestSchema, {
-      frame: {
-        case: "header",
-        value: { clusterId, chunkId, generation, lengthBytes: bytes.length, forward, reserveReplicaCount },
-      },
-    });
-    yield frame;
+    const header = { clusterId, chunkId, generation, lengthBytes: bytes.length, forward, reserveReplicaCount };
+    yield { case: "header", value: create(WriteHeaderSchema, { ...header, isHashedBySender: true }) };
     for (let offset = 0; offset < bytes.length; offset += frameBytes) {
       yield { case: "data", value: bytes.subarray(offset, offset + frameBytes) };
     }

@@ -1,17 +1,17 @@
 import { create } from "@bufbuild/protobuf";
-import { concatBytes } from "@holdfast/base";
+import { concatBytes, must } from "@holdfast/base";
 import {
   ChunkControlService,
   ChunkDataService,
   ReadChunkRequestSchema,
   StatChunkRequestSchema,
 } from "@holdfast/proto/chunk/v1/chunk";
-import { errorKindToWire } from "@holdfast/rpc";
-import type { Network } from "@holdfast/rpc";
+import { errorKindToWire, serve } from "@holdfast/rpc";
+import type { Network, ServedService, ServiceHandlers } from "@holdfast/rpc";
 import { describe, expect, it } from "vitest";
 import { chunkserverDefaults } from "../config.ts";
 import { sampleBytes, sha256Of } from "../store/chunk-store.contract.ts";
-import { inFleet, sendChunk } from "../testing/fleet-in-world.ts";
+import { inFleet, sendChunk, type NodeInWorld } from "../testing/fleet-in-world.ts";
 
 const mebibyte = 1024 * 1024;
 
@@ -32,6 +32,24 @@ async function readChunk(
     frames.push(data);
   }
   return concatBytes(frames);
+}
+
+/** Tells the handlers of writes that their callers run in the same process. */
+function asOneProcess(network: Network): Network {
+  const marked = ({ service, handlers }: ServedService): ServedService => {
+    if (service !== ChunkDataService) return { service, handlers };
+    const own = handlers as unknown as ServiceHandlers<typeof ChunkDataService>;
+    return serve(ChunkDataService, {
+      ...own,
+      writeChunk: (requests, { signal, requestId, peer }) =>
+        own.writeChunk(requests, { signal, requestId, peer, isSameProcess: true }),
+    });
+  };
+  return {
+    client: (service, address) => network.client(service, address),
+    listen: (address, services) => network.listen(address, services.map(marked)),
+    close: () => network.close(),
+  };
 }
 
 describe("ChunkDataService", () => {
@@ -62,6 +80,28 @@ describe("ChunkDataService", () => {
       },
       { forward: { ...chunkserverDefaults.forward, ackDelayMs: 1000 } },
     ));
+
+  it("hashes again exactly the bytes that have crossed a network, also at the nodes behind", () =>
+    inFleet(1, async (fleet, [remote]) => {
+      // To these two nodes, every call seems to come from their own process.
+      const near: NodeInWorld[] = [];
+      for (const name of ["node-2", "node-3"]) {
+        const network = asOneProcess(fleet.hub.forProcess(fleet.world.machine(name).startProcess()));
+        const node = await fleet.startNode(name, {}, { network });
+        await fleet.until(() => node.chunkserver.readiness().isReady);
+        near.push(node);
+      }
+      const [second, third] = near;
+      const nodes = [second, remote, third].map((node) => must(node, "a node"));
+      const wrong = { bytes: sampleBytes(10), sha256: sha256Of(sampleBytes(3)), nodes };
+      const mismatch = errorKindToWire("checksumMismatch");
+      expect((await sendChunk(fleet.client, { ...wrong, chunkId: 1, isHashedBySender: true })).sort()).toEqual([
+        `1 ${mismatch}`,
+        "2 durable",
+        `3 ${mismatch}`,
+      ]);
+      expect(await sendChunk(fleet.client, { ...wrong, chunkId: 2 })).toContain(`2 ${mismatch}`);
+    }));
 
   it("refuses another cluster, for writes, reads and questions", () =>
     inFleet(1, async ({ client }, nodes) => {

@@ -68,7 +68,7 @@ export class ChunkReceiver {
     let receivedBytes = 0;
     for await (const request of requests) {
       if (chunk === undefined) {
-        const header = headerFromWire(request);
+        const header = headerFromWire(request, context.isSameProcess === true);
         chunk = newChunkFromWire(header);
         await this.#begin(header, chunk, context.requestId);
         continue;

@@ -23,6 +23,8 @@ export interface ChunkRange extends ChunkKey {
 export interface NewChunk extends HeldChunk {
   /** Lets compaction use the disk's reserve: how many replicas it writes. Absent or 0 for all other writes. */
   readonly reserveReplicaCount?: number;
+  /** The SHA-256 for `commit` was computed from the very memory that `append` gets, and need not be computed again. */
+  readonly isHashed?: boolean;
 }
 
 /** Info from the footer of a replica's file. */

@@ -1,4 +1,4 @@
-import { createHash } from "node:crypto";
+import { createHash, type Hash } from "node:crypto";
 import { crc32 } from "node:zlib";
 import { assert, concatBytes, equalBytes, HoldfastError, must } from "@holdfast/base";
 import type { Disk, DiskFile, Semaphore } from "@holdfast/runtime";
@@ -43,7 +43,7 @@ export interface ChunkWriteHost {
 export class FileChunkWrite implements ChunkWrite {
   readonly #chunk: NewChunk;
   readonly #host: ChunkWriteHost;
-  readonly #sha256 = createHash("sha256");
+  readonly #sha256: Hash | undefined;
   readonly #checksums = new BlockChecksums();
   #isFileBegun = false;
   #file: DiskFile | undefined;
@@ -59,6 +59,7 @@ export class FileChunkWrite implements ChunkWrite {
   constructor(chunk: NewChunk, host: ChunkWriteHost) {
     this.#chunk = chunk;
     this.#host = host;
+    this.#sha256 = chunk.isHashed === true ? undefined : createHash("sha256");
   }
 
   async append(bytes: Uint8Array): Promise<void> {
@@ -66,7 +67,7 @@ export class FileChunkWrite implements ChunkWrite {
     if (this.#receivedBytes + bytes.length > this.#chunk.lengthBytes) throw tooManyBytes(this.#chunk);
     this.#receivedBytes += bytes.length;
     this.#checksums.update(bytes);
-    this.#sha256.update(bytes);
+    this.#sha256?.update(bytes);
     this.#enqueue(bytes);
     if (this.#queuedBytes >= flushBytesMin) void this.#flush();
     const { buffered } = this.#host;
@@ -103,7 +104,7 @@ export class FileChunkWrite implements ChunkWrite {
 
   async #commitVerified(sha256: Uint8Array): Promise<number> {
     if (this.#receivedBytes !== this.#chunk.lengthBytes) throw tooFewBytes(this.#chunk, this.#receivedBytes);
-    const info = { ...this.#chunk, sha256: this.#sha256.digest() };
+    const info = { ...this.#chunk, sha256: this.#sha256?.digest() ?? sha256 };
     if (!equalBytes(info.sha256, sha256)) throw differentBytes(this.#chunk);
     const table = this.#checksums.table();
     this.#enqueue(table);

@@ -12,6 +12,7 @@ export interface FramedChunk {
   readonly clusterId?: string;
   readonly lengthBytes?: number;
   readonly sha256?: Uint8Array;
+  readonly isHashedBySender?: boolean;
   readonly frameBytes?: number;
   /** The stream ends before its trailer. */
   readonly isCut?: boolean;
@@ -21,9 +22,9 @@ export interface FramedChunk {
 
 /** Yields header, data and trailer of a write. */
 export async function* chunkFrames(chunk: FramedChunk): AsyncGenerator<WriteChunkRequest> {
-  const { bytes, frameBytes = 262_144, clusterId = "c1", lengthBytes = bytes.length } = chunk;
+  const { bytes, frameBytes = 262_144, clusterId = "c1", lengthBytes = bytes.length, isHashedBySender = false } = chunk;
   const forward = (chunk.forward ?? []).map(({ nodeId, address }) => create(ForwardTargetSchema, { nodeId, address }));
-  const header = { clusterId, chunkId: BigInt(chunk.chunkId), generation: 1, lengthBytes, forward };
+  const header = { clusterId, chunkId: BigInt(chunk.chunkId), generation: 1, lengthBytes, forward, isHashedBySender };
   yield create(WriteChunkRequestSchema, { frame: { case: "header", value: header } });
   for (let offset = 0; offset < bytes.length; offset += frameBytes) {
     await chunk.beforeFrame?.(offset);

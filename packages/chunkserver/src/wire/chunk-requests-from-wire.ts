@@ -22,8 +22,8 @@ export function chunkKeyFromWire(wire: { readonly chunkId: bigint; readonly gene
 /** Checks the header of a write. Errors: invalidArgument. */
 export function newChunkFromWire(header: WriteHeader): NewChunk {
   if (header.forward.length > forwardTargetsMax) throw invalid(`more than ${forwardTargetsMax} nodes to forward to`);
-  const { lengthBytes, reserveReplicaCount } = header;
-  return { ...chunkKeyFromWire(header), lengthBytes, reserveReplicaCount };
+  const { lengthBytes, reserveReplicaCount, isHashedBySender } = header;
+  return { ...chunkKeyFromWire(header), lengthBytes, reserveReplicaCount, isHashed: isHashedBySender };
 }
 
 /** Converts a read request; length 0 on the wire means "to the end". Errors: invalidArgument. */
@@ -39,10 +39,13 @@ export function extentFromWire(request: ReadExtentRequest): ChunkRange {
   return { chunkId: chunkKeyFromWire(request).chunkId, generation, offsetBytes, lengthBytes };
 }
 
-/** Returns the header, which must be the first frame. Errors: invalidArgument. */
-export function headerFromWire(first: WriteChunkRequest | undefined): WriteHeader {
-  if (first?.frame.case === "header") return first.frame.value;
-  throw invalid("a write begins with a header");
+/**
+ * Returns the header, which must be the first frame. Bytes that have crossed a network no longer count as hashed, here or
+ * at the nodes behind. Errors: invalidArgument.
+ */
+export function headerFromWire(first: WriteChunkRequest | undefined, isSameProcess: boolean): WriteHeader {
+  if (first?.frame.case !== "header") throw invalid("a write begins with a header");
+  return isSameProcess ? first.frame.value : { ...first.frame.value, isHashedBySender: false };
 }
 
 /** Throws wrongCluster unless both cluster ids are equal and not empty. */
