@@ -1,4 +1,4 @@
-import type { Timer, Timers } from "@holdfast/runtime";
+import { allocateAligned, type Timer, type Timers } from "@holdfast/runtime";
 
 /** Size of each buffer. */
 export const pooledBufferBytes = 1024 * 1024;
@@ -7,13 +7,13 @@ const idleBuffersMax = 40;
 const idleMsMax = 3000;
 
 /**
- * Buffers for large downloads. The system has to clear new memory page by page, which costs more than to read a file into
+ * Buffers for large uploads and downloads. The system has to clear new memory page by page, which costs more than to read a file into
  * it. A buffer is only used again after `recycle`; one that never comes back is collected as garbage.
  */
 export class BufferPool {
   readonly #timers: Timers;
-  readonly #lent = new WeakSet<ArrayBufferLike>();
-  #idle: ArrayBufferLike[] = [];
+  readonly #lent = new WeakMap<ArrayBufferLike, Uint8Array>();
+  #idle: Uint8Array[] = [];
   #expiry: Timer | undefined;
   #wasUsed = false;
 
@@ -23,15 +23,17 @@ export class BufferPool {
 
   /** Returns a buffer with any content. */
   take(): Uint8Array {
-    const buffer = this.#idle.pop() ?? Buffer.allocUnsafeSlow(pooledBufferBytes).buffer;
-    this.#lent.add(buffer);
+    const buffer = this.#idle.pop() ?? allocateAligned(pooledBufferBytes);
+    this.#lent.set(buffer.buffer, buffer);
     this.#wasUsed = true;
-    return new Uint8Array(buffer);
+    return buffer;
   }
 
   /** Takes back the buffer of which `view` is a part. Nobody may read any of it from now on. Ignores other memory. */
-  recycle({ buffer }: Uint8Array): void {
-    if (!this.#lent.delete(buffer) || this.#idle.length >= idleBuffersMax) return;
+  recycle(view: Uint8Array): void {
+    const buffer = this.#lent.get(view.buffer);
+    this.#lent.delete(view.buffer);
+    if (buffer === undefined || this.#idle.length >= idleBuffersMax) return;
     this.#idle.push(buffer);
     if (this.#expiry === undefined) this.#expireLater();
   }

@@ -22,13 +22,14 @@ export interface SendLimits {
   readonly lingerMs: number;
 }
 
-/** `bytes` must not change until the call has ended, which may be after `sendChunk` has returned. */
+/** `pieces` must not change until the call has ended, which may be after `sendChunk` has returned. */
 export interface ChunkToSend {
   readonly clusterId: string;
   readonly chunkId: bigint;
   readonly generation: number;
-  readonly bytes: Uint8Array;
-  /** Computed from `bytes` in this process; nodes in it rely on that. */
+  /** The data, in order. */
+  readonly pieces: readonly Uint8Array[];
+  /** Computed from `pieces` in this process; nodes in it rely on that. */
   readonly sha256: Uint8Array;
   /** See `WriteHeader`. */
   readonly reserveReplicaCount?: number;
@@ -65,6 +66,11 @@ export function sendChunk(
   scope: RequestScope,
 ): Promise<SendOutcome> {
   return new SendOnce(options, chunk, destination, scope).run();
+}
+
+/** The length of all pieces together. */
+export function lengthOf(pieces: readonly Uint8Array[]): number {
+  return pieces.reduce((sum, piece) => sum + piece.length, 0);
 }
 
 class SendOnce {
@@ -114,13 +120,13 @@ class SendOnce {
   }
 
   *#frameValues(): Generator<WriteChunkRequest["frame"]> {
-    const { clusterId, chunkId, generation, bytes, sha256, reserveReplicaCount = 0 } = this.#chunk;
+    const { clusterId, chunkId, generation, pieces, sha256, reserveReplicaCount = 0 } = this.#chunk;
     const forward = this.#destination.places.slice(1).map(({ nodeId, address }) => ({ nodeId, address }));
-    const header = { clusterId, chunkId, generation, lengthBytes: bytes.length, forward, reserveReplicaCount };
+    const header = { clusterId, chunkId, generation, lengthBytes: lengthOf(pieces), forward, reserveReplicaCount };
     yield { case: "header", value: create(WriteHeaderSchema, { ...header, isHashedBySender: true }) };
-    for (let offset = 0; offset < bytes.length; offset += frameBytes) {
-      yield { case: "data", value: bytes.subarray(offset, offset + frameBytes) };
-    }
+    for (const piece of pieces)
+      for (let offset = 0; offset < piece.length; offset += frameBytes)
+        yield { case: "data", value: piece.subarray(offset, offset + frameBytes) };
     yield create(WriteChunkRequestSchema, { frame: { case: "trailer", value: { sha256 } } }).frame;
   }
 

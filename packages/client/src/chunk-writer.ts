@@ -13,7 +13,7 @@ import type { Logger } from "@holdfast/observability";
 import { WrittenChunkSchema } from "@holdfast/proto/master/v1/master";
 import type { ChunkPlace, WrittenChunk } from "@holdfast/proto/master/v1/master";
 import type { Random } from "@holdfast/runtime";
-import { sendChunk } from "./chunk-sender.ts";
+import { lengthOf, sendChunk } from "./chunk-sender.ts";
 import type { ChunkSenderOptions, SendOutcome } from "./chunk-sender.ts";
 import type { ClusterInfo } from "./cluster-info.ts";
 import type { GrantedChunk, GrantPool } from "./grant-pool.ts";
@@ -42,15 +42,18 @@ export interface ChunkWriterOptions extends ChunkSenderOptions {
 }
 
 export interface ChunkContent {
-  /** Must not change any more. */
-  readonly bytes: Uint8Array;
+  /** The data, in order. It must not change before `onUnused`. */
+  readonly pieces: readonly Uint8Array[];
+  /** Computed from `pieces`. */
   readonly sha256: Uint8Array;
+  /** Called if it is certain that no node or connection reads `pieces` any more. After any trouble it never is. */
+  readonly onUnused?: (() => void) | undefined;
 }
 
 /** Joins pieces into one chunk. */
 export function chunkContentOf(pieces: readonly Uint8Array[]): ChunkContent {
   const bytes = concatBytes(pieces);
-  return { bytes, sha256: createHash("sha256").update(bytes).digest() };
+  return { pieces: [bytes], sha256: createHash("sha256").update(bytes).digest() };
 }
 
 /** Writes chunks to the nodes named in grants, and tries others when nodes fail. */
@@ -71,7 +74,7 @@ export class ChunkWriter {
     const { isRoomComing, timers } = this.#options;
     for (let round = 1; ; round++) {
       try {
-        return await this.#tryGrants(content, clusterInfo, scope);
+        return await this.#tryGrants(round === 1 ? content : { ...content, onUnused: undefined }, clusterInfo, scope);
       } catch (error) {
         if (!isHoldfastError(error, "noSpace") || (await isRoomComing?.(scope)) !== true) throw error;
         if (round === roomWait.roundsMax) throw new HoldfastError("tooBusy", makingRoomMessage, { cause: error });
@@ -96,6 +99,8 @@ export class ChunkWriter {
         if (attempt.isDone) {
           const written = attempt.writtenChunk(content);
           attempt = undefined;
+          // A node that has not answered, also in an earlier attempt, may still be writing from this memory.
+          if (tries === 0 && written.confirmedNodeIds.length === written.nodeIds.length) content.onUnused?.();
           return written;
         }
         lastError = [...outcome.failures.values()].at(-1) ?? lastError;
@@ -205,7 +210,7 @@ class GrantAttempt {
     return create(WrittenChunkSchema, {
       chunkId: this.granted.chunkId,
       generation: firstGeneration,
-      lengthBytes: content.bytes.length,
+      lengthBytes: lengthOf(content.pieces),
       sha256: content.sha256,
       nodeIds: this.granted.places.map(({ nodeId }) => nodeId),
       confirmedNodeIds: [...this.#confirmed],

@@ -2,15 +2,15 @@ import { createHash } from "node:crypto";
 import type { Hash } from "node:crypto";
 import type { WrittenChunk } from "@holdfast/proto/master/v1/master";
 import { linkAbort } from "@holdfast/runtime";
-import type { ChunkWriter } from "./chunk-writer.ts";
+import type { BufferPool } from "./buffer-pool.ts";
+import { lengthOf } from "./chunk-sender.ts";
+import type { ChunkContent, ChunkWriter } from "./chunk-writer.ts";
 import type { ClusterInfoSource } from "./cluster-info.ts";
 import { assertWanted } from "./request-scope.ts";
 import type { RequestScope } from "./request-scope.ts";
 
 /** Chunks of one file that are being written at the same time. */
 const chunksInFlightMax = 4;
-/** Size of the first buffer. Many files are small; it grows to a full chunk if needed. */
-const firstBufferBytes = 64 * 1024;
 
 export interface WrittenBytes {
   /** In file order. Each has its minimum of durable replicas. */
@@ -23,6 +23,7 @@ export interface WrittenBytes {
 export interface FileWriterOptions {
   readonly chunks: ChunkWriter;
   readonly clusterInfo: ClusterInfoSource;
+  readonly buffers: BufferPool;
   /** The caller hashes the stream itself. `sha256` is then that of the chunks' hashes, which saves a pass over the bytes. */
   readonly isHashedByCaller?: boolean;
 }
@@ -67,9 +68,9 @@ class Upload {
 
   async run(source: AsyncIterable<Uint8Array>): Promise<WrittenBytes> {
     const { chunkSizeBytes } = await this.#options.clusterInfo.get();
-    for await (const bytes of cutIntoChunks(source, chunkSizeBytes)) {
+    for await (const pieces of cutIntoChunks(source, chunkSizeBytes, this.#options.buffers)) {
       this.#assertGoing();
-      this.#startChunk(bytes);
+      this.#startChunk(pieces);
       while (this.#inFlight.size >= chunksInFlightMax) await Promise.race(this.#inFlight);
     }
     this.#assertGoing();
@@ -88,10 +89,13 @@ class Upload {
     if (this.#failure !== undefined) throw this.#failure.error;
   }
 
-  #startChunk(bytes: Uint8Array): void {
-    const sha256 = this.#hashChunk(bytes);
-    this.#sizeBytes += bytes.length;
-    const written = this.#writeChunk({ bytes, sha256 });
+  #startChunk(pieces: readonly Uint8Array[]): void {
+    const sha256 = this.#hashChunk(pieces);
+    this.#sizeBytes += lengthOf(pieces);
+    const onUnused = (): void => {
+      for (const piece of pieces) this.#options.buffers.recycle(piece);
+    };
+    const written = this.#writeChunk({ pieces, sha256, onUnused });
     this.#written.push(written);
     const over = written.then(
       () => void this.#inFlight.delete(over),
@@ -103,44 +107,51 @@ class Upload {
     this.#inFlight.add(over);
   }
 
-  #hashChunk(bytes: Uint8Array): Uint8Array {
+  #hashChunk(pieces: readonly Uint8Array[]): Uint8Array {
     const { isHashedByCaller = false } = this.#options;
     // For the first chunk, the hash of the stream so far is the hash of the chunk.
-    if (this.#written.length === 0 && !isHashedByCaller) return this.#wholeHash.update(bytes).copy().digest();
-    const sha256 = createHash("sha256").update(bytes).digest();
-    this.#wholeHash.update(isHashedByCaller ? sha256 : bytes);
+    if (this.#written.length === 0 && !isHashedByCaller) return updated(this.#wholeHash, pieces).copy().digest();
+    const sha256 = updated(createHash("sha256"), pieces).digest();
+    updated(this.#wholeHash, isHashedByCaller ? [sha256] : pieces);
     return sha256;
   }
 
-  async #writeChunk(content: { readonly bytes: Uint8Array; readonly sha256: Uint8Array }): Promise<WrittenChunk> {
+  async #writeChunk(content: ChunkContent): Promise<WrittenChunk> {
     return this.#options.chunks.write(content, await this.#options.clusterInfo.get(), this.#scope);
   }
 }
 
-/** Collects pieces of any size into buffers of one chunk; the last one may be shorter. */
-async function* cutIntoChunks(source: AsyncIterable<Uint8Array>, chunkSizeBytes: number): AsyncGenerator<Uint8Array> {
-  let buffer: Uint8Array = Buffer.allocUnsafeSlow(Math.min(firstBufferBytes, chunkSizeBytes));
+/** Copies a stream into buffers of the pool, and yields those of one chunk at a time. The last chunk may be shorter. */
+async function* cutIntoChunks(
+  source: AsyncIterable<Uint8Array>,
+  chunkSizeBytes: number,
+  buffers: BufferPool,
+): AsyncGenerator<readonly Uint8Array[]> {
+  let pieces: Uint8Array[] = [];
+  let buffer: Uint8Array | undefined;
   let filledBytes = 0;
-  for await (const piece of source) {
-    for (let offset = 0; offset < piece.length;) {
-      if (filledBytes === buffer.length) buffer = grown(buffer, chunkSizeBytes);
-      const end = Math.min(piece.length, offset + buffer.length - filledBytes);
-      buffer.set(piece.subarray(offset, end), filledBytes);
-      filledBytes += end - offset;
-      offset = end;
-      if (filledBytes < chunkSizeBytes) continue;
-      yield buffer;
-      // The chunk's writer now owns the buffer. Allocate the next one when there is data for it.
-      buffer = new Uint8Array(0);
-      filledBytes = 0;
+  let missingBytes = chunkSizeBytes;
+  for await (const arrived of source) {
+    for (let offset = 0; offset < arrived.length;) {
+      buffer ??= buffers.take();
+      const takenBytes = Math.min(arrived.length - offset, buffer.length - filledBytes, missingBytes);
+      buffer.set(arrived.subarray(offset, offset + takenBytes), filledBytes);
+      offset += takenBytes;
+      filledBytes += takenBytes;
+      missingBytes -= takenBytes;
+      if (filledBytes < buffer.length && missingBytes > 0) continue;
+      pieces.push(buffer.subarray(0, filledBytes));
+      [buffer, filledBytes] = [undefined, 0];
+      if (missingBytes > 0) continue;
+      yield pieces;
+      [pieces, missingBytes] = [[], chunkSizeBytes];
     }
   }
-  if (filledBytes > 0) yield buffer.subarray(0, filledBytes);
+  if (buffer !== undefined) pieces.push(buffer.subarray(0, filledBytes));
+  if (pieces.length > 0) yield pieces;
 }
 
-function grown(buffer: Uint8Array, chunkSizeBytes: number): Uint8Array {
-  const sizeBytes = buffer.length === 0 ? chunkSizeBytes : Math.min(chunkSizeBytes, buffer.length * 8);
-  const larger = Buffer.allocUnsafeSlow(sizeBytes);
-  larger.set(buffer);
-  return larger;
+function updated(hash: Hash, pieces: readonly Uint8Array[]): Hash {
+  for (const piece of pieces) hash.update(piece);
+  return hash;
 }

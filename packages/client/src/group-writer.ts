@@ -17,7 +17,7 @@ const packedFileBytesMax = 128 * 1024;
 /** A command that may share a log entry with others. A file in it has no chunks. */
 export type SmallCommand = Extract<CommandCase, { case: "commitFile" | "createFolder" }>;
 
-export interface GroupWriterOptions extends FileWriterOptions, GroupQueuePorts {
+export interface GroupWriterOptions extends Pick<FileWriterOptions, "chunks" | "clusterInfo">, GroupQueuePorts {
   readonly masters: MasterClient;
 }
 

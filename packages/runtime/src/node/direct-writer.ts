@@ -1,17 +1,12 @@
 import { constants } from "node:fs";
 import { open, type FileHandle } from "node:fs/promises";
+import { alignmentBytes, allocateAligned, isAligned } from "../aligned-memory.ts";
 
-/** O_DIRECT needs memory, position and length aligned to the disk's blocks, which are at most this large. */
-const alignmentBytes = 4096;
 const bufferBytes = 2 * 1024 * 1024;
 const idleBuffersMax = 8;
 
 /** Buffers are used again, because new memory costs as much as the page cache does. */
-const idleBuffers: Buffer[] = [];
-
-/** Node 26 takes an alignment; its type declarations do not say so yet. */
-const allocateAligned: (sizeBytes: number, alignmentBytes: number) => Buffer = (...parameters) =>
-  Reflect.apply(Buffer.allocUnsafeSlow, Buffer, parameters) as Buffer;
+const idleBuffers: Uint8Array[] = [];
 
 /** Writes to a file past the page cache (O_DIRECT), which saves the kernel finding, clearing and filling pages. */
 export class DirectWriter {
@@ -37,21 +32,44 @@ export class DirectWriter {
     );
     const direct = await this.#direct;
     if (direct === undefined) return 0;
-    const buffer = idleBuffers.pop() ?? allocateAligned(bufferBytes, alignmentBytes);
     try {
-      fill(buffer.subarray(0, lengthBytes), parts);
-      return (await direct.write(buffer, 0, lengthBytes, positionBytes)).bytesWritten;
+      const blocks = leadingBlocks(parts);
+      if (blocks.length > 0) return (await direct.writev(blocks, positionBytes)).bytesWritten;
+      return await writeCopy(direct, parts, { positionBytes, lengthBytes });
     } catch (error) {
       if (!(error instanceof Error && "code" in error && error.code === "EINVAL")) throw error;
       this.#isPossible = false;
       return 0;
-    } finally {
-      if (idleBuffers.length < idleBuffersMax) idleBuffers.push(buffer);
     }
   }
 
   async close(): Promise<void> {
     await (await this.#direct)?.close();
+  }
+}
+
+/** The start of `parts` that can be written from where it is: whole blocks in aligned memory. */
+function leadingBlocks(parts: readonly Uint8Array[]): Uint8Array[] {
+  const blocks: Uint8Array[] = [];
+  for (const part of parts) {
+    const lengthBytes = isAligned(part) ? part.length - (part.length % alignmentBytes) : 0;
+    if (lengthBytes > 0) blocks.push(part.subarray(0, lengthBytes));
+    if (lengthBytes < part.length) break;
+  }
+  return blocks;
+}
+
+async function writeCopy(
+  direct: FileHandle,
+  parts: readonly Uint8Array[],
+  { positionBytes, lengthBytes }: { readonly positionBytes: number; readonly lengthBytes: number },
+): Promise<number> {
+  const buffer = idleBuffers.pop() ?? allocateAligned(bufferBytes);
+  try {
+    fill(buffer.subarray(0, lengthBytes), parts);
+    return (await direct.write(buffer, 0, lengthBytes, positionBytes)).bytesWritten;
+  } finally {
+    if (idleBuffers.length < idleBuffersMax) idleBuffers.push(buffer);
   }
 }
 

@@ -2,6 +2,7 @@ import { mkdtemp, mkdtempDisposable, open, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { allocateAligned } from "../aligned-memory.ts";
 import { clockTimersContract } from "../contract/clock-timers.contract.ts";
 import { diskContract } from "../contract/disk.contract.ts";
 import { keyValueStoreContract } from "../contract/key-value-store.contract.ts";
@@ -27,6 +28,22 @@ test.runIf(process.platform === "linux")("direct writes take whole blocks at ali
   expect(await writer.writeBlocks([new Uint8Array(4096)], 8193)).toBe(0);
   await writer.close();
 });
+
+test.runIf(process.platform === "linux")(
+  "direct writes take aligned memory as it is, up to its last whole block",
+  async () => {
+    await using folder = await mkdtempDisposable(join(tmpdir(), "holdfast-runtime-"));
+    await using file = await open(join(folder.path, "a"), "wx+");
+    const writer = new DirectWriter(file);
+    const memory = allocateAligned(20_000).fill(1, 0, 4096).fill(2, 4096);
+    expect(await writer.writeBlocks([memory.subarray(4096, 8192), memory.subarray(0, 8191), memory], 0)).toBe(8192);
+    // These begin in the middle of a block, and are copied.
+    expect(await writer.writeBlocks([memory.subarray(4097, 9000), memory.subarray(4096, 8192)], 8192)).toBe(8192);
+    await writer.close();
+    const expected = Buffer.alloc(16_384, 2).fill(1, 4096, 8192);
+    expect((await file.readFile()).equals(expected)).toBe(true);
+  },
+);
 
 keyValueStoreContract("LevelDB", async () => {
   const folder = await temporaryFolder();
