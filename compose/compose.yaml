@@ -1,16 +1,126 @@
-# To try Holdfast out: three masters, four nodes and the page, at http://127.0.0.1:8080.
+# To try Holdfast out (README.md): a container for each of three masters, four nodes and two gateways.
+# The page is at http://127.0.0.1:8080 and http://127.0.0.1:8081. Kill any container, and watch the Admin page.
+name: holdfast
+
+x-image: &image
+  image: ${HOLDFAST_IMAGE:-holdfast:local}
+  # The service "keys" builds it.
+  pull_policy: never
+
+x-role: &role
+  <<: *image
+  depends_on:
+    keys: { condition: service_completed_successfully }
+  networks: [inner]
+  # What crashes is started again. What you kill stays dead until you start it.
+  restart: unless-stopped
+  stop_grace_period: 20s
+
+x-settings: &settings
+  HOLDFAST_CLUSTER_ID: 7e57c1a57e7e57c1a57e7e57c1a57e00
+  HOLDFAST_MASTERS: master-1:7300,master-2:7300,master-3:7300
+  HOLDFAST_LISTEN: 0.0.0.0:7300
+  HOLDFAST_PRESET: demo
+  HOLDFAST_AUTHORITY: /keys/authority.crt
+  HOLDFAST_JOIN_SECRET_FILE: /keys/join.secret
+
+x-master: &master
+  <<: *settings
+  HOLDFAST_PEERS: 1=master-1:7300,2=master-2:7300,3=master-3:7300
+  HOLDFAST_AUTHORITY_FILE: /keys/authority.pem
+
+x-gateway: &gateway
+  <<: *settings
+  HOLDFAST_HOST: 0.0.0.0
+  HOLDFAST_ADDRESSES_FILE: /keys/addresses.json
+  HOLDFAST_CACHE_DIRECTORY: /data/cache
+
+x-urls:
+  - &first-url http://127.0.0.1:${HOLDFAST_PORT:-8080}
+  - &second-url http://127.0.0.1:${HOLDFAST_SECOND_PORT:-8081}
+
 services:
-  holdfast:
-    image: holdfast:local
+  master-1:
+    <<: *role
+    command: packages/master/src/main.ts --id 1 --name master-1
+    environment: *master
+    volumes: ["master-1:/data", "keys:/keys:ro"]
+  master-2:
+    <<: *role
+    command: packages/master/src/main.ts --id 2 --name master-2
+    environment: *master
+    volumes: ["master-2:/data", "keys:/keys:ro"]
+  master-3:
+    <<: *role
+    command: packages/master/src/main.ts --id 3 --name master-3
+    environment: *master
+    volumes: ["master-3:/data", "keys:/keys:ro"]
+
+  node-1:
+    <<: *role
+    command: packages/chunkserver/src/main.ts --name node-1 --advertise node-1:7300
+    environment: *settings
+    volumes: ["node-1:/data", "keys:/keys:ro"]
+  node-2:
+    <<: *role
+    command: packages/chunkserver/src/main.ts --name node-2 --advertise node-2:7300
+    environment: *settings
+    volumes: ["node-2:/data", "keys:/keys:ro"]
+  node-3:
+    <<: *role
+    command: packages/chunkserver/src/main.ts --name node-3 --advertise node-3:7300
+    environment: *settings
+    volumes: ["node-3:/data", "keys:/keys:ro"]
+  node-4:
+    <<: *role
+    command: packages/chunkserver/src/main.ts --name node-4 --advertise node-4:7300
+    environment: *settings
+    volumes: ["node-4:/data", "keys:/keys:ro"]
+
+  gateway-1:
+    <<: *role
+    command: packages/gateway/src/main.ts --name gateway-1 --run-directory /data
+    environment: { <<: *gateway, HOLDFAST_PUBLIC_URL: *first-url }
+    volumes: ["gateway-1:/data", "keys:/keys:ro"]
+    networks: [inner, default]
+    ports: ["127.0.0.1:${HOLDFAST_PORT:-8080}:8080"]
+  gateway-2:
+    <<: *role
+    command: packages/gateway/src/main.ts --name gateway-2
+    environment: { <<: *gateway, HOLDFAST_PUBLIC_URL: *second-url }
+    volumes: ["gateway-2:/data", "keys:/keys:ro"]
+    networks: [inner, default]
+    ports: ["127.0.0.1:${HOLDFAST_SECOND_PORT:-8081}:8080"]
+
+  # Makes the cluster's keys at the first start, and ends.
+  keys:
+    image: ${HOLDFAST_IMAGE:-holdfast:local}
     build: ..
-    environment:
-      HOLDFAST_NAME: try-out
-      HOLDFAST_HOST: 0.0.0.0
-      HOLDFAST_PUBLIC_URL: http://127.0.0.1:8080
-    ports: ["127.0.0.1:8080:8080"]
-    volumes: ["try-out:/data"]
-    restart: unless-stopped
-    stop_grace_period: 90s
+    command: [packages/supervisor/src/try-out.ts, keys, *first-url, *second-url]
+    environment: *settings
+    volumes: ["keys:/data"]
+    network_mode: none
+
+  # Waits until the cluster is ready, prints the link for the first account, and ends.
+  welcome:
+    <<: *image
+    command: [packages/supervisor/src/try-out.ts, welcome, *first-url, "http://gateway-1:8080"]
+    depends_on: [gateway-1]
+    volumes: ["gateway-1:/data:ro"]
+    networks: [inner]
+
+networks:
+  # The name of a dead container then fails at once, instead of being looked up outside.
+  inner: { internal: true }
 
 volumes:
-  try-out:
+  keys:
+  master-1:
+  master-2:
+  master-3:
+  node-1:
+  node-2:
+  node-3:
+  node-4:
+  gateway-1:
+  gateway-2:

@@ -52,6 +52,7 @@ const parts: readonly Step[] = [
   tests("long-forms", "--process", "--browser", "--sim", ".soak.", ...filesWithLongForms()),
   chaos("chaos", "process"),
   chaos("containers", "container"),
+  tests("compose", "--network", "compose.soak"),
   script("bit-rot", "tests/chaos/src/main.ts", "--bit-rot", "--seed", seed),
   script("restarts", "tests/chaos/src/main.ts", "--rolling-restarts", "1", "--seed", seed),
   script("month", "tests/chaos/src/main.ts", "--month"),
