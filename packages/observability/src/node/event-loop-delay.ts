@@ -1,4 +1,5 @@
 import { monitorEventLoopDelay } from "node:perf_hooks";
+import { untilNextMultipleMs } from "@holdfast/runtime";
 import { durationHistogram } from "../duration-histogram.ts";
 import type { Metrics } from "../metrics.ts";
 
@@ -8,6 +9,8 @@ const intervalMs = 1000;
  * Node 26.10 then misses what blocks in a callback of I/O.
  */
 const resolutionMs = 50;
+/** Samples are taken for so long after a busy second. */
+const samplingMs = 10_000;
 
 /** All roles of a process share its event loop, and so one monitor. */
 const observers = new Set<(delayMs: number) => void>();
@@ -30,18 +33,35 @@ export function measureEventLoopDelay(metrics: Metrics): () => void {
   };
 }
 
+/**
+ * Samples are taken only while the process is busy: in a second with less work than the resolution they would show no
+ * delay. Otherwise the delay is that of the timer of each second.
+ */
 function startMonitor(): () => void {
   const monitor = monitorEventLoopDelay({ resolution: resolutionMs });
+  let activeMs = performance.eventLoopUtilization().active;
+  let busyAtMs = performance.now();
   monitor.enable();
-  const timer = setInterval(() => {
-    // In nanoseconds; includes the interval of the monitor's own timer.
-    const delayMs = Math.max(0, monitor.max / 1e6 - resolutionMs);
+  const plan = (): NodeJS.Timeout => {
+    const waitMs = untilNextMultipleMs(performance.now(), intervalMs);
+    return setTimeout(endSecond, waitMs, performance.now() + waitMs).unref();
+  };
+  const endSecond = (dueAtMs: number): void => {
+    const nowMs = performance.now();
+    // The monitor counts nanoseconds, and includes the interval of its own timer.
+    const delayMs = Math.max(0, monitor.max / 1e6 - resolutionMs, nowMs - dueAtMs);
     for (const observe of observers) observe(delayMs);
     monitor.reset();
-  }, intervalMs);
-  timer.unref();
+    const { active } = performance.eventLoopUtilization();
+    if (active - activeMs >= resolutionMs) busyAtMs = nowMs;
+    activeMs = active;
+    if (nowMs - busyAtMs < samplingMs) monitor.enable();
+    else monitor.disable();
+    timer = plan();
+  };
+  let timer = plan();
   return () => {
-    clearInterval(timer);
+    clearTimeout(timer);
     monitor.disable();
   };
 }

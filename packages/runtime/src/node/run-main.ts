@@ -1,6 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import { flushCompileCache } from "node:module";
 import { isHoldfastError } from "@holdfast/base";
+import { untilNextMultipleMs } from "../aligned-interval.ts";
 import { takeSettings, type EnvironmentSettings } from "./process-settings.ts";
 import { closeToOthers, makeFilesPrivate } from "./private-files.ts";
 import type { Settings, SettingsOf, SettingsTable } from "./settings.ts";
@@ -161,12 +162,11 @@ function stopSignal(logger: MainLogger, environment: EnvironmentSettings): Promi
 export function followParent(environment: EnvironmentSettings, onGone: () => void): void {
   const parent = Number(environment["HOLDFAST_PARENT_PID"] ?? "0");
   if (!Number.isSafeInteger(parent) || parent <= 1) return;
-  const timer = setInterval(() => {
-    if (process.ppid === parent) return;
-    clearInterval(timer);
-    onGone();
-  }, parentCheckIntervalMs);
-  timer.unref();
+  const checkLater = (): void => {
+    const waitMs = untilNextMultipleMs(performance.now(), parentCheckIntervalMs);
+    setTimeout(() => (process.ppid === parent ? checkLater() : onGone()), waitMs).unref();
+  };
+  checkLater();
 }
 
 /**
