@@ -85,7 +85,7 @@ describe("a session", () => {
   });
 
   test("is not cached again by an answer from before its end", async () => {
-    const { ask, endElsewhere, masters, settle, world } = await signedIn();
+    const { ask, endElsewhere, gateway, masters, scope, settle, token, world } = await signedIn();
     const { getSession } = masters.queries;
     let answerNow = (): void => undefined;
     const late: typeof getSession = async (request) => {
@@ -94,7 +94,7 @@ describe("a session", () => {
       return answer;
     };
     masters.queries = { ...masters.queries, getSession: late };
-    const early = ask();
+    const early = gateway.sessions.authenticate(token, scope()).catch(() => undefined);
     await world.runFor(10);
     await endElsewhere();
     await world.runFor(10);
