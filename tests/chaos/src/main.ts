@@ -1,6 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import { parseArgs } from "node:util";
 import { describeResult, isFailure, runSweep, sweepTable } from "./bit-rot/run-sweep.ts";
+import { driverNames } from "./cluster/checked-cluster.ts";
 import { type FigureReport, figureTable } from "./figures/figure.ts";
 import { measureLeaderKills } from "./figures/leader-kills.ts";
 import { measureRepair } from "./figures/repair.ts";
@@ -10,9 +11,10 @@ import { tableOf } from "./report-table.ts";
 import { runChaos } from "./run-chaos.ts";
 import { runUpgrade } from "./upgrade/run-upgrade.ts";
 
-const help = `npm run chaos -- [--minutes 5] [--seed N] [--driver process|container] [--clients 6]
+const help = `npm run chaos -- [--minutes 5] [--seed N] [--driver process|container|machine] [--clients 6]
                [--plant defect,defect] [--json chaos-report.json]
 Starts a cluster of real processes, hurts it under load for so long, and checks everything afterwards.
+Every role has a process or a container of its own; with "machine" all share one, as in npm start.
 Exit code 1 when something was lost, wrong, resurrected, or out of order.
 
 npm run chaos -- --month                 an administrator's month on five machines, by the lines of docs/operations
@@ -71,7 +73,11 @@ async function main(): Promise<number> {
     const options = { mebibytes: Number(values.repair), isDeclared: values.declared, readers: 2, report };
     return finish(await measureRepair(options));
   }
-  const driver = values.driver === "container" ? "container" : "process";
+  const driver = driverNames.find((name) => name === values.driver);
+  if (driver === undefined || (driver === "machine" && values.plant !== "")) {
+    console.error(`--driver is one of ${driverNames.join(", ")}. --plant does not work with machine.`);
+    return 2;
+  }
   report(`seed ${seed}, ${values.minutes} minutes, driver ${driver}`);
   const result = await runChaos({
     driver,

@@ -1,23 +1,27 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { ChaosCluster } from "./cluster/chaos-cluster.ts";
+import type { CheckedCluster, DriverName } from "./cluster/checked-cluster.ts";
 import { chaosUser } from "./cluster/cluster-plan.ts";
+import { MachineCluster } from "./cluster/machine-cluster.ts";
 import { leaderOf } from "./leader-of.ts";
 import { type FaultKind, planFaults } from "./nemesis/fault-plan.ts";
-import { type InjectedFault, Nemesis } from "./nemesis/nemesis.ts";
+import { MachineNemesis } from "./nemesis/machine-nemesis.ts";
+import { type FaultSource, type InjectedFault, Nemesis } from "./nemesis/nemesis.ts";
 import { checkEverything, type FinalInfo } from "./verify/final-check.ts";
+import type { EdgeSession } from "./workload/edge-session.ts";
 import { SeededChance } from "./workload/seeded-chance.ts";
 import { type Violation, Violations } from "./workload/violations.ts";
 import { Workload } from "./workload/workload.ts";
 
 export interface ChaosRunOptions {
-  readonly driver: "process" | "container";
+  readonly driver: DriverName;
   readonly seed: number;
   /** Duration of the faults, without start and final checks. */
   readonly durationMs: number;
   /** The faults go on until there were so many, so that a slow machine does not see fewer. */
   readonly faultsMin?: number;
   readonly report: (line: string) => void;
-  /** Defects to plant into every process, to check that the suite finds them. */
+  /** Defects to plant into every process, to check that the suite finds them. Not for the driver "machine". */
   readonly planted?: readonly string[];
   readonly clients?: number;
   /** Kinds of faults to omit. */
@@ -53,11 +57,10 @@ const healTimeoutMs = 180_000;
 export async function runChaos(options: ChaosRunOptions): Promise<ChaosReport> {
   const { report, seed } = options;
   const violations = new Violations(report);
-  const cluster = await ChaosCluster.start({
-    driver: options.driver,
-    planted: options.planted ?? [],
-    smallDisks: ["node-4", "master-3"],
-  });
+  const { driver, planted = [] } = options;
+  const cluster = await (driver === "machine"
+    ? MachineCluster.start()
+    : ChaosCluster.start({ driver, planted, smallDisks: ["node-4", "master-3"] }));
   const skipped = Object.entries(cluster.missing)
     .filter(([, reason]) => reason !== undefined)
     .map(([what, reason]) => `${what}: ${reason}`);
@@ -73,17 +76,11 @@ export async function runChaos(options: ChaosRunOptions): Promise<ChaosReport> {
     keptBytesMax: 256 << 20,
     violations,
   });
-  const observer = workload.newSession();
-  const nemesis = new Nemesis({
-    cluster,
-    report,
-    chance: new SeededChance(seed, "nemesis"),
-    leader: () => leaderOf(observer),
-  });
+  const nemesis = nemesisOf(cluster, options, workload.newSession());
   let final: FinalInfo | undefined;
   try {
     await workload.start();
-    await hurt(cluster, nemesis, options, workload);
+    await hurt(nemesis, options, workload);
     await cluster.healEverything();
     await cluster.waitUntilReady();
     report("all faults are over; clients finish");
@@ -100,46 +97,48 @@ export async function runChaos(options: ChaosRunOptions): Promise<ChaosReport> {
   return result;
 }
 
-async function hurt(
-  cluster: ChaosCluster,
-  nemesis: Nemesis,
+function nemesisOf(
+  cluster: ChaosCluster | MachineCluster,
   options: ChaosRunOptions,
-  workload: Workload,
-): Promise<void> {
-  const startedAtMs = performance.now();
-  const elapsedMs = (): number => performance.now() - startedAtMs;
-  const progress = setInterval(() => {
-    const { operations, sentBytes, receivedBytes } = workload.counts();
-    const mebibytes = ((sentBytes + receivedBytes) / 2 ** 20).toFixed(0);
-    options.report(
-      `${(elapsedMs() / 1000).toFixed(0)} s: ${nemesis.injected.length} faults, ${operations} operations, ${mebibytes} MiB`,
-    );
-  }, progressIntervalMs);
-  const plan = planFaults(options.seed, {
+  observer: EdgeSession,
+): FaultSource {
+  const { report, seed } = options;
+  const chance = new SeededChance(seed, "nemesis");
+  const times = { holdMsMin: 1_500, holdMsMax: options.durationMs > 300_000 ? 15_000 : 4_000, quietMsMax: 2_500 };
+  if (cluster instanceof MachineCluster) return new MachineNemesis({ cluster, chance, report, ...times });
+  const plan = planFaults(seed, {
     masters: cluster.ofRole("master"),
     nodes: cluster.ofRole("node"),
     gateways: cluster.ofRole("gateway"),
     smallDisks: cluster.smallDisks,
     canCut: cluster.missing.cut === undefined,
     without: options.without ?? [],
-    holdMsMin: 1_500,
-    holdMsMax: options.durationMs > 300_000 ? 15_000 : 4_000,
-    quietMsMax: 2_500,
+    ...times,
   });
+  return new Nemesis({ cluster, plan, chance, report, leader: () => leaderOf(observer) });
+}
+
+async function hurt(nemesis: FaultSource, options: ChaosRunOptions, workload: Workload): Promise<void> {
+  const startedAtMs = performance.now();
+  const elapsedMs = (): number => performance.now() - startedAtMs;
+  const progress = setInterval(() => {
+    const { operations, sentBytes, receivedBytes } = workload.counts();
+    const mebibytes = ((sentBytes + receivedBytes) / 2 ** 20).toFixed(0);
+    options.report(
+      `${(elapsedMs() / 1000).toFixed(0)} s: ${nemesis.log.injected.length} faults, ${operations} operations, ${mebibytes} MiB`,
+    );
+  }, progressIntervalMs);
   try {
     await delay(2_000);
-    while (elapsedMs() < options.durationMs || nemesis.injected.length < (options.faultsMin ?? 0)) {
-      const { faults, quietMs } = plan.next().value;
-      await Promise.all(faults.map((fault) => nemesis.inject(fault)));
-      await delay(quietMs);
-    }
+    while (elapsedMs() < options.durationMs || nemesis.log.injected.length < (options.faultsMin ?? 0))
+      await nemesis.step();
   } finally {
     clearInterval(progress);
   }
 }
 
 /** A process may end because its disk is full; any other unexpected end is a bug. */
-function noteExits(cluster: ChaosCluster, violations: Violations): void {
+function noteExits(cluster: CheckedCluster, violations: Violations): void {
   for (const exit of cluster.unexpectedExits) {
     if (!exit.wasDiskFull)
       violations.add("a process ended by itself", `${exit.name}: ${exit.how}\n${exit.lastLines.join("\n")}`);
@@ -148,8 +147,8 @@ function noteExits(cluster: ChaosCluster, violations: Violations): void {
 
 function reportOf(run: {
   readonly options: ChaosRunOptions;
-  readonly cluster: ChaosCluster;
-  readonly nemesis: Nemesis;
+  readonly cluster: CheckedCluster;
+  readonly nemesis: FaultSource;
   readonly workload: Workload;
   readonly violations: Violations;
   readonly final: FinalInfo | undefined;
@@ -157,7 +156,7 @@ function reportOf(run: {
 }): ChaosReport {
   const { options, cluster, nemesis, workload, violations } = run;
   const faults: Record<string, number> = {};
-  for (const { kind } of nemesis.injected) faults[kind] = (faults[kind] ?? 0) + 1;
+  for (const { kind } of nemesis.log.injected) faults[kind] = (faults[kind] ?? 0) + 1;
   const counts = workload.counts();
   return {
     driver: cluster.driver,
@@ -165,7 +164,7 @@ function reportOf(run: {
     planted: options.planted ?? [],
     durationSeconds: Math.round(options.durationMs / 1000),
     faults,
-    injected: nemesis.injected,
+    injected: nemesis.log.injected,
     skipped: run.skipped,
     operations: counts.operations,
     filesReadBack: counts.filesReadBack,

@@ -2,7 +2,7 @@ export { CommandLine } from "./command-line.ts";
 export type { CommandResult } from "./command-line.ts";
 export { signIn, signInAsNewUser } from "./edge-client.ts";
 export type { EdgeClient, PutOptions } from "./edge-client.ts";
-export { freePort, freePorts } from "./free-port.ts";
+export { clusterBasePort, freePort, freePorts } from "./free-port.ts";
 export {
   readHealthOrigin,
   readPid,

@@ -3,6 +3,7 @@ import { appendFile, mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/pro
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { readMetric, waitFor } from "@holdfast/tests-conformance";
+import type { CheckedCluster, UnexpectedExit } from "./checked-cluster.ts";
 import type { ClusterDriver } from "./cluster-driver.ts";
 import { clockFileOf, type ClusterShape, joinSecretFileOf, planProcess, processNames, roleOf } from "./cluster-plan.ts";
 import { ContainerDriver } from "./container-driver.ts";
@@ -18,16 +19,6 @@ export interface ChaosClusterOptions extends Partial<Omit<ClusterShape, "cluster
   readonly smallDiskBytes?: number;
 }
 
-/** A process that ended without being stopped by the test. */
-export interface UnexpectedExit {
-  readonly name: string;
-  readonly atMs: number;
-  readonly how: string;
-  readonly wasDiskFull: boolean;
-  /** The last lines of its log. */
-  readonly lastLines: readonly string[];
-}
-
 type ProcessState = "down" | "up" | "paused";
 
 const restartDelayMs = 1_000;
@@ -35,7 +26,7 @@ const restartDelayMs = 1_000;
 const hopelessExits = 8;
 
 /** A cluster of real processes with methods for all kinds of faults. */
-export class ChaosCluster {
+export class ChaosCluster implements CheckedCluster {
   readonly shape: ClusterShape;
   readonly names: readonly string[];
   /** Why network faults or full disks are not possible on this machine; undefined = they are. */
@@ -109,7 +100,6 @@ export class ChaosCluster {
     return this.names.filter((name) => roleOf(name) === role);
   }
 
-  /** URLs of all gateways, such as "http://10.1.2.8:8080". */
   get origins(): readonly string[] {
     return this.ofRole("gateway").map((name) => this.originOf(name));
   }
@@ -148,7 +138,6 @@ export class ChaosCluster {
     await waitFor(`${name} to be ready`, isReady, timeoutMs);
   }
 
-  /** Reads a metric without labels; 0 if the process does not answer or has no such metric. */
   metricOf(name: string, metric: string): Promise<number> {
     return readMetric(this.#healthUrl(name, "/metrics"), metric);
   }
@@ -246,7 +235,6 @@ export class ChaosCluster {
     return text.trimEnd().split("\n").slice(-lines);
   }
 
-  /** Stops everything. Deletes data and logs unless `keepData` is set. */
   async destroy(options: { readonly keepData?: boolean } = {}): Promise<void> {
     this.#isClosing = true;
     if (options.keepData === true && this.driver === "container") await this.#saveLogs();
@@ -283,7 +271,7 @@ export class ChaosCluster {
   async #restartAfterAccident(name: string, how: string): Promise<void> {
     const wasDiskFull = this.#fullDisks.has(name);
     const lastLines = await this.logEnd(name, 8);
-    this.unexpectedExits.push({ name, atMs: performance.now(), how, wasDiskFull, lastLines });
+    this.unexpectedExits.push({ name, how, wasDiskFull, lastLines });
     await appendFile(path.join(this.shape.basePath, "run", "exits.log"), `${name} ${how}\n${lastLines.join("\n")}\n`);
     await delay(restartDelayMs);
     if (this.#wanted.has(name)) await this.startProcess(name);

@@ -1,6 +1,6 @@
 import { open } from "node:fs/promises";
 import path from "node:path";
-import type { ChaosCluster } from "../cluster/chaos-cluster.ts";
+import type { CheckedCluster } from "../cluster/checked-cluster.ts";
 import { listChunkFiles } from "../verify/chunk-walker.ts";
 import type { SeededChance } from "../workload/seeded-chance.ts";
 
@@ -11,7 +11,7 @@ const replicasMax = 6;
  * protect from more. Returns a description; undefined if there was nothing to damage.
  */
 export async function flipBytes(
-  cluster: ChaosCluster,
+  cluster: CheckedCluster,
   node: string,
   chance: SeededChance,
   damaged: Set<string>,

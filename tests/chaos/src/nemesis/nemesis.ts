@@ -1,19 +1,48 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { ChaosCluster } from "../cluster/chaos-cluster.ts";
 import type { SeededChance } from "../workload/seeded-chance.ts";
-import type { FaultKind, PlannedFault } from "./fault-plan.ts";
+import type { FaultStep, PlannedFault } from "./fault-plan.ts";
 import { flipBytes } from "./flip-bytes.ts";
 
 export interface InjectedFault {
-  readonly kind: FaultKind;
+  readonly kind: string;
   readonly what: string;
   /** Ms since the start of the run. */
   readonly atMs: number;
   readonly tookMs: number;
 }
 
+/** The faults of a run so far. */
+export class FaultLog {
+  readonly injected: InjectedFault[] = [];
+  readonly #report: (line: string) => void;
+  readonly #startedAtMs = performance.now();
+
+  constructor(report: (line: string) => void) {
+    this.#report = report;
+  }
+
+  /** `hurt` applies a fault and ends it. It returns a description; undefined if the fault was not possible. */
+  async record(kind: string, hurt: () => Promise<string | undefined>): Promise<void> {
+    const atMs = performance.now() - this.#startedAtMs;
+    const what = await hurt();
+    if (what === undefined) return;
+    const tookMs = performance.now() - this.#startedAtMs - atMs;
+    this.injected.push({ kind, what, atMs, tookMs });
+    this.#report(`${(atMs / 1000).toFixed(1)} s ${kind}: ${what.slice(0, 120)} (${(tookMs / 1000).toFixed(1)} s)`);
+  }
+}
+
+/** Hurts a cluster, step by step. */
+export interface FaultSource {
+  readonly log: FaultLog;
+  /** Applies the next faults, ends them, and leaves the cluster alone for a moment. */
+  step(): Promise<void>;
+}
+
 export interface NemesisOptions {
   readonly cluster: ChaosCluster;
+  readonly plan: Generator<FaultStep, never>;
   readonly chance: SeededChance;
   /** Returns the current leader; undefined if unknown. */
   readonly leader: () => Promise<string | undefined>;
@@ -21,26 +50,25 @@ export interface NemesisOptions {
 }
 
 /** Applies planned faults to a cluster and ends them again. */
-export class Nemesis {
-  readonly injected: InjectedFault[] = [];
+export class Nemesis implements FaultSource {
+  readonly log: FaultLog;
   readonly #options: NemesisOptions;
-  readonly #startedAtMs = performance.now();
   readonly #damaged = new Set<string>();
 
   constructor(options: NemesisOptions) {
     this.#options = options;
+    this.log = new FaultLog(options.report);
   }
 
-  /** Applies a fault, waits for its duration, and ends it. */
-  async inject(fault: PlannedFault): Promise<void> {
-    const { report } = this.#options;
+  async step(): Promise<void> {
+    const { faults, quietMs } = this.#options.plan.next().value;
+    await Promise.all(faults.map((fault) => this.#inject(fault)));
+    await delay(quietMs);
+  }
+
+  async #inject(fault: PlannedFault): Promise<void> {
     const targets = await this.#targetsOf(fault);
-    const atMs = performance.now() - this.#startedAtMs;
-    const what = await this.#hurt(fault, targets);
-    if (what === undefined) return;
-    const tookMs = performance.now() - this.#startedAtMs - atMs;
-    this.injected.push({ kind: fault.kind, what, atMs, tookMs });
-    report(`${(atMs / 1000).toFixed(1)} s ${fault.kind}: ${what.slice(0, 120)} (${(tookMs / 1000).toFixed(1)} s)`);
+    await this.log.record(fault.kind, () => this.#hurt(fault, targets));
   }
 
   async #targetsOf(fault: PlannedFault): Promise<readonly string[]> {

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { checkLinearizability } from "@holdfast/tests-linearizability";
-import type { ChaosCluster } from "../cluster/chaos-cluster.ts";
+import type { CheckedCluster } from "../cluster/checked-cluster.ts";
 import type { EdgeSession } from "../workload/edge-session.ts";
 import { Refused } from "../workload/edge-session.ts";
 import { folderModel } from "../workload/folder-model.ts";
@@ -28,7 +28,7 @@ export interface FinalInfo {
 }
 
 export interface FinalCheckOptions {
-  readonly cluster: ChaosCluster;
+  readonly cluster: CheckedCluster;
   readonly workload: Workload;
   readonly violations: Violations;
   readonly report: (line: string) => void;

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from "node:timers/promises";
-import type { ChaosCluster } from "../cluster/chaos-cluster.ts";
+import type { CheckedCluster } from "../cluster/checked-cluster.ts";
 import { statusOf } from "../leader-of.ts";
 import type { EdgeSession } from "../workload/edge-session.ts";
 
@@ -12,7 +12,7 @@ const disputes = ["master.state_diverged", "master.state_disputed"];
  * Checks that the masters' tables are equal. Returns differences that they found during the run, and masters that do
  * not agree with a majority now.
  */
-export async function findStateDisputes(cluster: ChaosCluster, session: EdgeSession): Promise<readonly string[]> {
+export async function findStateDisputes(cluster: CheckedCluster, session: EdgeSession): Promise<readonly string[]> {
   const found: string[] = [];
   // New log entries, so that masters that were just started have something to compare.
   const folderId = await session.createFolder("compared");

@@ -4,6 +4,7 @@ import { type Client, Code, ConnectError, createClient } from "@connectrpc/conne
 import { createConnectTransport } from "@connectrpc/connect-node";
 import { backOffMs } from "@holdfast/base";
 import { AdminService, DriveService, SessionService } from "@holdfast/proto/drive/v1/drive";
+import { FleetControlService } from "@holdfast/proto/fleet/v1/fleet";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { sha256Of } from "./contents.ts";
 
@@ -32,6 +33,7 @@ interface Gateway {
   readonly session: Client<typeof SessionService>;
   readonly drive: Client<typeof DriveService>;
   readonly admin: Client<typeof AdminService>;
+  readonly control: Client<typeof FleetControlService>;
 }
 
 export interface AttemptContext {
@@ -92,6 +94,7 @@ export class EdgeSession {
         session: createClient(SessionService, transport),
         drive: createClient(DriveService, transport),
         admin: createClient(AdminService, transport),
+        control: createClient(FleetControlService, transport),
       };
     });
   }

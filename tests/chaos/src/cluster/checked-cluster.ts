@@ -1,0 +1,36 @@
+import type { ClusterShape } from "./cluster-plan.ts";
+
+/** How a chaos run starts its cluster: every role in a process or a container, or all in the one process of `npm start`. */
+export const driverNames = ["process", "container", "machine"] as const;
+export type DriverName = (typeof driverNames)[number];
+
+/** A process or a role that ended without being stopped by the test. */
+export interface UnexpectedExit {
+  readonly name: string;
+  readonly how: string;
+  readonly wasDiskFull: boolean;
+  /** The last lines of its log. */
+  readonly lastLines: readonly string[];
+}
+
+/** What the load and the checks of a chaos run need of a cluster, whatever its driver. */
+export interface CheckedCluster {
+  readonly driver: DriverName;
+  readonly shape: Pick<ClusterShape, "clusterId" | "replication" | "chunkSizeBytes" | "basePath">;
+  /** URLs of all gateways, such as "http://10.1.2.8:8080". */
+  readonly origins: readonly string[];
+  /** Why a kind of fault is not possible on this machine; undefined = it is. */
+  readonly missing: Readonly<Record<string, string | undefined>>;
+  readonly unexpectedExits: readonly UnexpectedExit[];
+  ofRole(role: "master" | "node"): readonly string[];
+  /** Local path of a role's data. */
+  dataPath(name: string): string;
+  /** Reads a metric without labels; 0 if the role does not answer or has no such metric. */
+  metricOf(name: string, metric: string): Promise<number>;
+  logEnd(name: string, lines: number): Promise<readonly string[]>;
+  /** Ends all faults. */
+  healEverything(): Promise<void>;
+  waitUntilReady(): Promise<void>;
+  /** Stops everything. Deletes data and logs unless `keepData` is set. */
+  destroy(options?: { readonly keepData?: boolean }): Promise<void>;
+}
