@@ -18,6 +18,11 @@ export const masterSettings = {
   listen: { type: "text", help: "host:port for gRPC; the other masters, gateways and chunkservers come here." },
   peers: { type: "list", help: "All masters, this one included: 1=host:port,2=host:port,3=host:port." },
   founded: { type: "boolean", default: false, help: "The cluster exists: with an empty folder, wait to be let in." },
+  noLeaderLease: {
+    type: "boolean",
+    default: false,
+    help: "Confirm every read with a majority of the masters instead of relying on their clocks.",
+  },
   addressesFile: {
     type: "text",
     default: "",
@@ -132,6 +137,8 @@ export interface MasterConfig extends PresetConfig {
   readonly peers: readonly MasterPeer[];
   /** See `RaftConfig.isFounded`. */
   readonly isFounded?: boolean;
+  /** See `RaftConfig.hasLease`. */
+  readonly hasLease?: boolean;
   /** Absolute path. */
   readonly data: string;
   /** 32 hex digits. */
@@ -182,6 +189,7 @@ export function configFromSettings(
     listen,
     peers,
     isFounded: values.founded,
+    hasLease: !values.noLeaderLease,
     data: absolutePath(values.data),
     clusterId,
     replication,

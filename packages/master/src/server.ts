@@ -220,6 +220,7 @@ function raftConfigOf(config: MasterConfig): Parameters<typeof openRaftNode>[0] 
     id: config.id as RaftConfig["id"],
     peers: config.peers as RaftConfig["peers"],
     isFounded: config.isFounded ?? false,
+    hasLease: config.hasLease ?? true,
     directory: `${config.data}/raft`,
     ...(config.raft === undefined ? {} : { settings: config.raft }),
   };

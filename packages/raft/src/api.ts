@@ -23,6 +23,11 @@ export interface RaftConfig {
   readonly peers: readonly RaftPeer[];
   /** The group is known to exist: a new folder waits to be let in, even if all members' folders are new. */
   readonly isFounded?: boolean;
+  /**
+   * Default true: a leader reads without asking the others while its lease holds. That needs clocks that run within 10 %
+   * of real time. False: this node relies on no member's clock, and no member on this node's.
+   */
+  readonly hasLease?: boolean;
   /** Absolute path of the log's folder, which is created if necessary. Nothing else may write to it. */
   readonly directory: string;
   /** Overrides of the defaults in `raftSettings`. */
@@ -262,10 +267,16 @@ export interface RaftNode {
    */
   propose(data: Uint8Array): Promise<ProposeOutcome>;
   /**
-   * Returns an index for a linearizable read (ReadIndex, dissertation §6.4). When it resolves, this index is already
-   * applied here. Errors: `notLeader` (with the leader's address if known), `unavailable`, `deadline`, `cancelled`.
+   * Returns an index for a linearizable read (dissertation §6.4): by the lease if it holds, otherwise after a round of
+   * heartbeats. When it resolves, this index is already applied here. Errors: `notLeader` (with the leader's address if
+   * known), `unavailable`, `deadline`, `cancelled`.
    */
   readIndex(signal?: AbortSignal): Promise<LogIndex>;
+  /**
+   * Whether a read that has begun is linearizable without `readIndex`: the lease holds, and everything committed is
+   * applied. It only looks at the clock. Ask anew for every read.
+   */
+  canReadLocally(): boolean;
   /** Resolves when this node has applied `index`. Errors: `cancelled`. */
   waitApplied(index: LogIndex, signal?: AbortSignal): Promise<void>;
   /**

@@ -8,7 +8,7 @@ import { readOptions } from "./usage.ts";
 
 // The finders load Raft, which takes in its patches as it loads.
 const { find, unitOf } = await import("./bug-bank/finders.ts");
-const values = readOptions("npm run raft:bug-bank -- [--starts 5] [--bug NAME] [--finder random|explore|vopr|script]", {
+const values = readOptions("npm run raft:bug-bank -- [--starts 5] [--bug NAME] [--finder NAME]", {
   starts: { type: "string", default: "5" },
   bug: { type: "string" },
   finder: { type: "string" },
@@ -18,7 +18,7 @@ const chosen = [...plantedBugs, canary].filter(({ name }) => values.bug === unde
 
 async function measure(bug: PlantedBug, finder: FinderName): Promise<{ effort: number; message: string } | undefined> {
   // The explorer and the scenarios are deterministic, so one start is sufficient.
-  const starts = finder === "random" || finder === "vopr" ? Number(values.starts) : 1;
+  const starts = finder === "explore" || finder === "script" ? 1 : Number(values.starts);
   const efforts: number[] = [];
   let message = "";
   for (let start = 0; start < starts; start++) {
@@ -46,7 +46,8 @@ out("| planted bug | what is wrong | seen in | random seeds (median) | also foun
 out("|---|---|---|---|---|---|");
 for (const bug of chosen) {
   const finder = (values.finder as FinderName | undefined) ?? "random";
-  const found = await measure(bug, finder);
+  // Random runs have only cores, and the lease belongs to the node.
+  const found = finder === "random" && bug.finder === "lease" ? undefined : await measure(bug, finder);
   const also = await alsoFoundBy(bug, bug.also ?? bug.finder);
   if (found !== undefined) killedByRandom++;
   if (found !== undefined || (also !== undefined && also !== "")) killed++;

@@ -1,5 +1,4 @@
 import { describe, expect, it } from "vitest";
-import type { Config } from "../src/core/config.ts";
 import type { Message } from "../src/core/messages.ts";
 import type { LogIndex, PeerId, Term } from "../src/core/types.ts";
 import { ClusterChecker } from "../src/testing/checker.ts";
@@ -72,7 +71,7 @@ describe("§6.4 read-only requests", () => {
     cluster.settle();
     const one = cluster.node(1);
     isolate(cluster, 1);
-    cluster.step(1, { kind: "read", ref: 901, mode: "round" });
+    cluster.step(1, { kind: "read", ref: 901 });
     cluster.settle();
     expect(one.replies.some((reply) => reply.ref === 901)).toBe(false);
     heal(cluster);
@@ -90,7 +89,7 @@ describe("§6.4 read-only requests", () => {
     const one = cluster.node(1);
     expect(one.view().membership).toMatchObject({ voters: [1], votersOutgoing: [1] });
     cluster.node(2).crash();
-    cluster.step(1, { kind: "read", ref: 901, mode: "round" });
+    cluster.step(1, { kind: "read", ref: 901 });
     expect(one.replies).toContainEqual({ ref: 901, kind: "readable", index: one.view().commitIndex });
   });
 
@@ -98,7 +97,7 @@ describe("§6.4 read-only requests", () => {
     const cluster = new TestCluster({ peers: 3 });
     cluster.elect(1);
     isolate(cluster, 1);
-    cluster.step(1, { kind: "read", ref: 901, mode: "round" });
+    cluster.step(1, { kind: "read", ref: 901 });
     cluster.tick(60);
     heal(cluster);
     cluster.tick(10);
@@ -119,7 +118,7 @@ describe("§6.4 read-only requests", () => {
     };
     cluster.tick(2);
     isolate(cluster, 1);
-    cluster.step(1, { kind: "read", ref: 901, mode: "round" });
+    cluster.step(1, { kind: "read", ref: 901 });
     for (const message of kept) cluster.step(1, { kind: "receive", message });
     expect(one.replies.some((reply) => reply.ref === 901)).toBe(false);
   });
@@ -135,7 +134,7 @@ describe("§6.4 read-only requests", () => {
     cluster.settle();
     const two = cluster.node(2);
     expect(two.view().role).toBe("leader");
-    cluster.step(2, { kind: "read", ref: 901, mode: "round" });
+    cluster.step(2, { kind: "read", ref: 901 });
     cluster.tick(2);
     expect(two.replies.some((reply) => reply.ref === 901)).toBe(false);
     heal(cluster);
@@ -153,50 +152,19 @@ describe("§6.4 read-only requests", () => {
       if (message.kind === "heartbeatRequest") heartbeats.add(message);
       return true;
     };
-    for (let ref = 1000; ref < 1100; ref++) cluster.step(1, { kind: "read", ref, mode: "round" });
+    for (let ref = 1000; ref < 1100; ref++) cluster.step(1, { kind: "read", ref });
     cluster.settle();
     const served = cluster.node(1).replies.filter((reply) => reply.kind === "readable");
     expect(served).toHaveLength(100);
     expect(heartbeats.size).toBe(4);
   });
 
-  it("§6.4.1: a member that restarts during a lease does not vote before the lease is over", () => {
-    const leases = (base: Config): Config => ({ ...base, switches: { ...base.switches, leaseReads: true } });
-    const cluster = new TestCluster({ peers: 3, configure: leases });
-    cluster.electLate(1);
-    cluster.tick(4);
-    isolate(cluster, 1);
-    cluster.node(2).crash();
-    cluster.node(2).start();
-    cluster.node(3).crash();
-    cluster.node(3).start();
-    cluster.elect(3);
-    expect(cluster.node(3).view().role).not.toBe("leader");
-    cluster.tick(60);
-    expect([2, 3]).toContain(cluster.leader()?.id);
-  });
-
-  it("§6.4.1: reads with a lease are answered at once, but not after it expired or a transfer was requested", () => {
-    const leases = (base: Config): Config => ({ ...base, switches: { ...base.switches, leaseReads: true } });
-    const cluster = new TestCluster({ peers: 3, configure: leases });
-    cluster.electLate(1);
-    cluster.tick(4);
-    const one = cluster.node(1);
-    const isAnswered = (ref: number): boolean => one.replies.some((reply) => reply.ref === ref);
-    isolate(cluster, 1);
-    cluster.step(1, { kind: "read", ref: 901, mode: "lease" });
-    expect(isAnswered(901)).toBe(true);
-    for (let count = 0; count < 8; count++) cluster.step(1, { kind: "tick" });
-    cluster.step(1, { kind: "read", ref: 902, mode: "lease" });
-    expect(isAnswered(902)).toBe(false);
-    heal(cluster);
-    cluster.tick(4);
-    expect(isAnswered(902)).toBe(true);
-    cluster.isOpen = (message) => message.kind !== "timeoutNow";
-    cluster.step(1, { kind: "transfer", ref: 903, to: 2 as PeerId });
-    isolate(cluster, 1);
-    cluster.step(1, { kind: "read", ref: 904, mode: "lease" });
-    expect(isAnswered(904)).toBe(false);
+  it("§6.4.1: a member does not campaign while it is bound by its promise to a leader", () => {
+    const cluster = new TestCluster({ peers: 3 });
+    for (let count = 0; count < 50; count++) cluster.step(1, { kind: "tick", isBound: true });
+    expect(cluster.node(1).view().role).toBe("follower");
+    cluster.step(1, { kind: "tick" });
+    expect(cluster.node(1).view().role).toBe("preCandidate");
   });
 });
 

@@ -20,7 +20,6 @@ export interface CoreSetup {
   readonly vote?: number;
   readonly commit?: number;
   readonly preVote?: boolean;
-  readonly leases?: boolean;
   readonly config?: Partial<Config>;
 }
 
@@ -79,7 +78,7 @@ export class SingleCore {
       lost: [],
     };
     const base = defaultConfig(this.id);
-    const switches = { ...base.switches, preVote: setup.preVote ?? false, leaseReads: setup.leases ?? false };
+    const switches = { ...base.switches, preVote: setup.preVote ?? false };
     this.config = { ...base, electionTicks: 10, heartbeatTicks: 1, persistStallTicks: 0, switches, ...setup.config };
     this.core = createRaft(this.config, bootFrom(this.disk, 0 as LogIndex), () => 0);
     this.#settle();

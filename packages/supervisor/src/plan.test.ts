@@ -21,6 +21,7 @@ const shape = {
   isFounded: false,
   addressesFile: "/data/addresses.json",
   replication: 2,
+  noLeaderLease: false,
   chunkSizeBytes: 4_194_304,
   preset: "demo",
   pagePath: "/page",

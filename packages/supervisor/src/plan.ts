@@ -23,6 +23,7 @@ export interface ClusterShape {
   readonly isFounded: boolean;
   readonly addressesFile: string;
   readonly replication: number;
+  readonly noLeaderLease: boolean;
   readonly chunkSizeBytes: number;
   readonly preset: string;
   readonly pagePath: string;
@@ -64,6 +65,7 @@ export function planMaster(shape: ClusterShape, id: number, ports: Readonly<Reco
     ...["--id", String(id), "--name", name, "--listen", addressOf(shape, ports, name), "--peers", peers],
     ...["--founded", String(shape.isFounded), "--addresses-file", shape.addressesFile],
     ...["--data", `${shape.dataPath}/${name}`, "--health-port", String(ports[`${name}-health`] ?? 0)],
+    ...(shape.noLeaderLease ? ["--no-leader-lease"] : []),
     ...["--replication", String(shape.replication), "--chunk-size-bytes", String(shape.chunkSizeBytes)],
     ...["--join-secret-file", shape.joinSecretFile, "--authority-file", shape.authority.keyFile],
     ...(shape.encryptionKeysFile === "" ? [] : ["--sealing-keys-file", shape.encryptionKeysFile]),

@@ -173,6 +173,11 @@ export const clusterSettings = defineSettings({
   },
   chunkservers: { type: "integer", unit: "nodes", min: 1, max: 64, default: 4, help: "how many chunkservers" },
   replication: { type: "integer", unit: "replicas", min: 1, max: 10, default: 3, help: "replicas of a chunk" },
+  noLeaderLease: {
+    type: "boolean",
+    default: false,
+    help: "confirm every read with a majority of the masters instead of relying on their clocks",
+  },
   basePort: {
     type: "integer",
     unit: "TCP port",

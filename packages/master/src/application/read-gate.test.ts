@@ -3,14 +3,14 @@ import { describe, expect, it, vi } from "vitest";
 import { ReadGate } from "./read-gate.ts";
 
 /** A node whose ReadIndex rounds end when the test says so. */
-function steeredRaft(): {
+function steeredRaft(canReadLocally = () => false): {
   readonly raft: RaftNode;
   readonly rounds: { end: () => void; fail: (error: Error) => void }[];
 } {
   const rounds: { end: () => void; fail: (error: Error) => void }[] = [];
   const readIndex = (): Promise<LogIndex> =>
     new Promise((resolve, reject) => rounds.push({ end: () => resolve(7 as LogIndex), fail: reject }));
-  return { raft: { readIndex } as unknown as RaftNode, rounds };
+  return { raft: { readIndex, canReadLocally } as unknown as RaftNode, rounds };
 }
 
 const linearizable = (signal = new AbortController().signal): { atLeastIndex: number; signal: AbortSignal } => ({
@@ -33,6 +33,19 @@ describe("read gate", () => {
     rounds[1]?.end();
     await Promise.all(others);
     expect(passed).toEqual(["first", "second", "third"]);
+  });
+
+  it("asks for the lease at every read, and for a round only without it", async () => {
+    let isLeased = true;
+    const { raft, rounds } = steeredRaft(() => isLeased);
+    const gate = new ReadGate(raft);
+    const first = gate.pass(linearizable());
+    expect(rounds).toHaveLength(0);
+    await first;
+    isLeased = false;
+    const second = gate.pass(linearizable());
+    rounds[0]?.fail(new Error("no quorum"));
+    await expect(second).rejects.toThrowError("no quorum");
   });
 
   it("starts a new round after a failed one", async () => {

@@ -8,8 +8,9 @@ export interface ReadRequest {
 }
 
 /**
- * Decides when applied state may be read. Linearizable reads share a ReadIndex round. Reads that arrive during a round
- * wait for the next one, because the current round may have read its index before they began.
+ * Decides when applied state may be read. Under the leader's lease that is at once. Otherwise linearizable reads share a
+ * ReadIndex round. Reads that arrive during a round wait for the next one, because the current round may have read its
+ * index before they began.
  */
 export class ReadGate {
   private readonly raft: RaftNode;
@@ -28,7 +29,7 @@ export class ReadGate {
       await this.raft.waitApplied(request.atLeastIndex as Parameters<RaftNode["waitApplied"]>[0], request.signal);
       return;
     }
-    await untilAborted(this.round(), request.signal);
+    if (!this.raft.canReadLocally()) await untilAborted(this.round(), request.signal);
   }
 
   private round(): Promise<number> {

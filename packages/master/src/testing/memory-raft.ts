@@ -67,6 +67,10 @@ export class MemoryRaft implements RaftNode {
     return this.stateMachine.appliedIndex();
   }
 
+  canReadLocally(): boolean {
+    return false;
+  }
+
   async waitApplied(index: LogIndex): Promise<void> {
     while (this.stateMachine.appliedIndex() < index) await this.applying;
   }

@@ -12,7 +12,6 @@ export function cloneState(state: RaftState): RaftState {
     transferRefs: [...state.transferRefs],
     reads: {
       ...reads,
-      roundStarts: [...reads.roundStarts],
       waiting: [...reads.waiting],
       postponed: [...reads.postponed],
       forwarded: [...reads.forwarded],

@@ -16,8 +16,6 @@ export interface Switches {
   readonly forwardProposals: boolean;
   /** Followers forward reads instead of answering `notLeader`. Default false. */
   readonly forwardReads: boolean;
-  /** Allow reads that rely on the leader's lease. Followers then must not forget their leader. Default false. */
-  readonly leaseReads: boolean;
   /** A leader steps down when a configuration change that removes it or makes it a learner is applied. Default true. */
   readonly stepDownOnRemoval: boolean;
   /** Refuse an invalid change, or one while another is not applied yet. Default true. */
@@ -30,11 +28,6 @@ export interface Switches {
   readonly commitInHeartbeats: boolean;
   /** An elected candidate leads before its own term and vote are durable. Default false. */
   readonly leadBeforeOwnVote: boolean;
-  /**
-   * With `leaseReads`: vote directly after a start, although an earlier promise to a leader may still be valid. Default
-   * false.
-   */
-  readonly voteAtStart: boolean;
   /**
    * Messages of a node to itself go through `sendAfter` and `receive` instead of being handled in `persisted`. Default
    * false.
@@ -112,14 +105,12 @@ export const productSwitches: Switches = {
   checkQuorum: true,
   forwardProposals: false,
   forwardReads: false,
-  leaseReads: false,
   stepDownOnRemoval: true,
   validateChanges: true,
   applyUndurable: false,
   commitByVote: true,
   commitInHeartbeats: true,
   leadBeforeOwnVote: false,
-  voteAtStart: false,
   deliverOwnMessages: false,
 };
 

@@ -61,7 +61,7 @@ function step(state: RaftState, input: Input): void {
 function take(state: RaftState, input: Input): void {
   switch (input.kind) {
     case "tick":
-      return onTick(state);
+      return onTick(state, input);
     case "receive":
       return onReceive(state, input.message);
     case "propose":
@@ -70,7 +70,7 @@ function take(state: RaftState, input: Input): void {
       assert(isChange(input.change), "a change of the configuration is well formed");
       return onChangeConfiguration(state, input);
     case "read":
-      return onRead(state, input);
+      return onRead(state, input.ref);
     case "transfer":
       return onTransfer(state, input);
     case "campaign":
@@ -110,9 +110,8 @@ function onReceive(state: RaftState, message: Message): void {
   else tell(state, { kind: "inputDropped", reason: problem });
 }
 
-/** With lease reads a follower must not forget its leader, because the lease relies on that. */
 function forgetLeader(state: RaftState): void {
-  if (state.role === "follower" && !state.config.switches.leaseReads) state.leader = nobody;
+  if (state.role === "follower") state.leader = nobody;
 }
 
 function onFetched(

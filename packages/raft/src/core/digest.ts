@@ -12,7 +12,7 @@ export function digestState(state: RaftState): bigint {
   mix.value([log.pendingSnapshot, log.runs(), log.windowEntries()]);
   mix.value([log.missing, log.repairs, state.regained.entries]);
   mix.value([state.membership, state.activatedIndex, state.pendingConfigurationIndex, state.snapshotIndex]);
-  mix.value([state.electionElapsed, state.heartbeatElapsed, state.randomizedElectionTicks, state.hasSentTimeoutNow]);
+  mix.value([state.electionElapsed, state.heartbeatElapsed, state.randomizedElectionTicks]);
   mix.value([...state.votes].sort(([left], [right]) => left - right));
   for (const id of state.peerIds) {
     const progress = state.progress.get(id);
@@ -23,8 +23,7 @@ export function digestState(state: RaftState): bigint {
   }
   const { reads, tick } = state;
   const age = (at: number | undefined): number | undefined => (at === undefined ? undefined : tick - at);
-  mix.value([reads.round, reads.confirmedRound, reads.waiting, reads.postponed, age(reads.leaseStart?.tick)]);
-  mix.value(reads.roundStarts.map((start) => [start.round, age(start.tick)]));
+  mix.value([reads.round, reads.confirmedRound, reads.waiting, reads.postponed]);
   mix.value(reads.forwarded.map(({ ref, sentAtTick }) => [ref, age(sentAtTick)]));
   mix.value(state.transferRefs.map(({ ref, fromLeader, sinceTick }) => [ref, fromLeader, age(sinceTick)]));
   mix.value([age(state.resolveAtTick), state.readyTerm, state.isDiskStallReported]);

@@ -122,9 +122,6 @@ function knownCommit(state: RaftState): EntryId {
 /** Whether this node knows an active leader, so that it ignores candidates (§4.2.3). */
 export function isLeaderAlive(state: RaftState): boolean {
   const { switches, electionTicks } = state.config;
-  // After a start, this node does not know whether it has acknowledged a leader's lease shortly before, so it does not
-  // vote during the first election timeout.
-  if (switches.leaseReads && !switches.voteAtStart && state.tick < electionTicks) return true;
   return switches.checkQuorum && state.leader !== nobody && state.electionElapsed < electionTicks;
 }
 

@@ -7,16 +7,12 @@ import { header, send, type RaftState } from "./state.ts";
 import type { LogIndex, Term } from "./types.ts";
 import { sendAppend } from "./append-sender.ts";
 
-/** Maximum number of unconfirmed rounds whose start is remembered. The lease only needs recent ones. */
-const openRoundsMax = 64;
-
 /**
  * Starts a heartbeat round. Answers contain its number, so they prove that the member was reached after this moment.
  */
 export function broadcastHeartbeat(state: RaftState): void {
   const { reads } = state;
   reads.round++;
-  reads.roundStarts.push({ round: reads.round, tick: state.tick });
   for (const id of state.peerIds) {
     const progress = state.progress.get(id);
     if (id === state.config.id || progress === undefined) continue;
@@ -24,7 +20,6 @@ export function broadcastHeartbeat(state: RaftState): void {
     send(state, { ...header(state, id), kind: "heartbeatRequest", commit, round: reads.round });
     progress.sentCommit = Math.min(progress.match, state.log.committed) as LogIndex;
   }
-  if (reads.roundStarts.length > openRoundsMax) reads.roundStarts.shift();
   confirmRounds(state);
 }
 
@@ -72,9 +67,5 @@ export function confirmRounds(state: RaftState): boolean {
   );
   if (confirmed <= reads.confirmedRound || !Number.isFinite(confirmed)) return false;
   reads.confirmedRound = confirmed;
-  while (reads.roundStarts.length > 0 && (reads.roundStarts[0]?.round ?? 0) <= confirmed) {
-    const start = reads.roundStarts.shift();
-    if (start?.round === confirmed) reads.leaseStart = start;
-  }
   return true;
 }

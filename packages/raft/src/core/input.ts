@@ -11,17 +11,16 @@ export interface Proposal {
   readonly data: Uint8Array;
 }
 
-/**
- * How to make sure that a read is up to date. `round`: a majority must answer the leader after the read was requested.
- * `lease`: a majority has answered recently enough that it cannot have elected another leader by this node's clock
- * (dissertation §6.4.1); otherwise as `round`. Only the replay of etcd's test scripts asks for a lease.
- */
-export type ReadMode = "round" | "lease";
+/** Time has passed. All timeouts in `Config` are in ticks. */
+export interface Tick {
+  readonly kind: "tick";
+  /** This node has promised a leader to elect nobody yet, so it must not campaign. */
+  readonly isBound?: boolean;
+}
 
 /** Inputs of the core. A step is synchronous and never throws because of data from peers or clients. */
 export type Input =
-  /** The caller sends ticks at a constant rate. All timeouts in `Config` are in ticks. */
-  | { readonly kind: "tick" }
+  | Tick
   /** A message from a peer. Invalid ones are dropped with an event. */
   | { readonly kind: "receive"; readonly message: Message }
   /**
@@ -31,8 +30,8 @@ export type Input =
   | { readonly kind: "propose"; readonly proposals: readonly Proposal[] }
   /** Appends a configuration change if this node leads and no other change is in progress. */
   | { readonly kind: "changeConfiguration"; readonly ref: number; readonly change: ConfigurationChange }
-  /** Requests an index for a linearizable read (§6.4), see `ReadMode`. */
-  | { readonly kind: "read"; readonly ref: number; readonly mode: ReadMode }
+  /** Requests an index for a linearizable read (§6.4): a majority must answer the leader after the request. */
+  | { readonly kind: "read"; readonly ref: number }
   /** Transfers the leadership to another member (§3.10). */
   | { readonly kind: "transfer"; readonly ref: number; readonly to: PeerId }
   /** Starts an election now. */

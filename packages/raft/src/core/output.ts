@@ -27,12 +27,8 @@ export interface PersistRequest {
 export type Reply =
   /** The proposal or configuration change was committed as this entry. */
   | { readonly ref: number; readonly kind: "committed"; readonly id: EntryId }
-  /**
-   * The read is up to date once the state machine has applied `index`. With `leaseRound` this relies on the lease of
-   * that heartbeat round; the caller must check with its clock that the lease is valid, and otherwise request the read
-   * again.
-   */
-  | { readonly ref: number; readonly kind: "readable"; readonly index: LogIndex; readonly leaseRound?: number }
+  /** The read is up to date once the state machine has applied `index`. */
+  | { readonly ref: number; readonly kind: "readable"; readonly index: LogIndex }
   /** The transfer succeeded: there is another leader. */
   | { readonly ref: number; readonly kind: "transferred" }
   /** Nothing was done. Ask `leader`; undefined = unknown. */

@@ -1,22 +1,21 @@
 import { broadcastHeartbeat, onHeartbeatResponse } from "./heartbeat.ts";
-import type { ReadMode } from "./input.ts";
 import type { HeartbeatResponse, ReadIndexRequest, ReadIndexResponse } from "./messages.ts";
 import { emptyReads, header, knownLeader, send, type ReadOrigin, type RaftState } from "./state.ts";
 import { nobody, type LogIndex, type PeerId } from "./types.ts";
 
 /** The caller requests a read index. */
-export function onRead(state: RaftState, read: { readonly ref: number; readonly mode: ReadMode }): void {
+export function onRead(state: RaftState, ref: number): void {
   const { reads, config } = state;
   const waiting = reads.waiting.length + reads.postponed.length + reads.forwarded.length;
   if (waiting >= config.waitingReadsMax) {
-    state.outbox.replies.push({ ref: read.ref, kind: "overloaded" });
+    state.outbox.replies.push({ ref, kind: "overloaded" });
   } else if (state.role === "leader") {
-    serve(state, { ref: read.ref }, read.mode);
+    serve(state, { ref });
   } else if (config.switches.forwardReads && state.leader !== nobody) {
-    reads.forwarded.push({ ref: read.ref, sentAtTick: state.tick });
-    send(state, { ...header(state, state.leader), kind: "readIndexRequest", request: read.ref });
+    reads.forwarded.push({ ref, sentAtTick: state.tick });
+    send(state, { ...header(state, state.leader), kind: "readIndexRequest", request: ref });
   } else {
-    state.outbox.replies.push({ ref: read.ref, kind: "notLeader", leader: knownLeader(state) });
+    state.outbox.replies.push({ ref, kind: "notLeader", leader: knownLeader(state) });
   }
 }
 
@@ -24,7 +23,7 @@ export function onRead(state: RaftState, read: { readonly ref: number; readonly 
 export function onReadIndexRequest(state: RaftState, request: ReadIndexRequest): void {
   const isFull = state.reads.waiting.length + state.reads.postponed.length >= state.config.waitingReadsMax;
   if (state.role !== "leader" || isFull) return;
-  serve(state, { from: request.from, request: request.request }, "round");
+  serve(state, { from: request.from, request: request.request });
 }
 
 /** Handles the leader's answer to a forwarded read. */
@@ -66,7 +65,7 @@ export function servePostponedReads(state: RaftState): void {
   const { postponed } = state.reads;
   if (postponed.length === 0 || !hasCommittedInTerm(state)) return;
   state.reads.postponed = [];
-  for (const origin of postponed) serve(state, origin, "round");
+  for (const origin of postponed) serve(state, origin);
 }
 
 /** Ends all reads because this node does not lead any more. They can be repeated elsewhere. */
@@ -90,7 +89,7 @@ export function expireForwardedReads(state: RaftState): void {
   state.reads.forwarded = forwarded.filter((read) => !isLate(read.sentAtTick));
 }
 
-function serve(state: RaftState, origin: ReadOrigin, mode: ReadMode): void {
+function serve(state: RaftState, origin: ReadOrigin): void {
   const { reads, membership } = state;
   const isSingle = membership.voters.length === 1 && membership.votersOutgoing.length === 0;
   const isAlone = isSingle && membership.voters[0] === state.config.id;
@@ -98,10 +97,6 @@ function serve(state: RaftState, origin: ReadOrigin, mode: ReadMode): void {
     reads.postponed.push(origin);
   } else if (isAlone) {
     answer(state, origin, state.log.committed);
-  } else if (mode === "lease" && "ref" in origin && hasLease(state)) {
-    const { leaseStart } = reads;
-    const index = state.log.committed;
-    state.outbox.replies.push({ ref: origin.ref, kind: "readable", index, leaseRound: leaseStart?.round ?? 0 });
   } else {
     const isRoundOpen = reads.confirmedRound < reads.round;
     reads.waiting.push({ origin, index: state.log.committed, round: reads.round + 1 });
@@ -116,16 +111,4 @@ function answer(state: RaftState, origin: ReadOrigin, index: LogIndex): void {
 
 function hasCommittedInTerm(state: RaftState): boolean {
   return state.log.termAt(state.log.committed) === state.term;
-}
-
-/**
- * Whether the lease is valid: for three quarters of an election timeout after the start of a confirmed round, a quorum
- * ignores other candidates (§6.4.1). A leadership transfer overrides that, so there is no lease after one in the same
- * term.
- */
-function hasLease(state: RaftState): boolean {
-  const { switches, electionTicks } = state.config;
-  const start = state.reads.leaseStart?.tick;
-  if (!switches.leaseReads || !switches.checkQuorum || start === undefined || state.hasSentTimeoutNow) return false;
-  return state.tick - start < Math.floor((electionTicks * 3) / 4);
 }

@@ -39,7 +39,6 @@ export function becomeLeader(state: RaftState): void {
   state.leader = state.config.id;
   state.role = "leader";
   state.resolveAtTick = undefined;
-  state.hasSentTimeoutNow = false;
   const own = state.progress.get(state.config.id);
   own?.becomeReplicate();
   if (own !== undefined) own.isActive = true;

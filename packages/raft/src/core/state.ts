@@ -52,10 +52,6 @@ export interface ReadState {
   round: number;
   /** Latest round that a quorum has answered. */
   confirmedRound: number;
-  /** Start of each unconfirmed round, oldest first. */
-  roundStarts: { readonly round: number; readonly tick: number }[];
-  /** The latest confirmed round and its start; undefined if there is none in this term. */
-  leaseStart: { readonly round: number; readonly tick: number } | undefined;
   waiting: WaitingRead[];
   /** Reads that wait until the leader has committed an entry in its term. */
   postponed: ReadOrigin[];
@@ -104,8 +100,6 @@ export interface RaftState {
   randomizedElectionTicks: number;
   /** Target of a leadership transfer in progress; `nobody` = none. */
   transferee: PeerId;
-  /** A leadership transfer was started in this term, so the lease is not valid any more. */
-  hasSentTimeoutNow: boolean;
   transferRefs: { readonly ref: number; readonly fromLeader: PeerId; readonly sinceTick: number }[];
   /** The next configuration change must wait until this index is applied. */
   pendingConfigurationIndex: LogIndex;
@@ -143,15 +137,7 @@ export function emptyOutbox(): Outbox {
 
 /** Removes all reads, but continues the numbers of the rounds. */
 export function emptyReads(round: number): ReadState {
-  return {
-    round,
-    confirmedRound: round,
-    roundStarts: [],
-    leaseStart: undefined,
-    waiting: [],
-    postponed: [],
-    forwarded: [],
-  };
+  return { round, confirmedRound: round, waiting: [], postponed: [], forwarded: [] };
 }
 
 /** Creates the progress of a new member. */
@@ -187,7 +173,6 @@ export function createState(config: Config, boot: DurableState, random: Random):
     heartbeatElapsed: 0,
     randomizedElectionTicks: config.electionTicks,
     transferee: nobody,
-    hasSentTimeoutNow: false,
     transferRefs: [],
     pendingConfigurationIndex: 0 as LogIndex,
     uncommittedBytes: 0,

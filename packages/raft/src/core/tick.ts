@@ -1,4 +1,5 @@
 import { beginElection, checkQuorum } from "./election.ts";
+import type { Tick } from "./input.ts";
 import { expireProposals } from "./proposal-outcome.ts";
 import { beginRound, expireForwardedReads } from "./read-index.ts";
 import { becomeFollower } from "./role-change.ts";
@@ -7,13 +8,13 @@ import { abortTransfer, sendTimeoutNow } from "./transfer.ts";
 import { nobody, type PeerId } from "./types.ts";
 
 /** Advances all timeouts. */
-export function onTick(state: RaftState): void {
+export function onTick(state: RaftState, { isBound = false }: Tick): void {
   state.tick++;
   expireProposals(state);
   expireForwardedReads(state);
   const isStalled = noticeStall(state);
   if (state.role === "leader") tickLeader(state, isStalled);
-  else tickFollower(state, isStalled);
+  else tickFollower(state, { isStalled, isBound });
 }
 
 /** Returns whether a write takes too long, and reports it once. */
@@ -27,9 +28,9 @@ function noticeStall(state: RaftState): boolean {
   return isStalled;
 }
 
-function tickFollower(state: RaftState, isStalled: boolean): void {
+function tickFollower(state: RaftState, { isStalled, isBound }: { isStalled: boolean; isBound: boolean }): void {
   state.electionElapsed++;
-  if (state.electionElapsed < state.randomizedElectionTicks || !isPromotable(state)) return;
+  if (state.electionElapsed < state.randomizedElectionTicks || isBound || !isPromotable(state)) return;
   state.electionElapsed = 0;
   // A node whose disk hangs could not store its own vote.
   if (!isStalled) beginElection(state, "timeout");

@@ -54,7 +54,6 @@ function beginTransfer(state: RaftState, to: PeerId): void {
 
 /** The target has all entries and can start an election. Voters do not ignore it although there is an active leader. */
 export function sendTimeoutNow(state: RaftState, to: PeerId): void {
-  state.hasSentTimeoutNow = true;
   send(state, { ...header(state, to), kind: "timeoutNow" });
 }
 

@@ -9,6 +9,7 @@ import type { PeerHello } from "../transport/transport.ts";
 import { AppliedIndex } from "./applied-index.ts";
 import { Applier } from "./applier.ts";
 import { ElectionHistory } from "./election-history.ts";
+import { Lease } from "./lease.ts";
 import { LogWriter } from "./log-writer.ts";
 import { Bootstrap } from "./membership/bootstrap.ts";
 import { ConfChanges } from "./membership/conf-changes.ts";
@@ -84,7 +85,14 @@ export function createNodeDeps(opened: OpenedNode, post: Post, core: () => RaftC
   const listener = new PeerListener({ ...ports, members, bootstrap, confChanges, post });
   const transport = createTransport(opened, { listener, bootstrap, receiver: snapshots.receiver, core });
   const elections = new ElectionHistory(ports.clock);
-  return { applied, applier, members, confChanges, bootstrap, ...snapshots, writer, listener, transport, elections };
+  const lease = new Lease({ ...ports, self: id, promiseMs: promiseMsOf(settings), isOn: config.hasLease ?? true });
+  const membership = { members, confChanges, bootstrap };
+  return { applied, applier, ...membership, ...snapshots, writer, listener, transport, elections, lease };
+}
+
+/** The core ignores candidates for at least this long after a heartbeat, so the promise delays no election. */
+function promiseMsOf({ electionTicksMin, tickMs }: RaftSettings): number {
+  return Math.floor((electionTicksMin - 1) * tickMs);
 }
 
 function createSnapshotDeps(
@@ -137,6 +145,7 @@ function createTransport(
     queue: { messagesMax: settings.peerQueueMessagesMax, bytesMax: settings.peerQueueBytesMax },
     reconnectMsMin: settings.reconnectMsMin,
     reconnectMsMax: settings.reconnectMsMax,
+    promiseMs: config.hasLease === false ? 0 : promiseMsOf(settings),
     everyoneHas: () => listener.everyoneHasIndex,
     ownHello: () => helloOf(core().view(), bootstrap, { incarnation, life }),
     ownHeld: () => {

@@ -1,5 +1,6 @@
 import type { RaftEvent } from "../api.ts";
 import type { Input } from "../core/input.ts";
+import type { Message } from "../core/messages.ts";
 import type { PeerId } from "../core/types.ts";
 import type { PeerAnswer } from "../transport/transport.ts";
 import type { ReceivedSnapshot } from "./snapshot/received-snapshot.ts";
@@ -7,6 +8,8 @@ import type { ReceivedSnapshot } from "./snapshot/received-snapshot.ts";
 /** All inputs of a node's queue: those for the core, and some for the node around it. */
 export type NodeInput =
   | Input
+  /** A member sent a message. `promiseMs`: see `TransportListener.onMessage`. */
+  | { readonly kind: "arrived"; readonly message: Message; readonly promiseMs: number }
   /** A member answered this node's hello. */
   | { readonly kind: "answered"; readonly peer: PeerId; readonly answer: PeerAnswer }
   /** A snapshot replaced the state and the log. */

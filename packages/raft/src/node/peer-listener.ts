@@ -42,7 +42,7 @@ export class PeerListener implements TransportListener {
     if (index > this.#everyoneHasIndex) this.#everyoneHasIndex = index;
   }
 
-  onMessage(message: Message, incarnation: string): void {
+  onMessage(message: Message, incarnation: string, promiseMs: number): void {
     const { bootstrap, members, post } = this.#options;
     if (bootstrap.joinState === "undecided") {
       if (isOfLeader(message)) bootstrap.heardLeader();
@@ -52,7 +52,7 @@ export class PeerListener implements TransportListener {
     if (message.kind === "snapshotRequest") return;
     if (message.kind === "voteRequest" && !bootstrap.mayVote) return;
     members.note(message, incarnation);
-    post({ kind: "receive", message });
+    post({ kind: "arrived", message, promiseMs });
   }
 
   onUnreachable(peer: PeerId): void {

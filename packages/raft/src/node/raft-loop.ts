@@ -4,13 +4,14 @@ import type { ProposeOutcome, RaftEvent, JoinState } from "../api.ts";
 import type { ConfigurationChange, SnapshotMeta } from "../core/entries.ts";
 import type { Input } from "../core/input.ts";
 import type { Message } from "../core/messages.ts";
-import type { CoreEvent, FetchRequest, Output, PersistRequest, Reply } from "../core/output.ts";
+import type { CoreEvent, FetchRequest, PersistRequest, Reply } from "../core/output.ts";
 import type { RaftCore, RaftView } from "../core/raft-core.ts";
 import type { LogIndex, PeerId } from "../core/types.ts";
 import { logEvent, toRaftEvent } from "./events.ts";
 import { joiningStart } from "./membership/bootstrap.ts";
 import type { NodeInput } from "./node-input.ts";
 import { appliedIndexOf, createNodeDeps, type NodeDeps, type OpenedNode } from "./node-deps.ts";
+import { Outbox } from "./outbox.ts";
 import { Proposals } from "./proposals.ts";
 import type { ReceivedSnapshot } from "./snapshot/received-snapshot.ts";
 
@@ -40,9 +41,7 @@ export class RaftLoop {
   readonly #asked = new Map<number, (reply: Reply) => void>();
   /** Number of leadership transfers in progress. */
   #transferCount = 0;
-  /** Messages that may be sent only after a write is durable, with ascending tokens. */
-  #held: Output["sendAfter"][number][] = [];
-  #durableToken = 0;
+  readonly #outbox = new Outbox((message) => this.#send(message));
 
   /** `onEvent` is called for every event, in order. */
   constructor(opened: OpenedNode, onEvent: (event: RaftEvent) => void) {
@@ -72,12 +71,14 @@ export class RaftLoop {
       const ref = this.#nextRef++;
       this.#asked.set(ref, this.#read.resolve);
       this.#read = undefined;
-      this.#core.step({ kind: "read", ref, mode: "round" });
+      this.#core.step({ kind: "read", ref });
     }
 
-    // 2. Take the core's output.
+    // 2. Take the core's output. The lease learns of it before any other member can.
     const ready = this.#core.drain();
-    const { installer, members, applier } = this.deps;
+    const view = this.view();
+    const { lease, installer, members, applier } = this.deps;
+    lease.follow(view, ready.send);
 
     // 3. Persist. One sync covers everything that arrives during the previous one. A received snapshot is discarded if
     // the core does not request its installation now.
@@ -86,13 +87,11 @@ export class RaftLoop {
 
     // 4. Send. Messages that don't depend on a write are sent at once, so that followers write at the same time as this
     // node.
-    for (const message of ready.send) this.#send(message);
-    for (const held of ready.sendAfter) this.#held.push(held);
-    this.#sendDurable();
+    this.#outbox.add(ready);
 
     // 5. Apply, in the background, in batches that never overlap. `members` follows the membership changes among them.
     members.applying(ready.apply);
-    if (this.view().role === "follower") applier.pushLater(ready.apply);
+    if (view.role === "follower") applier.pushLater(ready.apply);
     else applier.push(ready.apply);
 
     // 6. Read entries for lagging members from the log, and compact it.
@@ -107,6 +106,11 @@ export class RaftLoop {
   /** Most inputs are only for the core; some also concern the node. */
   #take(input: NodeInput): void {
     switch (input.kind) {
+      case "tick":
+        return this.#core.step({ ...input, isBound: this.deps.lease.isBound });
+      case "arrived":
+        if (!this.deps.lease.admit(input.message, input.promiseMs)) return undefined;
+        return this.#core.step({ kind: "receive", message: input.message });
       case "applied":
         if (this.deps.members.applied(input.index)) this.refreshPeers();
         return this.#core.step(input);
@@ -145,8 +149,7 @@ export class RaftLoop {
   #persist(request: PersistRequest, sent: readonly Message[]): void {
     this.deps.writer.write(request, sent).then(
       () => {
-        this.#durableToken = request.token;
-        this.#sendDurable();
+        this.#outbox.persisted(request.token);
         this.post({ kind: "persisted", token: request.token });
       },
       (error: unknown) => this.fail(writeFailed, error),
@@ -164,13 +167,6 @@ export class RaftLoop {
     if (message.kind !== "snapshotRequest") return transport.send(message);
     const { term, firstIndex } = this.view();
     sender.send({ peer: message.to, address: members.addressOf(message.to), term, firstIndex });
-  }
-
-  #sendDurable(): void {
-    if (this.#held.length === 0) return;
-    const firstHeld = this.#held.findIndex(({ token }) => token > this.#durableToken);
-    const durable = this.#held.splice(0, firstHeld === -1 ? this.#held.length : firstHeld);
-    for (const { message } of durable) this.#send(message);
   }
 
   #fetch(request: FetchRequest): void {

@@ -60,14 +60,22 @@ export class LocalRaftNode implements RaftNode {
 
   async readIndex(signal?: AbortSignal): Promise<LogIndex> {
     this.#mustRun();
+    const { lease, applied } = this.#loop.deps;
+    const leased = lease.index();
+    if (leased !== undefined && leased <= applied.value) return leased;
     const { settings, ports } = this.#opened;
     const late = "no majority of the masters confirmed the read in time; nothing was read. Try again";
     const limits = { timers: ports.timers, timeoutMs: settings.readTimeoutMs, signal, late };
     return waitWithin(limits, async (untilLate) => {
-      const index = readIndexOf(await this.#loop.readIndex(), this.addressOf);
+      const index = leased ?? readIndexOf(await this.#loop.readIndex(), this.addressOf);
       await this.waitApplied(index, untilLate);
       return index;
     });
+  }
+
+  canReadLocally(): boolean {
+    const { lease, applied } = this.#loop.deps;
+    return this.#loop.isRunning && (lease.index() ?? Infinity) <= applied.value;
   }
 
   waitApplied(index: LogIndex, signal?: AbortSignal): Promise<void> {

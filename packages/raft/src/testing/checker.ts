@@ -64,16 +64,6 @@ export class ClusterChecker implements ClusterWatch {
     this.#checkedApplied.set(node.id, Math.min(applied, node.applied.length));
   }
 
-  /** Checks that a replaced leader does not answer reads from its lease. Uses a copy of the core. */
-  checkLeaseOver(stale: TestNode): void {
-    const fork = stale.core?.fork();
-    if (fork === undefined) return;
-    const ref = Number.MAX_SAFE_INTEGER;
-    fork.step({ kind: "read", ref, mode: "lease" });
-    const isServed = fork.drain().replies.some((reply) => reply.ref === ref && reply.kind === "readable");
-    assert(!isServed, `leases do not overlap: peer ${stale.id} has a successor and serves a read`);
-  }
-
   /** Call it when a transfer of leadership was requested. */
   transferRequested(node: TestNode): void {
     this.#leadership.transferRequested(node);

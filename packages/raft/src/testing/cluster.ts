@@ -203,14 +203,6 @@ export class TestCluster {
     }
   }
 
-  /** Like `elect`, but waits an election timeout first, because with leases nobody votes earlier. */
-  electLate(id: number): void {
-    const { electionTicks } = this.node(id).config;
-    for (const node of this.running()) this.step(node.id, { kind: "pinElectionTimeout", ticks: 2 * electionTicks });
-    this.tick(electionTicks);
-    this.elect(id);
-  }
-
   /** Makes a node campaign, and processes everything that follows. */
   elect(id: number): void {
     this.step(id, { kind: "campaign" });

@@ -37,7 +37,7 @@ export interface RandomStep {
 export interface RandomRunResult {
   readonly committedIndex: number;
   readonly terms: number;
-  /** Number of reads answered from a lease or after a round of heartbeats. */
+  /** Number of answered reads. */
   readonly reads: number;
 }
 
@@ -50,9 +50,6 @@ export interface RandomRunResult {
 export function runRandomly(options: RandomRunOptions): RandomRunResult {
   return new RandomRun(options).run();
 }
-
-/** Ticks of real time per round, relative to the tick rate. Only with leases, where the clocks must not differ much. */
-const leasedTickShare = 1;
 
 /** Share of the delivery rate on a slow connection. */
 const slowShare = 0.05;
@@ -155,7 +152,6 @@ class RandomRun {
     if (this.#chance(this.#world.rates.read)) this.#do("a read", () => this.#commands.read());
     const stale = this.#commands.staleLeader();
     if (stale === undefined) return;
-    if (this.#world.hasLeases) this.#checker.checkLeaseOver(stale);
     if (this.#chance(this.#world.rates.staleRead))
       this.#do("a read at an old leader", () => this.#commands.readAt(stale));
   }
@@ -166,14 +162,14 @@ class RandomRun {
 
   /** Advances time, messages, disks and state machines. */
   #move(): void {
-    const { rates, hasLeases } = this.#world;
-    if (hasLeases) {
-      this.#clocks.advance(rates.tick * leasedTickShare);
+    const { rates, hasSteadyClocks } = this.#world;
+    if (hasSteadyClocks) {
+      this.#clocks.advance(rates.tick);
       this.#catchUp();
     }
     for (const node of this.#awake()) {
       const member = node.id;
-      if (!hasLeases && this.#chance(rates.tick)) this.#tick(node);
+      if (!hasSteadyClocks && this.#chance(rates.tick)) this.#tick(node);
       if (node.pendingPersists.length > 0 && !node.isDiskStalled && this.#chance(rates.persist))
         this.#do("write", () => this.#cluster.persistOne(node), { member });
       if (node.pendingApplies.length > 0 && this.#chance(rates.apply))
@@ -190,7 +186,7 @@ class RandomRun {
 
   /** A paused host first gives its core all missed ticks. */
   #catchUp(): void {
-    if (!this.#world.hasLeases) return;
+    if (!this.#world.hasSteadyClocks) return;
     for (const node of this.#awake()) {
       for (let due = this.#clocks.dueTicks(node); due > 0; due--) this.#tick(node);
     }

@@ -69,6 +69,7 @@ class Pair {
       queue: { messagesMax: 100, bytesMax: 1e6 },
       reconnectMsMin: 50,
       reconnectMsMax: 1000,
+      promiseMs: 275,
       everyoneHas: () => 77 as LogIndex,
       ownLeadingTerm: () => 0 as Term,
       ownHeld: () => ({ term: 4 as Term, index: 12 as LogIndex }),

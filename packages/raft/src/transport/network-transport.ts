@@ -120,14 +120,14 @@ export class NetworkTransport implements Transport {
       if (!this.#isNamed(from)) {
         // The sender wants to join and is in no list. It can't be a leader, because a leader is never undecided.
         if (frame.isUndecided) throw this.#notForUs(frame);
-        for (const bytes of frame.messages) listener.onMessage(this.#meet(bytes, { from, address }), incarnation);
+        for (const bytes of frame.messages) listener.onMessage(this.#meet(bytes, { from, address }), incarnation, 0);
         continue;
       }
       if (frame.isHello) isForgetful = !listener.onHello(from, helloOf(frame, incarnation));
       const peerStatus = isForgetful ? "rolledBack" : listener.peerStatusOf(from, incarnation);
       for (const bytes of frame.messages) {
         const message = this.#decode(bytes, from);
-        if (peerStatus === "member" || isOfLeader(message)) listener.onMessage(message, incarnation);
+        if (peerStatus === "member" || isOfLeader(message)) listener.onMessage(message, incarnation, frame.promiseMs);
       }
       if (peerStatus === "member" && !frame.isHello && frame.durableTerm > 0n) {
         const held = { term: Number(frame.durableTerm) as Term, index: Number(frame.durableIndex) as LogIndex };

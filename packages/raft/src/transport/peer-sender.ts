@@ -33,6 +33,8 @@ export interface SenderOptions {
   readonly queue: PeerQueueLimits;
   readonly reconnectMsMin: number;
   readonly reconnectMsMax: number;
+  /** What this node promises with every answer to a heartbeat; see `Lease`. */
+  readonly promiseMs: number;
   /** The index up to which all members have the log, as far as this node knows. */
   readonly everyoneHas: () => LogIndex;
   /** What this node says about its folder when it opens a stream. */
@@ -178,6 +180,7 @@ export class PeerSender {
       frame.durableTerm = BigInt(held.term);
       frame.durableIndex = BigInt(held.index);
     }
+    if (messages.some(({ kind }) => kind === "heartbeatResponse")) frame.promiseMs = this.#options.promiseMs;
     if (!this.#isHelloDue) return frame;
     this.#isHelloDue = false;
     const hello = ownHello();

@@ -42,8 +42,9 @@ export interface PeerAnswer {
 export interface TransportListener {
   /**
    * A well-formed message from a member to this node, and the sender's folder id. Its content must still be validated.
+   * `promiseMs`: if it answers a heartbeat, how long its sender elects nobody afterwards; 0 = it promises nothing.
    */
-  onMessage(message: Message, incarnation: string): void;
+  onMessage(message: Message, incarnation: string, promiseMs: number): void;
   /** Recent messages to this peer were lost. */
   onUnreachable(peer: PeerId): void;
   /** A leader reports which entries it has on disk. It sends nobody else an acknowledgement for them. */

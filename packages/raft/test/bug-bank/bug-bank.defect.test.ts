@@ -4,12 +4,16 @@ import { find, search } from "./finders.ts";
 import { scenarios } from "./scenarios.ts";
 
 /** Maximum effort of each finder in this test. For medians over more seeds: `npm run raft:bug-bank`. */
-const effort = { random: 400, explore: 300_000, vopr: 60, script: 1 } as const;
+const effort = { random: 400, explore: 300_000, vopr: 60, lease: 60, script: 1 } as const;
 
 /** Bugs that only many seeds find, each with one that does. Should it stop doing so, the search goes on from there. */
 const firstSeeds: Readonly<Record<string, number>> = {
   longerLogWins: 67,
-  leaseTooLong: 284,
+  leaseSurvivesSuspension: 8,
+  leaseOutlivesHandover: 3,
+  leaseFromAnswer: 11,
+  leaseTooLong: 7,
+  loyaltyForgotten: 16,
   membershipSurvivesSnapshot: 42,
 };
 
@@ -17,7 +21,7 @@ describe("every planted historical bug is found", () => {
   for (const { name, about, finder } of [...plantedBugs, canary]) {
     it(`${name}: ${about}`, async () => {
       const found = await find(name, finder, { firstSeed: firstSeeds[name] ?? 1, effort: effort[finder] });
-      expect(found?.message).toBeTruthy();
+      expect(found?.message).toMatch(finder === "lease" ? /^stale read/ : /./);
     });
   }
 

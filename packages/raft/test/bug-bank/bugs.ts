@@ -1,3 +1,4 @@
+import { leaseBugs } from "./lease-bugs.ts";
 import { membershipBugs } from "./membership-bugs.ts";
 import { core, type PlantedBug } from "./planted-bug.ts";
 
@@ -188,34 +189,7 @@ export const plantedBugs: readonly PlantedBug[] = [
     ],
     finder: "script",
   },
-  {
-    name: "leaseOutlivesHandover",
-    about: "reads are served from a lease after a hand-over was requested",
-    seenIn: "etcd raft #99, openraft #1747",
-    patches: [core("read-index.ts", "state.hasSentTimeoutNow", "false")],
-    finder: "script",
-  },
-  {
-    name: "leaseFromAnswer",
-    about: "a lease counts from the answer's arrival instead of the round's start",
-    seenIn: "etcd raft #166 (leases longer than the followers' patience)",
-    patches: [core("heartbeat.ts", "reads.leaseStart = start", "reads.leaseStart = { ...start, tick: state.tick }")],
-    finder: "script",
-  },
-  {
-    name: "leaseTooLong",
-    about: "a lease lasts four times as long as followers are loyal",
-    seenIn: "etcd raft #166",
-    patches: [core("read-index.ts", "Math.floor((electionTicks * 3) / 4)", "4 * Math.floor((electionTicks * 3) / 4)")],
-    finder: "random",
-  },
-  {
-    name: "loyaltyForgotten",
-    about: "who has just started votes although it may have promised to follow a leader that reads on a lease",
-    seenIn: "§6.4.1 read carelessly",
-    patches: [core("election.ts", "!switches.voteAtStart", "false")],
-    finder: "script",
-  },
+  ...leaseBugs,
   ...membershipBugs,
   {
     name: "applySkipsRest",

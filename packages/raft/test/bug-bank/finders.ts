@@ -2,11 +2,12 @@ import { withPlanted } from "@holdfast/tests-defects";
 import { runRandomly } from "../../src/testing/random-run.ts";
 import type { ExploreBounds } from "../exhaustive/bounds.ts";
 import { Explorer, ExploreViolation } from "../exhaustive/explorer.ts";
+import { leaseKinds } from "../vopr/fault-plan.ts";
 import { runVopr } from "../vopr/vopr-run.ts";
 import { scenarios } from "./scenarios.ts";
 
-/** The ways to search for a planted bug. */
-export type FinderName = "random" | "explore" | "vopr" | "script";
+/** The ways to search for a planted bug. "lease" is "vopr" with only the faults that aim at the lease. */
+export type FinderName = "random" | "explore" | "vopr" | "lease" | "script";
 
 /** A successful search. */
 export interface Found {
@@ -17,13 +18,20 @@ export interface Found {
 }
 
 /** Maximum number of seeds or states. */
-const effortMax: Readonly<Record<FinderName, number>> = { random: 2000, explore: 2_000_000, vopr: 200, script: 1 };
+const effortMax: Readonly<Record<FinderName, number>> = {
+  random: 2000,
+  explore: 2_000_000,
+  vopr: 200,
+  lease: 200,
+  script: 1,
+};
 
 /** Units of the efforts. */
 export const unitOf: Readonly<Record<FinderName, string>> = {
   random: "random seeds",
   explore: "states",
   vopr: "simulated seeds",
+  lease: "simulated seeds",
   script: "scenario",
 };
 
@@ -45,8 +53,10 @@ export async function search(finder: FinderName, options: Search): Promise<Found
   if (finder === "script") return playScenarios();
   for (let tried = 1; tried <= limit; tried++) {
     const seed = options.firstSeed + tried - 1;
-    const run = (): unknown =>
-      finder === "vopr" ? runVopr(seed) : runRandomly({ seed, rounds: 500, hasMembershipChanges: seed % 2 === 0 });
+    const run = (): unknown => {
+      if (finder === "random") return runRandomly({ seed, rounds: 500, hasMembershipChanges: seed % 2 === 0 });
+      return runVopr(seed, finder === "lease" ? { kinds: leaseKinds } : {});
+    };
     const found = await failureOf(run, tried);
     if (found !== undefined) return found;
   }

@@ -1,4 +1,5 @@
 import type { Defect, Patch } from "@holdfast/tests-defects";
+import { noWaitAfterStart } from "./lease-bugs.ts";
 
 const inMembership = (file: string, find: string, replace: string): Patch => ({
   file: `packages/raft/src/node/membership/${file}`,
@@ -42,6 +43,8 @@ export const furtherBugs: readonly Defect[] = [
         "this.#unheard.size === 0 || this.#ticks >= this.#options.confirmationTicksMax",
         "true",
       ),
+      // The lease's wait after a start lasts nearly as long, and would hide it.
+      ...noWaitAfterStart,
     ],
   },
   {

@@ -2,7 +2,8 @@ import { must } from "@holdfast/base";
 import type { SimNetwork } from "@holdfast/rpc/sim";
 import type { SimWorld } from "@holdfast/runtime/sim";
 import type { PeerId } from "../../src/core/types.ts";
-import { damagingKinds, type BrokenKind, type Fault, type FaultKind } from "./fault-plan.ts";
+import { damagingKinds, type BrokenKind, type Fault, type FaultKind, type LeaseKind } from "./fault-plan.ts";
+import { injectLeaseFault, isLeaseKind } from "./lease-faults.ts";
 import type { VoprMember } from "./vopr-member.ts";
 import type { WitnessWatch } from "./witness-watch.ts";
 
@@ -26,6 +27,7 @@ export class FaultInjector {
   #isOver = false;
   #hasChurned = false;
   #quietUntilMs = 0;
+  #writesHeldUntilMs = 0;
   /** Number of injected faults by kind. */
   readonly injected = new Map<FaultKind, number>();
 
@@ -53,6 +55,11 @@ export class FaultInjector {
   /** Members whose disk was damaged or replaced. */
   get damaged(): ReadonlySet<VoprMember> {
     return this.#damaged;
+  }
+
+  /** Whether the clients may write now. */
+  get mayWrite(): boolean {
+    return this.#isOver || this.#world.nowMs() >= this.#writesHeldUntilMs;
   }
 
   /** Whether membership changes were requested. The majority is then unknown to the test. */
@@ -83,8 +90,24 @@ export class FaultInjector {
     if (damagingKinds.has(fault.kind) && !this.#mayDamage(member)) return;
     if (ailingKinds.has(fault.kind)) this.#witnesses.unwell(member, this.#world.nowMs() + fault.forMs);
     this.injected.set(fault.kind, (this.injected.get(fault.kind) ?? 0) + 1);
+    if (isLeaseKind(fault.kind)) return this.#injectAtLeader(fault.kind, fault);
     if (this.#injectCrash(fault, member) || this.#injectNetwork(fault, member)) return;
     if (!this.#injectDisk(fault, member)) this.#injectCommands(fault, member);
+  }
+
+  #injectAtLeader(kind: LeaseKind, fault: Fault): void {
+    const leader = this.#members.find(({ node }) => node?.status().isReadyLeader === true);
+    if (leader === undefined) return;
+    const nowMs = (): number => this.#world.nowMs();
+    injectLeaseFault(kind, fault, {
+      leader,
+      followers: this.#members.filter((member) => member !== leader),
+      network: this.#network,
+      after: (delayMs, act) => this.#after(delayMs, kind, act),
+      isQuiet: () => nowMs() < this.#quietUntilMs,
+      holdWrites: () => (this.#writesHeldUntilMs = nowMs() + fault.forMs),
+      unwell: (member) => this.#witnesses.unwell(member, nowMs() + fault.forMs),
+    });
   }
 
   /** Whether the disk may lose something that no other member remembers. */

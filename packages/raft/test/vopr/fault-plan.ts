@@ -1,5 +1,10 @@
 import type { SeededRandom } from "@holdfast/runtime/sim";
 
+/** Faults that hit whoever leads, at the weak points of a lease. */
+export const leaseKinds = ["pauseLeader", "suspendLeader", "unheardTransfer", "lateAnswers", "flappingVoter"] as const;
+
+export type LeaseKind = (typeof leaseKinds)[number];
+
 /** All kinds of faults. Members are numbered from 1; times are virtual ms. */
 export const faultKinds = [
   "crash",
@@ -24,6 +29,7 @@ export const faultKinds = [
   "transfer",
   "removeAndAdd",
   "demoteAndPromote",
+  ...leaseKinds,
 ] as const;
 
 export type FaultKind = (typeof faultKinds)[number];
@@ -54,6 +60,8 @@ export interface VoprPlan {
   /** Average delay of a connection, and the probability that a message breaks it. */
   readonly delayMs: number;
   readonly breakProbability: number;
+  /** Reads use the leader's lease, and the clocks are within its bound. */
+  readonly hasLease: boolean;
   /** Speed of each member's clock. */
   readonly clockRates: readonly number[];
   /** Number of applied entries kept in the log. Small numbers force snapshots. */
@@ -79,7 +87,9 @@ export const damagingKinds: ReadonlySet<FaultKind> = new Set([
 
 const churningKinds: ReadonlySet<FaultKind> = new Set(["removeAndAdd", "demoteAndPromote"]);
 
-function drawRate(random: SeededRandom): number {
+/** With a lease, clocks are often at the very ends of what it allows. */
+function drawRate(random: SeededRandom, hasLease: boolean): number {
+  if (hasLease) return random.pick([0.9, 1, 1.1, random.between(0.9, 1.1)]);
   return random.chance(0.7) ? 1 + random.between(-0.0005, 0.0005) : random.between(0.5, 2);
 }
 
@@ -113,12 +123,14 @@ export function drawPlan(random: SeededRandom, seed: number, kinds: readonly Fau
     delayMs: random.chance(0.5) ? 0.5 : random.between(0.5, 30),
     breakProbability: random.chance(0.6) ? 0 : random.between(0, 0.004),
   };
-  const clockRates = Array.from({ length: size }, () => drawRate(random));
+  const hasLease = random.chance(0.75);
+  const clockRates = Array.from({ length: size }, () => drawRate(random, hasLease));
   return {
     seed,
     size,
     troubleMs,
     ...timing,
+    hasLease,
     clockRates,
     retainedEntries: random.pick([5, 30, 1000]),
     faults: faults.map((fault, number) => ({ number, ...fault })),

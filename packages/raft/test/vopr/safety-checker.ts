@@ -87,6 +87,17 @@ export class SafetyChecker {
     this.#statuses.set(process, status);
   }
 
+  /** Call it when a member would answer a read by its lease. */
+  leased({ id, term, appliedIndex }: RaftStatus): void {
+    const later = [...this.#leaders].find(([ledTerm]) => ledTerm > term);
+    if (later !== undefined)
+      this.fail(
+        `stale read: member ${id} holds a lease of term ${term}, and member ${later[1]} leads term ${later[0]}`,
+      );
+    if (appliedIndex < this.highestIndex)
+      this.fail(`stale read: member ${id} holds a lease at ${appliedIndex}, and ${this.highestIndex} is applied`);
+  }
+
   /** Call it at the end: the member must have all acknowledged commands up to its applied index. */
   finished(member: number, all: readonly AppliedCommand[], appliedIndex: number): void {
     const have = new Set(all.map(nameOfApplied));

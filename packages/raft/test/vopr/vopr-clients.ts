@@ -19,6 +19,7 @@ export interface ClientSurroundings {
   readonly checker: SafetyChecker;
   readonly keys: number;
   readonly pauseMs: number;
+  readonly mayWrite: () => boolean;
 }
 
 /** Operations without an answer after this time count as unknown. */
@@ -35,6 +36,7 @@ export class VoprClients {
   #avoided: ReadonlySet<VoprMember> = new Set();
   acknowledged = 0;
   reads = 0;
+  leasedReads = 0;
 
   constructor(deps: ClientSurroundings) {
     this.#deps = deps;
@@ -92,13 +94,17 @@ export class VoprClients {
       this.#next(name, random);
     };
     world.scheduler.schedule(patienceMs, `patience ${name}`, goOn);
-    if (input.kind === "read") this.#read(member, { open, goOn });
-    else this.#propose(member, { id: this.#nextId++, input, open, goOn });
+    const id = this.#nextId;
+    if (input.kind !== "read") this.#unanswered.set(this.#nextId++, open);
+    member.process?.enter(() => {
+      if (input.kind === "read") this.#read(member, { open, goOn });
+      else this.#propose(member, { id, input, open, goOn });
+    });
   }
 
   #drawInput(random: SeededRandom): RegisterInput {
     const kind = random.integer(5);
-    if (kind < 2) return { kind: "read" };
+    if (kind < 2 || !this.#deps.mayWrite()) return { kind: "read" };
     const value = `v${this.#nextId}`;
     if (kind < 4) return { kind: "write", value };
     const expected = this.#nextId < 2 ? undefined : `v${Math.max(1, this.#nextId - 1 - random.integer(4))}`;
@@ -110,6 +116,7 @@ export class VoprClients {
     { open, goOn }: { readonly open: OpenOperation<RegisterInput>; readonly goOn: () => void },
   ): void {
     const { world } = this.#deps;
+    if (member.node?.canReadLocally() === true) this.leasedReads++;
     member.node?.readIndex().then(
       () => {
         this.reads++;
@@ -133,7 +140,6 @@ export class VoprClients {
     },
   ): void {
     const { id, input, open, goOn } = request;
-    this.#unanswered.set(id, open);
     void member.node?.propose(encodeCommand({ id, key: open.key, input })).then((outcome) => {
       this.#settle(member, id, open, outcome);
       goOn();

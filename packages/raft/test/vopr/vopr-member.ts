@@ -15,6 +15,7 @@ export interface VoprGroup {
   readonly network: SimNetwork;
   readonly checker: SafetyChecker;
   readonly size: number;
+  readonly hasLease: boolean;
   readonly settings: Partial<RaftSettings>;
 }
 
@@ -80,7 +81,7 @@ export class VoprMember {
   }
 
   async #open(process: SimProcess): Promise<RaftNode> {
-    const { checker, size, settings } = this.#group;
+    const { checker, size, hasLease, settings } = this.#group;
     const network = this.#group.network.forProcess(process);
     const { clock, timers, random, disk } = process;
     const ports = { clock, timers, random, disk, network, logger: silentLogger, metrics: createMetrics() };
@@ -88,7 +89,8 @@ export class VoprMember {
       id: (place + 1) as PeerId,
       address: `m${place + 1}:7000`,
     }));
-    const node = await openRaftNode({ clusterId: "vopr", id: this.id, peers, directory, settings }, ports, this.state);
+    const config = { clusterId: "vopr", id: this.id, peers, directory, hasLease, settings };
+    const node = await openRaftNode(config, ports, this.state);
     node.subscribe((event) => {
       checker.looked(process.name, node.status());
       if (event.kind === "logRepaired") checker.repairedEntries += event.entries;

@@ -13,6 +13,8 @@ export interface VoprReport {
   readonly seed: number;
   readonly acknowledged: number;
   readonly reads: number;
+  /** Those of the reads that needed no round. */
+  readonly leasedReads: number;
   readonly faults: number;
   /** Number of injected faults by kind. */
   readonly faultsByKind: Readonly<Partial<Record<FaultKind, number>>>;
@@ -80,12 +82,12 @@ class VoprRun {
       segmentBytesMax: 4096,
       recentBytesMax: 2048,
     };
-    const group = { world, network, checker: this.#checker, size: plan.size, settings };
+    const group = { world, network, checker: this.#checker, size: plan.size, hasLease: plan.hasLease, settings };
     this.#world = world;
     this.#members = plan.clockRates.map((rate, place) => new VoprMember(group, place + 1, rate));
     const { keys, pauseMs } = plan;
     const surroundings = { world, members: this.#members, checker: this.#checker };
-    this.#clients = new VoprClients({ ...surroundings, keys, pauseMs });
+    this.#clients = new VoprClients({ ...surroundings, keys, pauseMs, mayWrite: () => this.#injector.mayWrite });
     this.#injector = new FaultInjector({ world, network, members: this.#members, witnesses: this.#witnesses });
   }
 
@@ -108,6 +110,7 @@ class VoprRun {
       seed,
       acknowledged: this.#clients.acknowledged,
       reads: this.#clients.reads,
+      leasedReads: this.#clients.leasedReads,
       faults: [...this.#injector.injected.values()].reduce((total, count) => total + count, 0),
       faultsByKind: Object.fromEntries(this.#injector.injected),
       terms: this.#checker.terms,
@@ -127,7 +130,10 @@ class VoprRun {
       this.#witnesses.look(this.#members, this.#world.nowMs());
       for (const member of this.#supervised) if (member.refusal === undefined) member.boot();
       for (const { node, process } of this.#members) {
-        if (node !== undefined && process !== undefined) this.#checker.looked(process.name, node.status());
+        if (node === undefined || process === undefined) continue;
+        this.#checker.looked(process.name, node.status());
+        // Paused members too: a read may be the first thing that they do when they go on.
+        if (node.canReadLocally()) this.#checker.leased(node.status());
       }
       if (this.#checker.violation !== undefined) throw this.#checker.violation;
     }

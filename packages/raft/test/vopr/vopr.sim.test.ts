@@ -10,16 +10,22 @@ describe("a simulated group under all kinds of faults", () => {
     let acknowledged = 0;
     let faults = 0;
     let repaired = 0;
+    let leasedReads = 0;
     for (let seed = 1; seed <= seedCount; seed++) {
       const report = await runVopr(seed);
       acknowledged += report.acknowledged;
       faults += report.faults;
+      leasedReads += report.leasedReads;
       repaired += report.repairedEntries;
       expect(report.isUndecided).toBe(false);
     }
+    // Damage seldom hits an entry that can be repaired.
+    for (let seed = 1; repaired === 0 && seed <= seedCount; seed++)
+      repaired += (await runVopr(seed, { kinds: ["bitRot"] })).repairedEntries;
     // Checks that the runs did something.
     expect(acknowledged).toBeGreaterThan(seedCount * 40);
     expect(faults).toBeGreaterThan(seedCount * 5);
+    expect(leasedReads).toBeGreaterThan(seedCount * 10);
     expect(repaired).toBeGreaterThan(0);
   });
 

@@ -25,6 +25,9 @@ export class SimMachine {
   readonly #stores = new Map<string, MemoryStoreData>();
   readonly #processes = new Set<SimProcess>();
   #startCount = 0;
+  /** Virtual ms for which the machine was suspended, without the present time. */
+  #suspendedMs = 0;
+  #suspendedAtMs: number | undefined;
 
   constructor(name: string, scheduler: Scheduler, random: SeededRandom, options?: SimDiskOptions) {
     this.name = name;
@@ -33,7 +36,13 @@ export class SimMachine {
     this.disk = new SimDisk(name, scheduler, random.fork("disk"), options);
   }
 
+  #endSuspension(): void {
+    this.#suspendedMs += this.#scheduler.nowMs - (this.#suspendedAtMs ?? this.#scheduler.nowMs);
+    this.#suspendedAtMs = undefined;
+  }
+
   startProcess(): SimProcess {
+    this.#endSuspension();
     this.#startCount++;
     const random = this.#random.fork(`process ${this.#startCount}`);
     const process = new SimProcess({ machine: this, scheduler: this.#scheduler, random, ordinal: this.#startCount });
@@ -67,7 +76,19 @@ export class SimMachine {
     for (const process of this.#processes) process.pause();
   }
 
+  /** Like `pause`, and the monotonic clock stands still too, as in a sleeping laptop. Timers may then fire early by it. */
+  suspend(): void {
+    this.#suspendedAtMs ??= this.#scheduler.nowMs;
+    this.pause();
+  }
+
+  /** The monotonic clock of its processes. */
+  monotonicMs(): number {
+    return ((this.#suspendedAtMs ?? this.#scheduler.nowMs) - this.#suspendedMs) * this.clockRate;
+  }
+
   resume(): void {
+    this.#endSuspension();
     for (const process of this.#processes) process.resume();
   }
 
@@ -129,7 +150,7 @@ export class SimProcess {
     this.#latency = deps.random.fork("latency");
     this.clock = {
       wallMs: () => Math.floor(worldEpochMs + this.#localMs() + this.machine.wallOffsetMs),
-      monotonicMs: () => this.#localMs(),
+      monotonicMs: () => this.machine.monotonicMs(),
     };
     this.timers = this.#createTimers();
     this.disk = createSimDiskView(deps.machine.disk, this);

@@ -227,6 +227,7 @@ function shapeOf(
     innerHost: state.host,
     joinedName: state.isFirst ? "" : state.name,
     moreData: state.defaults.moreData ?? [],
+    noLeaderLease: settings.noLeaderLease,
     // The leader raises it as nodes join.
     replication: settings.chunkservers === 1 ? 1 : settings.replication,
     gatewayFlags: [

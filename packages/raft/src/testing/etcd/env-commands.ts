@@ -46,7 +46,10 @@ export const commandHandlers: Readonly<Record<string, Handler>> = {
       ref: 0,
       to: Number(valueOf(command, "to")) as PeerId,
     }),
-  "forget-leader": (env, command) => idOf(env, command).core.step({ kind: "forgetLeader" }),
+  "forget-leader": (env, command) => {
+    const node = idOf(env, command);
+    if (!node.isLeaseBased) node.core.step({ kind: "forgetLeader" });
+  },
   "send-snapshot": sendSnapshot,
   propose: (env, command) => {
     const data = Uint8Array.from(command.args[1]?.key ?? "", (letter) => letter.charCodeAt(0));
@@ -113,10 +116,10 @@ function addNodes(env: InteractionEnv, command: ScriptCommand): void {
     preVote: isTrue("prevote"),
     checkQuorum: isTrue("checkquorum"),
     validateChanges: !isTrue("disable-conf-change-validation"),
-    leaseReads: valueOf(command, "read-only") === "lease-based",
+    isLeaseBased: valueOf(command, "read-only") === "lease-based",
     stepDownOnRemoval: isTrue("step-down-on-removal"),
   };
-  if (options.leaseReads && !options.checkQuorum) {
+  if (options.isLeaseBased && !options.checkQuorum) {
     throw new CommandError("CheckQuorum must be enabled when ReadOnlyOption is ReadOnlyLeaseBased");
   }
   if (options.inflight <= 0) throw new CommandError("max inflight messages must be greater than 0");

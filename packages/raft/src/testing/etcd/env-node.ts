@@ -41,7 +41,8 @@ export interface NodeOptions {
   readonly preVote: boolean;
   readonly checkQuorum: boolean;
   readonly validateChanges: boolean;
-  readonly leaseReads: boolean;
+  /** etcd's lease-based reads. Its scripts read nothing with them, but a follower does not forget its leader. */
+  readonly isLeaseBased: boolean;
   readonly stepDownOnRemoval: boolean;
 }
 
@@ -56,6 +57,7 @@ export interface Ready {
 export class EnvNode {
   readonly id: PeerId;
   readonly isAsync: boolean;
+  readonly isLeaseBased: boolean;
   readonly core: RaftCore;
   appendWork: AppendWork[] = [];
   applyWork: ApplyWork[] = [];
@@ -71,6 +73,7 @@ export class EnvNode {
   constructor(id: PeerId, options: NodeOptions) {
     this.id = id;
     this.isAsync = options.isAsync;
+    this.isLeaseBased = options.isLeaseBased;
     this.content = options.content;
     const isEmpty = options.index === 0;
     const membership: Membership = { ...emptyMembership, voters: options.voters, learners: options.learners };
@@ -174,14 +177,12 @@ function configFor(id: PeerId, options: NodeOptions): Config {
       preVote: options.preVote,
       checkQuorum: options.checkQuorum,
       validateChanges: options.validateChanges,
-      leaseReads: options.leaseReads,
       stepDownOnRemoval: options.stepDownOnRemoval,
       forwardProposals: true,
       forwardReads: true,
       applyUndurable: !options.isAsync,
       deliverOwnMessages: options.isAsync,
       leadBeforeOwnVote: true,
-      voteAtStart: true,
       commitByVote: false,
       commitInHeartbeats: false,
     },

@@ -79,8 +79,7 @@ export class RandomCommands {
   readAt(node: TestNode): void {
     const ref = this.#newRef(node);
     this.#checker.readBegan(ref);
-    const mode = this.#world.hasLeases && this.#below(5) > 0 ? "lease" : "round";
-    this.#cluster.step(node.id, { kind: "read", ref, mode });
+    this.#cluster.step(node.id, { kind: "read", ref });
   }
 
   transfer(): void {

@@ -44,9 +44,9 @@ export interface World {
   readonly spares: number;
   readonly configure: (base: Config) => Config;
   readonly rates: Rates;
-  /** Reads use leases, and the clocks differ only as much as leases allow. Otherwise the clocks are independent. */
-  readonly hasLeases: boolean;
-  /** Speed of each member's clock. Only with leases. */
+  /** The members' clocks run at nearly the same speed. Otherwise each one ticks at random. */
+  readonly hasSteadyClocks: boolean;
+  /** Speed of each member's clock. Only with steady clocks. */
   readonly clockRates: readonly number[];
   /** Maximum length of a proposal. */
   readonly textMax: number;
@@ -57,9 +57,7 @@ export interface World {
   readonly hasStalls: boolean;
 }
 
-/**
- * Maximum difference of clock speeds: 3/4 of 12 ticks of the slowest clock must be less than 11 ticks of the fastest.
- */
+/** How much a steady clock may differ from real time. */
 const clockDrift = 0.07;
 
 /**
@@ -106,14 +104,14 @@ const profiles: readonly Partial<Rates>[] = [
 export function drawWorld(seed: number, hasMembershipChanges: boolean): World {
   const random = seededRandom(seed * 31 + (hasMembershipChanges ? 7 : 0));
   const pick = <T>(items: readonly [T, ...T[]]): T => items[Math.floor(random() * items.length)] ?? items[0];
-  const hasLeases = random() < 0.4;
+  const hasSteadyClocks = random() < 0.4;
   const hasStalls = random() < 0.5;
   return {
     peers: pick([2, 3, 3, 3, 4, 5, 5]),
     spares: hasMembershipChanges ? pick([1, 2, 2]) : 0,
-    configure: drawConfig(random, { hasLeases, hasStalls }),
+    configure: drawConfig(random, { hasSteadyClocks, hasStalls }),
     rates: { ...drawRates(random, hasMembershipChanges), ...drawProfile(random) },
-    hasLeases,
+    hasSteadyClocks,
     clockRates: Array.from({ length: 8 }, () => 1 + (random() * 2 - 1) * clockDrift),
     textMax: pick([1, 10, 30]),
     hasStalls,
@@ -124,7 +122,7 @@ export function drawWorld(seed: number, hasMembershipChanges: boolean): World {
 
 function drawConfig(
   random: Random,
-  has: { readonly hasLeases: boolean; readonly hasStalls: boolean },
+  has: { readonly hasSteadyClocks: boolean; readonly hasStalls: boolean },
 ): (base: Config) => Config {
   const pick = (items: readonly number[]): number => items[Math.floor(random() * items.length)] ?? 0;
   const appendBytesMax = pick([1, 40, 40, 200]);
@@ -138,8 +136,10 @@ function drawConfig(
     persistStallTicks: has.hasStalls ? pick([8, 14]) : 0,
     resolveTicks: 8,
   };
-  const times = has.hasLeases ? { electionTicks: 12, heartbeatTicks: 2 } : { electionTicks: 6, heartbeatTicks: 1 };
-  const switches = { ...productSwitches, preVote: random() < 0.75, leaseReads: has.hasLeases };
+  const times = has.hasSteadyClocks
+    ? { electionTicks: 12, heartbeatTicks: 2 }
+    : { electionTicks: 6, heartbeatTicks: 1 };
+  const switches = { ...productSwitches, preVote: random() < 0.75 };
   return (base) => ({ ...base, ...times, ...limits, switches });
 }
 

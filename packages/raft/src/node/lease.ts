@@ -1,0 +1,133 @@
+import type { Clock } from "@holdfast/runtime";
+import type { HeartbeatResponse, Message } from "../core/messages.ts";
+import { quorumReached } from "../core/quorum.ts";
+import type { RaftView } from "../core/raft-core.ts";
+import type { LogIndex, PeerId, Term } from "../core/types.ts";
+
+/**
+ * The share of a promise on which a leader relies. If every clock is within 10 % of real time, the slowest one measures
+ * 0.9 / 1.1 = 0.82 of what the fastest one does.
+ */
+const reliedShare = 0.8;
+/** Answers to older rounds are ignored. */
+const roundsMax = 64;
+
+export interface LeaseOptions {
+  readonly clock: Clock;
+  readonly self: PeerId;
+  /** How long this node elects nobody after it has answered a heartbeat. */
+  readonly promiseMs: number;
+  /** False: this node does not rely on promises. It still keeps its own. */
+  readonly isOn: boolean;
+}
+
+/** A moment by both clocks. */
+interface Moment {
+  readonly monotonicMs: number;
+  readonly wallMs: number;
+}
+
+const never: Moment = { monotonicMs: -Infinity, wallMs: -Infinity };
+
+/**
+ * Both sides of the leader lease (dissertation §6.4.1, ADR 53). A member that answers a heartbeat promises to elect
+ * nobody for some time. While a majority is bound like this there can be no other leader, so the leader reads without
+ * asking anybody. Everything is measured by the clock and not in ticks, because a paused process does not tick.
+ */
+export class Lease {
+  readonly #options: LeaseOptions;
+  /** When this node last made a promise. At first that is its start: it does not know what it promised before. */
+  #promisedMs: number;
+  #view: RaftView | undefined;
+  /** The term in which this node leads, to which the fields below belong. */
+  #term: Term | undefined;
+  /** The latest heartbeat rounds, oldest first, with a moment before they were sent. */
+  #rounds: { readonly round: number; readonly start: Moment }[] = [];
+  /** By member: until when this node relies on its promise. */
+  readonly #ends = new Map<PeerId, Moment>();
+  #end = never;
+  #isEndOutdated = false;
+  /** Votes in a transfer ignore promises, and the request for one may arrive at any later time of the term. */
+  #hasTransferred = false;
+
+  constructor(options: LeaseOptions) {
+    this.#options = options;
+    this.#promisedMs = options.clock.monotonicMs();
+  }
+
+  /** Whether this node must neither vote nor campaign now, except in a transfer of leadership. */
+  get isBound(): boolean {
+    const { clock, promiseMs } = this.#options;
+    return clock.monotonicMs() < this.#promisedMs + promiseMs;
+  }
+
+  /**
+   * While the lease holds: an index that includes everything committed so far. The monotonic clock stands still while
+   * a machine is suspended and the wall clock can be set back, so both must agree that the time is not over.
+   */
+  index(): LogIndex | undefined {
+    const { clock } = this.#options;
+    const view = this.#view;
+    if (view?.isReadyLeader !== true || this.#hasTransferred) return undefined;
+    const isInTime = clock.monotonicMs() < this.#end.monotonicMs && clock.wallMs() < this.#end.wallMs;
+    return isInTime ? view.commitIndex : undefined;
+  }
+
+  /**
+   * Call it for every message before the core gets it. `promiseMs`: what its sender promises with a heartbeat's answer.
+   * Returns false if the message must be dropped.
+   */
+  admit(message: Message, promiseMs: number): boolean {
+    if (message.kind === "voteRequest") return message.isTransfer || !this.isBound;
+    if (message.kind === "heartbeatResponse") this.#takePromise(message, promiseMs);
+    if (message.kind === "heartbeatRequest" && message.term >= (this.#view?.term ?? 0))
+      this.#promisedMs = this.#options.clock.monotonicMs();
+    return true;
+  }
+
+  /** Call it with the core's state and messages after every turn, before anything is sent. */
+  follow(view: RaftView, sending: readonly Message[]): void {
+    const term = view.role === "leader" ? view.term : undefined;
+    if (term !== this.#term) this.#begin(term);
+    if (view.membership !== this.#view?.membership) this.#isEndOutdated = true;
+    this.#view = view;
+    if (term === undefined) return;
+    for (const message of sending) {
+      if (message.kind === "timeoutNow") this.#hasTransferred = true;
+      if (message.kind === "heartbeatRequest") this.#noteRound(message.round);
+    }
+    if (!this.#isEndOutdated) return;
+    this.#isEndOutdated = false;
+    this.#end = { monotonicMs: this.#endOfMajority(view, "monotonicMs"), wallMs: this.#endOfMajority(view, "wallMs") };
+  }
+
+  #begin(term: Term | undefined): void {
+    this.#term = term;
+    this.#rounds = [];
+    this.#ends.clear();
+    this.#isEndOutdated = true;
+    this.#hasTransferred = false;
+  }
+
+  #noteRound(round: number): void {
+    if (this.#rounds.at(-1)?.round === round) return;
+    const { clock } = this.#options;
+    this.#rounds.push({ round, start: { monotonicMs: clock.monotonicMs(), wallMs: clock.wallMs() } });
+    if (this.#rounds.length > roundsMax) this.#rounds.shift();
+  }
+
+  /** The promise began at an unknown time after the round did, so it is counted from the start of the round. */
+  #takePromise({ from, term, round }: HeartbeatResponse, promiseMs: number): void {
+    const start = this.#rounds.findLast((sent) => sent.round === round)?.start;
+    if (term !== this.#term || start === undefined) return;
+    const reliedMs = this.#options.isOn ? promiseMs * reliedShare : 0;
+    this.#ends.set(from, { monotonicMs: start.monotonicMs + reliedMs, wallMs: start.wallMs + reliedMs });
+    this.#isEndOutdated = true;
+  }
+
+  /** Only voters of the present membership count. This node's own vote is safe for as long as it leads. */
+  #endOfMajority({ membership }: RaftView, clock: keyof Moment): number {
+    const { self } = this.#options;
+    return quorumReached(membership, (id) => (id === self ? Infinity : (this.#ends.get(id) ?? never)[clock]));
+  }
+}

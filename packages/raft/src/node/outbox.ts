@@ -1,0 +1,30 @@
+import type { Message } from "../core/messages.ts";
+import type { Output } from "../core/output.ts";
+
+/** Sends the core's messages: some at once, others when the write that they depend on is durable. */
+export class Outbox {
+  readonly #send: (message: Message) => void;
+  /** With ascending tokens. */
+  readonly #held: Output["sendAfter"][number][] = [];
+  #durableToken = 0;
+
+  constructor(send: (message: Message) => void) {
+    this.#send = send;
+  }
+
+  /** Takes the messages of a turn. */
+  add({ send, sendAfter }: Pick<Output, "send" | "sendAfter">): void {
+    for (const message of send) this.#send(message);
+    for (const held of sendAfter) this.#held.push(held);
+    this.persisted(this.#durableToken);
+  }
+
+  /** Call it when the write with this token and all earlier ones are durable. */
+  persisted(durableToken: number): void {
+    this.#durableToken = durableToken;
+    if (this.#held.length === 0) return;
+    const firstHeld = this.#held.findIndex(({ token }) => token > durableToken);
+    const durable = this.#held.splice(0, firstHeld === -1 ? this.#held.length : firstHeld);
+    for (const { message } of durable) this.#send(message);
+  }
+}
