@@ -2,6 +2,7 @@ import { readFile } from "node:fs/promises";
 import { resolve } from "node:path";
 import { HoldfastError } from "@holdfast/base";
 import { createJsonLogger, createMetrics, startHealthServer } from "@holdfast/observability/node";
+import { ColocatedMembers } from "@holdfast/raft";
 import { createGrpcNetwork } from "@holdfast/rpc/node";
 import { maintainBallast, type MaintainedBallast, type KeyValueStore } from "@holdfast/runtime";
 import {
@@ -26,6 +27,8 @@ import { buildMaster } from "./server.ts";
 import type { BackupPorts } from "./services/backup-service.ts";
 
 const clock = createNodeClock();
+/** Shared by the masters that run in this process. */
+const colocated = new ColocatedMembers();
 
 /** Reads the join secret. Empty = nodes need a join token. Errors: `precondition` (the file can't be read). */
 async function readJoinSecret(values: SettingsOf<typeof masterSettings>): Promise<string> {
@@ -113,6 +116,7 @@ export const program = defineProgram({
       metrics,
       openStore: (path: string) => openStoreWithin(ballast, path),
       removeStore: removeLevelStore,
+      colocated,
       encryptionKeys: deriveEncryptionKeys({ added, authority, joinSecret }),
       backup: backupPortsOf(config, { authority, joinSecret, sealingKeys: added }),
       ...(certificates === undefined ? {} : { certificates }),

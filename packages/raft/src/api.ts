@@ -2,6 +2,7 @@ import type { Logger, Metrics } from "@holdfast/observability";
 import type { Network, ServedService } from "@holdfast/rpc";
 import type { Clock, Disk, Random, Timers } from "@holdfast/runtime";
 import type { LogIndex, PeerId, Term } from "./core/types.ts";
+import type { ColocatedMembers } from "./node/colocated-members.ts";
 import type { RaftSettings } from "./node/settings.ts";
 
 export interface RaftPeer {
@@ -42,6 +43,8 @@ export interface RaftPorts {
   readonly network: Network;
   readonly logger: Logger;
   readonly metrics: Metrics;
+  /** Give all nodes of a process the same one. If they are a whole group, it costs nothing while it has no work. */
+  readonly colocated?: ColocatedMembers;
 }
 
 /** A committed application entry. */

@@ -18,7 +18,7 @@ import { onRead } from "./read-index.ts";
 import { receive } from "./receive.ts";
 import { onSnapshotSent, onUnreachable } from "./snapshot.ts";
 import { createState, emptyOutbox, knownLeader, tell, type RaftState } from "./state.ts";
-import { onTick } from "./tick.ts";
+import { isSettled, onTick, ticksToTimeout } from "./tick.ts";
 import { onTransfer, resolveTransfers } from "./transfer.ts";
 import { nobody, type LogIndex, type Random } from "./types.ts";
 import { checkMessage, isChange } from "./validate.ts";
@@ -34,6 +34,8 @@ function coreOf(state: RaftState): RaftCore {
     step: (input) => step(state, input),
     drain: () => drain(state),
     view: () => viewOf(state),
+    ticksToTimeout: () => ticksToTimeout(state),
+    isSettled: () => isSettled(state),
     membershipAt: (index) => membershipAt(state, index),
     termAt: (index) => state.log.termAt(index),
     fork: (random) => {

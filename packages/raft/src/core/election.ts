@@ -122,14 +122,16 @@ function knownCommit(state: RaftState): EntryId {
 /** Whether this node knows an active leader, so that it ignores candidates (§4.2.3). */
 export function isLeaderAlive(state: RaftState): boolean {
   const { switches, electionTicks } = state.config;
-  return switches.checkQuorum && state.leader !== nobody && state.electionElapsed < electionTicks;
+  const isRecent = state.electionElapsed < electionTicks + state.extensionTicks;
+  return switches.checkQuorum && state.leader !== nobody && isRecent;
 }
 
-/** Whether a quorum was active since the last check. Starts the next period. */
+/** Whether a quorum was active since the last check, or within the extension before it. Starts the next period. */
 export function checkQuorum(state: RaftState): boolean {
   const own = state.config.id;
   const isActive = (id: PeerId): boolean => id === own || (state.progress.get(id)?.isActive ?? false);
   const outcome = quorumVote(state.membership, isActive);
   for (const [id, progress] of state.progress) if (id !== own) progress.isActive = false;
-  return outcome === "won";
+  state.quorumOverdueTicks = outcome === "won" ? 0 : state.quorumOverdueTicks + state.config.electionTicks;
+  return state.quorumOverdueTicks <= state.extensionTicks;
 }

@@ -16,6 +16,8 @@ export interface Tick {
   readonly kind: "tick";
   /** This node has promised a leader to elect nobody yet, so it must not campaign. */
   readonly isBound?: boolean;
+  /** Until the next tick, silent members and a slow disk get so many more ticks than `Config` says. Default 0. */
+  readonly extensionTicks?: number;
 }
 
 /** Inputs of the core. A step is synchronous and never throws because of data from peers or clients. */

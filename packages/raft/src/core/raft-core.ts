@@ -42,6 +42,8 @@ export interface RaftView {
   readonly missingEntries: number;
   /** The node leads and has applied the first entry of its term. */
   readonly isReadyLeader: boolean;
+  /** The node leads only because timeouts are extended: no quorum answered before its last check. */
+  readonly isQuorumOverdue: boolean;
   readonly hasFailed: boolean;
   readonly membership: Membership;
   /** All members including this node, ascending. Empty if the node does not lead. */
@@ -58,6 +60,13 @@ export interface RaftCore {
   /** Returns what to do since the last call. */
   drain(): Output;
   view(): RaftView;
+  /** Ticks until the next heartbeat, check of the quorum or election, if nothing arrives. At least 1. */
+  ticksToTimeout(): number;
+  /**
+   * Whether this node leads and has nothing to do but heartbeats: all members vote, have the whole log, and have
+   * answered a heartbeat that said so.
+   */
+  isSettled(): boolean;
   /** The configuration at an applied index; undefined if that is compacted or not applied. */
   membershipAt(index: LogIndex): Membership | undefined;
   /** The term of an entry; undefined if it is compacted or does not exist. */

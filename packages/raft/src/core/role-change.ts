@@ -56,6 +56,7 @@ function reset(state: RaftState, term: Term): void {
   state.leader = nobody;
   state.electionElapsed = 0;
   state.heartbeatElapsed = 0;
+  state.quorumOverdueTicks = 0;
   drawElectionTimeout(state);
   state.transferee = nobody;
   state.votes = new Map();

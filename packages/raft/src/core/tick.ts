@@ -1,5 +1,6 @@
 import { beginElection, checkQuorum } from "./election.ts";
 import type { Tick } from "./input.ts";
+import { isJoint } from "./membership.ts";
 import { expireProposals } from "./proposal-outcome.ts";
 import { beginRound, expireForwardedReads } from "./read-index.ts";
 import { becomeFollower } from "./role-change.ts";
@@ -8,8 +9,9 @@ import { abortTransfer, sendTimeoutNow } from "./transfer.ts";
 import { nobody, type PeerId } from "./types.ts";
 
 /** Advances all timeouts. */
-export function onTick(state: RaftState, { isBound = false }: Tick): void {
+export function onTick(state: RaftState, { isBound = false, extensionTicks = 0 }: Tick): void {
   state.tick++;
+  state.extensionTicks = extensionTicks;
   expireProposals(state);
   expireForwardedReads(state);
   const isStalled = noticeStall(state);
@@ -17,12 +19,36 @@ export function onTick(state: RaftState, { isBound = false }: Tick): void {
   else tickFollower(state, { isStalled, isBound });
 }
 
+/** See `RaftCore.ticksToTimeout`. */
+export function ticksToTimeout(state: RaftState): number {
+  const { config, electionElapsed, heartbeatElapsed } = state;
+  if (state.role === "leader")
+    return Math.min(config.heartbeatTicks - heartbeatElapsed, config.electionTicks - electionElapsed);
+  return isPromotable(state) ? Math.max(1, ticksToElection(state)) : Number.POSITIVE_INFINITY;
+}
+
+function ticksToElection(state: RaftState): number {
+  return state.randomizedElectionTicks + state.extensionTicks - state.electionElapsed;
+}
+
+/** See `RaftCore.isSettled`. */
+export function isSettled(state: RaftState): boolean {
+  const { log, reads, membership } = state;
+  if (state.role !== "leader" || state.appliedAtRound !== log.lastIndex) return false;
+  if (state.openPersists.length > 0 || state.transferee !== nobody || reads.waiting.length > 0) return false;
+  if (membership.learners.length > 0 || isJoint(membership)) return false;
+  return [...state.progress].every(
+    ([id, { isActive, match, ackedRound }]) =>
+      id === state.config.id || (isActive && match === log.lastIndex && ackedRound === reads.round),
+  );
+}
+
 /** Returns whether a write takes too long, and reports it once. */
 function noticeStall(state: RaftState): boolean {
   const oldest = state.openPersists[0];
   const limit = state.config.persistStallTicks;
   const ticks = oldest === undefined ? 0 : state.tick - oldest.givenAtTick;
-  const isStalled = limit > 0 && ticks >= limit;
+  const isStalled = limit > 0 && ticks >= limit + state.extensionTicks;
   if (isStalled && !state.isDiskStallReported) tell(state, { kind: "diskStalled", ticks });
   state.isDiskStallReported = isStalled;
   return isStalled;
@@ -30,7 +56,7 @@ function noticeStall(state: RaftState): boolean {
 
 function tickFollower(state: RaftState, { isStalled, isBound }: { isStalled: boolean; isBound: boolean }): void {
   state.electionElapsed++;
-  if (state.electionElapsed < state.randomizedElectionTicks || isBound || !isPromotable(state)) return;
+  if (ticksToElection(state) > 0 || isBound || !isPromotable(state)) return;
   state.electionElapsed = 0;
   // A node whose disk hangs could not store its own vote.
   if (!isStalled) beginElection(state, "timeout");

@@ -23,6 +23,7 @@ export function viewOf(state: RaftState): RaftView {
     durableIndex: log.durable,
     missingEntries: missingCount(state),
     isReadyLeader: state.role === "leader" && state.readyTerm === state.term,
+    isQuorumOverdue: state.quorumOverdueTicks > 0,
     hasFailed: state.hasFailed,
     membership: state.membership,
     peers: state.role === "leader" ? peersOf(state) : [],

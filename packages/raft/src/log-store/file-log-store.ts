@@ -113,6 +113,10 @@ export class FileLogStore implements LogStore {
     await this.#removeOldSegments();
   }
 
+  get isMarked(): boolean {
+    return this.#isMarked;
+  }
+
   async mark(): Promise<void> {
     const isIdle = this.#writes === this.#writesAtMark;
     this.#writesAtMark = this.#writes;

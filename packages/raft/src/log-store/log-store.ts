@@ -60,6 +60,8 @@ export interface LogStore {
    * durable, so that later damage to the last entries is not mistaken for a torn write. Errors: see `append`.
    */
   mark(): Promise<void>;
+  /** Whether `mark` has nothing to do until the next write. */
+  readonly isMarked: boolean;
   /** Closes the log when all appended changes are durable. Idempotent. */
   close(): Promise<void>;
 }

@@ -14,11 +14,12 @@ function start() {
     store: {
       append: async ({ append: [first] }) => void written.push(first?.index),
       mark: async () => undefined,
+      isMarked: true,
     },
     timers,
     clock,
     installer: { install: async () => expect.fail("there is no snapshot") },
-    members: { takeDuePromises: () => undefined, takeChangedPromises: () => undefined },
+    members: { takeDuePromises: () => undefined, takeChangedPromises: () => undefined, hasChangedPromises: false },
   });
   return { world, writer, written };
 }

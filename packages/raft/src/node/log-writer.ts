@@ -6,12 +6,12 @@ import type { Members } from "./membership/members.ts";
 import type { SnapshotInstaller } from "./snapshot/snapshot-installer.ts";
 
 export interface LogWriterOptions {
-  readonly store: Pick<LogStore, "append" | "mark">;
+  readonly store: Pick<LogStore, "append" | "mark" | "isMarked">;
   readonly timers: Timers;
   readonly clock: Clock;
   readonly installer: Pick<SnapshotInstaller, "install">;
   /** Provides other members' promises, which are written together with the log. */
-  readonly members: Pick<Members, "takeDuePromises" | "takeChangedPromises">;
+  readonly members: Pick<Members, "takeDuePromises" | "takeChangedPromises" | "hasChangedPromises">;
 }
 
 /** Writes the core's persist requests to the log in order. During the installation of a snapshot, later requests wait. */
@@ -36,6 +36,11 @@ export class LogWriter {
       this.#options.timers.after(0, () => this.#beginWaiting());
     }
     return new Promise((begin) => this.#waiting.push({ request, begin }));
+  }
+
+  /** Whether further calls of `writePromises` would write anything. */
+  get hasIdleWork(): boolean {
+    return this.#options.members.hasChangedPromises || !this.#options.store.isMarked;
   }
 
   /** Writes the other members' promises, if no other write has included them. Errors: see `LogStore.append`. */

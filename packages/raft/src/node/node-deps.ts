@@ -21,6 +21,7 @@ import type { RaftSettings } from "./settings.ts";
 import { SnapshotInstaller } from "./snapshot/snapshot-installer.ts";
 import { SnapshotReceiver } from "./snapshot/snapshot-receiver.ts";
 import { SnapshotSender } from "./snapshot/snapshot-sender.ts";
+import { TimeoutExtension } from "./timeout-extension.ts";
 
 /** A node with an open log; see `openRaftNode`. */
 export interface OpenedNode {
@@ -86,8 +87,9 @@ export function createNodeDeps(opened: OpenedNode, post: Post, core: () => RaftC
   const transport = createTransport(opened, { listener, bootstrap, receiver: snapshots.receiver, core });
   const elections = new ElectionHistory(ports.clock);
   const lease = new Lease({ ...ports, self: id, promiseMs: promiseMsOf(settings), isOn: config.hasLease ?? true });
+  const extension = new TimeoutExtension(ports.clock, settings);
   const membership = { members, confChanges, bootstrap };
-  return { applied, applier, ...membership, ...snapshots, writer, listener, transport, elections, lease };
+  return { applied, applier, ...membership, ...snapshots, writer, listener, transport, elections, lease, extension };
 }
 
 /** The core ignores candidates for at least this long after a heartbeat, so the promise delays no election. */
@@ -153,8 +155,8 @@ function createTransport(
       return { term, index: durableIndex };
     },
     ownLeadingTerm: () => {
-      const { role, term } = core().view();
-      return role === "leader" ? term : (0 as Term);
+      const { role, term, isQuorumOverdue } = core().view();
+      return role === "leader" && !isQuorumOverdue ? term : (0 as Term);
     },
     snapshots: receiver,
   });

@@ -1,6 +1,7 @@
 import type { RaftEvent } from "../api.ts";
-import type { Input } from "../core/input.ts";
+import type { Input, Tick } from "../core/input.ts";
 import type { Message } from "../core/messages.ts";
+import type { RaftView } from "../core/raft-core.ts";
 import type { PeerId } from "../core/types.ts";
 import type { PeerAnswer } from "../transport/transport.ts";
 import type { ReceivedSnapshot } from "./snapshot/received-snapshot.ts";
@@ -18,6 +19,17 @@ export type NodeInput =
   | { readonly kind: "happened"; readonly event: RaftEvent }
   /** The log or the state machine failed, so the node must stop. `what` describes it for people. */
   | { readonly kind: "failed"; readonly what: string; readonly error: unknown };
+
+/** What the loop asks and tells the node that it belongs to. */
+export interface LoopOwner {
+  /** Called for every event, in order. */
+  onEvent(event: RaftEvent): void;
+  /** Returns the ticks with which a turn begins. */
+  beforeTurn(): readonly Tick[];
+  afterTurn(view: RaftView): void;
+  /** The node has stopped or failed. */
+  onEnd(): void;
+}
 
 /** Adds an input to the queue. It is processed in the next turn. */
 export type Post = (input: NodeInput) => void;

@@ -61,7 +61,7 @@ export class NodeMetrics {
     this.#stalls = metrics.counter({ name: "holdfast_raft_loop_stalls_total", help: "Ticks that came too late." });
   }
 
-  /** Updates the gauges. Called on every tick. */
+  /** Updates the gauges. Called whenever ticks have passed. */
   show(status: RaftStatus, openProposals: number): void {
     this.#gauges.term.set(status.term);
     this.#gauges.isLeader.set(status.role === "leader" ? 1 : 0);

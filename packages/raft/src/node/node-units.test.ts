@@ -213,6 +213,7 @@ const leaderView = (peers: readonly PeerView[], over: Partial<RaftView> = {}): R
   lastTerm: 1 as Term,
   durableIndex: index(1000),
   isReadyLeader: true,
+  isQuorumOverdue: false,
   hasFailed: false,
   membership: { voters: [], votersOutgoing: [], learners: [], learnersNext: [], autoLeave: false },
   peers,

@@ -79,7 +79,7 @@ export async function openRaftNode(
   });
 }
 
-/** A leader without followers steps down within two of the shortest election timeouts. */
+/** A leader without followers stops saying that it leads within two of the shortest election timeouts. */
 const provenElections = 3;
 
 function foundingOf(config: RaftConfig): SnapshotMeta {

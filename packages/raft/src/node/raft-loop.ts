@@ -1,5 +1,4 @@
 import { assert, HoldfastError, isHoldfastError } from "@holdfast/base";
-import type { Timer } from "@holdfast/runtime";
 import type { ProposeOutcome, RaftEvent, JoinState } from "../api.ts";
 import type { ConfigurationChange, SnapshotMeta } from "../core/entries.ts";
 import type { Input } from "../core/input.ts";
@@ -9,7 +8,7 @@ import type { RaftCore, RaftView } from "../core/raft-core.ts";
 import type { LogIndex, PeerId } from "../core/types.ts";
 import { logEvent, toRaftEvent } from "./events.ts";
 import { joiningStart } from "./membership/bootstrap.ts";
-import type { NodeInput } from "./node-input.ts";
+import type { LoopOwner, NodeInput } from "./node-input.ts";
 import { appliedIndexOf, createNodeDeps, type NodeDeps, type OpenedNode } from "./node-deps.ts";
 import { Outbox } from "./outbox.ts";
 import { Proposals } from "./proposals.ts";
@@ -19,15 +18,14 @@ import type { ReceivedSnapshot } from "./snapshot/received-snapshot.ts";
 export const writeFailed = "the log could not be written";
 
 /**
- * The event loop around a node's core. All events (messages, finished disk writes, applied entries, ticks) are inputs
+ * The event loop around a node's core. All events (messages, finished disk writes, applied entries) are inputs
  * of one queue. Each turn processes all waiting inputs, takes the core's output, and starts the work that it requests.
  * A turn never waits; results arrive as later inputs.
  */
 export class RaftLoop {
   readonly deps: NodeDeps;
   readonly #opened: OpenedNode;
-  readonly #onEvent: (event: RaftEvent) => void;
-  readonly #timers: Timer[] = [];
+  readonly #owner: LoopOwner;
   #core: RaftCore;
   #state: "opened" | "running" | "failed" | "stopped" = "opened";
   #inputs: NodeInput[] = [];
@@ -43,10 +41,9 @@ export class RaftLoop {
   #transferCount = 0;
   readonly #outbox = new Outbox((message) => this.#send(message));
 
-  /** `onEvent` is called for every event, in order. */
-  constructor(opened: OpenedNode, onEvent: (event: RaftEvent) => void) {
+  constructor(opened: OpenedNode, owner: LoopOwner) {
     this.#opened = opened;
-    this.#onEvent = onEvent;
+    this.#owner = owner;
     this.deps = createNodeDeps(
       opened,
       (input) => this.post(input),
@@ -59,7 +56,8 @@ export class RaftLoop {
     this.#isTurnDue = false;
     if (this.#state !== "running") return;
 
-    // 1. Process the inputs, then the callers' requests.
+    // 1. Process the time that has passed, the inputs, and then the callers' requests.
+    for (const tick of this.#owner.beforeTurn()) this.#core.step(tick);
     const inputs = this.#inputs;
     this.#inputs = [];
     for (const input of inputs) this.#take(input);
@@ -101,14 +99,17 @@ export class RaftLoop {
     // 7. Reply to callers, then inform subscribers.
     for (const reply of ready.replies) this.#answer(reply);
     for (const event of ready.events) this.#tell(event);
+    if (this.isRunning) this.#owner.afterTurn(view);
   }
 
   /** Most inputs are only for the core; some also concern the node. */
   #take(input: NodeInput): void {
     switch (input.kind) {
-      case "tick":
-        return this.#core.step({ ...input, isBound: this.deps.lease.isBound });
+      case "unreachable":
+        this.deps.extension.noteUnreachable(input.peer);
+        return this.#core.step(input);
       case "arrived":
+        this.deps.extension.noteMessage(input.message);
         if (!this.deps.lease.admit(input.message, input.promiseMs)) return undefined;
         return this.#core.step({ kind: "receive", message: input.message });
       case "applied":
@@ -162,8 +163,8 @@ export class RaftLoop {
   }
 
   #send(message: Message): void {
-    const { transport, sender, members } = this.deps;
-    if (message.kind === "voteRequest") this.deps.elections.noteSent(message);
+    const { transport, sender, members, elections, extension } = this.deps;
+    if (message.kind === "voteRequest") for (const observer of [elections, extension]) observer.noteSent(message);
     if (message.kind !== "snapshotRequest") return transport.send(message);
     const { term, firstIndex } = this.view();
     sender.send({ peer: message.to, address: members.addressOf(message.to), term, firstIndex });
@@ -298,9 +299,8 @@ export class RaftLoop {
     return true;
   }
 
-  /** Calls `act` periodically while the node runs. */
-  every(periodMs: number, act: () => void): void {
-    this.#timers.push(this.#opened.ports.timers.every(periodMs, act));
+  get core(): Pick<RaftCore, "ticksToTimeout" | "isSettled"> {
+    return this.#core;
   }
 
   get isRunning(): boolean {
@@ -326,7 +326,7 @@ export class RaftLoop {
     const { metrics, ports } = this.#opened;
     metrics.count(event);
     logEvent(event, ports.logger);
-    this.#onEvent(event);
+    this.#owner.onEvent(event);
   }
 
   /** Stops the node permanently after a failure, because memory and disk may differ now. */
@@ -381,7 +381,7 @@ export class RaftLoop {
   /** The outcome of open requests will never be known. */
   #end(state: "failed" | "stopped"): void {
     this.#state = state;
-    for (const timer of this.#timers) timer.cancel();
+    this.#owner.onEnd();
     this.#proposals.end();
     this.#read?.resolve({ ref: 0, kind: "unknown" });
     for (const [ref, resolve] of this.#asked) resolve({ ref, kind: "unknown" });

@@ -37,7 +37,7 @@ describe("raft node in a simulated world", () => {
     expect(refusal).toMatchObject({ kind: "notLeader", leaderAddress: `${nameOf(leader.id)}:7000` });
   });
 
-  it("reports pauses of its process, and a leader steps down after one", async () => {
+  it("reports pauses of its process, and a leader that was replaced meanwhile steps down", async () => {
     const cluster = new SimCluster({ seed: 7 });
     await cluster.startAll();
     const leader = await cluster.elect(2000);

@@ -1,15 +1,15 @@
 import { assert, HoldfastError } from "@holdfast/base";
+import type { Timer } from "@holdfast/runtime";
 import type { MembershipRequest, ProposeOutcome, RaftEvent, RaftNode, RaftPeer, RaftStatus } from "../api.ts";
 import type { RaftView } from "../core/raft-core.ts";
 import type { LogIndex, PeerId } from "../core/types.ts";
 import { compactableIndex } from "./compaction.ts";
-import { promisesKeptMs } from "./membership/promises.ts";
 import { changeOfRequests } from "./membership/requested-change.ts";
-import { isSuperseded } from "./membership/survivor.ts";
 import type { OpenedNode } from "./node-deps.ts";
-import { RaftLoop, writeFailed } from "./raft-loop.ts";
+import { RaftLoop } from "./raft-loop.ts";
 import { changeIndexOf, mustBeTransferred, notLeader, readIndexOf } from "./replies.ts";
 import { statusOf } from "./status.ts";
+import { Timekeeper } from "./timekeeper.ts";
 import { waitWithin } from "./wait-within.ts";
 
 /**
@@ -25,16 +25,26 @@ export class LocalRaftNode implements RaftNode {
   readonly #opened: OpenedNode;
   readonly #loop: RaftLoop;
   readonly #subscribers = new Set<(event: RaftEvent) => void>();
-  #lastTickMs: number;
+  readonly #timekeeper: Timekeeper;
+  #timers: readonly Timer[] = [];
   #compacting: Promise<void> | undefined;
   #stopping: Promise<void> | undefined;
 
   constructor(opened: OpenedNode) {
     this.#opened = opened;
-    this.#lastTickMs = opened.ports.clock.monotonicMs();
-    this.#loop = new RaftLoop(opened, (event) => {
-      for (const subscriber of this.#subscribers) subscriber(event);
+    this.#loop = new RaftLoop(opened, {
+      onEvent: (event) => {
+        for (const subscriber of this.#subscribers) subscriber(event);
+      },
+      beforeTurn: () => this.#timekeeper.beforeTurn(),
+      afterTurn: (view) => this.#timekeeper.afterTurn(view),
+      onEnd: () => {
+        this.#timekeeper.stop();
+        for (const timer of this.#timers) timer.cancel();
+      },
     });
+    const showMetrics = (): void => opened.metrics.show(this.#describe(), this.#loop.openProposals);
+    this.#timekeeper = new Timekeeper(opened, this.#loop, showMetrics);
   }
 
   get services(): RaftNode["services"] {
@@ -43,11 +53,12 @@ export class LocalRaftNode implements RaftNode {
 
   start(): void {
     if (!this.#loop.start()) return;
-    const { settings } = this.#opened;
-    this.#loop.every(settings.tickMs, () => this.#tick());
-    this.#loop.every(settings.compactionCheckMs, () => this.#tidy());
-    this.#loop.every(directoryCheckMs, () => this.#checkDirectory());
-    this.#loop.every(promisesKeptMs, () => this.#loop.watch(this.#loop.deps.writer.writePromises(), writeFailed));
+    const { settings, ports } = this.#opened;
+    this.#timekeeper.start();
+    this.#timers = [
+      ports.timers.every(settings.compactionCheckMs, () => this.#tidy()),
+      ports.timers.every(directoryCheckMs, () => this.#checkDirectory()),
+    ];
     this.#loop.beginLogWhenClear();
     this.#loop.scheduleTurn();
   }
@@ -60,9 +71,8 @@ export class LocalRaftNode implements RaftNode {
 
   async readIndex(signal?: AbortSignal): Promise<LogIndex> {
     this.#mustRun();
-    const { lease, applied } = this.#loop.deps;
-    const leased = lease.index();
-    if (leased !== undefined && leased <= applied.value) return leased;
+    const leased = this.#leasedIndex();
+    if (leased !== undefined && leased <= this.#loop.deps.applied.value) return leased;
     const { settings, ports } = this.#opened;
     const late = "no majority of the masters confirmed the read in time; nothing was read. Try again";
     const limits = { timers: ports.timers, timeoutMs: settings.readTimeoutMs, signal, late };
@@ -74,8 +84,14 @@ export class LocalRaftNode implements RaftNode {
   }
 
   canReadLocally(): boolean {
-    const { lease, applied } = this.#loop.deps;
-    return this.#loop.isRunning && (lease.index() ?? Infinity) <= applied.value;
+    return this.#loop.isRunning && (this.#leasedIndex() ?? Infinity) <= this.#loop.deps.applied.value;
+  }
+
+  /** While there are reads, heartbeats go on and renew the lease. */
+  #leasedIndex(): LogIndex | undefined {
+    const index = this.#loop.deps.lease.index();
+    if (index !== undefined) this.#timekeeper.wakeGroup();
+    return index;
   }
 
   waitApplied(index: LogIndex, signal?: AbortSignal): Promise<void> {
@@ -143,36 +159,6 @@ export class LocalRaftNode implements RaftNode {
       await ports.timers.sleep(settings.tickMs);
   }
 
-  /** Advances time for the core, for a node without a group, and for a leader that maintains the membership. */
-  #tick(): void {
-    const { ports, settings, incarnation, config, metrics } = this.#opened;
-    const { bootstrap, transport, confChanges, listener } = this.#loop.deps;
-    const nowMs = ports.clock.monotonicMs();
-    const lateMs = nowMs - this.#lastTickMs - settings.tickMs;
-    this.#lastTickMs = nowMs;
-    if (lateMs > settings.loopStallMs) this.#loop.emit({ kind: "loopStalled", lateMs });
-
-    const isHelloDue = bootstrap.tick();
-    this.#loop.beginLogWhenClear();
-    if (isHelloDue) transport.hello();
-    if (bootstrap.joinState === "undecided") return;
-
-    const view = this.#loop.view();
-    if (isSuperseded(view)) return;
-    // A leader that was paused this long must step down, like one with a stalled disk. So its followers count as silent
-    // at once.
-    const isZombie = lateMs > Math.max(settings.diskSlowMs, settings.loopStallMs) && view.role === "leader";
-    for (let count = isZombie ? 2 * settings.electionTicksMin : 1; count > 0; count--)
-      this.#loop.post({ kind: "tick" });
-
-    if (view.role === "leader")
-      listener.onEveryoneHas(Math.min(view.commitIndex, ...view.peers.map((peer) => peer.matchIndex)) as LogIndex);
-    confChanges.saw(config.id, incarnation, nowMs);
-    const change = confChanges.next(view, nowMs);
-    if (change !== undefined) void this.#loop.changeConfiguration(change).finally(() => confChanges.settled());
-    metrics.show(this.#describe(), this.#loop.openProposals);
-  }
-
   /** Deletes log entries that are not needed any more, when there are enough, and releases unused snapshots. */
   #tidy(): void {
     const { settings, stateMachine } = this.#opened;
@@ -189,6 +175,7 @@ export class LocalRaftNode implements RaftNode {
       this.#compacting = this.#compact(throughIndex).finally(() => (this.#compacting = undefined));
     }
     sender.tidy();
+    this.#timekeeper.planIdleWrite();
   }
 
   /** Before log entries are deleted, the state machine must have their effects durably. */

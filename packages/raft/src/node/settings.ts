@@ -10,7 +10,7 @@ export interface Setting {
 
 /** All settings of a node. Times are in ms unless the name says ticks; sizes are in bytes. */
 export const raftSettings = {
-  tickMs: { defaultValue: 25, minimum: 1, maximum: 10_000, help: "How often the core hears that time passed." },
+  tickMs: { defaultValue: 25, minimum: 1, maximum: 10_000, help: "The unit in which the core counts time." },
   heartbeatTicks: {
     defaultValue: 4,
     minimum: 1,
@@ -22,6 +22,12 @@ export const raftSettings = {
     minimum: 2,
     maximum: 1000,
     help: "Shortest silence after which a follower campaigns; the longest is twice this.",
+  },
+  timeoutExtensionMsMax: {
+    defaultValue: 1800,
+    minimum: 0,
+    maximum: 60_000,
+    help: "While members are often late, timeouts are longer by at most this much.",
   },
   messageBytesMax: {
     defaultValue: 1 << 20,

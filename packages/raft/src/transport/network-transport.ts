@@ -16,7 +16,7 @@ import { isOfLeader, type PeerHello, type PeerStatus, type Transport, type Trans
 
 export interface NetworkTransportOptions extends SenderOptions {
   readonly peers: readonly { readonly id: PeerId; readonly address: string }[];
-  /** The term in which this node leads; 0 = it does not lead. */
+  /** The term in which this node leads; 0 = it does not lead, or has not heard from a majority lately. */
   readonly ownLeadingTerm: () => Term;
   /** Receives snapshots; see `SnapshotReceiver`. */
   readonly snapshots: Pick<ServiceHandlers<typeof RaftService>, "offerSnapshot" | "installSnapshot">;

@@ -35,7 +35,7 @@ export class ConfChanges {
   }
 
   /**
-   * Returns the next change, if one is needed. Called on every tick. After a change it returns nothing until `settled`
+   * Returns the next change, if one is needed. Called whenever ticks have passed. After a change it returns nothing until `settled`
    * is called.
    */
   next(view: RaftView, nowMs: number): ConfigurationChange | undefined {

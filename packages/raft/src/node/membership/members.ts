@@ -108,6 +108,10 @@ export class Members {
     return this.#promises.takeDue(nowMs);
   }
 
+  get hasChangedPromises(): boolean {
+    return this.#promises.isChanged;
+  }
+
   /** All new promises, to be stored. */
   takeChangedPromises(): Uint8Array | undefined {
     return this.#promises.takeChanged();

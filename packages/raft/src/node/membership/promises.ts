@@ -123,6 +123,11 @@ export class PromiseMemory {
     return this.takeChanged();
   }
 
+  /** Whether there are promises that were not taken yet. */
+  get isChanged(): boolean {
+    return this.#isChanged;
+  }
+
   /** All promises if there are new ones, to be stored. */
   takeChanged(): Uint8Array | undefined {
     if (!this.#isChanged) return undefined;

@@ -1,0 +1,130 @@
+import type { Timer } from "@holdfast/runtime";
+import type { Tick } from "../core/input.ts";
+import type { RaftView } from "../core/raft-core.ts";
+import type { LogIndex } from "../core/types.ts";
+import { ColocatedMembers, type PausableMember } from "./colocated-members.ts";
+import { promisesKeptMs } from "./membership/promises.ts";
+import { isSuperseded } from "./membership/survivor.ts";
+import type { OpenedNode } from "./node-deps.ts";
+import { writeFailed, type RaftLoop } from "./raft-loop.ts";
+import { Ticker } from "./ticker.ts";
+
+/** A follower wakes up when a heartbeat is overdue by so many ticks. Only then can it tell whether it is late itself. */
+const overdueTicks = 2;
+
+/**
+ * Everything that time does to a node. Each turn begins with the ticks that have passed, and ends with a timer for the
+ * next one that matters. So a leader wakes up for its heartbeats, a follower only when they arrive or are missing, and a
+ * group within one process not at all.
+ */
+export class Timekeeper implements PausableMember {
+  readonly #opened: OpenedNode;
+  readonly #loop: RaftLoop;
+  readonly #showMetrics: () => void;
+  readonly #ticker: Ticker;
+  readonly #colocated: ColocatedMembers;
+  /** Set while the group is quiescent. */
+  #wakeAll: (() => void) | undefined;
+  #idleWrite: Timer | undefined;
+  /** As of the last turn. */
+  #isLeader = false;
+  /** Ticks of the present turn. */
+  #ticks = 0;
+
+  constructor(opened: OpenedNode, loop: RaftLoop, showMetrics: () => void) {
+    const { ports, settings } = opened;
+    this.#opened = opened;
+    this.#loop = loop;
+    this.#showMetrics = showMetrics;
+    this.#colocated = ports.colocated ?? new ColocatedMembers();
+    this.#ticker = new Ticker({
+      ...ports,
+      tickMs: settings.tickMs,
+      onDue: () => loop.scheduleTurn(),
+      onLate: (lateMs) => {
+        loop.deps.extension.noteDelay(lateMs);
+        if (lateMs > settings.loopStallMs) loop.emit({ kind: "loopStalled", lateMs });
+      },
+    });
+  }
+
+  start(): void {
+    this.#colocated.add(this.#opened.incarnation, this);
+    this.#ticker.start();
+  }
+
+  /** The other members wake up, so that they notice if their leader is gone. */
+  stop(): void {
+    this.wakeGroup();
+    this.#colocated.remove(this.#opened.incarnation);
+    this.#ticker.stop();
+    this.#idleWrite?.cancel();
+  }
+
+  /** Returns the ticks for the core. A leader that is late sends its heartbeats at once; a follower listens first. */
+  beforeTurn(): readonly Tick[] {
+    const { bootstrap, lease, extension } = this.#loop.deps;
+    this.wakeGroup();
+    this.#ticks = this.#ticker.take(!this.#isLeader);
+    if (this.#ticks === 0 || bootstrap.joinState === "undecided" || isSuperseded(this.#loop.view())) return [];
+    const tick: Tick = { kind: "tick", isBound: lease.isBound, extensionTicks: extension.ticks() };
+    return Array.from({ length: this.#ticks }, () => tick);
+  }
+
+  afterTurn(view: RaftView): void {
+    const { core, deps } = this.#loop;
+    this.#isLeader = view.role === "leader";
+    if (this.#ticks > 0) this.#doPeriodicWork(view);
+    this.planIdleWrite();
+    const ticksMax = deps.bootstrap.mayVote ? this.#opened.settings.heartbeatTicks + overdueTicks : 1;
+    this.#ticker.plan(Math.min(core.ticksToTimeout(), ticksMax));
+    if (!core.isSettled()) return;
+    this.#colocated.quiesce(view.peers.map(({ id }) => deps.members.memberInfo.get(id)?.incarnation ?? ""));
+  }
+
+  /** Lets time pass again if the group is quiescent. */
+  wakeGroup(): void {
+    this.#wakeAll?.();
+  }
+
+  quiesce(wakeAll: () => void): void {
+    this.#wakeAll = wakeAll;
+    this.#ticker.stop();
+    this.#loop.deps.extension.forgetHeartbeats();
+    this.#showMetrics();
+  }
+
+  wake(): void {
+    this.#wakeAll = undefined;
+    this.#ticker.start();
+  }
+
+  /** Sets a timer if the log has something to write that no entry has taken along. */
+  planIdleWrite(): void {
+    const { writer } = this.#loop.deps;
+    if (this.#idleWrite !== undefined || !writer.hasIdleWork || !this.#loop.isRunning) return;
+    this.#idleWrite = this.#opened.ports.timers.after(promisesKeptMs, () => {
+      this.#idleWrite = undefined;
+      const written = writer.writePromises().then(() => this.planIdleWrite());
+      this.#loop.watch(written, writeFailed);
+    });
+  }
+
+  /** The work of a node without a group, and of a leader that maintains the membership. */
+  #doPeriodicWork(view: RaftView): void {
+    const { ports, incarnation, config } = this.#opened;
+    const { bootstrap, transport, confChanges, listener } = this.#loop.deps;
+    const isHelloDue = bootstrap.tick();
+    this.#loop.beginLogWhenClear();
+    if (isHelloDue) transport.hello();
+    if (bootstrap.joinState === "undecided") return;
+
+    if (view.role === "leader")
+      listener.onEveryoneHas(Math.min(view.commitIndex, ...view.peers.map((peer) => peer.matchIndex)) as LogIndex);
+    const nowMs = ports.clock.monotonicMs();
+    confChanges.saw(config.id, incarnation, nowMs);
+    const change = confChanges.next(view, nowMs);
+    if (change !== undefined) void this.#loop.changeConfiguration(change).finally(() => confChanges.settled());
+    this.#showMetrics();
+  }
+}
