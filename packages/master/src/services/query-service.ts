@@ -26,6 +26,7 @@ import { queryError } from "../domain/kernel/refusals.ts";
 import { requestInteger } from "../domain/kernel/request.ts";
 import { grant } from "../domain/kernel/resources.ts";
 import { clusterTable } from "../domain/kernel/state.ts";
+import { decodingOnce } from "../domain/store/decoded-rows.ts";
 import { readerOf, type TableReader } from "../domain/store/tables.ts";
 import { messageOf } from "@holdfast/proto/plain";
 import { incidentsOf } from "../projections/account-history.ts";
@@ -142,7 +143,7 @@ async function answerAtOneMoment(
   const { store, pause } = options;
   const slicesOn = (tables: TableReader) =>
     answerQuery(tables, query, principalOf(query.request), contextOf(options, tables));
-  const { value } = slicesOn(readerOf(store)).next();
+  const { value } = slicesOn(decodingOnce(readerOf(store))).next();
   if (value !== undefined) return value;
   const snapshot = await store.snapshot();
   return inSlices(slicesOn(readerOf(snapshot)), { pause, signal }).finally(() => snapshot.close());

@@ -1,4 +1,5 @@
-import type { Table, Tables } from "./tables.ts";
+import { assert } from "@holdfast/base";
+import type { Table, TableReader, Tables } from "./tables.ts";
 
 interface Row<K extends readonly unknown[], V> {
   readonly table: Table<K, V>;
@@ -61,6 +62,15 @@ export class DecodedRows implements Tables {
     rows.set(lastPart, row);
     return row;
   }
+}
+
+/** Reads and decodes each row once. It keeps them all, and the tables must not change meanwhile, so use it briefly. */
+export function decodingOnce({ get }: TableReader): TableReader {
+  return new DecodedRows({ get, set: neverWritten, delete: neverWritten });
+}
+
+function neverWritten(): void {
+  assert(false, "a reader writes nothing");
 }
 
 /** A map compares byte arrays by identity, so they become texts. */

@@ -30,7 +30,8 @@ export function restOfTimeKey(key: Uint8Array): Uint8Array {
 /** Decodes the eight-byte id at the end of a key. */
 export function idAtEnd(key: Uint8Array): number {
   let id = 0;
-  for (const byte of key.subarray(key.length - 8)) id = id * 0x100 + byte;
+  // Not by `subarray`, which has to move a small array out of V8's heap.
+  for (let at = key.length - 8; at < key.length; at++) id = id * 0x100 + (key[at] ?? 0);
   return id;
 }
 
