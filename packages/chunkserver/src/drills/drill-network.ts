@@ -63,16 +63,23 @@ export class DrillNetwork implements Network {
         });
       };
     }
-    return async (input, options) => {
+    const through = async (work: Call, input: unknown, options: unknown): Promise<unknown> => {
       const { call, innerOptions } = begin(options);
       try {
         if (!call.mayPass) await call.pass();
-        const output = await call.race(inner(inputOf(input, call), innerOptions) as Promise<unknown>);
+        const output = await call.race(work(inputOf(input, call), innerOptions) as Promise<unknown>);
         if (!call.mayPass) await call.pass();
         return output;
       } finally {
         call.end();
       }
+    };
+    const isOpen = (): boolean => this.#gate.mode === "open";
+    return async (input, options) => {
+      if (isInputStream || !isOpen()) return through(inner, input, options);
+      // A unary call is short, so it is not followed. If a drill begins meanwhile, that holds back its answer.
+      const output = await inner(input, options);
+      return isOpen() ? output : through(async () => output, undefined, options);
     };
   }
 }
