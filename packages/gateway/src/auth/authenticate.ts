@@ -4,11 +4,12 @@ import { GetAppPasswordRequestSchema, GetSessionRequestSchema } from "@holdfast/
 import type { Caller, RequestScope } from "../fs/ports.ts";
 import { sessionIdleMs } from "./policy.ts";
 import { callerOf, callerOfApp, type SessionsDeps } from "./session-deps.ts";
-import { isTokenShaped, plainAppPassword, tokenSha256 } from "./token.ts";
+import { isTokenShaped, plainAppPassword, tokenSha256, tokenSha256Hex } from "./token.ts";
 
 /** How the owner of a session's token or of an app password is found. */
 interface Credential {
-  readonly hash: Uint8Array;
+  /** In the form that is hashed. */
+  readonly secret: string;
   /** Returns undefined, or throws notFound, if it gives no access. */
   readonly ask: (deps: SessionsDeps, hash: Uint8Array, scope: RequestScope) => Promise<Caller | undefined>;
   readonly overMessage: string;
@@ -21,9 +22,11 @@ export async function authenticate(
   scope: RequestScope,
 ): Promise<Caller> {
   if (token === undefined) throw new HoldfastError("unauthenticated", "Nobody is signed in. Sign in first.");
-  const { hash, ask, overMessage } = credentialOf(token);
-  const cached = deps.cache.get(hash);
+  const { secret, ask, overMessage } = credentialOf(token);
+  const hashHex = tokenSha256Hex(secret);
+  const cached = deps.cache.get(hashHex);
   if (cached !== undefined) return cached;
+  const hash = tokenSha256(secret);
   if (deps.cache.isGone(hash)) throw new HoldfastError("unauthenticated", overMessage);
   const askedAtMs = deps.clock.monotonicMs();
   try {
@@ -35,7 +38,7 @@ export async function authenticate(
   } catch (thrown) {
     if (isHoldfastError(thrown, "notFound")) throw new HoldfastError("unauthenticated", overMessage);
     const known = isHoldfastError(thrown, "unavailable", "deadline")
-      ? deps.cache.get(hash, { isOutage: true })
+      ? deps.cache.get(hashHex, { isOutage: true })
       : undefined;
     if (known === undefined) throw thrown;
     return known;
@@ -46,14 +49,14 @@ function credentialOf(token: string): Credential {
   const appPassword = plainAppPassword(token);
   if (appPassword !== undefined) {
     return {
-      hash: tokenSha256(appPassword),
+      secret: appPassword,
       ask: askForApp,
       overMessage: "This app password is wrong, has expired or was ended. Make a new one on the security page.",
     };
   }
   const overMessage = "Your session has ended. Sign in again.";
   if (!isTokenShaped(token)) throw new HoldfastError("unauthenticated", overMessage);
-  return { hash: tokenSha256(token), ask: askForSession, overMessage };
+  return { secret: token, ask: askForSession, overMessage };
 }
 
 async function askForSession(

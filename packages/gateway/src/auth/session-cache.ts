@@ -40,8 +40,8 @@ export class SessionCache {
   }
 
   /** Returns a session that is recent enough. `isOutage`: the masters cannot be reached. */
-  get(tokenSha256: Uint8Array, options: { readonly isOutage: boolean } = { isOutage: false }): Caller | undefined {
-    const cached = this.#sessions.get(toHex(tokenSha256));
+  get(tokenSha256Hex: string, options: { readonly isOutage: boolean } = { isOutage: false }): Caller | undefined {
+    const cached = this.#sessions.get(tokenSha256Hex);
     if (cached === undefined) return undefined;
     if (cached.caller.expiresAtMs <= this.#clock.wallMs()) return undefined;
     const ageMs = this.#clock.monotonicMs() - cached.storedAtMs;

@@ -74,3 +74,8 @@ export function plainAppPassword(text: string): string | undefined {
 export function tokenSha256(token: string): Uint8Array {
   return new Uint8Array(hash("sha256", token, "buffer"));
 }
+
+/** The same in hex, which needs no buffer. */
+export function tokenSha256Hex(token: string): string {
+  return hash("sha256", token);
+}

@@ -3,9 +3,7 @@
  * 8187.
  */
 export function contentDisposition(kind: "attachment" | "inline", name: string): string {
-  const ascii = Array.from(name, (character) =>
-    /[ -~]/.test(character) && !/["\\%]/.test(character) ? character : "_",
-  ).join("");
+  const ascii = name.replaceAll(/[^ -~]|["\\%]/gu, "_");
   return `${kind}; filename="${ascii}"; filename*=UTF-8''${extendedValue(name)}`;
 }
 

@@ -62,7 +62,8 @@ export class RequestLog {
   }
 
   #tell(request: LoggedRequest, status: number, ms: number): void {
-    const fields = { ...request, status, ms: Math.round(ms * 10) / 10 };
+    const { method, route, requestId } = request;
+    const fields = { method, route, requestId, status, ms: Math.round(ms * 10) / 10 };
     // Health checks come every second, so only log them at debug level.
     if (request.route.startsWith("/")) this.#logger.debug("http.request", fields);
     else if (status < 500) this.#logger.info("http.request", fields);
