@@ -101,7 +101,7 @@ services:
     volumes: ["keys:/data"]
     network_mode: none
 
-  # Waits until the cluster is ready, prints the link for the first account, and ends.
+  # Waits until the cluster is ready, prints the link for the first account, and ends. It can be run again.
   welcome:
     <<: *image
     command: [packages/supervisor/src/try-out.ts, welcome, *first-url, "http://gateway-1:8080"]

@@ -56,7 +56,7 @@ test.skipIf(missing !== undefined)("the steps of compose/README.md", { timeout: 
   await runCommand([path.join(folder, "make-image.sh"), image]);
   onTestFinished(async () => void (await compose("down --volumes --timeout 0")), 120_000);
   await compose("up --detach");
-  const link = new URL(/http\S+token=\S+/.exec(await compose("logs --follow welcome"))?.[0] ?? "");
+  const link = new URL(/http\S+token=\S+/.exec(await compose("run --rm welcome"))?.[0] ?? "");
   const sessions = createClient(SessionService, createConnectTransport({ baseUrl: link.origin, httpVersion: "1.1" }));
   await sessions.setUp({ ...testUser, token: link.searchParams.get("token") ?? "" });
   const [first, second] = [await signIn(link.origin), await signIn(`http://127.0.0.1:${secondPort}`)];
@@ -105,5 +105,5 @@ test.skipIf(missing !== undefined)("the steps of compose/README.md", { timeout: 
   await untilShown(first, "the same cluster in new containers", isAllWell);
   await writeAndReadAll(first);
   // Without a link, because there is an account.
-  expect(await compose("logs --follow --no-log-prefix welcome")).toMatch(/^Holdfast is ready: /);
+  expect(await compose("run --rm welcome")).toMatch(/^Holdfast is ready: /);
 });
