@@ -47,6 +47,14 @@ describe("a leader's lease", () => {
     expect(lease.index()).toBeUndefined();
   });
 
+  it("is over when the wall clock was set back", () => {
+    const { lease, answer, now } = begin();
+    answer(2);
+    expect(lease.index()).toBe(9);
+    now.wallMs -= 1;
+    expect(lease.index()).toBeUndefined();
+  });
+
   it("does not rest on earlier versions, learners, or answers of another term", () => {
     const { lease, answer } = begin();
     answer(2, { promiseMs: 0 });

@@ -47,6 +47,8 @@ export class Lease {
   readonly #ends = new Map<PeerId, Moment>();
   #end = never;
   #isEndOutdated = false;
+  /** The longest time for which this node has relied on a promise. */
+  #reliedMsMax = 0;
   /** Votes in a transfer ignore promises, and the request for one may arrive at any later time of the term. */
   #hasTransferred = false;
 
@@ -69,8 +71,14 @@ export class Lease {
     const { clock } = this.#options;
     const view = this.#view;
     if (view?.isReadyLeader !== true || this.#hasTransferred) return undefined;
-    const isInTime = clock.monotonicMs() < this.#end.monotonicMs && clock.wallMs() < this.#end.wallMs;
+    const isInTime = clock.monotonicMs() < this.#end.monotonicMs && this.#isInTimeByWallClock();
     return isInTime ? view.commitIndex : undefined;
+  }
+
+  /** If more time is left than was promised, the clock was set back, and may hide a suspension. */
+  #isInTimeByWallClock(): boolean {
+    const leftMs = this.#end.wallMs - this.#options.clock.wallMs();
+    return leftMs === Infinity || (leftMs > 0 && leftMs <= Math.ceil(this.#reliedMsMax));
   }
 
   /**
@@ -121,6 +129,7 @@ export class Lease {
     const start = this.#rounds.findLast((sent) => sent.round === round)?.start;
     if (term !== this.#term || start === undefined) return;
     const reliedMs = this.#options.isOn ? promiseMs * reliedShare : 0;
+    this.#reliedMsMax = Math.max(this.#reliedMsMax, reliedMs);
     this.#ends.set(from, { monotonicMs: start.monotonicMs + reliedMs, wallMs: start.wallMs + reliedMs });
     this.#isEndOutdated = true;
   }

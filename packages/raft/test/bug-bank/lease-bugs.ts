@@ -17,7 +17,7 @@ export const leaseBugs: readonly PlantedBug[] = [
     patches: [
       inLease("this.#view = view", "this.#view = { ...view, atMs: this.#options.clock.monotonicMs() }"),
       inLease(
-        "clock.monotonicMs() < this.#end.monotonicMs && clock.wallMs() < this.#end.wallMs",
+        "clock.monotonicMs() < this.#end.monotonicMs && this.#isInTimeByWallClock()",
         "view.atMs < this.#end.monotonicMs",
       ),
     ],
