@@ -87,10 +87,9 @@ export class LocalRaftNode implements RaftNode {
     return this.#loop.isRunning && (this.#leasedIndex() ?? Infinity) <= this.#loop.deps.applied.value;
   }
 
-  /** While there are reads, heartbeats go on and renew the lease. */
   #leasedIndex(): LogIndex | undefined {
     const index = this.#loop.deps.lease.index();
-    if (index !== undefined) this.#timekeeper.wakeGroup();
+    if (index !== undefined) this.#timekeeper.noteLeasedRead();
     return index;
   }
 

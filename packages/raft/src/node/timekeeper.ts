@@ -25,6 +25,7 @@ export class Timekeeper implements PausableMember {
   readonly #colocated: ColocatedMembers;
   /** Set while the group is quiescent. */
   #wakeAll: (() => void) | undefined;
+  #quiescedMs = 0;
   #idleWrite: Timer | undefined;
   /** As of the last turn. */
   #isLeader = false;
@@ -55,7 +56,7 @@ export class Timekeeper implements PausableMember {
 
   /** The other members wake up, so that they notice if their leader is gone. */
   stop(): void {
-    this.wakeGroup();
+    this.#wakeAll?.();
     this.#colocated.remove(this.#opened.incarnation);
     this.#ticker.stop();
     this.#idleWrite?.cancel();
@@ -64,7 +65,7 @@ export class Timekeeper implements PausableMember {
   /** Returns the ticks for the core. A leader that is late sends its heartbeats at once; a follower listens first. */
   beforeTurn(): readonly Tick[] {
     const { bootstrap, lease, extension } = this.#loop.deps;
-    this.wakeGroup();
+    this.#wakeAll?.();
     this.#ticks = this.#ticker.take(!this.#isLeader);
     if (this.#ticks === 0 || bootstrap.joinState === "undecided" || isSuperseded(this.#loop.view())) return [];
     const tick: Tick = { kind: "tick", isBound: lease.isBound, extensionTicks: extension.ticks() };
@@ -82,13 +83,17 @@ export class Timekeeper implements PausableMember {
     this.#colocated.quiesce(view.peers.map(({ id }) => deps.members.memberInfo.get(id)?.incarnation ?? ""));
   }
 
-  /** Lets time pass again if the group is quiescent. */
-  wakeGroup(): void {
-    this.#wakeAll?.();
+  /** Reads that keep coming wake the group, so that heartbeats renew the lease. A few right after a round don't. */
+  noteLeasedRead(): void {
+    if (this.#wakeAll === undefined) return;
+    const { ports, settings } = this.#opened;
+    const quietMs = ports.clock.monotonicMs() - this.#quiescedMs;
+    if (quietMs >= (settings.heartbeatTicks * settings.tickMs) / 2) this.#wakeAll();
   }
 
   quiesce(wakeAll: () => void): void {
     this.#wakeAll = wakeAll;
+    this.#quiescedMs = this.#opened.ports.clock.monotonicMs();
     this.#ticker.stop();
     this.#loop.deps.extension.forgetHeartbeats();
     this.#showMetrics();
