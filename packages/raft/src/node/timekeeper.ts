@@ -77,7 +77,8 @@ export class Timekeeper implements PausableMember {
     this.#isLeader = view.role === "leader";
     if (this.#ticks > 0) this.#doPeriodicWork(view);
     this.planIdleWrite();
-    const ticksMax = deps.bootstrap.mayVote ? this.#opened.settings.heartbeatTicks + overdueTicks : 1;
+    const needsEveryTick = !deps.bootstrap.mayVote || deps.confChanges.isTiming;
+    const ticksMax = needsEveryTick ? 1 : this.#opened.settings.heartbeatTicks + overdueTicks;
     this.#ticker.plan(Math.min(core.ticksToTimeout(), ticksMax));
     if (!core.isSettled()) return;
     this.#colocated.quiesce(view.peers.map(({ id }) => deps.members.memberInfo.get(id)?.incarnation ?? ""));

@@ -58,6 +58,11 @@ export class ConfChanges {
     return change;
   }
 
+  /** Whether a learner's catching up is being timed. Then `next` must be called at every tick. */
+  get isTiming(): boolean {
+    return this.#catchUps.size > 0;
+  }
+
   /** Call it when the change has succeeded or failed. */
   settled(): void {
     this.#isUnderWay = false;
