@@ -1,5 +1,5 @@
 import { assert, HoldfastError } from "@holdfast/base";
-import type { Timer } from "@holdfast/runtime";
+import { alignedInterval, type Timer } from "@holdfast/runtime";
 import type { MembershipRequest, ProposeOutcome, RaftEvent, RaftNode, RaftPeer, RaftStatus } from "../api.ts";
 import type { RaftView } from "../core/raft-core.ts";
 import type { LogIndex, PeerId } from "../core/types.ts";
@@ -56,8 +56,8 @@ export class LocalRaftNode implements RaftNode {
     const { settings, ports } = this.#opened;
     this.#timekeeper.start();
     this.#timers = [
-      ports.timers.every(settings.compactionCheckMs, () => this.#tidy()),
-      ports.timers.every(directoryCheckMs, () => this.#checkDirectory()),
+      alignedInterval(ports, settings.compactionCheckMs, () => this.#tidy()),
+      alignedInterval(ports, directoryCheckMs, () => this.#checkDirectory()),
     ];
     this.#loop.beginLogWhenClear();
     this.#loop.scheduleTurn();

@@ -9,7 +9,7 @@ import { expect, test } from "vitest";
 import { chunkserverOf, gatewayOf, masterOf, simulatedUser } from "../world/process-configs.ts";
 import { drawShape } from "../world/world-shape.ts";
 
-/** Counts the timers that fire, but for Raft's. */
+/** Counts the timers that fire, but for those that Raft sets itself. */
 function counted(timers: Timers, count: () => void): Timers {
   const noting = (callback: () => void): (() => void) =>
     new Error().stack?.split("\n")[3]?.includes("/packages/raft/") === true ? callback : () => (count(), callback());
@@ -82,9 +82,9 @@ test("in a minute at rest only the periodic timers of ADR 56 fire", async () => 
   const { world, fired, eventsAtMs } = await restingCluster(3);
   await world.runFor(60_000);
   expect([...eventsAtMs.keys()]).toEqual([]);
-  // Each: 60 looks at its clock, 12 samples, 12 looks at its disk, 2 comparisons of clocks, 1 scrub of its tables. The
-  // leader: 30 looks at the heartbeats, and the last 7 steps after the uploads.
-  expect(fired.get("master")).toBeLessThanOrEqual(3 * (60 + 12 + 12 + 2 + 1) + 30 + 7);
+  // Each: 60 looks at its clock, 66 at its log, 12 at its disk, 12 samples, 2 comparisons of clocks, 1 scrub of its
+  // tables. The leader: 30 looks at the heartbeats, and the last 7 steps after the uploads.
+  expect(fired.get("master")).toBeLessThanOrEqual(3 * (60 + 66 + 12 + 12 + 2 + 1) + 30 + 7);
   // Each: 60 heartbeats, 12 looks at its disk, 1 at its trash.
   expect(fired.get("node")).toBeLessThanOrEqual(4 * (60 + 12 + 1));
   // 6 looks for sparse packs, 6 for damaged ones, 4 at the change feed.

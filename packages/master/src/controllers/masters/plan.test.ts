@@ -1,7 +1,7 @@
 import { must } from "@holdfast/base";
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { planMasters, type MastersStep } from "./plan.ts";
+import { areMastersSettled, planMasters, type MastersStep } from "./plan.ts";
 
 interface Machine {
   readonly machineId: number;
@@ -60,6 +60,7 @@ class Cluster {
     for (let count = 0; count < stepsMax; count++) {
       const step = planMasters(this);
       if (step === undefined) break;
+      expect(areMastersSettled(this), "the controller would sleep").toBe(false);
       this.#take(step);
       expect(this.canLead, JSON.stringify(step)).toBe(true);
     }
