@@ -1,4 +1,4 @@
-import { monitorEventLoopDelay } from "node:perf_hooks";
+import { monitorEventLoopDelay, performance } from "node:perf_hooks";
 import { untilNextMultipleMs } from "@holdfast/runtime";
 import { durationHistogram } from "../duration-histogram.ts";
 import type { Metrics } from "../metrics.ts";
