@@ -124,6 +124,7 @@ class SendOnce {
     const forward = this.#destination.places.slice(1).map(({ nodeId, address }) => ({ nodeId, address }));
     const header = { clusterId, chunkId, generation, lengthBytes: lengthOf(pieces), forward, reserveReplicaCount };
     yield { case: "header", value: create(WriteHeaderSchema, { ...header, isHashedBySender: true }) };
+    // Each frame is a new view, because nodes in this process share its block checksums by that.
     for (const piece of pieces)
       for (let offset = 0; offset < piece.length; offset += frameBytes)
         yield { case: "data", value: piece.subarray(offset, offset + frameBytes) };

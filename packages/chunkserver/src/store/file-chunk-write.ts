@@ -66,7 +66,8 @@ export class FileChunkWrite implements ChunkWrite {
     this.#assertUsable();
     if (this.#receivedBytes + bytes.length > this.#chunk.lengthBytes) throw tooManyBytes(this.#chunk);
     this.#receivedBytes += bytes.length;
-    this.#checksums.update(bytes);
+    if (this.#chunk.isHashed === true) this.#checksums.updateShared(bytes);
+    else this.#checksums.update(bytes);
     this.#sha256?.update(bytes);
     this.#enqueue(bytes);
     if (this.#queuedBytes >= flushBytesMin) void this.#flush();
