@@ -1,14 +1,14 @@
 /**
- * What the network costs alone: no disk, no hashes. Every node is a process of its own on loopback.
+ * What the network costs alone, with mutual TLS: no disk, no hashes. Every node is a process of its own on loopback.
  *
- *   node bench/src/rpc/throughput.ts [--mib 512]
+ *   node bench/src/rpc/throughput.ts [--mib 256] [--calls 3000] [--rounds 3] [--rows PATTERN]
  *
- * Prints MB/s and core-seconds per GB (all processes) for: one hop up, one hop down, the forward chain over three
- * nodes (client -> a -> b -> c, acknowledged by all), and small writes per second, with grpc-js and with the lean
- * transport, in one run so that the ratio holds whatever else the machine does.
+ * Prints the processor time of all processes for a call or a MB, for each way in which a call can travel. The ways take
+ * turns, and the median of the rounds is shown, so that the ratios hold whatever else the machine does.
  */
 import { create } from "@bufbuild/protobuf";
 import { fork, type ChildProcess } from "node:child_process";
+import { parseArgs } from "node:util";
 import {
   ChunkControlService,
   ChunkDataService,
@@ -22,31 +22,47 @@ import {
   type WriteChunkRequest,
 } from "@holdfast/proto/chunk/v1/chunk";
 import { createMetrics, silentLogger } from "@holdfast/observability";
-import { serve, type Network } from "@holdfast/rpc";
-import { createGrpcNetwork } from "@holdfast/rpc/node";
+import { serve, type Network, type PeerRole } from "@holdfast/rpc";
+import { createGrpcNetwork, type Route } from "@holdfast/rpc/node";
 import { createNodeClock, createNodeRandom, createNodeTimers } from "@holdfast/runtime/node";
+import {
+  ClusterTrust,
+  createAuthority,
+  issueOwnCredentials,
+  openAuthority,
+} from "../../../packages/trust/src/index.ts";
 
-type Transport = "lean" | "grpc-js";
-const frameBytes = Number(process.env.FRAME ?? 512) * 1024;
+const routes: Readonly<Record<string, Route>> = {
+  lean: { connection: "lean", isMultiplexed: false },
+  "grpc-js": { connection: "grpcJs", isMultiplexed: false },
+  "lean, shared": { connection: "lean", isMultiplexed: true },
+  "grpc-js, shared": { connection: "grpcJs", isMultiplexed: true },
+};
+const clusterId = "c1".repeat(16);
+const frameBytes = 512 * 1024;
+const smallBytes = 16 * 1024;
 const chunkBytes = 4 * 1024 * 1024;
 const chunksInFlight = 4;
 
-function createNetwork(transport: Transport): Network {
+const block = Buffer.alloc(frameBytes, 7);
+
+/** `way`: a key of `routes`; any other allows direct calls. `authority`: its certificate and key. */
+function createNetwork(way: string, role: PeerRole, authority: string): Network {
+  const credentials = issueOwnCredentials(openAuthority(authority), { clusterId, role, id: "1" }, Date.now());
+  const route = routes[way];
   return createGrpcNetwork({
     clock: createNodeClock(),
     timers: createNodeTimers(),
     random: createNodeRandom(),
     logger: silentLogger,
     metrics: createMetrics(),
-    isTrustedNetwork: true,
-    leanFor: transport === "lean" ? "everything" : "nothing",
+    security: new ClusterTrust(clusterId, credentials),
+    ...(route === undefined ? {} : { route }),
   });
 }
 
-/** A node that acknowledges data and forwards it to the next node. */
-async function runNode(transport: Transport): Promise<void> {
-  const network = createNetwork(transport);
-  const block = Buffer.alloc(frameBytes, 7);
+/** Starts a node that acknowledges data and forwards it to the next node. Returns its address. */
+async function serveNode(network: Network): Promise<string> {
   const listener = await network.listen("127.0.0.1:0", [
     serve(ChunkDataService, {
       async *writeChunk(requests) {
@@ -68,7 +84,7 @@ async function runNode(transport: Transport): Promise<void> {
       },
       async *readChunk({ lengthBytes }) {
         for (let sent = 0; sent < lengthBytes; sent += frameBytes)
-          yield create(ReadChunkResponseSchema, { data: block });
+          yield create(ReadChunkResponseSchema, { data: block.subarray(0, lengthBytes - sent) });
       },
     }),
     serve(ChunkControlService, {
@@ -76,38 +92,40 @@ async function runNode(transport: Transport): Promise<void> {
       getNodeStatus: async () => create(GetNodeStatusResponseSchema, {}),
     }),
   ]);
-  process.on("message", () => process.send?.({ cpu: process.cpuUsage() }));
-  process.on("disconnect", () => process.exit(0));
-  process.send?.({ address: listener.address });
+  return listener.address;
 }
 
-interface Node {
-  readonly child: ChildProcess;
-  readonly address: string;
+/** The nodes of one way, and the client that calls them. */
+interface Chain {
+  readonly way: string;
+  readonly network: Network;
+  readonly addresses: readonly string[];
+  readonly children: readonly ChildProcess[];
 }
 
-function nextMessage(child: ChildProcess): Promise<Record<string, unknown>> {
-  return new Promise((resolve) => child.once("message", (message) => resolve(message as Record<string, unknown>)));
+function ask<T>(child: ChildProcess, question: string): Promise<T> {
+  child.send(question);
+  return new Promise((resolve) => child.once("message", (answer) => resolve(answer as T)));
 }
 
-async function startNode(transport: Transport): Promise<Node> {
-  const child = fork(import.meta.filename, ["node", transport]);
-  return { child, address: String((await nextMessage(child)).address) };
+async function startChain(way: string, authority: string): Promise<Chain> {
+  const network = createNetwork(way, "gateway", authority);
+  const names = ["a", "b", "c"];
+  const children = way in routes ? names.map(() => fork(import.meta.filename, ["--node", way])) : [];
+  const addresses = await Promise.all(
+    way in routes
+      ? children.map((child) => ask<string>(child, authority))
+      : names.map(() => serveNode(createNetwork(way, "node", authority))),
+  );
+  return { way, network, addresses, children };
 }
 
-async function cpuSeconds(nodes: readonly Node[]): Promise<number> {
-  let micros = 0;
-  for (const { child } of nodes) {
-    const answer = nextMessage(child);
-    child.send("cpu");
-    const { cpu } = (await answer) as unknown as { cpu: NodeJS.CpuUsage };
-    micros += cpu.user + cpu.system;
-  }
-  const own = process.cpuUsage();
-  return (micros + own.user + own.system) / 1e6;
+async function processorMicros({ children }: Chain): Promise<number> {
+  const usages = await Promise.all(children.map((child) => ask<NodeJS.CpuUsage>(child, "")));
+  return [...usages, process.cpuUsage()].reduce((sum, { user, system }) => sum + user + system, 0);
 }
 
-async function inParallel(count: number, width: number, work: () => Promise<void>): Promise<void> {
+async function inParallel(count: number, width: number, work: () => Promise<unknown>): Promise<void> {
   let started = 0;
   const lane = async (): Promise<void> => {
     while (started++ < count) await work();
@@ -115,95 +133,102 @@ async function inParallel(count: number, width: number, work: () => Promise<void
   await Promise.all(Array.from({ length: width }, lane));
 }
 
-async function writeChunk(network: Network, nodes: readonly Node[], sizeBytes: number): Promise<void> {
-  const [first, ...behind] = nodes;
-  const block = Buffer.alloc(Math.min(frameBytes, sizeBytes), 7);
+async function writeChunk({ network, addresses }: Chain, nodeCount: number, sizeBytes: number): Promise<void> {
+  const [first = "", ...behind] = addresses.slice(0, nodeCount);
   async function* frames(): AsyncGenerator<WriteChunkRequest> {
     yield create(WriteChunkRequestSchema, {
-      frame: { case: "header", value: { forward: behind.map(({ address }) => ({ address, nodeId: 1 })) } },
+      frame: { case: "header", value: { forward: behind.map((address) => ({ address, nodeId: 1 })) } },
     });
-    for (let sent = 0; sent < sizeBytes; sent += block.length)
-      yield create(WriteChunkRequestSchema, { frame: { case: "data", value: block } });
+    for (let sent = 0; sent < sizeBytes; sent += frameBytes)
+      yield create(WriteChunkRequestSchema, { frame: { case: "data", value: block.subarray(0, sizeBytes - sent) } });
     yield create(WriteChunkRequestSchema, { frame: { case: "trailer", value: {} } });
   }
   let acknowledged = 0;
-  for await (const { isDurable } of network.client(ChunkDataService, first?.address ?? "").writeChunk(frames()))
+  for await (const { isDurable } of network.client(ChunkDataService, first).writeChunk(frames()))
     if (isDurable) acknowledged++;
-  if (acknowledged !== nodes.length) throw new Error(`${acknowledged} of ${nodes.length} nodes acknowledged`);
+  if (acknowledged !== nodeCount) throw new Error(`${acknowledged} of ${nodeCount} nodes acknowledged`);
 }
 
-async function readChunk(network: Network, node: Node): Promise<void> {
+async function readChunk({ network, addresses: [first = ""] }: Chain, lengthBytes: number): Promise<void> {
   let bytes = 0;
-  const request = create(ReadChunkRequestSchema, { lengthBytes: chunkBytes });
-  for await (const { data } of network.client(ChunkDataService, node.address).readChunk(request)) bytes += data.length;
-  if (bytes !== chunkBytes) throw new Error(`${bytes} of ${chunkBytes} bytes were read`);
+  const request = create(ReadChunkRequestSchema, { lengthBytes });
+  for await (const { data } of network.client(ChunkDataService, first).readChunk(request)) bytes += data.length;
+  if (bytes !== lengthBytes) throw new Error(`${bytes} of ${lengthBytes} bytes were read`);
 }
 
-async function measure(name: string, nodes: readonly Node[], bytes: number, work: () => Promise<void>): Promise<void> {
-  const cpuBefore = await cpuSeconds(nodes);
-  const start = performance.now();
-  await work();
-  const seconds = (performance.now() - start) / 1000;
-  const cores = (await cpuSeconds(nodes)) - cpuBefore;
-  process.stdout.write(
-    `${name.padEnd(32)} ${(bytes / 1e6 / seconds).toFixed(0).padStart(6)} MB/s ${(cores / (bytes / 1e9)).toFixed(2).padStart(7)} core-s/GB\n`,
+function statChunk({ network, addresses: [first = ""] }: Chain): Promise<unknown> {
+  const request = create(StatChunkRequestSchema, { chunkId: 7n });
+  return network.client(ChunkControlService, first).statChunk(request, { timeoutMs: 60_000 });
+}
+
+interface Row {
+  readonly name: string;
+  readonly count: number;
+  readonly width: number;
+  /** How many of the row's units one call is. */
+  readonly units?: number;
+  readonly work: (chain: Chain) => Promise<unknown>;
+}
+
+function rowsOf(calls: number, mib: number): readonly Row[] {
+  const large = { count: Math.ceil((mib * 2 ** 20) / chunkBytes), width: chunksInFlight, units: chunkBytes / 1e6 };
+  return [
+    { name: "unary, alone", count: calls, width: 1, work: statChunk },
+    { name: "unary, 16 at once", count: calls, width: 16, work: statChunk },
+    { name: "16 KiB down, alone", count: calls / 2, width: 1, work: (chain) => readChunk(chain, smallBytes) },
+    { name: "16 KiB down, 16 at once", count: calls, width: 16, work: (chain) => readChunk(chain, smallBytes) },
+    { name: "16 KiB to three, 16 at once", count: calls / 4, width: 16, work: (one) => writeChunk(one, 3, smallBytes) },
+    { name: "4 MiB down, per MB", ...large, work: (chain) => readChunk(chain, chunkBytes) },
+    { name: "4 MiB up, per MB", ...large, work: (chain) => writeChunk(chain, 1, chunkBytes) },
+  ];
+}
+
+async function measure({ count, width, units = 1, work }: Row, chain: Chain): Promise<number> {
+  const before = await processorMicros(chain);
+  await inParallel(count, width, () => work(chain));
+  return ((await processorMicros(chain)) - before) / count / units;
+}
+
+async function runClient(rows: readonly Row[], rounds: number): Promise<void> {
+  const authority = createAuthority(clusterId);
+  const chains = await Promise.all([...Object.keys(routes), "direct"].map((way) => startChain(way, authority)));
+  const print = (name: string, cells: readonly string[]): void =>
+    console.log(name.padEnd(28) + cells.map((cell) => cell.padStart(17)).join(""));
+  print(
+    "processor µs",
+    chains.map(({ way }) => way),
+  );
+  for (const row of rows) {
+    const results = chains.map((): number[] => []);
+    // The first round is for the compiler.
+    for (let round = 0; round <= rounds; round++)
+      for (const [index, chain] of chains.entries()) results[index]?.push(await measure(row, chain));
+    const medians = results.map((all) => all.slice(1).sort((left, right) => left - right)[Math.floor(rounds / 2)] ?? 0);
+    print(
+      row.name,
+      medians.map((micros) => micros.toFixed(0)),
+    );
+  }
+  process.exit(0);
+}
+
+/** The first message is the authority; the others ask for the processor time. */
+function runNode(way: string): void {
+  process.on("disconnect", () => process.exit(0));
+  process.on("message", async (authority: string) =>
+    process.send?.(authority === "" ? process.cpuUsage() : await serveNode(createNetwork(way, "node", authority))),
   );
 }
 
-async function measureSmall(transport: Transport, network: Network, nodes: readonly Node[]): Promise<void> {
-  const count = 2000;
-  const cpuBefore = await cpuSeconds(nodes);
-  const start = performance.now();
-  await inParallel(count, 16, () => writeChunk(network, nodes, 16 * 1024));
-  const rate = (count / (performance.now() - start)) * 1000;
-  const coreMs = (((await cpuSeconds(nodes)) - cpuBefore) / count) * 1000;
-  const name = `${transport}: 16 KiB over the chain`.padEnd(32);
-  process.stdout.write(`${name} ${rate.toFixed(0).padStart(6)} /s   ${coreMs.toFixed(2).padStart(7)} core-ms each\n`);
-}
-
-async function measureUnary(transport: Transport, network: Network, node: Node): Promise<void> {
-  const count = 10_000;
-  const control = network.client(ChunkControlService, node.address);
-  const ask = async (): Promise<void> => {
-    await control.statChunk(create(StatChunkRequestSchema, { chunkId: 7n }));
-  };
-  await inParallel(500, 64, ask);
-  const cpuBefore = await cpuSeconds([node]);
-  const start = performance.now();
-  await inParallel(count, 64, ask);
-  const rate = (count / (performance.now() - start)) * 1000;
-  const coreMs = (((await cpuSeconds([node])) - cpuBefore) / count) * 1000;
-  const name = `${transport}: unary, 64 in flight`.padEnd(32);
-  process.stdout.write(`${name} ${rate.toFixed(0).padStart(6)} /s   ${coreMs.toFixed(2).padStart(7)} core-ms each\n`);
-}
-
-async function runClient(mib: number): Promise<void> {
-  const chunkCount = Math.ceil((mib * 1024 * 1024) / chunkBytes);
-  for (const transport of ["grpc-js", "lean"] as const) {
-    const network = createNetwork(transport);
-    const nodes = [await startNode(transport), await startNode(transport), await startNode(transport)];
-    const first = nodes.slice(0, 1);
-    const warm = nodes[0];
-    if (warm === undefined) throw new Error("three nodes were started");
-    await inParallel(8, chunksInFlight, () => writeChunk(network, nodes, chunkBytes));
-    await inParallel(8, chunksInFlight, () => readChunk(network, warm));
-    const bytes = chunkCount * chunkBytes;
-    await measure(`${transport}: one hop up`, nodes, bytes, () =>
-      inParallel(chunkCount, chunksInFlight, () => writeChunk(network, first, chunkBytes)),
-    );
-    await measure(`${transport}: one hop down`, nodes, bytes, () =>
-      inParallel(chunkCount, chunksInFlight, () => readChunk(network, warm)),
-    );
-    await measure(`${transport}: chain of three`, nodes, bytes, () =>
-      inParallel(chunkCount, chunksInFlight, () => writeChunk(network, nodes, chunkBytes)),
-    );
-    await measureSmall(transport, network, nodes);
-    await measureUnary(transport, network, warm);
-    await network.close();
-    for (const { child } of nodes) child.disconnect();
-  }
-}
-
-const [role, transport] = process.argv.slice(2);
-if (role === "node") await runNode(transport === "lean" ? "lean" : "grpc-js");
-else await runClient(Number(process.argv[process.argv.indexOf("--mib") + 1] ?? 512) || 512);
+const { values } = parseArgs({
+  options: {
+    node: { type: "string" },
+    mib: { type: "string", default: "256" },
+    calls: { type: "string", default: "3000" },
+    rows: { type: "string", default: "" },
+    rounds: { type: "string", default: "3" },
+  },
+});
+const rows = rowsOf(Number(values.calls), Number(values.mib)).filter(({ name }) => new RegExp(values.rows).test(name));
+if (values.node === undefined) await runClient(rows, Number(values.rounds));
+else runNode(values.node);

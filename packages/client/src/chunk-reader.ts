@@ -222,7 +222,7 @@ class HedgedRead {
     const client = this.#options.network.client(ChunkDataService, place.address);
     const frames: Uint8Array[] = [];
     let receivedBytes = 0;
-    for await (const { data } of client.readChunk(request, call)) {
+    for await (const { data } of client.readChunk(request, { ...call, dataBytes: lengthBytes })) {
       if (receivedBytes === 0) onFirst();
       receivedBytes += data.length;
       frames.push(data);

@@ -111,7 +111,11 @@ class SendOnce {
     const [first] = this.#destination.places;
     try {
       const client = network.client(ChunkDataService, first?.address ?? "");
-      const call = client.writeChunk(this.#frames(), { signal: this.#cancel.signal, requestId: this.#scope.requestId });
+      const call = client.writeChunk(this.#frames(), {
+        signal: this.#cancel.signal,
+        requestId: this.#scope.requestId,
+        dataBytes: lengthOf(this.#chunk.pieces),
+      });
       for await (const ack of call) this.#takeAck(ack);
       this.#end(new HoldfastError("unavailable", "The node ended the write without an answer."));
     } catch (error) {

@@ -19,6 +19,8 @@ const callersOf: Readonly<Record<string, readonly PeerRole[] | "anybody">> = {
   "holdfast.chunk.v1.ChunkScrubService": ["gateway"],
   "holdfast.chunk.v1.ChunkRecoveryService": ["master"],
   "holdfast.supervisor.v1.LocalNodesService": ["gateway"],
+  // Each call on the shared stream is checked by its own path.
+  "holdfast.rpc.v1.MultiplexService": ["gateway", "master", "node"],
   // New processes have no certificate yet; the service checks their credentials itself.
   "holdfast.master.v1.JoinService": "anybody",
   // Supervisors show a secret, which does not expire while their machine is off.

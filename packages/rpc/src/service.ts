@@ -24,6 +24,8 @@ export interface CallOptions {
   readonly timeoutMs?: number;
   /** The same over retries; random if undefined. */
   readonly requestId?: string;
+  /** How much file data the call will carry, if that is known. Little data takes a cheaper way. */
+  readonly dataBytes?: number;
 }
 
 type Input<M extends DescMethod> = MessageShape<M["input"]>;

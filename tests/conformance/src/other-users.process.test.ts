@@ -105,7 +105,9 @@ async function expectNothingGivenAway(cluster: LocalCluster): Promise<void> {
     if (name === "holdfast.master.v1.JoinService") continue;
     for (const method of methods) {
       const answers = found.services.filter((each) => each.path === `/${name}/${method}`).map((each) => each.secured);
-      expect(new Set(answers), `${name}/${method}`).toEqual(new Set([unimplemented, unauthenticated]));
+      const isServedByAll = name === "holdfast.rpc.v1.MultiplexService";
+      const expected = isServedByAll ? [unauthenticated] : [unimplemented, unauthenticated];
+      expect(new Set(answers), `${name}/${method}`).toEqual(new Set(expected));
     }
   }
   const joinSecret = (await readFile(path.join(cluster.dataPath, "join.secret"), "utf8")).trim();

@@ -79,12 +79,12 @@ export class ChunkForwarder {
   }
 
   async #run(): Promise<void> {
-    const { network, targets, requestId } = this.#options;
+    const { network, header, targets, requestId } = this.#options;
     const { address } = must(targets[0], "a forwarder has a target");
     try {
       const call = network
         .client(ChunkDataService, address)
-        .writeChunk(this.#frames, { signal: this.#cancel.signal, requestId });
+        .writeChunk(this.#frames, { signal: this.#cancel.signal, requestId, dataBytes: header.lengthBytes });
       for await (const ack of call) if (this.#unanswered.delete(ack.nodeId)) this.#options.onAck(ack);
       this.#answerRest(
         new HoldfastError("unavailable", "The next node ended the write without an answer for this one."),

@@ -1,5 +1,5 @@
-import { isFieldSet, type DescField, type DescMessage, type Message } from "@bufbuild/protobuf";
-import { must } from "@holdfast/base";
+import { create, isFieldSet, type DescField, type DescMessage, type Message } from "@bufbuild/protobuf";
+import { must, plainBytes } from "@holdfast/base";
 
 /** Smaller data is copied, which is cheaper than a second write. */
 const bulkBytesMin = 4096;
@@ -20,6 +20,15 @@ export function encodeBulk(schema: DescMessage, message: Message): readonly [Uin
   pushVarint(head, field.number * 8 + wireTypeLengthDelimited);
   pushVarint(head, data.length);
   return [Uint8Array.from(head), data];
+}
+
+/** The message that `encodeBulk` took this data from. It shares the data. */
+export function bulkMessageOf(schema: DescMessage, data: Uint8Array): Message {
+  const { oneof, localName } = must(bulkFieldOf(schema), "only bulk messages come in two pieces");
+  const message = create(schema);
+  const value = plainBytes(data);
+  Reflect.set(message, oneof?.localName ?? localName, oneof === undefined ? value : { case: localName, value });
+  return message;
 }
 
 /** Returns the only `bytes` field of a message that never has two fields set at once. */

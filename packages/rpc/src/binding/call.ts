@@ -20,6 +20,8 @@ export interface Codec<Sent, Received> {
 export interface ClientCall<Sent = EncodedMessage, Received = Uint8Array> {
   /** Settles when more can be sent. Rejects if the call has ended. */
   send(message: Sent): Promise<void>;
+  /** Sends now what would otherwise wait for the end of the turn. */
+  flush?(): void;
   /** Tells the server that no more requests follow. */
   finish(): void;
   /** Returns the next message, or undefined after a successful call. Rejects with the call's `HoldfastError`. */
@@ -38,6 +40,14 @@ export interface ServerCall<Sent = EncodedMessage, Received = Uint8Array> extend
   send(message: Sent): Promise<void>;
   /** Ends the call, successfully or with an error. Only the first call counts. */
   end(error?: HoldfastError): void;
+}
+
+/** The server's side of a call from another process. */
+export interface RemoteCall extends ServerCall {
+  /** See `ClientCall`. */
+  flush?(): void;
+  /** Ends the call and aborts its handler. */
+  abort(error: HoldfastError): void;
 }
 
 /** The server's side of a unary call whose request is at hand. It needs no queues. */
@@ -59,6 +69,11 @@ export interface OpenCall {
 /** Larger messages are refused with `tooLarge` before they are sent. */
 export const messageBytesMax = 16 * 1024 * 1024;
 
+/** A message of the shared stream wraps one of up to `messageBytesMax`. */
+export const wireMessageBytesMax = messageBytesMax + 64 * 1024;
+/** Timers can't wait longer, whatever a client asks for. */
+export const timeoutMsMax = 2 ** 31 - 1;
+
 /** Sum of the lengths of all pieces. */
 export function sizeOf(message: EncodedMessage): number {
   let size = 0;
@@ -79,6 +94,16 @@ export function callerGaveUp(signal: AbortSignal): HoldfastError {
 /** The error of a call whose time is over. */
 export function noAnswerInTime(): HoldfastError {
   return new HoldfastError("deadline", "no answer came in time; the request may or may not have been carried out");
+}
+
+/** The error with which a server ends a call whose time is over. */
+export function deadlinePassed(): HoldfastError {
+  return new HoldfastError("deadline", "the deadline passed; the request may or may not have been carried out");
+}
+
+/** The error of `send` after the end of the call. */
+export function callOver(): HoldfastError {
+  return new HoldfastError("cancelled", "the call is over");
 }
 
 /** The error of a call that its server ends because it stops. */

@@ -2,7 +2,7 @@ import type { DescMethod, DescService, Message } from "@bufbuild/protobuf";
 import { HoldfastError, toHex } from "@holdfast/base";
 import type { Random } from "@holdfast/runtime";
 import type { CallOptions, ServiceClient } from "../service.ts";
-import type { ClientCall, Codec, OpenCall } from "./call.ts";
+import type { ClientCall, Codec, EncodedMessage, OpenCall } from "./call.ts";
 
 /** A request or a stream of them, as the method's kind says. */
 export type CallInput = Message | AsyncIterable<Message>;
@@ -17,25 +17,32 @@ export interface Transport<Sent, Received> {
   unary?(request: Sent, call: OpenCall): Promise<Received>;
 }
 
+/** A way to another process. */
+export type WireTransport = Transport<EncodedMessage, Uint8Array>;
+
+/** Chooses the transport of one call; what it throws, the call throws. `dataBytes`: see `CallOptions`. */
+export type ChooseTransport = (dataBytes: number | undefined) => Transport<unknown, unknown>;
+
 /** "/package.Service/Method". */
 export function pathOf(method: DescMethod): string {
   return `/${method.parent.typeName}/${method.name}`;
 }
 
-/** Creates a typed client for a service. `route` chooses the transport of each call; what it throws, the call throws. */
+/** Creates a typed client for a service. `chooserOf` is asked once for each method. */
 export function bindClient<S extends DescService>(
   service: S,
-  route: (method: DescMethod, path: string) => Transport<unknown, unknown>,
+  chooserOf: (method: DescMethod) => ChooseTransport,
   random: Random,
 ): ServiceClient<S> {
   const methods: Record<string, unknown> = {};
   for (const method of service.methods) {
     const path = pathOf(method);
+    const choose = chooserOf(method);
     const callBy = callsByKind[method.methodKind];
     methods[method.localName] = (input: CallInput, options?: CallOptions): CallOutput => {
       const requestId = options?.requestId ?? toHex(random.bytes(8));
       const open = { path, requestId, timeoutMs: options?.timeoutMs, signal: options?.signal };
-      return callBy({ method, route, open }, input as never);
+      return callBy({ method, choose, dataBytes: options?.dataBytes, open }, input as never);
     };
   }
   // There is one entry per method, with the type for its kind (`ClientMethod`).
@@ -44,7 +51,8 @@ export function bindClient<S extends DescService>(
 
 interface WantedCall {
   readonly method: DescMethod;
-  readonly route: (method: DescMethod, path: string) => Transport<unknown, unknown>;
+  readonly choose: ChooseTransport;
+  readonly dataBytes: number | undefined;
   readonly open: OpenCall;
 }
 
@@ -56,15 +64,18 @@ interface RunningCall {
 }
 
 const callsByKind = {
-  async unary({ method, route, open }: WantedCall, request: Message): Promise<Message> {
-    const transport = route(method, open.path);
+  async unary({ method, choose, dataBytes, open }: WantedCall, request: Message): Promise<Message> {
+    const transport = choose(dataBytes);
     const { codec } = transport;
     const message = codec.encode(method.input, request);
     if (transport.unary !== undefined) return decodeAnswer(method, codec, await transport.unary(message, open));
     return receiveOnly({ method, codec, call: sendLast(transport.open(open), message) });
   },
-  async client_streaming({ method, route, open }: WantedCall, requests: AsyncIterable<Message>): Promise<Message> {
-    const transport = route(method, open.path);
+  async client_streaming(
+    { method, choose, dataBytes, open }: WantedCall,
+    requests: AsyncIterable<Message>,
+  ): Promise<Message> {
+    const transport = choose(dataBytes);
     const running = { method, codec: transport.codec, call: transport.open(open) };
     const stop = pump(running, requests);
     try {
@@ -73,14 +84,17 @@ const callsByKind = {
       stop();
     }
   },
-  server_streaming({ method, route, open }: WantedCall, request: Message): AsyncIterable<Message> {
-    const transport = route(method, open.path);
+  server_streaming({ method, choose, dataBytes, open }: WantedCall, request: Message): AsyncIterable<Message> {
+    const transport = choose(dataBytes);
     const { codec } = transport;
     const message = codec.encode(method.input, request);
     return responses({ method, codec, call: sendLast(transport.open(open), message) }, undefined);
   },
-  bidi_streaming({ method, route, open }: WantedCall, requests: AsyncIterable<Message>): AsyncIterable<Message> {
-    const transport = route(method, open.path);
+  bidi_streaming(
+    { method, choose, dataBytes, open }: WantedCall,
+    requests: AsyncIterable<Message>,
+  ): AsyncIterable<Message> {
+    const transport = choose(dataBytes);
     const running = { method, codec: transport.codec, call: transport.open(open) };
     return responses(running, pump(running, requests));
   },

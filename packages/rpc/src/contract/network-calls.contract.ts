@@ -60,7 +60,7 @@ export function networkCallsContract(start: () => Promise<NetworkHarness>): void
     expect(sizes).toEqual(Array.from({ length: 20 }, (_, index) => index + 1));
   });
 
-  test("nothing is shared between the sides", async () => {
+  test("short byte arrays are not shared between the sides", async () => {
     const seen: Uint8Array[] = [];
     const address = await listen(
       served({

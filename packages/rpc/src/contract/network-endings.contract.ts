@@ -92,6 +92,8 @@ export function networkEndingsContract(start: () => Promise<NetworkHarness>): vo
         },
       ),
     );
+    // Connecting must not use up the time.
+    await harness().settle(control(address).getNodeStatus(create(GetNodeStatusRequestSchema)));
     expect((await failure(harness().settle(control(address).statChunk(stat, { timeoutMs: 100 })))).kind).toBe(
       "deadline",
     );

@@ -22,6 +22,8 @@ export interface NetworkHarness {
   readonly client: Network;
   /** Address for the server to listen on. */
   readonly listenAddress: string;
+  /** Is given the address of each new listener before the test uses it. */
+  prepare?(address: string): Promise<void>;
   /** Waits for the promise; in the simulator this advances the time. */
   settle<T>(promise: Promise<T>): Promise<T>;
   /** Waits until the condition is true; fails after some seconds. */
@@ -118,6 +120,7 @@ export function networkUnderTest(start: () => Promise<NetworkHarness>): NetworkU
     closeListener,
     listen: async (services, address = harness().listenAddress) => {
       listener = await harness().settle(harness().server.listen(address, services));
+      await harness().prepare?.(listener.address);
       return listener.address;
     },
     control: (address) => harness().client.client(ChunkControlService, address),

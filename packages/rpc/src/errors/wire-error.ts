@@ -5,6 +5,8 @@ import { ErrorDetailSchema, type ErrorKind as WireErrorKind } from "@holdfast/pr
 import type { Random } from "@holdfast/runtime";
 import { codeByKind, errorKindFromWire, errorKindToWire, grpcStatus } from "./code-table.ts";
 
+/** Name of the header with the request id. */
+export const requestIdHeader = "holdfast-request-id";
 /** Name of the trailer with the `ErrorDetail`. */
 export const errorTrailer = "holdfast-error-bin";
 /** Trailers must be small. */
@@ -19,7 +21,7 @@ export interface WireError {
 
 /** Encodes an error without its cause. */
 export function toWireError(error: HoldfastError, requestId: string): WireError {
-  const message = error.message.slice(0, messageLengthMax);
+  const message = error.message.slice(0, messageLengthMax).toWellFormed();
   const detail = create(ErrorDetailSchema, {
     // A test compares the table with the enum.
     kind: errorKindToWire(error.kind) as WireErrorKind,
@@ -33,7 +35,7 @@ export function toWireError(error: HoldfastError, requestId: string): WireError 
 /** What `toWireError` and `fromWireError` make of an error, for calls within a process. */
 export function asReceived({ kind, message, leaderAddress = "" }: HoldfastError, requestId: string): HoldfastError {
   const detail = leaderAddress === "" ? { requestId } : { requestId, leaderAddress };
-  return new HoldfastError(kind, message.slice(0, messageLengthMax), detail);
+  return new HoldfastError(kind, message.slice(0, messageLengthMax).toWellFormed(), detail);
 }
 
 /** Decodes the error of a failed call. Without a detail, for example from a proxy, it is derived from the status. */
@@ -57,13 +59,18 @@ export function fromWireError(status: number, message: string, detail: Uint8Arra
     case grpcStatus.resourceExhausted:
       return new HoldfastError("tooLarge", `a message is larger than the limit: ${message}`);
     case grpcStatus.unimplemented:
-      return new HoldfastError("precondition", "the other side does not know this request; is it of another version?");
+      return unknownMethod();
     default:
       return new HoldfastError(
         "unavailable",
         `the other side cannot be reached or stopped answering (${message}); the request may or may not have been carried out`,
       );
   }
+}
+
+/** The error of a call whose method the server lacks. */
+export function unknownMethod(): HoldfastError {
+  return new HoldfastError("precondition", "the other side does not know this request; is it of another version?");
 }
 
 export interface IncidentPorts {

@@ -1,26 +1,46 @@
-import type { HoldfastError } from "@holdfast/base";
+import { HoldfastError } from "@holdfast/base";
 import { limitWarnings } from "@holdfast/observability";
+import { MultiplexService } from "@holdfast/proto/rpc/v1/rpc";
+import type { Timers } from "@holdfast/runtime";
+import { serverStopping, type RemoteCall } from "../binding/call.ts";
+import { pathOf } from "../binding/client-binding.ts";
+import { wireCodec } from "../binding/message-codec.ts";
 import { bindServices, type ServedMethod, type ServerPorts } from "../binding/server-binding.ts";
+import { unknownMethod } from "../errors/wire-error.ts";
 import type { ServedService } from "../service.ts";
+import { MultiplexServer } from "./multiplex/multiplex-server.ts";
 import type { NetworkSecurity } from "./network-security.ts";
 import { refusalFor, type TlsPeer } from "./tls-peer.ts";
 
 export interface DispatcherOptions extends ServerPorts {
+  readonly timers: Timers;
   /** Maximum number of concurrent calls per listener; more are refused with `tooBusy`. Default 4096. */
   readonly callsMax?: number;
   /** Mutual TLS. Undefined = no encryption, and everybody may call; that is only allowed on a trusted network. */
   readonly security?: NetworkSecurity;
 }
 
+const multiplexPath = pathOf(MultiplexService.method.multiplex);
+/** One for each peer. Those that are refused make their calls in the usual way. */
+const sharedStreamsMax = 4096;
+
 /** The methods of a listener and who may call them, whichever way a call arrives. */
 export class Dispatcher {
   readonly methods: ReadonlyMap<string, ServedMethod>;
+  /** All that can be called by gRPC. */
+  readonly paths: ReadonlySet<string>;
   readonly security: NetworkSecurity | undefined;
+  readonly #timers: Timers;
   readonly #warn: ReturnType<typeof limitWarnings>;
+  readonly #calls = new Set<RemoteCall>();
+  readonly #sharedStreams = new Set<MultiplexServer>();
+  #isDraining = false;
 
   constructor(services: readonly ServedService[], options: DispatcherOptions) {
     this.methods = bindServices(services, options, options.callsMax ?? 4096);
+    this.paths = new Set([...this.methods.keys(), multiplexPath]);
     this.security = options.security;
+    this.#timers = options.timers;
     this.#warn = limitWarnings(options.logger, options.clock);
   }
 
@@ -30,5 +50,38 @@ export class Dispatcher {
     const refusal = refusalFor(path, peer ?? { flaw: "The connection is gone." }, this.security);
     if (refusal !== undefined) this.#warn("rpc.call_refused", { path, peer: from, reason: refusal.message });
     return refusal;
+  }
+
+  /** Answers or refuses a gRPC stream. */
+  accept(path: string, call: RemoteCall, peer: TlsPeer | undefined): void {
+    if (path !== multiplexPath) return this.#answer(path, call, peer);
+    const refusal = this.refusalOf(path, peer, call.peer);
+    if (refusal !== undefined) return call.end(refusal);
+    if (this.#isDraining) return call.end(serverStopping());
+    if (this.#sharedStreams.size >= sharedStreamsMax)
+      return call.end(new HoldfastError("tooBusy", "too many shared streams; give each call a stream of its own"));
+    const stream = new MultiplexServer(call, this.#timers, (innerPath, inner) => this.#answer(innerPath, inner, peer));
+    this.#sharedStreams.add(stream);
+    void stream.run().then(() => this.#sharedStreams.delete(stream));
+  }
+
+  /** Lets the shared streams end after their calls. */
+  drain(): void {
+    this.#isDraining = true;
+    for (const stream of this.#sharedStreams) stream.drain();
+  }
+
+  /** Ends the calls of other processes with `unavailable`. */
+  abortCalls(): void {
+    for (const call of this.#calls) call.abort(serverStopping());
+  }
+
+  #answer(path: string, call: RemoteCall, peer: TlsPeer | undefined): void {
+    const method = this.methods.get(path);
+    if (method === undefined) return call.end(unknownMethod());
+    const refusal = this.refusalOf(path, peer, call.peer);
+    if (refusal !== undefined) return call.end(refusal);
+    this.#calls.add(call);
+    void method.answer(call, wireCodec).then(() => this.#calls.delete(call));
   }
 }

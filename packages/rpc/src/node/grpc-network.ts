@@ -1,61 +1,83 @@
-import type { DescService } from "@bufbuild/protobuf";
-import { assert, HoldfastError, splitAddress } from "@holdfast/base";
-import type { Timers } from "@holdfast/runtime";
-import type { EncodedMessage } from "../binding/call.ts";
-import { bindClient, type Transport } from "../binding/client-binding.ts";
+import type { DescMethod, DescService } from "@bufbuild/protobuf";
+import { HoldfastError, splitAddress } from "@holdfast/base";
+import type { Counter } from "@holdfast/observability";
+import { bindClient, pathOf, type ChooseTransport, type WireTransport } from "../binding/client-binding.ts";
 import type { Listener, Network } from "../network.ts";
+import type { PeerRole } from "../peer-identity.ts";
 import { roleServing } from "../permissions.ts";
 import type { ServedService, ServiceClient } from "../service.ts";
+import { ClientTls, type RemoteServer } from "./client-tls.ts";
 import { DirectClient } from "./direct/direct-client.ts";
 import { LocalListener } from "./direct/local-listener.ts";
 import { Dispatcher, type DispatcherOptions } from "./dispatcher.ts";
-import { GrpcConnection } from "./grpc-client.ts";
-import { listenGrpc } from "./grpc-server.ts";
+import { GrpcJsConnection } from "./grpc-js/grpc-js-client.ts";
 import { LeanConnection } from "./lean/lean-client.ts";
-import { listenLean } from "./lean/lean-server.ts";
+import { MultiplexClient } from "./multiplex/multiplex-client.ts";
+import { listenRemotely } from "./remote-listener.ts";
+import { routingOf, type Route } from "./routes.ts";
 
 export interface GrpcNetworkOptions extends DispatcherOptions {
-  readonly timers: Timers;
   /** False sends calls by gRPC even to listeners of this process; for tests of gRPC. Default true. */
   readonly hasDirectCalls?: boolean;
-  /**
-   * Which services use our own transport instead of grpc-js: all (default), only those for file data, or none. Both are
-   * compatible.
-   */
-  readonly leanFor?: "bulk" | "everything" | "nothing";
+  /** Sends all calls to other processes this way, instead of choosing by method; for tests and measurements. */
+  readonly route?: Route;
   /** Allows connections without encryption. An administrator sets it if nobody else uses this network or machine. */
   readonly isTrustedNetwork?: boolean;
 }
 
-/** Services that transport file data. */
-const bulkServices: ReadonlySet<string> = new Set(["holdfast.chunk.v1.ChunkDataService"]);
-
-interface Connection extends Transport<EncodedMessage, Uint8Array> {
-  close(): void;
-}
-
 /**
  * The `Network` port over gRPC (HTTP/2) with mutual TLS. Without certificates it refuses to work (`precondition`)
- * unless the network is declared as trusted; that includes loopback, which every user of the machine can reach. There
- * are separate connections for file data and for small calls, so that these do not wait. Our own transport needs half
- * the CPU of grpc-js for a unary call (a 1 KiB file took 3.9 ms instead of 6.2 ms in the whole cluster). A listener
- * uses it for all its services if it uses it for one. Calls to a listener of the same process go directly to its handlers.
+ * unless the network is declared as trusted; that includes loopback, which every user of the machine can reach. Calls to
+ * a listener of the same process go directly to its handlers; `routes.ts` says how the others travel.
  */
 export function createGrpcNetwork(options: GrpcNetworkOptions): Network {
-  assert(options.security === undefined || (options.leanFor ?? "everything") === "everything", "only lean speaks TLS");
   return new GrpcNetwork(options);
 }
+
+/** The connections to one server. Each is made at its first call. */
+class Connections {
+  readonly #byName: Readonly<Record<Route["connection"], WireTransport & { close(): void }>>;
+  readonly #shared: Partial<Record<Route["connection"], MultiplexClient>> = {};
+  readonly #options: GrpcNetworkOptions;
+
+  constructor(server: RemoteServer, options: GrpcNetworkOptions) {
+    const { clock, timers } = options;
+    const lean = new LeanConnection(server, timers);
+    const grpcJs = new GrpcJsConnection(server, { clock, timers, reach: () => lean.reach() });
+    this.#byName = { lean, leanBulk: new LeanConnection(server, timers), grpcJs };
+    this.#options = options;
+  }
+
+  /** Gives each call a stream of its own. */
+  plain(name: Route["connection"]): WireTransport {
+    return this.#byName[name];
+  }
+
+  /** The shared stream, if it takes calls now. */
+  shared(name: Route["connection"]): WireTransport | undefined {
+    return (this.#shared[name] ??= new MultiplexClient(this.#byName[name], this.#options)).usable();
+  }
+
+  close(): void {
+    for (const connection of Object.values(this.#byName)) connection.close();
+  }
+}
+
+type TransportName = "direct" | "multiplexed" | Route["connection"];
 
 class GrpcNetwork implements Network {
   readonly #options: GrpcNetworkOptions;
   readonly #direct: DirectClient | undefined;
-  readonly #connections = new Map<string, Connection>();
+  readonly #tls: ClientTls | undefined;
+  readonly #connections = new Map<string, Connections>();
   readonly #clients = new Map<DescService, Map<string, unknown>>();
+  readonly #counters: Partial<Record<TransportName, Counter>> = {};
   #isClosed = false;
 
   constructor(options: GrpcNetworkOptions) {
     this.#options = options;
     this.#direct = options.hasDirectCalls === false ? undefined : new DirectClient(options);
+    this.#tls = options.security && new ClientTls(options.security);
   }
 
   client<S extends DescService>(service: S, address: string): ServiceClient<S> {
@@ -70,8 +92,7 @@ class GrpcNetwork implements Network {
     const ports = this.#options;
     this.#requireSafe(address, "Listening on");
     const dispatcher = new Dispatcher(services, ports);
-    const isForLean = ports.security !== undefined || services.some(({ service }) => this.#isLean(service));
-    const remote = await (isForLean ? listenLean : listenGrpc)({ address, dispatcher, ports });
+    const remote = await listenRemotely(address, dispatcher, ports);
     const local = new LocalListener(remote.address, dispatcher, ports);
     let closing: Promise<unknown> | undefined;
     return {
@@ -92,30 +113,42 @@ class GrpcNetwork implements Network {
   #createClient<S extends DescService>(service: S, address: string): ServiceClient<S> {
     const target = splitAddress(address);
     const role = roleServing(service.typeName);
-    const route = (_method: unknown, path: string): Transport<unknown, unknown> => {
-      if (this.#isClosed) throw new HoldfastError("unavailable", "this process is stopping and makes no new calls");
-      this.#requireSafe(address, "Talking to");
-      return this.#direct?.transportTo(target, path, role) ?? this.#connectionTo(address, service);
+    let connections: Connections | undefined;
+    const chooserOf = (method: DescMethod): ChooseTransport => {
+      const path = pathOf(method);
+      const routeOf = routingOf(method);
+      return (dataBytes) => {
+        if (this.#isClosed) throw new HoldfastError("unavailable", "this process is stopping and makes no new calls");
+        this.#requireSafe(address, "Talking to");
+        const direct = this.#direct?.transportTo(target, path, role);
+        if (direct !== undefined) return this.#counted("direct", direct);
+        connections ??= this.#connectionsTo(address, role);
+        const { connection, isMultiplexed } = this.#options.route ?? routeOf(dataBytes);
+        const shared = isMultiplexed ? connections.shared(connection) : undefined;
+        if (shared !== undefined) return this.#counted("multiplexed", shared);
+        return this.#counted(connection, connections.plain(connection));
+      };
     };
-    return bindClient(service, route, this.#options.random);
+    return bindClient(service, chooserOf, this.#options.random);
   }
 
-  #connectionTo(address: string, service: DescService): Connection {
-    const { clock, timers, security } = this.#options;
-    const key = `${bulkServices.has(service.typeName) ? "bulk" : "control"} ${address}`;
+  #connectionsTo(address: string, role: PeerRole): Connections {
+    const key = `${role} ${address}`;
     const known = this.#connections.get(key);
     if (known !== undefined) return known;
-    const secured = security === undefined ? undefined : { security, role: roleServing(service.typeName) };
-    const made = this.#isLean(service)
-      ? new LeanConnection(address, timers, secured)
-      : new GrpcConnection(address, clock);
+    const tls = this.#tls;
+    const made = new Connections({ address, tls: tls && (() => tls.optionsFor(role)) }, this.#options);
     this.#connections.set(key, made);
     return made;
   }
 
-  #isLean(service: DescService): boolean {
-    const { leanFor = "everything" } = this.#options;
-    return leanFor === "everything" || (leanFor === "bulk" && bulkServices.has(service.typeName));
+  #counted<T>(name: TransportName, transport: T): T {
+    (this.#counters[name] ??= this.#options.metrics.counter({
+      name: "holdfast_rpc_client_calls_total",
+      help: "Calls made, by the way they travelled",
+      labels: { transport: name },
+    })).add();
+    return transport;
   }
 
   #requireSafe(address: string, deed: string): void {

@@ -1,3 +1,4 @@
 export { createGrpcNetwork } from "./grpc-network.ts";
 export type { GrpcNetworkOptions } from "./grpc-network.ts";
+export type { Route } from "./routes.ts";
 export type { NetworkSecurity, TlsCredentials } from "./network-security.ts";

@@ -16,7 +16,7 @@ export function readPeer(session: ServerHttp2Session, { clusterId }: NetworkSecu
   const certificate = socket.getPeerX509Certificate();
   if (certificate === undefined) return withoutCertificate;
   if (!socket.authorized) return { flaw: flawOfChain(String(socket.authorizationError)) };
-  return peerNamedIn(certificate, clusterId);
+  return peerNamed(certificate.subjectAltName, clusterId);
 }
 
 const withoutCertificate: TlsPeer = { flaw: "No certificate of this cluster was shown." };
@@ -40,15 +40,21 @@ export function peerOfCredentials(
       certificate.checkIssued(issuer) &&
       certificate.verify(issuer.publicKey) &&
       certificate.checkPrivateKey(createPrivateKey(own.privateKey));
-    return isValid ? peerNamedIn(certificate, clusterId) : undefined;
+    return isValid ? peerNamed(certificate.subjectAltName, clusterId) : undefined;
   } catch {
     // It is no certificate, or no key.
     return undefined;
   }
 }
 
-function peerNamedIn(certificate: X509Certificate, clusterId: string): TlsPeer {
-  const identity = identityIn(certificate.subjectAltName);
+/** Undefined without TLS, and for a peer that has proven none. */
+export function identityOf(peer: TlsPeer | undefined): PeerIdentity | undefined {
+  return peer !== undefined && "identity" in peer ? peer.identity : undefined;
+}
+
+/** The peer that a verified certificate names. */
+export function peerNamed(subjectAltName: string | undefined, clusterId: string): TlsPeer {
+  const identity = identityIn(subjectAltName);
   if (identity === undefined) return { flaw: "The certificate names no process of a Holdfast cluster." };
   if (identity.clusterId !== clusterId) return { flaw: `The certificate is for cluster ${identity.clusterId}.` };
   return { identity };

@@ -1,16 +1,31 @@
-import { concatBytes, HoldfastError } from "@holdfast/base";
+import { HoldfastError } from "@holdfast/base";
 import type { SimProcess } from "@holdfast/runtime/sim";
+import { bulkMessageOf } from "../binding/bulk-field.ts";
 import {
   callerGone,
   sizeOf,
   type ClientCall,
+  type Codec,
   type EncodedMessage,
   type OpenCall,
   type ServerCall,
 } from "../binding/call.ts";
+import { decodeMessage, encodeMessage } from "../binding/message-codec.ts";
 import { fromWireError, toWireError } from "../errors/wire-error.ts";
 import { brokenConnection, createLane, type SimLane, type SimLinks } from "./sim-links.ts";
 import { SimPipe, type PipeItem } from "./sim-pipe.ts";
+
+export type SimClientCall = ClientCall<EncodedMessage, EncodedMessage>;
+
+/**
+ * Encodes as between processes, but lets file data stay the sender's memory, as within a process. So whoever changes
+ * or reuses it too early damages a file in every simulation, and not only in one mode of real processes.
+ */
+export const simCodec: Codec<EncodedMessage, EncodedMessage> = {
+  encode: encodeMessage,
+  decode: (schema, [head = new Uint8Array(0), data]) =>
+    data === undefined ? decodeMessage(schema, head) : bulkMessageOf(schema, data),
+};
 
 export interface SimCallDeps {
   readonly links: SimLinks;
@@ -26,7 +41,7 @@ export class SimCall {
   readonly client: SimProcess;
   readonly targetMachine: string;
   readonly openedAtMs: number;
-  readonly clientEnd: ClientCall;
+  readonly clientEnd: SimClientCall;
   server: SimProcess | undefined;
   readonly #open: OpenCall;
   readonly #links: SimLinks;
@@ -73,7 +88,7 @@ export class SimCall {
   }
 
   /** Starts the server's side of the call. */
-  accept(server: SimProcess): ServerCall {
+  accept(server: SimProcess): ServerCall<EncodedMessage, EncodedMessage> {
     this.server = server;
     const { timeoutMs } = this.#open;
     if (timeoutMs !== undefined) {
@@ -94,7 +109,7 @@ export class SimCall {
         if (!server.isAlive) return neverSettled();
         if (item.kind === "gone") throw callerGone();
         if (item.kind === "error") throw item.error;
-        return item.kind === "message" ? item.bytes : undefined;
+        return item.kind === "message" ? item.message : undefined;
       },
       send: async (message) => {
         if (this.#isServerOver) throw callerGone();
@@ -138,7 +153,7 @@ export class SimCall {
     this.#settleOver();
   }
 
-  #createClientEnd(): ClientCall {
+  #createClientEnd(): SimClientCall {
     return {
       send: async (message) => {
         if (this.#isClientOver) throw overCall();
@@ -152,7 +167,7 @@ export class SimCall {
       receive: async () => {
         const item = await this.#downPipe.next();
         if (!this.client.isAlive) return neverSettled();
-        if (item.kind === "message") return item.bytes;
+        if (item.kind === "message") return item.message;
         this.#isClientOver = true;
         this.#upPipe.releaseSenders();
         this.#settleOver();
@@ -186,15 +201,13 @@ export class SimCall {
   }
 
   async #sendUp(message: EncodedMessage): Promise<void> {
-    const bytes = wholeOf(message);
-    this.sendUp(sizeOf(message), () => this.#upPipe.deliver({ kind: "message", bytes }));
-    await this.#upPipe.reserve(bytes.length);
+    this.sendUp(sizeOf(message), () => this.#upPipe.deliver({ kind: "message", message }));
+    await this.#upPipe.reserve(sizeOf(message));
   }
 
   async #sendDown(message: EncodedMessage): Promise<void> {
-    const bytes = wholeOf(message);
-    this.#sendToClient(bytes.length, { kind: "message", bytes });
-    await this.#downPipe.reserve(bytes.length);
+    this.#sendToClient(sizeOf(message), { kind: "message", message });
+    await this.#downPipe.reserve(sizeOf(message));
   }
 
   #sendToClient(sizeBytes: number, item: PipeItem): void {
@@ -244,15 +257,6 @@ export class SimCall {
     for (const release of this.#release.splice(0)) release();
     this.#onOver(this);
   }
-}
-
-/**
- * Copies the message, because the sender may change its data later. A single piece was just created by the encoder and
- * is not shared.
- */
-function wholeOf(message: EncodedMessage): Uint8Array {
-  const [only] = message;
-  return message.length === 1 && only !== undefined ? only : concatBytes(message);
 }
 
 /** Encodes and decodes the error, so that only what a real network would transport arrives. */

@@ -9,6 +9,7 @@ import {
 } from "@holdfast/proto/chunk/v1/chunk";
 import { createSimWorld } from "@holdfast/runtime/sim";
 import { describe, expect, test } from "vitest";
+import { collect, read, served } from "../contract/network-harness.ts";
 import { serve } from "../service.ts";
 import { createSimNetwork } from "./sim-network.ts";
 
@@ -138,4 +139,17 @@ describe("faults of the simulated network", () => {
     expect(await run("1")).toBe(await run("1"));
     expect(await run("1")).not.toBe(await run("2"));
   });
+});
+
+test("a sender that reuses a buffer of file data too early damages what its receiver got", async () => {
+  const { world, hub, server, client } = await startStream("shared data");
+  const data = Buffer.alloc(8192, 1);
+  async function* readChunk() {
+    yield create(ReadChunkResponseSchema, { data });
+    data.fill(2);
+  }
+  await hub.forProcess(server).listen("server:2", served({ readChunk }));
+  const frames = collect(hub.forProcess(client).client(ChunkDataService, "server:2").readChunk(read(1)));
+  await world.runFor(100);
+  expect((await frames).map((frame) => frame.data)).toEqual([new Uint8Array(8192).fill(2)]);
 });

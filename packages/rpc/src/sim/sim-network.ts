@@ -1,13 +1,12 @@
 import { HoldfastError } from "@holdfast/base";
 import { createMetrics, silentLogger, type Logger, type Metrics } from "@holdfast/observability";
 import type { SimProcess, SimWorld } from "@holdfast/runtime/sim";
-import type { ClientCall, OpenCall } from "../binding/call.ts";
+import type { OpenCall } from "../binding/call.ts";
 import { bindClient } from "../binding/client-binding.ts";
-import { wireCodec } from "../binding/message-codec.ts";
 import { bindServices, type ServedMethod } from "../binding/server-binding.ts";
 import type { Listener, Network } from "../network.ts";
 import type { ServedService } from "../service.ts";
-import { SimCall } from "./sim-call.ts";
+import { SimCall, simCodec, type SimClientCall } from "./sim-call.ts";
 import { SimLinks, type SimLinkQuality } from "./sim-links.ts";
 
 export interface SimNetworkPorts {
@@ -74,11 +73,12 @@ class Hub implements SimNetwork {
     process.onEnd(() => this.#loseProcess(process));
     return {
       client: (service, address) => {
-        const open = (call: OpenCall): ClientCall => {
+        const open = (call: OpenCall): SimClientCall => {
           if (isClosed) throw new HoldfastError("unavailable", "this process is stopping and makes no new calls");
           return this.#open(process, address, call);
         };
-        return bindClient(service, () => ({ codec: wireCodec, open }), process.random);
+        const transport = { codec: simCodec, open };
+        return bindClient(service, () => () => transport, process.random);
       },
       listen: async (address, services) => this.#listen(process, address, { services, ports }),
       close: async () => {
@@ -140,7 +140,7 @@ class Hub implements SimNetwork {
     this.#links.setDefaultQuality(quality);
   }
 
-  #open(client: SimProcess, address: string, open: OpenCall): ClientCall {
+  #open(client: SimProcess, address: string, open: OpenCall): SimClientCall {
     const targetMachine = address.slice(0, address.lastIndexOf(":"));
     const call = new SimCall({
       links: this.#links,
@@ -186,7 +186,7 @@ class Hub implements SimNetwork {
       server.calls.add(call);
       // `answer` never rejects; errors of the handler become the outcome of the call.
       const serverEnd = call.accept(server.process);
-      server.process.enter(() => void method.answer(serverEnd, wireCodec));
+      server.process.enter(() => void method.answer(serverEnd, simCodec));
     }
   }
 

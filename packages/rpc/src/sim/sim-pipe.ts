@@ -1,7 +1,8 @@
 import type { HoldfastError } from "@holdfast/base";
+import { sizeOf, type EncodedMessage } from "../binding/call.ts";
 
 export type PipeItem =
-  | { readonly kind: "message"; readonly bytes: Uint8Array }
+  | { readonly kind: "message"; readonly message: EncodedMessage }
   | { readonly kind: "end" }
   /** The other side is gone. The error is created only if somebody reads it. */
   | { readonly kind: "gone" }
@@ -47,7 +48,7 @@ export class SimPipe {
       }
       if (item.kind === "message") {
         this.#queue.shift();
-        this.#usedBytes -= item.bytes.length;
+        this.#usedBytes -= sizeOf(item.message);
         if (this.#usedBytes < windowBytes) this.#wakeSenders();
       }
       return item;

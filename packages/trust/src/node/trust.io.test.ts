@@ -1,5 +1,6 @@
 import { generateKeyPairSync } from "node:crypto";
-import { connect } from "node:http2";
+import { on } from "node:events";
+import { connect, type SecureClientSessionOptions, type Settings } from "node:http2";
 import { mkdtemp, rm, stat, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
@@ -14,11 +15,14 @@ import {
   FleetService,
   PollDrillsRequestSchema,
   PollDrillsResponseSchema,
+  WatchRequestSchema,
+  WatchService,
 } from "@holdfast/proto/master/v1/master";
 import { serve, type Network, type PeerIdentity, type PeerRole } from "@holdfast/rpc";
-import { createGrpcNetwork, type TlsCredentials } from "@holdfast/rpc/node";
+import { networkContract } from "@holdfast/rpc/contract";
+import { createGrpcNetwork, type GrpcNetworkOptions, type TlsCredentials } from "@holdfast/rpc/node";
 import { createNodeClock, createNodeRandom, createNodeTimers } from "@holdfast/runtime/node";
-import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { createAuthority, openAuthority, type CertificateAuthority } from "../authority.ts";
 import { ClusterTrust } from "../cluster-trust.ts";
 import { fingerprintOf } from "../fingerprint.ts";
@@ -38,18 +42,19 @@ afterEach(async () => {
   for (const cleanup of cleanups.splice(0).reverse()) await cleanup();
 });
 
-let hasDirectCalls = false;
+let routing: Pick<GrpcNetworkOptions, "route" | "hasDirectCalls"> = {};
 
 /** A process with its certificates and its network. */
 class Party {
   readonly trust: ClusterTrust;
   readonly network: Network;
   readonly logger = createRecordingLogger();
+  readonly metrics = createMetrics();
 
   constructor(credentials: TlsCredentials, ofCluster = clusterId) {
     this.trust = new ClusterTrust(ofCluster, credentials);
-    const options = { ...ports, logger: this.logger, metrics: createMetrics(), security: this.trust };
-    this.network = createGrpcNetwork({ ...options, hasDirectCalls });
+    const options = { ...ports, logger: this.logger, metrics: this.metrics, security: this.trust };
+    this.network = createGrpcNetwork({ ...options, ...routing });
     cleanups.push(() => this.network.close());
   }
 
@@ -106,10 +111,12 @@ const poll = (party: Party, address: string): Promise<unknown> =>
   party.network.client(FleetService, address).pollDrills(create(PollDrillsRequestSchema), { timeoutMs: 10_000 });
 
 describe.each([
-  { way: "by mutual TLS", isDirect: false },
-  { way: "within a process", isDirect: true },
-])("calls $way", ({ isDirect }) => {
-  beforeEach(() => void (hasDirectCalls = isDirect));
+  { way: "on streams of their own", route: { connection: "lean", isMultiplexed: false } },
+  { way: "by grpc-js", route: { connection: "grpcJs", isMultiplexed: false } },
+  { way: "within a process", route: undefined },
+] as const)("calls $way", ({ route }) => {
+  const isDirect = route === undefined;
+  beforeEach(() => void (routing = route === undefined ? {} : { route, hasDirectCalls: false }));
 
   test("a handler gets the client's identity from its certificate; other roles are refused", async () => {
     const world = await World.create();
@@ -199,6 +206,56 @@ describe.each([
     session.destroy();
     expect(shown.trim()).toBe(renewed.own.certificate.trim());
   });
+});
+
+test("each call on a shared stream is checked: its role, and whether its node has been removed since", async () => {
+  routing = { hasDirectCalls: false, route: { connection: "lean", isMultiplexed: true } };
+  const world = await World.create();
+  const master = await world.party("master", "1");
+  const node = await world.party("node", nodeUuid);
+  const watch = serve(WatchService, { watch: () => expect.unreachable("a node may not watch") });
+  const address = await master.listen(fleet, commands, watch);
+  while (!node.metrics.render().includes('transport="multiplexed"')) await poll(node, address);
+  expect(seen).toEqual({ caller: { clusterId, role: "node", id: nodeUuid }, isSameProcess: false });
+  const changes = node.network.client(WatchService, address).watch(create(WatchRequestSchema));
+  await expect(changes[Symbol.asyncIterator]().next()).rejects.toMatchObject({ kind: "denied" });
+  master.trust.refuse(new Map([[nodeUuid, "node-1 was removed."]]));
+  const order = node.network.client(CommandService, address).execute(create(ExecuteRequestSchema));
+  await expect(order).rejects.toMatchObject({ kind: "denied", message: "node-1 was removed." });
+  expect(node.metrics.render()).toContain('transport="multiplexed"} 3');
+});
+
+networkContract("grpc-js on both sides, with mutual TLS", async () => {
+  routing = { hasDirectCalls: false, route: { connection: "grpcJs", isMultiplexed: false } };
+  const world = await World.create();
+  return {
+    server: (await world.party("node", nodeUuid)).network,
+    client: (await world.party("gateway", "gateway-1")).network,
+    listenAddress: "127.0.0.1:0",
+    settle: (promise) => promise,
+    eventually: (condition) => vi.waitFor(() => expect(condition()).toBe(true), { timeout: 10_000, interval: 2 }),
+    stop: async () => undefined,
+  };
+});
+
+test("one port serves by grpc-js those who name it and have a certificate, with raised windows", async () => {
+  const world = await World.create();
+  const address = await (await world.party("master", "1")).listen(fleet);
+  const { authority, own } = await world.credentials("node", nodeUuid);
+  const frameBytesOf = async (options: SecureClientSessionOptions): Promise<number | undefined> => {
+    const session = connect(`https://${address}`, { ca: authority, checkServerIdentity: () => undefined, ...options });
+    cleanups.push(async () => session.destroy());
+    for await (const [settings] of on(session, "remoteSettings") as AsyncIterable<[Settings]>)
+      if (settings.initialWindowSize !== 65_535) return settings.maxFrameSize;
+    return undefined;
+  };
+  // The two servers differ in this setting.
+  const [lean, grpcJs] = [256 * 1024, 1024 * 1024];
+  const certified = { cert: own.certificate, key: own.privateKey };
+  const named = { servername: "grpc-js.holdfast.invalid" };
+  expect(await frameBytesOf({ ...certified, ...named })).toBe(grpcJs);
+  expect(await frameBytesOf(certified)).toBe(lean);
+  expect(await frameBytesOf(named)).toBe(lean);
 });
 
 describe("without encryption", () => {

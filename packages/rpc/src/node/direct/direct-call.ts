@@ -1,9 +1,9 @@
-import { HoldfastError } from "@holdfast/base";
-import type { Timer, Timers } from "@holdfast/runtime";
+import type { HoldfastError } from "@holdfast/base";
+import type { Timers } from "@holdfast/runtime";
 import {
   callerGaveUp,
   callerGone,
-  noAnswerInTime,
+  callOver,
   type ClientCall,
   type OpenCall,
   type ServerCall,
@@ -11,6 +11,7 @@ import {
 } from "../../binding/call.ts";
 import { LazyAbort } from "../../binding/lazy-abort.ts";
 import { MessageQueue } from "../../binding/message-queue.ts";
+import { watchCaller } from "../../binding/watch-caller.ts";
 import { asReceived } from "../../errors/wire-error.ts";
 import type { PeerIdentity } from "../../peer-identity.ts";
 import type { CopiedMessage } from "./copy-message.ts";
@@ -35,8 +36,7 @@ export abstract class DirectCall {
   readonly #open: OpenCall;
   readonly #link: DirectLink;
   readonly #abort = new LazyAbort();
-  #deadline: Timer | undefined;
-  #onAbort: (() => void) | undefined;
+  #unwatch: (() => void) | undefined;
   #isEnded = false;
 
   constructor(open: OpenCall, link: DirectLink) {
@@ -56,13 +56,7 @@ export abstract class DirectCall {
 
   /** Starts to watch signal and deadline. */
   watch(timers: Timers): void {
-    if (this.#isEnded || this.cancelIfGivenUp()) return;
-    const { signal, timeoutMs } = this.#open;
-    if (timeoutMs !== undefined)
-      this.#deadline = timers.after(Math.max(0, timeoutMs), () => this.cancel(noAnswerInTime()));
-    if (signal === undefined) return;
-    this.#onAbort = () => this.cancel(callerGaveUp(signal));
-    signal.addEventListener("abort", this.#onAbort);
+    if (!this.#isEnded) this.#unwatch = watchCaller(this.#open, timers, this);
   }
 
   /** Cancels the call if the caller's signal has aborted, and returns whether it has. */
@@ -86,13 +80,13 @@ export abstract class DirectCall {
   protected close(): boolean {
     if (this.#isEnded) return false;
     this.#isEnded = true;
-    this.#deadline?.cancel();
-    if (this.#onAbort !== undefined) this.#open.signal?.removeEventListener("abort", this.#onAbort);
+    this.#unwatch?.();
     this.#link.onEnded(this);
     return true;
   }
 }
 
+/** A call with one request and one answer. */
 export class DirectUnaryCall extends DirectCall implements UnaryServerCall<CopiedMessage> {
   readonly #outcome = Promise.withResolvers<CopiedMessage>();
 
@@ -115,6 +109,7 @@ export class DirectUnaryCall extends DirectCall implements UnaryServerCall<Copie
   }
 }
 
+/** A call with a stream in one direction or both. */
 export class DirectStreamCall extends DirectCall implements ServerCall<CopiedMessage, CopiedMessage> {
   readonly #requests: Pipe;
   readonly #answers: Pipe;
@@ -203,8 +198,4 @@ class Pipe {
     await this.#turn.pause();
     if (this.#isClosed) throw callOver();
   }
-}
-
-function callOver(): HoldfastError {
-  return new HoldfastError("cancelled", "the call is over");
 }

@@ -5,7 +5,7 @@ import type { Transport } from "../../binding/client-binding.ts";
 import type { ServedMethod } from "../../binding/server-binding.ts";
 import type { PeerIdentity, PeerRole } from "../../peer-identity.ts";
 import type { NetworkSecurity, TlsCredentials } from "../network-security.ts";
-import { peerOfCredentials, type TlsPeer } from "../tls-peer.ts";
+import { identityOf, peerOfCredentials, type TlsPeer } from "../tls-peer.ts";
 import { copyCodec, type CopiedMessage } from "./copy-message.ts";
 import { DirectStreamCall, DirectUnaryCall, type DirectCall, type DirectLink } from "./direct-call.ts";
 import { LocalListener } from "./local-listener.ts";
@@ -113,7 +113,7 @@ class DirectConnection implements Transport<CopiedMessage, CopiedMessage>, Direc
   readonly #calls: OpenCalls;
 
   constructor(listener: LocalListener, peer: TlsPeer | undefined, calls: OpenCalls) {
-    this.caller = peer !== undefined && "identity" in peer ? peer.identity : undefined;
+    this.caller = identityOf(peer);
     this.turn = calls.turn;
     this.#listener = listener;
     this.#peer = peer;

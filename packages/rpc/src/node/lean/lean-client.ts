@@ -5,41 +5,45 @@ import {
   type ClientHttp2Stream,
   type IncomingHttpHeaders,
 } from "node:http2";
-import { createSecureContext, type SecureContext } from "node:tls";
 import { HoldfastError } from "@holdfast/base";
 import type { Timers } from "@holdfast/runtime";
-import type { ClientCall, EncodedMessage, OpenCall } from "../../binding/call.ts";
+import { callOver, clientStopping, type ClientCall, type EncodedMessage, type OpenCall } from "../../binding/call.ts";
+import type { WireTransport } from "../../binding/client-binding.ts";
 import { wireCodec } from "../../binding/message-codec.ts";
+import { watchCaller } from "../../binding/watch-caller.ts";
 import { grpcStatus } from "../../errors/code-table.ts";
-import { errorTrailer, fromWireError } from "../../errors/wire-error.ts";
-import type { PeerRole } from "../../peer-identity.ts";
-import { requestIdHeader } from "../grpc-options.ts";
-import type { NetworkSecurity } from "../network-security.ts";
+import { errorTrailer, fromWireError, requestIdHeader } from "../../errors/wire-error.ts";
+import { connectMsMax, type RemoteServer } from "../client-tls.ts";
+import { flawOfChain } from "../tls-peer.ts";
 import { MessageChannel } from "./message-channel.ts";
 import { http2Settings, sessionMemoryMb, configureSession } from "./session-settings.ts";
 import { formatTimeout } from "./timeout-header.ts";
-import { flawOfChain, flawOfServer } from "../tls-peer.ts";
 import { wholeAnswerHeader } from "./whole-answer.ts";
 
-/** Without this limit, connecting to a machine that is switched off takes minutes. */
-const connectMsMax = 5_000;
-
-/** A gRPC client directly on `node:http2`. It needs half the CPU of grpc-js. */
-export class LeanConnection {
+/** A gRPC client directly on `node:http2`. It connects at the first call, and again after a failure. */
+export class LeanConnection implements WireTransport {
   readonly codec = wireCodec;
-  readonly #address: string;
+  readonly #server: RemoteServer;
   readonly #timers: Timers;
-  readonly #secured: SecuredPeer | undefined;
   readonly #calls = new Set<LeanClientCall>();
   #session: ClientHttp2Session | undefined;
-  /** Kept while the certificates stay: making it costs more than an attempt to reach a server that is down. */
-  #tls: { readonly certificates: string; readonly context: SecureContext } | undefined;
 
-  /** With `secured`, connects with TLS 1.3 and accepts only a server with that role. */
-  constructor(address: string, timers: Timers, secured?: SecuredPeer) {
-    this.#address = address;
+  constructor(server: RemoteServer, timers: Timers) {
+    this.#server = server;
     this.#timers = timers;
-    this.#secured = secured;
+  }
+
+  /** Resolves when the server has been reached and is believed. Errors: `unavailable`. */
+  async reach(): Promise<void> {
+    const session = this.#connected();
+    if (!session.connecting) return;
+    await new Promise((resolve, reject) => {
+      const fail = (error: Error): void =>
+        reject(certificateErrorOf(error) ?? fromWireError(grpcStatus.unavailable, error.message, undefined));
+      session.once("connect", resolve);
+      session.once("error", fail);
+      session.once("close", () => fail(new Error("the connection broke")));
+    });
   }
 
   /** Starts a call. Errors come from its `receive`. */
@@ -61,7 +65,7 @@ export class LeanConnection {
   }
 
   close(): void {
-    for (const call of [...this.#calls]) call.cancel(new HoldfastError("unavailable", "this process is stopping"));
+    for (const call of [...this.#calls]) call.cancel(clientStopping());
     this.#session?.close();
     this.#session = undefined;
   }
@@ -86,38 +90,18 @@ export class LeanConnection {
   }
 
   #connect(): ClientHttp2Session {
+    const { address, tls } = this.#server;
     const options = { settings: http2Settings, maxSessionMemory: sessionMemoryMb };
-    if (this.#secured === undefined) return connect(`http://${this.#address}`, options);
-    const { security, role } = this.#secured;
-    const credentials = security.current();
-    if (credentials === undefined)
-      throw new HoldfastError(
-        "unavailable",
-        "This process has no certificate of the cluster yet; it is asking for one.",
-      );
-    const { authority, own } = credentials;
-    const certificates = authority + (own?.certificate ?? "");
-    if (this.#tls?.certificates !== certificates) {
-      const identity = own === undefined ? {} : { cert: own.certificate, key: own.privateKey };
-      this.#tls = { certificates, context: createSecureContext({ ...identity, ca: authority, minVersion: "TLSv1.3" }) };
-    }
-    return connect(`https://${this.#address}`, {
-      ...options,
-      secureContext: this.#tls.context,
-      checkServerIdentity: (_host, shown) => flawOfServer(shown, { clusterId: security.clusterId, role }),
-    });
+    return tls === undefined
+      ? connect(`http://${address}`, options)
+      : connect(`https://${address}`, { ...options, ...tls() });
   }
-}
-
-export interface SecuredPeer {
-  readonly security: NetworkSecurity;
-  readonly role: PeerRole;
 }
 
 class LeanClientCall implements ClientCall {
   readonly #stream: ClientHttp2Stream;
   readonly #channel: MessageChannel;
-  readonly #release: (() => void)[] = [];
+  #unwatch: (() => void) | undefined;
   #error: HoldfastError | undefined;
   #isOver = false;
   readonly #closed: Promise<void>;
@@ -153,12 +137,16 @@ class LeanClientCall implements ClientCall {
         resolve();
       });
     });
-    this.#watchCaller(open, timers);
+    this.#unwatch = watchCaller(open, timers, this);
   }
 
   async send(message: EncodedMessage): Promise<void> {
     if (!this.#isOver) await this.#channel.send(message);
-    if (this.#isOver) throw new HoldfastError("cancelled", "the call is over");
+    if (this.#isOver) throw callOver();
+  }
+
+  flush(): void {
+    this.#channel.flush();
   }
 
   finish(): void {
@@ -185,21 +173,7 @@ class LeanClientCall implements ClientCall {
 
   #end(): void {
     this.#isOver = true;
-    for (const release of this.#release.splice(0)) release();
-  }
-
-  #watchCaller({ signal, timeoutMs }: OpenCall, timers: Timers): void {
-    if (timeoutMs !== undefined) {
-      const sentence = "no answer came in time; the request may or may not have been carried out";
-      const timer = timers.after(timeoutMs, () => this.cancel(new HoldfastError("deadline", sentence)));
-      this.#release.push(() => timer.cancel());
-    }
-    if (signal === undefined) return;
-    const onAbort = (): void =>
-      this.cancel(new HoldfastError("cancelled", "the caller gave up", { cause: signal.reason }));
-    this.#release.push(() => signal.removeEventListener("abort", onAbort));
-    if (signal.aborted) onAbort();
-    else signal.addEventListener("abort", onAbort, { once: true });
+    this.#unwatch?.();
   }
 }
 

@@ -28,7 +28,7 @@ beforeEach(() => {
     metrics: createMetrics(),
     isTrustedNetwork: true,
     hasDirectCalls: false,
-    leanFor: "everything",
+    route: { connection: "lean", isMultiplexed: false },
   });
 });
 afterEach(() => network.close());

@@ -1,5 +1,5 @@
 import { HoldfastError } from "@holdfast/base";
-import { messageBytesMax, sizeOf, type EncodedMessage } from "../../binding/call.ts";
+import { messageBytesMax, sizeOf, wireMessageBytesMax, type EncodedMessage } from "../../binding/call.ts";
 
 /**
  * gRPC's message framing: one byte of flags (1 = compressed), four bytes of length, the message.
@@ -61,7 +61,7 @@ export class MessageParser {
   #readPrefix(): number {
     if (this.#prefix[0] !== 0) throw new HoldfastError("precondition", "compressed messages are not spoken here");
     const lengthBytes = this.#prefix.readUInt32BE(1);
-    if (lengthBytes > messageBytesMax) {
+    if (lengthBytes > wireMessageBytesMax) {
       throw new HoldfastError(
         "tooLarge",
         `a message of ${lengthBytes} bytes is larger than the limit of ${messageBytesMax}; send less at once`,

@@ -1,15 +1,16 @@
 import type { ChannelOptions, Server } from "@grpc/grpc-js";
 import type { Logger } from "@holdfast/observability";
-import { messageBytesMax } from "../binding/call.ts";
+import { wireMessageBytesMax } from "../../binding/call.ts";
 
-/** Metadata key of the request id. */
-export const requestIdHeader = "holdfast-request-id";
+/** A client that names this server in its TLS handshake is served by grpc-js. No host has the name. */
+export const grpcJsServerName = "grpc-js.holdfast.invalid";
 
 const windowBytes = 4 * 1024 * 1024;
 
 const common: ChannelOptions = {
-  "grpc.max_receive_message_length": messageBytesMax,
-  "grpc.max_send_message_length": messageBytesMax,
+  "grpc.max_receive_message_length": wireMessageBytesMax,
+  "grpc.max_send_message_length": wireMessageBytesMax,
+  "grpc.enable_channelz": 0,
   "grpc.keepalive_time_ms": 10_000,
   "grpc.keepalive_timeout_ms": 5_000,
 };
@@ -21,8 +22,8 @@ export const channelOptions: ChannelOptions = {
   "grpc.enable_http_proxy": 0,
   "grpc.service_config_disable_resolution": 1,
   "grpc.keepalive_permit_without_calls": 1,
-  "grpc.initial_reconnect_backoff_ms": 100,
-  "grpc.max_reconnect_backoff_ms": 1_000,
+  "grpc.use_local_subchannel_pool": 1,
+  "grpc.client_idle_timeout_ms": 120_000,
   "grpc-node.flow_control_window": windowBytes,
 };
 

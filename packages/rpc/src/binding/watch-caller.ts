@@ -1,0 +1,27 @@
+import type { HoldfastError } from "@holdfast/base";
+import type { Timers } from "@holdfast/runtime";
+import { callerGaveUp, noAnswerInTime, type OpenCall } from "./call.ts";
+
+/**
+ * Cancels a call when its deadline passes or its signal aborts; at once if it has aborted. Call the returned function
+ * at the end of the call.
+ */
+export function watchCaller(
+  { signal, timeoutMs }: OpenCall,
+  timers: Timers,
+  call: { cancel(error: HoldfastError): void },
+): () => void {
+  if (signal?.aborted === true) {
+    call.cancel(callerGaveUp(signal));
+    return () => undefined;
+  }
+  const late = (): void => call.cancel(noAnswerInTime());
+  const deadline = timeoutMs === undefined ? undefined : timers.after(Math.max(0, timeoutMs), late);
+  if (signal === undefined) return () => deadline?.cancel();
+  const onAbort = (): void => call.cancel(callerGaveUp(signal));
+  signal.addEventListener("abort", onAbort);
+  return () => {
+    deadline?.cancel();
+    signal.removeEventListener("abort", onAbort);
+  };
+}

@@ -1,0 +1,53 @@
+import { createSecureContext, type PeerCertificate, type SecureContext } from "node:tls";
+import { HoldfastError } from "@holdfast/base";
+import type { PeerRole } from "../peer-identity.ts";
+import type { NetworkSecurity } from "./network-security.ts";
+import { flawOfServer } from "./tls-peer.ts";
+
+export interface ClientTlsOptions {
+  readonly secureContext: SecureContext;
+  readonly checkServerIdentity: (host: string, shown: PeerCertificate) => HoldfastError | undefined;
+}
+
+/** What the connections of a network need for TLS 1.3. */
+export class ClientTls {
+  readonly #security: NetworkSecurity;
+  /** Kept while the certificates stay: making it costs more than an attempt to reach a server that is down. */
+  #latest: { readonly certificates: string; readonly context: SecureContext } | undefined;
+
+  constructor(security: NetworkSecurity) {
+    this.#security = security;
+  }
+
+  /** Options for a new connection that accepts only a server with this role. Errors: `unavailable` (no certificates). */
+  optionsFor(role: PeerRole): ClientTlsOptions {
+    const credentials = this.#security.current();
+    if (credentials === undefined)
+      throw new HoldfastError(
+        "unavailable",
+        "This process has no certificate of the cluster yet; it is asking for one.",
+      );
+    const { authority, own } = credentials;
+    const certificates = authority + (own?.certificate ?? "");
+    if (this.#latest?.certificates !== certificates) {
+      const identity = own === undefined ? {} : { cert: own.certificate, key: own.privateKey };
+      const context = createSecureContext({ ...identity, ca: authority, minVersion: "TLSv1.3" });
+      this.#latest = { certificates, context };
+    }
+    const { clusterId } = this.#security;
+    return {
+      secureContext: this.#latest.context,
+      checkServerIdentity: (_host, shown) => flawOfServer(shown, { clusterId, role }),
+    };
+  }
+}
+
+/** A server in another process. */
+export interface RemoteServer {
+  readonly address: string;
+  /** Undefined = no encryption. */
+  readonly tls: (() => ClientTlsOptions) | undefined;
+}
+
+/** Without this limit, connecting to a machine that is switched off takes minutes. */
+export const connectMsMax = 5_000;

@@ -1,0 +1,72 @@
+import { concatBytes, HoldfastError } from "@holdfast/base";
+import type { Frame } from "@holdfast/proto/rpc/v1/rpc";
+import { callOver, type EncodedMessage } from "../../binding/call.ts";
+import { MessageQueue } from "../../binding/message-queue.ts";
+import { frameOverheadBytes, type FrameWriter } from "./frame-writer.ts";
+
+/** How much a sender may be ahead of the receiver of one call. Part of the protocol: see `Frame.message`. */
+const windowBytes = 1024 * 1024;
+
+const accepted = Promise.resolve();
+
+/** The messages of one call in both directions. Credit keeps a slow call from holding up the others on its stream. */
+export class CallFlow {
+  readonly inbox = new MessageQueue<Uint8Array>((message) => this.#noteTaken(message));
+  readonly #callId: number;
+  readonly #writer: FrameWriter;
+  /** What was sent, and what was received, without credit so far. */
+  #sentBytes = 0;
+  #receivedBytes = 0;
+  /** The part of `#receivedBytes` that has left the inbox. */
+  #takenBytes = 0;
+  #wakeSender: (() => void) | undefined;
+  #isClosed = false;
+
+  constructor(callId: number, writer: FrameWriter) {
+    this.#callId = callId;
+    this.#writer = writer;
+  }
+
+  /** Settles when more can be sent. Rejects with `cancelled` after `close`. */
+  send(pieces: EncodedMessage): Promise<void> {
+    if (this.#isClosed) return Promise.reject(callOver());
+    const message = pieces.length === 1 && pieces[0] !== undefined ? pieces[0] : concatBytes(pieces);
+    this.#writer.add(this.#callId, message);
+    this.#sentBytes += frameOverheadBytes + message.length;
+    return this.#sentBytes > windowBytes || this.#writer.isCongested ? this.#untilRoom() : accepted;
+  }
+
+  /** Takes message and credit from a frame. Errors: `invalidArgument` if the sender has ignored the window. */
+  take({ message, creditBytes }: Frame): void {
+    if (message !== undefined) {
+      if (this.#receivedBytes > windowBytes)
+        throw new HoldfastError("invalidArgument", "a message came without credit; the stream ends here");
+      this.#receivedBytes += frameOverheadBytes + message.length;
+      this.inbox.push(message);
+    }
+    this.#sentBytes -= creditBytes;
+    if (this.#sentBytes <= windowBytes) this.#wakeSender?.();
+  }
+
+  /** Ends sending. What is in the inbox can still be taken. */
+  close(): void {
+    this.#isClosed = true;
+    this.#wakeSender?.();
+  }
+
+  async #untilRoom(): Promise<void> {
+    if (this.#sentBytes > windowBytes) await new Promise<void>((resolve) => (this.#wakeSender = resolve));
+    this.#wakeSender = undefined;
+    if (this.#writer.isCongested && !this.#isClosed) await this.#writer.written();
+    if (this.#isClosed) throw callOver();
+  }
+
+  #noteTaken(message: Uint8Array): void {
+    this.#takenBytes += frameOverheadBytes + message.length;
+    // Short calls end before they need credit.
+    if (this.#takenBytes <= windowBytes / 2 || this.#isClosed) return;
+    this.#writer.add(this.#callId).creditBytes += this.#takenBytes;
+    this.#receivedBytes -= this.#takenBytes;
+    this.#takenBytes = 0;
+  }
+}

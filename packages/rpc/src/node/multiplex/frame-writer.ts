@@ -1,0 +1,105 @@
+import { create, toBinary } from "@bufbuild/protobuf";
+import {
+  FrameSchema,
+  type Frame,
+  type MultiplexRequestSchema,
+  type MultiplexResponseSchema,
+} from "@holdfast/proto/rpc/v1/rpc";
+import type { Timers } from "@holdfast/runtime";
+import type { EncodedMessage } from "../../binding/call.ts";
+
+/** The sending side of the shared stream. */
+interface Carrier {
+  send(message: EncodedMessage): Promise<void>;
+  flush?(): void;
+}
+
+type BatchSchema = typeof MultiplexRequestSchema | typeof MultiplexResponseSchema;
+
+/** What a frame counts besides its message. */
+export const frameOverheadBytes = 64;
+/** A batch is larger only if it has a single frame. */
+const batchBytesMax = 256 * 1024;
+/** While more than this is unsent, the stream is congested. */
+const backlogBytesMax = 4 * 1024 * 1024;
+
+/** Gathers the frames of all calls during a turn of the event loop, and sends them as one message. */
+export class FrameWriter {
+  readonly #carrier: Carrier;
+  readonly #schema: BatchSchema;
+  readonly #timers: Timers;
+  #frames: Frame[] = [];
+  #backlogBytes = 0;
+  #isWriting = false;
+  #isClosed = false;
+  #written: PromiseWithResolvers<void> | undefined;
+
+  constructor(carrier: Carrier, schema: BatchSchema, timers: Timers) {
+    this.#carrier = carrier;
+    this.#schema = schema;
+    this.#timers = timers;
+  }
+
+  get isCongested(): boolean {
+    return this.#backlogBytes > backlogBytesMax;
+  }
+
+  /** Adds a step to a call. Returns its frame, whose other fields the caller may set in this turn. */
+  add(callId: number, message?: Uint8Array): Frame {
+    let frame = this.#frames.at(-1);
+    if (frame?.callId !== callId || (message !== undefined && frame.message !== undefined)) {
+      frame = create(FrameSchema);
+      frame.callId = callId;
+      if (this.#isClosed) return frame;
+      this.#frames.push(frame);
+      this.#backlogBytes += frameOverheadBytes;
+    }
+    if (message !== undefined) {
+      frame.message = message;
+      this.#backlogBytes += message.length;
+    }
+    if (!this.#isWriting) this.#timers.after(0, () => void this.#write());
+    this.#isWriting = true;
+    return frame;
+  }
+
+  /** Settles when all frames have been handed to the stream, or the stream has ended. */
+  written(): Promise<void> {
+    if (!this.#isWriting) return Promise.resolve();
+    this.#written ??= Promise.withResolvers();
+    return this.#written.promise;
+  }
+
+  async #write(): Promise<void> {
+    try {
+      while (this.#frames.length > 0) {
+        const batch = create(this.#schema);
+        batch.frames = this.#takeBatch();
+        const sent = this.#carrier.send([toBinary(this.#schema, batch)]);
+        this.#carrier.flush?.();
+        await sent;
+      }
+    } catch {
+      // The stream has ended. Its reader learns why, and ends the calls.
+      this.#isClosed = true;
+      this.#frames = [];
+      this.#backlogBytes = 0;
+    }
+    this.#isWriting = false;
+    this.#written?.resolve();
+    this.#written = undefined;
+  }
+
+  #takeBatch(): Frame[] {
+    let count = 0;
+    let batchBytes = 0;
+    for (const { message } of this.#frames) {
+      const sizeBytes = frameOverheadBytes + (message?.length ?? 0);
+      if (count > 0 && batchBytes + sizeBytes > batchBytesMax) break;
+      count++;
+      batchBytes += sizeBytes;
+    }
+    this.#backlogBytes -= batchBytes;
+    return this.#frames.splice(0, count);
+  }
+}

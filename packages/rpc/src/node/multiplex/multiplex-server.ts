@@ -1,0 +1,139 @@
+import { HoldfastError } from "@holdfast/base";
+import { MultiplexRequestSchema, MultiplexResponseSchema, type Frame } from "@holdfast/proto/rpc/v1/rpc";
+import type { Timer, Timers } from "@holdfast/runtime";
+import {
+  callerGone,
+  deadlinePassed,
+  serverStopping,
+  timeoutMsMax,
+  type EncodedMessage,
+  type RemoteCall,
+} from "../../binding/call.ts";
+import { LazyAbort } from "../../binding/lazy-abort.ts";
+import { decodeMessage } from "../../binding/message-codec.ts";
+import { toWireError } from "../../errors/wire-error.ts";
+import type { PeerIdentity } from "../../peer-identity.ts";
+import { CallFlow } from "./call-flow.ts";
+import { FrameWriter } from "./frame-writer.ts";
+
+/** The server's side of one shared stream. It turns frames into calls. */
+export class MultiplexServer {
+  readonly carrier: RemoteCall;
+  readonly writer: FrameWriter;
+  readonly timers: Timers;
+  readonly #accept: (path: string, call: RemoteCall) => void;
+  readonly #calls = new Map<number, MultiplexedCall>();
+  #isClosing = false;
+
+  /** `accept` has to answer or refuse each call. */
+  constructor(carrier: RemoteCall, timers: Timers, accept: (path: string, call: RemoteCall) => void) {
+    this.carrier = carrier;
+    this.writer = new FrameWriter(carrier, MultiplexResponseSchema, timers);
+    this.timers = timers;
+    this.#accept = accept;
+  }
+
+  /** Serves until the stream ends, and then aborts its calls. Never rejects. */
+  async run(): Promise<void> {
+    const { carrier, writer } = this;
+    writer.add(0);
+    try {
+      for (let bytes = await carrier.receive(); bytes !== undefined; bytes = await carrier.receive()) {
+        for (const frame of decodeMessage(MultiplexRequestSchema, bytes).frames) this.#take(frame);
+        // A client that does not read its answers gets no more.
+        if (writer.isCongested) await writer.written();
+      }
+      carrier.end();
+    } catch (error) {
+      carrier.end(error instanceof HoldfastError ? error : callerGone());
+    }
+    for (const call of this.#calls.values()) call.abort(callerGone());
+  }
+
+  /** Refuses new calls, and ends the stream after the last one. */
+  drain(): void {
+    this.#isClosing = true;
+    this.writer.add(0).isClosing = true;
+    this.#endIfDrained();
+  }
+
+  /** For its calls. */
+  onEnded(callId: number): void {
+    this.#calls.delete(callId);
+    this.#endIfDrained();
+  }
+
+  #endIfDrained(): void {
+    if (this.#isClosing && this.#calls.size === 0) void this.writer.written().then(() => this.carrier.end());
+  }
+
+  #take(frame: Frame): void {
+    if (frame.isCancelled) return this.#calls.get(frame.callId)?.abort(callerGone());
+    if (frame.path === "") return this.#calls.get(frame.callId)?.take(frame);
+    if (frame.callId === 0 || this.#calls.has(frame.callId))
+      throw new HoldfastError("invalidArgument", "a call began with an id that is in use; the stream ends here");
+    const call = new MultiplexedCall(frame, this);
+    this.#calls.set(frame.callId, call);
+    call.take(frame);
+    if (this.#isClosing) call.abort(serverStopping());
+    else this.#accept(frame.path, call);
+  }
+}
+
+class MultiplexedCall implements RemoteCall {
+  readonly requestId: string;
+  readonly peer: string;
+  readonly caller: PeerIdentity | undefined;
+  readonly #callId: number;
+  readonly #server: MultiplexServer;
+  readonly #flow: CallFlow;
+  readonly #abort = new LazyAbort();
+  readonly #deadline: Timer | undefined;
+  #isEnded = false;
+
+  constructor({ callId, requestId, timeoutMs }: Frame, server: MultiplexServer) {
+    this.requestId = requestId === "" ? server.carrier.requestId : requestId;
+    this.peer = server.carrier.peer;
+    this.caller = server.carrier.caller;
+    this.#callId = callId;
+    this.#server = server;
+    this.#flow = new CallFlow(callId, server.writer);
+    if (timeoutMs > 0)
+      this.#deadline = server.timers.after(Math.min(timeoutMs, timeoutMsMax), () => this.abort(deadlinePassed()));
+  }
+
+  get signal(): AbortSignal {
+    return this.#abort.signal;
+  }
+
+  take(frame: Frame): void {
+    this.#flow.take(frame);
+    if (frame.isLast) this.#flow.inbox.end();
+  }
+
+  receive(): Promise<Uint8Array | undefined> {
+    return this.#flow.inbox.take();
+  }
+
+  send(message: EncodedMessage): Promise<void> {
+    return this.#flow.send(message);
+  }
+
+  end(error?: HoldfastError): void {
+    if (this.#isEnded) return;
+    this.#isEnded = true;
+    this.#deadline?.cancel();
+    this.#flow.close();
+    this.#flow.inbox.abandon(callerGone);
+    const frame = this.#server.writer.add(this.#callId);
+    frame.isLast = true;
+    if (error !== undefined) frame.error = toWireError(error, this.requestId).detail;
+    this.#server.onEnded(this.#callId);
+  }
+
+  abort(error: HoldfastError): void {
+    if (this.#isEnded) return;
+    this.end(error);
+    this.#abort.abort();
+  }
+}

@@ -1,0 +1,90 @@
+import { createServer, type Server, type Socket } from "node:net";
+import { createServer as createTlsServer, type TLSSocket } from "node:tls";
+import { HoldfastError, joinAddress, must, splitAddress } from "@holdfast/base";
+import type { Listener } from "../network.ts";
+import type { Dispatcher, DispatcherOptions } from "./dispatcher.ts";
+import { grpcJsServerName } from "./grpc-js/grpc-js-options.ts";
+import { GrpcJsServer } from "./grpc-js/grpc-js-server.ts";
+import { LeanServer } from "./lean/lean-server.ts";
+import type { NetworkSecurity } from "./network-security.ts";
+
+/** How long to wait until the last answers are sent after `close`. */
+const lastAnswersMs = 200;
+
+/**
+ * Serves other processes on one port. A connection goes to grpc-js if the client asks for it by the server name of
+ * TLS and has a certificate of the cluster. All others go to the lean server, which can say why it refuses a call.
+ * Errors: `precondition` if the address cannot be used.
+ */
+export async function listenRemotely(
+  address: string,
+  dispatcher: Dispatcher,
+  ports: DispatcherOptions,
+): Promise<Listener> {
+  const lean = new LeanServer(dispatcher, ports);
+  let grpcJs: GrpcJsServer | undefined;
+  let closing: Promise<void> | undefined;
+  const sockets = new Set<Socket>();
+  const track = (socket: Socket): void => {
+    sockets.add(socket);
+    socket.on("close", () => sockets.delete(socket));
+  };
+  const acceptSecure = (socket: TLSSocket): void => {
+    track(socket);
+    if (closing !== undefined) socket.destroy();
+    else if (socket.servername !== grpcJsServerName || !socket.authorized) lean.accept(socket);
+    else (grpcJs ??= new GrpcJsServer(dispatcher, ports)).accept(socket);
+  };
+  const { security } = dispatcher;
+  const server =
+    security === undefined ? createServer((socket) => lean.accept(socket)) : secure(security, acceptSecure);
+  server.on("connection", track);
+
+  /** Refuses new connections. Calls in progress get `graceMs`, then they end with `unavailable`. */
+  const close = async (graceMs: number): Promise<void> => {
+    const closed = new Promise<void>((resolve) => server.close(() => resolve()));
+    dispatcher.drain();
+    lean.drain();
+    grpcJs?.drain();
+    const ending = ports.timers.after(graceMs, () => dispatcher.abortCalls());
+    const cutting = ports.timers.after(graceMs + lastAnswersMs, () => {
+      // A socket of TLS comes before the one of TCP that it wraps.
+      for (const socket of [...sockets].reverse()) socket.destroy();
+    });
+    await closed;
+    ending.cancel();
+    cutting.cancel();
+  };
+  return { address: await bind(server, address), close: (graceMs = 0) => (closing ??= close(graceMs)) };
+}
+
+/**
+ * Accepts connections with any certificate or none, so that each call can be refused with an explanation. A failed
+ * handshake would not give one.
+ */
+function secure(security: NetworkSecurity, accept: (socket: TLSSocket) => void): Server {
+  const current = () => {
+    const { authority, own } = must(security.current(), "who serves has a certificate");
+    const { certificate, privateKey } = must(own, "who serves has a certificate");
+    return { minVersion: "TLSv1.3", ca: authority, cert: certificate, key: privateKey } as const;
+  };
+  const handshake = { ALPNProtocols: ["h2"], requestCert: true, rejectUnauthorized: false };
+  const server = createTlsServer({ ...handshake, ...current() }, accept);
+  server.on("tlsClientError", (_error, socket) => socket.destroy());
+  security.onChanged(() => server.setSecureContext(current()));
+  return server;
+}
+
+/** Returns the address with the port that was bound. */
+function bind(server: Server, address: string): Promise<string> {
+  const { host, port } = splitAddress(address);
+  return new Promise((resolve, reject) => {
+    server.once("error", (cause) =>
+      reject(new HoldfastError("precondition", `cannot listen on ${address}; choose a free port`, { cause })),
+    );
+    server.listen(port, host, () => {
+      const bound = must(server.address(), "a server that listens has an address");
+      resolve(joinAddress(host, typeof bound === "string" ? 0 : bound.port));
+    });
+  });
+}
