@@ -82,22 +82,25 @@ describe("replicas in the trash", () => {
 });
 
 describe("two nodes on one disk", () => {
-  it("leave 5 % of it free, whichever node writes", async () => {
-    const world = createSimWorld("shared 2");
-    const one = await openStoreInWorld(world, {}, { capacityBytes: 40 * mebibyte });
-    const other = await openStoreInWorld(world, {}, { dataDirectory: "/other" });
-    const fill = async (store: typeof one.store, firstId: number): Promise<void> => {
-      const writes = Array.from({ length: 60 }, (_, index) =>
-        writeChunk(store, firstId + index, sampleBytes(mebibyte)),
-      );
-      const settled = await Promise.allSettled(writes);
-      expect(settled.filter(({ status }) => status === "fulfilled").length).toBeGreaterThan(5);
-    };
-    await world.settle(Promise.all([fill(one.store, 1), fill(other.store, 1001)]), 600_000);
-    const { freeBytes } = await world.settle(one.process.disk.space("/"), 1000);
-    expect(freeBytes).toBeGreaterThan(2 * mebibyte);
-    expect(freeBytes).toBeLessThan(8 * mebibyte);
-  });
+  it.each(["shared", "2", "3", "4", "5", "6"])(
+    "leave 5 % of it free, whichever node writes (seed %s)",
+    async (seed) => {
+      const world = createSimWorld(seed);
+      const one = await openStoreInWorld(world, {}, { capacityBytes: 40 * mebibyte });
+      const other = await openStoreInWorld(world, {}, { dataDirectory: "/other" });
+      const fill = async (store: typeof one.store, firstId: number): Promise<void> => {
+        const writes = Array.from({ length: 60 }, (_, index) =>
+          writeChunk(store, firstId + index, sampleBytes(mebibyte)),
+        );
+        const settled = await Promise.allSettled(writes);
+        expect(settled.filter(({ status }) => status === "fulfilled").length).toBeGreaterThan(5);
+      };
+      await world.settle(Promise.all([fill(one.store, 1), fill(other.store, 1001)]), 600_000);
+      const { freeBytes } = await world.settle(one.process.disk.space("/"), 1000);
+      expect(freeBytes).toBeGreaterThan(2 * mebibyte);
+      expect(freeBytes).toBeLessThan(8 * mebibyte);
+    },
+  );
 
   it("leave 5 % free also if they fill the disk between two checks", async () => {
     const world = createSimWorld("fast");

@@ -143,7 +143,8 @@ export class DiskHealth {
   ): Promise<void> {
     if (reserveReplicaCount === 0 && this.isTight(0)) {
       await this.#look();
-      const leftBytes = this.#freeOnDiskBytes() - this.#writingBytes - lengthBytes;
+      // No reading shows what is under way, and the other nodes on this disk may have as much of it as this one.
+      const leftBytes = this.#freeOnDiskBytes() - 2 * this.#writingBytes - lengthBytes;
       if (leftBytes < (1 - reserveShareForWrites) * reserveBytesOf(this.#space)) throw noRoom();
     }
     this.#writingBytes += lengthBytes;
