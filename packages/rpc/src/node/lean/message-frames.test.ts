@@ -39,7 +39,9 @@ test("a message over the limit and a compressed one are refused before their byt
     (...prefix: number[]) =>
     () =>
       new MessageParser().push(Buffer.from(prefix), () => undefined);
-  expect(push(0, 1, 0, 0, 1)).toThrow(HoldfastError);
+  // The limit is 16 MiB, and 64 KiB for what the shared stream wraps around a message.
+  expect(push(0, 1, 1, 0, 0)).not.toThrow();
+  expect(push(0, 1, 1, 0, 1)).toThrow(HoldfastError);
   expect(push(0, 255, 255, 255, 255)).toThrow(/larger than the limit/);
   expect(push(1, 0, 0, 0, 1)).toThrow(/compressed/);
 });
