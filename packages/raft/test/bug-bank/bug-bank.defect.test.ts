@@ -13,7 +13,6 @@ const firstSeeds: Readonly<Record<string, number>> = {
   leaseOutlivesHandover: 3,
   leaseFromAnswer: 11,
   leaseTooLong: 7,
-  loyaltyForgotten: 16,
   membershipSurvivesSnapshot: 42,
 };
 

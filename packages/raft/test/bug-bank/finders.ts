@@ -93,12 +93,12 @@ function explore(statesMax: number): Found | undefined {
 }
 
 /** The first scenario that fails. */
-function playScenarios(): Found | undefined {
+async function playScenarios(): Promise<Found | undefined> {
   let played = 0;
   for (const [name, play] of Object.entries(scenarios)) {
     played++;
     try {
-      play();
+      await play();
     } catch (error) {
       return { effort: played, message: `${name}: ${error instanceof Error ? error.message : String(error)}` };
     }

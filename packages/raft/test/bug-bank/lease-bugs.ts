@@ -61,6 +61,6 @@ export const leaseBugs: readonly PlantedBug[] = [
     about: "who has just started votes although it may have promised to follow a leader that reads on a lease",
     seenIn: "§6.4.1 read carelessly",
     patches: noWaitAfterStart,
-    finder: "lease",
+    finder: "script",
   },
 ];

@@ -7,13 +7,14 @@ import type { Message } from "../../src/core/messages.ts";
 import type { LogIndex, PeerId, Term } from "../../src/core/types.ts";
 import { TestCluster } from "../../src/testing/cluster.ts";
 import { runScript } from "../../src/testing/etcd/run-script.ts";
+import { nameOf, SimCluster } from "../sim-cluster.ts";
 import { giveLog, heal, isolate, withoutPreVote } from "../thesis-support.ts";
 
 /**
  * Hand-written sequences that lead to rare states and check them, and the recorded scripts in `testdata`, whose output
  * must stay the same. They throw on a failure.
  */
-export const scenarios: Readonly<Record<string, () => void>> = {
+export const scenarios: Readonly<Record<string, () => void | Promise<void>>> = {
   "figure 3.7: an entry of an earlier term is not committed by counting": () => {
     const configure = (base: Config): Config => ({ ...withoutPreVote(base), appendBytesMax: 1 });
     const cluster = new TestCluster({ peers: 5, configure });
@@ -258,6 +259,7 @@ export const scenarios: Readonly<Record<string, () => void>> = {
       assert(differences.length === 0, `${name} gives the recorded output`);
     }
   },
+  "§6.4.1: a voter that restarts elects nobody while the lease holds": voterRestartsUnderLease,
 };
 
 interface MemberChange {
@@ -293,4 +295,35 @@ function snapshotKeeps(transition: "auto" | "explicit"): void {
   const [leader, late] = [cluster.leader()?.view(), cluster.node(3).view()];
   assert(late.firstIndex > 2, "it was sent a snapshot");
   assert(JSON.stringify(late.membership) === JSON.stringify(leader?.membership), "both know the same membership");
+}
+
+/**
+ * One follower is cut off from the leader and keeps campaigning, so the lease rests on the other. That one restarts, and
+ * then hears nothing of the leader. In some round it restarts just before a campaign.
+ */
+async function voterRestartsUnderLease(): Promise<void> {
+  const cluster = new SimCluster({ seed: 1, settings: { timeoutExtensionMsMax: 0 } });
+  const { world, network } = cluster;
+  await cluster.startAll();
+  for (let round = 0; round < 12; round++) {
+    const leader = await cluster.elect();
+    const [candidateId, voterId] = cluster.ids.filter((id) => id !== leader.id);
+    assert(candidateId !== undefined && voterId !== undefined, "there are three members");
+    const [own, candidate, voter] = [nameOf(leader.id), nameOf(candidateId), nameOf(voterId)];
+    assert(await cluster.settleApplied(), "all logs are equal");
+    network.block(own, candidate);
+    network.block(candidate, own);
+    await world.runFor(600 + 37 * round);
+    cluster.crash(voterId);
+    await cluster.start(voterId);
+    // The leader answers its hello, so that it may vote.
+    await world.runFor(3);
+    network.block(own, voter);
+    const isStale = await world.runUntil(() => leader.node.canReadLocally() && cluster.leader() !== leader, 250);
+    assert(!isStale, "stale read: the old leader reads under its lease while a new one has committed");
+    network.unblock(own, candidate);
+    network.unblock(candidate, own);
+    network.unblock(own, voter);
+    await world.runFor(1000);
+  }
 }
