@@ -94,7 +94,7 @@ export function assemble(core: Core): MasterDeps {
   ];
   return {
     services,
-    controllers: createRunner(core, { ...common, progress }, [...controllers, search]),
+    controllers: createRunner(core, { ...common, progress, guard }, [...controllers, search]),
     fleet,
     feed,
     observer,
@@ -155,12 +155,18 @@ function createCommon({ config, ports, store, packs, stateMachine, raft }: Core)
 /** Connects the controllers to all that wakes them, but for changes of Raft's members. */
 function createRunner(
   { ports, stateMachine }: Core,
-  { clusterClock, observer, progress }: Common & { readonly progress: RepairProgress },
+  {
+    clusterClock,
+    observer,
+    progress,
+    guard,
+  }: Common & { readonly progress: RepairProgress; readonly guard: DiskGuard },
   controllers: readonly Controller[],
 ): ControllerRunner {
   const runner = new ControllerRunner({ ...ports, controllers });
   stateMachine.onWritten(() => runner.wakeAll());
   clusterClock.onJump(() => runner.wakeAll());
+  guard.onLow(() => runner.wakeAll());
   observer.onChange(() => runner.wakeObservers());
   progress.onChange(() => runner.wakeObservers());
   return runner;

@@ -33,6 +33,7 @@ export class DiskGuard {
   #isLow = false;
   #fileSystemId = "";
   #isLooking = false;
+  #onLow: () => void = () => undefined;
 
   constructor(options: DiskGuardOptions) {
     this.#options = options;
@@ -51,6 +52,11 @@ export class DiskGuard {
   /** Whether less than the reserve is free. */
   isLow(): boolean {
     return this.#isLow;
+  }
+
+  /** Calls back when the disk has become nearly full. */
+  onLow(listener: () => void): void {
+    this.#onLow = listener;
   }
 
   /** Id of the file system, as in `model.Master`; empty before the first check. */
@@ -86,6 +92,7 @@ export class DiskGuard {
       const isLow = freeBytes < masterReserveBytes(totalBytes, reserveBytes);
       if (isLow !== this.#isLow)
         logger[isLow ? "error" : "info"]("master.disk_space", { isLow, freeBytes, totalBytes });
+      if (isLow && !this.#isLow) this.#onLow();
       this.#isLow = isLow;
     } catch (error) {
       if (!isHoldfastError(error)) throw error;

@@ -50,6 +50,7 @@ export function viewMasters(
       ...own,
       appliedIndex,
       fileSystemId: guard.fileSystemId,
+      hasDiskRoom: !guard.isLow(),
       repaired,
       isStateDisputed: auditor.isDisputed,
     });

@@ -105,6 +105,17 @@ describe("the master's own disk", () => {
     await cluster.execute(folder("new"));
   });
 
+  test("nearly full while others have room: one of them leads instead, and changes go on", async () => {
+    const { cluster } = await clusterOf(15);
+    const old = await cluster.leader();
+    await cluster.world.runFor(20_000);
+    const { disk } = cluster.world.machine(`master-${old.id}`);
+    disk.foreignBytes = disk.freeBytes() - (9 << 20);
+    await cluster.world.runFor(10_000);
+    expect((await cluster.leader()).id).not.toBe(old.id);
+    expect((await cluster.execute(createUser)).outcome?.userId).toBe(1n);
+  });
+
   test("failed: the master reports it and stops leading, and the others continue", async () => {
     const { cluster } = await clusterOf(14);
     const old = await cluster.leader();

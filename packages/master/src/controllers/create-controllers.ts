@@ -10,8 +10,9 @@ import { createAnnounceController } from "./announce/controller.ts";
 import type { Controller } from "./controller.ts";
 import { createReplicationController, type ReplicationControllerOptions } from "./replication-controller.ts";
 import { createDamagedController } from "./damaged/controller.ts";
-import { createFeatureLevelController, type FeatureLevelControllerOptions } from "./feature-level/controller.ts";
+import { createFeatureLevelController } from "./feature-level/controller.ts";
 import type { FleetProgress } from "./fleet-progress.ts";
+import { createFullDiskController, type FullDiskControllerOptions } from "./full-disk-controller.ts";
 import { createGarbageController } from "./garbage/controller.ts";
 import { createGauges } from "./gauges.ts";
 import { createLivenessController } from "./liveness/controller.ts";
@@ -26,7 +27,7 @@ import { createTrashExpiryController } from "./trash-expiry-controller.ts";
 export interface ControllersOptions
   extends
     MastersControllerOptions,
-    Pick<FeatureLevelControllerOptions, "masters">,
+    Pick<FullDiskControllerOptions, "masters" | "isDiskLow">,
     Pick<ReplicationControllerOptions, "copySets" | "leadership" | "progress" | "sendCommand"> {
   readonly config: ClusterRecord;
   readonly preset: () => PresetInForce;
@@ -39,8 +40,6 @@ export interface ControllersOptions
   readonly metrics: Metrics;
   /** Where draining and balancing leave their numbers. */
   readonly fleetProgress: FleetProgress;
-  /** Whether this master's disk is nearly full. */
-  readonly isDiskLow: () => boolean;
 }
 
 /** Everything that the leader does on its own. */
@@ -55,6 +54,7 @@ export function createControllers(options: ControllersOptions): readonly Control
     createLivenessController({ store, submitter, observer, clock, logger }),
     createReplicationController(options),
     createMastersController(options),
+    createFullDiskController(options),
     createFeatureLevelController(options),
     createAnnounceController(options),
     createGarbageController({ ...steps, intervalMs: preset.garbageIntervalMs }),

@@ -10,6 +10,7 @@ export interface MasterInfo {
   readonly appliedIndex: number;
   /** See `model.Master`. */
   readonly fileSystemId: string;
+  readonly hasDiskRoom: boolean;
   /** The last damage that it repaired. */
   readonly repaired?: { readonly atMs: number; readonly reason: string } | undefined;
   readonly isStateDisputed?: boolean;
@@ -35,6 +36,7 @@ export function masterToWire(status: RaftStatus, self: MasterInfo): Master {
     isLearner,
     standing: status.joinState,
     fileSystemId: self.fileSystemId,
+    hasDiskRoom: self.hasDiskRoom,
     featureLevel: newestFeatureLevel,
     repairedAtMs: BigInt(self.repaired?.atMs ?? 0),
     repairedDamage: self.repaired?.reason ?? "",
