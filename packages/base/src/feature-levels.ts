@@ -7,6 +7,7 @@ export const featureLevels = {
   authorship: 5,
   housekeeping: 6,
   sharing: 7,
+  devices: 8,
 } as const;
 
 /** The highest level that this build knows. */

@@ -15,10 +15,11 @@ const formatsOfLevels: Readonly<Record<keyof typeof featureLevels, number>> = {
   authorship: 8,
   housekeeping: 9,
   sharing: 10,
+  devices: 11,
 };
 
 /** Version of the tables and events. A release that adds to either increases it. */
-export const dataFormat = 10;
+export const dataFormat = 11;
 
 /** From this format on, every version that may open the tables keeps their digest up to date. */
 export const digestFormat = formatsOfLevels.integrity;

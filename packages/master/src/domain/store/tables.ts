@@ -5,8 +5,8 @@ import type { ValueCodec } from "./value-codec.ts";
 /**
  * The tables that `decide` reads and `evolve` writes, as a synchronous key-value store of bytes. A key consists of the
  * table's tag and the key's parts, encoded so that bytes sort in the order of the table. Ranges of tags: 0x01-0x1f
- * files, accounts, uploads, cluster; 0x20-0x2f chunks; 0x30-0x3f nodes; 0x40-0x4f rows that are derived from others;
- * 0x50-0x5f signing in; 0x60-0x7f projections, which `evolve` does not use.
+ * files, accounts, uploads, cluster; 0x20-0x2f chunks; 0x30-0x3f nodes; 0x40-0x43 rows that are derived from others;
+ * 0x44-0x5f signing in, devices; 0x60-0x7f projections, which `evolve` does not use.
  */
 export interface ByteView {
   get(key: Uint8Array): Uint8Array | undefined;
@@ -26,13 +26,13 @@ export interface Table<K extends readonly unknown[], V> {
   readonly value: ValueCodec<V>;
 }
 
-/** Tables from here to 0x4f contain rows derived from others, which masters don't compare. */
+/** Tables from here to 0x43 contain rows derived from others, which masters don't compare. */
 export const firstDerivedTag = 0x40;
-const lastDerivedTag = 0x4f;
+const lastDerivedTag = 0x43;
 
 /**
  * Whether a row is derived from others. Keys of ordered sets have their family after the tag; families from
- * `firstDerivedTag` on are derived.
+ * the same range are derived.
  */
 export function isDerivedKey(key: Uint8Array): boolean {
   const [tag = 0, family = 0] = key;
