@@ -18,6 +18,7 @@ export { decodeBucketDigests, encodeBucketDigests } from "./bucket-digests.ts";
 export { ByteReader } from "./byte-reader.ts";
 export { ByteWriter } from "./byte-writer.ts";
 export { compareBytes, concatBytes, equalBytes, fromHex, plainBytes, toHex } from "./bytes.ts";
+export { compile } from "./compile.ts";
 export { combineCrc32, crc32OfSmall } from "./crc32.ts";
 export type { ChecksummedLength } from "./crc32.ts";
 export { isContactChannel, isPhoneNumber } from "./contact.ts";

@@ -1,4 +1,4 @@
-import { assert, ByteReader, ByteWriter } from "@holdfast/base";
+import { assert, ByteReader, ByteWriter, compile } from "@holdfast/base";
 
 /** Encodes one field of a stored record. */
 export interface Field<T> {
@@ -119,28 +119,38 @@ type FieldsOf<V> = { readonly [K in keyof V]: Field<V[K]> };
  * older, shorter records are read with the default of `absent`. Deterministic: equal values give equal bytes.
  */
 export function record<V extends object>(fields: FieldsOf<V>): ValueCodec<V> {
-  const columns = (Object.keys(fields) as (keyof V & string)[]).map((name) => ({ name, field: fields[name] }));
-  // Records are copies of this one. V8 turns an object that gets many properties one by one into a slow hash table.
-  const blank = Object.fromEntries(columns.map(({ name, field }) => [name, field.absent])) as V;
+  let compiled: CompiledRecord<V> | undefined;
   return {
     encode: (value) => {
       recordWriter.restart();
-      let left = 1 + columns.findLastIndex(({ name, field }) => !isLeftOut(field, value[name]));
-      for (const { name, field } of columns) if (left-- > 0) field.write(value[name], recordWriter);
+      (compiled ??= compileRecord(fields)).write(value, recordWriter);
       return recordWriter.take();
     },
     decode: (bytes) => {
       const reader = new ByteReader(bytes);
-      const value = { ...blank };
-      for (const { name, field } of columns) if (reader.remaining > 0) value[name] = field.read(reader);
+      const value = (compiled ??= compileRecord(fields)).read(reader);
       assert(!reader.isFailed, "a stored record is as long as its fields say");
       return value;
     },
   };
 }
 
-function isLeftOut<T>(field: Field<T>, value: T): boolean {
-  return field.isLater === true && value === field.absent;
+type CompiledRecord<V> = Pick<Field<V>, "read" | "write">;
+
+/** Gives each kind of record code of its own. A loop over the fields, shared by all kinds, is several times slower. */
+function compileRecord<V extends object>(fields: FieldsOf<V>): CompiledRecord<V> {
+  const names = Object.keys(fields) as (keyof V & string)[];
+  const reads = names.map(
+    (name) => `${name}: reader.remaining > 0 ? fields.${name}.read(reader) : fields.${name}.absent`,
+  );
+  const writes = names.map((name, position) => {
+    const rest = names.slice(position);
+    const write = `fields.${name}.write(value.${name}, writer);`;
+    if (!rest.every((one) => fields[one].isLater === true)) return write;
+    return `if (${rest.map((one) => `value.${one} === fields.${one}.absent`).join(" && ")}) return; ${write}`;
+  });
+  const source = `{ read: (reader) => ({ ${reads.join(", ")} }), write(value, writer) { ${writes.join(" ")} } }`;
+  return compile(source, { fields }) as CompiledRecord<V>;
 }
 
 /** A record inside a record. Unlike the outer one it can't get new fields. */

@@ -1,5 +1,5 @@
 import { create, ScalarType, type DescField, type DescMessage, type DescOneof, type Message } from "@bufbuild/protobuf";
-import { concatBytes, plainBytes } from "@holdfast/base";
+import { compile, concatBytes, plainBytes } from "@holdfast/base";
 import { messageBytesMax, type Codec } from "../../binding/call.ts";
 import { decodeMessage, encodeMessage } from "../../binding/message-codec.ts";
 
@@ -52,24 +52,32 @@ function copierOf(schema: DescMessage): Copier {
 
 function messageCopier(schema: DescMessage): Copier {
   // Worked out at the first use, because a message may contain itself.
-  let members: readonly { readonly name: string; readonly copy: Copier }[] | undefined;
-  return (value, tally) => {
-    const original = value as Fields | null | undefined;
-    if (original?.["$typeName"] !== schema.typeName || original["$unknown"] !== undefined) return unusual(value, tally);
-    members ??= schema.members.map((member) => ({
-      name: member.localName,
-      copy: member.kind === "oneof" ? oneofCopier(member) : fieldCopier(member),
-    }));
-    const copied = create(schema) as unknown as Fields;
-    for (const { name, copy } of members) {
-      const field = original[name];
-      // Most fields have their default.
-      if (field === copied[name]) continue;
-      tally.sizeBytes += fieldBytesMax;
-      copied[name] = copy(field, tally);
-    }
+  let copy: Copier | undefined;
+  return (value, tally) => (copy ??= compileCopier(schema))(value, tally);
+}
+
+/** Gives each kind of message code of its own. A loop over the fields, shared by all kinds, is several times slower. */
+function compileCopier(schema: DescMessage): Copier {
+  const blank = create(schema);
+  const members = Object.fromEntries(
+    schema.members.map((one) => [one.localName, one.kind === "oneof" ? oneofCopier(one) : fieldCopier(one)]),
+  );
+  const names = Object.keys(members);
+  const copyOf = (name: string) => `(tally.sizeBytes += ${fieldBytesMax}, members.${name}(value.${name}, tally))`;
+  // Most fields have their default.
+  const always = names
+    .filter((name) => name in blank)
+    .map((name) => `${name}: value.${name} === blank.${name} ? blank.${name} : ${copyOf(name)}`);
+  const optional = names
+    .filter((name) => !(name in blank))
+    .map((name) => `if (value.${name} !== undefined) copied.${name} = ${copyOf(name)};`);
+  const source = `(value, tally) => {
+    if (value?.$typeName !== blank.$typeName || value.$unknown !== undefined) return unusual(value, tally);
+    const copied = { $typeName: blank.$typeName, ${always.join(", ")} };
+    ${optional.join(" ")}
     return copied;
-  };
+  }`;
+  return compile(source, { blank, members, unusual }) as Copier;
 }
 
 function oneofCopier({ fields }: DescOneof): Copier {
