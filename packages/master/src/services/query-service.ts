@@ -11,11 +11,13 @@ import {
   type Principal as WirePrincipal,
 } from "@holdfast/proto/master/v1/master";
 import type { Master } from "@holdfast/proto/model/v1/model";
+import { messageOf } from "@holdfast/proto/plain";
 import type { RaftNode } from "@holdfast/raft";
 import { serve, type CallContext, type ServedService, type ServiceHandlers } from "@holdfast/rpc";
 import type { Clock, KeyValueStore } from "@holdfast/runtime";
 import { readProgress } from "../application/fold-entry.ts";
 import { findDamagedPack, listSparsePacks } from "../application/pack-queries.ts";
+import { QueryRows } from "../application/query-rows.ts";
 import type { ReadGate } from "../application/read-gate.ts";
 import type { StateHashes } from "../application/state-hashes.ts";
 import { answerQuery, queryRules, type DeclaredQuery } from "../domain/features.ts";
@@ -26,9 +28,7 @@ import { queryError } from "../domain/kernel/refusals.ts";
 import { requestInteger } from "../domain/kernel/request.ts";
 import { grant } from "../domain/kernel/resources.ts";
 import { clusterTable } from "../domain/kernel/state.ts";
-import { decodingOnce } from "../domain/store/decoded-rows.ts";
 import { readerOf, type TableReader } from "../domain/store/tables.ts";
-import { messageOf } from "@holdfast/proto/plain";
 import { incidentsOf } from "../projections/account-history.ts";
 import type { NameIndex } from "../projections/search/name-index.ts";
 import { search, searchAccess } from "../projections/search/search.ts";
@@ -73,12 +73,15 @@ interface Read {
 /** Answers queries: those that features declare, and those that need more than the tables. */
 export function createQueryService(options: QueryServiceOptions): ServedService {
   const tables = readerOf(options.store);
+  const rows = new QueryRows(options.store);
   const declared = Object.fromEntries(
     [...queryRules].map(([method, rules]) => [
       method,
       async (request: Read, { signal }: CallContext) => {
         await untilFresh(options, request, signal);
-        const answer = await answerAtOneMoment(options, { method, request }, signal);
+        const slicesOn = (on: TableReader) =>
+          answerQuery(on, { method, request }, principalOf(request), contextOf(options, on));
+        const answer = slicesOn(rows.current()).next().value ?? (await answerOnSnapshot(options, slicesOn, signal));
         if (rules.files !== "none") await markFiles(options, rules.files(answer), signal);
         return answer;
       },
@@ -135,16 +138,11 @@ export function createQueryService(options: QueryServiceOptions): ServedService 
 }
 
 /** An answer that does not fit into one slice is begun again on a snapshot, so that it shows one moment. */
-async function answerAtOneMoment(
-  options: QueryServiceOptions,
-  query: { readonly method: string; readonly request: Read },
+async function answerOnSnapshot(
+  { store, pause }: QueryServiceOptions,
+  slicesOn: (tables: TableReader) => ReturnType<typeof answerQuery>,
   signal: AbortSignal,
 ): Promise<object> {
-  const { store, pause } = options;
-  const slicesOn = (tables: TableReader) =>
-    answerQuery(tables, query, principalOf(query.request), contextOf(options, tables));
-  const { value } = slicesOn(decodingOnce(readerOf(store))).next();
-  if (value !== undefined) return value;
   const snapshot = await store.snapshot();
   return inSlices(slicesOn(readerOf(snapshot)), { pause, signal }).finally(() => snapshot.close());
 }

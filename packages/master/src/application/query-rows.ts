@@ -1,0 +1,39 @@
+import { progressTable } from "../domain/kernel/state.ts";
+import { decodingOnce } from "../domain/store/decoded-rows.ts";
+import { readerOf, tableKey, type ByteView, type TableReader } from "../domain/store/tables.ts";
+
+/** Counted as stored. Decoded, the rows take about five times as much. */
+const keptBytesMax = 1024 * 1024;
+const rowOverheadBytes = 32;
+
+/**
+ * Keeps the rows that queries have decoded until the next log entry is applied. Most queries read the same folders,
+ * nodes and counters.
+ */
+export class QueryRows {
+  readonly #store: ByteView;
+  readonly #progressKey = tableKey(progressTable, []);
+  #kept: { readonly progress: Uint8Array | undefined; readonly tables: TableReader } | undefined;
+  #keptBytes = 0;
+
+  /** Rows are kept only for as long as the store returns the very same array for the row of its progress. */
+  constructor(store: ByteView) {
+    this.#store = store;
+  }
+
+  /** The tables as they are now. Use them before the next `await`, and change no row that they return. */
+  current(): TableReader {
+    const progress = this.#store.get(this.#progressKey);
+    if (progress !== undefined && this.#kept?.progress === progress && this.#keptBytes <= keptBytesMax)
+      return this.#kept.tables;
+    this.#keptBytes = 0;
+    this.#kept = { progress, tables: decodingOnce(readerOf({ get: (key) => this.#read(key) })) };
+    return this.#kept.tables;
+  }
+
+  #read(key: Uint8Array): Uint8Array | undefined {
+    const value = this.#store.get(key);
+    this.#keptBytes += rowOverheadBytes + key.length + (value?.length ?? 0);
+    return value;
+  }
+}
