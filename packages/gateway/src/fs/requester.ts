@@ -85,7 +85,16 @@ export function ownRequestId({ userId, access, visitor }: Caller, requestId: str
   return hash("sha256", `${userId}:${visitor?.visitorId ?? access.folderId}:${requestId}`).slice(0, 32);
 }
 
-function identify(caller: Caller) {
+/** A caller makes many requests while its session is cached. */
+const identities = new WeakMap<Caller, ReturnType<typeof identityOf>>();
+
+function identify(caller: Caller): ReturnType<typeof identityOf> {
+  const identity = identities.get(caller) ?? identityOf(caller);
+  identities.set(caller, identity);
+  return identity;
+}
+
+function identityOf(caller: Caller) {
   if (caller.visitor !== undefined) {
     const link = { ...caller.visitor, linkId: caller.userId, entryId: caller.rootEntryId };
     const principal = create(PrincipalSchema, { kind: { case: "link", value: link } });

@@ -1,8 +1,7 @@
-import { create } from "@bufbuild/protobuf";
-import { ChunkPlaceSchema, type ChunkPlace } from "@holdfast/proto/master/v1/master";
-import type { ObservedNode } from "../../domain/kernel/decision.ts";
+import type { ChunkPlace } from "@holdfast/proto/master/v1/master";
 import { replicasCount } from "../../domain/cluster/nodes/standing.ts";
 import { nodeTable, type NodeRow } from "../../domain/cluster/nodes/tables.ts";
+import type { ObservedNode } from "../../domain/kernel/decision.ts";
 import type { TableReader } from "../../domain/store/tables.ts";
 
 /** Sorts the nodes with replicas of a chunk for a reader. */
@@ -26,7 +25,11 @@ export function createPlaceRanker(observedNodes: () => ReadonlyMap<number, Obser
       turn: (position + turn) % nodeIds.length,
     }));
     ranked.sort((left, right) => left.rank - right.rank || left.turn - right.turn);
-    return ranked.map(({ row }) => create(ChunkPlaceSchema, { nodeId: row.nodeId, address: row.address }));
+    return ranked.map(({ row: { nodeId, address } }) => ({
+      $typeName: "holdfast.master.v1.ChunkPlace",
+      nodeId,
+      address,
+    }));
   };
 }
 

@@ -1,13 +1,5 @@
-import { create } from "@bufbuild/protobuf";
 import { HoldfastError } from "@holdfast/base";
-import {
-  ChunkLayoutSchema,
-  ChunkPlaceSchema,
-  GetFileLayoutResponseSchema,
-  type ChunkLayout,
-  type GetFileLayoutRequest,
-  type GetFileLayoutResponse,
-} from "@holdfast/proto/master/v1/master";
+import type { ChunkLayout, GetFileLayoutRequest, GetFileLayoutResponse } from "@holdfast/proto/master/v1/master";
 import { chunkAvailability } from "../../cluster/chunks/availability.ts";
 import type { QueryContext, RankPlaces } from "../../kernel/feature.ts";
 import { absent } from "../../kernel/refusals.ts";
@@ -37,7 +29,9 @@ export function getFileLayout(
       "unavailable",
       "This gateway is too old to read the file. The file is safe; upgrade the gateway.",
     );
-  return create(GetFileLayoutResponseSchema, {
+  // Not by `create`, which takes several times as long. Every download asks for this.
+  return {
+    $typeName: "holdfast.master.v1.GetFileLayoutResponse",
     entry: shownEntry(tables, options.view, options.found),
     chunks: extentsOf(tables, version).map((extent) => extentLayout(tables, extent, options.rankPlaces)),
     inlineContent: version.inlineContent,
@@ -46,22 +40,29 @@ export function getFileLayout(
     clusterId: tables.get(clusterTable, [])?.clusterId ?? "",
     modifiedAtMs: BigInt(modificationTimeOf(version)),
     versionId: BigInt(versionId),
-  });
+  };
 }
 
 /** An extent with the nodes to read it from. */
 export function extentLayout(
   tables: TableReader,
-  { chunkId, chunk, ...extent }: Extent,
+  { chunkId, chunk, offsetBytes, lengthBytes, sha256, crc32 }: Extent,
   rankPlaces: RankPlaces,
 ): ChunkLayout {
-  const places = rankPlaces(tables, chunk.confirmedNodeIds).map((place) => create(ChunkPlaceSchema, place));
-  const unreadable = unreadableToWire[chunkAvailability(tables, chunkId, chunk)];
-  return create(ChunkLayoutSchema, {
-    ...extent,
+  return {
+    $typeName: "holdfast.master.v1.ChunkLayout",
     chunkId: BigInt(chunkId),
     generation: chunk.generation,
-    places,
-    unreadable,
-  });
+    offsetBytes,
+    lengthBytes,
+    sha256,
+    crc32,
+    places: rankPlaces(tables, chunk.confirmedNodeIds).map(({ nodeId, address }) => ({
+      $typeName: "holdfast.master.v1.ChunkPlace",
+      nodeId,
+      address,
+    })),
+    oldestVersionId: 0n,
+    unreadable: unreadableToWire[chunkAvailability(tables, chunkId, chunk)],
+  };
 }
