@@ -27,7 +27,7 @@ export function createJsonLogger(options: JsonLoggerOptions): Logger {
       (level: LogLevel) =>
       (event: string, fields?: LogFields): void => {
         if (levels.indexOf(level) < lowest) return;
-        output.add(lineOf(options.clock, level, event, { ...bound, ...fields }));
+        output.add(lineOf(options.clock, level, event, bound, fields));
         if (level !== "info" || options.bufferedEvents?.includes(event) !== true) output.flush();
         else output.flushSoon();
       };
@@ -102,7 +102,20 @@ export function openLogFile(file: string): Disposable & { readonly write: (line:
   };
 }
 
-function lineOf(clock: Pick<Clock, "wallMs">, level: LogLevel, event: string, fields: LogFields): string {
-  const time = new Date(clock.wallMs()).toISOString();
-  return `${JSON.stringify({ time, level, event, ...fields })}\n`;
+function lineOf(
+  clock: Pick<Clock, "wallMs">,
+  level: LogLevel,
+  event: string,
+  ...fields: (LogFields | undefined)[]
+): string {
+  return `${JSON.stringify(Object.assign({ time: isoTime(clock.wallMs()), level, event }, ...fields))}\n`;
+}
+
+let lastSecond = { seconds: Number.NaN, text: "" };
+
+/** As `toISOString`, which takes longer than all the rest of a line. */
+function isoTime(atMs: number): string {
+  const seconds = Math.floor(atMs / 1000);
+  if (seconds !== lastSecond.seconds) lastSecond = { seconds, text: new Date(atMs).toISOString().slice(0, -4) };
+  return `${lastSecond.text}${String(Math.floor(atMs - seconds * 1000)).padStart(3, "0")}Z`;
 }
