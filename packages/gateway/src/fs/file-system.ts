@@ -5,6 +5,7 @@ import type { Entry, FileReplicas } from "@holdfast/proto/model/v1/model";
 import type { FileSystemDeps } from "./deps.ts";
 import { entryAfter } from "./entry-after.ts";
 import type { FileBody, StoredFile } from "./file-commit.ts";
+import { NamedUpload } from "./named-upload.ts";
 import { readOwnUsage, type OwnUsage } from "./own-usage.ts";
 import type { Caller, RequestScope } from "./ports.ts";
 import { openFile, type OpenFile } from "./read-file.ts";
@@ -204,6 +205,11 @@ export class FileSystem {
 
   get uploads(): Uploads {
     return new Uploads(this.#deps, this.#requester);
+  }
+
+  /** The upload that the caller's client has given this name, or will. Errors: invalidArgument (the name). */
+  namedUpload(name: string): NamedUpload {
+    return new NamedUpload(this.#deps, this.#requester, name);
   }
 }
 

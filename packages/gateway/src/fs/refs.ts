@@ -76,7 +76,7 @@ export function transferFields(caller: Caller, from: Ref, to: Partial<Target>, r
 }
 
 /** Checked here too, so that the masters do not refuse it after a long upload. */
-function validName(typed: string): string {
+export function validName(typed: string): string {
   const name = normaliseName(typed);
   const reason = checkName(name);
   if (reason === undefined) return name;

@@ -138,7 +138,7 @@ export class Uploads {
  * Describes the version that a commit made, also if the file was replaced or deleted since. With a newer tag the client
  * would overwrite content that it never saw.
  */
-function asCommitted(entry: Entry, done: ExecuteResponse, sizeBytes: bigint): Entry {
+export function asCommitted(entry: Entry, done: ExecuteResponse, sizeBytes: bigint): Entry {
   const { versionId } = must(done.outcome, "a committed upload has an outcome");
   if (entry.versionId === versionId) return entry;
   return create(EntrySchema, {

@@ -6,7 +6,7 @@ import { boundedRead } from "./read-file.ts";
 import type { Requester } from "./requester.ts";
 
 /** Reading more would take longer than clients and proxies wait for the answer to a commit. */
-const verifiedBytesMax = 2n ** 30n;
+export const verifiedBytesMax = 2n ** 30n;
 
 /** What is only known when all parts were sent. */
 export interface WholeUpload extends Pick<CommitUpload, "uploadId" | "sizeBytes" | "sha256" | "clientChecksums"> {

@@ -66,6 +66,7 @@ export const orderedFamily = {
   groups: 21,
   groupMembers: 22,
   orphanedShares: 23,
+  namedUploads: 29,
   teams: 52,
   offersBy: 53,
   offersTo: 54,

@@ -82,12 +82,13 @@ async function loadUploads(): Promise<readonly UnfinishedUpload[]> {
   return all;
 }
 
-function describe({ storedBytes, sizeBytes, startedAtMs, folderPath }: UnfinishedUpload): string {
+function describe({ storedBytes, sizeBytes, startedAtMs, folderPath, clientName }: UnfinishedUpload): string {
+  const withoutFolder = clientName === undefined ? "its folder is gone" : "from a sync app";
   const stored = formatBytes(safeInteger(storedBytes));
   const started = formatExactDate(safeInteger(startedAtMs));
   return [
     sizeBytes === 0n ? `${stored} so far` : `${stored} of ${formatBytes(safeInteger(sizeBytes))}`,
     `began ${started}`,
-    folderPath === "" ? "its folder is gone" : formatFolderPath(folderPath),
+    folderPath === "" ? withoutFolder : formatFolderPath(folderPath),
   ].join(" · ");
 }

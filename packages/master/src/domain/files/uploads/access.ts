@@ -1,10 +1,11 @@
-import { mayUseOwn, ok, type AccountPrincipal } from "@holdfast/base";
+import { equalBytes, mayUseOwn, ok, toHex, type AccountPrincipal } from "@holdfast/base";
 import type { Resource } from "../../kernel/feature.ts";
 import { notFound } from "../../kernel/refusals.ts";
 import { optional, ownWriter, writerOf } from "../../kernel/resources.ts";
+import { orderedPageAfter } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { destination, fileDestination, type Destination } from "../entries/access.ts";
-import { uploadTable, type UploadRecord } from "./state.ts";
+import { destination, fileDestination, type Destination, type FilePlace } from "../entries/access.ts";
+import { namedUploadKey, namedUploadsSet, uploadTable, type UploadRecord } from "./state.ts";
 
 /** The upload with an id that a request names, whoever started it. */
 function readUpload(tables: TableReader, uploadId: string): UploadRecord | undefined {
@@ -28,6 +29,34 @@ export function ownUpload(uploadId: string): Resource<UploadRecord | undefined> 
       return ok(undefined);
     const isOutside = writer.folderId !== 0 && !destination(upload.parentId)(tables, principal).ok;
     return isOutside || isOthers(writer, upload) ? notFound("The upload") : ok(upload);
+  };
+}
+
+/** An upload with its id. */
+export type FoundUpload = UploadRecord & { readonly uploadId: string };
+
+/** The uploads that the account's clients have given a name, as far as `ownUpload` allows them. Some may have expired. */
+export function ownUploadsNamed(clientName: string): Resource<readonly FoundUpload[]> {
+  return (tables, principal) => {
+    const prefix = namedUploadKey(clientName);
+    const set = namedUploadsSet(writerOf(principal)?.userId ?? 0);
+    const found: FoundUpload[] = [];
+    let [key] = orderedPageAfter(tables, set, { key: prefix, limit: 1 });
+    while (key !== undefined && equalBytes(key.subarray(0, prefix.length), prefix)) {
+      const uploadId = toHex(key.subarray(prefix.length));
+      const upload = ownUpload(uploadId)(tables, principal);
+      if (upload.ok && upload.value !== undefined) found.push({ ...upload.value, uploadId });
+      [key] = orderedPageAfter(tables, set, { key, limit: 1 });
+    }
+    return ok(found);
+  };
+}
+
+/** Where a client says that a file will go; undefined if it does not say, or the folder is not there yet. Errors: `denied`. */
+export function plannedDestination(file: FilePlace | undefined): Resource<Destination | undefined> {
+  return (tables, principal) => {
+    const found = file && fileDestination({ ...file, createParents: false })(tables, principal);
+    return found === undefined || (!found.ok && found.error.kind === "notFound") ? ok(undefined) : found;
   };
 }
 

@@ -5,7 +5,7 @@ import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Decision, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
 import { checkFeatureLevel, featureLevels, hasLevel } from "../../kernel/feature-level.ts";
-import { invalid, notFound } from "../../kernel/refusals.ts";
+import { invalid, notFound, type Refused } from "../../kernel/refusals.ts";
 import { clusterTable } from "../../kernel/state.ts";
 import { orderedPage } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
@@ -32,7 +32,7 @@ import { uploadExpirySet, uploadPartTable, uploadTable, type UploadPartRecord, t
 /** Parts of one upload. */
 export const uploadPartsMax = 10_000;
 /** Bytes of a part. */
-const partSizeBytesMax = 2 ** 30;
+export const partSizeBytesMax = 2 ** 30;
 /** Each part is a chunk that masters and nodes keep track of, so only this many parts of an upload may be tiny. */
 const tinyPartsMax = 100;
 const tinyPartBytes = 4096;
@@ -43,7 +43,8 @@ export const fileChunksMax = 32_768;
 
 const noBytes = new Uint8Array(0);
 
-interface UploadContext extends DecideContext, SaveContext {
+/** What the commands that go on with an upload are given. */
+export interface UploadContext extends DecideContext, SaveContext {
   /** Undefined if the writer has none with that id. */
   readonly upload: UploadRecord | undefined;
   /** Undefined if the writer may not store the file there any more. */
@@ -63,9 +64,6 @@ export function decideStartUpload(
   const { userId, appPasswordId = 0 } = context.writer;
   const parentId = parent.entryId;
   const file = { ...command, parentId };
-  if (tables.get(uploadTable, [uploadId]) !== undefined) {
-    return refused({ kind: "precondition", message: "This upload id is in use. Nothing was changed; make a new one." });
-  }
   const isFail = conflict === ConflictPolicy.UNSPECIFIED || conflict === ConflictPolicy.FAIL;
   const { ifVersionId } = command;
   if (ifVersionId !== undefined) {
@@ -99,9 +97,8 @@ function checkUploadStart(
   tables: TableReader,
   command: CommandOf<"startUpload">,
 ): { readonly ok: false; readonly error: Refusal } | undefined {
-  const cluster = tables.get(clusterTable, []);
-  if (cluster === undefined) return notInitialised();
-  if (!/^[0-9a-f]{32}$/.test(command.uploadId)) return invalid("An upload id is 32 hex digits");
+  const unfit = checkNewUpload(tables, command);
+  if (unfit !== undefined) return unfit;
   const problem = checkName(command.name);
   if (problem !== undefined) return invalid(`The file can't be stored: ${problem}`);
   const { partSizeBytes, sizeBytes, conflict } = command;
@@ -113,15 +110,43 @@ function checkUploadStart(
       `An upload has at most ${uploadPartsMax} parts, and this one needs larger ones. Where a proxy refuses them its limit must be raised (nginx: client_max_body_size)`,
     );
   }
-  if (sizeBytes > cluster.chunkSizeBytes * fileChunksMax) return tooLarge();
   if (conflict > ConflictPolicy.KEEP_BOTH) return invalid("The conflict policy is unknown");
   const timeError = checkModifiedAt(command.modifiedAtMs);
   if (timeError !== undefined) return invalid(timeError);
   return undefined;
 }
 
-function tooLarge(): { readonly ok: false; readonly error: Refusal } {
+/** The refusal of the id or the announced size of a new upload; otherwise undefined. */
+export function checkNewUpload(
+  tables: TableReader,
+  { uploadId, sizeBytes }: { readonly uploadId: string; readonly sizeBytes: number },
+): Refused | undefined {
+  const cluster = tables.get(clusterTable, []);
+  if (cluster === undefined) return notInitialised();
+  if (!/^[0-9a-f]{32}$/.test(uploadId)) return invalid("An upload id is 32 hex digits");
+  if (tables.get(uploadTable, [uploadId]) !== undefined)
+    return refused({ kind: "precondition", message: "This upload id is in use. Nothing was changed; make a new one." });
+  return sizeBytes > cluster.chunkSizeBytes * fileChunksMax ? tooLarge() : undefined;
+}
+
+/** The refusal if one more part would leave an upload, which then holds `storedBytes`, with too many tiny ones. */
+export function checkTinyParts({ partCount, partSizeBytes }: UploadRecord, storedBytes: number): Refused | undefined {
+  const averageBytesMin = Math.min(tinyPartBytes, partSizeBytes / 2);
+  if (partCount < tinyPartsMax || storedBytes >= partCount * averageBytesMin) return undefined;
+  return invalid(`An upload of more than ${tinyPartsMax} parts needs ${averageBytesMin} bytes a part on average`);
+}
+
+/** The refusal of a file with too many chunks. */
+export function tooLarge(): Refused {
   return refused({ kind: "tooLarge", message: `A file has at most ${fileChunksMax} chunks. Nothing was changed.` });
+}
+
+/** Whether there is an upload, and it has neither expired nor been aborted. */
+export function isOpen<U extends UploadRecord>(
+  upload: U | undefined,
+  { atMs }: { readonly atMs: number },
+): upload is U {
+  return upload !== undefined && upload.expiresAtMs > atMs;
 }
 
 /** A part whose chunks are durable. The same content again changes nothing. */
@@ -132,7 +157,7 @@ export function decideStoreUploadPart(
 ): DecideResult {
   const { uploadId, part, chunks, lengthBytes, sha256 } = command;
   const { upload, target } = context;
-  if (upload === undefined || upload.expiresAtMs <= context.atMs) return notFound("The upload");
+  if (!isOpen(upload, context) || upload.clientName !== undefined) return notFound("The upload");
   // One's own folder may come back from the trash before the commit.
   if (target === undefined && locate(tables, upload.parentId)?.ownerId !== upload.ownerId)
     return notFound("The folder");
@@ -146,12 +171,9 @@ export function decideStoreUploadPart(
     return ok({ events: [], outcome: {} });
   }
   const storedBytes = upload.storedBytes - (former?.lengthBytes ?? 0);
-  const { partCount, partSizeBytes } = upload;
-  const averageBytesMin = Math.min(tinyPartBytes, partSizeBytes / 2);
-  if (partCount >= tinyPartsMax && storedBytes + lengthBytes < partCount * averageBytesMin)
-    return invalid(`An upload of more than ${tinyPartsMax} parts needs ${averageBytesMin} bytes a part on average`);
   const ownerId = target?.folder.ownerId ?? upload.ownerId;
   const tooMuch =
+    checkTinyParts(upload, storedBytes + lengthBytes) ??
     checkPartialUpload(tables, ownerId, { ...upload, sizeBytes: storedBytes + lengthBytes }, context) ??
     checkUnfinishedUploads(tables, { userId: upload.ownerId, ownerId }, upload.isCounted ? upload.storedBytes : 0);
   if (tooMuch !== undefined) return tooMuch;
@@ -181,7 +203,7 @@ export function decideCommitUpload(
 ): DecideResult {
   const { uploadId, sizeBytes, sha256 } = command;
   const { upload, target } = context;
-  if (upload === undefined || upload.expiresAtMs <= context.atMs) return notFound("The upload");
+  if (!isOpen(upload, context) || upload.clientName !== undefined) return notFound("The upload");
   if (target === undefined) return notFound("The folder");
   if (sha256.length !== 0 && sha256.length !== 32) return invalid("A SHA-256 has 32 bytes");
   const parts = collectParts(tables, command, upload);
@@ -306,13 +328,14 @@ export function decideExpireUploads(
 }
 
 /** Chunks of what is stored, at most: each part may end with one that is not full. */
-function chunkCountMax(
+export function chunkCountMax(
   { partCount, storedBytes }: Pick<UploadRecord, "partCount" | "storedBytes">,
   chunkSizeBytes: number,
 ): number {
   return partCount + Math.floor(storedBytes / chunkSizeBytes);
 }
 
-function chunkSizeOf(tables: TableReader): number {
+/** The cluster's chunk size in bytes; 0 before its first event. */
+export function chunkSizeOf(tables: TableReader): number {
   return tables.get(clusterTable, [])?.chunkSizeBytes ?? 0;
 }

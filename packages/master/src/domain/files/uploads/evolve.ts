@@ -6,13 +6,17 @@ import type { Tables } from "../../store/tables.ts";
 import { locate } from "../entries/locate.ts";
 import { linkTable } from "../links/state.ts";
 import {
+  namedUploadKey,
+  namedUploadsSet,
   unfinishedTable,
   uploadExpiryKey,
   uploadExpirySet,
   uploadPartTable,
+  uploadPieceTable,
   uploadsOfUserSet,
   uploadTable,
   type UnfinishedRecord,
+  type UploadPartRecord,
   type UploadRecord,
 } from "./state.ts";
 
@@ -26,14 +30,25 @@ export function evolveUploadStarted(tables: Tables, event: EventOf<"uploadStarte
   changeUpload(tables, uploadId, undefined, upload);
   orderedInsert(tables, uploadExpirySet, uploadExpiryKey(event.expiresAtMs, uploadId));
   orderedInsert(tables, uploadsOfUserSet(event.ownerId), uploadExpiryKey(event.expiresAtMs, uploadId));
+  if (event.clientName !== undefined)
+    orderedInsert(tables, namedUploadsSet(event.ownerId), namedUploadKey(event.clientName, uploadId));
 }
 
 /** Adds a part or replaces it. Returns the chunks of the replaced part, which are not needed any more. */
 export function evolveUploadPartStored(tables: Tables, event: EventOf<"uploadPartStored">): readonly number[] {
-  const { uploadId, part, chunkIds, lengthBytes, sha256, crc32 } = event;
+  const { uploadId, part, chunkIds, lengthBytes, sha256, crc32, pieceNumber, writeId, segment } = event;
   const upload = must(tables.get(uploadTable, [uploadId]), "a part belongs to an upload that is there");
   const former = tables.get(uploadPartTable, [uploadId, part]);
-  tables.set(uploadPartTable, [uploadId, part], { chunkIds, lengthBytes, sha256, crc32 });
+  tables.set(uploadPartTable, [uploadId, part], {
+    chunkIds,
+    lengthBytes,
+    sha256,
+    crc32,
+    pieceNumber,
+    writeId,
+    segment,
+  });
+  addToPiece(tables, event);
   changeUpload(tables, uploadId, upload, {
     ...upload,
     ...(upload.receiverId !== undefined && { receiverId: locate(tables, upload.parentId)?.ownerId }),
@@ -45,6 +60,29 @@ export function evolveUploadPartStored(tables: Tables, event: EventOf<"uploadPar
   return (former?.chunkIds ?? []).filter((chunkId) => !kept.has(chunkId));
 }
 
+function addToPiece(tables: Tables, event: EventOf<"uploadPartStored">): void {
+  const { uploadId, part, pieceNumber, writeId = 0, pieceName } = event;
+  if (pieceNumber === undefined) return;
+  const piece = tables.get(uploadPieceTable, [uploadId, pieceNumber]) ?? { writeId: 0, name: "", parts: [] };
+  const completed = pieceName !== undefined && { writeId, name: pieceName };
+  tables.set(uploadPieceTable, [uploadId, pieceNumber], { ...piece, ...completed, parts: [...piece.parts, part] });
+}
+
+/** A piece that loses one of its segments is not complete any more. */
+function removeFromPiece(
+  tables: Tables,
+  { uploadId, part }: EventOf<"uploadPartDropped">,
+  stored: UploadPartRecord,
+): void {
+  const { pieceNumber } = stored;
+  if (pieceNumber === undefined) return;
+  const piece = must(tables.get(uploadPieceTable, [uploadId, pieceNumber]), "a segment belongs to a piece");
+  const parts = piece.parts.filter((one) => one !== part);
+  const writeId = stored.writeId === piece.writeId ? 0 : piece.writeId;
+  if (parts.length === 0) tables.delete(uploadPieceTable, [uploadId, pieceNumber]);
+  else tables.set(uploadPieceTable, [uploadId, pieceNumber], { ...piece, writeId, parts });
+}
+
 /** Marks an upload as aborted: it counts as expired, and is the first to be cleaned up. */
 export function evolveUploadGivenUp(tables: Tables, { uploadId }: EventOf<"uploadGivenUp">): void {
   const upload = must(tables.get(uploadTable, [uploadId]), "an upload that is given up is there");
@@ -54,16 +92,17 @@ export function evolveUploadGivenUp(tables: Tables, { uploadId }: EventOf<"uploa
   tables.set(uploadTable, [uploadId], { ...upload, expiresAtMs: 0 });
 }
 
-/** Removes the last part. Returns its chunks, which are not needed any more. */
+/** Removes a part. Returns its chunks, which are not needed any more. */
 export function evolveUploadPartDropped(tables: Tables, event: EventOf<"uploadPartDropped">): readonly number[] {
   const { uploadId, part } = event;
   const upload = must(tables.get(uploadTable, [uploadId]), "a part belongs to an upload that is there");
   const stored = tables.get(uploadPartTable, [uploadId, part]);
   tables.delete(uploadPartTable, [uploadId, part]);
+  if (stored !== undefined) removeFromPiece(tables, event, stored);
   changeUpload(tables, uploadId, upload, {
     ...upload,
     partCount: upload.partCount - (stored === undefined ? 0 : 1),
-    partLimit: part,
+    partLimit: part === upload.partLimit - 1 ? part : upload.partLimit,
     storedBytes: upload.storedBytes - (stored?.lengthBytes ?? 0),
   });
   return stored?.chunkIds ?? [];
@@ -78,11 +117,14 @@ export function evolveUploadEnded(tables: Tables, event: EventOf<"uploadEnded">)
     const stored = tables.get(uploadPartTable, [uploadId, part]);
     if (stored === undefined) continue;
     tables.delete(uploadPartTable, [uploadId, part]);
+    if (stored.pieceNumber !== undefined) tables.delete(uploadPieceTable, [uploadId, stored.pieceNumber]);
     if (!isCommitted) for (const chunkId of stored.chunkIds) chunkIds.push(chunkId);
   }
   changeUpload(tables, uploadId, upload, undefined);
   orderedRemove(tables, uploadExpirySet, uploadExpiryKey(upload.expiresAtMs, uploadId));
   orderedRemove(tables, uploadsOfUserSet(upload.ownerId), uploadExpiryKey(upload.expiresAtMs, uploadId));
+  if (upload.clientName !== undefined)
+    orderedRemove(tables, namedUploadsSet(upload.ownerId), namedUploadKey(upload.clientName, uploadId));
   return chunkIds;
 }
 

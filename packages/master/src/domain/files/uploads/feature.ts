@@ -9,13 +9,20 @@ import {
   unannounced,
   type RequestIdentity,
 } from "../../kernel/feature.ts";
-import { ownAccount } from "../../kernel/resources.ts";
+import { optional, ownAccount, ownWriter } from "../../kernel/resources.ts";
 import { earliestTimeMs } from "../../store/time-key.ts";
 import { holdForUpload, releaseForUpload } from "../content/holders.ts";
-import { accessToStore, ownView } from "../entries/access.ts";
+import { accessToStore, destination, ownView } from "../entries/access.ts";
 import { decideIn, named } from "../entries/decide.ts";
 import { identifyContent, identifyPlace } from "../entries/identify.ts";
-import { accessToContinue, ownUpload } from "./access.ts";
+import { accessToContinue, ownUpload, ownUploadsNamed, plannedDestination } from "./access.ts";
+import {
+  decideCommitNamedUpload,
+  decideDeleteUploadPiece,
+  decideStartNamedUpload,
+  decideStoreUploadPiece,
+  fileOf,
+} from "./decide-named.ts";
 import {
   decideAbortUpload,
   decideCommitUpload,
@@ -66,11 +73,46 @@ export const uploadsFeature = [
     decide: decideAbortUpload,
   }),
 
+  defineCommand("startNamedUpload", {
+    since: "devices",
+    onFullDisk: "refuse",
+    identify: ({ uploadId, clientName }) => [uploadId, clientName],
+    access: ({ clientName, plannedFile }) => ({
+      writer: ownWriter,
+      top: destination({ path: "/" }),
+      target: plannedDestination(plannedFile),
+      namesakes: ownUploadsNamed(clientName),
+    }),
+    decide: decideStartNamedUpload,
+  }),
+  defineCommand("storeUploadPiece", {
+    since: "devices",
+    onFullDisk: "refuse",
+    identify: ({ uploadId, number, writeId, segment }) => [uploadId, number, writeId, segment],
+    access: ({ uploadId }) => accessToContinue(uploadId),
+    decide: decideStoreUploadPiece,
+  }),
+  defineCommand("deleteUploadPiece", {
+    since: "devices",
+    onFullDisk: "allow",
+    identify: ({ uploadId, number }) => [uploadId, number],
+    access: ({ uploadId }) => ({ upload: ownUpload(uploadId) }),
+    decide: decideDeleteUploadPiece,
+  }),
+  defineCommand("commitNamedUpload", {
+    since: "devices",
+    onFullDisk: "allow",
+    identify: (commit) => [commit.uploadId, ...identifyPlace(fileOf(commit))],
+    access: (commit) => ({ ...accessToStore(fileOf(commit)), upload: ownUpload(commit.uploadId) }),
+    decide: (tables, commit, context) =>
+      decideIn(tables, context, (now, parent) => decideCommitNamedUpload(now, commit, parent, context)),
+  }),
+
   defineEvent("uploadStarted", {
     ...unannounced,
     since: "first",
     evolve: evolveUploadStarted,
-    describe: (event) => `Upload of "${event.name}" started`,
+    describe: (event) => `Upload of "${event.name || event.clientName}" started`,
   }),
   defineEvent("uploadPartStored", {
     ...unannounced,
@@ -86,7 +128,7 @@ export const uploadsFeature = [
     ...unannounced,
     since: "first",
     evolve: (tables, event, context) => releaseForUpload(tables, evolveUploadPartDropped(tables, event), context),
-    describe: (event) => `Part ${event.part + 1} of an upload that is over dropped`,
+    describe: (event) => `Part ${event.part + 1} of an upload dropped`,
   }),
   defineEvent("uploadGivenUp", {
     ...unannounced,
@@ -102,7 +144,11 @@ export const uploadsFeature = [
   }),
 
   defineQuery("getUpload", {
-    access: ({ uploadId }) => ({ upload: ownUpload(uploadId), view: ownView }),
+    access: ({ uploadId, clientName }) => ({
+      upload: ownUpload(uploadId),
+      namesakes: optional(clientName === undefined ? undefined : ownUploadsNamed(clientName)),
+      view: ownView,
+    }),
     answer: getUpload,
     files: "none",
   }),

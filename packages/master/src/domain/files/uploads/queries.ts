@@ -5,6 +5,7 @@ import {
   GetUploadResponseSchema,
   ListUploadsResponseSchema,
   StoredPartSchema,
+  StoredPieceSchema,
   type GetUploadRequest,
   type GetUploadResponse,
   type ListUploadsRequest,
@@ -25,22 +26,34 @@ import type { View } from "../entries/access.ts";
 import { childNamed } from "../entries/children.ts";
 import { shownEntry, shownFormerPath } from "../entries/shown.ts";
 import { entryTable } from "../entries/state.ts";
-import { isOthers } from "./access.ts";
-import { uploadLifetimeMs } from "./decide.ts";
+import { isOthers, type FoundUpload } from "./access.ts";
+import { isOpen, uploadLifetimeMs } from "./decide.ts";
+import { completePieces } from "./pieces.ts";
 import { uploadPartTable, uploadsOfUserSet, uploadTable, type UploadRecord } from "./state.ts";
 
-/** An upload in progress with its durable parts. */
+interface Found {
+  readonly upload: UploadRecord | undefined;
+  /** Set if it is asked for by its client's name. */
+  readonly namesakes: readonly FoundUpload[] | undefined;
+  readonly view: View;
+}
+
+/** An upload in progress with its durable parts, or its complete pieces. */
 export function getUpload(
   tables: TableReader,
   request: GetUploadRequest,
-  options: QueryContext & { readonly upload: UploadRecord | undefined; readonly view: View },
+  options: QueryContext & Found,
 ): GetUploadResponse {
-  const { uploadId } = request;
-  const { upload } = options;
-  if (upload === undefined || upload.expiresAtMs <= options.nowMs) throw absent("The upload");
+  const candidates = options.namesakes ?? [options.upload && { ...options.upload, uploadId: request.uploadId }];
+  const upload = candidates.find((one) => isOpen(one, { atMs: options.nowMs }));
+  if (upload === undefined) throw absent("The upload");
+  const { uploadId } = upload;
+  const isNamed = upload.clientName !== undefined;
+  const pieces = isNamed && request.withPieces === true ? completePieces(tables, upload) : [];
   const parts: StoredPart[] = [];
-  const chunkIds: number[] = [];
-  for (let part = 0; part < upload.partLimit; part++) {
+  const segments = request.withLayout === true ? pieces.flatMap((piece) => piece.segments) : [];
+  const chunkIds = segments.flatMap((segment) => segment.chunkIds);
+  for (let part = 0; part < (isNamed ? 0 : upload.partLimit); part++) {
     const stored = tables.get(uploadPartTable, [uploadId, part]);
     if (stored === undefined) continue;
     parts.push(create(StoredPartSchema, { part, lengthBytes: stored.lengthBytes, sha256: stored.sha256 }));
@@ -55,6 +68,8 @@ export function getUpload(
     sizeBytes: BigInt(upload.sizeBytes),
     partSizeBytes: upload.partSizeBytes,
     parts,
+    uploadId: isNamed ? uploadId : undefined,
+    pieces: pieces.map((piece) => messageOf(StoredPieceSchema, piece)),
     expiresAtMs: BigInt(upload.expiresAtMs),
     index: options.index,
     layout: request.withLayout === true ? layout : undefined,
@@ -83,8 +98,8 @@ export function listUploads(
         ...upload,
         uploadId,
         parentId: Number(parentId),
-        name,
-        folderPath,
+        name: name || (upload.clientName ?? ""),
+        folderPath: name === "" ? "" : folderPath,
         startedAtMs: upload.expiresAtMs - uploadLifetimeMs,
       },
     ];

@@ -1,6 +1,6 @@
-import { fromHex, must } from "@holdfast/base";
+import { concatBytes, encodeUtf8, fromHex, must } from "@holdfast/base";
 import { idPart, textPart, uint32Part } from "../../store/key-codec.ts";
-import { blob, flag, later, listOf, optionalUint, record, text, uint } from "../../store/value-codec.ts";
+import { blob, flag, later, listOf, optionalText, optionalUint, record, text, uint } from "../../store/value-codec.ts";
 import { orderedFamily, type OrderedSet } from "../../store/ordered-index.ts";
 import { defineTable } from "../../store/tables.ts";
 import { oldestFirstKey } from "../../store/time-key.ts";
@@ -31,6 +31,8 @@ export interface UploadRecord {
   readonly appPasswordId?: number | undefined;
   /** Set if it comes through a link: who owned its folder when it began or got its last part. */
   readonly receiverId?: number | undefined;
+  /** See `UploadStarted`. */
+  readonly clientName?: string | undefined;
 }
 
 /** Uploads; key: upload id, 32 hex digits. */
@@ -54,6 +56,7 @@ export const uploadTable = defineTable({
     isCounted: later(flag),
     appPasswordId: later(optionalUint),
     receiverId: later(optionalUint),
+    clientName: later(optionalText),
   }),
 });
 
@@ -86,6 +89,10 @@ export interface UploadPartRecord {
   readonly sha256: Uint8Array;
   /** Undefined while unknown. */
   readonly crc32: number | undefined;
+  /** These three are set in a named upload; see `StoreUploadPiece`. */
+  readonly pieceNumber?: number | undefined;
+  readonly writeId?: number | undefined;
+  readonly segment?: number | undefined;
 }
 
 /** Parts; key: upload id, part number from 0. */
@@ -98,8 +105,39 @@ export const uploadPartTable = defineTable({
     lengthBytes: uint,
     sha256: blob,
     crc32: later(optionalUint),
+    pieceNumber: later(optionalUint),
+    writeId: later(optionalUint),
+    segment: later(optionalUint),
   }),
 });
+
+/** What a client has sent under one number of a named upload. */
+export interface UploadPieceRecord {
+  /** The write that was completed; 0 = none. */
+  readonly writeId: number;
+  /** What that write called the piece. */
+  readonly name: string;
+  /** The parts with its segments, and with those of a write that is not complete. Never empty. */
+  readonly parts: readonly number[];
+}
+
+/** Pieces; key: upload id, the client's number. */
+export const uploadPieceTable = defineTable({
+  name: "uploadPiece",
+  tag: 0x48,
+  keyParts: [textPart, idPart],
+  value: record<UploadPieceRecord>({ writeId: uint, name: text, parts: listOf(uint) }),
+});
+
+/** An account's named uploads; keys by `namedUploadKey`. */
+export function namedUploadsSet(ownerId: number): OrderedSet {
+  return { family: orderedFamily.namedUploads, group: ownerId };
+}
+
+/** The name, a zero byte, then the 16 bytes of the id. Without an id: what all keys of this name begin with. */
+export function namedUploadKey(clientName: string, uploadId = ""): Uint8Array {
+  return concatBytes([encodeUtf8(`${clientName}\0`), must(fromHex(uploadId), "an upload id is hex")]);
+}
 
 /** All uploads by expiry time; keys by `uploadExpiryKey`. */
 export const uploadExpirySet: OrderedSet = { family: orderedFamily.uploadExpiry, group: 0 };

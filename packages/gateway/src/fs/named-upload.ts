@@ -1,0 +1,142 @@
+import { create } from "@bufbuild/protobuf";
+import { toHex } from "@holdfast/base";
+import { CommitFileSchema, type GetUploadResponse, type StoredPiece } from "@holdfast/proto/master/v1/master";
+import type { Entry } from "@holdfast/proto/model/v1/model";
+import { verifying } from "./client-checksums.ts";
+import type { FileSystemDeps } from "./deps.ts";
+import { entryAfter } from "./entry-after.ts";
+import { placing, type FileBody } from "./file-commit.ts";
+import { writeGuarded } from "./guarded-write.ts";
+import { requireCaller } from "./incoming-bytes.ts";
+import type { RequestScope, WrittenBytes } from "./ports.ts";
+import { boundedRead } from "./read-file.ts";
+import { validName, writeFields, type Target, type WriteRules } from "./refs.ts";
+import type { Requester } from "./requester.ts";
+import { saveContent } from "./save-content.ts";
+import { SegmentedSource } from "./segmented-source.ts";
+import { asCommitted } from "./uploads.ts";
+import { verifiedBytesMax } from "./verify-upload.ts";
+import { writeSegments, type OnSegment } from "./write-segments.ts";
+
+/** What a client sends under one number. */
+export interface IncomingPiece extends Pick<FileBody, "source" | "lengthBytes"> {
+  /** Below 2^53 - 1. Pieces are joined in the order of their numbers, which may have gaps. */
+  readonly number: number;
+  /** How the client spells the number; 1 to 64 characters. */
+  readonly name: string;
+}
+
+/** What is said of the whole file at the end. */
+export interface JoinedFile extends Omit<FileBody, "source" | "lengthBytes" | "sha256"> {
+  /** Gets the stored pieces, and throws if it can tell that one is missing. */
+  readonly requireComplete: (pieces: readonly StoredPiece[]) => void;
+}
+
+/**
+ * An upload that its client names, and fills with pieces of any size, in any order and through any gateway (ADR 60). It is
+ * listed, limited and expires like those of `Uploads`. Errors of every call but `start`: notFound.
+ */
+export class NamedUpload {
+  readonly #deps: FileSystemDeps;
+  readonly #requester: Requester;
+  readonly #clientName: string;
+
+  constructor(deps: FileSystemDeps, requester: Requester, clientName: string) {
+    this.#deps = deps;
+    this.#requester = requester;
+    this.#clientName = validName(clientName);
+  }
+
+  /** What is known of the file lets a refusal come early. Errors: nameTaken (it exists), denied, quotaExceeded, tooLarge. */
+  async start(planned: {
+    readonly to?: Target;
+    readonly rules?: WriteRules;
+    readonly sizeBytes?: number;
+  }): Promise<void> {
+    const { to, rules = {}, sizeBytes = 0 } = planned;
+    const { caller, scope, execute } = this.#requester;
+    await execute("startNamedUpload", {
+      uploadId: scope.requestId,
+      clientName: this.#clientName,
+      sizeBytes: BigInt(sizeBytes),
+      plannedFile: to && create(CommitFileSchema, writeFields(caller, to, rules)),
+    });
+  }
+
+  /** The upload with its complete pieces, by ascending number. */
+  get(): Promise<GetUploadResponse> {
+    return this.#requester.query("getUpload", { clientName: this.#clientName, withPieces: true });
+  }
+
+  /**
+   * Stores a piece, which may be empty. It is listed, and replaces one of its number, only once all of it is durable.
+   * Errors: quotaExceeded, tooLarge, noSpace, tooBusy.
+   */
+  async storePiece({ number, name, lengthBytes, ...body }: IncomingPiece): Promise<void> {
+    const deps = this.#deps;
+    const writeId = BigInt(`0x1${toHex(deps.random.bytes(6))}`);
+    const piece = { uploadId: await this.#id(), number: BigInt(number), writeId };
+    const store = async (segment: number, written: Pick<WrittenBytes, "chunks" | "sizeBytes">, isLast: boolean) => {
+      const { execute } = this.#requester.with({ requestId: toHex(deps.random.bytes(16)) });
+      const content = { chunks: [...written.chunks], lengthBytes: written.sizeBytes };
+      try {
+        requireCaller(this.#requester.scope.signal);
+        await placing(
+          execute("storeUploadPiece", { ...piece, ...content, segment, pieceName: isLast ? name : undefined }),
+        );
+      } finally {
+        deps.bytes.release(written.chunks);
+      }
+    };
+    let segmentCount = 0;
+    const onSegment: OnSegment = async (segment) => {
+      segmentCount++;
+      await store(segment.number, segment.written, segment.isOnly);
+    };
+    const source = new SegmentedSource(body.source, { segmentBytes: deps.segmentBytes, isHashed: false });
+    const write = (inner: RequestScope) => writeSegments({ bytes: deps.bytes, source, onSegment }, inner);
+    await writeGuarded(deps, { write, lengthBytes }, this.#requester.scope);
+    // Segments become durable in any order, so an empty one closes a long piece.
+    if (segmentCount > 1) await store(segmentCount, { chunks: [], sizeBytes: 0 }, true);
+  }
+
+  async deletePiece(number: number): Promise<void> {
+    await this.#requester.execute("deleteUploadPiece", { uploadId: await this.#id(), number: BigInt(number) });
+  }
+
+  /**
+   * Joins all complete pieces to a file, without copying them, and ends the upload. A file of up to 1 GiB is read once to
+   * verify its `clientChecksums`. Errors: those of `FileSystem.write`; invalidArgument (not the size that `start` was
+   * told), precondition (a piece changed meanwhile).
+   */
+  async commit(to: Target, { requireComplete, ...attributes }: JoinedFile, rules: WriteRules): Promise<Entry> {
+    const [deps, requester] = [this.#deps, this.#requester];
+    const { caller, scope } = requester;
+    const { clientChecksums } = attributes;
+    const place = writeFields(caller, to, rules);
+    const wanted = { clientName: this.#clientName, withPieces: true, withLayout: clientChecksums !== undefined };
+    const { uploadId = "", pieces, layout } = await requester.query("getUpload", wanted);
+    requireComplete(pieces);
+    const sizeBytes = pieces.reduce((sum, piece) => sum + piece.lengthBytes, 0n);
+    if (clientChecksums !== undefined && layout !== undefined && sizeBytes <= verifiedBytesMax) {
+      const whole = {
+        file: { layout, userId: caller.userId },
+        range: { offsetBytes: 0, lengthBytes: Number(sizeBytes) },
+      };
+      for await (const bytes of verifying(boundedRead(deps, whole, scope), clientChecksums)) deps.bytes.recycle(bytes);
+    }
+    const { modifiedAtMs = 0n } = attributes;
+    const file = create(CommitFileSchema, { ...place, ...attributes, modifiedAtMs, sizeBytes });
+    const done = await saveContent(deps, requester, "commitNamedUpload", { uploadId, file, pieces });
+    return asCommitted(await entryAfter(requester, done), done, sizeBytes);
+  }
+
+  /** Deletes it with all pieces. Its name is free at once. */
+  async abort(): Promise<void> {
+    await this.#requester.execute("abortUpload", { uploadId: await this.#id() });
+  }
+
+  async #id(): Promise<string> {
+    return (await this.#requester.query("getUpload", { clientName: this.#clientName })).uploadId ?? "";
+  }
+}

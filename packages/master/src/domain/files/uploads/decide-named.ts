@@ -1,0 +1,239 @@
+/**
+ * Named uploads (ADR 60): the client names the upload, numbers its pieces as it likes, and says at the end where the file
+ * goes. The segments of the pieces are ordinary parts, so these uploads are limited, listed and freed like all others.
+ */
+import { checkModifiedAt, checkName, formatBytes, ok, type AccountPrincipal } from "@holdfast/base";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { decideChunksWritten } from "../../cluster/chunks/decide.ts";
+import type { CommandOf } from "../../kernel/commands.ts";
+import type { DecideContext, DecideResult } from "../../kernel/decision.ts";
+import type { DomainEvent } from "../../kernel/events.ts";
+import { invalid, notFound, refuse, type Refused } from "../../kernel/refusals.ts";
+import { usersTable } from "../../kernel/users.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { findFor, type Destination } from "../entries/access.ts";
+import { checksumOf } from "../entries/checksums.ts";
+import {
+  checkFileChunks,
+  checkPartialUpload,
+  checkPlannedQuota,
+  decideContent,
+  type SaveContext,
+} from "../entries/decide-commit.ts";
+import { named } from "../entries/decide.ts";
+import type { LocatedEntry } from "../entries/locate.ts";
+import { holderOf, receivedIds } from "../shares/held.ts";
+import { checkUploadLimit } from "../usage/limits.ts";
+import { checkUnfinishedUploads } from "../usage/quota.ts";
+import type { FoundUpload } from "./access.ts";
+import {
+  checkNewUpload,
+  checkTinyParts,
+  chunkCountMax,
+  chunkSizeOf,
+  discarded,
+  fileChunksMax,
+  isOpen,
+  partSizeBytesMax,
+  tooLarge,
+  uploadLifetimeMs,
+  type UploadContext,
+} from "./decide.ts";
+import { allSegments, completePieces, segmentsOf, totalBytes, type Segment } from "./pieces.ts";
+import { unfinishedTable, uploadPieceTable, type UploadRecord } from "./state.ts";
+
+const pieceNameLengthMax = 64;
+const noBytes = new Uint8Array(0);
+
+interface StartContext extends SaveContext {
+  /** The folder above which the writer sees nothing. */
+  readonly top: Destination;
+  readonly target: Destination | undefined;
+  readonly namesakes: readonly FoundUpload[];
+}
+
+/** An upload without pieces. If the client says where the file will go and how large it is, a refusal comes now. */
+export function decideStartNamedUpload(
+  tables: TableReader,
+  command: CommandOf<"startNamedUpload">,
+  context: StartContext,
+): DecideResult {
+  const { uploadId, clientName, sizeBytes, plannedFile } = command;
+  const { writer, target } = context;
+  const name = target && plannedFile && named(plannedFile, target).name;
+  const problem = checkName(clientName) ?? (name === undefined ? undefined : checkName(name));
+  if (problem !== undefined) return invalid(`The upload can't be started: ${problem}`);
+  if (context.namesakes.some((upload) => isOpen(upload, context)))
+    return refuse("nameTaken", `There is an upload named "${clientName}" already. Nothing was changed.`);
+  const { folder } = target ?? context.top;
+  const file = { parentId: folder.entryId, name: name ?? "", conflict: ConflictPolicy.REPLACE, sizeBytes };
+  const refusal =
+    checkNewUpload(tables, command) ??
+    checkUploadLimit(tables, writer.userId) ??
+    (target === undefined
+      ? checkUnplacedBytes(tables, writer, sizeBytes)
+      : checkPlannedQuota(tables, folder.ownerId, file, context));
+  if (refusal !== undefined) return refusal;
+  const started: DomainEvent = {
+    kind: "uploadStarted",
+    ...file,
+    uploadId,
+    clientName,
+    ownerId: writer.userId,
+    partSizeBytes: partSizeBytesMax,
+    expiresAtMs: context.atMs + uploadLifetimeMs,
+    modifiedAtMs: 0,
+    appPasswordId: writer.appPasswordId ?? 0,
+  };
+  return ok({ events: [started], outcome: {} });
+}
+
+/**
+ * Bytes without a known folder count against no quota yet. They may fill the largest quota that the writer could store
+ * them under: their own, or that of somebody who lets them edit. Only who exceeds their own pays a read for each share.
+ */
+function checkUnplacedBytes(tables: TableReader, writer: AccountPrincipal, heldBytes: number): Refused | undefined {
+  const fits = (ownerId: number) => heldBytes <= (tables.get(usersTable, [ownerId])?.quotaBytes || Infinity);
+  if (fits(writer.userId)) return undefined;
+  for (const entryId of receivedIds(tables, holderOf(tables, writer.userId))) {
+    const shared = findFor(tables, { userId: writer.userId, folderId: 0 }, "edit", entryId);
+    if (shared !== undefined && fits(shared.ownerId)) return undefined;
+  }
+  return refuse(
+    "quotaExceeded",
+    `This account's unfinished uploads would hold ${formatBytes(heldBytes)}, which is more than its quota. This was not stored. Cancel some on the Storage page, or ask an administrator for more.`,
+  );
+}
+
+/** A segment whose chunks are durable. A complete piece stays until its replacement is complete too. */
+export function decideStoreUploadPiece(
+  tables: TableReader,
+  command: CommandOf<"storeUploadPiece">,
+  context: UploadContext,
+): DecideResult {
+  const { uploadId, number: pieceNumber, writeId, segment, chunks, lengthBytes, pieceName } = command;
+  const { upload } = context;
+  if (!isOpen(upload, context) || upload.clientName === undefined) return notFound("The upload");
+  const problem = checkSegment(tables, command);
+  if (problem !== undefined) return problem;
+  const completeId = tables.get(uploadPieceTable, [uploadId, pieceNumber])?.writeId;
+  const stored = segmentsOf(tables, uploadId, pieceNumber);
+  const own = stored.filter((one) => one.writeId === writeId);
+  if (own.some((one) => one.segment === segment)) return ok({ events: [], outcome: {} });
+  const isLast = pieceName !== undefined;
+  const areOthersStored = own.length === segment && own.every((one) => (one.segment ?? 0) < segment);
+  if (completeId === writeId || (isLast && !areOthersStored))
+    return refuse("precondition", "This piece was sent twice at the same time. Nothing of it was kept; send it again.");
+  const dropped = stored.filter((one) => one.writeId !== writeId && (isLast || one.writeId !== completeId));
+  const replacedBytes = totalBytes(stored) - totalBytes(own);
+  const tooMuch = checkGrowth(tables, upload, lengthBytes - replacedBytes, context);
+  if (tooMuch !== undefined) return tooMuch;
+  const written = decideChunksWritten(tables, chunks, context);
+  if (!written.ok) return written;
+  const added: DomainEvent = {
+    kind: "uploadPartStored",
+    uploadId,
+    part: upload.partLimit,
+    chunkIds: chunks.map((chunk) => chunk.chunkId),
+    lengthBytes,
+    sha256: noBytes,
+    crc32: checksumOf(chunks),
+    pieceNumber,
+    writeId,
+    segment,
+    pieceName,
+  };
+  return ok({ events: [...dropping(uploadId, dropped), ...written.value, added], outcome: {} });
+}
+
+function checkSegment(tables: TableReader, command: CommandOf<"storeUploadPiece">): Refused | undefined {
+  const { number, writeId, pieceName, chunks, lengthBytes } = command;
+  // Rows store them as optional numbers, which are one higher.
+  if (writeId === 0 || Math.max(number, writeId) >= Number.MAX_SAFE_INTEGER)
+    return invalid("The number of a piece or of its write is out of range");
+  if (pieceName !== undefined && (pieceName.length > pieceNameLengthMax || checkName(pieceName) !== undefined))
+    return invalid(`The name of a piece has 1 to ${pieceNameLengthMax} characters, like that of a file`);
+  return chunks.length === 0 && lengthBytes === 0 ? undefined : checkFileChunks(tables, command);
+}
+
+/** The refusal if an upload may not get another part, and `moreBytes` with it; otherwise undefined. */
+function checkGrowth(
+  tables: TableReader,
+  upload: UploadRecord,
+  moreBytes: number,
+  context: UploadContext,
+): Refused | undefined {
+  const { ownerId: userId, partCount } = upload;
+  const storedBytes = upload.storedBytes + moreBytes;
+  // Each piece may end with a short chunk, which the estimate counts twice at worst.
+  const chunkCount = chunkCountMax({ partCount, storedBytes }, chunkSizeOf(tables));
+  if (upload.partLimit >= fileChunksMax || chunkCount > 2 * fileChunksMax) return tooLarge();
+  const tooTiny = checkTinyParts(upload, storedBytes);
+  if (tooTiny !== undefined) return tooTiny;
+  const ownerId = upload.name === "" ? undefined : context.target?.folder.ownerId;
+  if (ownerId === undefined)
+    return checkUnplacedBytes(tables, context.writer, (tables.get(unfinishedTable, [userId])?.bytes ?? 0) + moreBytes);
+  return (
+    checkPartialUpload(tables, ownerId, { ...upload, sizeBytes: storedBytes }, context) ??
+    checkUnfinishedUploads(tables, { userId, ownerId }, upload.storedBytes)
+  );
+}
+
+/** The chunks of a piece become garbage. */
+export function decideDeleteUploadPiece(
+  tables: TableReader,
+  { uploadId, number }: CommandOf<"deleteUploadPiece">,
+  context: DecideContext & Pick<UploadContext, "upload">,
+): DecideResult {
+  if (!isOpen(context.upload, context)) return notFound("The upload");
+  const stored = segmentsOf(tables, uploadId, number);
+  return stored.length === 0 ? notFound("The piece") : ok({ events: dropping(uploadId, stored), outcome: {} });
+}
+
+/** The file of a commit. Without one it names no folder, and is refused for that. */
+export function fileOf({ file, userId }: CommandOf<"commitNamedUpload">): Omit<CommandOf<"commitFile">, "kind"> {
+  const nothing = { sizeBytes: 0, sha256: noBytes, chunks: [], inlineContent: noBytes, modifiedAtMs: 0 };
+  return file ?? { ...nothing, userId, parentId: 0, name: "", conflict: ConflictPolicy.FAIL };
+}
+
+/** The pieces become a file, which takes their chunks over. */
+export function decideCommitNamedUpload(
+  tables: TableReader,
+  command: CommandOf<"commitNamedUpload">,
+  parent: LocatedEntry,
+  context: UploadContext & { readonly target: Destination },
+): DecideResult {
+  const { uploadId } = command;
+  const { upload } = context;
+  if (!isOpen(upload, context) || upload.clientName === undefined) return notFound("The upload");
+  const file = named(fileOf(command), context.target);
+  const timeError = checkModifiedAt(file.modifiedAtMs);
+  if (timeError !== undefined) return invalid(timeError);
+  const stated = new Map(command.pieces.map(({ number, writeId }) => [number, writeId]));
+  const found = { ...upload, uploadId };
+  const pieces = completePieces(tables, found).filter(({ number, writeId }) => stated.get(number) === writeId);
+  if (pieces.length !== command.pieces.length)
+    return refuse("precondition", "A piece of the upload was deleted or replaced meanwhile. No file was stored.");
+  const sizeBytes = totalBytes(pieces);
+  const wrongBytes = [file.sizeBytes, upload.sizeBytes || sizeBytes].find((one) => one !== sizeBytes);
+  if (wrongBytes !== undefined)
+    return invalid(`The pieces have ${sizeBytes} bytes, but ${wrongBytes} were announced. Send what is missing`);
+  const segments = pieces.flatMap((piece) => piece.segments);
+  const chunkIds = segments.flatMap((segment) => segment.chunkIds);
+  if (chunkIds.length > fileChunksMax) return tooLarge();
+  const content = { chunkIds, crc32: checksumOf(segments), sha256: noBytes, inlineContent: noBytes };
+  const { chunks: _none, ...attributes } = file;
+  const committed = decideContent(tables, { ...attributes, ...content, parent }, context);
+  if (!committed.ok) return committed;
+  const { events, outcome } = committed.value;
+  if (outcome.comparison !== undefined) return committed;
+  if (outcome.isUnchanged === true) return ok({ events: [...events, discarded(tables, uploadId, upload)], outcome });
+  const used = new Set(segments.map(({ part }) => part));
+  const unused = allSegments(tables, found).filter(({ part }) => !used.has(part));
+  const ended: DomainEvent = { kind: "uploadEnded", uploadId, isCommitted: true };
+  return ok({ events: [...events, ...dropping(uploadId, unused), ended], outcome });
+}
+
+function dropping(uploadId: string, segments: readonly Segment[]): DomainEvent[] {
+  return segments.map(({ part }) => ({ kind: "uploadPartDropped", uploadId, part }));
+}

@@ -1,0 +1,56 @@
+import { must } from "@holdfast/base";
+import type { TableReader } from "../../store/tables.ts";
+import { uploadPartTable, uploadPieceTable, type UploadPartRecord } from "./state.ts";
+
+/** A part of a named upload, with its number among the parts. */
+export type Segment = UploadPartRecord & { readonly part: number };
+
+/** See `holdfast.master.v1.StoredPiece`. */
+export interface Piece {
+  readonly number: number;
+  readonly writeId: number;
+  readonly name: string;
+  readonly lengthBytes: number;
+  /** In order. */
+  readonly segments: readonly Segment[];
+}
+
+/** All that is stored under a number, also by a write that is not complete. */
+export function segmentsOf(tables: TableReader, uploadId: string, number: number): readonly Segment[] {
+  return (tables.get(uploadPieceTable, [uploadId, number])?.parts ?? []).map((part) => ({
+    ...must(tables.get(uploadPartTable, [uploadId, part]), "a piece names parts that are there"),
+    part,
+  }));
+}
+
+/** Every stored part of an upload. Costs a read for each part that it has had. */
+export function allSegments(
+  tables: TableReader,
+  { uploadId, partLimit }: { readonly uploadId: string; readonly partLimit: number },
+): readonly Segment[] {
+  return Array.from({ length: partLimit }, (_, part) => part).flatMap((part) => {
+    const stored = tables.get(uploadPartTable, [uploadId, part]);
+    return stored === undefined ? [] : [{ ...stored, part }];
+  });
+}
+
+/** The complete pieces of a named upload, by ascending number. */
+export function completePieces(
+  tables: TableReader,
+  upload: { readonly uploadId: string; readonly partLimit: number },
+): readonly Piece[] {
+  const byNumber = Map.groupBy(allSegments(tables, upload), ({ pieceNumber = 0 }) => pieceNumber);
+  const pieces = [...byNumber].flatMap(([number, stored]) => {
+    const { writeId, name } = must(tables.get(uploadPieceTable, [upload.uploadId, number]), "a segment has a piece");
+    const segments = stored
+      .filter((one) => one.writeId === writeId)
+      .toSorted((one, other) => (one.segment ?? 0) - (other.segment ?? 0));
+    return writeId === 0 ? [] : [{ number, writeId, name, lengthBytes: totalBytes(segments), segments }];
+  });
+  return pieces.toSorted((one, other) => one.number - other.number);
+}
+
+/** The sum of the lengths. */
+export function totalBytes(runs: readonly { readonly lengthBytes: number }[]): number {
+  return runs.reduce((sum, { lengthBytes }) => sum + lengthBytes, 0);
+}
