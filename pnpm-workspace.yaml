@@ -69,6 +69,7 @@ catalog:
   react: 19.3.1
   react-dom: 19.3.1
   recharts: 3.10.1
+  saxes: 6.0.0
   sharp: 0.35.6
   "@node-rs/crc32": 1.10.8
   snappyjs: 0.7.0

@@ -7,6 +7,7 @@ import type { Gateway } from "./build-gateway.ts";
 import type { HttpConfig } from "./http/http-config.ts";
 import { serveMounts, type HttpDeps, type Mounts } from "./http/http-handler.ts";
 import type { HttpHandler } from "./http/http-server.ts";
+import { createWebDavMount, withWebDavParent } from "./webdav/mount.ts";
 
 /** Creates the handler for all requests. Another protocol is another line here. Errors: invalidArgument (configuration). */
 export function createHttpHandler(gateway: Gateway, config: HttpConfig, deps: HttpDeps): HttpHandler {
@@ -15,7 +16,8 @@ export function createHttpHandler(gateway: Gateway, config: HttpConfig, deps: Ht
     ["/api/", createRoutesMount(gateway)],
     ["/s/", createLinkMount(gateway, config, deps)],
     ...connectPrefixes.map((prefix) => [prefix, connect] as const),
-    ["/", createPageMount(gateway, config, deps)],
+    ["/dav/", createWebDavMount(gateway)],
+    ["/", withWebDavParent(gateway, createPageMount(gateway, config, deps))],
   ];
   return serveMounts(mounts, config, { ...deps, onFailure: () => gateway.failures.noteFailure() });
 }

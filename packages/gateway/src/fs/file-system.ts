@@ -93,14 +93,19 @@ export class FileSystem {
   }
 
   /** All entries of a folder at one moment. Errors (while iterating): versionConflict if it changes between two pages. */
-  async *list(folder: Ref, { pageEntries: limit = pageEntriesMax } = {}): AsyncGenerator<Entry> {
+  async *list(folder: Ref, options: { readonly pageEntries?: number } = {}): AsyncGenerator<Entry> {
+    for await (const { entries } of this.listPages(folder, options)) yield* entries;
+  }
+
+  /** The same page by page, which is quicker. There is at least one. */
+  async *listPages(folder: Ref, { pageEntries: limit = pageEntriesMax } = {}): AsyncGenerator<ListFolderResponse> {
     const first = await this.listPage(folder, { limit });
-    yield* first.entries;
+    yield first;
     for (let { cursor } = first; cursor.length > 0;) {
       const page = await this.listPage(folder, { limit, cursor });
       if (momentOf(page) !== momentOf(first))
         throw new HoldfastError("versionConflict", "The folder changed while it was listed. List it again.");
-      yield* page.entries;
+      yield page;
       ({ cursor } = page);
     }
   }

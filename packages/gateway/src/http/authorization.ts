@@ -1,10 +1,16 @@
 /**
- * The session token or app password in an `Authorization` header: as `Bearer`, or as the password of `Basic`, whose name
- * does not matter because the password says whose it is. Undefined if there is none.
+ * The session token or app password in an `Authorization` header: as `Bearer`, or as the password of `Basic`. Undefined if
+ * there is none.
  */
 export function credentialOf(header: string | undefined): string | undefined {
   const [, scheme = "", value = ""] = /^(Bearer|Basic) +([^\s]+)$/i.exec(header ?? "") ?? [];
   if (scheme.toLowerCase() !== "basic") return value === "" ? undefined : value;
   const text = Buffer.from(value, "base64").toString("utf8");
   return text.slice(text.indexOf(":") + 1);
+}
+
+/** The name in a `Basic` header; empty if there is none. The password alone says whose it is. */
+export function userNameOf(header: string | undefined): string {
+  const text = Buffer.from(/^Basic +([^\s]+)$/i.exec(header ?? "")?.[1] ?? "", "base64").toString("utf8");
+  return text.slice(0, Math.max(text.indexOf(":"), 0));
 }

@@ -61,6 +61,11 @@ export function sendError(response: ServerResponse, thrown: unknown, requestId: 
 
 const headersOfFiles = ["Content-Disposition", "Last-Modified", "Accept-Ranges", "Content-Encoding"];
 
+/** Removes what was set for a file that is not sent after all. */
+export function removeContentHeaders(response: ServerResponse): void {
+  for (const name of headersOfFiles) response.removeHeader(name);
+}
+
 /** Sends a JSON document. It is not cached unless `cacheControl` allows it. */
 export function sendJson(
   response: ServerResponse,
@@ -68,7 +73,7 @@ export function sendJson(
   body: Readonly<Record<string, unknown>>,
   cacheControl = "no-store",
 ): void {
-  for (const name of headersOfFiles) response.removeHeader(name);
+  removeContentHeaders(response);
   const bytes = Buffer.from(`${JSON.stringify(body)}\n`);
   response.writeHead(status, {
     "Content-Type": "application/json; charset=utf-8",

@@ -9,6 +9,10 @@ export interface Exchange {
   readonly request: IncomingMessage;
   readonly response: ServerResponse;
   readonly url: URL;
+  /** The path below the Drive's own, as the client wrote it: `url` resolves "..", and reads a backslash as a slash. */
+  readonly sentPath: string;
+  /** The Drive's own path, with slashes at both ends. */
+  readonly basePath: string;
   readonly info: RequestInfo;
   readonly scope: RequestScope;
   /** All paused downloads of this gateway. */

@@ -23,6 +23,8 @@ export interface HttpDeps {
 
 /** A protocol that is served below a prefix of the path. */
 export interface Mount {
+  /** It never reads a cookie, so the page that a request comes from does not matter: it may be that of an app. */
+  readonly isForPrograms?: boolean;
   /** What logs and metrics call a request. There must be few such names, whatever the path is. */
   nameOf(path: string): string;
   /**
@@ -35,7 +37,7 @@ export interface Mount {
   sendError(response: ServerResponse, thrown: unknown, requestId: string): void;
 }
 
-/** The first prefix that a path begins with counts. One of them is "/". */
+/** The first prefix that a path begins with counts, also without its last slash. One of them is "/". */
 export type Mounts = readonly (readonly [prefix: string, mount: Mount])[];
 
 /** Does what all requests have in common, and hands each to its mount. Errors: invalidArgument (wrong configuration). */
@@ -47,17 +49,23 @@ export function serveMounts(mounts: Mounts, config: HttpConfig, deps: HttpDeps &
   const serve = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
     const requestId = toHex(deps.random.bytes(16));
     setCommonHeaders(response, { isSecure: site.isAlwaysSecure, requestId });
-    const url = addressOf(request, site.basePath);
+    const { basePath } = site;
+    const sentPath = pathInside(request.url?.split("?", 1)[0] ?? "", basePath);
+    const url = addressOf(request, basePath);
     const path = url?.pathname ?? "";
-    const mount = mounts.find(([prefix]) => path.startsWith(prefix))?.[1];
+    // By the path as it was sent, so that ".." does not lead from one protocol into another.
+    const folderPath = `${sentPath}/`;
+    const mount = url === undefined ? undefined : mounts.find(([prefix]) => folderPath.startsWith(prefix))?.[1];
     log.follow(response, { method: request.method ?? "", route: mount?.nameOf(path) ?? "bad", requestId });
     try {
       if (url === undefined || mount === undefined) throw badAddress();
-      site.requireOwnPage(request);
+      if (mount.isForPrograms !== true) site.requireOwnPage(request);
       const exchange: Exchange = {
         request,
         response,
         url,
+        sentPath,
+        basePath,
         readers,
         info: site.infoOf(request, response, requestId),
         scope: { requestId, signal: signalOf(response) },

@@ -1,4 +1,5 @@
 import type { ServerResponse } from "node:http";
+import { HoldfastError } from "@holdfast/base";
 import type { ByteRange } from "../fs/ports.ts";
 import type { PausedReaders } from "./paused-readers.ts";
 
@@ -53,6 +54,14 @@ export async function sendBody(response: ServerResponse, body: RereadableBody): 
     throw error;
   }
   await endBody(response, body);
+}
+
+/** Sends a piece of a generated body, and waits while the client is behind. Errors: cancelled. */
+export async function writeText(response: ServerResponse, download: Download, text: string): Promise<void> {
+  const isBehind = !response.write(text) && response.writableLength > unsentBytesMax;
+  if (isBehind && !(await happensSoon(response, "drain", download)) && response.writableNeedDrain)
+    await untilReadOn(response, "drain", download);
+  if (download.signal.aborted) throw new HoldfastError("cancelled", "The client has closed the connection.");
 }
 
 /** Ends a response, with `lastPiece` if there is one, and waits until the client has taken all of it. */

@@ -1,0 +1,114 @@
+/** From the addresses in a request to paths of files, and from names to the addresses in an answer. */
+import { HoldfastError, normaliseName } from "@holdfast/base";
+import { header, type Exchange } from "../http/exchange.ts";
+import { pathInside } from "../http/public-address.ts";
+import type { DavRequest, Place } from "./dialect.ts";
+import { DavError } from "./errors.ts";
+import { fromExplorerName, isExplorer, toExplorerName } from "./explorer.ts";
+
+/**
+ * The decoded names in the path of a URL as it was sent, such as `Exchange.sentPath`. Empty ones are left out. Errors:
+ * invalidArgument for ".", "..", an encoded slash, NUL, a fragment, and what is not UTF-8.
+ */
+export function namesOf(sentPath: string): string[] {
+  if (/[#?]/.test(sentPath)) throw badAddress('"#" and "?" in a name must be percent-encoded');
+  return sentPath
+    .split("/")
+    .filter((segment) => segment !== "")
+    .map(decodeName);
+}
+
+function decodeName(segment: string): string {
+  let name: string;
+  try {
+    // Node reads headers as Latin-1, and some programs send UTF-8 without encoding it.
+    name = decodeURIComponent(segment.replace(/[\u0080-\u00ff]/g, (byte) => `%${byte.charCodeAt(0).toString(16)}`));
+  } catch {
+    throw badAddress("it is not percent-encoded UTF-8");
+  }
+  if (name === "." || name === "..") throw badAddress(`it has "${name}" as a name`);
+  if (name.includes("/") || name.includes("\0")) throw badAddress("a name can't hold a slash or NUL");
+  return name;
+}
+
+function badAddress(reason: string): HoldfastError {
+  return new HoldfastError("invalidArgument", `The address can't be used: ${reason}. Nothing was changed.`);
+}
+
+/** Where the request's own address leads. Errors: notFound, and those of `namesOf`. */
+export function placeOf(request: DavRequest): Place {
+  const place = placeAt(request, request.exchange.sentPath);
+  if (place === undefined) throw new HoldfastError("notFound", "There is nothing at this address.");
+  return place;
+}
+
+function placeAt({ exchange, dialect, caller }: DavRequest, sentPath: string): Place | undefined {
+  const sent = namesOf(sentPath);
+  const rootDepth = dialect.rootDepthOf(sent, caller);
+  if (rootDepth === undefined) return undefined;
+  const below = sent.slice(rootDepth);
+  const names = (isExplorer(exchange) ? below.map(fromExplorerName) : below).map(normaliseName);
+  const path = `/${names.join("/")}`;
+  const name = names.pop();
+  const rootHref = hrefOf(exchange, sent.slice(0, rootDepth));
+  return {
+    path,
+    target: name === undefined ? undefined : { parent: { path: `/${names.join("/")}` }, name },
+    // In the client's own spelling, by which it recognises the folder in a listing.
+    href: [rootHref, ...below.map(encodeURIComponent)].join("/"),
+    rootHref,
+  };
+}
+
+/** The address of these names below the Drive's own, as `Place.href`. */
+export function hrefOf({ basePath }: Exchange, names: readonly string[]): string {
+  // Nextcloud's Android app does not recognise its user name with "%40".
+  return basePath.replaceAll("&", "%26") + names.map(encodeURIComponent).join("/").replaceAll("%40", "@");
+}
+
+/** Returns how the name of a file or folder is written in an address for this client. */
+export function nameEncoderFor(exchange: Exchange): (name: string) => string {
+  return isExplorer(exchange) ? (name) => encodeURIComponent(toExplorerName(name)) : encodeURIComponent;
+}
+
+/**
+ * The path of a URL or an absolute path in a header, as `Exchange.sentPath`. Undefined if it is on another server.
+ * Errors: invalidArgument.
+ */
+export function sentPathOf(exchange: Exchange, reference: string): string | undefined {
+  const [, scheme, authority = "", path] = /^(?:([a-z][a-z0-9+.-]*):\/\/([^/]*))?(\/.*)?$/is.exec(reference) ?? [];
+  if (scheme === undefined && (path === undefined || path.startsWith("//")))
+    throw badAddress("it is neither a URL nor a path from the top");
+  if (scheme !== undefined && !isThisServer(exchange, URL.parse(`${scheme}://${authority}`))) return undefined;
+  return pathInside(path ?? "/", exchange.basePath);
+}
+
+/** A proxy may end TLS, leave the port out of `Host`, or put its own there. */
+function isThisServer({ request, info }: Exchange, url: URL | null): boolean {
+  if (url === null || !/^https?:$/.test(url.protocol)) return false;
+  const hosts = [header(request, "host"), header(request, "x-forwarded-host"), URL.parse(info.address)?.host];
+  return hosts.some((host) => {
+    const own = host === undefined ? null : URL.parse(`${url.protocol}//${host}`);
+    return own?.hostname === url.hostname && (own.port === "" || own.port === url.port);
+  });
+}
+
+/** Where a URL or an absolute path leads; undefined if it is not among the caller's files. Errors: invalidArgument. */
+export function placeNamed(request: DavRequest, reference: string): Place | undefined {
+  const sentPath = sentPathOf(request.exchange, reference);
+  return sentPath === undefined ? undefined : placeAt(request, sentPath);
+}
+
+/** Where `Destination` leads. Errors: invalidArgument, denied, 502 (another server). Source: RFC 4918 section 10.3. */
+export function destinationOf(request: DavRequest): Place {
+  const reference = header(request.exchange.request, "destination");
+  if (reference === undefined) throw new DavError(400, "The request needs a Destination. Nothing was changed.");
+  const sentPath = sentPathOf(request.exchange, reference);
+  if (sentPath === undefined) {
+    const advice = "If it is this one behind a proxy, its administrator has to set --public-url.";
+    throw new DavError(502, `The destination is on another server. Nothing was changed. ${advice}`);
+  }
+  const place = placeAt(request, sentPath);
+  if (place !== undefined) return place;
+  throw new HoldfastError("denied", "The destination is outside your files. Nothing was changed.");
+}

@@ -1,0 +1,127 @@
+/** GET, HEAD and PUT. */
+import { HoldfastError, isHoldfastError } from "@holdfast/base";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import type { FileBody } from "../fs/file-commit.ts";
+import type { OpenFile } from "../fs/read-file.ts";
+import type { WriteRules } from "../fs/refs.ts";
+import { answerContent } from "../http/answer-content.ts";
+import { versionEtag } from "../http/conditional.ts";
+import { contentTypeOf } from "../http/content-type.ts";
+import { bodyOf, contentLengthOf, header, type Exchange } from "../http/exchange.ts";
+import { checkConditions, entryAt, isLater, rulesAsSeen } from "./conditions.ts";
+import type { DavRequest, Place } from "./dialect.ts";
+import { conditionFailed, DavError } from "./errors.ts";
+import { etagOf, httpDateOf, isFolder } from "./properties.ts";
+import { explainMissingFolder } from "./tree.ts";
+
+const folderText = "This is a folder. Open this address in a program that speaks WebDAV.\n";
+
+/** Answers GET and HEAD. A folder is 200 too: several programs ask for it before they save. */
+export async function get(request: DavRequest, place: Place): Promise<void> {
+  const { exchange, files, dialect, caller } = request;
+  const { response } = exchange;
+  if (header(exchange.request, "if") !== undefined) await checkConditions(request, place);
+  let file: OpenFile;
+  try {
+    file = await files.open({ path: place.path });
+  } catch (thrown) {
+    const entry = isHoldfastError(thrown, "invalidArgument", "denied") ? await entryAt(request, place) : undefined;
+    if (entry === undefined || !isFolder(entry)) throw thrown;
+    dialect.setHeaders?.(request, { entryId: entry.entryId, etag: etagOf(entry), entry });
+    response.writeHead(200, {
+      "Content-Type": "text/plain; charset=utf-8",
+      "Content-Length": folderText.length,
+      "Cache-Control": "no-store",
+      "Last-Modified": httpDateOf(entry.modifiedAtMs),
+      ETag: etagOf(entry),
+    });
+    return void response.end(folderText);
+  }
+  const { entry } = file;
+  const etag = versionEtag(file.versionId);
+  response.setHeader("Content-Type", contentTypeOf(entry.name));
+  // The file comes from the Drive's own origin, so a browser must not run it.
+  response.setHeader("Content-Disposition", "attachment");
+  response.setHeader("Content-Security-Policy", "sandbox; default-src 'none'");
+  response.setHeader("Last-Modified", httpDateOf(file.modifiedAtMs));
+  dialect.setHeaders?.(request, { entryId: entry.entryId, etag, entry });
+  if (isCachedByDate(exchange, file)) return void response.writeHead(304, { ETag: etag }).end();
+  await answerContent(exchange, file, { tag: etag, userId: caller.userId });
+}
+
+/** Judges the conditions with dates, which count only without those on ETags. Errors: versionConflict. */
+function isCachedByDate({ request }: Exchange, { entry, modifiedAtMs }: OpenFile): boolean {
+  if (header(request, "if-match") !== undefined) return false;
+  if (isLater(modifiedAtMs, header(request, "if-unmodified-since"))) throw conditionFailed();
+  const since = header(request, "if-modified-since");
+  if (since === undefined || header(request, "if-none-match") !== undefined || Number.isNaN(Date.parse(since)))
+    return false;
+  // New content may come with an old date.
+  return !isLater(modifiedAtMs, since) && !isLater(entry.arrivedAtMs, since);
+}
+
+/** Stores a whole file. Source: RFC 4918 section 9.7. */
+export async function put(request: DavRequest, place: Place): Promise<void> {
+  const { exchange, files, dialect } = request;
+  const { target } = place;
+  if (target === undefined || exchange.sentPath.endsWith("/")) throw notAFile();
+  const asked = { body: uploadOf(exchange), rules: await writeRulesOf(request, place) };
+  const { body, rules } = dialect.prepareWrite?.(request, asked) ?? asked;
+  const stored = await files.write(target, body, rules).catch(async (thrown: unknown) => {
+    await drainIfFull(exchange, thrown);
+    if (!isHoldfastError(thrown, "nameTaken")) throw await explainMissingFolder(request, target, thrown);
+    throw rules.onConflict === ConflictPolicy.REPLACE ? notAFile() : conditionFailed();
+  });
+  const etag = versionEtag(stored.versionId);
+  exchange.response.setHeader("ETag", etag);
+  dialect.setHeaders?.(request, { entryId: stored.entryId, etag });
+  exchange.response.statusCode = stored.versionId === stored.entryId ? 201 : 204;
+  exchange.response.end();
+}
+
+function notAFile(): DavError {
+  return new DavError(405, "This is the address of a folder. Nothing was stored.");
+}
+
+/** The usual conditions go to the masters with the file, in one request. */
+async function writeRulesOf(request: DavRequest, place: Place): Promise<WriteRules> {
+  const { if: ifHeader, "if-match": ifMatch, "if-none-match": ifNoneMatch } = request.exchange.request.headers;
+  if (ifHeader === undefined && ifMatch === undefined && ifNoneMatch === "*")
+    return { onConflict: ConflictPolicy.FAIL };
+  const digits = ifMatch === "*" ? "0" : /^"v([1-9][0-9]{0,14})"$/.exec(ifMatch ?? "")?.[1];
+  if (ifHeader === undefined && ifNoneMatch === undefined && digits !== undefined)
+    return { ifVersionId: BigInt(digits) };
+  return rulesAsSeen(await checkConditions(request, place), place);
+}
+
+/** The body of a PUT, with or without a length. Errors: invalidArgument, also while it is read. */
+export function uploadOf(exchange: Exchange): FileBody {
+  const { request } = exchange;
+  // By RFC 9110, 14.5. Otherwise the piece would replace the file.
+  if (header(request, "content-range") !== undefined)
+    throw new DavError(400, "A piece of a file (Content-Range) is not taken. Nothing was stored. Send the whole file.");
+  const lengthBytes = contentLengthOf(request);
+  // Finder sends no Content-Length, and some proxies then drop the body.
+  const expected = header(request, "x-expected-entity-length") ?? "";
+  if (!/^[0-9]{1,15}$/.test(expected)) return { lengthBytes, source: bodyOf(exchange) };
+  return { lengthBytes: Number(expected), source: exactly(bodyOf(exchange), Number(expected)) };
+}
+
+async function* exactly(source: AsyncIterable<Uint8Array>, lengthBytes: number): AsyncGenerator<Uint8Array> {
+  let leftBytes = lengthBytes;
+  for await (const piece of source) {
+    leftBytes -= piece.length;
+    if (leftBytes < 0) break;
+    yield piece;
+  }
+  if (leftBytes === 0) return;
+  const message = `The body does not have the ${lengthBytes} bytes of X-Expected-Entity-Length. Nothing was stored.`;
+  throw new HoldfastError("invalidArgument", message);
+}
+
+/** If the error is a lack of space, reads the rest of the body: most programs show no answer that comes earlier. */
+export async function drainIfFull({ request }: Exchange, thrown: unknown): Promise<void> {
+  const isSending = request.readableDidRead || header(request, "expect") === undefined;
+  if (!isHoldfastError(thrown, "quotaExceeded", "noSpace") || !isSending) return;
+  for await (const piece of request.iterator({ destroyOnReturn: false })) void piece;
+}

@@ -1,0 +1,103 @@
+/** What another protocol on top of WebDAV adds to it. `serve.ts` serves the methods for any dialect (ADR 59). */
+import type { IncomingMessage } from "node:http";
+import type { HoldfastError } from "@holdfast/base";
+import type { Entry } from "@holdfast/proto/model/v1/model";
+import type { FileBody } from "../fs/file-commit.ts";
+import type { FileSystem } from "../fs/file-system.ts";
+import type { OwnUsage } from "../fs/own-usage.ts";
+import type { Caller } from "../fs/ports.ts";
+import type { Target, TransferRules, WriteRules } from "../fs/refs.ts";
+import type { Exchange } from "../http/exchange.ts";
+
+/** The hooks may throw any `HoldfastError`, and a `DavError` for a status of their own. */
+export interface Dialect {
+  /**
+   * How many of the first names of an address lead to the caller's top folder: 1 for ["dav", "a.txt"]. Undefined if the
+   * address is not among the caller's files. It is also asked about `Destination` and the addresses in `If`.
+   */
+  rootDepthOf(names: readonly string[], caller: Caller): number | undefined;
+  /** The namespaces of `properties` by their prefixes. "d" is always that of WebDAV. */
+  readonly namespaces?: Namespaces;
+  /** More live properties, or other values for those of WebDAV. */
+  readonly properties?: readonly LiveProperty<Resource>[];
+  /** Adds what further headers of a PUT say. Nothing of the body has been read yet. */
+  prepareWrite?(request: DavRequest, write: Write): Write;
+  /** The same for COPY and MOVE. */
+  prepareTransfer?(request: DavRequest, rules: TransferRules): TransferRules;
+  /** Sets further headers of a successful GET, HEAD, PUT, MKCOL, COPY or MOVE. */
+  setHeaders?(request: DavRequest, subject: Answered): void;
+  /** Changes how an error is answered. */
+  adjustError?(answer: ErrorAnswer, error: HoldfastError, request: IncomingMessage): ErrorAnswer;
+}
+
+export type Namespaces = Readonly<Record<string, string>>;
+
+/** A request of somebody who has signed in. */
+export interface DavRequest {
+  readonly exchange: Exchange;
+  readonly caller: Caller;
+  readonly dialect: Dialect;
+  /** For all reads, and for one change. */
+  readonly files: FileSystem;
+  /** For one more change; `step` names it within the request. */
+  readonly filesFor: (step: string) => FileSystem;
+  /** Asks the masters once, however often it is called. */
+  readonly usage: () => Promise<OwnUsage>;
+}
+
+/** Where an address leads among the caller's files. Nothing needs to be there. */
+export interface Place {
+  /** For `FileSystem`, in NFC. */
+  readonly path: string;
+  /** Undefined for the top folder. */
+  readonly target: Target | undefined;
+  /** The address as a path with the Drive's base path, without a slash at the end. It needs no escaping in XML. */
+  readonly href: string;
+  /** The same of the top folder. */
+  readonly rootHref: string;
+}
+
+/** A file or folder in a multistatus answer. */
+export interface Resource {
+  readonly entry: Entry;
+  /** As `Place.href`, with a slash at the end of a folder's. */
+  readonly href: string;
+  /** The path of the folder that it is in; undefined for the top folder. */
+  readonly folderPath: string | undefined;
+}
+
+/** Returns the content of a property's element as XML, with text escaped. Undefined if the subject does not have it. */
+export type ValueOf<Subject> = (subject: Subject) => string | undefined;
+
+/** A property that the server computes. */
+export type LiveProperty<Subject> = {
+  /** With its prefix, such as "d:getetag". */
+  readonly name: string;
+  /** Otherwise it has to be asked for by name. */
+  readonly isInAllprop?: boolean;
+} & (
+  | { readonly read: ValueOf<Subject> }
+  /** For values that need a request to the masters. Called once for an answer, and only if the property is wanted. */
+  | { readonly prepare: (request: DavRequest) => Promise<ValueOf<Subject>> }
+);
+
+/** The arguments of `FileSystem.write`. */
+export interface Write {
+  readonly body: FileBody;
+  readonly rules: WriteRules;
+}
+
+/** What was read, stored or made. */
+export interface Answered {
+  readonly entryId: bigint;
+  /** With its quotes. */
+  readonly etag: string;
+  /** After a PUT it is not known. */
+  readonly entry?: Entry;
+}
+
+export interface ErrorAnswer {
+  readonly status: number;
+  /** XML that goes into `d:error` before the message. It may use the prefixes "d" and "s" (sabre/dav). */
+  readonly detail: string;
+}

@@ -1,0 +1,55 @@
+import type { ServerResponse } from "node:http";
+import { HoldfastError, type ErrorKind } from "@holdfast/base";
+import { outsideError, removeContentHeaders, statusByKind } from "../http/error-response.ts";
+import type { Dialect, ErrorAnswer } from "./dialect.ts";
+import { escapeXml, xmlContentType, xmlDeclaration } from "./xml-text.ts";
+
+/** A refusal for which WebDAV prescribes a status. */
+export class DavError extends HoldfastError {
+  readonly answer: ErrorAnswer;
+
+  /** `detail`: see `ErrorAnswer`. */
+  constructor(status: number, message: string, detail = "") {
+    super("invalidArgument", message);
+    this.answer = { status, detail };
+  }
+}
+
+/** Trouble that passes is always 503: after any other status a phone may never send the file again. */
+const statuses: Readonly<Record<ErrorKind, number>> = {
+  ...statusByKind,
+  versionConflict: 412,
+  wouldCycle: 403,
+  checksumMismatch: 400,
+  tooBusy: 503,
+  deadline: 503,
+};
+
+/** Answers with an error as XML. Clients look for its text where sabre/dav puts it. Source: RFC 4918 section 16. */
+export function sendDavError(response: ServerResponse, thrown: unknown, dialect?: Dialect): void {
+  const error = outsideError(thrown);
+  const standard = error instanceof DavError ? error.answer : { status: statuses[error.kind], detail: "" };
+  const { status, detail } = dialect?.adjustError?.(standard, error, response.req) ?? standard;
+  removeContentHeaders(response);
+  if (status === 401) response.setHeader("WWW-Authenticate", 'Basic realm="Holdfast", charset="UTF-8"');
+  if (status === 503) response.setHeader("Retry-After", "1");
+  const message = `<s:message>${escapeXml(error.message)}</s:message>`;
+  sendXml(response, status, `<d:error xmlns:d="DAV:" xmlns:s="http://sabredav.org/ns">${detail}${message}</d:error>`);
+}
+
+/** Answers with a short document. */
+export function sendXml(response: ServerResponse, status: number, rootElement: string): void {
+  const text = `${xmlDeclaration}${rootElement}\n`;
+  response.writeHead(status, {
+    "Content-Type": xmlContentType,
+    "Content-Length": Buffer.byteLength(text),
+    "Cache-Control": "no-store",
+  });
+  response.end(text);
+}
+
+/** The error for a condition that does not hold. */
+export function conditionFailed(): HoldfastError {
+  const message = "The file or folder is not as the request's conditions say. Nothing was changed.";
+  return new HoldfastError("versionConflict", message);
+}

@@ -1,0 +1,29 @@
+/**
+ * One name that Windows forbids makes a whole folder unreadable in Explorer. So Explorer gets each such character as
+ * U+F000 plus its code, as WSL and Cygwin store them, and what it sends is converted back.
+ */
+import { header, type Exchange } from "../http/exchange.ts";
+
+const privateUseBase = 0xf000;
+/** Precedes a character of this range that really is in the name. */
+const quote = "\uf000";
+
+/** Whether the request comes from the WebDAV client of Windows. */
+export function isExplorer({ request }: Exchange): boolean {
+  return header(request, "user-agent")?.startsWith("Microsoft-WebDAV-MiniRedir") === true;
+}
+
+/** A name as Explorer is shown it. */
+export function toExplorerName(name: string): string {
+  return name
+    .replace(/[\uf000-\uf07f]/g, `${quote}$&`)
+    .replace(/[<>:"\\|?*]|[. ]$/g, (character) => String.fromCharCode(privateUseBase + character.charCodeAt(0)));
+}
+
+/** The reverse of `toExplorerName`. */
+export function fromExplorerName(name: string): string {
+  return name.replace(
+    /\uf000[\uf000-\uf07f]|[\uf03c\uf03e\uf03a\uf022\uf05c\uf07c\uf03f\uf02a]|[\uf02e\uf020]$/g,
+    (found) => (found.length === 2 ? found.slice(1) : String.fromCharCode(found.charCodeAt(0) - privateUseBase)),
+  );
+}

@@ -1,0 +1,75 @@
+/** The live properties of files and folders. Sources: RFC 4918 section 15, RFC 4331. */
+import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
+import { contentTypeOf } from "../http/content-type.ts";
+import type { Asked, Responder } from "./multistatus.ts";
+import type { DavRequest, LiveProperty, Resource } from "./dialect.ts";
+import { isExplorer } from "./explorer.ts";
+import { responderFor } from "./multistatus.ts";
+import { escapeXml } from "./xml-text.ts";
+
+/** Whether an entry is what WebDAV calls a collection. */
+export function isFolder({ kind }: Entry): boolean {
+  return kind === EntryKind.FOLDER;
+}
+
+/** The ETag with its quotes, the same in headers and listings. */
+export function etagOf({ tag }: Entry): string {
+  return `"${tag}"`;
+}
+
+/** Formats ms since 1970 as HTTP does. */
+export const httpDateOf = bySecond((date) => date.toUTCString());
+const isoDateOf = bySecond((date) => `${date.toISOString().slice(0, 19)}Z`);
+
+/** Keeps the last text, because neighbours in a folder were often stored within one second. */
+function bySecond(format: (date: Date) => string): (atMs: bigint | number) => string {
+  let [lastSecond, text] = [Number.NaN, ""];
+  return (atMs) => {
+    const second = Math.floor(Number(atMs) / 1000);
+    if (second !== lastSecond) [lastSecond, text] = [second, format(new Date(second * 1000))];
+    return text;
+  };
+}
+
+const inAllprop = (name: string, read: (entry: Entry) => string | undefined): LiveProperty<Resource> => ({
+  name,
+  isInAllprop: true,
+  read: ({ entry }) => read(entry),
+});
+
+const essential = [
+  inAllprop("d:resourcetype", (entry) => (isFolder(entry) ? "<d:collection/>" : "")),
+  inAllprop("d:getcontentlength", (entry) => (isFolder(entry) ? undefined : String(entry.sizeBytes))),
+  inAllprop("d:getlastmodified", ({ modifiedAtMs }) => httpDateOf(modifiedAtMs)),
+  inAllprop("d:creationdate", ({ createdAtMs }) => isoDateOf(createdAtMs)),
+  inAllprop("d:getetag", (entry) => (entry.tag === "" ? undefined : etagOf(entry))),
+];
+
+const standard: readonly LiveProperty<Resource>[] = [
+  ...essential,
+  inAllprop("d:getcontenttype", (entry) => (isFolder(entry) ? undefined : contentTypeOf(entry.name))),
+  inAllprop("d:displayname", ({ name }) => (name === "" ? undefined : escapeXml(name))),
+  {
+    name: "d:quota-used-bytes",
+    async prepare({ usage }) {
+      const { usedBytes } = await usage();
+      return ({ entry, folderPath }) =>
+        isFolder(entry) ? String(folderPath === undefined ? usedBytes : entry.treeBytes) : undefined;
+    },
+  },
+  {
+    name: "d:quota-available-bytes",
+    async prepare({ usage, caller }) {
+      const free = String((await usage()).freeBytes);
+      // A guest is not told the owner's quota.
+      return ({ entry }) => (isFolder(entry) && entry.ownerId === caller.userId ? free : undefined);
+    },
+  },
+];
+
+/** Returns what writes the `response` element of a file or folder, with the properties of WebDAV and of the dialect. */
+export function resourceResponderFor(request: DavRequest, asked: Asked): Promise<Responder<Resource>> {
+  // Explorer takes 1,000,000 bytes for a folder.
+  if (asked.kind === "default" && isExplorer(request.exchange)) return responderFor(request, asked, essential);
+  return responderFor(request, asked, [...standard, ...(request.dialect.properties ?? [])]);
+}

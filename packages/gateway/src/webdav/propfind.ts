@@ -1,0 +1,99 @@
+/** PROPFIND. A listing is complete and of one moment, or it is an error. Source: RFC 4918 section 9.1. */
+import { HoldfastError, isHoldfastError, must } from "@holdfast/base";
+import type { Entry } from "@holdfast/proto/model/v1/model";
+import { header, type Exchange } from "../http/exchange.ts";
+import { nameEncoderFor } from "./addresses.ts";
+import type { DavRequest, Place, Resource } from "./dialect.ts";
+import { DavError } from "./errors.ts";
+import { readPropfind, sendMultistatus, type Responder } from "./multistatus.ts";
+import { isFolder, resourceResponderFor } from "./properties.ts";
+
+const attemptsMax = 3;
+
+/** The header `Depth`; without it, infinity. Errors: 400. */
+export function depthOf({ request }: Exchange): number {
+  const text = header(request, "depth")?.toLowerCase() ?? "infinity";
+  if (text === "0" || text === "1") return Number(text);
+  if (text === "infinity") return Infinity;
+  throw new DavError(400, "Depth is 0, 1 or infinity. Nothing was changed.");
+}
+
+/** Answers with the properties of a file or folder, and of what is below it. */
+export async function propfind(request: DavRequest, place: Place): Promise<void> {
+  const depth = depthOf(request.exchange);
+  const respond = await resourceResponderFor(request, await readPropfind(request));
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await sendMultistatus(request, walk(request, place, { depth, respond }));
+    } catch (cause) {
+      if (!isHoldfastError(cause, "versionConflict")) throw cause;
+      if (attempt === attemptsMax || request.exchange.response.headersSent)
+        throw new HoldfastError("tooBusy", "The folder changed while it was listed. List it again.", { cause });
+    }
+  }
+}
+
+/** A folder whose entries are still to be listed. */
+interface Pending extends Resource {
+  readonly path: string;
+}
+
+async function* walk(
+  { files, exchange }: DavRequest,
+  place: Place,
+  { depth, respond }: { readonly depth: number; readonly respond: Responder<Resource> },
+): AsyncGenerator<Iterable<string>> {
+  const { path } = place;
+  const encode = nameEncoderFor(exchange);
+  const pending: Pending[] = [];
+  function* responses(folder: Pending, entries: readonly Entry[]): Generator<string> {
+    for (const entry of entries) {
+      const href = folder.href + encode(entry.name) + (isFolder(entry) ? "/" : "");
+      const resource = { entry, href, folderPath: folder.path };
+      if (depth > 1 && entry.childCount > 0)
+        pending.push({ ...resource, path: `${folder.path === "/" ? "" : folder.path}/${entry.name}` });
+      yield respond(href, resource);
+    }
+  }
+
+  let top: Pending | undefined;
+  try {
+    if (depth > 0)
+      for await (const page of files.listPages({ path })) {
+        if (top === undefined) {
+          top = { ...resourceAt(place, must(page.folder, "a page names its folder")), path };
+          yield [respond(top.href, top)];
+        }
+        yield responses(top, page.entries);
+      }
+  } catch (thrown) {
+    // It may be a file.
+    if (top !== undefined || !isHoldfastError(thrown, "notFound")) throw thrown;
+  }
+  if (top === undefined) {
+    const resource = resourceAt(place, (await files.stat({ path })).entry);
+    if (depth > 0 && isFolder(resource.entry)) throw changed();
+    yield [respond(resource.href, resource)];
+  }
+  for (let folder = pending.pop(); folder !== undefined; folder = pending.pop()) {
+    await exchange.checkCallerAgain();
+    try {
+      for await (const page of files.listPages({ id: folder.entry.entryId })) {
+        // Otherwise something may have moved from here to a folder that is listed already.
+        if (page.folder?.tag !== folder.entry.tag) throw changed();
+        yield responses(folder, page.entries);
+      }
+    } catch (thrown) {
+      throw isHoldfastError(thrown, "notFound") ? changed() : thrown;
+    }
+  }
+}
+
+function changed(): HoldfastError {
+  return new HoldfastError("versionConflict", "The folder changed while it was listed.");
+}
+
+function resourceAt({ href, path, target }: Place, entry: Entry): Resource {
+  const folderPath = target === undefined ? undefined : path.slice(0, path.lastIndexOf("/")) || "/";
+  return { entry, href: isFolder(entry) ? `${href}/` : href, folderPath };
+}

@@ -1,0 +1,33 @@
+import { HoldfastError } from "@holdfast/base";
+import { normalisedEmail, type Permission } from "../auth/policy.ts";
+import type { Sessions } from "../auth/sessions.ts";
+import { plainAppPassword } from "../auth/token.ts";
+import type { Caller } from "../fs/ports.ts";
+import { credentialOf, userNameOf } from "../http/authorization.ts";
+import { header, type Exchange } from "../http/exchange.ts";
+
+/** Explorer locks what it only reads, so LOCK decides for itself. */
+const readingMethods = new Set(["OPTIONS", "GET", "HEAD", "PROPFIND", "REPORT", "SEARCH", "LOCK", "UNLOCK"]);
+
+/**
+ * Who sends a request, by the app password in its `Authorization` header. Sessions and cookies count for nothing. By
+ * default the method says which permission is needed. Errors: unauthenticated, denied, unavailable.
+ */
+export async function authenticateApp(
+  sessions: Sessions,
+  { request, info, scope }: Exchange,
+  permission: Exclude<Permission, "nobody"> = readingMethods.has(request.method ?? "") ? "read" : "write",
+): Promise<Caller> {
+  const authorization = header(request, "authorization");
+  const token = credentialOf(authorization);
+  if (token === undefined || plainAppPassword(token) === undefined) {
+    const message =
+      "Sign in with your e-mail address and an app password, which you make on the security page. Your account's own password does not work here.";
+    throw new HoldfastError("unauthenticated", message);
+  }
+  const caller = await sessions.authorise({ token, ip: info.ip, permission }, scope);
+  // Some programs send an id instead of the address, and Windows puts a domain before it.
+  const name = normalisedEmail(userNameOf(authorization));
+  if (!name.includes("@") || name === caller.email || name.endsWith(`\\${caller.email}`)) return caller;
+  throw new HoldfastError("unauthenticated", "This app password belongs to another e-mail address.");
+}
