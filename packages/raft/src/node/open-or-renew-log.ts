@@ -21,8 +21,8 @@ export interface OpenOrRenewOptions {
   readonly findMisfit: (log: LogStore) => string | undefined;
   /** The state machine's applied index. */
   readonly appliedIndex: LogIndex;
-  /** Resolves when the other members have a leader. */
-  readonly untilOthersLead: () => Promise<void>;
+  /** Resolves when the other members have a leader, or wait for this one to found the group. */
+  readonly untilOthersLead: () => Promise<"led" | "unfounded">;
 }
 
 /**
@@ -90,7 +90,7 @@ async function finishSnapshot(options: OpenOrRenewOptions, { store }: OpenedLog)
 async function renew(options: OpenOrRenewOptions): Promise<ReadyLog> {
   const { disk, directory, logger } = options.log;
   // Without an identity file, an earlier start had already waited and was interrupted afterwards.
-  if ((await disk.stat(`${directory}/identity`)) !== undefined) await options.untilOthersLead();
+  const group = (await disk.stat(`${directory}/identity`)) === undefined ? "led" : await options.untilOthersLead();
   await requestRenewal(disk, directory);
   const lock = await disk.lockDirectory(directory);
   try {
@@ -99,7 +99,7 @@ async function renew(options: OpenOrRenewOptions): Promise<ReadyLog> {
     await lock.release();
   }
   const made = await openFileLogStore(options.log);
-  await made.store.append({ snapshot: joiningStart, append: [], mustSync: true });
+  if (group === "led") await made.store.append({ snapshot: joiningStart, append: [], mustSync: true });
   await endRenewal(disk, directory);
   await made.store.close();
   return openSound(options);

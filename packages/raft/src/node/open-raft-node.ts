@@ -60,6 +60,7 @@ export async function openRaftNode(
         self: config.id,
         others: config.peers.filter(({ id }) => id !== config.id),
         provenMs: provenElections * settings.electionTicksMin * settings.tickMs,
+        isEmpty: stateMachine.appliedIndex() === 0,
       }),
   });
   return new LocalRaftNode({

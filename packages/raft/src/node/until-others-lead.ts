@@ -1,7 +1,12 @@
 import { create } from "@bufbuild/protobuf";
 import { isHoldfastError } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
-import { ExchangeRequestSchema, RaftService, type ExchangeRequest } from "@holdfast/proto/raft/v1/raft";
+import {
+  ExchangeRequestSchema,
+  RaftService,
+  type ExchangeRequest,
+  type ExchangeResponse,
+} from "@holdfast/proto/raft/v1/raft";
 import type { Network } from "@holdfast/rpc";
 import type { Clock, Timers } from "@holdfast/runtime";
 import type { RaftPeer } from "../api.ts";
@@ -17,6 +22,8 @@ export interface UntilOthersLeadOptions {
   readonly others: readonly RaftPeer[];
   /** How long the same leader must be there: longer than a leader without followers can last. */
   readonly provenMs: number;
+  /** This member's state machine has applied nothing. */
+  readonly isEmpty: boolean;
 }
 
 const askIntervalMs = 100;
@@ -26,18 +33,21 @@ const reportIntervalMs = 10_000;
 /**
  * Resolves when another member has led the same term for `provenMs`. This node does not take part meanwhile, so a
  * majority without it has the log. May wait forever, and logs this from time to time.
+ *
+ * "unfounded": no member has anything. All others wait for this one to found the group, so none would ever lead.
  */
-export async function untilOthersLead(options: UntilOthersLeadOptions): Promise<void> {
+export async function untilOthersLead(options: UntilOthersLeadOptions): Promise<"led" | "unfounded"> {
   const { clock, timers, logger, others, provenMs } = options;
   let led: { readonly term: Term; readonly sinceMs: number } | undefined;
   let reportedMs = Number.NEGATIVE_INFINITY;
   for (;;) {
-    const terms = await Promise.all(others.map((peer) => leadingTermOf(options, peer)));
-    const term = Math.max(0, ...terms) as Term;
+    const answers = await Promise.all(others.map((peer) => ask(options, peer)));
+    if (options.isEmpty && answers.every((answer) => answer?.isUndecided === true)) return "unfounded";
+    const term = Math.max(0, ...answers.map((answer) => Number(answer?.leadingTerm ?? 0))) as Term;
     const nowMs = clock.monotonicMs();
     if (term === 0) led = undefined;
     else if (led?.term !== term) led = { term, sinceMs: nowMs };
-    else if (nowMs - led.sinceMs >= provenMs) return;
+    else if (nowMs - led.sinceMs >= provenMs) return "led";
     if (led === undefined && nowMs - reportedMs >= reportIntervalMs) {
       reportedMs = nowMs;
       logger.error("raft.log_kept", {
@@ -49,8 +59,8 @@ export async function untilOthersLead(options: UntilOthersLeadOptions): Promise<
   }
 }
 
-/** The term in which this member leads; 0 = it does not lead or does not answer. */
-async function leadingTermOf(options: UntilOthersLeadOptions, { id, address }: RaftPeer): Promise<number> {
+/** Undefined if the member does not answer. */
+async function ask(options: UntilOthersLeadOptions, { id, address }: RaftPeer): Promise<ExchangeResponse | undefined> {
   const { network, timers, clusterId, self } = options;
   const abort = new AbortController();
   const timeout = timers.after(answerTimeoutMs, () => abort.abort());
@@ -62,7 +72,7 @@ async function leadingTermOf(options: UntilOthersLeadOptions, { id, address }: R
   try {
     const answers = network.client(RaftService, address).exchange(frames(), { signal: abort.signal });
     for await (const answer of answers) {
-      return answer.clusterId === clusterId && answer.from === id ? Number(answer.leadingTerm) : 0;
+      return answer.clusterId === clusterId && answer.from === id ? answer : undefined;
     }
   } catch (error) {
     if (!isHoldfastError(error)) throw error;
@@ -70,5 +80,5 @@ async function leadingTermOf(options: UntilOthersLeadOptions, { id, address }: R
     timeout.cancel();
     abort.abort();
   }
-  return 0;
+  return undefined;
 }

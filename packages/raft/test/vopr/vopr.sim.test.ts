@@ -29,6 +29,10 @@ describe("a simulated group under all kinds of faults", () => {
     expect(repaired).toBeGreaterThan(0);
   });
 
+  it("is founded although a member's new log was damaged", async () => {
+    expect((await runVopr(185, { faults: new Set([0]) })).acknowledged).toBeGreaterThan(0);
+  });
+
   it("is reproducible with the same seed and faults", async () => {
     const faults = new Set(planOf(5).faults.flatMap(({ number }) => (number % 3 === 0 ? [] : [number])));
     expect(await runVopr(5, { faults })).toEqual(await runVopr(5, { faults }));
