@@ -10,6 +10,9 @@ export interface LinkedAbort {
   release(): void;
 }
 
+/** Made once, because an error with its stack costs as much as a small request. */
+const notWanted = new Error("The work is not wanted any more.");
+
 /**
  * Creates an abort signal linked to `parent`. `AbortSignal.any` does the same, but Node never frees its signals while
  * they have listeners.
@@ -21,7 +24,7 @@ export function linkAbort(parent: AbortSignal): LinkedAbort {
   else parent.addEventListener("abort", follow, { once: true });
   return {
     signal: own.signal,
-    abort: () => own.abort(),
+    abort: () => own.abort(notWanted),
     release: () => parent.removeEventListener("abort", follow),
   };
 }
