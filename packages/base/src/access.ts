@@ -23,6 +23,8 @@ export interface AccountPrincipal {
   readonly folderId: number;
   /** Set for a restricted app password, one that may not delete permanently. */
   readonly appPasswordId?: number | undefined;
+  /** The lock tokens that the request presents. */
+  readonly lockTokens?: readonly string[];
 }
 
 /** The numbers of `holdfast.model.v1.Role`. Each role includes the lower ones; 0 is none. */

@@ -26,6 +26,7 @@ export const errorKinds = [
   "diskFailed",
   "internal",
   "passwordNeeded",
+  "locked",
 ] as const;
 
 export type ErrorKind = (typeof errorKinds)[number];

@@ -60,6 +60,7 @@ export { decodeJoinToken, encodeJoinToken, joinTokenPrefix, isOnLoopback } from 
 export type { JoinToken } from "./join-token.ts";
 export { measureDisks, sumDisks, type DiskUse } from "./disk-use.ts";
 export { listFewWords, listWords } from "./list-words.ts";
+export { activeLocks, coveringLocks, lockOwnerBytesMax } from "./locks.ts";
 export { isLoopbackUrl } from "./loopback-url.ts";
 export { keptModifiedAtMs, checkModifiedAt } from "./modification-time.ts";
 export { checkName, checkPath, nameBytesMax, normaliseGranteeName, normaliseName } from "./name.ts";

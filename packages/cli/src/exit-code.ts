@@ -26,6 +26,7 @@ const exitCodeByKind = {
   wouldCycle: exitCodes.conflict,
   versionConflict: exitCodes.conflict,
   notEmpty: exitCodes.conflict,
+  locked: exitCodes.conflict,
   unauthenticated: exitCodes.denied,
   denied: exitCodes.denied,
   quotaExceeded: exitCodes.noSpace,

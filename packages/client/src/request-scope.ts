@@ -6,6 +6,8 @@ export interface RequestScope {
   readonly requestId: string;
   /** Aborts when the caller does not want the result any more. */
   readonly signal: AbortSignal;
+  /** The lock tokens that the request presents. Every change that it makes carries them. */
+  readonly lockTokens?: readonly string[];
 }
 
 /** Throws `cancelled` if the caller has aborted the request. */

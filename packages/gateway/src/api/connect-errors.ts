@@ -28,6 +28,7 @@ export const connectCodeByKind = {
   diskFailed: Code.Unavailable,
   internal: Code.Internal,
   passwordNeeded: Code.PermissionDenied,
+  locked: Code.FailedPrecondition,
 } as const satisfies Record<ErrorKind, Code>;
 
 /** The kind and the message of an error as clients get them. */

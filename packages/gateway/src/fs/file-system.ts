@@ -6,6 +6,7 @@ import type { FileSystemDeps } from "./deps.ts";
 import { entryAfter } from "./entry-after.ts";
 import type { FileBody, StoredFile } from "./file-commit.ts";
 import { NamedUpload } from "./named-upload.ts";
+import { Locks } from "./locks.ts";
 import { readOwnUsage, type OwnUsage } from "./own-usage.ts";
 import type { Caller, RequestScope } from "./ports.ts";
 import { openFile, type OpenFile } from "./read-file.ts";
@@ -58,7 +59,8 @@ const pageEntriesMax = 16_000;
  * the mount.
  *
  * A change settles when it is committed, and is idempotent by the scope's request id. So one object makes one change.
- * Errors of every call: notFound, invalidArgument (a name or a path), unavailable, cancelled.
+ * Errors of every call: notFound, invalidArgument (a name or a path), unavailable, cancelled. Of every change: locked,
+ * unless the scope has the token.
  */
 export class FileSystem {
   readonly #deps: FileSystemDeps;
@@ -206,6 +208,10 @@ export class FileSystem {
    */
   watch(fromIndex: bigint): AsyncIterable<WatchResponse> {
     return watchChanges(this.#deps, this.#requester, fromIndex);
+  }
+
+  get locks(): Locks {
+    return new Locks(this.#deps, this.#requester, (at) => this.stat(at));
   }
 
   get uploads(): Uploads {

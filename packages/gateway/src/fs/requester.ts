@@ -51,7 +51,7 @@ export class Requester {
 
   /** Asks about files. What the caller may not see is `notFound`. */
   readonly query = <N extends FileQuery>(name: N, fields: Fields<RequestOf<N>>): ReturnType<Queries[N]> => {
-    const { principal, withinFolderId, appPasswordId } = identify(this.caller);
+    const { principal, withinFolderId, appPasswordId } = identify(this.caller, this.scope);
     const schema: DescMessage = QueryService.method[name as FileQuery].input;
     // A query ignores the fields that it does not have.
     const request = create(schema, {
@@ -68,8 +68,9 @@ export class Requester {
 }
 
 /** The options of a command for a caller. */
-export function onBehalfOf(caller: Caller, { requestId, signal }: RequestScope): CommandOptions {
-  return { requestId: ownRequestId(caller, requestId), signal, actor: actorOf(caller), ...identify(caller) };
+export function onBehalfOf(caller: Caller, scope: RequestScope): CommandOptions {
+  const { requestId, signal } = scope;
+  return { requestId: ownRequestId(caller, requestId), signal, actor: actorOf(caller), ...identify(caller, scope) };
 }
 
 /** How the event log names a caller. */
@@ -88,19 +89,26 @@ export function ownRequestId({ userId, access, visitor }: Caller, requestId: str
 /** A caller makes many requests while its session is cached. */
 const identities = new WeakMap<Caller, ReturnType<typeof identityOf>>();
 
-function identify(caller: Caller): ReturnType<typeof identityOf> {
+function identify(caller: Caller, { lockTokens }: RequestScope): ReturnType<typeof identityOf> {
+  if (lockTokens !== undefined && lockTokens.length > 0) return identityOf(caller, lockTokens);
   const identity = identities.get(caller) ?? identityOf(caller);
   identities.set(caller, identity);
   return identity;
 }
 
-function identityOf(caller: Caller) {
+function identityOf(caller: Caller, lockTokens: readonly string[] = []) {
   if (caller.visitor !== undefined) {
     const link = { ...caller.visitor, linkId: caller.userId, entryId: caller.rootEntryId };
     const principal = create(PrincipalSchema, { kind: { case: "link", value: link } });
     return { principal, withinFolderId: link.entryId, appPasswordId: undefined };
   }
-  const account = { userId: caller.userId, folderId: caller.access.folderId, appPasswordId: restrictedId(caller) };
+  const { userId, access } = caller;
+  const account = {
+    userId,
+    folderId: access.folderId,
+    appPasswordId: restrictedId(caller),
+    lockTokens: [...lockTokens],
+  };
   const principal = create(PrincipalSchema, { kind: { case: "account", value: account } });
   return { principal, withinFolderId: account.folderId, appPasswordId: account.appPasswordId };
 }

@@ -53,7 +53,7 @@ export async function writeChunked(
   }
 }
 
-/** Refuses a file that the masters would refuse after it was sent. Errors: notFound (its folder), quotaExceeded. */
+/** Refuses a file that the masters would refuse after it was sent. Errors: notFound (its folder), quotaExceeded, locked. */
 async function requireAcceptable({ query, caller, scope }: Requester, plannedFile: CommitFile): Promise<void> {
   const { parentId, parentPath, createParents } = plannedFile;
   // A visitor may ask nothing about the folder or its owner.
@@ -128,7 +128,8 @@ class LongUpload {
     try {
       await this.#once().execute("startUpload", { ...this.#file, ...upload });
     } catch (refusal) {
-      if (!isHoldfastError(refusal, "nameTaken", "versionConflict", "quotaExceeded", "notFound")) throw refusal;
+      if (!isHoldfastError(refusal, "nameTaken", "versionConflict", "quotaExceeded", "notFound", "locked"))
+        throw refusal;
       // The file in the way may be this one. Without an upload, a commit only succeeds if its request id has an outcome.
       await this.commit().catch((thrown: unknown) => {
         throw isHoldfastError(thrown, "notFound") ? refusal : thrown;

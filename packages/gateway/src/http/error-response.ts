@@ -27,6 +27,7 @@ export const statusByKind = {
   diskFailed: 503,
   internal: 500,
   passwordNeeded: 403,
+  locked: 423,
 } as const satisfies Record<ErrorKind, number>;
 
 /** Converts any error to one for clients. Unexpected errors become `internal` without details. */

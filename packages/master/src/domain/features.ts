@@ -19,6 +19,9 @@ import { journalChange } from "./files/entries/change-journal.ts";
 import { entriesFeature } from "./files/entries/feature.ts";
 import { linksFeature } from "./files/links/feature.ts";
 import { checkVisitorQuery, decideForVisitor } from "./files/links/visitors.ts";
+import { locksFeature } from "./files/locks/feature.ts";
+import { judgeLocks } from "./files/locks/judge.ts";
+import { hasLocks } from "./files/locks/state.ts";
 import { notificationsFeature } from "./files/notifications/feature.ts";
 import { notifyOfEvent } from "./files/notifications/notify.ts";
 import { recentFeature } from "./files/recent/feature.ts";
@@ -65,6 +68,7 @@ const declarations = complete([
   ...copyFeature,
   ...sharesFeature,
   ...linksFeature,
+  ...locksFeature,
   ...starsFeature,
   ...recentFeature,
   ...activityFeature,
@@ -125,7 +129,11 @@ export function decide(
     principal.kind === "link"
       ? decideForVisitor(tables, command, { principal, atMs: context.atMs }, byRules)
       : byRules(command);
-  return decided.ok ? applyEventRules(tables, decided.value) : refused(refusalFor(principal, decided.error));
+  if (!decided.ok) return refused(refusalFor(principal, decided.error));
+  const judged = hasLocks(tables)
+    ? judgeLocks(tables, decided.value, { principal, atMs: context.atMs, rulesOfEvent })
+    : decided;
+  return judged.ok ? applyEventRules(tables, judged.value) : judged;
 }
 
 /** The answer to a principal's query, in slices. Errors: those of its resources and of its `answer`. */

@@ -1,6 +1,6 @@
 import { toHex } from "@holdfast/base";
 import { appPasswordsOf } from "./accounts/app-passwords/decide.ts";
-import { appPasswordTable } from "./accounts/app-passwords/state.ts";
+import { appPasswordTable } from "./kernel/app-passwords.ts";
 import { uploadsOfUserSet, uploadTable } from "./files/uploads/state.ts";
 import { orderedPage } from "./store/ordered-index.ts";
 import type { TableReader } from "./store/tables.ts";

@@ -1,6 +1,7 @@
 import type { DomainEvent } from "../domain/kernel/events.ts";
 import { activitySampleEvents } from "./sample-activity-events.ts";
 import { fleetSampleEvents } from "./sample-fleet-events.ts";
+import { lockSampleEvents } from "./sample-lock-events.ts";
 import { linkSampleEvents } from "./sample-link-events.ts";
 import { packSampleEvents } from "./sample-pack-events.ts";
 import { peopleSampleEvents } from "./sample-people-events.ts";
@@ -317,6 +318,7 @@ export const sampleEvents: readonly DomainEvent[] = [
   ...linkSampleEvents,
   ...sampleTeamEvents,
   ...activitySampleEvents,
+  ...lockSampleEvents,
 ];
 
 /** Name of the file with the encoded event. */

@@ -60,6 +60,7 @@ export const codeByKind = {
   diskFailed: { status: grpcStatus.internal, wireKind: 21, retry: "never" },
   internal: { status: grpcStatus.internal, wireKind: 22, retry: "never" },
   passwordNeeded: { status: grpcStatus.permissionDenied, wireKind: 23, retry: "never" },
+  locked: { status: grpcStatus.failedPrecondition, wireKind: 24, retry: "never" },
 } as const satisfies Record<ErrorKind, ErrorCode>;
 
 /** Number of a kind in `holdfast.errors.v1.ErrorKind`. */

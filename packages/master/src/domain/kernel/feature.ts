@@ -120,6 +120,8 @@ export interface EventRules<E> {
   readonly describe: (event: E, tables: TableReader) => string;
   /** For open pages and the gateways' caches. An entry can't leave a folder while that is being copied. */
   readonly changes: "none" | ((event: E, tables: TableReader) => readonly FeedChange[]);
+  /** Locks refuse every event that `changes` an entry, unless it has this: it leaves names and content as they are. */
+  readonly passesLocks?: true;
   /** For what moves or deletes entries; otherwise a restore would undo it. */
   readonly journal: "none" | ((event: E, tables: TableReader) => JournalChange);
   /** The page needs a sentence for each event that has one. */

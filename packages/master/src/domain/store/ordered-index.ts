@@ -67,6 +67,8 @@ export const orderedFamily = {
   groupMembers: 22,
   orphanedShares: 23,
   namedUploads: 29,
+  lockedBelow: 26,
+  lockExpiry: 27,
   teams: 52,
   offersBy: 53,
   offersTo: 54,

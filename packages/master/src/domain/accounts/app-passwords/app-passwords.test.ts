@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, it } from "vitest";
 import { DomainWorld } from "../../../testing/domain-world.ts";
 import type { CommandOf, DomainCommand } from "../../kernel/commands.ts";
 import { appPasswordsOf, appPasswordsOfUserMax } from "./decide.ts";
-import { appPasswordTable } from "./state.ts";
+import { appPasswordTable } from "../../kernel/app-passwords.ts";
 
 const hourMs = 3_600_000;
 let world: DomainWorld;

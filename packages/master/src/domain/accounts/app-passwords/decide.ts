@@ -9,7 +9,7 @@ import { orderedPage } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { restOfTimeKey } from "../../store/time-key.ts";
 import { checkToken } from "../users/checks.ts";
-import { appPasswordsSet, appPasswordTable } from "./state.ts";
+import { appPasswordsSet, appPasswordTable } from "../../kernel/app-passwords.ts";
 
 /** App passwords that one account may have, with expired ones. */
 export const appPasswordsOfUserMax = 100;

@@ -8,7 +8,7 @@ import { newestFirstKey } from "../../store/time-key.ts";
 import { accountCommand } from "../users/declarations.ts";
 import { getAppPassword, listAppPasswords } from "../users/queries.ts";
 import { decideCreateAppPassword, decideEndAppPassword } from "./decide.ts";
-import { appPasswordsSet, appPasswordTable } from "./state.ts";
+import { appPasswordsSet, appPasswordTable } from "../../kernel/app-passwords.ts";
 
 /** Passwords for programs. */
 export const appPasswordsFeature = [

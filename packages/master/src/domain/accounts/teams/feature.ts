@@ -68,6 +68,7 @@ export const teamsFeature = [
   }),
   defineEvent("teamFolderChanged", {
     ...teamEvent,
+    passesLocks: true,
     evolve: evolveTeamFolderChanged,
     describe: ({ name }) => `Team folder "${name}" changed`,
     changes: ({ teamId }, tables) => [

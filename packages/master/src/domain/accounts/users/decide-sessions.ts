@@ -7,7 +7,7 @@ import { personOf } from "../../kernel/users.ts";
 import { orderedCount, orderedPage } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { restOfTimeKey } from "../../store/time-key.ts";
-import { appPasswordTable } from "../app-passwords/state.ts";
+import { appPasswordTable } from "../../kernel/app-passwords.ts";
 import { usePasskey } from "../sign-in/passkeys.ts";
 import { signInExpirySet, signInTable } from "../sign-in/state.ts";
 import { countFailed, forgetAttempts } from "./attempts.ts";

@@ -53,7 +53,7 @@ import { orderedCount, orderedPage } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd, restOfTimeKey } from "../../store/time-key.ts";
 import { appPasswordsOf } from "../app-passwords/decide.ts";
-import { appPasswordTable, type AppPasswordRecord } from "../app-passwords/state.ts";
+import { appPasswordTable, type AppPasswordRecord } from "../../kernel/app-passwords.ts";
 import { authenticatorTable } from "../sign-in/authenticator.ts";
 import { passkeyOf, passkeysOf } from "../sign-in/passkeys.ts";
 import { signInTable } from "../sign-in/state.ts";

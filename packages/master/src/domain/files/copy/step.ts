@@ -14,6 +14,7 @@ import type { EntryRecord } from "../entries/entry-record.ts";
 import { locateFolder, trashing } from "../entries/locate.ts";
 import { childrenSet, entryKind, entryTable } from "../entries/state.ts";
 import { modificationTimeOf, readVersion } from "../entries/versions.ts";
+import { hasLocksWithin } from "../locks/state.ts";
 import { skippingRecent } from "../recent/feature.ts";
 import type { CopyCursor, RunningCopy } from "./state.ts";
 
@@ -101,5 +102,8 @@ function ending(tables: TableReader, copy: RunningCopy): readonly DomainEvent[] 
   if (source?.isInTrash !== false) return [ended("you may no longer delete the original")];
   if ((source.entry.treeRevision ?? 0) > startIndex)
     return [ended("the original got new content while it was being moved")];
+  // The command that began the move has ended the locks that there were.
+  if (startIndex !== Infinity && hasLocksWithin(tables, source.entryId))
+    return [ended("something in the original was locked while it was being moved")];
   return [ended(""), trashing(source, userId)];
 }

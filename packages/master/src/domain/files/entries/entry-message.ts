@@ -1,6 +1,7 @@
 import { EntryKind, Unreadable, type Entry } from "@holdfast/proto/model/v1/model";
 import type { Availability } from "../../cluster/chunks/availability.ts";
 import type { TableReader } from "../../store/tables.ts";
+import { lockMessages } from "../locks/state.ts";
 import { folderSumsTable } from "../usage/state.ts";
 import { noSums } from "../usage/sums.ts";
 import type { EntryRecord } from "./entry-record.ts";
@@ -49,6 +50,7 @@ export function entryToWire(tables: TableReader, entryId: number, entry: EntryRe
     role: undefined,
     isShared: entry.shareCount === undefined ? undefined : true,
     hasLink: entry.linkCount === undefined ? undefined : true,
+    locks: entry.hasLocks === true ? lockMessages(tables, entryId) : [],
   };
 }
 

@@ -3,6 +3,7 @@ import {
   blob,
   flag,
   later,
+  optionalFlag,
   optionalText,
   optionalUint,
   record,
@@ -73,6 +74,8 @@ export interface EntryRecord {
   /** Its own shares and links; undefined = none. */
   readonly shareCount?: number | undefined;
   readonly linkCount?: number | undefined;
+  /** It has a row in `lockTable`. */
+  readonly hasLocks?: boolean | undefined;
   /** Who put it into the trash, if that was not its owner. */
   readonly guestId?: number | undefined;
   /** Of a folder that came through an upload-only link: who made it, and the name that they gave it. */
@@ -119,6 +122,7 @@ const plainCodec = record<Omit<EntryRecord, "onlyVersion">>({
   ...sharingFields,
   visitorId: later(optionalUint),
   sentName: later(optionalText),
+  hasLocks: later(optionalFlag),
 });
 
 type Implied = "childCount" | "versionCount" | "oldestVersionId" | "isPurged" | "treeRevision";
@@ -146,6 +150,7 @@ const fileWithVersionCodec = record<FileWithVersion>({
   clientChecksums: later(optionalText),
   appPasswordId: later(optionalUint),
   ...sharingFields,
+  hasLocks: later(optionalFlag),
 });
 
 /**
@@ -194,6 +199,7 @@ function entryOfFile(file: FileWithVersion): EntryRecord {
     shareCount: file.shareCount,
     linkCount: file.linkCount,
     guestId: file.guestId,
+    hasLocks: file.hasLocks,
     onlyVersion: {
       chunkId: file.chunkId,
       crc32: file.crc32,

@@ -9,6 +9,7 @@ import type { Entry } from "@holdfast/proto/model/v1/model";
 import { absent } from "../../kernel/refusals.ts";
 import { usersTable } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
+import { inheritedLockMessages } from "../locks/state.ts";
 import { hiddenFor, holderOf, shareOf, topOf } from "../shares/held.ts";
 import { receivedNames } from "../shares/names.ts";
 import { bareSharedFolder, type Received } from "../shares/received.ts";
@@ -59,12 +60,15 @@ function present(tables: TableReader, { found, view }: SeenEntry, top: Top, mess
   if (entryId !== top.entryId) return message;
   message.parentId = top.receiverId === undefined ? 0n : BigInt(sharedWithMeId);
   message.name = nameOfTop(tables, top, message.name);
+  const aboveIds = found.ancestorIds.slice(found.ancestorIds.indexOf(entryId) + 1);
+  if (principal.kind !== "link") message.locks.push(...inheritedLockMessages(tables, entryId, aboveIds));
   return message;
 }
 
 function hideSharing(message: Entry): void {
   message.isShared = undefined;
   message.hasLink = undefined;
+  message.locks = [];
 }
 
 /** The message of an entry that the view has. */
@@ -91,6 +95,7 @@ export function showChildren(tables: TableReader, { found, view }: SeenEntry, ch
 /** The message of an entry of a person's "Shared with me". */
 export function receivedEntry(tables: TableReader, userId: number, { found, name }: Received): Entry {
   const message = entryToWire(tables, found.entryId, found.entry);
+  message.locks.push(...inheritedLockMessages(tables, found.entryId, found.ancestorIds));
   return Object.assign(message, { parentId: BigInt(sharedWithMeId), name, role: roleOf(userId, found) });
 }
 

@@ -41,6 +41,7 @@ const removedAtOnceMax = batchCostMax / 2;
 const aboutLink = {
   ...aboutFiles,
   since: "sharing",
+  passesLocks: true,
   changes: ({ entryId }: { readonly entryId: number }) => [{ kind: "entry", entryId } as const],
   journal: "none",
 } as const;

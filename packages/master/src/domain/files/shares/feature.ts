@@ -51,6 +51,7 @@ export const sharesFeature = [
   defineEvent("shareSet", {
     ...aboutFiles,
     since: "sharing",
+    passesLocks: true,
     evolve: evolveShareSet,
     describe: ({ entryId, granteeId, role }, tables) =>
       `${entryName(tables, entryId)} shared with ${profileName(tables, granteeId)} as ${roleNames.get(role)}`,
@@ -60,6 +61,7 @@ export const sharesFeature = [
   defineEvent("shareRemoved", {
     ...aboutFiles,
     since: "sharing",
+    passesLocks: true,
     evolve: evolveShareRemoved,
     describe: ({ entryId, granteeId }, tables) =>
       `${entryName(tables, entryId)} is no longer shared with ${profileName(tables, granteeId)}`,

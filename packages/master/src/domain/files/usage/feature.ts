@@ -30,6 +30,7 @@ import { entryToWire } from "../entries/entry-message.ts";
 import type { EntryRecord } from "../entries/entry-record.ts";
 import { ownersOf } from "../entries/new-owners.ts";
 import { childrenSet, entryKind, entryTable } from "../entries/state.ts";
+import { checkPlannedFile } from "../locks/judge.ts";
 import { countOlderVersions } from "../versions/purge-older.ts";
 import { usageByExtension } from "./by-extension.ts";
 import { limitsOf } from "./limits.ts";
@@ -72,7 +73,9 @@ function requireQuota(tables: TableReader, request: GetUsageRequest, { account, 
   // In a folder that is yet to be made, no file is replaced.
   const parentId = target.missingNames.length === 0 ? target.folder.entryId : 0;
   const file = { ...plainOf(CommitFileSchema, plannedFile), parentId, name: target.fileName ?? plannedFile.name };
-  const problem = checkPlannedQuota(tables, target.folder.ownerId, file, { atMs: nowMs, writer: account });
+  const problem =
+    checkPlannedFile(tables, file, { principal: account, atMs: nowMs }) ??
+    checkPlannedQuota(tables, target.folder.ownerId, file, { atMs: nowMs, writer: account });
   if (problem !== undefined) throw queryError(refusalFor(account, problem.error));
 }
 

@@ -189,6 +189,7 @@ export const versionsFeature = [
   defineEvent("versionKept", {
     ...aboutFiles,
     since: "sharedContent",
+    passesLocks: true,
     evolve: evolveVersionPinned,
     describe: (event, tables) =>
       `A version of ${entryName(tables, event.entryId)} is ${event.isKept ? "pinned" : "no longer pinned"}`,
@@ -198,6 +199,7 @@ export const versionsFeature = [
   defineEvent("versionPurged", {
     ...aboutFiles,
     since: "first",
+    passesLocks: true,
     evolve: (tables, event, context) => releaseForVersions(tables, evolveVersionPurged(tables, event), context),
     describe: (event, tables) => `An old version of ${entryName(tables, event.entryId)} given up`,
     changes: ({ entryId }) => [{ kind: "entry", entryId }],

@@ -12,7 +12,7 @@ import type { Message, UnknownEnum } from "@bufbuild/protobuf";
  * Describes the file holdfast/model/v1/model.proto.
  */
 export const file_holdfast_model_v1_model: GenFile = /*@__PURE__*/
-  fileDesc("Ch1ob2xkZmFzdC9tb2RlbC92MS9tb2RlbC5wcm90bxIRaG9sZGZhc3QubW9kZWwudjEi2AUKBUVudHJ5EhAKCGVudHJ5X2lkGAEgASgEEhEKCXBhcmVudF9pZBgCIAEoBBIMCgRuYW1lGAMgASgJEioKBGtpbmQYBCABKA4yHC5ob2xkZmFzdC5tb2RlbC52MS5FbnRyeUtpbmQSEAoIb3duZXJfaWQYBSABKAQSFQoNY3JlYXRlZF9hdF9tcxgGIAEoBBIWCg5tb2RpZmllZF9hdF9tcxgHIAEoBBISCgpzaXplX2J5dGVzGAggASgEEg4KBnNoYTI1NhgJIAEoDBISCgp2ZXJzaW9uX2lkGAogASgEEhAKCHJldmlzaW9uGAsgASgEEhMKC2NoaWxkX2NvdW50GAwgASgNEhUKDXRyYXNoZWRfYXRfbXMYDSABKAQSGAoQb3JpZ2luX3BhcmVudF9pZBgOIAEoBBIVCg1hcnJpdmVkX2F0X21zGA8gASgEEhcKD3RyZWVfZmlsZV9jb3VudBgRIAEoBBISCgp0cmVlX2J5dGVzGBIgASgEEgsKA3RhZxgjIAEoCRIdChBjbGllbnRfY2hlY2tzdW1zGCQgASgJSACIAQESMgoKdW5yZWFkYWJsZRiOAiABKA4yHS5ob2xkZmFzdC5tb2RlbC52MS5VbnJlYWRhYmxlEh8KEXRyZWVfZm9sZGVyX2NvdW50GNQCIAEoBEgBiAEBEhsKDXRyZWVfcmV2aXNpb24Y1QIgASgESAKIAQESKwoEcm9sZRiQAyABKA4yFy5ob2xkZmFzdC5tb2RlbC52MS5Sb2xlSAOIAQESFwoJaXNfc2hhcmVkGJEDIAEoCEgEiAEBEhYKCGhhc19saW5rGJIDIAEoCEgFiAEBQhMKEV9jbGllbnRfY2hlY2tzdW1zQhQKEl90cmVlX2ZvbGRlcl9jb3VudEIQCg5fdHJlZV9yZXZpc2lvbkIHCgVfcm9sZUIMCgpfaXNfc2hhcmVkQgsKCV9oYXNfbGluayKUAgoMRmlsZVJlcGxpY2FzEhMKC2NodW5rX2NvdW50GAEgASgNEhEKCWlzX3BhY2tlZBgCIAEoCBIVCg1yZXBsaWNhX2NvdW50GAMgASgNEhwKFHdhbnRlZF9yZXBsaWNhX2NvdW50GAQgASgNEhkKEXNob3J0X2NodW5rX2NvdW50GAUgASgNEjEKCnVucmVhZGFibGUYBiABKA4yHS5ob2xkZmFzdC5tb2RlbC52MS5VbnJlYWRhYmxlEhYKDnZlcmlmaWVkX2F0X21zGAcgASgEEi0KBW5vZGVzGAggAygLMh4uaG9sZGZhc3QubW9kZWwudjEuUmVwbGljYU5vZGUSEgoKbm9kZV9jb3VudBgJIAEoDSJnCgtSZXBsaWNhTm9kZRIMCgRuYW1lGAEgASgJEgwKBHpvbmUYAiABKAkSEwoLY2h1bmtfY291bnQYAyABKA0SDwoHaXNfYXdheRgEIAEoCBIWCg52ZXJpZmllZF9hdF9tcxgFIAEoBCKnAQoERGlzaxIMCgRwYXRoGAEgASgJEg0KBXN0YXRlGAIgASgJEhYKDmNhcGFjaXR5X2J5dGVzGAMgASgEEhIKCnVzZWRfYnl0ZXMYBCABKAQSFQoNd2FpdGluZ19ieXRlcxgFIAEoBBISCgpmcmVlX2J5dGVzGAYgASgEEhYKDmZpbGVfc3lzdGVtX2lkGAcgASgJEhMKCnNpemVfYnl0ZXMYrAIgASgEIs8FCgROb2RlEg8KB25vZGVfaWQYASABKA0SDAoEbmFtZRgCIAEoCRIPCgdhZGRyZXNzGAMgASgJEi0KCGxpdmVuZXNzGAQgASgOMhsuaG9sZGZhc3QubW9kZWwudjEuTGl2ZW5lc3MSKQoGaW50ZW50GAUgASgOMhkuaG9sZGZhc3QubW9kZWwudjEuSW50ZW50EhMKC2NodW5rX2NvdW50GAYgASgEEhIKCnVzZWRfYnl0ZXMYByABKAQSFgoOY2FwYWNpdHlfYnl0ZXMYCCABKAQSEgoKZnJlZV9ieXRlcxgJIAEoBBIKCgJpcBgKIAEoCRILCgNtYWMYCyABKAkSGAoQaGVhcnRiZWF0X2FnZV9tcxgMIAEoBBIMCgR6b25lGA0gASgJEhMKC2luY2FybmF0aW9uGA4gASgJEgwKBHJhY2sYDyABKAkSJgoFZGlza3MYECADKAsyFy5ob2xkZmFzdC5tb2RlbC52MS5EaXNrEg8KB2lzX2dyYXkYESABKAgSDwoHY2F1dGlvbhgSIAEoCRIaChJ3cml0ZV9wOTVfdGVudGhfbXMYEyABKA0SGQoRcmVhZF9wOTVfdGVudGhfbXMYFCABKA0SHgoWd3JpdGVfYnl0ZXNfcGVyX3NlY29uZBgVIAEoBBIdChVyZWFkX2J5dGVzX3Blcl9zZWNvbmQYFiABKAQSEQoJZHJpbGxfaWRzGBcgAygEEhIKCmRpc2tfc3RhdGUYGCABKAkSFQoNd2FpdGluZ19ieXRlcxgZIAEoBBISCgpkaXNrX2dyb3VwGBogASgNEhYKDmNsb2NrX2FoZWFkX21zGBsgASgSEi4KBXNjcnViGMACIAEoCzIeLmhvbGRmYXN0Lm1vZGVsLnYxLlNjcnViU3RhdHVzEhIKCWlzX3NpbGVudBisAiABKAgSFgoNZGVhZF9zaW5jZV9tcxitAiABKAQikQEKC1NjcnViU3RhdHVzEhEKCXBlcmlvZF9tcxgBIAEoBBIaChJ2ZXJpZmllZF9wZXJfbWlsbGUYAiABKA0SHQoVb2xkZXN0X3ZlcmlmaWVkX2F0X21zGAMgASgEEhcKD3JlcXVlc3RlZF9hdF9tcxgEIAEoBBIbChNyZXF1ZXN0ZWRfcGVyX21pbGxlGAUgASgNIkQKCEVsZWN0aW9uEg0KBWNhdXNlGAEgASgJEhoKEnByZXZpb3VzX2xlYWRlcl9pZBgCIAEoDRINCgVhdF9tcxgDIAEoBCLFBAoGTWFzdGVyEhEKCW1hc3Rlcl9pZBgBIAEoDRIMCgRuYW1lGAIgASgJEgwKBHJvbGUYAyABKAkSDAoEdGVybRgEIAEoBBIVCg1hcHBsaWVkX2luZGV4GAUgASgEEhQKDGNvbW1pdF9pbmRleBgGIAEoBBIPCgdhZGRyZXNzGAcgASgJEhcKD2ZpcnN0X2xvZ19pbmRleBgIIAEoBBIWCg5zbmFwc2hvdF9pbmRleBgJIAEoBBIYChBzbmFwc2hvdF9wZXJjZW50GAogASgNEh0KFWlzX3JlY2VpdmluZ19zbmFwc2hvdBgLIAEoCBISCgppc19sZWFybmVyGAwgASgIEhAKCHN0YW5kaW5nGA0gASgJEhYKDmxhc3RfbG9nX2luZGV4GA4gASgEEg8KB2NhdXRpb24YDyABKAkSFgoOY2xvY2tfYWhlYWRfbXMYECABKBISFgoOZmlsZV9zeXN0ZW1faWQYESABKAkSFQoNZmVhdHVyZV9sZXZlbBgtIAEoDRIXCg5yZXBhaXJlZF9hdF9tcxiiAiABKAQSGAoPcmVwYWlyZWRfZGFtYWdlGKMCIAEoCRIaChFpc19zdGF0ZV9kaXNwdXRlZBikAiABKAgSLgoIZWxlY3Rpb24YwAIgASgLMhsuaG9sZGZhc3QubW9kZWwudjEuRWxlY3Rpb24SGQoLbGFnX2VudHJpZXMYwQIgASgESACIAQESFgoNaGFzX2Rpc2tfcm9vbRjCAiABKAhCDgoMX2xhZ19lbnRyaWVzIuQCCgdWZXJzaW9uEhIKCnZlcnNpb25faWQYASABKAQSEgoKc2l6ZV9ieXRlcxgCIAEoBBIOCgZzaGEyNTYYAyABKAwSFgoObW9kaWZpZWRfYXRfbXMYBCABKAQSFQoNYXJyaXZlZF9hdF9tcxgFIAEoBBIUCgxhdXRob3JfZW1haWwYBiABKAkSEgoKaXNfY3VycmVudBgHIAEoCBIPCgdpc19rZXB0GAggASgIEgwKBG5hbWUYCSABKAkSEQoJaXNfc2hhcmVkGAogASgIEjIKCnVucmVhZGFibGUYjgIgASgOMh0uaG9sZGZhc3QubW9kZWwudjEuVW5yZWFkYWJsZRIfChFvcmlnaW5fdmVyc2lvbl9pZBjUAiABKARIAIgBARIaCgxpc19mcm9tX2xpbmsYmgMgASgISAGIAQFCFAoSX29yaWdpbl92ZXJzaW9uX2lkQg8KDV9pc19mcm9tX2xpbmsiiwEKB1Byb2ZpbGUSCgoCaWQYASABKAQSLAoEa2luZBgCIAEoDjIeLmhvbGRmYXN0Lm1vZGVsLnYxLlByb2ZpbGVLaW5kEgwKBG5hbWUYAyABKAkSDQoFZW1haWwYBCABKAkSFAoMbWVtYmVyX2NvdW50GAUgASgNEhMKC2lzX2Rpc2FibGVkGAYgASgIKlMKCUVudHJ5S2luZBIaChZFTlRSWV9LSU5EX1VOU1BFQ0lGSUVEEAASFQoRRU5UUllfS0lORF9GT0xERVIQARITCg9FTlRSWV9LSU5EX0ZJTEUQAipSCgpVbnJlYWRhYmxlEhoKFlVOUkVBREFCTEVfVU5TUEVDSUZJRUQQABITCg9VTlJFQURBQkxFX0FXQVkQARITCg9VTlJFQURBQkxFX0xPU1QQAipgCghMaXZlbmVzcxIYChRMSVZFTkVTU19VTlNQRUNJRklFRBAAEhEKDUxJVkVORVNTX0xJVkUQARIUChBMSVZFTkVTU19TVVNQRUNUEAISEQoNTElWRU5FU1NfREVBRBADKpsBCgZJbnRlbnQSFgoSSU5URU5UX1VOU1BFQ0lGSUVEEAASEQoNSU5URU5UX0FDVElWRRABEhMKD0lOVEVOVF9EUkFJTklORxACEhIKDklOVEVOVF9EUkFJTkVEEAMSFgoSSU5URU5UX01BSU5URU5BTkNFEAQSEgoOSU5URU5UX1JFTU9WRUQQBRIRCg1JTlRFTlRfRkFJTEVEEAYqYAoEUm9sZRIUChBST0xFX1VOU1BFQ0lGSUVEEAASDwoLUk9MRV9WSUVXRVIQARIPCgtST0xFX0VESVRPUhACEhAKDFJPTEVfTUFOQUdFUhADEg4KClJPTEVfT1dORVIQBCpzCgtQcm9maWxlS2luZBIcChhQUk9GSUxFX0tJTkRfVU5TUEVDSUZJRUQQABIXChNQUk9GSUxFX0tJTkRfUEVSU09OEAESFgoSUFJPRklMRV9LSU5EX0dST1VQEAISFQoRUFJPRklMRV9LSU5EX1RFQU0QA2IGcHJvdG8z");
+  fileDesc("Ch1ob2xkZmFzdC9tb2RlbC92MS9tb2RlbC5wcm90bxIRaG9sZGZhc3QubW9kZWwudjEigQYKBUVudHJ5EhAKCGVudHJ5X2lkGAEgASgEEhEKCXBhcmVudF9pZBgCIAEoBBIMCgRuYW1lGAMgASgJEioKBGtpbmQYBCABKA4yHC5ob2xkZmFzdC5tb2RlbC52MS5FbnRyeUtpbmQSEAoIb3duZXJfaWQYBSABKAQSFQoNY3JlYXRlZF9hdF9tcxgGIAEoBBIWCg5tb2RpZmllZF9hdF9tcxgHIAEoBBISCgpzaXplX2J5dGVzGAggASgEEg4KBnNoYTI1NhgJIAEoDBISCgp2ZXJzaW9uX2lkGAogASgEEhAKCHJldmlzaW9uGAsgASgEEhMKC2NoaWxkX2NvdW50GAwgASgNEhUKDXRyYXNoZWRfYXRfbXMYDSABKAQSGAoQb3JpZ2luX3BhcmVudF9pZBgOIAEoBBIVCg1hcnJpdmVkX2F0X21zGA8gASgEEhcKD3RyZWVfZmlsZV9jb3VudBgRIAEoBBISCgp0cmVlX2J5dGVzGBIgASgEEgsKA3RhZxgjIAEoCRIdChBjbGllbnRfY2hlY2tzdW1zGCQgASgJSACIAQESMgoKdW5yZWFkYWJsZRiOAiABKA4yHS5ob2xkZmFzdC5tb2RlbC52MS5VbnJlYWRhYmxlEh8KEXRyZWVfZm9sZGVyX2NvdW50GNQCIAEoBEgBiAEBEhsKDXRyZWVfcmV2aXNpb24Y1QIgASgESAKIAQESKwoEcm9sZRiQAyABKA4yFy5ob2xkZmFzdC5tb2RlbC52MS5Sb2xlSAOIAQESFwoJaXNfc2hhcmVkGJEDIAEoCEgEiAEBEhYKCGhhc19saW5rGJIDIAEoCEgFiAEBEicKBWxvY2tzGIgEIAMoCzIXLmhvbGRmYXN0Lm1vZGVsLnYxLkxvY2tCEwoRX2NsaWVudF9jaGVja3N1bXNCFAoSX3RyZWVfZm9sZGVyX2NvdW50QhAKDl90cmVlX3JldmlzaW9uQgcKBV9yb2xlQgwKCl9pc19zaGFyZWRCCwoJX2hhc19saW5rItwBCgRMb2NrEg0KBXRva2VuGAEgASgJEhAKCGVudHJ5X2lkGAIgASgEEhEKCWlzX3NoYXJlZBgDIAEoCBIPCgdpc19kZWVwGAQgASgIEhEKCW93bmVyX3htbBgFIAEoCRIRCglob2xkZXJfaWQYBiABKAQSEwoLaG9sZGVyX25hbWUYByABKAkSEwoLZGV2aWNlX25hbWUYCCABKAkSFQoNY3JlYXRlZF9hdF9tcxgJIAEoBBIVCg1leHBpcmVzX2F0X21zGAogASgEEhEKCWlzX2xhcHNlZBgLIAEoCCKUAgoMRmlsZVJlcGxpY2FzEhMKC2NodW5rX2NvdW50GAEgASgNEhEKCWlzX3BhY2tlZBgCIAEoCBIVCg1yZXBsaWNhX2NvdW50GAMgASgNEhwKFHdhbnRlZF9yZXBsaWNhX2NvdW50GAQgASgNEhkKEXNob3J0X2NodW5rX2NvdW50GAUgASgNEjEKCnVucmVhZGFibGUYBiABKA4yHS5ob2xkZmFzdC5tb2RlbC52MS5VbnJlYWRhYmxlEhYKDnZlcmlmaWVkX2F0X21zGAcgASgEEi0KBW5vZGVzGAggAygLMh4uaG9sZGZhc3QubW9kZWwudjEuUmVwbGljYU5vZGUSEgoKbm9kZV9jb3VudBgJIAEoDSJnCgtSZXBsaWNhTm9kZRIMCgRuYW1lGAEgASgJEgwKBHpvbmUYAiABKAkSEwoLY2h1bmtfY291bnQYAyABKA0SDwoHaXNfYXdheRgEIAEoCBIWCg52ZXJpZmllZF9hdF9tcxgFIAEoBCKnAQoERGlzaxIMCgRwYXRoGAEgASgJEg0KBXN0YXRlGAIgASgJEhYKDmNhcGFjaXR5X2J5dGVzGAMgASgEEhIKCnVzZWRfYnl0ZXMYBCABKAQSFQoNd2FpdGluZ19ieXRlcxgFIAEoBBISCgpmcmVlX2J5dGVzGAYgASgEEhYKDmZpbGVfc3lzdGVtX2lkGAcgASgJEhMKCnNpemVfYnl0ZXMYrAIgASgEIs8FCgROb2RlEg8KB25vZGVfaWQYASABKA0SDAoEbmFtZRgCIAEoCRIPCgdhZGRyZXNzGAMgASgJEi0KCGxpdmVuZXNzGAQgASgOMhsuaG9sZGZhc3QubW9kZWwudjEuTGl2ZW5lc3MSKQoGaW50ZW50GAUgASgOMhkuaG9sZGZhc3QubW9kZWwudjEuSW50ZW50EhMKC2NodW5rX2NvdW50GAYgASgEEhIKCnVzZWRfYnl0ZXMYByABKAQSFgoOY2FwYWNpdHlfYnl0ZXMYCCABKAQSEgoKZnJlZV9ieXRlcxgJIAEoBBIKCgJpcBgKIAEoCRILCgNtYWMYCyABKAkSGAoQaGVhcnRiZWF0X2FnZV9tcxgMIAEoBBIMCgR6b25lGA0gASgJEhMKC2luY2FybmF0aW9uGA4gASgJEgwKBHJhY2sYDyABKAkSJgoFZGlza3MYECADKAsyFy5ob2xkZmFzdC5tb2RlbC52MS5EaXNrEg8KB2lzX2dyYXkYESABKAgSDwoHY2F1dGlvbhgSIAEoCRIaChJ3cml0ZV9wOTVfdGVudGhfbXMYEyABKA0SGQoRcmVhZF9wOTVfdGVudGhfbXMYFCABKA0SHgoWd3JpdGVfYnl0ZXNfcGVyX3NlY29uZBgVIAEoBBIdChVyZWFkX2J5dGVzX3Blcl9zZWNvbmQYFiABKAQSEQoJZHJpbGxfaWRzGBcgAygEEhIKCmRpc2tfc3RhdGUYGCABKAkSFQoNd2FpdGluZ19ieXRlcxgZIAEoBBISCgpkaXNrX2dyb3VwGBogASgNEhYKDmNsb2NrX2FoZWFkX21zGBsgASgSEi4KBXNjcnViGMACIAEoCzIeLmhvbGRmYXN0Lm1vZGVsLnYxLlNjcnViU3RhdHVzEhIKCWlzX3NpbGVudBisAiABKAgSFgoNZGVhZF9zaW5jZV9tcxitAiABKAQikQEKC1NjcnViU3RhdHVzEhEKCXBlcmlvZF9tcxgBIAEoBBIaChJ2ZXJpZmllZF9wZXJfbWlsbGUYAiABKA0SHQoVb2xkZXN0X3ZlcmlmaWVkX2F0X21zGAMgASgEEhcKD3JlcXVlc3RlZF9hdF9tcxgEIAEoBBIbChNyZXF1ZXN0ZWRfcGVyX21pbGxlGAUgASgNIkQKCEVsZWN0aW9uEg0KBWNhdXNlGAEgASgJEhoKEnByZXZpb3VzX2xlYWRlcl9pZBgCIAEoDRINCgVhdF9tcxgDIAEoBCLFBAoGTWFzdGVyEhEKCW1hc3Rlcl9pZBgBIAEoDRIMCgRuYW1lGAIgASgJEgwKBHJvbGUYAyABKAkSDAoEdGVybRgEIAEoBBIVCg1hcHBsaWVkX2luZGV4GAUgASgEEhQKDGNvbW1pdF9pbmRleBgGIAEoBBIPCgdhZGRyZXNzGAcgASgJEhcKD2ZpcnN0X2xvZ19pbmRleBgIIAEoBBIWCg5zbmFwc2hvdF9pbmRleBgJIAEoBBIYChBzbmFwc2hvdF9wZXJjZW50GAogASgNEh0KFWlzX3JlY2VpdmluZ19zbmFwc2hvdBgLIAEoCBISCgppc19sZWFybmVyGAwgASgIEhAKCHN0YW5kaW5nGA0gASgJEhYKDmxhc3RfbG9nX2luZGV4GA4gASgEEg8KB2NhdXRpb24YDyABKAkSFgoOY2xvY2tfYWhlYWRfbXMYECABKBISFgoOZmlsZV9zeXN0ZW1faWQYESABKAkSFQoNZmVhdHVyZV9sZXZlbBgtIAEoDRIXCg5yZXBhaXJlZF9hdF9tcxiiAiABKAQSGAoPcmVwYWlyZWRfZGFtYWdlGKMCIAEoCRIaChFpc19zdGF0ZV9kaXNwdXRlZBikAiABKAgSLgoIZWxlY3Rpb24YwAIgASgLMhsuaG9sZGZhc3QubW9kZWwudjEuRWxlY3Rpb24SGQoLbGFnX2VudHJpZXMYwQIgASgESACIAQESFgoNaGFzX2Rpc2tfcm9vbRjCAiABKAhCDgoMX2xhZ19lbnRyaWVzIuQCCgdWZXJzaW9uEhIKCnZlcnNpb25faWQYASABKAQSEgoKc2l6ZV9ieXRlcxgCIAEoBBIOCgZzaGEyNTYYAyABKAwSFgoObW9kaWZpZWRfYXRfbXMYBCABKAQSFQoNYXJyaXZlZF9hdF9tcxgFIAEoBBIUCgxhdXRob3JfZW1haWwYBiABKAkSEgoKaXNfY3VycmVudBgHIAEoCBIPCgdpc19rZXB0GAggASgIEgwKBG5hbWUYCSABKAkSEQoJaXNfc2hhcmVkGAogASgIEjIKCnVucmVhZGFibGUYjgIgASgOMh0uaG9sZGZhc3QubW9kZWwudjEuVW5yZWFkYWJsZRIfChFvcmlnaW5fdmVyc2lvbl9pZBjUAiABKARIAIgBARIaCgxpc19mcm9tX2xpbmsYmgMgASgISAGIAQFCFAoSX29yaWdpbl92ZXJzaW9uX2lkQg8KDV9pc19mcm9tX2xpbmsiiwEKB1Byb2ZpbGUSCgoCaWQYASABKAQSLAoEa2luZBgCIAEoDjIeLmhvbGRmYXN0Lm1vZGVsLnYxLlByb2ZpbGVLaW5kEgwKBG5hbWUYAyABKAkSDQoFZW1haWwYBCABKAkSFAoMbWVtYmVyX2NvdW50GAUgASgNEhMKC2lzX2Rpc2FibGVkGAYgASgIKlMKCUVudHJ5S2luZBIaChZFTlRSWV9LSU5EX1VOU1BFQ0lGSUVEEAASFQoRRU5UUllfS0lORF9GT0xERVIQARITCg9FTlRSWV9LSU5EX0ZJTEUQAipSCgpVbnJlYWRhYmxlEhoKFlVOUkVBREFCTEVfVU5TUEVDSUZJRUQQABITCg9VTlJFQURBQkxFX0FXQVkQARITCg9VTlJFQURBQkxFX0xPU1QQAipgCghMaXZlbmVzcxIYChRMSVZFTkVTU19VTlNQRUNJRklFRBAAEhEKDUxJVkVORVNTX0xJVkUQARIUChBMSVZFTkVTU19TVVNQRUNUEAISEQoNTElWRU5FU1NfREVBRBADKpsBCgZJbnRlbnQSFgoSSU5URU5UX1VOU1BFQ0lGSUVEEAASEQoNSU5URU5UX0FDVElWRRABEhMKD0lOVEVOVF9EUkFJTklORxACEhIKDklOVEVOVF9EUkFJTkVEEAMSFgoSSU5URU5UX01BSU5URU5BTkNFEAQSEgoOSU5URU5UX1JFTU9WRUQQBRIRCg1JTlRFTlRfRkFJTEVEEAYqYAoEUm9sZRIUChBST0xFX1VOU1BFQ0lGSUVEEAASDwoLUk9MRV9WSUVXRVIQARIPCgtST0xFX0VESVRPUhACEhAKDFJPTEVfTUFOQUdFUhADEg4KClJPTEVfT1dORVIQBCpzCgtQcm9maWxlS2luZBIcChhQUk9GSUxFX0tJTkRfVU5TUEVDSUZJRUQQABIXChNQUk9GSUxFX0tJTkRfUEVSU09OEAESFgoSUFJPRklMRV9LSU5EX0dST1VQEAISFQoRUFJPRklMRV9LSU5EX1RFQU0QA2IGcHJvdG8z");
 
 /**
  * A file or folder.
@@ -194,6 +194,13 @@ export type Entry = Message<"holdfast.model.v1.Entry"> & {
    * @generated from field: optional bool has_link = 402;
    */
   hasLink?: boolean | undefined;
+
+  /**
+   * Its own locks, also lapsed ones. The top of what the caller sees has the deep locks of the folders above it, too.
+   *
+   * @generated from field: repeated holdfast.model.v1.Lock locks = 520;
+   */
+  locks: Lock[];
 };
 
 /**
@@ -202,6 +209,95 @@ export type Entry = Message<"holdfast.model.v1.Entry"> & {
  */
 export const EntrySchema: GenMessage<Entry> = /*@__PURE__*/
   messageDesc(file_holdfast_model_v1_model, 0);
+
+/**
+ * A write lock as in WebDAV (RFC 4918, section 7). Only requests of its holder that present the token may change what it covers.
+ *
+ * @generated from message holdfast.model.v1.Lock
+ */
+export type Lock = Message<"holdfast.model.v1.Lock"> & {
+  /**
+   * A URI. It is no secret.
+   *
+   * @generated from field: string token = 1;
+   */
+  token: string;
+
+  /**
+   * The entry that has it.
+   *
+   * @generated from field: uint64 entry_id = 2;
+   */
+  entryId: bigint;
+
+  /**
+   * Other shared locks may cover the same entries.
+   *
+   * @generated from field: bool is_shared = 3;
+   */
+  isShared: boolean;
+
+  /**
+   * It also covers all that is below the folder; otherwise only the names in it.
+   *
+   * @generated from field: bool is_deep = 4;
+   */
+  isDeep: boolean;
+
+  /**
+   * What the client says about itself. It is neither parsed nor verified.
+   *
+   * @generated from field: string owner_xml = 5;
+   */
+  ownerXml: string;
+
+  /**
+   * @generated from field: uint64 holder_id = 6;
+   */
+  holderId: bigint;
+
+  /**
+   * The holder's name, or else their e-mail address.
+   *
+   * @generated from field: string holder_name = 7;
+   */
+  holderName: string;
+
+  /**
+   * Name of the app password that took it; empty for a session.
+   *
+   * @generated from field: string device_name = 8;
+   */
+  deviceName: string;
+
+  /**
+   * Leader time.
+   *
+   * @generated from field: uint64 created_at_ms = 9;
+   */
+  createdAtMs: bigint;
+
+  /**
+   * Likewise.
+   *
+   * @generated from field: uint64 expires_at_ms = 10;
+   */
+  expiresAtMs: bigint;
+
+  /**
+   * It has expired and blocks nobody. Its token counts until somebody else changes or locks the entry.
+   *
+   * @generated from field: bool is_lapsed = 11;
+   */
+  isLapsed: boolean;
+};
+
+/**
+ * Describes the message holdfast.model.v1.Lock.
+ * Use `create(LockSchema)` to create a new message.
+ */
+export const LockSchema: GenMessage<Lock> = /*@__PURE__*/
+  messageDesc(file_holdfast_model_v1_model, 1);
 
 /**
  * Where the content of a file is, and how safe. A replica counts if its node has confirmed it and is not down.
@@ -277,7 +373,7 @@ export type FileReplicas = Message<"holdfast.model.v1.FileReplicas"> & {
  * Use `create(FileReplicasSchema)` to create a new message.
  */
 export const FileReplicasSchema: GenMessage<FileReplicas> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_model, 1);
+  messageDesc(file_holdfast_model_v1_model, 2);
 
 /**
  * A node with confirmed replicas of a file's chunks.
@@ -322,7 +418,7 @@ export type ReplicaNode = Message<"holdfast.model.v1.ReplicaNode"> & {
  * Use `create(ReplicaNodeSchema)` to create a new message.
  */
 export const ReplicaNodeSchema: GenMessage<ReplicaNode> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_model, 2);
+  messageDesc(file_holdfast_model_v1_model, 3);
 
 /**
  * @generated from message holdfast.model.v1.Disk
@@ -390,7 +486,7 @@ export type Disk = Message<"holdfast.model.v1.Disk"> & {
  * Use `create(DiskSchema)` to create a new message.
  */
 export const DiskSchema: GenMessage<Disk> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_model, 3);
+  messageDesc(file_holdfast_model_v1_model, 4);
 
 /**
  * A chunkserver.
@@ -603,7 +699,7 @@ export type Node = Message<"holdfast.model.v1.Node"> & {
  * Use `create(NodeSchema)` to create a new message.
  */
 export const NodeSchema: GenMessage<Node> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_model, 4);
+  messageDesc(file_holdfast_model_v1_model, 5);
 
 /**
  * How far a node is with verifying its replicas. Shares are thousandths of the buckets of its inventory; times are by
@@ -653,7 +749,7 @@ export type ScrubStatus = Message<"holdfast.model.v1.ScrubStatus"> & {
  * Use `create(ScrubStatusSchema)` to create a new message.
  */
 export const ScrubStatusSchema: GenMessage<ScrubStatus> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_model, 5);
+  messageDesc(file_holdfast_model_v1_model, 6);
 
 /**
  * How the leader came to lead.
@@ -689,7 +785,7 @@ export type Election = Message<"holdfast.model.v1.Election"> & {
  * Use `create(ElectionSchema)` to create a new message.
  */
 export const ElectionSchema: GenMessage<Election> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_model, 6);
+  messageDesc(file_holdfast_model_v1_model, 7);
 
 /**
  * @generated from message holdfast.model.v1.Master
@@ -867,7 +963,7 @@ export type Master = Message<"holdfast.model.v1.Master"> & {
  * Use `create(MasterSchema)` to create a new message.
  */
 export const MasterSchema: GenMessage<Master> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_model, 7);
+  messageDesc(file_holdfast_model_v1_model, 8);
 
 /**
  * One version of a file's content.
@@ -966,7 +1062,7 @@ export type Version = Message<"holdfast.model.v1.Version"> & {
  * Use `create(VersionSchema)` to create a new message.
  */
 export const VersionSchema: GenMessage<Version> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_model, 8);
+  messageDesc(file_holdfast_model_v1_model, 9);
 
 /**
  * What everybody with an account may know about a person, a group or a team folder.
@@ -1020,7 +1116,7 @@ export type Profile = Message<"holdfast.model.v1.Profile"> & {
  * Use `create(ProfileSchema)` to create a new message.
  */
 export const ProfileSchema: GenMessage<Profile> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_model, 9);
+  messageDesc(file_holdfast_model_v1_model, 10);
 
 /**
  * @generated from enum holdfast.model.v1.EntryKind

@@ -1,7 +1,7 @@
-import { blobPart } from "../../store/key-codec.ts";
-import { flag, later, record, text, uint } from "../../store/value-codec.ts";
-import { orderedFamily, type OrderedSet } from "../../store/ordered-index.ts";
-import { defineTable } from "../../store/tables.ts";
+import { blobPart } from "../store/key-codec.ts";
+import { flag, later, record, text, uint } from "../store/value-codec.ts";
+import { orderedFamily, type OrderedSet } from "../store/ordered-index.ts";
+import { defineTable } from "../store/tables.ts";
 
 /** A password for a program. See `holdfast.master.v1.AppPassword`. */
 export interface AppPasswordRecord {

@@ -1,0 +1,151 @@
+import { hash } from "node:crypto";
+import { create } from "@bufbuild/protobuf";
+import { activeLocks, HoldfastError, ignoringKinds, must } from "@holdfast/base";
+import type { ListLockedResponse } from "@holdfast/proto/master/v1/master";
+import { LockSchema, type Entry, type Lock } from "@holdfast/proto/model/v1/model";
+import type { FileSystemDeps } from "./deps.ts";
+import { entryAfter } from "./entry-after.ts";
+import { entryFields, folderFields, type Ref } from "./refs.ts";
+import { ownRequestId, type Requester } from "./requester.ts";
+
+export interface LockRequest {
+  readonly isShared?: boolean;
+  /** Depth infinity. */
+  readonly isDeep?: boolean;
+  /** Kept and given back as it is; at most `lockOwnerBytesMax` bytes. */
+  readonly ownerXml?: string;
+  /** Absent = as long as possible. Half as much again is granted, and at most 90 minutes. */
+  readonly timeoutSeconds?: number | undefined;
+}
+
+export interface GrantedLock {
+  readonly lock: Lock;
+  /** What is left of it. */
+  readonly timeoutSeconds: number;
+  /** The name was free, and is an empty file now. */
+  readonly isCreated: boolean;
+}
+
+type Stat = (at: Ref) => Promise<{ readonly entry: Entry; readonly ancestors: readonly Entry[] }>;
+
+/** The tokens of locks that are not stored begin like this. */
+const nominalPrefix = "opaquelocktoken:00000000-0000-";
+const nominalSeconds = 3600;
+
+/**
+ * Write locks (RFC 4918, sections 6 and 7). A request presents its tokens in `RequestScope.lockTokens`. Entries come with
+ * their locks: ask `activeLocks` which protect one, and `coveringLocks` which tokens count for it.
+ *
+ * Windows Explorer locks what it only reads. So who may not write gets a nominal lock, which is not stored and blocks nobody.
+ * A mount asks only for the permission to read before `lock`, `refresh` and `unlock`.
+ */
+export class Locks {
+  readonly #deps: FileSystemDeps;
+  readonly #requester: Requester;
+  readonly #stat: Stat;
+
+  constructor(deps: FileSystemDeps, requester: Requester, stat: Stat) {
+    this.#deps = deps;
+    this.#requester = requester;
+    this.#stat = stat;
+  }
+
+  /**
+   * Locks an entry. If only the last name of a path is missing, it makes an empty file. Errors: locked, notFound (the
+   * folder), denied (the file can't be made), quotaExceeded, tooBusy (too many locks).
+   */
+  async lock(at: Ref, request: LockRequest = {}): Promise<GrantedLock> {
+    const { caller, scope, execute } = this.#requester;
+    const { isShared = false, isDeep = false, ownerXml = "" } = request;
+    const token = tokenOf(ownRequestId(caller, scope.requestId));
+    const fields = {
+      ...entryFields(at),
+      ...timeoutFields(request.timeoutSeconds),
+      token,
+      isShared,
+      isDeep,
+      ownerXml,
+      appPasswordSha256: caller.access.isApp ? caller.tokenSha256 : new Uint8Array(0),
+    };
+    const done = caller.access.isReadOnly
+      ? undefined
+      : await execute("lockEntry", fields).catch(ignoringKinds("denied"));
+    if (done !== undefined) return this.#granted(done.outcome?.lock, done.outcome?.versionId !== 0n);
+    return this.#nominal(at, { token: nominalPrefix + token.slice(nominalPrefix.length), isShared, isDeep, ownerXml });
+  }
+
+  /**
+   * Extends the lock that covers an entry and whose token the scope has, also a lapsed one. Errors: precondition (there is
+   * none), locked.
+   */
+  async refresh(at: Ref, timeoutSeconds?: number): Promise<GrantedLock> {
+    const token = this.#requester.scope.lockTokens?.find(isNominalToken);
+    if (token !== undefined) return this.#nominal(at, { token });
+    this.#requireWriter();
+    const done = await this.#requester.execute("refreshLock", { ...entryFields(at), ...timeoutFields(timeoutSeconds) });
+    return this.#granted(done.outcome?.lock, false);
+  }
+
+  /** Ends a lock that covers an entry. Errors: precondition (none has this token), denied (it is another account's). */
+  async unlock(at: Ref, token: string): Promise<void> {
+    if (isNominalToken(token)) return;
+    this.#requireWriter();
+    await this.#requester.execute("unlockEntry", { ...entryFields(at), token });
+  }
+
+  /** Ends the locks that cover an entry, without their tokens. Errors: denied (not the holder, the owner or a manager). */
+  async break(entryId: bigint): Promise<Entry> {
+    return entryAfter(this.#requester, await this.#requester.execute("breakLocks", { entryId }));
+  }
+
+  /** The locks that protect an entry: its own, then those of the folders above it. */
+  async of(at: Ref): Promise<Lock[]> {
+    const { entry, ancestors } = await this.#stat(at);
+    return activeLocks(entry, ancestors);
+  }
+
+  /** The first locked entries below a folder, and how many there are. */
+  below(folderId: bigint): Promise<ListLockedResponse> {
+    return this.#requester.query("listLocked", folderFields(this.#requester.caller, { id: folderId }));
+  }
+
+  #granted(stored: Lock | undefined, isCreated: boolean): GrantedLock {
+    const lock = must(stored, "a granted lock is in the outcome");
+    const leftMs = Number(lock.expiresAtMs) - this.#deps.clock.wallMs();
+    return { lock, isCreated, timeoutSeconds: Math.max(1, Math.round(leftMs / 1000)) };
+  }
+
+  async #nominal(
+    at: Ref,
+    fields: Partial<Pick<Lock, "token" | "isShared" | "isDeep" | "ownerXml">>,
+  ): Promise<GrantedLock> {
+    const found = await this.#stat(at).catch(ignoringKinds("notFound"));
+    if (found === undefined) throw new HoldfastError("denied", "You may not make a file here. Nothing was changed.");
+    const { userId: holderId, email: holderName } = this.#requester.caller;
+    const createdAtMs = BigInt(Math.floor(this.#deps.clock.wallMs()));
+    const times = { createdAtMs, expiresAtMs: createdAtMs + BigInt(1000 * nominalSeconds) };
+    const lock = create(LockSchema, { ...fields, ...times, entryId: found.entry.entryId, holderId, holderName });
+    return { lock, isCreated: false, timeoutSeconds: nominalSeconds };
+  }
+
+  #requireWriter(): void {
+    if (this.#requester.caller.access.isReadOnly)
+      throw new HoldfastError("denied", "This app password can only read. Nothing was changed.");
+  }
+}
+
+/** Whether a token is that of a nominal lock. No entry has it, but a condition that names it holds. */
+export function isNominalToken(token: string): boolean {
+  return token.startsWith(nominalPrefix);
+}
+
+/** A UUID of version 8 (RFC 9562). It follows from the request id, so a retry asks for the same lock. */
+function tokenOf(requestId: string): string {
+  const hex = hash("sha256", `lock:${requestId}`);
+  return `opaquelocktoken:${hex.slice(0, 8)}-${hex.slice(8, 12)}-8${hex.slice(12, 15)}-a${hex.slice(15, 18)}-${hex.slice(18, 30)}`;
+}
+
+/** On the wire 0 means "as long as possible". */
+function timeoutFields(seconds: number | undefined): { readonly timeoutSeconds: number } {
+  return { timeoutSeconds: seconds === undefined || seconds >= 2 ** 32 ? 0 : Math.max(1, Math.floor(seconds)) };
+}

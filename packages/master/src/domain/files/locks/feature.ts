@@ -1,0 +1,130 @@
+import { create } from "@bufbuild/protobuf";
+import { ok } from "@holdfast/base";
+import { ListLockedResponseSchema } from "@holdfast/proto/master/v1/master";
+import {
+  aboutFiles,
+  defineCommand,
+  defineController,
+  defineEvent,
+  defineQuery,
+  unannounced,
+} from "../../kernel/feature.ts";
+import { ownAccount } from "../../kernel/resources.ts";
+import { userName } from "../../kernel/users.ts";
+import { orderedCount } from "../../store/ordered-index.ts";
+import { earliestTimeMs } from "../../store/time-key.ts";
+import { aliveEntry, idOrPath, ownView } from "../entries/access.ts";
+import { entryName } from "../entries/lookup.ts";
+import { entryWithFolderPath } from "../entries/shown.ts";
+import {
+  breakableLocks,
+  decideBreakLocks,
+  decideLockEntry,
+  decideRefreshLock,
+  decideUnlockEntry,
+  lockTarget,
+} from "./decide.ts";
+import { lockedBelow } from "./judge.ts";
+import { lockedBelowSet, lockExpirySet, ownLocks, writeLocks } from "./state.ts";
+import { decideExpireLocks, decideReviewLocks, evolveLockReviewAdvanced } from "./upkeep.ts";
+
+/** A lock changes neither the ETag of its entry nor its revision. */
+const aboutLocks = {
+  ...aboutFiles,
+  since: "devices",
+  passesLocks: true,
+  changes: ({ entryId }: { readonly entryId: number }) => [{ kind: "entry", entryId } as const],
+  journal: "none",
+} as const;
+
+/** Write locks, as WebDAV has them (ADR 58). */
+export const locksFeature = [
+  defineCommand("lockEntry", {
+    since: "devices",
+    onFullDisk: "refuse",
+    identify: ({ entryId, path, isShared, isDeep }) => [entryId, path, isShared, isDeep],
+    access: (lock) => ({ account: ownAccount, found: lockTarget(lock) }),
+    decide: decideLockEntry,
+  }),
+  // LibreOffice never refreshes a lock again after one refusal.
+  defineCommand("refreshLock", {
+    since: "devices",
+    onFullDisk: "allow",
+    identify: ({ entryId, path }) => [entryId, path],
+    access: ({ entryId, path }) => ({ account: ownAccount, found: aliveEntry("edit", idOrPath(entryId, path)) }),
+    decide: decideRefreshLock,
+  }),
+  defineCommand("unlockEntry", {
+    since: "devices",
+    onFullDisk: "allow",
+    identify: ({ entryId, path, token }) => [entryId, path, token],
+    access: ({ entryId, path }) => ({ account: ownAccount, found: aliveEntry("read", idOrPath(entryId, path)) }),
+    decide: decideUnlockEntry,
+  }),
+  defineCommand("breakLocks", {
+    since: "devices",
+    onFullDisk: "allow",
+    identify: ({ entryId }) => [entryId],
+    access: ({ entryId }) => ({ account: ownAccount, locks: breakableLocks(entryId) }),
+    decide: (_tables, { entryId }, { locks }) => ok(decideBreakLocks(entryId, locks)),
+  }),
+
+  defineEvent("lockSet", {
+    ...aboutLocks,
+    evolve: (tables, lock) => {
+      const locks = ownLocks(tables, lock.entryId);
+      const position = locks.findIndex(({ token }) => token === lock.token);
+      const set = { ...lock, isLapsed: false };
+      writeLocks(tables, lock.entryId, position < 0 ? [...locks, set] : locks.with(position, set));
+    },
+    describe: ({ entryId, holderId }, tables) => `${userName(tables, holderId)} locked ${entryName(tables, entryId)}`,
+  }),
+  defineEvent("locksLapsed", {
+    ...aboutLocks,
+    evolve: (tables, { entryId, tokens }) => {
+      const locks = ownLocks(tables, entryId).map((one) =>
+        tokens.includes(one.token) ? { ...one, isLapsed: true } : one,
+      );
+      writeLocks(tables, entryId, locks);
+    },
+    describe: ({ entryId }, tables) => `Lock on ${entryName(tables, entryId)} expired`,
+  }),
+  defineEvent("locksEnded", {
+    ...aboutLocks,
+    evolve: (tables, { entryId, tokens }) => {
+      const locks = ownLocks(tables, entryId).filter(({ token }) => !tokens.includes(token));
+      writeLocks(tables, entryId, locks);
+    },
+    describe: ({ entryId, brokenHolderId }, tables) =>
+      `Lock on ${entryName(tables, entryId)} ${brokenHolderId === undefined ? "ended" : "broken"}`,
+  }),
+  defineEvent("lockReviewAdvanced", {
+    ...unannounced,
+    since: "devices",
+    evolve: evolveLockReviewAdvanced,
+    describe: ({ nextEntryId }) => `Locks ${nextEntryId === 0 ? "were" : "are being"} checked after a change of access`,
+  }),
+
+  defineQuery("listLocked", {
+    access: ({ folderId }) => ({ account: ownAccount, view: ownView, found: aliveEntry("read", idOrPath(folderId)) }),
+    answer: (tables, _request, { view, found }) =>
+      create(ListLockedResponseSchema, {
+        entries: lockedBelow(tables, found.entryId)
+          .slice(0, 200)
+          .flatMap((entryId) => entryWithFolderPath(tables, view, entryId) ?? []),
+        totalCount: orderedCount(tables, lockedBelowSet(found.entryId)),
+      }),
+    files: "none",
+  }),
+
+  defineController("lock-expiry", {
+    interval: "purgeIntervalMs",
+    dueAtMs: (tables) => earliestTimeMs(tables, lockExpirySet),
+    decide: (tables, { atMs }) => decideExpireLocks(tables, atMs),
+  }),
+  defineController("lock-review", {
+    interval: "purgeIntervalMs",
+    dueAtMs: "never",
+    decide: (tables, { atMs }) => decideReviewLocks(tables, atMs),
+  }),
+];

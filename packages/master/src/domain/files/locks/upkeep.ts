@@ -1,0 +1,56 @@
+/** The leader's work on locks: they lapse at their time, and end when their holders have lost access. */
+import type { Decision } from "../../kernel/decision.ts";
+import type { DomainEvent, EventOf } from "../../kernel/events.ts";
+import { counterTable, readCounter } from "../../kernel/state.ts";
+import { orderedPage, orderedPageAfter } from "../../store/ordered-index.ts";
+import type { TableReader, Tables } from "../../store/tables.ts";
+import { idAtEnd, idKey } from "../../store/time-key.ts";
+import { endEvents, hasAccess } from "./judge.ts";
+import { dueAtMsOf, lockCountsOf, lockedBelowSet, lockExpirySet, ownLocks, type PlacedLock } from "./state.ts";
+
+/** Entries of one step. Each changes its rows, and the index of every folder above it. */
+const stepEntriesMax = 100;
+/** Further locks of an account end when they expire. */
+export const lapsedOfAccountMax = 1000;
+
+/** `LockReviewAdvanced.nextEntryId`. */
+const reviewCounter = "locks:review";
+
+/** The next step of expiry. No events: nothing is due. */
+export function decideExpireLocks(tables: TableReader, atMs: number): Decision {
+  const events: DomainEvent[] = [];
+  const lapsedCounts = new Map<number, number>();
+  const isKept = (lock: PlacedLock): boolean => {
+    const count = lapsedCounts.get(lock.holderId) ?? lockCountsOf(tables, lock.holderId).lapsedCount;
+    if (lock.isLapsed || count >= lapsedOfAccountMax) return false;
+    lapsedCounts.set(lock.holderId, count + 1);
+    return true;
+  };
+  for (const entryId of orderedPage(tables, lockExpirySet, { offset: 0, limit: stepEntriesMax }).map(idAtEnd)) {
+    const due = ownLocks(tables, entryId).filter((lock) => dueAtMsOf(lock) <= atMs);
+    if (due.length === 0) break;
+    const kept = due.filter(isKept);
+    if (kept.length > 0) events.push({ kind: "locksLapsed", entryId, tokens: kept.map(({ token }) => token) });
+    events.push(...endEvents(due.filter((lock) => !kept.includes(lock))));
+  }
+  return { events, outcome: {} };
+}
+
+/** The next step of looking through all locks after a change of access. No events: there was none. */
+export function decideReviewLocks(tables: TableReader, atMs: number): Decision {
+  const nextEntryId = readCounter(tables, reviewCounter);
+  if (nextEntryId === 0) return { events: [], outcome: {} };
+  const page = { key: idKey(nextEntryId - 1), limit: stepEntriesMax + 1 };
+  const entryIds = orderedPageAfter(tables, lockedBelowSet(0), page).map(idAtEnd);
+  const locks = entryIds.slice(0, stepEntriesMax).flatMap((entryId) => ownLocks(tables, entryId));
+  const ended = endEvents(locks.filter((lock) => !hasAccess(tables, lock, atMs)));
+  return {
+    events: [...ended, { kind: "lockReviewAdvanced", nextEntryId: entryIds[stepEntriesMax] ?? 0 }],
+    outcome: {},
+  };
+}
+
+/** Stores how far the review is. */
+export function evolveLockReviewAdvanced(tables: Tables, { nextEntryId }: EventOf<"lockReviewAdvanced">): void {
+  tables.set(counterTable, [reviewCounter], { value: nextEntryId });
+}
