@@ -50,6 +50,7 @@ const simulatedParts: readonly Step[] = [
 
 const parts: readonly Step[] = [
   tests("long-forms", "--process", "--browser", "--sim", ".soak.", ...filesWithLongForms()),
+  tests("clients", "--network", "clients.soak"),
   chaos("chaos", "process"),
   chaos("containers", "container"),
   tests("compose", "--network", "compose.soak"),

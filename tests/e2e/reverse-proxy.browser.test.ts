@@ -22,7 +22,7 @@ import {
   proxyKinds,
   type ReverseProxy,
   startProxy,
-} from "./src/reverse-proxy.ts";
+} from "../conformance/src/reverse-proxy.ts";
 
 const host = "drive.example.org";
 const sha256 = (bytes: Buffer): string => createHash("sha256").update(bytes).digest("hex");

@@ -1,17 +1,19 @@
 import { createHash, randomBytes } from "node:crypto";
 import { type Client, createClient } from "@connectrpc/connect";
 import { createConnectTransport } from "@connectrpc/connect-node";
-import { AdminService, DriveService, SessionService } from "@holdfast/proto/drive/v1/drive";
+import { AdminService, DriveService, SecurityService, SessionService } from "@holdfast/proto/drive/v1/drive";
 import { ShareService } from "@holdfast/proto/sharing/v1/sharing";
 import { testUser } from "./local-cluster.ts";
 
 /** A signed-in client without retries. */
 export interface EdgeClient {
   readonly origin: string;
+  readonly email: string;
   readonly token: string;
   readonly drive: Client<typeof DriveService>;
   readonly admin: Client<typeof AdminService>;
   readonly share: Client<typeof ShareService>;
+  readonly security: Client<typeof SecurityService>;
   readonly rootId: bigint;
   /** Uploads a whole file. */
   put(name: string, bytes: Uint8Array, options?: PutOptions): Promise<Response>;
@@ -48,11 +50,13 @@ export async function signIn(
   const rootId = answer.account?.rootEntryId ?? 0n;
   return {
     origin,
+    email: user.email,
     token,
     rootId,
     drive: createClient(DriveService, transport),
     admin: createClient(AdminService, transport),
     share: createClient(ShareService, transport),
+    security: createClient(SecurityService, transport),
     put(name, bytes, options = {}) {
       const query = new URLSearchParams({
         parent: String(options.parentId ?? rootId),

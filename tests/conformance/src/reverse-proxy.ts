@@ -4,7 +4,8 @@ import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { freePort, waitFor } from "@holdfast/tests-conformance";
+import { freePort } from "./free-port.ts";
+import { waitFor } from "./wait-for.ts";
 
 /** The tested proxies, named like the language of their snippet in docs/operations/reverse-proxy.md. */
 export const proxyKinds = ["nginx", "caddyfile", "haproxy"] as const;

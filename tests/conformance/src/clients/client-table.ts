@@ -1,0 +1,33 @@
+/** The table of clients in docs/guide/devices.md. */
+import { readFile, writeFile } from "node:fs/promises";
+import path from "node:path";
+import { allClients } from "./all-clients.ts";
+
+const guide = path.resolve(import.meta.dirname, "../../../../docs/guide/devices.md");
+const table = /(?<=^\| client \| version \| what works \|\n\|---\|---\|---\|\n)(?:\|.*\n)*/m;
+
+export interface ClientRow {
+  readonly name: string;
+  readonly version: string;
+  /** The names of its checks that passed, with "; " between them. */
+  readonly works: string;
+}
+
+export async function readClientTable(): Promise<readonly ClientRow[]> {
+  const lines = table.exec(await readFile(guide, "utf8"))?.[0].match(/.+/g) ?? [];
+  return lines.map((line) => {
+    const [, name = "", version = "", works = ""] = line.split("|").map((cell) => cell.trim());
+    return { name, version, works };
+  });
+}
+
+/** Replaces these rows. Those of clients that were not tried stay. */
+export async function writeClientTable(tried: readonly ClientRow[]): Promise<void> {
+  const known = [...tried, ...(await readClientTable())];
+  const rows = allClients.flatMap(({ name }) => known.find((row) => row.name === name) ?? []);
+  const lines = rows.map(({ name, version, works }) => `| ${name} | ${version} | ${works} |\n`);
+  await writeFile(
+    guide,
+    (await readFile(guide, "utf8")).replace(table, () => lines.join("")),
+  );
+}

@@ -1,0 +1,132 @@
+/** A real program that is tried against Holdfast, and what it gets to work with. */
+import { spawn, type ChildProcessWithoutNullStreams } from "node:child_process";
+import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { signInAsNewUser, type EdgeClient } from "../edge-client.ts";
+
+/** A row of the table in docs/guide/devices.md. */
+export interface Client {
+  readonly name: string;
+  /** What must exist, as absolute paths. Without one of them the client is skipped. */
+  readonly needs: readonly string[];
+  readonly needsRoot?: boolean;
+  /** Prints the version as its first number with a dot. */
+  readonly versionCommand: readonly [program: string, ...words: string[]];
+  /** Only in `npm run soak -- clients`. */
+  readonly isCostly?: boolean;
+  /** By the words that the table has for them. They run in this order, with one `Workplace`, and throw if they fail. */
+  readonly checks: Readonly<Record<string, (workplace: Workplace) => Promise<void>>>;
+}
+
+/** A running Holdfast. */
+export interface Drive {
+  /** The address that people use, without a slash at the end. It may have a path. */
+  readonly url: string;
+  /** An administrator, who talks to the gateway directly. */
+  readonly admin: EdgeClient;
+}
+
+export interface RunOptions {
+  readonly input?: string;
+  readonly environment?: Readonly<Record<string, string>>;
+}
+
+interface RunResult {
+  /** Null after a signal. */
+  readonly code: number | null;
+  /** Standard output and standard error. */
+  readonly output: string;
+}
+
+const runMsMax = 110_000;
+
+/** A new account with an app password, and an empty folder in which programs run. It is also their home. */
+export class Workplace {
+  readonly drive: Drive;
+  /** The account's own session, by which a check sees what has arrived. */
+  readonly api: EdgeClient;
+  readonly appPassword: string;
+  readonly folder: string;
+  /** Of all programs that run here. */
+  readonly environment: Record<string, string>;
+  readonly #endings: (() => unknown)[] = [];
+
+  static async open(drive: Drive): Promise<Workplace> {
+    const api = await signInAsNewUser(drive.admin);
+    const { password } = await api.security.createAppPassword({ name: "a device" });
+    return new Workplace(drive, api, password, await mkdtemp(path.join(tmpdir(), "holdfast-client-")));
+  }
+
+  private constructor(drive: Drive, api: EdgeClient, appPassword: string, folder: string) {
+    [this.drive, this.api, this.appPassword, this.folder] = [drive, api, appPassword, folder];
+    this.environment = { PATH: "/usr/sbin:/usr/bin:/sbin:/bin", HOME: folder, LC_ALL: "C.UTF-8", TZ: "UTC" };
+    this.atEnd(() => rm(folder, { recursive: true, force: true }));
+  }
+
+  /** The address of WebDAV, with a slash at the end. */
+  get davUrl(): string {
+    return `${this.drive.url}/dav/`;
+  }
+
+  /** Starts a program that has to run beside others. It is ended by `close`. */
+  start(program: string, words: readonly string[], { environment }: RunOptions = {}): ChildProcessWithoutNullStreams {
+    const child = spawn(program, words, { cwd: this.folder, env: { ...this.environment, ...environment } });
+    // A program that does not read its input closes it early.
+    child.stdin.on("error", () => undefined);
+    this.atEnd(() => child.kill("SIGKILL"));
+    return child;
+  }
+
+  /** Runs a program to its end. */
+  attempt(program: string, words: readonly string[], options: RunOptions = {}): Promise<RunResult> {
+    const child = this.start(program, words, options);
+    const limit = setTimeout(() => child.kill("SIGKILL"), runMsMax);
+    let output = "";
+    for (const stream of [child.stdout, child.stderr])
+      stream.setEncoding("utf8").on("data", (part) => (output += part));
+    child.stdin.end(options.input ?? "");
+    return new Promise<RunResult>((resolve, reject) => {
+      child.once("error", reject).once("close", (code) => resolve({ code, output }));
+    }).finally(() => clearTimeout(limit));
+  }
+
+  /** The same, but throws unless it succeeds. Returns its output. */
+  async run(program: string, words: readonly string[], options: RunOptions = {}): Promise<string> {
+    const { code, output } = await this.attempt(program, words, options);
+    if (code !== 0) throw new Error(`${program} ${words.join(" ")} ended with ${code}:\n${output.slice(-4000)}`);
+    return output;
+  }
+
+  /** Writes a file below the folder. Returns its absolute path. */
+  async write(relativePath: string, content: string | Uint8Array): Promise<string> {
+    const file = path.join(this.folder, relativePath);
+    await mkdir(path.dirname(file), { recursive: true });
+    await writeFile(file, content);
+    return file;
+  }
+
+  /** What the Drive has at a path, by its own API; undefined if there is no such file. */
+  async stored(drivePath: string): Promise<Buffer | undefined> {
+    const { origin, token } = this.api;
+    const url = `${origin}/api/v1/content?path=${encodeURIComponent(drivePath)}`;
+    const response = await fetch(url, { headers: { Authorization: `Bearer ${token}` } });
+    const body = Buffer.from(await response.arrayBuffer());
+    if (!response.ok && response.status !== 404) throw new Error(`${drivePath} can't be read: ${body.toString()}`);
+    return response.ok ? body : undefined;
+  }
+
+  /** The id of what is at a path. */
+  async idOf(drivePath: string): Promise<bigint> {
+    return (await this.api.drive.getEntry({ path: drivePath })).entry?.entryId ?? 0n;
+  }
+
+  /** Adds something for `close` to do; the last comes first. */
+  atEnd(ending: () => unknown): void {
+    this.#endings.push(ending);
+  }
+
+  async close(): Promise<void> {
+    for (let ending = this.#endings.pop(); ending !== undefined; ending = this.#endings.pop()) await ending();
+  }
+}

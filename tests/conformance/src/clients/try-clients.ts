@@ -1,0 +1,31 @@
+import { spawnSync } from "node:child_process";
+import { existsSync } from "node:fs";
+import { afterAll, beforeAll, describe, test } from "vitest";
+import { Workplace, type Client, type Drive } from "./client.ts";
+
+/** Declares a test for each check of a client. `onPassed` gets the name of each that passed. */
+export function tryClient(client: Client, drive: () => Drive, onPassed?: (check: string) => void): void {
+  describe.skipIf(mustSkip(client))(client.name, () => {
+    let workplace: Workplace | undefined;
+    beforeAll(async () => void (workplace = await Workplace.open(drive())));
+    afterAll(() => workplace?.close());
+    for (const [name, check] of Object.entries(client.checks))
+      test(name, async () => {
+        if (workplace === undefined) throw new Error("there is no account to try it with");
+        await check(workplace);
+        onPassed?.(name);
+      });
+  });
+}
+
+function mustSkip({ name, needs, needsRoot = false }: Client): boolean {
+  const missing = needs.find((file) => !existsSync(file)) ?? (needsRoot && process.getuid?.() !== 0 ? "root" : "");
+  if (missing !== "") process.stdout.write(`skipped: the client ${name} needs ${missing}\n`);
+  return missing !== "";
+}
+
+/** The version that is installed. */
+export function versionOf({ versionCommand: [program, ...words] }: Client): string {
+  const { stdout, stderr } = spawnSync(program, words, { encoding: "utf8" });
+  return /\d+(\.\d+)+/.exec(stdout + stderr)?.[0] ?? "unknown";
+}
