@@ -7,16 +7,19 @@ import type { Gateway } from "./build-gateway.ts";
 import type { HttpConfig } from "./http/http-config.ts";
 import { serveMounts, type HttpDeps, type Mounts } from "./http/http-handler.ts";
 import type { HttpHandler } from "./http/http-server.ts";
+import { createSyncMount, syncPrefixes } from "./sync/mount.ts";
 import { createWebDavMount, withWebDavParent } from "./webdav/mount.ts";
 
 /** Creates the handler for all requests. Another protocol is another line here. Errors: invalidArgument (configuration). */
 export function createHttpHandler(gateway: Gateway, config: HttpConfig, deps: HttpDeps): HttpHandler {
   const connect = createConnectMount(gateway, config, deps.logger);
+  const sync = createSyncMount(gateway);
   const mounts: Mounts = [
     ["/api/", createRoutesMount(gateway)],
     ["/s/", createLinkMount(gateway, config, deps)],
     ...connectPrefixes.map((prefix) => [prefix, connect] as const),
     ["/dav/", createWebDavMount(gateway)],
+    ...syncPrefixes.map((prefix) => [prefix, sync] as const),
     ["/", withWebDavParent(gateway, createPageMount(gateway, config, deps))],
   ];
   return serveMounts(mounts, config, { ...deps, onFailure: () => gateway.failures.noteFailure() });

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { HoldfastError } from "@holdfast/base";
 
 /** The algorithms that are verified, as clients and as `node:crypto` call them. */
-const algorithms = new Map([
+export const checksumAlgorithms: ReadonlyMap<string, string> = new Map([
   ["SHA1", "sha1"],
   ["MD5", "md5"],
   ["SHA256", "sha256"],
@@ -22,7 +22,7 @@ export async function* verifying(source: AsyncIterable<Uint8Array>, stated: stri
   const checks = [...parse(stated)].map(([name, value]) => ({
     name,
     value,
-    hash: createHash(algorithms.get(name) ?? ""),
+    hash: createHash(checksumAlgorithms.get(name) ?? ""),
   }));
   for await (const bytes of source) {
     for (const { hash } of checks) hash.update(bytes);
@@ -41,5 +41,5 @@ function parse(stated = ""): ReadonlyMap<string, string> {
     const [name = "", value = ""] = one.split(":");
     return [name.toUpperCase(), value.toLowerCase()] as const;
   });
-  return new Map(pairs.filter(([name, value]) => algorithms.has(name) && value !== ""));
+  return new Map(pairs.filter(([name, value]) => checksumAlgorithms.has(name) && value !== ""));
 }

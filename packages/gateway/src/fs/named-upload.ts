@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { toHex } from "@holdfast/base";
+import { ignoringKinds, toHex } from "@holdfast/base";
 import { CommitFileSchema, type GetUploadResponse, type StoredPiece } from "@holdfast/proto/master/v1/master";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { verifying } from "./client-checksums.ts";
@@ -34,38 +34,43 @@ export interface JoinedFile extends Omit<FileBody, "source" | "lengthBytes" | "s
 
 /**
  * An upload that its client names, and fills with pieces of any size, in any order and through any gateway (ADR 60). It is
- * listed, limited and expires like those of `Uploads`. Errors of every call but `start`: notFound.
+ * listed, limited and expires like those of `Uploads`. Errors of the calls that need it: notFound.
  */
 export class NamedUpload {
   readonly #deps: FileSystemDeps;
   readonly #requester: Requester;
-  readonly #clientName: string;
+  readonly name: string;
 
   constructor(deps: FileSystemDeps, requester: Requester, clientName: string) {
     this.#deps = deps;
     this.#requester = requester;
-    this.#clientName = validName(clientName);
+    this.name = validName(clientName);
   }
 
   /** What is known of the file lets a refusal come early. Errors: nameTaken (it exists), denied, quotaExceeded, tooLarge. */
   async start(planned: {
-    readonly to?: Target;
+    readonly to?: Target | undefined;
     readonly rules?: WriteRules;
-    readonly sizeBytes?: number;
+    readonly sizeBytes?: number | undefined;
   }): Promise<void> {
     const { to, rules = {}, sizeBytes = 0 } = planned;
     const { caller, scope, execute } = this.#requester;
     await execute("startNamedUpload", {
       uploadId: scope.requestId,
-      clientName: this.#clientName,
+      clientName: this.name,
       sizeBytes: BigInt(sizeBytes),
       plannedFile: to && create(CommitFileSchema, writeFields(caller, to, rules)),
     });
   }
 
+  /** Whether it was started, and has not ended or expired. */
+  async exists(): Promise<boolean> {
+    return (await this.#id().catch(ignoringKinds("notFound"))) !== undefined;
+  }
+
   /** The upload with its complete pieces, by ascending number. */
   get(): Promise<GetUploadResponse> {
-    return this.#requester.query("getUpload", { clientName: this.#clientName, withPieces: true });
+    return this.#requester.query("getUpload", { clientName: this.name, withPieces: true });
   }
 
   /**
@@ -114,7 +119,7 @@ export class NamedUpload {
     const { caller, scope } = requester;
     const { clientChecksums } = attributes;
     const place = writeFields(caller, to, rules);
-    const wanted = { clientName: this.#clientName, withPieces: true, withLayout: clientChecksums !== undefined };
+    const wanted = { clientName: this.name, withPieces: true, withLayout: clientChecksums !== undefined };
     const { uploadId = "", pieces, layout } = await requester.query("getUpload", wanted);
     requireComplete(pieces);
     const sizeBytes = pieces.reduce((sum, piece) => sum + piece.lengthBytes, 0n);
@@ -137,6 +142,6 @@ export class NamedUpload {
   }
 
   async #id(): Promise<string> {
-    return (await this.#requester.query("getUpload", { clientName: this.#clientName })).uploadId ?? "";
+    return (await this.#requester.query("getUpload", { clientName: this.name })).uploadId ?? "";
   }
 }

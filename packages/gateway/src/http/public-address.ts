@@ -10,7 +10,7 @@ export interface PublicAddress {
 }
 
 const ownPaths =
-  /^\/(api|assets|admin|dav|f|s|trash|signin|setup|invite|reset|forgotten|healthz|readyz|metrics|holdfast\.[^/]*)\//;
+  /^\/(api|assets|admin|dav|f|s|trash|signin|setup|invite|reset|forgotten|healthz|readyz|metrics|ocs|[^/]*\.php|holdfast\.[^/]*)\//;
 
 /** Parses a public URL; undefined if the text is empty. Errors: invalidArgument. */
 export function parsePublicUrl(text: string): PublicAddress | undefined {

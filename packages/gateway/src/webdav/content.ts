@@ -25,7 +25,9 @@ export async function get(request: DavRequest, place: Place): Promise<void> {
   try {
     file = await files.open({ path: place.path });
   } catch (thrown) {
-    const entry = isHoldfastError(thrown, "invalidArgument", "denied") ? await entryAt(request, place) : undefined;
+    const entry = isHoldfastError(thrown, "invalidArgument", "denied", "notFound")
+      ? await entryAt(request, place)
+      : undefined;
     if (entry === undefined || !isFolder(entry)) throw thrown;
     dialect.setHeaders?.(request, { entryId: entry.entryId, etag: etagOf(entry), entry });
     response.writeHead(200, {

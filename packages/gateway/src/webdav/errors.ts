@@ -25,15 +25,21 @@ const statuses: Readonly<Record<ErrorKind, number>> = {
   deadline: 503,
 };
 
-/** Answers with an error as XML. Clients look for its text where sabre/dav puts it. Source: RFC 4918 section 16. */
-export function sendDavError(response: ServerResponse, thrown: unknown, dialect?: Dialect): void {
+/** Chooses the status for an error, and sets the headers that go with it. */
+export function prepareErrorAnswer(response: ServerResponse, thrown: unknown, dialect?: Dialect): ErrorAnswer {
   const error = outsideError(thrown);
   const standard = error instanceof DavError ? error.answer : { status: statuses[error.kind], detail: "" };
   const { status, detail } = dialect?.adjustError?.(standard, error, response.req) ?? standard;
   removeContentHeaders(response);
   if (status === 401) response.setHeader("WWW-Authenticate", 'Basic realm="Holdfast", charset="UTF-8"');
   if (status === 503) response.setHeader("Retry-After", "1");
-  const message = `<s:message>${escapeXml(error.message)}</s:message>`;
+  return { status, detail };
+}
+
+/** Answers with an error as XML. Clients look for its text where sabre/dav puts it. Source: RFC 4918 section 16. */
+export function sendDavError(response: ServerResponse, thrown: unknown, dialect?: Dialect): void {
+  const { status, detail } = prepareErrorAnswer(response, thrown, dialect);
+  const message = `<s:message>${escapeXml(outsideError(thrown).message)}</s:message>`;
   sendXml(response, status, `<d:error xmlns:d="DAV:" xmlns:s="http://sabredav.org/ns">${detail}${message}</d:error>`);
 }
 

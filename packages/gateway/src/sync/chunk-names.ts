@@ -1,0 +1,39 @@
+/** The names that clients give the chunks of an upload: numbers from 0 or 1, byte offsets, or ranges "FROM-TO". */
+import { DavError } from "../webdav/errors.ts";
+
+/** A chunk that is stored. */
+export interface StoredChunk {
+  readonly name: string;
+  readonly number: bigint;
+  readonly lengthBytes: bigint;
+}
+
+/** The number by which a chunk is sorted; undefined if the name is of none of the three kinds. */
+export function chunkNumberOf(name: string): number | undefined {
+  const number = Number(/^([0-9]{1,30})(?:-[0-9]{1,30})?$/.exec(name)?.[1]);
+  return number < Number.MAX_SAFE_INTEGER ? number : undefined;
+}
+
+/**
+ * Throws 400 unless chunks, sorted by number, make up a whole file. If its size is stated, plain numbers may have gaps.
+ * Otherwise a gap is a missing chunk.
+ */
+export function requireWholeFile(chunks: readonly StoredChunk[], totalBytes: number | undefined): void {
+  let offsetBytes = 0n;
+  let [areOffsets, areConsecutive] = [true, (chunks[0]?.number ?? 0n) <= 1n];
+  for (const [position, { number, lengthBytes }] of chunks.entries()) {
+    areOffsets &&= number === offsetBytes;
+    areConsecutive &&= number === (chunks[0]?.number ?? 0n) + BigInt(position);
+    offsetBytes += lengthBytes;
+  }
+  if (totalBytes !== undefined && BigInt(totalBytes) !== offsetBytes)
+    throw incomplete(`The chunks have ${offsetBytes} bytes, but OC-Total-Length says ${totalBytes}.`);
+  if (totalBytes === undefined && chunks.length === 0) throw incomplete("The upload has no chunk.");
+  const areRanges = chunks.some(({ name }) => name.includes("-"));
+  if (!areOffsets && (areRanges || (!areConsecutive && totalBytes === undefined)))
+    throw incomplete("The names of the chunks leave a gap, or overlap.");
+}
+
+function incomplete(reason: string): DavError {
+  return new DavError(400, `${reason} No file was stored. The chunks are kept: send what is missing.`);
+}

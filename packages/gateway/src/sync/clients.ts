@@ -1,0 +1,30 @@
+/** Where the apps need different answers. They are told apart by `User-Agent`. */
+import type { IncomingMessage } from "node:http";
+import { header } from "../http/exchange.ts";
+
+/** The release of a desktop program, such as [3, 16]. All of them, also ownCloud's, call themselves "mirall". */
+function desktopReleaseOf(request: IncomingMessage): readonly [major: number, minor: number] | undefined {
+  const [, major, minor] = /\bmirall\/([0-9]+)\.([0-9]+)/.exec(header(request, "user-agent") ?? "") ?? [];
+  return major === undefined ? undefined : [Number(major), Number(minor)];
+}
+
+/**
+ * The status that makes this client try again soon, if `status` is that of trouble in the cluster. A desktop program
+ * repeats a request in the same run only after 423. A phone sends a photo again only after 503.
+ */
+export function statusForClient(status: number, request: IncomingMessage): number {
+  // For a listing they all do the same, whatever the status is.
+  if (request.method === "PROPFIND") return status;
+  if (desktopReleaseOf(request) !== undefined) return status === 503 ? 423 : status;
+  const isPhone = /-(android|ios)\//i.test(header(request, "user-agent") ?? "");
+  return isPhone && status === 500 && request.method !== "GET" ? 503 : status;
+}
+
+/**
+ * Whether the client may delete new local files in a folder that it is told it can't add to. Nextcloud's desktop program
+ * 3.16 does (nextcloud/desktop #10099); 3.7 and ownCloud's don't. Releases that were not tried count as if they did.
+ */
+export function deletesWhatItMayNotUpload(request: IncomingMessage): boolean {
+  const [major, minor] = desktopReleaseOf(request) ?? [0, 0];
+  return (major > 3 || (major === 3 && minor > 7)) && !/owncloud/i.test(header(request, "user-agent") ?? "");
+}

@@ -1,0 +1,80 @@
+/** The caller's files below `/remote.php/dav/files/ID` and `/remote.php/webdav`, and the collections above them. */
+import { createHash } from "node:crypto";
+import type { Gateway } from "../build-gateway.ts";
+import { checksumAlgorithms } from "../fs/client-checksums.ts";
+import { header, type Exchange } from "../http/exchange.ts";
+import { hrefOf, namesOf, placeOf } from "../webdav/addresses.ts";
+import type { DavRequest, Dialect, LiveProperty } from "../webdav/dialect.ts";
+import { DavError } from "../webdav/errors.ts";
+import { readPropfind, responderFor, sendMultistatus } from "../webdav/multistatus.ts";
+import { depthOf } from "../webdav/propfind.ts";
+import { davRequestOf, sendOptions } from "../webdav/serve.ts";
+import { statusForClient } from "./clients.ts";
+import { prepareWrite, setHeaders, withAutoMkcol } from "./headers.ts";
+import { fileProperties } from "./properties.ts";
+import { appUserIdOf, requireOwnId } from "./user-id.ts";
+
+/** What the apps of Nextcloud and ownCloud add to WebDAV. */
+export const syncDialect: Dialect = {
+  rootDepthOf([script, service, kind, user], caller) {
+    if (script !== "remote.php") return undefined;
+    if (service === "webdav") return 2;
+    if (service !== "dav" || kind !== "files" || user === undefined) return undefined;
+    requireOwnId(user, caller);
+    return 4;
+  },
+  // iOS finds the properties by these very prefixes.
+  namespaces: { oc: "http://owncloud.org/ns", nc: "http://nextcloud.org/ns" },
+  properties: fileProperties,
+  prepareWrite,
+  prepareTransfer: withAutoMkcol,
+  setHeaders,
+  adjustError: (answer, _error, request) => ({ ...answer, status: statusForClient(answer.status, request) }),
+};
+
+/** Binds an authenticated request to the caller's files. */
+export function syncRequestOf(gateway: Gateway, exchange: Exchange): Promise<DavRequest> {
+  return davRequestOf(gateway, exchange, syncDialect);
+}
+
+/** PATCH with `X-Recalculate-Hash`: reads a file, and answers with its checksum. rclone asks if a listing lacks one. */
+export async function recalculateHash(request: DavRequest): Promise<void> {
+  const { request: incoming, response, scope } = request.exchange;
+  const name = header(incoming, "x-recalculate-hash")?.toUpperCase() ?? "";
+  const algorithm = checksumAlgorithms.get(name);
+  if (algorithm === undefined) {
+    const known = [...checksumAlgorithms.keys()].join(", ");
+    throw new DavError(400, `PATCH changes no file here. It takes X-Recalculate-Hash with one of ${known}.`);
+  }
+  const file = await request.files.open({ path: placeOf(request).path });
+  const hash = createHash(algorithm);
+  for await (const bytes of file.read({ offsetBytes: 0, lengthBytes: file.sizeBytes }, scope)) {
+    hash.update(bytes);
+    file.recycle(bytes);
+  }
+  response.writeHead(204, { "OC-Checksum": `${name}:${hash.digest("hex")}` }).end();
+}
+
+const ofCollections: readonly LiveProperty<undefined>[] = [
+  { name: "d:resourcetype", isInAllprop: true, read: () => "<d:collection/>" },
+];
+
+/** The methods of `serveCollection`. */
+export const collectionMethods: readonly string[] = ["OPTIONS", "GET", "HEAD", "PROPFIND"];
+
+/** Serves a collection that is no folder and has only such collections in it. */
+export async function serveCollection(request: DavRequest, childNames: readonly string[]): Promise<void> {
+  const { exchange } = request;
+  const { request: incoming, response } = exchange;
+  if (incoming.method === "OPTIONS") return sendOptions(response, collectionMethods);
+  if (incoming.method !== "PROPFIND") return void response.writeHead(200, { "Content-Length": 0 }).end();
+  const respond = await responderFor(request, await readPropfind(request), ofCollections);
+  const names = namesOf(exchange.sentPath);
+  const listed = [names, ...(depthOf(exchange) === 0 ? [] : childNames.map((child) => [...names, child]))];
+  await sendMultistatus(request, [listed.map((one) => respond(`${hrefOf(exchange, one)}/`, undefined))]);
+}
+
+/** Serves `/remote.php/dav`, and `files` or `uploads` in it. Apps ask there how to sign in. */
+export function serveParent(request: DavRequest, [kind]: readonly string[]): Promise<void> {
+  return serveCollection(request, kind === undefined ? ["files", "uploads"] : [appUserIdOf(request.caller)]);
+}

@@ -1,0 +1,70 @@
+/** The headers that Nextcloud and ownCloud have added to WebDAV. */
+import type { IncomingMessage } from "node:http";
+import { checkModifiedAt } from "@holdfast/base";
+import type { Entry } from "@holdfast/proto/model/v1/model";
+import { verifiableChecksums, verifying } from "../fs/client-checksums.ts";
+import type { FileBody } from "../fs/file-commit.ts";
+import type { WriteRules } from "../fs/refs.ts";
+import { header } from "../http/exchange.ts";
+import type { Answered, DavRequest, Write } from "../webdav/dialect.ts";
+import { DavError } from "../webdav/errors.ts";
+import { checksumsOf, globalIdOf } from "./properties.ts";
+
+/** What a request says about the file that it stores. Errors: 400. */
+export function attributesOf(request: IncomingMessage): Pick<FileBody, "modifiedAtMs" | "clientChecksums"> {
+  return {
+    modifiedAtMs: timeMsOf(request, "x-oc-mtime"),
+    clientChecksums: verifiableChecksums(header(request, "oc-checksum")),
+  };
+}
+
+/** A time in seconds, perhaps with decimals. One in the first second of 1970 or before is dropped: apps can't sync it. */
+function timeMsOf(request: IncomingMessage, name: string): bigint | undefined {
+  const text = header(request, name);
+  if (text === undefined) return undefined;
+  if (!/^-?[0-9]+(\.[0-9]+)?(e\+?[0-9]+)?$/i.test(text))
+    throw new DavError(400, `${name} is not a number of seconds. Nothing was changed.`);
+  // Never into the next second, which is what the client compares.
+  const atMs = Math.floor(Number(text) * 1000 + 0.001);
+  return atMs >= 1000 && checkModifiedAt(atMs) === undefined ? BigInt(atMs) : undefined;
+}
+
+/** The size of the whole file, if the request states it. Errors: 400. */
+export function totalBytesOf(request: IncomingMessage): number | undefined {
+  const text = header(request, "oc-total-length");
+  if (text === undefined || /^[0-9]{1,15}$/.test(text)) return text === undefined ? undefined : Number(text);
+  throw new DavError(400, "OC-Total-Length is not a number of bytes. Nothing was stored.");
+}
+
+/** Adds to the rules that missing folders are made, if the request asks for that. */
+export function withAutoMkcol<Rules extends WriteRules>({ exchange: { request } }: DavRequest, rules: Rules): Rules {
+  const isAsked = ["x-nc-webdav-auto-mkcol", "x-nc-webdav-automkcol"].some((name) => header(request, name) === "1");
+  return isAsked ? { ...rules, createParents: true } : rules;
+}
+
+/** See `Dialect`. */
+export function prepareWrite(request: DavRequest, { body, rules }: Write): Write {
+  const { request: incoming } = request.exchange;
+  // Otherwise each chunk would become a file.
+  if (header(incoming, "oc-chunked") !== undefined)
+    throw new DavError(400, "Chunks are taken only below remote.php/dav/uploads. Nothing was stored.");
+  const attributes = attributesOf(incoming);
+  const { clientChecksums } = attributes;
+  const source = clientChecksums === undefined ? body.source : verifying(body.source, clientChecksums);
+  return { body: { ...body, ...attributes, source }, rules: withAutoMkcol(request, rules) };
+}
+
+/** See `Dialect`. */
+export function setHeaders({ exchange: { request, response } }: DavRequest, { entryId, etag, entry }: Answered): void {
+  response.setHeader("OC-FileId", globalIdOf(entryId));
+  // Proxies that compress change ETag, and leave this one alone.
+  response.setHeader("OC-ETag", etag);
+  if (request.method === "GET" || request.method === "HEAD") setChecksum(response, entry);
+  else if (timeMsOf(request, "x-oc-mtime") !== undefined) response.setHeader("X-OC-MTime", "accepted");
+}
+
+function setChecksum(response: DavRequest["exchange"]["response"], entry: Entry | undefined): void {
+  // ownCloud's programs read only one.
+  const [first] = (entry && checksumsOf(entry))?.split(" ") ?? [];
+  if (first !== undefined) response.setHeader("OC-Checksum", first);
+}

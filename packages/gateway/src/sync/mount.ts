@@ -1,0 +1,86 @@
+import type { ServerResponse } from "node:http";
+import { HoldfastError } from "@holdfast/base";
+import type { Gateway } from "../build-gateway.ts";
+import { header, refuseMethod, type Exchange } from "../http/exchange.ts";
+import { userNameOf } from "../http/authorization.ts";
+import type { Mount } from "../http/http-handler.ts";
+import { namesOf } from "../webdav/addresses.ts";
+import { prepareErrorAnswer, sendDavError } from "../webdav/errors.ts";
+import { authenticateApp } from "../webdav/sign-in.ts";
+import { syncDialect } from "./files.ts";
+import { sendOcsError } from "./ocs.ts";
+import { syncRoutes, type SyncRoute } from "./routes.ts";
+import { appUserIdOf } from "./user-id.ts";
+
+/** Also what the apps only probe. They must get a plain 404 there, and never the page. */
+export const syncPrefixes: readonly string[] = [
+  "/remote.php/",
+  "/ocs/",
+  "/status.php/",
+  "/index.php/",
+  "/public.php/",
+  "/ocs-provider/",
+  "/ocm-provider/",
+  "/graph/",
+  "/.well-known/openid-configuration/",
+  "/.well-known/webfinger/",
+  "/.well-known/caldav/",
+  "/.well-known/carddav/",
+];
+
+function withoutLastSlashes(path: string): string {
+  let end = path.length;
+  while (path[end - 1] === "/") end--;
+  return path.slice(0, end);
+}
+
+function routesAt(path: string): readonly SyncRoute[] {
+  const bare = withoutLastSlashes(path);
+  return syncRoutes.filter(({ pattern }) => pattern.test(bare));
+}
+
+function routeOf({ sentPath, request: { method = "" } }: Exchange): SyncRoute | undefined {
+  return routesAt(sentPath).find(({ methods }) => methods?.includes(method) ?? true);
+}
+
+/** Serves the apps of Nextcloud and ownCloud at the Drive's own address. */
+export function createSyncMount(gateway: Gateway): Mount {
+  return {
+    isForPrograms: true,
+    nameOf(path) {
+      const routes = routesAt(path);
+      return (routes.find(({ methods }) => methods === undefined) ?? routes[0])?.name ?? "SyncUnknown";
+    },
+
+    async authenticate(exchange) {
+      const { requires = "nobody" } = routeOf(exchange) ?? {};
+      if (requires === "nobody") return undefined;
+      const caller = await authenticateApp(gateway.sessions, exchange, requires === "byMethod" ? undefined : requires);
+      const name = userNameOf(header(exchange.request, "authorization"));
+      if (!/^u[0-9]+$/.test(name) || name === appUserIdOf(caller)) return caller;
+      throw new HoldfastError("unauthenticated", "This app password belongs to another account.");
+    },
+
+    async serve(exchange) {
+      const route = routeOf(exchange);
+      if (route !== undefined) {
+        const groups = route.pattern.exec(withoutLastSlashes(exchange.sentPath))?.slice(1) ?? [];
+        return route.serve(
+          gateway,
+          exchange,
+          groups.map((group) => group && namesOf(group).join("/")),
+        );
+      }
+      const methods = routesAt(exchange.sentPath).flatMap((one) => one.methods ?? []);
+      if (methods.length === 0) throw new HoldfastError("notFound", "There is nothing at this address.");
+      refuseMethod(exchange, methods);
+    },
+
+    sendError,
+  };
+}
+
+function sendError(response: ServerResponse, thrown: unknown): void {
+  if (response.req.url?.startsWith("/ocs/") !== true) sendDavError(response, thrown, syncDialect);
+  else sendOcsError(response, prepareErrorAnswer(response, thrown).status, thrown);
+}

@@ -1,0 +1,65 @@
+/** The envelope of the "Open Collaboration Services" below `/ocs/v1.php` and `/ocs/v2.php`, as JSON or XML. */
+import type { IncomingMessage, ServerResponse } from "node:http";
+import { outsideError } from "../http/error-response.ts";
+import { header } from "../http/exchange.ts";
+import { escapeXml, xmlContentType, xmlDeclaration } from "../webdav/xml-text.ts";
+
+/** In XML a key is the name of an element. What is undefined is left out. */
+export type OcsValue =
+  | string
+  | number
+  | boolean
+  | null
+  | readonly OcsValue[]
+  | { readonly [key: string]: OcsValue | undefined };
+
+/** Answers with success. */
+export function sendOcs(response: ServerResponse, data: OcsValue): void {
+  const statuscode = isVersionOne(response.req) ? 100 : 200;
+  send(response, 200, { meta: { status: "ok", statuscode, message: "OK" }, data });
+}
+
+/**
+ * Answers with an error. Unlike Nextcloud, also version 1 gives it as the HTTP status: apps take any 200 from an address
+ * that they probe for a feature that is there.
+ */
+export function sendOcsError(response: ServerResponse, status: number, thrown: unknown): void {
+  const statuscode = status === 401 ? 997 : status;
+  send(response, status, { meta: { status: "failure", statuscode, message: outsideError(thrown).message }, data: [] });
+}
+
+function isVersionOne({ url = "" }: IncomingMessage): boolean {
+  return url.startsWith("/ocs/v1.php");
+}
+
+function wantsJson(request: IncomingMessage): boolean {
+  const format = /[?&]format=([^&]*)/.exec(request.url ?? "")?.[1];
+  return format === undefined ? /\bapplication\/json\b/i.test(header(request, "accept") ?? "") : format === "json";
+}
+
+function send(response: ServerResponse, status: number, ocs: OcsValue): void {
+  const isJson = wantsJson(response.req);
+  const text = isJson ? JSON.stringify({ ocs }) : `${xmlDeclaration}${elementOf("ocs", ocs)}\n`;
+  response.writeHead(status, {
+    "Content-Type": isJson ? "application/json; charset=utf-8" : xmlContentType,
+    "Content-Length": Buffer.byteLength(text),
+    "Cache-Control": "no-store",
+  });
+  response.end(text);
+}
+
+function elementOf(name: string, value: OcsValue | undefined): string {
+  if (value === undefined) return "";
+  const content = contentOf(value);
+  return content === "" ? `<${name}/>` : `<${name}>${content}</${name}>`;
+}
+
+/** Booleans are written as PHP writes them. */
+function contentOf(value: OcsValue): string {
+  if (value === null || typeof value === "boolean") return value === true ? "1" : "";
+  if (typeof value !== "object") return escapeXml(String(value));
+  const isList = Array.isArray(value);
+  return Object.entries(value)
+    .map(([key, item]) => elementOf(isList ? "element" : key, item))
+    .join("");
+}

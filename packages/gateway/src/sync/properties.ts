@@ -1,0 +1,69 @@
+/** The properties that Nextcloud and ownCloud have added to WebDAV. What has no value is answered with 404, never empty. */
+import { sharedWithMeId, toHex } from "@holdfast/base";
+import type { Entry } from "@holdfast/proto/model/v1/model";
+import type { LiveProperty, Resource } from "../webdav/dialect.ts";
+import { isFolder } from "../webdav/properties.ts";
+import { escapeXml } from "../webdav/xml-text.ts";
+import { deletesWhatItMayNotUpload } from "./clients.ts";
+import { permissionLetters } from "./permissions.ts";
+import { appUserIdOf } from "./user-id.ts";
+
+/** The id by which an app follows a file through renames: its number, "oc", and a name for the server. */
+export function globalIdOf(entryId: bigint): string {
+  return `${String(entryId).padStart(8, "0")}ocholdfast`;
+}
+
+/** Those that came with the file, or else its SHA-256; undefined if there is neither. */
+export function checksumsOf({ clientChecksums, sha256 }: Entry): string | undefined {
+  return clientChecksums ?? (sha256.length === 0 ? undefined : `SHA256:${toHex(sha256)}`);
+}
+
+const secondsOf = (atMs: bigint): string => String(atMs / 1000n);
+
+function ofEntry(name: string, read: (entry: Entry) => string | undefined): LiveProperty<Resource> {
+  return { name, read: ({ entry }) => read(entry) };
+}
+
+/** Android asks for all properties of a file without naming them. */
+function inAllprop(property: LiveProperty<Resource>): LiveProperty<Resource> {
+  return { ...property, isInAllprop: true };
+}
+
+/** See `Dialect`. */
+export const fileProperties: readonly LiveProperty<Resource>[] = [
+  inAllprop(ofEntry("oc:id", ({ entryId }) => globalIdOf(entryId))),
+  inAllprop(ofEntry("oc:fileid", ({ entryId }) => String(entryId))),
+  inAllprop(ofEntry("oc:size", (entry) => String(isFolder(entry) ? entry.treeBytes : entry.sizeBytes))),
+  inAllprop({
+    name: "oc:permissions",
+    async prepare({ caller, exchange }) {
+      const reader = { caller, isRash: deletesWhatItMayNotUpload(exchange.request) };
+      return ({ entry }) => permissionLetters(entry, reader);
+    },
+  }),
+  ofEntry("oc:checksums", (entry) => {
+    const checksums = checksumsOf(entry);
+    return checksums && `<oc:checksum>${escapeXml(checksums)}</oc:checksum>`;
+  }),
+  ofEntry("oc:owner-id", ({ ownerId }) => appUserIdOf({ userId: ownerId })),
+  {
+    name: "oc:owner-display-name",
+    async prepare({ caller }) {
+      const email = escapeXml(caller.email);
+      return ({ entry }) => (entry.ownerId === caller.userId ? email : undefined);
+    },
+  },
+  {
+    name: "oc:privatelink",
+    async prepare({ exchange }) {
+      const address = escapeXml(exchange.info.address);
+      return ({ entry }) => {
+        const folderId = isFolder(entry) ? entry.entryId : entry.parentId;
+        return folderId === BigInt(sharedWithMeId) ? `${address}shared` : `${address}f/${folderId}`;
+      };
+    },
+  },
+  ofEntry("nc:creation_time", ({ createdAtMs }) => secondsOf(createdAtMs)),
+  ofEntry("nc:upload_time", ({ arrivedAtMs }) => secondsOf(arrivedAtMs)),
+  ofEntry("nc:is-encrypted", () => "0"),
+];

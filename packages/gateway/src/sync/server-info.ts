@@ -1,0 +1,68 @@
+/** What an app asks before it lists a folder: the server's status, its capabilities, and the user. */
+import type { Gateway } from "../build-gateway.ts";
+import type { Exchange } from "../http/exchange.ts";
+import type { OcsValue } from "./ocs.ts";
+import { appUserIdOf, requireOwnId } from "./user-id.ts";
+
+/** The release of Nextcloud whose protocol is served. Apps warn of older ones, or pause. */
+const major = 32;
+
+/** The answer of `/status.php`. Each family of apps refuses the other's product name, and takes a third. */
+export const serverStatus = {
+  installed: true,
+  maintenance: false,
+  needsDbUpgrade: false,
+  version: `${major}.0.0.0`,
+  versionstring: `${major}.0.0`,
+  edition: "",
+  productname: "Holdfast",
+  product: "Holdfast",
+  productversion: `${major}.0.0`,
+  extendedSupport: false,
+} as const;
+
+/** A group may be missing. But Nextcloud's Android app drops all of them if one lacks a key that it expects. */
+export const capabilities: OcsValue = {
+  version: { major, minor: 0, micro: 0, string: serverStatus.versionstring, edition: "", extendedSupport: false },
+  capabilities: {
+    core: { pollinterval: 60, "webdav-root": "remote.php/webdav", status: serverStatus },
+    dav: { chunking: "1.0" },
+    checksums: { supportedTypes: ["SHA1", "MD5", "SHA256"], preferredUploadType: "SHA1" },
+    files: {
+      bigfilechunking: true,
+      privateLinks: true,
+      // Without these lists, apps refuse the names that Nextcloud refuses.
+      blacklisted_files: [],
+      forbidden_filenames: [],
+      forbidden_filename_basenames: [],
+      forbidden_filename_characters: [],
+      forbidden_filename_extensions: [],
+    },
+    files_sharing: { api_enabled: false, resharing: false },
+  },
+};
+
+/** What the apps write for "no quota". */
+const unlimited = -3;
+
+/** The caller's account. If the address names one, it must be that. Errors: denied. */
+export async function describeUser(gateway: Gateway, exchange: Exchange, [name]: readonly string[]): Promise<OcsValue> {
+  const caller = await exchange.caller();
+  if (name !== undefined) requireOwnId(name, caller);
+  const usage = await gateway.files(caller, exchange.scope).usage();
+  const [free, used] = [Number(usage.freeBytes), Number(usage.usedBytes)];
+  const total = free + used;
+  // Android takes only whole numbers. After a 507, iOS waits until `free` is enough.
+  const relative = total === 0 ? 0 : Math.floor((100 * used) / total);
+  const quota = { free, used, total, relative, quota: Number(usage.quotaBytes) || unlimited };
+  const { email } = caller;
+  return {
+    id: appUserIdOf(caller),
+    enabled: true,
+    email,
+    displayname: email,
+    "display-name": email,
+    quota,
+    groups: [],
+  };
+}

@@ -1,0 +1,163 @@
+/**
+ * Chunked uploads below `/remote.php/dav/uploads/ID`: MKCOL of a folder, PUT of chunks into it, and MOVE of its `.file` to
+ * where the file goes. The folder is a `NamedUpload`, and a chunk one of its pieces (ADR 60).
+ */
+import { HoldfastError, isHoldfastError } from "@holdfast/base";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import type { StoredPiece } from "@holdfast/proto/master/v1/master";
+import type { Entry } from "@holdfast/proto/model/v1/model";
+import type { NamedUpload } from "../fs/named-upload.ts";
+import { header, refuseMethod } from "../http/exchange.ts";
+import { destinationOf, hrefOf, namesOf } from "../webdav/addresses.ts";
+import { checkConditions, entryAt, rulesAsSeen } from "../webdav/conditions.ts";
+import { drainIfFull, uploadOf } from "../webdav/content.ts";
+import type { DavRequest, LiveProperty } from "../webdav/dialect.ts";
+import { conditionFailed, DavError } from "../webdav/errors.ts";
+import { readPropfind, responderFor, sendMultistatus } from "../webdav/multistatus.ts";
+import { etagOf, isFolder } from "../webdav/properties.ts";
+import { depthOf } from "../webdav/propfind.ts";
+import { sendOptions } from "../webdav/serve.ts";
+import { explainMissingFolder, mayOverwriteOf } from "../webdav/tree.ts";
+import { chunkNumberOf, requireWholeFile } from "./chunk-names.ts";
+import { collectionMethods, serveCollection } from "./files.ts";
+import { attributesOf, setHeaders, totalBytesOf, withAutoMkcol } from "./headers.ts";
+import { requireOwnId } from "./user-id.ts";
+
+/** `chunkName` is empty for the folder itself. */
+type Handlers = Readonly<
+  Record<string, (request: DavRequest, upload: NamedUpload, chunkName: string) => Promise<void>>
+>;
+
+const ofFolder: Handlers = { MKCOL: start, PROPFIND: list, HEAD: head, DELETE: abort };
+const ofChunk: Handlers = { PUT: store, PROPFIND: list, HEAD: head, DELETE: remove };
+const ofWholeFile: Handlers = { MOVE: finish };
+
+/** Serves every address below `/remote.php/dav/uploads/ID`. */
+export async function serveUploads(request: DavRequest): Promise<void> {
+  const { exchange, caller, files } = request;
+  const { method = "" } = exchange.request;
+  const [user = "", name, chunkName = "", deeper] = namesOf(exchange.sentPath).slice(3);
+  requireOwnId(user, caller);
+  if (deeper !== undefined) throw new HoldfastError("notFound", "There is nothing at this address.");
+  if (name === undefined) {
+    if (!collectionMethods.includes(method)) return refuseMethod(exchange, collectionMethods);
+    return serveCollection(request, await uploadNames(request));
+  }
+  const handlers = chunkName === "" ? ofFolder : handlersWithin(chunkName);
+  const methods = ["OPTIONS", ...Object.keys(handlers)];
+  if (method === "OPTIONS") return sendOptions(exchange.response, methods);
+  const handle = handlers[method];
+  return handle === undefined ? refuseMethod(exchange, methods) : handle(request, files.namedUpload(name), chunkName);
+}
+
+function handlersWithin(name: string): Handlers {
+  return name === ".file" ? ofWholeFile : ofChunk;
+}
+
+async function uploadNames({ files }: DavRequest): Promise<readonly string[]> {
+  const names = new Set<string>();
+  let cursor: Uint8Array = new Uint8Array();
+  do {
+    const page = await files.uploads.list({ limit: 1000, cursor });
+    for (const { clientName } of page.uploads) if (clientName !== undefined) names.add(clientName);
+    ({ cursor } = page);
+  } while (cursor.length > 0);
+  return [...names];
+}
+
+async function start(request: DavRequest, upload: NamedUpload): Promise<void> {
+  const { request: incoming, response } = request.exchange;
+  const to = header(incoming, "destination") === undefined ? undefined : destinationOf(request).target;
+  const planned = { to, rules: { onConflict: ConflictPolicy.REPLACE }, sizeBytes: totalBytesOf(incoming) };
+  await upload.start(planned).catch((thrown: unknown) => {
+    throw isHoldfastError(thrown, "nameTaken") ? new DavError(405, thrown.message) : thrown;
+  });
+  response.writeHead(201, { "Content-Length": 0 }).end();
+}
+
+async function store({ exchange }: DavRequest, upload: NamedUpload, name: string): Promise<void> {
+  const number = chunkNumberOf(name);
+  if (number === undefined)
+    throw new DavError(400, 'The name of a chunk is a number, or two of them as "FROM-TO". Nothing was stored.');
+  await upload.storePiece({ ...uploadOf(exchange), number, name }).catch(async (thrown: unknown) => {
+    await drainIfFull(exchange, thrown);
+    throw thrown;
+  });
+  exchange.response.writeHead(201, { "Content-Length": 0 }).end();
+}
+
+/** Undefined is the folder. */
+const properties: readonly LiveProperty<StoredPiece | undefined>[] = [
+  { name: "d:resourcetype", isInAllprop: true, read: (piece) => (piece === undefined ? "<d:collection/>" : "") },
+  { name: "d:getcontentlength", isInAllprop: true, read: (piece) => piece && String(piece.lengthBytes) },
+  { name: "d:getetag", isInAllprop: true, read: (piece) => piece && `"${piece.writeId}"` },
+];
+
+/** Tells a client that resumes which chunks are there, under the names that it gave them. */
+async function list(request: DavRequest, upload: NamedUpload, chunkName: string): Promise<void> {
+  const { exchange } = request;
+  const respond = await responderFor(request, await readPropfind(request), properties);
+  const { pieces } = await upload.get();
+  const href = hrefOf(exchange, namesOf(exchange.sentPath));
+  if (chunkName !== "") return sendMultistatus(request, [[respond(href, pieceNamed(pieces, chunkName))]]);
+  const chunks = depthOf(exchange) === 0 ? [] : pieces.map((piece) => respond(`${href}/${piece.name}`, piece));
+  await sendMultistatus(request, [[respond(`${href}/`, undefined), ...chunks]]);
+}
+
+async function head({ exchange }: DavRequest, upload: NamedUpload, chunkName: string): Promise<void> {
+  const { pieces } = await upload.get();
+  const lengthBytes = chunkName === "" ? 0n : pieceNamed(pieces, chunkName).lengthBytes;
+  exchange.response.writeHead(200, { "Content-Length": String(lengthBytes) }).end();
+}
+
+function pieceNamed(pieces: readonly StoredPiece[], name: string): StoredPiece {
+  const piece = pieces.find((one) => one.name === name);
+  if (piece === undefined) throw new HoldfastError("notFound", "The upload has no chunk of this name.");
+  return piece;
+}
+
+async function remove({ exchange }: DavRequest, upload: NamedUpload, chunkName: string): Promise<void> {
+  await upload.deletePiece(Number(pieceNamed((await upload.get()).pieces, chunkName).number));
+  exchange.response.writeHead(204).end();
+}
+
+async function abort({ exchange }: DavRequest, upload: NamedUpload): Promise<void> {
+  await upload.abort();
+  exchange.response.writeHead(204).end();
+}
+
+/** Makes the file. All conditions are about the destination, and the masters judge them again at the commit. */
+async function finish(request: DavRequest, upload: NamedUpload): Promise<void> {
+  const { request: incoming, response } = request.exchange;
+  const place = destinationOf(request);
+  const present = await entryAt(request, place);
+  if (place.target === undefined || (present !== undefined && isFolder(present)))
+    throw new DavError(409, "The destination is a folder. Nothing was stored.");
+  const { target } = place;
+  const totalBytes = totalBytesOf(incoming);
+  const file = {
+    ...attributesOf(incoming),
+    requireComplete: (all: readonly StoredPiece[]) => requireWholeFile(all, totalBytes),
+  };
+  const commit = async (): Promise<Entry> => {
+    const asSeen = rulesAsSeen(await checkConditions(request, place), place);
+    const rules = mayOverwriteOf(request) ? asSeen : { onConflict: ConflictPolicy.FAIL };
+    return upload.commit(target, file, withAutoMkcol(request, rules));
+  };
+  const entry = await commit().catch(async (thrown: unknown) => {
+    // A client that resumed would find nothing missing, and fail again.
+    if (isHoldfastError(thrown, "checksumMismatch")) await request.filesFor("abort").namedUpload(upload.name).abort();
+    if (!isHoldfastError(thrown, "notFound", "versionConflict", "nameTaken")) throw thrown;
+    if (await upload.exists())
+      throw thrown.kind === "notFound" ? await explainMissingFolder(request, target, thrown) : conditionFailed();
+    // The answer to an earlier MOVE was lost, if the file is just what this one describes.
+    const { clientChecksums } = file;
+    const stored = await entryAt(request, place);
+    if (clientChecksums !== undefined && stored?.clientChecksums === clientChecksums) return stored;
+    throw new HoldfastError("notFound", "The upload does not exist (any more). No file was stored.");
+  });
+  response.setHeader("ETag", etagOf(entry));
+  setHeaders(request, { entryId: entry.entryId, etag: etagOf(entry), entry });
+  response.statusCode = present === undefined ? 201 : 204;
+  response.end();
+}

@@ -1,0 +1,16 @@
+import { HoldfastError } from "@holdfast/base";
+import { normalisedEmail } from "../auth/policy.ts";
+import type { Caller } from "../fs/ports.ts";
+
+/** What the apps call an account. It never changes, and has no character that they would spell differently. */
+export function appUserIdOf({ userId }: Pick<Caller, "userId">): string {
+  return `u${userId}`;
+}
+
+/** Throws denied unless a decoded name in an address is the caller's id or e-mail address. */
+export function requireOwnId(name: string, caller: Caller): void {
+  const ownId = appUserIdOf(caller);
+  if ([ownId, caller.email].includes(normalisedEmail(name))) return;
+  const message = `This address is not that of your account, whose id is ${ownId}. Nothing was changed.`;
+  throw new HoldfastError("denied", message);
+}
