@@ -8,6 +8,7 @@ import type { OwnUsage } from "../fs/own-usage.ts";
 import type { Caller } from "../fs/ports.ts";
 import type { Target, TransferRules, WriteRules } from "../fs/refs.ts";
 import type { Exchange } from "../http/exchange.ts";
+import type { ConditionList } from "./if-header.ts";
 
 /** The hooks may throw any `HoldfastError`, and a `DavError` for a status of their own. */
 export interface Dialect {
@@ -37,6 +38,10 @@ export interface DavRequest {
   readonly exchange: Exchange;
   readonly caller: Caller;
   readonly dialect: Dialect;
+  /** When it came, in ms since 1970. */
+  readonly nowMs: number;
+  /** Those of its `If` header. `files` presents their lock tokens. */
+  readonly ifLists: readonly ConditionList[];
   /** For all reads, and for one change. */
   readonly files: FileSystem;
   /** For one more change; `step` names it within the request. */
@@ -60,6 +65,8 @@ export interface Place {
 /** A file or folder in a multistatus answer. */
 export interface Resource {
   readonly entry: Entry;
+  /** The folders above it, the top first. */
+  readonly ancestors: readonly Entry[];
   /** As `Place.href`, with a slash at the end of a folder's. */
   readonly href: string;
   /** The path of the folder that it is in; undefined for the top folder. */

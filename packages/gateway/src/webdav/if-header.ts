@@ -64,3 +64,10 @@ export interface ResourceState {
 export function holds({ conditions }: ConditionList, { etag, tokens }: ResourceState): boolean {
   return conditions.every((one) => ("token" in one ? tokens.includes(one.token) : one.etag === etag) !== one.isNegated);
 }
+
+/** The lock tokens that a request presents: all that it names, whether their lists hold or not. */
+export function tokensIn(lists: readonly ConditionList[]): string[] {
+  return [
+    ...new Set(lists.flatMap(({ conditions }) => conditions.flatMap((one) => ("token" in one ? one.token : [])))),
+  ];
+}

@@ -2,14 +2,24 @@
 import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
 import { contentTypeOf } from "../http/content-type.ts";
 import type { Asked, Responder } from "./multistatus.ts";
-import type { DavRequest, LiveProperty, Resource } from "./dialect.ts";
+import type { DavRequest, LiveProperty, Place, Resource } from "./dialect.ts";
 import { isExplorer } from "./explorer.ts";
+import { lockDiscovery, supportedLock } from "./lock-discovery.ts";
 import { responderFor } from "./multistatus.ts";
 import { escapeXml } from "./xml-text.ts";
 
 /** Whether an entry is what WebDAV calls a collection. */
 export function isFolder({ kind }: Entry): boolean {
   return kind === EntryKind.FOLDER;
+}
+
+/** An entry as the resource at a place. */
+export function resourceAt(
+  { href, path }: Pick<Place, "href" | "path">,
+  { entry, ancestors }: Pick<Resource, "entry" | "ancestors">,
+): Resource {
+  const folderPath = path === "/" ? undefined : path.slice(0, path.lastIndexOf("/")) || "/";
+  return { entry, ancestors, href: isFolder(entry) ? `${href}/` : href, folderPath };
 }
 
 /** The ETag with its quotes, the same in headers and listings. */
@@ -49,6 +59,7 @@ const standard: readonly LiveProperty<Resource>[] = [
   ...essential,
   inAllprop("d:getcontenttype", (entry) => (isFolder(entry) ? undefined : contentTypeOf(entry.name))),
   inAllprop("d:displayname", ({ name }) => (name === "" ? undefined : escapeXml(name))),
+  lockDiscovery,
   {
     name: "d:quota-used-bytes",
     async prepare({ usage }) {
@@ -71,5 +82,7 @@ const standard: readonly LiveProperty<Resource>[] = [
 export function resourceResponderFor(request: DavRequest, asked: Asked): Promise<Responder<Resource>> {
   // Explorer takes 1,000,000 bytes for a folder.
   if (asked.kind === "default" && isExplorer(request.exchange)) return responderFor(request, asked, essential);
-  return responderFor(request, asked, [...standard, ...(request.dialect.properties ?? [])]);
+  // It is longer than all others together, and the same for every entry.
+  const supported = { ...supportedLock, isInAllprop: asked.kind !== "default" };
+  return responderFor(request, asked, [...standard, supported, ...(request.dialect.properties ?? [])]);
 }

@@ -6,7 +6,7 @@ import { nameEncoderFor } from "./addresses.ts";
 import type { DavRequest, Place, Resource } from "./dialect.ts";
 import { DavError } from "./errors.ts";
 import { readPropfind, sendMultistatus, type Responder } from "./multistatus.ts";
-import { isFolder, resourceResponderFor } from "./properties.ts";
+import { isFolder, resourceAt, resourceResponderFor } from "./properties.ts";
 
 const attemptsMax = 3;
 
@@ -47,9 +47,10 @@ async function* walk(
   const encode = nameEncoderFor(exchange);
   const pending: Pending[] = [];
   function* responses(folder: Pending, entries: readonly Entry[]): Generator<string> {
+    const ancestors = [...folder.ancestors, folder.entry];
     for (const entry of entries) {
       const href = folder.href + encode(entry.name) + (isFolder(entry) ? "/" : "");
-      const resource = { entry, href, folderPath: folder.path };
+      const resource = { entry, ancestors, href, folderPath: folder.path };
       if (depth > 1 && entry.childCount > 0)
         pending.push({ ...resource, path: `${folder.path === "/" ? "" : folder.path}/${entry.name}` });
       yield respond(href, resource);
@@ -61,7 +62,10 @@ async function* walk(
     if (depth > 0)
       for await (const page of files.listPages({ path })) {
         if (top === undefined) {
-          top = { ...resourceAt(place, must(page.folder, "a page names its folder")), path };
+          top = {
+            ...resourceAt(place, { entry: must(page.folder, "a page names its folder"), ancestors: page.ancestors }),
+            path,
+          };
           yield [respond(top.href, top)];
         }
         yield responses(top, page.entries);
@@ -71,7 +75,7 @@ async function* walk(
     if (top !== undefined || !isHoldfastError(thrown, "notFound")) throw thrown;
   }
   if (top === undefined) {
-    const resource = resourceAt(place, (await files.stat({ path })).entry);
+    const resource = resourceAt(place, await files.stat({ path }));
     if (depth > 0 && isFolder(resource.entry)) throw changed();
     yield [respond(resource.href, resource)];
   }
@@ -91,9 +95,4 @@ async function* walk(
 
 function changed(): HoldfastError {
   return new HoldfastError("versionConflict", "The folder changed while it was listed.");
-}
-
-function resourceAt({ href, path, target }: Place, entry: Entry): Resource {
-  const folderPath = target === undefined ? undefined : path.slice(0, path.lastIndexOf("/")) || "/";
-  return { entry, href: isFolder(entry) ? `${href}/` : href, folderPath };
 }

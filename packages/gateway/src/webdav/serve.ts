@@ -1,11 +1,14 @@
 import type { ServerResponse } from "node:http";
+import { isHoldfastError } from "@holdfast/base";
 import type { Gateway } from "../build-gateway.ts";
 import type { OwnUsage } from "../fs/own-usage.ts";
-import type { Exchange } from "../http/exchange.ts";
+import { header, type Exchange } from "../http/exchange.ts";
 import { placeOf } from "./addresses.ts";
 import { get, put } from "./content.ts";
 import type { DavRequest, Dialect, Place } from "./dialect.ts";
 import { DavError } from "./errors.ts";
+import { parseIfHeader, tokensIn } from "./if-header.ts";
+import { explainLocked, lock, unlock } from "./locking.ts";
 import { propfind } from "./propfind.ts";
 import { mkcol, remove, transfer } from "./tree.ts";
 
@@ -19,6 +22,8 @@ const handlers = new Map<string, (request: DavRequest, place: Place) => Promise<
   ["MKCOL", mkcol],
   ["COPY", transfer],
   ["MOVE", transfer],
+  ["LOCK", lock],
+  ["UNLOCK", unlock],
 ]);
 
 /** The methods that are served for files and folders. */
@@ -26,30 +31,34 @@ export const davMethods: readonly string[] = [...handlers.keys()];
 
 /** Binds a request whose mount has authenticated it to the caller's files. */
 export async function davRequestOf(gateway: Gateway, exchange: Exchange, dialect: Dialect): Promise<DavRequest> {
-  const { scope } = exchange;
+  const ifHeader = header(exchange.request, "if");
+  const ifLists = ifHeader === undefined ? [] : parseIfHeader(ifHeader);
+  const scope = ifHeader === undefined ? exchange.scope : { ...exchange.scope, lockTokens: tokensIn(ifLists) };
   const caller = await exchange.caller();
   const files = gateway.files(caller, scope);
   const filesFor = (step: string) => gateway.files(caller, { ...scope, requestId: `${scope.requestId}:${step}` });
   let usage: Promise<OwnUsage> | undefined;
-  return { exchange, caller, dialect, files, filesFor, usage: () => (usage ??= files.usage()) };
+  const nowMs = gateway.clock.wallMs();
+  return { exchange, caller, dialect, nowMs, ifLists, files, filesFor, usage: () => (usage ??= files.usage()) };
 }
 
 /** Serves a request for a file or folder. Errors: all, for `sendDavError`. */
 export async function serveFiles(request: DavRequest): Promise<void> {
   const { request: incoming, response } = request.exchange;
+  const place = placeOf(request);
   try {
     const handle = handlers.get(incoming.method ?? "");
     if (handle === undefined) throw new DavError(405, "This method is not served here. Nothing was changed.");
-    await handle(request, placeOf(request));
+    await handle(request, place);
   } catch (thrown) {
     if (thrown instanceof DavError && thrown.answer.status === 405)
       response.setHeader("Allow", davMethods.filter((method) => method !== incoming.method).join(", "));
-    throw thrown;
+    throw isHoldfastError(thrown, "locked") ? await explainLocked(request, place, thrown) : thrown;
   }
 }
 
 /** Answers OPTIONS. Office opens files for editing only with `MS-Author-Via`. */
 export function sendOptions(response: ServerResponse, methods = davMethods): void {
-  response.writeHead(200, { DAV: "1, 3", "MS-Author-Via": "DAV", Allow: methods.join(", "), "Content-Length": 0 });
+  response.writeHead(200, { DAV: "1, 2, 3", "MS-Author-Via": "DAV", Allow: methods.join(", "), "Content-Length": 0 });
   response.end();
 }

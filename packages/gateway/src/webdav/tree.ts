@@ -5,7 +5,7 @@ import type { Entry } from "@holdfast/proto/model/v1/model";
 import type { Target } from "../fs/refs.ts";
 import { header, readBody } from "../http/exchange.ts";
 import { destinationOf } from "./addresses.ts";
-import { checkConditions, entryAt, rulesAsSeen } from "./conditions.ts";
+import { checkConditions, entryAt, etagAsSeen, rulesAsSeen } from "./conditions.ts";
 import type { DavRequest, Place } from "./dialect.ts";
 import { conditionFailed, DavError } from "./errors.ts";
 import { etagOf, isFolder } from "./properties.ts";
@@ -47,7 +47,7 @@ export async function remove(request: DavRequest, place: Place): Promise<void> {
   if (place.target === undefined) throw refusal("The top folder can't be deleted.");
   if (depthOf(exchange) !== Infinity) requireWholeFolder(await entryAt(request, place));
   const seen = await checkConditions(request, place);
-  await files.remove({ path: place.path }, { ifEtag: seen.get(place.path)?.tag });
+  await files.remove({ path: place.path }, { ifEtag: etagAsSeen(seen, place) });
   exchange.response.writeHead(204).end();
 }
 
@@ -74,7 +74,7 @@ export async function transfer(request: DavRequest, from: Place): Promise<void> 
   const isReplaced = present !== undefined && (isFolder(source) || isFolder(present));
   if (isReplaced) await request.filesFor("overwrite").remove({ id: present.entryId }, { ifEtag: present.tag });
   const onTarget = mayOverwrite && !isReplaced ? rulesAsSeen(seen, to) : { onConflict: ConflictPolicy.FAIL };
-  const asked = { ...onTarget, ifEtag: seen.get(from.path)?.tag };
+  const asked = { ...onTarget, ifEtag: etagAsSeen(seen, from) };
   const rules = dialect.prepareTransfer?.(request, asked) ?? asked;
   const act = async (): Promise<Entry> => {
     if (isMove) return files.move({ path: from.path }, target, rules);

@@ -1,0 +1,50 @@
+/** Locks as XML. Source: RFC 4918 sections 14.1, 15.8 and 15.10. */
+import { activeLocks } from "@holdfast/base";
+import type { Lock } from "@holdfast/proto/model/v1/model";
+import type { LiveProperty, Resource } from "./dialect.ts";
+import { escapeXml } from "./xml-text.ts";
+
+const kindXml = (isShared: boolean): string =>
+  `<d:lockscope><d:${isShared ? "shared" : "exclusive"}/></d:lockscope><d:locktype><d:write/></d:locktype>`;
+
+/** The `activelock` element. Where the client has not said who it is, office programs get the holder's name to show. */
+export function activeLockXml(lock: Lock, rootHref: string, timeoutSeconds: number): string {
+  return (
+    `<d:activelock>${kindXml(lock.isShared)}<d:depth>${lock.isDeep ? "infinity" : 0}</d:depth>` +
+    `<d:owner>${lock.ownerXml || escapeXml(lock.holderName)}</d:owner><d:timeout>Second-${timeoutSeconds}</d:timeout>` +
+    `<d:locktoken><d:href>${escapeXml(lock.token)}</d:href></d:locktoken>` +
+    `<d:lockroot><d:href>${rootHref}</d:href></d:lockroot></d:activelock>`
+  );
+}
+
+/** The address of the resource itself, or of the folder above it that has the lock. */
+export function lockRootOf({ href, ancestors }: Resource, { token }: Lock): string {
+  const at = ancestors.findLastIndex(({ locks }) => locks.some((one) => one.token === token));
+  if (at < 0) return href;
+  return `${href
+    .replace(/\/$/, "")
+    .split("/")
+    .slice(0, at - ancestors.length)
+    .join("/")}/`;
+}
+
+/** The property `lockdiscovery`. */
+export const lockDiscovery: LiveProperty<Resource> = {
+  name: "d:lockdiscovery",
+  isInAllprop: true,
+  prepare:
+    async ({ nowMs }) =>
+    (resource) => {
+      let xml = "";
+      for (const lock of activeLocks(resource.entry, resource.ancestors)) {
+        const leftSeconds = Math.ceil((Number(lock.expiresAtMs) - nowMs) / 1000);
+        if (leftSeconds > 0) xml += activeLockXml(lock, lockRootOf(resource, lock), leftSeconds);
+      }
+      return xml;
+    },
+};
+
+const lockEntries = `<d:lockentry>${kindXml(false)}</d:lockentry><d:lockentry>${kindXml(true)}</d:lockentry>`;
+
+/** The property `supportedlock`. */
+export const supportedLock: LiveProperty<Resource> = { name: "d:supportedlock", read: () => lockEntries };

@@ -1,0 +1,82 @@
+/** LOCK and UNLOCK. Source: RFC 4918 sections 9.10 and 9.11. */
+import { activeLocks, isHoldfastError, type HoldfastError } from "@holdfast/base";
+import type { GrantedLock } from "../fs/locks.ts";
+import { header } from "../http/exchange.ts";
+import { destinationOf } from "./addresses.ts";
+import { checkConditions, nearestResource } from "./conditions.ts";
+import type { DavRequest, Place } from "./dialect.ts";
+import { DavError, sendXml } from "./errors.ts";
+import { activeLockXml, lockRootOf } from "./lock-discovery.ts";
+import { depthOf } from "./propfind.ts";
+import { explainMissingFolder } from "./tree.ts";
+import { childOf, contentXmlOf, isNamed, malformed, readXml } from "./xml.ts";
+
+const wrongToken = "<d:lock-token-matches-request-uri/>";
+
+/** Takes a lock, or without a body refreshes one. A free name becomes an empty file. */
+export async function lock(request: DavRequest, place: Place): Promise<void> {
+  const { exchange, files } = request;
+  const info = await readXml(exchange);
+  if (info === undefined) return refresh(request, place);
+  const scope = childOf(info, "lockscope");
+  const isShared = childOf(scope, "shared") !== undefined;
+  const isWriteLock = isNamed(info, "lockinfo") && childOf(childOf(info, "locktype"), "write") !== undefined;
+  if (!isWriteLock || isShared === (childOf(scope, "exclusive") !== undefined))
+    throw malformed("it does not ask for an exclusive or a shared write lock.");
+  const depth = depthOf(exchange);
+  if (depth === 1) throw new DavError(400, "The Depth of a lock is 0 or infinity. Nothing was changed.");
+  await checkConditions(request, place);
+  const owner = childOf(info, "owner");
+  const ownerXml = owner === undefined ? "" : contentXmlOf(owner);
+  const wanted = { isShared, isDeep: depth > 0, ownerXml, timeoutSeconds: timeoutSecondsOf(request) };
+  const granted = await files.locks.lock({ path: place.path }, wanted).catch(async (thrown: unknown) => {
+    if (isHoldfastError(thrown, "locked")) throw new DavError(423, thrown.message, "<d:no-conflicting-lock/>");
+    throw place.target === undefined ? thrown : await explainMissingFolder(request, place.target, thrown);
+  });
+  exchange.response.setHeader("Lock-Token", `<${granted.lock.token}>`);
+  sendLock(request, granted, exchange.sentPath.endsWith("/") ? `${place.href}/` : place.href);
+}
+
+async function refresh(request: DavRequest, place: Place): Promise<void> {
+  if (request.ifLists.length === 0)
+    throw new DavError(400, "LOCK needs a body, or an If header with the token to refresh. Nothing was changed.");
+  await checkConditions(request, place);
+  const refreshing = request.files.locks.refresh({ path: place.path }, timeoutSecondsOf(request));
+  const granted = await refreshing.catch((thrown: unknown) => {
+    throw isHoldfastError(thrown, "precondition") ? new DavError(412, thrown.message, wrongToken) : thrown;
+  });
+  sendLock(request, granted, lockRootOf(await nearestResource(request, place), granted.lock));
+}
+
+/** The first choice in `Timeout`; undefined = as long as possible. */
+function timeoutSecondsOf({ exchange }: DavRequest): number | undefined {
+  const digits = /^\s*second-([0-9]+)/i.exec(header(exchange.request, "timeout") ?? "")?.[1];
+  return digits === undefined ? undefined : Number(digits);
+}
+
+function sendLock({ exchange }: DavRequest, granted: GrantedLock, rootHref: string): void {
+  const active = activeLockXml(granted.lock, rootHref, granted.timeoutSeconds);
+  const answer = `<d:prop xmlns:d="DAV:"><d:lockdiscovery>${active}</d:lockdiscovery></d:prop>`;
+  sendXml(exchange.response, granted.isCreated ? 201 : 200, answer);
+}
+
+/** Ends a lock. Some programs leave out the angle brackets around its token. */
+export async function unlock({ exchange, files }: DavRequest, { path }: Place): Promise<void> {
+  const token = header(exchange.request, "lock-token")?.replace(/^<(.*)>$/, "$1") ?? "";
+  if (token === "") throw new DavError(400, "UNLOCK needs a Lock-Token. Nothing was changed.");
+  await files.locks.unlock({ path }, token).catch((thrown: unknown) => {
+    throw isHoldfastError(thrown, "precondition") ? new DavError(409, thrown.message, wrongToken) : thrown;
+  });
+  exchange.response.writeHead(204).end();
+}
+
+/** The answer to a change that a lock has refused. It names the lock's root, or else the folder that holds what is locked. */
+export async function explainLocked(request: DavRequest, place: Place, { message }: HoldfastError): Promise<DavError> {
+  const { method } = request.exchange.request;
+  const changed = method === "COPY" ? [] : [place];
+  if (method === "COPY" || method === "MOVE") changed.push(destinationOf(request));
+  const resources = await Promise.all(changed.map((one) => nearestResource(request, one)));
+  const roots = resources.flatMap((one) => activeLocks(one.entry, one.ancestors).map((held) => lockRootOf(one, held)));
+  const href = roots[0] ?? resources[0]?.href ?? place.href;
+  return new DavError(423, message, `<d:lock-token-submitted><d:href>${href}</d:href></d:lock-token-submitted>`);
+}
