@@ -17,7 +17,7 @@ import { lengthOf, sendChunk } from "./chunk-sender.ts";
 import type { ChunkSenderOptions, SendOutcome } from "./chunk-sender.ts";
 import type { ClusterInfo } from "./cluster-info.ts";
 import type { GrantedChunk, GrantPool } from "./grant-pool.ts";
-import type { RequestScope } from "./request-scope.ts";
+import { patiently, type RequestScope } from "./request-scope.ts";
 
 /** Attempts for one chunk, over all its grants. */
 const triesMax = 6;
@@ -72,9 +72,12 @@ export class ChunkWriter {
    */
   async write(content: ChunkContent, clusterInfo: ClusterInfo, scope: RequestScope): Promise<WrittenChunk> {
     const { isRoomComing, timers } = this.#options;
+    let attemptCount = 0;
+    const attempt = () =>
+      this.#tryGrants(attemptCount++ === 0 ? content : { ...content, onUnused: undefined }, clusterInfo, scope);
     for (let round = 1; ; round++) {
       try {
-        return await this.#tryGrants(round === 1 ? content : { ...content, onUnused: undefined }, clusterInfo, scope);
+        return await (scope.patienceMs === undefined ? attempt() : patiently(timers, scope, attempt));
       } catch (error) {
         if (!isHoldfastError(error, "noSpace") || (await isRoomComing?.(scope)) !== true) throw error;
         if (round === roomWait.roundsMax) throw new HoldfastError("tooBusy", makingRoomMessage, { cause: error });

@@ -14,7 +14,7 @@ import { planChunkReads } from "./chunk-plan.ts";
 import type { ByteRange, ChunkRead } from "./chunk-plan.ts";
 import type { ChunkFrames, ChunkReader } from "./chunk-reader.ts";
 import type { MasterClient } from "./master-client.ts";
-import { assertWanted } from "./request-scope.ts";
+import { assertWanted, patiently } from "./request-scope.ts";
 import type { RequestScope } from "./request-scope.ts";
 
 /** How much is read ahead of the consumer. */
@@ -49,7 +49,7 @@ export async function* readBytes(
 ): AsyncGenerator<Uint8Array> {
   const reads = readsOf(file, range);
   const stop = linkAbort(scope.signal);
-  const inner = { requestId: scope.requestId, signal: stop.signal };
+  const inner = { requestId: scope.requestId, signal: stop.signal, patienceMs: scope.patienceMs };
   const ahead: { readonly read: ChunkRead; readonly frames: Promise<ChunkFrames> }[] = [];
   let aheadBytes = 0;
   let next = 0;
@@ -103,7 +103,17 @@ function readsOf({ layout }: LocatedFile, range: ByteRange): readonly ChunkRead[
   return reads;
 }
 
-async function readOne(
+function readOne(
+  options: FileReaderOptions,
+  file: LocatedFile,
+  read: ChunkRead,
+  scope: RequestScope,
+): Promise<ChunkFrames> {
+  const attempt = () => readFromAnyReplica(options, file, read, scope);
+  return scope.patienceMs === undefined ? attempt() : patiently(options.timers, scope, attempt);
+}
+
+async function readFromAnyReplica(
   options: FileReaderOptions,
   file: LocatedFile,
   read: ChunkRead,

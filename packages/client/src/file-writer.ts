@@ -39,7 +39,7 @@ export async function writeBytes(
 ): Promise<WrittenBytes> {
   assertWanted(scope);
   const stop = linkAbort(scope.signal);
-  const upload = new Upload(options, { requestId: scope.requestId, signal: stop.signal });
+  const upload = new Upload(options, { requestId: scope.requestId, signal: stop.signal, patienceMs: scope.patienceMs });
   try {
     return await upload.run(source);
   } catch (error) {

@@ -76,7 +76,8 @@ export class GroupWriter {
     };
     const signals = new Set(group.map(({ options }) => options.signal));
     for (const signal of signals) signal.addEventListener("abort", onAbort);
-    const scope = { requestId: first.options.requestId, signal: stop.signal };
+    const patienceMs = group.find(({ options }) => options.patienceMs !== undefined)?.options.patienceMs;
+    const scope = { requestId: first.options.requestId, signal: stop.signal, patienceMs };
     let chunk: WrittenChunk | undefined;
     try {
       if (first.sizeBytes > 0) chunk = await this.#write(group, scope);

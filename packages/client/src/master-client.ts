@@ -90,7 +90,11 @@ const commandTimeoutMs = 40_000;
 export function createMasterClient(options: MasterClientOptions): MasterClient {
   const caller = createLeaderCaller(options);
   const timeoutMs = options.timeoutMs ?? 15_000;
-  const commandCall = ({ requestId, signal }: RequestScope) => ({ timeoutMs: commandTimeoutMs, requestId, signal });
+  const commandCall = ({ requestId, signal, patienceMs: timeoutMs = commandTimeoutMs }: RequestScope) => ({
+    timeoutMs,
+    requestId,
+    signal,
+  });
   let takesGroups = false;
   return {
     async execute(command, scope) {
@@ -147,7 +151,7 @@ function resultOf({ answer }: GroupedAnswer): ExecuteResponse | HoldfastError {
   return new HoldfastError(errorKindFromWire(kind), message);
 }
 
-type UnaryCall = (request: Message, options?: CallOptions) => Promise<Message>;
+type UnaryCall = (request: Message, options?: CallOptions & Pick<RequestScope, "patienceMs">) => Promise<Message>;
 
 function leaderQueries<S extends DescService>(service: S, caller: LeaderCaller, timeoutMs: number): ServiceClient<S> {
   const methods: Record<string, UnaryCall> = {};
@@ -158,7 +162,7 @@ function leaderQueries<S extends DescService>(service: S, caller: LeaderCaller, 
         (client, call) =>
           (client as unknown as Record<string, UnaryCall>)[localName]?.(request, call) ??
           Promise.reject(new TypeError(localName)),
-        { ...options, timeoutMs: options.timeoutMs ?? timeoutMs },
+        { ...options, timeoutMs: options.timeoutMs ?? options.patienceMs ?? timeoutMs },
       );
   }
   // All methods of these services are unary, so the types match.

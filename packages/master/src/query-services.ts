@@ -3,6 +3,7 @@ import { readProgress } from "./application/fold-entry.ts";
 import type { ClockComparison } from "./clocks/clock-comparison.ts";
 import type { FleetProgress } from "./controllers/fleet-progress.ts";
 import type { RepairProgress } from "./controllers/repair/progress.ts";
+import type { Common, Core, MasterDeps } from "./deps.ts";
 import type { DiskGuard } from "./disk-guard.ts";
 import { unreadableSets } from "./domain/cluster/chunks/availability.ts";
 import { placementNodes } from "./domain/cluster/nodes/placement-nodes.ts";
@@ -12,11 +13,11 @@ import { clusterTable } from "./domain/kernel/state.ts";
 import { readerOf } from "./domain/store/tables.ts";
 import type { History } from "./history/history.ts";
 import { masterNames } from "./master-names.ts";
-import type { Common, Core, MasterDeps } from "./deps.ts";
 import { cached } from "./services/cached.ts";
 import { createClusterStatus, type ClusterStatus } from "./services/cluster-status.ts";
 import { createFleetQueryService } from "./services/fleet-query-service.ts";
 import { createPlaceRanker } from "./services/fleet/rank-places.ts";
+import { ListingSnapshots } from "./services/listing-snapshots.ts";
 import { createMasterList, type MasterList } from "./services/master-list.ts";
 import { createOverviewService } from "./services/overview-service.ts";
 import { createQueryService } from "./services/query-service.ts";
@@ -66,6 +67,7 @@ function queryService(
   const { config, ports, store, hashes, raft } = core;
   const { gate, clock, self, observer, writeCopiesMin } = deps;
   return createQueryService({
+    snapshots: new ListingSnapshots({ ...ports, store }),
     raft,
     gate,
     store,

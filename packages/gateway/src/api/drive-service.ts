@@ -57,7 +57,8 @@ export const driveHandlers: Handlers<typeof DriveService> = {
       const { entryId, ifRevision, conflict } = request;
       // This method never replaces a file.
       const onConflict = conflict === ConflictPolicy.REPLACE ? ConflictPolicy.FAIL : conflict;
-      return { entry: await files.move({ id: entryId }, targetOf(request), { ifRevision, onConflict }) };
+      const { entry } = await files.move({ id: entryId }, targetOf(request), { ifRevision, onConflict });
+      return { entry };
     },
   },
   copyEntry: {

@@ -10,11 +10,12 @@ test("a repeated rename succeeds even if the file was deleted meanwhile", async 
   const { entryId } = await settle(gateway.files(caller, scope()).mkdir({ parent: { id: 0n }, name: "before" }));
   const once = scope();
   expect(await settle(gateway.files(caller, once).move({ id: entryId }, { name: "after" }))).toMatchObject({
-    entryId,
-    name: "after",
+    entry: { entryId, name: "after" },
   });
   await settle(gateway.files(caller, scope()).remove({ id: entryId }, { isPermanent: true }));
-  expect(await settle(gateway.files(caller, once).move({ id: entryId }, { name: "after" }))).toMatchObject({ entryId });
+  expect(await settle(gateway.files(caller, once).move({ id: entryId }, { name: "after" }))).toMatchObject({
+    entry: { entryId },
+  });
 });
 
 test("a change needs no second question to the leader", async () => {

@@ -12,6 +12,8 @@ export interface FileBody {
   readonly sha256?: Uint8Array | undefined;
   /** Modification time on the client, if known. */
   readonly modifiedAtMs?: bigint | undefined;
+  /** Creation time on the client, if known. */
+  readonly birthAtMs?: bigint | undefined;
   /** See `CommitFile`. */
   readonly clientChecksums?: string | undefined;
 }
@@ -25,6 +27,8 @@ export interface StoredFile {
   readonly name: string;
   readonly sizeBytes: number;
   readonly sha256: Uint8Array;
+  /** A file had the name before. */
+  readonly isReplaced: boolean;
   /** Log index of the commit. */
   readonly index: bigint;
 }
@@ -39,6 +43,7 @@ export function storedFileOf(commit: CommitFile, done: ExecuteResponse): StoredF
     name: outcome.name === "" ? commit.name : outcome.name,
     sizeBytes: Number(commit.sizeBytes),
     sha256: commit.sha256,
+    isReplaced: outcome.isReplaced === true,
     index: done.index,
   };
 }

@@ -48,7 +48,7 @@ const namesOf = (entries: readonly Entry[]) => entries.map(({ name }) => name);
 
 async function listed(files: FileSystem, path: string, pageEntries = 100): Promise<string[]> {
   const names = [];
-  for await (const { name } of files.list({ path }, { pageEntries })) names.push(name);
+  for await (const { entries } of files.list({ path }, { pageEntries })) names.push(...namesOf(entries));
   return names;
 }
 
@@ -112,7 +112,10 @@ test("a move onto a file makes a version of it, at the stated ETag only, and not
   const move = (ifEtag: string) =>
     run((files) => files.move({ path: "/tmp" }, { name: "file" }, { ...replace, ifEtag }));
   await expect(move("v0")).rejects.toMatchObject({ kind: "versionConflict" });
-  expect(await move(`v${versionId}`)).toMatchObject({ entryId: file.entryId, sizeBytes: 2n });
+  expect(await move(`v${versionId}`)).toMatchObject({
+    entry: { entryId: file.entryId, sizeBytes: 2n },
+    isReplaced: true,
+  });
 });
 
 test.each(["move", "copy"] as const)("a %s replaces a file at the stated version only", async (call) => {
@@ -132,24 +135,6 @@ test.each([false, true])("an entry is removed at the stated ETag only; permanent
   await expect(remove("v0")).rejects.toMatchObject({ kind: "versionConflict" });
   await remove(`v${versionId}`);
   expect(await run((files) => listed(files, "/"))).toEqual([]);
-});
-
-test("a list of several pages is not disturbed by changes elsewhere", async () => {
-  for (const name of ["a", "b"])
-    await run((files) => files.mkdir({ parent: { path: "/quiet" }, name }, { createParents: true }));
-  const entries = simulated.gateway.files(caller, simulated.scope()).list({ path: "/quiet" }, { pageEntries: 1 });
-  await simulated.settle(entries.next());
-  await run((files) => files.mkdir({ parent: top, name: "elsewhere" }));
-  expect(await simulated.settle(entries.next())).toMatchObject({ value: { name: "b" } });
-});
-
-test("a list of several pages shows one moment, or fails", async () => {
-  for (const name of ["b", "c", "d"]) await run((files) => files.mkdir({ parent: top, name }));
-  expect(await run((files) => listed(files, "/", 2))).toEqual(["b", "c", "d"]);
-  const entries = simulated.gateway.files(caller, simulated.scope()).list(top, { pageEntries: 1 });
-  await simulated.settle(entries.next());
-  await run((files) => files.move({ path: "/d" }, { name: "a" }));
-  await expect(simulated.settle(entries.next())).rejects.toMatchObject({ kind: "versionConflict" });
 });
 
 test("a leader before 0.1.0 learns who asks and their folder, and is asked for the ancestors", async () => {

@@ -1,16 +1,26 @@
-import { HoldfastError, isHoldfastError, must } from "@holdfast/base";
+import { hash } from "node:crypto";
+import { create } from "@bufbuild/protobuf";
+import { backOffMs, HoldfastError, isHoldfastError, must } from "@holdfast/base";
 import type { WatchResponse } from "@holdfast/proto/drive/v1/drive";
-import type { ListFolderRequest, ListFolderResponse } from "@holdfast/proto/master/v1/master";
+import { PropertyChangeSchema } from "@holdfast/proto/events/v1/events";
+import type {
+  DeadProperty,
+  ExecuteResponse,
+  ListFolderRequest,
+  ListFolderResponse,
+} from "@holdfast/proto/master/v1/master";
 import type { Entry, FileReplicas } from "@holdfast/proto/model/v1/model";
 import type { FileSystemDeps } from "./deps.ts";
 import { entryAfter } from "./entry-after.ts";
 import type { FileBody, StoredFile } from "./file-commit.ts";
-import { NamedUpload } from "./named-upload.ts";
+import { listFolder, type ListingPage, type ListOptions } from "./listing.ts";
 import { Locks } from "./locks.ts";
+import { NamedUpload } from "./named-upload.ts";
 import { readOwnUsage, type OwnUsage } from "./own-usage.ts";
 import type { Caller, RequestScope } from "./ports.ts";
 import { openFile, type OpenFile } from "./read-file.ts";
 import {
+  clientIdOf,
   entryFields,
   folderFields,
   targetFields,
@@ -18,6 +28,7 @@ import {
   validPath,
   writeFields,
   type Ref,
+  type SavingRules,
   type Target,
   type TransferRules,
   type WriteRules,
@@ -36,7 +47,7 @@ export interface EntryInPlace {
   readonly index: bigint;
 }
 
-export interface MkdirOptions {
+export interface MkdirOptions extends SavingRules {
   readonly createParents?: boolean;
   /** A folder of this name is returned instead of nameTaken. */
   readonly keepExisting?: boolean;
@@ -45,20 +56,45 @@ export interface MkdirOptions {
 }
 
 /** `isPermanent`: instead of moving it to the trash. That can't be limited to empty folders; state their ETag. */
-export type RemoveOptions = { readonly ifEtag?: string | undefined } & (
-  | { readonly isPermanent?: false; readonly onlyIfEmpty?: boolean; readonly onlyIfTrashed?: never }
-  | { readonly isPermanent: true; readonly onlyIfEmpty?: never; readonly onlyIfTrashed?: boolean }
-);
+export type RemoveOptions = SavingRules & { readonly ifEtag?: string | undefined } & (
+    | { readonly isPermanent?: false; readonly onlyIfEmpty?: boolean; readonly onlyIfTrashed?: never }
+    | { readonly isPermanent: true; readonly onlyIfEmpty?: never; readonly onlyIfTrashed?: boolean }
+  );
 
-/** The masters' limit. */
-const pageEntriesMax = 16_000;
+/** What clients state about an entry. What is left out stays as it is. Times are in ms since 1970. */
+export interface Attributes {
+  readonly modifiedAtMs?: bigint | undefined;
+  /** Its creation time. */
+  readonly birthAtMs?: bigint | undefined;
+  /** Of a file: "SHA1:value MD5:value". */
+  readonly clientChecksums?: string | undefined;
+  /** Dead properties, which are set in this order. One without a value is removed. */
+  readonly properties?: readonly {
+    readonly namespace: string;
+    readonly name: string;
+    readonly value?: string | undefined;
+  }[];
+}
+
+/** The result of a move or a copy. */
+export interface Transferred {
+  readonly entry: Entry;
+  /** The name was taken. */
+  readonly isReplaced: boolean;
+  /** The leader goes on filling the new folder; see `untilCopied`. A move to another owner is a copy too. */
+  readonly isCopying: boolean;
+}
+
+/** Between questions about a running copy, which takes milliseconds or many minutes. */
+const copyPauses = { minMs: 20, maxMs: 500 };
 
 /**
  * The files of one caller, for one request, under every protocol. Each call is one atomic request to the leader, apart
  * from large writes and copies. What the caller may not reach is `notFound`; whether they may write at all is checked by
  * the mount.
  *
- * A change settles when it is committed, and is idempotent by the scope's request id. So one object makes one change.
+ * A change settles when it is committed, and is idempotent by the scope's request id. So one object makes one change,
+ * and `next` gives another.
  * Errors of every call: notFound, invalidArgument (a name or a path), unavailable, cancelled. Of every change: locked,
  * unless the scope has the token.
  */
@@ -66,9 +102,18 @@ export class FileSystem {
   readonly #deps: FileSystemDeps;
   readonly #requester: Requester;
 
+  #nextCount = 0;
+
   constructor(deps: FileSystemDeps, caller: Caller, scope: RequestScope) {
     this.#deps = deps;
     this.#requester = new Requester(deps.masters, caller, scope);
+  }
+
+  /** The same files for one more change. Its request id follows from this one's, so a retry of the request has it again. */
+  next(): FileSystem {
+    const { caller, scope } = this.#requester;
+    const requestId = hash("sha256", `${scope.requestId}:${++this.#nextCount}`).slice(0, 32);
+    return new FileSystem(this.#deps, caller, { ...scope, requestId });
   }
 
   /** By id it also finds what is in the trash. */
@@ -94,22 +139,30 @@ export class FileSystem {
     return { ...answer, ancestors: (await this.stat({ id: found.entryId })).ancestors };
   }
 
-  /** All entries of a folder at one moment. Errors (while iterating): versionConflict if it changes between two pages. */
-  async *list(folder: Ref, options: { readonly pageEntries?: number } = {}): AsyncGenerator<Entry> {
-    for await (const { entries } of this.listPages(folder, options)) yield* entries;
+  /**
+   * All entries of a folder at one moment, however it changes meanwhile, in one page or more. A root folder has "Shared with
+   * me" among them, unless that is empty. Errors: notFound (also for a file), unavailable. They come before the first page,
+   * except in a folder of more than 100,000 entries or while the gateway is short of memory.
+   */
+  list(folder: Ref, options: ListOptions = {}): AsyncGenerator<ListingPage> {
+    return listFolder(this.#deps, this.#requester, folder, options);
   }
 
-  /** The same page by page, which is quicker. There is at least one. */
-  async *listPages(folder: Ref, { pageEntries: limit = pageEntriesMax } = {}): AsyncGenerator<ListFolderResponse> {
-    const first = await this.listPage(folder, { limit });
-    yield first;
-    for (let { cursor } = first; cursor.length > 0;) {
-      const page = await this.listPage(folder, { limit, cursor });
-      if (momentOf(page) !== momentOf(first))
-        throw new HoldfastError("versionConflict", "The folder changed while it was listed. List it again.");
-      yield page;
-      ({ cursor } = page);
-    }
+  /** The dead properties of an entry. Without any it takes no request. */
+  async properties({ entryId, hasProperties }: Entry): Promise<readonly DeadProperty[]> {
+    if (hasProperties !== true) return [];
+    return (await this.#requester.query("getEntry", { entryId, withProperties: true })).properties;
+  }
+
+  /**
+   * Sets all of the attributes or none. It makes no version, and a file keeps its ETag. Errors: denied, versionConflict,
+   * quotaExceeded (too many or too large properties), precondition (the cluster is being upgraded).
+   */
+  async setAttributes(at: Ref, attributes: Attributes, { ifEtag }: Pick<TransferRules, "ifEtag"> = {}): Promise<Entry> {
+    const { properties = [], ...values } = attributes;
+    const propertyChanges = properties.map((change) => create(PropertyChangeSchema, change));
+    const fields = { ...values, ...entryFields(at), ifTag: ifEtag, propertyChanges };
+    return entryAfter(this.#requester, await this.#requester.execute("setAttributes", fields));
   }
 
   /** Opens a version; 0 = the current one, the only one that a link has. Errors: invalidArgument (a folder), dataLoss. */
@@ -150,39 +203,47 @@ export class FileSystem {
 
   /**
    * Moves, renames, or both. With REPLACE, a move onto a file makes a new version of that file, which is returned.
-   * `ifRevision`: 0 = any. Errors: nameTaken, wouldCycle, versionConflict.
+   * `ifRevision`: 0 = any. Errors: nameTaken, wouldCycle, versionConflict, quotaExceeded (to another owner).
    */
   async move(
     from: Ref,
     to: Partial<Target>,
     rules: TransferRules & { readonly ifRevision?: bigint } = {},
-  ): Promise<Entry> {
+  ): Promise<Transferred> {
     const requester = this.#requester;
     const fields = { ...transferFields(requester.caller, from, to, rules), ifRevision: rules.ifRevision ?? 0n };
-    return entryAfter(requester, await saveContent(this.#deps, requester, "moveEntry", fields));
+    return transferred(requester, await saveContent(this.#deps, requester, "moveEntry", fields));
   }
 
   /**
-   * A copy shares the bytes of its original. With `isCopying`, the leader goes on filling the new folder. Errors:
-   * nameTaken, wouldCycle, versionConflict, quotaExceeded.
+   * A copy shares the bytes of its original, and has its times and dead properties. `isShallow`: a folder without what is in
+   * it. Errors: nameTaken, wouldCycle, versionConflict, quotaExceeded.
    */
   async copy(
     from: Ref,
     to: Partial<Target>,
-    rules: TransferRules = {},
-  ): Promise<{ readonly entry: Entry; readonly isCopying: boolean }> {
+    rules: TransferRules & { readonly isShallow?: boolean } = {},
+  ): Promise<Transferred> {
     const requester = this.#requester;
-    const fields = transferFields(requester.caller, from, to, rules);
-    const done = await saveContent(this.#deps, requester, "copyEntry", fields);
-    return { entry: await entryAfter(requester, done), isCopying: done.outcome?.isCopying === true };
+    const fields = { ...transferFields(requester.caller, from, to, rules), isShallow: rules.isShallow };
+    return transferred(requester, await saveContent(this.#deps, requester, "copyEntry", fields));
+  }
+
+  /** Settles when a move or a copy is complete. Errors: precondition (it ended incomplete; the message says why). */
+  async untilCopied({ entry: { entryId }, isCopying }: Transferred): Promise<void> {
+    const { query, scope } = this.#requester;
+    for (let count = 0, isRunning = isCopying; isRunning; count++) {
+      await this.#deps.timers.sleep(backOffMs(copyPauses, count), scope.signal);
+      isRunning = (await query("getCopy", { entryId })).isCopying;
+    }
   }
 
   /** Moves to the trash, or deletes permanently. Errors: notEmpty, versionConflict, precondition, invalidArgument (a root). */
   async remove(at: Ref, options: RemoveOptions = {}): Promise<void> {
     const { ifEtag: ifTag, onlyIfEmpty = false, onlyIfTrashed, isPermanent } = options;
-    const { execute } = this.#requester;
+    const { execute, caller } = this.#requester;
     if (isPermanent === true) await execute("purgeEntry", { ...entryFields(at), ifTag, onlyIfTrashed });
-    else await execute("trashEntry", { ...entryFields(at), ifTag, onlyIfEmpty });
+    else await execute("trashEntry", { ...entryFields(at), ifTag, onlyIfEmpty, clientId: clientIdOf(caller, options) });
   }
 
   /** Stores the content of an older version as a new version. Errors: quotaExceeded. */
@@ -224,12 +285,12 @@ export class FileSystem {
   }
 }
 
+async function transferred(requester: Requester, done: ExecuteResponse): Promise<Transferred> {
+  const { isReplaced = false, isCopying = false } = done.outcome ?? {};
+  return { entry: await entryAfter(requester, done), isReplaced, isCopying };
+}
+
 /** A leader before 0.1.0 names them only in its answer to `GetEntry`. */
 function lacksAncestors({ parentId }: Entry, ancestors: readonly Entry[]): boolean {
   return parentId !== 0n && ancestors.length === 0;
-}
-
-/** The folder's ETag. At an early feature level there is none, and then any change in the cluster counts. */
-function momentOf({ folder, index }: ListFolderResponse): string | bigint {
-  return folder?.tag || index;
 }

@@ -5,7 +5,7 @@ import type { ListLockedResponse } from "@holdfast/proto/master/v1/master";
 import { LockSchema, type Entry, type Lock } from "@holdfast/proto/model/v1/model";
 import type { FileSystemDeps } from "./deps.ts";
 import { entryAfter } from "./entry-after.ts";
-import { entryFields, folderFields, type Ref } from "./refs.ts";
+import { clientIdOf, entryFields, folderFields, type Ref } from "./refs.ts";
 import { ownRequestId, type Requester } from "./requester.ts";
 
 export interface LockRequest {
@@ -66,6 +66,8 @@ export class Locks {
       isDeep,
       ownerXml,
       appPasswordSha256: caller.access.isApp ? caller.tokenSha256 : new Uint8Array(0),
+      // Only mounts lock.
+      clientId: clientIdOf(caller, { isSaving: true }),
     };
     const done = caller.access.isReadOnly
       ? undefined

@@ -9,6 +9,7 @@ export type {
   RequestScope,
   WrittenBytes,
 } from "@holdfast/client";
+export { patient } from "@holdfast/client";
 
 /** What a session or an app password allows. Sessions allow everything that their account may do. */
 export interface Access {

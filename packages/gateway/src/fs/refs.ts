@@ -1,4 +1,4 @@
-import { checkName, checkPath, HoldfastError, normaliseName } from "@holdfast/base";
+import { ByteReader, checkName, checkPath, HoldfastError, normaliseName } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { Caller } from "./ports.ts";
 
@@ -14,7 +14,15 @@ export interface Target {
   readonly name: string;
 }
 
-export interface TargetRules {
+export interface SavingRules {
+  /**
+   * For mounts, where a change may be one step of a program's save (ADR 57). A file that is removed or renamed to a backup,
+   * and stored again within moments, keeps its identity. What programs make for themselves leaves no trace.
+   */
+  readonly isSaving?: boolean;
+}
+
+export interface TargetRules extends SavingRules {
   /** What to do if the name is taken. Default: fail. */
   readonly onConflict?: ConflictPolicy;
   /** Missing folders of the parent's path are made in the same step. */
@@ -29,6 +37,11 @@ export interface WriteRules extends TargetRules {
 export interface TransferRules extends WriteRules {
   /** Otherwise versionConflict. It is the ETag of the source. */
   readonly ifEtag?: string | undefined;
+  /** As REPLACE, whatever `onConflict` says. If one of the two is a folder, the target goes to the trash in the same step. */
+  readonly overwrites?: boolean;
+  /** The modification time and the creation time that it gets, in ms since 1970. */
+  readonly modifiedAtMs?: bigint | undefined;
+  readonly birthAtMs?: bigint | undefined;
 }
 
 /** For a move or copy, a master before 0.1.0 would ignore the path and read the id 0 as "the same folder". */
@@ -44,11 +57,17 @@ export function folderFields(caller: Caller, at: Ref): { readonly folderId: bigi
   return "id" in at ? { folderId: at.id || caller.rootEntryId } : { folderId: 0n, path: validPath(at.path) };
 }
 
+/** See `CommitFile.client_id`. It is six bytes of the hash of the session or the app password. */
+export function clientIdOf({ tokenSha256 }: Caller, { isSaving }: SavingRules): bigint | undefined {
+  return isSaving === true ? BigInt(new ByteReader(tokenSha256).bigEndian(6)) : undefined;
+}
+
 /** The fields of a command that makes an entry. Errors: invalidArgument. */
 export function targetFields(caller: Caller, to: Target, rules: TargetRules) {
   const { folderId, path } = folderFields(caller, to.parent);
   const createParents = path === undefined ? undefined : rules.createParents;
-  return { parentId: folderId, parentPath: path, createParents, name: validName(to.name) };
+  const clientId = clientIdOf(caller, rules);
+  return { parentId: folderId, parentPath: path, createParents, name: validName(to.name), clientId };
 }
 
 /** The fields of a command that stores a file. Errors: invalidArgument. */
@@ -70,8 +89,12 @@ export function transferFields(caller: Caller, from: Ref, to: Partial<Target>, r
     targetParentPath: path,
     createParents: path === undefined ? undefined : rules.createParents,
     targetName: to.name === undefined ? "" : validName(to.name),
-    ...conflictFields(rules),
+    ...conflictFields(rules.overwrites === true ? { ...rules, onConflict: ConflictPolicy.REPLACE } : rules),
+    overwrites: rules.overwrites,
     ifTag: rules.ifEtag,
+    modifiedAtMs: rules.modifiedAtMs,
+    birthAtMs: rules.birthAtMs,
+    clientId: clientIdOf(caller, rules),
   };
 }
 

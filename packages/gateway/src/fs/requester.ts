@@ -69,8 +69,14 @@ export class Requester {
 
 /** The options of a command for a caller. */
 export function onBehalfOf(caller: Caller, scope: RequestScope): CommandOptions {
-  const { requestId, signal } = scope;
-  return { requestId: ownRequestId(caller, requestId), signal, actor: actorOf(caller), ...identify(caller, scope) };
+  const { requestId, signal, patienceMs } = scope;
+  return {
+    requestId: ownRequestId(caller, requestId),
+    signal,
+    patienceMs,
+    actor: actorOf(caller),
+    ...identify(caller, scope),
+  };
 }
 
 /** How the event log names a caller. */

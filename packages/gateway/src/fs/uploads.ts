@@ -14,7 +14,7 @@ import { commitPart } from "./file-commit.ts";
 import { writeGuarded } from "./guarded-write.ts";
 import { atMost, requireCaller, requireSha256 } from "./incoming-bytes.ts";
 import type { RequestScope, WrittenBytes } from "./ports.ts";
-import { writeFields, type Target, type WriteRules } from "./refs.ts";
+import { clientIdOf, writeFields, type SavingRules, type Target, type WriteRules } from "./refs.ts";
 import type { Requester } from "./requester.ts";
 import { saveContent } from "./save-content.ts";
 import { verifyUpload, type WholeUpload } from "./verify-upload.ts";
@@ -119,11 +119,12 @@ export class Uploads {
   }
 
   /** Idempotent. Errors: notFound, precondition (parts missing), checksumMismatch, nameTaken, invalidArgument. */
-  async commit(whole: WholeUpload): Promise<Entry> {
+  async commit(whole: WholeUpload, rules: SavingRules = {}): Promise<Entry> {
     const requester = this.#requester.with({ requestId: commitRequestId(checkedId(whole.uploadId)) });
     const verified = await verifyUpload(this.#deps, this.#requester, whole);
-    const { uploadId, sizeBytes, sha256, clientChecksums, partSha256s = [] } = whole;
-    const fields = { uploadId, sizeBytes, sha256, clientChecksums, partSha256s, ...verified };
+    const { uploadId, sizeBytes, sha256, clientChecksums, birthAtMs, partSha256s = [] } = whole;
+    const clientId = clientIdOf(requester.caller, rules);
+    const fields = { uploadId, sizeBytes, sha256, clientChecksums, birthAtMs, clientId, partSha256s, ...verified };
     const done = await saveContent(this.#deps, requester, "commitUpload", fields);
     return asCommitted(await entryAfter(this.#requester, done), done, sizeBytes);
   }

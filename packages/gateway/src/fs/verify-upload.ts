@@ -9,7 +9,10 @@ import type { Requester } from "./requester.ts";
 export const verifiedBytesMax = 2n ** 30n;
 
 /** What is only known when all parts were sent. */
-export interface WholeUpload extends Pick<CommitUpload, "uploadId" | "sizeBytes" | "sha256" | "clientChecksums"> {
+export interface WholeUpload extends Pick<
+  CommitUpload,
+  "uploadId" | "sizeBytes" | "sha256" | "clientChecksums" | "birthAtMs"
+> {
   /** See `CommitUpload`. */
   readonly partSha256s?: Uint8Array[];
 }

@@ -107,8 +107,9 @@ class LongUpload {
   /** Makes the file visible. */
   async commit(): Promise<StoredFile> {
     const wholeFile = this.#file;
-    const { sizeBytes, sha256, clientChecksums } = wholeFile;
-    const whole = { uploadId: this.#uploadId, sizeBytes, sha256, clientChecksums, wholeFile, isSha256Verified: true };
+    const { sizeBytes, sha256, clientChecksums, birthAtMs, clientId } = wholeFile;
+    const stated = { sizeBytes, sha256, clientChecksums, birthAtMs, clientId };
+    const whole = { uploadId: this.#uploadId, ...stated, wholeFile, isSha256Verified: true };
     return storedFileOf(wholeFile, await saveContent(this.#deps, this.#requester, "commitUpload", whole));
   }
 

@@ -13,8 +13,8 @@ export async function writeFile(
   target: CommandFields<"commitFile">,
   body: FileBody,
 ): Promise<StoredFile> {
-  const { lengthBytes = 0, modifiedAtMs = 0n, clientChecksums } = body;
-  const command = requester.command("commitFile", { ...target, modifiedAtMs, clientChecksums });
+  const { lengthBytes = 0, modifiedAtMs = 0n, birthAtMs, clientChecksums } = body;
+  const command = requester.command("commitFile", { ...target, modifiedAtMs, birthAtMs, clientChecksums });
   const commit = command.value;
   const { groups } = deps.bytes;
   // A command that makes parents can't share a log entry or a pack with others.

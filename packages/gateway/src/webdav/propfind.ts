@@ -60,7 +60,7 @@ async function* walk(
   let top: Pending | undefined;
   try {
     if (depth > 0)
-      for await (const page of files.listPages({ path })) {
+      for await (const page of files.list({ path })) {
         if (top === undefined) {
           top = {
             ...resourceAt(place, { entry: must(page.folder, "a page names its folder"), ancestors: page.ancestors }),
@@ -82,7 +82,7 @@ async function* walk(
   for (let folder = pending.pop(); folder !== undefined; folder = pending.pop()) {
     await exchange.checkCallerAgain();
     try {
-      for await (const page of files.listPages({ id: folder.entry.entryId })) {
+      for await (const page of files.list({ id: folder.entry.entryId })) {
         // Otherwise something may have moved from here to a folder that is listed already.
         if (page.folder?.tag !== folder.entry.tag) throw changed();
         yield responses(folder, page.entries);

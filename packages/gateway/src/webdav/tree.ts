@@ -77,7 +77,7 @@ export async function transfer(request: DavRequest, from: Place): Promise<void> 
   const asked = { ...onTarget, ifEtag: etagAsSeen(seen, from) };
   const rules = dialect.prepareTransfer?.(request, asked) ?? asked;
   const act = async (): Promise<Entry> => {
-    if (isMove) return files.move({ path: from.path }, target, rules);
+    if (isMove) return (await files.move({ path: from.path }, target, rules)).entry;
     if (depth === 0 && isFolder(source)) return files.mkdir(target);
     return (await files.copy({ path: from.path }, target, rules)).entry;
   };

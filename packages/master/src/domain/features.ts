@@ -12,6 +12,7 @@ import { operationsFeature } from "./cluster/operations/feature.ts";
 import { setupFeature } from "./cluster/setup/feature.ts";
 import { activityFeature } from "./files/activity/feature.ts";
 import { recordActivity } from "./files/activity/record.ts";
+import { attributesFeature } from "./files/attributes/feature.ts";
 import { contentFeature } from "./files/content/feature.ts";
 import { decideLeaving } from "./files/copy/decide.ts";
 import { copyFeature } from "./files/copy/feature.ts";
@@ -25,6 +26,7 @@ import { hasLocks } from "./files/locks/state.ts";
 import { notificationsFeature } from "./files/notifications/feature.ts";
 import { notifyOfEvent } from "./files/notifications/notify.ts";
 import { recentFeature } from "./files/recent/feature.ts";
+import { savingFeature } from "./files/saving/feature.ts";
 import { sharesFeature } from "./files/shares/feature.ts";
 import { starsFeature } from "./files/stars/feature.ts";
 import { transfersFeature } from "./files/transfers/feature.ts";
@@ -62,6 +64,8 @@ const declarations = complete([
   ...machinesFeature,
   ...operationsFeature,
   ...entriesFeature,
+  ...attributesFeature,
+  ...savingFeature,
   ...contentFeature,
   ...versionsFeature,
   ...uploadsFeature,

@@ -8,6 +8,7 @@ import {
   QueryService,
   type GetClusterStatusResponse,
   type GetMasterStatusResponse,
+  type ListFolderResponse,
   type Principal as WirePrincipal,
 } from "@holdfast/proto/master/v1/master";
 import type { Master } from "@holdfast/proto/model/v1/model";
@@ -23,7 +24,7 @@ import type { StateHashes } from "../application/state-hashes.ts";
 import { answerQuery, queryRules, type DeclaredQuery } from "../domain/features.ts";
 import type { InPlacePlan } from "../domain/files/content/in-place.ts";
 import { markUnreadable } from "../domain/files/content/mark-unreadable.ts";
-import type { FileMessage, QueryContext, RankPlaces } from "../domain/kernel/feature.ts";
+import type { FileMessage, QueryContext, RankPlaces, Slices } from "../domain/kernel/feature.ts";
 import { queryError } from "../domain/kernel/refusals.ts";
 import { requestInteger } from "../domain/kernel/request.ts";
 import { grant } from "../domain/kernel/resources.ts";
@@ -35,12 +36,14 @@ import { search, searchAccess } from "../projections/search/search.ts";
 import { principalFromWire } from "../wire/command.ts";
 import { inSlices } from "./fleet-query/in-slices.ts";
 import { listEvents } from "./list-events.ts";
+import type { ListingSnapshots } from "./listing-snapshots.ts";
 
 export interface QueryServiceOptions {
   readonly raft: RaftNode;
   readonly gate: ReadGate;
   readonly store: KeyValueStore;
   readonly clock: Clock;
+  readonly snapshots: ListingSnapshots;
   /** This machine's clock, uncorrected, for comparison by other masters. */
   readonly machine: Pick<Clock, "wallMs">;
   readonly hashes: Pick<StateHashes, "list" | "listDigests">;
@@ -68,6 +71,9 @@ interface Read {
   readonly withinFolderId?: bigint;
   readonly plannedWithinFolderId?: bigint;
   readonly plannedAppPasswordId?: bigint | undefined;
+  /** See `ListFolderRequest`. */
+  readonly isListing?: boolean | undefined;
+  readonly snapshotId?: bigint | undefined;
 }
 
 /** Answers queries: those that features declare, and those that need more than the tables. */
@@ -79,6 +85,7 @@ export function createQueryService(options: QueryServiceOptions): ServedService 
       method,
       async (request: Read, { signal }: CallContext) => {
         await untilFresh(options, request, signal);
+        if (request.isListing === true) return answerListing(options, request, signal);
         const slicesOn = (on: TableReader) =>
           answerQuery(on, { method, request }, principalOf(request), contextOf(options, on));
         const answer = slicesOn(rows.current()).next().value ?? (await answerOnSnapshot(options, slicesOn, signal));
@@ -145,6 +152,23 @@ async function answerOnSnapshot(
 ): Promise<object> {
   const snapshot = await store.snapshot();
   return inSlices(slicesOn(readerOf(snapshot)), { pause, signal }).finally(() => snapshot.close());
+}
+
+/** All pages of a listing are read from the snapshot of the first. A folder that fits into one slice needs none. */
+async function answerListing(options: QueryServiceOptions, request: Read, signal: AbortSignal): Promise<object> {
+  const { store, snapshots, pause } = options;
+  const slicesOn = (tables: TableReader) =>
+    answerQuery(
+      tables,
+      { method: "listFolder", request },
+      principalOf(request),
+      contextOf(options, tables),
+    ) as Slices<ListFolderResponse>;
+  if (request.snapshotId === undefined) {
+    const { value } = slicesOn(readerOf(store)).next();
+    if (value?.cursor.length === 0) return value;
+  }
+  return snapshots.read(request.snapshotId, (snapshot) => inSlices(slicesOn(readerOf(snapshot)), { pause, signal }));
 }
 
 function untilFresh({ gate }: QueryServiceOptions, { atLeastIndex = 0n }: Read, signal: AbortSignal): Promise<void> {

@@ -5,6 +5,7 @@ import { MasterSchema } from "@holdfast/proto/model/v1/model";
 import type { ServedService } from "@holdfast/rpc";
 import { ReadGate } from "../application/read-gate.ts";
 import { NameIndex } from "../projections/search/name-index.ts";
+import { ListingSnapshots } from "../services/listing-snapshots.ts";
 import { createQueryService } from "../services/query-service.ts";
 import type { TestMaster } from "./test-master.ts";
 
@@ -15,6 +16,7 @@ export function queryServiceOf(master: TestMaster): ServedService {
     raft,
     store,
     clock,
+    snapshots: new ListingSnapshots({ store, clock, timers: { after: () => ({ cancel: () => undefined }) } }),
     machine: clock,
     hashes: { list: () => [{ index: 64, stateHash: new Uint8Array(32).fill(7) }], listDigests: () => [] },
     names: new NameIndex({ store, logger: silentLogger, pause: async () => undefined }),

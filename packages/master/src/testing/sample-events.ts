@@ -1,4 +1,5 @@
 import type { DomainEvent } from "../domain/kernel/events.ts";
+import { attributeSampleEvents } from "./sample-attribute-events.ts";
 import { activitySampleEvents } from "./sample-activity-events.ts";
 import { fleetSampleEvents } from "./sample-fleet-events.ts";
 import { lockSampleEvents } from "./sample-lock-events.ts";
@@ -319,6 +320,7 @@ export const sampleEvents: readonly DomainEvent[] = [
   ...sampleTeamEvents,
   ...activitySampleEvents,
   ...lockSampleEvents,
+  ...attributeSampleEvents,
 ];
 
 /** Name of the file with the encoded event. */

@@ -4,10 +4,11 @@ import { attach } from "../../files/entries/children.ts";
 import { trashCount } from "../../files/entries/decide-purge.ts";
 import { chooseName } from "../../files/entries/decide.ts";
 import { touchFolders } from "../../files/entries/etags.ts";
-import { changeOwner, entryOf, stamp } from "../../files/entries/evolve.ts";
+import { changeOwner, deleteEntryRows, entryOf, stamp } from "../../files/entries/evolve.ts";
 import { adoptingSet, inheritedSet, newOwnerTable, resolveOwnerId } from "../../files/entries/new-owners.ts";
 import { emptiedTable, entryTable, trashSet } from "../../files/entries/state.ts";
 import { forgetRecent } from "../../files/recent/feature.ts";
+import { forgetVacatedNames } from "../../files/saving/vacated-names.ts";
 import { reindexName, unindexGrantee, unindexPurged } from "../../files/shares/indexes.ts";
 import { forgetStars } from "../../files/stars/feature.ts";
 import { addToFolders, addToTrash, sumsOf } from "../../files/usage/sums.ts";
@@ -112,6 +113,7 @@ export function evolveUserRemoved(tables: Tables, event: EventOf<"userRemoved">,
   tables.delete(authenticatorTable, [userId]);
   forgetStars(tables, userId);
   forgetRecent(tables, userId);
+  forgetVacatedNames(tables, userId);
   unindexGrantee(tables, userId);
   leaveGroups(tables, userId);
   orderedRemove(tables, usersSet, userKey(email, userId));
@@ -126,7 +128,7 @@ export function passFilesToHeir(tables: Tables, inheritance: Inheritance, contex
   const root = entryOf(tables, rootEntryId);
   if (heirId === 0) {
     unindexPurged(tables, rootEntryId, root);
-    return tables.delete(entryTable, [rootEntryId]);
+    return deleteEntryRows(tables, rootEntryId);
   }
   const newOwner = must(personOf(tables, heirId), "an event names a new owner that is there");
   const folder = { ...root, parentId: newOwner.rootEntryId, name: folderName, ...stamp(context) };

@@ -8,6 +8,9 @@ import { wayBack } from "../entries/lookup.ts";
 import { entryKind, entryTable } from "../entries/state.ts";
 import { clusterActorId, visitorActorId, type ActivityItem, type ActivityKind } from "./state.ts";
 
+/** The kinds that programs cause when they save. */
+const ofContent: ReadonlySet<ActivityKind> = new Set(["added", "saved", "renamed", "moved", "trashed", "purged"]);
+
 /** One thing that was done to an entry. */
 export interface Action extends Partial<Pick<ActivityItem, "formerName" | "granteeId" | "role">> {
   readonly kind: ActivityKind;
@@ -27,13 +30,22 @@ export interface Action extends Partial<Pick<ActivityItem, "formerName" | "grant
 export function actionsOf(tables: TableReader, event: DomainEvent): readonly Action[] {
   if (event.kind !== "entryTransferred") {
     const action = actionOf(tables, event);
-    return action === undefined ? [] : [action];
+    return action === undefined || isUnnoticed(tables, event, action) ? [] : [action];
   }
   const { entryId, ownerId, targetParentId, targetName } = event;
   const found = locate(tables, entryId);
   if (found === undefined) return [];
   const left = { ...actionOn(tables, "handedOver", found), granteeId: ownerId };
   return [left, { ...left, ownerId, name: targetName, folder: locate(tables, targetParentId) }];
+}
+
+/** Whether it is only a program's own business: a step of a save, or work on a transient entry or in one. */
+function isUnnoticed(tables: TableReader, event: DomainEvent, { kind, entryId, folder }: Action): boolean {
+  if (!ofContent.has(kind)) return false;
+  if (folder?.entry.isTransient === true) return true;
+  if (event.kind === "fileCreated" || event.kind === "folderCreated") return event.isTransient === true;
+  if (event.kind === "entryMoved") return event.isQuiet === true;
+  return tables.get(entryTable, [entryId])?.isTransient === true;
 }
 
 function actionOf(tables: TableReader, event: DomainEvent): Action | undefined {
@@ -51,6 +63,8 @@ function actionOf(tables: TableReader, event: DomainEvent): Action | undefined {
     return tables.get(entryTable, [event.entryId])?.versionCount === 0 ? undefined : on("saved", event.entryId);
   if (event.kind === "entryMoved") {
     const { entryId, sourceParentId, targetParentId, sourceName: formerName, targetName: name } = event;
+    const wasUnnoticed = [entryId, sourceParentId].some((id) => tables.get(entryTable, [id])?.isTransient === true);
+    if (wasUnnoticed) return on("added", entryId, { name, folder: locate(tables, targetParentId) });
     if (sourceParentId === targetParentId) return on("renamed", entryId, { name, formerName });
     const [source, folder] = [locate(tables, sourceParentId), locate(tables, targetParentId)];
     return on("moved", entryId, { name, formerName, source, folder });

@@ -32,11 +32,13 @@ interface Copy {
 /** Copies a file or a small folder at once. The rest of a large folder follows in steps of `decideContinueCopy`. */
 export function decideCopyEntry(
   tables: TableReader,
-  { targetName, conflict, ifTag, ifVersionId }: CommandOf<"copyEntry" | "moveEntry">,
+  command: CommandOf<"copyEntry" | "moveEntry">,
   { source, parent, trashesSource }: Copy,
   context: ContentContext & MayDraft,
 ): DecideResult {
+  const { targetName, conflict, ifTag, ifVersionId, clientId } = command;
   const { entryId, entry } = source;
+  const isShallow = command.kind === "copyEntry" && command.isShallow === true;
   if (entry.name === "") return invalid("A user's root folder can't be copied");
   if (isWithin(tables, parent.entryId, entryId))
     return refuse("wouldCycle", "A folder can't be copied into itself or into a folder inside it.");
@@ -44,10 +46,10 @@ export function decideCopyEntry(
   const top =
     checkEtag(tables, source, ifTag) ??
     checkNotLost(tables, entry) ??
-    decideCopyOne(tables, entry, { parent, name, conflict, ifVersionId }, context);
+    decideCopyOne(tables, { ...entry, entryId }, { parent, name, conflict, ifVersionId, clientId }, context);
   if (!top.ok) return top;
   if (top.value.outcome.entryId === entryId) return invalid("A file can't be copied onto itself");
-  if (entry.kind === entryKind.file) return top;
+  if (entry.kind === entryKind.file || isShallow) return top;
   const unmet = checkFolder(tables, { source, parent }, context.writer.userId);
   return unmet ?? decideFirstStep(tables, { sourceId: entryId, trashesSource }, top.value, context);
 }

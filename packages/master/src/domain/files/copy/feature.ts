@@ -6,7 +6,7 @@ import { orderedInsert } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idKey } from "../../store/time-key.ts";
 import { accessToTransfer, anyEntry, idOrPath } from "../entries/access.ts";
-import { decideIn } from "../entries/decide.ts";
+import { decideTransfer } from "../entries/decide-move.ts";
 import { identifyTransfer } from "../entries/identify.ts";
 import type { LocatedEntry } from "../entries/locate.ts";
 import { entryName } from "../entries/lookup.ts";
@@ -22,8 +22,8 @@ export const copyFeature = [
     identify: identifyTransfer,
     access: (copy) => accessToTransfer("read", copy),
     decide: (tables, copy, context) =>
-      decideIn(tables, context, (now, parent) =>
-        decideCopyEntry(now, copy, { source: context.source, parent }, context),
+      decideTransfer(tables, copy, context, (now, rest, parent) =>
+        decideCopyEntry(now, rest, { source: context.source, parent }, context),
       ),
   }),
 

@@ -6,12 +6,13 @@ import type { DomainEvent } from "../../kernel/events.ts";
 import { orderedPageAfter } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
+import { withAttributesOf } from "../attributes/decide.ts";
 import { contentOf } from "../content/content.ts";
 import { findFor } from "../entries/access.ts";
 import { decideContent, type Content, type ContentContext, type SaveContext } from "../entries/decide-commit.ts";
 import { chooseName, decideCreateFolder } from "../entries/decide.ts";
-import type { EntryRecord } from "../entries/entry-record.ts";
 import { locateFolder, trashing } from "../entries/locate.ts";
+import type { NumberedEntry } from "../entries/lookup.ts";
 import { childrenSet, entryKind, entryTable } from "../entries/state.ts";
 import { modificationTimeOf, readVersion } from "../entries/versions.ts";
 import { hasLocksWithin } from "../locks/state.ts";
@@ -26,19 +27,19 @@ const stepRowsMax = 800;
 /** Copies a file, or a folder without its children, by the same rules as if it were uploaded. `context`: see `decideContent`. */
 export function decideCopyOne(
   tables: TableReader,
-  source: EntryRecord,
-  target: Pick<Content, "parent" | "name" | "conflict" | "ifVersionId">,
+  source: NumberedEntry,
+  target: Pick<Content, "parent" | "name" | "conflict" | "ifVersionId" | "clientId">,
   context: ContentContext | Pick<SaveContext, "writer">,
 ): DecideResult {
   if (source.kind === entryKind.file) {
     const version = must(readVersion(tables, source.versionId), "a file has a version");
-    const modifiedAtMs = modificationTimeOf(version);
-    return decideContent(tables, { ...target, ...contentOf(version), modifiedAtMs }, context);
+    const content = { ...contentOf(version), modifiedAtMs: modificationTimeOf(version), sourceId: source.entryId };
+    return withAttributesOf(tables, decideContent(tables, { ...target, ...content }, context), source);
   }
   const name = chooseName(tables, { ...target, parentId: target.parent.entryId, isFolder: true });
   if (!name.ok) return name;
   const folder = { name: name.value, keepExisting: false, modifiedAtMs: source.modifiedAtMs };
-  return decideCreateFolder(tables, target.parent, folder);
+  return withAttributesOf(tables, decideCreateFolder(tables, target.parent, folder), source);
 }
 
 /** The cursor before the first child. */
@@ -76,7 +77,7 @@ export function copyStep(draft: Draft, copy: RunningCopy): Refusal | undefined {
       name: child.name,
       conflict: ConflictPolicy.KEEP_BOTH,
     };
-    const copied = decideCopyOne(tables, child, target, { writer: asAccount(userId) });
+    const copied = decideCopyOne(tables, { ...child, entryId: childId }, target, { writer: asAccount(userId) });
     if (!copied.ok) return copied.error;
     draft.add(skippingRecent(tables, copied.value.events));
     if (child.childCount > 0)

@@ -16,12 +16,16 @@ import type { CommandOf, WrittenChunk } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Decision, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
+import type { MayDraft } from "../../kernel/feature.ts";
 import { invalid } from "../../kernel/refusals.ts";
 import { clusterTable, nextIds } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
+import { withTimes } from "../attributes/decide.ts";
 import { contentOf } from "../content/content.ts";
 import { decidePacked } from "../content/decide-packed.ts";
 import { compareContent, type IncomingContent } from "../content/same-content.ts";
+import { continuedFile, decideContinuing, dropReplaced } from "../saving/decide.ts";
+import { transience, type MayBeSaving } from "../saving/transient.ts";
 import { checkEntryLimit } from "../usage/limits.ts";
 import { fitsQuota, olderVersionBytes, quotaRefusal } from "../usage/quota.ts";
 import { decideRoom } from "../versions/eviction.ts";
@@ -78,7 +82,7 @@ export function decideCommitFile(
 }
 
 /** What is to become the content of a file; its chunks are durable already. */
-export interface Content extends IncomingContent {
+export interface Content extends IncomingContent, MayBeSaving {
   /** The file belongs to the owner of this folder. */
   readonly parent: LocatedEntry;
   readonly name: string;
@@ -87,6 +91,11 @@ export interface Content extends IncomingContent {
   readonly ifVersionId?: number | undefined;
   /** As its owner says; 0 = not said. */
   readonly modifiedAtMs: number;
+  readonly birthAtMs?: number | undefined;
+  /** Leader time at which its upload began, if that was an earlier command. */
+  readonly startedAtMs?: number;
+  /** The file that it is copied or moved from. */
+  readonly sourceId?: number;
   /** Set if it is the content of an older version of the file that it replaces. */
   readonly restoredVersionId?: number;
   /** The file that has the content is deleted in the same step, so it needs no room. */
@@ -101,7 +110,7 @@ export interface SaveContext {
 }
 
 /** What `decideContent` needs to replace a file. */
-export type ContentContext = SaveContext & Pick<DecideContext, "comparison" | "writeCopiesMin">;
+export type ContentContext = SaveContext & MayDraft & Pick<DecideContext, "comparison" | "writeCopiesMin">;
 
 /**
  * A new file, or a new version of the one that has the name. At a full quota older versions give way. If the outcome has
@@ -116,11 +125,33 @@ export function decideContent(
   const context = withWriterIn(content.parent.ownerId, asked);
   const problem = checkName(content.name);
   if (problem !== undefined) return invalid(`The file can't be stored: ${problem}`);
-  const { parent, sizeBytes, modifiedAtMs, conflict, ifVersionId } = content;
+  const { parent, name, ifVersionId, clientChecksums, birthAtMs } = content;
+  const unmet =
+    checkCondition(tables, { parentId: parent.entryId, name, ifVersionId }) ??
+    checkClientChecksums(tables, clientChecksums);
+  if (unmet !== undefined) return unmet;
+  const continued = "atMs" in context ? decideAsFormerFile(tables, content, context) : undefined;
+  return withTimes(tables, continued ?? decideStoring(tables, content, context), { birthAtMs });
+}
+
+/** The decision if the content continues a file that has just left its name; otherwise undefined. */
+function decideAsFormerFile(tables: TableReader, content: Content, context: ContentContext): DecideResult | undefined {
+  const { parent, name, clientId, startedAtMs: atMs = context.atMs } = content;
+  const former = continuedFile(tables, content, { writer: context.writer, clientId, atMs });
+  if (former === undefined) return undefined;
+  return decideContinuing(tables, { former, parent, name }, context, (now) =>
+    decideStoring(now, { ...content, conflict: ConflictPolicy.REPLACE }, context),
+  );
+}
+
+function decideStoring(
+  tables: TableReader,
+  content: Content,
+  context: ContentContext | Pick<SaveContext, "writer">,
+): DecideResult {
+  const { parent, sizeBytes, modifiedAtMs, conflict, ifVersionId, clientId } = content;
   const { entryId: parentId, ownerId } = parent;
   const file = { parentId, name: content.name, conflict, ifVersionId };
-  const unmet = checkCondition(tables, file) ?? checkClientChecksums(tables, content.clientChecksums);
-  if (unmet !== undefined) return unmet;
   const author = authorOf(tables, context.writer);
   const version = { kind: "versionCommitted", modifiedAtMs, ...author, ...contentOf(content) } as const;
   const present = replacedBy(tables, file);
@@ -137,10 +168,12 @@ export function decideContent(
     if (!purges.ok) return purges;
     const restored =
       restoredVersionId !== undefined && hasLevel(tables, featureLevels.integrity) ? { restoredVersionId } : {};
+    const isPurged = purges.value.some((one) => one.kind === "versionPurged" && one.versionId === save.entry.versionId);
+    const dropped = isPurged ? [] : dropReplaced(tables, save.entry, { ...context, clientId });
     return ok({
       // In this order, because the new version may share the chunks of one that is given up.
-      events: [{ ...version, ...restored, entryId, versionId }, ...purges.value],
-      outcome: { entryId, versionId, name: content.name },
+      events: [{ ...version, ...restored, entryId, versionId }, ...purges.value, ...dropped],
+      outcome: { entryId, versionId, name: content.name, isReplaced: true },
     });
   }
   const tooDeep = checkDepth(parent);
@@ -152,7 +185,7 @@ export function decideContent(
   const { entryId, versionId } = nextFileIds(tables);
   return ok({
     events: [
-      { kind: "fileCreated", entryId, parentId, name: name.value, ownerId },
+      { kind: "fileCreated", entryId, parentId, name: name.value, ownerId, ...transience(tables, content) },
       { ...version, entryId, versionId },
       ...purges.value,
     ],
@@ -180,7 +213,7 @@ function decideResave(
   return {
     // Also if the date stays: without an event no outcome is stored, and a late retry could undo a newer save.
     events: isTakenOver ? [{ ...resaved, isTakenOver }, ...pushedOutByTakeover(tables, entry)] : [resaved],
-    outcome: { entryId, versionId, name, isUnchanged: true },
+    outcome: { entryId, versionId, name, isUnchanged: true, isReplaced: true },
   };
 }
 

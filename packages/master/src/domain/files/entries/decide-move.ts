@@ -2,24 +2,78 @@ import { checkName, featureLevels, must, ok } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
+import { createDraft } from "../../kernel/draft.ts";
 import { checkFeatureLevel } from "../../kernel/feature-level.ts";
 import { invalid, refuse } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
+import { withAttributesOf, withTimes } from "../attributes/decide.ts";
 import { contentOf } from "../content/content.ts";
 import { checkNotLost } from "../content/lost.ts";
+import { continuedFile, isBackupMove, isFreshlyWritten, removalOf, vacating } from "../saving/decide.ts";
+import { isSaving, isTransientName, mayDrop, type MayBeSaving } from "../saving/transient.ts";
 import { starHandedOver } from "../stars/feature.ts";
 import { withWriterIn } from "../versions/retention.ts";
+import type { Destination } from "./access.ts";
+import { childNamed } from "./children.ts";
 import { checkCondition, decideContent, replacedBy, type ContentContext } from "./decide-commit.ts";
 import { purgeEvents } from "./decide-purge.ts";
-import { changedMeanwhile, checkEtag, chooseName } from "./decide.ts";
+import { changedMeanwhile, checkEtag, chooseName, decideIn } from "./decide.ts";
 import { entryKind } from "./entry-record.ts";
-import { trashing, type LocatedEntry } from "./locate.ts";
+import { locate, trashing, type LocatedEntry } from "./locate.ts";
 import { checkDepth } from "./lookup.ts";
 import { modificationTimeOf, readVersion } from "./versions.ts";
 
 interface Move {
   readonly source: LocatedEntry;
   readonly parent: LocatedEntry;
+}
+
+type Transfer = CommandOf<"moveEntry" | "copyEntry">;
+
+/**
+ * What moves and copies have in common, in one step: missing folders are made, what is overwritten goes to the trash, and
+ * the stated times are set. `decideRest` then moves or copies.
+ */
+export function decideTransfer<C extends Transfer>(
+  tables: TableReader,
+  command: C,
+  context: ContentContext & { readonly source: LocatedEntry; readonly target: Destination },
+  decideRest: (tables: TableReader, command: C, parent: LocatedEntry) => DecideResult,
+): DecideResult {
+  const { source } = context;
+  const decided = decideIn(tables, context, (now, parent) => {
+    const target = overwrittenBy(now, command, { source, parent });
+    if (target === undefined) return decideRest(now, command, parent);
+    if (source.ancestorIds.includes(target.entryId))
+      return refuse("wouldCycle", "A folder can't be overwritten by something that is inside it.");
+    const unmet = checkCondition(now, { ...target.entry, ifVersionId: command.ifVersionId });
+    if (unmet !== undefined) return unmet;
+    const draft = createDraft(now, context);
+    draft.add(removalOf(now, target, { ...context, clientId: command.clientId }));
+    const rest = decideRest(draft.tables, { ...command, ifVersionId: undefined }, parent);
+    if (!rest.ok) return rest;
+    return ok({
+      events: [...draft.events, ...rest.value.events],
+      outcome: { ...rest.value.outcome, isReplaced: true },
+    });
+  });
+  return withTimes(tables, decided, command);
+}
+
+/** What has to leave the target's name. A file that is replaced by a file stays, and gets a version. */
+function overwrittenBy(tables: TableReader, command: Transfer, { source, parent }: Move): LocatedEntry | undefined {
+  if (command.overwrites !== true) return undefined;
+  const name = command.targetName || source.entry.name;
+  const present = checkName(name) === undefined ? childNamed(tables, parent.entryId, name) : undefined;
+  if (present === undefined || present.entryId === source.entryId) return undefined;
+  const areFiles = present.entry.kind === entryKind.file && source.entry.kind === entryKind.file;
+  // Otherwise a document would lose its identity to the backup of the save before.
+  const isOldBackup =
+    command.kind === "moveEntry" &&
+    isSaving(tables, command) &&
+    (present.entry.isTransient === true || name.startsWith(source.entry.name)) &&
+    isBackupMove(source.entry, { parent, name });
+  return areFiles && !isOldBackup ? undefined : locate(tables, present.entryId);
 }
 
 /** Another name, another folder, or both. */
@@ -45,13 +99,25 @@ export function decideMoveEntry(
   if (targetParentId === entry.parentId && wantedName === entry.name)
     return ok({ events: [], outcome: { entryId, name: entry.name } });
   const isFolder = entry.kind === entryKind.folder;
+  const step = { ...context, clientId: command.clientId };
+  const place = { parent, name: wantedName, sourceId: entryId };
   if (!isFolder && replacedBy(tables, wanted) !== undefined)
-    return decideMoveOntoFile(tables, { source, parent }, wantedName, context);
+    return decideMoveOntoFile(tables, { source, parent }, wantedName, step);
+  if (isFreshlyWritten(entry, context.atMs) && continuedFile(tables, place, step) !== undefined) {
+    const continued = decideMoveOntoFile(tables, { source, parent }, wantedName, step);
+    if (continued.ok) return continued;
+  }
   const name = chooseName(tables, { ...wanted, isFolder });
   if (!name.ok) return name;
   const from = { sourceParentId: entry.parentId, sourceName: entry.name };
+  const isBackup = isBackupMove(entry, place);
+  const isQuiet =
+    isSaving(tables, step) && (isBackup || entry.isTransient === true) && isTransientName(name.value, { isFolder });
   return ok({
-    events: [{ kind: "entryMoved", entryId, ...from, targetParentId, targetName: name.value }],
+    events: [
+      { kind: "entryMoved", entryId, ...from, targetParentId, targetName: name.value, ...(isQuiet ? { isQuiet } : {}) },
+      ...(isBackup ? vacating(tables, source, step) : []),
+    ],
     outcome: { entryId, name: name.value },
   });
 }
@@ -64,20 +130,18 @@ function decideMoveOntoFile(
   tables: TableReader,
   { source, parent }: Move,
   name: string,
-  context: ContentContext,
+  context: ContentContext & MayBeSaving,
 ): DecideResult {
   const { entryId, entry } = source;
   const unmet = checkFeatureLevel(tables, featureLevels.sharedContent) ?? checkNotLost(tables, entry);
   if (unmet !== undefined) return unmet;
   const version = must(readVersion(tables, entry.versionId), "a file has a version");
-  const { appPasswordId } = withWriterIn(source.ownerId, context).writer;
   // Otherwise it goes to the trash: with its older or pinned versions, or because the writer may not delete permanently.
-  const isDispensable =
-    entry.versionCount === 1 &&
-    !version.isKept &&
-    (appPasswordId === undefined || appPasswordId === version.appPasswordId);
+  const isDispensable = entry.versionCount === 1 && mayDrop(withWriterIn(source.ownerId, context).writer, version);
   const file = { parent, name, conflict: ConflictPolicy.REPLACE, modifiedAtMs: modificationTimeOf(version) };
-  const saved = decideContent(tables, { ...file, ...contentOf(version), isMoved: isDispensable }, context);
+  const content = { ...contentOf(version), isMoved: isDispensable, sourceId: entryId, clientId: context.clientId };
+  const stored = decideContent(tables, { ...file, ...content }, context);
+  const saved = withAttributesOf(tables, stored, { ...entry, entryId });
   if (!saved.ok || saved.value.outcome.comparison !== undefined) return saved;
   const removal = isDispensable ? purgeEvents(tables, entryId, entry) : [trashing(source, context.writer.userId)];
   const toId = must(saved.value.outcome.entryId, "a saved file has an id");

@@ -7,10 +7,12 @@ import type { MayDraft, SparesFolders } from "../../kernel/feature.ts";
 import { invalid, notFound, refuse } from "../../kernel/refusals.ts";
 import { usersTable } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
+import { removalOf, vacating } from "../saving/decide.ts";
 import type { Destination } from "./access.ts";
+import type { SaveContext } from "./decide-commit.ts";
 import { checkEtag, chooseName } from "./decide.ts";
 import { entryKind, type EntryRecord } from "./entry-record.ts";
-import { trashing, type LocatedEntry } from "./locate.ts";
+import type { LocatedEntry } from "./locate.ts";
 import { checkDepth, wayBack } from "./lookup.ts";
 import { ownerOf } from "./new-owners.ts";
 import { planMerge, remakeFolders } from "./remade-folders.ts";
@@ -20,10 +22,7 @@ import { entryTable } from "./state.ts";
 export function decideTrashEntry(
   tables: TableReader,
   command: CommandOf<"trashEntry">,
-  {
-    writer,
-    found,
-  }: { readonly writer: AccountPrincipal; readonly found: LocatedEntry & { readonly isReceived?: true } },
+  { writer, atMs, found }: SaveContext & { readonly found: LocatedEntry & { readonly isReceived?: true } },
 ): DecideResult {
   const { entryId, entry, isReceived = false } = found;
   if (entry.parentId === 0 && !isReceived) return invalid("A user's root folder can't be put into the trash");
@@ -31,11 +30,11 @@ export function decideTrashEntry(
   if (unmet !== undefined) return unmet;
   if (command.onlyIfEmpty && entry.childCount > 0)
     return refuse("notEmpty", `The folder "${entry.name}" is not empty.`);
-  const { userId } = writer;
-  const event = isReceived
-    ? ({ kind: "shareHidden", userId, entryId, isHidden: true } as const)
-    : trashing(found, userId);
-  return ok({ events: [event], outcome: { entryId } });
+  const step = { writer, atMs, clientId: command.clientId };
+  const events = isReceived
+    ? [{ kind: "shareHidden", userId: writer.userId, entryId, isHidden: true } as const]
+    : [...removalOf(tables, found, step), ...vacating(tables, found, step)];
+  return ok({ events, outcome: { entryId } });
 }
 
 /**

@@ -18,6 +18,7 @@ import { invalid, type Refused } from "../../kernel/refusals.ts";
 import { nextIds } from "../../kernel/state.ts";
 import { usersTable } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
+import { transience } from "../saving/transient.ts";
 import { checkEntryLimit } from "../usage/limits.ts";
 import type { Destination } from "./access.ts";
 import { childNamed } from "./children.ts";
@@ -31,8 +32,9 @@ import { entryKind, entryTable } from "./state.ts";
 export function decideCreateFolder(
   tables: TableReader,
   parent: LocatedEntry,
-  { name, keepExisting, modifiedAtMs }: Pick<CommandOf<"createFolder">, "name" | "keepExisting" | "modifiedAtMs">,
+  folder: Pick<CommandOf<"createFolder">, "name" | "keepExisting" | "modifiedAtMs" | "clientId">,
 ): DecideResult {
+  const { name, keepExisting, modifiedAtMs } = folder;
   const problem = checkName(name);
   if (problem !== undefined) return invalid(`The folder can't be made: ${problem}`);
   const timeError = checkModifiedAt(modifiedAtMs);
@@ -48,8 +50,9 @@ export function decideCreateFolder(
   const beyond = checkDepth(parent) ?? checkEntryLimit(tables, ownerId, 1);
   if (beyond !== undefined) return beyond;
   const [entryId = 0] = nextIds(tables, "entry");
+  const transient = transience(tables, folder, { isFolder: true });
   return ok({
-    events: [{ kind: "folderCreated", entryId, parentId, name, ownerId, modifiedAtMs }],
+    events: [{ kind: "folderCreated", entryId, parentId, name, ownerId, modifiedAtMs, ...transient }],
     outcome: { entryId, name },
   });
 }
@@ -106,9 +109,10 @@ export function changedMeanwhile(): { readonly ok: false; readonly error: Refusa
   });
 }
 
-/** The refusal if a request states an ETag, and the entry has another. */
+/** The refusal if a request states an ETag, and the entry has another. What a folder's has added for one caller is ignored. */
 export function checkEtag(tables: TableReader, { entryId, entry }: LocatedEntry, etag?: string): Refused | undefined {
-  return etag === undefined || (etag !== "" && etag === etagOf(tables, entryId, entry))
-    ? undefined
-    : changedMeanwhile();
+  if (etag === undefined) return undefined;
+  const own = etagOf(tables, entryId, entry);
+  const isMet = etag === own || (entry.kind === entryKind.folder && etag.startsWith(`${own}-`));
+  return own !== "" && isMet ? undefined : changedMeanwhile();
 }

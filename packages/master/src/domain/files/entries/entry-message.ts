@@ -46,6 +46,8 @@ export function entryToWire(tables: TableReader, entryId: number, entry: EntryRe
     treeRevision: isFolder ? BigInt(entry.treeRevision ?? 0) : undefined,
     tag: etagOf(tables, entryId, entry),
     clientChecksums: entry.clientChecksums,
+    birthAtMs: entry.birthAtMs === undefined ? undefined : BigInt(entry.birthAtMs),
+    hasProperties: entry.hasProperties,
     unreadable: Unreadable.UNSPECIFIED,
     role: undefined,
     isShared: entry.shareCount === undefined ? undefined : true,
@@ -65,7 +67,8 @@ function arrivalOf(tables: TableReader, entry: EntryRecord): number {
   return arrivalInRow(entry) ?? readVersion(tables, entry.versionId)?.createdAtMs ?? entry.createdAtMs;
 }
 
-/** When the content was stored, if that is known without reading the version: the entry never changed. */
+/** When the content was stored, if that is known without reading the version: the entry never changed, or holds it. */
 export function arrivalInRow(entry: EntryRecord): number | undefined {
-  return entry.versionId === 0 || entry.changedAtMs === entry.createdAtMs ? entry.createdAtMs : undefined;
+  const isKnown = entry.versionId === 0 || entry.changedAtMs === entry.createdAtMs || entry.onlyVersion !== undefined;
+  return isKnown ? entry.createdAtMs : undefined;
 }

@@ -81,6 +81,12 @@ export interface EntryRecord {
   /** Of a folder that came through an upload-only link: who made it, and the name that they gave it. */
   readonly visitorId?: number | undefined;
   readonly sentName?: string | undefined;
+  /** Its creation time, as stated by a client. */
+  readonly birthAtMs?: number | undefined;
+  /** It has a row in `propertiesTable`. */
+  readonly hasProperties?: boolean | undefined;
+  /** A program made it for itself; see `saving/transient.ts`. */
+  readonly isTransient?: boolean | undefined;
   /** Set while the file's only version has no row of its own. `readVersion` reads both kinds. */
   readonly onlyVersion?: OnlyVersion | undefined;
 }
@@ -100,6 +106,13 @@ const fileWithVersionKind = 3;
 const placeFields = { parentId: uint, name: text, kind: uint, ownerId: uint };
 
 /** Both end with these. */
+const attributeFields = {
+  birthAtMs: later(optionalUint),
+  hasProperties: later(optionalFlag),
+  isTransient: later(optionalFlag),
+};
+
+/** Both have these. */
 const sharingFields = { shareCount: later(optionalUint), linkCount: later(optionalUint), guestId: later(optionalUint) };
 
 const plainCodec = record<Omit<EntryRecord, "onlyVersion">>({
@@ -123,6 +136,7 @@ const plainCodec = record<Omit<EntryRecord, "onlyVersion">>({
   visitorId: later(optionalUint),
   sentName: later(optionalText),
   hasLocks: later(optionalFlag),
+  ...attributeFields,
 });
 
 type Implied = "childCount" | "versionCount" | "oldestVersionId" | "isPurged" | "treeRevision";
@@ -151,6 +165,7 @@ const fileWithVersionCodec = record<FileWithVersion>({
   appPasswordId: later(optionalUint),
   ...sharingFields,
   hasLocks: later(optionalFlag),
+  ...attributeFields,
 });
 
 /**
@@ -199,6 +214,9 @@ function entryOfFile(file: FileWithVersion): EntryRecord {
     shareCount: file.shareCount,
     linkCount: file.linkCount,
     guestId: file.guestId,
+    birthAtMs: file.birthAtMs,
+    hasProperties: file.hasProperties,
+    isTransient: file.isTransient,
     hasLocks: file.hasLocks,
     onlyVersion: {
       chunkId: file.chunkId,

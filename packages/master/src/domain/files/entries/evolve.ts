@@ -5,6 +5,7 @@ import { addToUsage, noteId, readCounter } from "../../kernel/state.ts";
 import { orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
 import type { Tables } from "../../store/tables.ts";
 import { idKey, newestFirstKey } from "../../store/time-key.ts";
+import { propertiesTable } from "../attributes/properties.ts";
 import { reindexName, reindexOwner, unindexTrashed } from "../shares/indexes.ts";
 import { trashedByGuestSet } from "../shares/state.ts";
 import { addToFolders, addToTrash, noSums, noteFileSize, sumsOf } from "../usage/sums.ts";
@@ -46,6 +47,12 @@ export function entryOf(tables: Tables, entryId: number): EntryRecord {
   return must(tables.get(entryTable, [entryId]), "an event changes an entry that is there");
 }
 
+/** Deletes the row of an entry, and its dead properties. */
+export function deleteEntryRows(tables: Tables, entryId: number): void {
+  if (entryOf(tables, entryId).hasProperties === true) tables.delete(propertiesTable, [entryId]);
+  tables.delete(entryTable, [entryId]);
+}
+
 /** A folder. */
 export function evolveFolderCreated(tables: Tables, event: EventOf<"folderCreated">, context: EvolveContext): void {
   create(tables, { ...event, entryKind: entryKind.folder }, context);
@@ -64,12 +71,16 @@ export function evolveFileCreated(tables: Tables, event: EventOf<"fileCreated">,
 type Created = Omit<EventOf<"folderCreated">, "kind"> & { readonly entryKind: number };
 
 function create(tables: Tables, created: Created, context: EvolveContext): void {
-  const { entryId, parentId, name, ownerId, modifiedAtMs } = created;
+  const { entryId, parentId, name, ownerId, modifiedAtMs, isTransient } = created;
   // Looking for a row that is not there goes down to the disk.
   const isNewId = entryId > readCounter(tables, "id:entry");
   assert(isNewId || tables.get(entryTable, [entryId]) === undefined, "an entry id is used once");
   noteId(tables, "entry", entryId);
-  const entry = { ...newRecord({ parentId, name, kind: created.entryKind, ownerId }, context), modifiedAtMs };
+  const entry = {
+    ...newRecord({ parentId, name, kind: created.entryKind, ownerId }, context),
+    modifiedAtMs,
+    isTransient,
+  };
   tables.set(entryTable, [entryId], entry);
   attach(tables, entryId, entry);
 }
@@ -85,7 +96,8 @@ export function evolveEntryMoved(
   const sums = event.targetParentId === entry.parentId ? noSums : sumsOf(tables, event.entryId, entry);
   addToFolders(tables, entry.parentId, sums, -1);
   detach(tables, event.entryId, entry);
-  const moved = { ...entry, parentId: event.targetParentId, name: event.targetName, ...stamp(context) };
+  const isTransient = event.isQuiet === true ? entry.isTransient : undefined;
+  const moved = { ...entry, parentId: event.targetParentId, name: event.targetName, isTransient, ...stamp(context) };
   tables.set(entryTable, [event.entryId], moved);
   attach(tables, event.entryId, moved);
   reindexName(tables, event.entryId, { before: entry, after: moved }, context);

@@ -11,6 +11,7 @@ import {
 import { requestInteger } from "../../kernel/request.ts";
 import { optional, ownAccount, ownWriter, wholeAccount } from "../../kernel/resources.ts";
 import { userName } from "../../kernel/users.ts";
+import { propertiesOf } from "../attributes/properties.ts";
 import { releaseForVersions } from "../content/holders.ts";
 import { decideMoveToOwner } from "../copy/decide.ts";
 import { evolveEntryPurged, evolveTrashEmptied } from "../versions/evolve.ts";
@@ -26,7 +27,7 @@ import {
   trashOwner,
 } from "./access.ts";
 import { decideCommitFile } from "./decide-commit.ts";
-import { decideMoveEntry } from "./decide-move.ts";
+import { decideMoveEntry, decideTransfer } from "./decide-move.ts";
 import { decideContinuePurge, decideEmptyTrash, decidePurgeEntry } from "./decide-purge.ts";
 import { decideRestoreEntry, decideTrashEntry, restoreTargetOf } from "./decide-trash.ts";
 import { decideCreateFolder, decideIn, named } from "./decide.ts";
@@ -39,6 +40,7 @@ import {
 } from "./evolve.ts";
 import { identifyContent, identifyPlace, identifyTransfer } from "./identify.ts";
 import { listTrash } from "./list-trash.ts";
+import { listingPage } from "./listing.ts";
 import { entryName } from "./lookup.ts";
 import { getEntry, listFolder } from "./queries.ts";
 
@@ -69,10 +71,10 @@ export const entriesFeature = [
     identify: (move) => [move.ifRevision, ...identifyTransfer(move)],
     access: (move) => accessToTransfer("change", move),
     decide: (tables, move, context) =>
-      decideIn(tables, context, (now, parent) => {
+      decideTransfer(tables, move, context, (now, rest, parent) => {
         const { source } = context;
         const decideMove = source.ownerId === parent.ownerId ? decideMoveEntry : decideMoveToOwner;
-        return decideMove(now, move, { source, parent }, context);
+        return decideMove(now, rest, { source, parent }, context);
       }),
   }),
   defineCommand("trashEntry", {
@@ -172,8 +174,11 @@ export const entriesFeature = [
 
   defineQuery("getEntry", {
     access: ({ entryId }) => ({ found: listedEntry(idOrPath(entryId)), view: ownView }),
-    *answer(tables, _request, context) {
-      return create(GetEntryResponseSchema, { ...(yield* getEntry(tables, context)), index: context.index });
+    *answer(tables, { withProperties }, context) {
+      const place = yield* getEntry(tables, context);
+      const { entry } = place;
+      const properties = withProperties === true ? [...propertiesOf(tables, Number(entry.entryId), entry)] : [];
+      return create(GetEntryResponseSchema, { ...place, properties, index: context.index });
     },
     files: ({ entry }) => [entry],
   }),
@@ -186,7 +191,8 @@ export const entriesFeature = [
   }),
   defineQuery("listFolder", {
     access: ({ folderId, path }) => ({ found: listedEntry(idOrPath(folderId, path)), view: ownView }),
-    answer: listFolder,
+    answer: (tables, request, context) =>
+      (request.isListing === true ? listingPage : listFolder)(tables, request, context),
     files: ({ entries }) => entries,
   }),
   defineQuery("listTrash", {

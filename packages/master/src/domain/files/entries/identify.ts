@@ -21,6 +21,7 @@ export function identifyContent(file: CommandOf<"commitFile" | "commitUpload">):
 /** The identity of a move or a copy. */
 export function identifyTransfer(command: CommandOf<"moveEntry" | "copyEntry">): readonly unknown[] {
   const { entryId, targetParentId, targetName, conflict, path, targetParentPath, ifTag } = command;
-  const conditions = [ifTag, command.ifVersionId?.toString()];
+  const isShallow = command.kind === "copyEntry" && command.isShallow;
+  const conditions = [ifTag, command.ifVersionId?.toString(), command.overwrites, isShallow];
   return [entryId, targetParentId, targetName, conflict || ConflictPolicy.FAIL, path, targetParentPath, ...conditions];
 }

@@ -13,7 +13,7 @@ import { orderedPage, orderedPageAfter, type OrderedSet } from "../../store/orde
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
 import { holderOf } from "../shares/held.ts";
-import { allReceived, inFolderOrder, sharedEtag, sharedFolder } from "../shares/received.ts";
+import { allReceived, inFolderOrder, sharedFolder } from "../shares/received.ts";
 import type { View } from "./access.ts";
 import { readWireEntry } from "./entry-message.ts";
 import type { LocatedEntry } from "./locate.ts";
@@ -25,19 +25,26 @@ const cursorBytesMax = 2048;
 /** A folder's page must fit into one message, also with the longest names. */
 const folderPageLimits = { whenZero: 200, max: 16_000 } as const;
 /** Entries read before other work gets a turn. */
-const sliceEntries = 1000;
+export const sliceEntries = 1000;
 
 /** What `listedEntry` found, and who asks. */
-interface Listed {
+export interface Listed {
   readonly found: LocatedEntry | AccountPrincipal;
   readonly view: View;
+}
+
+/** `sharedFolder`: "Shared with me", if the entry is the account's root folder and anything is shared with it. */
+interface Place {
+  readonly entry: Entry;
+  readonly ancestors: Entry[];
+  readonly sharedFolder?: Entry;
 }
 
 /**
  * An entry with the folders above it. The ETag of an account's root folder covers "Shared with me", so that a sync client
  * which asks only for the root learns of changes there.
  */
-export function* getEntry(tables: TableReader, { found, view }: Listed): Slices<{ entry: Entry; ancestors: Entry[] }> {
+export function* getEntry(tables: TableReader, { found, view }: Listed): Slices<Place> {
   if ("kind" in found) {
     const all = yield* allReceived(tables, holderOf(tables, found.userId));
     return { entry: sharedFolder(tables, found.userId, all), ancestors: [rootOf(tables, found.userId)] };
@@ -47,8 +54,10 @@ export function* getEntry(tables: TableReader, { found, view }: Listed): Slices<
   const isRoot = found.entry.parentId === 0 && !found.isInTrash;
   if (!isRoot || principal.kind !== "account" || principal.userId !== found.ownerId) return place;
   const all = yield* allReceived(tables, holderOf(tables, principal.userId));
-  if (all.length > 0) place.entry.tag += `-${sharedEtag(tables, principal.userId, all)}`;
-  return place;
+  const shared = all.length === 0 ? undefined : sharedFolder(tables, principal.userId, all);
+  if (shared === undefined || shared.childCount === 0) return place;
+  place.entry.tag += `-${shared.tag}`;
+  return { ...place, sharedFolder: shared };
 }
 
 /** A page of a folder, by offset or after a cursor. Costs a few reads, however large the folder is. */

@@ -5,14 +5,14 @@
 import { create } from "@bufbuild/protobuf";
 import { must, roleOf, sharedWithMeId, sharedWithMeName, type Principal } from "@holdfast/base";
 import { FoundEntrySchema, type FoundEntry } from "@holdfast/proto/master/v1/master";
-import type { Entry } from "@holdfast/proto/model/v1/model";
+import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
 import { absent } from "../../kernel/refusals.ts";
 import { usersTable } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { inheritedLockMessages } from "../locks/state.ts";
-import { hiddenFor, holderOf, shareOf, topOf } from "../shares/held.ts";
+import { hiddenFor, holderOf, shareOf, topOf, type Holder } from "../shares/held.ts";
 import { receivedNames } from "../shares/names.ts";
-import { bareSharedFolder, type Received } from "../shares/received.ts";
+import { bareSharedFolder, groupsEtag, type Received } from "../shares/received.ts";
 import { topIdOf, type View } from "./access.ts";
 import { entryToWire, readWireEntry } from "./entry-message.ts";
 import type { LocatedEntry } from "./locate.ts";
@@ -55,7 +55,9 @@ function present(tables: TableReader, { found, view }: SeenEntry, top: Top, mess
         ? []
         : [found.entryId, ...found.ancestorIds.slice(0, found.ancestorIds.indexOf(entryId))];
     const shares = found.shares.filter((share) => !below.includes(share.entryId));
-    message.role = roleOf(principal.userId, { ownerId: found.ownerId, shares });
+    showRole(message, roleOf(principal.userId, { ownerId: found.ownerId, shares }), () =>
+      holderOf(tables, principal.userId),
+    );
   }
   if (entryId !== top.entryId) return message;
   message.parentId = top.receiverId === undefined ? 0n : BigInt(sharedWithMeId);
@@ -63,6 +65,15 @@ function present(tables: TableReader, { found, view }: SeenEntry, top: Top, mess
   const aboveIds = found.ancestorIds.slice(found.ancestorIds.indexOf(entryId) + 1);
   if (principal.kind !== "link") message.locks.push(...inheritedLockMessages(tables, entryId, aboveIds));
   return message;
+}
+
+/**
+ * Sync clients read permissions only in folders with a new ETag. So that of somebody else's folder has the role in it, and
+ * the person's groups, which may give them another role anywhere below.
+ */
+function showRole(message: Entry, role: ReturnType<typeof roleOf>, holder: () => Holder): void {
+  message.role = role;
+  if (message.kind === EntryKind.FOLDER) message.tag += `-r${role}${groupsEtag(holder())}`;
 }
 
 function hideSharing(message: Entry): void {
@@ -88,7 +99,8 @@ export function showChildren(tables: TableReader, { found, view }: SeenEntry, ch
     const own =
       child.isShared === true && !found.isInTrash ? shareOf(tables, holder, Number(child.entryId)) : undefined;
     const shares = own && [...found.shares, { entryId: Number(child.entryId), role: own.role }];
-    child.role = shares === undefined ? inherited : roleOf(principal.userId, { ownerId: found.ownerId, shares });
+    const role = shares === undefined ? inherited : roleOf(principal.userId, { ownerId: found.ownerId, shares });
+    showRole(child, role, () => holder);
   }
 }
 
@@ -96,7 +108,8 @@ export function showChildren(tables: TableReader, { found, view }: SeenEntry, ch
 export function receivedEntry(tables: TableReader, userId: number, { found, name }: Received): Entry {
   const message = entryToWire(tables, found.entryId, found.entry);
   message.locks.push(...inheritedLockMessages(tables, found.entryId, found.ancestorIds));
-  return Object.assign(message, { parentId: BigInt(sharedWithMeId), name, role: roleOf(userId, found) });
+  showRole(message, roleOf(userId, found), () => holderOf(tables, userId));
+  return Object.assign(message, { parentId: BigInt(sharedWithMeId), name });
 }
 
 /** An entry and the folders above it, the top first. For an entry in the trash they begin at the trashed folder. */

@@ -23,6 +23,8 @@ import {
   mayBreak,
   type Asker,
 } from "./judge.ts";
+import type { MayDraft } from "../../kernel/feature.ts";
+import type { MayBeSaving } from "../saving/transient.ts";
 import { deepLocks, lockCountsOf, ownLocks, shownLock, type PlacedLock } from "./state.ts";
 
 /** Locks of one account. davfs2 holds one for each file that waits for its upload. */
@@ -58,8 +60,8 @@ export function lockTarget({
 /** A new lock, on a new empty file if the name is free. */
 export function decideLockEntry(
   tables: TableReader,
-  { token, isShared, isDeep, ownerXml, timeoutSeconds, appPasswordSha256 }: CommandOf<"lockEntry">,
-  context: Request & { readonly found: { readonly missingName?: string } },
+  { token, isShared, isDeep, ownerXml, timeoutSeconds, appPasswordSha256, clientId }: CommandOf<"lockEntry">,
+  context: Request & MayDraft & { readonly found: { readonly missingName?: string } },
 ): DecideResult {
   const { account, found, atMs } = context;
   if (!/^[\x21-\x7e]{1,100}$/.test(token)) return invalid("A lock token is a URI of at most 100 characters");
@@ -69,7 +71,10 @@ export function decideLockEntry(
   const password = appPasswordSha256.length === 0 ? undefined : tables.get(appPasswordTable, [appPasswordSha256]);
   if (appPasswordSha256.length > 0 && password?.userId !== account.userId)
     return refuse("unauthenticated", "This app password has ended.");
-  const made = found.missingName === undefined ? undefined : decideEmptyFile(tables, found.missingName, context);
+  const made =
+    found.missingName === undefined
+      ? undefined
+      : decideEmptyFile(tables, { name: found.missingName, clientId }, context);
   if (made?.ok === false) return made;
   const lock = {
     entryId: made?.value.outcome.entryId ?? found.entryId,
@@ -94,9 +99,13 @@ export function decideLockEntry(
 }
 
 /** It needs room for one byte: some clients tell their user of a full quota now or never. */
-function decideEmptyFile(tables: TableReader, name: string, context: Request): DecideResult {
+function decideEmptyFile(
+  tables: TableReader,
+  wanted: MayBeSaving & { readonly name: string },
+  context: Request & MayDraft,
+): DecideResult {
   const { account: writer, found: folder } = context;
-  const file = { parentId: folder.entryId, name, conflict: ConflictPolicy.FAIL };
+  const file = { ...wanted, parentId: folder.entryId, conflict: ConflictPolicy.FAIL };
   const content = { sizeBytes: 0, sha256: sha256OfNothing, chunks: [], inlineContent: new Uint8Array(0) };
   const commit = { kind: "commitFile", userId: writer.userId, modifiedAtMs: 0, ...file, ...content } as const;
   return (

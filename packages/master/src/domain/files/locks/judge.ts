@@ -76,6 +76,8 @@ function touchOfFile(tables: TableReader, file: PlannedFile): Touch {
 }
 
 function touchesOf(tables: TableReader, event: DomainEvent, changes: readonly FeedChange[]): readonly Touch[] {
+  // The change feed does not tell of dead properties.
+  if (event.kind === "attributesSet") return [{ entryId: event.entryId }];
   // These two change nothing yet. They are refused now, so that nobody waits for a refusal at the end.
   if (event.kind === "uploadStarted") return event.name === "" ? [] : [touchOfFile(tables, event)];
   if (event.kind === "copyAdvanced" && event.trashesSource === true) return leaving(tables, sourceIdOf(event));

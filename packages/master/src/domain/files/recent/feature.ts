@@ -108,7 +108,9 @@ function givingWay(tables: TableReader, userId: number, { entryId, atMs, reason 
 export function noteSave(tables: Tables, event: EventOf<"versionCommitted">, context: EvolveContext): void {
   const { authorId, entryId, skipsRecent = false } = event;
   if (authorId === undefined || skipsRecent || !hasLevel(tables, featureLevels.personalLists)) return;
-  const reason = entryOf(tables, entryId).versionCount === 1 ? reasons.uploaded : reasons.changed;
+  const { versionCount, isTransient } = entryOf(tables, entryId);
+  if (isTransient === true) return;
+  const reason = versionCount === 1 ? reasons.uploaded : reasons.changed;
   putFirst(tables, authorId, { entryId, atMs: dateOf(context), reason });
 }
 

@@ -13,7 +13,7 @@ import { hiddenFor, holderOf, receivedIds, sharesReaching, topOf, type Holder } 
 import { nameFamilyOf, receivedNames } from "./names.ts";
 
 /** Shares that are read before other work gets a turn. */
-const sliceShares = 250;
+const sliceShares = 1500;
 
 /** Somebody else's entry that is shared with a person. */
 export interface Received {
@@ -102,8 +102,14 @@ export function sharedFolder(tables: TableReader, userId: number, all: readonly 
   };
 }
 
+/** A part of an ETag that changes with a person's groups; empty if they have none. */
+export function groupsEtag({ grantees }: Holder): string {
+  if (grantees.length === 1) return "";
+  return `g${crc32OfSmall(encodeUtf8(grantees.map(({ granteeId }) => granteeId).join()))}`;
+}
+
 /** The ETag of "Shared with me", given `allReceived`. It changes with every share, name, role and ETag in it. */
-export function sharedEtag(tables: TableReader, userId: number, all: readonly Received[]): string {
+function sharedEtag(tables: TableReader, userId: number, all: readonly Received[]): string {
   const awake = all.filter(({ found, isHidden }) => !found.isInTrash && !isHidden);
   const lines = awake.map(
     ({ found, name }) => `${name}/${roleOf(userId, found)}/${etagOf(tables, found.entryId, found.entry)}`,

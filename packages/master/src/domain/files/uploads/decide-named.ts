@@ -223,7 +223,8 @@ export function decideCommitNamedUpload(
   if (chunkIds.length > fileChunksMax) return tooLarge();
   const content = { chunkIds, crc32: checksumOf(segments), sha256: noBytes, inlineContent: noBytes };
   const { chunks: _none, ...attributes } = file;
-  const committed = decideContent(tables, { ...attributes, ...content, parent }, context);
+  const startedAtMs = upload.expiresAtMs - uploadLifetimeMs;
+  const committed = decideContent(tables, { ...attributes, ...content, parent, startedAtMs }, context);
   if (!committed.ok) return committed;
   const { events, outcome } = committed.value;
   if (outcome.comparison !== undefined) return committed;

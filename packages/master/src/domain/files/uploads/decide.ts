@@ -5,6 +5,7 @@ import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Decision, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
 import { checkFeatureLevel, featureLevels, hasLevel } from "../../kernel/feature-level.ts";
+import type { MayDraft } from "../../kernel/feature.ts";
 import { invalid, notFound, type Refused } from "../../kernel/refusals.ts";
 import { clusterTable } from "../../kernel/state.ts";
 import { orderedPage } from "../../store/ordered-index.ts";
@@ -44,7 +45,7 @@ export const fileChunksMax = 32_768;
 const noBytes = new Uint8Array(0);
 
 /** What the commands that go on with an upload are given. */
-export interface UploadContext extends DecideContext, SaveContext {
+export interface UploadContext extends DecideContext, SaveContext, MayDraft {
   /** Undefined if the writer has none with that id. */
   readonly upload: UploadRecord | undefined;
   /** Undefined if the writer may not store the file there any more. */
@@ -229,6 +230,9 @@ export function decideCommitUpload(
       crc32: checksumOf(parts.value),
       ifVersionId: upload.ifVersionId,
       clientChecksums: command.clientChecksums,
+      birthAtMs: command.birthAtMs,
+      clientId: command.clientId,
+      startedAtMs: upload.expiresAtMs - uploadLifetimeMs,
     },
     context,
   );

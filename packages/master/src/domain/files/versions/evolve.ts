@@ -11,7 +11,7 @@ import { forgetCopy } from "../copy/state.ts";
 import { detach } from "../entries/children.ts";
 import type { EntryRecord, VersionRecord } from "../entries/entry-record.ts";
 import { touchFolders } from "../entries/etags.ts";
-import { entryOf, stamp } from "../entries/evolve.ts";
+import { deleteEntryRows, entryOf, stamp } from "../entries/evolve.ts";
 import { isGone } from "../entries/lookup.ts";
 import {
   emptiedSet,
@@ -199,7 +199,7 @@ export function evolveEntryPurged(tables: Tables, event: EventOf<"entryPurged">)
   tables.delete(folderSumsTable, [entryId]);
   forgetCopy(tables, entryId);
   if (entry.childCount === 0) {
-    tables.delete(entryTable, [entryId]);
+    deleteEntryRows(tables, entryId);
     return [];
   }
   tables.set(entryTable, [entryId], { ...entry, parentId: 0, trashedAtMs: 0, isPurged: true });
@@ -209,7 +209,7 @@ export function evolveEntryPurged(tables: Tables, event: EventOf<"entryPurged">)
 
 function forgetIfEmpty(tables: Tables, folderId: number): void {
   if (entryOf(tables, folderId).childCount > 0) return;
-  tables.delete(entryTable, [folderId]);
+  deleteEntryRows(tables, folderId);
   orderedRemove(tables, purgingSet, idKey(folderId));
 }
 
@@ -238,7 +238,7 @@ function forgetFile(
     bytes += version.sizeBytes;
     versionId = version.newerVersionId;
   }
-  tables.delete(entryTable, [entryId]);
+  deleteEntryRows(tables, entryId);
   noteFileSize(tables, entryId, entry, 0);
   addToUsage(tables, entry.ownerId, { files: -1, bytes: -bytes });
   return released;

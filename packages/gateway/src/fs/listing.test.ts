@@ -1,0 +1,181 @@
+import { ignoringKinds, must, sharedWithMeId } from "@holdfast/base";
+import { Role, type Entry } from "@holdfast/proto/model/v1/model";
+import { beforeEach, describe, expect, test } from "vitest";
+import { apiOf } from "../testing/calls.ts";
+import { startSimulatedGateway, type SimulatedGateway } from "../testing/simulated-gateway.ts";
+import type { FileSystem } from "./file-system.ts";
+import { once } from "./incoming-bytes.ts";
+import type { ListingPage, ListOptions } from "./listing.ts";
+import { permissionsIn } from "./permissions.ts";
+import type { Caller } from "./ports.ts";
+import { Requester } from "./requester.ts";
+
+const bobs = { email: "bob@example.org", password: "another long password" };
+let simulated: SimulatedGateway;
+let owner: Caller;
+
+const run = <T>(work: (files: FileSystem) => Promise<T>, who = owner): Promise<T> =>
+  simulated.settle(work(simulated.gateway.files(who, simulated.scope())));
+const api = (who = owner) => apiOf(simulated.gateway, who, simulated.scope());
+const target = (path: string) => {
+  const at = path.lastIndexOf("/");
+  return { parent: { path: path.slice(0, at) || "/" }, name: path.slice(at + 1) };
+};
+const put = (files: FileSystem, path: string) =>
+  files.write(target(path), { source: once(Uint8Array.of(1)), clientChecksums: "MD5:ab" }, { createParents: true });
+const write = (path: string) => run((files) => put(files, path));
+const pagesOf = (path: string, options: ListOptions = {}, who = owner) =>
+  run((files) => collect(files.list({ path }, options)), who);
+async function collect(listing: AsyncIterable<ListingPage>): Promise<ListingPage[]> {
+  const pages = [];
+  for await (const page of listing) pages.push(page);
+  return pages;
+}
+const namesIn = (pages: readonly ListingPage[]) => pages.flatMap(({ entries }) => entries.map(({ name }) => name));
+const stat = async (path: string, who = owner) => (await run((files) => files.stat({ path }), who)).entry;
+const share = async (path: string, role: Role) =>
+  simulated.settle(api().setShares({ entryId: (await stat(path)).entryId, granteeNames: [bobs.email], role }));
+
+beforeEach(async () => {
+  simulated = await startSimulatedGateway();
+  ({ caller: owner } = await simulated.signIn());
+  for (const name of ["b", "c", "d"]) await write(`/in/${name}`);
+});
+
+describe("a listing", () => {
+  /** Renames the last entry to come first, before each of the next so many pages that follow another. */
+  function disturb(count: number, { losesSnapshot = false } = {}): void {
+    const { masters } = simulated;
+    const { queries } = masters;
+    let [left, name] = [count, "d"];
+    const listFolder: typeof queries.listFolder = async (request, options) => {
+      if (request.cursor.length === 0 || left-- <= 0) return queries.listFolder(request, options);
+      const files = simulated.gateway.files(owner, simulated.scope());
+      ({ name } = (await files.move({ path: `/in/${name}` }, { name: `a${left}` })).entry);
+      return queries.listFolder(losesSnapshot ? { ...request, snapshotId: 1n } : request, options);
+    };
+    masters.queries = { ...queries, listFolder };
+  }
+
+  test("shows one moment, however the folder changes between its pages", async () => {
+    disturb(Infinity);
+    expect(namesIn(await pagesOf("/in", { pageEntries: 1 }))).toEqual(["b", "c", "d"]);
+  });
+
+  test("begins again if the leader has lost its snapshot, and at last fails before its first page", async () => {
+    disturb(1, { losesSnapshot: true });
+    expect(namesIn(await pagesOf("/in", { pageEntries: 1 }))).toEqual(["a0", "b", "c"]);
+    await run((files) => files.move({ path: "/in/a0" }, { name: "d" }));
+    disturb(100, { losesSnapshot: true });
+    const first = run((files) => files.list({ path: "/in" }, { pageEntries: 1 }).next());
+    await expect(first).rejects.toMatchObject({ kind: "unavailable" });
+  });
+
+  test("has the same entries as a page, and dead properties on request only", async () => {
+    const properties = [{ namespace: "urn:a", name: "colour", value: "red" }];
+    await write("/in/sub/e");
+    await simulated.settle(api().createUser(bobs));
+    await share("/in/c", Role.VIEWER);
+    const { entryId } = await run((files) => files.setAttributes({ path: "/in/b" }, { properties, birthAtMs: 5n }));
+    const [plain] = await pagesOf("/in");
+    expect(plain?.entries).toEqual((await run((files) => files.listPage({ path: "/in" }))).entries);
+    expect(plain?.properties.size).toBe(0);
+    const [full] = await pagesOf("/in", { withProperties: true });
+    expect([...(full?.properties ?? [])]).toMatchObject([[entryId, properties]]);
+    expect(await run(async (files) => files.properties((await files.stat({ id: entryId })).entry))).toMatchObject(
+      properties,
+    );
+  });
+
+  test("has pages of a bounded size", async () => {
+    const properties = [{ namespace: "", name: "long", value: "x".repeat(32_000) }];
+    await run((files) => files.setAttributes({ path: "/in/b" }, { properties }));
+    for (let number = 0; number < 20; number++)
+      await run((files) => files.copy({ path: "/in/b" }, { name: `b${number}` }));
+    const pages = await pagesOf("/in", { withProperties: true });
+    expect(pages.map(({ entries, properties: found }) => [entries.length, found.size])).toEqual([
+      [17, 17],
+      [6, 4],
+    ]);
+  });
+});
+
+describe("what is shared", () => {
+  let guest: Caller;
+
+  beforeEach(async () => {
+    await simulated.settle(api().createUser(bobs));
+    ({ caller: guest } = await simulated.signIn(bobs));
+    await write("/in/sub/deep/e");
+  });
+
+  test("is in the listing of the root, whose ETag changes with it and with nothing else", async () => {
+    let before = (await stat("/", guest)).tag;
+    const changes = async (change: () => Promise<unknown>) => {
+      await change();
+      const [tag, [page]] = [before, await pagesOf("/", {}, guest)];
+      before = (await stat("/", guest)).tag;
+      expect(page?.folder.tag).toBe(before);
+      return [tag !== before, ...(page?.entries.map(({ entryId }) => Number(entryId)) ?? [])];
+    };
+    const touch = (path: string) => run((files) => files.setAttributes({ path }, { modifiedAtMs: 5n }));
+    const { entryId } = await stat("/in/sub");
+    expect(await changes(() => share("/in/sub", Role.VIEWER))).toEqual([true, sharedWithMeId]);
+    expect(await changes(() => write("/in/sub/deep/f"))).toEqual([true, sharedWithMeId]);
+    expect(await changes(() => touch("/in/sub/deep/f"))).toEqual([true, sharedWithMeId]);
+    expect(await changes(() => write("/in/beside"))).toEqual([false, sharedWithMeId]);
+    const deep = await stat("/Shared with me/sub/deep", guest);
+    expect(await changes(() => share("/in/sub", Role.EDITOR))).toEqual([true, sharedWithMeId]);
+    const { tag } = await stat("/Shared with me/sub/deep", guest);
+    expect(tag).not.toBe(deep.tag);
+    expect((await pagesOf("/Shared with me/sub", {}, guest))[0]?.entries).toMatchObject([{ tag }]);
+    await run((files) => files.remove({ id: deep.entryId }, { ifEtag: tag }), guest);
+    await changes(async () => undefined);
+    expect(await changes(() => simulated.settle(api().removeShare({ entryId, granteeName: bobs.email })))).toEqual([
+      true,
+    ]);
+  });
+
+  /** What the masters let a caller do, found by trying. */
+  async function tried({ entryId: id, name }: Entry, who: Caller) {
+    const may = async (work: (files: FileSystem) => Promise<unknown>) =>
+      (await run(work, who).then(() => true, ignoringKinds("denied", "invalidArgument"))) === true;
+    return {
+      mayAdd: await may((files) => files.mkdir({ parent: { id }, name: "tried" }, { keepExisting: true })),
+      mayEdit: await may((files) => files.setAttributes({ id }, {})),
+      mayMove: await may((files) => files.move({ id }, { name })),
+      // A refusal for the ETag comes after that for the access.
+      mayRemove: await may((files) => files.remove({ id }, { ifEtag: "none" }).catch(ignoringKinds("versionConflict"))),
+    };
+  }
+
+  test("has the permissions that the masters enforce, for every kind of caller", async () => {
+    await write("/alone");
+    await share("/in", Role.VIEWER);
+    await share("/in/sub", Role.EDITOR);
+    await share("/alone", Role.EDITOR);
+    await simulated.settle(
+      new Requester(simulated.masters, owner, simulated.scope()).execute("createTeamFolder", {
+        name: "Team",
+        managerName: bobs.email,
+      }),
+    );
+    const { entryId: folderId } = await stat("/in/sub");
+    const limited = (who: Caller) => ({ ...who, rootEntryId: folderId, access: { ...who.access, folderId } });
+    let count = 0;
+    const check = async (who: Caller, entry: Entry, parent?: Entry): Promise<void> => {
+      expect(permissionsIn(who, parent)(entry), entry.name).toMatchObject(await tried(entry, who));
+      count++;
+      if (entry.childCount === 0 && parent !== undefined) return;
+      for (const page of await run((files) => collect(files.list({ id: entry.entryId })), who))
+        for (const child of page.entries) if (child.name !== "tried") await check(who, child, page.folder);
+    };
+    for (const who of [owner, guest, limited(owner), limited(guest)]) await check(who, await stat("/", who));
+    expect(count).toBeGreaterThan(25);
+    const readOnly = { ...owner, access: { ...owner.access, isReadOnly: true } };
+    const { entry, ancestors } = await run((files) => files.stat({ path: "/in/sub" }));
+    expect(Object.values(permissionsIn(readOnly, must(ancestors.at(-1), "it has a folder"))(entry))).not.toContain(
+      true,
+    );
+  });
+});

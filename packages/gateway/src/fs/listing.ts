@@ -1,0 +1,104 @@
+import { HoldfastError, isHoldfastError, must } from "@holdfast/base";
+import type { DeadProperty, ListFolderResponse } from "@holdfast/proto/master/v1/master";
+import type { Entry } from "@holdfast/proto/model/v1/model";
+import { unpackEntries } from "@holdfast/proto/packed-entries";
+import type { FileSystemDeps } from "./deps.ts";
+import { folderFields, type Ref } from "./refs.ts";
+import type { Requester } from "./requester.ts";
+
+export interface ListOptions {
+  readonly withProperties?: boolean;
+  /** The most entries on a page. Default: as many as the masters send. */
+  readonly pageEntries?: number;
+}
+
+/** A part of a listing. */
+export interface ListingPage {
+  /** The same on every page, with the folders above it. */
+  readonly folder: Entry;
+  readonly ancestors: readonly Entry[];
+  /** A few thousand at most. */
+  readonly entries: readonly Entry[];
+  /** With `withProperties`: by id, of those among the entries that have any; on the first page also of the folder. */
+  readonly properties: ReadonlyMap<bigint, readonly DeadProperty[]>;
+}
+
+/** So much is fetched before the first page is handed on: more than 100,000 entries, packed. */
+const aheadBytesMax = 16 * 2 ** 20;
+/** What a packed entry takes, with a usual name and a checksum. */
+const entryBytes = 160;
+const attemptsMax = 3;
+
+/**
+ * Implements `FileSystem.list`. The leader reads all pages from one snapshot. Fetching ahead keeps that short however slow
+ * the client is, and lets a listing begin again unnoticed if the leader changes.
+ */
+export async function* listFolder(
+  deps: FileSystemDeps,
+  { query, caller }: Requester,
+  at: Ref,
+  { withProperties, pageEntries: limit = 16_000 }: ListOptions,
+): AsyncGenerator<ListingPage> {
+  const request = { ...folderFields(caller, at), isListing: true, withProperties, limit };
+  const after = async (page: ListFolderResponse): Promise<ListFolderResponse> => {
+    const next = await query("listFolder", { ...request, cursor: page.cursor, snapshotId: page.snapshotId });
+    if (next.index === page.index || (next.folder?.tag && next.folder.tag === page.folder?.tag)) return next;
+    throw new HoldfastError("unavailable", "The folder changed while it was listed. List it again.", {
+      cause: interrupted,
+    });
+  };
+  let release: (() => void) | undefined;
+  const fetchAhead = async (): Promise<ListFolderResponse[]> => {
+    let last = await query("listFolder", request);
+    const pages = [last];
+    if (last.cursor.length === 0) return pages;
+    const wantedBytes = Math.min(aheadBytesMax, last.totalCount * entryBytes + 2 * sizeOf(last));
+    release ??= deps.readBudget.tryAcquire(wantedBytes);
+    for (let leftBytes = release ? wantedBytes - sizeOf(last) : 0; last.cursor.length > 0 && leftBytes > 0;) {
+      pages.push((last = await after(last)));
+      leftBytes -= sizeOf(last);
+    }
+    return pages;
+  };
+  try {
+    const pages = await untilUninterrupted(fetchAhead);
+    for (let page = pages.shift(); page !== undefined;) {
+      yield unpacked(page);
+      page = pages.shift() ?? (page.cursor.length > 0 ? await after(page) : undefined);
+    }
+  } finally {
+    release?.();
+  }
+}
+
+/** The cause of the error when the snapshot was lost and the folder has changed. */
+const interrupted = Symbol("interrupted");
+
+async function untilUninterrupted<T>(fetch: () => Promise<T>): Promise<T> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await fetch();
+    } catch (thrown) {
+      if (attempt === attemptsMax || !isHoldfastError(thrown) || thrown.cause !== interrupted) throw thrown;
+    }
+  }
+}
+
+function sizeOf({ packedEntries, entries, properties }: ListFolderResponse): number {
+  const texts = properties.flatMap((one) => one.properties);
+  const textBytes = texts.reduce(
+    (sum, { namespace, name, value }) => sum + namespace.length + name.length + value.length,
+    0,
+  );
+  return (packedEntries?.length ?? entries.length * entryBytes) + textBytes;
+}
+
+/** A leader of an earlier release sends messages. */
+function unpacked({ folder, ancestors, entries, packedEntries, properties }: ListFolderResponse): ListingPage {
+  return {
+    folder: must(folder, "a page names its folder"),
+    ancestors,
+    entries: packedEntries === undefined ? entries : unpackEntries(packedEntries),
+    properties: new Map(properties.map((one) => [one.entryId, one.properties])),
+  };
+}

@@ -1,0 +1,72 @@
+import { must } from "@holdfast/base";
+import type { EventOf } from "../../kernel/events.ts";
+import type { EvolveContext } from "../../kernel/evolve-context.ts";
+import { aboutFiles, defineCommand, defineEvent } from "../../kernel/feature.ts";
+import type { Tables } from "../../store/tables.ts";
+import { aliveEntry, idOrPath } from "../entries/access.ts";
+import { touchFolders } from "../entries/etags.ts";
+import { entryOf } from "../entries/evolve.ts";
+import { entryName } from "../entries/lookup.ts";
+import { entryKind, entryTable } from "../entries/state.ts";
+import { readVersion, writeVersion } from "../entries/versions.ts";
+import { decideSetAttributes } from "./decide.ts";
+import { propertiesOf, propertiesTable, withChanges } from "./properties.ts";
+
+type AttributesSet = EventOf<"attributesSet">;
+
+/** Whether sync clients and open pages have to notice it. Neither reads dead properties. */
+function isVisible({ modifiedAtMs, birthAtMs, clientChecksums }: AttributesSet): boolean {
+  return (modifiedAtMs ?? birthAtMs ?? clientChecksums) !== undefined;
+}
+
+/** A file keeps its ETag, because a new one costs a download. Those of the folders above lead sync clients to it. */
+function evolveVisible(tables: Tables, event: AttributesSet, context: EvolveContext): void {
+  const { entryId } = event;
+  const entry = entryOf(tables, entryId);
+  const { modifiedAtMs = entry.modifiedAtMs, birthAtMs = entry.birthAtMs } = event;
+  const change = { modifiedAtMs, clientChecksums: event.clientChecksums ?? entry.clientChecksums };
+  tables.set(entryTable, [entryId], { ...entry, ...change, birthAtMs, revision: context.index });
+  const isFile = entry.kind === entryKind.file;
+  if (isFile && entry.onlyVersion === undefined) {
+    const version = must(readVersion(tables, entry.versionId), "a file has a version");
+    writeVersion(tables, entry.versionId, { ...version, ...change });
+  }
+  touchFolders(tables, isFile ? entry.parentId : entryId, context);
+}
+
+function evolveProperties(tables: Tables, { entryId, propertiesSourceId, propertyChanges }: AttributesSet): void {
+  const sourceId = propertiesSourceId ?? entryId;
+  const before = sourceId === 0 ? [] : propertiesOf(tables, sourceId, entryOf(tables, sourceId));
+  const properties = withChanges(before, propertyChanges);
+  const hasProperties = properties.length > 0 || undefined;
+  if (hasProperties) tables.set(propertiesTable, [entryId], { properties });
+  else tables.delete(propertiesTable, [entryId]);
+  const entry = entryOf(tables, entryId);
+  if (entry.hasProperties !== hasProperties) tables.set(entryTable, [entryId], { ...entry, hasProperties });
+}
+
+/** What clients state about an entry besides its content: times, checksums and dead properties (ADR 57). */
+export const attributesFeature = [
+  defineCommand("setAttributes", {
+    since: "devices",
+    onFullDisk: "refuse",
+    identify: (set) => [
+      ...[set.entryId, set.path, set.ifTag],
+      ...[set.modifiedAtMs, set.birthAtMs, set.clientChecksums, set.propertyChanges],
+    ],
+    access: ({ entryId, path }) => ({ found: aliveEntry("edit", idOrPath(entryId, path)) }),
+    decide: (tables, set, { found }) => decideSetAttributes(tables, set, found),
+  }),
+
+  defineEvent("attributesSet", {
+    ...aboutFiles,
+    since: "devices",
+    evolve: (tables, event, context) => {
+      if (isVisible(event)) evolveVisible(tables, event, context);
+      if (event.propertiesSourceId !== undefined || event.propertyChanges.length > 0) evolveProperties(tables, event);
+    },
+    describe: (event, tables) => `Attributes of ${entryName(tables, event.entryId)} set`,
+    changes: (event) => (isVisible(event) ? [{ kind: "entry", entryId: event.entryId }] : []),
+    journal: ({ entryId, modifiedAtMs }) => ({ entryId: modifiedAtMs === undefined ? 0 : entryId }),
+  }),
+];

@@ -1,0 +1,121 @@
+import { create } from "@bufbuild/protobuf";
+import { ByteWriter, must, sharedWithMeName } from "@holdfast/base";
+import {
+  ListFolderResponseSchema,
+  type ListFolderRequest,
+  type ListFolderResponse,
+} from "@holdfast/proto/master/v1/master";
+import type { Entry } from "@holdfast/proto/model/v1/model";
+import { packEntry } from "@holdfast/proto/packed-entries";
+import type { QueryContext, Slices } from "../../kernel/feature.ts";
+import { absent } from "../../kernel/refusals.ts";
+import { pageLimit } from "../../kernel/request.ts";
+import { orderedPage, orderedPageAfter } from "../../store/ordered-index.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { idAtEnd } from "../../store/time-key.ts";
+import { propertiesOf, propertyBytes, type DeadProperty } from "../attributes/properties.ts";
+import { childNamed } from "./children.ts";
+import { childSortKey } from "./collation.ts";
+import { readWireEntry } from "./entry-message.ts";
+import { getEntry, listFolder, sliceEntries, type Listed } from "./queries.ts";
+import { showChildren } from "./shown.ts";
+import { childrenSet, entryKind } from "./state.ts";
+
+const pageLimits = { whenZero: 16_000, max: 16_000 } as const;
+/** A page ends with the entry that takes it beyond this size. */
+const pageBytesMax = 512 * 1024;
+
+/** The entries of a page, and their dead properties if these are wanted. */
+class PackedPage {
+  readonly properties: { readonly entryId: bigint; readonly properties: DeadProperty[] }[] = [];
+  readonly writer = new ByteWriter(4096);
+  readonly #tables: TableReader;
+  readonly #withProperties: boolean;
+  #propertyBytes = 0;
+
+  constructor(tables: TableReader, { withProperties = false }: ListFolderRequest) {
+    this.#tables = tables;
+    this.#withProperties = withProperties;
+  }
+
+  get isFull(): boolean {
+    return this.writer.length + this.#propertyBytes > pageBytesMax;
+  }
+
+  add(entry: Entry): void {
+    packEntry(this.writer, entry);
+    this.addPropertiesOf(entry);
+  }
+
+  addPropertiesOf(entry: Entry): void {
+    if (!this.#withProperties || entry.hasProperties !== true) return;
+    const properties = [...propertiesOf(this.#tables, Number(entry.entryId), entry)];
+    this.properties.push({ entryId: entry.entryId, properties });
+    this.#propertyBytes += propertyBytes(properties);
+  }
+
+  fields() {
+    return { packedEntries: this.writer.finish(), properties: this.properties };
+  }
+}
+
+/** A page of a whole listing; see `ListFolderRequest.is_listing`. */
+export function* listingPage(
+  tables: TableReader,
+  request: ListFolderRequest,
+  context: QueryContext & Listed,
+): Slices<ListFolderResponse> {
+  const { found, view, index } = context;
+  const limit = pageLimit(request.limit, pageLimits);
+  if ("kind" in found) return packed(tables, request, yield* listFolder(tables, { ...request, limit }, context));
+  const { entryId, entry } = found;
+  if (entry.kind !== entryKind.folder) throw absent("The folder");
+  // What is read before the first turn is read again from a snapshot.
+  if (entry.childCount > sliceEntries) yield;
+  const { entry: folder, ancestors, sharedFolder } = yield* getEntry(tables, context);
+  const page = new PackedPage(tables, request);
+  let { cursor } = request;
+  if (cursor.length === 0) {
+    page.addPropertiesOf(folder);
+    // A folder that had this name before there were shares keeps it.
+    if (sharedFolder !== undefined && childNamed(tables, entryId, sharedWithMeName) === undefined)
+      page.add(sharedFolder);
+  }
+  const answer = { totalCount: entry.childCount, folder, ancestors, index };
+  const set = childrenSet(entryId);
+  for (let leftCount = limit; ; leftCount -= sliceEntries) {
+    // One key more shows whether anything follows.
+    const count = Math.min(leftCount, sliceEntries);
+    const keys =
+      cursor.length === 0
+        ? orderedPage(tables, set, { offset: 0, limit: count + 1 })
+        : orderedPageAfter(tables, set, { key: cursor, limit: count + 1 });
+    const children = keys.slice(0, count).map((key) => must(readWireEntry(tables, idAtEnd(key)), "a child is there"));
+    showChildren(tables, { found, view }, children);
+    let addedCount = 0;
+    for (const child of children) {
+      page.add(child);
+      addedCount++;
+      if (page.isFull) break;
+    }
+    if (addedCount === keys.length) return create(ListFolderResponseSchema, { ...answer, ...page.fields() });
+    cursor = must(keys[addedCount - 1], "a page has an entry");
+    if (page.isFull || leftCount === count)
+      return create(ListFolderResponseSchema, { ...answer, ...page.fields(), cursor });
+    yield;
+  }
+}
+
+/** A page of "Shared with me" in the form of a listing. */
+function packed(tables: TableReader, request: ListFolderRequest, whole: ListFolderResponse): ListFolderResponse {
+  const page = new PackedPage(tables, request);
+  let { cursor } = whole;
+  for (const entry of whole.entries) {
+    page.add(entry);
+    if (!page.isFull) continue;
+    cursor = childSortKey({ kind: entry.kind, name: entry.name, entryId: Number(entry.entryId) });
+    break;
+  }
+  const { totalCount, folder, ancestors, index } = whole;
+  return create(ListFolderResponseSchema, { totalCount, folder, ancestors, index, ...page.fields(), cursor });
+}

@@ -1,0 +1,13 @@
+import { defineEvent, unannounced } from "../../kernel/feature.ts";
+import { entryName } from "../entries/lookup.ts";
+import { evolveNameVacated } from "./vacated-names.ts";
+
+/** How a file keeps its identity when a program saves it in several steps (ADR 57). The commands are those of entries. */
+export const savingFeature = [
+  defineEvent("nameVacated", {
+    ...unannounced,
+    since: "devices",
+    evolve: evolveNameVacated,
+    describe: (event, tables) => `${entryName(tables, event.entryId)} may be saved anew`,
+  }),
+];

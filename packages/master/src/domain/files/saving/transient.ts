@@ -1,0 +1,56 @@
+/**
+ * Transient entries are those that programs make for themselves through a mount. They get no activity and no place in
+ * Recent. What a mount replaces or deletes of them is gone at once, instead of becoming a version or going to the trash.
+ *
+ * Only the name with which an entry is made counts. A document that is renamed to such a name loses nothing.
+ */
+import type { AccountPrincipal } from "@holdfast/base";
+import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
+import type { TableReader } from "../../store/tables.ts";
+import type { VersionRecord } from "../entries/entry-record.ts";
+
+/** Only decisions ask these lists, and events carry the answer. So the lists may change. */
+const fileNames = anyOf([
+  // Finder and Explorer
+  /^\._|^\.DS_Store$|^Thumbs\.db$|^desktop\.ini$/,
+  // Lock files of Microsoft Office and LibreOffice
+  /^~\$|^\.~lock\..+#$/,
+  // Temporary files and backups of office programs and editors
+  /.\.tmp$|.~$|^\.goutputstream-|^\..+\.sw[po]$|___jb_(?:tmp|old)___$|\.sb-[0-9a-f]{8}-\w{6}$/,
+]);
+/** Where macOS prepares a save. */
+const folderNames = anyOf([/^\.TemporaryItems$|\.sb-[0-9a-f]{8}-\w{6}$/]);
+
+function anyOf(patterns: readonly RegExp[]): RegExp {
+  return new RegExp(patterns.map(({ source }) => source).join("|"), "i");
+}
+
+/** The part of a command that says whether it comes through a mount. */
+export interface MayBeSaving {
+  /** See `CommitFile`. */
+  readonly clientId?: number | undefined;
+}
+
+/** Whether the rules for the saves of programs hold for a command. */
+export function isSaving(tables: TableReader, { clientId }: MayBeSaving): boolean {
+  return clientId !== undefined && hasLevel(tables, featureLevels.devices);
+}
+
+/** Whether programs choose such a name for what they make for themselves. */
+export function isTransientName(name: string, { isFolder = false } = {}): boolean {
+  return (isFolder ? folderNames : fileNames).test(name);
+}
+
+/** The field of the event that makes an entry. */
+export function transience(
+  tables: TableReader,
+  made: MayBeSaving & { readonly name: string },
+  kind?: { readonly isFolder: boolean },
+): { readonly isTransient?: true } {
+  return isSaving(tables, made) && isTransientName(made.name, kind) ? { isTransient: true } : {};
+}
+
+/** Whether a writer, as `withWriterIn` gives them, may delete a version without anybody being asked. */
+export function mayDrop({ appPasswordId }: AccountPrincipal, version: VersionRecord): boolean {
+  return !version.isKept && (appPasswordId === undefined || appPasswordId === version.appPasswordId);
+}

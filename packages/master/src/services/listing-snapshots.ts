@@ -1,0 +1,78 @@
+import type { ListFolderResponse } from "@holdfast/proto/master/v1/master";
+import type { Clock, KeyValueSnapshot, KeyValueStore, Timer, Timers } from "@holdfast/runtime";
+
+/** An open snapshot costs memory for every row that is written meanwhile, so they are few and end soon. */
+const snapshotsMax = 32;
+const idleMsMax = 20_000;
+const lifetimeMsMax = 120_000;
+
+interface Open {
+  readonly snapshot: KeyValueSnapshot;
+  readonly endsAtMs: number;
+}
+
+export interface ListingSnapshotsOptions {
+  readonly store: Pick<KeyValueStore, "snapshot">;
+  readonly clock: Clock;
+  readonly timers: Pick<Timers, "after">;
+}
+
+/**
+ * Keeps the snapshots of listings between their pages. Losing one is harmless: the next page comes from a new one, and the
+ * gateway sees by its index and the folder's ETag whether the pages belong together.
+ */
+export class ListingSnapshots {
+  readonly #options: ListingSnapshotsOptions;
+  /** Oldest first. A snapshot is not here while a page is read from it. */
+  readonly #waiting = new Map<bigint, Open & { readonly timer: Timer }>();
+  #lastId: bigint;
+
+  constructor(options: ListingSnapshotsOptions) {
+    this.#options = options;
+    // So that the ids of another master, or of an earlier start, hardly ever name a snapshot here.
+    this.#lastId = BigInt(Math.floor(options.clock.wallMs())) * 1000n;
+  }
+
+  /** Reads a page from the snapshot with this id, or else from a new one. If more pages follow, it names the snapshot. */
+  async read(
+    snapshotId: bigint | undefined,
+    readPage: (snapshot: KeyValueSnapshot) => Promise<ListFolderResponse>,
+  ): Promise<ListFolderResponse> {
+    const { store, clock } = this.#options;
+    const open = this.#take(snapshotId) ?? {
+      snapshot: await store.snapshot(),
+      endsAtMs: clock.monotonicMs() + lifetimeMsMax,
+    };
+    let page: ListFolderResponse | undefined;
+    try {
+      page = await readPage(open.snapshot);
+      if (page.cursor.length > 0) page.snapshotId = this.#keep(open);
+      return page;
+    } finally {
+      if (page?.snapshotId === undefined) await open.snapshot.close();
+    }
+  }
+
+  #keep(open: Open): bigint {
+    const { clock, timers } = this.#options;
+    if (this.#waiting.size === snapshotsMax) this.#drop(this.#waiting.keys().next().value);
+    const id = ++this.#lastId;
+    const leftMs = Math.max(0, Math.min(idleMsMax, open.endsAtMs - clock.monotonicMs()));
+    this.#waiting.set(id, { ...open, timer: timers.after(leftMs, () => this.#drop(id)) });
+    return id;
+  }
+
+  #take(id = 0n): Open | undefined {
+    const open = this.#waiting.get(id);
+    open?.timer.cancel();
+    this.#waiting.delete(id);
+    return open;
+  }
+
+  /** Closing fails only if the store is closed, and the snapshot with it. */
+  #drop(id: bigint | undefined): void {
+    this.#take(id)
+      ?.snapshot.close()
+      .catch(() => undefined);
+  }
+}

@@ -1,0 +1,107 @@
+/**
+ * The entries of a listing as one byte array, which is written and read several times as fast as their messages.
+ *
+ * Each entry begins with a byte of `flags`. The usual fields follow as varints, texts and sized bytes, in the order of
+ * `packEntry`. An entry with any other field is a sized protobuf message instead, so new fields need no change here.
+ */
+import { fromBinary, toBinary } from "@bufbuild/protobuf";
+import { assert, ByteReader, type ByteWriter } from "@holdfast/base";
+import { EntryKind, EntrySchema, Unreadable, type Entry, type Role } from "./gen/holdfast/model/v1/model_pb.ts";
+
+const flags = { isMessage: 1, isFolder: 2, hasProperties: 4, hasBirth: 8 } as const;
+
+const usualFields: ReadonlySet<string> = new Set<keyof Entry>([
+  ...(["entryId", "parentId", "name", "kind", "ownerId", "createdAtMs", "modifiedAtMs", "arrivedAtMs"] as const),
+  ...(["sizeBytes", "sha256", "versionId", "revision", "tag", "clientChecksums", "role", "birthAtMs"] as const),
+  ...(["hasProperties", "childCount", "treeFileCount", "treeBytes", "treeFolderCount", "treeRevision"] as const),
+]);
+const otherFields = EntrySchema.fields
+  .map(({ localName }) => localName as keyof Entry)
+  .filter((name) => !usualFields.has(name));
+
+function isUsual(entry: Entry): boolean {
+  for (const name of otherFields) {
+    const value: unknown = entry[name];
+    if (value && !(Array.isArray(value) && value.length === 0)) return false;
+  }
+  return entry.kind === EntryKind.FILE || entry.treeRevision !== undefined;
+}
+
+/** Appends an entry. */
+export function packEntry(writer: ByteWriter, entry: Entry): void {
+  if (!isUsual(entry)) {
+    writer.byte(flags.isMessage);
+    return writer.sized(toBinary(EntrySchema, entry));
+  }
+  const isFolder = entry.kind === EntryKind.FOLDER;
+  writer.byte(
+    (isFolder ? flags.isFolder : 0) |
+      (entry.hasProperties === true ? flags.hasProperties : 0) |
+      (entry.birthAtMs === undefined ? 0 : flags.hasBirth),
+  );
+  writer.varint(Number(entry.entryId));
+  writer.varint(Number(entry.parentId));
+  writer.text(entry.name);
+  writer.varint(Number(entry.ownerId));
+  writer.varint(Number(entry.createdAtMs));
+  writer.varint(Number(entry.modifiedAtMs));
+  writer.varint(Number(entry.arrivedAtMs));
+  writer.varint(Number(entry.sizeBytes));
+  writer.sized(entry.sha256);
+  writer.varint(Number(entry.versionId));
+  writer.varint(Number(entry.revision));
+  writer.text(entry.tag);
+  writer.text(entry.clientChecksums ?? "");
+  writer.byte(entry.role ?? 0);
+  if (entry.birthAtMs !== undefined) writer.varint(Number(entry.birthAtMs));
+  if (!isFolder) return;
+  writer.varint(entry.childCount);
+  for (const total of [entry.treeFileCount, entry.treeBytes, entry.treeFolderCount, entry.treeRevision])
+    writer.varint(Number(total ?? 0n));
+}
+
+/** The inverse of `packEntry`, for all entries in the bytes. */
+export function unpackEntries(bytes: Uint8Array): Entry[] {
+  const reader = new ByteReader(bytes);
+  const entries: Entry[] = [];
+  while (reader.remaining > 0) {
+    const set = reader.byte();
+    entries.push((set & flags.isMessage) === 0 ? unpackEntry(reader, set) : fromBinary(EntrySchema, reader.sized()));
+  }
+  assert(reader.isComplete, "packed entries are whole");
+  return entries;
+}
+
+/** The fields are read in the order in which they stand here. */
+function unpackEntry(reader: ByteReader, set: number): Entry {
+  const isFolder = (set & flags.isFolder) !== 0;
+  return {
+    $typeName: "holdfast.model.v1.Entry",
+    kind: isFolder ? EntryKind.FOLDER : EntryKind.FILE,
+    entryId: BigInt(reader.varint()),
+    parentId: BigInt(reader.varint()),
+    name: reader.text(),
+    ownerId: BigInt(reader.varint()),
+    createdAtMs: BigInt(reader.varint()),
+    modifiedAtMs: BigInt(reader.varint()),
+    arrivedAtMs: BigInt(reader.varint()),
+    sizeBytes: BigInt(reader.varint()),
+    sha256: reader.copy(reader.varint()),
+    versionId: BigInt(reader.varint()),
+    revision: BigInt(reader.varint()),
+    tag: reader.text(),
+    clientChecksums: reader.text() || undefined,
+    role: (reader.byte() as Role) || undefined,
+    birthAtMs: (set & flags.hasBirth) === 0 ? undefined : BigInt(reader.varint()),
+    childCount: isFolder ? reader.varint() : 0,
+    treeFileCount: isFolder ? BigInt(reader.varint()) : 0n,
+    treeBytes: isFolder ? BigInt(reader.varint()) : 0n,
+    treeFolderCount: isFolder ? BigInt(reader.varint()) : undefined,
+    treeRevision: isFolder ? BigInt(reader.varint()) : undefined,
+    hasProperties: (set & flags.hasProperties) === 0 ? undefined : true,
+    trashedAtMs: 0n,
+    originParentId: 0n,
+    unreadable: Unreadable.UNSPECIFIED,
+    locks: [],
+  };
+}
