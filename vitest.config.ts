@@ -9,11 +9,12 @@ const setupFiles = ["tools/test-setup.ts"];
 /** Node itself loads the code, as it does in the product. Through Vite every call between two modules costs a lookup. */
 const experimental = { viteModuleRunner: false, nodeLoader: false };
 
-/** As long as Playwright waits for an element. The default of a second would make every poll a timed test. */
-const expect = { poll: { timeout: 30_000 } };
+/** As long as Playwright waits for an element. The default of a second would make every poll a timed test. A look at a page costs up to 20 ms. */
+const expect = { poll: { timeout: 30_000, interval: 100 } };
 
 /** Only ends a test that hangs: how long a pure test takes depends on what else the machine does. */
 const pureTimeoutMs = 1_200_000;
+const pureTimeouts = { testTimeout: pureTimeoutMs, hookTimeout: pureTimeoutMs, expect: { poll: { timeout: 60_000 } } };
 
 /**
  * Projects by suffix: what a test may touch is in its name (CONTRIBUTING.md, "Tests"). Without `isolate`, files share the
@@ -31,8 +32,7 @@ export default defineConfig({
           setupFiles,
           include: ["{packages,tests,tools,bench}/**/*.test.ts"],
           exclude: [...exclude, "**/*.{io,sim,defect,process,network,browser}.test.ts"],
-          testTimeout: pureTimeoutMs,
-          hookTimeout: pureTimeoutMs,
+          ...pureTimeouts,
         },
       },
       {
@@ -56,7 +56,7 @@ export default defineConfig({
           setupFiles,
           include: ["{packages,tests}/**/*.sim.test.ts"],
           exclude,
-          testTimeout: pureTimeoutMs,
+          ...pureTimeouts,
         },
       },
       {
@@ -67,7 +67,7 @@ export default defineConfig({
           setupFiles,
           include: ["{packages,tests}/**/*.defect.test.ts"],
           exclude,
-          testTimeout: pureTimeoutMs,
+          ...pureTimeouts,
           execArgv: ["--import", import.meta.resolve("./tests/defects/src/load.ts")],
         },
       },

@@ -1,8 +1,12 @@
 import { spawn } from "node:child_process";
+import { getPriority, setPriority } from "node:os";
 import path from "node:path";
 
 /** Root of the repository. */
 export const root = path.resolve(import.meta.dirname, "..");
+
+/** Linux then gives a thread a third of the share of others. */
+const backgroundNiceness = 5;
 
 /** One command of a larger one. */
 export interface Step {
@@ -11,6 +15,8 @@ export interface Step {
   readonly parameters: readonly string[];
   /** Added to the environment of this process. */
   readonly environment?: Readonly<Record<string, string>>;
+  /** It gets little of a processor that others want. */
+  readonly isInBackground?: boolean;
 }
 
 /**
@@ -24,6 +30,9 @@ export function runStep(step: Step, output: "live" | "atEnd" = "live"): Promise<
       env: { ...process.env, ...step.environment },
       stdio: output === "live" ? "inherit" : ["ignore", "pipe", "pipe"],
     });
+    // Only root may raise a priority that is lower already.
+    if (step.isInBackground === true && child.pid !== undefined)
+      setPriority(child.pid, Math.max(getPriority(), backgroundNiceness));
     const held: Buffer[] = [];
     const stop = (): void => {
       child.kill("SIGTERM");

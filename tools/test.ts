@@ -14,12 +14,15 @@ import {
   type TestTally,
 } from "./test-report.ts";
 
-/** The projects of vitest.config.ts: `network`, and then the longest first, so that short ones fill the end. */
-const projects = ["network", "process", "browser", "io", "sim", "unit", "defect"];
+/** Projects of vitest.config.ts that wait for real time: `network`, and then the longest first, so that short ones fill the end. */
+const waitingProjects = ["network", "process", "browser", "io"];
+/** These only compute, and no test of theirs depends on how long that takes. */
+const computingProjects = ["sim", "unit", "defect"];
+const projects = [...waitingProjects, ...computingProjects];
 
 /**
  * Jobs that run at a time. Tests of processes and browsers wait for about a third of their time, so it takes three to
- * keep two cores busy.
+ * keep two cores busy on average. In the moments when they leave one idle, a computing project in the background uses it.
  */
 const jobsAtOnce = 3;
 
@@ -49,9 +52,10 @@ async function runJobs(jobs: readonly Job[], run: TestRun): Promise<readonly Tes
   const waiting = [...jobs];
   const tallies: TestTally[] = [];
   let networkJob: Promise<TestTally> | undefined;
-  const work = async (): Promise<void> => {
-    while (waiting.length > 0) {
-      const job = waiting.find(({ project }) => project !== "browser" || networkJob === undefined);
+  const work = async (ownProjects: readonly string[]): Promise<void> => {
+    const own = () => waiting.filter(({ project }) => ownProjects.includes(project));
+    while (own().length > 0) {
+      const job = own().find(({ project }) => project !== "browser" || networkJob === undefined);
       if (job === undefined) {
         await networkJob;
         continue;
@@ -62,7 +66,7 @@ async function runJobs(jobs: readonly Job[], run: TestRun): Promise<readonly Tes
       tallies.push(await running);
     }
   };
-  await Promise.all(Array.from({ length: jobsAtOnce }, work));
+  await Promise.all([...Array.from({ length: jobsAtOnce }, () => work(projects)), work(computingProjects)]);
   return tallies;
 }
 
@@ -76,6 +80,7 @@ async function runJob({ project, shard }: Job, run: TestRun): Promise<TestTally>
     name,
     command: "vitest",
     environment: { TEST_COSTS_FILE: costsFile },
+    isInBackground: computingProjects.includes(project) && !run.isAlone,
     parameters: [
       "run",
       "--project",

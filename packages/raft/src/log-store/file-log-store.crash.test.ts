@@ -127,7 +127,7 @@ async function runUntilCrash(world: SimWorld, before: Model): Promise<Model> {
 }
 
 describe("file log store after crashes", () => {
-  it("recovers all acknowledged steps, and possibly some later ones in order", { timeout: 60_000 }, async () => {
+  it("recovers all acknowledged steps, and possibly some later ones in order", async () => {
     for (let seed = 0; seed < 150; seed++) {
       const world = createSimWorld(seed);
       let model = fresh;

@@ -213,7 +213,7 @@ test("while it fills, answers say so, and a change wins over the row that the fi
   expect(ask("old-1102")).toMatchObject({ entries: [], isIncomplete: true });
   await apply(renamed(1101, "new name"), trashed(1100), folder(2 ** 40, "new folder"));
   resumed.resolve();
-  await expect.poll(() => ask("old").isIncomplete, { timeout: 10_000 }).toBe(false);
+  await expect.poll(() => ask("old").isIncomplete).toBe(false);
   expect(paths("old-110")).toEqual(["/old-1102.", "/old-110."]);
   expect(paths("new")).toEqual(["/new folder", "/new name"]);
 });
