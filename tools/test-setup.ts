@@ -33,7 +33,9 @@ afterAll(() => void vi.unstubAllEnvs());
 
 const startedAtMs = performance.now();
 const endMeasurement = measureProcessorTime({ isSampled: inject("startsProcesses") === true });
+/** Set by `npm test`. */
 const costsFile = process.env["TEST_COSTS_FILE"];
+if (costsFile !== undefined) await import("./quick-imports.ts");
 
 // oxlint-disable-next-line no-empty-pattern -- Vitest demands a pattern for its fixtures.
 afterAll(({}, { name }) => {
