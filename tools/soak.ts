@@ -43,13 +43,13 @@ function filesWithLongForms(): readonly string[] {
 /** These need nothing but a processor, and run beside the others. */
 const simulatedParts: readonly Step[] = [
   tests("properties", "--unit"),
-  tests("port-properties", "--sim", "--io", "file-reader", "node-ports", "sim-ports", "access-table"),
+  tests("port-properties", "--sim", "--io", "file-reader", "node-ports", "sim-ports"),
   simulation("seeds", "--seeds", "1000"),
   simulation("defects", "--defects"),
 ];
 
 const parts: readonly Step[] = [
-  tests("long-forms", "--process", "--browser", "--sim", ".soak.", ...filesWithLongForms()),
+  tests("long-forms", "--process", "--browser", "--io", "--sim", "--defect", ".soak.", ...filesWithLongForms()),
   tests("clients", "--network", "clients.soak"),
   chaos("chaos", "process"),
   chaos("containers", "container"),

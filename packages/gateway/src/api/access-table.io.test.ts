@@ -19,7 +19,7 @@
  *                                                            p  delete permanently, also a version
  *
  * All else is refused and changes nothing. With "-" the answers are those for an entry that never existed, and no answer
- * has its name, its content or its id. Rows marked "soak" run only in `npm run soak -- port-properties`.
+ * has its name, its content or its id. Rows marked "soak" run only in `npm run soak -- long-forms`.
  */
 import { Role } from "@holdfast/proto/model/v1/model";
 import { afterAll, beforeAll, expect, inject, test } from "vitest";
