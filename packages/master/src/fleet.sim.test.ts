@@ -164,7 +164,7 @@ class Story {
   }
 }
 
-test.each([1, 2, 142, 154, ...(inject("isSoak") ? [3, 4, 5, 6] : [])])(
+test.each([142, 154, ...(inject("isSoak") ? [1, 2, 3, 4, 5, 6] : [])])(
   "seed %i: what the masters believe is what the nodes hold, and nothing needed was ever marked for removal",
   async (seed) => {
     const story = new Story(seed);

@@ -111,7 +111,11 @@ async function endEverywhere(): Promise<void> {
 
 let addressCount = 0;
 
-/** Sends everything to both gateways at once. Returns what succeeded, and prints the counts. */
+/** The gateways get the requests of a method by turns. Both get a single one, and in a soak every one. */
+const originsFor = (position: number, requestCount: number): readonly string[] =>
+  requestCount === 1 || inject("isSoak") ? origins : origins.slice(position % 2).slice(0, 1);
+
+/** Attacks both gateways at once. Returns what succeeded, and prints the counts. */
 async function attack(intruder: Intruder): Promise<readonly string[]> {
   const secrets = intruder.secrets ?? victim.secrets;
   const successes: string[] = [];
@@ -132,12 +136,10 @@ async function attack(intruder: Intruder): Promise<readonly string[]> {
     if (permission === "nobody" && !isKnown) continue;
     batches.splice(0);
     const answers = await Promise.all(
-      (isKnown ? requests : requests.slice(-1)).flatMap((send) =>
-        origins
-          .slice(isGuest ? 1 : 0)
-          .map((origin) =>
-            send({ origin: origin + linkPath, credential, ip: `10.1.${addressCount >> 8}.${addressCount++ & 255}` }),
-          ),
+      (isKnown ? requests : requests.slice(-1)).flatMap((send, position, { length }) =>
+        (isGuest ? origins.slice(1) : originsFor(position, length)).map((origin) =>
+          send({ origin: origin + linkPath, credential, ip: `10.1.${addressCount >> 8}.${addressCount++ & 255}` }),
+        ),
       ),
     );
     requestCount += answers.length;

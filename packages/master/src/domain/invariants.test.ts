@@ -1,5 +1,5 @@
 import fc from "fast-check";
-import { describe, expect, it } from "vitest";
+import { describe, expect, inject, it } from "vitest";
 import { foldEntry } from "../application/fold-entry.ts";
 import { Overlay } from "../application/overlay.ts";
 import { WriteBuffer } from "../application/write-buffer.ts";
@@ -31,6 +31,8 @@ import type { EventBatch } from "./kernel/events.ts";
 import { readCounter, usageTable } from "./kernel/state.ts";
 import { DecodedRows } from "./store/decoded-rows.ts";
 import { parseTableKey, readerOf, tablesOf, type TableReader } from "./store/tables.ts";
+
+const runsFactor = inject("isSoak") ? 10 : 1;
 
 const names = ["a", "A", "á", "b", "b (2)", "ü", "file 1.txt", "file 10.txt"];
 const uploads = ["a".repeat(32), "b".repeat(32)];
@@ -225,7 +227,7 @@ describe("random commands", () => {
       fc.property(operationsOf(120), (operations) => {
         checkAgreement(play(operations));
       }),
-      { numRuns: 80 },
+      { numRuns: 40 * runsFactor },
     );
   });
 
@@ -253,7 +255,7 @@ describe("random commands", () => {
         expect(usedBytes(world.tables, 2)).toBe(0);
         checkChunks(world);
       }),
-      { numRuns: 60 },
+      { numRuns: 30 * runsFactor },
     );
   });
 
@@ -273,7 +275,7 @@ describe("random commands", () => {
         expect(world.tables.get(usageTable, [0]) ?? { fileCount: 0, bytes: 0 }).toEqual({ fileCount: 0, bytes: 0 });
         checkChunks(world);
       }),
-      { numRuns: 40 },
+      { numRuns: 20 * runsFactor },
     );
   });
 });
@@ -355,7 +357,7 @@ describe("replicas", () => {
           expect(withoutProgress).toEqual(base.dump());
         },
       ),
-      { numRuns: 40 },
+      { numRuns: 20 * runsFactor },
     );
   });
 });
@@ -383,6 +385,6 @@ it("a batch changes the same bytes in the same order as its events one by one, a
       for (const event of batch.events) evolve(tablesOf(oneByOne), event, contextOf(batch));
       expect(together.changes()).toEqual(oneByOne.changes());
     }),
-    { numRuns: 40 },
+    { numRuns: 20 * runsFactor },
   );
 });

@@ -1,12 +1,12 @@
 import { withPlanted } from "@holdfast/tests-defects";
-import { describe, expect, it } from "vitest";
+import { describe, expect, inject, it } from "vitest";
 import { exploreAdmission } from "./admission-explorer.ts";
 
 describe("founding and joining, for every order of questions and answers", () => {
   it.each([
     { size: 3, serving: 1, lossesMax: 0 },
     { size: 4, serving: 2, lossesMax: 0 },
-    { size: 3, serving: 0, lossesMax: 1 },
+    { size: 3, serving: inject("isSoak") ? 0 : 2, lossesMax: 1 },
   ])(
     "nobody founds where there was a group before it: $size members, $serving serving, $lossesMax lost",
 

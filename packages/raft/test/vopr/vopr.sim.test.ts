@@ -1,9 +1,9 @@
-import { describe, expect, it } from "vitest";
+import { describe, expect, inject, it } from "vitest";
 import { shrink } from "./shrink.ts";
 import { planOf, runVopr } from "./vopr-run.ts";
 
 /** For more: `npm run raft:vopr -- --seeds N`. */
-const seedCount = 15;
+const seedCount = inject("isSoak") ? 50 : 8;
 
 describe("a simulated group under all kinds of faults", () => {
   it(`satisfies the invariants for ${seedCount} seeds, and a repaired majority works again`, async () => {

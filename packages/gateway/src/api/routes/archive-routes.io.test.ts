@@ -3,7 +3,7 @@ import { randomBytes } from "node:crypto";
 import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, inject, test } from "vitest";
 import { startHttpGateway, type HttpGateway } from "../../testing/http-gateway.ts";
 
 let edge: HttpGateway;
@@ -92,7 +92,8 @@ describe("a folder as one zip", () => {
     ["java", (target) => [path.join(source, "Unpack.java"), target], true],
     ["go", (target) => ["run", path.join(source, "unpack.go"), file(), target], false],
   ];
-  for (const [program, words, isPiped] of readers) {
+  // Java and Go compile their reader first. Like bsdtar, Java reads a stream; like the others, Go reads the directory.
+  for (const [program, words, isPiped] of inject("isSoak") ? readers : readers.slice(0, -2)) {
     const isThere = spawnSync(program, [program === "go" ? "version" : "--help"]).error === undefined;
     test.skipIf(!isThere)(
       `is unpacked by ${program}${isThere ? "" : " (not installed)"}`,
@@ -118,6 +119,13 @@ describe("a folder as one zip", () => {
     const fresh = (await (await post({ entryIds: [parent] })).json()) as Made;
     const head = await fetch(edge.origin + fresh.address, { method: "HEAD", headers: edge.bearer });
     expect(head.headers.get("etag")).not.toBe(again.headers.get("etag"));
+  });
+
+  test("is continued at a gateway that started later, with the bytes that it had", async () => {
+    const headers = { ...edge.bearer, Range: "bytes=100-" };
+    const rest = await fetch((await edge.serveSecond()) + made.address, { headers });
+    expect(rest.status).toBe(206);
+    expect(Buffer.from(await rest.arrayBuffer()).equals(zip.subarray(100))).toBe(true);
   });
 
   test("ends with an incomplete body if a file cannot be read any more", async () => {
