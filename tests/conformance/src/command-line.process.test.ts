@@ -4,7 +4,7 @@ import { mkdir, mkdtemp, readdir, readFile, rm, stat, writeFile } from "node:fs/
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { promisify } from "node:util";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, inject, it } from "vitest";
 import { startBreakingLine } from "./breaking-line.ts";
 import { CommandLine } from "./command-line.ts";
 import { type LocalCluster, startLocalCluster, testUser } from "./local-cluster.ts";
@@ -74,6 +74,7 @@ async function hashTree(root: string): Promise<ReadonlyMap<string, string>> {
   return hashes;
 }
 
+/** What needs no process is in packages/cli/src/commands.io.test.ts. */
 describe("holdfast on the command line", () => {
   it("uploads and downloads a folder with unusual names, byte for byte", async () => {
     const source = path.join(folder, "source");
@@ -83,93 +84,16 @@ describe("holdfast on the command line", () => {
     expect(await hashTree(path.join(folder, "back"))).toEqual(hashes);
   });
 
-  it("lists, shows, prints, moves, deletes and restores files", async () => {
-    await holdfast.ok(["mkdir", "-p", "/docs/2026"]);
-    await holdfast.ok(["put", "-", "/docs/2026/a.txt"], { input: "first\n" });
-    await holdfast.ok(["put", "-", "/docs/2026/b.txt"], { input: "second\n" });
-    expect((await holdfast.ok(["cat", "/docs/2026/a.txt", "/docs/2026/b.txt"])).stdout.toString()).toBe(
-      "first\nsecond\n",
-    );
-    await holdfast.ok(["mv", "/docs/2026/a.txt", "/docs/c.txt"]);
-    expect((await holdfast.ok(["ls", "-R", "/docs"])).stdout.toString()).toBe("2026/\n2026/b.txt\nc.txt\n");
-    const stat = (await holdfast.ok(["stat", "--json", "/docs/c.txt"])).json<{ sizeBytes: number; sha256: string }>();
-    expect(stat).toMatchObject({ sizeBytes: 6, type: "file", path: "/docs/c.txt" });
-    await holdfast.ok(["rm", "/docs/c.txt"]);
-    expect((await holdfast.run(["cat", "/docs/c.txt"])).code).toBe(3);
-    await holdfast.ok(["trash", "restore", "c.txt"]);
-    expect((await holdfast.ok(["cat", "/docs/c.txt"])).stdout.toString()).toBe("first\n");
-    await holdfast.ok(["rm", "-r", "--forever", "/docs"]);
-    expect((await holdfast.run(["ls", "/docs"])).code).toBe(3);
-  });
-
-  it("replaces a file's content by default, and refuses with --no-clobber", async () => {
-    await holdfast.ok(["put", "-", "/again.txt"], { input: "one" });
-    await holdfast.ok(["put", "-", "/again.txt"], { input: "two" });
-    expect((await holdfast.ok(["cat", "/again.txt"])).stdout.toString()).toBe("two");
-    expect((await holdfast.run(["put", "--no-clobber", "-", "/again.txt"], { input: "three" })).code).toBe(4);
-    expect((await holdfast.ok(["cat", "/again.txt"])).stdout.toString()).toBe("two");
-  });
-
-  it("ends with the documented exit codes", async () => {
-    const codes = async (...words: string[]): Promise<number> => (await holdfast.run(words)).code;
-    expect(await codes("frobnicate")).toBe(2);
-    expect(await codes("ls", "/relative/../path")).toBe(2);
-    expect(await codes("ls", "relative/path")).toBe(3);
-    expect(await codes("cat", "/nowhere")).toBe(3);
-    await holdfast.ok(["mkdir", "/taken"]);
-    expect(await codes("mkdir", "/taken")).toBe(4);
-    await holdfast.ok(["mkdir", "/taken/inner"]);
-    expect(await codes("rm", "/taken")).toBe(4);
-    expect(await codes("mv", "/taken", "/taken/inner/self")).toBe(4);
-    expect(await codes("mkdir", `/${"n".repeat(300)}`)).toBe(2);
-    const stranger = new CommandLine(path.join(folder, "stranger"));
-    expect((await stranger.run(["ls", "/"])).code).toBe(5);
-    expect(
-      (await stranger.run(["ls", "/"], { environment: { HOLDFAST_SERVER: cluster.origin, HOLDFAST_TOKEN: "forged" } }))
-        .code,
-    ).toBe(5);
-    const wrong = await stranger.run(
-      ["login", "--server", cluster.origin, "--email", testUser.email, "--password-stdin"],
-      { input: "wrong password" },
-    );
+  it("stores standard input, prints files, and ends with the code of a refusal", async () => {
+    for (const input of ["one", "two\n"]) await holdfast.ok(["put", "-", "/a.txt"], { input });
+    expect((await holdfast.run(["put", "--no-clobber", "-", "/a.txt"], { input: "three" })).code).toBe(4);
+    await holdfast.ok(["put", "-", "/b.txt"], { input: "other\n" });
+    expect(String((await holdfast.ok(["cat", "/a.txt", "/b.txt"])).stdout)).toBe("two\nother\n");
+    expect((await holdfast.run(["frobnicate"])).code).toBe(2);
+    const login = ["login", "--server", cluster.origin, "--email", testUser.email, "--password-stdin"];
+    const wrong = await new CommandLine(path.join(folder, "stranger")).run(login, { input: "wrong password" });
     expect(wrong.code).toBe(5);
     expect(wrong.stderr).not.toContain("wrong password");
-  });
-
-  it("creates accounts on the server and in a file", async () => {
-    await holdfast.ok(["user", "create", "grace@example.org", "--password", "a long passphrase"]);
-    expect((await holdfast.run(["user", "create", "grace@example.org", "--password", "a long passphrase"])).code).toBe(
-      4,
-    );
-    const grace = new CommandLine(path.join(folder, "grace"));
-    await grace.ok(["login", "--server", cluster.origin, "--email", "Grace@Example.org", "--password-stdin"], {
-      input: "a long passphrase",
-    });
-    expect((await grace.ok(["ls", "/"])).stdout.toString()).toBe("");
-    expect((await grace.run(["admin", "status"])).code).toBe(5);
-    const store = path.join(folder, "user_store.json");
-    const offline = new CommandLine(path.join(folder, "offline"));
-    await offline.ok([
-      "user",
-      "create",
-      "linus@example.org",
-      "--password",
-      "a long passphrase",
-      "--store",
-      store,
-      "--admin",
-      "--channels",
-      "email",
-    ]);
-    const text = await readFile(store, "utf8");
-    expect(text).not.toContain("a long passphrase");
-    expect(JSON.parse(text)).toMatchObject({
-      version: 1,
-      users: [{ email: "linus@example.org", isAdmin: true, channels: ["email"] }],
-    });
-    expect(
-      (await offline.run(["user", "create", "short@example.org", "--password", "short", "--store", store])).code,
-    ).toBe(2);
   });
 
   it("asks for the code that was sent, and an administrator finds it in the outbox", async () => {
@@ -203,7 +127,7 @@ describe("holdfast on the command line", () => {
     const slowly =
       "let n = 0; const { stdin } = process; stdin.on('end', () => console.log(n));" +
       "stdin.on('data', (part) => { n += part.length; stdin.pause(); setTimeout(() => stdin.resume(), 5); });";
-    for (let time = 0; time < 3; time++) {
+    for (let time = 0; time < (inject("isSoak") ? 5 : 1); time++) {
       const { stdout } = await promisify(execFile)("sh", ["-c", `${command} | "${process.execPath}" -e "${slowly}"`], {
         cwd: path.resolve(import.meta.dirname, "../../.."),
         env: { ...process.env, XDG_CONFIG_HOME: path.join(folder, "profile") },
@@ -221,38 +145,5 @@ describe("holdfast on the command line", () => {
     await line.stop();
     expect({ code, stderr, isBroken: line.isBroken() }).toEqual({ code: 0, stderr: "", isBroken: true });
     expect(stdout.equals(bytes)).toBe(true);
-  });
-
-  it("gives a program a password of its own, for one folder and for reading", async () => {
-    await holdfast.ok(["mkdir", "/Frame"]);
-    await holdfast.ok(["put", "-", "/Frame/a.txt"], { input: "picture" });
-    const made = await holdfast.ok([
-      ...["app-password", "create", "Photo frame", "--read-only", "--folder", "/Frame", "--expires", "90d"],
-    ]);
-    const password = made.stdout.toString().trim();
-    expect(password).toMatch(/^hf(-[a-z2-7]{4}){8}$/);
-    const environment = { HOLDFAST_SERVER: cluster.origin, HOLDFAST_TOKEN: password };
-    const asFrame = (...words: readonly string[]) => holdfast.run(words, { environment });
-    expect((await asFrame("cat", "/a.txt")).stdout.toString()).toBe("picture");
-    expect((await asFrame("cat", "/Frame/a.txt")).code).toBe(3);
-    expect((await asFrame("rm", "/a.txt")).code).toBe(5);
-    expect((await asFrame("admin", "status")).code).toBe(5);
-    expect((await holdfast.ok(["app-password", "ls"])).stdout.toString()).toMatch(/Photo frame +\/Frame, read only/);
-    await holdfast.ok(["app-password", "revoke", "Photo frame"]);
-    expect((await asFrame("ls", "/")).code).toBe(5);
-    expect((await holdfast.run(["app-password", "end", "Photo frame"])).code).toBe(3);
-  });
-
-  it("ends the session at logout", async () => {
-    const other = new CommandLine(path.join(folder, "other"));
-    await other.ok(["login", "--server", cluster.origin, "--email", testUser.email, "--password-stdin"], {
-      input: testUser.password,
-    });
-    const token = await other.token();
-    await other.ok(["logout"]);
-    const reuse = await other.run(["ls", "/"], {
-      environment: { HOLDFAST_SERVER: cluster.origin, HOLDFAST_TOKEN: token },
-    });
-    expect(reuse.code).toBe(5);
   });
 });

@@ -1,5 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
+import { once } from "node:events";
 import {
   chmod,
   chown,
@@ -14,13 +15,13 @@ import {
   utimes,
   writeFile,
 } from "node:fs/promises";
-import { createServer } from "node:net";
+import { createServer as createHttpServer, request } from "node:http";
+import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { CommandLine, type CommandResult } from "./command-line.ts";
 import { type LocalCluster, smallestCluster, startLocalCluster, testUser } from "./local-cluster.ts";
-import { readMetric } from "./read-metric.ts";
 import { waitFor } from "./wait-for.ts";
 
 let cluster: LocalCluster;
@@ -46,9 +47,6 @@ const isRoot = process.getuid?.() === 0;
 const stranger = isRoot ? { userId: 65_534 } : {};
 const canMount = isRoot && process.platform === "linux";
 if (!canMount) console.log("skipped: downloads to a full and to a read-only disk (needs root, to mount small ones)");
-
-/** Of the large file: enough for an interruption to come in the middle. */
-const partsCount = 16;
 
 interface Line {
   readonly messageType: string;
@@ -168,24 +166,41 @@ describe("uploading and downloading folders", () => {
 
   it("continues an interrupted upload inside a large file", async () => {
     const source = path.join(folder, "film");
-    await writeFile(source, randomBytes(partsCount * 8 * 1024 * 1024));
-    const partsSent = (): Promise<number> =>
-      readMetric(`${cluster.origin}/metrics`, `holdfast_gateway_requests_total{route="PutPart",status="2xx"}`);
-    const before = await partsSent();
-    const begun = waitFor("the first parts", async () => (await partsSent()) > before + 2, 120_000);
-    const broken = await holdfast.run(["put", source, "/film"], { interrupt: begun });
+    await writeFile(source, randomBytes(2 * 8 * 1024 * 1024 + 1));
+    /** The numbers of the parts that got through. */
+    const parts: string[] = [];
+    let isHolding = true;
+    const held = Promise.withResolvers<void>();
+    const proxy = createHttpServer((incoming, outgoing) => {
+      const { method, headers, url = "" } = incoming;
+      const [, part] = /\/parts\/(\d+)$/.exec(url) ?? [];
+      // The first part goes alone, so it is stored when another one comes.
+      if (part !== undefined && part !== "0" && isHolding) return held.resolve();
+      if (part !== undefined) parts.push(part);
+      const forwarded = request(cluster.origin + url, { method, headers }, (answer) =>
+        answer.pipe(outgoing.writeHead(answer.statusCode ?? 502, answer.headers)),
+      );
+      incoming.pipe(forwarded.on("error", () => outgoing.destroy()));
+    });
+    await once(proxy.listen(0, "127.0.0.1"), "listening");
+    onTestFinished(() => proxy.close().closeAllConnections());
+    const server = `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`;
+    const environment = { HOLDFAST_SERVER: server, HOLDFAST_TOKEN: await holdfast.token() };
+
+    const broken = await holdfast.run(["put", source, "/film"], { environment, interrupt: held.promise });
     expect(broken.code).toBe(130);
     const next = /To go on: holdfast (.*)/.exec(broken.stderr)?.[1]?.split(" ") ?? [];
     expect(next).toEqual(["put", source, "/film"]);
-    await holdfast.ok(next);
-    const sent = await partsSent();
-    // Parts that were stored as the command was interrupted count as cut off.
-    expect(sent - before).toBeLessThanOrEqual(partsCount);
+    // Requests of the interrupted command must not get through any more.
+    proxy.closeAllConnections();
+    isHolding = false;
+    await holdfast.ok(next, { environment });
+    expect(parts.splice(0).sort()).toEqual(["0", "1", "2"]);
     const back = await holdfast.ok(["cat", "/film"]);
     expect(back.stdout.equals(await readFile(source))).toBe(true);
     // The upload is finished, so the same command starts a new one.
-    await holdfast.ok(next);
-    expect((await partsSent()) - sent).toBe(partsCount);
+    await holdfast.ok(next, { environment });
+    expect(parts.sort()).toEqual(["0", "1", "2"]);
   });
 
   it.skipIf(!canMount)("reports a full and a read-only disk once", async () => {

@@ -1,0 +1,150 @@
+import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { afterAll, beforeAll, beforeEach, expect, test, vi } from "vitest";
+import { ada, startHttpGateway, type HttpGateway } from "../../gateway/src/testing/http-gateway.ts";
+import { exitCodeOf } from "./exit-code.ts";
+import { requireCommand } from "./find-command.ts";
+import { loadProfile } from "./profile.ts";
+import { recordedContext } from "./testing/recorded-context.ts";
+
+// What needs a process (standard input and output, signals) is in tests/conformance/src/command-line.process.test.ts.
+
+const password = "a long passphrase";
+
+let cluster: HttpGateway;
+let directory: string;
+beforeAll(async () => {
+  cluster = await startHttpGateway();
+  directory = await mkdtemp(path.join(tmpdir(), "holdfast-commands-"));
+});
+beforeEach(() => useToken(cluster.bearer.Authorization.slice("Bearer ".length)));
+afterAll(async () => {
+  await cluster.stop();
+  await rm(directory, { recursive: true });
+});
+
+/** Without a token, commands use the profile of this name. */
+function useToken(token: string | undefined, profile = "none"): void {
+  vi.stubEnv("HOLDFAST_SERVER", token === undefined ? undefined : cluster.origin);
+  vi.stubEnv("HOLDFAST_TOKEN", token);
+  vi.stubEnv("XDG_CONFIG_HOME", path.join(directory, profile));
+}
+
+/** Runs a command line that must succeed. There is a terminal only if `answer` is given. */
+async function run(words: readonly string[], options: { readonly answer?: string } = {}) {
+  const context = recordedContext(options);
+  const { command, rest } = requireCommand(words);
+  await command.run(rest, context);
+  return context;
+}
+
+const codeOf = (...words: readonly string[]): Promise<number> => run(words).then(() => 0, exitCodeOf);
+const linesOf = async (...words: readonly string[]): Promise<string> => (await run(words)).lines.join("\n");
+const logIn = (email: string, answer: string) =>
+  run(["login", "--server", cluster.origin, "--email", email], { answer });
+
+async function localFile(text: string): Promise<string> {
+  await writeFile(path.join(directory, "sent"), text);
+  return path.join(directory, "sent");
+}
+
+async function contentOf(remote: string): Promise<string> {
+  const local = path.join(directory, "received");
+  await rm(local, { force: true });
+  await run(["get", remote, local]);
+  return readFile(local, "utf8");
+}
+
+test("files are listed, shown, moved, deleted and restored", async () => {
+  await run(["mkdir", "-p", "/docs/2026"]);
+  await run(["put", await localFile("first\n"), "/docs/2026/a.txt"]);
+  await run(["put", await localFile("second\n"), "/docs/2026/b.txt"]);
+  await run(["mv", "/docs/2026/a.txt", "/docs/c.txt"]);
+  expect(await linesOf("ls", "-R", "/docs")).toBe("2026/\n2026/b.txt\nc.txt");
+  const [shown] = (await run(["stat", "/docs/c.txt"])).documents as { sizeBytes: number | bigint }[];
+  expect(shown).toMatchObject({ type: "file", path: "/docs/c.txt" });
+  expect(Number(shown?.sizeBytes)).toBe(6);
+  await run(["rm", "/docs/c.txt"]);
+  expect(await codeOf("cat", "/docs/c.txt")).toBe(3);
+  await run(["trash", "restore", "c.txt"]);
+  expect(await contentOf("/docs/c.txt")).toBe("first\n");
+  await run(["rm", "-r", "--forever", "/docs"]);
+  expect(await codeOf("ls", "/docs")).toBe(3);
+});
+
+test("put replaces a file's content by default, and refuses with --no-clobber", async () => {
+  for (const text of ["one", "another"]) await run(["put", await localFile(text), "/again.txt"]);
+  expect(await contentOf("/again.txt")).toBe("another");
+  expect(await codeOf("put", "--no-clobber", await localFile("three"), "/again.txt")).toBe(4);
+  expect(await contentOf("/again.txt")).toBe("another");
+});
+
+test("commands end with the documented exit codes", async () => {
+  expect(await codeOf("frobnicate")).toBe(2);
+  expect(await codeOf("ls", "/relative/../path")).toBe(2);
+  expect(await codeOf("ls", "relative/path")).toBe(3);
+  expect(await codeOf("cat", "/nowhere")).toBe(3);
+  await run(["mkdir", "/taken"]);
+  expect(await codeOf("mkdir", "/taken")).toBe(4);
+  await run(["mkdir", "/taken/inner"]);
+  expect(await codeOf("rm", "/taken")).toBe(4);
+  expect(await codeOf("mv", "/taken", "/taken/inner/self")).toBe(4);
+  expect(await codeOf("mkdir", `/${"n".repeat(300)}`)).toBe(2);
+  for (const token of [undefined, "forged"]) {
+    useToken(token);
+    expect(await codeOf("ls", "/")).toBe(5);
+  }
+});
+
+test("an account is created on the server, once", async () => {
+  const create = ["user", "create", "grace@example.org", "--password", password];
+  expect([await codeOf(...create), await codeOf(...create)]).toEqual([0, 4]);
+  useToken(undefined, "grace");
+  await logIn("Grace@Example.org", password);
+  expect(await linesOf("ls", "/")).toBe("");
+  expect(await codeOf("admin", "status")).toBe(5);
+});
+
+test("an account is created in a file, without a server", async () => {
+  useToken(undefined);
+  const store = path.join(directory, "user_store.json");
+  const create = (email: string, ...words: string[]) => codeOf("user", "create", email, "--store", store, ...words);
+  expect(await create("linus@example.org", "--password", password, "--admin", "--channels", "email")).toBe(0);
+  const text = await readFile(store, "utf8");
+  expect(text).not.toContain(password);
+  expect(JSON.parse(text)).toMatchObject({
+    version: 1,
+    users: [{ email: "linus@example.org", isAdmin: true, channels: ["email"] }],
+  });
+  expect(await create("short@example.org", "--password", "short")).toBe(2);
+});
+
+test("a program gets a password of its own, for one folder and for reading", async () => {
+  await run(["mkdir", "/Frame"]);
+  await run(["put", await localFile("picture"), "/Frame/a.txt"]);
+  const limits = ["--read-only", "--folder", "/Frame", "--expires", "90d"];
+  const appPassword = await linesOf("app-password", "create", "Photo frame", ...limits);
+  expect(appPassword).toMatch(/^hf(-[a-z2-7]{4}){8}$/);
+  const { token } = await loadProfile();
+  useToken(appPassword);
+  expect(await contentOf("/a.txt")).toBe("picture");
+  expect(await codeOf("cat", "/Frame/a.txt")).toBe(3);
+  expect(await codeOf("rm", "/a.txt")).toBe(5);
+  expect(await codeOf("admin", "status")).toBe(5);
+  useToken(token);
+  expect(await linesOf("app-password", "ls")).toMatch(/Photo frame +\/Frame, read only/);
+  await run(["app-password", "revoke", "Photo frame"]);
+  expect(await codeOf("app-password", "end", "Photo frame")).toBe(3);
+  useToken(appPassword);
+  expect(await codeOf("ls", "/")).toBe(5);
+});
+
+test("logout ends the session", async () => {
+  useToken(undefined, "ada");
+  await logIn(ada.email, ada.password);
+  const { token } = await loadProfile();
+  await run(["logout"]);
+  useToken(token);
+  expect(await codeOf("ls", "/")).toBe(5);
+});
