@@ -270,28 +270,30 @@ describe.skipIf(mustSkipBrowser("admin"))("the overview of the admin page", () =
     });
   }
 
-  test("at 360 px the page, its menus and its dialogs fit", async () => {
-    const phone = await shown.enter({ width: 360, height: 740, isTouch: true, path: "/admin" });
-    await phone.page.getByRole("region", { name: "Capacity" }).waitFor();
-    const overflow = () => phone.page.evaluate(() => document.documentElement.scrollWidth - innerWidth);
-    const clipped = () =>
-      phone.page.evaluate(() =>
-        [...document.querySelectorAll("button, input, select, h2, p")]
-          .filter(
-            (element) =>
-              element.getBoundingClientRect().right > innerWidth + 1 &&
-              element.closest("[tabindex='0'] table") === null,
-          )
-          .map((element) => element.textContent),
-      );
-    await expect.poll(() => Promise.all([overflow(), clipped()])).toEqual([0, []]);
-    await phone.page.getByRole("button", { name: "Actions on node-3" }).tap();
-    await phone.page.getByRole("menuitem", { name: "Failure drill…" }).tap();
-    await phone.page.getByText("Repair can restore all").waitFor();
-    await expect.poll(() => Promise.all([overflow(), clipped()])).toEqual([0, []]);
-    const box = await phone.page.getByRole("button", { name: "Start the drill" }).boundingBox();
-    expect((box?.y ?? 0) + (box?.height ?? 0)).toBeLessThanOrEqual(740);
-    expect(phone.problems).toEqual([]);
-    await phone.context.close();
-  });
+  // `npm test` looks at this page on a phone in page.browser.test.ts, and at a dialog in replace-node.browser.test.ts.
+  if (inject("isSoak"))
+    test("at 360 px the page, its menus and its dialogs fit", async () => {
+      const phone = await shown.enter({ width: 360, height: 740, isTouch: true, path: "/admin" });
+      await phone.page.getByRole("region", { name: "Capacity" }).waitFor();
+      const overflow = () => phone.page.evaluate(() => document.documentElement.scrollWidth - innerWidth);
+      const clipped = () =>
+        phone.page.evaluate(() =>
+          [...document.querySelectorAll("button, input, select, h2, p")]
+            .filter(
+              (element) =>
+                element.getBoundingClientRect().right > innerWidth + 1 &&
+                element.closest("[tabindex='0'] table") === null,
+            )
+            .map((element) => element.textContent),
+        );
+      await expect.poll(() => Promise.all([overflow(), clipped()])).toEqual([0, []]);
+      await phone.page.getByRole("button", { name: "Actions on node-3" }).tap();
+      await phone.page.getByRole("menuitem", { name: "Failure drill…" }).tap();
+      await phone.page.getByText("Repair can restore all").waitFor();
+      await expect.poll(() => Promise.all([overflow(), clipped()])).toEqual([0, []]);
+      const box = await phone.page.getByRole("button", { name: "Start the drill" }).boundingBox();
+      expect((box?.y ?? 0) + (box?.height ?? 0)).toBeLessThanOrEqual(740);
+      expect(phone.problems).toEqual([]);
+      await phone.context.close();
+    });
 });

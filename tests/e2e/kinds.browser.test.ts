@@ -84,17 +84,17 @@ describe.skipIf(mustSkipBrowser("kinds"))("each kind of file is shown", () => {
     return page.getByRole("dialog", { name });
   }
 
-  test.each(pictures)("%s, in its colours", async (name) => {
+  // One kind that the browser decodes, one that it is given as a drawing, and one that the gateway converts. `npm test`
+  // has the others in viewer.test.ts and pictures.process.test.ts.
+  const tried = inject("isSoak") ? pictures : ["photo.jpg", "drawing.svg", "photo.heic"];
+  test.each(tried)("%s, in its colours", async (name) => {
     const picture = (await open(name, await bytesOf(name))).getByAltText(name);
     await picture.waitFor(limits);
     await expect.poll(() => picture.evaluate(wrongQuarters, quarters), limits).toEqual([]);
   });
 
   // Browsers draw what is left of a damaged GIF, and call it whole.
-  // Outside a soak: one kind that the browser decodes, one that it is given as a drawing, and one that the gateway converts.
-  const told = inject("isSoak")
-    ? pictures.filter((name) => name !== "photo.gif")
-    : ["photo.jpg", "drawing.svg", "photo.heic"];
+  const told = tried.filter((name) => name !== "photo.gif");
   test.each([...told, "film.mp4", "clip.webm", "song.mp3", "one-letter.ttf"])("%s, damaged: says so", async (name) => {
     const bytes = Uint8Array.from(await bytesOf(name)).fill(0x55, 40);
     const dialog = await open(`damaged ${name}`, bytes);

@@ -30,8 +30,8 @@ describe.skipIf(mustSkipBrowser("a real cluster"))("the page on a real cluster",
   beforeAll(async () => {
     folder = await mkdtemp(path.join(tmpdir(), "holdfast-e2e-"));
     cluster = await startLocalCluster({ isWithoutUser: true, flags: separateProcesses });
-    browser = await launchBrowser({ isWhole: true });
-    visitor = await openVisitor(browser, { url: cluster.origin, hasMotion: true });
+    browser = await launchBrowser({ isWhole: inject("isSoak") });
+    visitor = await openVisitor(browser, { url: cluster.origin, hasMotion: inject("isSoak") });
   });
   afterAll(async () => {
     await browser.close();
@@ -106,60 +106,63 @@ describe.skipIf(mustSkipBrowser("a real cluster"))("the page on a real cluster",
     beforeAll(async () => {
       const { page, problems } = await openVisitor(browser, { url: cluster.origin, context: visitor.context });
       pageProblems = problems;
-      if (!inject("isSoak")) await page.emulateMedia({ reducedMotion: "reduce" });
       const holdfast = new CommandLine(path.join(folder, "profile"));
       witnesses = { cluster, page, holdfast, edge: await signIn(cluster.origin, account) };
       await page.goto("/admin");
     });
     afterAll(() => witnesses.page.close());
 
-    test("follows a killed node and a killed leader to health, and every figure is that of the disks", async () => {
-      const { page, edge } = witnesses;
+    test("every figure is that of the disks", async () => {
       await headline("All 5 files have 3 replicas.");
-      await page.getByRole("img", { name: "Well", exact: true }).waitFor();
-      const { nodes } = await expectTrueFigures(witnesses);
-      const name = must(
-        Object.keys(nodes).find((each) => nodes[each]?.startsWith("0 ") === false),
-        "a node holds replicas",
-      );
-      const row = page.locator(`[data-node='${name}']`);
-      const command = { command: { case: "setHousekeeping" as const, value: { isRepairPaused: true } } };
-      await edge.admin.changeFleet({ requestId: randomBytes(16).toString("hex"), command });
+      await witnesses.page.getByRole("img", { name: "Well", exact: true }).waitFor();
+      expect((await expectTrueFigures(witnesses)).chunks.whole).toBeGreaterThan(0);
+    });
 
-      await cluster.kill(name);
-      // Otherwise the supervisor would start it again.
-      await edge.admin.stopLocalNode({ name });
-      await headline(`${name} is suspect.`);
-      await headline(new RegExp(`^${name} is dead\\. All 5 files can be read\\. [1-5] files? lacks? a replica\\.$`));
-      const since = await row.getByText(/^dead since \d\d:\d\d$/).innerText();
-      const short = await expectTrueFigures(witnesses, name);
-      expect(short.chunks.short).toBeGreaterThan(0);
+    // `npm test` shows dead nodes and paused repair in admin.browser.test.ts, and real repairs in its chaos runs.
+    if (inject("isSoak"))
+      test("follows a killed node and a killed leader to health, and the figures stay true", async () => {
+        const { page, edge } = witnesses;
+        const { nodes } = await expectTrueFigures(witnesses);
+        const name = must(
+          Object.keys(nodes).find((each) => nodes[each]?.startsWith("0 ") === false),
+          "a node holds replicas",
+        );
+        const row = page.locator(`[data-node='${name}']`);
+        const command = { command: { case: "setHousekeeping" as const, value: { isRepairPaused: true } } };
+        await edge.admin.changeFleet({ requestId: randomBytes(16).toString("hex"), command });
 
-      const first = await leader();
-      await cluster.kill(first.name);
-      await expect.poll(async () => (await leader()).term, { timeout: 60_000 }).toBeGreaterThan(first.term);
-      // The page must show what the new leader says.
-      await page.reload();
-      expect(await expectTrueFigures(witnesses, name)).toEqual(short);
-      await row.getByText(since).waitFor();
-      await row.getByRole("img", { name: "Disk use is not known" }).waitFor();
+        await cluster.kill(name);
+        // Otherwise the supervisor would start it again.
+        await edge.admin.stopLocalNode({ name });
+        await headline(`${name} is suspect.`);
+        await headline(new RegExp(`^${name} is dead\\. All 5 files can be read\\. [1-5] files? lacks? a replica\\.$`));
+        const since = await row.getByText(/^dead since \d\d:\d\d$/).innerText();
+        const short = await expectTrueFigures(witnesses, name);
+        expect(short.chunks.short).toBeGreaterThan(0);
 
-      await page.getByRole("region", { name: "Repair" }).getByRole("button", { name: "Resume repair…" }).click();
-      await page.getByRole("dialog").getByRole("button", { name: "Resume repair" }).click();
-      await headline(`${name} is dead. All 5 files have 3 replicas.`);
-      const repaired = await expectTrueFigures(witnesses, name);
-      expect(repaired.chunks).toEqual({ whole: short.chunks.whole + short.chunks.short, short: 0, missing: 0 });
-      if (inject("isSoak")) {
+        const first = await leader();
+        await cluster.kill(first.name);
+        await expect.poll(async () => (await leader()).term, { timeout: 60_000 }).toBeGreaterThan(first.term);
+        // The page must show what the new leader says.
+        await page.reload();
+        expect(await expectTrueFigures(witnesses, name)).toEqual(short);
+        await row.getByText(since).waitFor();
+        await row.getByRole("img", { name: "Disk use is not known" }).waitFor();
+
+        await page.getByRole("region", { name: "Repair" }).getByRole("button", { name: "Resume repair…" }).click();
+        await page.getByRole("dialog").getByRole("button", { name: "Resume repair" }).click();
+        await headline(`${name} is dead. All 5 files have 3 replicas.`);
+        const repaired = await expectTrueFigures(witnesses, name);
+        expect(repaired.chunks).toEqual({ whole: short.chunks.whole + short.chunks.short, short: 0, missing: 0 });
         // The passing of time is the subject here.
         await delay(5 * 60_000);
         expect(await expectTrueFigures(witnesses, name)).toEqual(repaired);
         await row.getByText(since).waitFor();
-      }
 
-      await page.getByRole("button", { name: `Start ${name}` }).click();
-      await headline(/^All 5 files have 3 replicas\.$/);
-      await page.getByRole("img", { name: "Well", exact: true }).waitFor();
-    }, 900_000);
+        await page.getByRole("button", { name: `Start ${name}` }).click();
+        await headline(/^All 5 files have 3 replicas\.$/);
+        await page.getByRole("img", { name: "Well", exact: true }).waitFor();
+      }, 900_000);
 
     test("names a master that cannot be reached", async () => {
       const { page } = witnesses;

@@ -120,13 +120,15 @@ describe.skipIf(mustSkipBrowser("reverse proxies"))("behind a reverse proxy", ()
       });
     });
 
-    test.skipIf(isMissing.get(kind))(`${kind}, with the documented configuration and TLS`, async () => {
-      const proxy = await startProxy(kind, await documentedConfiguration(kind), cluster.port);
-      await through(proxy, async () => {
-        const page = await useDrive(`https://${host}:${proxy.port}`, `documented-${kind}`);
-        expect(await sessionCookie(page)).toMatchObject({ name: "__Host-sid", secure: true, httpOnly: true });
+    // Outside a soak the documented configuration is used under a path, below.
+    if (inject("isSoak"))
+      test.skipIf(isMissing.get(kind))(`${kind}, with the documented configuration and TLS`, async () => {
+        const proxy = await startProxy(kind, await documentedConfiguration(kind), cluster.port);
+        await through(proxy, async () => {
+          const page = await useDrive(`https://${host}:${proxy.port}`, `documented-${kind}`);
+          expect(await sessionCookie(page)).toMatchObject({ name: "__Host-sid", secure: true, httpOnly: true });
+        });
       });
-    });
   }
 
   test("without a proxy, at a name of the local network: tabs share one change feed, and another tab takes it over", async () => {
@@ -176,7 +178,8 @@ describe.skipIf(mustSkipBrowser("reverse proxies"))("behind a reverse proxy", ()
     const flags = [...smallestCluster, "--public-url", `https://${host}/drive/`, "--trusted-proxies", "127.0.0.1"];
     cluster = await startLocalCluster({ dataPath, port, flags });
     expect(cluster.output()).toContain(`Holdfast is ready: https://${host}/drive\n`);
-    for (const [name, site] of Object.entries({ left, taken })) {
+    // Outside a soak, trusted-proxies.test.ts shows that the gateway takes both for the same.
+    for (const [name, site] of Object.entries(inject("isSoak") ? { left, taken } : { left })) {
       const proxy = await startProxy("nginx", site, port);
       await through(proxy, async () => {
         const page = await useDrive(`https://${host}:${proxy.port}/drive/`, `path-${name}`);

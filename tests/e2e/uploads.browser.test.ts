@@ -95,13 +95,14 @@ describe.skipIf(mustSkipBrowser("uploads"))("uploads on the page", () => {
   test("a dropped folder keeps its tree, empty folders too", async () => {
     await mkdir(join(folder, "tree/a/b"), { recursive: true });
     await mkdir(join(folder, "tree/nothing"));
-    for (let number = 0; number < 130; number++)
+    // Chromium lists a folder in pages of 100.
+    for (let number = 0; number < 101; number++)
       await writeFile(join(folder, `tree/a/b/file ${number}.txt`), `${number}`);
     await writeFile(join(folder, "tree/top.txt"), "top");
     await dropPaths(visitor.page, [join(folder, "tree")]);
-    await visitor.page.getByText("131 files uploaded").waitFor({ timeout: 60_000 });
+    await visitor.page.getByText("102 files uploaded").waitFor({ timeout: 60_000 });
     expect(await shown.names("/tree")).toEqual(["a", "nothing", "top.txt"]);
-    expect(await shown.names("/tree/a/b")).toHaveLength(130);
+    expect(await shown.names("/tree/a/b")).toHaveLength(101);
     const rows = visitor.page.getByRole("group", { name: "Files being uploaded" }).getByRole("listitem");
     await expect.poll(() => rows.count()).toBe(1);
     await rows.getByRole("button", { name: "Show tree" }).click();

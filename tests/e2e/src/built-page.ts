@@ -9,8 +9,14 @@ const webFolder = fileURLToPath(new URL("../../../packages/web/", import.meta.ur
 /** Output folder of `vite build`. */
 export const distFolder = join(webFolder, "dist");
 
-/** Builds the page if its sources have changed. */
-export async function ensureBuiltPage(): Promise<void> {
+let built: Promise<void> | undefined;
+
+/** Builds the page if its sources have changed. Each process looks once. */
+export function ensureBuiltPage(): Promise<void> {
+  return (built ??= buildIfStale());
+}
+
+async function buildIfStale(): Promise<void> {
   const builtAtMs = await stat(join(distFolder, "index.html")).then(
     (found) => found.mtimeMs,
     () => 0,

@@ -3,7 +3,8 @@ import { viewerOf } from "./viewer.ts";
 
 test.each([
   ["photo.JPG", "picture"],
-  ["IMG_0001.heic", "converted"],
+  ...["png", "webp", "gif", "avif", "jxl"].map((ending) => [`photo.${ending}`, "picture"]),
+  ...["heic", "dng", "tiff", "psd"].map((ending) => [`IMG_0001.${ending}`, "converted"]),
   ["logo.svg", "picture"],
   ["evil.html", "text"],
   ["README.md", "markdown"],
