@@ -14,7 +14,7 @@ import {
 import { openRaftNode, type LogIndex, type PeerId, type StateMachine } from "@holdfast/raft";
 import { withNewerRecord } from "@holdfast/raft/testing";
 import { createNodeClock, createNodeDisk, createNodeRandom, createNodeTimers } from "@holdfast/runtime/node";
-import { afterEach, expect, test } from "vitest";
+import { afterEach, expect, inject, test } from "vitest";
 import { waitFor } from "../../../tests/conformance/src/wait-for.ts";
 import { ProcessMasters, testClusterId } from "../test/process-masters.ts";
 
@@ -32,7 +32,8 @@ async function lastSegmentOf(cluster: ProcessMasters, id: number): Promise<strin
 }
 
 test("masters refuse data of a newer version and change nothing; the newer version can continue", async () => {
-  const cluster = (masters = await ProcessMasters.create(3));
+  // `npm test` has a whole group in newer-log.sim.test.ts.
+  const cluster = (masters = await ProcessMasters.create(inject("isSoak") ? 3 : 1));
   cluster.startAll();
   await cluster.leader();
   const email = "a@b.example";
@@ -51,7 +52,7 @@ test("masters refuse data of a newer version and change nothing; the newer versi
   const codes = await Promise.all(
     cluster.ids.map(async (id) => ((await once(cluster.start(id), "exit")) as [number | null])[0]),
   );
-  expect(codes).toEqual([2, 2, 2]);
+  expect(codes).toEqual(cluster.ids.map(() => 2));
   for (const id of cluster.ids) {
     expect(cluster.output(id)).toContain("Nothing was changed; start the newer version again");
     const names = await readdir(join(cluster.dataOf(id), "raft"));
@@ -105,21 +106,23 @@ test("a master that finds an event of a newer version exits with a message, and 
   expect(code).toBe(2);
 });
 
-test("a master with an unusable log keeps it while there is no leader, and can be stopped meanwhile", async () => {
-  const cluster = (masters = await ProcessMasters.create(3));
-  cluster.startAll();
-  await cluster.leader();
-  for (const id of cluster.ids) await cluster.end(id, "SIGTERM");
-  const identity = join(cluster.dataOf(1), "raft/identity");
-  const whole = await readFile(identity);
-  await writeFile(identity, whole.toReversed());
-  const lone = cluster.start(1);
-  while (!cluster.output(1).includes("raft.log_kept")) await once(must(lone.stderr, "it is piped"), "data");
-  expect(await cluster.end(1, "SIGTERM")).toBe(0);
-  expect(await readFile(identity)).toEqual(Buffer.from(whole.toReversed()));
-  cluster.startAll();
-  await waitFor("master-1 to follow", async () => (await cluster.status(1))?.master?.role === "follower");
-  expect((await cluster.agreed()).size).toBe(1);
-  const names = await readdir(join(cluster.dataOf(1), "raft"));
-  expect(names).toContain("identity.set-aside");
-});
+// `npm test` shows the same in set-aside.sim.test.ts.
+if (inject("isSoak"))
+  test("a master with an unusable log keeps it while there is no leader, and can be stopped meanwhile", async () => {
+    const cluster = (masters = await ProcessMasters.create(3));
+    cluster.startAll();
+    await cluster.leader();
+    for (const id of cluster.ids) await cluster.end(id, "SIGTERM");
+    const identity = join(cluster.dataOf(1), "raft/identity");
+    const whole = await readFile(identity);
+    await writeFile(identity, whole.toReversed());
+    const lone = cluster.start(1);
+    while (!cluster.output(1).includes("raft.log_kept")) await once(must(lone.stderr, "it is piped"), "data");
+    expect(await cluster.end(1, "SIGTERM")).toBe(0);
+    expect(await readFile(identity)).toEqual(Buffer.from(whole.toReversed()));
+    cluster.startAll();
+    await waitFor("master-1 to follow", async () => (await cluster.status(1))?.master?.role === "follower");
+    expect((await cluster.agreed()).size).toBe(1);
+    const names = await readdir(join(cluster.dataOf(1), "raft"));
+    expect(names).toContain("identity.set-aside");
+  });

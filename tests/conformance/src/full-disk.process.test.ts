@@ -116,28 +116,28 @@ async function makeRoomAndUseIt(origin: string): Promise<void> {
   expect([response.status, await response.text()]).toEqual([201, expect.anything()]);
 }
 
-it.skipIf(!isRoot)(
-  "a cluster that was filled by uploads can be emptied, and what was deleted makes room at once",
-  { timeout: 240_000 },
-  async () => {
-    const folder = await smallDisk(600 * 1024 * 1024);
-    const dataPath = path.join(folder, "data");
-    let cluster = await startLocalCluster({ dataPath, flags });
-    cleanups.push(() => cluster.stop());
-    await uploadUntilFull(await signIn(cluster.origin), "first");
-    // Chunkservers must stop earlier than masters on the same disk, which refuse changes below 5 %.
-    const { bavail, blocks } = await statfs(folder);
-    expect(bavail / blocks).toBeGreaterThan(0.05);
-    await makeRoomAndUseIt(cluster.origin);
-    if (inject("isSoak")) {
+// `npm test` has the reserves in chunk-trash.sim.test.ts and server.sim.test.ts, and deleting on a real full disk below.
+if (inject("isSoak"))
+  it.skipIf(!isRoot)(
+    "a cluster that was filled by uploads can be emptied, and what was deleted makes room at once",
+    { timeout: 240_000 },
+    async () => {
+      const folder = await smallDisk(600 * 1024 * 1024);
+      const dataPath = path.join(folder, "data");
+      let cluster = await startLocalCluster({ dataPath, flags });
+      cleanups.push(() => cluster.stop());
+      await uploadUntilFull(await signIn(cluster.origin), "first");
+      // Chunkservers must stop earlier than masters on the same disk, which refuse changes below 5 %.
+      const { bavail, blocks } = await statfs(folder);
+      expect(bavail / blocks).toBeGreaterThan(0.05);
+      await makeRoomAndUseIt(cluster.origin);
       await uploadUntilFull(await signIn(cluster.origin), "second");
       await cluster.stop();
       cluster = await startLocalCluster({ dataPath, flags });
       await makeRoomAndUseIt(cluster.origin);
-    }
-    expect(cluster.output()).not.toMatch(/^\S+ ended/m);
-  },
-);
+      expect(cluster.output()).not.toMatch(/^\S+ ended/m);
+    },
+  );
 
 it.skipIf(!isRoot)(
   "starts on a disk that is full to the last byte, where deleting small files makes room; the start names its risks",

@@ -3,7 +3,7 @@ import { cp, mkdtemp, readFile, rm, stat } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { Liveness } from "@holdfast/proto/model/v1/model";
-import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, afterEach, beforeAll, describe, expect, inject, it } from "vitest";
 import { type EdgeClient, signIn } from "./edge-client.ts";
 import { type LocalCluster, type LocalClusterOptions, startLocalCluster } from "./local-cluster.ts";
 import { NodeStart } from "./node-start.ts";
@@ -150,18 +150,20 @@ describe("holdfast node start", () => {
     await waitForLiveness(client, "far", Liveness.LIVE);
   });
 
-  it("is refused with the token of another cluster and in the directory of one", async () => {
-    const [one, other] = [shared, await started()];
-    const folder = await mkdtemp(path.join(tmpdir(), "holdfast-node-"));
-    cleanups.push(() => rm(folder, { recursive: true, force: true }));
-    const tokenOf = async ({ client }: { readonly client: EdgeClient }): Promise<string> =>
-      (await client.admin.createJoinToken({})).joinToken;
-    const node = nodeStart(["--join", await tokenOf(one), "--data", folder, "--name", "wanderer"]);
-    await node.isIn();
-    expect(await node.stop()).toBe(0);
-    const foreign = nodeStart(["--join", await tokenOf(other), "--data", folder]);
-    expect(await foreign.exited).toBe(1);
-    expect(foreign.output).toContain("belongs to cluster");
-    expect((await other.client.admin.getStatus({})).status?.nodes.length).toBe(2);
-  });
+  // `npm test` shows this refusal in joining.sim.test.ts, and others with real processes above.
+  if (inject("isSoak"))
+    it("is refused with the token of another cluster and in the directory of one", async () => {
+      const [one, other] = [shared, await started()];
+      const folder = await mkdtemp(path.join(tmpdir(), "holdfast-node-"));
+      cleanups.push(() => rm(folder, { recursive: true, force: true }));
+      const tokenOf = async ({ client }: { readonly client: EdgeClient }): Promise<string> =>
+        (await client.admin.createJoinToken({})).joinToken;
+      const node = nodeStart(["--join", await tokenOf(one), "--data", folder, "--name", "wanderer"]);
+      await node.isIn();
+      expect(await node.stop()).toBe(0);
+      const foreign = nodeStart(["--join", await tokenOf(other), "--data", folder]);
+      expect(await foreign.exited).toBe(1);
+      expect(foreign.output).toContain("belongs to cluster");
+      expect((await other.client.admin.getStatus({})).status?.nodes.length).toBe(2);
+    });
 });

@@ -12,7 +12,7 @@ let cluster: LocalCluster;
 let ada: EdgeClient;
 let picture: Buffer;
 beforeAll(async () => {
-  cluster = await startLocalCluster({ flags: [...smallestCluster, ...separateProcesses] });
+  cluster = await startLocalCluster({ flags: [...smallestCluster, ...(inject("isSoak") ? separateProcesses : [])] });
   ada = await signIn(cluster.origin);
   picture = await readFile(path.join(testdata, "layers.psd"));
 });
@@ -52,18 +52,18 @@ test("npm start shows thumbnails, to users who may read the file", async () => {
   expect(answer.status).toBe(404);
 });
 
-test("many at once, while the gateway dies and its cache vanishes", async () => {
-  const files = await Promise.all(
-    Array.from({ length: inject("isSoak") ? 200 : 60 }, (_, index) => store(`${index}.psd`)),
-  );
-  const first = Promise.allSettled(files.map(askUntilShown));
-  await ask(files[0] ?? (await store("b.psd")));
-  await cluster.kill("gateway-1");
-  await rm(path.join(cluster.dataPath, "cache"), { recursive: true, force: true });
-  await first;
-  await waitFor(
-    "the gateway",
-    async () => (await fetch(`${cluster.origin}/readyz`).catch(() => undefined))?.ok === true,
-  );
-  expect(new Set(await Promise.all(files.map(askUntilShown)))).toEqual(new Set(["WEBP"]));
-});
+// `npm test` shows many at once and a deleted cache in limits.process.test.ts.
+if (inject("isSoak"))
+  test("many at once, while the gateway dies and its cache vanishes", async () => {
+    const files = await Promise.all(Array.from({ length: 200 }, (_, index) => store(`${index}.psd`)));
+    const first = Promise.allSettled(files.map(askUntilShown));
+    await ask(files[0] ?? (await store("b.psd")));
+    await cluster.kill("gateway-1");
+    await rm(path.join(cluster.dataPath, "cache"), { recursive: true, force: true });
+    await first;
+    await waitFor(
+      "the gateway",
+      async () => (await fetch(`${cluster.origin}/readyz`).catch(() => undefined))?.ok === true,
+    );
+    expect(new Set(await Promise.all(files.map(askUntilShown)))).toEqual(new Set(["WEBP"]));
+  });

@@ -3,12 +3,13 @@ import { unknownFiles } from "./file-kinds.ts";
 import type { Outcome } from "./run-case.ts";
 import { runSweep, sweepTable } from "./run-sweep.ts";
 
-/** A few cheap cases, which share one fixture. `npm run soak` has them all. */
+/**
+ * Two cases, which share one fixture. `npm run soak` has them all; `npm test` also has a damaged Raft log in
+ * log-damage.io.test.ts, and a backup that is cut short in losses.process.test.ts.
+ */
 const expected: Readonly<Record<string, Outcome>> = {
-  "raft-log/flip/1": "healed",
   "leveldb-journal/flip/1": "healed",
   "leveldb-table/flip/1": "healed",
-  "backup/cut/1/restore": "wayOut",
 };
 
 test("a damaged file costs no byte: it heals, or a message names the way out", async () => {
