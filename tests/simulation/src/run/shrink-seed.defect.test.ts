@@ -4,7 +4,9 @@ import { optionsOf } from "./narrowing.ts";
 import { runSeed } from "./run-seed.ts";
 import { shrinkSeed } from "./shrink-seed.ts";
 
-const planted: typeof runSeed = (seed, options) => withPlanted("ackBeforeFsync", () => runSeed(seed, options));
+/** The defect shows in the first upload, so few steps are enough. */
+const planted: typeof runSeed = (seed, options) =>
+  withPlanted("ackBeforeFsync", () => runSeed(seed, { stepsMax: 2, ...options }));
 
 it("shrinks a failing seed, and the printed restrictions reproduce the failure", async () => {
   const first = await planted(1);

@@ -103,25 +103,24 @@ async function settle(cluster: SimCluster): Promise<readonly (readonly string[])
 
 const seeds = 12;
 
-async function lostSeeds(who: "follower" | "leader" | "leaderOfNewTerm"): Promise<number[]> {
-  const lost: number[] = [];
+async function firstLostSeed(who: "follower" | "leader" | "leaderOfNewTerm"): Promise<number | undefined> {
   for (let seed = 1; seed <= seeds; seed++) {
     const all = who === "leaderOfNewTerm" ? await forgetTerm(seed) : await forget(seed, who);
     const wanted = who === "leaderOfNewTerm" ? ["early", "late"] : complete;
-    if (all.some((texts) => texts.join() !== wanted.join())) lost.push(seed);
+    if (all.some((texts) => texts.join() !== wanted.join())) return seed;
   }
-  return lost;
+  return undefined;
 }
 
 describe("a member with an old copy of its folder", () => {
   for (const who of ["follower", "leader"] as const) {
     it(`loses no acknowledged entry if all others are running, even after their restart (${who})`, async () => {
-      expect(await lostSeeds(who)).toEqual([]);
+      expect(await firstLostSeed(who)).toBeUndefined();
     });
   }
 
   it("loses no entry of a new term, although its only follower was restarted right after it", async () => {
-    expect(await lostSeeds("leaderOfNewTerm")).toEqual([]);
+    expect(await firstLostSeed("leaderOfNewTerm")).toBeUndefined();
   });
 
   for (const [bug, who] of [
@@ -132,8 +131,7 @@ describe("a member with an old copy of its folder", () => {
     ["votesUnvouched", "follower"],
   ] as const) {
     it(`loses entries with ${bug}`, async () => {
-      const lost = await withPlanted(bug, () => lostSeeds(who));
-      expect(lost).not.toEqual([]);
+      expect(await withPlanted(bug, () => firstLostSeed(who))).toBeDefined();
     });
   }
 });
