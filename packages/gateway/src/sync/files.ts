@@ -10,7 +10,7 @@ import { readPropfind, responderFor, sendMultistatus } from "../webdav/multistat
 import { depthOf } from "../webdav/propfind.ts";
 import { davRequestOf, sendOptions } from "../webdav/serve.ts";
 import { statusForClient } from "./clients.ts";
-import { prepareWrite, setHeaders, withAutoMkcol } from "./headers.ts";
+import { prepareTransfer, prepareWrite, setHeaders } from "./headers.ts";
 import { fileProperties } from "./properties.ts";
 import { appUserIdOf, requireOwnId } from "./user-id.ts";
 
@@ -27,7 +27,7 @@ export const syncDialect: Dialect = {
   namespaces: { oc: "http://owncloud.org/ns", nc: "http://nextcloud.org/ns" },
   properties: fileProperties,
   prepareWrite,
-  prepareTransfer: withAutoMkcol,
+  prepareTransfer,
   setHeaders,
   adjustError: (answer, _error, request) => ({ ...answer, status: statusForClient(answer.status, request) }),
 };

@@ -1,21 +1,24 @@
 /** The headers that Nextcloud and ownCloud have added to WebDAV. */
-import type { IncomingMessage } from "node:http";
+import type { IncomingMessage, ServerResponse } from "node:http";
 import { checkModifiedAt } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { verifiableChecksums, verifying } from "../fs/client-checksums.ts";
 import type { FileBody } from "../fs/file-commit.ts";
-import type { WriteRules } from "../fs/refs.ts";
+import type { TransferRules, WriteRules } from "../fs/refs.ts";
 import { header } from "../http/exchange.ts";
 import type { Answered, DavRequest, Write } from "../webdav/dialect.ts";
 import { DavError } from "../webdav/errors.ts";
 import { checksumsOf, globalIdOf } from "./properties.ts";
 
 /** What a request says about the file that it stores. Errors: 400. */
-export function attributesOf(request: IncomingMessage): Pick<FileBody, "modifiedAtMs" | "clientChecksums"> {
-  return {
-    modifiedAtMs: timeMsOf(request, "x-oc-mtime"),
-    clientChecksums: verifiableChecksums(header(request, "oc-checksum")),
-  };
+export function attributesOf(request: IncomingMessage): Pick<FileBody, keyof Times | "clientChecksums"> {
+  return { ...timesOf(request), clientChecksums: verifiableChecksums(header(request, "oc-checksum")) };
+}
+
+type Times = Pick<FileBody, "modifiedAtMs" | "birthAtMs">;
+
+function timesOf(request: IncomingMessage): Times {
+  return { modifiedAtMs: timeMsOf(request, "x-oc-mtime"), birthAtMs: timeMsOf(request, "x-oc-ctime") };
 }
 
 /** A time in seconds, perhaps with decimals. One in the first second of 1970 or before is dropped: apps can't sync it. */
@@ -55,15 +58,24 @@ export function prepareWrite(request: DavRequest, { body, rules }: Write): Write
 }
 
 /** See `Dialect`. */
+export function prepareTransfer(request: DavRequest, rules: TransferRules): TransferRules {
+  return { ...withAutoMkcol(request, rules), ...timesOf(request.exchange.request) };
+}
+
+/** See `Dialect`. */
 export function setHeaders({ exchange: { request, response } }: DavRequest, { entryId, etag, entry }: Answered): void {
   response.setHeader("OC-FileId", globalIdOf(entryId));
   // Proxies that compress change ETag, and leave this one alone.
   response.setHeader("OC-ETag", etag);
   if (request.method === "GET" || request.method === "HEAD") setChecksum(response, entry);
-  else if (timeMsOf(request, "x-oc-mtime") !== undefined) response.setHeader("X-OC-MTime", "accepted");
+  else if (request.method !== "MKCOL") {
+    const { modifiedAtMs, birthAtMs } = timesOf(request);
+    if (modifiedAtMs !== undefined) response.setHeader("X-OC-MTime", "accepted");
+    if (birthAtMs !== undefined) response.setHeader("X-OC-CTime", "accepted");
+  }
 }
 
-function setChecksum(response: DavRequest["exchange"]["response"], entry: Entry | undefined): void {
+function setChecksum(response: ServerResponse, entry: Entry | undefined): void {
   // ownCloud's programs read only one.
   const [first] = (entry && checksumsOf(entry))?.split(" ") ?? [];
   if (first !== undefined) response.setHeader("OC-Checksum", first);

@@ -94,7 +94,10 @@ describe("files", () => {
     expect(get.headers.get("oc-checksum")).toBe(sha1("hello"));
     expect(await listed("oc:checksums")).toBe(`<oc:checksum>${sha1("hello")}</oc:checksum>`);
     expect(await listed("d:getlastmodified")).toBe("Tue, 14 Nov 2023 22:13:20 GMT");
+    expect(await listed("nc:creation_time")).toBe("1600000000");
     expect(await ann.property("oc:size")).toEqual({ "/": "5", "/b": "5" });
+    await ann.send("COPY", `${ann.root}/b`, { headers: { Destination: `${ann.root}/c`, "X-OC-Mtime": "86400" } });
+    expect((await ann.property("d:getlastmodified"))["/c"]).toBe("Fri, 02 Jan 1970 00:00:00 GMT");
   });
 
   test.each([
@@ -152,7 +155,8 @@ describe("chunked uploads", () => {
   ])("chunks named by %s become one file", async (_kind, chunks) => {
     await upload(chunks);
     const whole = Object.values(chunks).join("");
-    const { status, headers } = await finish({ "OC-Checksum": sha1(whole), "X-OC-Mtime": "1700000000" });
+    const { status, headers } = await finish({ "OC-Checksum": sha1(whole), "X-OC-Ctime": "1600000000" });
+    expect((await ann.property("nc:creation_time"))["/big"]).toBe("1600000000");
     expect([status, headers.get("oc-fileid")]).toEqual([201, (await ann.property("oc:id"))["/big"]]);
     expect(headers.get("etag")).toBe((await ann.property("d:getetag"))["/big"]);
     expect(sha1((await ann.read("/big")) ?? "")).toBe(sha1(whole));
@@ -185,6 +189,14 @@ describe("chunked uploads", () => {
     const [first, again] = [await finish(headers), await finish(headers)];
     expect([first.status, again.status, again.headers.get("etag")]).toEqual([204, 204, first.headers.get("etag")]);
     expect((await finish({ "OC-Checksum": sha1("fourth") })).status).toBe(404);
+  });
+
+  test("a lock on the destination holds against the MOVE, unless it has the token", async () => {
+    await ann.store("/big", "first");
+    const { lock } = await ann.files.locks.lock({ path: "/big" });
+    await upload({ 1: "second" });
+    expect((await finish()).status).toBe(423);
+    expect((await finish({ If: `<${ann.root}/big> (<${lock.token}>)` })).status).toBe(204);
   });
 
   test("a missing folder is 409 unless it is to be made, and a wrong checksum ends the upload", async () => {

@@ -4,8 +4,7 @@ import type { Entry } from "@holdfast/proto/model/v1/model";
 import type { LiveProperty, Resource } from "../webdav/dialect.ts";
 import { isFolder } from "../webdav/properties.ts";
 import { escapeXml } from "../webdav/xml-text.ts";
-import { deletesWhatItMayNotUpload } from "./clients.ts";
-import { permissionLetters } from "./permissions.ts";
+import { preparePermissionLetters } from "./permissions.ts";
 import { appUserIdOf } from "./user-id.ts";
 
 /** The id by which an app follows a file through renames: its number, "oc", and a name for the server. */
@@ -34,13 +33,7 @@ export const fileProperties: readonly LiveProperty<Resource>[] = [
   inAllprop(ofEntry("oc:id", ({ entryId }) => globalIdOf(entryId))),
   inAllprop(ofEntry("oc:fileid", ({ entryId }) => String(entryId))),
   inAllprop(ofEntry("oc:size", (entry) => String(isFolder(entry) ? entry.treeBytes : entry.sizeBytes))),
-  inAllprop({
-    name: "oc:permissions",
-    async prepare({ caller, exchange }) {
-      const reader = { caller, isRash: deletesWhatItMayNotUpload(exchange.request) };
-      return ({ entry }) => permissionLetters(entry, reader);
-    },
-  }),
+  inAllprop({ name: "oc:permissions", prepare: preparePermissionLetters }),
   ofEntry("oc:checksums", (entry) => {
     const checksums = checksumsOf(entry);
     return checksums && `<oc:checksum>${escapeXml(checksums)}</oc:checksum>`;
@@ -63,7 +56,7 @@ export const fileProperties: readonly LiveProperty<Resource>[] = [
       };
     },
   },
-  ofEntry("nc:creation_time", ({ createdAtMs }) => secondsOf(createdAtMs)),
+  ofEntry("nc:creation_time", ({ birthAtMs, createdAtMs }) => secondsOf(birthAtMs ?? createdAtMs)),
   ofEntry("nc:upload_time", ({ arrivedAtMs }) => secondsOf(arrivedAtMs)),
   ofEntry("nc:is-encrypted", () => "0"),
 ];

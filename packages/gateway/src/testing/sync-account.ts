@@ -117,7 +117,7 @@ export class SyncAccount {
     return Object.fromEntries(found) as Record<string, string | undefined>;
   }
 
-  async share(path: string, { caller }: SyncAccount, role = Role.EDITOR): Promise<void> {
+  async share(path: string, { caller }: SyncAccount, role: Role = Role.EDITOR): Promise<void> {
     const { entry } = await this.files.stat({ path });
     await this.api.setShares({ entryId: entry.entryId, granteeIds: [caller.userId], role });
   }

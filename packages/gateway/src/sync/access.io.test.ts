@@ -1,0 +1,117 @@
+/** A wrong permission letter makes a sync program delete or overwrite its user's files. */
+import { Role } from "@holdfast/proto/model/v1/model";
+import { TeamAdminService } from "@holdfast/proto/sharing/v1/teams";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { clientOf } from "../testing/connect-clients.ts";
+import { startHttpGateway, type HttpGateway } from "../testing/http-gateway.ts";
+import { SyncAccount } from "../testing/sync-account.ts";
+
+const shared = "/Shared with me";
+
+let edge: HttpGateway;
+let ann: SyncAccount;
+let bob: SyncAccount;
+beforeAll(async () => {
+  edge = await startHttpGateway();
+  [ann, bob] = [await SyncAccount.create(edge), await SyncAccount.create(edge)];
+  await ann.store("/own/file", "a");
+  for (const [name, role] of [
+    ["viewer", Role.VIEWER],
+    ["editor", Role.EDITOR],
+    ["manager", Role.MANAGER],
+  ] as const) {
+    await bob.store(`/${name}/sub/file`, "b");
+    await bob.share(`/${name}`, ann, role);
+  }
+  await bob.store("/viewer/open/file", "b");
+  await bob.share("/viewer/open", ann, Role.EDITOR);
+  await bob.store("/alone", "b");
+  await bob.share("/alone", ann, Role.EDITOR);
+  const teams = clientOf(edge, TeamAdminService, edge.bearer.Authorization.slice("Bearer ".length));
+  await teams.createTeamFolder({ name: "team", managerName: ann.caller.email });
+  await ann.store(`${shared}/team/file`, "t");
+});
+afterAll(() => edge.stop());
+
+const letters = {
+  "/": "GCK",
+  "/own/": "RGDNVCK",
+  "/own/file": "RGDNVW",
+  [`${shared}/`]: "G",
+  [`${shared}/alone`]: "SGW",
+  [`${shared}/viewer/`]: "SG",
+  [`${shared}/viewer/sub/`]: "SG",
+  [`${shared}/viewer/sub/file`]: "SG",
+  [`${shared}/viewer/open/`]: "SGCK",
+  [`${shared}/viewer/open/file`]: "SGDNVW",
+  [`${shared}/editor/`]: "SGCK",
+  [`${shared}/editor/sub/`]: "SGDNVCK",
+  [`${shared}/editor/sub/file`]: "SGDNVW",
+  [`${shared}/manager/`]: "SRGCK",
+  [`${shared}/manager/sub/`]: "SRGDNVCK",
+  [`${shared}/manager/sub/file`]: "SRGDNVW",
+  [`${shared}/team/`]: "SRGCK",
+  [`${shared}/team/file`]: "SRGDNVW",
+};
+
+test("the letters of every kind of place are the same in a listing and when it is asked for alone", async () => {
+  expect(await ann.property("oc:permissions")).toEqual(letters);
+  for (const [path, expected] of Object.entries(letters))
+    expect(await ann.property("oc:permissions", path, { Depth: "0" })).toEqual({ [path]: expected });
+});
+
+test("an app password has the letters of its limits", async () => {
+  const reader = await (await ann.withPassword({ isReadOnly: true })).property("oc:permissions");
+  expect(new Set(Object.values(reader))).toEqual(new Set(["G", "SG"]));
+  const limitedTo = async (path: string) =>
+    (await ann.withPassword({ folderId: (await ann.files.stat({ path })).entry.entryId })).property("oc:permissions");
+  expect(await limitedTo("/own")).toEqual({ "/": "GCK", "/file": "GDNVW" });
+  expect(await limitedTo(`${shared}/editor/sub`)).toEqual({ "/": "SGCK", "/file": "SGDNVW" });
+});
+
+test.each([
+  ["Mozilla/5.0 (Linux) mirall/3.16.7 (Nextcloud)", "SGCK"],
+  ["Mozilla/5.0 (Linux) mirall/33.0.0 (A brand)", "SGCK"],
+  ["Mozilla/5.0 (Linux) mirall/3.7.3 (Nextcloud)", "SG"],
+  ["Mozilla/5.0 (Linux) mirall/5.3.2 (ownCloud)", "SG"],
+])("%s is shown a folder that it may only view as %s", async (client, expected) => {
+  const shown = await ann.property("oc:permissions", `${shared}/viewer/sub`, { "User-Agent": client });
+  expect(Object.values(shown)).toEqual([expected, "SG"]);
+});
+
+test("a change of content or of a role changes the ETag of the root and of all folders down to it", async () => {
+  const way = ["/", `${shared}/`, `${shared}/viewer/`, `${shared}/viewer/sub/`];
+  for (const change of [
+    () => bob.store("/viewer/sub/file", "changed"),
+    () => bob.share("/viewer/sub", ann, Role.EDITOR),
+    () => bob.share("/viewer/sub", ann, Role.VIEWER),
+    () => bob.share("/viewer", ann, Role.MANAGER),
+    () => bob.share("/viewer", ann, Role.VIEWER),
+  ]) {
+    const before = await ann.property("d:getetag");
+    await change();
+    const after = await ann.property("d:getetag");
+    expect(way.filter((path) => after[path] === before[path])).toEqual([]);
+    expect(after["/own/"]).toBe(before["/own/"]);
+  }
+});
+
+test.each(Object.entries(letters))("what is allowed at %s is what %s says", async (path, expected) => {
+  const address = ann.root + encodeURI(path).replace(/\/$/, "");
+  const uploadTo = async (Destination: string): Promise<boolean> => {
+    const folder = `/remote.php/dav/uploads/${ann.id}/${crypto.randomUUID()}`;
+    await ann.status("MKCOL", folder);
+    await ann.status("PUT", `${folder}/1`, { body: "chunk" });
+    return (await ann.status("MOVE", `${folder}/.file`, { headers: { Destination } })) < 300;
+  };
+  const file = path.endsWith("/") ? `${address}/new` : address;
+  const mayStore = /[CW]/.test(expected);
+  const isPut = (await ann.status("PUT", file, { body: "new" })) < 300;
+  expect([isPut, await uploadTo(file)]).toEqual([mayStore, mayStore]);
+  if (path.endsWith("/"))
+    expect(await ann.status("MKCOL", `${address}/folder`)).toBe(expected.includes("K") ? 201 : 403);
+  if (path === "/") return;
+  const rename = (from: string, Destination: string) => ann.status("MOVE", from, { headers: { Destination } });
+  expect(await rename(address, `${address}2`)).toBe(expected.includes("N") ? 201 : 403);
+  await rename(`${address}2`, address);
+});
