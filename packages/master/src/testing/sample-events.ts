@@ -3,6 +3,7 @@ import { attributeSampleEvents } from "./sample-attribute-events.ts";
 import { activitySampleEvents } from "./sample-activity-events.ts";
 import { fleetSampleEvents } from "./sample-fleet-events.ts";
 import { lockSampleEvents } from "./sample-lock-events.ts";
+import { namedUploadSampleEvents } from "./sample-named-upload-events.ts";
 import { linkSampleEvents } from "./sample-link-events.ts";
 import { packSampleEvents } from "./sample-pack-events.ts";
 import { peopleSampleEvents } from "./sample-people-events.ts";
@@ -321,6 +322,7 @@ export const sampleEvents: readonly DomainEvent[] = [
   ...activitySampleEvents,
   ...lockSampleEvents,
   ...attributeSampleEvents,
+  ...namedUploadSampleEvents,
 ];
 
 /** Name of the file with the encoded event. */
