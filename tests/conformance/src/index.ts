@@ -17,3 +17,5 @@ export type { LocalCluster, LocalClusterOptions, StartedSupervisor } from "./loc
 export { percentile, spread } from "./percentile.ts";
 export { readMetric } from "./read-metric.ts";
 export { waitFor } from "./wait-for.ts";
+export { Workplace } from "./clients/client.ts";
+export { SyncFolder, syncChunkBytes } from "./clients/sync-folder.ts";

@@ -29,6 +29,8 @@ export interface Drive {
 
 export interface RunOptions {
   readonly input?: string;
+  /** After this time the program is killed. Default: just before a test's time is over. */
+  readonly timeoutMs?: number;
   readonly environment?: Readonly<Record<string, string>>;
 }
 
@@ -81,7 +83,7 @@ export class Workplace {
   /** Runs a program to its end. */
   attempt(program: string, words: readonly string[], options: RunOptions = {}): Promise<RunResult> {
     const child = this.start(program, words, options);
-    const limit = setTimeout(() => child.kill("SIGKILL"), runMsMax);
+    const limit = setTimeout(() => child.kill("SIGKILL"), options.timeoutMs ?? runMsMax);
     let output = "";
     for (const stream of [child.stdout, child.stderr])
       stream.setEncoding("utf8").on("data", (part) => (output += part));

@@ -29,7 +29,7 @@ export const litmus: Client = {
 };
 
 /** Without retries, which would hide errors. */
-function runRclone(workplace: Workplace, ...words: readonly string[]): Promise<string> {
+export function runRclone(workplace: Workplace, ...words: readonly string[]): Promise<string> {
   return workplace.run("rclone", ["--config", "", "--retries", "1", "--low-level-retries", "1", ...words]);
 }
 

@@ -1,0 +1,178 @@
+/** The sync programs of Nextcloud and ownCloud, and rclone as one of them. */
+import { hash, randomBytes, randomUUID } from "node:crypto";
+import { globSync } from "node:fs";
+import { readFile, rename, rm, stat, utimes } from "node:fs/promises";
+import path from "node:path";
+import { DatabaseSync } from "node:sqlite";
+import { Role } from "@holdfast/proto/model/v1/model";
+import { expect } from "vitest";
+import { signInAsNewUser, type EdgeClient } from "../edge-client.ts";
+import type { Client, Workplace } from "./client.ts";
+import type { Recorded } from "./recording-proxy.ts";
+import { syncChunkBytes, SyncFolder, type SyncProgram } from "./sync-folder.ts";
+import { awkwardName, runRclone } from "./webdav-commands.ts";
+
+const methodsOf = (requests: readonly Recorded[]) => requests.map(({ method }) => method);
+const isChunk = ({ method, path: address }: Recorded) => method === "PUT" && address.includes("/dav/uploads/");
+
+/** Stores a file in a folder of an account's root, as somebody does in the page. Returns the folder's id. */
+async function saveIn(api: EdgeClient, folderName: string, name: string, text: string): Promise<bigint> {
+  const { entry } = await api.drive.createFolder({ requestId: randomUUID(), name: folderName, keepExisting: true });
+  const parentId = entry?.entryId ?? 0n;
+  expect((await api.put(name, Buffer.from(text), { parentId, conflict: "replace" })).ok).toBe(true);
+  return parentId;
+}
+
+/** Saves the wait of 25 seconds, as "Sync now" does in the programs with a window. */
+async function forgetFailures(folder: SyncFolder): Promise<void> {
+  const [journal = ""] = globSync(folder.pathOf(".{_,}sync_*.db"));
+  using database = new DatabaseSync(journal);
+  database.exec("DELETE FROM blacklist");
+}
+
+function desktopClient(program: SyncProgram): Client {
+  let folder: SyncFolder;
+  const local = (name: string) => readFile(folder.pathOf(name), "utf8");
+  const stored = async (name: string) => (await folder.workplace.stored(`/${name}`))?.toString();
+  return {
+    name: program,
+    needs: [`/usr/bin/${program}`],
+    versionCommand: [program, "--version"],
+    checks: {
+      async "first sync"(workplace) {
+        folder = await SyncFolder.open(workplace, { program });
+        await saveIn(workplace.api, "down", awkwardName, "from the Drive");
+        const atSeconds = await folder.write(`up/${awkwardName}`, "from here");
+        for (const name of ["up/deep/kept", "up/gone", "up/both", "empty"]) await folder.write(name, name.slice(5));
+        await folder.sync();
+        expect([await local(`down/${awkwardName}`), await stored(`up/${awkwardName}`)]).toEqual([
+          "from the Drive",
+          "from here",
+        ]);
+        expect(await stored("empty")).toBe("");
+        const { entry } = await workplace.api.drive.getEntry({ path: `/up/${awkwardName}` });
+        expect(entry?.modifiedAtMs).toBe(BigInt(1000 * atSeconds));
+      },
+      async "a second sync takes one request"() {
+        // The run after an upload reads the new ETags of its folders.
+        expect(new Set(methodsOf(await folder.sync()))).toEqual(new Set(["PROPFIND"]));
+        expect(methodsOf(await folder.sync())).toEqual(["PROPFIND"]);
+      },
+      async "changes, deletions and conflicts on both sides"({ api }) {
+        await folder.write("empty", "changed here");
+        await saveIn(api, "up", awkwardName, "changed there");
+        await rm(folder.pathOf("up/gone"));
+        await api.drive.trashEntry({ requestId: randomUUID(), entryId: await folder.workplace.idOf("/down") });
+        await folder.write("up/both", "mine");
+        await saveIn(api, "up", "both", "theirs");
+        await folder.sync();
+        expect([await stored("empty"), await local(`up/${awkwardName}`)]).toEqual(["changed here", "changed there"]);
+        expect((await api.drive.listTrash({})).entries.map(({ name }) => name).toSorted()).toEqual(["down", "gone"]);
+        const names = await folder.names();
+        expect(names).not.toContain("down/");
+        const copy = names.find((name) => name.includes("conflicted copy")) ?? "no conflict copy";
+        expect([await local("up/both"), await local(copy)]).toEqual(["theirs", "mine"]);
+        await rm(folder.pathOf(copy));
+      },
+      async "renames without a new transfer"(workplace) {
+        const entryId = await workplace.idOf("/up/deep/kept");
+        await rename(folder.pathOf("up/deep"), folder.pathOf("moved"));
+        const there = { requestId: randomUUID(), entryId: await workplace.idOf("/up/both"), targetName: "renamed" };
+        await workplace.api.drive.moveEntry(there);
+        expect(methodsOf(await folder.sync()).filter((method) => method !== "PROPFIND")).toEqual(["MOVE"]);
+        expect([await workplace.idOf("/moved/kept"), await local("up/renamed")]).toEqual([entryId, "theirs"]);
+      },
+      async "a chunked upload that resumes"(workplace) {
+        const content = randomBytes(2.5 * syncChunkBytes);
+        await folder.write("empty", content);
+        let chunkCount = 0;
+        folder.proxy.refuses = (request) => isChunk(request) && ++chunkCount > 2;
+        expect((await folder.attempt()).code).toBe(1);
+        expect(await stored("empty")).toBe("changed here");
+        folder.proxy.refuses = () => false;
+        await forgetFailures(folder);
+        expect((await folder.sync()).filter(isChunk)).toHaveLength(1);
+        expect((await workplace.stored("/empty"))?.equals(content)).toBe(true);
+      },
+      async "shared and read-only folders"({ api, drive }) {
+        const owner = await signInAsNewUser(drive.admin);
+        const share = async (name: string, role: Role) => {
+          const entryId = await saveIn(owner, name, "file", "the owner's");
+          await owner.share.setShares({ requestId: randomUUID(), entryId, granteeNames: [api.email], role });
+        };
+        await share("editing", Role.EDITOR);
+        await share("viewing", Role.VIEWER);
+        await folder.sync();
+        for (const name of ["editing/new", "viewing/new", "new"])
+          await folder.write(`Shared with me/${name}`, "a guest's");
+        await rm(folder.pathOf("Shared with me/viewing/file"));
+        await folder.attempt();
+        expect(await stored("Shared with me/editing/new")).toBe("a guest's");
+        expect(await stored("Shared with me/viewing/new")).toBeUndefined();
+        const inViewing = [await local("Shared with me/viewing/new"), await local("Shared with me/viewing/file")];
+        expect(inViewing).toEqual(["a guest's", "the owner's"]);
+        await share("viewing", Role.EDITOR);
+        await folder.write("Shared with me/viewing/file", "changed by a guest");
+        await rename(folder.pathOf("Shared with me/new"), folder.pathOf("new"));
+        await rename(folder.pathOf("moved"), folder.pathOf("Shared with me/editing/moved"));
+        await forgetFailures(folder);
+        await folder.sync();
+        expect(await stored("Shared with me/viewing/file")).toBe("changed by a guest");
+        expect(await stored("Shared with me/viewing/new")).toBe("a guest's");
+        expect(await stored("Shared with me/editing/moved/kept")).toBe("ep/kept");
+      },
+      async "a full quota"({ api, drive }) {
+        const { users } = await drive.admin.admin.listUsers({});
+        const userId = users.find(({ email }) => email === api.email)?.userId ?? 0n;
+        await drive.admin.admin.changeUser({ userId, quotaBytes: (await api.drive.getUsage({})).usedBytes + 1000n });
+        await folder.write("too large", randomBytes(900_000));
+        await folder.write("small", "fits");
+        const { code, output } = await folder.attempt();
+        expect([code, await stored("small"), await stored("too large")]).toEqual([1, "fits", undefined]);
+        expect(output).toContain("exceeds the quota");
+        expect(await folder.names()).toContain("too large");
+      },
+    },
+  };
+}
+
+export const nextcloudcmd = desktopClient("nextcloudcmd");
+export const owncloudcmd: Client = { ...desktopClient("owncloudcmd"), isCostly: true };
+
+/** Copies, compares checksums and times, and copies on the server. */
+function asVendor(vendor: string, address: (workplace: Workplace) => string) {
+  return async (workplace: Workplace): Promise<void> => {
+    Object.assign(workplace.environment, {
+      RCLONE_CONFIG_DRIVE_TYPE: "webdav",
+      RCLONE_CONFIG_DRIVE_VENDOR: vendor,
+      RCLONE_CONFIG_DRIVE_URL: `${workplace.drive.url}/remote.php/${address(workplace)}`,
+      RCLONE_CONFIG_DRIVE_USER: workplace.api.email,
+      RCLONE_CONFIG_DRIVE_PASS: (await runRclone(workplace, "obscure", workplace.appPassword)).trim(),
+      // From release 1.63 on.
+      RCLONE_CONFIG_DRIVE_NEXTCLOUD_CHUNK_SIZE: "100k",
+    });
+    const tree = { [awkwardName]: Buffer.from("text"), "a/large": randomBytes(250_000) };
+    for (const [name, content] of Object.entries(tree))
+      await utimes(await workplace.write(`${vendor}/${name}`, content), 1_600_000_000, 1_600_000_000);
+    await runRclone(workplace, "copy", vendor, `drive:${vendor}`);
+    await runRclone(workplace, "copy", `drive:${vendor}`, `drive:${vendor}-copy`);
+    const sums = await runRclone(workplace, "sha1sum", `drive:${vendor}-copy`);
+    for (const [name, content] of Object.entries(tree)) expect(sums).toContain(`${hash("sha1", content)}  ${name}`);
+    await runRclone(workplace, "copy", `drive:${vendor}-copy`, `${vendor}-down`);
+    const down = path.join(workplace.folder, `${vendor}-down`, "a/large");
+    expect([(await stat(down)).mtimeMs, tree["a/large"].equals(await readFile(down))]).toEqual([
+      1_600_000_000_000,
+      true,
+    ]);
+  };
+}
+
+export const rcloneAsSyncApp: Client = {
+  name: "rclone with a vendor",
+  needs: ["/usr/bin/rclone"],
+  versionCommand: ["rclone", "version"],
+  checks: {
+    "`nextcloud`: copy with times and checksums": asVendor("nextcloud", ({ api }) => `dav/files/${api.email}`),
+    "`owncloud`: the same": asVendor("owncloud", () => "webdav"),
+  },
+};

@@ -1,0 +1,107 @@
+import { mkdir, readdir, utimes } from "node:fs/promises";
+import path from "node:path";
+import type { Workplace } from "./client.ts";
+import { startRecordingProxy, type Recorded, type RecordingProxy } from "./recording-proxy.ts";
+
+/** The command-line forms of the two desktop programs. They have the same engines as these. */
+export type SyncProgram = "nextcloudcmd" | "owncloudcmd";
+
+export interface SyncFolderOptions {
+  readonly program: SyncProgram;
+  /** The folder of the Drive that is synced; only for nextcloudcmd. Default: all files. */
+  readonly drivePath?: string;
+  /** The program may take an hour, and writes no log. */
+  readonly isLarge?: boolean;
+  /** Where the next request goes. Default: to the workplace's Drive. */
+  readonly originOf?: () => string;
+}
+
+export interface SyncRun {
+  /** Null after a signal. */
+  readonly code: number | null;
+  readonly output: string;
+  /** Without those for the server's status, its capabilities and the user. */
+  readonly requests: readonly Recorded[];
+}
+
+/** Larger files are sent in chunks of this size. */
+export const syncChunkBytes = 1_000_000;
+
+/** The folder "synced" of a workplace, with a program that keeps it in sync. */
+export class SyncFolder {
+  readonly workplace: Workplace;
+  readonly proxy: RecordingProxy;
+  readonly #options: SyncFolderOptions;
+  /** The programs notice a change by whole seconds, and leave alone what has only just changed. */
+  static #clockSeconds = 1_700_000_000;
+
+  private constructor(workplace: Workplace, proxy: RecordingProxy, options: SyncFolderOptions) {
+    [this.workplace, this.proxy, this.#options] = [workplace, proxy, options];
+  }
+
+  static async open(workplace: Workplace, options: SyncFolderOptions): Promise<SyncFolder> {
+    const proxy = await startRecordingProxy(options.originOf ?? (() => new URL(workplace.drive.url).origin));
+    workplace.atEnd(() => proxy.stop());
+    const folder = new SyncFolder(workplace, proxy, options);
+    await mkdir(folder.pathOf(""));
+    // Debian's owncloudcmd comes without this list, and needs one.
+    await workplace.write("exclude.lst", "*~\n");
+    return folder;
+  }
+
+  /** The absolute path of something in the folder. */
+  pathOf(name: string): string {
+    return path.join(this.workplace.folder, "synced", name);
+  }
+
+  /** Saves a file with a later time than any before. Returns that, in seconds since 1970. */
+  async write(name: string, content: string | Uint8Array): Promise<number> {
+    const atSeconds = (SyncFolder.#clockSeconds += 10);
+    await utimes(await this.workplace.write(path.join("synced", name), content), atSeconds, atSeconds);
+    return atSeconds;
+  }
+
+  /** All names below the folder, sorted, without the program's own files. Those of folders end with a slash. */
+  async names(): Promise<string[]> {
+    const found = await readdir(this.pathOf(""), { recursive: true, withFileTypes: true });
+    return found
+      .filter(({ name }) => !name.startsWith("."))
+      .map(
+        (one) => path.relative(this.pathOf(""), path.join(one.parentPath, one.name)) + (one.isDirectory() ? "/" : ""),
+      )
+      .toSorted();
+  }
+
+  /** Runs the program once. */
+  async attempt(): Promise<SyncRun> {
+    const { workplace, proxy } = this;
+    const { program, drivePath, isLarge = false } = this.#options;
+    const words = [
+      ...(isLarge ? ["--silent"] : []),
+      ...["--non-interactive", "--user", workplace.api.email, "--password", workplace.appPassword],
+      ...["--exclude", "exclude.lst", ...(drivePath === undefined ? [] : ["--path", drivePath])],
+      ...[this.pathOf(""), proxy.origin + new URL(workplace.drive.url).pathname],
+    ];
+    const chunkSize = String(syncChunkBytes);
+    const environment = {
+      OWNCLOUD_CHUNK_SIZE: chunkSize,
+      OWNCLOUD_MIN_CHUNK_SIZE: chunkSize,
+      OWNCLOUD_MAX_CHUNK_SIZE: chunkSize,
+      // A file that has failed is left out for this many seconds. They take no less.
+      OWNCLOUD_BLACKLIST_TIME_MAX: "25",
+    };
+    const firstRequest = proxy.requests.length;
+    const limit = isLarge ? { timeoutMs: 3_600_000 } : {};
+    const { code, output } = await workplace.attempt(program, words, { environment, ...limit });
+    const requests = proxy.requests.slice(firstRequest).filter((request) => request.path.includes("/remote.php/"));
+    return { code, output, requests };
+  }
+
+  /** The same, but throws unless it succeeds. */
+  async sync(): Promise<readonly Recorded[]> {
+    const { code, output, requests } = await this.attempt();
+    if (code === 0) return requests;
+    const warnings = output.split("\n").filter((line) => /warning|critical|fatal/.test(line));
+    throw new Error(`${this.#options.program} ended with ${code}:\n${warnings.join("\n") || output.slice(-2000)}`);
+  }
+}
