@@ -166,6 +166,8 @@ export interface RaftStatus {
   readonly lastIndex: LogIndex;
   /** The oldest entry in the log. */
   readonly firstIndex: LogIndex;
+  /** About how much the log takes on disk. */
+  readonly logBytes: number;
   /**
    * Entries that are damaged on disk and were not received from the leader again yet. Until then this node applies
    * nothing.

@@ -100,6 +100,7 @@ export class MemoryRaft implements RaftNode {
       firstIndex: 1 as LogIndex,
       snapshotIndex: 0 as LogIndex,
       isReadyLeader: this.isLeader,
+      logBytes: 0,
       missingEntries: 0,
       joinState: "member",
       incarnation: "00".repeat(16),

@@ -135,6 +135,22 @@ describe("file log store after crashes", () => {
     }
   });
 
+  it("preallocates only while it is busy", async () => {
+    const world = createSimWorld(1);
+    const machine = world.machine("m");
+    const { store } = await world.settle(open(machine.startProcess(), { segmentBytesMax: 1e6 }), 1e6);
+    const zeroCount = () => machine.disk.data.file("/raft/log-0000000000000001").sizeBytes - store.sizeBytes;
+    const zeroCounts = [];
+    for (let index = 1; index <= 12; index++) {
+      await world.settle(store.append({ append: [makeEntry(index, 1)], mustSync: true }), 1e6);
+      zeroCounts.push(zeroCount());
+    }
+    expect(zeroCounts.slice(7, 9)).toEqual([0, 256 * 1024]);
+    expect(zeroCounts[11]).toBeLessThan(256 * 1024);
+    for (const _call of [1, 2]) await world.settle(store.mark(), 1e6);
+    expect(zeroCount()).toBe(0);
+  });
+
   it("can be opened after a crash at any moment of its creation", async () => {
     for (let seed = 0; seed < 100; seed++) {
       const world = createSimWorld(seed);

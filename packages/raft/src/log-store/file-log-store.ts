@@ -26,6 +26,12 @@ export interface FileLogStoreDeps {
   readonly unlock: () => Promise<void>;
 }
 
+/**
+ * A busy log is extended with zeros ahead of its end. A write that leaves the file's size alone needs no sync of its
+ * metadata, and takes half as long.
+ */
+const preallocation = { afterWriteCount: 8, zeros: new Uint8Array(256 * 1024) };
+
 interface QueuedChange {
   readonly changes: readonly RecordedChange[];
   readonly mustSync: boolean;
@@ -52,6 +58,10 @@ export class FileLogStore implements LogStore {
   #isMarked = false;
   #writes = 0;
   #writesAtMark = -1;
+  /** Writes since the log was last idle. */
+  #busyWriteCount = 0;
+  /** Where the zeros after the last record end; not beyond that record if there are none. */
+  #zerosEndOffset = 0;
   #queue: QueuedChange[] = [];
   #running: Promise<void> | undefined;
   #failure: HoldfastError | undefined;
@@ -74,6 +84,10 @@ export class FileLogStore implements LogStore {
 
   get promises(): Uint8Array | undefined {
     return this.#promises;
+  }
+
+  get sizeBytes(): number {
+    return (this.#segments.length - 1) * this.#deps.segmentBytesMax + this.#end.offset;
   }
 
   append(change: LogChange): Promise<void> {
@@ -114,13 +128,13 @@ export class FileLogStore implements LogStore {
   }
 
   get isMarked(): boolean {
-    return this.#isMarked;
+    return this.#isMarked && this.#zerosEndOffset <= this.#end.offset;
   }
 
   async mark(): Promise<void> {
     const isIdle = this.#writes === this.#writesAtMark;
     this.#writesAtMark = this.#writes;
-    if (isIdle && !this.#isMarked && this.#running === undefined) await this.#enqueue([{ entries: [] }], true);
+    if (isIdle && !this.isMarked && this.#running === undefined) await this.#enqueue([{ entries: [] }], true);
   }
 
   close(): Promise<void> {
@@ -197,8 +211,12 @@ export class FileLogStore implements LogStore {
       runs.push({ change, offset, bytes: record.length });
       offset += record.length;
     }
+    const isMark = changes.every((change) => !matters(change) && change.promises === undefined);
+    this.#busyWriteCount = isMark ? 0 : this.#busyWriteCount + 1;
+    parts.push(this.#zerosAfter(offset));
     const file = await this.#files.get(this.#end.segment);
     await file.writePartsDurably(parts, syncedBytes);
+    if (isMark && this.#zerosEndOffset > offset) await file.truncate((this.#zerosEndOffset = offset));
     this.#end = { segment: this.#end.segment, offset, chain, isSegmentEmpty: false };
     this.#tip = tip;
     this.#writes++;
@@ -210,6 +228,14 @@ export class FileLogStore implements LogStore {
       changes: changes.length,
       bytes: offset - syncedBytes,
     });
+  }
+
+  /** The zeros to write after records that end here. None reach beyond the limit, so a full segment ends with a record. */
+  #zerosAfter(offset: number): Uint8Array {
+    const isDue = offset > this.#zerosEndOffset && this.#busyWriteCount > preallocation.afterWriteCount;
+    const zeros = preallocation.zeros.subarray(0, isDue ? Math.max(0, this.#deps.segmentBytesMax - offset) : 0);
+    this.#zerosEndOffset = Math.max(this.#zerosEndOffset, offset + zeros.length);
+    return zeros;
   }
 
   #note(change: RecordedChange, place: Pick<LogRun, "segment" | "offset" | "bytes">): void {
@@ -239,6 +265,7 @@ export class FileLogStore implements LogStore {
       previousChain: this.#end.chain,
     });
     this.#files.adopt(sequence, file);
+    this.#zerosEndOffset = 0;
     this.#segments = [...this.#segments, sequence];
     this.#end = { segment: sequence, offset: segmentHeaderBytes, chain: this.#end.chain, isSegmentEmpty: true };
   }

@@ -36,6 +36,8 @@ export interface LogStore {
   readonly intent: SnapshotMeta | undefined;
   /** The stored promises of the other members, as opaque bytes. */
   readonly promises: Uint8Array | undefined;
+  /** About how much it takes on disk. */
+  readonly sizeBytes: number;
   /**
    * With `mustSync`, resolves when this change and all earlier ones are durable. Otherwise it resolves when all earlier
    * ones are durable. Errors: `diskFailed`, `noSpace`, `precondition` after `close`.

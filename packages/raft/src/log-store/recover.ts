@@ -183,7 +183,7 @@ async function settleTail(options: RecoveryOptions, tail: SegmentTail): Promise<
   try {
     if (problem !== undefined) {
       const fields = { path, keptBytes: endOffset, cutBytes: sizeBytes - endOffset, reason: problem.reason };
-      options.logger.warn("raft.log_tail_repaired", fields);
+      if (problem.kind !== "unused") options.logger.warn("raft.log_tail_repaired", fields);
       await file.truncate(endOffset);
     }
     await file.write(unsynced.bytes, unsynced.offset);

@@ -28,10 +28,10 @@ export interface SegmentDamage {
 /** Why the scan ended before the end of the segment. */
 export interface SegmentProblem extends SegmentDamage {
   /**
-   * `torn`: the bytes after `offset` were never synced, so nothing depends on them and they may be removed. `corrupt`:
-   * they were synced once and are damaged now, and no valid record follows.
+   * `unused`: only preallocated zeros follow. `torn`: the bytes after `offset` were never synced, so nothing depends on
+   * them and they may be removed. `corrupt`: they were synced once and are damaged now, and no valid record follows.
    */
-  readonly kind: "torn" | "corrupt";
+  readonly kind: "unused" | "torn" | "corrupt";
 }
 
 /** The content of a segment. */
@@ -74,6 +74,8 @@ export function scanSegment(bytes: Uint8Array, options: ScanOptions): SegmentSca
       offset += recordBytes(found.header.bodyBytes);
       continue;
     }
+    if (isLast && bytes.subarray(offset).every((byte) => byte === 0))
+      return { records, endOffset: offset, chain, problem: { offset, kind: "unused", reason: found } };
     const isTorn = isLast && syncedBytesBehind(bytes, offset, salt) <= offset;
     const next = isTorn ? undefined : findRecord(bytes, offset, { salt, sequence });
     if (next === undefined) {

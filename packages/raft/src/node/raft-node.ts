@@ -203,6 +203,7 @@ export class LocalRaftNode implements RaftNode {
     const { applied, bootstrap, sender, receiver } = this.#loop.deps;
     return statusOf(this.#loop.view(), {
       appliedIndex: applied.value,
+      logBytes: this.#opened.store.sizeBytes,
       joinState: bootstrap.joinState,
       incarnation: this.#opened.incarnation,
       transfers: sender.transfers(),

@@ -5,7 +5,7 @@ import type { LogIndex } from "../core/types.ts";
 /** The part of the status that the core does not know. */
 type NodeStatus = Pick<
   RaftStatus,
-  "appliedIndex" | "joinState" | "incarnation" | "transfers" | "incoming" | "election"
+  "appliedIndex" | "logBytes" | "joinState" | "incarnation" | "transfers" | "incoming" | "election"
 >;
 
 /** The status of a node. */
