@@ -5,7 +5,7 @@ import { entryBytes, type Entry } from "../core/entries.ts";
 import type { Post } from "./node-input.ts";
 
 /** More would keep a follower from answering for too long when it applies them. */
-const delayedBytesMax = 32 * 1024;
+const delayedBytesMax = 256 * 1024;
 
 export interface ApplierOptions {
   readonly stateMachine: StateMachine;

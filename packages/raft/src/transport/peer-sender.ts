@@ -20,6 +20,9 @@ import type { PeerAnswer, PeerHello } from "./transport.ts";
 /** Approximate maximum size of a frame. A larger message is sent alone. */
 const frameBytesMax = 1024 * 1024;
 
+/** How long a new commit index waits for the next entries. Followers gather entries for longer before they apply them. */
+const commitLingerMs = 20;
+
 /** What the senders to all peers have in common. */
 export interface SenderOptions {
   readonly network: Network;
@@ -62,6 +65,8 @@ export class PeerSender {
   #wake: (() => void) | undefined;
   /** Active while an append without entries may still be replaced by one with entries. */
   #lingering: Timer | undefined;
+  /** Of the last append that was queued. */
+  #commitIndex = 0;
   #failures = 0;
   #isStopped = false;
   #isHelloDue = true;
@@ -95,14 +100,14 @@ export class PeerSender {
     if (this.#isStopped) return;
     const dropped = this.#queue.push(message);
     if (dropped > 0) this.#options.onUnreachable();
-    if (isBareAppend(message)) this.#linger();
+    if (isBareAppend(message)) this.#linger(message.commit > this.#commitIndex ? commitLingerMs : 0);
     else this.#notify();
+    if (message.kind === "appendRequest") this.#commitIndex = message.commit;
   }
 
   async stop(): Promise<void> {
     this.#isStopped = true;
     this.#retry?.cancel();
-    this.#lingering?.cancel();
     this.#abort?.abort();
     this.#notify();
     await this.#running;
@@ -196,17 +201,19 @@ export class PeerSender {
   }
 
   /**
-   * A client that just got its answer may propose again in the same turn. Then the commit index is sent together with
-   * the new entries.
+   * A client that just got its answer may soon propose again. Then the commit index is sent together with the new
+   * entries, which halves the messages.
    */
-  #linger(): void {
-    this.#lingering ??= this.#options.timers.after(0, () => {
+  #linger(delayMs: number): void {
+    this.#lingering ??= this.#options.timers.after(delayMs, () => {
       this.#lingering = undefined;
       if (this.#queue.length > 0) this.#notify();
     });
   }
 
   #notify(): void {
+    this.#lingering?.cancel();
+    this.#lingering = undefined;
     const wake = this.#wake;
     this.#wake = undefined;
     wake?.();
