@@ -1,5 +1,6 @@
 import { readdir, readFile } from "node:fs/promises";
 import path from "node:path";
+import { headOf, sha256Of } from "../workload/contents.ts";
 import { parseChunkFile } from "./chunk-file-parser.ts";
 
 export interface FoundReplica {
@@ -17,7 +18,7 @@ export interface BadReplica {
 }
 
 export interface DiskSurvey {
-  /** Valid replicas by the SHA-256 of their data. */
+  /** Valid replicas by the SHA-256 of their data, and those of packs also by that of each file in them. */
   readonly replicas: ReadonlyMap<string, readonly FoundReplica[]>;
   readonly bad: readonly BadReplica[];
   readonly fileCount: number;
@@ -31,8 +32,15 @@ export interface NodeDirectory {
   readonly path: string;
 }
 
-/** Reads and verifies all chunk files of all nodes. Files that are deleted meanwhile are ignored. */
-export async function surveyDisks(nodes: readonly NodeDirectory[], clusterId: string): Promise<DiskSurvey> {
+/**
+ * Reads and verifies all chunk files of all nodes. Files that are deleted meanwhile are ignored. `sizesByHead` has the
+ * size of every content that may be in a pack, by `headOf`.
+ */
+export async function surveyDisks(
+  nodes: readonly NodeDirectory[],
+  clusterId: string,
+  sizesByHead: ReadonlyMap<string, number> = new Map(),
+): Promise<DiskSurvey> {
   const replicas = new Map<string, FoundReplica[]>();
   const bad: BadReplica[] = [];
   let [fileCount, checkedBytes, quarantinedCount] = [0, 0, 0];
@@ -50,12 +58,22 @@ export async function surveyDisks(nodes: readonly NodeDirectory[], clusterId: st
         continue;
       }
       const { chunkId, generation, sha256, lengthBytes } = parsed;
-      const known = replicas.get(sha256) ?? [];
-      known.push({ node: node.node, chunkId, generation, sizeBytes: lengthBytes });
-      replicas.set(sha256, known);
+      const replica = { node: node.node, chunkId, generation, sizeBytes: lengthBytes };
+      for (const hash of [sha256, ...packedHashes(bytes.subarray(0, lengthBytes), sizesByHead)])
+        replicas.set(hash, [...(replicas.get(hash) ?? []), replica]);
     }
   }
   return { replicas, bad, fileCount, checkedBytes, quarantinedCount };
+}
+
+/** The SHA-256 of each file in a pack; none if the chunk is no pack. */
+function* packedHashes(data: Buffer, sizesByHead: ReadonlyMap<string, number>): Generator<string> {
+  for (let rest = data; ;) {
+    const sizeBytes = sizesByHead.get(headOf(rest)) ?? Infinity;
+    if (sizeBytes > rest.length || sizeBytes === data.length) return;
+    yield sha256Of(rest.subarray(0, sizeBytes));
+    rest = rest.subarray(sizeBytes);
+  }
 }
 
 /** Returns paths relative to `chunks/`, such as "1a/2b/00000000001a2b03.1", sorted by name. */

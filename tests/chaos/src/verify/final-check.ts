@@ -122,7 +122,7 @@ async function waitForReplicas(
   const nodes = cluster.ofRole("node").map((node) => ({ node, path: cluster.dataPath(node) }));
   const startedAtMs = performance.now();
   for (;;) {
-    const survey = await surveyDisks(nodes, cluster.shape.clusterId);
+    const survey = await surveyDisks(nodes, cluster.shape.clusterId, options.workload.sizesByHead);
     const missing = findMissingReplicas(survey, wanted, cluster.shape.replication);
     const healedMs = performance.now() - startedAtMs;
     if (missing.length === 0 && survey.bad.length === 0) return { survey, healedMs };

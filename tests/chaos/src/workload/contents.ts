@@ -25,6 +25,11 @@ export function sha256Of(bytes: Uint8Array): string {
   return createHash("sha256").update(bytes).digest("hex");
 }
 
+/** The first bytes of a content, by which it is recognised in a pack. */
+export function headOf(bytes: Buffer): string {
+  return bytes.toString("hex", 0, 16);
+}
+
 /** See `inlineBytesMax` in docs/reference/http-api.md. */
 const inlineBytesMax = 4096;
 

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from "node:timers/promises";
-import { HistoryRecorder, type History, type OpenOperation } from "@holdfast/tests-linearizability";
 import type { Entry } from "@holdfast/proto/model/v1/model";
-import { type ContentInfo, infoOf, makeContent } from "./contents.ts";
+import { HistoryRecorder, type History, type OpenOperation } from "@holdfast/tests-linearizability";
+import { headOf, infoOf, makeContent, type ContentInfo } from "./contents.ts";
 import { EdgeSession, Refused } from "./edge-session.ts";
 import type { FileRow, FolderInput, FolderOutput } from "./folder-model.ts";
 import { SeededChance } from "./seeded-chance.ts";
@@ -43,6 +43,8 @@ const lostAnswersShare = 0.05;
 export class Workload {
   readonly #options: WorkloadOptions;
   readonly #recorder = new HistoryRecorder<FolderInput, FolderOutput>();
+  /** The size of every content that was written, by `headOf`. */
+  readonly sizesByHead = new Map<string, number>();
   readonly #contents = new Map<string, ContentInfo>();
   readonly #abort = new AbortController();
   readonly #sessions: EdgeSession[] = [];
@@ -238,6 +240,7 @@ export class Workload {
     const { chunkSizeBytes } = this.#options;
     const content = makeContent(label, drawSize(chance, chunkSizeBytes));
     this.#contents.set(content.sha256, infoOf(content.bytes, chunkSizeBytes));
+    this.sizesByHead.set(headOf(content.bytes), content.bytes.length);
     folder.storedBytes += content.bytes.length;
     const target = `file-${chance.between(1, namesPerFolder)}`;
     await this.#record(folder, name, { kind: "put", name: target, sha256: content.sha256 }, async () => {
@@ -288,10 +291,11 @@ interface Turn {
   readonly label: string;
 }
 
-/** Half of the files are inline, a third has one chunk, the rest several. */
+/** Of the files 40 % are inline, 20 % can be staged, 25 % have one chunk, and the rest several. */
 function drawSize(chance: SeededChance, chunkSizeBytes: number): number {
   const draw = chance.draw();
-  if (draw < 0.5) return chance.between(32, 4096);
+  if (draw < 0.4) return chance.between(32, 4096);
+  if (draw < 0.6) return chance.between(4097, Math.min(chunkSizeBytes, 32_768));
   if (draw < 0.85) return chance.between(4097, chunkSizeBytes);
   return chance.between(chunkSizeBytes + 1, chunkSizeBytes * 4);
 }
