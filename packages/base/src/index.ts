@@ -75,3 +75,4 @@ export { decodeUtf8, encodeUtf8, utf8Length } from "./utf8.ts";
 export { featureLevels, newestFeatureLevel } from "./feature-levels.ts";
 export { unreadableReason, unreadableWords, type UnreadableReason } from "./unreadable.ts";
 export { isPagePath, type PagePath } from "./page-paths.ts";
+export { inlineContentBytesMax, stagedContentBytesMax } from "./inline-content.ts";

@@ -1,5 +1,12 @@
 import { create } from "@bufbuild/protobuf";
-import { HoldfastError, must } from "@holdfast/base";
+import {
+  assert,
+  HoldfastError,
+  inlineContentBytesMax,
+  isHoldfastError,
+  must,
+  stagedContentBytesMax,
+} from "@holdfast/base";
 import { PackedExtentSchema, type ExecuteResponse, type WrittenChunk } from "@holdfast/proto/master/v1/master";
 import { crc32 } from "@node-rs/crc32";
 import { chunkContentOf } from "./chunk-writer.ts";
@@ -13,6 +20,10 @@ const itemsMax = 128;
 const packBytesMax = 2 * 1024 * 1024;
 /** For larger files a chunk of their own costs little beside their bytes. */
 const packedFileBytesMax = 128 * 1024;
+
+/** A file that comes so soon after the answer to the one before is part of a series. */
+const seriesGapMsMax = 100;
+const seriesCountMax = 1024;
 
 /** A command that may share a log entry with others. A file in it has no chunks. */
 export type SmallCommand = Extract<CommandCase, { case: "commitFile" | "createFolder" }>;
@@ -31,10 +42,15 @@ interface Member {
 
 const noBytes = new Uint8Array(0);
 
-/** Stores the small files and folders of one actor that arrive together with one chunk, a pack, and one log entry. */
+/**
+ * Stores the small files and folders of one actor that arrive together with one chunk, a pack, and one log entry. Those
+ * that arrive one after another are staged, and get their pack from the leader (ADR 62).
+ */
 export class GroupWriter {
   readonly #options: GroupWriterOptions;
   readonly #queue: GroupQueue<Member>;
+  /** By actor: when their last file or folder was answered, if it came alone. */
+  readonly #answeredAtMs = new Map<string, number>();
 
   constructor(options: GroupWriterOptions) {
     this.#options = options;
@@ -70,6 +86,7 @@ export class GroupWriter {
     const group = stillWanted(members);
     const [first] = group;
     if (first === undefined) return;
+    if (group.length === 1 && this.#isWorthStaging(first) && (await this.#stage(first))) return;
     const stop = new AbortController();
     const onAbort = (): void => {
       if (group.every(({ options }) => options.signal.aborted)) stop.abort();
@@ -90,6 +107,30 @@ export class GroupWriter {
     } finally {
       for (const signal of signals) signal.removeEventListener("abort", onAbort);
     }
+  }
+
+  /** A single file would only cost more, because its pack would serve no other. */
+  #isWorthStaging({ options, sizeBytes }: Member): boolean {
+    const { masters, clock } = this.#options;
+    if (sizeBytes <= inlineContentBytesMax || sizeBytes > stagedContentBytesMax || !masters.takesStaged()) return false;
+    return clock.monotonicMs() - (this.#answeredAtMs.get(options.actor) ?? -Infinity) <= seriesGapMsMax;
+  }
+
+  /** Sends the content within the command. Returns false if the masters want a chunk; the member is unanswered then. */
+  async #stage(member: Member): Promise<boolean> {
+    const { command, content } = member;
+    assert(command.case === "commitFile", "only a file has content");
+    const inline = { chunks: [], extent: undefined, inlineContent: content, inlineCrc32: crc32(content) };
+    try {
+      await this.#commitAlone(
+        { ...member, command: { ...command, value: { ...command.value, ...inline } } },
+        undefined,
+      );
+    } catch (error) {
+      if (isHoldfastError(error, "precondition")) return false;
+      member.answer.reject(error);
+    }
+    return true;
   }
 
   /** Writes the contents as one chunk, and notes in each command where its bytes are. */
@@ -114,6 +155,8 @@ export class GroupWriter {
 
   async #commitAlone({ command, options, answer }: Member, chunk: WrittenChunk | undefined): Promise<void> {
     const result = await this.#options.masters.execute(command, options);
+    if (this.#answeredAtMs.size >= seriesCountMax) this.#answeredAtMs.clear();
+    this.#answeredAtMs.set(options.actor, this.#options.clock.monotonicMs());
     answer.resolve(result);
     if (chunk !== undefined && !usesChunk(result)) this.#options.chunks.release([chunk]);
   }

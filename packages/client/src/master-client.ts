@@ -52,6 +52,8 @@ export interface MasterClient {
   execute(command: CommandCase, options: CommandOptions): Promise<ExecuteResponse>;
   /** Whether the last answer to `execute` said that `executeGroup` may be used. */
   takesGroups(): boolean;
+  /** Whether the last answer to a file's commit said that files may be staged. */
+  takesStaged(): boolean;
   /** Executes small commands as one log entry, and returns the answer or the refusal of each. Errors: see `execute`. */
   executeGroup(
     commands: readonly { readonly command: CommandCase; readonly options: CommandOptions }[],
@@ -96,6 +98,7 @@ export function createMasterClient(options: MasterClientOptions): MasterClient {
     signal,
   });
   let takesGroups = false;
+  let takesStaged = false;
   return {
     async execute(command, scope) {
       const request = requestOf(command, scope);
@@ -104,10 +107,11 @@ export function createMasterClient(options: MasterClientOptions): MasterClient {
         (client, call) => client.execute(request, call),
         commandCall(scope),
       );
-      ({ takesGroups } = done);
+      ({ takesGroups, takesStaged = takesStaged } = done);
       return done;
     },
     takesGroups: () => takesGroups,
+    takesStaged: () => takesStaged,
     async executeGroup(commands, pack, scope) {
       const requests = commands.map((one) => requestOf(one.command, one.options));
       const request = create(ExecuteGroupRequestSchema, { requests, pack });

@@ -1,3 +1,4 @@
+import { inlineContentBytesMax } from "@holdfast/base";
 import type { FirstAccounts } from "./auth/first-accounts.ts";
 import type { SessionCacheLimits } from "./auth/session-cache.ts";
 import type { SignInPaceLimits } from "./auth/sign-in-pace.ts";
@@ -54,7 +55,7 @@ export const defaultGatewayConfig = {
   firstAccounts: { defaultUser: undefined, imported: [] },
   pageUrl: "http://127.0.0.1:8080",
   passkeyDomain: "",
-  inlineBytesMax: 4096,
+  inlineBytesMax: inlineContentBytesMax,
   partSizeBytes: 8 * mebibyte,
   segmentBytes: 128 * mebibyte,
   compactionIntervalMs: 10_000,

@@ -17,6 +17,8 @@ import { FleetProgress } from "./controllers/fleet-progress.ts";
 import { presetInForce, type PresetInForce } from "./controllers/preset-in-force.ts";
 import { RepairProgress } from "./controllers/repair/progress.ts";
 import { ReplicaSearch } from "./controllers/replica-search/replica-search.ts";
+import { StagingController } from "./controllers/staging/staging-controller.ts";
+import type { Common, Core, MasterDeps } from "./deps.ts";
 import { DiskGuard } from "./disk-guard.ts";
 import { planInPlace } from "./domain/files/content/in-place.ts";
 import { readerOf } from "./domain/store/tables.ts";
@@ -25,7 +27,6 @@ import { listMembers, masterNames } from "./master-names.ts";
 import { FleetObserver } from "./observed/fleet-observer.ts";
 import { leadershipOf } from "./observed/leadership.ts";
 import { MachineObserver } from "./observed/machine-observer.ts";
-import type { Common, Core, MasterDeps } from "./deps.ts";
 import { ChangeFeed } from "./projections/change-feed.ts";
 import { createQueryServices, viewMasters } from "./query-services.ts";
 import { recordHistory } from "./record-history.ts";
@@ -94,7 +95,8 @@ export function assemble(core: Core): MasterDeps {
   ];
   return {
     services,
-    controllers: createRunner(core, { ...common, progress, guard }, [...controllers, search]),
+    controllers: createRunner(core, { ...common, progress, guard }, [...controllers, search, common.staging]),
+    staging: common.staging,
     fleet,
     feed,
     observer,
@@ -131,13 +133,15 @@ function createCommon({ config, ports, store, packs, stateMachine, raft }: Core)
     observedNodes: () => observer.observedNodes(),
     writeCopiesMin,
   });
+  const machines = new MachineObserver(ports.clock);
   return {
     clusterClock,
     clock,
     preset,
     leadership: leadershipOf(raft),
     observer,
-    machines: new MachineObserver(ports.clock),
+    machines,
+    staging: new StagingController({ ...ports, raft, store, submitter, observer, machines, writeCopiesMin }),
     writeCopiesMin,
     submitter,
     commitTimes,

@@ -20,6 +20,7 @@ import type { ClusterClock } from "./clocks/cluster-clock.ts";
 import type { MasterConfig } from "./config.ts";
 import type { ControllerRunner } from "./controllers/controller.ts";
 import type { PresetInForce } from "./controllers/preset-in-force.ts";
+import type { StagingController } from "./controllers/staging/staging-controller.ts";
 import type { DiskGuard } from "./disk-guard.ts";
 import type { InPlacePlan } from "./domain/files/content/in-place.ts";
 import type { TableReader } from "./domain/store/tables.ts";
@@ -74,6 +75,7 @@ export interface Common {
   readonly submitter: CommandHandler;
   readonly commitTimes: CommitTimes;
   readonly gate: ReadGate;
+  readonly staging: StagingController;
   /** What compaction can do now for nodes that are low on space, without the packs to skip. */
   readonly planInPlace: (skippedPackIds?: readonly number[]) => InPlacePlan;
 }
@@ -82,6 +84,7 @@ export interface Common {
 export interface MasterDeps {
   readonly services: Parameters<Network["listen"]>[1];
   readonly controllers: ControllerRunner;
+  readonly staging: StagingController;
   readonly fleet: Fleet;
   readonly feed: ChangeFeed;
   readonly observer: FleetObserver;

@@ -148,6 +148,7 @@ async function startMaster(
   const stop = async (): Promise<void> => {
     unsubscribe();
     deps.controllers.stop();
+    deps.staging.stop();
     deps.fleet.endLeadership();
     deps.feed.close();
     deps.guard.stop();

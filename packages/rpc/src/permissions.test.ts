@@ -28,7 +28,7 @@ describe("who may call what", () => {
     [WatchService, ["gateway"], "master"],
     [FleetService, ["node"], "master"],
     [FleetQueryService, ["master", "gateway"], "master"],
-    [ChunkDataService, ["node", "gateway"], "node"],
+    [ChunkDataService, ["master", "node", "gateway"], "node"],
     [ChunkControlService, ["master", "node", "gateway"], "node"],
     [ChunkScrubService, ["gateway"], "node"],
     [LocalNodesService, ["gateway"], "supervisor"],

@@ -66,7 +66,7 @@ export const adminHealth = defineCommand({
     for (;;) {
       const { status, overview } = await readSnapshot(session, signal);
       const { chunks } = status;
-      const hasReplicas = Number(chunks?.under ?? 0) + Number(chunks?.missing ?? 0) === 0;
+      const hasReplicas = Number(chunks?.under ?? 0) + Number(chunks?.missing ?? 0) + status.stagedFileCount === 0;
       const isHealthy = hasReplicas && !(strict && overview.problems.some(({ severity }) => severity !== "notice"));
       if (isHealthy || !wait || performance.now() > untilMs) {
         output.document({

@@ -12,20 +12,21 @@ import type { CopySetSource } from "../application/copy-set-index.ts";
 import { readProgress } from "../application/fold-entry.ts";
 import type { PackIndex } from "../application/pack-index.ts";
 import type { ReadGate } from "../application/read-gate.ts";
-import { cached } from "./cached.ts";
-import { warningsOf } from "./cluster-warnings.ts";
 import { pausedReason } from "../controllers/repair/plan.ts";
 import type { RepairNumbers } from "../controllers/repair/progress.ts";
+import type { StagingController } from "../controllers/staging/staging-controller.ts";
 import { replicasCount } from "../domain/cluster/nodes/standing.ts";
 import { listNodes } from "../domain/cluster/nodes/tables.ts";
 import { nameSortKey } from "../domain/files/entries/collation.ts";
 import { clusterTable, readHousekeeping, usageTable } from "../domain/kernel/state.ts";
 import { readerOf } from "../domain/store/tables.ts";
-import type { MasterList } from "./master-list.ts";
 import { countChunks } from "../observed/count-chunks.ts";
 import type { FleetObserver } from "../observed/fleet-observer.ts";
 import { notLeader, type Leadership } from "../observed/leadership.ts";
 import { nodeToWire } from "../observed/node-to-wire.ts";
+import { cached } from "./cached.ts";
+import { warningsOf } from "./cluster-warnings.ts";
+import type { MasterList } from "./master-list.ts";
 
 export interface ClusterStatusOptions {
   readonly gate: ReadGate;
@@ -38,6 +39,7 @@ export interface ClusterStatusOptions {
   readonly masters: MasterList;
   readonly writeCopiesMin: number;
   readonly repair: () => RepairNumbers;
+  readonly staging: Pick<StagingController, "untilMoved">;
 }
 
 /**
@@ -53,6 +55,7 @@ export function createClusterStatus(options: ClusterStatusOptions): ClusterStatu
   return async (signal) => {
     if (!options.leadership.isReady()) throw notLeader(options.leadership);
     await options.gate.pass({ atLeastIndex: 0, signal });
+    const stagedFileCount = await options.staging.untilMoved();
     const masters = await options.masters();
     const cluster = tables.get(clusterTable, []);
     const rows = listNodes(tables);
@@ -76,6 +79,7 @@ export function createClusterStatus(options: ClusterStatusOptions): ClusterStatu
       repair: repairToWire(options.repair(), readHousekeeping(tables).isRepairPaused),
       writeCopiesMin: Math.min(options.writeCopiesMin, cluster?.replication ?? options.writeCopiesMin),
       ...(deadPackBytes === undefined ? {} : { deadPackBytes: BigInt(deadPackBytes) }),
+      stagedFileCount,
       cautions: [...warningsOf(masters, nodes)],
     });
   };

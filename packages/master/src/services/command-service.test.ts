@@ -22,6 +22,7 @@ beforeEach(async () => {
     planInPlace: () => ({ isLowOnSpace: false, packId: undefined, blockedBytes: 0 }),
     guarded: handler,
     freedSpace,
+    staging: { isOpen: () => false },
   });
 });
 

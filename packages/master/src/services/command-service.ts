@@ -15,6 +15,7 @@ import type { CommandHandler } from "../application/command-handler.ts";
 import type { FreedSpace } from "../application/freed-space.ts";
 import { fingerprintOf } from "../application/request-fingerprint.ts";
 import type { Submission, SubmitResult, Submitter } from "../application/submission.ts";
+import type { StagingController } from "../controllers/staging/staging-controller.ts";
 import { nodeByUuidTable } from "../domain/cluster/nodes/tables.ts";
 import { decide, isRefusedOnFullDisk } from "../domain/features.ts";
 import type { InPlacePlan } from "../domain/files/content/in-place.ts";
@@ -62,6 +63,7 @@ export interface CommandServiceOptions {
   readonly guarded: Submitter;
   readonly freedSpace: Pick<FreedSpace, "isComing">;
   readonly planInPlace: () => InPlacePlan;
+  readonly staging: Pick<StagingController, "isOpen">;
 }
 
 /** Asks the caller to retry while deleted files are about to make room, and says when they can't. */
@@ -116,11 +118,12 @@ export function createCommandService(options: CommandServiceOptions): ServedServ
       ...request,
       userId: "userId" in plain ? plain.userId : undefined,
     });
+    const mayStage = command.kind === "commitFile" ? options.staging.isOpen() : undefined;
     const result = await submit(command, {
       requestId,
       fingerprint: fingerprintOf(command),
       actor,
-      decide: (tables, context) => decide(tables, command, principal, { ...context, comparison }),
+      decide: (tables, context) => decide(tables, command, principal, { ...context, comparison, mayStage }),
     });
     // Whoever stores a file knows enough of it, and there are many.
     const hasEntry =
@@ -128,6 +131,7 @@ export function createCommandService(options: CommandServiceOptions): ServedServ
     return create(ExecuteResponseSchema, {
       entry: hasEntry ? changedEntry(readerOf(store), principal, result.outcome.entryId ?? 0) : undefined,
       takesGroups: hasLevel(readerOf(store), featureLevels.sharedContent),
+      takesStaged: mayStage,
       index: BigInt(result.index),
       outcome: outcomeToWire(result.outcome),
     });

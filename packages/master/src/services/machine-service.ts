@@ -11,20 +11,21 @@ import {
   type FetchLabelsResponse,
   type ReportResponse,
 } from "@holdfast/proto/machines/v1/machines";
+import { messageOf } from "@holdfast/proto/plain";
 import { serve, type ServedService } from "@holdfast/rpc";
 import type { KeyValueStore, Random, Timers } from "@holdfast/runtime";
 import { readProgress } from "../application/fold-entry.ts";
 import type { Submitter } from "../application/submission.ts";
+import type { StagingController } from "../controllers/staging/staging-controller.ts";
 import { decideReport, findMachine } from "../domain/cluster/machines/decide-report.ts";
 import { backupKeyTable, isReachableUrl, listAllMachines, type MachineRow } from "../domain/cluster/machines/state.ts";
+import { requestInteger } from "../domain/kernel/request.ts";
 import { clusterTable, idFloorCounter, readCounter } from "../domain/kernel/state.ts";
 import { readerOf, type TableReader } from "../domain/store/tables.ts";
-import { encryptRecoveryRecords } from "../recovery-records/record-file.ts";
-import { listRecoveryRecords, positionAfter } from "../recovery-records/list-records.ts";
 import { notLeader, type Leadership } from "../observed/leadership.ts";
 import type { MachineObserver } from "../observed/machine-observer.ts";
-import { messageOf } from "@holdfast/proto/plain";
-import { requestInteger } from "../domain/kernel/request.ts";
+import { listRecoveryRecords, positionAfter } from "../recovery-records/list-records.ts";
+import { encryptRecoveryRecords } from "../recovery-records/record-file.ts";
 import { streamBackup, type BackupSources } from "./backup-service.ts";
 import type { JoinGate } from "./fleet/join-gate.ts";
 
@@ -34,6 +35,7 @@ export interface MachineServiceOptions extends BackupSources {
   readonly leadership: Leadership;
   readonly joinGate: JoinGate;
   readonly machines: MachineObserver;
+  readonly staging: Pick<StagingController, "untilMoved">;
   readonly timers: Timers;
   readonly random: Random;
   readonly preset: () => { readonly name: string; readonly isChosen: boolean };
@@ -88,7 +90,7 @@ export function createMachineService(options: MachineServiceOptions): ServedServ
 }
 
 async function* streamRecoveryRecords(
-  { backup, gate, store, timers, random }: MachineServiceOptions,
+  { backup, gate, store, staging, timers, random }: MachineServiceOptions,
   { afterVersionId, afterChangeNumber }: FetchLabelsRequest,
   signal: AbortSignal,
 ): AsyncGenerator<FetchLabelsResponse> {
@@ -101,6 +103,8 @@ async function* streamRecoveryRecords(
       afterChangeNumber === undefined ? undefined : requestInteger(afterChangeNumber, "after_change_number"),
   };
   await gate.pass({ atLeastIndex: 0, signal });
+  // The record of a file that is still staged has its bytes.
+  await staging.untilMoved();
   const snapshot = await store.snapshot();
   try {
     const { versionId, changeNumber, needsFullListing } = positionAfter(readerOf(snapshot), from);

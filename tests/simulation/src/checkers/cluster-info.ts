@@ -28,6 +28,8 @@ export interface NodeInfo {
 export class ClusterInfo {
   readonly chunks = new Map<number, ChunkInfo>();
   readonly nodes = new Map<number, NodeInfo>();
+  /** Versions of more than 4 KiB that have no chunk yet, as "entry/version". */
+  readonly staged = new Set<string>();
   /** Highest chunk id that was granted. */
   grantedMax = 0;
   /** Terms of all trim commands, by "node/chunk". */
@@ -123,6 +125,7 @@ export class ClusterInfo {
       case "versionCommitted": {
         const key = `${event.entryId}/${event.versionId}`;
         this.#versions.set(key, event.chunkIds);
+        if (event.inlineContent.length > 4096) this.staged.add(key);
         this.#hold(event.chunkIds, key);
         return;
       }
@@ -172,6 +175,7 @@ export class ClusterInfo {
   #releaseVersion(key: string): void {
     this.#release(this.#versions.get(key) ?? [], key);
     this.#versions.delete(key);
+    this.staged.delete(key);
   }
 }
 

@@ -58,6 +58,8 @@ export class ReplicaChecker implements ReplicaHarm {
     const candidates = [...this.clusterInfo.held()].filter(
       (chunk) =>
         this.files.isDurable(machine, chunk) &&
+        // After a power cut it may be only in its prepared file.
+        this.files.isThere(machine, chunk) &&
         !this.#isHarmed(chunk.chunkId) &&
         this.#intactReplicas(chunk).filter((name) => name !== machineName).length > 0,
     );
@@ -94,7 +96,7 @@ export class ReplicaChecker implements ReplicaHarm {
    * good.
    */
   flaws(without: string | undefined): readonly string[] {
-    const wrong: string[] = [];
+    const wrong = [...this.clusterInfo.staged].map((key) => `version ${key} is still only on the masters`);
     for (const chunk of this.clusterInfo.held()) {
       const whole = this.#intactReplicas(chunk).filter((name) => name !== without);
       if (whole.length < replicaCounts.wanted)

@@ -40,6 +40,17 @@ export const defectBank: readonly PlantedDefect[] = [
     patches: [inStore("prepared-files.ts", "this.#sync(this.#options.paths.prepared)", "undefined")],
   },
   {
+    name: "stagedPackNotWritten",
+    what: "the leader drops the bytes of staged files for a pack that no node has confirmed",
+    patches: [
+      inMaster(
+        "controllers/staging/staging-controller.ts",
+        'network.client(ChunkDataService, first?.address ?? "").writeChunk(frames(), call)',
+        "places.map(({ nodeId }) => ({ nodeId, isDurable: true }))",
+      ),
+    ],
+  },
+  {
     name: "logNotSynced",
     what: "masters count log entries that are not synced",
     patches: [

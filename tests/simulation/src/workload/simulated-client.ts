@@ -23,6 +23,7 @@ export interface SimulatedClientDeps extends PatientCallerDeps {
 const top = { id: 0n };
 const namesMax = 6;
 const packedBytes = 1200;
+const stagedBytes = 4100;
 const sharedNames = ["s-0", "s-1"] as const;
 
 /**
@@ -72,6 +73,7 @@ export class SimulatedClient {
   async #step(): Promise<void> {
     const { random } = this.#deps;
     if (random.chance(0.3)) return this.#stepShared(sharedNames[random.integer(sharedNames.length)] ?? "s-0");
+    if (random.chance(0.08)) return this.#writeSeries();
     const names = this.model.names();
     const name = names[random.integer(Math.max(1, names.length))];
     const choice = random.fraction();
@@ -93,9 +95,8 @@ export class SimulatedClient {
     else await this.#removeShared(name);
   }
 
-  async #write(name: string, conflict: ConflictPolicy): Promise<void> {
+  async #write(name: string, conflict: ConflictPolicy, bytes = this.#draw()): Promise<void> {
     const { caller } = this.#deps;
-    const bytes = this.#draw();
     this.model.begin(new Map([[name, sha256(bytes)]]));
     await this.#change(`write ${name}`, bytes.length, (gateway, scope) =>
       gateway.files(caller, scope).write({ parent: top, name }, bodyOf(bytes), { onConflict: conflict }),
@@ -141,6 +142,15 @@ export class SimulatedClient {
       ),
     );
     for (const { name } of files.slice(0, -1)) await this.#remove(name, true);
+  }
+
+  /** Small files one after another, so that they are staged. The last one is copied or purged before it is moved. */
+  async #writeSeries(): Promise<void> {
+    const { random } = this.#deps;
+    const [first, last] = [this.#newName(), this.#newName()];
+    for (const name of [first, first, first, last])
+      await this.#write(name, ConflictPolicy.REPLACE, random.bytes(stagedBytes));
+    await (random.chance(0.5) ? this.#copy(last) : this.#remove(last, true));
   }
 
   async #copy(name: string): Promise<void> {

@@ -26,6 +26,8 @@ export interface DecideContext {
   readonly actor: string;
   /** See `ExecuteRequest.comparison`. */
   readonly comparison?: CommandOutcome["comparison"];
+  /** Whether the leader can move staged content on to the nodes now. Default false. */
+  readonly mayStage?: boolean | undefined;
   /** Replicas that must be durable before a write counts. */
   readonly writeCopiesMin: number;
   /** What the leader observes of the nodes now, by node id; nodes it has not heard of in its term are absent. */

@@ -73,6 +73,7 @@ export const orderedFamily = {
   offersBy: 53,
   offersTo: 54,
   transferring: 55,
+  staged: 31,
   furtherHolders: 0x20,
   sparsePacks: 0x21,
   runningCopies: 0x28,

@@ -58,7 +58,7 @@ function* ofDeadMachine({ name, host, masterIds, hasGateway, deadSinceMs }: Mach
   };
 }
 
-function* ofReplicas({ status: { chunks, repair, nodes, replication } }: OverviewInput): Found {
+function* ofReplicas({ status: { chunks, repair, nodes, replication, stagedFileCount } }: OverviewInput): Found {
   const counted = (count: bigint): string => (count === 1n ? "1 chunk has" : `${count} chunks have`);
   if (chunks === undefined) return;
   const awayNames = nodes
@@ -89,6 +89,15 @@ function* ofReplicas({ status: { chunks, repair, nodes, replication } }: Overvie
       title: "Some files lack a replica",
       cause: `${counted(chunks.under)} fewer than ${replication}.`,
       action: usable.length < replication ? moreNodes : repair?.stoppedReason || "Wait for the repair.",
+    };
+  if (stagedFileCount > 0)
+    yield {
+      kind: "files_staged",
+      severity: "warning",
+      subject: "",
+      title: "Some new files wait for the nodes",
+      cause: `${stagedFileCount === 1 ? "1 small file is" : `${stagedFileCount} small files are`} only on the masters.`,
+      action: "If this lasts, check that the nodes run, have room, and can be reached from the leader.",
     };
 }
 

@@ -10,18 +10,21 @@ import type { EvolveContext } from "../../kernel/evolve-context.ts";
 import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { invalid } from "../../kernel/refusals.ts";
 import { clusterTable, nextIds, noteId } from "../../kernel/state.ts";
-import { orderedPageAfter } from "../../store/ordered-index.ts";
+import { orderedPageAfter, orderedRemove } from "../../store/ordered-index.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { idAtEnd, idKey } from "../../store/time-key.ts";
 import type { VersionRecord } from "../entries/entry-record.ts";
-import { readVersion, writeVersion } from "../entries/versions.ts";
+import { readVersion, writeVersion, writeVersionCompactly } from "../entries/versions.ts";
 import { extentsOf, type Extent } from "./content.ts";
 import { changeHolders, holdersOf, holdForVersion, releaseForVersions } from "./holders.ts";
-import { compactedTable, sparsePacksSet } from "./state.ts";
+import { isStaged } from "./staging.ts";
+import { compactedTable, sparsePacksSet, stagedSet } from "./state.ts";
 
 /** Limits of one compaction. A single pack is taken even if it has more holders. */
 const packsMax = 64;
 const holdersMax = 256;
+
+const noBytes = new Uint8Array(0);
 
 /** An extent with the oldest version that holds it. */
 export interface HeldExtent extends Extent {
@@ -112,11 +115,15 @@ export function evolveExtentsMoved(
 ): void {
   for (const { versionId, offsetBytes } of extents) {
     const before = versionOf(tables, versionId);
-    const after = { ...before, chunkIds: [chunkId], offsetBytes };
-    writeVersion(tables, versionId, after);
+    const after = { ...before, chunkIds: [chunkId], offsetBytes, inlineContent: noBytes };
+    if (isStaged(before)) {
+      orderedRemove(tables, stagedSet, idKey(versionId));
+      writeVersionCompactly(tables, versionId, after);
+    } else writeVersion(tables, versionId, after);
     releaseForVersions(tables, [{ ...before, versionId }], context);
     holdForVersion(tables, { ...after, versionId });
   }
+  if (compactionId === 0) return;
   noteId(tables, "version", compactionId);
   tables.set(compactedTable, [compactionId], { chunkId });
   const row = must(tables.get(chunkTable, [chunkId]), "the new pack is placed");

@@ -8,6 +8,9 @@ export function furtherHoldersSet(chunkId: number): OrderedSet {
   return { family: orderedFamily.furtherHolders, group: chunkId };
 }
 
+/** Versions whose inline content is yet to be moved to a pack; keys by `idKey`. */
+export const stagedSet: OrderedSet = { family: orderedFamily.staged, group: 0 };
+
 /** Packs of which less than half is held; keys by `idKey`. */
 export const sparsePacksSet: OrderedSet = { family: orderedFamily.sparsePacks, group: 0 };
 

@@ -19,7 +19,7 @@ import { hasLocksWithin } from "../locks/state.ts";
 import { skippingRecent } from "../recent/feature.ts";
 import type { CopyCursor, RunningCopy } from "./state.ts";
 
-/** Entries that one step looks at. Each may bring 4 KiB of content into the log entry. */
+/** Entries that one step looks at. Each may bring 32 KiB of content into the log entry. */
 export const stepEntriesMax = 100;
 /** A step ends with the entry that takes it beyond this number of changed rows. */
 const stepRowsMax = 800;

@@ -24,6 +24,7 @@ import { withTimes } from "../attributes/decide.ts";
 import { contentOf } from "../content/content.ts";
 import { decidePacked } from "../content/decide-packed.ts";
 import { compareContent, type IncomingContent } from "../content/same-content.ts";
+import { checkStagedUpload, checkStagingRoom, isStaged } from "../content/staging.ts";
 import { continuedFile, decideContinuing, dropReplaced } from "../saving/decide.ts";
 import { transience, type MayBeSaving } from "../saving/transient.ts";
 import { checkEntryLimit } from "../usage/limits.ts";
@@ -40,8 +41,6 @@ import { checkDepth } from "./lookup.ts";
 import { entryKind } from "./state.ts";
 import { nextFileIds, olderBytesOf, readVersion, versionsOf } from "./versions.ts";
 
-/** Bytes of a file that may travel inside its event. */
-export const inlineContentBytesMax = 4096;
 /** Chunks that one command may bring; larger files are uploaded in parts. */
 export const commandChunksMax = 4096;
 
@@ -52,7 +51,7 @@ export function decideCommitFile(
   parent: LocatedEntry,
   context: DecideContext & ContentContext,
 ): DecideResult {
-  const problem = checkContent(tables, command);
+  const problem = checkContent(tables, command, context);
   if (problem !== undefined) return problem;
   const { extent } = command;
   const written =
@@ -65,7 +64,10 @@ export function decideCommitFile(
     {
       ...command,
       parent,
-      crc32: command.chunks.length === 0 ? crc32OfSmall(command.inlineContent) : checksumOf(command.chunks),
+      crc32:
+        command.chunks.length === 0
+          ? (command.inlineCrc32 ?? crc32OfSmall(command.inlineContent))
+          : checksumOf(command.chunks),
       chunkIds: command.chunks.map((chunk) => chunk.chunkId),
       ...extent,
     },
@@ -128,7 +130,8 @@ export function decideContent(
   const { parent, name, ifVersionId, clientChecksums, birthAtMs } = content;
   const unmet =
     checkCondition(tables, { parentId: parent.entryId, name, ifVersionId }) ??
-    checkClientChecksums(tables, clientChecksums);
+    checkClientChecksums(tables, clientChecksums) ??
+    checkStagingRoom(tables, content);
   if (unmet !== undefined) return unmet;
   const continued = "atMs" in context ? decideAsFormerFile(tables, content, context) : undefined;
   return withTimes(tables, continued ?? decideStoring(tables, content, context), { birthAtMs });
@@ -339,15 +342,14 @@ export function replacedBy(tables: TableReader, file: FilePlace): ReturnType<typ
 function checkContent(
   tables: TableReader,
   command: CommandOf<"commitFile">,
+  context: DecideContext,
 ): { readonly ok: false; readonly error: Refusal } | undefined {
   if (command.sha256.length !== 0 && command.sha256.length !== 32) return invalid("A SHA-256 has 32 bytes");
   const timeError = checkModifiedAt(command.modifiedAtMs);
   if (timeError !== undefined) return invalid(timeError);
   if (command.chunks.length === 0) {
-    const { length } = command.inlineContent;
-    if (length > inlineContentBytesMax)
-      return invalid(`At most ${inlineContentBytesMax} bytes can be stored without chunks`);
-    return length === command.sizeBytes ? undefined : invalid("The size is not that of the content");
+    if (command.inlineContent.length !== command.sizeBytes) return invalid("The size is not that of the content");
+    return isStaged(command) ? checkStagedUpload(tables, command, context) : undefined;
   }
   if (command.inlineContent.length > 0) return invalid("A file has chunks or inline content, not both");
   if (command.extent !== undefined) return undefined;

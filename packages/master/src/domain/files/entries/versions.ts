@@ -36,6 +36,22 @@ export function writeVersion(tables: Tables, versionId: number, version: Version
   if (onlyVersion === undefined) tables.set(versionTable, [versionId], version);
 }
 
+/** As `writeVersion`, but a version with a row of its own moves into its file's entry if it reads the same from there. */
+export function writeVersionCompactly(tables: Tables, versionId: number, version: VersionRecord): void {
+  const entry = version.entryId === versionId ? tables.get(entryTable, [versionId]) : undefined;
+  const onlyVersion = onlyVersionOf(version);
+  const isSameAsFile =
+    entry?.versionCount === 1 &&
+    entry.versionId === versionId &&
+    entry.createdAtMs === version.createdAtMs &&
+    entry.modifiedAtMs === version.modifiedAtMs &&
+    entry.clientChecksums === version.clientChecksums;
+  if (!isSameAsFile || onlyVersion === undefined || version.contentId !== undefined)
+    return writeVersion(tables, versionId, version);
+  tables.set(entryTable, [versionId], { ...entry, onlyVersion });
+  tables.delete(versionTable, [versionId]);
+}
+
 /** What an entry keeps of its version; undefined if the version needs a row of its own. */
 export function onlyVersionOf(version: VersionRecord): OnlyVersion | undefined {
   const { chunkIds, crc32, offsetBytes, authorId, appPasswordId } = version;

@@ -7,6 +7,8 @@ import { orderedCount, orderedInsert, orderedPage, orderedRank, orderedRemove } 
 import type { Tables } from "../../store/tables.ts";
 import { idAtEnd, idKey, newestFirstKey } from "../../store/time-key.ts";
 import type { Holding } from "../content/holders.ts";
+import { isStaged } from "../content/staging.ts";
+import { stagedSet } from "../content/state.ts";
 import { forgetCopy } from "../copy/state.ts";
 import { detach } from "../entries/children.ts";
 import type { EntryRecord, VersionRecord } from "../entries/entry-record.ts";
@@ -60,6 +62,7 @@ export function evolveVersionCommitted(
   const isWithFile = entry.versionCount === 0 && versionId === entryId && version.createdAtMs === entry.createdAtMs;
   const onlyVersion = isWithFile && hasLevel(tables, featureLevels.compactRows) ? onlyVersionOf(version) : undefined;
   if (onlyVersion === undefined) tables.set(versionTable, [versionId], version);
+  if (isStaged(version)) orderedInsert(tables, stagedSet, idKey(versionId));
   const former = entry.versionId === 0 ? undefined : readVersion(tables, entry.versionId);
   if (former !== undefined) {
     writeVersion(tables, entry.versionId, { ...former, newerVersionId: versionId });
@@ -250,6 +253,7 @@ function forgetVersion(
   purged: { readonly versionId: number; readonly version: VersionRecord; readonly isFreedLater: boolean },
 ): readonly Holding[] {
   const { versionId, version } = purged;
+  if (isStaged(version)) orderedRemove(tables, stagedSet, idKey(versionId));
   if (!purged.isFreedLater || version.chunkIds.length === 0) {
     tables.delete(versionTable, [versionId]);
     return [{ ...version, versionId }];

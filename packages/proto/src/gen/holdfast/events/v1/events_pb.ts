@@ -5296,7 +5296,8 @@ export type ExtentsMoved = Message<"holdfast.events.v1.ExtentsMoved"> & {
   extents: MovedExtent[];
 
   /**
-   * Drawn from the version ids, so that file labels can follow.
+   * Drawn from the version ids, so that file labels can follow. From feature level 8, 0 if all versions were staged:
+   * backups and recovery records that know them without a pack have their bytes.
    *
    * @generated from field: uint64 compaction_id = 3;
    */

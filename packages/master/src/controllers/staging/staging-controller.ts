@@ -1,0 +1,189 @@
+import { createHash } from "node:crypto";
+import { create } from "@bufbuild/protobuf";
+import { backOffMs, concatBytes, featureLevels, isHoldfastError, must, plainBytes } from "@holdfast/base";
+import { ChunkDataService, WriteChunkRequestSchema, type WriteChunkRequest } from "@holdfast/proto/chunk/v1/chunk";
+import type { RaftNode } from "@holdfast/raft";
+import type { Network } from "@holdfast/rpc";
+import { untilWoken, type Clock, type KeyValueStore, type Timers } from "@holdfast/runtime";
+import type { Submitter } from "../../application/submission.ts";
+import { decideGrantChunks, decideReleaseChunks } from "../../domain/cluster/chunks/decide.ts";
+import {
+  countStaged,
+  decideStagedPacked,
+  planStagedPack,
+  type StagedFile,
+} from "../../domain/files/content/staging.ts";
+import type { CommandOutcome, WrittenChunk } from "../../domain/kernel/commands.ts";
+import { hasLevel } from "../../domain/kernel/feature-level.ts";
+import { clusterTable, readCounter } from "../../domain/kernel/state.ts";
+import { readerOf, type TableReader } from "../../domain/store/tables.ts";
+import type { FleetObserver } from "../../observed/fleet-observer.ts";
+import type { Controller } from "../controller.ts";
+import { allowsStaging, type StagingView } from "./plan.ts";
+
+const actor = "controller:staging";
+/** How long the answer of `allowsStaging` is used. */
+const admissionMs = 1000;
+/** A move that takes longer counts as stuck. */
+const moveMsMax = 1000;
+/** Both grow with each failure in a row, the first so that a slow line gets its time. */
+const writeTimeouts = { minMs: 3000, maxMs: 48_000 };
+const retryPauses = { minMs: 250, maxMs: 4000 };
+const avoidMs = 30_000;
+
+export interface StagingOptions extends Pick<StagingView, "machines" | "writeCopiesMin"> {
+  readonly raft: Pick<RaftNode, "status">;
+  readonly store: KeyValueStore;
+  readonly submitter: Submitter;
+  readonly observer: Pick<FleetObserver, "observedNodes">;
+  readonly network: Network;
+  readonly clock: Clock;
+  readonly timers: Timers;
+}
+
+type GrantedChunk = NonNullable<CommandOutcome["grant"]>["chunks"][number];
+
+/**
+ * Moves the bytes of staged files from the masters' tables to packs on the nodes (ADR 62), and says whether more may be
+ * staged. The backlog is in the tables, so a new leader goes on with it.
+ */
+export class StagingController implements Controller {
+  readonly name = "staging";
+  readonly intervalMs = 250;
+  readonly #options: StagingOptions;
+  readonly #tables: TableReader;
+  readonly #stopping = new AbortController();
+  readonly #avoidUntilMs = new Map<number, number>();
+  #admission = { untilMs: Number.NEGATIVE_INFINITY, isOpen: false };
+  #moveEnd = Promise.withResolvers<void>();
+  #movingSinceMs = Number.POSITIVE_INFINITY;
+  #failureCount = 0;
+  #retryAtMs = 0;
+
+  constructor(options: StagingOptions) {
+    this.#options = options;
+    this.#tables = readerOf(options.store);
+  }
+
+  /** Whether uploads may be staged now. */
+  isOpen(): boolean {
+    const { clock, raft, observer } = this.#options;
+    const nowMs = clock.monotonicMs();
+    if (nowMs >= this.#admission.untilMs) {
+      const { voters, logBytes } = raft.status();
+      const view = { ...this.#options, voterCount: voters.length, logBytes, nodes: observer.observedNodes() };
+      this.#admission = { untilMs: nowMs + admissionMs, isOpen: allowsStaging(this.#tables, view) };
+    }
+    return this.#admission.isOpen && !this.#isStuck();
+  }
+
+  /**
+   * Waits until the files that are staged now are on the nodes: for a second at most, and not at all while moves fail.
+   * Returns how many of them are left.
+   */
+  async untilMoved(): Promise<number> {
+    const newestId = readCounter(this.#tables, "id:version");
+    const countLeft = (): number => countStaged(this.#tables, newestId);
+    if (countLeft() === 0) return 0;
+    const overdue = Promise.withResolvers<"overdue">();
+    const timer = this.#options.timers.after(moveMsMax, () => overdue.resolve("overdue"));
+    while (countLeft() > 0 && !this.#isStuck())
+      if ((await Promise.race([this.#moveEnd.promise, overdue.promise])) === "overdue") break;
+    timer.cancel();
+    return countLeft();
+  }
+
+  async step(isLeading: () => boolean): Promise<number> {
+    const { clock } = this.#options;
+    const newestId = readCounter(this.#tables, "id:version");
+    // What is staged meanwhile waits for the next step, so that packs are few.
+    while (isLeading() && countStaged(this.#tables, newestId) > 0) {
+      // A restore can bring staged files to a cluster whose level is yet to be raised.
+      if (!hasLevel(this.#tables, featureLevels.devices)) return untilWoken;
+      if (clock.monotonicMs() < this.#retryAtMs) return this.#retryAtMs - clock.monotonicMs();
+      this.#movingSinceMs = clock.monotonicMs();
+      try {
+        await this.#move(planStagedPack(this.#tables));
+        this.#failureCount = 0;
+      } catch (error) {
+        this.#retryAtMs = clock.monotonicMs() + backOffMs(retryPauses, this.#failureCount++);
+        throw error;
+      } finally {
+        this.#movingSinceMs = Number.POSITIVE_INFINITY;
+        this.#wakeWaiters();
+      }
+    }
+    // The files may have been deleted instead.
+    this.#failureCount = 0;
+    this.#wakeWaiters();
+    return untilWoken;
+  }
+
+  /** Ends a write in progress. Call it when the master stops. */
+  stop(): void {
+    this.#stopping.abort();
+  }
+
+  #wakeWaiters(): void {
+    this.#moveEnd.resolve();
+    this.#moveEnd = Promise.withResolvers();
+  }
+
+  #isStuck(): boolean {
+    return this.#failureCount > 0 || this.#options.clock.monotonicMs() - this.#movingSinceMs > moveMsMax;
+  }
+
+  async #move(files: readonly StagedFile[]): Promise<void> {
+    const { submitter, clock } = this.#options;
+    for (const [nodeId, untilMs] of this.#avoidUntilMs)
+      if (untilMs <= clock.monotonicMs()) this.#avoidUntilMs.delete(nodeId);
+    const avoidNodeIds = [...this.#avoidUntilMs.keys()];
+    const request = { kind: "grantChunks", count: 1, gateway: actor, avoidNodeIds } as const;
+    const { outcome } = await submitter.submit({
+      actor,
+      decide: (tables, context) => decideGrantChunks(tables, request, context),
+    });
+    const granted = must(outcome.grant?.chunks[0], "a grant has a chunk");
+    try {
+      const pack = await this.#write(granted, concatBytes(files.map(({ content }) => content)));
+      await submitter.submit({
+        actor,
+        decide: (tables, context) => decideStagedPacked(tables, { files, pack }, context),
+      });
+    } catch (error) {
+      const release = { kind: "releaseChunks", chunkIds: [granted.chunkId] } as const;
+      await submitter.submit({ actor, decide: (tables, context) => decideReleaseChunks(tables, release, context) });
+      throw error;
+    }
+  }
+
+  /** Sends a pack along the chain of its nodes. The decision judges whether enough of them have confirmed it. */
+  async #write({ chunkId, places }: GrantedChunk, bytes: Uint8Array): Promise<WrittenChunk> {
+    const { network, clock } = this.#options;
+    const [first, ...forward] = places;
+    const { clusterId } = must(this.#tables.get(clusterTable, []), "a cluster with files is initialised");
+    const sha256 = plainBytes(createHash("sha256").update(bytes).digest());
+    const chunk = { generation: 1, lengthBytes: bytes.length };
+    async function* frames(): AsyncGenerator<WriteChunkRequest> {
+      const header = { ...chunk, clusterId, chunkId: BigInt(chunkId), forward, isHashedBySender: true };
+      yield create(WriteChunkRequestSchema, { frame: { case: "header", value: header } });
+      yield create(WriteChunkRequestSchema, { frame: { case: "data", value: bytes } });
+      yield create(WriteChunkRequestSchema, { frame: { case: "trailer", value: { sha256 } } });
+    }
+    const timeoutMs = backOffMs(writeTimeouts, this.#failureCount);
+    const call = { timeoutMs, signal: this.#stopping.signal, dataBytes: bytes.length };
+    const crc32ByNode = new Map<number, number | undefined>();
+    try {
+      for await (const ack of network.client(ChunkDataService, first?.address ?? "").writeChunk(frames(), call))
+        if (ack.isDurable) crc32ByNode.set(ack.nodeId, ack.crc32);
+    } catch (error) {
+      if (!isHoldfastError(error)) throw error;
+    }
+    const nodeIds = places.map(({ nodeId }) => nodeId);
+    // Acknowledgements pass through the chain, so only the first node without one is known to have failed.
+    const failedId = nodeIds.find((nodeId) => !crc32ByNode.has(nodeId));
+    if (failedId !== undefined) this.#avoidUntilMs.set(failedId, clock.monotonicMs() + avoidMs);
+    const confirmedNodeIds = nodeIds.filter((nodeId) => crc32ByNode.has(nodeId));
+    return { ...chunk, chunkId, sha256, nodeIds, confirmedNodeIds, crc32: crc32ByNode.get(confirmedNodeIds[0] ?? 0) };
+  }
+}
