@@ -57,6 +57,7 @@ const parts: readonly Step[] = [
   chaos("one-process", "machine"),
   script("bit-rot", "tests/chaos/src/main.ts", "--bit-rot", "--seed", seed),
   script("restarts", "tests/chaos/src/main.ts", "--rolling-restarts", "1", "--seed", seed),
+  script("sync", "tests/chaos/src/main.ts", "--sync", "--minutes", "10", "--seed", seed),
   script("month", "tests/chaos/src/main.ts", "--month"),
   script("small-month", "tests/chaos/src/main.ts", "--month", "--short"),
 ];

@@ -9,6 +9,7 @@ import { measureRollingRestarts } from "./figures/rolling-restarts.ts";
 import { runMonth } from "./month/month.ts";
 import { tableOf } from "./report-table.ts";
 import { runChaos } from "./run-chaos.ts";
+import { runSync } from "./sync/run-sync.ts";
 import { runUpgrade } from "./upgrade/run-upgrade.ts";
 
 const help = `npm run chaos -- [--minutes 5] [--seed N] [--driver process|container|machine] [--clients 6]
@@ -21,6 +22,8 @@ npm run chaos -- --month                 an administrator's month on five machin
 npm run chaos -- --bit-rot [--cases PATTERN] [--seed N]
                every kind of file with a flipped bit, cut short, and missing; a case is named like leveldb-journal/flip/3
 npm run chaos -- --month --short         four of its days, on machines with --small --processes
+npm run chaos -- --sync [--minutes 5] [--seed N] [--lose-trash]
+               two people sync one share with nextcloudcmd while processes are killed; --lose-trash must make it fail
 npm run chaos -- --leader-kills 50       time without writes when the leader is killed under load
 npm run chaos -- --rolling-restarts 3    every process restarted in turn under load, so many times
 npm run chaos -- --upgrade-from COMMIT [--leader-last]
@@ -48,6 +51,8 @@ async function main(): Promise<number> {
       repair: { type: "string" },
       declared: { type: "boolean", default: false },
       short: { type: "boolean", default: false },
+      sync: { type: "boolean", default: false },
+      "lose-trash": { type: "boolean", default: false },
       month: { type: "boolean", default: false },
       "bit-rot": { type: "boolean", default: false },
       cases: { type: "string", default: "" },
@@ -61,6 +66,11 @@ async function main(): Promise<number> {
   }
   if (values.month) return runMonth(values.short ? "short" : "whole", report).then(() => 0);
   if (values["bit-rot"]) return sweep(new RegExp(values.cases), seed);
+  const durationMs = Number(values.minutes) * 60_000;
+  if (values.sync) {
+    report(`seed ${seed}, ${values.minutes} minutes`);
+    return finish(await runSync({ durationMs, seed, losesTrash: values["lose-trash"], report }));
+  }
   if (values["leader-kills"] !== undefined)
     return finish(await measureLeaderKills({ kills: Number(values["leader-kills"]), clients: 6, report }));
   if (values["rolling-restarts"] !== undefined)
@@ -82,7 +92,7 @@ async function main(): Promise<number> {
   const result = await runChaos({
     driver,
     seed,
-    durationMs: Number(values.minutes) * 60_000,
+    durationMs,
     clients: Number(values.clients),
     planted: values.plant === "" ? [] : values.plant.split(","),
     report,
