@@ -6,6 +6,7 @@ import { measureMetadataSize } from "./versus/metadata-size.ts";
 import { measureRealInput } from "./files/real-input.ts";
 import { measureScale, type ScaleState, scaleStates } from "./scale/scale.ts";
 import { measureSearch } from "./files/search.ts";
+import { measureSecondSync } from "./files/second-sync.ts";
 import { measureSharing } from "./files/sharing.ts";
 import { measureSignIns } from "./accounts/sign-ins.ts";
 import { measureSmallFiles } from "./files/small-files.ts";
@@ -38,6 +39,7 @@ const benches: Readonly<Record<string, (options: BenchOptions) => Promise<readon
     }),
   search: ({ entries }) => withCluster((cluster) => measureSearch(cluster, entries)),
   sharing: ({ shares }) => withCluster((cluster) => measureSharing(cluster, shares)),
+  "second-sync": () => withCluster((cluster) => measureSecondSync(cluster, numberOf(values.synced, "synced"))),
   "app-passwords": () => measureAppPasswords(),
   thumbnails: (options) => measureThumbnails(options.photos),
   "sign-ins": () => withCluster(measureSignIns, ["--trusted-proxies", "127.0.0.1"]),
@@ -97,7 +99,7 @@ function versusOptions(): VersusOptions {
 }
 
 const usage = `npm run bench -- [BENCH ...] [options]
-Whole-system figures, each on a cluster of its own. Without a name all but "scale" run (about 10 minutes).
+Whole-system figures, each on a cluster of its own. Without a name all but "scale" and "second-sync" run (about 10 minutes).
 Benches: ${Object.keys(benches).join(", ")}
   --against PATH      another checkout, installed, that "versus" and "metadata-size" compare with this one; may be repeated
   --weed PATH, --minio PATH
@@ -112,6 +114,7 @@ Benches: ${Object.keys(benches).join(", ")}
   --files N           files of each kind of "small-files" (3000)
   --entries N         entries of "search" (1000000)
   --shares N          shares and people of "sharing", whose large folder has a hundred times as many entries (1000)
+  --synced N          files of "second-sync" (100000), which needs nextcloudcmd
   --tree N            files of the tree of "real-input" (10000)
   --no-large          "real-input" without its large files
   --advertise-host A  everything inside by mutual TLS, as for nodes on other machines (an address of this machine)
@@ -168,6 +171,7 @@ function parseWords() {
       entries: { type: "string", default: "1000000" },
       shares: { type: "string", default: "1000" },
       photos: { type: "string", default: "1000" },
+      synced: { type: "string", default: "100000" },
       tree: { type: "string", default: "10000" },
       nodes: { type: "string", default: "1000" },
       chunks: { type: "string", default: "10000000" },
@@ -205,8 +209,8 @@ const options: BenchOptions = {
   profiles: values.profiles,
   largeGibibytes: values["no-large"] ? [] : [1, 5],
 };
-/** Only runs when named, because it takes minutes and gigabytes. */
-const rare = ["scale"];
+/** These only run when named, because they take long. */
+const rare = ["scale", "second-sync"];
 const chosen = Object.keys(benches).filter((name) => positionals.includes(name));
 const measurements: Measurement[] = [];
 for (const name of chosen.length > 0 ? chosen : Object.keys(benches).filter((name) => !rare.includes(name))) {
