@@ -123,10 +123,17 @@ export class Locks {
   ): Promise<GrantedLock> {
     const found = await this.#stat(at).catch(ignoringKinds("notFound"));
     if (found === undefined) throw new HoldfastError("denied", "You may not make a file here. Nothing was changed.");
-    const { userId: holderId, email: holderName } = this.#requester.caller;
+    const { userId: holderId, email } = this.#requester.caller;
     const createdAtMs = BigInt(Math.floor(this.#deps.clock.wallMs()));
     const times = { createdAtMs, expiresAtMs: createdAtMs + BigInt(1000 * nominalSeconds) };
-    const lock = create(LockSchema, { ...fields, ...times, entryId: found.entry.entryId, holderId, holderName });
+    const lock = create(LockSchema, {
+      ...fields,
+      ...times,
+      entryId: found.entry.entryId,
+      holderId,
+      holderName: email,
+      holderEmail: email,
+    });
     return { lock, isCreated: false, timeoutSeconds: nominalSeconds };
   }
 

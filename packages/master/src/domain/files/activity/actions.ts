@@ -84,6 +84,8 @@ function actionOf(tables: TableReader, event: DomainEvent): Action | undefined {
   if (event.kind === "shareRemoved" && event.userId !== 0)
     return on("unshared", event.entryId, { granteeId: event.granteeId });
   if (event.kind === "linkUploaded") return on("added", event.entryId, { sender: event.senderName });
+  if (event.kind === "locksEnded" && event.brokenHolderId !== undefined)
+    return on("lockBroken", event.entryId, { granteeId: event.brokenHolderId });
   if (event.kind === "linkCreated") return on("linkCreated", event.entryId);
   if (event.kind === "linkUpdated") return on("linkChanged", event.entryId);
   if (event.kind === "linkRemoved" && event.userId !== 0) return on("linkEnded", event.entryId);

@@ -56,7 +56,8 @@ function groupsOf({ kind }: ActivityRow, items: readonly SeenItem[]): readonly (
   if (kind === "shared" || kind === "unshared")
     return [...Map.groupBy(items, ({ entryId, role }) => `${entryId} ${role}`).values()];
   const isSingle = items.length <= singleLinesMax && items.every(({ entryId }) => entryId !== 0);
-  return isSingle || kind.startsWith("link") || kind === "handedOver" ? items.map((item) => [item]) : [items];
+  const isEach = isSingle || kind.startsWith("link") || kind === "handedOver" || kind === "lockBroken";
+  return isEach ? items.map((item) => [item]) : [items];
 }
 
 /**

@@ -35,6 +35,7 @@ const neverCounted: ReadonlySet<ActivityKind> = new Set([
   "linkChanged",
   "linkEnded",
   "handedOver",
+  "lockBroken",
 ]);
 
 /** Notes what an event does, before it is applied. */

@@ -112,6 +112,7 @@ function predicateOf(
     linkCreated: () => `made a link to ${it}`,
     linkChanged: () => `changed a link to ${it}`,
     linkEnded: () => `ended a link to ${it}`,
+    lockBroken: () => `broke the lock that ${whom()} held on ${it}`,
     handedOver: () => (actorId === first.granteeId ? `became the owner of ${it}` : `transferred ${it} to ${whom()}`),
   };
   return predicates[kind as ActivityKind]();

@@ -18,7 +18,8 @@ export type ActivityKind =
   | "linkCreated"
   | "linkChanged"
   | "linkEnded"
-  | "handedOver";
+  | "handedOver"
+  | "lockBroken";
 
 /** Actions on one entry; or the files that were added to one folder; or what a full row has only counted. */
 export interface ActivityItem {

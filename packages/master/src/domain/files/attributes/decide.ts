@@ -10,7 +10,14 @@ import { checkEtag } from "../entries/decide.ts";
 import type { LocatedEntry } from "../entries/locate.ts";
 import type { NumberedEntry } from "../entries/lookup.ts";
 import { entryKind, entryTable } from "../entries/state.ts";
-import { checkPropertyLimits, propertiesOf, withChanges, type DeadProperty } from "./properties.ts";
+import { hasLocks } from "../locks/state.ts";
+import {
+  checkPropertyLimits,
+  isProtectedProperty,
+  propertiesOf,
+  withChanges,
+  type DeadProperty,
+} from "./properties.ts";
 
 /** Times that a client states for an entry. */
 type StatedTimes = Pick<EventOf<"attributesSet">, "modifiedAtMs" | "birthAtMs">;
@@ -39,7 +46,10 @@ export function decideSetAttributes(
     birthAtMs: ifOther(command.birthAtMs, entry.birthAtMs),
     clientChecksums: ifOther(command.clientChecksums, entry.clientChecksums),
   };
-  const propertyChanges = differences(before, after);
+  const changed = differences(before, after);
+  // Locks judge events, and must also refuse to give a property the value that it has.
+  const repeated = hasLocks(tables) ? command.propertyChanges.filter(isProtectedProperty).slice(-1) : [];
+  const propertyChanges = changed.length > 0 ? changed : repeated;
   const isUnchanged = propertyChanges.length === 0 && Object.values(values).every((value) => value === undefined);
   const event = { kind: "attributesSet", entryId, ...values, propertyChanges } as const;
   return ok({ events: isUnchanged ? [] : [event], outcome: { entryId } });

@@ -51,6 +51,11 @@ export function withChanges(
   return [...byKey.values()];
 }
 
+/** Whether locks protect a property. They protect all but the times and attributes of Windows. */
+export function isProtectedProperty({ namespace, name }: PropertyChange): boolean {
+  return namespace !== "urn:schemas-microsoft-com:" || !name.startsWith("Win32");
+}
+
 /** What counts against `propertyLimits.bytesMax`. */
 export function propertyBytes(properties: readonly PropertyChange[]): number {
   return properties.reduce((sum, { namespace, name, value = "" }) => sum + utf8Length(namespace + name + value), 0);

@@ -173,9 +173,9 @@ function checkLimits(tables: TableReader, holderId: number, ownCount: number): R
 export function decideUnlockEntry(
   tables: TableReader,
   { token }: CommandOf<"unlockEntry">,
-  { account, found }: Request,
+  { account, found, atMs }: Request,
 ): DecideResult {
-  const lock = locksCovering(tables, found).find((one) => one.token === token);
+  const lock = locksCovering(tables, found).find((one) => one.token === token && hasAccess(tables, one, atMs));
   if (lock === undefined) return noSuchLock;
   if (lock.holderId !== account.userId) return refuse("denied", "This lock is somebody else's.");
   return ok({ events: endEvents([lock]), outcome: {} });
@@ -186,7 +186,8 @@ export function breakableLocks(entryId: number): Resource<readonly PlacedLock[]>
   return (tables, principal) => {
     const found = aliveEntry("read", entryId)(tables, principal);
     if (!found.ok) return found;
-    const locks = locksCovering(tables, found.value).filter(({ isLapsed }) => !isLapsed);
+    // Regardless of the time, so that whatever is still shown can be broken.
+    const locks = locksCovering(tables, found.value).filter((lock) => isActive(tables, lock, 0));
     if (locks.every((lock) => mayBreak(tables, lock, principal))) return ok(locks);
     return refuse("denied", "Only its holder, the owner and managers can break a lock.");
   };

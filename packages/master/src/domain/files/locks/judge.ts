@@ -8,19 +8,23 @@ import type { DecideResult, Decision } from "../../kernel/decision.ts";
 import type { DomainEvent, EventKind, EventOf } from "../../kernel/events.ts";
 import type { EventRules, FeedChange } from "../../kernel/feature.ts";
 import { refuse, type Refused } from "../../kernel/refusals.ts";
+import { readCounter } from "../../kernel/state.ts";
 import { personOf } from "../../kernel/users.ts";
-import { orderedPage } from "../../store/ordered-index.ts";
+import { orderedPage, orderedPageAfter } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { idAtEnd } from "../../store/time-key.ts";
+import { idAtEnd, idKey } from "../../store/time-key.ts";
+import { isProtectedProperty } from "../attributes/properties.ts";
+import { sourceIdOf } from "../copy/step.ts";
 import { aliveEntry, findFor } from "../entries/access.ts";
 import { replacedBy } from "../entries/decide-commit.ts";
 import { locate, type LocatedEntry } from "../entries/locate.ts";
 import { entryName } from "../entries/lookup.ts";
-import { sourceIdOf } from "../copy/step.ts";
-import { deepLocks, lockedBelowSet, ownLocks, shownLock, type PlacedLock } from "./state.ts";
+import { deepLocks, lockedBelowSet, ownLocks, reviewCounter, shownLock, type PlacedLock } from "./state.ts";
 
 /** Locked entries below a folder that one command looks at. */
 const lockedBelowMax = 200;
+/** Locked entries that one step of the review looks at. */
+const reviewedMax = 100;
 
 /** Besides those that tell of a change of access, these may take it from the holder of a lock. */
 const endsAccess: ReadonlySet<EventKind> = new Set(["userDisabled", "userChanged", "userRemoved", "appPasswordEnded"]);
@@ -54,7 +58,8 @@ export function judgeLocks(
     needsReview ||= endsAccess.has(event.kind) || changes.some(({ kind }) => kind === "access");
     if (rules.passesLocks !== true) touches.push(...touchesOf(tables, event, changes));
   }
-  const ended: PlacedLock[] = [];
+  // Access that comes back before the review has run must not bring its locks back.
+  const ended = needsReview ? [...(reviewStep(tables, context.atMs)?.lost ?? [])] : [];
   for (const touch of touches) {
     const refusal = judgeTouch(tables, touch, context, ended);
     if (refusal !== undefined) return refusal;
@@ -77,7 +82,7 @@ function touchOfFile(tables: TableReader, file: PlannedFile): Touch {
 
 function touchesOf(tables: TableReader, event: DomainEvent, changes: readonly FeedChange[]): readonly Touch[] {
   // The change feed does not tell of dead properties.
-  if (event.kind === "attributesSet") return [{ entryId: event.entryId }];
+  if (event.kind === "attributesSet") return isProtected(event) ? [{ entryId: event.entryId }] : [];
   // These two change nothing yet. They are refused now, so that nobody waits for a refusal at the end.
   if (event.kind === "uploadStarted") return event.name === "" ? [] : [touchOfFile(tables, event)];
   if (event.kind === "copyAdvanced" && event.trashesSource === true) return leaving(tables, sourceIdOf(event));
@@ -88,6 +93,11 @@ function touchesOf(tables: TableReader, event: DomainEvent, changes: readonly Fe
     const targetId = "targetParentId" in event ? event.targetParentId : "parentId" in event ? event.parentId : 0;
     return [...(sourceParentId === 0 ? [] : leaving(tables, entryId)), { entryId: targetId }];
   });
+}
+
+/** Microsoft Office sets the times and the Windows attributes of a document that it has locked, without the token. */
+function isProtected({ propertyChanges, propertiesSourceId, clientChecksums }: EventOf<"attributesSet">): boolean {
+  return (propertiesSourceId ?? clientChecksums) !== undefined || propertyChanges.some(isProtectedProperty);
 }
 
 function leaving(tables: TableReader, entryId: number): readonly Touch[] {
@@ -142,6 +152,19 @@ export function hasAccess(tables: TableReader, lock: PlacedLock, atMs: number): 
     if (password === undefined || (password.expiresAtMs !== 0 && password.expiresAtMs <= atMs)) return false;
   }
   return findFor(tables, { userId, folderId: 0 }, "edit", lock.entryId)?.isInTrash === false;
+}
+
+/** The next locks whose holders have lost their access, and where the review goes on. Undefined if none is under way. */
+export function reviewStep(
+  tables: TableReader,
+  atMs: number,
+): { readonly lost: readonly PlacedLock[]; readonly nextEntryId: number } | undefined {
+  const fromEntryId = readCounter(tables, reviewCounter);
+  if (fromEntryId === 0) return undefined;
+  const page = { key: idKey(fromEntryId - 1), limit: reviewedMax + 1 };
+  const entryIds = orderedPageAfter(tables, lockedBelowSet(0), page).map(idAtEnd);
+  const locks = entryIds.slice(0, reviewedMax).flatMap((entryId) => ownLocks(tables, entryId));
+  return { lost: locks.filter((lock) => !hasAccess(tables, lock, atMs)), nextEntryId: entryIds[reviewedMax] ?? 0 };
 }
 
 /** Whether a request has a lock's token, and is its holder's. */

@@ -144,6 +144,24 @@ describe("a locked file", () => {
     ]).toEqual(Array(5).fill("done"));
   });
 
+  test("takes times and the attributes of Windows without a token, but no other property, not even the same again", () => {
+    const token = lock(ann, fileId);
+    const setting = (namespace: string, name: string) =>
+      ({
+        kind: "setAttributes",
+        userId: ann,
+        entryId: fileId,
+        modifiedAtMs: 5,
+        propertyChanges: [{ namespace, name, value: "1" }],
+      }) as const;
+    const [ofWindows, other] = [
+      setting("urn:schemas-microsoft-com:", "Win32FileAttributes"),
+      setting("urn:x", "colour"),
+    ];
+    expect([run(ann, ofWindows), run(ann, ofWindows)]).toEqual(["done", "done"]);
+    expect([run(ann, other), run(ann, other, token), run(ann, other)]).toEqual(["locked", "done", "locked"]);
+  });
+
   test("takes its token only from its holder, and says who that is", () => {
     const tokenSha256 = world.token();
     const password = { userId: bob, name: "Laptop", isReadOnly: false, folderId: 0, lifetimeMs: 0 };
@@ -344,6 +362,13 @@ test.each<[string, (tokenSha256: Uint8Array) => unknown]>([
   expect(decide(world.tables, saving(), asAccount(cy), world.context).ok).toBe(true);
   settle();
   expect([tokensOn(fileId), tokensOn(spareId)]).toEqual([[], [kept]]);
+});
+
+test("a share that comes back at once does not bring its locks back", () => {
+  lock(bob, fileId);
+  share(bob, roles.viewer);
+  share(bob, roles.editor);
+  expect(tokensOn(fileId)).toEqual([]);
 });
 
 test("the holder, the owner and managers break a lock, whose token then counts no more", () => {

@@ -95,6 +95,9 @@ export function lockedBelowSet(folderId: number): OrderedSet {
 /** Entries by the time at which one of their locks lapses or is forgotten; keys by `oldestFirstKey`. */
 export const lockExpirySet: OrderedSet = { family: orderedFamily.lockExpiry, group: 0 };
 
+/** `LockReviewAdvanced.nextEntryId`. */
+export const reviewCounter = "locks:review";
+
 /** Whether the cluster has any lock. Without one, this read is all that locks cost a change. */
 export function hasLocks(tables: TableReader): boolean {
   return readCounter(tables, rowCounter) > 0;
@@ -166,7 +169,8 @@ function countLock(tables: Tables, { holderId, isLapsed }: LockRecord, change: n
 /** A lock as others are shown it. */
 export function shownLock(tables: TableReader, { appPasswordSha256: _hidden, ...lock }: PlacedLock) {
   const holder = tables.get(usersTable, [lock.holderId]);
-  return { ...lock, holderName: holder?.name || (holder?.email ?? "") };
+  const holderEmail = holder?.email ?? "";
+  return { ...lock, holderEmail, holderName: holder?.name || holderEmail };
 }
 
 /** The messages of an entry's own locks. */

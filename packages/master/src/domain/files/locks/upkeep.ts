@@ -1,20 +1,17 @@
 /** The leader's work on locks: they lapse at their time, and end when their holders have lost access. */
 import type { Decision } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
-import { counterTable, readCounter } from "../../kernel/state.ts";
-import { orderedPage, orderedPageAfter } from "../../store/ordered-index.ts";
+import { counterTable } from "../../kernel/state.ts";
+import { orderedPage } from "../../store/ordered-index.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
-import { idAtEnd, idKey } from "../../store/time-key.ts";
-import { endEvents, hasAccess } from "./judge.ts";
-import { dueAtMsOf, lockCountsOf, lockedBelowSet, lockExpirySet, ownLocks, type PlacedLock } from "./state.ts";
+import { idAtEnd } from "../../store/time-key.ts";
+import { endEvents, reviewStep } from "./judge.ts";
+import { dueAtMsOf, lockCountsOf, lockExpirySet, ownLocks, reviewCounter, type PlacedLock } from "./state.ts";
 
 /** Entries of one step. Each changes its rows, and the index of every folder above it. */
 const stepEntriesMax = 100;
 /** Further locks of an account end when they expire. */
 export const lapsedOfAccountMax = 1000;
-
-/** `LockReviewAdvanced.nextEntryId`. */
-const reviewCounter = "locks:review";
 
 /** The next step of expiry. No events: nothing is due. */
 export function decideExpireLocks(tables: TableReader, atMs: number): Decision {
@@ -38,14 +35,10 @@ export function decideExpireLocks(tables: TableReader, atMs: number): Decision {
 
 /** The next step of looking through all locks after a change of access. No events: there was none. */
 export function decideReviewLocks(tables: TableReader, atMs: number): Decision {
-  const nextEntryId = readCounter(tables, reviewCounter);
-  if (nextEntryId === 0) return { events: [], outcome: {} };
-  const page = { key: idKey(nextEntryId - 1), limit: stepEntriesMax + 1 };
-  const entryIds = orderedPageAfter(tables, lockedBelowSet(0), page).map(idAtEnd);
-  const locks = entryIds.slice(0, stepEntriesMax).flatMap((entryId) => ownLocks(tables, entryId));
-  const ended = endEvents(locks.filter((lock) => !hasAccess(tables, lock, atMs)));
+  const step = reviewStep(tables, atMs);
+  if (step === undefined) return { events: [], outcome: {} };
   return {
-    events: [...ended, { kind: "lockReviewAdvanced", nextEntryId: entryIds[stepEntriesMax] ?? 0 }],
+    events: [...endEvents(step.lost), { kind: "lockReviewAdvanced", nextEntryId: step.nextEntryId }],
     outcome: {},
   };
 }
