@@ -1,7 +1,8 @@
 /**
- * The rules of sharing (ADR 46 and 47), written down once more in the plainest way: one tree, searched for every answer. It
+ * The rules of sharing (ADR 46 and 47) and of locks, written down once more in the plainest way: one tree, searched for every answer. It
  * uses no code of the product, and knows no names, groups or team folders.
  */
+import { isInConflict, judgeChange, locksCovering, type LockableEntry } from "./lock-rules.ts";
 import { refusedStep, type Model } from "./model.ts";
 
 /** Each has a root folder with their name as its key. */
@@ -10,8 +11,11 @@ export type Person = (typeof people)[number];
 
 const [viewer, editor, manager, owner] = [1, 2, 3, 4] as const;
 
-/** `by` is a person, or the key of a link for its visitor. `key` names an entry, and `made` a new entry or link. */
-export type SharingInput = { readonly by: string } & (
+/**
+ * `by` is a person, or the key of a link for its visitor. `key` names an entry, and `made` a new entry, link or lock. With
+ * `hasTokens` the request presents the tokens of all locks.
+ */
+export type SharingInput = { readonly by: string; readonly hasTokens?: boolean } & (
   | { readonly kind: "listReceived" | "listTrash" | "emptyTrash" }
   | { readonly kind: "stat" | "list" | "read" | "trash" | "restore" | "purge" | "unhide"; readonly key: string }
   /** Without content it makes a folder. */
@@ -23,10 +27,18 @@ export type SharingInput = { readonly by: string } & (
   | { readonly kind: "unshare"; readonly key: string; readonly person: Person }
   | { readonly kind: "link"; readonly key: string; readonly made: string; readonly isUploadOnly: boolean }
   | { readonly kind: "unlink"; readonly link: string }
+  | {
+      readonly kind: "lock";
+      readonly key: string;
+      readonly made: string;
+      readonly isShared: boolean;
+      readonly isDeep: boolean;
+    }
+  | { readonly kind: "unlock"; readonly key: string; readonly token: string }
+  | { readonly kind: "breakLocks"; readonly key: string }
 );
 
-export interface ModelEntry {
-  readonly key: string;
+export interface ModelEntry extends LockableEntry {
   readonly owner: string;
   /** Stays when the entry goes to the trash. A root folder has none. */
   parent?: string;
@@ -44,9 +56,9 @@ export type SharingState = readonly ModelEntry[];
 export const emptyAccounts: SharingState = people.map((key) => ({ key, owner: key, shares: {}, links: {} }));
 
 /**
- * The answer is "done", what was read, or a refusal: "notFound", "denied", or "refused" for any other and for every refusal
- * of a visitor. It is undefined where the model has no rule: for a restore that makes folders again, and for writing under
- * the name of a file that is gone.
+ * The answer is "done", what was read, or a refusal: "notFound", "denied", "locked", or "refused" for any other and for every
+ * refusal of a visitor. It is undefined where the model has no rule: for a restore that makes folders again, and for writing
+ * under the name of a file that is gone.
  */
 export function applySharing(
   state: SharingState,
@@ -55,6 +67,10 @@ export function applySharing(
   const drive = new Drive(isReadOnly(input) ? state : structuredClone(state), input.by);
   try {
     const answer = drive.execute(input);
+    if (!isReadOnly(input) && state.some(({ locks = [] }) => locks.length > 0)) {
+      refuseIf(!judgeChange(state, drive.entries, input.hasTokens === true ? input.by : undefined), "locked");
+      drive.endLocksWithoutAccess();
+    }
     return { state: drive.entries, answer };
   } catch (thrown) {
     if (!(thrown instanceof Refusal)) throw thrown;
@@ -96,7 +112,7 @@ function isReadOnly({ kind }: SharingInput): boolean {
 
 class Refusal extends Error {}
 
-function refuseIf(condition: boolean, kind: "notFound" | "denied" | "refused"): void {
+function refuseIf(condition: boolean, kind: "notFound" | "denied" | "locked" | "refused"): void {
   if (condition) throw new Refusal(kind);
 }
 
@@ -155,7 +171,36 @@ class Drive {
       case "unlink":
         this.#changeSharing(input);
         return "done";
+      case "lock":
+      case "unlock":
+      case "breakLocks":
+        this.#changeLocks(input);
+        return "done";
     }
+  }
+
+  endLocksWithoutAccess(): void {
+    for (const entry of this.entries)
+      if (entry.locks !== undefined)
+        entry.locks = entry.locks.filter(({ holder }) => new Drive(this.entries, holder).#role(entry) >= editor);
+  }
+
+  #changeLocks(input: Extract<SharingInput, { kind: "lock" | "unlock" | "breakLocks" }>): void {
+    const entry = this.#needAlive(input.key, input.kind === "lock" ? editor : viewer);
+    if (input.kind === "lock") {
+      const lock = { token: input.made, holder: this.#by, isShared: input.isShared, isDeep: input.isDeep };
+      refuseIf(isInConflict(this.entries, entry.key, lock), "locked");
+      entry.locks = [...(entry.locks ?? []), lock];
+      return;
+    }
+    const isBreak = input.kind === "breakLocks";
+    const ending = locksCovering(this.entries, entry.key).filter(({ token }) => isBreak || token === input.token);
+    refuseIf(!isBreak && ending.length === 0, "refused");
+    for (const one of this.#lineage(entry))
+      for (const lock of one.locks?.filter((each) => ending.includes(each)) ?? []) {
+        refuseIf(lock.holder !== this.#by && !(isBreak && this.#role(one) >= manager), "denied");
+        one.locks = one.locks?.filter((each) => each !== lock) ?? [];
+      }
   }
 
   #changeSharing(input: SharingInput): void {

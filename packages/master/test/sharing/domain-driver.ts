@@ -16,6 +16,8 @@ import { childNamed } from "../../src/domain/files/entries/children.ts";
 import { decideContinuePurge } from "../../src/domain/files/entries/decide-purge.ts";
 import { entryTable } from "../../src/domain/files/entries/state.ts";
 import { decideRemoveOrphanedLinks } from "../../src/domain/files/links/decide.ts";
+import { hasLocks } from "../../src/domain/files/locks/state.ts";
+import { decideReviewLocks } from "../../src/domain/files/locks/upkeep.ts";
 import { decideRemoveOrphans } from "../../src/domain/files/shares/decide.ts";
 import type { DomainCommand } from "../../src/domain/kernel/commands.ts";
 import { commitFile, DomainWorld, moveEntry } from "../../src/testing/domain-world.ts";
@@ -29,6 +31,7 @@ export class DomainDriver {
   readonly world = new DomainWorld();
   readonly #entryIds = new Map<string, number>();
   readonly #principals = new Map<string, Principal>();
+  readonly #lockTokens: string[] = [];
   #nameCount = 0;
 
   constructor() {
@@ -42,7 +45,8 @@ export class DomainDriver {
   /** `state`: the model's after this input. It tells the keys of what a copy holds. */
   execute(input: SharingInput, state: SharingState): string {
     const principal = must(this.#principals.get(input.by), "only known people and links ask");
-    const refusal = (kind: string) => (isPerson(input.by) && ["notFound", "denied"].includes(kind) ? kind : "refused");
+    const refusal = (kind: string) =>
+      isPerson(input.by) && ["notFound", "denied", "locked"].includes(kind) ? kind : "refused";
     const command = this.#commandOf(input);
     if (command === undefined) {
       try {
@@ -52,7 +56,9 @@ export class DomainDriver {
         return refusal(thrown.kind);
       }
     }
-    const decided = decide(this.world.tables, command, principal, this.world.context);
+    const lockTokens = input.hasTokens === true ? this.#lockTokens : [];
+    const asking = principal.kind === "account" ? { ...principal, lockTokens } : principal;
+    const decided = decide(this.world.tables, command, asking, this.world.context);
     if (!decided.ok) return refusal(decided.error.kind);
     this.world.apply(decided.value);
     const { entryId = 0, linkId = 0 } = decided.value.outcome;
@@ -60,14 +66,16 @@ export class DomainDriver {
       const visit = { visitorId: 1, passwordRevision: 0, senderName: "" };
       const role = input.isUploadOnly ? "uploader" : "viewer";
       this.#principals.set(input.made, { kind: "link", linkId, entryId: this.#idOf(input.key), role, ...visit });
-    } else if ("made" in input) this.#learnIds(input.made, entryId, state);
+    } else if (input.kind === "lock") this.#lockTokens.push(input.made);
+    else if ("made" in input) this.#learnIds(input.made, entryId, state);
     return "done";
   }
 
-  /** One small step of each controller that tidies up after a permanent deletion. */
+  /** One small step of each controller that tidies up after a permanent deletion or a change of access. */
   tidy(): void {
     for (const step of [decideContinuePurge, decideRemoveOrphans, decideRemoveOrphanedLinks])
       this.world.apply(step(this.world.tables, 2));
+    this.world.apply(decideReviewLocks(this.world.tables, this.world.atMs));
   }
 
   #learnIds(made: string, entryId: number, state: SharingState): void {
@@ -98,7 +106,12 @@ export class DomainDriver {
       }
       case "move":
       case "copy": {
-        const transfer = { userId, entryId, targetParentId: this.#idOf(input.target), targetName: newName(), conflict };
+        const targetParentId = this.#idOf(input.target);
+        // The model knows no names, so it would miss a renaming, which locks don't.
+        const isInPlace =
+          input.kind === "move" && this.world.tables.get(entryTable, [entryId])?.parentId === targetParentId;
+        const targetName = isInPlace && hasLocks(this.world.tables) ? "" : newName();
+        const transfer = { userId, entryId, targetParentId, targetName, conflict };
         return input.kind === "move" ? moveEntry(transfer) : { kind: "copyEntry", ...transfer };
       }
       case "trash":
@@ -124,6 +137,15 @@ export class DomainDriver {
       }
       case "unlink":
         return { kind: "removeLink", linkId: this.#userIdOf(input.link) };
+      case "lock": {
+        const { made: token, isShared, isDeep } = input;
+        const plain = { ownerXml: "", timeoutSeconds: 0, appPasswordSha256: new Uint8Array(0) };
+        return { kind: "lockEntry", entryId, token, isShared, isDeep, ...plain };
+      }
+      case "unlock":
+        return { kind: "unlockEntry", entryId, token: input.token };
+      case "breakLocks":
+        return { kind: "breakLocks", entryId };
       case "stat":
       case "list":
       case "read":

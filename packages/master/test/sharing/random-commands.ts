@@ -19,13 +19,20 @@ const kinds = [
   ...["share", "share", "share", "share", "unshare", "unshare", "unhide", "link", "unlink"],
 ] as const;
 
+/** Locks refuse so much that they have runs of their own. */
+const kindsWithLocks = [
+  ...kinds,
+  ...["lock", "lock", "lock", "lock", "lock", "write", "unlock", "breakLocks"],
+] as const;
+
 /** Copies stay small enough to be made in one step. */
 const entriesMax = 20;
 
 /** Numbers choose among what there is, so that every list of steps makes sense, also when it is shrunk. */
 const choice = fc.nat(59);
-const step = fc.record({ kind: fc.constantFrom(...kinds), by: choice, entry: choice, other: choice, variant: choice });
-type Step = typeof step extends fc.Arbitrary<infer T> ? T : never;
+const stepOf = (among: readonly (typeof kindsWithLocks)[number][]) =>
+  fc.record({ kind: fc.constantFrom(...among), by: choice, entry: choice, other: choice, variant: choice });
+type Step = ReturnType<typeof stepOf> extends fc.Arbitrary<infer T> ? T : never;
 
 /** Most commands of a run would be refused without something that is shared. */
 const opening: readonly SharingInput[] = [
@@ -44,6 +51,7 @@ const opening: readonly SharingInput[] = [
  */
 export function compareWithModel(
   parameters: Pick<fc.Parameters, "numRuns" | "endOnFailure">,
+  { hasLocks = false } = {},
 ): ReadonlyMap<string, number> {
   const counts = new Map<string, number>();
   const run = (steps: readonly Step[]): void => {
@@ -52,6 +60,7 @@ export function compareWithModel(
     for (const one of steps) comparison.take(one);
     comparison.finish();
   };
+  const step = stepOf(hasLocks ? kindsWithLocks : kinds);
   fc.assert(fc.property(fc.array(step, { minLength: 1, maxLength: 60, size: "max" }), run), parameters);
   return counts;
 }
@@ -73,7 +82,8 @@ class Comparison {
   take(one: Step): void {
     const input = this.#inputOf(one);
     if (input === undefined) return;
-    this.execute(input);
+    const isAnyLocked = this.#state.some(({ locks = [] }) => locks.length > 0);
+    this.execute(isAnyLocked && one.other % 3 > 0 ? { ...input, hasTokens: true } : input);
     if (one.variant % 3 === 0) this.#driver.tidy();
     this.#look("key" in input ? [input.key] : []);
   }
@@ -90,7 +100,7 @@ class Comparison {
     const actual = this.#driver.execute(input, state);
     const line = Object.values(input).join(" ");
     if (actual !== answer) expect(actual, [...this.#story, line].join("\n")).toBe(answer);
-    if (!kinds.some((kind) => kind === input.kind)) return;
+    if (!kindsWithLocks.some((kind) => kind === input.kind)) return;
     this.#story.push(`${line} -> ${answer}`);
     this.#state = state;
     for (const { key, content } of state) this.#isFolderByKey.set(key, content === undefined);
@@ -153,6 +163,22 @@ class Comparison {
         return { by, kind, key: among(shared) };
       case "link":
         return { by, kind, key, made, isUploadOnly: other % 2 === 0 };
+      case "lock":
+        return { by, kind, key, made, isShared: other % 2 === 0, isDeep: variant % 2 === 0 };
+      case "unlock": {
+        const locked = pick(
+          state.filter(({ locks = [] }) => locks.length > 0),
+          entry,
+        ) as (typeof state)[number] | undefined;
+        return {
+          by,
+          kind,
+          key: variant % 2 === 0 ? key : (locked?.key ?? key),
+          token: locked?.locks?.[0]?.token ?? "",
+        };
+      }
+      case "breakLocks":
+        return { by, kind, key };
       case "unlink":
         return { by, kind, link: pick(this.#links, other) };
     }

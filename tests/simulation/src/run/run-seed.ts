@@ -207,6 +207,7 @@ class SeedRun {
     });
     this.#injector = injector;
     const plan = planFaults(this.#world.random.fork("faults"), this.#cluster.targets(), faultSpanMs);
+    this.#sharing?.expectClockJumps(plan.flatMap(({ fault }) => (fault.kind === "clockJump" ? fault.byMs : [])));
     injector.schedule(plan.filter((_, index) => keepsFault?.(index) ?? true));
     return { injector, faultsEndMs: faultSpanMs };
   }

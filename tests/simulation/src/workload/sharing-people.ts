@@ -36,6 +36,8 @@ export interface SharingPeopleDeps {
 
 /** Of each person, on average. */
 const stepsInSpan = 10;
+/** A lock without a timeout lasts longer. */
+const lockedMsMin = 80 * 60_000;
 const checkStepsMax = 200_000;
 const onConflict = ConflictPolicy.REPLACE;
 
@@ -51,8 +53,8 @@ const opening: readonly SharingInput[] = [
 ];
 
 /**
- * Three people and the visitor of a link, who share, revoke, read and write at the same time through all gateways. Their
- * history must be linearizable, so whoever asks after a revocation was acknowledged is refused.
+ * Three people and the visitor of a link, who share, revoke, lock, read and write at the same time through all gateways.
+ * Their history must be linearizable, so whoever asks after a revocation or a lock was acknowledged is refused.
  */
 export class SharingPeople {
   stepCount = 0;
@@ -63,8 +65,11 @@ export class SharingPeople {
   readonly #tokens = new Map<string, string>();
   /** Of the links whose creation was acknowledged, oldest first. */
   readonly #linkIds = new Map<string, bigint>();
+  /** Of the locks that anybody has asked for, oldest first. */
+  readonly #lockTokens: string[] = [];
   #madeCount = 0;
   #isWanted = true;
+  #mayLock = false;
 
   constructor(deps: SharingPeopleDeps) {
     this.#deps = deps;
@@ -99,6 +104,11 @@ export class SharingPeople {
     await Promise.all([...people, "visitor" as const].map(runOne));
   }
 
+  /** The model's locks last for good. So nobody takes one in a run whose clocks may jump beyond its end. */
+  expectClockJumps(jumpsMs: readonly number[]): void {
+    this.#mayLock = jumpsMs.reduce((sumMs, byMs) => sumMs + Math.max(0, byMs), 0) < lockedMsMin;
+  }
+
   finish(): void {
     this.#isWanted = false;
   }
@@ -124,11 +134,18 @@ export class SharingPeople {
     if (by === "visitor") return { by: link, kind, key: "file" };
     const made = `${by}-${this.#madeCount++}`;
     const [key, person] = [pick("top", "top", "inner", "file"), pick<Person>("bob", "cy")];
+    const aboutLocks: readonly SharingInput[] = [
+      { by, kind: "lock", key: "file", made, isShared: false, isDeep: false },
+      { by, kind: "lock", key, made, isShared: random.chance(0.5), isDeep: true },
+      { by, kind: "unlock", key: "file", token: this.#lockTokens.findLast((one) => one.startsWith(by)) ?? "" },
+      { by, kind: "breakLocks", key: "file" },
+    ];
     const ofEverybody: readonly SharingInput[] = [
-      { by, kind: "write", key: "file", content: made },
+      { by, kind: "write", key: "file", content: made, hasTokens: random.chance(0.5) },
+      ...(this.#mayLock ? [pick(...aboutLocks)] : []),
       { by, kind: "share", key, person, role: pick(roles.viewer, roles.editor, roles.manager) },
       { by, kind: "unshare", key, person },
-      { by, kind: pick("trash", "restore", "restore"), key: "inner" },
+      { by, kind: pick("trash", "restore", "restore"), key: "inner", hasTokens: true },
     ];
     if (by !== "ann")
       return random.chance(0.5)
@@ -145,6 +162,8 @@ export class SharingPeople {
   async #record(patient: PatientCaller, input: SharingInput, random: SeededRandom): Promise<void> {
     const { world, meter } = this.#deps;
     if (input.kind === "link") this.#tokens.set(input.made, newLinkToken(random));
+    if (input.kind === "lock") this.#lockTokens.push(input.made);
+    const lockTokens = input.hasTokens === true ? [...this.#lockTokens] : [];
     const operation = { process: input.by, key: "sharing", invokeAt: world.nowMs(), input };
     const open = this.#recorder.begin(operation);
     const done = meter.begin(
@@ -155,12 +174,12 @@ export class SharingPeople {
     let attemptCount = 0;
     const outcome = await patient.call((gateway, scope) => {
       attemptCount++;
-      return this.#execute(input, gateway, scope);
+      return this.#execute(input, gateway, { ...scope, lockTokens });
     });
     done(outcome.kind);
     if (outcome.kind === "done") return this.#recorder.end(open, outcome.value, world.nowMs());
     const { kind } = outcome.error;
-    const isTold = isPerson(input.by) && (kind === "notFound" || kind === "denied");
+    const isTold = isPerson(input.by) && (kind === "notFound" || kind === "denied" || kind === "locked");
     this.#recorder.end(open, isTold ? kind : "refused", world.nowMs());
     // Refusals are not remembered, so an attempt that was given up may still arrive and succeed.
     if (attemptCount > 1) this.#recorder.begin({ ...operation });
@@ -206,6 +225,9 @@ export class SharingPeople {
     else if (input.kind === "share") await api.setShares({ entryId: id, granteeIds: [granteeId], role: input.role });
     else if (input.kind === "unshare") await api.removeShare({ entryId: id, granteeId });
     else if (input.kind === "unlink") await execute("removeLink", { linkId: this.#linkIds.get(input.link) ?? 0n });
+    else if (input.kind === "lock") await execute("lockEntry", { ...input, entryId: id, token: input.made });
+    else if (input.kind === "unlock") await files.locks.unlock({ id }, input.token);
+    else if (input.kind === "breakLocks") await execute("breakLocks", { entryId: id });
     else throw new Error(`nobody here does "${input.kind}"`);
     return "done";
   }

@@ -1,0 +1,61 @@
+/** The rules of locks (ADR 58) for the model of sharing. They look only at the tree before a change and after it. */
+
+export interface ModelLock {
+  readonly token: string;
+  readonly holder: string;
+  readonly isShared: boolean;
+  readonly isDeep: boolean;
+}
+
+/** What these rules need to know of an entry. */
+export interface LockableEntry {
+  readonly key: string;
+  parent?: string;
+  content?: string;
+  trashedBy?: string;
+  locks?: readonly ModelLock[];
+}
+
+type Tree = readonly LockableEntry[];
+
+/** An entry's own locks, and the deep ones of the folders above it. */
+export function locksCovering(tree: Tree, key: string | undefined): readonly ModelLock[] {
+  return lineageOf(tree, key).flatMap(({ locks = [] }, depth) => locks.filter(({ isDeep }) => isDeep || depth === 0));
+}
+
+/** Whether a new lock would cover something that another covers, unless both are shared. */
+export function isInConflict(tree: Tree, key: string, lock: ModelLock): boolean {
+  const covered = tree.filter((one) => one.key === key || (lock.isDeep && isWithin(tree, one.key, key)));
+  return covered.some((one) => locksCovering(tree, one.key).some(({ isShared }) => !isShared || !lock.isShared));
+}
+
+/**
+ * Whether locks allow a change to somebody who presents the tokens of this holder. Removes from `after` the locks of what
+ * has left its place.
+ */
+export function judgeChange(before: Tree, after: Tree, holder: string | undefined): boolean {
+  const touched: (string | undefined)[] = [];
+  for (const key of new Set([...before, ...after].map((one) => one.key))) {
+    const [was, is] = [before, after].map((tree) => tree.find((one) => one.key === key));
+    const [from, to] = [was, is].map((one) => (one?.trashedBy === undefined ? one?.parent : undefined));
+    if (was?.content !== is?.content) touched.push(key);
+    if (from === to) continue;
+    const leaving = before.filter((one) => isWithin(before, one.key, key)).map((one) => one.key);
+    touched.push(from, to, ...leaving);
+    for (const one of after) if (leaving.includes(one.key)) delete one.locks;
+  }
+  return touched
+    .map((key) => locksCovering(before, key))
+    .every((locks) => locks.length === 0 || locks.some((lock) => lock.holder === holder));
+}
+
+function isWithin(tree: Tree, key: string, folderKey: string): boolean {
+  return lineageOf(tree, key).some((one) => one.key === folderKey);
+}
+
+/** An entry and the folders above it, up to a root folder or to what was put into the trash. */
+function lineageOf(tree: Tree, key: string | undefined): Tree {
+  const entry = tree.find((one) => one.key === key);
+  if (entry === undefined) return [];
+  return entry.trashedBy === undefined ? [entry, ...lineageOf(tree, entry.parent)] : [entry];
+}
