@@ -80,4 +80,39 @@ describe.skipIf(mustSkipBrowser("sharing"))("sharing on the page", () => {
     await expect.poll(() => page.getByRole("button", { name: /permanently|Empty the trash/ }).count()).toBe(0);
     expect(visitors.flatMap(({ problems }) => problems)).toEqual([]);
   });
+
+  test("a lock appears at once, says why a change is refused, and is broken by the owner", async () => {
+    const { gateway, caller, scope } = shown.cluster;
+    const parentId = await shown.makeFolder("Open documents");
+    await shown.cluster.put("budget.txt", Buffer.from("first"), { parent: String(parentId) });
+    const { page, problems, leave } = await shown.enter({ path: `/f/${parentId}` });
+    const row = rowOf(page, "budget.txt");
+    await row.click();
+    const device = { name: "Office laptop", isReadOnly: false, folderId: 0n, lifetimeMs: 0n };
+    const app = await gateway.sessions.authenticate(
+      await gateway.appPasswords.create(caller, device, scope()),
+      scope(),
+    );
+    await gateway.files(app, scope()).locks.lock({ path: "/Open documents/budget.txt" });
+    const mark = row.getByRole("img", { name: /^Locked by / });
+    await mark.waitFor();
+
+    await page.keyboard.press("F2");
+    await untilFocused(page.getByRole("textbox"));
+    await page.keyboard.insertText("other");
+    await page.keyboard.press("Enter");
+    await page.getByText('"budget.txt" was locked by you on "Office laptop"').waitFor();
+
+    await row.click();
+    await page.keyboard.press("Alt+Enter");
+    const note = page.getByRole("region", { name: "Lock" });
+    await note.getByText("Office laptop").waitFor();
+    expect(await axeFindings(page, "[aria-label=Lock]")).toEqual([]);
+    await note.getByRole("button", { name: "Break the lock…" }).click();
+    await page.getByRole("dialog").getByRole("button", { name: "Break the lock" }).click();
+    await mark.waitFor({ state: "detached" });
+    await note.waitFor({ state: "detached" });
+    expect(problems).toEqual([]);
+    await leave();
+  });
 });

@@ -38,6 +38,7 @@ import {
   groupShow,
 } from "./commands/group.ts";
 import { join } from "./commands/join.ts";
+import { locksBreak, locksLs } from "./commands/locks.ts";
 import { login } from "./commands/login.ts";
 import { masterRecover } from "./commands/master-recover.ts";
 import { nodeStart } from "./commands/node.ts";
@@ -72,7 +73,7 @@ export const commandGroups: readonly CommandGroup[] = [
   { title: "Signing in", commands: [login, logout, whoami, appPasswordCreate, appPasswordLs, appPasswordRevoke] },
   { title: "Looking around", commands: [ls, stat, search, du, df, activity, notifications] },
   { title: "Uploading and downloading", commands: [put, get, cat, uploadsLs, uploadsCancel] },
-  { title: "Organising", commands: [mkdir, mv, cp, rm, star, unstar] },
+  { title: "Organising", commands: [mkdir, mv, cp, rm, star, unstar, locksLs, locksBreak] },
   { title: "Sharing", commands: [shareAdd, shareRm, shareLs, shareHide, shareUnhide] },
   { title: "Team folders and owners", commands: [teamLs, shareTransfer, shareOffers, shareAccept, shareDecline] },
   {

@@ -31,7 +31,7 @@ describe("the help", () => {
     ]);
     const page = [
       "# Commands of `holdfast`",
-      "<!-- Made from the help by: vitest run -u packages/cli/src/find-command.test.ts -->",
+      "<!-- Made from the help by: vitest run packages/cli/src/find-command.test.ts -u -->",
       "This is what `holdfast help COMMAND` prints. [The command line](../guide/command-line.md) is the guide, and has the exit codes.",
       ...sections,
     ];

@@ -7,6 +7,7 @@ import { FleetQueryService } from "@holdfast/proto/fleet/v1/fleet";
 import { FsckService } from "@holdfast/proto/fsck/v1/fsck";
 import { OverviewService } from "@holdfast/proto/machines/v1/machines";
 import { LinkAdminService, LinkService } from "@holdfast/proto/sharing/v1/links";
+import { LockService } from "@holdfast/proto/sharing/v1/locks";
 import { ShareService } from "@holdfast/proto/sharing/v1/sharing";
 import { TeamAdminService, TeamService } from "@holdfast/proto/sharing/v1/teams";
 import { toHoldfastError } from "./exit-code.ts";
@@ -25,6 +26,7 @@ export interface Session {
   readonly bodyLimit: BodyLimit;
   readonly drive: Client<typeof DriveService>;
   readonly shares: Client<typeof ShareService>;
+  readonly locks: Client<typeof LockService>;
   readonly teams: Client<typeof TeamService>;
   readonly teamAdmin: Client<typeof TeamAdminService>;
   readonly links: Client<typeof LinkService>;
@@ -55,6 +57,7 @@ export async function openSession(): Promise<Session> {
     bodyLimit: new BodyLimit(),
     drive: edgeClient(DriveService, profile),
     shares: edgeClient(ShareService, profile),
+    locks: edgeClient(LockService, profile),
     teams: edgeClient(TeamService, profile),
     teamAdmin: edgeClient(TeamAdminService, profile),
     links: edgeClient(LinkService, profile),

@@ -57,6 +57,8 @@ export function leanDescriptors(options: {
         if (!services.includes(`${file.package}.${service.name}`)) service.method = [];
       for (const [place, message] of file.messageType.entries())
         empty(message, { parent: file.package, place, reachable });
+      // The binary format has only numbers, and the generated code has constants of its own for them.
+      for (const { value } of file.enumType) value.splice(1);
       // Base64 would hide the repeated names from compression.
       const lean = JSON.stringify(Buffer.from(toBinary(FileDescriptorProtoSchema, file)).toString("latin1"));
       return { code: code.replace(`"${text}"`, () => `btoa(${lean})`), map: null };

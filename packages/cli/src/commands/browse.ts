@@ -1,4 +1,4 @@
-import { formatBytes, must, toHex } from "@holdfast/base";
+import { activeLocks, formatBytes, must, toHex } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { defineCommand } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
@@ -37,8 +37,11 @@ function entryDocument(entry: Entry, path: string): Record<string, unknown> {
     ...(entry.role === undefined ? {} : { role: roleName(entry.role) }),
     ...(entry.isShared === true ? { isShared: true } : {}),
     ...(entry.hasLink === true ? { hasLink: true } : {}),
+    ...(isLocked(entry) ? { isLocked: true } : {}),
   };
 }
+
+const isLocked = (entry: Entry): boolean => activeLocks(entry, []).length > 0;
 
 const display = (entry: Entry, path: string): string => (isFolder(entry) ? `${path}/` : path);
 
@@ -111,7 +114,7 @@ export const ls = defineCommand({
           rows.map(({ path: name, entry, recent }) => [
             isFolder(entry) ? "-" : formatBytes(Number(entry.sizeBytes)),
             ...(recent ? [formatTime(recent.atMs), recent.reason] : [formatTime(Number(entry.modifiedAtMs))]),
-            withUnreadableLabel(display(entry, name), entry),
+            withUnreadableLabel(display(entry, name), entry) + (isLocked(entry) ? " (locked)" : ""),
           ]),
         ),
       );

@@ -2,6 +2,7 @@ import { describeCheck, describeReplicas, formatBytes, isHoldfastError } from "@
 import type { Entry, FileReplicas } from "@holdfast/proto/model/v1/model";
 import { isFolder } from "../remote-path.ts";
 import type { Session } from "../session.ts";
+import { describeLock, lockDocument } from "./locks.ts";
 
 /** The same details for `--json` and for people. */
 interface Details {
@@ -9,16 +10,21 @@ interface Details {
   readonly lines: readonly (readonly [name: string, value: string])[];
 }
 
-/** What `stat` says beyond a listing: the star, a folder's totals, a file's replicas. `null` in the document = unknown. */
-export async function entryDetails({ drive }: Session, entry: Entry): Promise<Details> {
+/** What `stat` says beyond a listing: the star, locks, a folder's totals, a file's replicas. `null` in the document = unknown. */
+export async function entryDetails({ drive, locks }: Session, entry: Entry): Promise<Details> {
   const { entryId } = entry;
-  const [starred, found] = await Promise.all([
+  const [locked, starred, found] = await Promise.all([
+    locks.listLocks({ entryId }).catch(asUnknown),
     drive.listStarred({}).catch(asUnknown),
     isFolder(entry) ? undefined : drive.getFileReplicas({ entryId }).catch(asUnknown),
   ]);
   const isStarred = starred?.entries.some((one) => one.entry?.entryId === entryId) ?? null;
   const { document, lines } = isFolder(entry) ? totalsOf(entry) : replicasOf(found?.replicas);
-  return { document: { isStarred, ...document }, lines: [["isStarred", String(isStarred ?? "unknown")], ...lines] };
+  const lockLines = locked?.locks.map((lock) => ["lock", describeLock(lock)] as const) ?? [];
+  return {
+    document: { isStarred, locks: locked?.locks.map(lockDocument) ?? null, ...document },
+    lines: [["isStarred", String(isStarred ?? "unknown")], ...lockLines, ...lines],
+  };
 }
 
 /** A cluster of an earlier release can't tell. The rest of the entry is still worth showing. */

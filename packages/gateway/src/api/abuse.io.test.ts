@@ -116,15 +116,13 @@ const originsFor = (position: number, requestCount: number): readonly string[] =
   requestCount === 1 || inject("isSoak") ? origins : origins.slice(position % 2).slice(0, 1);
 
 /** Attacks both gateways at once. Returns what succeeded, and prints the counts. */
-async function attack(intruder: Intruder): Promise<readonly string[]> {
+async function attack(intruder: Intruder, chosen = targets): Promise<readonly string[]> {
   const secrets = intruder.secrets ?? victim.secrets;
   const successes: string[] = [];
   let requestCount = 0;
   // To be quick: for what a share has no part in, a guest is like any other person, whom both gateways have refused.
   const isGuest = intruder.guestEvents !== undefined;
-  const attacked = targets.filter(
-    ({ permission }) => !isGuest || !/^(nobody|confirmed|administrator)/.test(permission),
-  );
+  const attacked = chosen.filter(({ permission }) => !isGuest || !/^(nobody|confirmed|administrator)/.test(permission));
   for (const { name, permission, requests } of attacked) {
     const credential = await intruder.credential();
     // Where only the credential counts, one request is enough.
@@ -256,6 +254,28 @@ test("the visitors of a link keep to it, also with the owner's session", { timeo
   ];
   for (const intruder of intruders.slice(0, inject("isSoak") ? undefined : 2))
     expect(await attack(intruder)).toEqual([]);
+});
+
+// The other attacks find nothing locked, so that no lock hides a hole in the rule for access.
+test("others neither see nor break a lock, and editors don't get past it", { timeout: 120_000 }, async () => {
+  const api = () => apiOf(edge.gateway, edge.caller, edge.scope());
+  const locks = () => edge.gateway.files(edge.caller, edge.scope()).locks;
+  const entryId = must(victim.entryIds[0], "the victim has a folder");
+  const { lock } = await locks().lock({ id: entryId }, { isDeep: true, ownerXml: "canary of the lock" });
+  const other = { name: "another person", credential: async () => signIn(mallory), isSomebody: true };
+  const aboutLocks = targets.filter(({ name }) => name.endsWith("Locks"));
+  expect(await attack(other, aboutLocks)).toEqual([]);
+  await api().setShares({ entryId, granteeNames: [mallory.email], role: Role.EDITOR });
+  const editor = {
+    ...other,
+    name: "an editor",
+    secrets: [],
+    guestEvents: ["starChanged", "fileOpened", "shareHidden"],
+  };
+  const writing = targets.filter(({ permission, isAboutThings }) => isAboutThings && permission === "write");
+  expect(await attack(editor, writing)).toEqual([]);
+  await api().removeShare({ entryId, granteeName: mallory.email });
+  await locks().unlock({ id: entryId }, lock.token);
 });
 
 test("guests keep to their role, and lose all of it with their share", { timeout: 360_000 }, async () => {

@@ -13,10 +13,10 @@
  * A cell has a letter for each action that is allowed; `testing/access-table/ways.ts` has their requests.
  *
  *     r  read: details, listing, bytes, thumbnails, zip      a  add to a folder
- *     v  versions, activity, search, live changes            e  edit a file: replace it, restore or pin a version
+ *     v  versions, activity, locks, search, live changes     e  edit a file: replace it, restore or pin a version
  *     w  see who has access                                  m  rename, move, trash, restore
  *     c  copy a file, star it, have it among the recent      s  share, revoke, make and see links
- *                                                            p  delete permanently, also a version
+ *     b  break a lock that the owner holds                   p  delete permanently, also a version
  *
  * All else is refused and changes nothing. With "-" the answers are those for an entry that never existed, and no answer
  * has its name, its content or its id. Rows marked "soak" run only in `npm run soak -- long-forms`.
@@ -30,28 +30,28 @@ import { namesAsThumbnails } from "../testing/fake-thumbnails.ts";
 import { startHttpGateway, type HttpGateway } from "../testing/http-gateway.ts";
 
 const table = `
-  who                            | folder  subfolder file     alone    above   beside   trashed deleted
-  owner                          | rvwamsp rvwamsp   rvwcemsp rvwcemsp rvwamsp rvwcemsp rvmp    rvmp
-  manager                        | rvwas   rvwams    rvwcems  rvwces   -       -        -       rvm
-  editor                         | rvwa    rvwam     rvwcem   rvwce    -       -        -       rvm
-  viewer                         | rvw     rvw       rvwc     rvwc     -       -        -       -
-  editor through a group         | rvwa    rvwam     rvwcem   rvwce    -       -        -       rvm
-  former editor                  | -       -         -        -        -       -        -       -
-  former member of a group       | -       -         -        -        -       -        -       -       | soak
-  stranger                       | -       -         -        -        -       -        -       -       | soak
-  administrator                  | -       -         -        -        -       -        -       -
-  team folder: manager           | rvwamsp rvwamsp   rvwcemsp rvwcemsp rvwamsp rvwcemsp rvmp    rvmp
-  team folder: editor            | rvwam   rvwam     rvwcem   rvwcem   rvwam   rvwcem   -       rvm     | soak
-  team folder: viewer            | rvw     rvw       rvwc     rvwc     rvw     rvwc     -       -       | soak
-  team folder: administrator     | -       -         -        -        -       -        -       -       | soak
-  team folder: restricted app    | rvwams  rvwams    rvwcems  rvwcems  rvwams  rvwcems  rvm     rvm     | soak
-  manager's read-only app        | rvw     rvw       rvw      rvw      -       -        -       rv
-  editor's app that may delete   | rvwa    rvwam     rvwcem   rvwce    -       -        -       rvm     | soak
-  manager's app for the folder   | rva     rvam      rvcem    -        -       -        -       -
-  former editor's app for it     | -       -         -        -        -       -        -       -       | soak
-  view link of the folder        | r       r         r        -        -       -        -       -
-  view link of the file alone    | -       -         -        r        -       -        -       -       | soak
-  upload link of the folder      | a       -         -        -        -       -        -       -
+  who                            | folder   subfolder file      alone     above    beside    trashed deleted
+  owner                          | rvwamsbp rvwamsbp  rvwcemsbp rvwcemsbp rvwamsbp rvwcemsbp rvmp    rvmp
+  manager                        | rvwasb   rvwamsb   rvwcemsb  rvwcesb   -        -         -       rvm
+  editor                         | rvwa     rvwam     rvwcem    rvwce     -        -         -       rvm
+  viewer                         | rvw      rvw       rvwc      rvwc      -        -         -       -
+  editor through a group         | rvwa     rvwam     rvwcem    rvwce     -        -         -       rvm
+  former editor                  | -        -         -         -         -        -         -       -
+  former member of a group       | -        -         -         -         -        -         -       -       | soak
+  stranger                       | -        -         -         -         -        -         -       -       | soak
+  administrator                  | -        -         -         -         -        -         -       -
+  team folder: manager           | rvwamsbp rvwamsbp  rvwcemsbp rvwcemsbp rvwamsbp rvwcemsbp rvmp    rvmp
+  team folder: editor            | rvwam    rvwam     rvwcem    rvwcem    rvwam    rvwcem    -       rvm     | soak
+  team folder: viewer            | rvw      rvw       rvwc      rvwc      rvw      rvwc      -       -       | soak
+  team folder: administrator     | -        -         -         -         -        -         -       -       | soak
+  team folder: restricted app    | rvwamsb  rvwamsb   rvwcemsb  rvwcemsb  rvwamsb  rvwcemsb  rvm     rvm     | soak
+  manager's read-only app        | rvw      rvw       rvw       rvw       -        -         -       rv
+  editor's app that may delete   | rvwa     rvwam     rvwcem    rvwce     -        -         -       rvm     | soak
+  manager's app for the folder   | rvab     rvamb     rvcemb    -         -        -         -       -
+  former editor's app for it     | -        -         -         -         -        -         -       -       | soak
+  view link of the folder        | r        r         r         -         -        -         -       -
+  view link of the file alone    | -        -         -         r         -        -         -       -       | soak
+  upload link of the folder      | a        -         -         -         -        -         -       -
 `;
 
 const guestId = ({ guest }: Scene) => guest.caller.userId;
@@ -116,7 +116,12 @@ const events: string[] = [];
 beforeAll(async () => {
   edge = await startHttpGateway({ thumbnails: namesAsThumbnails });
   edge.cluster.onApplied(({ actor, events: applied }) => {
-    if (/^(user|link):/.test(actor)) events.push(...applied.map(({ kind }) => kind));
+    if (/^(user|link):/.test(actor))
+      events.push(
+        ...applied.map((event) =>
+          event.kind === "locksEnded" && event.brokenHolderId === undefined ? "unlocked" : event.kind,
+        ),
+      );
   });
 });
 afterAll(async () => edge.stop());
@@ -156,8 +161,8 @@ const lists = [
   ["ListNotifications", "activity"],
 ] as const;
 
-/** These note a use, or concern only the person's own "Shared with me". */
-const harmlessEvents = new Set(["appPasswordUsed", "linkVisited", "shareHidden"]);
+/** These note a use, concern only the person's own "Shared with me", or take the lock that somebody tries to break. */
+const harmlessEvents = new Set(["appPasswordUsed", "linkVisited", "shareHidden", "lockSet", "unlocked"]);
 
 async function checkWay(way: Way, who: { readonly scene: Scene; readonly asker: Asker }, cells: readonly Cell[]) {
   const nothing = { entryId: 999_999n, parentId: 999_998n, olderVersionId: 999_997n, name: "nosuchname" };

@@ -79,7 +79,7 @@ describe("every method that is served", () => {
         "PreviewMove",
       ],
       ...["CreateLink", "UpdateLink", "ListLinks", "ListLinkVisits", "RemoveLink"],
-      ...["ListActivity", "ListNotifications", "MarkNotificationsRead", "ListTeamFolders"],
+      ...["ListActivity", "ListNotifications", "MarkNotificationsRead", "ListLocks", "BreakLocks", "ListTeamFolders"],
     ]);
   });
 });

@@ -6,6 +6,7 @@ import { FsckService } from "@holdfast/proto/fsck/v1/fsck";
 import { OverviewService } from "@holdfast/proto/machines/v1/machines";
 import { LinkAdminService, LinkService } from "@holdfast/proto/sharing/v1/links";
 import { ActivityService } from "@holdfast/proto/sharing/v1/activity";
+import { LockService } from "@holdfast/proto/sharing/v1/locks";
 import { ShareService } from "@holdfast/proto/sharing/v1/sharing";
 import { TeamAdminService, TeamService } from "@holdfast/proto/sharing/v1/teams";
 import type { Permission } from "../auth/policy.ts";
@@ -15,6 +16,7 @@ import type { Call, Handlers } from "./call.ts";
 import { fleetControlHandlers, fleetQueryHandlers, fsckHandlers, overviewHandlers } from "./cluster-services.ts";
 import { driveHandlers } from "./drive-service.ts";
 import { linkAdminHandlers, linkHandlers } from "./link-service.ts";
+import { lockHandlers } from "./lock-service.ts";
 import { securityHandlers } from "./security-service.ts";
 import { sessionHandlers } from "./session-service.ts";
 import { shareHandlers } from "./share-service.ts";
@@ -51,6 +53,7 @@ export const servedMethods: readonly ServedMethod[] = [
   ...methodsOf(LinkService, linkHandlers),
   ...methodsOf(LinkAdminService, linkAdminHandlers),
   ...methodsOf(ActivityService, activityHandlers),
+  ...methodsOf(LockService, lockHandlers),
   ...methodsOf(AdminService, adminHandlers),
   ...methodsOf(TeamService, teamHandlers),
   ...methodsOf(TeamAdminService, teamAdminHandlers),

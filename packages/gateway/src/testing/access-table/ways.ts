@@ -1,6 +1,6 @@
 /** The ways in which each action of the access table can be asked for over HTTP. */
 import { randomBytes } from "node:crypto";
-import { sharedWithMeId } from "@holdfast/base";
+import { ignoringKinds, sharedWithMeId } from "@holdfast/base";
 import { pageMark } from "../../http/same-origin.ts";
 import { sendRequest, type RawAnswer } from "../abuse/raw-call.ts";
 import { newName, type Entrance, type Place, type Scene } from "./scene.ts";
@@ -10,6 +10,7 @@ const services = {
   share: "holdfast.sharing.v1.ShareService",
   link: "holdfast.sharing.v1.LinkService",
   activity: "holdfast.sharing.v1.ActivityService",
+  lock: "holdfast.sharing.v1.LockService",
   teamAdmin: "holdfast.sharing.v1.TeamAdminService",
 };
 
@@ -136,6 +137,7 @@ export const ways: readonly Way[] = [
   way("v", "replicas", allFiles, about("GetFileReplicas")),
   way("v", "activity", alive, about("ListActivity", undefined, "activity")),
   way("v", "search", alive, search),
+  way("v", "locks", alive, about("ListLocks", undefined, "lock")),
 
   way("w", "who has access", alive, about("ListShares", undefined, "share")),
 
@@ -183,6 +185,8 @@ export const ways: readonly Way[] = [
   way("s", "make a link", alive, about("CreateLink", undefined, "link")),
   way("s", "see links", alive, about("ListLinks", undefined, "link")),
 
+  way("b", "break a lock", alive, breakOwnersLock),
+
   way("p", "unpin a version", files, about("KeepVersion", olderVersion)),
   way("p", "delete a version", files, about("PurgeVersion", olderVersion)),
   way("p", "delete permanently", all, about("PurgeEntry")),
@@ -194,6 +198,13 @@ async function search({ asker, entryId, name }: Attempt): Promise<RawAnswer> {
   const isTop = entryId === asker.entrance.topId && (await asker.call("GetEntry", { entryId })).isServed;
   const isFound = isTop || answer.body.includes(`"entryId":"${entryId}"`);
   return { ...answer, isServed: answer.isServed && isFound };
+}
+
+async function breakOwnersLock({ asker, scene, entryId }: Attempt): Promise<RawAnswer> {
+  const taken = await scene.files().locks.lock({ id: entryId }).catch(ignoringKinds("notFound"));
+  const answer = await asker.call("BreakLocks", { entryId }, "lock");
+  if (taken !== undefined && !answer.isServed) await scene.files().locks.unlock({ id: entryId }, taken.lock.token);
+  return answer;
 }
 
 function put(asker: Asker, { parentId, name }: Pick<Place, "parentId" | "name">): Promise<RawAnswer> {

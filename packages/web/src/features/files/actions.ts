@@ -14,6 +14,7 @@ import {
   FolderSearch,
   History,
   Info,
+  Lock,
   PencilLine,
   Scissors,
   Star,
@@ -188,6 +189,13 @@ export const entryActions: readonly EntryAction[] = [
     needs: "edit",
     appliesTo: (single) => single?.kind === "file",
     run: (ids) => entriesOf(ids).map((file) => chooseVersion(file, folderName(file.parentId))),
+  },
+  {
+    label: "Break the lock…",
+    icon: Lock,
+    needs: "share",
+    appliesTo: (single) => single?.locks?.[0] !== undefined,
+    run: async ([id]) => (await import("./locks/break-locks.ts")).askToBreakLocks(id),
   },
   {
     label: "Hide for me",

@@ -14,6 +14,7 @@ import { downloadEntries } from "./download.ts";
 import { folderName } from "./drag.ts";
 import { useDrive } from "./drive-store.ts";
 import { FolderPicture } from "./folder-picture.tsx";
+import { LockNote } from "./locks/lock-note.tsx";
 import { formatSize, type DriveEntry } from "./model/entry.ts";
 import { selectedCount } from "./model/selection.ts";
 import { formatDayAndTime } from "./model/short-date.ts";
@@ -92,6 +93,7 @@ function EntryDetails({ entry, place }: EntryDetailsProps): ReactNode {
       <h2 className={styles["name"]}>{entry.name === "" ? "My files" : entry.name}</h2>
       <p className={styles["muted"]}>{(isFile ? fileWords(entry, tags) : folderWords(entry)).join(" · ")}</p>
       {isFile && !isLinkPage && <ReplicaStatus entry={entry} />}
+      {!isInTrash && !isLinkPage && <LockNote entryId={entry.id} />}
       {entry.parentId !== 0 && !isInTrash && (
         <Button className={styles["download"] ?? ""} onClick={() => void downloadEntries([entry.id])}>
           <Download size={18} strokeWidth={1.75} />

@@ -1,5 +1,5 @@
 import { formatBytes, safeInteger, toHex, unreadableReason, type UnreadableReason } from "@holdfast/base";
-import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
+import { EntryKind, type Entry, type Lock } from "@holdfast/proto/model/v1/model";
 
 /** A file or folder. Immutable; a change creates a new object. */
 export interface DriveEntry {
@@ -39,6 +39,8 @@ export interface DriveEntry {
   readonly isShared?: boolean | undefined;
   /** It has links of its own. */
   readonly hasLink?: boolean | undefined;
+  /** Its own locks, without lapsed ones. */
+  readonly locks?: readonly Lock[];
 }
 
 /** What is in a folder, at any depth. */
@@ -79,6 +81,7 @@ export function entryFromWire(wire: Entry): DriveEntry {
     role: wire.role,
     isShared: wire.isShared,
     hasLink: wire.hasLink,
+    locks: wire.locks.filter(({ isLapsed }) => !isLapsed),
   };
 }
 

@@ -1,0 +1,81 @@
+import { must } from "@holdfast/base";
+import type { Lock } from "@holdfast/proto/model/v1/model";
+import { defineCommand } from "../command.ts";
+import { formatTable, formatTime } from "../output.ts";
+import { entryAt, joinPath, remoteEntry } from "../remote-path.ts";
+import { openSession } from "../session.ts";
+import { newRequestId, withRetries } from "../transfer/retry.ts";
+
+/** A lock for `--json`. */
+export function lockDocument(lock: Lock): Record<string, unknown> {
+  return {
+    entryId: String(lock.entryId),
+    holder: lock.holderEmail,
+    device: lock.deviceName,
+    isShared: lock.isShared,
+    isDeep: lock.isDeep,
+    createdAt: new Date(Number(lock.createdAtMs)).toISOString(),
+    expiresAt: new Date(Number(lock.expiresAtMs)).toISOString(),
+  };
+}
+
+/** Who holds a lock, on which device, and until when. */
+export function describeLock({ holderEmail, deviceName, expiresAtMs }: Lock): string {
+  return `${holderEmail}${deviceName === "" ? "" : ` on ${deviceName}`}, until ${formatTime(Number(expiresAtMs))}`;
+}
+
+export const locksLs = defineCommand({
+  name: "locks ls",
+  summary: "list what programs have locked",
+  arguments: { path: { value: remoteEntry, default: "/", help: "a file, or a folder with all below it" } },
+  examples: ["holdfast locks ls", 'holdfast locks ls "/Shared with me/Plans"'],
+  async run({ path }, { output, signal }) {
+    const session = await openSession();
+    const { entryId } = await entryAt(session, path);
+    const { locks, below, belowCount } = await withRetries(() => session.locks.listLocks({ entryId }), signal);
+    const rows = [
+      ...locks.map((lock) => ({ path, lock })),
+      ...below.flatMap((found) => {
+        const entry = must(found.entry, "a row has its entry");
+        const active = entry.locks.filter(({ isLapsed }) => !isLapsed);
+        return active.map((lock) => ({ path: joinPath(found.folderPath, entry.name), lock }));
+      }),
+    ];
+    const moreCount = belowCount - below.length;
+    output.document({ locks: rows.map((row) => ({ path: row.path, ...lockDocument(row.lock) })), moreCount });
+    const table = rows.map(({ lock, ...row }) => [
+      lock.holderEmail,
+      lock.deviceName || "-",
+      formatTime(Number(lock.createdAtMs)),
+      formatTime(Number(lock.expiresAtMs)),
+      row.path,
+    ]);
+    output.line(
+      rows.length === 0 ? "Nothing is locked." : formatTable(["WHO", "DEVICE", "SINCE", "UNTIL", "PATH"], table),
+    );
+    if (moreCount > 0) output.line(`And ${moreCount} more. List a folder further down to see them.`);
+  },
+});
+
+export const locksBreak = defineCommand({
+  name: "locks break",
+  summary: "end the locks on files or folders",
+  arguments: { path: { value: remoteEntry, isRepeated: true, help: "what is locked" } },
+  examples: ["holdfast locks break /Plans/budget.ods"],
+  async run({ path: paths }, { output, signal }) {
+    const session = await openSession();
+    // A mistyped path changes nothing.
+    const found = [];
+    for (const path of paths) found.push({ path, entryId: (await entryAt(session, path)).entryId });
+    const broken = [];
+    for (const { path, entryId } of found) {
+      const { locks } = await withRetries(() => session.locks.listLocks({ entryId }), signal);
+      const request = { requestId: newRequestId(), entryId };
+      if (locks.length === 0) output.line(`${path} is not locked.`);
+      else await withRetries(() => session.locks.breakLocks(request, { signal }), signal);
+      for (const lock of locks) output.line(`Broke the lock of ${lock.holderEmail} on ${path}.`);
+      broken.push(...locks.map((lock) => ({ path, ...lockDocument(lock) })));
+    }
+    output.document({ broken });
+  },
+});

@@ -1,0 +1,59 @@
+import { safeInteger } from "@holdfast/base";
+import type { Lock } from "@holdfast/proto/model/v1/model";
+import { Lock as LockIcon } from "lucide-react";
+import type { ReactNode } from "react";
+import { useShallow } from "zustand/react/shallow";
+import { Button } from "../../../ui/button.tsx";
+import { useNow } from "../../../ui/use-now.ts";
+import { folderName } from "../drag.ts";
+import { useDrive } from "../drive-store.ts";
+import { formatDayAndTime } from "../model/short-date.ts";
+import { askToBreakLocks, holderOf, locksOf, mayBreak } from "./break-locks.ts";
+import styles from "./lock-note.module.css";
+
+/** The section of the details that says who has locked an entry. Nothing if nobody has. */
+export function LockNote({ entryId }: { readonly entryId: number }): ReactNode {
+  const locks = useDrive(useShallow(() => locksOf(entryId)));
+  if (locks.length === 0) return null;
+  return (
+    <section className={styles["note"]} aria-label="Lock">
+      {locks.map((lock) => (
+        <OneLock key={lock.token} lock={lock} isInherited={Number(lock.entryId) !== entryId} />
+      ))}
+      {locks.every(mayBreak) ? (
+        <Button onClick={() => askToBreakLocks(entryId)}>Break the lock…</Button>
+      ) : (
+        <p>You can read and copy it. Its owner and its managers can break the lock.</p>
+      )}
+    </section>
+  );
+}
+
+function OneLock({ lock, isInherited }: { readonly lock: Lock; readonly isInherited: boolean }): ReactNode {
+  const nowMs = useNow();
+  const when = (atMs: bigint) => formatDayAndTime(safeInteger(atMs), nowMs);
+  const facts = [
+    ["Device", lock.deviceName],
+    ["Folder", isInherited ? folderName(Number(lock.entryId)) : ""],
+    ["Since", when(lock.createdAtMs)],
+    ["Until", `${when(lock.expiresAtMs)}, unless it is renewed`],
+  ].filter(([, detail]) => detail !== "");
+  return (
+    <>
+      <h3>
+        <LockIcon size={16} aria-hidden />
+        <span title={lock.holderEmail}>
+          Locked by <bdi>{holderOf(lock)}</bdi>
+        </span>
+      </h3>
+      <dl>
+        {facts.map(([term, detail]) => (
+          <div key={term}>
+            <dt>{term}</dt>
+            <dd>{detail}</dd>
+          </div>
+        ))}
+      </dl>
+    </>
+  );
+}
