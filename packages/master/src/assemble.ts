@@ -37,6 +37,7 @@ import { createFleet } from "./services/fleet-service.ts";
 import { createJoinGate } from "./services/fleet/join-gate.ts";
 import { createFsckService } from "./services/fsck-service.ts";
 import { createJoinService } from "./services/join-service.ts";
+import { ListingSnapshots } from "./services/listing-snapshots.ts";
 import { createMachineService } from "./services/machine-service.ts";
 import { createWatchService } from "./services/watch-service.ts";
 
@@ -81,9 +82,10 @@ export function assemble(core: Core): MasterDeps {
   const issuer = ports.certificates?.issuer;
   const { snapshots } = stateMachine;
   const backups = { backup: ports.backup, snapshots, gate: common.gate, members, clock: clusterClock };
+  const listings = new ListingSnapshots({ ...ports, store });
   const services = [
     createCommandService({ ...common, store, guarded: guard.guard(submitter), freedSpace }),
-    ...createQueryServices(core, { ...common, ...views, clocks, progress, fleetProgress, history, guard }),
+    ...createQueryServices(core, { ...common, ...views, clocks, progress, fleetProgress, history, guard, listings }),
     createWatchService(feed),
     createFleetControlService({ ...views, raft, store, leadership, sendCommand }),
     createFsckService({ ...ports, ...common, store, copySets, search }),
@@ -99,6 +101,7 @@ export function assemble(core: Core): MasterDeps {
     staging: common.staging,
     fleet,
     feed,
+    listings,
     observer,
     machines: common.machines,
     guard,

@@ -29,6 +29,7 @@ import type { FleetObserver } from "./observed/fleet-observer.ts";
 import type { leadershipOf } from "./observed/leadership.ts";
 import type { MachineObserver } from "./observed/machine-observer.ts";
 import type { ChangeFeed } from "./projections/change-feed.ts";
+import type { ListingSnapshots } from "./services/listing-snapshots.ts";
 import type { NameIndex } from "./projections/search/name-index.ts";
 import type { BackupPorts } from "./services/backup-service.ts";
 import type { Fleet } from "./services/fleet-service.ts";
@@ -87,6 +88,7 @@ export interface MasterDeps {
   readonly staging: StagingController;
   readonly fleet: Fleet;
   readonly feed: ChangeFeed;
+  readonly listings: ListingSnapshots;
   readonly observer: FleetObserver;
   readonly machines: MachineObserver;
   readonly guard: DiskGuard;

@@ -17,7 +17,7 @@ import { cached } from "./services/cached.ts";
 import { createClusterStatus, type ClusterStatus } from "./services/cluster-status.ts";
 import { createFleetQueryService } from "./services/fleet-query-service.ts";
 import { createPlaceRanker } from "./services/fleet/rank-places.ts";
-import { ListingSnapshots } from "./services/listing-snapshots.ts";
+import type { ListingSnapshots } from "./services/listing-snapshots.ts";
 import { createMasterList, type MasterList } from "./services/master-list.ts";
 import { createOverviewService } from "./services/overview-service.ts";
 import { createQueryService } from "./services/query-service.ts";
@@ -30,6 +30,7 @@ interface QueryDeps extends Omit<Common, "submitter"> {
   readonly fleetProgress: FleetProgress;
   readonly history: History;
   readonly guard: DiskGuard;
+  readonly listings: ListingSnapshots;
 }
 
 /** How this master sees itself and the other masters. */
@@ -67,7 +68,7 @@ function queryService(
   const { config, ports, store, hashes, raft } = core;
   const { gate, clock, self, observer, writeCopiesMin } = deps;
   return createQueryService({
-    snapshots: new ListingSnapshots({ ...ports, store }),
+    snapshots: deps.listings,
     raft,
     gate,
     store,

@@ -158,6 +158,7 @@ async function startMaster(
     await deps.clocks.stop();
     await raft.stop();
     await listener.close(stopGraceMs);
+    deps.listings.stop();
     await deps.controllers.settled();
     await state.names.stop();
     state.packs.forget();

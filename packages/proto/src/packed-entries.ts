@@ -2,7 +2,7 @@
  * The entries of a listing as one byte array, which is written and read several times as fast as their messages.
  *
  * Each entry begins with a byte of `flags`. The usual fields follow as varints, texts and sized bytes, in the order of
- * `packEntry`. An entry with any other field is a sized protobuf message instead, so new fields need no change here.
+ * `packUsual`. An entry with any other field is a sized protobuf message instead, so new fields need no change here.
  */
 import { fromBinary, toBinary } from "@bufbuild/protobuf";
 import { assert, ByteReader, type ByteWriter } from "@holdfast/base";
@@ -27,17 +27,46 @@ function isUsual(entry: Entry): boolean {
   return entry.kind === EntryKind.FILE || entry.treeRevision !== undefined;
 }
 
+type Integers =
+  | "entryId"
+  | "parentId"
+  | "ownerId"
+  | "sizeBytes"
+  | "versionId"
+  | "revision"
+  | `${"created" | "modified" | "arrived"}AtMs`;
+
+/** The usual fields of files and folders. Numbers spare a caller the work of making a message. */
+export interface UsualFields
+  extends
+    Readonly<Record<Integers, number | bigint>>,
+    Pick<Entry, "name" | "sha256" | "tag" | "clientChecksums" | "hasProperties"> {
+  readonly role?: number | undefined;
+  readonly birthAtMs?: number | bigint | undefined;
+}
+
 /** Appends an entry. */
 export function packEntry(writer: ByteWriter, entry: Entry): void {
   if (!isUsual(entry)) {
     writer.byte(flags.isMessage);
     return writer.sized(toBinary(EntrySchema, entry));
   }
-  const isFolder = entry.kind === EntryKind.FOLDER;
+  if (entry.kind === EntryKind.FILE) return packFile(writer, entry);
+  packUsual(writer, entry, flags.isFolder);
+  writer.varint(entry.childCount);
+  for (const total of [entry.treeFileCount, entry.treeBytes, entry.treeFolderCount, entry.treeRevision])
+    writer.varint(Number(total ?? 0n));
+}
+
+/** Appends a file that has no other fields. */
+export function packFile(writer: ByteWriter, file: UsualFields): void {
+  packUsual(writer, file, 0);
+}
+
+function packUsual(writer: ByteWriter, entry: UsualFields, kindFlag: number): void {
+  const { hasProperties, birthAtMs } = entry;
   writer.byte(
-    (isFolder ? flags.isFolder : 0) |
-      (entry.hasProperties === true ? flags.hasProperties : 0) |
-      (entry.birthAtMs === undefined ? 0 : flags.hasBirth),
+    kindFlag | (hasProperties === true ? flags.hasProperties : 0) | (birthAtMs === undefined ? 0 : flags.hasBirth),
   );
   writer.varint(Number(entry.entryId));
   writer.varint(Number(entry.parentId));
@@ -53,11 +82,7 @@ export function packEntry(writer: ByteWriter, entry: Entry): void {
   writer.text(entry.tag);
   writer.text(entry.clientChecksums ?? "");
   writer.byte(entry.role ?? 0);
-  if (entry.birthAtMs !== undefined) writer.varint(Number(entry.birthAtMs));
-  if (!isFolder) return;
-  writer.varint(entry.childCount);
-  for (const total of [entry.treeFileCount, entry.treeBytes, entry.treeFolderCount, entry.treeRevision])
-    writer.varint(Number(total ?? 0n));
+  if (birthAtMs !== undefined) writer.varint(Number(birthAtMs));
 }
 
 /** The inverse of `packEntry`, for all entries in the bytes. */

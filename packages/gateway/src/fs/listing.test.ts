@@ -129,6 +129,8 @@ describe("what is shared", () => {
     const { tag } = await stat("/Shared with me/sub/deep", guest);
     expect(tag).not.toBe(deep.tag);
     expect((await pagesOf("/Shared with me/sub", {}, guest))[0]?.entries).toMatchObject([{ tag }]);
+    const [inner] = await pagesOf("/Shared with me/sub/deep", {}, guest);
+    expect(inner?.entries).toEqual((await run((files) => files.listPage({ id: deep.entryId }), guest)).entries);
     await run((files) => files.remove({ id: deep.entryId }, { ifEtag: tag }), guest);
     await changes(async () => undefined);
     expect(await changes(() => simulated.settle(api().removeShare({ entryId, granteeName: bobs.email })))).toEqual([

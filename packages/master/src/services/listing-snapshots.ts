@@ -53,6 +53,11 @@ export class ListingSnapshots {
     }
   }
 
+  /** Closes all snapshots that wait for a request. */
+  stop(): void {
+    for (const id of this.#waiting.keys()) this.#drop(id);
+  }
+
   #keep(open: Open): bigint {
     const { clock, timers } = this.#options;
     if (this.#waiting.size === snapshotsMax) this.#drop(this.#waiting.keys().next().value);

@@ -29,7 +29,7 @@ import { queryError } from "../domain/kernel/refusals.ts";
 import { requestInteger } from "../domain/kernel/request.ts";
 import { grant } from "../domain/kernel/resources.ts";
 import { clusterTable } from "../domain/kernel/state.ts";
-import { readerOf, type TableReader } from "../domain/store/tables.ts";
+import { readerOf, type ByteView, type TableReader } from "../domain/store/tables.ts";
 import { incidentsOf } from "../projections/account-history.ts";
 import type { NameIndex } from "../projections/search/name-index.ts";
 import { search, searchAccess } from "../projections/search/search.ts";
@@ -168,7 +168,19 @@ async function answerListing(options: QueryServiceOptions, request: Read, signal
     const { value } = slicesOn(readerOf(store)).next();
     if (value?.cursor.length === 0) return value;
   }
-  return snapshots.read(request.snapshotId, (snapshot) => inSlices(slicesOn(readerOf(snapshot)), { pause, signal }));
+  return snapshots.read(request.snapshotId, async (snapshot) => {
+    const { appliedIndex } = readProgress(readerOf(snapshot));
+    let source: ByteView = snapshot;
+    const slices = slicesOn(readerOf({ get: (key) => source.get(key) }));
+    for (;;) {
+      // While nothing was applied since, the store has the same rows, and many of them in its cache.
+      source = readProgress(readerOf(store)).appliedIndex === appliedIndex ? store : snapshot;
+      const { value } = slices.next();
+      if (value !== undefined) return value;
+      await pause();
+      signal.throwIfAborted();
+    }
+  });
 }
 
 function untilFresh({ gate }: QueryServiceOptions, { atLeastIndex = 0n }: Read, signal: AbortSignal): Promise<void> {

@@ -1,4 +1,5 @@
 import { EntryKind, Unreadable, type Entry } from "@holdfast/proto/model/v1/model";
+import type { UsualFields } from "@holdfast/proto/packed-entries";
 import type { Availability } from "../../cluster/chunks/availability.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { lockMessages } from "../locks/state.ts";
@@ -53,6 +54,40 @@ export function entryToWire(tables: TableReader, entryId: number, entry: EntryRe
     isShared: entry.shareCount === undefined ? undefined : true,
     hasLink: entry.linkCount === undefined ? undefined : true,
     locks: entry.hasLocks === true ? lockMessages(tables, entryId) : [],
+  };
+}
+
+/**
+ * What `entryToWire` would say of a file outside the trash, in half the time. Undefined for a folder, and for a file with
+ * shares, links or locks.
+ */
+export function usualFileFields(
+  tables: TableReader,
+  entryId: number,
+  entry: EntryRecord,
+  { ownerId, role }: Pick<UsualFields, "ownerId" | "role">,
+): UsualFields | undefined {
+  const isUsual =
+    entry.kind === entryKind.file && (entry.shareCount ?? entry.linkCount ?? entry.hasLocks) === undefined;
+  if (!isUsual) return undefined;
+  const arrivedAtMs = arrivalOf(tables, entry);
+  return {
+    entryId,
+    parentId: entry.parentId,
+    name: entry.name,
+    ownerId,
+    createdAtMs: entry.createdAtMs,
+    modifiedAtMs: entry.modifiedAtMs === 0 ? arrivedAtMs : entry.modifiedAtMs,
+    arrivedAtMs,
+    sizeBytes: entry.sizeBytes,
+    sha256: entry.sha256,
+    versionId: entry.versionId,
+    revision: entry.revision,
+    tag: etagOf(tables, entryId, entry),
+    clientChecksums: entry.clientChecksums,
+    birthAtMs: entry.birthAtMs,
+    hasProperties: entry.hasProperties,
+    role,
   };
 }
 

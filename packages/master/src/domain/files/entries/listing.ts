@@ -6,7 +6,7 @@ import {
   type ListFolderResponse,
 } from "@holdfast/proto/master/v1/master";
 import type { Entry } from "@holdfast/proto/model/v1/model";
-import { packEntry } from "@holdfast/proto/packed-entries";
+import { packEntry, packFile, type UsualFields } from "@holdfast/proto/packed-entries";
 import type { QueryContext, Slices } from "../../kernel/feature.ts";
 import { absent } from "../../kernel/refusals.ts";
 import { pageLimit } from "../../kernel/request.ts";
@@ -16,10 +16,10 @@ import { idAtEnd } from "../../store/time-key.ts";
 import { propertiesOf, propertyBytes, type DeadProperty } from "../attributes/properties.ts";
 import { childNamed } from "./children.ts";
 import { childSortKey } from "./collation.ts";
-import { readWireEntry } from "./entry-message.ts";
+import { entryToWire, usualFileFields } from "./entry-message.ts";
 import { getEntry, listFolder, sliceEntries, type Listed } from "./queries.ts";
 import { showChildren } from "./shown.ts";
-import { childrenSet, entryKind } from "./state.ts";
+import { childrenSet, entryKind, entryTable } from "./state.ts";
 
 const pageLimits = { whenZero: 16_000, max: 16_000 } as const;
 /** A page ends with the entry that takes it beyond this size. */
@@ -47,10 +47,15 @@ class PackedPage {
     this.addPropertiesOf(entry);
   }
 
-  addPropertiesOf(entry: Entry): void {
+  addFile(file: UsualFields): void {
+    packFile(this.writer, file);
+    this.addPropertiesOf(file);
+  }
+
+  addPropertiesOf(entry: Pick<UsualFields, "entryId" | "hasProperties">): void {
     if (!this.#withProperties || entry.hasProperties !== true) return;
     const properties = [...propertiesOf(this.#tables, Number(entry.entryId), entry)];
-    this.properties.push({ entryId: entry.entryId, properties });
+    this.properties.push({ entryId: BigInt(entry.entryId), properties });
     this.#propertyBytes += propertyBytes(properties);
   }
 
@@ -83,6 +88,15 @@ export function* listingPage(
   }
   const answer = { totalCount: entry.childCount, folder, ancestors, index };
   const set = childrenSet(entryId);
+  const inherited = { ownerId: Number(folder.ownerId), role: folder.role };
+  const addChild = (childId: number): void => {
+    const child = must(tables.get(entryTable, [childId]), "what lies in a folder is there");
+    const file = usualFileFields(tables, childId, child, inherited);
+    if (file !== undefined) return page.addFile(file);
+    const message = entryToWire(tables, childId, child);
+    showChildren(tables, { found, view }, [message]);
+    page.add(message);
+  };
   for (let leftCount = limit; ; leftCount -= sliceEntries) {
     // One key more shows whether anything follows.
     const count = Math.min(leftCount, sliceEntries);
@@ -90,11 +104,9 @@ export function* listingPage(
       cursor.length === 0
         ? orderedPage(tables, set, { offset: 0, limit: count + 1 })
         : orderedPageAfter(tables, set, { key: cursor, limit: count + 1 });
-    const children = keys.slice(0, count).map((key) => must(readWireEntry(tables, idAtEnd(key)), "a child is there"));
-    showChildren(tables, { found, view }, children);
     let addedCount = 0;
-    for (const child of children) {
-      page.add(child);
+    for (const key of keys.slice(0, count)) {
+      addChild(idAtEnd(key));
       addedCount++;
       if (page.isFull) break;
     }

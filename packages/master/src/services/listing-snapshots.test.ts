@@ -1,0 +1,31 @@
+import { create } from "@bufbuild/protobuf";
+import { ListFolderResponseSchema } from "@holdfast/proto/master/v1/master";
+import type { KeyValueSnapshot } from "@holdfast/runtime";
+import { createMemoryStore, createSimWorld } from "@holdfast/runtime/sim";
+import { expect, it } from "vitest";
+import { ListingSnapshots } from "./listing-snapshots.ts";
+
+it("snapshots are closed after the last page, an error or a silence, when there are too many, and at the stop", async () => {
+  const world = createSimWorld(1);
+  const { clock, timers } = world.machine("master-1").startProcess();
+  let openCount = 0;
+  const snapshot = async (): Promise<KeyValueSnapshot> => {
+    openCount++;
+    return { ...(await createMemoryStore().snapshot()), close: async () => void openCount-- };
+  };
+  const snapshots = new ListingSnapshots({ store: { snapshot }, clock, timers });
+  const more = async () => create(ListFolderResponseSchema, { cursor: Uint8Array.of(1) });
+  const begin = async () => (await snapshots.read(undefined, more)).snapshotId;
+  const second = await snapshots.read(await begin(), more);
+  expect(openCount).toBe(1);
+  await snapshots.read(second.snapshotId, async () => create(ListFolderResponseSchema));
+  await expect(snapshots.read(await begin(), () => Promise.reject(new Error("failed")))).rejects.toThrow("failed");
+  expect(openCount).toBe(0);
+  for (let count = 0; count < 40; count++) await begin();
+  expect(openCount).toBe(32);
+  await world.runFor(21_000);
+  expect(openCount).toBe(0);
+  await begin();
+  snapshots.stop();
+  expect(openCount).toBe(0);
+});
