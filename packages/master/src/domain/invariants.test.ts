@@ -1,176 +1,27 @@
-import fc from "fast-check";
 import { describe, expect, inject, it } from "vitest";
 import { foldEntry } from "../application/fold-entry.ts";
 import { Overlay } from "../application/overlay.ts";
 import { WriteBuffer } from "../application/write-buffer.ts";
 import { encodeBatch } from "../event-codec/event-codec.ts";
 import { checkAgreement, checkChunks, rows } from "../testing/check-agreement.ts";
-import {
-  commitFile,
-  createUser,
-  DomainWorld,
-  moveEntry,
-  principalOf,
-  startUpload,
-  testChunkSizeBytes,
-  writtenChunks,
-} from "../testing/domain-world.ts";
+import { createUser, DomainWorld, principalOf, writtenChunks } from "../testing/domain-world.ts";
 import { MemoryView } from "../testing/memory-view.ts";
+import { commandOf, operation, uploads, type Operation } from "../testing/random-file-commands.ts";
 import { decideAdoptTrash } from "./accounts/users/remove-user.ts";
 import { decide, evolve, evolveBatch } from "./features.ts";
 import { decideContinueCopy } from "./files/copy/decide.ts";
 import { decideContinuePurge } from "./files/entries/decide-purge.ts";
-import { ownerOf } from "./files/entries/new-owners.ts";
-import { entryKind, entryTable, versionTable } from "./files/entries/state.ts";
-import { readVersion } from "./files/entries/versions.ts";
+import { entryTable, versionTable } from "./files/entries/state.ts";
 import { decideExpireUploads } from "./files/uploads/decide.ts";
-import { uploadTable } from "./files/uploads/state.ts";
 import { usedBytes } from "./files/usage/quota.ts";
 import type { CommandOutcome, DomainCommand, WrittenChunk } from "./kernel/commands.ts";
 import type { EventBatch } from "./kernel/events.ts";
-import { readCounter, usageTable } from "./kernel/state.ts";
+import { usageTable } from "./kernel/state.ts";
 import { DecodedRows } from "./store/decoded-rows.ts";
-import { parseTableKey, readerOf, tablesOf, type TableReader } from "./store/tables.ts";
+import { parseTableKey, readerOf, tablesOf } from "./store/tables.ts";
+import fc from "fast-check";
 
 const runsFactor = inject("isSoak") ? 10 : 1;
-
-const names = ["a", "A", "á", "b", "b (2)", "ü", "file 1.txt", "file 10.txt"];
-const uploads = ["a".repeat(32), "b".repeat(32)];
-
-/**
- * A random command in abstract form. It is made concrete when it is run, so that most commands refer to existing
- * entries.
- */
-type Operation = {
-  readonly what: string;
-  readonly user: number;
-  readonly pick: number;
-  readonly other: number;
-  readonly name: string;
-  readonly conflict: number;
-};
-
-const operation: fc.Arbitrary<Operation> = fc.noBias(
-  fc.record({
-    what: fc.constantFrom(
-      ...[
-        "folder",
-        "folder",
-        "file",
-        "file",
-        "chunks",
-        "move",
-        "move",
-        "move",
-        "trash",
-        "trash",
-        "restore",
-        "purge",
-        "empty",
-      ],
-      ...["start", "part", "part", "part", "commit", "commit", "abort", "continue"],
-      ...["copy", "copy", "overwrite", "overwrite", "restoreVersion", "keepVersion", "purgeVersion"],
-    ),
-    user: fc.integer({ min: 1, max: 2 }),
-    pick: fc.nat(1000),
-    other: fc.nat(1000),
-    name: fc.constantFrom(...names),
-    conflict: fc.integer({ min: 0, max: 3 }),
-  }),
-);
-
-/** The `pick`th of the user's entries, counted from the latest and wrapping around; only folders if `isFolder`. */
-function choose(
-  tables: TableReader,
-  wanted: { readonly userId: number; readonly pick: number; readonly isFolder: boolean },
-): number {
-  const last = readCounter(tables, "id:entry");
-  for (let step = 0; step < last; step++) {
-    const entryId = 1 + ((wanted.pick + step) % last);
-    const entry = tables.get(entryTable, [entryId]);
-    if (entry === undefined || ownerOf(tables, entry) !== wanted.userId) continue;
-    if (!wanted.isFolder || entry.kind === entryKind.folder) return entryId;
-  }
-  return wanted.pick;
-}
-
-interface Stage {
-  readonly tables: TableReader;
-  readonly written: (lengthBytes: number) => readonly WrittenChunk[];
-}
-
-function commandOf(
-  { tables, written }: Stage,
-  { what, user: userId, pick, other, name, conflict }: Operation,
-): DomainCommand | undefined {
-  const uploadId = uploads[userId - 1] ?? "";
-  const partSizeBytes = 2 * testChunkSizeBytes;
-  const parentId = choose(tables, { userId, pick, isFolder: pick % 10 > 0 });
-  const entryId = choose(tables, { userId: pick % 13 === 0 ? 3 - userId : userId, pick, isFolder: false });
-  const targetParentId = choose(tables, { userId, pick: other, isFolder: true });
-  switch (what) {
-    case "folder":
-      return { kind: "createFolder", userId, parentId, name, keepExisting: conflict === 2, modifiedAtMs: pick };
-    case "file":
-      return commitFile({ userId, parentId, name, conflict, inlineContent: new Uint8Array(other), sizeBytes: other });
-    case "chunks": {
-      // Some files have so many chunks that these are freed in steps.
-      const sizeBytes = other % 10 === 0 ? 20 * testChunkSizeBytes : (other % 6) * 500 + 1;
-      return commitFile({ userId, parentId, name, conflict, sizeBytes, chunks: written(sizeBytes) });
-    }
-    case "move":
-      return moveEntry({ userId, entryId, targetParentId, targetName: conflict === 0 ? "" : name, conflict });
-    case "trash":
-      return { kind: "trashEntry", userId, entryId, onlyIfEmpty: conflict === 0 };
-    case "restore":
-      return { kind: "restoreEntry", userId, entryId, targetParentId: conflict === 0 ? targetParentId : 0 };
-    case "purge":
-      return { kind: "purgeEntry", userId, entryId };
-    case "empty":
-      return { kind: "emptyTrash", userId };
-    case "start":
-      return startUpload({ uploadId, userId, parentId, name, partSizeBytes, conflict });
-    case "part": {
-      const lengthBytes = other % 3 === 0 ? partSizeBytes : 10;
-      const sha256 = new Uint8Array(32).fill(pick % 256);
-      return {
-        kind: "storeUploadPart",
-        uploadId,
-        userId,
-        part: other % 2,
-        chunks: written(lengthBytes),
-        lengthBytes,
-        sha256,
-      };
-    }
-    case "commit": {
-      const sizeBytes = tables.get(uploadTable, [uploadId])?.storedBytes ?? 0;
-      return { kind: "commitUpload", partSha256s: [], uploadId, userId, sizeBytes, sha256: new Uint8Array(0) };
-    }
-    case "abort":
-      return { kind: "abortUpload", uploadId, userId };
-    case "copy":
-      return { kind: "copyEntry", userId, entryId, targetParentId, targetName: conflict === 0 ? "" : name, conflict };
-    default:
-      return versionCommandOf({ tables, written }, { what, user: userId, pick, other, name, conflict });
-  }
-}
-
-function versionCommandOf(
-  { tables, written }: Stage,
-  { what, pick, name, conflict }: Operation,
-): DomainCommand | undefined {
-  const versionId = 1 + (pick % Math.max(1, readCounter(tables, "id:version")));
-  const entryId = readVersion(tables, versionId)?.entryId ?? 0;
-  const entry = tables.get(entryTable, [entryId]);
-  if (entry === undefined) return undefined;
-  const userId = ownerOf(tables, entry);
-  if (what === "restoreVersion" || what === "purgeVersion") return { kind: what, userId, entryId, versionId };
-  if (what === "keepVersion") return { kind: what, userId, entryId, versionId, name, isKept: conflict > 0 };
-  if (what !== "overwrite") return undefined;
-  const file = { userId, parentId: entry.parentId, name: entry.name };
-  return commitFile({ ...file, conflict: 2, sizeBytes: 1500, chunks: written(1500) });
-}
 
 function play(operations: readonly Operation[], world = startedWorld()): DomainWorld {
   for (const each of operations) {
@@ -210,6 +61,8 @@ describe("random commands", () => {
       "versionKept",
       "versionPurged",
       "copyEnded",
+      "attributesSet",
+      "nameVacated",
     ];
     for (const kind of [
       ...expected,

@@ -1,5 +1,6 @@
 import { expect } from "vitest";
 import { chunkTable, garbageTable, isHeld } from "../domain/cluster/chunks/tables.ts";
+import { propertiesTable } from "../domain/files/attributes/properties.ts";
 import { holdersOf, isSparse } from "../domain/files/content/holders.ts";
 import { sparsePacksSet } from "../domain/files/content/state.ts";
 import { childNamed } from "../domain/files/entries/children.ts";
@@ -46,6 +47,8 @@ export function checkAgreement(world: DomainWorld): void {
   checkSums(world, entries);
   checkEvictionIndex(world, entries);
   checkUploads(world);
+  const flaggedIds = [...entries].filter(([, entry]) => entry.hasProperties === true).map(([entryId]) => entryId);
+  expect(rows(world, propertiesTable.tag).map((key) => parseTableKey(propertiesTable, key)[0])).toEqual(flaggedIds);
   checkShares(world.tables, entries, (tag) => rows(world, tag));
   checkChunks(world);
 }

@@ -20,6 +20,8 @@ export interface SimulatedClientDeps extends PatientCallerDeps {
   readonly stepsMax: number;
 }
 
+type Files = ReturnType<Gateway["files"]>;
+
 const top = { id: 0n };
 const namesMax = 6;
 const packedBytes = 1200;
@@ -80,7 +82,8 @@ export class SimulatedClient {
     if (name === undefined || (choice < 0.35 && names.length < namesMax)) {
       if (random.chance(0.25)) await this.#upload(this.#newName());
       else await this.#write(this.#newName(), ConflictPolicy.FAIL);
-    } else if (choice < 0.5) await this.#write(name, ConflictPolicy.REPLACE);
+    } else if (choice >= 0.45 && choice < 0.5) await this.#saveAsProgram(name);
+    else if (choice < 0.5) await this.#write(name, ConflictPolicy.REPLACE);
     else if (choice < 0.53) await this.#writeTogether();
     else if (choice < 0.6) await this.#copy(name);
     else if (choice < 0.75) await this.#verify(name);
@@ -101,6 +104,33 @@ export class SimulatedClient {
     await this.#change(`write ${name}`, bytes.length, (gateway, scope) =>
       gateway.files(caller, scope).write({ parent: top, name }, bodyOf(bytes), { onConflict: conflict }),
     );
+  }
+
+  /** Renames the file to a backup, writes it anew, deletes the backup, and sets a time and a property, as editors do. */
+  async #saveAsProgram(name: string): Promise<void> {
+    const { caller, random, report } = this.#deps;
+    const before = await this.#find(name);
+    if (before === undefined) return;
+    const [backup, bytes, saving] = [`${name}~`, this.#draw(), { isSaving: true }];
+    const step = (what: string, effects: [string, Content][], work: (files: Files) => Promise<unknown>) => {
+      this.model.begin(new Map(effects));
+      return this.#change(`${what} ${name}`, 0, (gateway, scope) => work(gateway.files(caller, scope)));
+    };
+    const moved: [string, Content][] = [
+      [name, undefined],
+      [backup, toHex(before.sha256)],
+    ];
+    await step("back up", moved, (files) => files.move({ path: `/${name}` }, { name: backup }, saving));
+    await step("save", [[name, sha256(bytes)]], (files) => files.write({ parent: top, name }, bodyOf(bytes), saving));
+    await this.#verify(backup);
+    await step("delete the backup of", [[backup, undefined]], (files) => files.remove({ path: `/${backup}` }, saving));
+    const modifiedAtMs = BigInt(1 + random.integer(1_000_000));
+    const properties = [{ namespace: "", name: "mark", value: "saved" }];
+    await step("set attributes of", [], (files) =>
+      files.setAttributes({ path: `/${name}` }, { modifiedAtMs, properties }),
+    );
+    const after = await this.#find(name);
+    if (after?.modifiedAtMs !== modifiedAtMs || after.hasProperties !== true) report(`${name} has lost its attributes`);
   }
 
   /** Uploads in parts. The file must not be visible before the commit. */
