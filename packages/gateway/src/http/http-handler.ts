@@ -2,7 +2,7 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import { HoldfastError, must, toHex } from "@holdfast/base";
 import type { Logger, Metrics } from "@holdfast/observability";
 import type { Clock, Random } from "@holdfast/runtime";
-import type { Caller } from "../fs/ports.ts";
+import { patient, type Caller } from "../fs/ports.ts";
 import { logUnexpected, sendError } from "./error-response.ts";
 import { header, type Exchange } from "./exchange.ts";
 import type { HttpConfig } from "./http-config.ts";
@@ -23,7 +23,10 @@ export interface HttpDeps {
 
 /** A protocol that is served below a prefix of the path. */
 export interface Mount {
-  /** It never reads a cookie, so the page that a request comes from does not matter: it may be that of an app. */
+  /**
+   * It never reads a cookie, so the page that a request comes from does not matter: it may be that of an app. Its requests
+   * wait out short trouble in the cluster, because programs take errors badly.
+   */
   readonly isForPrograms?: boolean;
   /** What logs and metrics call a request. There must be few such names, whatever the path is. */
   nameOf(path: string): string;
@@ -60,6 +63,7 @@ export function serveMounts(mounts: Mounts, config: HttpConfig, deps: HttpDeps &
     try {
       if (url === undefined || mount === undefined) throw badAddress();
       if (mount.isForPrograms !== true) site.requireOwnPage(request);
+      const scope = { requestId, signal: signalOf(response) };
       const exchange: Exchange = {
         request,
         response,
@@ -68,7 +72,7 @@ export function serveMounts(mounts: Mounts, config: HttpConfig, deps: HttpDeps &
         basePath,
         readers,
         info: site.infoOf(request, response, requestId),
-        scope: { requestId, signal: signalOf(response) },
+        scope: mount.isForPrograms === true ? patient(scope) : scope,
         caller: async () => must(caller, "what is open to everybody has no caller"),
         checkCallerAgain: () => mount.authenticate(exchange),
       };

@@ -67,7 +67,7 @@ export async function put(request: DavRequest, place: Place): Promise<void> {
   const { exchange, files, dialect } = request;
   const { target } = place;
   if (target === undefined || exchange.sentPath.endsWith("/")) throw notAFile();
-  const asked = { body: uploadOf(exchange), rules: await writeRulesOf(request, place) };
+  const asked = { body: uploadOf(exchange), rules: { ...(await writeRulesOf(request, place)), isSaving: true } };
   const { body, rules } = dialect.prepareWrite?.(request, asked) ?? asked;
   const stored = await files.write(target, body, rules).catch(async (thrown: unknown) => {
     await drainIfFull(exchange, thrown);
@@ -77,7 +77,7 @@ export async function put(request: DavRequest, place: Place): Promise<void> {
   const etag = versionEtag(stored.versionId);
   exchange.response.setHeader("ETag", etag);
   dialect.setHeaders?.(request, { entryId: stored.entryId, etag });
-  exchange.response.statusCode = stored.versionId === stored.entryId ? 201 : 204;
+  exchange.response.statusCode = stored.isReplaced ? 204 : 201;
   exchange.response.end();
 }
 

@@ -1,12 +1,13 @@
 /** What another protocol on top of WebDAV adds to it. `serve.ts` serves the methods for any dialect (ADR 59). */
 import type { IncomingMessage } from "node:http";
 import type { HoldfastError } from "@holdfast/base";
+import type { DeadProperty } from "@holdfast/proto/master/v1/master";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import type { FileBody } from "../fs/file-commit.ts";
-import type { FileSystem } from "../fs/file-system.ts";
+import type { Attributes, FileSystem } from "../fs/file-system.ts";
 import type { OwnUsage } from "../fs/own-usage.ts";
 import type { Caller } from "../fs/ports.ts";
-import type { Target, TransferRules, WriteRules } from "../fs/refs.ts";
+import type { Ref, Target, TransferRules, WriteRules } from "../fs/refs.ts";
 import type { Exchange } from "../http/exchange.ts";
 import type { ConditionList } from "./if-header.ts";
 
@@ -17,10 +18,12 @@ export interface Dialect {
    * address is not among the caller's files. It is also asked about `Destination` and the addresses in `If`.
    */
   rootDepthOf(names: readonly string[], caller: Caller): number | undefined;
-  /** The namespaces of `properties` by their prefixes. "d" is always that of WebDAV. */
+  /** The namespaces of `properties` by their prefixes. "d" is always that of WebDAV, and "w" that of Windows. */
   readonly namespaces?: Namespaces;
   /** More live properties, or other values for those of WebDAV. */
   readonly properties?: readonly LiveProperty<Resource>[];
+  /** What PROPPATCH can set besides. All other live properties are protected. */
+  readonly writableProperties?: readonly WritableProperty[];
   /** Adds what further headers of a PUT say. Nothing of the body has been read yet. */
   prepareWrite?(request: DavRequest, write: Write): Write;
   /** The same for COPY and MOVE. */
@@ -44,8 +47,8 @@ export interface DavRequest {
   readonly ifLists: readonly ConditionList[];
   /** For all reads, and for one change. */
   readonly files: FileSystem;
-  /** For one more change; `step` names it within the request. */
-  readonly filesFor: (step: string) => FileSystem;
+  /** For one more change; `step` names it within the request. `lockTokens`: in place of the request's own. */
+  readonly filesFor: (step: string, lockTokens?: readonly string[]) => FileSystem;
   /** Asks the masters once, however often it is called. */
   readonly usage: () => Promise<OwnUsage>;
 }
@@ -71,6 +74,7 @@ export interface Resource {
   readonly href: string;
   /** The path of the folder that it is in; undefined for the top folder. */
   readonly folderPath: string | undefined;
+  readonly deadProperties?: readonly DeadProperty[] | undefined;
 }
 
 /** Returns the content of a property's element as XML, with text escaped. Undefined if the subject does not have it. */
@@ -87,6 +91,17 @@ export type LiveProperty<Subject> = {
   /** For values that need a request to the masters. Called once for an answer, and only if the property is wanted. */
   | { readonly prepare: (request: DavRequest) => Promise<ValueOf<Subject>> }
 );
+
+/** A live property that PROPPATCH can set. */
+export interface WritableProperty {
+  /** With its prefix. */
+  readonly name: string;
+  /**
+   * What a value does; `text` is undefined for a removal. Returns attributes, which are set together with all others of the
+   * request; or a change of its own, which follows them; or undefined for a value that can't be used.
+   */
+  parse(text: string | undefined): Attributes | ((files: FileSystem, at: Ref) => Promise<unknown>) | undefined;
+}
 
 /** The arguments of `FileSystem.write`. */
 export interface Write {

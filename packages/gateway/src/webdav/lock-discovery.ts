@@ -47,4 +47,8 @@ export const lockDiscovery: LiveProperty<Resource> = {
 const lockEntries = `<d:lockentry>${kindXml(false)}</d:lockentry><d:lockentry>${kindXml(true)}</d:lockentry>`;
 
 /** The property `supportedlock`. */
-export const supportedLock: LiveProperty<Resource> = { name: "d:supportedlock", read: () => lockEntries };
+export const supportedLock: LiveProperty<Resource> = {
+  name: "d:supportedlock",
+  isInAllprop: true,
+  read: () => lockEntries,
+};

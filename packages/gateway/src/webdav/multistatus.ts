@@ -1,8 +1,10 @@
 /** Writes `207 Multi-Status` for any kind of subject: files, uploads, the trash. Source: RFC 4918 sections 9.1 and 13. */
 import { STATUS_CODES } from "node:http";
 import { HoldfastError } from "@holdfast/base";
+import type { DeadProperty } from "@holdfast/proto/master/v1/master";
 import { header } from "../http/exchange.ts";
 import { endBody, writeText } from "../http/send-body.ts";
+import { deadPropertyXml } from "./dead-properties.ts";
 import type { DavRequest, LiveProperty, Namespaces, ValueOf } from "./dialect.ts";
 import { escapeXml, xmlContentType, xmlDeclaration } from "./xml-text.ts";
 import { childOf, childrenOf, isNamed, malformed, readXml, type XmlElement, type XmlName } from "./xml.ts";
@@ -14,6 +16,10 @@ export interface Asked {
   /** For `allprop`: those of `include`. */
   readonly names: readonly XmlName[];
 }
+
+/** Of the properties that Explorer and Office set. */
+export const windowsNamespace = "urn:schemas-microsoft-com:";
+const ownNamespaces = { d: "DAV:", w: windowsNamespace };
 
 const askedNamesMax = 256;
 /** Characters in one write. A shorter answer gets a Content-Length, and a proper status if it fails. */
@@ -40,12 +46,14 @@ export function askedIn(element: XmlElement): Asked {
 export type Responder<Subject> = (href: string, subject: Subject) => string;
 
 interface Column<Subject> {
+  readonly head: string;
   readonly open: string;
   readonly close: string;
   readonly empty: string;
   /** What goes into the part with status 404 if there is no value. */
   readonly missing: string;
-  readonly read: ValueOf<Subject>;
+  /** Undefined if it is no live property. */
+  readonly read: ValueOf<Subject> | undefined;
 }
 
 /**
@@ -56,6 +64,7 @@ export async function responderFor<Subject>(
   request: DavRequest,
   asked: Asked,
   properties: readonly LiveProperty<Subject>[],
+  deadPropertiesOf?: (subject: Subject) => readonly DeadProperty[] | undefined,
 ): Promise<Responder<Subject>> {
   const { namespaces } = request.dialect;
   const isMinimal = takeMinimalPreference(request);
@@ -68,20 +77,32 @@ export async function responderFor<Subject>(
   const columns: Column<Subject>[] = [];
   for (const { head, name } of [...implied, ...named.values()]) {
     const property = live.get(head);
-    const read =
-      property === undefined ? noValue : "read" in property ? property.read : await property.prepare(request);
+    const read = property && ("read" in property ? property.read : await property.prepare(request));
     const empty = `<${head}/>`;
     const missing = named.has(head) && !isMinimal ? empty : "";
-    columns.push({ open: `<${head}>`, close: `</${name}>`, empty, missing, read });
+    columns.push({ head, open: `<${head}>`, close: `</${name}>`, empty, missing, read });
   }
   const hasValues = asked.kind !== "propname";
-  return (href, subject) => {
-    let [found, missing] = ["", ""];
-    for (const column of columns) {
-      const value = column.read(subject);
-      if (value === undefined) missing += column.missing;
-      else found += value === "" || !hasValues ? column.empty : column.open + value + column.close;
+  const wantedAmong = (dead: readonly DeadProperty[]): ReadonlyMap<string, string> => {
+    const elements = new Map<string, string>();
+    for (const property of dead) {
+      const tags = tagsOf(property, namespaces);
+      if (live.has(tags.head) || (asked.kind === "prop" && !named.has(tags.head))) continue;
+      elements.set(tags.head, deadPropertyXml(tags, hasValues ? property.value : ""));
     }
+    return elements;
+  };
+  return (href, subject) => {
+    const stored = deadPropertiesOf?.(subject);
+    const dead = stored && wantedAmong(stored);
+    let found = "";
+    let missing = "";
+    for (const column of columns) {
+      const value = column.read?.(subject);
+      if (value !== undefined) found += value === "" || !hasValues ? column.empty : column.open + value + column.close;
+      else if (dead?.has(column.head) !== true) missing += column.missing;
+    }
+    if (dead !== undefined) found += [...dead.values()].join("");
     // Nextcloud's iOS app needs the part with status 200 first.
     const first = found === "" && missing !== "" ? "" : `<d:propstat><d:prop>${found}${endOfFound}`;
     const second = missing === "" ? "" : `<d:propstat><d:prop>${missing}${endOfMissing}`;
@@ -89,7 +110,6 @@ export async function responderFor<Subject>(
   };
 }
 
-const noValue = (): undefined => undefined;
 const endOfFound = `</d:prop>${statusXml(200)}</d:propstat>`;
 const endOfMissing = `</d:prop>${statusXml(404)}</d:propstat>`;
 
@@ -110,7 +130,7 @@ export function tagsOf(
   namespaces: Namespaces = {},
 ): { readonly head: string; readonly name: string } {
   if (namespace === "") return { head: name, name };
-  const known = { ...namespaces, d: "DAV:", xml: "http://www.w3.org/XML/1998/namespace" };
+  const known = { ...ownNamespaces, ...namespaces, xml: "http://www.w3.org/XML/1998/namespace" };
   const prefix = Object.entries(known).find(([, one]) => one === namespace)?.[0];
   if (prefix !== undefined) return { head: `${prefix}:${name}`, name: `${prefix}:${name}` };
   return { head: `x:${name} xmlns:x="${escapeXml(namespace)}"`, name: `x:${name}` };
@@ -127,7 +147,7 @@ export async function sendMultistatus(
   const { response, readers, scope } = exchange;
   const download = { userId: caller.userId, readers, signal: scope.signal };
   const headers = { "Content-Type": xmlContentType, "Cache-Control": "no-store" };
-  const declarations = Object.entries({ d: "DAV:", ...dialect.namespaces }).map(
+  const declarations = Object.entries({ ...ownNamespaces, ...dialect.namespaces }).map(
     ([prefix, namespace]) => ` xmlns:${prefix}="${namespace}"`,
   );
   let batch = `${xmlDeclaration}<d:multistatus${declarations.join("")}>\n`;

@@ -1,11 +1,10 @@
 /** The live properties of files and folders. Sources: RFC 4918 section 15, RFC 4331. */
 import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
 import { contentTypeOf } from "../http/content-type.ts";
-import type { Asked, Responder } from "./multistatus.ts";
-import type { DavRequest, LiveProperty, Place, Resource } from "./dialect.ts";
+import type { DavRequest, Dialect, LiveProperty, Place, Resource } from "./dialect.ts";
 import { isExplorer } from "./explorer.ts";
 import { lockDiscovery, supportedLock } from "./lock-discovery.ts";
-import { responderFor } from "./multistatus.ts";
+import { responderFor, tagsOf, type Asked, type Responder } from "./multistatus.ts";
 import { escapeXml } from "./xml-text.ts";
 
 /** Whether an entry is what WebDAV calls a collection. */
@@ -51,7 +50,7 @@ const essential = [
   inAllprop("d:resourcetype", (entry) => (isFolder(entry) ? "<d:collection/>" : "")),
   inAllprop("d:getcontentlength", (entry) => (isFolder(entry) ? undefined : String(entry.sizeBytes))),
   inAllprop("d:getlastmodified", ({ modifiedAtMs }) => httpDateOf(modifiedAtMs)),
-  inAllprop("d:creationdate", ({ createdAtMs }) => isoDateOf(createdAtMs)),
+  inAllprop("d:creationdate", ({ birthAtMs, createdAtMs }) => isoDateOf(birthAtMs ?? createdAtMs)),
   inAllprop("d:getetag", (entry) => (entry.tag === "" ? undefined : etagOf(entry))),
 ];
 
@@ -60,6 +59,9 @@ const standard: readonly LiveProperty<Resource>[] = [
   inAllprop("d:getcontenttype", (entry) => (isFolder(entry) ? undefined : contentTypeOf(entry.name))),
   inAllprop("d:displayname", ({ name }) => (name === "" ? undefined : escapeXml(name))),
   lockDiscovery,
+  supportedLock,
+  { name: "w:Win32LastModifiedTime", read: ({ entry }) => httpDateOf(entry.modifiedAtMs) },
+  { name: "w:Win32CreationTime", read: ({ entry }) => httpDateOf(entry.birthAtMs ?? entry.createdAtMs) },
   {
     name: "d:quota-used-bytes",
     async prepare({ usage }) {
@@ -78,11 +80,28 @@ const standard: readonly LiveProperty<Resource>[] = [
   },
 ];
 
-/** Returns what writes the `response` element of a file or folder, with the properties of WebDAV and of the dialect. */
+/** Those of WebDAV and of a dialect. */
+export function livePropertiesOf({ properties = [] }: Dialect): readonly LiveProperty<Resource>[] {
+  return [...standard, ...properties];
+}
+
+/** Explorer takes 1,000,000 bytes for a folder. */
+function wantsFew({ exchange }: DavRequest, { kind }: Asked): boolean {
+  return kind === "default" && isExplorer(exchange);
+}
+
+/** Whether an answer needs `Resource.deadProperties`. */
+export function wantsDeadProperties(request: DavRequest, asked: Asked): boolean {
+  if (asked.kind !== "prop") return !wantsFew(request, asked);
+  const { dialect } = request;
+  const live = new Set(livePropertiesOf(dialect).map(({ name }) => name));
+  return asked.names.some((name) => !live.has(tagsOf(name, dialect.namespaces).head));
+}
+
+/** Returns what writes the `response` element of a file or folder. */
 export function resourceResponderFor(request: DavRequest, asked: Asked): Promise<Responder<Resource>> {
-  // Explorer takes 1,000,000 bytes for a folder.
-  if (asked.kind === "default" && isExplorer(request.exchange)) return responderFor(request, asked, essential);
+  if (wantsFew(request, asked)) return responderFor(request, asked, essential);
   // It is longer than all others together, and the same for every entry.
-  const supported = { ...supportedLock, isInAllprop: asked.kind !== "default" };
-  return responderFor(request, asked, [...standard, supported, ...(request.dialect.properties ?? [])]);
+  const live = livePropertiesOf(request.dialect).filter((one) => one !== supportedLock || asked.kind !== "default");
+  return responderFor(request, asked, live, ({ deadProperties }) => deadProperties);
 }

@@ -1,12 +1,13 @@
 /** PROPFIND. A listing is complete and of one moment, or it is an error. Source: RFC 4918 section 9.1. */
-import { HoldfastError, isHoldfastError, must } from "@holdfast/base";
-import type { Entry } from "@holdfast/proto/model/v1/model";
+import { HoldfastError, isHoldfastError } from "@holdfast/base";
+import type { ListingPage } from "../fs/listing.ts";
 import { header, type Exchange } from "../http/exchange.ts";
 import { nameEncoderFor } from "./addresses.ts";
+import { checkConditions } from "./conditions.ts";
 import type { DavRequest, Place, Resource } from "./dialect.ts";
 import { DavError } from "./errors.ts";
 import { readPropfind, sendMultistatus, type Responder } from "./multistatus.ts";
-import { isFolder, resourceAt, resourceResponderFor } from "./properties.ts";
+import { isFolder, resourceAt, resourceResponderFor, wantsDeadProperties } from "./properties.ts";
 
 const attemptsMax = 3;
 
@@ -21,16 +22,25 @@ export function depthOf({ request }: Exchange): number {
 /** Answers with the properties of a file or folder, and of what is below it. */
 export async function propfind(request: DavRequest, place: Place): Promise<void> {
   const depth = depthOf(request.exchange);
-  const respond = await resourceResponderFor(request, await readPropfind(request));
+  const asked = await readPropfind(request);
+  if (request.ifLists.length > 0) await checkConditions(request, place);
+  const respond = await resourceResponderFor(request, asked);
+  const withProperties = wantsDeadProperties(request, asked);
   for (let attempt = 1; ; attempt++) {
     try {
-      return await sendMultistatus(request, walk(request, place, { depth, respond }));
+      return await sendMultistatus(request, walk(request, place, { depth, respond, withProperties }));
     } catch (cause) {
       if (!isHoldfastError(cause, "versionConflict")) throw cause;
       if (attempt === attemptsMax || request.exchange.response.headersSent)
         throw new HoldfastError("tooBusy", "The folder changed while it was listed. List it again.", { cause });
     }
   }
+}
+
+interface Walk {
+  readonly depth: number;
+  readonly respond: Responder<Resource>;
+  readonly withProperties: boolean;
 }
 
 /** A folder whose entries are still to be listed. */
@@ -41,16 +51,17 @@ interface Pending extends Resource {
 async function* walk(
   { files, exchange }: DavRequest,
   place: Place,
-  { depth, respond }: { readonly depth: number; readonly respond: Responder<Resource> },
+  { depth, respond, withProperties }: Walk,
 ): AsyncGenerator<Iterable<string>> {
   const { path } = place;
   const encode = nameEncoderFor(exchange);
   const pending: Pending[] = [];
-  function* responses(folder: Pending, entries: readonly Entry[]): Generator<string> {
+  function* responses(folder: Pending, { entries, properties }: ListingPage): Generator<string> {
     const ancestors = [...folder.ancestors, folder.entry];
     for (const entry of entries) {
       const href = folder.href + encode(entry.name) + (isFolder(entry) ? "/" : "");
-      const resource = { entry, ancestors, href, folderPath: folder.path };
+      const deadProperties = entry.hasProperties === true ? properties.get(entry.entryId) : undefined;
+      const resource = { entry, ancestors, href, folderPath: folder.path, deadProperties };
       if (depth > 1 && entry.childCount > 0)
         pending.push({ ...resource, path: `${folder.path === "/" ? "" : folder.path}/${entry.name}` });
       yield respond(href, resource);
@@ -59,17 +70,14 @@ async function* walk(
 
   let top: Pending | undefined;
   try {
-    if (depth > 0)
-      for await (const page of files.list({ path })) {
-        if (top === undefined) {
-          top = {
-            ...resourceAt(place, { entry: must(page.folder, "a page names its folder"), ancestors: page.ancestors }),
-            path,
-          };
-          yield [respond(top.href, top)];
-        }
-        yield responses(top, page.entries);
+    for await (const page of depth === 0 ? [] : files.list({ path }, { withProperties })) {
+      if (top === undefined) {
+        const { folder: entry, ancestors, properties } = page;
+        top = { ...resourceAt(place, { entry, ancestors }), path, deadProperties: properties.get(entry.entryId) };
+        yield [respond(top.href, top)];
       }
+      yield responses(top, page);
+    }
   } catch (thrown) {
     // It may be a file.
     if (top !== undefined || !isHoldfastError(thrown, "notFound")) throw thrown;
@@ -77,15 +85,16 @@ async function* walk(
   if (top === undefined) {
     const resource = resourceAt(place, await files.stat({ path }));
     if (depth > 0 && isFolder(resource.entry)) throw changed();
-    yield [respond(resource.href, resource)];
+    const deadProperties = withProperties ? await files.properties(resource.entry) : undefined;
+    yield [respond(resource.href, { ...resource, deadProperties })];
   }
   for (let folder = pending.pop(); folder !== undefined; folder = pending.pop()) {
     await exchange.checkCallerAgain();
     try {
-      for await (const page of files.list({ id: folder.entry.entryId })) {
+      for await (const page of files.list({ id: folder.entry.entryId }, { withProperties })) {
         // Otherwise something may have moved from here to a folder that is listed already.
-        if (page.folder?.tag !== folder.entry.tag) throw changed();
-        yield responses(folder, page.entries);
+        if (page.folder.tag !== folder.entry.tag) throw changed();
+        yield responses(folder, page);
       }
     } catch (thrown) {
       throw isHoldfastError(thrown, "notFound") ? changed() : thrown;

@@ -10,6 +10,7 @@ import { DavError } from "./errors.ts";
 import { parseIfHeader, tokensIn } from "./if-header.ts";
 import { explainLocked, lock, unlock } from "./locking.ts";
 import { propfind } from "./propfind.ts";
+import { proppatch } from "./proppatch.ts";
 import { mkcol, remove, transfer } from "./tree.ts";
 
 const handlers = new Map<string, (request: DavRequest, place: Place) => Promise<void>>([
@@ -19,6 +20,7 @@ const handlers = new Map<string, (request: DavRequest, place: Place) => Promise<
   ["PUT", put],
   ["DELETE", remove],
   ["PROPFIND", propfind],
+  ["PROPPATCH", proppatch],
   ["MKCOL", mkcol],
   ["COPY", transfer],
   ["MOVE", transfer],
@@ -36,7 +38,8 @@ export async function davRequestOf(gateway: Gateway, exchange: Exchange, dialect
   const scope = ifHeader === undefined ? exchange.scope : { ...exchange.scope, lockTokens: tokensIn(ifLists) };
   const caller = await exchange.caller();
   const files = gateway.files(caller, scope);
-  const filesFor = (step: string) => gateway.files(caller, { ...scope, requestId: `${scope.requestId}:${step}` });
+  const filesFor = (step: string, lockTokens = scope.lockTokens ?? []) =>
+    gateway.files(caller, { ...scope, lockTokens, requestId: `${scope.requestId}:${step}` });
   let usage: Promise<OwnUsage> | undefined;
   const nowMs = gateway.clock.wallMs();
   return { exchange, caller, dialect, nowMs, ifLists, files, filesFor, usage: () => (usage ??= files.usage()) };

@@ -6,8 +6,18 @@ import type { Caller } from "../fs/ports.ts";
 import { credentialOf, userNameOf } from "../http/authorization.ts";
 import { header, type Exchange } from "../http/exchange.ts";
 
-/** Explorer locks what it only reads, so LOCK decides for itself. */
-const readingMethods = new Set(["OPTIONS", "GET", "HEAD", "PROPFIND", "REPORT", "SEARCH", "LOCK", "UNLOCK"]);
+/** Explorer also locks and patches what it may only read, so the last three ask for the permission to write themselves. */
+const readingMethods = new Set([
+  "OPTIONS",
+  "GET",
+  "HEAD",
+  "PROPFIND",
+  "REPORT",
+  "SEARCH",
+  "LOCK",
+  "UNLOCK",
+  "PROPPATCH",
+]);
 
 /**
  * Who sends a request, by the app password in its `Authorization` header. Sessions and cookies count for nothing. By

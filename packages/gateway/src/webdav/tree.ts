@@ -1,11 +1,10 @@
 /** MKCOL, DELETE, COPY and MOVE. Source: RFC 4918 sections 9.3, 9.6, 9.8 and 9.9. */
 import { HoldfastError, ignoringKinds, isHoldfastError } from "@holdfast/base";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { Entry } from "@holdfast/proto/model/v1/model";
-import type { Target } from "../fs/refs.ts";
+import type { Target, TransferRules } from "../fs/refs.ts";
 import { header, readBody } from "../http/exchange.ts";
 import { destinationOf } from "./addresses.ts";
-import { checkConditions, entryAt, etagAsSeen, rulesAsSeen } from "./conditions.ts";
+import { checkConditions, entryAt, etagAsSeen, type Seen } from "./conditions.ts";
 import type { DavRequest, Place } from "./dialect.ts";
 import { conditionFailed, DavError } from "./errors.ts";
 import { etagOf, isFolder } from "./properties.ts";
@@ -18,13 +17,11 @@ export async function mkcol(request: DavRequest, place: Place): Promise<void> {
   const { target } = place;
   if (hasBody(exchange) && (await readBody(exchange, 0)) === undefined)
     throw new DavError(415, "MKCOL takes no body here. Nothing was made.");
-  if (target === undefined) throw existsAlready();
   await checkConditions(request, place);
-  const entry = await files.mkdir(target).catch(async (thrown: unknown) => {
-    // rclone makes the folder of every file, also one that it may write in but could not have made.
-    const isThere = isHoldfastError(thrown, "denied") && (await entryAt(request, place)) !== undefined;
-    if (isThere || isHoldfastError(thrown, "nameTaken")) throw existsAlready();
-    throw await explainMissingFolder(request, target, thrown);
+  // rclone makes the folder of every file, also one that it may write in but could not have made. A read costs less.
+  if (target === undefined || (await entryAt(request, place)) !== undefined) throw existsAlready();
+  const entry = await files.mkdir(target, { isSaving: true }).catch(async (thrown: unknown) => {
+    throw isHoldfastError(thrown, "nameTaken") ? existsAlready() : await explainMissingFolder(request, target, thrown);
   });
   answerWith(request, entry, 201);
 }
@@ -47,7 +44,11 @@ export async function remove(request: DavRequest, place: Place): Promise<void> {
   if (place.target === undefined) throw refusal("The top folder can't be deleted.");
   if (depthOf(exchange) !== Infinity) requireWholeFolder(await entryAt(request, place));
   const seen = await checkConditions(request, place);
-  await files.remove({ path: place.path }, { ifEtag: etagAsSeen(seen, place) });
+  await files
+    .remove({ path: place.path }, { isSaving: true, ifEtag: etagAsSeen(seen, place) })
+    .catch((thrown: unknown) => {
+      throw explainCopying(thrown);
+    });
   exchange.response.writeHead(204).end();
 }
 
@@ -56,37 +57,48 @@ function requireWholeFolder(entry: Entry | undefined): void {
     throw new DavError(400, "For a folder this method does not take that Depth. Nothing was changed.");
 }
 
-/** Answers COPY and MOVE. */
+/** A running copy that is in the way, or one that has ended incomplete, is no matter of the request's conditions. */
+function explainCopying(thrown: unknown): unknown {
+  return isHoldfastError(thrown, "precondition") ? new DavError(409, thrown.message) : thrown;
+}
+
+/** Answers COPY and MOVE, when all is at the destination. */
 export async function transfer(request: DavRequest, from: Place): Promise<void> {
   const { exchange, files, dialect } = request;
   const isMove = exchange.request.method === "MOVE";
   const to = destinationOf(request);
   const { target } = to;
-  const [depth, mayOverwrite] = [depthOf(exchange), mayOverwriteOf(request)];
-  const [{ entry: source }, present] = await Promise.all([files.stat({ path: from.path }), entryAt(request, to)]);
+  const [depth, overwrites] = [depthOf(exchange), mayOverwriteOf(request)];
+  const source = { path: from.path };
+  const { entry } = await files.stat(source);
   if (from.target === undefined || target === undefined) throw refusal("The top folder stays where it is.");
-  if (depth === 1 || (depth === 0 && isMove)) requireWholeFolder(source);
-  const seen = await checkConditions(request, from);
+  if (depth === 1 || (depth === 0 && isMove)) requireWholeFolder(entry);
   if (from.path === to.path) throw refusal("Source and destination are the same.");
-  if (present !== undefined && !mayOverwrite) throw conditionFailed();
-  if (from.path.startsWith(`${to.path}/`) || (depth > 0 && to.path.startsWith(`${from.path}/`)))
-    throw refusal("Source and destination lie within each other.");
-  const isReplaced = present !== undefined && (isFolder(source) || isFolder(present));
-  if (isReplaced) await request.filesFor("overwrite").remove({ id: present.entryId }, { ifEtag: present.tag });
-  const onTarget = mayOverwrite && !isReplaced ? rulesAsSeen(seen, to) : { onConflict: ConflictPolicy.FAIL };
-  const asked = { ...onTarget, ifEtag: etagAsSeen(seen, from) };
+  if (overwrites && from.path.startsWith(`${to.path}/`)) throw refusal("The destination holds the source.");
+  const seen = await checkConditions(request, from);
+  const onTarget = overwrites ? overwritingAsSeen(seen, to) : {};
+  const asked = { ...onTarget, isSaving: true, ifEtag: etagAsSeen(seen, from) };
   const rules = dialect.prepareTransfer?.(request, asked) ?? asked;
-  const act = async (): Promise<Entry> => {
-    if (isMove) return (await files.move({ path: from.path }, target, rules)).entry;
-    if (depth === 0 && isFolder(source)) return files.mkdir(target);
-    return (await files.copy({ path: from.path }, target, rules)).entry;
-  };
-  const entry = await act().catch(async (thrown: unknown) => {
-    throw isHoldfastError(thrown, "nameTaken")
-      ? conditionFailed()
-      : await explainMissingFolder(request, target, thrown);
-  });
-  answerWith(request, entry, present === undefined ? 201 : 204);
+  try {
+    const done = await (isMove
+      ? files.move(source, target, rules)
+      : files.copy(source, target, { ...rules, isShallow: depth === 0 }));
+    // The connection is silent meanwhile.
+    if (done.isCopying) exchange.response.setTimeout(0);
+    await files.untilCopied(done);
+    const result = done.isCopying ? (await files.stat({ id: done.entry.entryId })).entry : done.entry;
+    answerWith(request, result, done.isReplaced ? 204 : 201);
+  } catch (thrown) {
+    if (isHoldfastError(thrown, "nameTaken")) throw conditionFailed();
+    throw await explainMissingFolder(request, target, explainCopying(thrown));
+  }
+}
+
+/** The masters know no condition on a folder that is overwritten. */
+function overwritingAsSeen(seen: Seen, to: Place): TransferRules {
+  const present = seen.get(to.path)?.entry;
+  if (present === undefined) return { overwrites: !seen.has(to.path) };
+  return { overwrites: true, ifVersionId: isFolder(present) ? undefined : present.versionId };
 }
 
 /** The header `Overwrite`; without it, true. Errors: 400. */

@@ -1,0 +1,17 @@
+/** A dead property is stored as the XML within its element. Its `xml:lang`, if any, stands before that as `<?lang de?>`. */
+import { escapeXml } from "./xml-text.ts";
+import { contentXmlOf, type XmlElement } from "./xml.ts";
+
+/** The value to store for a property's element. */
+export function storedValueOf(element: XmlElement): string {
+  return (element.language === undefined ? "" : `<?lang ${escapeXml(element.language)}?>`) + contentXmlOf(element);
+}
+
+/** The element of a stored value, with what `tagsOf` gives. */
+export function deadPropertyXml(
+  { head, name }: { readonly head: string; readonly name: string },
+  value: string,
+): string {
+  const [mark = "", language] = /^<\?lang ([^>]*)\?>/.exec(value) ?? [];
+  return `<${head}${language === undefined ? "" : ` xml:lang="${language}"`}>${value.slice(mark.length)}</${name}>`;
+}

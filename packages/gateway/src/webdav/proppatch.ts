@@ -1,0 +1,128 @@
+/** PROPPATCH: all changes or none. Source: RFC 4918 section 9.2. */
+import { checkModifiedAt, HoldfastError, isHoldfastError } from "@holdfast/base";
+import { checkPermission } from "../auth/policy.ts";
+import type { Attributes } from "../fs/file-system.ts";
+import { checkConditions, etagAsSeen } from "./conditions.ts";
+import { storedValueOf } from "./dead-properties.ts";
+import type { DavRequest, Place, WritableProperty } from "./dialect.ts";
+import { tokensIn } from "./if-header.ts";
+import { sendMultistatus, statusXml, tagsOf, windowsNamespace } from "./multistatus.ts";
+import { livePropertiesOf, resourceAt } from "./properties.ts";
+import { childOf, childrenOf, isNamed, malformed, readXml, textOf, type XmlElement } from "./xml.ts";
+
+/** Takes seconds since 1970, or a date as text. */
+function timeProperty(name: string, attribute: "modifiedAtMs" | "birthAtMs"): WritableProperty {
+  return {
+    name,
+    parse(text = "") {
+      const atMs = /^[0-9]+(\.[0-9]+)?$/.test(text) ? Math.floor(Number(text) * 1000) : Date.parse(text);
+      return checkModifiedAt(atMs) === undefined ? { [attribute]: BigInt(atMs) } : undefined;
+    },
+  };
+}
+
+const times = [
+  timeProperty("d:lastmodified", "modifiedAtMs"),
+  timeProperty("d:creationdate", "birthAtMs"),
+  timeProperty("w:Win32LastModifiedTime", "modifiedAtMs"),
+  timeProperty("w:Win32CreationTime", "birthAtMs"),
+];
+
+type Effect = NonNullable<ReturnType<WritableProperty["parse"]>>;
+
+/** One property of a request, with what it does or why it can't be changed. */
+type Change = { readonly head: string } & ({ readonly effect: Effect } | { readonly status: 403 | 409 });
+
+/** Sets and removes properties. */
+export async function proppatch(request: DavRequest, place: Place): Promise<void> {
+  const instructions = instructionsIn(await readXml(request.exchange));
+  const changes = instructions.map(changeReaderFor(request));
+  const { href } = resourceAt(place, await request.files.stat({ path: place.path }));
+  const ifEtag = etagAsSeen(await checkConditions(request, place), place);
+  const effects = changes.flatMap((change) => ("effect" in change ? [change.effect] : []));
+  const isOfWindows = instructions.every(({ element }) => element.namespace === windowsNamespace);
+  let status = 424;
+  if (effects.length === changes.length)
+    status = await (isOfWindows ? applyForWindows : apply)(request, place, { effects, ifEtag });
+  const statuses = new Map<string, number>(changes.map(({ head }) => [head, status]));
+  for (const change of changes) if ("status" in change) statuses.set(change.head, change.status);
+  const parts = [...Map.groupBy(statuses, ([, one]) => one)].map(([one, group]) => {
+    const error = one === 403 && status === 424 ? "<d:error><d:cannot-modify-protected-property/></d:error>" : "";
+    return `<d:propstat><d:prop>${group.map(([head]) => `<${head}/>`).join("")}</d:prop>${statusXml(one)}${error}</d:propstat>`;
+  });
+  await sendMultistatus(request, [[`<d:response><d:href>${href}</d:href>${parts.join("")}</d:response>\n`]]);
+}
+
+interface Instruction {
+  readonly element: XmlElement;
+  readonly isRemoval: boolean;
+}
+
+function instructionsIn(body: XmlElement | undefined): Instruction[] {
+  const instructions = childrenOf(body)
+    .filter((step) => isNamed(step, "set") || isNamed(step, "remove"))
+    .flatMap((step) =>
+      childrenOf(childOf(step, "prop")).map((element) => ({ element, isRemoval: step.name === "remove" })),
+    );
+  if (body !== undefined && isNamed(body, "propertyupdate") && instructions.length > 0) return instructions;
+  throw malformed("it is no DAV:propertyupdate that sets or removes a property.");
+}
+
+function changeReaderFor({ dialect }: DavRequest): (instruction: Instruction) => Change {
+  const writable = new Map([...times, ...(dialect.writableProperties ?? [])].map((one) => [one.name, one]));
+  const live = new Set(livePropertiesOf(dialect).map(({ name }) => name));
+  return ({ element, isRemoval }) => {
+    const { head } = tagsOf(element, dialect.namespaces);
+    const property = writable.get(head);
+    if (property !== undefined) {
+      const effect = property.parse(isRemoval ? undefined : textOf(element).trim());
+      return effect === undefined ? { head, status: isRemoval ? 403 : 409 } : { head, effect };
+    }
+    if (live.has(head)) return { head, status: 403 };
+    const { namespace, name } = element;
+    return {
+      head,
+      effect: { properties: [{ namespace, name, value: isRemoval ? undefined : storedValueOf(element) }] },
+    };
+  };
+}
+
+interface Patch {
+  readonly effects: readonly Effect[];
+  readonly ifEtag: string | undefined;
+  /** In place of those that the request presents. */
+  readonly lockTokens?: readonly string[];
+}
+
+/** Returns the status of all properties. */
+async function apply(request: DavRequest, { path }: Place, { effects, ifEtag, lockTokens }: Patch): Promise<number> {
+  const problem = checkPermission("write", request.caller, request.nowMs);
+  if (problem !== undefined) throw new HoldfastError(problem.kind, problem.message);
+  const stated = effects.filter((effect) => typeof effect !== "function");
+  const properties = stated.flatMap((one) => one.properties ?? []);
+  const attributes = Object.assign({}, ...stated, { properties }) as Attributes;
+  try {
+    if (stated.length > 0)
+      await request.filesFor("attributes", lockTokens).setAttributes({ path }, attributes, { ifEtag });
+  } catch (thrown) {
+    if (isHoldfastError(thrown, "quotaExceeded")) return 507;
+    throw thrown;
+  }
+  for (const [position, effect] of effects.entries())
+    if (typeof effect === "function") await effect(request.filesFor(`property ${position}`), { path });
+  return 200;
+}
+
+/**
+ * Windows can't open a file after any answer but 207, and Office sets the times without the token of its own lock. The
+ * masters take a token only from its holder.
+ */
+async function applyForWindows(request: DavRequest, place: Place, patch: Patch): Promise<number> {
+  const lockTokens = (await request.files.locks.of({ path: place.path })).map(({ token }) => token);
+  try {
+    return await apply(request, place, { ...patch, lockTokens: [...lockTokens, ...tokensIn(request.ifLists)] });
+  } catch (thrown) {
+    if (isHoldfastError(thrown, "denied", "locked")) return 403;
+    throw thrown;
+  }
+}
