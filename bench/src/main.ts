@@ -16,6 +16,7 @@ import type { Measurement } from "./measurement.ts";
 import { printReport } from "./report.ts";
 import { separateProcesses, startLocalCluster } from "@holdfast/tests-conformance";
 import { measureVersus, type VersusOptions } from "./versus/versus.ts";
+import { measureWebDav } from "./webdav/webdav.ts";
 
 /** Each benchmark runs on a new cluster, so that one does not fill the caches for another. */
 const benches: Readonly<Record<string, (options: BenchOptions) => Promise<readonly Measurement[]>>> = {
@@ -40,6 +41,12 @@ const benches: Readonly<Record<string, (options: BenchOptions) => Promise<readon
   search: ({ entries }) => withCluster((cluster) => measureSearch(cluster, entries)),
   sharing: ({ shares }) => withCluster((cluster) => measureSharing(cluster, shares)),
   "second-sync": () => withCluster((cluster) => measureSecondSync(cluster, numberOf(values.synced, "synced"))),
+  webdav: () =>
+    measureWebDav({
+      fileCount: Math.ceil(numberOf(values["dav-files"], "dav-files")),
+      runCount: values["no-copies"] ? 0 : Math.ceil(numberOf(values.runs, "runs")),
+      rclone: values.rclone.includes("/") ? path.resolve(process.env["INIT_CWD"] ?? "", values.rclone) : values.rclone,
+    }),
   "app-passwords": () => measureAppPasswords(),
   thumbnails: (options) => measureThumbnails(options.photos),
   "sign-ins": () => withCluster(measureSignIns, ["--trusted-proxies", "127.0.0.1"]),
@@ -100,6 +107,7 @@ function versusOptions(): VersusOptions {
 
 const usage = `npm run bench -- [BENCH ...] [options]
 Whole-system figures, each on a cluster of its own. Without a name all but "scale" and "second-sync" run (about 10 minutes).
+Whole-system figures, each on a cluster of its own. Without a name all but "scale" and "webdav" run (about 10 minutes).
 Benches: ${Object.keys(benches).join(", ")}
   --against PATH      another checkout, installed, that "versus" and "metadata-size" compare with this one; may be repeated
   --weed PATH, --minio PATH
@@ -110,6 +118,9 @@ Benches: ${Object.keys(benches).join(", ")}
   --hosts             "versus" starts Holdfast on hosts in network namespaces, with the gateway away from masters and replicas; needs root
   --chart FILE        "versus" writes its comparison with the peers as an SVG
   --scale N           "versus" multiplies times and sizes by this, such as 0.1 to try it out (1)
+  --dav-files N       files that "webdav" lists and copies (10000), which needs apache2-bin and rclone; it also takes --runs
+  --rclone PATH       the rclone of "webdav"; before 1.63 it sends 100 requests a second at most
+  --no-copies         "webdav" only lists
   --gib N             size of the file of "transfer" (1)
   --files N           files of each kind of "small-files" (3000)
   --entries N         entries of "search" (1000000)
@@ -166,6 +177,9 @@ function parseWords() {
       hosts: { type: "boolean", default: false },
       chart: { type: "string" },
       scale: { type: "string", default: "1" },
+      "dav-files": { type: "string", default: "10000" },
+      rclone: { type: "string", default: "rclone" },
+      "no-copies": { type: "boolean", default: false },
       gib: { type: "string", default: "1" },
       files: { type: "string", default: "3000" },
       entries: { type: "string", default: "1000000" },
@@ -211,6 +225,8 @@ const options: BenchOptions = {
 };
 /** These only run when named, because they take long. */
 const rare = ["scale", "second-sync"];
+/** Only run when named, because they take minutes and gigabytes, or need other programs. */
+const rare = ["scale", "webdav"];
 const chosen = Object.keys(benches).filter((name) => positionals.includes(name));
 const measurements: Measurement[] = [];
 for (const name of chosen.length > 0 ? chosen : Object.keys(benches).filter((name) => !rare.includes(name))) {

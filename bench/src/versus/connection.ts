@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 
 export interface Request {
-  readonly method: "GET" | "HEAD" | "POST" | "PUT";
+  readonly method: "GET" | "HEAD" | "POST" | "PUT" | "MKCOL" | "PROPFIND";
   /** Path and query, percent-encoded. */
   readonly target: string;
   /** Lines that each end with CR LF. */
