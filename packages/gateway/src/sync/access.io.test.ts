@@ -3,7 +3,7 @@ import { Role } from "@holdfast/proto/model/v1/model";
 import { TeamAdminService } from "@holdfast/proto/sharing/v1/teams";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { clientOf } from "../testing/connect-clients.ts";
-import { startHttpGateway, type HttpGateway } from "../testing/http-gateway.ts";
+import { ada, startHttpGateway, type HttpGateway } from "../testing/http-gateway.ts";
 import { SyncAccount } from "../testing/sync-account.ts";
 
 const shared = "/Shared with me";
@@ -114,4 +114,23 @@ test.each(Object.entries(letters))("what is allowed at %s is what %s says", asyn
   const rename = (from: string, Destination: string) => ann.status("MOVE", from, { headers: { Destination } });
   expect(await rename(address, `${address}2`)).toBe(expected.includes("N") ? 201 : 403);
   await rename(`${address}2`, address);
+});
+
+test("only an app password opens an address, and one that may only read changes nothing", async () => {
+  const [file, upload] = [`${ann.root}/own/file`, `/remote.php/dav/uploads/${ann.id}/open`];
+  await ann.status("MKCOL", upload);
+  const changes = [
+    ...["PUT", "DELETE", "MKCOL", "COPY", "MOVE"].flatMap((method) => [`${method} ${file}`, `${method} /remote.php/webdav/own`]),
+    ...[`MKCOL ${upload}2`, `PUT ${upload}/1`, `MOVE ${upload}/.file`, `DELETE ${upload}`],
+  ];
+  const reads = [`GET ${file}`, `PATCH ${file}`, `PROPFIND ${upload}`, "GET /ocs/v2.php/cloud/user"];
+  const statusesOf = async (account: SyncAccount, lines: readonly string[], more: Record<string, string> = {}) => {
+    const headers = { Destination: `${ann.root}/taken`, ...more };
+    const sent = lines.map((line) => line.split(" ")).map(([method = "", path = ""]) => account.status(method, path, { headers }));
+    return [...new Set(await Promise.all(sent))];
+  };
+  const { token } = await edge.signIn({ email: ann.caller.email, password: ada.password });
+  for (const Authorization of ["", `Bearer ${token}`, `Basic ${btoa(`${ann.caller.email}:${ada.password}`)}`])
+    expect(await statusesOf(ann, [...changes, ...reads], { Authorization })).toEqual([401]);
+  expect(await statusesOf(await ann.withPassword({ isReadOnly: true }), changes)).toEqual([403]);
 });

@@ -21,6 +21,14 @@ export function statusForClient(status: number, request: IncomingMessage): numbe
 }
 
 /**
+ * Whether the client sends only the results of saves, never their steps. A file such as "notes.tmp" is then its user's, and
+ * needs versions and the trash.
+ */
+export function sendsOnlyResults(request: IncomingMessage): boolean {
+  return desktopReleaseOf(request) !== undefined;
+}
+
+/**
  * Whether the client may delete new local files in a folder that it is told it can't add to. Nextcloud's desktop program
  * 3.16 does (nextcloud/desktop #10099); 3.7 and ownCloud's don't. Releases that were not tried count as if they did.
  */

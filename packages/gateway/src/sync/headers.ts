@@ -8,6 +8,7 @@ import type { TransferRules, WriteRules } from "../fs/refs.ts";
 import { header } from "../http/exchange.ts";
 import type { Answered, DavRequest, Write } from "../webdav/dialect.ts";
 import { DavError } from "../webdav/errors.ts";
+import { sendsOnlyResults } from "./clients.ts";
 import { checksumsOf, globalIdOf } from "./properties.ts";
 
 /** What a request says about the file that it stores. Errors: 400. */
@@ -39,10 +40,10 @@ export function totalBytesOf(request: IncomingMessage): number | undefined {
   throw new DavError(400, "OC-Total-Length is not a number of bytes. Nothing was stored.");
 }
 
-/** Adds to the rules that missing folders are made, if the request asks for that. */
-export function withAutoMkcol<Rules extends WriteRules>({ exchange: { request } }: DavRequest, rules: Rules): Rules {
+/** Adds what the request says to the rules: whether missing folders are made, and whether it may be a step of a save. */
+export function rulesOfClient<Rules extends WriteRules>({ exchange: { request } }: DavRequest, rules: Rules): Rules {
   const isAsked = ["x-nc-webdav-auto-mkcol", "x-nc-webdav-automkcol"].some((name) => header(request, name) === "1");
-  return isAsked ? { ...rules, createParents: true } : rules;
+  return { ...rules, ...(isAsked && { createParents: true }), ...(sendsOnlyResults(request) && { isSaving: false }) };
 }
 
 /** See `Dialect`. */
@@ -54,12 +55,12 @@ export function prepareWrite(request: DavRequest, { body, rules }: Write): Write
   const attributes = attributesOf(incoming);
   const { clientChecksums } = attributes;
   const source = clientChecksums === undefined ? body.source : verifying(body.source, clientChecksums);
-  return { body: { ...body, ...attributes, source }, rules: withAutoMkcol(request, rules) };
+  return { body: { ...body, ...attributes, source }, rules: rulesOfClient(request, rules) };
 }
 
 /** See `Dialect`. */
 export function prepareTransfer(request: DavRequest, rules: TransferRules): TransferRules {
-  return { ...withAutoMkcol(request, rules), ...timesOf(request.exchange.request) };
+  return { ...rulesOfClient(request, rules), ...timesOf(request.exchange.request) };
 }
 
 /** See `Dialect`. */

@@ -111,6 +111,13 @@ describe("files", () => {
     expect(await ann.read("/a")).toBeUndefined();
   });
 
+  test("what a desktop program deletes goes to the trash, also with the name of a temporary file", async () => {
+    const headers = { "User-Agent": "Mozilla/5.0 (Linux) mirall/3.16.7 (Nextcloud)" };
+    await ann.send("PUT", `${ann.root}/notes.tmp`, { body: "notes", headers });
+    await ann.send("DELETE", `${ann.root}/notes.tmp`, { headers });
+    expect((await ann.api.listTrash({})).entries).toMatchObject([{ name: "notes.tmp" }]);
+  });
+
   test("a checksum that can't be verified is not kept, and PATCH computes one", async () => {
     await ann.send("PUT", `${ann.root}/a`, { body: "hello", headers: { "OC-Checksum": "ADLER32:1" } });
     expect((await ann.property("oc:checksums"))["/a"]).toBe(
