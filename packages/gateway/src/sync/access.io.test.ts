@@ -120,13 +120,18 @@ test("only an app password opens an address, and one that may only read changes 
   const [file, upload] = [`${ann.root}/own/file`, `/remote.php/dav/uploads/${ann.id}/open`];
   await ann.status("MKCOL", upload);
   const changes = [
-    ...["PUT", "DELETE", "MKCOL", "COPY", "MOVE"].flatMap((method) => [`${method} ${file}`, `${method} /remote.php/webdav/own`]),
+    ...["PUT", "DELETE", "MKCOL", "COPY", "MOVE"].flatMap((method) => [
+      `${method} ${file}`,
+      `${method} /remote.php/webdav/own`,
+    ]),
     ...[`MKCOL ${upload}2`, `PUT ${upload}/1`, `MOVE ${upload}/.file`, `DELETE ${upload}`],
   ];
   const reads = [`GET ${file}`, `PATCH ${file}`, `PROPFIND ${upload}`, "GET /ocs/v2.php/cloud/user"];
   const statusesOf = async (account: SyncAccount, lines: readonly string[], more: Record<string, string> = {}) => {
     const headers = { Destination: `${ann.root}/taken`, ...more };
-    const sent = lines.map((line) => line.split(" ")).map(([method = "", path = ""]) => account.status(method, path, { headers }));
+    const sent = lines
+      .map((line) => line.split(" "))
+      .map(([method = "", path = ""]) => account.status(method, path, { headers }));
     return [...new Set(await Promise.all(sent))];
   };
   const { token } = await edge.signIn({ email: ann.caller.email, password: ada.password });
