@@ -4,6 +4,9 @@ import type { Caller, RequestScope } from "../fs/ports.ts";
 import type { RequestInfo } from "./request-info.ts";
 import type { PausedReaders } from "./paused-readers.ts";
 
+/** For mounts, which reach the network only through this folder. */
+export type { IncomingMessage, ServerResponse };
+
 /** An HTTP request with its response. */
 export interface Exchange {
   readonly request: IncomingMessage;

@@ -1,6 +1,5 @@
 /** Where the apps need different answers. They are told apart by `User-Agent`. */
-import type { IncomingMessage } from "node:http";
-import { header } from "../http/exchange.ts";
+import { header, type IncomingMessage } from "../http/exchange.ts";
 
 /** The release of a desktop program, such as [3, 16]. All of them, also ownCloud's, call themselves "mirall". */
 function desktopReleaseOf(request: IncomingMessage): readonly [major: number, minor: number] | undefined {

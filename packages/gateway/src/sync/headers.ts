@@ -1,11 +1,10 @@
 /** The headers that Nextcloud and ownCloud have added to WebDAV. */
-import type { IncomingMessage, ServerResponse } from "node:http";
 import { checkModifiedAt } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { verifiableChecksums, verifying } from "../fs/client-checksums.ts";
 import type { FileBody } from "../fs/file-commit.ts";
 import type { TransferRules, WriteRules } from "../fs/refs.ts";
-import { header } from "../http/exchange.ts";
+import { header, type IncomingMessage, type ServerResponse } from "../http/exchange.ts";
 import type { Answered, DavRequest, Write } from "../webdav/dialect.ts";
 import { DavError } from "../webdav/errors.ts";
 import { sendsOnlyResults } from "./clients.ts";

@@ -1,7 +1,6 @@
-import type { ServerResponse } from "node:http";
 import { HoldfastError } from "@holdfast/base";
 import type { Gateway } from "../build-gateway.ts";
-import { header, refuseMethod, type Exchange } from "../http/exchange.ts";
+import { header, refuseMethod, type Exchange, type ServerResponse } from "../http/exchange.ts";
 import { userNameOf } from "../http/authorization.ts";
 import type { Mount } from "../http/http-handler.ts";
 import { namesOf } from "../webdav/addresses.ts";
