@@ -106,8 +106,7 @@ function versusOptions(): VersusOptions {
 }
 
 const usage = `npm run bench -- [BENCH ...] [options]
-Whole-system figures, each on a cluster of its own. Without a name all but "scale" and "second-sync" run (about 10 minutes).
-Whole-system figures, each on a cluster of its own. Without a name all but "scale" and "webdav" run (about 10 minutes).
+Whole-system figures, each on a cluster of its own. Without a name all but "scale", "webdav" and "second-sync" run (about 10 minutes).
 Benches: ${Object.keys(benches).join(", ")}
   --against PATH      another checkout, installed, that "versus" and "metadata-size" compare with this one; may be repeated
   --weed PATH, --minio PATH
@@ -223,10 +222,8 @@ const options: BenchOptions = {
   profiles: values.profiles,
   largeGibibytes: values["no-large"] ? [] : [1, 5],
 };
-/** These only run when named, because they take long. */
-const rare = ["scale", "second-sync"];
 /** Only run when named, because they take minutes and gigabytes, or need other programs. */
-const rare = ["scale", "webdav"];
+const rare = ["scale", "webdav", "second-sync"];
 const chosen = Object.keys(benches).filter((name) => positionals.includes(name));
 const measurements: Measurement[] = [];
 for (const name of chosen.length > 0 ? chosen : Object.keys(benches).filter((name) => !rare.includes(name))) {
