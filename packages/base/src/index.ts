@@ -76,3 +76,4 @@ export { featureLevels, newestFeatureLevel } from "./feature-levels.ts";
 export { unreadableReason, unreadableWords, type UnreadableReason } from "./unreadable.ts";
 export { isPagePath, type PagePath } from "./page-paths.ts";
 export { inlineContentBytesMax, stagedContentBytesMax } from "./inline-content.ts";
+export { shareNumberOf } from "./share-number.ts";

@@ -74,7 +74,7 @@ export type FeedChange =
   | {
       readonly kind: "personalList";
       readonly userId: number;
-      readonly list: "starred" | "recent" | "notifications" | "dueEmails";
+      readonly list: "starred" | "recent" | "notifications" | "dueEmails" | "appPasswords";
     }
   /** What is shared with a person or a group has changed; 0 = with anybody. */
   | { readonly kind: "access"; readonly granteeId: number }

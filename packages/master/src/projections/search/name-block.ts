@@ -75,6 +75,28 @@ export class NameBlock {
     return slots.reverse();
   }
 
+  /** The latest date before a time, of a slot in use or not; Infinity if a name has a date that only the tables know. */
+  latestDateBefore(beforeMs: number): number {
+    let latestMs = -Infinity;
+    for (let slot = 0; slot < blockEntries; slot++) {
+      const dateMs = this.datesMs[slot] ?? 0;
+      if (dateMs === 0 && this.#hasName(slot)) return Infinity;
+      if (dateMs < beforeMs && dateMs > latestMs) latestMs = dateMs;
+    }
+    return latestMs;
+  }
+
+  /** The slots in use that pass a test, the last first. It reads no name. */
+  slotsWhere(test: (slot: number) => boolean): number[] {
+    const slots: number[] = [];
+    for (let slot = blockEntries - 1; slot >= 0; slot--) if (test(slot) && this.#hasName(slot)) slots.push(slot);
+    return slots;
+  }
+
+  #hasName(slot: number): boolean {
+    return this.#startOf(slot + 1) > this.#startOf(slot);
+  }
+
   #startOf(slot: number): number {
     return this.#starts[slot] ?? 0;
   }

@@ -246,3 +246,35 @@ test("after any renames, the pages hold exactly the names that contain all words
     { numRuns: 50 },
   );
 });
+
+test("the newest come page by page: each once, also with equal dates, and only from below the folder", async () => {
+  // Dates go against the ids and repeat, and the entries fill several blocks. Every seventh has only the date of its event.
+  const files = Array.from({ length: 300 }, (_, at) => ({
+    id: at + 10,
+    name: `${at}.${at % 5 === 0 ? "txt" : "jpg"}`,
+    parentId: [1, 3, 4][at % 3] ?? 1,
+    dateMs: at % 7 === 0 ? 1 : 1000 + ((at * 37) % 50),
+  }));
+  const { ask } = await open([
+    folder(3, "Photos"),
+    folder(4, "2026", 3),
+    ...files.flatMap(({ id, name, parentId, dateMs }) => [
+      file(id, name, parentId),
+      version(id, 1, dateMs === 1 ? 0 : dateMs),
+    ]),
+  ]);
+  const found: number[] = [];
+  for (let after = {}; ;) {
+    const filter = { kinds: ["picture"], modifiedBeforeMs: 1040n };
+    const { entries } = ask("", { filter, newest: { limit: 7, belowFolderId: 3n, ...after } });
+    found.push(...entries.map(({ entry }) => Number(entry?.entryId)));
+    const last = entries.at(-1)?.entry;
+    if (last === undefined) break;
+    after = { afterModifiedAtMs: last.modifiedAtMs, afterEntryId: last.entryId };
+  }
+  const wanted = files.filter(({ name, parentId, dateMs }) => name.endsWith("jpg") && parentId !== 1 && dateMs < 1040);
+  expect(found).toEqual(
+    wanted.sort((one, other) => other.dateMs - one.dateMs || other.id - one.id).map(({ id }) => id),
+  );
+  expect(ask("299.", { newest: {} }).entries.map(({ entry }) => entry?.name)).toEqual(["299.jpg"]);
+});

@@ -1,8 +1,10 @@
 import { create } from "@bufbuild/protobuf";
 import { fileKinds, HoldfastError, parseSearch } from "@holdfast/base";
 import {
+  SearchFilterSchema,
   SearchResponseSchema,
   SortKey,
+  type NewestPage,
   type SearchFilter,
   type SearchRequest,
   type SearchResponse,
@@ -41,7 +43,11 @@ export function* search(
   const limit = pageLimit(request.limit, { whenZero: 50, max: 200 });
   const answer = create(SearchResponseSchema, { isIncomplete: !names.isComplete, knowsFilters: true });
   const describe = (entryId: number) => entryWithFolderPath(tables, asker.view, entryId);
-  const rows = matches(tables, names, request, asker);
+  if (request.newest !== undefined) {
+    const entryIds = yield* newestMatches(tables, names, { request, page: request.newest }, asker);
+    return { ...answer, entries: entryIds.flatMap((id) => describe(id) ?? []), knowsNewest: true };
+  }
+  const rows = matches(tables, { blocks: names.blocks() }, request, asker);
   const { order } = request;
   if (order !== undefined) {
     const { entryIds, cursor, totalCount } = yield* sortedPage(rows, { order, cursor: request.orderCursor, limit });
@@ -57,10 +63,62 @@ export function* search(
   return answer;
 }
 
-/** The matches in folders that the asker sees, the highest id first. Undefined: other work should get a turn. */
-function* matches(
+/**
+ * The ids of a `NewestPage`. The blocks with the latest dates come first. Once the page is full, a slot that is older than
+ * its last entry costs one comparison.
+ */
+function* newestMatches(
   tables: TableReader,
   names: NameIndex,
+  { request, page }: { readonly request: SearchRequest; readonly page: NewestPage },
+  asker: Asker,
+): Slices<readonly number[]> {
+  const limit = pageLimit(page.limit, { whenZero: 200, max: 1000 });
+  const belowId = requestInteger(page.belowFolderId, "below_folder_id");
+  const { filter = create(SearchFilterSchema) } = request;
+  const last = {
+    entryId: Number(page.afterEntryId),
+    dateMs: page.afterEntryId === 0n ? Infinity : Number(page.afterModifiedAtMs),
+  };
+  const beforeMs = Math.min(Number(filter.modifiedBeforeMs ?? Infinity), last.dateMs + 1);
+  let fromMs = Number(filter.modifiedFromMs ?? 0);
+  const isWantedKind = fileKinds.map((kind) => filter.kinds.length === 0 || filter.kinds.includes(kind));
+  const isCandidate = (block: NameBlock, slot: number): boolean => {
+    const dateMs = block.datesMs[slot] ?? 0;
+    return (dateMs === 0 || (dateMs >= fromMs && dateMs < beforeMs)) && isWantedKind[block.kinds[slot] ?? 0] === true;
+  };
+  const dated = [];
+  for (const one of names.blocks())
+    if (dated.push({ one, latestMs: one[1].latestDateBefore(beforeMs) }) % sliceReadsMax === 0) yield;
+  const blocks = dated.sort((left, right) => right.latestMs - left.latestMs || 0).map(({ one }) => one);
+  let best: SortedRow[] = [];
+  const cut = () => (best = best.sort(newestFirst).slice(0, limit));
+  for (const row of matches(tables, { blocks, isCandidate, belowId }, { ...request, filter }, asker)) {
+    if (row === undefined) yield;
+    else if (newestFirst(last, row) < 0 && best.push(row) >= 2 * limit) fromMs = cut().at(-1)?.dateMs ?? fromMs;
+  }
+  return cut().map(({ entryId }) => entryId);
+}
+
+type Dated = Pick<SortedRow, "dateMs" | "entryId">;
+
+function newestFirst(left: Dated, right: Dated): number {
+  return right.dateMs - left.dateMs || right.entryId - left.entryId;
+}
+
+/** Where a search looks. */
+interface Candidates {
+  readonly blocks: ReturnType<NameIndex["blocks"]>;
+  /** Rules out slots before their names are read. */
+  readonly isCandidate?: (block: NameBlock, slot: number) => boolean;
+  /** Only below this folder; 0 = no limit. */
+  readonly belowId?: number;
+}
+
+/** The matches in folders that the asker sees, block by block, the highest id first. Undefined: other work should get a turn. */
+function* matches(
+  tables: TableReader,
+  { blocks, isCandidate, belowId = 0 }: Candidates,
   request: SearchRequest,
   { account, view }: Asker,
 ): Generator<SortedRow | undefined, void, undefined> {
@@ -74,7 +132,8 @@ function* matches(
   const passes = filter === undefined ? () => true : filterTest(filter);
   const beforeId = requestInteger(request.cursor, "cursor") || Infinity;
   const by = request.order?.by;
-  const needsDate = by === SortKey.DATE || (filter?.modifiedFromMs ?? filter?.modifiedBeforeMs) !== undefined;
+  const needsDate =
+    by === SortKey.DATE || (request.newest ?? filter?.modifiedFromMs ?? filter?.modifiedBeforeMs) !== undefined;
   let reads = 0;
   const shared = (yield* allReceived(tables, holderOf(tables, account.userId))).map(({ found }) => found);
   const sharedIds = new Set(shared.filter(({ isInTrash }) => !isInTrash).map(({ entryId }) => entryId));
@@ -86,8 +145,14 @@ function* matches(
   });
   const seesFolder = memoised((folderId) => {
     reads++;
-    return view.find(folderId) !== undefined;
+    const found = view.find(folderId);
+    return found !== undefined && (belowId === 0 || folderId === belowId || found.ancestorIds.includes(belowId));
   });
+  const slotsOf = (block: NameBlock): number[] => {
+    if (isCandidate === undefined) return block.find(words);
+    const slots = block.slotsWhere((slot) => isCandidate(block, slot));
+    return slots.length === 0 || text === "" ? slots : block.find(words).filter((slot) => isCandidate(block, slot));
+  };
   const rowAt = (block: NameBlock, slot: number, entryId: number): SortedRow => {
     const kind = fileKinds[block.kinds[slot] ?? 0] ?? "other";
     const dateMs = block.datesMs[slot] ?? 0;
@@ -97,14 +162,14 @@ function* matches(
     const { modifiedAtMs = 0n, treeBytes = 0n } = readWireEntry(tables, entryId) ?? {};
     return { ...row, dateMs: Number(modifiedAtMs), sizeBytes: row.sizeBytes + Number(treeBytes) };
   };
-  for (const [firstId, block] of words.length === 0 ? [] : names.blocks()) {
+  for (const [firstId, block] of words.length === 0 ? [] : blocks) {
     if (firstId >= beforeId || !mayMatch(block) || !block.ownerIds.some(seesOwner)) continue;
-    const slots = block.find(words).filter((slot) => firstId + slot < beforeId);
+    const slots = slotsOf(block).filter((slot) => firstId + slot < beforeId);
     for (const slot of slots) {
       const row = rowAt(block, slot, firstId + slot);
       if (!passes(row) || !query.fits(row.name)) continue;
-      if (sharedIds.has(row.entryId) ? view.find(row.entryId) === undefined : !seesFolder(block.parentIds[slot] ?? 0))
-        continue;
+      const isReceived = belowId === 0 && sharedIds.has(row.entryId);
+      if (isReceived ? view.find(row.entryId) === undefined : !seesFolder(block.parentIds[slot] ?? 0)) continue;
       reads++;
       yield row;
     }

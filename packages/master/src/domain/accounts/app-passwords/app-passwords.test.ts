@@ -67,6 +67,17 @@ describe("an app password", () => {
     expect(world.run({ kind: "recordUse", tokenSha256: world.token(), address: "" })).toEqual({});
   });
 
+  it("has one first use, and is never given to a second account", () => {
+    const tokenSha256 = world.token();
+    const claim = { kind: "recordUse", tokenSha256, address: "", mustBeFirst: true } as const;
+    world.atMs += hourMs;
+    expect(world.run(claim)).toBe("notFound");
+    world.must(createAppPassword({ tokenSha256 }));
+    expect([world.run(claim), world.run(claim)]).toEqual([{}, "notFound"]);
+    const { userId: other } = world.user("bob@example.org");
+    expect(world.run(createAppPassword({ tokenSha256, userId: other }))).toBe("precondition");
+  });
+
   it.each([
     ["an empty name", { name: " " }, "invalidArgument"],
     ["blanks around the name", { name: " a" }, "invalidArgument"],

@@ -36,6 +36,8 @@ export function decideCreateAppPassword(
   const user = personOf(tables, userId);
   if (user === undefined) return notFound("The account");
   if (user.isDisabled) return refused({ kind: "denied", message: "This account is disabled. Ask an administrator." });
+  if (tables.get(appPasswordTable, [tokenSha256]) !== undefined)
+    return refused({ kind: "precondition", message: "This app password exists already. Nothing was changed." });
   const present = appPasswordsOf(tables, userId);
   if (present.length >= appPasswordsOfUserMax) {
     return refused({

@@ -48,6 +48,10 @@ export const appPasswordsFeature = [
       tables.set(appPasswordTable, [tokenSha256], { ...present, lastUsedAtMs: dateOf(context), lastAddress: address });
     },
     describe: (event, tables) => `App password "${tables.get(appPasswordTable, [event.tokenSha256])?.name ?? ""}" used`,
+    changes: ({ tokenSha256 }, tables) => {
+      const userId = tables.get(appPasswordTable, [tokenSha256])?.userId;
+      return userId === undefined ? [] : [{ kind: "personalList", userId, list: "appPasswords" }];
+    },
     timeline: accountEvent,
   }),
   defineEvent("appPasswordEnded", {

@@ -109,6 +109,8 @@ export function decideRecordUse(
   if (problem !== undefined) return invalid(`The use can't be recorded: ${problem}`);
   const session = tables.get(sessionTable, [tokenSha256]);
   const used = session ?? tables.get(appPasswordTable, [tokenSha256]);
+  if (command.mustBeFirst === true && (session !== undefined || used?.lastUsedAtMs !== 0))
+    return notFound("The unused app password");
   if (used === undefined || atMs - used.lastUsedAtMs < useIntervalMsMin) return ok({ events: [], outcome: {} });
   const kind = session === undefined ? "appPasswordUsed" : "sessionUsed";
   return ok({ events: [{ kind, tokenSha256, address: cutText(command.address, addressBytesMax) }], outcome: {} });

@@ -7,7 +7,7 @@ import { nextIds } from "../../kernel/state.ts";
 import { orderedPage } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd, restOfTimeKey } from "../../store/time-key.ts";
-import { entryKind } from "../entries/state.ts";
+import { entryKind, entryTable } from "../entries/state.ts";
 import { checkShareable, type Sharing } from "../shares/decide.ts";
 import { uploadsOfUserSet } from "../uploads/state.ts";
 import { isExpiryAllowed, linkByToken, needsPlace, type FoundLink, type Visitor } from "./access.ts";
@@ -26,6 +26,7 @@ const placeMs = { download: 12 * hourMs, upload: 7 * 24 * hourMs } as const;
 /** At most `visitsMax` new visitors are recorded in this time, so that a popular link does not flood the log. */
 const crowdMs = 10 * 60_000;
 const clientLengthMax = 200;
+const linksForbidden = refuse("denied", "An administrator has turned links off.");
 
 type Settings = Omit<CommandOf<"updateLink">, "kind" | "linkId">;
 type Clock = Pick<DecideContext, "atMs">;
@@ -38,7 +39,7 @@ export function decideCreateLink(
 ): DecideResult {
   const { isUploadOnly, tokenSha256 } = command;
   const { entry } = found;
-  if (readLinkPolicy(tables).isForbidden) return refuse("denied", "An administrator has turned links off.");
+  if (readLinkPolicy(tables).isForbidden) return linksForbidden;
   if (isUploadOnly && entry.kind !== entryKind.folder)
     return invalid(`"${entry.name}" is a file. Only a folder can have an upload-only link`);
   const problem = checkShareable(tables, found) ?? checkSettings(tables, command, { isUploadOnly, atMs });
@@ -55,15 +56,42 @@ export function decideCreateLink(
 /** Changes the settings that the command has. */
 export function decideUpdateLink(
   tables: TableReader,
-  command: CommandOf<"updateLink">,
+  { becomesUploadOnly, ...command }: CommandOf<"updateLink">,
   { account: { userId }, link, atMs }: Clock & { readonly account: AccountPrincipal; readonly link: FoundLink },
 ): DecideResult {
   const { entryId, isUploadOnly } = link;
+  if (becomesUploadOnly === true && !isUploadOnly) return replaceByUploadOnly(tables, command, { link, userId, atMs });
   const problem = checkSettings(tables, command, { isUploadOnly, atMs });
   if (problem !== undefined) return problem;
   const isDefault = isUploadOnly && command.uploadBytesMax === 0;
   const size = isDefault ? { uploadBytesMax: defaultUploadBytesMax } : {};
   return decided({ ...command, kind: "linkUpdated", entryId, userId, ...size });
+}
+
+/** Ends all visits, because the link gets another id. There is no way back: its visitors were not meant to see the folder. */
+function replaceByUploadOnly(
+  tables: TableReader,
+  changes: Settings,
+  { link, userId, atMs }: Clock & { readonly link: FoundLink; readonly userId: number },
+): DecideResult {
+  const { entryId, tokenSha256, sealedToken } = link;
+  const settings = {
+    passwordHash: changes.passwordHash ?? link.passwordHash,
+    expiresAtMs: changes.expiresAtMs ?? link.expiresAtMs,
+    visitorsMax: changes.visitorsMax ?? link.visitorsMax,
+    uploadBytesMax: changes.uploadBytesMax || defaultUploadBytesMax,
+  };
+  if (readLinkPolicy(tables).isForbidden) return linksForbidden;
+  if (tables.get(entryTable, [entryId])?.kind !== entryKind.folder)
+    return invalid("Only a folder can have an upload-only link");
+  const problem = checkSettings(tables, settings, { isUploadOnly: true, atMs });
+  if (problem !== undefined) return problem;
+  const [linkId = 0] = nextIds(tables, "user");
+  const created = { ...settings, linkId, entryId, userId, tokenSha256, sealedToken, isUploadOnly: true };
+  return ok({
+    events: [...linkEnding(tables, link, userId), { kind: "linkCreated", ...created }],
+    outcome: { linkId },
+  });
 }
 
 function checkSettings(

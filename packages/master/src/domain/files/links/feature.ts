@@ -32,6 +32,7 @@ import {
   evolveLinkUploaded,
   evolveLinkVisited,
 } from "./evolve.ts";
+import { findShare } from "./find-share.ts";
 import { getLink, listAllLinks, listLinks, resolveLink } from "./queries.ts";
 import { linkPolicyTable, type LinkPolicy } from "./state.ts";
 
@@ -59,7 +60,12 @@ export const linksFeature = [
   defineCommand("updateLink", {
     since: "sharing",
     onFullDisk: "allow",
-    identify: (link) => [link.linkId, link.passwordHash?.length, ...limitsOf(link)],
+    identify: (link) => [
+      link.linkId,
+      link.passwordHash?.length,
+      ...limitsOf(link),
+      ...(link.becomesUploadOnly === true ? [true] : []),
+    ],
     access: ({ linkId }) => ({ account: wholeAccount, link: managedLink(linkId) }),
     decide: decideUpdateLink,
   }),
@@ -156,6 +162,11 @@ export const linksFeature = [
   defineQuery("listLinks", {
     access: ({ entryId }) => ({ account: wholeAccount, view: ownView, found: aliveEntry("share", idOrPath(entryId)) }),
     answer: (tables, _request, context) => listLinks(tables, context),
+    files: "none",
+  }),
+  defineQuery("findShare", {
+    access: () => ({ account: wholeAccount }),
+    answer: (tables, { shareNumber }, { account }) => findShare(tables, shareNumber, account),
     files: "none",
   }),
   defineQuery("listAllLinks", { access: permittedByGateway, answer: listAllLinks, files: "none" }),

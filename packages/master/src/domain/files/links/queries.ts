@@ -26,6 +26,7 @@ import { shownEntry, type SeenEntry } from "../entries/shown.ts";
 import { entryKind } from "../entries/state.ts";
 import { linkByToken, linkGone, needsPlace, readLink, stateOf, worksFor, type FoundLink } from "./access.ts";
 import { isRecorded } from "./decide.ts";
+import { numberOfLink } from "./find-share.ts";
 import { linkIdsOf, linksSet, readLinkPolicy, visitsOf } from "./state.ts";
 
 /** Links that are described before other work gets a turn. */
@@ -119,5 +120,5 @@ function describe(tables: TableReader, linkId: number, nowMs: number) {
     creator: profileOf(tables, link.userId),
     owner: profileOf(tables, found.ownerId),
   };
-  return [{ link: { ...link, ...facts }, sealedToken: link.sealedToken }];
+  return [{ link: { ...link, ...facts }, sealedToken: link.sealedToken, shareNumber: numberOfLink(link) }];
 }

@@ -117,7 +117,10 @@ export const starsFeature = [
 
   defineQuery("listStarred", {
     access: () => ({ account: ownAccount, view: ownView }),
-    answer: (tables, _request, { account, view }) => listStarred(tables, account, view),
+    answer: (tables, { isIdsOnly }, { account, view }) =>
+      isIdsOnly
+        ? create(ListStarredResponseSchema, { entryIds: starredIds(tables, account.userId).map(BigInt) })
+        : listStarred(tables, account, view),
     files: ({ entries }) => entries.map(({ entry }) => entry),
   }),
 ];

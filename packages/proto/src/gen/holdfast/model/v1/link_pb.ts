@@ -50,7 +50,7 @@ export type Link = Message<"holdfast.model.v1.Link"> & {
   address: string;
 
   /**
-   * Visitors can only add to the folder. Otherwise they can only view and download. It never changes.
+   * Visitors can only add to the folder. Otherwise they can only view and download. An upload-only link stays one.
    *
    * @generated from field: bool is_upload_only = 6;
    */

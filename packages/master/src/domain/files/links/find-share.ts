@@ -1,0 +1,53 @@
+import { HoldfastError, roleOf, roles, shareNumberOf, toHex, type AccountPrincipal } from "@holdfast/base";
+import { FindShareResponseSchema, type FindShareResponse } from "@holdfast/proto/master/v1/master";
+import { messageOf } from "@holdfast/proto/plain";
+import type { Slices } from "../../kernel/feature.ts";
+import { idsIn } from "../../kernel/groups.ts";
+import { absent } from "../../kernel/refusals.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { aliveEntry } from "../entries/access.ts";
+import { ownersOf } from "../entries/new-owners.ts";
+import { holderOf } from "../shares/held.ts";
+import { allReceived } from "../shares/received.ts";
+import { granteesSet, sharedBySet } from "../shares/state.ts";
+import { readLink } from "./access.ts";
+import { linkIdsOf, type LinkRecord } from "./state.ts";
+
+/** Entries that are read before other work gets a turn. */
+const sliceEntries = 200;
+
+/** See `shareNumberOf`. It outlasts the link's change to upload-only. */
+export function numberOfLink({ entryId, tokenSha256 }: LinkRecord): number {
+  return shareNumberOf(entryId, toHex(tokenSha256));
+}
+
+/** The share or link with a number. Numbers are in no table, so it reads all that the account might manage. */
+export function* findShare(
+  tables: TableReader,
+  shareNumber: number,
+  account: AccountPrincipal,
+): Slices<FindShareResponse> {
+  const { userId } = account;
+  const received = (yield* allReceived(tables, holderOf(tables, userId))).map(({ found }) => found);
+  const managed = received.filter((found) => roleOf(userId, found) >= roles.manager);
+  const ownerIds = [...new Set([userId, ...managed.map(({ ownerId }) => ownerId)])];
+  const entryIds = ownerIds.flatMap((id) => [...ownersOf(tables, id)]).flatMap((id) => idsIn(tables, sharedBySet(id)));
+  const matches = [];
+  for (const [position, entryId] of [...new Set(entryIds)].entries()) {
+    if (position > 0 && position % sliceEntries === 0) yield;
+    const shares = idsIn(tables, granteesSet(entryId))
+      .filter((granteeId) => shareNumberOf(entryId, granteeId) === shareNumber)
+      .map((granteeId) => ({ entryId, granteeId }));
+    const links = linkIdsOf(tables, entryId)
+      .flatMap((linkId) => readLink(tables, linkId) ?? [])
+      .filter((link) => numberOfLink(link) === shareNumber)
+      .map(({ linkId }) => ({ entryId, linkId }));
+    if (shares.length + links.length > 0 && aliveEntry("share", entryId)(tables, account).ok)
+      matches.push(...shares, ...links);
+  }
+  const [match] = matches;
+  if (match === undefined) throw absent("The share");
+  if (matches.length > 1)
+    throw new HoldfastError("precondition", "Two shares have this number. Change this one in the browser.");
+  return messageOf(FindShareResponseSchema, match);
+}
