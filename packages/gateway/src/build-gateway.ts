@@ -23,6 +23,7 @@ import {
 } from "./auth/first-accounts.ts";
 import { LinkSecrets } from "./auth/link-secrets.ts";
 import { LinkVisits } from "./auth/link-visits.ts";
+import { LoginFlow } from "./auth/login-flow.ts";
 import { createPasskeys, type Passkeys } from "./auth/passkeys.ts";
 import type { PasswordHasher } from "./auth/password-hasher.ts";
 import { reencryptSeeds } from "./auth/reencrypt.ts";
@@ -54,6 +55,7 @@ export interface Gateway extends Pick<GatewayDeps, "masters" | "clock" | "random
   /** Undefined if people only sign in here. */
   readonly singleSignOn: SingleSignOn | undefined;
   readonly appPasswords: AppPasswords;
+  readonly loginFlow: LoginFlow;
   readonly authenticators: Authenticators;
   readonly passkeys: Passkeys;
   readonly accountLinks: AccountLinks;
@@ -147,7 +149,6 @@ export function assembleGateway(config: GatewayConfig, deps: GatewayDeps): Gatew
     addresses: deps.addresses,
     ...files,
     ...signIn,
-    appPasswords: createAppPasswords({ masters, cache, random }),
     statusFeed,
     clusterMetrics: createClusterMetrics(masters, encryptor),
     fleet,
@@ -176,6 +177,8 @@ function createSignIn(
 ): Pick<
   Gateway,
   | "sessions"
+  | "appPasswords"
+  | "loginFlow"
   | "authenticators"
   | "passkeys"
   | "accountLinks"
@@ -195,7 +198,10 @@ function createSignIn(
   const uses = new CredentialUses({ masters, clock, random, logger });
   const sessionsDeps = { masters, hasher, attempts, pace, encryptor, messages, cache, uses, clock, random };
   const { signInProvider } = deps;
+  const appPasswords = createAppPasswords(sessionsDeps);
   return {
+    appPasswords,
+    loginFlow: new LoginFlow({ ...sessionsDeps, appPasswords }),
     sessions: createSessions(sessionsDeps),
     passkeys: createPasskeys({ ...sessionsDeps, passkeyDomain }),
     authenticators: createAuthenticators({ masters, encryptor, clock, random }),

@@ -1,5 +1,6 @@
 import type { DescMethod, DescService, Message } from "@bufbuild/protobuf";
 import { must } from "@holdfast/base";
+import { DeviceService } from "@holdfast/proto/devices/v1/devices";
 import { AdminService, DriveService, SecurityService, SessionService } from "@holdfast/proto/drive/v1/drive";
 import { FleetControlService, FleetQueryService } from "@holdfast/proto/fleet/v1/fleet";
 import { FsckService } from "@holdfast/proto/fsck/v1/fsck";
@@ -14,6 +15,7 @@ import { activityHandlers } from "./activity-service.ts";
 import { adminHandlers } from "./admin-service.ts";
 import type { Call, Handlers } from "./call.ts";
 import { fleetControlHandlers, fleetQueryHandlers, fsckHandlers, overviewHandlers } from "./cluster-services.ts";
+import { deviceHandlers } from "./device-service.ts";
 import { driveHandlers } from "./drive-service.ts";
 import { linkAdminHandlers, linkHandlers } from "./link-service.ts";
 import { lockHandlers } from "./lock-service.ts";
@@ -48,6 +50,7 @@ function methodsOf<S extends DescService>(service: S, handlers: Handlers<S>): re
 export const servedMethods: readonly ServedMethod[] = [
   ...methodsOf(SessionService, sessionHandlers),
   ...methodsOf(SecurityService, securityHandlers),
+  ...methodsOf(DeviceService, deviceHandlers),
   ...methodsOf(DriveService, driveHandlers),
   ...methodsOf(ShareService, shareHandlers),
   ...methodsOf(LinkService, linkHandlers),

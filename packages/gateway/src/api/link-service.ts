@@ -1,7 +1,6 @@
-import { HoldfastError, must } from "@holdfast/base";
-import type { SealedLink } from "@holdfast/proto/master/v1/master";
-import type { Link } from "@holdfast/proto/model/v1/link";
+import { HoldfastError } from "@holdfast/base";
 import type { LinkAdminService, LinkService } from "@holdfast/proto/sharing/v1/links";
+import { Sharing } from "../auth/sharing.ts";
 import { isLinkTokenShaped, tokenSha256 } from "../auth/token.ts";
 import type { Call, Handlers } from "./call.ts";
 
@@ -9,31 +8,14 @@ import type { Call, Handlers } from "./call.ts";
 export const linkHandlers: Handlers<typeof LinkService> = {
   createLink: {
     requires: "writeAll",
-    async handle(request, call) {
-      const { linkSecrets } = call.gateway;
-      const passwordHash = await linkSecrets.hashPassword(request.password);
-      const token = await linkSecrets.newToken(call.scope.signal);
-      const { outcome } = await call.execute("createLink", { ...request, ...token, passwordHash });
-      return { link: await linkById(outcome?.linkId ?? 0n, call) };
-    },
+    handle: async (request, call) => ({ link: await sharingOf(call).createLink(request) }),
   },
   updateLink: {
     requires: "writeAll",
-    async handle({ password, ...settings }, call) {
-      const passwordHash = password === undefined ? undefined : await call.gateway.linkSecrets.hashPassword(password);
-      await call.execute("updateLink", { ...settings, passwordHash });
-      return { link: await linkById(settings.linkId, call) };
-    },
+    handle: async (request, call) => ({ link: await sharingOf(call).updateLink(request) }),
   },
-  removeLink: { requires: "writeAll", handle: (request, { execute }) => execute("removeLink", request) },
-  listLinks: {
-    requires: "writeAll",
-    async handle(request, call) {
-      const { links, inheritedLinks, policy } = await call.query("listLinks", request);
-      const withAddresses = (all: readonly SealedLink[]) => Promise.all(all.map((one) => withAddress(one, call)));
-      return { links: await withAddresses(links), inheritedLinks: await withAddresses(inheritedLinks), policy };
-    },
-  },
+  removeLink: { requires: "writeAll", handle: ({ linkId }, call) => sharingOf(call).removeLink(linkId) },
+  listLinks: { requires: "writeAll", handle: ({ entryId }, call) => sharingOf(call).links(entryId) },
   listLinkVisits: { requires: "writeAll", handle: (request, { query }) => query("getLink", request) },
 };
 
@@ -52,14 +34,8 @@ export const linkAdminHandlers: Handlers<typeof LinkAdminService> = {
   setLinkPolicy: { requires: "administrator", handle: (request, { execute }) => execute("setLinkPolicy", request) },
 };
 
-async function linkById(linkId: bigint, call: Call): Promise<Link> {
-  return withAddress(must((await call.query("getLink", { linkId })).link, "a found link is in the answer"), call);
-}
-
-async function withAddress(sealed: SealedLink, { gateway, info, scope }: Call): Promise<Link> {
-  const token = await gateway.linkSecrets.tokenOf(sealed, scope.signal);
-  const address = token === undefined ? "" : `${info.address}s/${token}`;
-  return { ...must(sealed.link, "a sealed link has a link"), address };
+function sharingOf({ gateway, caller, scope, info }: Call): Sharing {
+  return new Sharing(gateway, { caller, scope, address: info.address });
 }
 
 function tokenIn(address: string): string {

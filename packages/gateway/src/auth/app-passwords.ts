@@ -7,10 +7,10 @@ import {
   type AppPassword,
 } from "@holdfast/proto/master/v1/master";
 import type { Random } from "@holdfast/runtime";
-import { onBehalfOf } from "../fs/requester.ts";
+import { actorOf, onBehalfOf } from "../fs/requester.ts";
 import type { Caller, Masters, RequestScope } from "../fs/ports.ts";
 import type { SessionCache } from "./session-cache.ts";
-import { newAppPassword, plainAppPassword, tokenSha256 } from "./token.ts";
+import { appPasswordSha256, newAppPassword } from "./token.ts";
 
 /** What a new app password may be used for. */
 export interface AppPasswordRequest {
@@ -22,6 +22,13 @@ export interface AppPasswordRequest {
   readonly folderId: bigint;
   /** 0 = no limit. */
   readonly lifetimeMs: bigint;
+}
+
+/** An app password for all files, without an end. */
+interface DevicePassword {
+  readonly name: string;
+  readonly mayDeletePermanently: boolean;
+  readonly tokenSha256: Uint8Array;
 }
 
 /** An app password in its owner's list. */
@@ -37,10 +44,14 @@ export interface AppPasswords {
    * precondition (100 exist).
    */
   create(caller: Caller, request: AppPasswordRequest, scope: RequestScope): Promise<string>;
+  /** The same for a password that is given. Returns its name, which gets a number if it is taken. */
+  addDevice(caller: Caller, device: DevicePassword, scope: RequestScope): Promise<string>;
   /** Newest first, with expired ones. */
   list(caller: Caller, scope: RequestScope): Promise<readonly OwnAppPassword[]>;
   /** It gives no access any more, at any gateway. Errors: notFound. */
   end(caller: Caller, appPasswordId: string, scope: RequestScope): Promise<void>;
+  /** Ends the one with which the caller has signed in, whatever its limits are. Errors: notFound. */
+  endOwn(caller: Caller, scope: RequestScope): Promise<void>;
 }
 
 const idBytes = 8;
@@ -70,10 +81,27 @@ export function createAppPasswords(deps: {
       const value = create(CreateAppPasswordSchema, {
         ...request,
         userId: caller.userId,
-        tokenSha256: tokenSha256(plainAppPassword(password) ?? ""),
+        tokenSha256: appPasswordSha256(password),
       });
       await masters.execute({ case: "createAppPassword", value }, onBehalfOf(caller, scope));
       return password;
+    },
+
+    async addDevice(caller, device, scope) {
+      const taken = new Set((await list(caller, scope)).map(({ appPassword }) => appPassword.name));
+      let { name } = device;
+      for (let number = 2; taken.has(name); number++) name = `${device.name} ${number}`;
+      const value = create(CreateAppPasswordSchema, { ...device, name, userId: caller.userId });
+      await masters.execute({ case: "createAppPassword", value }, onBehalfOf(caller, scope));
+      return name;
+    },
+
+    async endOwn(caller, scope) {
+      const { tokenSha256, userId } = caller;
+      const value = create(EndAppPasswordSchema, { tokenSha256, userId });
+      // The gateway's own command: an app password for one folder may not change accounts.
+      await masters.execute({ case: "endAppPassword", value }, { ...scope, actor: actorOf(caller) });
+      cache.drop(tokenSha256);
     },
 
     async end(caller, appPasswordId, scope) {

@@ -18,7 +18,17 @@ export function newToken(random: Random): string {
  * for leaked passwords easy to recognise.
  */
 export function newAppPassword(random: Random): string {
-  return `hf-${(encodeBits(random.bytes(appPasswordBytes), base32Digits).match(/.{4}/g) ?? []).join("-")}`;
+  return appPasswordOf(random.bytes(appPasswordBytes));
+}
+
+/** Writes the first 160 of these secret bits as an app password. */
+export function appPasswordOf(secret: Uint8Array): string {
+  return `hf-${(encodeBits(secret.subarray(0, appPasswordBytes), base32Digits).match(/.{4}/g) ?? []).join("-")}`;
+}
+
+/** The hash by which the masters know an app password. */
+export function appPasswordSha256(password: string): Uint8Array {
+  return tokenSha256(plainAppPassword(password) ?? "");
 }
 
 /** Creates the token of a link: 128 random bits as 26 letters and digits, which no chat program cuts short. */

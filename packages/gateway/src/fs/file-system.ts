@@ -12,6 +12,7 @@ import type {
 import type { Entry, FileReplicas } from "@holdfast/proto/model/v1/model";
 import type { FileSystemDeps } from "./deps.ts";
 import { entryAfter } from "./entry-after.ts";
+import { EntryLists } from "./entry-lists.ts";
 import type { FileBody, StoredFile } from "./file-commit.ts";
 import { listFolder, type ListingPage, type ListOptions } from "./listing.ts";
 import { Locks } from "./locks.ts";
@@ -273,6 +274,10 @@ export class FileSystem {
 
   get locks(): Locks {
     return new Locks(this.#deps, this.#requester, (at) => this.stat(at));
+  }
+
+  get lists(): EntryLists {
+    return new EntryLists(this.#requester);
   }
 
   get uploads(): Uploads {

@@ -86,7 +86,7 @@ function changesFor(caller: Caller, received: ReceivedChanges, { changes, atMs }
   return changes.flatMap((change) => (isOwn(caller, change) ? change : (received.shown(change, atMs) ?? [])));
 }
 
-function isOwn({ userId }: Caller, { change }: Change): boolean {
+function isOwn({ userId, access }: Caller, { change }: Change): boolean {
   const mayRead = (ownerId = 0n): boolean => mayUseOwn(Number(userId), "read", Number(ownerId));
   switch (change.case) {
     case "entry":
@@ -95,7 +95,7 @@ function isOwn({ userId }: Caller, { change }: Change): boolean {
     case "trashGone":
       return mayRead(change.value.ownerId);
     case "personalList":
-      return change.value.userId === userId;
+      return change.value.userId === userId && !(access.isApp && change.value.list === "appPasswords");
     // These are for gateways. A change of a later release has no case.
     case "access":
     case "node":

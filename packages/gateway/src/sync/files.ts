@@ -3,12 +3,13 @@ import { createHash } from "node:crypto";
 import type { Gateway } from "../build-gateway.ts";
 import { checksumAlgorithms } from "../fs/client-checksums.ts";
 import { header, type Exchange } from "../http/exchange.ts";
-import { hrefOf, namesOf, placeOf } from "../webdav/addresses.ts";
+import { hrefOf, namesOf, placeOf, sentPathOf } from "../webdav/addresses.ts";
 import type { DavRequest, Dialect, LiveProperty } from "../webdav/dialect.ts";
 import { DavError } from "../webdav/errors.ts";
 import { readPropfind, responderFor, sendMultistatus } from "../webdav/multistatus.ts";
 import { depthOf } from "../webdav/propfind.ts";
 import { davRequestOf, sendOptions } from "../webdav/serve.ts";
+import { appProperties, writableFavourite } from "./app-properties.ts";
 import { statusForClient } from "./clients.ts";
 import { prepareTransfer, prepareWrite, setHeaders } from "./headers.ts";
 import { fileProperties } from "./properties.ts";
@@ -24,8 +25,13 @@ export const syncDialect: Dialect = {
     return 4;
   },
   // iOS finds the properties by these very prefixes.
-  namespaces: { oc: "http://owncloud.org/ns", nc: "http://nextcloud.org/ns" },
-  properties: fileProperties,
+  namespaces: {
+    oc: "http://owncloud.org/ns",
+    nc: "http://nextcloud.org/ns",
+    x1: "http://open-collaboration-services.org/ns",
+  },
+  properties: [...fileProperties, ...appProperties],
+  writableProperties: [writableFavourite],
   prepareWrite,
   prepareTransfer,
   setHeaders,
@@ -55,7 +61,8 @@ export async function recalculateHash(request: DavRequest): Promise<void> {
   response.writeHead(204, { "OC-Checksum": `${name}:${hash.digest("hex")}` }).end();
 }
 
-const ofCollections: readonly LiveProperty<undefined>[] = [
+/** The properties of a collection that is no folder. */
+export const ofCollections: readonly LiveProperty<undefined>[] = [
   { name: "d:resourcetype", isInAllprop: true, read: () => "<d:collection/>" },
 ];
 
@@ -75,6 +82,20 @@ export async function serveCollection(request: DavRequest, childNames: readonly 
 }
 
 /** Serves `/remote.php/dav`, and `files` or `uploads` in it. Apps ask there how to sign in. */
-export function serveParent(request: DavRequest, [kind]: readonly string[]): Promise<void> {
-  return serveCollection(request, kind === undefined ? ["files", "uploads"] : [appUserIdOf(request.caller)]);
+export async function serveParent(request: DavRequest, [kind]: readonly string[]): Promise<void> {
+  const { request: incoming, response } = request.exchange;
+  if (kind !== undefined) return serveCollection(request, [appUserIdOf(request.caller)]);
+  if (incoming.method !== "OPTIONS") return serveCollection(request, ["files", "uploads"]);
+  // Android searches only if it is allowed here.
+  response.setHeader("DASL", "<DAV:basicsearch>");
+  sendOptions(response, [...collectionMethods, "SEARCH"]);
+}
+
+/** Throws unless `Destination` is in the caller's collection `restore` of the trash or the versions. Errors: 400, denied. */
+export function requireRestoreDestination({ exchange, caller }: DavRequest, kind: "trashbin" | "versions"): void {
+  const sentPath = sentPathOf(exchange, header(exchange.request, "destination") ?? "");
+  // Some apps don't encode the name at its end, which does not matter.
+  const [, user] = new RegExp(`^/remote\\.php/+dav/+${kind}/+([^/]+)/+restore(?:/|$)`).exec(sentPath ?? "") ?? [];
+  if (user === undefined) throw new DavError(400, `The only destination is ${kind}/USER/restore. Nothing was changed.`);
+  requireOwnId(namesOf(user).join("/"), caller);
 }

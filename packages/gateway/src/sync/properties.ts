@@ -1,5 +1,5 @@
 /** The properties that Nextcloud and ownCloud have added to WebDAV. What has no value is answered with 404, never empty. */
-import { sharedWithMeId, toHex } from "@holdfast/base";
+import { HoldfastError, sharedWithMeId, toHex } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import type { LiveProperty, Resource } from "../webdav/dialect.ts";
 import { isFolder } from "../webdav/properties.ts";
@@ -10,6 +10,19 @@ import { appUserIdOf } from "./user-id.ts";
 /** The id by which an app follows a file through renames: its number, "oc", and a name for the server. */
 export function globalIdOf(entryId: bigint): string {
   return `${String(entryId).padStart(8, "0")}ocholdfast`;
+}
+
+/** The entry that `oc:fileid` or `oc:id` names. Errors: notFound. */
+export function entryIdOf(text: string): bigint {
+  const digits = /^0*([1-9][0-9]{0,14})(?:oc\w*)?$/.exec(text)?.[1];
+  if (digits === undefined) throw new HoldfastError("notFound", "There is no file with this id.");
+  return BigInt(digits);
+}
+
+/** Where the page shows a folder, or the folder of a file. `address`: the Drive's, with a slash at the end. */
+export function pageAddressOf(entry: Entry, address: string): string {
+  const folderId = isFolder(entry) ? entry.entryId : entry.parentId;
+  return folderId === BigInt(sharedWithMeId) ? `${address}shared` : `${address}f/${folderId}`;
 }
 
 /** Those that came with the file, or else its SHA-256; undefined if there is neither. */
@@ -50,10 +63,7 @@ export const fileProperties: readonly LiveProperty<Resource>[] = [
     name: "oc:privatelink",
     async prepare({ exchange }) {
       const address = escapeXml(exchange.info.address);
-      return ({ entry }) => {
-        const folderId = isFolder(entry) ? entry.entryId : entry.parentId;
-        return folderId === BigInt(sharedWithMeId) ? `${address}shared` : `${address}f/${folderId}`;
-      };
+      return ({ entry }) => pageAddressOf(entry, address);
     },
   },
   ofEntry("nc:creation_time", ({ birthAtMs, createdAtMs }) => secondsOf(birthAtMs ?? createdAtMs)),

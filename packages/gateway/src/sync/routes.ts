@@ -7,8 +7,15 @@ import type { DavRequest } from "../webdav/dialect.ts";
 import { serveFiles } from "../webdav/serve.ts";
 import { collectionMethods, recalculateHash, serveParent, syncRequestOf } from "./files.ts";
 import { sendOcs, type OcsValue } from "./ocs.ts";
-import { capabilities, describeUser, serverStatus } from "./server-info.ts";
+import { getFileOrPreview, previewByParameter, previewByPath } from "./pictures.ts";
+import { searchNames, searchProviders } from "./search-provider.ts";
+import { reportFavourites, search } from "./search.ts";
+import { describeCapabilities, describeUser, serverStatus } from "./server-info.ts";
+import { aboutShares, createShare, deleteShare, findSharees, getShare, listShares, updateShare } from "./shares.ts";
+import { endOwnPassword, pollLogin, refuseAnotherPassword, startLogin } from "./sign-in.ts";
+import { deleteFromTrash, listTrash, restoreFromTrash } from "./trash.ts";
 import { serveUploads } from "./uploads.ts";
+import { getVersion, listVersions, restoreVersion } from "./versions.ts";
 
 /** `groups`: those of the route's pattern, decoded. One that took no part is undefined. */
 type Handler<Result> = (gateway: Gateway, exchange: Exchange, groups: readonly string[]) => Promise<Result>;
@@ -43,8 +50,67 @@ function dav(serve: (request: DavRequest, groups: readonly string[]) => Promise<
 const reading = ["GET", "HEAD"];
 const filesPattern = /^\/remote\.php\/+(?:webdav(?:\/|$)|dav\/+files\/+[^/])/;
 
+const previewPattern = /^\/index\.php\/(?:core\/preview(?:\.png)?|apps\/files_trashbin\/preview)$/;
+const thumbnailPattern = /^\/index\.php\/apps\/files\/api\/v1\/thumbnail\/([0-9]+)\/([0-9]+)\/(.+)$/;
+const trashPattern = /^\/remote\.php\/+dav\/+trashbin\/+([^/]+)\/+trash(?:\/(.*))?$/;
+const versionsPattern = /^\/remote\.php\/+dav\/+versions\/+([^/]+)\/+versions\/+([^/]+)(?:\/+([^/]+))?$/;
+const sharesPattern = ocsPath(/apps\/files_sharing\/api\/v1\/shares/);
+const sharePattern = ocsPath(/apps\/files_sharing\/api\/v1\/shares\/([0-9]+)/);
+
+function route(
+  name: string,
+  [methods, pattern]: readonly [methods: readonly string[], pattern: RegExp],
+  requires: SyncRoute["requires"],
+  serve: Handler<void>,
+): SyncRoute {
+  return { name, requires, methods, pattern, serve };
+}
+
+/** What only apps with windows use (ADR 61). Each needs what the same thing needs in the Drive's own API. */
+const appRoutes: readonly SyncRoute[] = [
+  route("AppLogin", [["POST"], /^\/index\.php\/login\/v2$/], "nobody", startLogin),
+  route("AppLoginPoll", [["POST"], /^\/index\.php\/login\/v2\/poll$/], "nobody", pollLogin),
+  route("AppPassword", [["GET"], ocsPath(/core\/getapppassword/)], "read", refuseAnotherPassword),
+  route("AppPassword", [["DELETE"], ocsPath(/core\/apppassword/)], "read", ocs(endOwnPassword)),
+
+  route("AppPreview", [reading, previewPattern], "read", dav(previewByParameter)),
+  route("AppPreview", [reading, thumbnailPattern], "read", dav(previewByPath)),
+  route("SyncFiles", [reading, filesPattern], "read", dav(getFileOrPreview)),
+
+  route("SyncFiles", [["REPORT"], filesPattern], "read", dav(reportFavourites)),
+  route("AppSearch", [["SEARCH"], /^\/remote\.php\/+dav$/], "read", dav(search)),
+  route(
+    "AppSearch",
+    [reading, ocsPath(/search\/providers/)],
+    "read",
+    ocs(async () => searchProviders),
+  ),
+  route("AppSearch", [reading, ocsPath(/search\/providers\/files\/search/)], "read", ocs(searchNames)),
+
+  route("AppTrash", [["PROPFIND"], trashPattern], "readAll", dav(listTrash)),
+  route("AppTrash", [["MOVE"], trashPattern], "writeAll", dav(restoreFromTrash)),
+  route("AppTrash", [["DELETE"], trashPattern], "purgeAll", dav(deleteFromTrash)),
+
+  route("AppVersions", [["PROPFIND"], versionsPattern], "read", dav(listVersions)),
+  route("AppVersions", [reading, versionsPattern], "read", dav(getVersion)),
+  route("AppVersions", [["MOVE"], versionsPattern], "write", dav(restoreVersion)),
+
+  route("AppShares", [["GET"], sharesPattern], "writeAll", ocs(aboutShares(listShares))),
+  route("AppShares", [["POST"], sharesPattern], "writeAll", ocs(aboutShares(createShare))),
+  route("AppShares", [["GET"], sharePattern], "writeAll", ocs(aboutShares(getShare))),
+  route("AppShares", [["PUT"], sharePattern], "writeAll", ocs(aboutShares(updateShare))),
+  route("AppShares", [["DELETE"], sharePattern], "writeAll", ocs(aboutShares(deleteShare))),
+  route(
+    "AppShares",
+    [["GET"], ocsPath(/apps\/files_sharing\/api\/v1\/sharees/)],
+    "writeAll",
+    ocs(aboutShares(findSharees)),
+  ),
+];
+
 /** The first route with a request's path and method counts. */
 export const syncRoutes: readonly SyncRoute[] = [
+  ...appRoutes,
   { name: "SyncHash", requires: "read", methods: ["PATCH"], pattern: filesPattern, serve: dav(recalculateHash) },
   { name: "SyncFiles", requires: "byMethod", pattern: filesPattern, serve: dav(serveFiles) },
   {
@@ -80,7 +146,7 @@ export const syncRoutes: readonly SyncRoute[] = [
     requires: "nobody",
     methods: reading,
     pattern: ocsPath(/cloud\/capabilities/),
-    serve: ocs(async () => capabilities),
+    serve: ocs(describeCapabilities),
   },
   {
     name: "SyncUser",

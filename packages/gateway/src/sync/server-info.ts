@@ -1,6 +1,11 @@
 /** What an app asks before it lists a folder: the server's status, its capabilities, and the user. */
+import { ignoringKinds } from "@holdfast/base";
+import type { LinkPolicy } from "@holdfast/proto/model/v1/link";
+import { checkPermission, type Permission } from "../auth/policy.ts";
+import { Sharing } from "../auth/sharing.ts";
 import type { Gateway } from "../build-gateway.ts";
 import type { Exchange } from "../http/exchange.ts";
+import { authenticateApp } from "../webdav/sign-in.ts";
 import type { OcsValue } from "./ocs.ts";
 import { appUserIdOf, requireOwnId } from "./user-id.ts";
 
@@ -21,8 +26,51 @@ export const serverStatus = {
   extendedSupport: false,
 } as const;
 
+/** What the app that asks can use. Without a valid password: what one for all files could. */
+export async function describeCapabilities(gateway: Gateway, exchange: Exchange): Promise<OcsValue> {
+  const { scope, info } = exchange;
+  const caller = await authenticateApp(gateway.sessions, exchange).catch(ignoringKinds("unauthenticated"));
+  const may = (permission: Permission) => caller === undefined || checkPermission(permission, caller, 0) === undefined;
+  const sharing =
+    caller && may("writeAll") ? new Sharing(gateway, { caller, scope, address: info.address }) : undefined;
+  const linkPolicy = await sharing?.linkPolicy();
+  return capabilitiesOf({ hasTrash: may("readAll"), mayShare: may("writeAll"), mayPurge: may("purgeAll"), linkPolicy });
+}
+
+interface Abilities {
+  readonly hasTrash: boolean;
+  readonly mayPurge: boolean;
+  readonly mayShare: boolean;
+  readonly linkPolicy: LinkPolicy | undefined;
+}
+
+function sharingCapabilitiesOf(policy: LinkPolicy | undefined): OcsValue {
+  const { isForbidden = false, requiresPassword = false, requiresExpiry = false, expiryDaysMax = 0 } = policy ?? {};
+  const links = {
+    enabled: true,
+    multiple: true,
+    multiple_links: true,
+    upload: true,
+    upload_files_drop: true,
+    supports_upload_only: true,
+    send_mail: false,
+    password: { enforced: requiresPassword, askForOptionalPassword: false },
+    // Apps propose this many days.
+    expire_date: requiresExpiry ? { enabled: true, enforced: true, days: expiryDaysMax || 30 } : { enabled: false },
+  };
+  return {
+    api_enabled: true,
+    resharing: true,
+    group_sharing: true,
+    default_permissions: 1,
+    public: isForbidden ? { enabled: false } : links,
+    user: { send_mail: false, expire_date: { enabled: false } },
+    federation: { incoming: false, outgoing: false },
+  };
+}
+
 /** A group may be missing. But Nextcloud's Android app drops all of them if one lacks a key that it expects. */
-export const capabilities: OcsValue = {
+const capabilitiesOf = ({ hasTrash, mayPurge, mayShare, linkPolicy }: Abilities): OcsValue => ({
   version: { major, minor: 0, micro: 0, string: serverStatus.versionstring, edition: "", extendedSupport: false },
   capabilities: {
     core: { pollinterval: 60, "webdav-root": "remote.php/webdav", status: serverStatus },
@@ -31,6 +79,10 @@ export const capabilities: OcsValue = {
     files: {
       bigfilechunking: true,
       privateLinks: true,
+      favorites: true,
+      undelete: hasTrash,
+      delete_from_trash: mayPurge,
+      versioning: true,
       // Without these lists, apps refuse the names that Nextcloud refuses.
       blacklisted_files: [],
       forbidden_filenames: [],
@@ -38,9 +90,9 @@ export const capabilities: OcsValue = {
       forbidden_filename_characters: [],
       forbidden_filename_extensions: [],
     },
-    files_sharing: { api_enabled: false, resharing: false },
+    files_sharing: mayShare ? sharingCapabilitiesOf(linkPolicy) : { api_enabled: false, resharing: false },
   },
-};
+});
 
 /** What the apps write for "no quota". */
 const unlimited = -3;

@@ -22,7 +22,7 @@ export class SyncAccount {
   readonly caller: Caller;
   readonly password: string;
 
-  private constructor(edge: HttpGateway, caller: Caller, password: string) {
+  constructor(edge: HttpGateway, caller: Caller, password: string) {
     this.#edge = edge;
     this.caller = caller;
     this.password = password;

@@ -41,14 +41,19 @@ export async function get(request: DavRequest, place: Place): Promise<void> {
   }
   const { entry } = file;
   const etag = versionEtag(file.versionId);
+  setDownloadHeaders(exchange, file);
+  dialect.setHeaders?.(request, { entryId: entry.entryId, etag, entry });
+  if (isCachedByDate(exchange, file)) return void response.writeHead(304, { ETag: etag }).end();
+  await answerContent(exchange, file, { tag: etag, userId: caller.userId });
+}
+
+/** Sets the headers that describe a file's content, apart from its ETag and length. */
+export function setDownloadHeaders({ response }: Exchange, { entry, modifiedAtMs }: OpenFile): void {
   response.setHeader("Content-Type", contentTypeOf(entry.name));
   // The file comes from the Drive's own origin, so a browser must not run it.
   response.setHeader("Content-Disposition", "attachment");
   response.setHeader("Content-Security-Policy", "sandbox; default-src 'none'");
-  response.setHeader("Last-Modified", httpDateOf(file.modifiedAtMs));
-  dialect.setHeaders?.(request, { entryId: entry.entryId, etag, entry });
-  if (isCachedByDate(exchange, file)) return void response.writeHead(304, { ETag: etag }).end();
-  await answerContent(exchange, file, { tag: etag, userId: caller.userId });
+  response.setHeader("Last-Modified", httpDateOf(modifiedAtMs));
 }
 
 /** Judges the conditions with dates, which count only without those on ETags. Errors: versionConflict. */

@@ -3,6 +3,7 @@ import type { IncomingMessage } from "node:http";
 import type { HoldfastError } from "@holdfast/base";
 import type { DeadProperty } from "@holdfast/proto/master/v1/master";
 import type { Entry } from "@holdfast/proto/model/v1/model";
+import type { Thumbnails } from "@holdfast/thumbnails";
 import type { FileBody } from "../fs/file-commit.ts";
 import type { Attributes, FileSystem } from "../fs/file-system.ts";
 import type { OwnUsage } from "../fs/own-usage.ts";
@@ -51,6 +52,7 @@ export interface DavRequest {
   readonly filesFor: (step: string, lockTokens?: readonly string[]) => FileSystem;
   /** Asks the masters once, however often it is called. */
   readonly usage: () => Promise<OwnUsage>;
+  readonly thumbnails: Thumbnails;
 }
 
 /** Where an address leads among the caller's files. Nothing needs to be there. */

@@ -42,7 +42,18 @@ export async function davRequestOf(gateway: Gateway, exchange: Exchange, dialect
     gateway.files(caller, { ...scope, lockTokens, requestId: `${scope.requestId}:${step}` });
   let usage: Promise<OwnUsage> | undefined;
   const nowMs = gateway.clock.wallMs();
-  return { exchange, caller, dialect, nowMs, ifLists, files, filesFor, usage: () => (usage ??= files.usage()) };
+  const { thumbnails } = gateway;
+  return {
+    exchange,
+    caller,
+    dialect,
+    nowMs,
+    ifLists,
+    files,
+    filesFor,
+    thumbnails,
+    usage: () => (usage ??= files.usage()),
+  };
 }
 
 /** Serves a request for a file or folder. Errors: all, for `sendDavError`. */

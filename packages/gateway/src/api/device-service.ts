@@ -1,0 +1,34 @@
+import type { DeviceService } from "@holdfast/proto/devices/v1/devices";
+import { appPasswordSha256, newAppPassword } from "../auth/token.ts";
+import { appUserIdOf } from "../sync/user-id.ts";
+import type { Handlers } from "./call.ts";
+
+/** "Connect a device", and the approval of an app. Each way to a password needs what `CreateAppPassword` needs. */
+export const deviceHandlers: Handlers<typeof DeviceService> = {
+  getDeviceSettings: {
+    requires: "person",
+    handle: (_request, { caller, info }) => ({ address: info.address.slice(0, -1), loginName: appUserIdOf(caller) }),
+  },
+  connectDevice: {
+    requires: "confirmedPerson",
+    async handle({ name, mayDeletePermanently }, { gateway, caller, scope }) {
+      const password = newAppPassword(gateway.random);
+      const device = { name, mayDeletePermanently, tokenSha256: appPasswordSha256(password) };
+      return { password, name: await gateway.appPasswords.addDevice(caller, device, scope) };
+    },
+  },
+  getDeviceRequest: {
+    requires: "person",
+    async handle({ request }, { gateway, scope, info }) {
+      const { name, ip, startedAtMs } = await gateway.loginFlow.open(request, scope);
+      const isElsewhere = ip !== "" && info.ip !== undefined && ip !== info.ip;
+      return { name, ip, isElsewhere, startedAtMs: BigInt(startedAtMs) };
+    },
+  },
+  approveDevice: {
+    requires: "confirmedPerson",
+    handle: async (request, { gateway, caller, scope }) => ({
+      name: await gateway.loginFlow.approve(caller, request, scope),
+    }),
+  },
+};

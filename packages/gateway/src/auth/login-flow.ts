@@ -1,0 +1,116 @@
+import { create } from "@bufbuild/protobuf";
+import { decodeUtf8, encodeUtf8, fromHex, HoldfastError, ignoringKinds, must, toHex } from "@holdfast/base";
+import { GetAppPasswordRequestSchema, RecordUseSchema } from "@holdfast/proto/master/v1/master";
+import type { Caller, RequestScope } from "../fs/ports.ts";
+import { actorOf } from "../fs/requester.ts";
+import type { AppPasswords } from "./app-passwords.ts";
+import { deviceNameOf } from "./device-name.ts";
+import { callerOfApp, type SessionsDeps, type SignInOrigin } from "./session-deps.ts";
+import { appPasswordOf, appPasswordSha256, newToken } from "./token.ts";
+
+const requestPurpose = "device request";
+const passwordPurpose = "device password";
+const approvalMsMax = 20 * 60_000;
+/** Longer, because Android only polls when the person is back in the app. */
+const pollMsMax = 30 * 60_000;
+const requestCharactersMax = 1000;
+
+/** An app that waits for approval. It travels encrypted in the address of the approval page. */
+export interface DeviceRequest {
+  readonly name: string;
+  /** Empty if a proxy hides it. */
+  readonly ip: string;
+  readonly startedAtMs: number;
+  /** Of the app password that it will get, in hex. */
+  readonly passwordSha256: string;
+}
+
+type LoginFlowDeps = Pick<SessionsDeps, "masters" | "encryptor" | "clock" | "random"> & {
+  readonly appPasswords: AppPasswords;
+};
+
+/**
+ * An app gets its password after its owner has approved it in a browser (Nextcloud's login flow v2; ADR 61). Nothing is
+ * stored before that: the password is a MAC of the app's poll token, so any gateway can work it out. Errors of all
+ * methods: unavailable; precondition if the cluster has no secret.
+ */
+export class LoginFlow {
+  readonly #deps: LoginFlowDeps;
+
+  constructor(deps: LoginFlowDeps) {
+    this.#deps = deps;
+  }
+
+  /** Returns the app's secret, and the request for the browser, from which neither that nor the password follows. */
+  async start(
+    { client, ip = "" }: SignInOrigin,
+    { signal }: RequestScope,
+  ): Promise<{ readonly pollToken: string; readonly request: string }> {
+    const { encryptor, clock, random } = this.#deps;
+    const startedAtMs = Math.floor(clock.wallMs());
+    const pollToken = `${startedAtMs}-${newToken(random)}`;
+    const passwordSha256 = toHex(appPasswordSha256(await this.#passwordOf(pollToken, signal)));
+    const request: DeviceRequest = { name: deviceNameOf(client), ip, startedAtMs, passwordSha256 };
+    const encrypted = await encryptor.encrypt(requestPurpose, encodeUtf8(JSON.stringify(request)), signal);
+    return { pollToken, request: Buffer.from(encrypted).toString("base64url") };
+  }
+
+  /** Decrypts a request. Errors: notFound if it is damaged, has expired or was approved. */
+  async open(text: string, scope: RequestScope): Promise<DeviceRequest> {
+    const { encryptor, clock } = this.#deps;
+    const encrypted = Buffer.from(text.slice(0, requestCharactersMax), "base64url");
+    const clear = await encryptor.decrypt(requestPurpose, encrypted, scope.signal).catch(ignoringKinds("precondition"));
+    const request = clear && (JSON.parse(decodeUtf8(clear)) as DeviceRequest);
+    if (request === undefined || clock.wallMs() - request.startedAtMs > approvalMsMax)
+      throw new HoldfastError("notFound", "This request has expired, or its address is incomplete.");
+    if ((await this.#find(passwordSha256Of(request), scope)) !== undefined)
+      throw new HoldfastError("notFound", "This request was approved already.");
+    return request;
+  }
+
+  /** Creates the app password, and returns its name. Errors: those of `open` and of `AppPasswords.addDevice`. */
+  async approve(
+    caller: Caller,
+    { request, mayDeletePermanently }: { readonly request: string; readonly mayDeletePermanently: boolean },
+    scope: RequestScope,
+  ): Promise<string> {
+    const opened = await this.open(request, scope);
+    const device = { name: opened.name, mayDeletePermanently, tokenSha256: passwordSha256Of(opened) };
+    return this.#deps.appPasswords.addDevice(caller, device, scope);
+  }
+
+  /** Hands out the password, once. Undefined before the approval, afterwards, and for a wrong or expired token. */
+  async poll(
+    { pollToken, ip = "" }: { readonly pollToken: string; readonly ip: string | undefined },
+    scope: RequestScope,
+  ): Promise<{ readonly caller: Caller; readonly password: string } | undefined> {
+    const { masters, clock } = this.#deps;
+    // A token with another time has another password.
+    const [, startedAtMs = 0] = /^(\d{1,15})-[\w-]{43}$/.exec(pollToken) ?? [];
+    if (clock.wallMs() - Number(startedAtMs) > pollMsMax) return undefined;
+    const password = await this.#passwordOf(pollToken, scope.signal);
+    const tokenSha256 = appPasswordSha256(password);
+    const caller = await this.#find(tokenSha256, scope);
+    if (caller?.lastUse.atMs !== 0) return undefined;
+    const value = create(RecordUseSchema, { tokenSha256, address: ip, mustBeFirst: true });
+    const claimed = await masters
+      .execute({ case: "recordUse", value }, { ...scope, actor: actorOf(caller) })
+      .catch(ignoringKinds("notFound"));
+    return claimed && { caller, password };
+  }
+
+  async #passwordOf(pollToken: string, signal: AbortSignal): Promise<string> {
+    return appPasswordOf(await this.#deps.encryptor.mac(passwordPurpose, [pollToken], signal));
+  }
+
+  async #find(tokenSha256: Uint8Array, scope: RequestScope): Promise<Caller | undefined> {
+    const found = await this.#deps.masters.queries
+      .getAppPassword(create(GetAppPasswordRequestSchema, { tokenSha256 }), scope)
+      .catch(ignoringKinds("notFound"));
+    return found?.user && found.appPassword && callerOfApp(found.user, found.appPassword);
+  }
+}
+
+function passwordSha256Of({ passwordSha256 }: DeviceRequest): Uint8Array {
+  return must(fromHex(passwordSha256), "a request that can be decrypted is one of ours");
+}

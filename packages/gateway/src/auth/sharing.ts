@@ -1,0 +1,131 @@
+import { ignoringKinds, must, shareNumberOf } from "@holdfast/base";
+import type { ReceivedShare, SealedLink, Share } from "@holdfast/proto/master/v1/master";
+import type { Link, LinkPolicy } from "@holdfast/proto/model/v1/link";
+import type { Profile, Role } from "@holdfast/proto/model/v1/model";
+import type { ListedEntry } from "../fs/entry-lists.ts";
+import type { Caller, Masters, RequestScope } from "../fs/ports.ts";
+import { Requester, type CommandFields } from "../fs/requester.ts";
+import type { LinkSecrets } from "./link-secrets.ts";
+
+/** `shareNumber`: see `shareNumberOf`; for a link it is 0 while the leader is of an earlier release. */
+export type Numbered<T> = T & { readonly shareNumber: number };
+
+type Secret = "tokenSha256" | "sealedToken" | "passwordHash";
+
+/**
+ * A caller's shares and links, for one request and one change. It keeps tokens and passwords of links from the masters,
+ * who judge everything else. The mount checks the permission `writeAll` first. Errors: those of the masters' commands.
+ */
+export class Sharing {
+  readonly #requester: Requester;
+  readonly #secrets: LinkSecrets;
+  readonly #address: string;
+
+  /** `address`: the Drive's, with a slash at the end. */
+  constructor(
+    { masters, linkSecrets }: { readonly masters: Masters; readonly linkSecrets: LinkSecrets },
+    { caller, scope, address }: { readonly caller: Caller; readonly scope: RequestScope; readonly address: string },
+  ) {
+    this.#requester = new Requester(masters, caller, scope);
+    this.#secrets = linkSecrets;
+    this.#address = address;
+  }
+
+  /** `password`: empty = none. */
+  async createLink(
+    settings: Omit<CommandFields<"createLink">, Secret> & { readonly password: string },
+  ): Promise<Numbered<Link>> {
+    const passwordHash = await this.#secrets.hashPassword(settings.password);
+    const token = await this.#secrets.newToken(this.#requester.scope.signal);
+    const { outcome } = await this.#requester.execute("createLink", { ...settings, ...token, passwordHash });
+    return this.link(outcome?.linkId ?? 0n);
+  }
+
+  /** What is left out stays. */
+  async updateLink(
+    changes: Omit<CommandFields<"updateLink">, Secret> & {
+      readonly linkId: bigint;
+      readonly password?: string | undefined;
+    },
+  ): Promise<Numbered<Link>> {
+    const { password, linkId } = changes;
+    const passwordHash = password === undefined ? undefined : await this.#secrets.hashPassword(password);
+    const { outcome } = await this.#requester.execute("updateLink", { ...changes, passwordHash });
+    return this.link(outcome?.linkId || linkId);
+  }
+
+  async removeLink(linkId: bigint): Promise<void> {
+    await this.#requester.execute("removeLink", { linkId });
+  }
+
+  async link(linkId: bigint): Promise<Numbered<Link>> {
+    const { link } = await this.#requester.query("getLink", { linkId });
+    return this.#withAddress(must(link, "a found link is in the answer"));
+  }
+
+  /** An entry's own links, and those of the folders above it. */
+  async links(entryId: bigint): Promise<{
+    readonly links: Numbered<Link>[];
+    readonly inheritedLinks: Link[];
+    readonly policy: LinkPolicy | undefined;
+  }> {
+    const { links, inheritedLinks, policy } = await this.#requester.query("listLinks", { entryId });
+    const withAddresses = (all: readonly SealedLink[]) => Promise.all(all.map((one) => this.#withAddress(one)));
+    return { links: await withAddresses(links), inheritedLinks: await withAddresses(inheritedLinks), policy };
+  }
+
+  /** What administrators demand of links; undefined while the cluster's feature level has none. */
+  async linkPolicy(): Promise<LinkPolicy | undefined> {
+    const { query, caller } = this.#requester;
+    return (await query("listLinks", { entryId: caller.rootEntryId }).catch(ignoringKinds("precondition")))?.policy;
+  }
+
+  /** An entry's own shares with people and groups, and its owner. */
+  async shares(entryId: bigint): Promise<{ readonly owner: Profile | undefined; readonly shares: Numbered<Share>[] }> {
+    const { owner, shares } = await this.#requester.query("listShares", { entryId });
+    const numbered = (share: Share) => ({ ...share, shareNumber: shareNumberOf(entryId, share.grantee?.id ?? 0n) });
+    return { owner, shares: shares.filter(({ isInherited }) => !isInherited).map(numbered) };
+  }
+
+  /** Shares an entry, or changes the role. */
+  async setShare(entryId: bigint, granteeId: bigint, role: Role): Promise<void> {
+    await this.#requester.execute("setShares", { entryId, granteeIds: [granteeId], role });
+  }
+
+  async removeShare(entryId: bigint, granteeId: bigint): Promise<void> {
+    await this.#requester.execute("removeShare", { entryId, granteeId });
+  }
+
+  /** The share or the link with a number. One of `granteeId` and `linkId` is 0. */
+  find(shareNumber: number): Promise<Readonly<Record<"entryId" | "granteeId" | "linkId", bigint>>> {
+    return this.#requester.query("findShare", { shareNumber });
+  }
+
+  /** The person with exactly this e-mail address, or the group with this name. Programs can't browse the accounts. */
+  async granteeNamed(text: string): Promise<Profile | undefined> {
+    const wanted = text.trim().toLowerCase();
+    const { grantees } = await this.#requester.query("findGrantees", { text });
+    return grantees.find(({ email, name }) => (email || name).toLowerCase() === wanted);
+  }
+
+  /** The caller's own entries that have shares or links. */
+  async *sharedByMe(): AsyncGenerator<ListedEntry> {
+    let cursor: Uint8Array = new Uint8Array(0);
+    do {
+      const page = await this.#requester.query("listSharedByMe", { cursor, limit: 1000 });
+      for (const { entry, folderPath } of page.entries) if (entry !== undefined) yield { entry, folderPath };
+      ({ cursor } = page);
+    } while (cursor.length > 0);
+  }
+
+  /** The entries of "Shared with me". */
+  async sharedWithMe(): Promise<readonly ReceivedShare[]> {
+    return (await this.#requester.query("listSharedWithMe", {})).shares.filter(({ isHidden }) => !isHidden);
+  }
+
+  async #withAddress(sealed: SealedLink): Promise<Numbered<Link>> {
+    const token = await this.#secrets.tokenOf(sealed, this.#requester.scope.signal);
+    const address = token === undefined ? "" : `${this.#address}s/${token}`;
+    return { ...must(sealed.link, "a sealed link has a link"), address, shareNumber: sealed.shareNumber };
+  }
+}

@@ -1,0 +1,40 @@
+import type { Outcome, Thumbnails, ThumbnailSource, Wanted } from "@holdfast/thumbnails";
+import type { OpenFile } from "../fs/read-file.ts";
+import { evaluateConditions } from "./conditional.ts";
+import { header, type Exchange } from "./exchange.ts";
+
+/** What is wanted of a file that the caller has opened, so that their permission was checked even if it is cached. */
+interface ThumbnailAnswer {
+  readonly file: OpenFile;
+  readonly wanted: Wanted;
+  /** `Cache-Control`. */
+  readonly caching: string;
+}
+
+/** Answers with a thumbnail or tags, or with 304. If there is none, it sends nothing and returns why. Errors: as `Thumbnails.get`. */
+export async function answerThumbnail(
+  thumbnails: Thumbnails,
+  { request, response, scope }: Exchange,
+  { file, wanted, caching }: ThumbnailAnswer,
+): Promise<Exclude<Outcome, { kind: "made" }> | undefined> {
+  const headers = { ETag: `"v${file.versionId}-${wanted}"`, "Cache-Control": caching };
+  const conditions = { ifMatch: undefined, ifNoneMatch: header(request, "if-none-match"), ifRange: undefined };
+  if (evaluateConditions(conditions, headers.ETag) === "notModified")
+    return void response.writeHead(304, headers).end();
+  const outcome = await thumbnails.get(thumbnailSourceOf(file, scope.requestId), wanted, scope.signal);
+  if (outcome.kind !== "made") return outcome;
+  const contentType = wanted === "tags" ? "application/json" : "image/webp";
+  response.writeHead(200, { ...headers, "Content-Type": contentType, "Content-Length": outcome.bytes.length });
+  return void response.end(request.method === "HEAD" ? undefined : outcome.bytes);
+}
+
+/** A file as `Thumbnails` reads it. */
+export function thumbnailSourceOf(file: OpenFile, requestId: string): ThumbnailSource {
+  return {
+    contentKey: file.contentKey(),
+    owner: String(file.entry.ownerId),
+    name: file.entry.name,
+    sizeBytes: file.sizeBytes,
+    read: (range, signal) => file.read(range, { requestId, signal }),
+  };
+}

@@ -1,0 +1,264 @@
+import { Role } from "@holdfast/proto/model/v1/model";
+import { LinkAdminService } from "@holdfast/proto/sharing/v1/links";
+import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
+import { callOcs, listAsPhone, namespaces, phoneProperties, readAsPhone } from "../testing/app-replay.ts";
+import { clientOf } from "../testing/connect-clients.ts";
+import { startHttpGateway, type HttpGateway } from "../testing/http-gateway.ts";
+import { SyncAccount } from "../testing/sync-account.ts";
+
+let edge: HttpGateway;
+let ann: SyncAccount;
+let bob: SyncAccount;
+beforeAll(async () => {
+  edge = await startHttpGateway();
+  bob = await SyncAccount.create(edge);
+});
+beforeEach(async () => {
+  ann = await SyncAccount.create(edge);
+});
+afterAll(() => edge.stop());
+
+const idOf = async (path: string, { files } = ann) => (await files.stat({ path })).entry.entryId;
+
+async function pathsIn(response: Promise<Response>): Promise<readonly string[]> {
+  return (await readAsPhone(await response)).map(({ href }) => decodeURIComponent(href.replace(/^(\/[^/]*){4}/, "")));
+}
+
+const compare = (operator: string, property: string, literal: string | number) =>
+  `<d:${operator}><d:prop><${property}/></d:prop><d:literal>${literal}</d:literal></d:${operator}>`;
+
+function search(where: string, { rest = "", below = "", account = ann } = {}): Promise<Response> {
+  const from = `<d:from><d:scope><d:href>/files/${account.id}${below}</d:href><d:depth>infinity</d:depth></d:scope></d:from>`;
+  const query = `<d:select>${phoneProperties}</d:select>${from}<d:where>${where}</d:where>${rest}`;
+  const body = `<d:searchrequest ${namespaces}><d:basicsearch>${query}</d:basicsearch></d:searchrequest>`;
+  return account.send("SEARCH", "/remote.php/dav/", { body });
+}
+
+describe("search", () => {
+  const orderBy = (property: string, count: number, direction = "descending") =>
+    `<d:orderby><d:order><d:prop><${property}/></d:prop><d:${direction}/></d:order></d:orderby>` +
+    `<d:limit><d:nresults>${count}</d:nresults></d:limit>`;
+  const media = `<d:or>${["image/%", "video/%"].map((type) => compare("like", "d:getcontenttype", type)).join("")}</d:or>`;
+  const between = (from: string | number, before: string | number) =>
+    `<d:and>${compare("lt", "d:getlastmodified", before)}${compare("gt", "d:getlastmodified", from)}${media}</d:and>`;
+
+  test("the photo view gets the newest first, between two dates, without gaps", async () => {
+    const files = ["/c.jpg", "/My trip/b.mp4", "/100%.png", "/My trip/x.txt", "/My trip/a.heic", "/1.cr3", "/2.cr3"];
+    for (const [position, path] of files.entries()) {
+      const headers = { "X-OC-Mtime": String(1_700_000_000 + position), "X-NC-WebDAV-Auto-Mkcol": "1" };
+      await ann.status("PUT", ann.root + encodeURI(path), { body: path, headers });
+    }
+    expect((await ann.send("OPTIONS", "/remote.php/dav")).headers.get("allow")).toContain("SEARCH");
+    const rest = orderBy("d:getlastmodified", 2);
+    // The leader suggests the raw files too, which have no type.
+    expect(await pathsIn(search(between(0, 1_800_000_000), { rest }))).toEqual(["/My trip/a.heic", "/100%.png"]);
+    expect(await pathsIn(search(between(1_700_000_000, 1_700_000_002), { rest }))).toEqual(["/My trip/b.mp4"]);
+    const always = between("0001-01-01T00:00:00Z", "4001-01-01T01:00:00+01:00");
+    expect(await pathsIn(search(always, { below: "/My trip" }))).toEqual(["/My trip/a.heic", "/My trip/b.mp4"]);
+    expect(await pathsIn(search(media, { rest: orderBy("d:displayname", 1, "ascending") }))).toEqual(["/100%.png"]);
+    const named = (pattern: string) => pathsIn(search(compare("like", "d:displayname", pattern)));
+    expect([await named("%Y TR%"), await named("_.j%"), await named("%\\%%"), await named("trip")]).toEqual([
+      ["/My trip/"],
+      ["/c.jpg"],
+      ["/100%.png"],
+      [],
+    ]);
+    const byId = compare("eq", "oc:fileid", `00${await idOf("/My trip/x.txt")}ocholdfast`);
+    expect(await pathsIn(search(byId))).toEqual(["/My trip/x.txt"]);
+    for (const wrong of [compare("eq", "oc:colour", 1), compare("gt", "d:getlastmodified", "soon"), "<d:near/>"])
+      expect((await search(wrong)).status).toBe(400);
+
+    type Page = { entries: { attributes: { path: string } }[]; cursor: number | null };
+    const pageAt = async (cursor: number) =>
+      (await callOcs<Page>(ann, `GET search/providers/files/search?term=cr3&limit=1&cursor=${cursor}`)).data;
+    expect((await callOcs(ann, "GET search/providers")).data).toMatchObject([{ id: "files", name: "Files", order: 0 }]);
+    expect([await pageAt(0), await pageAt(1)]).toMatchObject([
+      { entries: [{ title: "2.cr3", subline: "", rounded: false, attributes: { path: "/2.cr3" } }], cursor: 1 },
+      { entries: [{ title: "1.cr3" }], cursor: null },
+    ]);
+  });
+
+  test("favourites are the page's stars", async () => {
+    for (const path of ["/a/1", "/2"]) await ann.store(path, "x");
+    const patch = (path: string, change: string, account = ann) =>
+      account.status("PROPPATCH", ann.root + path, {
+        body: `<d:propertyupdate ${namespaces}>${change}</d:propertyupdate>`,
+      });
+    const set = (value: number) => `<d:set><d:prop><oc:favorite>${value}</oc:favorite></d:prop></d:set>`;
+    const starred = async () => (await ann.api.listStarred({})).entries?.map(({ entry }) => entry?.name);
+    expect([await patch("/a/1", set(1)), await patch("/2", set(1)), await starred()]).toEqual([207, 207, ["2", "1"]]);
+    expect(await ann.property("oc:favorite")).toEqual({ "/": "0", "/a/": "0", "/a/1": "1", "/2": "1" });
+    const rules = "<oc:filter-rules><oc:favorite>1</oc:favorite></oc:filter-rules>";
+    const body = `<oc:filter-files ${namespaces}>${phoneProperties}${rules}</oc:filter-files>`;
+    expect(await pathsIn(ann.send("REPORT", `${ann.root}/a`, { body }))).toEqual(["/a/1"]);
+    expect(await pathsIn(search(compare("eq", "oc:favorite", "yes")))).toEqual(["/2", "/a/1"]);
+    await patch("/2", set(0));
+    await patch("/a/1", "<d:remove><d:prop><oc:favorite/></d:prop></d:remove>");
+    expect(await starred()).toEqual([]);
+  });
+});
+
+test("the trash is listed, restored, and deleted only with that permission", async () => {
+  const trash = `/remote.php/dav/trashbin/${ann.id}/trash`;
+  for (const path of ["/Old/a b", "/Old/c", "/d"]) await ann.store(path, "x");
+  const aliveId = await idOf("/d");
+  await ann.status("DELETE", `${ann.root}/Old`);
+  const [self, folder, ...rest] = await listAsPhone(ann, `${trash}/`);
+  expect([self?.href, rest]).toEqual([`${trash}/`, []]);
+  expect(folder).toMatchObject({
+    "nc:trashbin-filename": "Old",
+    "nc:trashbin-original-location": "Old",
+    "oc:size": "2",
+  });
+  const [, first, other] = await listAsPhone(ann, folder?.href ?? "");
+  expect(first?.["nc:trashbin-original-location"]).toBe("Old/a b");
+  const restore = (path = "", to = `${edge.origin}/remote.php/dav/trashbin/${ann.id}/restore/any name`) =>
+    ann.status("MOVE", path, { headers: { Destination: to } });
+  expect([await restore(first?.href, `${ann.root}/x`), await restore(first?.href)]).toEqual([400, 201]);
+  expect(await ann.read("/Old/a b")).toBe("x");
+  expect([await ann.status("DELETE", other?.href ?? ""), await ann.status("DELETE", trash)]).toEqual([403, 403]);
+  const trusted = await ann.withPassword({ mayDeletePermanently: true });
+  const remove = (path = "") => trusted.status("DELETE", path);
+  expect([await remove(`${trash}/d.d${aliveId}`), await remove(other?.href), await remove(trash)]).toEqual([
+    404, 204, 204,
+  ]);
+  expect(await listAsPhone(ann, trash)).toHaveLength(1);
+});
+
+test("versions are named by their dates as Android needs, also when they were stored within a second", async () => {
+  for (const text of ["one", "two", "three"]) await ann.store("/a.txt", text);
+  const versions = `/remote.php/dav/versions/${ann.id}/versions/${await idOf("/a.txt")}`;
+  const [, ...older] = await listAsPhone(ann, versions);
+  const paths = older.map((version) => `${versions}/${Date.parse(version["d:getlastmodified"] ?? "") / 1000}`);
+  expect(older.map(({ href }) => href)).toEqual(paths);
+  expect(await Promise.all(paths.map(async (path) => (await ann.send("GET", path)).text()))).toEqual(["one", "two"]);
+  const headers = { Destination: `/remote.php/dav/versions/${ann.id}/restore/target` };
+  expect(await ann.status("MOVE", `${versions}/1`, { headers })).toBe(404);
+  expect([await ann.status("MOVE", paths[0] ?? "", { headers }), await ann.read("/a.txt")]).toEqual([204, "one"]);
+});
+
+describe("sharing", () => {
+  const shares = "apps/files_sharing/api/v1/shares";
+  type Share = { id: string; url: string; password: string; permissions: number };
+  const share = (form: Record<string, string>, account = ann) => callOcs<Share>(account, `POST ${shares}`, form);
+  const change = ({ id }: Share, form: Record<string, string>) => callOcs<Share>(ann, `PUT ${shares}/${id}`, form);
+  const listed = async (query = "", account = ann) => (await callOcs<Share[]>(account, `GET ${shares}${query}`)).data;
+
+  test("a link is made, listed, changed and removed, in XML and JSON", async () => {
+    await ann.store("/Trip/a.txt", "text");
+    const body = "path=%2FTrip%2Fa.txt&shareType=3&shareWith=";
+    const xml = await (await ann.send("POST", `/ocs/v2.php/${shares}`, { body })).text();
+    const [, id = "", url = ""] = /<data><id>(\d+)<\/id>.*<url>(.*)<\/url>/.exec(xml) ?? [];
+    expect(Number(id)).toBeLessThan(2 ** 31);
+    expect(await (await fetch(`${url}/download`)).text()).toBe("text");
+    expect(await ann.property("oc:share-types")).toMatchObject({ "/Trip/a.txt": "<oc:share-type>3</oc:share-type>" });
+    const asAndroid = {
+      body: JSON.stringify({ password: "secret", expireDate: "2099-01-17", hideDownload: "false", note: "" }),
+      headers: { "Content-Type": "application/json" },
+    };
+    expect(await ann.status("PUT", `/ocs/v2.php/${shares}/${id}`, asAndroid)).toBe(200);
+    const [link] = await listed("?path=/Trip/&subfiles=true");
+    expect(link).toMatchObject({ id, url, path: "/Trip/a.txt", permissions: 1, expiration: "2099-01-17 00:00:00" });
+    const visit = async (password: string) =>
+      (await fetch(`${url}/visit`, { method: "POST", body: JSON.stringify({ password }) })).status;
+    // iOS sends all settings back.
+    await change(link as Share, { permissions: "17", password: link?.password ?? "", expireDate: "" });
+    expect([await visit("secret"), await listed()]).toMatchObject([200, [{ expiration: null }]]);
+    for (const form of [
+      { permissions: "3" },
+      { permissions: "4" },
+      { hideDownload: "true" },
+      { expireDate: "2099-02-30" },
+    ])
+      expect((await change(link as Share, form)).meta.statuscode).toBe(400);
+    expect((await callOcs(ann, `DELETE ${shares}/${id}`)).meta.statuscode).toBe(200);
+    expect([await visit("secret"), await listed()]).toEqual([404, []]);
+  });
+
+  test("a link becomes upload-only under its id and address, and never goes back", async () => {
+    await ann.store("/Inbox/a.txt", "text");
+    const { data: link } = await share({ path: "Inbox", shareType: "3" });
+    const download = async () => (await fetch(`${link.url}/download`, { method: "HEAD" })).ok;
+    expect(await download()).toBe(true);
+    expect((await change(link, { permissions: "4" })).data).toMatchObject({
+      id: link.id,
+      url: link.url,
+      permissions: 4,
+    });
+    expect([await download(), (await change(link, { permissions: "1" })).meta.statuscode]).toEqual([false, 400]);
+    expect((await share({ path: "Inbox", shareType: "3", permissions: "4" })).data.permissions).toBe(4);
+    expect((await share({ path: "Inbox", shareType: "3", permissions: "15" })).meta.statuscode).toBe(400);
+  });
+
+  test("the administrators' policy is announced, and holds", async () => {
+    const admin = clientOf(edge, LinkAdminService, (await edge.signIn()).token);
+    const setPolicy = (policy: object) => admin.setLinkPolicy({ policy });
+    onTestFinished(async () => void (await setPolicy({})));
+    await setPolicy({ requiresPassword: true, requiresExpiry: true, expiryDaysMax: 7 });
+    await ann.store("/a", "x");
+    const announced = { password: { enforced: true }, expire_date: { enforced: true, days: 7 } };
+    const { data } = await callOcs(ann, "GET cloud/capabilities");
+    expect(data).toMatchObject({ capabilities: { files_sharing: { public: announced } } });
+    expect((await share({ path: "/a", shareType: "3" })).meta.message).toMatch(/demands a password/);
+  });
+
+  test("people are found by their whole address only, and get no more than was asked", async () => {
+    await ann.store("/Plans/a", "x");
+    const find = async (text: string) =>
+      (await callOcs(ann, `GET apps/files_sharing/api/v1/sharees?search=${encodeURIComponent(text)}`)).data;
+    const nobody = { users: [], groups: [], remotes: [], remote_groups: [], emails: [] };
+    expect(await find(bob.caller.email.slice(0, -1))).toMatchObject({ ...nobody, exact: nobody });
+    expect(await find(bob.caller.email)).toMatchObject({ exact: { users: [{ value: { shareWith: bob.id } }] } });
+    const { data } = await share({ path: "/Plans", shareType: "0", shareWith: bob.caller.email });
+    expect(data).toMatchObject({ share_type: 0, share_with: bob.id, permissions: 1, item_type: "folder" });
+    expect((await change(data, { permissions: "5" })).meta.statuscode).toBe(400);
+    const plans = "/Shared with me/Plans";
+    const reshare = () => share({ path: plans, shareType: "3" }, bob);
+    expect([(await change(data, { permissions: "15" })).data.permissions, (await reshare()).meta.statuscode]).toEqual([
+      15, 403,
+    ]);
+    expect(await listed("?shared_with_me=true", bob)).toMatchObject([{ path: plans, permissions: 15 }]);
+    await change(data, { permissions: "31" });
+    const { data: link } = await reshare();
+    expect((await callOcs(bob, `GET ${shares}/${link.id}`)).data).toMatchObject([{ path: plans, uid_owner: bob.id }]);
+    await callOcs(ann, `DELETE ${shares}/${data.id}`);
+    expect((await callOcs(bob, `DELETE ${shares}/${link.id}`)).meta.statuscode).toBe(404);
+  });
+
+  test("nothing here takes another account, or an app password with limits, beyond its reach", async () => {
+    for (const path of ["/Frame/a", "/canary.jpg", "/canary.jpg", "/canary-gone"])
+      await ann.store(path, path + Math.random());
+    const [fileId, goneId, folderId] = [await idOf("/canary.jpg"), await idOf("/canary-gone"), await idOf("/Frame")];
+    await ann.status("DELETE", `${ann.root}/canary-gone`);
+    await ann.api.setStar({ entryId: fileId, isStarred: true });
+    await ann.share("/Frame", bob, Role.VIEWER);
+    const { data: link } = await share({ path: "/canary.jpg", shareType: "3" });
+    const [, version] = await listAsPhone(ann, `/remote.php/dav/versions/${ann.id}/versions/${fileId}`);
+    const readOnly = await ann.withPassword({ isReadOnly: true });
+    const limited = await ann.withPassword({ folderId, mayDeletePermanently: true });
+    for (const account of [await bob.withPassword({ mayDeletePermanently: true }), limited, readOnly]) {
+      const trashed = `/remote.php/dav/trashbin/${account.id}/trash/canary-gone.d${goneId}`;
+      const older = version?.href.replace(ann.id, account.id) ?? "";
+      const to = (kind: string) => ({ headers: { Destination: `/remote.php/dav/${kind}/${account.id}/restore/x` } });
+      const changes = [
+        account.status("MOVE", trashed, to("trashbin")),
+        account.status("DELETE", trashed),
+        account.status("MOVE", older, to("versions")),
+        ...["GET", "PUT", "DELETE"].map((method) => account.status(method, `/ocs/v2.php/${shares}/${link.id}`)),
+        ...["/a", "/Shared with me/Frame"].map(
+          async (path) => (await share({ path, shareType: "3" }, account)).meta.statuscode,
+        ),
+      ];
+      const reads = [trashed, older].map((path) => account.status("PROPFIND", path));
+      for (const status of await Promise.all(account === readOnly ? changes : [...changes, ...reads]))
+        expect([403, 404]).toContain(status);
+      if (account === readOnly) continue;
+      expect(await account.status("GET", older)).toBe(404);
+      const conditions = ["", compare("eq", "oc:fileid", String(fileId)), compare("eq", "oc:favorite", 1)];
+      for (const where of conditions)
+        expect((await pathsIn(search(where, { account }))).join()).not.toContain("canary");
+    }
+    const announced = { files: { undelete: false }, files_sharing: { api_enabled: false } };
+    expect((await callOcs(limited, "GET cloud/capabilities")).data).toMatchObject({ capabilities: announced });
+  });
+});

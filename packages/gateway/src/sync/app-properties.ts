@@ -1,0 +1,45 @@
+/** The properties by which the apps show stars, thumbnails and shares. */
+import { roles } from "@holdfast/base";
+import { permissionsIn } from "../fs/permissions.ts";
+import type { LiveProperty, Resource, WritableProperty } from "../webdav/dialect.ts";
+import { isFolder } from "../webdav/properties.ts";
+import { isTrue } from "./parameters.ts";
+import { hasPreview, photoSizeProperty } from "./pictures.ts";
+import { permissionsOfRole, shareTypes } from "./share-settings.ts";
+
+/** A favourite is a star. To take it away, iOS sets it to 0 and Android removes the property. */
+export const writableFavourite: WritableProperty = {
+  name: "oc:favorite",
+  parse: (text) => async (files, at) => files.lists.setStar((await files.stat(at)).entry.entryId, isTrue(text)),
+};
+
+/** See `Dialect`. */
+export const appProperties: readonly LiveProperty<Resource>[] = [
+  {
+    name: "oc:favorite",
+    async prepare({ files }) {
+      const starredIds = await files.lists.starredIds();
+      return ({ entry }) => (starredIds.has(entry.entryId) ? "1" : "0");
+    },
+  },
+  { name: "nc:has-preview", read: ({ entry }) => String(hasPreview(entry)) },
+  photoSizeProperty,
+  {
+    name: "oc:share-types",
+    // An entry does not say whether it is shared with people or with groups. Apps show the same mark for both.
+    read: ({ entry }) =>
+      [entry.isShared && shareTypes.person, entry.hasLink && shareTypes.link]
+        .filter((type) => typeof type === "number")
+        .map((type) => `<oc:share-type>${type}</oc:share-type>`)
+        .join("") || undefined,
+  },
+  {
+    name: "x1:share-permissions",
+    async prepare({ caller }) {
+      return ({ entry, ancestors }) => {
+        const mayShare = caller.access.folderId === 0n && permissionsIn(caller, ancestors.at(-1))(entry).mayShare;
+        return String(mayShare ? permissionsOfRole(roles.manager, isFolder(entry)) : 0);
+      };
+    },
+  },
+];

@@ -1,0 +1,85 @@
+/** Thumbnails at the addresses of the apps, and what listings say about pictures. */
+import { HoldfastError, isHoldfastError, kindOf, parseObject } from "@holdfast/base";
+import type { Entry } from "@holdfast/proto/model/v1/model";
+import type { Ref } from "../fs/refs.ts";
+import { answerThumbnail, thumbnailSourceOf } from "../http/answer-thumbnail.ts";
+import { header } from "../http/exchange.ts";
+import { placeNamed, placeOf } from "../webdav/addresses.ts";
+import type { DavRequest, LiveProperty, Resource } from "../webdav/dialect.ts";
+import { isFolder } from "../webdav/properties.ts";
+import { serveFiles } from "../webdav/serve.ts";
+import { isTrue } from "./parameters.ts";
+import { entryIdOf } from "./properties.ts";
+
+const smallSidePx = 512;
+
+/** Whether a thumbnail is likely, by the name. iOS asks for none otherwise. */
+export function hasPreview(entry: Entry): boolean {
+  return !isFolder(entry) && ["picture", "video", "pdf"].includes(kindOf({ kind: "file", name: entry.name }));
+}
+
+/** Answers with the thumbnail of the file that the parameter `fileId` or `file` names. Errors: notFound. */
+export async function previewByParameter(request: DavRequest): Promise<void> {
+  const { searchParams } = request.exchange.url;
+  const path = searchParams.get("file")?.replace(/^\/*/, "/");
+  return sendPreview(request, {
+    at: path === undefined ? { id: entryIdOf(searchParams.get("fileId") ?? "") } : { path },
+  });
+}
+
+/** The same for an address that ends with width, height and path. */
+export function previewByPath(request: DavRequest, [width = "", height = "", path]: readonly string[]): Promise<void> {
+  return sendPreview(request, { at: { path: `/${path}` }, sidesPx: [width, height] });
+}
+
+/** Answers GET and HEAD of a file's own address. ownCloud's apps add `preview=1`, and must not get the whole file then. */
+export function getFileOrPreview(request: DavRequest): Promise<void> {
+  const isPreview = isTrue(request.exchange.url.searchParams.get("preview") ?? undefined);
+  return isPreview ? sendPreview(request, { at: { path: placeOf(request).path } }) : serveFiles(request);
+}
+
+/** Answers with the smaller of our two sizes that covers `sidesPx`. Apps scale and crop it. Errors: notFound (there is none). */
+async function sendPreview(
+  { exchange, files, thumbnails }: DavRequest,
+  { at, sidesPx }: { readonly at: Ref; readonly sidesPx?: readonly string[] },
+): Promise<void> {
+  const none = new HoldfastError("notFound", "There is no thumbnail of this.");
+  const sides = sidesPx ?? ["x", "y"].map((name) => exchange.url.searchParams.get(name));
+  const wanted = sides.some((side) => Number(side) > smallSidePx) ? "large" : "small";
+  const file = await files.open(at).catch((thrown: unknown) => {
+    throw isHoldfastError(thrown, "invalidArgument") ? none : thrown;
+  });
+  const missing = await answerThumbnail(thumbnails, exchange, { file, wanted, caching: "private, no-cache" });
+  if (missing !== undefined) throw none;
+}
+
+/**
+ * `nc:metadata-photos-size`. Without it, a new Android phone reports a conflict for each photo that it finds uploaded
+ * already. It asks about that one file, so listings leave it out and read no picture.
+ */
+export const photoSizeProperty: LiveProperty<Resource> = {
+  name: "nc:metadata-photos-size",
+  async prepare(request) {
+    const { request: incoming, sentPath } = request.exchange;
+    const isAboutOne = incoming.method === "PROPFIND" && header(incoming, "depth") === "0";
+    const place = isAboutOne ? placeNamed(request, sentPath) : undefined;
+    const isPicture = place?.target !== undefined && kindOf({ kind: "file", name: place.target.name }) === "picture";
+    const size = isPicture ? await readSize(request, place.path) : undefined;
+    return ({ entry }) => (entry.versionId === size?.versionId ? size.xml : undefined);
+  },
+};
+
+/** After turning the picture upright, as Android measures it. */
+async function readSize({ files, thumbnails, exchange: { scope } }: DavRequest, path: string) {
+  try {
+    const file = await files.open({ path });
+    const outcome = await thumbnails.get(thumbnailSourceOf(file, scope.requestId), "tags", scope.signal);
+    const { widthPx, heightPx } = (outcome.kind === "made" && parseObject(Buffer.from(outcome.bytes).toString())) || {};
+    if (typeof widthPx !== "number" || typeof heightPx !== "number") return undefined;
+    return { versionId: file.versionId, xml: `<width>${widthPx}</width><height>${heightPx}</height>` };
+  } catch (thrown) {
+    // The other properties are known all the same.
+    if (isHoldfastError(thrown)) return undefined;
+    throw thrown;
+  }
+}

@@ -1,0 +1,192 @@
+/** The `where` of a SEARCH: which entries it accepts, and where the leader has to look for them. Source: RFC 5323 section 5. */
+import type { FileKind } from "@holdfast/base";
+import type { Entry } from "@holdfast/proto/model/v1/model";
+import type { NewestQuery } from "../fs/entry-lists.ts";
+import { contentTypeOf } from "../http/content-type.ts";
+import { isFolder } from "../webdav/properties.ts";
+import { childOf, childrenOf, malformed, textOf, type XmlElement } from "../webdav/xml.ts";
+
+/** What holds for every match. It may hold for other entries too. */
+export interface Narrowing extends Omit<NewestQuery, "belowFolderId"> {
+  readonly entryId?: bigint | undefined;
+  readonly isStarred?: true | undefined;
+}
+
+export interface SearchCondition {
+  readonly accepts: (candidate: Candidate) => boolean;
+  readonly narrowing: Narrowing;
+}
+
+export interface Candidate {
+  readonly entry: Entry;
+  readonly isStarred: boolean;
+}
+
+type Value = string | number;
+
+/** A property by which one can search and sort. */
+interface Field {
+  readonly of: (candidate: Candidate) => Value;
+  /** NaN if the text is not of its type. */
+  readonly parse: (literal: string) => Value;
+}
+
+const operatorsMax = 100;
+const literalLengthMax = 255;
+
+const textField = (read: (entry: Entry) => string): Field => ({
+  of: ({ entry }) => read(entry).toLowerCase(),
+  parse: (literal) => literal.normalize("NFC").toLowerCase(),
+});
+const numberField = (read: (entry: Entry) => bigint): Field => ({
+  of: ({ entry }) => Number(read(entry)),
+  parse: (literal) => (/^\s*\d{1,15}\s*$/.test(literal) ? Number(literal) : Number.NaN),
+});
+/** In seconds since 1970, which is how Android writes them. Others write ISO 8601. */
+const dateField = (read: (entry: Entry) => bigint): Field => ({
+  of: ({ entry }) => Number(read(entry) / 1000n),
+  parse: (literal) => Math.floor(/^\s*-?[\d.]+\s*$/.test(literal) ? Number(literal) : Date.parse(literal) / 1000),
+});
+
+const name = textField((entry) => entry.name);
+const type = textField((entry) =>
+  isFolder(entry) ? "httpd/unix-directory" : contentTypeOf(entry.name).replace(/;.*/, ""),
+);
+const size = numberField((entry) => entry.sizeBytes + entry.treeBytes);
+/** Some clients search for it with `oc:id`, which begins with the same number. */
+const fileId: Field = {
+  of: ({ entry }) => Number(entry.entryId),
+  parse: (literal) => Number(/^\s*(\d{1,15})(?:oc\w*)?\s*$/.exec(literal)?.[1]),
+};
+const favourite: Field = {
+  of: ({ isStarred }) => Number(isStarred),
+  parse: (literal) => Number(/^\s*(1|yes|true)\s*$/i.test(literal)),
+};
+/** The order in which the leader finds entries. */
+export const modified = dateField((entry) => entry.modifiedAtMs);
+
+/** By name without the namespace, which Android gets wrong for some. */
+const fields = new Map<string, Field>([
+  ["displayname", name],
+  ["getcontenttype", type],
+  ["getcontentlength", size],
+  ["size", size],
+  ["fileid", fileId],
+  ["favorite", favourite],
+  ["getlastmodified", modified],
+  // Phones send the time at which a photo was taken as that of its modification.
+  ["metadata-photos-original_date_time", modified],
+  ["creationdate", dateField((entry) => entry.birthAtMs ?? entry.createdAtMs)],
+  ["creation_time", dateField((entry) => entry.birthAtMs ?? entry.createdAtMs)],
+  ["upload_time", dateField((entry) => entry.arrivedAtMs)],
+]);
+
+/** The property that the `prop` within an element names. Errors: invalidArgument. */
+export function fieldIn(element: XmlElement): Field {
+  const [property] = childrenOf(childOf(element, "prop"));
+  const field = fields.get(property?.name ?? "");
+  if (field === undefined) throw malformed(`a search can use these properties: ${[...fields.keys()].join(", ")}.`);
+  return field;
+}
+
+/** Reads a `where`; without one, everything matches. Errors: invalidArgument. */
+export function parseWhere(where: XmlElement | undefined): SearchCondition {
+  let operatorCount = 0;
+  const parse = (element: XmlElement): SearchCondition => {
+    if (++operatorCount > operatorsMax) throw malformed(`a search has at most ${operatorsMax} operators.`);
+    if (element.name === "is-collection")
+      return { accepts: ({ entry }) => isFolder(entry), narrowing: { kinds: ["folder"] } };
+    if (!["and", "or", "not"].includes(element.name)) return comparisonOf(element);
+    const parts = childrenOf(element).map(parse);
+    if (element.name === "or") return anyOf(parts);
+    const all = allOf(parts);
+    return element.name === "and" ? all : { accepts: (one) => !all.accepts(one), narrowing: {} };
+  };
+  return allOf(childrenOf(where).map(parse));
+}
+
+function allOf(parts: readonly SearchCondition[]): SearchCondition {
+  const narrowings = parts.map(({ narrowing }) => narrowing);
+  return {
+    accepts: (one) => parts.every(({ accepts }) => accepts(one)),
+    narrowing: {
+      ...narrowings.reduce((all, one) => ({ ...all, ...one }), {}),
+      modifiedFromMs: Math.max(0, ...narrowings.map(({ modifiedFromMs = 0 }) => modifiedFromMs)),
+      modifiedBeforeMs: Math.min(...narrowings.map(({ modifiedBeforeMs = Infinity }) => modifiedBeforeMs)),
+    },
+  };
+}
+
+function anyOf(parts: readonly SearchCondition[]): SearchCondition {
+  const [first, second] = parts;
+  if (first !== undefined && second === undefined) return first;
+  const kinds = parts.map(({ narrowing }) => narrowing.kinds);
+  return {
+    accepts: (one) => parts.some(({ accepts }) => accepts(one)),
+    narrowing: kinds.every((some) => some !== undefined) ? { kinds: kinds.flat() } : {},
+  };
+}
+
+const comparisons = new Map<string, (value: Value, literal: Value) => boolean>([
+  ["eq", (value, literal) => value === literal],
+  ["lt", (value, literal) => value < literal],
+  ["lte", (value, literal) => value <= literal],
+  ["gt", (value, literal) => value > literal],
+  ["gte", (value, literal) => value >= literal],
+  ["like", (value, literal) => isLike(String(value), String(literal))],
+]);
+
+function comparisonOf(element: XmlElement): SearchCondition {
+  const compare = comparisons.get(element.name);
+  if (compare === undefined) throw malformed(`a search has no operator "${element.name}".`);
+  const field = fieldIn(element);
+  const text = textOf(childOf(element, "literal") ?? childOf(element, "typed-literal"));
+  const literal = text.length > literalLengthMax ? Number.NaN : field.parse(text);
+  if (Number.isNaN(literal)) throw malformed(`"${text.slice(0, 40)}" can't be compared with its property.`);
+  return { accepts: (one) => compare(field.of(one), literal), narrowing: narrowingOf(element.name, field, literal) };
+}
+
+const kindByType: readonly (readonly [prefix: string, kind: FileKind])[] = [
+  ["image/", "picture"],
+  ["video/", "video"],
+  ["audio/", "music"],
+  ["application/pdf", "pdf"],
+  ["httpd/unix-directory", "folder"],
+];
+
+function narrowingOf(operator: string, field: Field, literal: Value): Narrowing {
+  if (field === modified && operator !== "like") {
+    const [startMs, endMs] = [Number(literal) * 1000, Number(literal) * 1000 + 1000];
+    return {
+      ...(operator.startsWith("lt") ? {} : { modifiedFromMs: operator === "gt" ? endMs : startMs }),
+      ...(operator.startsWith("gt") ? {} : { modifiedBeforeMs: operator === "lt" ? startMs : endMs }),
+    };
+  }
+  if (operator !== "eq" && operator !== "like") return {};
+  if (field === fileId) return { entryId: BigInt(literal) };
+  if (field === favourite) return literal === 1 ? { isStarred: true } : {};
+  const kind = field === type ? kindByType.find(([prefix]) => String(literal).startsWith(prefix))?.[1] : undefined;
+  if (kind !== undefined) return { kinds: [kind] };
+  // Wildcards of both languages, and the quotes of ours, only part the words.
+  return field === name
+    ? {
+        text: String(literal)
+          .replaceAll(/[%_\\*?"“”„«»]/g, " ")
+          .trim(),
+      }
+    : {};
+}
+
+/** `%` is any text, `_` one character, and `\` quotes. It goes back only to the last `%`, so no pattern takes long. */
+function isLike(text: string, pattern: string): boolean {
+  const [symbols, wanted] = [Array.from(text), pattern.match(/\\?[^]/gu) ?? []];
+  let [position, resume] = [0, { position: -1, at: 0 }];
+  for (let at = 0; at < symbols.length;) {
+    const next = wanted[position];
+    if (next === "%") resume = { position: ++position, at };
+    else if (next === "_" || next?.replace(/^\\(?=[^])/, "") === symbols[at]) [position, at] = [position + 1, at + 1];
+    else if (resume.position < 0) return false;
+    else [position, at] = [resume.position, ++resume.at];
+  }
+  return wanted.slice(position).every((symbol) => symbol === "%");
+}

@@ -1,0 +1,47 @@
+/** The search field of the phone apps ("unified search"), which has one provider here: the names of files. */
+import type { Gateway } from "../build-gateway.ts";
+import { pathOf, type ListedEntry } from "../fs/entry-lists.ts";
+import type { Exchange } from "../http/exchange.ts";
+import { isFolder } from "../webdav/properties.ts";
+import type { OcsValue } from "./ocs.ts";
+import { hasPreview } from "./pictures.ts";
+import { pageAddressOf } from "./properties.ts";
+
+const limitDefault = 5;
+const limitMax = 200;
+/** The apps' cursor must be a number, so it counts the results before a page. */
+const cursorMax = 5000;
+
+/** The answer of `search/providers`. */
+export const searchProviders: OcsValue = [{ id: "files", appId: "files", name: "Files", icon: "", order: 0 }];
+
+/** A page of the entries whose names match `term`, the newest first. */
+export async function searchNames(gateway: Gateway, exchange: Exchange): Promise<OcsValue> {
+  const { url, scope, info } = exchange;
+  const countOf = (name: string, max: number) =>
+    Math.min(Math.max(Math.floor(Number(url.searchParams.get(name))) || 0, 0), max);
+  const start = countOf("cursor", cursorMax);
+  const end = start + (countOf("limit", limitMax) || limitDefault);
+  const text = url.searchParams.get("term")?.trim() ?? "";
+  const found: ListedEntry[] = [];
+  const { lists } = gateway.files(await exchange.caller(), scope);
+  // One more than the page tells whether another follows.
+  if (text !== "") for await (const one of lists.newest({ text }, end + 1)) if (found.push(one) > end) break;
+  const hasMore = found.length > end && end <= cursorMax;
+  const entries = found.slice(start, end).map((one) => resultOf(one, info.address));
+  return { name: "Files", isPaginated: hasMore, cursor: hasMore ? end : null, entries };
+}
+
+/** iOS drops a result that lacks any of these. */
+function resultOf(found: ListedEntry, address: string): OcsValue {
+  const { entry, folderPath } = found;
+  return {
+    title: entry.name,
+    subline: folderPath === "/" ? "" : `in ${folderPath.slice(1)}`,
+    thumbnailUrl: hasPreview(entry) ? `${address}index.php/core/preview?fileId=${entry.entryId}` : "",
+    resourceUrl: pageAddressOf(entry, address),
+    icon: isFolder(entry) ? "icon-folder" : "",
+    rounded: false,
+    attributes: { fileId: String(entry.entryId), path: pathOf(found) },
+  };
+}

@@ -1,0 +1,146 @@
+/** SEARCH, and the REPORT that lists favourites. Apps delete their copies of what an answer lacks, so it has no gaps. */
+import { HoldfastError, ignoringKinds, sharedWithMeId } from "@holdfast/base";
+import type { Entry } from "@holdfast/proto/model/v1/model";
+import { folderPathOf, pathOf, type ListedEntry } from "../fs/entry-lists.ts";
+import { placeNamed, placeOf } from "../webdav/addresses.ts";
+import type { DavRequest, Place } from "../webdav/dialect.ts";
+import { DavError } from "../webdav/errors.ts";
+import { askedIn, sendMultistatus, type Asked } from "../webdav/multistatus.ts";
+import { isFolder, resourceResponderFor } from "../webdav/properties.ts";
+import { childOf, childrenOf, isNamed, malformed, readXml, textOf, type XmlElement } from "../webdav/xml.ts";
+import { fieldIn, modified, parseWhere, type Candidate, type Narrowing } from "./search-condition.ts";
+
+const ownCloud = "http://owncloud.org/ns";
+const resultsDefault = 1000;
+const resultsMax = 5000;
+/** Entries that the leader suggests for one search. */
+const candidatesMax = 20_000;
+
+type Match = ListedEntry & Candidate;
+
+/** Answers SEARCH with the grammar `basicsearch`. Errors: invalidArgument, notFound (scope), tooLarge. Source: RFC 5323. */
+export async function search(request: DavRequest): Promise<void> {
+  const query = childOf(await readXml(request.exchange), "basicsearch");
+  const select = childOf(query, "select");
+  if (select === undefined) throw malformed("a search needs basicsearch with select.");
+  const asked = askedIn(select);
+  const { accepts, narrowing } = parseWhere(childOf(query, "where"));
+  const scope = childOf(childOf(query, "from"), "scope");
+  const place = scopeAt(request, textOf(childOf(scope, "href")).trim());
+  const isFlat = textOf(childOf(scope, "depth")).trim() === "1";
+  const orders = childrenOf(childOf(query, "orderby")).map((order) => ({
+    field: fieldIn(order),
+    sign: childOf(order, "descending") === undefined ? 1 : -1,
+  }));
+  const limit = childOf(query, "limit");
+  const firstCount = countIn(limit, "firstresult");
+  const endCount = firstCount + (Math.min(countIn(limit, "nresults"), resultsMax) || resultsDefault);
+  // In any other order, the first results are known only when all are.
+  const isInOrder = orders[0] === undefined || (orders[0].field === modified && orders[0].sign < 0);
+  const starredIds = await request.files.lists.starredIds();
+  const matches: Match[] = [];
+  let candidateCount = 0;
+  for await (const found of await candidatesOf(request, place, { narrowing, pageEntries: endCount })) {
+    if (++candidateCount > candidatesMax)
+      throw new HoldfastError("tooLarge", "This search takes too long. Limit it by name, type, date or folder.");
+    const match = { ...found, isStarred: starredIds.has(found.entry.entryId) };
+    if (!(isFlat ? found.folderPath === place.path : isBelow(found, place)) || !accepts(match)) continue;
+    if (matches.push(match) === endCount && isInOrder) break;
+  }
+  const compare = (one: Match, other: Match): number => {
+    const order = orders.find(({ field }) => field.of(one) !== field.of(other));
+    return order === undefined ? 0 : order.sign * (order.field.of(one) < order.field.of(other) ? -1 : 1);
+  };
+  await sendEntries(request, place, { asked, entries: matches.sort(compare).slice(firstCount, endCount) });
+}
+
+/** Apps give the scope from `/remote.php/dav` on, and most of them don't percent-encode it. */
+function scopeAt(request: DavRequest, href: string): Place {
+  const names = href
+    .replace(/^.*?\/remote\.php\/dav\//, "")
+    .split("/")
+    .map((name) => encodeURIComponent(decodedIfValid(name)));
+  const place = placeNamed(request, `/remote.php/dav/${names.join("/")}`);
+  if (place === undefined) throw new DavError(400, "The scope of a search is /files/USER, or a folder below it.");
+  return place;
+}
+
+function decodedIfValid(name: string): string {
+  try {
+    return decodeURIComponent(name);
+  } catch {
+    return name;
+  }
+}
+
+/** 0 if it is missing. */
+function countIn(limit: XmlElement | undefined, name: string): number {
+  const element = childrenOf(limit).find((child) => child.name === name);
+  if (element === undefined) return 0;
+  if (/^\s*\d{1,9}\s*$/.test(textOf(element))) return Number(textOf(element));
+  throw malformed(`${name} is a whole number.`);
+}
+
+/** Every match and perhaps more, those that were modified last first. */
+async function candidatesOf(
+  { files }: DavRequest,
+  place: Place,
+  { narrowing, pageEntries }: { readonly narrowing: Narrowing; readonly pageEntries: number },
+): Promise<AsyncIterable<ListedEntry> | readonly ListedEntry[]> {
+  const scopeId = place.target === undefined ? 0n : (await files.stat({ path: place.path })).entry.entryId;
+  if (narrowing.entryId !== undefined) {
+    const found = await files.stat({ id: narrowing.entryId }).catch(ignoringKinds("notFound"));
+    if (found === undefined || found.ancestors.length === 0) return [];
+    const isTrashed = [found.entry, ...found.ancestors].some(({ trashedAtMs }) => trashedAtMs !== 0n);
+    return isTrashed ? [] : [{ entry: found.entry, folderPath: folderPathOf(found.ancestors) }];
+  }
+  if (narrowing.isStarred === true)
+    return (await files.lists.starred()).toSorted((one, other) =>
+      Number(other.entry.modifiedAtMs - one.entry.modifiedAtMs),
+    );
+  // "Shared with me" is above nothing in the masters' tables.
+  const belowFolderId = scopeId === BigInt(sharedWithMeId) ? 0n : scopeId;
+  return files.lists.newest({ ...narrowing, belowFolderId }, pageEntries);
+}
+
+/** Answers the REPORT `oc:filter-files` with the favourites below a folder. Errors: invalidArgument, 415 (another report). */
+export async function reportFavourites(request: DavRequest): Promise<void> {
+  const place = placeOf(request);
+  const body = await readXml(request.exchange);
+  if (body === undefined || !isNamed(body, "filter-files", ownCloud))
+    throw new DavError(415, "The only report is filter-files.", "<d:supported-report/>");
+  const rules = childrenOf(childOf(body, "filter-rules", ownCloud));
+  if (rules.length === 0) throw malformed("the report needs filter-rules.");
+  // Other rules name tags and circles, which no file has.
+  const starred = rules.every(({ name }) => name === "favorite") ? await request.files.lists.starred() : [];
+  const asked: Asked = childOf(body, "prop") === undefined ? { kind: "default", names: [] } : askedIn(body);
+  await sendEntries(request, place, { asked, entries: starred.filter((found) => isBelow(found, place)) });
+}
+
+function isBelow(found: ListedEntry, { path }: Place): boolean {
+  return path === "/" || pathOf(found).startsWith(`${path}/`);
+}
+
+async function sendEntries(
+  request: DavRequest,
+  { rootHref }: Place,
+  { asked, entries }: { readonly asked: Asked; readonly entries: readonly ListedEntry[] },
+): Promise<void> {
+  const respond = await resourceResponderFor(request, asked);
+  // Permissions and locks depend on the folders above an entry.
+  const ancestorsByParent = new Map<bigint, readonly Entry[]>();
+  async function* responses(): AsyncGenerator<readonly string[]> {
+    for (const found of entries) {
+      const { entryId, parentId } = found.entry;
+      const ancestors =
+        ancestorsByParent.get(parentId) ??
+        (await request.files.stat({ id: entryId }).catch(ignoringKinds("notFound")))?.ancestors;
+      if (ancestors === undefined) continue;
+      ancestorsByParent.set(parentId, ancestors);
+      const path = pathOf(found).split("/").map(encodeURIComponent).join("/");
+      const href = rootHref + path + (isFolder(found.entry) ? "/" : "");
+      yield [respond(href, { ...found, href, ancestors })];
+    }
+  }
+  await sendMultistatus(request, responses());
+}

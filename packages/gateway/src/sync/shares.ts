@@ -1,0 +1,257 @@
+/** Shares and links as the apps know them. Source: Nextcloud's developer manual, "OCS Share API". */
+import { HoldfastError, must, roles, shareNumberOf, sharedWithMeName } from "@holdfast/base";
+import type { Share } from "@holdfast/proto/master/v1/master";
+import type { Link } from "@holdfast/proto/model/v1/link";
+import { ProfileKind, type Entry, type Profile } from "@holdfast/proto/model/v1/model";
+import { Sharing, type Numbered } from "../auth/sharing.ts";
+import type { Gateway } from "../build-gateway.ts";
+import { folderPathOf, pathOf, type ListedEntry } from "../fs/entry-lists.ts";
+import type { FileSystem } from "../fs/file-system.ts";
+import type { Caller } from "../fs/ports.ts";
+import type { Ref } from "../fs/refs.ts";
+import { contentTypeOf } from "../http/content-type.ts";
+import type { Exchange } from "../http/exchange.ts";
+import { isFolder } from "../webdav/properties.ts";
+import type { OcsValue } from "./ocs.ts";
+import { isTrue, readParameters } from "./parameters.ts";
+import { hasPreview } from "./pictures.ts";
+import {
+  hiddenPassword,
+  lastDayOf,
+  linkSettingsAsked,
+  permissionsOfLink,
+  permissionsOfRole,
+  refusal,
+  roleAsked,
+  shareTypes,
+} from "./share-settings.ts";
+import { appUserIdOf } from "./user-id.ts";
+
+/** Each costs a request or two to the masters. */
+const listedEntriesMax = 10_000;
+
+interface ShareRequest {
+  readonly caller: Caller;
+  readonly files: FileSystem;
+  readonly sharing: Sharing;
+  readonly parameters: ReadonlyMap<string, string>;
+  /** The share's id in the address; 0 = there is none. */
+  readonly shareNumber: number;
+}
+
+/** Makes a handler for a route whose only group is a share's id. */
+export function aboutShares(answer: (request: ShareRequest) => Promise<OcsValue>) {
+  return async (gateway: Gateway, exchange: Exchange, [id = "0"]: readonly string[]): Promise<OcsValue> => {
+    const { scope, info } = exchange;
+    const caller = await exchange.caller();
+    const sharing = new Sharing(gateway, { caller, scope, address: info.address });
+    const shareNumber = Number(id) < 2 ** 31 ? Number(id) : 0;
+    const parameters = await readParameters(exchange);
+    return answer({ caller, files: gateway.files(caller, scope), sharing, parameters, shareNumber });
+  };
+}
+
+/** Those of `path`, or with `subfiles` of the entries in it, or else of all own files; with `shared_with_me` the received ones. */
+export async function listShares(request: ShareRequest): Promise<OcsValue> {
+  const { files, sharing, parameters } = request;
+  const path = pathIn(request);
+  if (isTrue(parameters.get("shared_with_me"))) return listReceived(request, path);
+  const entries =
+    path === undefined
+      ? sharing.sharedByMe()
+      : isTrue(parameters.get("subfiles"))
+        ? entriesIn(files, path)
+        : [await locate(files, { path })];
+  const shares: OcsValue[] = [];
+  let entryCount = 0;
+  for await (const found of entries) {
+    const { entryId, isShared, hasLink, role = roles.owner } = found.entry;
+    if (role < roles.manager || !(isShared === true || hasLink === true)) continue;
+    if (++entryCount > listedEntriesMax) throw new HoldfastError("tooLarge", "There are too many shares to list.");
+    if (hasLink === true) shares.push(...(await sharing.links(entryId)).links.map((link) => describeLink(found, link)));
+    if (isShared !== true) continue;
+    const own = await sharing.shares(entryId);
+    shares.push(...own.shares.map((share) => describeShare(found, share, own.owner)));
+  }
+  return shares;
+}
+
+async function* entriesIn(files: FileSystem, folderPath: string): AsyncGenerator<ListedEntry> {
+  for await (const { entries } of files.list({ path: folderPath }))
+    for (const entry of entries) yield { entry, folderPath };
+}
+
+async function listReceived({ caller, sharing }: ShareRequest, path: string | undefined): Promise<OcsValue> {
+  return (await sharing.sharedWithMe()).flatMap(({ entry, owner, sharedBy, sharedAtMs }) => {
+    const found = entry && { entry, folderPath: `/${sharedWithMeName}` };
+    if (found === undefined || (path !== undefined && path !== pathOf(found))) return [];
+    const shareNumber = shareNumberOf(found.entry.entryId, caller.userId);
+    return {
+      ...describeCommon(found, { shareNumber, owner, creator: sharedBy, atMs: sharedAtMs }),
+      share_type: shareTypes.person,
+      share_with: appUserIdOf(caller),
+      share_with_displayname: caller.email,
+      permissions: permissionsOfRole(found.entry.role ?? roles.viewer, isFolder(found.entry)),
+      can_edit: false,
+      can_delete: false,
+    };
+  });
+}
+
+/** Errors: notFound. */
+export async function getShare(request: ShareRequest): Promise<OcsValue> {
+  const { files, sharing, shareNumber } = request;
+  const { entryId, granteeId, linkId } = await sharing.find(shareNumber);
+  const found = await locate(files, { id: entryId });
+  return [linkId === 0n ? await readShare(sharing, found, granteeId) : describeLink(found, await sharing.link(linkId))];
+}
+
+/** Errors: notFound (path or grantee), denied, invalidArgument. */
+export async function createShare(request: ShareRequest): Promise<OcsValue> {
+  const { files, sharing, parameters } = request;
+  const path = pathIn(request);
+  if (path === undefined) throw refusal("Name the path of a file or folder.");
+  const found = await locate(files, { path });
+  const { entryId } = found.entry;
+  const shareType = Number(parameters.get("shareType") || Number.NaN);
+  if (shareType === shareTypes.link) {
+    const { isUploadOnly = false, password = "", expiresAtMs = 0n } = linkSettingsAsked(parameters);
+    return describeLink(found, await sharing.createLink({ entryId, isUploadOnly, password, expiresAtMs }));
+  }
+  if (shareType !== shareTypes.person && shareType !== shareTypes.group)
+    throw refusal("You can share with a person or a group that has an account here, or by a link.");
+  const role = roleAsked(parameters, isFolder(found.entry)) ?? roles.viewer;
+  const name = parameters.get("shareWith") ?? "";
+  const personId = shareType === shareTypes.person ? /^u([1-9][0-9]{0,14})$/.exec(name)?.[1] : undefined;
+  const granteeId = personId === undefined ? (await sharing.granteeNamed(name))?.id : BigInt(personId);
+  if (granteeId === undefined)
+    throw new HoldfastError("notFound", "Nobody else has an account with this address, and no group has this name.");
+  await sharing.setShare(entryId, granteeId, role);
+  return readShare(sharing, found, granteeId);
+}
+
+/** Errors: notFound, denied, invalidArgument. */
+export async function updateShare(request: ShareRequest): Promise<OcsValue> {
+  const { files, sharing, parameters, shareNumber } = request;
+  const { entryId, granteeId, linkId } = await sharing.find(shareNumber);
+  const found = await locate(files, { id: entryId });
+  if (linkId !== 0n) {
+    const { isUploadOnly, ...changes } = linkSettingsAsked(parameters, await sharing.link(linkId));
+    return describeLink(found, await sharing.updateLink({ ...changes, linkId, becomesUploadOnly: isUploadOnly }));
+  }
+  const role = roleAsked(parameters, isFolder(found.entry));
+  if (role !== undefined) await sharing.setShare(entryId, granteeId, role);
+  return readShare(sharing, found, granteeId);
+}
+
+/** Errors: notFound. */
+export async function deleteShare({ sharing, shareNumber }: ShareRequest): Promise<OcsValue> {
+  const { entryId, granteeId, linkId } = await sharing.find(shareNumber);
+  await (linkId === 0n ? sharing.removeShare(entryId, granteeId) : sharing.removeLink(linkId));
+  return [];
+}
+
+/** Who can be shared with. It finds only a whole e-mail address or name of a group. Android needs every list. */
+export async function findSharees({ sharing, parameters }: ShareRequest): Promise<OcsValue> {
+  const grantee = await sharing.granteeNamed(parameters.get("search") ?? "");
+  const none = { users: [], groups: [], remotes: [], remote_groups: [], emails: [], circles: [], rooms: [] };
+  if (grantee === undefined) return { ...none, exact: none };
+  const { share_type: shareType, share_with: shareWith } = describeGrantee(grantee);
+  const one = {
+    label: displayNameOf(grantee),
+    shareWithDisplayNameUnique: grantee.email,
+    value: { shareType, shareWith },
+  };
+  return { ...none, exact: { ...none, [shareType === shareTypes.group ? "groups" : "users"]: [one] } };
+}
+
+function pathIn({ parameters }: ShareRequest): string | undefined {
+  const path = parameters.get("path") ?? "";
+  const names = path.split("/").filter((name) => name !== "");
+  return path === "" ? undefined : `/${names.join("/")}`.normalize("NFC");
+}
+
+async function locate(files: FileSystem, at: Ref): Promise<ListedEntry> {
+  const { entry, ancestors } = await files.stat(at);
+  return { entry, folderPath: folderPathOf(ancestors) };
+}
+
+async function readShare(sharing: Sharing, found: ListedEntry, granteeId: bigint): Promise<OcsValue> {
+  const { owner, shares } = await sharing.shares(found.entry.entryId);
+  const share = shares.find(({ grantee }) => grantee?.id === granteeId);
+  if (share === undefined) throw new HoldfastError("notFound", "The share has just been ended.");
+  return describeShare(found, share, owner);
+}
+
+function describeShare(found: ListedEntry, share: Numbered<Share>, owner: Profile | undefined): OcsValue {
+  return {
+    ...describeCommon(found, { ...share, owner, creator: share.sharedBy, atMs: share.sharedAtMs }),
+    ...describeGrantee(must(share.grantee, "a share names its grantee")),
+    permissions: permissionsOfRole(share.role, isFolder(found.entry)),
+  };
+}
+
+function describeGrantee(grantee: Profile) {
+  const isGroup = grantee.kind === ProfileKind.GROUP;
+  return {
+    share_type: isGroup ? shareTypes.group : shareTypes.person,
+    share_with: isGroup ? grantee.name : appUserIdOf({ userId: grantee.id }),
+    share_with_displayname: displayNameOf(grantee),
+  };
+}
+
+/** Android takes whatever has a `url` for a link, and ownCloud's apps read the password from `share_with`. */
+function describeLink(found: ListedEntry, link: Numbered<Link>): OcsValue {
+  const { shareNumber, owner, creator, address } = link;
+  const password = link.hasPassword ? hiddenPassword : null;
+  const lastDay = lastDayOf(link);
+  return {
+    ...describeCommon(found, { shareNumber, owner, creator, atMs: link.createdAtMs }),
+    share_type: shareTypes.link,
+    permissions: permissionsOfLink(link),
+    expiration: lastDay === undefined ? null : `${lastDay} 00:00:00`,
+    password,
+    share_with: password,
+    token: address.slice(address.lastIndexOf("/") + 1),
+    url: address,
+  };
+}
+
+type Origin = Readonly<{ shareNumber: number; owner: Profile | undefined; creator: Profile | undefined; atMs: bigint }>;
+
+/** Android needs `id` before `token` and `url`. */
+function describeCommon(found: ListedEntry, { shareNumber, owner, creator = owner, atMs }: Origin) {
+  const { entry } = found;
+  return {
+    id: String(shareNumber),
+    ...describeEntry(entry),
+    path: pathOf(found),
+    stime: Number(atMs / 1000n),
+    uid_owner: creator && appUserIdOf({ userId: creator.id }),
+    displayname_owner: creator && displayNameOf(creator),
+    uid_file_owner: appUserIdOf({ userId: entry.ownerId }),
+    displayname_file_owner: owner && displayNameOf(owner),
+    expiration: null,
+    note: "",
+    label: "",
+    hide_download: 0,
+    can_edit: true,
+    can_delete: true,
+  };
+}
+
+function describeEntry(entry: Entry) {
+  return {
+    item_type: isFolder(entry) ? "folder" : "file",
+    mimetype: isFolder(entry) ? "httpd/unix-directory" : contentTypeOf(entry.name).replace(/;.*/, ""),
+    has_preview: hasPreview(entry),
+    item_source: Number(entry.entryId),
+    file_source: Number(entry.entryId),
+    file_parent: Number(entry.parentId),
+    file_target: `/${entry.name}`,
+  };
+}
+
+function displayNameOf({ name, email }: Profile): string {
+  return name || email;
+}

@@ -1,0 +1,43 @@
+/** How an app gets its app password (login flow v2), and gives it up. Source: Nextcloud's developer manual, "Login Flow". */
+import { HoldfastError, ignoringKinds } from "@holdfast/base";
+import type { Gateway } from "../build-gateway.ts";
+import { sendJson } from "../http/error-response.ts";
+import type { Exchange } from "../http/exchange.ts";
+import { readParameters } from "./parameters.ts";
+import { appUserIdOf } from "./user-id.ts";
+
+/** Tells an app which page to open, and where to poll. */
+export async function startLogin({ loginFlow }: Gateway, { response, info, scope }: Exchange): Promise<void> {
+  const { pollToken, request } = await loginFlow.start(info, scope);
+  sendJson(response, 200, {
+    poll: { token: pollToken, endpoint: `${info.address}index.php/login/v2/poll` },
+    login: `${info.address}approve/${request}`,
+  });
+}
+
+/** Answers with the password, once. Apps stop polling at any other answer than an empty 404, so trouble is that too. */
+export async function pollLogin({ loginFlow }: Gateway, exchange: Exchange): Promise<void> {
+  const { response, info, scope } = exchange;
+  const pollToken = (await readParameters(exchange)).get("token") ?? "";
+  const granted = await loginFlow
+    .poll({ pollToken, ip: info.ip }, scope)
+    .catch(ignoringKinds("unavailable", "deadline", "notLeader", "tooBusy"));
+  if (granted === undefined)
+    return void response.writeHead(404, { "Content-Length": 0, "Cache-Control": "no-store" }).end();
+  const { caller, password } = granted;
+  sendJson(response, 200, { server: info.address.slice(0, -1), loginName: appUserIdOf(caller), appPassword: password });
+}
+
+/** Ends the caller's app password: the app has removed the account. */
+export async function endOwnPassword({ appPasswords }: Gateway, exchange: Exchange): Promise<[]> {
+  await appPasswords.endOwn(await exchange.caller(), exchange.scope);
+  return [];
+}
+
+/**
+ * Apps ask to exchange whatever they were given for an app password, and keep it after 403. The account's own password
+ * gets 401 as everywhere here, because it would get around two-factor authentication.
+ */
+export async function refuseAnotherPassword(): Promise<never> {
+  throw new HoldfastError("denied", "This is an app password already. Go on using it.");
+}

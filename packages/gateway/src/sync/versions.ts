@@ -1,0 +1,89 @@
+/** The older versions of a file, below `/remote.php/dav/versions/ID/versions/FILEID`. */
+import { HoldfastError } from "@holdfast/base";
+import type { Entry, Version } from "@holdfast/proto/model/v1/model";
+import { answerContent } from "../http/answer-content.ts";
+import { versionEtag } from "../http/conditional.ts";
+import { contentTypeOf } from "../http/content-type.ts";
+import { hrefOf, namesOf } from "../webdav/addresses.ts";
+import { setDownloadHeaders } from "../webdav/content.ts";
+import type { DavRequest, LiveProperty } from "../webdav/dialect.ts";
+import { readPropfind, responderFor, sendMultistatus } from "../webdav/multistatus.ts";
+import { httpDateOf } from "../webdav/properties.ts";
+import { depthOf } from "../webdav/propfind.ts";
+import { escapeXml } from "../webdav/xml-text.ts";
+import { ofCollections, requireRestoreDestination } from "./files.ts";
+import { entryIdOf } from "./properties.ts";
+import { requireOwnId } from "./user-id.ts";
+
+interface NamedVersion extends Version {
+  /** Its name in addresses, and its date. */
+  readonly second: number;
+}
+
+/**
+ * Oldest first, without the current one. Android takes a version's date in seconds for its name, so of several that were
+ * stored within a second, each later one is dated a second later.
+ */
+function olderVersionsOf(newestFirst: readonly Version[]): readonly NamedVersion[] {
+  let second = 0;
+  return newestFirst
+    .toReversed()
+    .map((version) => ({ ...version, second: (second = Math.max(second + 1, Number(version.arrivedAtMs / 1000n))) }))
+    .filter(({ isCurrent }) => !isCurrent);
+}
+
+function propertiesOf({ name }: Entry): readonly LiveProperty<NamedVersion>[] {
+  const properties: Readonly<Record<string, (version: NamedVersion) => string | undefined>> = {
+    "d:resourcetype": () => "",
+    "d:getcontentlength": ({ sizeBytes }) => String(sizeBytes),
+    "d:getcontenttype": () => contentTypeOf(name),
+    "d:getlastmodified": ({ second }) => httpDateOf(second * 1000),
+    "d:getetag": ({ versionId }) => versionEtag(versionId),
+    "oc:size": ({ sizeBytes }) => String(sizeBytes),
+    "nc:version-label": (version) => escapeXml(version.name) || undefined,
+  };
+  return Object.entries(properties).map(([property, read]) => ({ name: property, isInAllprop: true, read }));
+}
+
+/** Answers PROPFIND of a file's versions, or of one. Errors: notFound. */
+export async function listVersions(request: DavRequest, groups: readonly string[]): Promise<void> {
+  const { exchange, files } = request;
+  const asked = await readPropfind(request);
+  const { entryId, versions, named } = await versionsAt(request, groups);
+  const respond = await responderFor(request, asked, propertiesOf((await files.stat({ id: entryId })).entry));
+  const own = hrefOf(exchange, namesOf(exchange.sentPath));
+  if (named !== undefined) return sendMultistatus(request, [[respond(own, named)]]);
+  const first = (await responderFor(request, asked, ofCollections))(`${own}/`, undefined);
+  const listed = depthOf(exchange) === 0 ? [] : versions;
+  await sendMultistatus(request, [[first, ...listed.map((version) => respond(`${own}/${version.second}`, version))]]);
+}
+
+/** Answers GET and HEAD of a version. Errors: notFound. */
+export async function getVersion(request: DavRequest, groups: readonly string[]): Promise<void> {
+  const { exchange, files, caller } = request;
+  const { entryId, named } = await versionsAt(request, groups);
+  const file = await files.open({ id: entryId }, (named ?? refuseAbsent()).versionId);
+  setDownloadHeaders(exchange, file);
+  await answerContent(exchange, file, { tag: versionEtag(file.versionId), userId: caller.userId });
+}
+
+/** Answers MOVE to `restore`: the content becomes a new version. Errors: notFound, quotaExceeded, 400. */
+export async function restoreVersion(request: DavRequest, groups: readonly string[]): Promise<void> {
+  requireRestoreDestination(request, "versions");
+  const { entryId, named } = await versionsAt(request, groups);
+  await request.files.restoreVersion(entryId, (named ?? refuseAbsent()).versionId);
+  request.exchange.response.writeHead(204).end();
+}
+
+/** `named`: the version that the address names, if it names one. */
+async function versionsAt({ files, caller }: DavRequest, [user = "", fileId = "", name]: readonly string[]) {
+  requireOwnId(user, caller);
+  const entryId = entryIdOf(fileId);
+  const versions = olderVersionsOf(await files.lists.versions(entryId));
+  const named = versions.find(({ second }) => String(second) === name);
+  return name === undefined || named !== undefined ? { entryId, versions, named } : refuseAbsent();
+}
+
+function refuseAbsent(): never {
+  throw new HoldfastError("notFound", "The version does not exist (any more).");
+}

@@ -1,0 +1,79 @@
+/** What the apps of Nextcloud and ownCloud send, and how strictly they read. Written from their sources; none was run. */
+import { assert, encodeUtf8, must } from "@holdfast/base";
+import { childOf, childrenOf, parseXml, textOf, type XmlElement } from "../webdav/xml.ts";
+import type { SyncAccount } from "./sync-account.ts";
+
+/** What each app sends when it starts the login flow. */
+export const userAgents = {
+  android: "Mozilla/5.0 (Android) Nextcloud-android/3.34.1",
+  ios: "Mozilla/5.0 (iOS) Nextcloud-iOS/7.2.0",
+  desktop: "adas-laptop (Desktop Client - Linux)",
+  ownCloudAndroid: "Mozilla/5.0 (Android) ownCloud-android/4.8.3",
+} as const;
+
+/** For the root element of a request's body. */
+export const namespaces = 'xmlns:d="DAV:" xmlns:oc="http://owncloud.org/ns" xmlns:nc="http://nextcloud.org/ns"';
+
+/** What both phone apps ask about a file, with some that Holdfast does not have. */
+export const phoneProperties = `<d:prop>${(
+  "d:displayname d:getcontenttype d:resourcetype d:getcontentlength d:getlastmodified d:creationdate d:getetag " +
+  "d:quota-used-bytes d:quota-available-bytes oc:permissions oc:fileid oc:id oc:size oc:favorite oc:share-types oc:owner-id " +
+  "oc:owner-display-name oc:comments-unread nc:is-encrypted nc:mount-type nc:has-preview nc:note nc:sharees nc:lock " +
+  "nc:rich-workspace nc:creation_time nc:upload_time nc:system-tags nc:metadata-photos-size nc:hidden " +
+  "nc:trashbin-filename nc:trashbin-original-location nc:trashbin-deletion-time"
+).replaceAll(/\S+/g, "<$&/>")}<share-permissions xmlns="http://open-collaboration-services.org/ns"/></d:prop>`;
+
+/** A `response` element: its address, and the text of its properties by the names that were written. */
+export type Listed = { readonly href: string } & Readonly<Record<string, string | undefined>>;
+
+/** Android casts these to numbers, and then fails to load the whole folder. */
+const numbers = /^(d:getcontentlength|d:quota.*|oc:fileid|oc:size|oc:favorite|nc:.*_time|nc:trashbin-deletion-time)$/;
+
+/** Reads a multistatus answer, and throws at whatever one of the two phone apps stumbles over. */
+export async function readAsPhone(response: Response): Promise<readonly Listed[]> {
+  const text = await response.text();
+  assert(response.status === 207, `a listing is 207, not ${response.status} ${text}`);
+  const root = must(parseXml(encodeUtf8(text)), "it has a body");
+  assert(root.prefix === "d", "iOS reads only the prefix d");
+  return childrenOf(root).map((element) => {
+    const first = childOf(element, "propstat");
+    assert(textOf(childOf(first, "status")).includes(" 200 "), "iOS reads only the first propstat");
+    const href = textOf(childOf(element, "href"));
+    assert(href.startsWith("/remote.php/dav/") && !href.includes("%40"), "Android finds its own address in href");
+    return { ...Object.fromEntries(childrenOf(childOf(first, "prop")).map(propertyOf)), href };
+  });
+}
+
+function propertyOf(element: XmlElement): readonly [string, string] {
+  const name = `${element.prefix}:${element.name}`;
+  const parts = childrenOf(element).map((child) => `${child.prefix === "" ? "" : ":"}${child.name}=${textOf(child)}`);
+  const value = parts.length > 0 ? parts.join(" ") : textOf(element);
+  assert(value !== "" || name === "d:resourcetype", `Android takes no empty ${name}`);
+  assert(!numbers.test(name) || /^[0-9]+$/.test(value), `${name} is a whole number`);
+  return [name, value];
+}
+
+/** Sends PROPFIND as a phone does. */
+export async function listAsPhone(account: SyncAccount, path: string, depth = 1): Promise<readonly Listed[]> {
+  const body = `<?xml version="1.0" encoding="UTF-8"?><d:propfind ${namespaces}>${phoneProperties}</d:propfind>`;
+  return readAsPhone(await account.send("PROPFIND", path, { body, headers: { Depth: String(depth) } }));
+}
+
+/** The `ocs` of an answer in JSON. */
+export interface OcsAnswer<Data> {
+  readonly meta: { readonly status: string; readonly statuscode: number; readonly message: string };
+  readonly data: Data;
+}
+
+/** Calls an address below `/ocs/v2.php` as iOS does: JSON by `Accept`, and parameters as a form. */
+export async function callOcs<Data = Record<string, unknown>>(
+  account: SyncAccount,
+  line: string,
+  form?: Readonly<Record<string, string>>,
+): Promise<OcsAnswer<Data>> {
+  const [method = "", path] = line.split(" ");
+  const headers = { Accept: "application/json", "OCS-APIRequest": "true" };
+  const body = form === undefined ? {} : { body: String(new URLSearchParams(form)) };
+  const response = await account.send(method, `/ocs/v2.php/${path}`, { headers, ...body });
+  return ((await response.json()) as { ocs: OcsAnswer<Data> }).ocs;
+}
