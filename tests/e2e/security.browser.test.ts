@@ -107,6 +107,46 @@ describe.skipIf(mustSkipBrowser("security"))("the security page", () => {
     expect((await put()).status).toBe(401);
   });
 
+  test("a phone is connected by keyboard with a QR code, and is seen to arrive", async () => {
+    await page.getByRole("link", { name: "Connect a device" }).press("Enter");
+    await page.getByText("A phone can’t reach 127.0.0.1").waitFor();
+    await page.getByRole("radio", { name: /^Finder/ }).press("ArrowRight");
+    await page.getByText("Windows won’t sign in at this address").waitFor();
+    await page.getByRole("radio", { name: /^Phone/ }).press("Space");
+    await page.getByRole("button", { name: "Show the QR code" }).press("Enter");
+    await untilFocused(page.getByRole("group", { name: "What to enter" }));
+    await page.getByRole("img", { name: /^QR code/ }).waitFor();
+    const link = (await page.locator("a[href^='nc:']").getAttribute("href")) ?? "";
+    const [, user, password, server] = /^nc:\/\/login\/user:(\w+)&password:([\w-]+)&server:(.*)$/.exec(link) ?? [];
+    await expect.poll(() => page.getByTestId("Password").innerText()).toBe(password);
+    await page.getByText("Waiting for the device").waitFor();
+    const headers = { Authorization: `Basic ${btoa(`${user}:${password}`)}` };
+    expect((await fetch(`${server}/remote.php/dav/files/${user}`, { method: "HEAD", headers })).status).toBe(200);
+    await page.getByRole("status").getByText("Phone is connected").waitFor();
+    expect(await axeFindingsInBothThemes(page)).toEqual([]);
+  });
+
+  test("an app's request is approved on a phone after signing in", async () => {
+    const init = { method: "POST", headers: { "User-Agent": "Mozilla/5.0 (iOS) Nextcloud-iOS/7.2.0" } };
+    const started = await fetch(`${cluster.origin}/index.php/login/v2`, init);
+    const { login, poll } = (await started.json()) as { login: string; poll: { token: string; endpoint: string } };
+    const phone = await openVisitor(browser, { url: cluster.origin, width: 390, height: 844, isTouch: true });
+    await phone.page.goto(login);
+    await phone.page.getByText("An app wants to connect.").waitFor();
+    await phone.page.getByLabel("E-mail").fill(seedAccount.email);
+    await phone.page.getByLabel("Password", { exact: true }).fill(seedAccount.password);
+    await phone.page.keyboard.press("Enter");
+    await phone.page.getByText("Nextcloud on iOS").waitFor();
+    await phone.page.getByText("If somebody sent you this link").waitFor();
+    expect(await axeFindings(phone.page)).toEqual([]);
+    await phone.page.getByRole("button", { name: "Connect", exact: true }).tap();
+    await phone.page.getByRole("heading", { name: "Connected" }).waitFor();
+    expect((await fetch(`${poll.endpoint}?token=${poll.token}`, { method: "POST" })).status).toBe(200);
+    await page.getByRole("status").getByText("Nextcloud on iOS is connected").waitFor();
+    expect(phone.problems).toEqual([]);
+    await phone.context.close();
+  });
+
   test("has no findings of axe, in both themes and on a phone", async () => {
     const overflow = () => page.evaluate(() => document.documentElement.scrollWidth - innerWidth);
     await page.goto("/security");

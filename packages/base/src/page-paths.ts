@@ -13,6 +13,8 @@ const pagePaths = [
   "/search",
   "/profile",
   "/security",
+  "/connect",
+  "/approve/$request",
   "/signin",
   "/setup",
   "/invite",

@@ -27,7 +27,7 @@ export const adminChunk: Rolldown.CodeSplittingGroup = {
  */
 export const smallModulesChunk: Rolldown.CodeSplittingGroup = {
   name: "small-modules",
-  test: /\/lucide-react\/.*\/icons\/|\/src\/(disk-use|list-words|plain|lib\/random|ui\/failure-toast)\.ts$/,
+  test: /\/lucide-react\/.*\/icons\/|\/src\/(disk-use|list-words|plain|lib\/random|ui\/failure-toast|lib\/own-path|features\/security\/app-password-uses)\.ts$/,
 };
 
 /** Lists the files that `adminChunk` needs in index.html. public/theme.js preloads them, only below `/admin`. */

@@ -16,6 +16,8 @@ import { Toasts } from "../ui/toasts.tsx";
 import { TooltipHost } from "../ui/tooltip-host.tsx";
 import { useOtherGateways } from "./use-other-gateways.ts";
 
+export { openAccountMenu } from "./account-menu.ts";
+
 const VersionViewer = lazy(() =>
   import("../features/files/versions/version-viewer.tsx").then((module) => ({ default: module.VersionViewer })),
 );

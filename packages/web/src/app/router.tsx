@@ -14,7 +14,6 @@ import { DrivePage } from "../features/files/drive-page.tsx";
 import type { ChosenFilters } from "../features/files/model/filters.ts";
 import { isHoldfastError, sharedWithMeId, type PagePath } from "@holdfast/base";
 import { basePath } from "../lib/base-path.ts";
-import { isOwnPath } from "../lib/own-path.ts";
 import { StartFailure } from "./start-failure.tsx";
 import { isAdminPath, loadAdmin, Shell } from "./shell.tsx";
 
@@ -104,6 +103,11 @@ const security = createRoute({
   path: "/security",
   component: lazyRouteComponent(() => import("../features/security/security-page.tsx"), "SecurityPage"),
 });
+const connect = createRoute({
+  getParentRoute: () => inside,
+  path: "/connect",
+  component: lazyRouteComponent(() => import("../features/devices/connect-page.tsx"), "ConnectPage"),
+});
 const admin = createRoute({
   getParentRoute: () => inside,
   path: "/admin",
@@ -175,14 +179,8 @@ const links = createRoute({
 const timeline = createRoute({
   getParentRoute: () => admin,
   path: "/timeline",
-  // The router reads `?q=2026` as a number.
-  validateSearch: (search: Record<string, unknown>): TimelineSearch => {
-    const text = (value: unknown) =>
-      typeof value === "string" || typeof value === "number" ? String(value).slice(0, 200) || undefined : undefined;
-    const { q, kind, machine, node, at } = search;
-    const isMoment = typeof at === "number" && Number.isInteger(at) && at > 0 && at < 2 ** 45;
-    return { q: text(q), kind: text(kind), machine: text(machine), node: text(node), at: isMoment ? at : undefined };
-  },
+  // `useTimelineSearch` checks the values.
+  validateSearch: (search: Record<string, unknown>): TimelineSearch => search,
   component: lazyRouteComponent(() => import("../features/admin/timeline/timeline-page.tsx"), "TimelinePage"),
 });
 
@@ -217,11 +215,8 @@ interface SignInSearch {
 const signIn = createRoute({
   getParentRoute: () => root,
   path: "/signin",
-  validateSearch: (search: Record<string, unknown>): SignInSearch => ({
-    ...(isOwnPath(search["next"]) ? { next: search["next"] } : {}),
-    ...(search["ended"] === true ? { ended: true } : {}),
-    ...(typeof search["refused"] === "string" ? { refused: search["refused"] } : {}),
-  }),
+  // The page checks the values.
+  validateSearch: (search: Record<string, unknown>): SignInSearch => search,
   component: lazyRouteComponent(() => import("../features/auth/sign-in-page.tsx"), "SignInPage"),
 });
 
@@ -239,6 +234,12 @@ const forgotten = createRoute({
   component: lazyRouteComponent(() => import("../features/auth/forgotten-page.tsx"), "ForgottenPage"),
 });
 const reset = createRoute({ getParentRoute: () => root, path: "/reset", component: AccountLinkPage });
+
+const approve = createRoute({
+  getParentRoute: () => root,
+  path: "/approve/$request",
+  component: lazyRouteComponent(() => import("../features/devices/approve-page.tsx"), "ApprovePage"),
+});
 
 /** URLs contain ids, so that links survive a rename. */
 export const router = createRouter({
@@ -258,6 +259,7 @@ export const router = createRouter({
       profile,
       notFound,
       security,
+      connect,
       adminPages,
     ]),
     signIn,
@@ -265,6 +267,7 @@ export const router = createRouter({
     invite,
     reset,
     forgotten,
+    approve,
   ]),
   basepath: basePath,
   defaultPreload: false,

@@ -2,30 +2,26 @@ import { sharedWithMeId } from "@holdfast/base";
 import { Link, Outlet, useNavigate, useParams, useRouterState } from "@tanstack/react-router";
 import { Activity, Clock, Plus, Share2, Star, Trash2, Users } from "lucide-react";
 import { lazy, Suspense, useEffect, useState, type MouseEvent, type ReactNode } from "react";
-import { signOut, useSession } from "../features/auth/session.ts";
-import { clearClipboard } from "../features/files/clipboard.ts";
-import { resetDrive, useDrive } from "../features/files/drive-store.ts";
+import { useSession } from "../features/auth/session.ts";
+import { useDrive } from "../features/files/drive-store.ts";
 import { newItems } from "../features/files/folder-menu.ts";
 import { useMay } from "../features/files/permissions.ts";
 import { WindowDrop } from "../features/files/window-drop.tsx";
 import { SearchField } from "../features/search/search-field.tsx";
-import { explainFailure } from "../lib/failure.ts";
 import { whenIdle } from "../lib/time.ts";
 import { onUploadOffered, type UploadOffer } from "../lib/upload-port.ts";
 import { setDrawerOpen, useChrome } from "../ui/chrome-store.ts";
 import { Logo } from "../ui/logo.tsx";
 import { TopBar } from "../ui/top-bar.tsx";
 import { openMenu, useOverlays } from "../ui/overlay-store.ts";
-import { showToast, useToasts } from "../ui/toast-store.ts";
+import { useToasts } from "../ui/toast-store.ts";
 import sidebar from "../ui/sidebar.module.css";
 import styles from "./shell.module.css";
 
 const FolderTree = lazy(() =>
   import("../features/files/folder-tree.tsx").then((module) => ({ default: module.FolderTree })),
 );
-const UsageNote = lazy(() =>
-  import("../features/storage/usage-note.tsx").then((module) => ({ default: module.UsageNote })),
-);
+const SidebarFoot = lazy(() => import("./sidebar-foot.tsx").then((module) => ({ default: module.SidebarFoot })));
 const Bell = lazy(() =>
   import("../features/notifications/notification-bell.tsx").then((module) => ({ default: module.NotificationBell })),
 );
@@ -33,13 +29,15 @@ const Bell = lazy(() =>
 export const loadAdmin = () => import("../features/admin/frame/admin-layout.tsx");
 const AdminSidebar = lazy(() => loadAdmin().then((module) => ({ default: module.AdminSidebar })));
 const AdminSearch = lazy(() => loadAdmin().then((module) => ({ default: module.AdminSearch })));
-const Overlays = lazy(() => import("./overlays.tsx").then((module) => ({ default: module.Overlays })));
+const loadOverlays = () => import("./overlays.tsx");
+const Overlays = lazy(() => loadOverlays().then((module) => ({ default: module.Overlays })));
 const Uploads = lazy(() =>
   import("../features/upload/upload-panel.tsx").then((module) => ({ default: module.UploadPanel })),
 );
 
 /** The layout of all pages for signed-in users. */
 export function Shell(): ReactNode {
+  const navigate = useNavigate();
   const isDrawerOpen = useChrome((chrome) => chrome.isDrawerOpen);
   const folderId = useCurrentFolder();
   const rootId = useSession((state) => state.signedIn?.rootId ?? 0);
@@ -71,7 +69,10 @@ export function Shell(): ReactNode {
         />
       )}
       <div className={styles["view"]} id="view" tabIndex={-1}>
-        <TopBar bell={<Suspense>{!isStarting && <Bell key={account} />}</Suspense>}>
+        <TopBar
+          bell={<Suspense>{!isStarting && <Bell key={account} />}</Suspense>}
+          onAccountMenu={(menu) => void loadOverlays().then((module) => module.openAccountMenu(menu, navigate))}
+        >
           <Suspense>{isAdminPage ? <AdminSearch /> : <SearchField />}</Suspense>
         </TopBar>
         <Outlet />
@@ -137,7 +138,7 @@ function Sidebar(): ReactNode {
         ))}
       </div>
       <Suspense fallback={null}>
-        <UsageNote />
+        <SidebarFoot />
       </Suspense>
     </>
   );
@@ -203,27 +204,12 @@ function Late({ isStarting }: { readonly isStarting: boolean }): ReactNode {
 
 /** Updates the header's account and connection, and closes the drawer after navigation. */
 function useChromeState(): void {
-  const navigate = useNavigate();
   const email = useSession((state) => state.signedIn?.email ?? "");
   const name = useSession((state) => state.signedIn?.name ?? "");
   const version = useSession((state) => (state.signedIn?.version ?? "").replace(/^holdfast\s+/i, ""));
   const connection = useDrive((state) => state.connection);
   const path = useRouterState({ select: (state) => state.location.pathname });
-  useEffect(() => {
-    const leave = async () => {
-      await signOut();
-      resetDrive();
-      clearClipboard();
-      await navigate({ to: "/signin" });
-    };
-    const onSignOut = () =>
-      void leave().catch((thrown: unknown) =>
-        showToast(`Could not sign out. ${explainFailure(thrown).title}`, { isError: true }),
-      );
-    const onSecurity = () => void navigate({ to: "/security" });
-    const onProfile = () => void navigate({ to: "/profile" });
-    useChrome.setState({ email, name, connection, version, onSignOut, onProfile, onSecurity });
-  }, [email, name, connection, version, navigate]);
+  useEffect(() => useChrome.setState({ email, name, connection, version }), [email, name, connection, version]);
   useEffect(() => setDrawerOpen(false), [path]);
 }
 

@@ -12,11 +12,6 @@ export interface Chrome {
   readonly isAdminStarting: boolean;
   /** State of the change feed; "lost" is shown to the user. */
   readonly connection: "connecting" | "live" | "lost";
-  readonly onSignOut: () => void;
-  /** Opens the profile page. */
-  readonly onProfile: () => void;
-  /** Opens the security page. */
-  readonly onSecurity: () => void;
 }
 
 export const useChrome = create<Chrome>(() => ({
@@ -26,9 +21,6 @@ export const useChrome = create<Chrome>(() => ({
   isDrawerOpen: false,
   isAdminStarting: false,
   connection: "connecting",
-  onSignOut: () => undefined,
-  onProfile: () => undefined,
-  onSecurity: () => undefined,
 }));
 
 /** The drawer is the sidebar on narrow screens. */

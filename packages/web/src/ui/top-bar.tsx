@@ -1,20 +1,10 @@
-import {
-  CircleHelp,
-  LogOut,
-  Menu as MenuIcon,
-  Monitor,
-  Moon,
-  ShieldCheck,
-  Sun,
-  UserRound,
-  WifiOff,
-} from "lucide-react";
+import { CircleHelp, Menu as MenuIcon, Monitor, Moon, Sun, WifiOff } from "lucide-react";
 import { useEffect, useState, type MouseEvent, type ReactNode } from "react";
 import { initialsOf } from "../lib/initials.ts";
 import { after } from "../lib/time.ts";
 import { IconButton } from "./button.tsx";
 import { setDrawerOpen, useChrome } from "./chrome-store.ts";
-import { openDialog, openMenu, type MenuItem } from "./overlay-store.ts";
+import { openDialog, openMenu, type MenuItem, type OpenMenu } from "./overlay-store.ts";
 import styles from "./top-bar.module.css";
 import { setTheme, useTheme } from "./theme.ts";
 import { useMedia } from "./use-media.ts";
@@ -28,7 +18,14 @@ const themeItems: readonly MenuItem[] = [
   { label: "Dark theme", icon: Moon, onSelect: () => setTheme("dark") },
 ];
 
-export function TopBar({ children, bell }: { readonly children: ReactNode; readonly bell: ReactNode }): ReactNode {
+interface TopBarProps {
+  readonly children: ReactNode;
+  readonly bell: ReactNode;
+  /** Completes the menu of the account's button, and opens it. */
+  readonly onAccountMenu: (menu: OpenMenu) => void;
+}
+
+export function TopBar({ children, bell, onAccountMenu }: TopBarProps): ReactNode {
   const isDrawerOpen = useChrome((chrome) => chrome.isDrawerOpen);
   return (
     <header className={styles["header"]}>
@@ -51,7 +48,7 @@ export function TopBar({ children, bell }: { readonly children: ReactNode; reado
       </IconButton>
       <ThemeButton className={styles["wideOnly"] ?? ""} />
       <div className={styles["bell"]}>{bell}</div>
-      <AccountButton />
+      <AccountButton onAccountMenu={onAccountMenu} />
     </header>
   );
 }
@@ -96,26 +93,18 @@ export function ThemeButton({ className = "" }: { readonly className?: string })
   );
 }
 
-function AccountButton(): ReactNode {
+function AccountButton({ onAccountMenu }: Pick<TopBarProps, "onAccountMenu">): ReactNode {
   const isNarrow = useMedia("(max-width: 639px)");
   const email = useChrome((chrome) => chrome.email);
-  const onSignOut = useChrome((chrome) => chrome.onSignOut);
   const name = useChrome((chrome) => chrome.name);
-  const onProfile = useChrome((chrome) => chrome.onProfile);
-  const onSecurity = useChrome((chrome) => chrome.onSecurity);
   const label = `Account ${name === "" ? email : `${name}, ${email}`}`;
   const open = (event: MouseEvent<HTMLButtonElement>) =>
-    openMenu({
+    onAccountMenu({
       label,
       heading: name === "" ? { title: email } : { title: name, detail: email },
       anchor: event.currentTarget,
       align: "end",
-      items: [
-        { label: "Profile", icon: UserRound, startsGroup: true, onSelect: onProfile },
-        { label: "Security", icon: ShieldCheck, onSelect: onSecurity },
-        ...(isNarrow ? themeItems.map((item, position) => ({ ...item, startsGroup: position === 0 })) : []),
-        { label: "Sign out", icon: LogOut, startsGroup: true, onSelect: onSignOut },
-      ],
+      items: isNarrow ? themeItems.map((item, position) => ({ ...item, startsGroup: position === 0 })) : [],
     });
   return (
     <button

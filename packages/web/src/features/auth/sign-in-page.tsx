@@ -49,7 +49,8 @@ export function SignInPage(): ReactNode {
       });
       if (answer.secondStep === undefined) {
         await enter();
-        return offerPasskey((to) => void navigate({ to }));
+        // The approval page shows no messages.
+        return next.startsWith("/approve/") ? undefined : offerPasskey((to) => void navigate({ to }));
       }
       setChallenge(answer.secondStep);
     },
@@ -69,7 +70,9 @@ export function SignInPage(): ReactNode {
   const lead =
     search.ended === true
       ? "Your session ended. Sign in again to go on where you were."
-      : "Your files are where you left them.";
+      : next.startsWith("/approve/")
+        ? "An app wants to connect. You decide on the next page."
+        : "Your files are where you left them.";
 
   const provider = <ProviderSignIn name={options?.providerName ?? ""} next={next} />;
 

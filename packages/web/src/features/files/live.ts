@@ -4,6 +4,7 @@ import { isRetryable } from "../../lib/failure.ts";
 import { drive, fromConnect, reportSignedOut } from "../../lib/rpc.ts";
 import { randomFraction } from "../../lib/random.ts";
 import { after, delay } from "../../lib/time.ts";
+import { useAppPasswordUses } from "../security/app-password-uses.ts";
 import {
   applyEntry,
   applyGone,
@@ -82,6 +83,8 @@ export function takeMessage(message: FeedMessage): void {
   // A share with the person, or its end, comes as a reset.
   if (message.isReset || message.isStart || message.changes.some(isAboutNotifications))
     useDrive.setState((state) => ({ notificationChangeCount: state.notificationChangeCount + 1 }));
+  if (message.isReset || message.isStart || message.changes.some(isAboutAppPasswords))
+    useAppPasswordUses.setState(({ count }) => ({ count: count + 1 }));
   if (message.isReset || message.isStart) {
     useDrive.setState((state) => {
       const folders = new Map(state.folders);
@@ -113,6 +116,10 @@ function isAboutStars({ change }: Change): boolean {
 
 function isAboutNotifications({ change }: Change): boolean {
   return change.case === "personalList" && change.value.list === "notifications";
+}
+
+function isAboutAppPasswords({ change }: Change): boolean {
+  return change.case === "personalList" && change.value.list === "appPasswords";
 }
 
 const stars = { isLoading: false, isOutdated: false };

@@ -1,4 +1,5 @@
 import type { AppPasswordInfo } from "@holdfast/proto/drive/v1/drive";
+import { Link } from "@tanstack/react-router";
 import { Folder, KeyRound, Plus } from "lucide-react";
 import { useState, type ReactNode } from "react";
 import { formatWhen } from "../../lib/format.ts";
@@ -9,11 +10,11 @@ import { Button } from "../../ui/button.tsx";
 import { NewAppPasswordDialog } from "./new-app-password-dialog.tsx";
 import { SecurityItem, SecuritySection } from "./security-list.tsx";
 import styles from "./security-page.module.css";
-import { followChange, useSecurityQuery } from "./security-queries.ts";
+import { followChange, useAppPasswords } from "./security-queries.ts";
 
 /** Passwords for programs. */
 export function AppPasswords(): ReactNode {
-  const { data, error } = useSecurityQuery("appPasswords", () => security.listAppPasswords({}));
+  const { data, error } = useAppPasswords();
   const [isOpen, setOpen] = useState(false);
   const end = ({ appPasswordId, name }: AppPasswordInfo) =>
     followChange(security.endAppPassword({ appPasswordId }), `“${name}” gives no access any more`);
@@ -29,7 +30,10 @@ export function AppPasswords(): ReactNode {
     >
       {error !== null && <p role="alert">{problemOf(error)}</p>}
       {data?.appPasswords.length === 0 && (
-        <p className={styles["quiet"]}>Give each program its own password, and end it without changing yours.</p>
+        <p className={styles["quiet"]}>
+          Give each program its own password, and end it without changing yours. For a phone or a file manager,{" "}
+          <Link to="/connect">see the steps</Link>.
+        </p>
       )}
       <ul>
         {data?.appPasswords.map((appPassword) => (

@@ -1,19 +1,25 @@
+import { useLocation } from "@tanstack/react-router";
 import { useRef, type FormEvent, type ReactNode } from "react";
 import { formText } from "../../lib/form-text.ts";
-import { failureOf, useMutation } from "../../lib/query.ts";
+import { failureOf, useMutation, useQuery } from "../../lib/query.ts";
+import { sessions } from "../../lib/rpc.ts";
 import { security } from "../../lib/security-client.ts";
 import { Button } from "../../ui/button.tsx";
-import { useChrome } from "../../ui/chrome-store.ts";
 import { Modal } from "../../ui/modal.tsx";
 import { PasswordInput } from "../../ui/password-input.tsx";
 import { usePasswordQuestion } from "../../ui/password-question.ts";
+import { ProviderSignIn } from "../auth/provider-sign-in.tsx";
+import { useSession } from "../auth/session.ts";
 import { Field } from "./field.tsx";
 import styles from "./dialogs.module.css";
 
 /** Asks for the password again before a dangerous change. */
 export function PasswordDialog(): ReactNode {
   const answer = usePasswordQuestion((state) => state.answer);
-  const email = useChrome((chrome) => chrome.email);
+  const email = useSession((state) => state.signedIn?.email ?? "");
+  // People who come through the provider may have no password. Signing in there again counts as giving it.
+  const { data: options } = useQuery({ queryKey: ["signInOptions"], queryFn: () => sessions.getSignInOptions({}) });
+  const { href } = useLocation();
   const input = useRef<HTMLInputElement>(null);
   const { mutate, error, isPending } = useMutation({
     mutationFn: (password: string) => security.confirmPassword({ password }),
@@ -47,6 +53,7 @@ export function PasswordDialog(): ReactNode {
           <PasswordInput ref={input} name="password" autoComplete="current-password" required />
         </Field>
       </form>
+      <ProviderSignIn name={options?.providerName ?? ""} next={href} />
     </Modal>
   );
 }

@@ -1,14 +1,26 @@
-import type { GetAuthenticatorResponse, ListPasskeysResponse } from "@holdfast/proto/drive/v1/drive";
+import type {
+  GetAuthenticatorResponse,
+  ListAppPasswordsResponse,
+  ListPasskeysResponse,
+} from "@holdfast/proto/drive/v1/drive";
 import type { UseQueryResult } from "@tanstack/react-query";
 import { isPasskeyCancelled } from "../../lib/passkeys.ts";
-import { queryClient, useQuery } from "../../lib/query.ts";
+import { queryClient, useQuery, useRefetchOnChange } from "../../lib/query.ts";
 import { security } from "../../lib/security-client.ts";
 import { showFailure } from "../../ui/failure-toast.ts";
 import { showToast } from "../../ui/toast-store.ts";
+import { useAppPasswordUses } from "./app-password-uses.ts";
 
 /** Loads a part of the security page. */
 export function useSecurityQuery<Data>(name: string, load: () => Promise<Data>): UseQueryResult<Data> {
   return useQuery({ queryKey: ["security", name], queryFn: load });
+}
+
+/** Loaded again whenever one is used. */
+export function useAppPasswords(): UseQueryResult<ListAppPasswordsResponse> {
+  const query = useSecurityQuery("appPasswords", () => security.listAppPasswords({}));
+  useRefetchOnChange(query, useAppPasswordUses().count);
+  return query;
 }
 
 export function usePasskeys(): UseQueryResult<ListPasskeysResponse> {

@@ -1,0 +1,18 @@
+import { expect, test } from "vitest";
+import { deviceKinds, obstaclesOf } from "./device-kinds.ts";
+
+test.each([
+  ["phone", "https://drive.example.org/files", []],
+  ["phone", "http://127.0.0.1:8080", [/^A phone can’t reach 127.0.0.1:/]],
+  ["finder", "http://localhost:8080", [/^Only programs on this computer/]],
+  ["finder", "http://192.168.1.4:8080", [/no HTTPS/]],
+  ["explorer", "https://drive.example.org", []],
+  ["explorer", "http://example.org/drive", [/only over HTTPS/, /above \/drive\/dav\//]],
+] as const)("%s at %s is told what will not work", (kindId, drive, patterns) => {
+  expect(obstaclesOf(kindId, drive)).toEqual(patterns.map((pattern) => expect.stringMatching(pattern)));
+});
+
+test("Linux gets the scheme of its file managers", () => {
+  const addresses = ["https://example.org/drive", "http://nas:8080"].map(deviceKinds.linux.addressAt);
+  expect(addresses).toEqual(["davs://example.org/drive/dav/", "dav://nas:8080/dav/"]);
+});
