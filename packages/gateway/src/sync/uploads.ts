@@ -146,7 +146,7 @@ async function finish(request: DavRequest, upload: NamedUpload): Promise<void> {
   };
   const entry = await commit().catch(async (thrown: unknown) => {
     // A client that resumed would find nothing missing, and fail again.
-    if (isHoldfastError(thrown, "checksumMismatch")) await request.filesFor("abort").namedUpload(upload.name).abort();
+    if (isHoldfastError(thrown, "checksumMismatch")) await request.files.next().namedUpload(upload.name).abort();
     if (!isHoldfastError(thrown, "notFound", "versionConflict", "nameTaken")) throw thrown;
     if (await upload.exists())
       throw thrown.kind === "notFound" ? await explainMissingFolder(request, target, thrown) : conditionFailed();

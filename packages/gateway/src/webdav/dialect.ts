@@ -46,10 +46,8 @@ export interface DavRequest {
   readonly nowMs: number;
   /** Those of its `If` header. `files` presents their lock tokens. */
   readonly ifLists: readonly ConditionList[];
-  /** For all reads, and for one change. */
+  /** For all reads, and for one change; `next` gives another. */
   readonly files: FileSystem;
-  /** For one more change; `step` names it within the request. `lockTokens`: in place of the request's own. */
-  readonly filesFor: (step: string, lockTokens?: readonly string[]) => FileSystem;
   /** Asks the masters once, however often it is called. */
   readonly usage: () => Promise<OwnUsage>;
   readonly thumbnails: Thumbnails;

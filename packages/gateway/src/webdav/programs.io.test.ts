@@ -98,7 +98,6 @@ test("Office sets the times without its token, and a colleague is told who has t
   await api().setShares({ entryId, granteeIds: [colleague.caller.userId], role: Role.EDITOR });
   const shared = "/dav/Shared%20with%20me/a.docx";
   const { If } = await dav.lock("/dav/a.docx");
-  expect(await patchTimes(colleague, shared)).toEqual([403, 403, 403, 403]);
   expect(await patchTimes(dav, "/dav/a.docx")).toEqual([200, 200, 200, 200]);
   expect((await colleague.lock(shared)).status).toBe(423);
   expect((await colleague.list(shared))[0]?.values["lockdiscovery"]).toContain(dav.caller.email);

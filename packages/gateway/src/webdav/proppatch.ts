@@ -5,7 +5,6 @@ import type { Attributes } from "../fs/file-system.ts";
 import { checkConditions, etagAsSeen } from "./conditions.ts";
 import { storedValueOf } from "./dead-properties.ts";
 import type { DavRequest, Place, WritableProperty } from "./dialect.ts";
-import { tokensIn } from "./if-header.ts";
 import { sendMultistatus, statusXml, tagsOf, windowsNamespace } from "./multistatus.ts";
 import { livePropertiesOf, resourceAt } from "./properties.ts";
 import { childOf, childrenOf, isNamed, malformed, readXml, textOf, type XmlElement } from "./xml.ts";
@@ -41,9 +40,14 @@ export async function proppatch(request: DavRequest, place: Place): Promise<void
   const ifEtag = etagAsSeen(await checkConditions(request, place), place);
   const effects = changes.flatMap((change) => ("effect" in change ? [change.effect] : []));
   const isOfWindows = instructions.every(({ element }) => element.namespace === windowsNamespace);
-  let status = 424;
-  if (effects.length === changes.length)
-    status = await (isOfWindows ? applyForWindows : apply)(request, place, { effects, ifEtag });
+  const applied = () =>
+    apply(request, place, effects, ifEtag).catch((thrown: unknown) => {
+      if (isHoldfastError(thrown, "quotaExceeded")) return 507;
+      // Windows can't open a file after any answer but 207.
+      if (isOfWindows && isHoldfastError(thrown, "denied", "locked")) return 403;
+      throw thrown;
+    });
+  const status = effects.length === changes.length ? await applied() : 424;
   const statuses = new Map<string, number>(changes.map(({ head }) => [head, status]));
   for (const change of changes) if ("status" in change) statuses.set(change.head, change.status);
   const parts = [...Map.groupBy(statuses, ([, one]) => one)].map(([one, group]) => {
@@ -87,42 +91,19 @@ function changeReaderFor({ dialect }: DavRequest): (instruction: Instruction) =>
   };
 }
 
-interface Patch {
-  readonly effects: readonly Effect[];
-  readonly ifEtag: string | undefined;
-  /** In place of those that the request presents. */
-  readonly lockTokens?: readonly string[];
-}
-
 /** Returns the status of all properties. */
-async function apply(request: DavRequest, { path }: Place, { effects, ifEtag, lockTokens }: Patch): Promise<number> {
+async function apply(
+  request: DavRequest,
+  { path }: Place,
+  effects: readonly Effect[],
+  ifEtag?: string,
+): Promise<number> {
   const problem = checkPermission("write", request.caller, request.nowMs);
   if (problem !== undefined) throw new HoldfastError(problem.kind, problem.message);
   const stated = effects.filter((effect) => typeof effect !== "function");
   const properties = stated.flatMap((one) => one.properties ?? []);
   const attributes = Object.assign({}, ...stated, { properties }) as Attributes;
-  try {
-    if (stated.length > 0)
-      await request.filesFor("attributes", lockTokens).setAttributes({ path }, attributes, { ifEtag });
-  } catch (thrown) {
-    if (isHoldfastError(thrown, "quotaExceeded")) return 507;
-    throw thrown;
-  }
-  for (const [position, effect] of effects.entries())
-    if (typeof effect === "function") await effect(request.filesFor(`property ${position}`), { path });
+  if (stated.length > 0) await request.files.setAttributes({ path }, attributes, { ifEtag });
+  for (const effect of effects) if (typeof effect === "function") await effect(request.files.next(), { path });
   return 200;
-}
-
-/**
- * Windows can't open a file after any answer but 207, and Office sets the times without the token of its own lock. The
- * masters take a token only from its holder.
- */
-async function applyForWindows(request: DavRequest, place: Place, patch: Patch): Promise<number> {
-  const lockTokens = (await request.files.locks.of({ path: place.path })).map(({ token }) => token);
-  try {
-    return await apply(request, place, { ...patch, lockTokens: [...lockTokens, ...tokensIn(request.ifLists)] });
-  } catch (thrown) {
-    if (isHoldfastError(thrown, "denied", "locked")) return 403;
-    throw thrown;
-  }
 }

@@ -38,8 +38,6 @@ export async function davRequestOf(gateway: Gateway, exchange: Exchange, dialect
   const scope = ifHeader === undefined ? exchange.scope : { ...exchange.scope, lockTokens: tokensIn(ifLists) };
   const caller = await exchange.caller();
   const files = gateway.files(caller, scope);
-  const filesFor = (step: string, lockTokens = scope.lockTokens ?? []) =>
-    gateway.files(caller, { ...scope, lockTokens, requestId: `${scope.requestId}:${step}` });
   let usage: Promise<OwnUsage> | undefined;
   const nowMs = gateway.clock.wallMs();
   const { thumbnails } = gateway;
@@ -50,7 +48,6 @@ export async function davRequestOf(gateway: Gateway, exchange: Exchange, dialect
     nowMs,
     ifLists,
     files,
-    filesFor,
     thumbnails,
     usage: () => (usage ??= files.usage()),
   };
