@@ -10,7 +10,7 @@
  *       alone          a file that is shared by itself
  *       beside         a file that is not shared
  *
- * A cell has a letter for each action that is allowed; `testing/access-table/ways.ts` has their requests.
+ * A cell has a letter for each action that is allowed; `testing/access-table/ways.ts` and `dav-ways.ts` have their requests.
  *
  *     r  read: details, listing, bytes, thumbnails, zip      a  add to a folder
  *     v  versions, activity, locks, search, live changes     e  edit a file: replace it, restore or pin a version
@@ -24,6 +24,7 @@
 import { Role } from "@holdfast/proto/model/v1/model";
 import { afterAll, beforeAll, expect, inject, test } from "vitest";
 import type { RawAnswer } from "../testing/abuse/raw-call.ts";
+import { davWays, prepareForDav } from "../testing/access-table/dav-ways.ts";
 import { newName, newPerson, placeNames, Scene, type Entrance, type Place } from "../testing/access-table/scene.ts";
 import { Asker, ways, type Way } from "../testing/access-table/ways.ts";
 import { namesAsThumbnails } from "../testing/fake-thumbnails.ts";
@@ -139,12 +140,14 @@ test.each(rows)("%s", async (who, row) => {
   if (asker.entrance.credential !== undefined) {
     wrong.push(...(await checkLiveChanges(scene, asker, cells)));
     checkTold("live changes");
+    await prepareForDav(asker);
   }
   for (const [method, service] of lists) {
     await asker.call(method, {}, service);
     checkTold(method);
   }
-  for (const way of ways) {
+  for (const way of [...davWays, ...ways]) {
+    if (way.needsAccount === true && asker.entrance.credential === undefined) continue;
     wrong.push(...(await checkWay(way, { scene, asker }, cells)));
     checkTold(way.name);
   }

@@ -3,9 +3,10 @@ import { must } from "@holdfast/base";
 import { permissionOfMethod, servedMethods } from "../../api/connect-routes.ts";
 import { apiRoutes } from "../../api/routes/mount.ts";
 import type { Permission } from "../../auth/policy.ts";
+import { davMethods } from "../../webdav/serve.ts";
 import { callMethod, sendRequest, type RawAnswer, type RawRequest } from "./raw-call.ts";
 import { canName, requestsNaming, type FieldValues } from "./requests-naming.ts";
-import { victimFileName, type Victim } from "./victim.ts";
+import { victimFileName, victimFolderName, type Victim } from "./victim.ts";
 
 /** A method or route, with requests that name what is the victim's. */
 export interface Target {
@@ -20,6 +21,7 @@ export interface Target {
 export function everyTarget(victim: Victim): readonly Target[] {
   return [
     ...apiRoutes.map((route) => routeTarget(route, victim)),
+    ...davMethods.map((method) => davTarget(method)),
     ...servedMethods.map(({ method }) => methodTarget(method, victim)),
   ];
 }
@@ -75,5 +77,33 @@ function routeTarget({ name, requires, methods, pattern }: (typeof apiRoutes)[nu
     permission: requires,
     isAboutThings: pattern.source.includes("("),
     requests: [...requests.values()],
+  };
+}
+
+const davBodies: Readonly<Record<string, string>> = {
+  PUT: "taken over",
+  PROPPATCH: '<propertyupdate xmlns="DAV:"><set><prop><taken/></prop></set></propertyupdate>',
+  LOCK: '<lockinfo xmlns="DAV:"><lockscope><shared/></lockscope><locktype><write/></locktype></lockinfo>',
+};
+
+/** Names the victim's file as the source and as the destination, directly and from above the root. */
+function davTarget(method: string): Target {
+  const file = `${encodeURIComponent(victimFolderName)}/${victimFileName}`;
+  const body = davBodies[method];
+  const pairs = [
+    [`/dav/${file}`, "/dav/taken"],
+    [`/dav/..%2F${file}`, "/dav/taken"],
+    ...(method === "COPY" || method === "MOVE" ? [["/dav/taken", `/dav/..%2F${file}`] as const] : []),
+  ] as const;
+  return {
+    name: `WebDAV ${method}`,
+    permission: "read",
+    // Only an app password gets further than a stranger. The access table shows that it does.
+    isAboutThings: false,
+    requests: pairs.map(
+      ([path, Destination]) =>
+        (to: RawRequest) =>
+          sendRequest(to, path, { method, headers: { Destination }, ...(body === undefined ? {} : { body }) }),
+    ),
   };
 }

@@ -27,7 +27,8 @@ export interface Victim {
 
 /** Part of the victim's names and contents. */
 const canary = "canary";
-const folderName = `${canary} plans`;
+/** Name of a folder in the victim's root folder. */
+export const victimFolderName = `${canary} plans`;
 /** Name of a file in the victim's folder. */
 export const victimFileName = `${canary}.txt`;
 
@@ -40,7 +41,7 @@ export async function createVictim(edge: HttpGateway, usedSecrets: readonly stri
   const folder = async (name: string, options = scope()): Promise<bigint> =>
     (await gateway.files(caller, options).mkdir({ parent: { id: 0n }, name })).entryId;
   const { index } = await gateway.files(caller, scope()).listPage({ id: 0n });
-  const folderId = await folder(folderName, { ...scope(), requestId });
+  const folderId = await folder(victimFolderName, { ...scope(), requestId });
   const store = async (name: string, content: string): Promise<bigint> => {
     const response = await edge.put(name, Buffer.from(content), {
       parent: String(folderId),
@@ -84,7 +85,7 @@ export async function createVictim(edge: HttpGateway, usedSecrets: readonly stri
       [/^app_password_id$/, ownAppPasswords.map(({ appPasswordId }) => appPasswordId)],
       [/^upload_id$/, [uploadId]],
       [/^link_id$/, [String(link.linkId)]],
-      [/^path$/, [`/${folderName}`, `/${folderName}/${victimFileName}`]],
+      [/^path$/, [`/${victimFolderName}`, `/${victimFolderName}/${victimFileName}`]],
     ],
     others: [
       [/^request_id$/, [requestId]],

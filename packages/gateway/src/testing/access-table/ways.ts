@@ -71,6 +71,8 @@ export interface Way {
   readonly name: string;
   /** The kinds of entries for which it makes sense. */
   readonly kinds: readonly Place["kind"][];
+  /** The visitors of links don't have it. */
+  readonly needsAccount?: boolean;
   /** `isServed`: it had its effect. */
   readonly ask: (attempt: Attempt) => Promise<RawAnswer>;
 }
@@ -231,7 +233,7 @@ async function addressOf({ asker, entryId, parentId, name }: Attempt): Promise<P
 }
 
 /** Undoes what was done. It counts as done only if the owner's entry has left its place: a received share is merely hidden. */
-function thenPutBack(ask: Way["ask"]): Way["ask"] {
+export function thenPutBack(ask: Way["ask"]): Way["ask"] {
   return async (attempt) => {
     const { scene, asker, entryId, parentId, name } = attempt;
     const answer = await ask(attempt);

@@ -1,0 +1,100 @@
+/** The actions of the access table by WebDAV. Whoever has a session makes an app password for it. */
+import { isNominalToken } from "../../fs/locks.ts";
+import { sendRequest, type RawAnswer } from "../abuse/raw-call.ts";
+import { newName } from "./scene.ts";
+import { thenPutBack, type Asker, type Attempt, type Way } from "./ways.ts";
+
+const appPasswords = new WeakMap<Asker, string | undefined>();
+const addresses = new WeakMap<Asker, Map<bigint, string>>();
+
+/** Comes before the ways, because making an app password is an event. */
+export async function prepareForDav(asker: Asker): Promise<void> {
+  const { body } = await asker.post("/holdfast.drive.v1.SecurityService/CreateAppPassword", { name: newName() });
+  appPasswords.set(asker, (JSON.parse(body) as { password?: string }).password ?? asker.entrance.credential);
+  addresses.set(asker, new Map());
+}
+
+/** Whoever does not see an entry guesses that it is shared with them. */
+async function addressOf({ asker, entryId, name }: Attempt): Promise<string> {
+  const known = addresses.get(asker)?.get(entryId);
+  if (known !== undefined) return known;
+  const { isServed, body } = await asker.call("GetEntry", { entryId });
+  const { entry, ancestors = [] } = JSON.parse(body) as { entry: { name?: string }; ancestors?: { name?: string }[] };
+  const names = isServed ? [...ancestors, entry].slice(1).map((one) => one.name ?? "") : ["Shared with me", name];
+  const address = ["/dav", ...names.map(encodeURIComponent)].join("/");
+  addresses.get(asker)?.set(entryId, address);
+  return address;
+}
+
+async function send({ asker }: Attempt, path: string, parts: Parameters<typeof sendRequest>[2]): Promise<RawAnswer> {
+  const to = { origin: asker.entrance.origin, credential: appPasswords.get(asker), ip: "10.0.0.1" };
+  const answer = await sendRequest(to, path, parts);
+  asker.told.push(answer.text);
+  return answer;
+}
+
+const at =
+  (
+    method: string,
+    parts: (address: string) => { below?: string; body?: string; headers?: Record<string, string> } = () => ({}),
+  ): Way["ask"] =>
+  async (attempt) => {
+    const address = await addressOf(attempt);
+    const { below = "", ...rest } = parts(address);
+    return send(attempt, address + below, { method, ...rest });
+  };
+
+/** Who may only read gets a lock that is not stored. */
+async function lockAndUnlock(attempt: Attempt): Promise<RawAnswer> {
+  const body = '<lockinfo xmlns="DAV:"><lockscope><exclusive/></lockscope><locktype><write/></locktype></lockinfo>';
+  const answer = await at("LOCK", () => ({ body }))(attempt);
+  const token = /<d:locktoken><d:href>([^<]*)/.exec(answer.body)?.[1];
+  if (token === undefined || isNominalToken(token)) return { ...answer, isServed: false };
+  return at("UNLOCK", () => ({ headers: { "Lock-Token": token } }))(attempt);
+}
+
+const [folders, files, alive] = [["folder"], ["file"], ["folder", "file"]] as const;
+const patch = () => ({ body: `<propertyupdate xmlns="DAV:"><set><prop><${newName()}/></prop></set></propertyupdate>` });
+const beside = (address: string) => ({ headers: { Destination: address.replace(/[^/]*$/, newName()) } });
+
+const way = (letter: string, name: string, kinds: Way["kinds"], ask: Way["ask"]): Way => ({
+  letter,
+  name: `WebDAV ${name}`,
+  kinds,
+  ask,
+  needsAccount: true,
+});
+
+/** None of them destroys anything. */
+export const davWays: readonly Way[] = [
+  way("r", "PROPFIND", alive, at("PROPFIND")),
+  way("r", "GET", files, at("GET")),
+  way(
+    "c",
+    "COPY",
+    files,
+    at("COPY", () => ({ headers: { Destination: `/dav/${newName()}` } })),
+  ),
+  way(
+    "a",
+    "MKCOL",
+    folders,
+    at("MKCOL", () => ({ below: `/${newName()}` })),
+  ),
+  way(
+    "a",
+    "PUT into",
+    folders,
+    at("PUT", () => ({ below: `/${newName()}`, body: "new" })),
+  ),
+  way(
+    "e",
+    "PUT",
+    files,
+    at("PUT", () => ({ body: newName() })),
+  ),
+  way("e", "PROPPATCH", files, at("PROPPATCH", patch)),
+  way("e", "LOCK", files, lockAndUnlock),
+  way("m", "MOVE", alive, thenPutBack(at("MOVE", beside))),
+  way("m", "DELETE", alive, thenPutBack(at("DELETE"))),
+];
