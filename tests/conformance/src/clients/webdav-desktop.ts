@@ -65,6 +65,7 @@ export const davfs2: Client = {
       // It goes on as a user of its own.
       await chmod(folder, 0o755);
       for (const name of ["mount", "cache"]) await mkdir(path.join(folder, name));
+      await chmod(path.join(folder, "cache"), 0o777);
       const settings = await workplace.write("davfs2.conf", `delay_upload 0\ncache_dir ${folder}/cache\n`);
       const options = `conf=${settings},username=${api.email}`;
       await workplace.run("mount.davfs", [davUrl, `${folder}/mount`, "-o", options], { input: `${appPassword}\n` });
@@ -94,15 +95,17 @@ export const davfs2: Client = {
 
 /** Opens a document, says so in a file, waits for another file, adds a word and saves. */
 function editingMacro({ davUrl, api, appPassword, folder }: Workplace): string {
-  const url = `${davUrl.replace("http:", "vnd.sun.star.webdav:")}letter.fodt`;
+  const url = `${davUrl}letter.fodt`;
   return `<script:module xmlns:script="http://openoffice.org/2000/script" script:name="Module1" script:language="StarBasic">
     Sub Main
       handler = createUnoService("com.sun.star.task.PasswordContainerInteractionHandler")
       passwords = createUnoService("com.sun.star.task.PasswordContainer")
       passwords.add("${davUrl}", "${api.email}", Array("${appPassword}"), handler)
-      Dim options(0) As New com.sun.star.beans.PropertyValue
+      Dim options(1) As New com.sun.star.beans.PropertyValue
       options(0).Name = "InteractionHandler"
       options(0).Value = handler
+      options(1).Name = "AuthenticationHandler"
+      options(1).Value = handler
       document = StarDesktop.loadComponentFromURL("${url}", "_blank", 0, options())
       MkDir "${folder}/opened"
       Do Until FileExists("${folder}/go on")
@@ -124,7 +127,7 @@ const letter = `<?xml version="1.0"?>
 
 export const libreOffice: Client = {
   name: "LibreOffice Writer",
-  needs: ["/usr/bin/lowriter"],
+  needs: ["/usr/bin/soffice", "/usr/lib/libreoffice/program/libswlo.so"],
   versionCommand: ["soffice", "--version"],
   isCostly: true,
   checks: {
