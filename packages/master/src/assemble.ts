@@ -58,8 +58,7 @@ export function assemble(core: Core): MasterDeps {
   const progress = new RepairProgress();
   const fleetProgress = new FleetProgress();
   const clocks = compareClocks(core, clusterClock);
-  const reserveBytes = config.diskReserveBytes ?? masterReserveBytesDefault;
-  const guard = new DiskGuard({ ...ports, path: config.data, reserveBytes });
+  const guard = guardDisk(core);
   const { auditor, upkeep } = checkTables(core, guard);
   const views = viewMasters(core, { clock, clocks, guard, auditor });
   const controllers = createControllers({
@@ -112,6 +111,11 @@ export function assemble(core: Core): MasterDeps {
     health: {},
     logger,
   };
+}
+
+function guardDisk({ config, ports }: Core): DiskGuard {
+  const reserveBytes = config.diskReserveBytes ?? masterReserveBytesDefault;
+  return new DiskGuard({ ...ports, path: config.data, reserveBytes });
 }
 
 function createCommon({ config, ports, store, packs, stateMachine, raft }: Core): Common {
