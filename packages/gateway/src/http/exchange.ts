@@ -1,4 +1,4 @@
-import type { IncomingMessage, ServerResponse } from "node:http";
+import { STATUS_CODES, type IncomingMessage, type ServerResponse } from "node:http";
 import { concatBytes, HoldfastError, plainBytes } from "@holdfast/base";
 import type { Caller, RequestScope } from "../fs/ports.ts";
 import type { RequestInfo } from "./request-info.ts";
@@ -133,4 +133,14 @@ export function refuseMethod({ response, info }: Exchange, methods: readonly str
   response.setHeader("Content-Length", 0);
   response.setHeader("X-Request-Id", info.requestId);
   response.end();
+}
+
+/** Keeps the connection open however long the answer takes. TCP keep-alive detects a client that has disappeared. */
+export function allowSilence({ response }: Exchange): void {
+  response.setTimeout(0);
+}
+
+/** Such as "HTTP/1.1 200 OK". */
+export function statusLineOf(status: number): string {
+  return `HTTP/1.1 ${status} ${STATUS_CODES[status]}`;
 }

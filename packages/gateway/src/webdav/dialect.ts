@@ -1,5 +1,4 @@
 /** What another protocol on top of WebDAV adds to it. `serve.ts` serves the methods for any dialect (ADR 59). */
-import type { IncomingMessage } from "node:http";
 import type { HoldfastError } from "@holdfast/base";
 import type { DeadProperty } from "@holdfast/proto/master/v1/master";
 import type { Entry } from "@holdfast/proto/model/v1/model";
@@ -9,7 +8,7 @@ import type { Attributes, FileSystem } from "../fs/file-system.ts";
 import type { OwnUsage } from "../fs/own-usage.ts";
 import type { Caller } from "../fs/ports.ts";
 import type { Ref, Target, TransferRules, WriteRules } from "../fs/refs.ts";
-import type { Exchange } from "../http/exchange.ts";
+import type { Exchange, IncomingMessage } from "../http/exchange.ts";
 import type { ConditionList } from "./if-header.ts";
 
 /** The hooks may throw any `HoldfastError`, and a `DavError` for a status of their own. */

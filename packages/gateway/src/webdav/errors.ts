@@ -1,6 +1,6 @@
-import type { ServerResponse } from "node:http";
 import { HoldfastError, type ErrorKind } from "@holdfast/base";
 import { outsideError, removeContentHeaders, statusByKind } from "../http/error-response.ts";
+import type { ServerResponse } from "../http/exchange.ts";
 import type { Dialect, ErrorAnswer } from "./dialect.ts";
 import { escapeXml, xmlContentType, xmlDeclaration } from "./xml-text.ts";
 

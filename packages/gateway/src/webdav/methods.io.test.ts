@@ -49,8 +49,11 @@ test("a PUT and a LOCK wait while there is no leader", async () => {
   await put("/dav/a", "");
   edge.setMastersDown(true);
   const answers = Promise.all([put("/dav/b", "b"), dav.lock("/dav/a")]);
-  await expect.poll(() => edge.requests.size).toBe(2);
-  edge.setMastersDown(false);
+  try {
+    await expect.poll(() => edge.requests.size).toBe(2);
+  } finally {
+    edge.setMastersDown(false);
+  }
   expect(await answers).toMatchObject([201, { status: 200 }]);
 });
 

@@ -1,8 +1,7 @@
 /** Writes `207 Multi-Status` for any kind of subject: files, uploads, the trash. Source: RFC 4918 sections 9.1 and 13. */
-import { STATUS_CODES } from "node:http";
 import { HoldfastError } from "@holdfast/base";
 import type { DeadProperty } from "@holdfast/proto/master/v1/master";
-import { header } from "../http/exchange.ts";
+import { header, statusLineOf } from "../http/exchange.ts";
 import { endBody, writeText } from "../http/send-body.ts";
 import { deadPropertyXml } from "./dead-properties.ts";
 import type { DavRequest, LiveProperty, Namespaces, ValueOf } from "./dialect.ts";
@@ -121,7 +120,7 @@ function takeMinimalPreference({ exchange: { request, response } }: DavRequest):
 
 /** The `status` element. */
 export function statusXml(status: number): string {
-  return `<d:status>HTTP/1.1 ${status} ${STATUS_CODES[status]}</d:status>`;
+  return `<d:status>${statusLineOf(status)}</d:status>`;
 }
 
 /** What stands in the start tag and the end tag of an element within a multistatus answer. */

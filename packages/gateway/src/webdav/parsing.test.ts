@@ -80,7 +80,7 @@ test("any text can be put into XML", () => {
 });
 
 test("Explorer is shown no name that Windows forbids, and each leads back to its file", () => {
-  const names = fc.string({ unit: fc.constantFrom(...'a. :*?"<>|\\\uf000\uf03a\uf02e\uf041') });
+  const names = fc.string({ unit: fc.constantFrom(...'a. :*?"<>|\\\uf000\uf03a\uf02e\uf041'.split("")) });
   fc.assert(
     fc.property(names, (name) => {
       expect(toExplorerName(name)).not.toMatch(/[<>:"\\|?*]|[. ]$/);

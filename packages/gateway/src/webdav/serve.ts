@@ -1,8 +1,7 @@
-import type { ServerResponse } from "node:http";
 import { isHoldfastError } from "@holdfast/base";
 import type { Gateway } from "../build-gateway.ts";
 import type { OwnUsage } from "../fs/own-usage.ts";
-import { header, type Exchange } from "../http/exchange.ts";
+import { header, type Exchange, type ServerResponse } from "../http/exchange.ts";
 import { placeOf } from "./addresses.ts";
 import { get, put } from "./content.ts";
 import type { DavRequest, Dialect, Place } from "./dialect.ts";

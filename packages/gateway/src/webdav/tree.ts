@@ -2,7 +2,7 @@
 import { HoldfastError, ignoringKinds, isHoldfastError } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import type { Target, TransferRules } from "../fs/refs.ts";
-import { header, readBody } from "../http/exchange.ts";
+import { allowSilence, header, readBody } from "../http/exchange.ts";
 import { destinationOf } from "./addresses.ts";
 import { checkConditions, entryAt, etagAsSeen, type Seen } from "./conditions.ts";
 import type { DavRequest, Place } from "./dialect.ts";
@@ -83,8 +83,7 @@ export async function transfer(request: DavRequest, from: Place): Promise<void> 
     const done = await (isMove
       ? files.move(source, target, rules)
       : files.copy(source, target, { ...rules, isShallow: depth === 0 }));
-    // The connection is silent meanwhile.
-    if (done.isCopying) exchange.response.setTimeout(0);
+    if (done.isCopying) allowSilence(exchange);
     await files.untilCopied(done);
     const result = done.isCopying ? (await files.stat({ id: done.entry.entryId })).entry : done.entry;
     answerWith(request, result, done.isReplaced ? 204 : 201);
