@@ -10,7 +10,7 @@ import { signInAsNewUser, type EdgeClient } from "../edge-client.ts";
 import type { Client, Workplace } from "./client.ts";
 import type { Recorded } from "./recording-proxy.ts";
 import { syncChunkBytes, SyncFolder, type SyncProgram } from "./sync-folder.ts";
-import { awkwardName, runRclone } from "./webdav-commands.ts";
+import { awkwardName, configureRclone, runRclone } from "./webdav-commands.ts";
 
 const methodsOf = (requests: readonly Recorded[]) => requests.map(({ method }) => method);
 const isChunk = ({ method, path: address }: Recorded) => method === "PUT" && address.includes("/dav/uploads/");
@@ -140,14 +140,14 @@ export const nextcloudcmd = desktopClient("nextcloudcmd");
 export const owncloudcmd: Client = { ...desktopClient("owncloudcmd"), isCostly: true };
 
 /** Copies, compares checksums and times, and copies on the server. */
-function asVendor(vendor: string, address: (workplace: Workplace) => string) {
+function asVendor(vendor: "nextcloud" | "owncloud") {
   return async (workplace: Workplace): Promise<void> => {
+    await configureRclone(workplace, "rclone with dates and checksums");
     Object.assign(workplace.environment, {
-      RCLONE_CONFIG_DRIVE_TYPE: "webdav",
-      RCLONE_CONFIG_DRIVE_VENDOR: vendor,
-      RCLONE_CONFIG_DRIVE_URL: `${workplace.drive.url}/remote.php/${address(workplace)}`,
-      RCLONE_CONFIG_DRIVE_USER: workplace.api.email,
-      RCLONE_CONFIG_DRIVE_PASS: (await runRclone(workplace, "obscure", workplace.appPassword)).trim(),
+      ...(vendor === "owncloud" && {
+        RCLONE_CONFIG_DRIVE_VENDOR: vendor,
+        RCLONE_CONFIG_DRIVE_URL: `${workplace.drive.url}/remote.php/webdav`,
+      }),
       // From release 1.63 on.
       RCLONE_CONFIG_DRIVE_NEXTCLOUD_CHUNK_SIZE: "100k",
     });
@@ -172,7 +172,7 @@ export const rcloneAsSyncApp: Client = {
   needs: ["/usr/bin/rclone"],
   versionCommand: ["rclone", "version"],
   checks: {
-    "`nextcloud`: copy with times and checksums": asVendor("nextcloud", ({ api }) => `dav/files/${api.email}`),
-    "`owncloud`: the same": asVendor("owncloud", () => "webdav"),
+    "`nextcloud`: copy with times and checksums": asVendor("nextcloud"),
+    "`owncloud`: the same": asVendor("owncloud"),
   },
 };

@@ -30,7 +30,20 @@ export const litmus: Client = {
 
 /** Without retries, which would hide errors. */
 export function runRclone(workplace: Workplace, ...words: readonly string[]): Promise<string> {
-  return workplace.run("rclone", ["--config", "", "--retries", "1", "--low-level-retries", "1", ...words]);
+  return workplace.run("rclone", ["--retries", "1", "--low-level-retries", "1", ...words]);
+}
+
+/** Makes the remote `drive` with the first command under a heading of the guide, as a reader does. */
+export async function configureRclone(workplace: Workplace, heading: string): Promise<void> {
+  const guide = await readFile(path.resolve(import.meta.dirname, "../../../../docs/guide/devices.md"), "utf8");
+  const section = guide.split(`### ${heading}\n`)[1] ?? "";
+  const command = /^rclone (config create .*)/m.exec(section.replaceAll("\\\n", ""))?.[1];
+  if (command === undefined) throw new Error(`The guide has no "rclone config create" under "${heading}".`);
+  const filled = command
+    .replace("https://drive.example.org", workplace.drive.url)
+    .replaceAll("ada@example.org", workplace.api.email)
+    .replace("APP_PASSWORD", workplace.appPassword);
+  await runRclone(workplace, ...filled.split(/ +/));
 }
 
 export const rclone: Client = {
@@ -39,12 +52,7 @@ export const rclone: Client = {
   versionCommand: ["rclone", "version"],
   checks: {
     async "copy a tree up and down"(workplace) {
-      Object.assign(workplace.environment, {
-        RCLONE_CONFIG_DRIVE_TYPE: "webdav",
-        RCLONE_CONFIG_DRIVE_URL: workplace.davUrl,
-        RCLONE_CONFIG_DRIVE_USER: workplace.api.email,
-        RCLONE_CONFIG_DRIVE_PASS: (await runRclone(workplace, "obscure", workplace.appPassword)).trim(),
-      });
+      await configureRclone(workplace, "rclone");
       const tree = { empty: "", [awkwardName]: "text", "a/b/small": randomBytes(9000), large: randomBytes(1_500_000) };
       for (const [name, content] of Object.entries(tree)) await workplace.write(`up/${name}`, content);
       await runRclone(workplace, "copy", "up", "drive:tree");
