@@ -44,7 +44,9 @@ export function ApprovePage(): ReactNode {
       </Outcome>
     );
   }
-  if (isDeclined) return <Outcome title="Not connected">The app got no access. You can close this page.</Outcome>;
+  if (isDeclined) {
+    return <Outcome title="Not connected">The app got no access. If it is still waiting, cancel there.</Outcome>;
+  }
   const over = [error, approval.error].find((one) => isHoldfastError(one, "notFound"));
   if (over) return <Outcome title="Nothing to approve">{over.message} To connect an app, log in there again.</Outcome>;
   if (error !== null) {

@@ -17,7 +17,7 @@ import { useAppPasswords } from "../security/security-queries.ts";
 import { devices } from "./device-client.ts";
 import { DeviceSteps, type MadePassword } from "./device-steps.tsx";
 import styles from "./devices.module.css";
-import { deviceKinds, type DeviceKindId } from "./model/device-kinds.ts";
+import { deviceKinds, isWaitingFor, type DeviceKindId } from "./model/device-kinds.ts";
 
 const icons: Readonly<Record<DeviceKindId, LucideIcon>> = {
   phone: Smartphone,
@@ -38,9 +38,6 @@ export function ConnectPage(): ReactNode {
   // A password can't be shown again, so it stays while another kind is looked at.
   const [made, setMade] = useState<Partial<Record<DeviceKindId, MadePassword>>>({});
   const arrived = useArrivals();
-  const own = made[kindId];
-  const isWaiting =
-    own === undefined ? kindId === "sync" && arrived.length === 0 : !arrived.some(({ name }) => name === own.name);
   return (
     <Sheet title="Connect a device · Holdfast" lead={<SheetTitle>Connect a device</SheetTitle>}>
       <div className={styles["page"]}>
@@ -64,10 +61,11 @@ export function ConnectPage(): ReactNode {
             key={kindId}
             kindId={kindId}
             settings={settings}
-            made={own}
+            made={made[kindId]}
             onMade={(password) => setMade((known) => ({ ...known, [kindId]: password }))}
           >
             <div role="status" className={styles["arrivals"]}>
+              {isWaitingFor(kindId, made, arrived) && <p className={styles["waiting"]}>Waiting for the device…</p>}
               {arrived.map(({ appPasswordId, name, lastAddress }) => (
                 <p key={appPasswordId} className={styles["arrived"]}>
                   <CircleCheck size={18} aria-hidden />
@@ -76,7 +74,6 @@ export function ConnectPage(): ReactNode {
                   </span>
                 </p>
               ))}
-              {isWaiting && <p className={styles["waiting"]}>Waiting for the device…</p>}
             </div>
           </DeviceSteps>
         )}

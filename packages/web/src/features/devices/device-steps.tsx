@@ -47,12 +47,18 @@ export function DeviceSteps({ kindId, settings, made, onMade, children }: Device
         </p>
       ))}
       <div className={styles["columns"]}>
+        <ol className={styles["steps"]}>
+          {steps.map((step) => (
+            <li key={step}>{step}</li>
+          ))}
+        </ol>
+        {link !== undefined && (
+          <div className={styles["code"]}>
+            <QrCode text={link} label="QR code with the address and the password" />
+            <a href={link}>Open in the app on this device</a>
+          </div>
+        )}
         <div className={styles["main"]}>
-          <ol className={styles["steps"]}>
-            {steps.map((step) => (
-              <li key={step}>{step}</li>
-            ))}
-          </ol>
           {passwordName !== undefined && made === undefined ? (
             <div className={styles["make"]}>
               <Button look="primary" size="large" onClick={() => isPending || mutate(passwordName)}>
@@ -74,12 +80,6 @@ export function DeviceSteps({ kindId, settings, made, onMade, children }: Device
           </p>
           {children}
         </div>
-        {link !== undefined && (
-          <div className={styles["code"]}>
-            <QrCode text={link} label="QR code with the address and the password" />
-            <a href={link}>Open in the app on this device</a>
-          </div>
-        )}
       </div>
     </section>
   );

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { deviceKinds, obstaclesOf } from "./device-kinds.ts";
+import { deviceKinds, isWaitingFor, obstaclesOf } from "./device-kinds.ts";
 
 test.each([
   ["phone", "https://drive.example.org/files", []],
@@ -10,6 +10,18 @@ test.each([
   ["explorer", "http://example.org/drive", [/only over HTTPS/, /above \/drive\/dav\//]],
 ] as const)("%s at %s is told what will not work", (kindId, drive, patterns) => {
   expect(obstaclesOf(kindId, drive)).toEqual(patterns.map((pattern) => expect.stringMatching(pattern)));
+});
+
+test.each([
+  ["sync", [], true],
+  ["sync", ["Phone"], true],
+  ["sync", ["Phone", "Sync app on Linux"], false],
+  ["phone", ["Sync app on Linux"], true],
+  ["phone", ["Phone"], false],
+  ["finder", [], false],
+] as const)("with a password made for a phone, %s waits after %j have arrived: %s", (kindId, names, isWaiting) => {
+  const arrived = names.map((name) => ({ name }));
+  expect(isWaitingFor(kindId, { phone: { name: "Phone" } }, arrived)).toBe(isWaiting);
 });
 
 test("Linux gets the scheme of its file managers", () => {

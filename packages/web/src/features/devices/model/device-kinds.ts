@@ -26,7 +26,7 @@ export const deviceKinds = {
       "Choose “Log in”, then the QR code, and scan this one.",
       "For your photos, turn on “Auto upload” in the app.",
     ],
-    note: "For the ownCloud app, the code comes with three lines to type.",
+    note: "The ownCloud app for Android takes the address, user name and password that come with the code.",
   },
   sync: {
     label: "Sync app",
@@ -113,6 +113,25 @@ export function obstaclesOf(kindId: DeviceKindId, drive: string): readonly strin
       "This address has no HTTPS, so others in the network can read the password and your files. Use it only in a network that you trust.",
   ];
   return obstacles.filter((obstacle) => obstacle !== false);
+}
+
+/**
+ * Whether a device of this kind is still expected.
+ *
+ * @param made The passwords that the page has made.
+ * @param arrived The app passwords that were first used since the page was opened.
+ */
+export function isWaitingFor(
+  kindId: DeviceKindId,
+  made: Partial<Record<DeviceKindId, { readonly name: string }>>,
+  arrived: readonly { readonly name: string }[],
+): boolean {
+  // An app that signs in through the browser brings a name of its own.
+  if (deviceKinds[kindId].passwordName === undefined) {
+    return arrived.every(({ name }) => Object.values(made).some((password) => password.name === name));
+  }
+  const own = made[kindId];
+  return own !== undefined && !arrived.some(({ name }) => name === own.name);
 }
 
 /** What Nextcloud's apps scan or open. The iOS app does not decode the values, so they are not percent-encoded. */
