@@ -13,8 +13,14 @@ export interface ConditionList {
 /** Each costs a request to the masters. */
 const resourcesMax = 32;
 
+/** Whether the header is a lock token without any brackets. The npm package "webdav" refreshes a lock that way. */
+export function isBareToken(text: string | undefined): boolean {
+  return /^opaquelocktoken:[0-9a-f-]+$/.test(text ?? "");
+}
+
 /** Errors: invalidArgument. */
 export function parseIfHeader(text: string): readonly ConditionList[] {
+  if (isBareToken(text)) return parseIfHeader(`(<${text}>)`);
   // Some programs send an ETag without its quotes.
   const words = /\s*(?:<([^<>]*)>|\[\s*((?:W\/)?"[^"]*"|[^\]\s"]+)\s*\]|(\(|\)|not\b|,)|$)/iy;
   const lists: ConditionList[] = [];

@@ -6,6 +6,7 @@ import { destinationOf } from "./addresses.ts";
 import { checkConditions, nearestResource } from "./conditions.ts";
 import type { DavRequest, Place } from "./dialect.ts";
 import { DavError, sendXml } from "./errors.ts";
+import { isBareToken } from "./if-header.ts";
 import { activeLockXml, lockRootOf } from "./lock-discovery.ts";
 import { depthOf } from "./propfind.ts";
 import { explainMissingFolder } from "./tree.ts";
@@ -13,11 +14,11 @@ import { childOf, contentXmlOf, isNamed, malformed, readXml } from "./xml.ts";
 
 const wrongToken = "<d:lock-token-matches-request-uri/>";
 
-/** Takes a lock, or without a body refreshes one. A free name becomes an empty file. */
+/** Takes a lock, or refreshes one if there is no body or a bare token. A free name becomes an empty file. */
 export async function lock(request: DavRequest, place: Place): Promise<void> {
   const { exchange, files } = request;
   const info = await readXml(exchange);
-  if (info === undefined) return refresh(request, place);
+  if (info === undefined || isBareToken(header(exchange.request, "if"))) return refresh(request, place);
   const scope = childOf(info, "lockscope");
   const isShared = childOf(scope, "shared") !== undefined;
   const isWriteLock = isNamed(info, "lockinfo") && childOf(childOf(info, "locktype"), "write") !== undefined;

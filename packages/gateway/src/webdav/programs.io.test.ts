@@ -161,6 +161,12 @@ test("what is in a locked folder names the folder as the root of its lock", asyn
   for (const { text } of await Promise.all(answers)) expect(text).toContain("<d:lockroot><d:href>/dav/box/</d:href>");
 });
 
+test("the npm package webdav refreshes a lock with a body and a bare token", async () => {
+  const token = (await dav.lock("/dav/a")).token.slice(1, -1);
+  expect(await dav.lock("/dav/a", { If: token })).toMatchObject({ status: 200, text: expect.stringContaining(token) });
+  expect((await dav.lock("/dav/a", { If: "opaquelocktoken:0" })).status).toBe(412);
+});
+
 test("LibreOffice saves after it has missed a refresh, unless somebody else has saved since", async () => {
   for (const name of ["a", "b"]) await dav.send("PUT", `/dav/${name}`, {}, name);
   const [a, b] = [
