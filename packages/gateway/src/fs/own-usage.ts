@@ -11,14 +11,14 @@ export type OwnUsage = Omit<GetUsageResponse, "$typeName" | "$unknown" | "index"
  */
 export async function readOwnUsage({ query, caller }: Requester): Promise<OwnUsage> {
   const usage = await query("getUsage", {});
-  const { files, oldVersions, trash, quotaBytes, limits } = usage;
+  const { files, oldVersions, trash, quotaBytes, limits, idFloor } = usage;
   const usedBytes = [files, oldVersions, trash].reduce((sum, part) => sum + (part?.bytes ?? 0n), 0n);
   const leftBytes = quotaBytes > usedBytes ? quotaBytes - usedBytes : 0n;
   const isLimited = quotaBytes > 0n && leftBytes < usage.freeBytes;
   const freeBytes = isLimited ? leftBytes : usage.freeBytes;
   const { folderId } = caller.access;
-  if (folderId === 0n) return { files, oldVersions, trash, quotaBytes, usedBytes, freeBytes, limits };
+  if (folderId === 0n) return { files, oldVersions, trash, quotaBytes, usedBytes, freeBytes, limits, idFloor };
   const { treeFileCount = 0n, treeBytes = 0n } = (await query("getEntry", { entryId: folderId })).entry ?? {};
   const inFolder = create(UsageSchema, { fileCount: treeFileCount, bytes: treeBytes });
-  return { files: inFolder, usedBytes: treeBytes, quotaBytes: 0n, freeBytes };
+  return { files: inFolder, usedBytes: treeBytes, quotaBytes: 0n, freeBytes, idFloor };
 }

@@ -27,6 +27,18 @@ export function sendsOnlyResults(request: IncomingMessage): boolean {
   return desktopReleaseOf(request) !== undefined;
 }
 
+/** Desktop programs refuse to download a file whose time is outside these, in ms since 1970. */
+const [earliestMs, latestMs] = [1000n, 0xff_ff_ff_fen * 1000n];
+
+/** Returns what gives the modification time that this client is shown: the nearest one that it can sync. */
+export function modifiedAtMsFor(request: IncomingMessage): (atMs: bigint) => bigint {
+  if (desktopReleaseOf(request) === undefined) return (atMs) => atMs;
+  return (atMs) => {
+    if (atMs < earliestMs) return earliestMs;
+    return atMs > latestMs ? latestMs : atMs;
+  };
+}
+
 /**
  * Whether the client may delete new local files in a folder that it is told it can't add to. Nextcloud's desktop program
  * 3.16 does (nextcloud/desktop #10099); 3.7 and ownCloud's don't. Releases that were not tried count as if they did.

@@ -7,7 +7,8 @@ import type { TransferRules, WriteRules } from "../fs/refs.ts";
 import { header, type IncomingMessage, type ServerResponse } from "../http/exchange.ts";
 import type { Answered, DavRequest, Write } from "../webdav/dialect.ts";
 import { DavError } from "../webdav/errors.ts";
-import { sendsOnlyResults } from "./clients.ts";
+import { httpDateOf } from "../webdav/properties.ts";
+import { modifiedAtMsFor, sendsOnlyResults } from "./clients.ts";
 import { checksumsOf, globalIdOf } from "./properties.ts";
 
 /** What a request says about the file that it stores. Errors: 400. */
@@ -67,8 +68,11 @@ export function setHeaders({ exchange: { request, response } }: DavRequest, { en
   response.setHeader("OC-FileId", globalIdOf(entryId));
   // Proxies that compress change ETag, and leave this one alone.
   response.setHeader("OC-ETag", etag);
-  if (request.method === "GET" || request.method === "HEAD") setChecksum(response, entry);
-  else if (request.method !== "MKCOL") {
+  if (request.method === "GET" || request.method === "HEAD") {
+    setChecksum(response, entry);
+    if (entry !== undefined)
+      response.setHeader("Last-Modified", httpDateOf(modifiedAtMsFor(request)(entry.modifiedAtMs)));
+  } else if (request.method !== "MKCOL") {
     const { modifiedAtMs, birthAtMs } = timesOf(request);
     if (modifiedAtMs !== undefined) response.setHeader("X-OC-MTime", "accepted");
     if (birthAtMs !== undefined) response.setHeader("X-OC-CTime", "accepted");

@@ -118,6 +118,22 @@ describe("files", () => {
     expect((await ann.api.listTrash({})).entries).toMatchObject([{ name: "notes.tmp" }]);
   });
 
+  test.each([
+    ["Thu, 01 Jan 1970 00:00:00 GMT", "Thu, 01 Jan 1970 00:00:01 GMT"],
+    ["Wed, 01 Jan 2200 00:00:00 GMT", "Sun, 07 Feb 2106 06:28:14 GMT"],
+  ])("a file of %s is shown to desktop programs with a time that they can sync", async (stored, shown) => {
+    const time = { "X-Modified-At-Ms": String(Date.parse(stored)), Authorization: `Bearer ${ann.password}` };
+    await fetch(`${edge.origin}/api/v1/files?name=a`, { method: "PUT", body: "a", headers: time });
+    const headers = { "User-Agent": "Mozilla/5.0 (Linux) mirall/3.7.3 (Nextcloud)" };
+    expect(await (await ann.send("PROPFIND", `${ann.root}/a`, { headers })).text()).toContain(`modified>${shown}<`);
+    expect((await ann.send("GET", `${ann.root}/a`, { headers })).headers.get("last-modified")).toBe(shown);
+    expect((await ann.property("d:getlastmodified"))["/a"]).toBe(stored);
+  });
+
+  test("folders have a fingerprint before any recovery, so that programs notice the first", async () => {
+    expect((await ann.property("oc:data-fingerprint"))["/"]).toBe("0");
+  });
+
   test("a checksum that can't be verified is not kept, and PATCH computes one", async () => {
     await ann.send("PUT", `${ann.root}/a`, { body: "hello", headers: { "OC-Checksum": "ADLER32:1" } });
     expect((await ann.property("oc:checksums"))["/a"]).toBe(

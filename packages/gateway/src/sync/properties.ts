@@ -2,8 +2,9 @@
 import { HoldfastError, sharedWithMeId, toHex } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import type { LiveProperty, Resource } from "../webdav/dialect.ts";
-import { isFolder } from "../webdav/properties.ts";
+import { httpDateOf, isFolder } from "../webdav/properties.ts";
 import { escapeXml } from "../webdav/xml-text.ts";
+import { modifiedAtMsFor } from "./clients.ts";
 import { preparePermissionLetters } from "./permissions.ts";
 import { appUserIdOf } from "./user-id.ts";
 
@@ -47,6 +48,21 @@ export const fileProperties: readonly LiveProperty<Resource>[] = [
   inAllprop(ofEntry("oc:fileid", ({ entryId }) => String(entryId))),
   inAllprop(ofEntry("oc:size", (entry) => String(isFolder(entry) ? entry.treeBytes : entry.sizeBytes))),
   inAllprop({ name: "oc:permissions", prepare: preparePermissionLetters }),
+  inAllprop({
+    name: "d:getlastmodified",
+    async prepare({ exchange }) {
+      const shown = modifiedAtMsFor(exchange.request);
+      return ({ entry }) => httpDateOf(shown(entry.modifiedAtMs));
+    },
+  }),
+  {
+    // When it changes, desktop programs upload what the server lacks instead of deleting it. They need an earlier value.
+    name: "oc:data-fingerprint",
+    async prepare({ usage }) {
+      const fingerprint = String((await usage()).idFloor ?? 0n);
+      return ({ entry }) => (isFolder(entry) ? fingerprint : undefined);
+    },
+  },
   ofEntry("oc:checksums", (entry) => {
     const checksums = checksumsOf(entry);
     return checksums && `<oc:checksum>${escapeXml(checksums)}</oc:checksum>`;

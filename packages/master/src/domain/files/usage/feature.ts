@@ -20,6 +20,7 @@ import { defineQuery, type QueryContext } from "../../kernel/feature.ts";
 import { absent, queryError, refusalFor } from "../../kernel/refusals.ts";
 import { pageLimit } from "../../kernel/request.ts";
 import { optional, ownAccount, wholeAccount } from "../../kernel/resources.ts";
+import { idFloorCounter, readCounter } from "../../kernel/state.ts";
 import { usersTable, type UserRecord } from "../../kernel/users.ts";
 import { orderedPage } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
@@ -56,7 +57,9 @@ function getUsage(tables: TableReader, request: GetUsageRequest, context: UsageC
   const root = tables.get(entryTable, [rootId]);
   const files = root === undefined ? noSums : sumsOf(tables, rootId, root);
   const trash = tables.get(trashSumsTable, [userId]) ?? noSums;
+  const idFloor = readCounter(tables, idFloorCounter);
   return create(GetUsageResponseSchema, {
+    ...(idFloor > 0 && { idFloor: BigInt(idFloor) }),
     files: { fileCount: BigInt(files.fileCount), bytes: BigInt(files.bytes) },
     oldVersions: { bytes: BigInt(files.oldBytes) },
     trash: { fileCount: BigInt(trash.fileCount), bytes: BigInt(trash.bytes + trash.oldBytes) },

@@ -2,6 +2,7 @@ import { asAccount } from "@holdfast/base";
 import { EntryKind } from "@holdfast/proto/model/v1/model";
 import { beforeEach, expect, it } from "vitest";
 import { commitFile, DomainWorld } from "../../../testing/domain-world.ts";
+import { counterTable, idFloorCounter } from "../../kernel/state.ts";
 import { locate } from "../entries/locate.ts";
 import { usageByExtension } from "./by-extension.ts";
 
@@ -64,4 +65,10 @@ it("the largest files are ordered by the size that is shown, which includes olde
   large("replaced", 80_000);
   const { entries } = world.ask(asAccount(userId), "listLargest", { kind: EntryKind.FILE });
   expect(entries.map(({ bytes }) => bytes)).toEqual([150_000n, 100_000n]);
+});
+
+it("the usage tells of the last recovery", () => {
+  expect(world.ask(asAccount(userId), "getUsage", {}).idFloor).toBeUndefined();
+  world.tables.set(counterTable, [idFloorCounter], { value: 1000 });
+  expect(world.ask(asAccount(userId), "getUsage", {}).idFloor).toBe(1000n);
 });
