@@ -116,6 +116,14 @@ test.each(Object.entries(letters))("what is allowed at %s is what %s says", asyn
   await rename(`${address}2`, address);
 });
 
+test("a form on another site shares nothing with an app password that the browser remembers", async () => {
+  const address = "/ocs/v2.php/apps/files_sharing/api/v1/shares?path=/own&shareType=3";
+  for (const Origin of ["https://elsewhere.example", "null"])
+    expect(await ann.status("POST", address, { headers: { Origin } })).toBe(403);
+  expect((await ann.files.stat({ path: "/own" })).entry.hasLink).toBeUndefined();
+  expect(await ann.status("POST", address, { headers: { Origin: "null", "OCS-APIRequest": "true" } })).toBe(200);
+});
+
 test("only an app password opens an address, and one that may only read changes nothing", async () => {
   const [file, upload] = [`${ann.root}/own/file`, `/remote.php/dav/uploads/${ann.id}/open`];
   await ann.status("MKCOL", upload);

@@ -42,6 +42,19 @@ function routeOf({ sentPath, request: { method = "" } }: Exchange): SyncRoute | 
   return routesAt(sentPath).find(({ methods }) => methods?.includes(method) ?? true);
 }
 
+/**
+ * A browser remembers a password that was typed into its prompt, and also sends it with a form of another site. For any
+ * other method that changes something, or for a header of its own, that site would need our permission (CORS).
+ */
+function refuseForms({ request }: Exchange): void {
+  const isFromPage = request.method === "POST" && header(request, "origin") !== undefined;
+  if (isFromPage && header(request, "ocs-apirequest") === undefined)
+    throw new HoldfastError(
+      "denied",
+      "A request from a web page needs the header OCS-APIRequest. Nothing was changed.",
+    );
+}
+
 /** Serves the apps of Nextcloud and ownCloud at the Drive's own address. */
 export function createSyncMount(gateway: Gateway): Mount {
   return {
@@ -54,6 +67,7 @@ export function createSyncMount(gateway: Gateway): Mount {
     async authenticate(exchange) {
       const { requires = "nobody" } = routeOf(exchange) ?? {};
       if (requires === "nobody") return undefined;
+      refuseForms(exchange);
       const caller = await authenticateApp(gateway.sessions, exchange, requires === "byMethod" ? undefined : requires);
       const name = userNameOf(header(exchange.request, "authorization"));
       if (!/^u[0-9]+$/.test(name) || name === appUserIdOf(caller)) return caller;
