@@ -9,7 +9,7 @@ import type { TableReader } from "../../store/tables.ts";
 import { withAttributesOf, withTimes } from "../attributes/decide.ts";
 import { contentOf } from "../content/content.ts";
 import { checkNotLost } from "../content/lost.ts";
-import { continuedFile, isBackupMove, isFreshlyWritten, removalOf, vacating } from "../saving/decide.ts";
+import { continuedFile, isBackupMove, removalOf, vacating } from "../saving/decide.ts";
 import { isSaving, isTransientName, mayDrop, type MayBeSaving } from "../saving/transient.ts";
 import { starHandedOver } from "../stars/feature.ts";
 import { withWriterIn } from "../versions/retention.ts";
@@ -103,7 +103,7 @@ export function decideMoveEntry(
   const place = { parent, name: wantedName, sourceId: entryId };
   if (!isFolder && replacedBy(tables, wanted) !== undefined)
     return decideMoveOntoFile(tables, { source, parent }, wantedName, step);
-  if (isFreshlyWritten(entry, context.atMs) && continuedFile(tables, place, step) !== undefined) {
+  if (continuedFile(tables, place, step) !== undefined) {
     const continued = decideMoveOntoFile(tables, { source, parent }, wantedName, step);
     if (continued.ok) return continued;
   }

@@ -12,7 +12,7 @@ import { contentOf } from "../content/content.ts";
 import { childNamed } from "../entries/children.ts";
 import { purgeEvents, versionPurged } from "../entries/decide-purge.ts";
 import { entryKind, type EntryRecord } from "../entries/entry-record.ts";
-import { trashing, type LocatedEntry } from "../entries/locate.ts";
+import { locate, trashing, type LocatedEntry } from "../entries/locate.ts";
 import { modificationTimeOf, nextFileIds, readVersion } from "../entries/versions.ts";
 import { checkEntryLimit } from "../usage/limits.ts";
 import { fitsQuota } from "../usage/quota.ts";
@@ -70,8 +70,8 @@ export function isBackupMove(entry: EntryRecord, { parent, name }: Place): boole
   return isDocument && entry.parentId === parent.entryId && (name === `${entry.name}.bak` || isTransientName(name));
 }
 
-/** Whether a moved file only carries the content of a save, and so has no identity of its own to keep. */
-export function isFreshlyWritten(entry: EntryRecord, atMs: number): boolean {
+/** Whether a moved or copied file only carries the content of a save, and so has no identity of its own. */
+function isFreshlyWritten(entry: EntryRecord, atMs: number): boolean {
   const isFresh = entry.isTransient === true || atMs - entry.createdAtMs <= savePauseMsMax;
   return entry.kind === entryKind.file && isFresh && hasNoHistory(entry);
 }
@@ -85,8 +85,10 @@ export function continuedFile(
   if (!isSaving(tables, step)) return undefined;
   const { writer, clientId, atMs } = step;
   const former = formerFile(tables, { parent, name, userId: writer.userId, clientId, atMs });
-  const isFree = former !== undefined && childNamed(tables, parent.entryId, name) === undefined;
-  return isFree && former.entryId !== sourceId ? former : undefined;
+  if (former === undefined || childNamed(tables, parent.entryId, name) !== undefined) return undefined;
+  if (sourceId === undefined) return former;
+  const source = sourceId === former.entryId ? undefined : locate(tables, sourceId);
+  return source !== undefined && isFreshlyWritten(source.entry, atMs) ? former : undefined;
 }
 
 /**

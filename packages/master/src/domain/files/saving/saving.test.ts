@@ -119,6 +119,7 @@ describe("another file that takes the name inherits nothing", () => {
     ["after a rename that a person would choose", () => play("move /x /x-2025; put /x new")],
     ["after a move to another folder", () => play("mkdir /old; move /x /old/x~; put /x new")],
     ["if it is an older file", () => [play("put /y new"), later(), play("remove /x; move /y /x")]],
+    ["if it is a copy of an older file", () => [play("put /y new"), later(), play("remove /x; copy /y /x")]],
     ["if the backup was changed meanwhile", () => [play("move /x /x.bak; put /x.bak other"), play("put /x new")]],
   ])("%s", (_case, steps) => {
     steps();
