@@ -7,6 +7,10 @@ function desktopReleaseOf(request: IncomingMessage): readonly [major: number, mi
   return major === undefined ? undefined : [Number(major), Number(minor)];
 }
 
+function isPhone(request: IncomingMessage): boolean {
+  return /-(android|ios)\//i.test(header(request, "user-agent") ?? "");
+}
+
 /**
  * The status that makes this client try again soon, if `status` is that of trouble in the cluster. A desktop program
  * repeats a request in the same run only after 423. A phone sends a photo again only after 503.
@@ -15,16 +19,15 @@ export function statusForClient(status: number, request: IncomingMessage): numbe
   // For a listing they all do the same, whatever the status is.
   if (request.method === "PROPFIND") return status;
   if (desktopReleaseOf(request) !== undefined) return status === 503 ? 423 : status;
-  const isPhone = /-(android|ios)\//i.test(header(request, "user-agent") ?? "");
-  return isPhone && status === 500 && request.method !== "GET" ? 503 : status;
+  return isPhone(request) && status === 500 && request.method !== "GET" ? 503 : status;
 }
 
 /**
  * Whether the client sends only the results of saves, never their steps. A file such as "notes.tmp" is then its user's, and
- * needs versions and the trash.
+ * needs versions and the trash. And what it deletes, its user has deleted.
  */
 export function sendsOnlyResults(request: IncomingMessage): boolean {
-  return desktopReleaseOf(request) !== undefined;
+  return desktopReleaseOf(request) !== undefined || isPhone(request);
 }
 
 /** Desktop programs refuse to download a file whose time is outside these, in ms since 1970. */

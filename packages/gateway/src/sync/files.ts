@@ -10,7 +10,7 @@ import { readPropfind, responderFor, sendMultistatus } from "../webdav/multistat
 import { depthOf } from "../webdav/propfind.ts";
 import { davRequestOf, sendOptions } from "../webdav/serve.ts";
 import { appProperties, writableFavourite } from "./app-properties.ts";
-import { statusForClient } from "./clients.ts";
+import { sendsOnlyResults, statusForClient } from "./clients.ts";
 import { prepareTransfer, prepareWrite, setHeaders } from "./headers.ts";
 import { fileProperties } from "./properties.ts";
 import { appUserIdOf, requireOwnId } from "./user-id.ts";
@@ -32,6 +32,7 @@ export const syncDialect: Dialect = {
   },
   properties: [...fileProperties, ...appProperties],
   writableProperties: [writableFavourite],
+  sendsOnlyResults,
   prepareWrite,
   prepareTransfer,
   setHeaders,

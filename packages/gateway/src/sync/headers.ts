@@ -8,7 +8,7 @@ import { header, type IncomingMessage, type ServerResponse } from "../http/excha
 import type { Answered, DavRequest, Write } from "../webdav/dialect.ts";
 import { DavError } from "../webdav/errors.ts";
 import { httpDateOf } from "../webdav/properties.ts";
-import { modifiedAtMsFor, sendsOnlyResults } from "./clients.ts";
+import { modifiedAtMsFor } from "./clients.ts";
 import { checksumsOf, globalIdOf } from "./properties.ts";
 
 /** What a request says about the file that it stores. Errors: 400. */
@@ -40,10 +40,10 @@ export function totalBytesOf(request: IncomingMessage): number | undefined {
   throw new DavError(400, "OC-Total-Length is not a number of bytes. Nothing was stored.");
 }
 
-/** Adds what the request says to the rules: whether missing folders are made, and whether it may be a step of a save. */
+/** Adds what the request says to the rules: whether missing folders are made. */
 export function rulesOfClient<Rules extends WriteRules>({ exchange: { request } }: DavRequest, rules: Rules): Rules {
   const isAsked = ["x-nc-webdav-auto-mkcol", "x-nc-webdav-automkcol"].some((name) => header(request, name) === "1");
-  return { ...rules, ...(isAsked && { createParents: true }), ...(sendsOnlyResults(request) && { isSaving: false }) };
+  return isAsked ? { ...rules, createParents: true } : rules;
 }
 
 /** See `Dialect`. */

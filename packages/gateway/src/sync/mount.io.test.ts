@@ -111,11 +111,19 @@ describe("files", () => {
     expect(await ann.read("/a")).toBeUndefined();
   });
 
-  test("what a desktop program deletes goes to the trash, also with the name of a temporary file", async () => {
-    const headers = { "User-Agent": "Mozilla/5.0 (Linux) mirall/3.16.7 (Nextcloud)" };
-    await ann.send("PUT", `${ann.root}/notes.tmp`, { body: "notes", headers });
-    await ann.send("DELETE", `${ann.root}/notes.tmp`, { headers });
-    expect((await ann.api.listTrash({})).entries).toMatchObject([{ name: "notes.tmp" }]);
+  test.each([
+    "Mozilla/5.0 (Linux) mirall/3.16.7 (Nextcloud)",
+    "Mozilla/5.0 (Android) Nextcloud-android/3.34.1",
+    "Mozilla/5.0 (iOS) Nextcloud-iOS/7.2.0",
+  ])("what %s deletes stays in the trash, whatever its name is and whatever follows", async (client) => {
+    const headers = { "User-Agent": client };
+    for (const name of ["notes.tmp", "plan"]) {
+      await ann.send("PUT", `${ann.root}/${name}`, { body: "old", headers });
+      await ann.send("DELETE", `${ann.root}/${name}`, { headers });
+    }
+    await ann.store("/plan", "another");
+    const { entries } = await ann.api.listTrash({});
+    expect(entries.map(({ name }) => name).toSorted()).toEqual(["notes.tmp", "plan"]);
   });
 
   test.each([

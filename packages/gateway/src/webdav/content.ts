@@ -69,10 +69,10 @@ function isCachedByDate({ request }: Exchange, { entry, modifiedAtMs }: OpenFile
 
 /** Stores a whole file. Source: RFC 4918 section 9.7. */
 export async function put(request: DavRequest, place: Place): Promise<void> {
-  const { exchange, files, dialect } = request;
+  const { exchange, files, dialect, isSaving } = request;
   const { target } = place;
   if (target === undefined || exchange.sentPath.endsWith("/")) throw notAFile();
-  const asked = { body: uploadOf(exchange), rules: { ...(await writeRulesOf(request, place)), isSaving: true } };
+  const asked = { body: uploadOf(exchange), rules: { ...(await writeRulesOf(request, place)), isSaving } };
   const { body, rules } = dialect.prepareWrite?.(request, asked) ?? asked;
   const stored = await files.write(target, body, rules).catch(async (thrown: unknown) => {
     await drainIfFull(exchange, thrown);

@@ -24,6 +24,8 @@ export interface Dialect {
   readonly properties?: readonly LiveProperty<Resource>[];
   /** What PROPPATCH can set besides. All other live properties are protected. */
   readonly writableProperties?: readonly WritableProperty[];
+  /** Whether none of this client's requests is a step of a save. */
+  sendsOnlyResults?(request: IncomingMessage): boolean;
   /** Adds what further headers of a PUT say. Nothing of the body has been read yet. */
   prepareWrite?(request: DavRequest, write: Write): Write;
   /** The same for COPY and MOVE. */
@@ -43,6 +45,8 @@ export interface DavRequest {
   readonly dialect: Dialect;
   /** When it came, in ms since 1970. */
   readonly nowMs: number;
+  /** Whether it may be a step of a save (ADR 57). */
+  readonly isSaving: boolean;
   /** Those of its `If` header. `files` presents their lock tokens. */
   readonly ifLists: readonly ConditionList[];
   /** For all reads, and for one change; `next` gives another. */

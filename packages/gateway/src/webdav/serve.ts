@@ -45,6 +45,7 @@ export async function davRequestOf(gateway: Gateway, exchange: Exchange, dialect
     caller,
     dialect,
     nowMs,
+    isSaving: dialect.sendsOnlyResults?.(exchange.request) !== true,
     ifLists,
     files,
     thumbnails,

@@ -13,14 +13,14 @@ import { hasBody } from "./xml.ts";
 
 /** Makes a folder. */
 export async function mkcol(request: DavRequest, place: Place): Promise<void> {
-  const { exchange, files } = request;
+  const { exchange, files, isSaving } = request;
   const { target } = place;
   if (hasBody(exchange) && (await readBody(exchange, 0)) === undefined)
     throw new DavError(415, "MKCOL takes no body here. Nothing was made.");
   await checkConditions(request, place);
   // rclone makes the folder of every file, also one that it may write in but could not have made. A read costs less.
   if (target === undefined || (await entryAt(request, place)) !== undefined) throw existsAlready();
-  const entry = await files.mkdir(target, { isSaving: true }).catch(async (thrown: unknown) => {
+  const entry = await files.mkdir(target, { isSaving }).catch(async (thrown: unknown) => {
     throw isHoldfastError(thrown, "nameTaken") ? existsAlready() : await explainMissingFolder(request, target, thrown);
   });
   answerWith(request, entry, 201);
@@ -40,15 +40,13 @@ export async function explainMissingFolder({ files }: DavRequest, to: Target, th
 
 /** Moves a file or folder to the trash. */
 export async function remove(request: DavRequest, place: Place): Promise<void> {
-  const { exchange, files } = request;
+  const { exchange, files, isSaving } = request;
   if (place.target === undefined) throw refusal("The top folder can't be deleted.");
   if (depthOf(exchange) !== Infinity) requireWholeFolder(await entryAt(request, place));
   const seen = await checkConditions(request, place);
-  await files
-    .remove({ path: place.path }, { isSaving: true, ifEtag: etagAsSeen(seen, place) })
-    .catch((thrown: unknown) => {
-      throw explainCopying(thrown);
-    });
+  await files.remove({ path: place.path }, { isSaving, ifEtag: etagAsSeen(seen, place) }).catch((thrown: unknown) => {
+    throw explainCopying(thrown);
+  });
   exchange.response.writeHead(204).end();
 }
 
@@ -64,7 +62,7 @@ function explainCopying(thrown: unknown): unknown {
 
 /** Answers COPY and MOVE, when all is at the destination. */
 export async function transfer(request: DavRequest, from: Place): Promise<void> {
-  const { exchange, files, dialect } = request;
+  const { exchange, files, dialect, isSaving } = request;
   const isMove = exchange.request.method === "MOVE";
   const to = destinationOf(request);
   const { target } = to;
@@ -77,7 +75,7 @@ export async function transfer(request: DavRequest, from: Place): Promise<void> 
   if (overwrites && from.path.startsWith(`${to.path}/`)) throw refusal("The destination holds the source.");
   const seen = await checkConditions(request, from);
   const onTarget = overwrites ? overwritingAsSeen(seen, to) : {};
-  const asked = { ...onTarget, isSaving: true, ifEtag: etagAsSeen(seen, from) };
+  const asked = { ...onTarget, isSaving, ifEtag: etagAsSeen(seen, from) };
   const rules = dialect.prepareTransfer?.(request, asked) ?? asked;
   try {
     const done = await (isMove
