@@ -235,6 +235,16 @@ test("app passwords keep to their limits", { timeout: 120_000 }, async () => {
   for (const intruder of intruders) expect(await attack(intruder)).toEqual([]);
 });
 
+test("another person's app password gets nothing of an account by WebDAV or the sync API", async () => {
+  const { gateway } = edge;
+  const caller = await gateway.sessions.authenticate(await signIn(mallory), edge.scope());
+  const request = { name: "app", isReadOnly: false, folderId: 0n, lifetimeMs: 0n, mayDeletePermanently: true };
+  const password = await gateway.appPasswords.create(caller, request, edge.scope());
+  const intruder = { name: "another person's app", credential: async () => password, isSomebody: true };
+  const ofApps = targets.filter(({ name }) => /^(WebDAV|Sync) /.test(name));
+  expect(await attack(intruder, ofApps)).toEqual([]);
+});
+
 test("the visitors of a link keep to it, also with the owner's session", { timeout: 120_000 }, async () => {
   const session = await signIn(ada, deviceToken);
   const links = clientOf(edge, LinkService, session);

@@ -24,7 +24,7 @@
 import { Role } from "@holdfast/proto/model/v1/model";
 import { afterAll, beforeAll, expect, inject, test } from "vitest";
 import type { RawAnswer } from "../testing/abuse/raw-call.ts";
-import { davWays, prepareForDav } from "../testing/access-table/dav-ways.ts";
+import { davWays, prepareForDav, syncWays } from "../testing/access-table/dav-ways.ts";
 import { newName, newPerson, placeNames, Scene, type Entrance, type Place } from "../testing/access-table/scene.ts";
 import { Asker, ways, type Way } from "../testing/access-table/ways.ts";
 import { namesAsThumbnails } from "../testing/fake-thumbnails.ts";
@@ -146,7 +146,7 @@ test.each(rows)("%s", async (who, row) => {
     await asker.call(method, {}, service);
     checkTold(method);
   }
-  for (const way of [...davWays, ...ways]) {
+  for (const way of [...davWays, ...syncWays, ...ways]) {
     if (way.needsAccount === true && asker.entrance.credential === undefined) continue;
     wrong.push(...(await checkWay(way, { scene, asker }, cells)));
     checkTold(way.name);

@@ -6,6 +6,7 @@ import type { Permission } from "../../auth/policy.ts";
 import { davMethods } from "../../webdav/serve.ts";
 import { callMethod, sendRequest, type RawAnswer, type RawRequest } from "./raw-call.ts";
 import { canName, requestsNaming, type FieldValues } from "./requests-naming.ts";
+import { syncTargets } from "./sync-targets.ts";
 import { victimFileName, victimFolderName, type Victim } from "./victim.ts";
 
 /** A method or route, with requests that name what is the victim's. */
@@ -22,6 +23,7 @@ export function everyTarget(victim: Victim): readonly Target[] {
   return [
     ...apiRoutes.map((route) => routeTarget(route, victim)),
     ...davMethods.map((method) => davTarget(method)),
+    ...syncTargets(victim),
     ...servedMethods.map(({ method }) => methodTarget(method, victim)),
   ];
 }

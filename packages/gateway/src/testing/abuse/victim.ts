@@ -1,6 +1,7 @@
 import { must, toHex } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { LinkService } from "@holdfast/proto/sharing/v1/links";
+import { Sharing } from "../../auth/sharing.ts";
 import { clientOf } from "../connect-clients.ts";
 import { ada, type HttpGateway } from "../http-gateway.ts";
 import type { FieldValues } from "./requests-naming.ts";
@@ -13,6 +14,8 @@ export interface Victim {
   readonly uploadId: string;
   readonly archiveId: string;
   readonly linkId: bigint;
+  /** The link's id in the sync API. */
+  readonly linkShareNumber: number;
   /** Hashes of its sessions and app passwords, in hex. */
   readonly tokenHashes: Set<string>;
   /** An empty folder, which is not among `entryIds`. */
@@ -67,12 +70,14 @@ export async function createVictim(edge: HttpGateway, usedSecrets: readonly stri
   const entryIds = [folderId, ...fileIds, caller.rootEntryId];
   const links = clientOf(edge, LinkService, token);
   const link = must((await links.createLink({ entryId: await folder(`${canary} by link`) })).link, "a link is made");
+  const sharing = new Sharing(gateway, { caller, scope: scope(), address: `${edge.origin}/` });
   return {
     userId: caller.userId,
     entryIds,
     uploadId,
     archiveId,
     linkId: link.linkId,
+    linkShareNumber: (await sharing.link(link.linkId)).shareNumber,
     tokenHashes: new Set([
       ...ownSessions.map(({ session }) => toHex(session.tokenSha256)),
       ...ownAppPasswords.map(({ appPassword }) => toHex(appPassword.tokenSha256)),

@@ -1,4 +1,4 @@
-/** The actions of the access table by WebDAV. Whoever has a session makes an app password for it. */
+/** The actions of the access table by WebDAV and the sync API. Whoever has a session makes an app password for it. */
 import { isNominalToken } from "../../fs/locks.ts";
 import { sendRequest, type RawAnswer } from "../abuse/raw-call.ts";
 import { newName } from "./scene.ts";
@@ -6,6 +6,7 @@ import { thenPutBack, type Asker, type Attempt, type Way } from "./ways.ts";
 
 const appPasswords = new WeakMap<Asker, string | undefined>();
 const addresses = new WeakMap<Asker, Map<bigint, string>>();
+const userIds = new WeakMap<Asker, string>();
 
 /** Comes before the ways, because making an app password is an event. */
 export async function prepareForDav(asker: Asker): Promise<void> {
@@ -98,3 +99,56 @@ export const davWays: readonly Way[] = [
   way("m", "MOVE", alive, thenPutBack(at("MOVE", beside))),
   way("m", "DELETE", alive, thenPutBack(at("DELETE"))),
 ];
+
+const syncRoot = "/remote.php/dav";
+
+/** The address of one of the asker's collections, such as "uploads". */
+async function collectionOf(attempt: Attempt, kind: string): Promise<string> {
+  const { asker } = attempt;
+  if (!userIds.has(asker)) {
+    const { body } = await send(attempt, "/ocs/v2.php/cloud/user", {});
+    userIds.set(asker, /<id>(u\d+)</.exec(body)?.[1] ?? "nobody");
+  }
+  return `${syncRoot}/${kind}/${userIds.get(asker)}`;
+}
+
+async function findById(attempt: Attempt): Promise<RawAnswer> {
+  const scope = `<from><scope><href>${await collectionOf(attempt, "files")}</href></scope></from>`;
+  const fileId = '<prop><fileid xmlns="http://owncloud.org/ns"/></prop>';
+  const where = `<where><eq>${fileId}<literal>${attempt.entryId}</literal></eq></where>`;
+  const body = `<searchrequest xmlns="DAV:"><basicsearch><select>${fileId}</select>${scope}${where}</basicsearch></searchrequest>`;
+  const answer = await send(attempt, syncRoot, { method: "SEARCH", body });
+  return { ...answer, isServed: answer.isServed && answer.body.includes("<d:response>") };
+}
+
+async function listVersions(attempt: Attempt): Promise<RawAnswer> {
+  const address = `${await collectionOf(attempt, "versions")}/versions/${attempt.entryId}`;
+  return send(attempt, address, { method: "PROPFIND" });
+}
+
+/** The asker deletes it again, because guests see in the trash only what they have put there. */
+async function restore(attempt: Attempt): Promise<RawAnswer> {
+  const [trash, { name, entryId }] = [await collectionOf(attempt, "trashbin"), attempt];
+  const headers = { Destination: `${trash}/restore/file` };
+  const answer = await send(attempt, `${trash}/trash/${name}.d${entryId}`, { method: "MOVE", headers });
+  if (answer.isServed) await attempt.asker.call("TrashEntry", { entryId });
+  return answer;
+}
+
+async function makeLink(attempt: Attempt): Promise<RawAnswer> {
+  const path = (await addressOf(attempt)).slice("/dav".length);
+  return send(attempt, `/ocs/v2.php/apps/files_sharing/api/v1/shares?shareType=3&path=${path}`, { method: "POST" });
+}
+
+const preview: Way["ask"] = (attempt) => send(attempt, `/index.php/core/preview?fileId=${attempt.entryId}`, {});
+
+/** What the sync API has besides the methods of WebDAV. */
+export const syncWays: readonly Way[] = (
+  [
+    ["r", "preview", [...files, "trashed"], preview],
+    ["v", "search by id", files, findById],
+    ["v", "versions", [...files, "trashed"], listVersions],
+    ["m", "restore", ["trashed"], restore],
+    ["s", "link", files, makeLink],
+  ] as const
+).map(([letter, name, kinds, ask]) => ({ letter, name: `sync ${name}`, kinds, ask, needsAccount: true }));
