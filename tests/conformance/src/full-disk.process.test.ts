@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { createHash, randomBytes, randomUUID } from "node:crypto";
-import { chmod, mkdtemp, rm, statfs, writeFile } from "node:fs/promises";
+import { appendFile, chmod, mkdtemp, rm, statfs } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
@@ -38,11 +38,11 @@ async function smallDisk(sizeBytes = diskBytes): Promise<string> {
 /** Fills a disk completely. Returns a function that frees the space. */
 async function fill(folder: string): Promise<() => Promise<void>> {
   const filler = path.join(folder, "filler");
-  const { bavail, bsize } = await statfs(folder);
-  await writeFile(filler, Buffer.alloc(bavail * bsize + 1)).catch((error: NodeJS.ErrnoException) => {
-    expect(error.code).toBe("ENOSPC");
-  });
-  expect((await statfs(folder)).bavail).toBe(0);
+  // A log that becomes idle meanwhile gives back what it had preallocated.
+  for (let space = await statfs(folder); space.bavail > 0; space = await statfs(folder))
+    await appendFile(filler, Buffer.alloc(space.bavail * space.bsize + 1)).catch((error: NodeJS.ErrnoException) => {
+      expect(error.code).toBe("ENOSPC");
+    });
   return () => rm(filler);
 }
 
