@@ -80,10 +80,10 @@ describe("scanSegment", () => {
     expect(scan(bytes.subarray(0, bytes.length - 1), false).problem?.kind).toBe("corrupt");
   });
 
-  it("treats zeros after the last record as a torn write", () => {
+  it("treats zeros after the last record as unused space", () => {
     const grown = new Uint8Array(bytes.length + 4096);
     grown.set(bytes);
-    expect(scan(grown).problem).toEqual({ offset: bytes.length, kind: "torn", reason: "no sound record header" });
+    expect(scan(grown).problem).toEqual({ offset: bytes.length, kind: "unused", reason: "no sound record header" });
   });
 
   it("loses only one record to a wrong byte if a later record shows that it had been synced", () => {
