@@ -39,7 +39,7 @@ export const appPasswordCreate = defineCommand({
     output.line(password);
     if (!output.isJson)
       output.note(
-        `It is not shown again. Programs take it as the password for ${session.profile.server}, with any user name.`,
+        `It is not shown again. Programs take it as the password for ${session.profile.server}, with your e-mail address.`,
       );
   },
 });
