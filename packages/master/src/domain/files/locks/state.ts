@@ -98,7 +98,7 @@ export const lockExpirySet: OrderedSet = { family: orderedFamily.lockExpiry, gro
 /** `LockReviewAdvanced.nextEntryId`. */
 export const reviewCounter = "locks:review";
 
-/** Whether the cluster has any lock. Without one, this read is all that locks cost a change. */
+/** Whether the cluster has any lock. If not, a command need not look for locks. */
 export function hasLocks(tables: TableReader): boolean {
   return readCounter(tables, rowCounter) > 0;
 }
