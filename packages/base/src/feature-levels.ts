@@ -8,6 +8,7 @@ export const featureLevels = {
   housekeeping: 6,
   sharing: 7,
   devices: 8,
+  objects: 9,
 } as const;
 
 /** The highest level that this build knows. */

@@ -31,7 +31,7 @@ export interface DataDirectory {
 
 const identityName = "holdfast.json";
 /** See `dataFormat` in packages/master. */
-const formatNewest = 11;
+const formatNewest = 12;
 
 /**
  * Creates or opens the data directory and locks it for this process. Errors (`precondition`): not writable, files of
