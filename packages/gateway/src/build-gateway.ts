@@ -28,6 +28,7 @@ import { createPasskeys, type Passkeys } from "./auth/passkeys.ts";
 import type { PasswordHasher } from "./auth/password-hasher.ts";
 import { reencryptSeeds } from "./auth/reencrypt.ts";
 import { createEncryptor, type Encryptor } from "./auth/encryptor.ts";
+import { S3Keys } from "./auth/s3-keys.ts";
 import { SessionCache } from "./auth/session-cache.ts";
 import { createSessions, type Sessions } from "./auth/sessions.ts";
 import { SignInPace } from "./auth/sign-in-pace.ts";
@@ -40,6 +41,7 @@ import { startCompaction } from "./fs/compaction.ts";
 import { FileSystem } from "./fs/file-system.ts";
 import type { Caller, FileBytes, Masters, RequestScope } from "./fs/ports.ts";
 import type { GatewayConfig } from "./gateway-config.ts";
+import type { S3Listener } from "./http/s3-endpoint.ts";
 import { createMessages, type Messages, type MessageTransport } from "./messages/messages.ts";
 import { NotificationEmails } from "./messages/notification-emails.ts";
 import { Readiness } from "./readiness.ts";
@@ -55,6 +57,8 @@ export interface Gateway extends Pick<GatewayDeps, "masters" | "clock" | "random
   /** Undefined if people only sign in here. */
   readonly singleSignOn: SingleSignOn | undefined;
   readonly appPasswords: AppPasswords;
+  readonly s3Keys: S3Keys;
+  readonly s3Listener: NonNullable<GatewayDeps["s3Listener"]>;
   readonly loginFlow: LoginFlow;
   readonly authenticators: Authenticators;
   readonly passkeys: Passkeys;
@@ -97,6 +101,8 @@ export interface GatewayDeps {
   /** Undefined = the outbox is only shown to administrators. */
   readonly outboxFile?: OutboxFile;
   readonly localNodes: LocalNodes;
+  /** Where S3 is served now; undefined = nowhere. */
+  readonly s3Listener?: () => S3Listener | undefined;
   /** Undefined = no thumbnails. */
   readonly thumbnails?: Thumbnails;
 }
@@ -125,7 +131,7 @@ export function assembleGateway(config: GatewayConfig, deps: GatewayDeps): Gatew
   feed.start();
   const compaction = startCompaction(deps, config.compactionIntervalMs, stopping.signal);
   const accounts = runFirstAccounts(
-    { ...deps, gatewayName, hasher: deps.passwordHasher, encryptor, linkSecrets: signIn.linkSecrets },
+    { ...deps, gatewayName, hasher: deps.passwordHasher, encryptor, secrets: [signIn.linkSecrets, signIn.s3Keys] },
     {
       accounts: config.firstAccounts,
       signal: stopping.signal,
@@ -147,6 +153,7 @@ export function assembleGateway(config: GatewayConfig, deps: GatewayDeps): Gatew
     random,
     passwordHasher: deps.passwordHasher,
     addresses: deps.addresses,
+    s3Listener: deps.s3Listener ?? (() => undefined),
     ...files,
     ...signIn,
     statusFeed,
@@ -178,6 +185,7 @@ function createSignIn(
   Gateway,
   | "sessions"
   | "appPasswords"
+  | "s3Keys"
   | "loginFlow"
   | "authenticators"
   | "passkeys"
@@ -201,6 +209,7 @@ function createSignIn(
   const appPasswords = createAppPasswords(sessionsDeps);
   return {
     appPasswords,
+    s3Keys: new S3Keys(sessionsDeps),
     loginFlow: new LoginFlow({ ...sessionsDeps, appPasswords }),
     sessions: createSessions(sessionsDeps),
     passkeys: createPasskeys({ ...sessionsDeps, passkeyDomain }),
@@ -248,21 +257,20 @@ function assembleFiles(
 }
 
 /**
- * Creates the first accounts, then re-encrypts seeds and the tokens of links. Never rejects: a failure is logged, and without accounts the
- * gateway is not ready.
+ * Creates the first accounts, then re-encrypts the tokens of links, the secrets of S3 keys and seeds. Never rejects: a failure
+ * is logged, and without accounts the gateway is not ready.
  */
 async function runFirstAccounts(
-  deps: FirstAccountsDeps & { readonly encryptor: Encryptor; readonly linkSecrets: LinkSecrets },
+  deps: FirstAccountsDeps & { readonly encryptor: Encryptor; readonly secrets: readonly (LinkSecrets | S3Keys)[] },
   run: { readonly accounts: FirstAccounts; readonly signal: AbortSignal; readonly onSeeded: () => void },
 ): Promise<void> {
   try {
     const isSetUpNeeded = await seedFirstAccounts(deps, run.accounts, run.signal);
     run.onSeeded();
     if (isSetUpNeeded) return await followSetUp(deps, run.signal);
-    // A leader of an earlier release has no links. The seeds come last, because their line in the log marks the end.
-    await persistently(deps, run.signal, () => deps.linkSecrets.reencrypt(run.signal)).catch(
-      ignoringKinds("precondition"),
-    );
+    // A leader of an earlier release has no links or keys. The seeds come last, because their line in the log marks the end.
+    for (const secrets of deps.secrets)
+      await persistently(deps, run.signal, () => secrets.reencrypt(run.signal)).catch(ignoringKinds("precondition"));
     await persistently(deps, run.signal, () => reencryptSeeds(deps, run.signal));
   } catch (thrown) {
     if (run.signal.aborted && isHoldfastError(thrown, "cancelled")) return;

@@ -1,5 +1,6 @@
 import type { DeviceService } from "@holdfast/proto/devices/v1/devices";
 import { appPasswordSha256, newAppPassword } from "../auth/token.ts";
+import { s3EndpointOf } from "../http/s3-endpoint.ts";
 import { appUserIdOf } from "../sync/user-id.ts";
 import type { Handlers } from "./call.ts";
 
@@ -7,7 +8,11 @@ import type { Handlers } from "./call.ts";
 export const deviceHandlers: Handlers<typeof DeviceService> = {
   getDeviceSettings: {
     requires: "person",
-    handle: (_request, { caller, info }) => ({ address: info.address.slice(0, -1), loginName: appUserIdOf(caller) }),
+    handle: (_request, { gateway, caller, info }) => ({
+      address: info.address.slice(0, -1),
+      loginName: appUserIdOf(caller),
+      s3Endpoint: s3EndpointOf(gateway.s3Listener(), info.address),
+    }),
   },
   connectDevice: {
     requires: "confirmedPerson",
@@ -15,6 +20,17 @@ export const deviceHandlers: Handlers<typeof DeviceService> = {
       const password = newAppPassword(gateway.random);
       const device = { name, mayDeletePermanently, tokenSha256: appPasswordSha256(password) };
       return { password, name: await gateway.appPasswords.addDevice(caller, device, scope) };
+    },
+  },
+  createS3Key: {
+    requires: "confirmedPerson",
+    async handle(
+      { $typeName: _type, $unknown: _unknown, mayNumberName, ...request },
+      { gateway, caller, scope, info },
+    ) {
+      const name = mayNumberName ? await gateway.appPasswords.freeName(caller, request.name, scope) : request.name;
+      const key = await gateway.s3Keys.create(caller, { ...request, name }, scope);
+      return { ...key, name, s3Endpoint: s3EndpointOf(gateway.s3Listener(), info.address) };
     },
   },
   getDeviceRequest: {

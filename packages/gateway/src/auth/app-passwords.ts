@@ -46,7 +46,9 @@ export interface AppPasswords {
   create(caller: Caller, request: AppPasswordRequest, scope: RequestScope): Promise<string>;
   /** The same for a password that is given. Returns its name, which gets a number if it is taken. */
   addDevice(caller: Caller, device: DevicePassword, scope: RequestScope): Promise<string>;
-  /** Newest first, with expired ones. */
+  /** The name, with a number if it is taken. */
+  freeName(caller: Caller, wanted: string, scope: RequestScope): Promise<string>;
+  /** Newest first, with S3 keys and expired ones. */
   list(caller: Caller, scope: RequestScope): Promise<readonly OwnAppPassword[]>;
   /** It gives no access any more, at any gateway. Errors: notFound. */
   end(caller: Caller, appPasswordId: string, scope: RequestScope): Promise<void>;
@@ -73,8 +75,15 @@ export function createAppPasswords(deps: {
       appPassword,
     }));
   };
+  const freeName: AppPasswords["freeName"] = async (caller, wanted, scope) => {
+    const taken = new Set((await list(caller, scope)).map(({ appPassword }) => appPassword.name));
+    let name = wanted;
+    for (let number = 2; taken.has(name); number++) name = `${wanted} ${number}`;
+    return name;
+  };
   return {
     list,
+    freeName,
 
     async create(caller, request, scope) {
       const password = newAppPassword(random);
@@ -88,9 +97,7 @@ export function createAppPasswords(deps: {
     },
 
     async addDevice(caller, device, scope) {
-      const taken = new Set((await list(caller, scope)).map(({ appPassword }) => appPassword.name));
-      let { name } = device;
-      for (let number = 2; taken.has(name); number++) name = `${device.name} ${number}`;
+      const name = await freeName(caller, device.name, scope);
       const value = create(CreateAppPasswordSchema, { ...device, name, userId: caller.userId });
       await masters.execute({ case: "createAppPassword", value }, onBehalfOf(caller, scope));
       return name;
@@ -107,7 +114,7 @@ export function createAppPasswords(deps: {
     async end(caller, appPasswordId, scope) {
       const found = (await list(caller, scope)).find((own) => own.appPasswordId === appPasswordId);
       if (found === undefined)
-        throw new HoldfastError("notFound", "There is no such app password. It may have been ended already.");
+        throw new HoldfastError("notFound", "There is no such app password or S3 key. It may have been ended already.");
       const { tokenSha256: hash } = found.appPassword;
       const value = create(EndAppPasswordSchema, { tokenSha256: hash, userId: caller.userId });
       await masters.execute({ case: "endAppPassword", value }, onBehalfOf(caller, scope));

@@ -76,7 +76,7 @@ export function addressAttempts(ip: string | undefined): readonly Attempt[] {
 }
 
 /** The first half of an IPv6 address, because every connection to the Internet has 2^64 with the same one. */
-function networkOf(ip: string): string {
+export function networkOf(ip: string): string {
   if (!ip.includes(":")) return ip;
   const [head = [], tail = []] = ip.split("::").map((groups) => (groups === "" ? [] : groups.split(":")));
   const zeros = Array.from({ length: 8 - head.length - tail.length }, () => "0");

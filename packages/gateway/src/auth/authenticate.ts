@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { HoldfastError, isHoldfastError } from "@holdfast/base";
+import { HoldfastError, isHoldfastError, toHex } from "@holdfast/base";
 import { GetAppPasswordRequestSchema, GetSessionRequestSchema } from "@holdfast/proto/master/v1/master";
 import type { Caller, RequestScope } from "../fs/ports.ts";
 import { sessionIdleMs } from "./policy.ts";
@@ -23,22 +23,34 @@ export async function authenticate(
 ): Promise<Caller> {
   if (token === undefined) throw new HoldfastError("unauthenticated", "Nobody is signed in. Sign in first.");
   const { secret, ask, overMessage } = credentialOf(token);
-  const hashHex = tokenSha256Hex(secret);
-  const cached = deps.cache.get(hashHex);
+  const cached = deps.cache.get(tokenSha256Hex(secret));
   if (cached !== undefined) return cached;
   const hash = tokenSha256(secret);
-  if (deps.cache.isGone(hash)) throw new HoldfastError("unauthenticated", overMessage);
-  const askedAtMs = deps.clock.monotonicMs();
+  const caller = await refreshCaller(deps, hash, () => ask(deps, hash, scope));
+  if (caller === undefined) throw new HoldfastError("unauthenticated", overMessage);
+  return caller;
+}
+
+/**
+ * Asks the masters for a caller that the cache lacks, and caches it. While they can't be reached, an older answer counts.
+ * Returns undefined if the credential gives no access. Errors: unavailable.
+ */
+export async function refreshCaller(
+  { cache, clock }: Pick<SessionsDeps, "cache" | "clock">,
+  hash: Uint8Array,
+  ask: () => Promise<Caller | undefined>,
+): Promise<Caller | undefined> {
+  if (cache.isGone(hash)) return undefined;
+  const askedAtMs = clock.monotonicMs();
   try {
-    const caller = await ask(deps, hash, scope);
-    if (caller === undefined || caller.expiresAtMs <= deps.clock.wallMs())
-      throw new HoldfastError("unauthenticated", overMessage);
-    deps.cache.put(caller, askedAtMs);
+    const caller = await ask();
+    if (caller === undefined || caller.expiresAtMs <= clock.wallMs()) return undefined;
+    cache.put(caller, askedAtMs);
     return caller;
   } catch (thrown) {
-    if (isHoldfastError(thrown, "notFound")) throw new HoldfastError("unauthenticated", overMessage);
+    if (isHoldfastError(thrown, "notFound")) return undefined;
     const known = isHoldfastError(thrown, "unavailable", "deadline")
-      ? deps.cache.get(hashHex, { isOutage: true })
+      ? cache.get(toHex(hash), { isOutage: true })
       : undefined;
     if (known === undefined) throw thrown;
     return known;

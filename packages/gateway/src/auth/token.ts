@@ -6,6 +6,8 @@ const base64UrlDigits = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz012
 const appPasswordBytes = 20;
 const recoveryCodeBytes = 15;
 const linkTokenBytes = 16;
+const accessKeyIdBytes = 11;
+const secretAccessKeyBytes = 25;
 const base32Digits = "abcdefghijklmnopqrstuvwxyz234567";
 
 /** Creates a random token of 256 bits: 43 characters that need no escaping in cookies, headers and links. */
@@ -29,6 +31,24 @@ export function appPasswordOf(secret: Uint8Array): string {
 /** The hash by which the masters know an app password. */
 export function appPasswordSha256(password: string): Uint8Array {
   return tokenSha256(plainAppPassword(password) ?? "");
+}
+
+/** Creates the two parts of an S3 key, as long as Amazon's: an id of 88 random bits after "HF", and a secret of 200. */
+export function newS3Key(random: Random): { readonly accessKeyId: string; readonly secretAccessKey: string } {
+  return {
+    accessKeyId: `HF${encodeBits(random.bytes(accessKeyIdBytes), base32Digits).toUpperCase()}`,
+    secretAccessKey: encodeBits(random.bytes(secretAccessKeyBytes), base32Digits),
+  };
+}
+
+/** Whether a text has the form of an access key id. Others are refused without asking the masters. */
+export function isAccessKeyIdShaped(text: string): boolean {
+  return /^HF[A-Z2-7]{18}$/.test(text);
+}
+
+/** The hash by which the masters know an S3 key. No token or app password has a colon, so none has such a hash. */
+export function s3KeySha256(accessKeyId: string): Uint8Array {
+  return tokenSha256(`s3:${accessKeyId}`);
 }
 
 /** Creates the token of a link: 128 random bits as 26 letters and digits, which no chat program cuts short. */

@@ -8,6 +8,7 @@ import { linkSampleEvents } from "./sample-link-events.ts";
 import { packSampleEvents } from "./sample-pack-events.ts";
 import { peopleSampleEvents } from "./sample-people-events.ts";
 import { purgeSampleEvents } from "./sample-purge-events.ts";
+import { s3KeySampleEvents } from "./sample-s3-key-events.ts";
 import { codeWaySampleEvents, signInSampleEvents } from "./sample-sign-in-events.ts";
 import { sampleTeamEvents } from "./sample-team-events.ts";
 import {
@@ -323,6 +324,7 @@ export const sampleEvents: readonly DomainEvent[] = [
   ...lockSampleEvents,
   ...attributeSampleEvents,
   ...namedUploadSampleEvents,
+  ...s3KeySampleEvents,
 ];
 
 /** Name of the file with the encoded event. */

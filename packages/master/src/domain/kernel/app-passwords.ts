@@ -1,5 +1,5 @@
 import { blobPart } from "../store/key-codec.ts";
-import { flag, later, record, text, uint } from "../store/value-codec.ts";
+import { blob, flag, later, record, text, uint } from "../store/value-codec.ts";
 import { orderedFamily, type OrderedSet } from "../store/ordered-index.ts";
 import { defineTable } from "../store/tables.ts";
 
@@ -17,7 +17,7 @@ export interface AppPasswordRecord {
   readonly mayDeletePermanently: boolean;
 }
 
-/** App passwords, also expired ones; key: SHA-256 of the password. */
+/** App passwords, also expired ones; key: SHA-256 of the password, or see `s3KeyTable`. */
 export const appPasswordTable = defineTable({
   name: "appPassword",
   tag: 0x59,
@@ -39,3 +39,17 @@ export const appPasswordTable = defineTable({
 export function appPasswordsSet(userId: number): OrderedSet {
   return { family: orderedFamily.appPasswords, group: userId };
 }
+
+/** What an app password that is an S3 key has besides; key: that of its row in `appPasswordTable`. */
+export const s3KeyTable = defineTable({
+  name: "s3Key",
+  tag: 0x4f,
+  keyParts: [blobPart(32)],
+  value: record<{ readonly accessKeyId: string; readonly sealedSecret: Uint8Array }>({
+    accessKeyId: text,
+    sealedSecret: blob,
+  }),
+});
+
+/** The keys of `s3KeyTable`. */
+export const s3KeysSet: OrderedSet = { family: orderedFamily.s3Keys, group: 0 };

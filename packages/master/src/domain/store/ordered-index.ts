@@ -56,6 +56,7 @@ export const orderedFamily = {
   archives: 11,
   attemptExpiry: 12,
   appPasswords: 13,
+  s3Keys: 47,
   signInExpiry: 20,
   inherited: 14,
   adopting: 15,

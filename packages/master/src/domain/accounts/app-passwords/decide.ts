@@ -1,6 +1,6 @@
-import { ok, refused, utf8Length } from "@holdfast/base";
+import { ok, refused, utf8Length, type Result } from "@holdfast/base";
 import type { CommandOf } from "../../kernel/commands.ts";
-import type { DecideContext, DecideResult } from "../../kernel/decision.ts";
+import type { DecideContext, DecideResult, Refusal } from "../../kernel/decision.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { checkFeatureLevel, featureLevels } from "../../kernel/feature-level.ts";
 import { invalid, notFound } from "../../kernel/refusals.ts";
@@ -9,11 +9,14 @@ import { orderedPage } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { restOfTimeKey } from "../../store/time-key.ts";
 import { checkToken } from "../users/checks.ts";
-import { appPasswordsSet, appPasswordTable } from "../../kernel/app-passwords.ts";
+import { appPasswordsSet, appPasswordTable, s3KeyTable } from "../../kernel/app-passwords.ts";
 
-/** App passwords that one account may have, with expired ones. */
+type End = EventOf<"appPasswordEnded" | "s3KeyEnded">;
+
+/** App passwords that one account may have, with S3 keys and expired ones. */
 export const appPasswordsOfUserMax = 100;
 const nameBytesMax = 100;
+const sealedSecretBytesMax = 256;
 const lifetimeMsMax = 10 * 366 * 24 * 3_600_000;
 
 /** A new password for a program. */
@@ -22,43 +25,78 @@ export function decideCreateAppPassword(
   command: CommandOf<"createAppPassword">,
   context: DecideContext,
 ): DecideResult {
-  const { tokenSha256, userId, name, isReadOnly, lifetimeMs } = command;
-  const problem = checkToken(tokenSha256) ?? checkName(name);
-  if (problem !== undefined) return invalid(`The app password can't be made: ${problem}`);
-  if (lifetimeMs > lifetimeMsMax) return invalid("An app password lasts at most 10 years, or without a limit");
   // Absent unless it is given, because masters below the feature level don't know the field.
   const permission = command.mayDeletePermanently === true ? { mayDeletePermanently: true } : undefined;
-  if (permission !== undefined) {
-    if (isReadOnly) return invalid("An app password that can only read can't delete permanently");
-    const tooEarly = checkFeatureLevel(tables, featureLevels.integrity);
-    if (tooEarly !== undefined) return tooEarly;
-  }
+  const fields = admit(tables, command, context, "app password");
+  if (!fields.ok) return fields;
+  const tooEarly = permission && checkFeatureLevel(tables, featureLevels.integrity);
+  return tooEarly ?? ok({ events: [{ kind: "appPasswordCreated", ...fields.value, ...permission }], outcome: {} });
+}
+
+/** A new app password that signs S3 requests. */
+export function decideCreateS3Key(
+  tables: TableReader,
+  command: CommandOf<"createS3Key">,
+  context: DecideContext,
+): DecideResult {
+  const { accessKeyId, sealedSecret, mayDeletePermanently } = command;
+  if (!/^[A-Z0-9]{20}$/.test(accessKeyId) || sealedSecret.length === 0 || sealedSecret.length > sealedSecretBytesMax)
+    return invalid("The S3 key can't be made: its id or its encrypted secret is not valid");
+  const fields = admit(tables, command, context, "S3 key");
+  if (!fields.ok) return fields;
+  const event = { kind: "s3KeyCreated", ...fields.value, mayDeletePermanently, accessKeyId, sealedSecret } as const;
+  return ok({ events: [event], outcome: {} });
+}
+
+/** The same secret under a newer encryption key. */
+export function decideResealS3Key(tables: TableReader, command: CommandOf<"resealS3Key">): DecideResult {
+  const { tokenSha256, sealedSecret } = command;
+  const present = checkToken(tokenSha256) === undefined ? tables.get(s3KeyTable, [tokenSha256]) : undefined;
+  if (present === undefined) return ok({ events: [], outcome: {} });
+  if (sealedSecret.length !== present.sealedSecret.length) return invalid("The encrypted secret is not valid");
+  return ok({ events: [{ kind: "s3KeyResealed", tokenSha256, sealedSecret }], outcome: {} });
+}
+
+/** The rules that both kinds share. Returns the fields that their events share. */
+function admit(
+  tables: TableReader,
+  command: CommandOf<"createAppPassword" | "createS3Key">,
+  context: DecideContext,
+  noun: "app password" | "S3 key",
+): Result<Omit<EventOf<"appPasswordCreated">, "kind" | "mayDeletePermanently">, Refusal> {
+  const { tokenSha256, userId, name, isReadOnly, lifetimeMs } = command;
+  const problem = checkToken(tokenSha256) ?? checkName(name);
+  if (problem !== undefined) return invalid(`The ${noun} can't be made: ${problem}`);
+  if (lifetimeMs > lifetimeMsMax) return invalid(`An ${noun} lasts at most 10 years, or without a limit`);
+  if (command.mayDeletePermanently === true && isReadOnly)
+    return invalid(`An ${noun} that can only read can't delete permanently`);
   const user = personOf(tables, userId);
   if (user === undefined) return notFound("The account");
   if (user.isDisabled) return refused({ kind: "denied", message: "This account is disabled. Ask an administrator." });
   if (tables.get(appPasswordTable, [tokenSha256]) !== undefined)
-    return refused({ kind: "precondition", message: "This app password exists already. Nothing was changed." });
+    return refused({ kind: "precondition", message: `This ${noun} exists already. Nothing was changed.` });
   const present = appPasswordsOf(tables, userId);
   if (present.length >= appPasswordsOfUserMax) {
     return refused({
       kind: "precondition",
-      message: `An account has at most ${appPasswordsOfUserMax} app passwords. Nothing was changed; end one first.`,
+      message: `An account has at most ${appPasswordsOfUserMax} app passwords and S3 keys. Nothing was changed; end one first.`,
     });
   }
-  if (present.some((hash) => tables.get(appPasswordTable, [hash])?.name === name)) {
+  const namesake = present.find((hash) => tables.get(appPasswordTable, [hash])?.name === name);
+  if (namesake !== undefined) {
     return refused({
       kind: "nameTaken",
-      message: `There is already an app password "${name}". Nothing was changed; choose another name, or end that one.`,
+      message: `There is already an ${isS3Key(tables, namesake) ? "S3 key" : "app password"} "${name}". Nothing was changed; choose another name, or end that one.`,
     });
   }
   const folderId = command.folderId === user.rootEntryId ? 0 : command.folderId;
   const expiresAtMs = lifetimeMs === 0 ? 0 : context.atMs + lifetimeMs;
-  return ok({
-    events: [
-      { kind: "appPasswordCreated", tokenSha256, userId, name, isReadOnly, folderId, expiresAtMs, ...permission },
-    ],
-    outcome: {},
-  });
+  return ok({ tokenSha256, userId, name, isReadOnly, folderId, expiresAtMs });
+}
+
+/** Whether an app password is an S3 key. */
+export function isS3Key(tables: TableReader, tokenSha256: Uint8Array): boolean {
+  return tables.get(s3KeyTable, [tokenSha256]) !== undefined;
 }
 
 function checkName(name: string): string | undefined {
@@ -79,13 +117,17 @@ export function decideEndAppPassword(tables: TableReader, command: CommandOf<"en
   if (problem !== undefined) return invalid(`The app password can't be ended: ${problem}`);
   const present = tables.get(appPasswordTable, [tokenSha256]);
   if (present?.userId !== userId) return notFound("The app password");
-  return ok({ events: [{ kind: "appPasswordEnded", tokenSha256, userId, name: present.name }], outcome: {} });
+  return ok({ events: endOf(tables, tokenSha256), outcome: {} });
 }
 
-/** The end of every app password of an account. */
-export function endAppPasswords(tables: TableReader, userId: number): readonly EventOf<"appPasswordEnded">[] {
-  return appPasswordsOf(tables, userId).flatMap((tokenSha256) => {
-    const present = tables.get(appPasswordTable, [tokenSha256]);
-    return present === undefined ? [] : [{ kind: "appPasswordEnded", tokenSha256, userId, name: present.name }];
-  });
+/** The end of every app password and S3 key of an account. */
+export function endAppPasswords(tables: TableReader, userId: number): readonly End[] {
+  return appPasswordsOf(tables, userId).flatMap((tokenSha256) => endOf(tables, tokenSha256));
+}
+
+function endOf(tables: TableReader, tokenSha256: Uint8Array): readonly End[] {
+  const present = tables.get(appPasswordTable, [tokenSha256]);
+  if (present === undefined) return [];
+  const kind = isS3Key(tables, tokenSha256) ? "s3KeyEnded" : "appPasswordEnded";
+  return [{ kind, tokenSha256, userId: present.userId, name: present.name }];
 }

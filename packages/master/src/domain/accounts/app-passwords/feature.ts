@@ -1,40 +1,44 @@
 import { destination } from "../../files/entries/access.ts";
-import { dateOf } from "../../kernel/evolve-context.ts";
+import type { EventOf } from "../../kernel/events.ts";
+import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
 import { accountEvent, defineCommand, defineEvent, defineQuery, unannounced } from "../../kernel/feature.ts";
 import { permittedByGateway, wholeAccount } from "../../kernel/resources.ts";
 import { userName } from "../../kernel/users.ts";
 import { orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
+import type { Tables } from "../../store/tables.ts";
 import { newestFirstKey } from "../../store/time-key.ts";
 import { accountCommand } from "../users/declarations.ts";
-import { getAppPassword, listAppPasswords } from "../users/queries.ts";
-import { decideCreateAppPassword, decideEndAppPassword } from "./decide.ts";
-import { appPasswordsSet, appPasswordTable } from "../../kernel/app-passwords.ts";
+import { getAppPassword, listAllS3Keys, listAppPasswords } from "../users/queries.ts";
+import {
+  decideCreateAppPassword,
+  decideCreateS3Key,
+  decideEndAppPassword,
+  decideResealS3Key,
+  isS3Key,
+} from "./decide.ts";
+import { appPasswordsSet, appPasswordTable, s3KeysSet, s3KeyTable } from "../../kernel/app-passwords.ts";
 
-/** Passwords for programs. */
+/** Passwords for programs, and S3 keys. */
 export const appPasswordsFeature = [
   defineCommand("createAppPassword", {
     ...accountCommand,
     since: "first",
-    access: ({ folderId }) => ({ account: wholeAccount, folder: destination(folderId || { path: "/" }) }),
+    access: accountAndFolder,
     decide: decideCreateAppPassword,
   }),
+  defineCommand("createS3Key", {
+    ...accountCommand,
+    since: "objects",
+    access: accountAndFolder,
+    decide: decideCreateS3Key,
+  }),
+  defineCommand("resealS3Key", { ...accountCommand, since: "objects", decide: decideResealS3Key }),
   defineCommand("endAppPassword", { ...accountCommand, since: "first", decide: decideEndAppPassword }),
 
   defineEvent("appPasswordCreated", {
     ...unannounced,
     since: "first",
-    evolve: (tables, event, context) => {
-      const { kind: _kind, tokenSha256, mayDeletePermanently = false, ...fields } = event;
-      const createdAtMs = dateOf(context);
-      tables.set(appPasswordTable, [tokenSha256], {
-        ...fields,
-        mayDeletePermanently,
-        createdAtMs,
-        lastUsedAtMs: 0,
-        lastAddress: "",
-      });
-      orderedInsert(tables, appPasswordsSet(event.userId), newestFirstKey(createdAtMs, tokenSha256));
-    },
+    evolve: addAppPassword,
     describe: (event, tables) => `App password "${event.name}" of ${userName(tables, event.userId)} made`,
     incident: ({ userId, name }) => ({ userId, subject: name }),
     timeline: accountEvent,
@@ -47,7 +51,8 @@ export const appPasswordsFeature = [
       if (present === undefined) return;
       tables.set(appPasswordTable, [tokenSha256], { ...present, lastUsedAtMs: dateOf(context), lastAddress: address });
     },
-    describe: (event, tables) => `App password "${tables.get(appPasswordTable, [event.tokenSha256])?.name ?? ""}" used`,
+    describe: ({ tokenSha256 }, tables) =>
+      `${isS3Key(tables, tokenSha256) ? "S3 key" : "App password"} "${tables.get(appPasswordTable, [tokenSha256])?.name ?? ""}" used`,
     changes: ({ tokenSha256 }, tables) => {
       const userId = tables.get(appPasswordTable, [tokenSha256])?.userId;
       return userId === undefined ? [] : [{ kind: "personalList", userId, list: "appPasswords" }];
@@ -57,18 +62,80 @@ export const appPasswordsFeature = [
   defineEvent("appPasswordEnded", {
     ...unannounced,
     since: "first",
-    evolve: (tables, { tokenSha256 }) => {
-      const present = tables.get(appPasswordTable, [tokenSha256]);
-      if (present === undefined) return;
-      tables.delete(appPasswordTable, [tokenSha256]);
-      orderedRemove(tables, appPasswordsSet(present.userId), newestFirstKey(present.createdAtMs, tokenSha256));
-    },
+    evolve: removeAppPassword,
     describe: (event, tables) => `App password "${event.name}" of ${userName(tables, event.userId)} ended`,
     changes: ({ tokenSha256 }) => [{ kind: "sessionGone", tokenSha256 }],
     incident: ({ userId, name }) => ({ userId, subject: name }),
     timeline: accountEvent,
   }),
 
+  defineEvent("s3KeyCreated", {
+    ...unannounced,
+    since: "objects",
+    evolve: (tables, event, context) => {
+      const { tokenSha256, accessKeyId, sealedSecret } = event;
+      addAppPassword(tables, event, context);
+      tables.set(s3KeyTable, [tokenSha256], { accessKeyId, sealedSecret });
+      orderedInsert(tables, s3KeysSet, tokenSha256);
+    },
+    describe: (event, tables) => `S3 key "${event.name}" of ${userName(tables, event.userId)} made`,
+    incident: ({ userId, name }) => ({ userId, subject: name }),
+    timeline: accountEvent,
+  }),
+  defineEvent("s3KeyResealed", {
+    ...unannounced,
+    since: "objects",
+    evolve: (tables, { tokenSha256, sealedSecret }) => {
+      const present = tables.get(s3KeyTable, [tokenSha256]);
+      if (present !== undefined) tables.set(s3KeyTable, [tokenSha256], { ...present, sealedSecret });
+    },
+    describe: () => "Secret of an S3 key encrypted anew",
+  }),
+  defineEvent("s3KeyEnded", {
+    ...unannounced,
+    since: "objects",
+    evolve: (tables, event) => {
+      removeAppPassword(tables, event);
+      tables.delete(s3KeyTable, [event.tokenSha256]);
+      orderedRemove(tables, s3KeysSet, event.tokenSha256);
+    },
+    describe: (event, tables) => `S3 key "${event.name}" of ${userName(tables, event.userId)} ended`,
+    changes: ({ tokenSha256 }) => [{ kind: "sessionGone", tokenSha256 }],
+    incident: ({ userId, name }) => ({ userId, subject: name }),
+    timeline: accountEvent,
+  }),
+
+  defineQuery("listAllS3Keys", { access: permittedByGateway, answer: listAllS3Keys, files: "none" }),
   defineQuery("getAppPassword", { access: permittedByGateway, answer: getAppPassword, files: "none" }),
   defineQuery("listAppPasswords", { access: permittedByGateway, answer: listAppPasswords, files: "none" }),
 ];
+
+function accountAndFolder({ folderId }: { readonly folderId: number }) {
+  return { account: wholeAccount, folder: destination(folderId || { path: "/" }) };
+}
+
+function addAppPassword(
+  tables: Tables,
+  event: EventOf<"appPasswordCreated" | "s3KeyCreated">,
+  context: EvolveContext,
+): void {
+  const { tokenSha256, userId, name, isReadOnly, folderId, expiresAtMs, mayDeletePermanently = false } = event;
+  const createdAtMs = dateOf(context);
+  const limits = { isReadOnly, folderId, expiresAtMs, mayDeletePermanently };
+  tables.set(appPasswordTable, [tokenSha256], {
+    userId,
+    name,
+    ...limits,
+    createdAtMs,
+    lastUsedAtMs: 0,
+    lastAddress: "",
+  });
+  orderedInsert(tables, appPasswordsSet(userId), newestFirstKey(createdAtMs, tokenSha256));
+}
+
+function removeAppPassword(tables: Tables, { tokenSha256 }: { readonly tokenSha256: Uint8Array }): void {
+  const present = tables.get(appPasswordTable, [tokenSha256]);
+  if (present === undefined) return;
+  tables.delete(appPasswordTable, [tokenSha256]);
+  orderedRemove(tables, appPasswordsSet(present.userId), newestFirstKey(present.createdAtMs, tokenSha256));
+}

@@ -9,6 +9,7 @@ import {
   GetSignInResponseSchema,
   GetUserResponseSchema,
   IdentitySchema,
+  ListAllS3KeysResponseSchema,
   ListAppPasswordsResponseSchema,
   ListPasskeysResponseSchema,
   ListSessionsResponseSchema,
@@ -28,6 +29,8 @@ import {
   type GetSignInResponse,
   type GetUserRequest,
   type GetUserResponse,
+  type ListAllS3KeysRequest,
+  type ListAllS3KeysResponse,
   type ListAppPasswordsRequest,
   type ListAppPasswordsResponse,
   type ListPasskeysRequest,
@@ -49,11 +52,11 @@ import type { QueryContext } from "../../kernel/feature.ts";
 import { absent } from "../../kernel/refusals.ts";
 import { requestInteger } from "../../kernel/request.ts";
 import { personOf, userByEmailTable, usersSet, usersTable, type UserRecord } from "../../kernel/users.ts";
-import { orderedCount, orderedPage } from "../../store/ordered-index.ts";
+import { orderedCount, orderedPage, orderedPageAfter } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd, restOfTimeKey } from "../../store/time-key.ts";
 import { appPasswordsOf } from "../app-passwords/decide.ts";
-import { appPasswordTable, type AppPasswordRecord } from "../../kernel/app-passwords.ts";
+import { appPasswordTable, s3KeysSet, s3KeyTable, type AppPasswordRecord } from "../../kernel/app-passwords.ts";
 import { authenticatorTable } from "../sign-in/authenticator.ts";
 import { passkeyOf, passkeysOf } from "../sign-in/passkeys.ts";
 import { signInTable } from "../sign-in/state.ts";
@@ -65,6 +68,7 @@ import { linkOfUser, userOfLink } from "./links.ts";
 import { sessionsSet, sessionTable, setupTable, type SessionRecord } from "./state.ts";
 
 const listedUsersMax = 10_000;
+const listedS3KeysMax = 500;
 /** Accounts read before other work gets a turn. */
 const sliceUsers = 500;
 
@@ -205,7 +209,8 @@ export function getAppPassword(
   const isOver = found !== undefined && found.expiresAtMs !== 0 && found.expiresAtMs <= read.nowMs;
   if (found === undefined || isOver || user === undefined || user.isDisabled) throw absent("The app password");
   return create(GetAppPasswordResponseSchema, {
-    appPassword: appPasswordToWire(tokenSha256, found),
+    appPassword: appPasswordToWire(tables, tokenSha256, found),
+    sealedSecret: tables.get(s3KeyTable, [tokenSha256])?.sealedSecret ?? new Uint8Array(0),
     user: userToWire(found.userId, user, { withHash: false }),
     index: read.index,
   });
@@ -224,9 +229,18 @@ export function listAppPasswords(
     const found = tables.get(appPasswordTable, [tokenSha256]);
     if (found === undefined) continue;
     const folderPath = found.folderId === 0 ? "" : shownFormerPath(tables, view, found.folderId);
-    appPasswords.push({ ...appPasswordToWire(tokenSha256, found), folderPath });
+    appPasswords.push({ ...appPasswordToWire(tables, tokenSha256, found), folderPath });
   }
   return create(ListAppPasswordsResponseSchema, { appPasswords, index: read.index });
+}
+
+/** A page of the S3 keys of all accounts. */
+export function listAllS3Keys(tables: TableReader, request: ListAllS3KeysRequest): ListAllS3KeysResponse {
+  const hashes = orderedPageAfter(tables, s3KeysSet, { key: request.cursor, limit: listedS3KeysMax });
+  return create(ListAllS3KeysResponseSchema, {
+    keys: hashes.flatMap((hash) => tables.get(s3KeyTable, [hash]) ?? []),
+    cursor: hashes[listedS3KeysMax - 1] ?? new Uint8Array(0),
+  });
 }
 
 /** Converts an account to its message. The password hash is included only for signing in. */
@@ -268,6 +282,7 @@ function sessionToWire(tokenSha256: Uint8Array, session: SessionRecord, nowMs: n
 }
 
 /** Converts an app password to its message. */
-function appPasswordToWire(tokenSha256: Uint8Array, appPassword: AppPasswordRecord): AppPassword {
-  return messageOf(AppPasswordSchema, { tokenSha256, ...appPassword });
+function appPasswordToWire(tables: TableReader, tokenSha256: Uint8Array, appPassword: AppPasswordRecord): AppPassword {
+  const accessKeyId = tables.get(s3KeyTable, [tokenSha256])?.accessKeyId ?? "";
+  return messageOf(AppPasswordSchema, { tokenSha256, accessKeyId, ...appPassword });
 }

@@ -24,6 +24,8 @@ const sentences: Readonly<Record<string, (incident: Incident) => string>> = {
   attemptsFailed: ({ count }) => (count === 1 ? "A wrong password" : `${count} wrong passwords in a row`),
   appPasswordCreated: ({ subject }) => `New app password “${subject}”`,
   appPasswordEnded: ({ subject }) => `App password “${subject}” ended`,
+  s3KeyCreated: ({ subject }) => `New S3 key “${subject}”`,
+  s3KeyEnded: ({ subject }) => `S3 key “${subject}” ended`,
   authenticatorSet: () => "Authenticator app set up",
   authenticatorRemoved: () => "Authenticator app removed",
   passkeyAdded: ({ subject }) => `New passkey of ${subject}`,

@@ -10,7 +10,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/devices/v1/devices.proto.
  */
 export const file_holdfast_devices_v1_devices: GenFile = /*@__PURE__*/
-  fileDesc("CiFob2xkZmFzdC9kZXZpY2VzL3YxL2RldmljZXMucHJvdG8SE2hvbGRmYXN0LmRldmljZXMudjEiGgoYR2V0RGV2aWNlU2V0dGluZ3NSZXF1ZXN0IkAKGUdldERldmljZVNldHRpbmdzUmVzcG9uc2USDwoHYWRkcmVzcxgBIAEoCRISCgpsb2dpbl9uYW1lGAIgASgJIkQKFENvbm5lY3REZXZpY2VSZXF1ZXN0EgwKBG5hbWUYASABKAkSHgoWbWF5X2RlbGV0ZV9wZXJtYW5lbnRseRgCIAEoCCI3ChVDb25uZWN0RGV2aWNlUmVzcG9uc2USEAoIcGFzc3dvcmQYASABKAkSDAoEbmFtZRgCIAEoCSIqChdHZXREZXZpY2VSZXF1ZXN0UmVxdWVzdBIPCgdyZXF1ZXN0GAEgASgJImEKGEdldERldmljZVJlcXVlc3RSZXNwb25zZRIMCgRuYW1lGAEgASgJEgoKAmlwGAIgASgJEhQKDGlzX2Vsc2V3aGVyZRgDIAEoCBIVCg1zdGFydGVkX2F0X21zGAQgASgEIkcKFEFwcHJvdmVEZXZpY2VSZXF1ZXN0Eg8KB3JlcXVlc3QYASABKAkSHgoWbWF5X2RlbGV0ZV9wZXJtYW5lbnRseRgCIAEoCCIlChVBcHByb3ZlRGV2aWNlUmVzcG9uc2USDAoEbmFtZRgBIAEoCTLEAwoNRGV2aWNlU2VydmljZRJyChFHZXREZXZpY2VTZXR0aW5ncxItLmhvbGRmYXN0LmRldmljZXMudjEuR2V0RGV2aWNlU2V0dGluZ3NSZXF1ZXN0Gi4uaG9sZGZhc3QuZGV2aWNlcy52MS5HZXREZXZpY2VTZXR0aW5nc1Jlc3BvbnNlEmYKDUNvbm5lY3REZXZpY2USKS5ob2xkZmFzdC5kZXZpY2VzLnYxLkNvbm5lY3REZXZpY2VSZXF1ZXN0GiouaG9sZGZhc3QuZGV2aWNlcy52MS5Db25uZWN0RGV2aWNlUmVzcG9uc2USbwoQR2V0RGV2aWNlUmVxdWVzdBIsLmhvbGRmYXN0LmRldmljZXMudjEuR2V0RGV2aWNlUmVxdWVzdFJlcXVlc3QaLS5ob2xkZmFzdC5kZXZpY2VzLnYxLkdldERldmljZVJlcXVlc3RSZXNwb25zZRJmCg1BcHByb3ZlRGV2aWNlEikuaG9sZGZhc3QuZGV2aWNlcy52MS5BcHByb3ZlRGV2aWNlUmVxdWVzdBoqLmhvbGRmYXN0LmRldmljZXMudjEuQXBwcm92ZURldmljZVJlc3BvbnNlYgZwcm90bzM");
+  fileDesc("CiFob2xkZmFzdC9kZXZpY2VzL3YxL2RldmljZXMucHJvdG8SE2hvbGRmYXN0LmRldmljZXMudjEiGgoYR2V0RGV2aWNlU2V0dGluZ3NSZXF1ZXN0IlUKGUdldERldmljZVNldHRpbmdzUmVzcG9uc2USDwoHYWRkcmVzcxgBIAEoCRISCgpsb2dpbl9uYW1lGAIgASgJEhMKC3MzX2VuZHBvaW50GAMgASgJIkQKFENvbm5lY3REZXZpY2VSZXF1ZXN0EgwKBG5hbWUYASABKAkSHgoWbWF5X2RlbGV0ZV9wZXJtYW5lbnRseRgCIAEoCCI3ChVDb25uZWN0RGV2aWNlUmVzcG9uc2USEAoIcGFzc3dvcmQYASABKAkSDAoEbmFtZRgCIAEoCSKZAQoSQ3JlYXRlUzNLZXlSZXF1ZXN0EgwKBG5hbWUYASABKAkSFAoMaXNfcmVhZF9vbmx5GAIgASgIEhEKCWZvbGRlcl9pZBgDIAEoBBITCgtsaWZldGltZV9tcxgEIAEoBBIeChZtYXlfZGVsZXRlX3Blcm1hbmVudGx5GAUgASgIEhcKD21heV9udW1iZXJfbmFtZRgGIAEoCCJqChNDcmVhdGVTM0tleVJlc3BvbnNlEhUKDWFjY2Vzc19rZXlfaWQYASABKAkSGQoRc2VjcmV0X2FjY2Vzc19rZXkYAiABKAkSDAoEbmFtZRgDIAEoCRITCgtzM19lbmRwb2ludBgEIAEoCSIqChdHZXREZXZpY2VSZXF1ZXN0UmVxdWVzdBIPCgdyZXF1ZXN0GAEgASgJImEKGEdldERldmljZVJlcXVlc3RSZXNwb25zZRIMCgRuYW1lGAEgASgJEgoKAmlwGAIgASgJEhQKDGlzX2Vsc2V3aGVyZRgDIAEoCBIVCg1zdGFydGVkX2F0X21zGAQgASgEIkcKFEFwcHJvdmVEZXZpY2VSZXF1ZXN0Eg8KB3JlcXVlc3QYASABKAkSHgoWbWF5X2RlbGV0ZV9wZXJtYW5lbnRseRgCIAEoCCIlChVBcHByb3ZlRGV2aWNlUmVzcG9uc2USDAoEbmFtZRgBIAEoCTKmBAoNRGV2aWNlU2VydmljZRJyChFHZXREZXZpY2VTZXR0aW5ncxItLmhvbGRmYXN0LmRldmljZXMudjEuR2V0RGV2aWNlU2V0dGluZ3NSZXF1ZXN0Gi4uaG9sZGZhc3QuZGV2aWNlcy52MS5HZXREZXZpY2VTZXR0aW5nc1Jlc3BvbnNlEmYKDUNvbm5lY3REZXZpY2USKS5ob2xkZmFzdC5kZXZpY2VzLnYxLkNvbm5lY3REZXZpY2VSZXF1ZXN0GiouaG9sZGZhc3QuZGV2aWNlcy52MS5Db25uZWN0RGV2aWNlUmVzcG9uc2USYAoLQ3JlYXRlUzNLZXkSJy5ob2xkZmFzdC5kZXZpY2VzLnYxLkNyZWF0ZVMzS2V5UmVxdWVzdBooLmhvbGRmYXN0LmRldmljZXMudjEuQ3JlYXRlUzNLZXlSZXNwb25zZRJvChBHZXREZXZpY2VSZXF1ZXN0EiwuaG9sZGZhc3QuZGV2aWNlcy52MS5HZXREZXZpY2VSZXF1ZXN0UmVxdWVzdBotLmhvbGRmYXN0LmRldmljZXMudjEuR2V0RGV2aWNlUmVxdWVzdFJlc3BvbnNlEmYKDUFwcHJvdmVEZXZpY2USKS5ob2xkZmFzdC5kZXZpY2VzLnYxLkFwcHJvdmVEZXZpY2VSZXF1ZXN0GiouaG9sZGZhc3QuZGV2aWNlcy52MS5BcHByb3ZlRGV2aWNlUmVzcG9uc2ViBnByb3RvMw");
 
 /**
  * @generated from message holdfast.devices.v1.GetDeviceSettingsRequest
@@ -42,6 +42,13 @@ export type GetDeviceSettingsResponse = Message<"holdfast.devices.v1.GetDeviceSe
    * @generated from field: string login_name = 2;
    */
   loginName: string;
+
+  /**
+   * The address of S3, without a slash at the end; empty if this gateway does not serve S3.
+   *
+   * @generated from field: string s3_endpoint = 3;
+   */
+  s3Endpoint: string;
 };
 
 /**
@@ -104,6 +111,90 @@ export const ConnectDeviceResponseSchema: GenMessage<ConnectDeviceResponse> = /*
   messageDesc(file_holdfast_devices_v1_devices, 3);
 
 /**
+ * @generated from message holdfast.devices.v1.CreateS3KeyRequest
+ */
+export type CreateS3KeyRequest = Message<"holdfast.devices.v1.CreateS3KeyRequest"> & {
+  /**
+   * This and the next four: see holdfast.drive.v1.CreateAppPasswordRequest.
+   *
+   * @generated from field: string name = 1;
+   */
+  name: string;
+
+  /**
+   * @generated from field: bool is_read_only = 2;
+   */
+  isReadOnly: boolean;
+
+  /**
+   * @generated from field: uint64 folder_id = 3;
+   */
+  folderId: bigint;
+
+  /**
+   * @generated from field: uint64 lifetime_ms = 4;
+   */
+  lifetimeMs: bigint;
+
+  /**
+   * @generated from field: bool may_delete_permanently = 5;
+   */
+  mayDeletePermanently: boolean;
+
+  /**
+   * A name that is taken gets a number instead of being refused.
+   *
+   * @generated from field: bool may_number_name = 6;
+   */
+  mayNumberName: boolean;
+};
+
+/**
+ * Describes the message holdfast.devices.v1.CreateS3KeyRequest.
+ * Use `create(CreateS3KeyRequestSchema)` to create a new message.
+ */
+export const CreateS3KeyRequestSchema: GenMessage<CreateS3KeyRequest> = /*@__PURE__*/
+  messageDesc(file_holdfast_devices_v1_devices, 4);
+
+/**
+ * @generated from message holdfast.devices.v1.CreateS3KeyResponse
+ */
+export type CreateS3KeyResponse = Message<"holdfast.devices.v1.CreateS3KeyResponse"> & {
+  /**
+   * @generated from field: string access_key_id = 1;
+   */
+  accessKeyId: string;
+
+  /**
+   * Shown only once.
+   *
+   * @generated from field: string secret_access_key = 2;
+   */
+  secretAccessKey: string;
+
+  /**
+   * With its number.
+   *
+   * @generated from field: string name = 3;
+   */
+  name: string;
+
+  /**
+   * See GetDeviceSettingsResponse.
+   *
+   * @generated from field: string s3_endpoint = 4;
+   */
+  s3Endpoint: string;
+};
+
+/**
+ * Describes the message holdfast.devices.v1.CreateS3KeyResponse.
+ * Use `create(CreateS3KeyResponseSchema)` to create a new message.
+ */
+export const CreateS3KeyResponseSchema: GenMessage<CreateS3KeyResponse> = /*@__PURE__*/
+  messageDesc(file_holdfast_devices_v1_devices, 5);
+
+/**
  * @generated from message holdfast.devices.v1.GetDeviceRequestRequest
  */
 export type GetDeviceRequestRequest = Message<"holdfast.devices.v1.GetDeviceRequestRequest"> & {
@@ -120,7 +211,7 @@ export type GetDeviceRequestRequest = Message<"holdfast.devices.v1.GetDeviceRequ
  * Use `create(GetDeviceRequestRequestSchema)` to create a new message.
  */
 export const GetDeviceRequestRequestSchema: GenMessage<GetDeviceRequestRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_devices_v1_devices, 4);
+  messageDesc(file_holdfast_devices_v1_devices, 6);
 
 /**
  * @generated from message holdfast.devices.v1.GetDeviceRequestResponse
@@ -160,7 +251,7 @@ export type GetDeviceRequestResponse = Message<"holdfast.devices.v1.GetDeviceReq
  * Use `create(GetDeviceRequestResponseSchema)` to create a new message.
  */
 export const GetDeviceRequestResponseSchema: GenMessage<GetDeviceRequestResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_devices_v1_devices, 5);
+  messageDesc(file_holdfast_devices_v1_devices, 7);
 
 /**
  * @generated from message holdfast.devices.v1.ApproveDeviceRequest
@@ -186,7 +277,7 @@ export type ApproveDeviceRequest = Message<"holdfast.devices.v1.ApproveDeviceReq
  * Use `create(ApproveDeviceRequestSchema)` to create a new message.
  */
 export const ApproveDeviceRequestSchema: GenMessage<ApproveDeviceRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_devices_v1_devices, 6);
+  messageDesc(file_holdfast_devices_v1_devices, 8);
 
 /**
  * @generated from message holdfast.devices.v1.ApproveDeviceResponse
@@ -205,7 +296,7 @@ export type ApproveDeviceResponse = Message<"holdfast.devices.v1.ApproveDeviceRe
  * Use `create(ApproveDeviceResponseSchema)` to create a new message.
  */
 export const ApproveDeviceResponseSchema: GenMessage<ApproveDeviceResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_devices_v1_devices, 7);
+  messageDesc(file_holdfast_devices_v1_devices, 9);
 
 /**
  * Gives phones, sync programs and file managers their app passwords (ADR 61). Not for app passwords.
@@ -232,6 +323,17 @@ export const DeviceService: GenService<{
     methodKind: "unary";
     input: typeof ConnectDeviceRequestSchema;
     output: typeof ConnectDeviceResponseSchema;
+  },
+  /**
+   * Creates an S3 key (ADR 65). SecurityService lists and ends it among the app passwords. Errors: those of
+   * SecurityService.CreateAppPassword.
+   *
+   * @generated from rpc holdfast.devices.v1.DeviceService.CreateS3Key
+   */
+  createS3Key: {
+    methodKind: "unary";
+    input: typeof CreateS3KeyRequestSchema;
+    output: typeof CreateS3KeyResponseSchema;
   },
   /**
    * Describes an app that waits for approval. Errors: notFound (the request is damaged, has expired or was approved).

@@ -1,0 +1,159 @@
+import { create } from "@bufbuild/protobuf";
+import { encodeUtf8, HoldfastError, ignoringKinds, toHex } from "@holdfast/base";
+import {
+  CreateS3KeySchema,
+  GetAppPasswordRequestSchema,
+  ListAllS3KeysRequestSchema,
+  ResealS3KeySchema,
+} from "@holdfast/proto/master/v1/master";
+import type { Caller, RequestScope } from "../fs/ports.ts";
+import { onBehalfOf } from "../fs/requester.ts";
+import type { AppPasswordRequest } from "./app-passwords.ts";
+import { networkOf } from "./attempts.ts";
+import { refreshCaller } from "./authenticate.ts";
+import { callerOfApp, type SessionsDeps } from "./session-deps.ts";
+import { isAccessKeyIdShaped, newS3Key, s3KeySha256 } from "./token.ts";
+
+/** An S3 key that gives access. Only a request that is signed with its secret is the caller's. */
+export interface S3Key {
+  readonly accessKeyId: string;
+  readonly secretAccessKey: string;
+  readonly caller: Caller;
+}
+
+type S3KeysDeps = Pick<SessionsDeps, "masters" | "encryptor" | "cache" | "uses" | "clock" | "random">;
+
+/** For how long an id that gave no access is not asked for again, and questions are counted. */
+const periodMs = 2000;
+/** Questions in a period for ids that have not given access before: from one network, and from all. */
+const questionsMax = { ofNetwork: 50, total: 1000 } as const;
+const knownMax = 10_000;
+
+/** App passwords that sign S3 requests (ADR 65). `AppPasswords` lists and ends them. */
+export class S3Keys {
+  readonly #deps: S3KeysDeps;
+  /** The hash in hex of each id that has given access. */
+  readonly #known = new Map<string, string>();
+  /** A secret stays in memory as long as the session cache has its caller. */
+  readonly #keys = new WeakMap<Caller, S3Key>();
+  /** Questions on their way to the masters, by id. */
+  readonly #asking = new Map<string, Promise<S3Key | undefined>>();
+  #period = newPeriod(-Infinity);
+
+  constructor(deps: S3KeysDeps) {
+    this.#deps = deps;
+  }
+
+  /** Returns the secret, for the only time. Errors: those of `AppPasswords.create`. */
+  async create(caller: Caller, request: AppPasswordRequest, scope: RequestScope): Promise<Omit<S3Key, "caller">> {
+    const { masters, encryptor, random } = this.#deps;
+    const key = newS3Key(random);
+    const { accessKeyId } = key;
+    const sealedSecret = await encryptor.encrypt(purposeOf(accessKeyId), encodeUtf8(key.secretAccessKey), scope.signal);
+    const fields = { userId: caller.userId, tokenSha256: s3KeySha256(accessKeyId), accessKeyId, sealedSecret };
+    const value = create(CreateS3KeySchema, { ...request, ...fields });
+    await masters.execute({ case: "createS3Key", value }, onBehalfOf(caller, scope));
+    return key;
+  }
+
+  /** The key, if it is known without asking the masters. Otherwise call `find`. */
+  cached(accessKeyId: string): S3Key | undefined {
+    const hashHex = this.#known.get(accessKeyId);
+    const caller = hashHex === undefined ? undefined : this.#deps.cache.get(hashHex);
+    return caller && this.#keys.get(caller);
+  }
+
+  /**
+   * Undefined if there is no such key, or it gives no access any more. `ip`: address of the client; undefined if a proxy
+   * hides it. Errors: tooBusy (too many unknown ids), unavailable.
+   */
+  async find(accessKeyId: string, ip: string | undefined, scope: RequestScope): Promise<S3Key | undefined> {
+    if (!isAccessKeyIdShaped(accessKeyId)) return undefined;
+    const found = this.cached(accessKeyId) ?? this.#asking.get(accessKeyId);
+    if (found !== undefined) return found;
+    const nowMs = this.#deps.clock.monotonicMs();
+    if (nowMs - this.#period.beganAtMs >= periodMs) this.#period = newPeriod(nowMs);
+    if (this.#period.absentIds.has(accessKeyId)) return undefined;
+    if (!this.#known.has(accessKeyId)) this.#countQuestion(ip);
+    // Other requests wait for the same answer, so it does not end with this one. The masters' client has its own deadline.
+    const shared = { ...scope, signal: new AbortController().signal };
+    const asking = this.#refresh(accessKeyId, shared).finally(() => this.#asking.delete(accessKeyId));
+    this.#asking.set(accessKeyId, asking);
+    return asking;
+  }
+
+  /** Notes a request for the key's "last used". Call it only after the signature was found right. */
+  noteUse({ caller }: S3Key, ip: string | undefined): void {
+    this.#deps.uses.note(caller, ip);
+  }
+
+  /** Encrypts all secrets with the newest key, as `reencryptSeeds` does with seeds. Errors: unavailable, cancelled. */
+  async reencrypt(signal: AbortSignal): Promise<void> {
+    const { masters, encryptor, random } = this.#deps;
+    let cursor: Uint8Array = new Uint8Array(0);
+    do {
+      const page = await masters.queries.listAllS3Keys(create(ListAllS3KeysRequestSchema, { cursor }), { signal });
+      for (const { accessKeyId, sealedSecret: former } of page.keys) {
+        if (await encryptor.isCurrent(former, signal)) continue;
+        const secret = await this.#decrypt(accessKeyId, former, signal);
+        if (secret === undefined) continue;
+        const sealedSecret = await encryptor.encrypt(purposeOf(accessKeyId), secret, signal);
+        const value = create(ResealS3KeySchema, { tokenSha256: s3KeySha256(accessKeyId), sealedSecret });
+        const options = { requestId: toHex(random.bytes(16)), signal, actor: "sealing" };
+        await masters.execute({ case: "resealS3Key", value }, options);
+      }
+      ({ cursor } = page);
+    } while (cursor.length > 0);
+  }
+
+  #countQuestion(ip: string | undefined): void {
+    const period = this.#period;
+    const network = ip === undefined ? "" : networkOf(ip);
+    const count = period.counts.get(network) ?? 0;
+    if (count >= questionsMax.ofNetwork || period.total >= questionsMax.total)
+      throw new HoldfastError("tooBusy", "Too many requests with unknown access keys. Try again in a moment.");
+    period.counts.set(network, count + 1);
+    period.total++;
+  }
+
+  async #refresh(accessKeyId: string, scope: RequestScope): Promise<S3Key | undefined> {
+    const hash = s3KeySha256(accessKeyId);
+    const caller = await refreshCaller(this.#deps, hash, () => this.#ask(accessKeyId, hash, scope));
+    this.#known.delete(accessKeyId);
+    // It may have been ended while the answer was on its way.
+    if (caller === undefined || this.#deps.cache.isGone(hash)) {
+      this.#period.absentIds.add(accessKeyId);
+      return undefined;
+    }
+    const [oldest = ""] = this.#known.keys();
+    if (this.#known.size >= knownMax) this.#known.delete(oldest);
+    this.#known.set(accessKeyId, toHex(hash));
+    return this.#keys.get(caller);
+  }
+
+  async #ask(accessKeyId: string, tokenSha256: Uint8Array, scope: RequestScope): Promise<Caller | undefined> {
+    const request = create(GetAppPasswordRequestSchema, { tokenSha256 });
+    const { appPassword, user, sealedSecret } = await this.#deps.masters.queries.getAppPassword(request, scope);
+    const secret = await this.#decrypt(accessKeyId, sealedSecret, scope.signal);
+    if (appPassword === undefined || user === undefined || secret === undefined) return undefined;
+    const caller = callerOfApp(user, appPassword);
+    this.#keys.set(caller, { accessKeyId, secretAccessKey: Buffer.from(secret).toString("utf8"), caller });
+    return caller;
+  }
+
+  /** Undefined if the key that encrypted it was given up. */
+  #decrypt(accessKeyId: string, sealedSecret: Uint8Array, signal: AbortSignal): Promise<Uint8Array | undefined> {
+    return this.#deps.encryptor
+      .decryptStored(purposeOf(accessKeyId), sealedSecret, signal)
+      .catch(ignoringKinds("precondition"));
+  }
+}
+
+function newPeriod(beganAtMs: number) {
+  return { beganAtMs, total: 0, counts: new Map<string, number>(), absentIds: new Set<string>() };
+}
+
+/** With the id, so that an encrypted secret is worthless in the row of another key. */
+function purposeOf(accessKeyId: string): string {
+  return `s3 secret ${accessKeyId}`;
+}
