@@ -22,7 +22,14 @@ import { adminNodeReplace } from "./commands/admin-node-replace.ts";
 import { adminNodeLabel, adminNodeLs, adminNodeShow, adminNodeStart, adminNodeStop } from "./commands/admin-node.ts";
 import { adminHealth, adminMetricsToken, adminStatus } from "./commands/admin-status.ts";
 import { adminWeakest, adminWhatIf } from "./commands/admin-what-if.ts";
-import { appPasswordCreate, appPasswordLs, appPasswordRevoke } from "./commands/app-password.ts";
+import {
+  appPasswordCreate,
+  appPasswordLs,
+  appPasswordRevoke,
+  s3KeyCreate,
+  s3KeyLs,
+  s3KeyRm,
+} from "./commands/app-password.ts";
 import { ls, stat } from "./commands/browse.ts";
 import { mkdir, mv, rm } from "./commands/change.ts";
 import { completion } from "./commands/completion.ts";
@@ -70,7 +77,20 @@ import type { CommandGroup } from "./help.ts";
 
 /** All commands, as the help lists them. */
 export const commandGroups: readonly CommandGroup[] = [
-  { title: "Signing in", commands: [login, logout, whoami, appPasswordCreate, appPasswordLs, appPasswordRevoke] },
+  {
+    title: "Signing in",
+    commands: [
+      login,
+      logout,
+      whoami,
+      appPasswordCreate,
+      appPasswordLs,
+      appPasswordRevoke,
+      s3KeyCreate,
+      s3KeyLs,
+      s3KeyRm,
+    ],
+  },
   { title: "Looking around", commands: [ls, stat, search, du, df, activity, notifications] },
   { title: "Uploading and downloading", commands: [put, get, cat, uploadsLs, uploadsCancel] },
   { title: "Organising", commands: [mkdir, mv, cp, rm, star, unstar, locksLs, locksBreak] },

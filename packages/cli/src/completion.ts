@@ -147,7 +147,13 @@ const listers: Record<ServerSource, (question: Question) => Promise<readonly str
   received: (question) => receivedNames(question, false),
   hidden: (question) => receivedNames(question, true),
   appPassword: async ({ session, signal }) =>
-    (await session.security.listAppPasswords({}, { signal })).appPasswords.map(nameOf),
+    (await session.security.listAppPasswords({}, { signal })).appPasswords
+      .filter(({ accessKeyId }) => accessKeyId === "")
+      .map(nameOf),
+  s3Key: async ({ session, signal }) =>
+    (await session.security.listAppPasswords({}, { signal })).appPasswords
+      .filter(({ accessKeyId }) => accessKeyId !== "")
+      .map(nameOf),
   group: async ({ session, signal }) => (await session.teamAdmin.listGroups({}, { signal })).groups.map(nameOf),
   team: async ({ session, signal }) => (await session.teams.listTeamFolders({}, { signal })).teamFolders.map(nameOf),
   anyTeam: async ({ session, signal }) =>

@@ -2,6 +2,7 @@ import { type Client, createClient, type Interceptor } from "@connectrpc/connect
 import { createConnectTransport } from "@connectrpc/connect-node";
 import type { DescService } from "@bufbuild/protobuf";
 import { HoldfastError, isHoldfastError } from "@holdfast/base";
+import { DeviceService } from "@holdfast/proto/devices/v1/devices";
 import { AdminService, DriveService, SecurityService, SessionService } from "@holdfast/proto/drive/v1/drive";
 import { FleetQueryService } from "@holdfast/proto/fleet/v1/fleet";
 import { FsckService } from "@holdfast/proto/fsck/v1/fsck";
@@ -33,6 +34,7 @@ export interface Session {
   readonly linkAdmin: Client<typeof LinkAdminService>;
   readonly account: Client<typeof SessionService>;
   readonly security: Client<typeof SecurityService>;
+  readonly devices: Client<typeof DeviceService>;
   readonly admin: Client<typeof AdminService>;
   readonly overview: Client<typeof OverviewService>;
   readonly fsck: Client<typeof FsckService>;
@@ -64,6 +66,7 @@ export async function openSession(): Promise<Session> {
     linkAdmin: edgeClient(LinkAdminService, profile),
     account: edgeClient(SessionService, profile),
     security: edgeClient(SecurityService, profile),
+    devices: edgeClient(DeviceService, profile),
     admin: edgeClient(AdminService, profile),
     overview: edgeClient(OverviewService, profile),
     fsck: edgeClient(FsckService, profile),

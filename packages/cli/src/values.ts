@@ -13,6 +13,7 @@ export type ValueSource =
   | "received"
   | "hidden"
   | "appPassword"
+  | "s3Key"
   | "group"
   | "team"
   | "anyTeam"

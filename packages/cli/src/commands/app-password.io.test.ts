@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { ada, startHttpGateway, type HttpGateway } from "../../../gateway/src/testing/http-gateway.ts";
 import { recordedContext } from "../testing/recorded-context.ts";
-import { appPasswordCreate, appPasswordLs } from "./app-password.ts";
+import { appPasswordCreate, appPasswordLs, s3KeyCreate, s3KeyLs, s3KeyRm } from "./app-password.ts";
 
 let cluster: HttpGateway;
 beforeAll(async () => {
@@ -39,4 +39,20 @@ test("the permission to delete permanently is given by a flag, and shown in the 
   await appPasswordCreate.run(["Cleaner", "--allow-permanent-delete"], context);
   await appPasswordLs.run([], context);
   expect(context.lines.at(-1)).toMatch(/Cleaner +all files, may delete permanently/);
+});
+
+test("an S3 key is made with its limits, listed apart from app passwords, and removed by its id", async () => {
+  const context = recordedContext();
+  await s3KeyCreate.run(["DuckDB", "--read-only"], context);
+  const [accessKeyId = "", secretAccessKey] = context.lines.map((line) => line.split("=")[1]);
+  const find = () => cluster.gateway.s3Keys.find(accessKeyId, undefined, cluster.scope());
+  expect(await find()).toMatchObject({ secretAccessKey, caller: { access: { isReadOnly: true } } });
+  await s3KeyLs.run([], context);
+  expect(context.lines.at(-1)).toMatch(
+    new RegExp(`^NAME.*\nDuckDB +${accessKeyId} +all files, read only +never +never$`),
+  );
+  await appPasswordLs.run([], context);
+  expect(context.lines.at(-1)).not.toContain("DuckDB");
+  await s3KeyRm.run([accessKeyId], context);
+  expect(await find()).toBeUndefined();
 });

@@ -4,9 +4,20 @@ import { defineCommand } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
 import { formatTable, formatTime } from "../output.ts";
 import { folderAt, remoteFolderPath } from "../remote-path.ts";
-import { openSession } from "../session.ts";
+import { openSession, type Session } from "../session.ts";
 import { withRetries } from "../transfer/retry.ts";
 import { anyText, duration } from "../values.ts";
+
+/** S3 programs insist on a region. Holdfast takes any. */
+const s3Region = "us-east-1";
+
+/** What app passwords and S3 keys can be limited by. */
+const limitOptions = {
+  readOnly: { help: "the program can't change anything" },
+  allowPermanentDelete: { help: "the program may delete permanently, and not only move to the trash" },
+  folder: { value: remoteFolderPath, default: "/", help: "the program sees only this folder, as /" },
+  expires: { value: duration, help: "it stops working after this time, such as 90d" },
+} as const;
 
 export const appPasswordCreate = defineCommand({
   name: "app-password create",
@@ -14,28 +25,15 @@ export const appPasswordCreate = defineCommand({
   details:
     "It gives access to files only. The program takes it as its password, or this command line as HOLDFAST_TOKEN.",
   arguments: { name: { value: anyText(), help: "what it is for; the list shows this" } },
-  options: {
-    readOnly: { help: "the program can't change anything" },
-    allowPermanentDelete: { help: "the program may delete permanently, and not only move to the trash" },
-    folder: { value: remoteFolderPath, default: "/", help: "the program sees only this folder, as /" },
-    expires: { value: duration, help: "it stops working after this time, such as 90d" },
-  },
+  options: limitOptions,
   examples: [
     "holdfast app-password create Backup",
     'holdfast app-password create "Photo frame" --read-only --folder /Trips',
   ],
-  async run(
-    { name, readOnly: isReadOnly, allowPermanentDelete: mayDeletePermanently, folder: path, expires },
-    { output },
-  ) {
-    if (isReadOnly && mayDeletePermanently)
-      throw new UsageError("A password that only reads can't delete: use --read-only or --allow-permanent-delete.");
-    const lifetimeMs = BigInt(expires ?? 0);
-    const session = await openSession();
-    const folderId = path === "/" ? 0n : (await folderAt(session, path)).entryId;
-    const request = { name, isReadOnly, mayDeletePermanently, folderId, lifetimeMs };
+  async run(given, { output }) {
+    const { session, request } = await prepare(given);
     const { password } = await session.security.createAppPassword(request);
-    output.document({ name, password });
+    output.document({ name: given.name, password });
     output.line(password);
     if (!output.isJson)
       output.note(
@@ -49,8 +47,7 @@ export const appPasswordLs = defineCommand({
   summary: "list app passwords, and when each was used last",
   examples: ["holdfast app-password ls"],
   async run(_given, { output }) {
-    const session = await openSession();
-    const { appPasswords } = await withRetries(() => session.security.listAppPasswords({}));
+    const { appPasswords } = await listOwn(await openSession());
     output.document({ appPasswords: appPasswords.map(documentOf) });
     if (appPasswords.length === 0) return output.line("There is no app password.");
     output.line(formatTable(["NAME", "ACCESS", "EXPIRES", "LAST USED"], appPasswords.map(rowOf)));
@@ -65,14 +62,92 @@ export const appPasswordRevoke = defineCommand({
   examples: ['holdfast app-password revoke "Photo frame"'],
   async run({ name }, { output }) {
     const session = await openSession();
-    const { appPasswords } = await withRetries(() => session.security.listAppPasswords({}));
-    const found = appPasswords.find((appPassword) => appPassword.name === name);
+    const found = (await listOwn(session)).appPasswords.find((appPassword) => appPassword.name === name);
     if (found === undefined) throw new HoldfastError("notFound", `There is no app password "${name}".`);
     await session.security.endAppPassword({ appPasswordId: found.appPasswordId });
     output.document({ name, ended: true });
     output.line(`"${name}" gives no access any more.`);
   },
 });
+
+export const s3KeyCreate = defineCommand({
+  name: "s3-key create",
+  summary: "make a key for one S3 program, and print it once",
+  details: "Your folders are its buckets. It prints the variables that most S3 programs read.",
+  arguments: { name: { value: anyText(), help: "what it is for; the list shows this" } },
+  options: {
+    ...limitOptions,
+    allowPermanentDelete: { help: "it may also delete permanently what was not stored through S3" },
+    folder: { ...limitOptions.folder, help: "its buckets are only this folder and the folders in it" },
+  },
+  examples: ["holdfast s3-key create restic --folder /backups", "holdfast s3-key create DuckDB --read-only --json"],
+  async run(given, { output }) {
+    const { session, request } = await prepare(given);
+    const { name, accessKeyId, secretAccessKey, s3Endpoint } = await session.devices.createS3Key(request);
+    output.document({ name, accessKeyId, secretAccessKey, endpoint: s3Endpoint || undefined, region: s3Region });
+    output.line(`AWS_ACCESS_KEY_ID=${accessKeyId}`);
+    output.line(`AWS_SECRET_ACCESS_KEY=${secretAccessKey}`);
+    output.line(`AWS_DEFAULT_REGION=${s3Region}`);
+    if (s3Endpoint !== "") output.line(`AWS_ENDPOINT_URL=${s3Endpoint}`);
+    if (output.isJson) return;
+    output.note("The secret is not shown again.");
+    if (s3Endpoint === "") output.note("S3 is off at this address. An administrator turns it on with --s3-port.");
+  },
+});
+
+export const s3KeyLs = defineCommand({
+  name: "s3-key ls",
+  summary: "list S3 keys, and when each was used last",
+  examples: ["holdfast s3-key ls"],
+  async run(_given, { output }) {
+    const { s3Keys } = await listOwn(await openSession());
+    output.document({ s3Keys: s3Keys.map((key) => ({ accessKeyId: key.accessKeyId, ...documentOf(key) })) });
+    if (s3Keys.length === 0) return output.line("There is no S3 key.");
+    const rows = s3Keys.map((key) => rowOf(key).toSpliced(1, 0, key.accessKeyId));
+    output.line(formatTable(["NAME", "ACCESS KEY ID", "ACCESS", "EXPIRES", "LAST USED"], rows));
+  },
+});
+
+export const s3KeyRm = defineCommand({
+  name: "s3-key rm",
+  aliases: ["s3-key revoke"],
+  summary: "take an S3 program's access away",
+  arguments: { name: { value: anyText("NAME", "s3Key"), help: "the key's name, or its access key id" } },
+  examples: ["holdfast s3-key rm restic"],
+  async run({ name }, { output }) {
+    const session = await openSession();
+    const { s3Keys } = await listOwn(session);
+    const found = s3Keys.find((key) => key.accessKeyId === name) ?? s3Keys.find((key) => key.name === name);
+    if (found === undefined) throw new HoldfastError("notFound", `There is no S3 key "${name}".`);
+    await session.security.endAppPassword({ appPasswordId: found.appPasswordId });
+    output.document({ name: found.name, accessKeyId: found.accessKeyId, ended: true });
+    output.line(`"${found.name}" gives no access any more.`);
+  },
+});
+
+/** Checks the limits, signs in, and finds the folder. */
+async function prepare(given: {
+  readonly name: string;
+  readonly readOnly: boolean;
+  readonly allowPermanentDelete: boolean;
+  readonly folder: string;
+  readonly expires?: number | undefined;
+}) {
+  const { name, readOnly: isReadOnly, allowPermanentDelete: mayDeletePermanently, folder: path, expires = 0 } = given;
+  if (isReadOnly && mayDeletePermanently)
+    throw new UsageError("A program that only reads can't delete: use --read-only or --allow-permanent-delete.");
+  const session = await openSession();
+  const folderId = path === "/" ? 0n : (await folderAt(session, path)).entryId;
+  return { session, request: { name, isReadOnly, mayDeletePermanently, folderId, lifetimeMs: BigInt(expires) } };
+}
+
+async function listOwn(session: Session): Promise<Record<"appPasswords" | "s3Keys", readonly AppPasswordInfo[]>> {
+  const { appPasswords: all } = await withRetries(() => session.security.listAppPasswords({}));
+  return {
+    appPasswords: all.filter(({ accessKeyId }) => accessKeyId === ""),
+    s3Keys: all.filter(({ accessKeyId }) => accessKeyId !== ""),
+  };
+}
 
 function documentOf(appPassword: AppPasswordInfo): object {
   const { name, isReadOnly, folderId, folderPath, createdAtMs, expiresAtMs, lastUsedAtMs, lastAddress } = appPassword;
