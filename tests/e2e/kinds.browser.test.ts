@@ -95,15 +95,16 @@ describe.skipIf(mustSkipBrowser("kinds"))("each kind of file is shown", () => {
 
   // Browsers draw what is left of a damaged GIF, and call it whole.
   const told = tried.filter((name) => name !== "photo.gif");
-  test.each([...told, "film.mp4", "clip.webm", "song.mp3", "one-letter.ttf"])("%s, damaged: says so", async (name) => {
-    const bytes = Uint8Array.from(await bytesOf(name)).fill(0x55, 40);
-    const dialog = await open(`damaged ${name}`, bytes);
-    await dialog.getByRole("heading", { name: "This file can’t be shown here" }).waitFor(limits);
-    await dialog
-      .getByText(/damaged/)
-      .last()
-      .waitFor();
-  });
+  test.each([...told, "film.mp4", "clip.webm", "song.mp3", "one-letter.ttf"])(
+    "%s, damaged: is not shown",
+    async (name) => {
+      const bytes = Uint8Array.from(await bytesOf(name)).fill(0x55, 40);
+      const dialog = await open(`damaged ${name}`, bytes);
+      await dialog.getByRole("heading", { name: "This file can’t be shown here" }).waitFor(limits);
+      // Only the gateway can tell damage from an unknown format.
+      if (name === "photo.jpg") await dialog.getByText("The file is damaged").waitFor(limits);
+    },
+  );
 
   test.each(["film.mp4", "clip.webm"])("%s, with its picture", async (name) => {
     const film = (await open(name, await bytesOf(name))).locator("video");

@@ -1,5 +1,5 @@
 import { Socket } from "node:net";
-import type { FailureReason } from "./core/failure.ts";
+import { reasonOf } from "./core/failure.ts";
 import type { SourceFile } from "./decoders/source-file.ts";
 import { receiveFrames, sendFrame, type Frame, type ToWorker } from "./node/frames.ts";
 
@@ -56,11 +56,6 @@ async function open(name: string, sizeBytes: number): Promise<SourceFile> {
       return Buffer.concat([head, await read(head.length, endBytes - head.length)]);
     },
   };
-}
-
-function reasonOf(message: string): FailureReason {
-  if (/pixel limit|too large/i.test(message)) return "tooLarge";
-  return /out of memory|allocat/i.test(message) ? "tooMuchMemory" : "damaged";
 }
 
 /**

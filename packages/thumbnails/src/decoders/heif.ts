@@ -1,4 +1,5 @@
 import libheif from "libheif-js/wasm-bundle.js";
+import { reasonOf } from "../core/failure.ts";
 import { findHeifThumbnail } from "../core/heif-thumbnail.ts";
 import { type PixelData, tiffOf } from "../core/tiff-file.ts";
 import { namedColourProfile } from "./named-colours.ts";
@@ -51,7 +52,8 @@ function decode(bytes: Uint8Array, which: "whole" | "thumbnail"): PixelData {
   const check = (): void => {
     if (numberAt(error) === 0) return;
     const text = libheif.HEAPU8.subarray(numberAt(error + 8), numberAt(error + 8) + 300);
-    throw new DecodeFailure("damaged", new TextDecoder().decode(text.subarray(0, text.indexOf(0))));
+    const message = new TextDecoder().decode(text.subarray(0, text.indexOf(0)));
+    throw new DecodeFailure(reasonOf(message), message);
   };
   const context = libheif._heif_context_alloc();
   const source = libheif._malloc(bytes.length);

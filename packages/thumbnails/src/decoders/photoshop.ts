@@ -11,6 +11,6 @@ const pixelBytesMax = 256 * 1024 * 1024;
  */
 export async function decodePhotoshop(file: SourceFile, sidePx: number): Promise<Uint8Array> {
   const picture = await runPlan(file, findPhotoshopPicture(pixelBytesMax));
-  if (picture === undefined) throw new DecodeFailure("damaged", "the file holds no merged picture that can be shown");
+  if (picture === undefined) throw new DecodeFailure("unknown", "the file holds no merged picture that can be shown");
   return toWebp(picture.kind === "jpeg" ? openJpeg(picture.bytes) : openPicture(tiffOf(picture.pixels)), sidePx);
 }

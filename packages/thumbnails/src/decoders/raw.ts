@@ -18,7 +18,7 @@ export async function decodeScannedRaw(file: SourceFile, sidePx: number): Promis
 }
 
 async function decodePreview(file: SourceFile, preview: RawPreview | undefined, sidePx: number): Promise<Uint8Array> {
-  if (preview === undefined) throw new DecodeFailure("damaged", "the raw file holds no picture that can be shown");
+  if (preview === undefined) throw new DecodeFailure("unknown", "the raw file holds no picture that can be shown");
   const picture = openJpeg(await file.read(preview.range));
   const { orientation } = await picture.metadata();
   return toWebp(orientation === undefined ? turned(picture, preview.orientation) : picture, sidePx);

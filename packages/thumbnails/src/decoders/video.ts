@@ -50,7 +50,7 @@ export async function decodeVideo(file: SourceFile, sidePx: number): Promise<Uin
       ? await decodeFrame(await file.read({ offsetBytes: 0, lengthBytes: beginningBytes }), older ?? "")
       : await decodePoster(track, (await input.computeDuration()) / 10);
   if (frame === undefined) return undefined;
-  if (frame.length === 0) throw new DecodeFailure("damaged", "ffmpeg cannot decode the video's frame");
+  if (frame.length === 0) throw new DecodeFailure("unknown", "ffmpeg cannot decode the video's frame");
   return toWebp(openPicture(frame), sidePx);
 }
 
@@ -86,7 +86,7 @@ async function isDark(frame: Uint8Array | undefined): Promise<boolean> {
 async function videoOf(track: InputVideoTrack, packet: EncodedPacket | null): Promise<Uint8Array> {
   const decoderConfig = await track.getDecoderConfig();
   if (packet === null || track.codec === null || decoderConfig === null)
-    throw new DecodeFailure("damaged", "the video has no frame that can be read");
+    throw new DecodeFailure("unknown", "the video has no frame that can be read");
   const target = new BufferTarget();
   const output = new Output({ format: new MkvOutputFormat(), target });
   const source = new EncodedVideoPacketSource(track.codec);

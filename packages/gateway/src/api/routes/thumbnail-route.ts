@@ -10,11 +10,13 @@ const yearS = 365 * 24 * hourS;
 
 /** Messages for the user who looks at the file. */
 const wordsByReason: Readonly<Record<FailureReason, string>> = {
-  damaged: "The file is damaged, or of a form that cannot be shown.",
-  tooLarge: "The picture is too large to be shown small.",
-  tookTooLong: "Making a small picture of this file takes too long.",
-  tooMuchMemory: "Making a small picture of this file takes too much memory.",
-  crashed: "The program that makes small pictures failed at this file.",
+  locked: "The file is locked with a password or a key. Download it, and open it in its own program.",
+  unknown: "The file is in a format that can’t be read here. Download it, and open it in its own program.",
+  damaged: "The file is damaged: it is incomplete, or breaks the rules of its format.",
+  tooLarge: "The file is too large to be shown here.",
+  tookTooLong: "Reading this file takes too long.",
+  tooMuchMemory: "Reading this file takes too much memory.",
+  crashed: "The program that reads such files failed at this one.",
 };
 
 /** `GET|HEAD /api/v1/files/<entryId>/thumbnail?version=<id>&size=small|large`: a WebP of at most 512 or 2048 px. */

@@ -10,7 +10,7 @@ const sizesPx = [64, 40, 28, 20, 15];
 /** Shows a font with its alphabet and an editable sample text. */
 export function FontView({ entry }: { readonly entry: DriveEntry }): ReactNode {
   const family = `preview-${entry.id}-${entry.versionId}`;
-  const [state, setState] = useState<"loading" | "ready" | "damaged">("loading");
+  const [state, setState] = useState<"loading" | "ready" | "refused">("loading");
   const [words, setWords] = useState("The quick brown fox jumps over the lazy dog");
   const url = contentUrl(entry, true);
   useEffect(() => {
@@ -20,11 +20,11 @@ export function FontView({ entry }: { readonly entry: DriveEntry }): ReactNode {
         document.fonts.add(font);
         setState("ready");
       },
-      () => setState("damaged"),
+      () => setState("refused"),
     );
     return () => void document.fonts.delete(font);
   }, [family, url]);
-  if (state === "damaged") return <NotShown entry={entry} reason="The font is damaged." />;
+  if (state === "refused") return <NotShown entry={entry} reason="This browser cannot read the font." />;
   return (
     <div className={textStyles["document"]}>
       <div className={`${textStyles["sheet"]} ${styles["specimen"]}`} style={{ fontFamily: `"${family}"` }}>

@@ -4,7 +4,7 @@ import type { DriveEntry } from "../model/entry.ts";
 import { useThumbnail } from "../../../ui/thumbnail.tsx";
 import { TypeTile } from "../../../ui/type-tile.tsx";
 import styles from "./media-view.module.css";
-import { NotShown } from "./not-shown.tsx";
+import { NotDecoded } from "./not-decoded.tsx";
 import { useTags } from "./use-tags.ts";
 
 /** Plays a video with the browser's own controls. */
@@ -12,12 +12,7 @@ export function VideoView({ entry }: { readonly entry: DriveEntry }): ReactNode 
   const [problem, setProblem] = useState<"unreadable" | "noPicture" | undefined>(undefined);
   const poster = useThumbnail(entry);
   if (problem === "unreadable")
-    return (
-      <NotShown
-        entry={entry}
-        reason="This browser cannot play the film: it is damaged, or coded in a way it does not know."
-      />
-    );
+    return <NotDecoded entry={entry} otherwise="This browser cannot play the film. Download it to see it." />;
   return (
     <div className={styles["stage"]}>
       <video
@@ -47,12 +42,7 @@ export function AudioView({ entry }: { readonly entry: DriveEntry }): ReactNode 
   const tags = useTags(entry);
   const [isUnreadable, setUnreadable] = useState(false);
   if (isUnreadable)
-    return (
-      <NotShown
-        entry={entry}
-        reason="This browser cannot play it: it is damaged, or coded in a way it does not know."
-      />
-    );
+    return <NotDecoded entry={entry} otherwise="This browser cannot play it. Download it to hear it." />;
   const info = [tags.artist, tags.album].filter((detail) => detail !== undefined && detail !== "");
   return (
     <div className={styles["player"]}>

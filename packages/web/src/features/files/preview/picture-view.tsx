@@ -6,7 +6,7 @@ import type { DriveEntry } from "../model/entry.ts";
 import { useThumbnail, useThumbnailState } from "../../../ui/thumbnail.tsx";
 import { TypeTile } from "../../../ui/type-tile.tsx";
 import { fields, isWithin, useWindowEvent } from "../../../ui/use-window-event.ts";
-import { NotShown } from "./not-shown.tsx";
+import { NotDecoded } from "./not-decoded.tsx";
 import styles from "./picture-view.module.css";
 import { fitted, movedBy, zoomedBy, type Zoom } from "./zoom.ts";
 
@@ -38,7 +38,7 @@ export function PictureView({
   });
 
   if (isUnknownHere && largeState === "none")
-    return <NotShown entry={entry} reason="The picture is damaged, or of a kind that nothing here can read." />;
+    return <NotDecoded entry={entry} otherwise="The picture is in a format that can’t be read here." />;
   const source = !isUnknownHere ? contentUrl(entry, true) : largeState === "ready" ? large : undefined;
   const onUndrawable = () => {
     setReady(false);
