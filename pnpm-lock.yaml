@@ -108,6 +108,9 @@ catalogs:
     jose:
       specifier: 6.3.1
       version: 6.3.1
+    jschardet:
+      specifier: 4.1.0
+      version: 4.1.0
     knip:
       specifier: 6.44.2
       version: 6.44.2
@@ -582,6 +585,12 @@ importers:
         specifier: 'catalog:'
         version: 0.3.1
 
+  packages/text:
+    dependencies:
+      jschardet:
+        specifier: 'catalog:'
+        version: 4.1.0
+
   packages/thumbnails:
     dependencies:
       '@holdfast/base':
@@ -593,6 +602,9 @@ importers:
       '@holdfast/runtime':
         specifier: workspace:*
         version: link:../runtime
+      '@holdfast/text':
+        specifier: workspace:*
+        version: link:../text
       '@hyzyla/pdfium':
         specifier: 'catalog:'
         version: 2.1.13
@@ -656,6 +668,9 @@ importers:
       '@holdfast/proto':
         specifier: workspace:*
         version: link:../proto
+      '@holdfast/text':
+        specifier: workspace:*
+        version: link:../text
       '@noble/hashes':
         specifier: 'catalog:'
         version: 2.5.0
@@ -2876,6 +2891,11 @@ packages:
 
   jose@6.3.1:
     resolution: {integrity: sha512-mk93iX+xGxYGLrE4ClUZQ7ejfBIr6BO8ZZJ0/sFHlMAA1lJJRkVTN1eOOf+OWHvX6d0yEAixxyPOE7P6oZhOEg==}
+
+  jschardet@4.1.0:
+    resolution: {integrity: sha512-ighRZ11mb6l4m+xSKoivuqNj44qkObODXsAnnkkfYcY4JfYRnEgAe/w1c3mbnJtTQmLtfebAUfXGsUGUJImexg==}
+    engines: {node: '>=20'}
+    hasBin: true
 
   keygrip@1.1.0:
     resolution: {integrity: sha512-iYSchDJ+liQ8iwbSI2QqsQOvqv58eJCEanyJPJi+Khyu8smkcKSFUCbPwzFcL7YVtZ6eONjqRX/38caJ7QjRAQ==}
@@ -5539,6 +5559,8 @@ snapshots:
   jiti@2.7.0: {}
 
   jose@6.3.1: {}
+
+  jschardet@4.1.0: {}
 
   keygrip@1.1.0:
     dependencies:

@@ -49,6 +49,7 @@ catalog:
   immer: 11.2.10
   knip: 6.44.2
   jose: 6.3.1
+  jschardet: 4.1.0
   level: 10.0.0
   libheif-js: 1.23.2
   lucide-react: 1.75.0

@@ -12,6 +12,7 @@ export interface Finding {
 const arrows: Readonly<Record<string, readonly string[]>> = {
   base: [],
   proto: ["base"],
+  text: [],
   runtime: ["base"],
   observability: ["base", "runtime"],
   rpc: ["base", "proto", "runtime", "observability"],
@@ -20,9 +21,9 @@ const arrows: Readonly<Record<string, readonly string[]>> = {
   master: ["base", "proto", "runtime", "observability", "rpc", "raft", "trust"],
   chunkserver: ["base", "proto", "runtime", "observability", "rpc", "trust"],
   client: ["base", "proto", "runtime", "observability", "rpc"],
-  thumbnails: ["base", "runtime", "observability"],
+  thumbnails: ["base", "runtime", "observability", "text"],
   gateway: ["base", "proto", "runtime", "observability", "rpc", "client", "trust", "thumbnails"],
-  web: ["base", "proto"],
+  web: ["base", "proto", "text"],
   cli: ["base", "proto", "runtime"],
   supervisor: ["base", "proto", "runtime", "observability", "rpc", "trust"],
 };

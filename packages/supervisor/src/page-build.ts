@@ -15,7 +15,8 @@ async function pageFingerprint(root: string): Promise<string> {
   const names = await readdir(path.join(root, "packages/web"));
   // Generated folders are left out; another build may be changing them.
   const sources = names.filter((name) => !["node_modules", "dist", ".holdfast"].includes(name)).sort();
-  const folders = [...sources.map((name) => `packages/web/${name}`), "packages/proto/src", "packages/base/src"];
+  const imported = ["base", "proto", "text"].map((name) => `packages/${name}/src`);
+  const folders = [...sources.map((name) => `packages/web/${name}`), ...imported];
   for (const folder of [...folders, "pnpm-lock.yaml"]) {
     for (const file of await filesIn(path.join(root, folder)))
       hash.update(path.relative(root, file)).update(readFileSync(file));

@@ -1,0 +1,54 @@
+import { createDecoder, type Encoding } from "./encodings.ts";
+
+const doubleByteEncodings: ReadonlySet<Encoding> = new Set(["shift_jis", "euc-jp", "euc-kr", "gb18030", "big5"]);
+
+/**
+ * The bytes of a text in an encoding; undefined unless they read back as the same text. A BOM is written where the text
+ * begins with U+FEFF. Of the older encodings, only characters of one or two bytes are written, and of ISO-2022-JP only ASCII.
+ */
+export function encodeText(text: string, encoding: Encoding): Uint8Array<ArrayBuffer> | undefined {
+  const bytes = encode(text, encoding);
+  return createDecoder(encoding, { ignoreBOM: true }).decode(bytes) === text ? bytes : undefined;
+}
+
+function encode(text: string, encoding: Encoding): Uint8Array<ArrayBuffer> {
+  if (encoding === "utf-8") return new TextEncoder().encode(text);
+  const view = new DataView(new ArrayBuffer(text.length * 4));
+  let length = 0;
+  if (encoding.startsWith("utf-16")) {
+    for (; length < text.length * 2; length += 2)
+      view.setUint16(length, text.charCodeAt(length / 2), encoding === "utf-16le");
+  } else if (encoding.startsWith("utf-32")) {
+    for (const character of text) {
+      view.setUint32(length, character.codePointAt(0) ?? 0, encoding === "utf-32le");
+      length += 4;
+    }
+  } else {
+    const codes = codesOf(encoding);
+    for (const character of text) {
+      const code = codes.get(character) ?? 0;
+      if (code > 0xff) view.setUint8(length++, code >> 8);
+      view.setUint8(length++, code & 0xff);
+    }
+  }
+  return new Uint8Array(view.buffer, 0, length);
+}
+
+/** Browsers encode nothing but UTF-8, so the table is made by decoding every code. */
+function codesOf(encoding: Encoding): ReadonlyMap<string, number> {
+  const decoder = createDecoder(encoding);
+  const codes = new Map<string, number>();
+  const add = (code: number, bytes: Uint8Array) => {
+    const character = decoder.decode(bytes);
+    if (!codes.has(character)) codes.set(character, code);
+  };
+  for (let code = 0; code <= 0xff; code++) add(code, Uint8Array.of(code));
+  if (!doubleByteEncodings.has(encoding)) return codes;
+  // Some characters have two codes. Those from 0xa140 are the standard ones; Big5 has extensions below.
+  for (const [from, to] of [
+    [0xa140, 0xfefe],
+    [0x8140, 0xa0fe],
+  ] as const)
+    for (let code = from; code <= to; code++) add(code, Uint8Array.of(code >> 8, code & 0xff));
+  return codes;
+}

@@ -1,0 +1,63 @@
+/** The encodings that can be read, with their names for people. The keys are WHATWG labels, except for UTF-32. */
+export const encodingNames = {
+  "utf-8": "UTF-8",
+  "utf-16le": "UTF-16 LE",
+  "utf-16be": "UTF-16 BE",
+  "utf-32le": "UTF-32 LE",
+  "utf-32be": "UTF-32 BE",
+  "windows-1256": "Arabic (Windows-1256)",
+  "iso-8859-6": "Arabic (ISO 8859-6)",
+  "windows-1257": "Baltic (Windows-1257)",
+  "iso-8859-13": "Baltic (ISO 8859-13)",
+  "windows-1250": "Central European (Windows-1250)",
+  "iso-8859-2": "Central European (ISO 8859-2)",
+  gb18030: "Chinese, simplified (GB 18030)",
+  big5: "Chinese, traditional (Big5)",
+  "windows-1251": "Cyrillic (Windows-1251)",
+  "koi8-r": "Cyrillic (KOI8-R)",
+  "koi8-u": "Cyrillic (KOI8-U)",
+  ibm866: "Cyrillic (DOS 866)",
+  "iso-8859-5": "Cyrillic (ISO 8859-5)",
+  "x-mac-cyrillic": "Cyrillic (Mac)",
+  "windows-1253": "Greek (Windows-1253)",
+  "iso-8859-7": "Greek (ISO 8859-7)",
+  "windows-1255": "Hebrew (Windows-1255)",
+  shift_jis: "Japanese (Shift JIS)",
+  "euc-jp": "Japanese (EUC-JP)",
+  "iso-2022-jp": "Japanese (ISO-2022-JP)",
+  "euc-kr": "Korean (EUC-KR)",
+  "windows-874": "Thai (Windows-874)",
+  "windows-1254": "Turkish (Windows-1254)",
+  "windows-1258": "Vietnamese (Windows-1258)",
+  "windows-1252": "Western (Windows-1252)",
+  "iso-8859-15": "Western (ISO 8859-15)",
+  macintosh: "Western (Mac)",
+} as const;
+
+export type Encoding = keyof typeof encodingNames;
+
+/** In the order of a menu. */
+export const encodings = Object.keys(encodingNames) as readonly Encoding[];
+
+interface Decoder {
+  /** With `stream`, a character that is cut off at the end waits for the next call. */
+  decode(bytes: Uint8Array, options?: { readonly stream: boolean }): string;
+}
+
+/**
+ * Like `new TextDecoder`, but also for UTF-32, whose pieces must be multiples of four bytes. Invalid bytes become U+FFFD.
+ * A byte order mark (BOM) is dropped, unless `ignoreBOM` keeps it as U+FEFF.
+ */
+export function createDecoder(encoding: Encoding, { ignoreBOM = false } = {}): Decoder {
+  if (encoding !== "utf-32le" && encoding !== "utf-32be") return new TextDecoder(encoding, { ignoreBOM });
+  return {
+    decode: (bytes) => {
+      const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+      const text = Array.from({ length: Math.ceil(bytes.length / 4) }, (_, at) => {
+        const point = at * 4 + 4 > bytes.length ? Infinity : view.getUint32(at * 4, encoding === "utf-32le");
+        return point > 0x10ffff ? "\ufffd" : String.fromCodePoint(point);
+      }).join("");
+      return (ignoreBOM ? text : text.replace(/^\ufeff/, "")).toWellFormed();
+    },
+  };
+}
