@@ -1,7 +1,7 @@
 /** The envelope of the "Open Collaboration Services" below `/ocs/v1.php` and `/ocs/v2.php`, as JSON or XML. */
 import { outsideError } from "../http/error-response.ts";
 import { header, type IncomingMessage, type ServerResponse } from "../http/exchange.ts";
-import { escapeXml, xmlContentType, xmlDeclaration } from "../webdav/xml-text.ts";
+import { escapeXml, xmlContentType, xmlDeclaration } from "../http/xml-text.ts";
 
 /** In XML a key is the name of an element. What is undefined is left out. */
 export type OcsValue =

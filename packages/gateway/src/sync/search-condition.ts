@@ -3,8 +3,9 @@ import type { FileKind } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import type { NewestQuery } from "../fs/entry-lists.ts";
 import { contentTypeOf } from "../http/content-type.ts";
+import { malformed, type XmlElement } from "../http/xml-parser.ts";
 import { isFolder } from "../webdav/properties.ts";
-import { childOf, childrenOf, malformed, textOf, type XmlElement } from "../webdav/xml.ts";
+import { childOf, childrenOf, textOf } from "../webdav/xml.ts";
 
 /** What holds for every match. It may hold for other entries too. */
 export interface Narrowing extends Omit<NewestQuery, "belowFolderId"> {

@@ -2,12 +2,13 @@
 import { HoldfastError, ignoringKinds, sharedWithMeId } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { folderPathOf, pathOf, type ListedEntry } from "../fs/entry-lists.ts";
+import { malformed, type XmlElement } from "../http/xml-parser.ts";
 import { placeNamed, placeOf } from "../webdav/addresses.ts";
 import type { DavRequest, Place } from "../webdav/dialect.ts";
 import { DavError } from "../webdav/errors.ts";
 import { askedIn, sendMultistatus, type Asked } from "../webdav/multistatus.ts";
 import { isFolder, resourceResponderFor } from "../webdav/properties.ts";
-import { childOf, childrenOf, isNamed, malformed, readXml, textOf, type XmlElement } from "../webdav/xml.ts";
+import { childOf, childrenOf, isNamed, readXml, textOf } from "../webdav/xml.ts";
 import { fieldIn, modified, parseWhere, type Candidate, type Narrowing } from "./search-condition.ts";
 
 const ownCloud = "http://owncloud.org/ns";

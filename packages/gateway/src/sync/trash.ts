@@ -2,12 +2,12 @@
 import { HoldfastError } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { pathOf } from "../fs/entry-lists.ts";
+import { escapeXml } from "../http/xml-text.ts";
 import { hrefOf, namesOf } from "../webdav/addresses.ts";
 import type { DavRequest, LiveProperty, Resource } from "../webdav/dialect.ts";
 import { readPropfind, responderFor, sendMultistatus } from "../webdav/multistatus.ts";
 import { isFolder, resourceResponderFor } from "../webdav/properties.ts";
 import { depthOf } from "../webdav/propfind.ts";
-import { escapeXml } from "../webdav/xml-text.ts";
 import { ofCollections, requireRestoreDestination } from "./files.ts";
 import { requireOwnId } from "./user-id.ts";
 

@@ -1,6 +1,7 @@
 /** What the apps of Nextcloud and ownCloud send, and how strictly they read. Written from their sources; none was run. */
 import { assert, encodeUtf8, must } from "@holdfast/base";
-import { childOf, childrenOf, parseXml, textOf, type XmlElement } from "../webdav/xml.ts";
+import { parseXml, type XmlElement } from "../http/xml-parser.ts";
+import { childOf, childrenOf, textOf } from "../webdav/xml.ts";
 import type { SyncAccount } from "./sync-account.ts";
 
 /** What each app sends when it starts the login flow. */

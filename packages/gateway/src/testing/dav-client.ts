@@ -3,7 +3,8 @@ import { request as httpRequest, type ClientRequest, type IncomingHttpHeaders, t
 import { text as readText } from "node:stream/consumers";
 import type { AppPasswordRequest } from "../auth/app-passwords.ts";
 import type { Caller } from "../fs/ports.ts";
-import { childOf, childrenOf, contentXmlOf, isNamed, parseXml, textOf } from "../webdav/xml.ts";
+import { parseXml } from "../http/xml-parser.ts";
+import { childOf, childrenOf, contentXmlOf, isNamed, textOf } from "../webdav/xml.ts";
 import { newName, newPerson } from "./access-table/scene.ts";
 import type { HttpGateway } from "./http-gateway.ts";
 

@@ -1,6 +1,7 @@
 /** A dead property is stored as the XML within its element. Its `xml:lang`, if any, stands before that as `<?lang de?>`. */
-import { escapeXml } from "./xml-text.ts";
-import { contentXmlOf, type XmlElement } from "./xml.ts";
+import type { XmlElement } from "../http/xml-parser.ts";
+import { escapeXml } from "../http/xml-text.ts";
+import { contentXmlOf } from "./xml.ts";
 
 /** The value to store for a property's element. */
 export function storedValueOf(element: XmlElement): string {

@@ -1,8 +1,8 @@
 import { HoldfastError, type ErrorKind } from "@holdfast/base";
 import { outsideError, removeContentHeaders, statusByKind } from "../http/error-response.ts";
 import type { ServerResponse } from "../http/exchange.ts";
+import { escapeXml, xmlContentType, xmlDeclaration } from "../http/xml-text.ts";
 import type { Dialect, ErrorAnswer } from "./dialect.ts";
-import { escapeXml, xmlContentType, xmlDeclaration } from "./xml-text.ts";
 
 /** A refusal for which WebDAV prescribes a status. */
 export class DavError extends HoldfastError {

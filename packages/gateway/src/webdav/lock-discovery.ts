@@ -1,8 +1,8 @@
 /** Locks as XML. Source: RFC 4918 sections 14.1, 15.8 and 15.10. */
 import { activeLocks } from "@holdfast/base";
 import type { Lock } from "@holdfast/proto/model/v1/model";
+import { escapeXml } from "../http/xml-text.ts";
 import type { LiveProperty, Resource } from "./dialect.ts";
-import { escapeXml } from "./xml-text.ts";
 
 const kindXml = (isShared: boolean): string =>
   `<d:lockscope><d:${isShared ? "shared" : "exclusive"}/></d:lockscope><d:locktype><d:write/></d:locktype>`;

@@ -2,6 +2,7 @@
 import { activeLocks, isHoldfastError, type HoldfastError } from "@holdfast/base";
 import type { GrantedLock } from "../fs/locks.ts";
 import { header } from "../http/exchange.ts";
+import { malformed } from "../http/xml-parser.ts";
 import { destinationOf } from "./addresses.ts";
 import { checkConditions, nearestResource } from "./conditions.ts";
 import type { DavRequest, Place } from "./dialect.ts";
@@ -10,7 +11,7 @@ import { isBareToken } from "./if-header.ts";
 import { activeLockXml, lockRootOf } from "./lock-discovery.ts";
 import { depthOf } from "./propfind.ts";
 import { explainMissingFolder } from "./tree.ts";
-import { childOf, contentXmlOf, isNamed, malformed, readXml } from "./xml.ts";
+import { childOf, contentXmlOf, isNamed, readXml } from "./xml.ts";
 
 const wrongToken = "<d:lock-token-matches-request-uri/>";
 

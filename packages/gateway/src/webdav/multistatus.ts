@@ -3,10 +3,11 @@ import { HoldfastError } from "@holdfast/base";
 import type { DeadProperty } from "@holdfast/proto/master/v1/master";
 import { header, statusLineOf } from "../http/exchange.ts";
 import { endBody, writeText } from "../http/send-body.ts";
+import { malformed, type XmlElement, type XmlName } from "../http/xml-parser.ts";
+import { escapeXml, xmlContentType, xmlDeclaration } from "../http/xml-text.ts";
 import { deadPropertyXml } from "./dead-properties.ts";
 import type { DavRequest, LiveProperty, Namespaces, ValueOf } from "./dialect.ts";
-import { escapeXml, xmlContentType, xmlDeclaration } from "./xml-text.ts";
-import { childOf, childrenOf, isNamed, malformed, readXml, type XmlElement, type XmlName } from "./xml.ts";
+import { childOf, childrenOf, isNamed, readXml } from "./xml.ts";
 
 /** The properties that a request asks for. */
 export interface Asked {

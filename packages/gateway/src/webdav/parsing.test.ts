@@ -1,10 +1,11 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { parseXml, type XmlElement } from "../http/xml-parser.ts";
+import { escapeXml } from "../http/xml-text.ts";
 import { namesOf } from "./addresses.ts";
 import { fromExplorerName, toExplorerName } from "./explorer.ts";
 import { holds, parseIfHeader, tokensIn } from "./if-header.ts";
-import { escapeXml } from "./xml-text.ts";
-import { childrenOf, contentXmlOf, parseXml, textOf, type XmlElement } from "./xml.ts";
+import { childrenOf, contentXmlOf, textOf } from "./xml.ts";
 
 test.each([
   ["(<a:1>)", true],

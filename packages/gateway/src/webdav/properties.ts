@@ -1,11 +1,11 @@
 /** The live properties of files and folders. Sources: RFC 4918 section 15, RFC 4331. */
 import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
 import { contentTypeOf } from "../http/content-type.ts";
+import { escapeXml } from "../http/xml-text.ts";
 import type { DavRequest, Dialect, LiveProperty, Place, Resource } from "./dialect.ts";
 import { isExplorer } from "./explorer.ts";
 import { lockDiscovery, supportedLock } from "./lock-discovery.ts";
 import { responderFor, tagsOf, type Asked, type Responder } from "./multistatus.ts";
-import { escapeXml } from "./xml-text.ts";
 
 /** Whether an entry is what WebDAV calls a collection. */
 export function isFolder({ kind }: Entry): boolean {

@@ -2,12 +2,13 @@
 import { checkModifiedAt, HoldfastError, isHoldfastError } from "@holdfast/base";
 import { checkPermission } from "../auth/policy.ts";
 import type { Attributes } from "../fs/file-system.ts";
+import { malformed, type XmlElement } from "../http/xml-parser.ts";
 import { checkConditions, etagAsSeen } from "./conditions.ts";
 import { storedValueOf } from "./dead-properties.ts";
 import type { DavRequest, Place, WritableProperty } from "./dialect.ts";
 import { sendMultistatus, statusXml, tagsOf, windowsNamespace } from "./multistatus.ts";
 import { livePropertiesOf, resourceAt } from "./properties.ts";
-import { childOf, childrenOf, isNamed, malformed, readXml, textOf, type XmlElement } from "./xml.ts";
+import { childOf, childrenOf, isNamed, readXml, textOf } from "./xml.ts";
 
 /** Takes seconds since 1970, or a date as text. */
 function timeProperty(name: string, attribute: "modifiedAtMs" | "birthAtMs"): WritableProperty {
