@@ -30,6 +30,9 @@ catalogs:
     '@connectrpc/connect-web':
       specifier: 2.2.0
       version: 2.2.0
+    '@fastify/busboy':
+      specifier: 3.2.7
+      version: 3.2.7
     '@grpc/grpc-js':
       specifier: 1.14.7
       version: 1.14.7
@@ -96,6 +99,9 @@ catalogs:
     fast-check:
       specifier: 4.10.2
       version: 4.10.2
+    hash-wasm:
+      specifier: 4.13.0
+      version: 4.13.0
     highlight.js:
       specifier: 11.12.0
       version: 11.12.0
@@ -373,6 +379,9 @@ importers:
       '@connectrpc/connect-node':
         specifier: 'catalog:'
         version: 2.2.0(@bufbuild/protobuf@2.17.0)(@connectrpc/connect@2.2.0(@bufbuild/protobuf@2.17.0))
+      '@fastify/busboy':
+        specifier: 'catalog:'
+        version: 3.2.7
       '@holdfast/base':
         specifier: workspace:*
         version: link:../base
@@ -397,12 +406,18 @@ importers:
       '@holdfast/trust':
         specifier: workspace:*
         version: link:../trust
+      '@node-rs/crc32':
+        specifier: 'catalog:'
+        version: 1.10.8
       '@simplewebauthn/server':
         specifier: 'catalog:'
         version: 14.0.3
       acme-client:
         specifier: 'catalog:'
         version: 5.4.0
+      hash-wasm:
+        specifier: 'catalog:'
+        version: 4.13.0
       jose:
         specifier: 'catalog:'
         version: 6.3.1
@@ -960,6 +975,9 @@ packages:
 
   '@emnapi/wasi-threads@2.2.0':
     resolution: {integrity: sha512-JP7OYH38Q7+pyTAe14raZHLQIK7BDKbdwji+Xi3pcd/6QkJYQH3SX4wu6EplGrGJWRepoNzedfm0G3B9Z4e9Rw==}
+
+  '@fastify/busboy@3.2.7':
+    resolution: {integrity: sha512-IVR+ecpSAJX1VOn0VsDccT8dIqgekrpzxgDrZxdZoz+DCYh3OyYyaBS52zsz+qu6ruPeMrFo2fjZoMvp8SLYnQ==}
 
   '@floating-ui/core@1.8.0':
     resolution: {integrity: sha512-0CIZ5itps/8x7BG8dEIhs53BvCUH2PCoogtakwRTut+Arm58sJooJ0AuZhLw2HJYIR5cMLNPBSS728sPho2khQ==}
@@ -2820,6 +2838,9 @@ packages:
     resolution: {integrity: sha512-NqADB8VjPFLM2V0VvHUewwwsw0ZWBaIdgo+ieHtK3hasLz4qeCRjYcqfB6AQrBggRKppKF8L52/VqdVsO47Dlw==}
     engines: {node: '>= 0.4'}
 
+  hash-wasm@4.13.0:
+    resolution: {integrity: sha512-GrWl7wsV46fKIXQZB5ebskLZLAmKL6d9RS0fspCxDeQyjoNu1AfTJTMLPOJyfzaQm0ldFiwFN21/w+sE/kgEFQ==}
+
   hasown@2.0.4:
     resolution: {integrity: sha512-T2UbfbBEF32wiepXIsMlTW9+dDYC6wMh/t/vYA4tuOMKqWz/n3vr1NFSxQiyP+zk2mXsoMA/i/7qV6LKut1t1A==}
     engines: {node: '>= 0.4'}
@@ -3943,6 +3964,8 @@ snapshots:
     dependencies:
       tslib: 2.9.1
     optional: true
+
+  '@fastify/busboy@3.2.7': {}
 
   '@floating-ui/core@1.8.0':
     dependencies:
@@ -5493,6 +5516,8 @@ snapshots:
   has-tostringtag@1.0.2:
     dependencies:
       has-symbols: 1.1.0
+
+  hash-wasm@4.13.0: {}
 
   hasown@2.0.4:
     dependencies:

@@ -23,6 +23,7 @@ catalog:
   "@connectrpc/connect": 2.2.0
   "@connectrpc/connect-node": 2.2.0
   "@connectrpc/connect-web": 2.2.0
+  "@fastify/busboy": 3.2.7
   "@grpc/grpc-js": 1.14.7
   "@hyzyla/pdfium": 2.1.13
   "@jsquash/jxl": 1.3.0
@@ -44,6 +45,7 @@ catalog:
   age-encryption: 0.3.1
   dompurify: 3.5.1
   fast-check: 4.10.2
+  hash-wasm: 4.13.0
   highlight.js: 11.12.0
   idb-keyval: 6.3.0
   immer: 11.2.10

@@ -30,7 +30,7 @@ import { startHttpServer } from "./http/http-server.ts";
 import { linkTo, parsePublicUrl } from "./http/public-address.ts";
 import { openTls } from "./http/tls/open-tls.ts";
 import { openMessageTransports } from "./messages/node/message-transports.ts";
-import { createHttpHandler } from "./mounts.ts";
+import { createHttpHandlers } from "./mounts.ts";
 import { openEnrolment, type Enrolment } from "./node/enrolment.ts";
 import { createOwnMachine } from "./node/own-machine.ts";
 import { buildGateway } from "./server.ts";
@@ -164,7 +164,8 @@ export const program = defineProgram({
     parts.push(gateway);
     cleanup.defer(measureEventLoopDelay(metrics));
     isReceiving = gateway.isReceiving;
-    const server = await startHttpServer(http, createHttpHandler(gateway, http, ports));
+    const handlers = createHttpHandlers(gateway, http, ports);
+    const server = await startHttpServer(http, handlers.drive);
     parts.push(server);
     tls?.keepRenewed(server);
     logger.info("gateway.listening", { address: server.address });

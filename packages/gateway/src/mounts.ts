@@ -5,13 +5,18 @@ import { createPageMount } from "./api/page-mount.ts";
 import { createRoutesMount } from "./api/routes/mount.ts";
 import type { Gateway } from "./build-gateway.ts";
 import type { HttpConfig } from "./http/http-config.ts";
-import { serveMounts, type HttpDeps, type Mounts } from "./http/http-handler.ts";
+import { createServing, serveMounts, servePort, type HttpDeps, type Mounts } from "./http/http-handler.ts";
 import type { HttpHandler } from "./http/http-server.ts";
+import { createS3Mount } from "./s3/mount.ts";
 import { createSyncMount, syncPrefixes } from "./sync/mount.ts";
 import { createWebDavMount, withWebDavParent } from "./webdav/mount.ts";
 
-/** Creates the handler for all requests. Another protocol is another line here. Errors: invalidArgument (configuration). */
-export function createHttpHandler(gateway: Gateway, config: HttpConfig, deps: HttpDeps): HttpHandler {
+/** Creates the handlers of both ports. Another protocol is another line here. Errors: invalidArgument (configuration). */
+export function createHttpHandlers(
+  gateway: Gateway,
+  config: HttpConfig,
+  deps: HttpDeps,
+): Readonly<Record<"drive" | "s3", HttpHandler>> {
   const connect = createConnectMount(gateway, config, deps.logger);
   const sync = createSyncMount(gateway);
   const mounts: Mounts = [
@@ -22,5 +27,7 @@ export function createHttpHandler(gateway: Gateway, config: HttpConfig, deps: Ht
     ...syncPrefixes.map((prefix) => [prefix, sync] as const),
     ["/", withWebDavParent(gateway, createPageMount(gateway, config, deps))],
   ];
-  return serveMounts(mounts, config, { ...deps, onFailure: () => gateway.failures.noteFailure() });
+  const serving = createServing(config, { ...deps, onFailure: () => gateway.failures.noteFailure() });
+  const hostNames = config.publicAddress === undefined ? [] : [new URL(config.publicAddress.origin).hostname];
+  return { drive: serveMounts(mounts, serving), s3: servePort(createS3Mount(gateway, hostNames), serving) };
 }

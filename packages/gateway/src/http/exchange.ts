@@ -26,6 +26,9 @@ export interface Exchange {
   readonly checkCallerAgain: () => Promise<unknown>;
 }
 
+/** What reading a body and sending content need of it. */
+export type BareExchange = Pick<Exchange, "request" | "response" | "scope" | "readers">;
+
 /** Returns the first value of a header. */
 export function header(request: IncomingMessage, name: string): string | undefined {
   const value = request.headers[name];
@@ -36,7 +39,7 @@ export function header(request: IncomingMessage, name: string): string | undefin
  * Reads the request body. Sends "100 Continue" first if the client waits for it. Errors: cancelled if the connection
  * breaks.
  */
-export async function* bodyOf(exchange: Exchange): AsyncGenerator<Uint8Array> {
+export async function* bodyOf(exchange: BareExchange): AsyncGenerator<Uint8Array> {
   const { request } = exchange;
   askForBody(exchange);
   try {
@@ -49,7 +52,7 @@ export async function* bodyOf(exchange: Exchange): AsyncGenerator<Uint8Array> {
 }
 
 /** Reads a short body in one piece; undefined if it has more than `bytesMax`. Errors: those of `bodyOf`. */
-export function readBody(exchange: Exchange, bytesMax: number): Promise<Uint8Array | undefined> {
+export function readBody(exchange: BareExchange, bytesMax: number): Promise<Uint8Array | undefined> {
   const { request } = exchange;
   if (request.destroyed) return Promise.reject(brokenBody());
   if (Number(header(request, "content-length")) > bytesMax) return Promise.resolve(undefined);
@@ -67,7 +70,7 @@ export function readBody(exchange: Exchange, bytesMax: number): Promise<Uint8Arr
   });
 }
 
-function askForBody({ request, response }: Exchange): void {
+function askForBody({ request, response }: BareExchange): void {
   if (header(request, "expect")?.toLowerCase() === "100-continue") response.writeContinue();
 }
 

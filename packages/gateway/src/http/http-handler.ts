@@ -4,7 +4,7 @@ import type { Logger, Metrics } from "@holdfast/observability";
 import type { Clock, Random } from "@holdfast/runtime";
 import { patient, type Caller } from "../fs/ports.ts";
 import { logUnexpected, sendError } from "./error-response.ts";
-import { header, type Exchange } from "./exchange.ts";
+import { header, type BareExchange, type Exchange } from "./exchange.ts";
 import type { HttpConfig } from "./http-config.ts";
 import type { HttpHandler } from "./http-server.ts";
 import { PausedReaders } from "./paused-readers.ts";
@@ -37,20 +37,39 @@ export interface Mount {
   authenticate(exchange: Exchange): Promise<Caller | undefined>;
   serve(exchange: Exchange): Promise<void>;
   /** Answers with what one of the two has thrown, in the protocol's own form. No header has been sent yet. */
-  sendError(response: ServerResponse, thrown: unknown, requestId: string): void;
+  readonly sendError: (response: ServerResponse, thrown: unknown, requestId: string) => void;
 }
 
 /** The first prefix that a path begins with counts, also without its last slash. One of them is "/". */
 export type Mounts = readonly (readonly [prefix: string, mount: Mount])[];
 
-/** Does what all requests have in common, and hands each to its mount. Errors: invalidArgument (wrong configuration). */
-export function serveMounts(mounts: Mounts, config: HttpConfig, deps: HttpDeps & RequestLogDeps): HttpHandler {
-  const site = new Site(config, deps.logger);
-  const readers = new PausedReaders(config.pausedReaders, deps.metrics);
-  const log = new RequestLog(deps);
+/** A protocol for programs that has a port to itself, and reads the addresses as they were sent. */
+export interface PortMount extends Pick<Mount, "sendError"> {
+  /** Looks at the head of a request; never throws. `name`: see `Mount.nameOf`. */
+  route(request: IncomingMessage): {
+    readonly name: string;
+    /** `ip`: see `RequestInfo`. */
+    serve(exchange: BareExchange, ip: string | undefined): Promise<void>;
+  };
+}
 
-  const serve = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
-    const requestId = toHex(deps.random.bytes(16));
+/** What all ports of a gateway share. */
+export interface Serving extends HttpDeps {
+  readonly site: Site;
+  readonly readers: PausedReaders;
+  readonly log: RequestLog;
+}
+
+/** Errors: invalidArgument (wrong configuration). */
+export function createServing(config: HttpConfig, deps: HttpDeps & RequestLogDeps): Serving {
+  const readers = new PausedReaders(config.pausedReaders, deps.metrics);
+  return { ...deps, site: new Site(config, deps.logger), readers, log: new RequestLog(deps) };
+}
+
+/** Does what all requests have in common, and hands each to its mount. */
+export function serveMounts(mounts: Mounts, serving: Serving): HttpHandler {
+  const { site, readers, log } = serving;
+  return handlerOf(serving, async (request, response, requestId) => {
     setCommonHeaders(response, { isSecure: site.isAlwaysSecure, requestId });
     const { basePath } = site;
     const sentPath = pathInside(request.url?.split("?", 1)[0] ?? "", basePath);
@@ -79,22 +98,54 @@ export function serveMounts(mounts: Mounts, config: HttpConfig, deps: HttpDeps &
       const caller: Caller | undefined = await mount.authenticate(exchange);
       await mount.serve(exchange);
     } catch (thrown) {
-      // The client has disconnected, which can cause errors that are not bugs.
-      if (response.destroyed) return;
-      logUnexpected(deps.logger, thrown, requestId);
-      if (response.headersSent) response.destroy();
-      else (mount?.sendError ?? sendError)(response, thrown, requestId);
+      answerFailure(serving, response, { thrown, requestId, send: mount?.sendError ?? sendError });
     } finally {
       endUnreadBody(request, response);
     }
-  };
+  });
+}
 
+/** The same for a port with one protocol. Its requests wait out short trouble, and no cookie is read. */
+export function servePort(mount: PortMount, serving: Serving): HttpHandler {
+  const { site, readers, log } = serving;
+  return handlerOf(serving, async (request, response, requestId) => {
+    const route = mount.route(request);
+    log.follow(response, { method: request.method ?? "", route: route.name, requestId });
+    try {
+      const scope = patient({ requestId, signal: signalOf(response) });
+      await route.serve({ request, response, readers, scope }, site.clientAddressOf(request));
+    } catch (thrown) {
+      answerFailure(serving, response, { thrown, requestId, send: mount.sendError });
+    } finally {
+      endUnreadBody(request, response);
+    }
+  });
+}
+
+function handlerOf(
+  { random, logger }: Serving,
+  serve: (request: IncomingMessage, response: ServerResponse, requestId: string) => Promise<void>,
+): HttpHandler {
   return (request, response) => {
-    serve(request, response).catch((thrown: unknown) => {
-      logUnexpected(deps.logger, thrown, String(response.getHeader("X-Request-Id")));
+    const requestId = toHex(random.bytes(16));
+    serve(request, response, requestId).catch((thrown: unknown) => {
+      logUnexpected(logger, thrown, requestId);
       response.destroy();
     });
   };
+}
+
+function answerFailure(
+  { logger }: Serving,
+  response: ServerResponse,
+  failure: { readonly thrown: unknown; readonly requestId: string; readonly send: Mount["sendError"] },
+): void {
+  const { thrown, requestId, send } = failure;
+  // The client has disconnected, which can cause errors that are not bugs.
+  if (response.destroyed) return;
+  logUnexpected(logger, thrown, requestId);
+  if (response.headersSent) response.destroy();
+  else send(response, thrown, requestId);
 }
 
 /** Aborts if the client disconnects before it has its answer. */

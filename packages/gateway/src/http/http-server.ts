@@ -48,6 +48,8 @@ export async function startHttpServer(
   server.on("request", handler);
   // Without this listener, Node would request the body before the handler has checked the headers.
   server.on("checkContinue", handler);
+  // Other expectations are passed over, as RFC 9110 allows. Node would refuse even an empty one.
+  server.on("checkExpectation", handler);
   server.on("clientError", refuseConnection);
   await listen(server, config, portFlag);
   const { port } = server.address() as AddressInfo;

@@ -68,6 +68,11 @@ export class Site {
     };
   }
 
+  /** Undefined if a proxy on this machine hides it. */
+  clientAddressOf(request: IncomingMessage): string | undefined {
+    return this.#wayOf(request).clientAddress;
+  }
+
   /** Throws denied if another site's page has sent the request, or our own page from a wrong address. */
   requireOwnPage(request: IncomingMessage): void {
     const claims = {

@@ -9,7 +9,7 @@ import type { Caller } from "../fs/ports.ts";
 import type { GatewayConfig } from "../gateway-config.ts";
 import { defaultHttpConfig, type HttpConfig } from "../http/http-config.ts";
 import { startHttpServer, type HttpServer } from "../http/http-server.ts";
-import { createHttpHandler } from "../mounts.ts";
+import { createHttpHandlers } from "../mounts.ts";
 import {
   startSimulatedGateway,
   type ConnectedGateway,
@@ -39,6 +39,8 @@ export interface HttpGateway extends SimulatedGateway {
   damage(entryId: string, position: number): Promise<void>;
   /** Starts a second gateway of the same cluster, and returns its origin when it is ready. */
   serveSecond(): Promise<string>;
+  /** Serves S3 on a port of its own, and returns its origin. `isSecond`: by another gateway of the same cluster. */
+  serveS3(options?: { readonly isSecond?: boolean }): Promise<string>;
   stop(): Promise<void>;
 }
 
@@ -70,11 +72,16 @@ export async function startHttpGateway(options: HttpGatewayOptions = {}): Promis
     ...options.http,
   };
   const requests = new Set<IncomingMessage>();
-  const serve = (one: ConnectedGateway): Promise<HttpServer> =>
-    serveGateway(one, { config, metrics, requests, logger: options.logger ?? silentLogger });
+  const serve = (one: ConnectedGateway, port: Port = "drive"): Promise<HttpServer> =>
+    serveGateway(one, { port, config, metrics, requests, logger: options.logger ?? silentLogger });
   const server = await serve(simulated);
   const origin = `http://${server.address}`;
   const running: { stop(): Promise<void> }[] = [gateway, server];
+  const serveMore = async (one: ConnectedGateway, port: Port): Promise<string> => {
+    const more = await serve(one, port);
+    running.push(more);
+    return `http://${more.address}`;
+  };
   const bearer = { Authorization: `Bearer ${token}` };
   const put = async (name: string, bytes: Uint8Array, request: PutOptions = {}): Promise<Response> => {
     const query = new URLSearchParams({ parent: request.parent ?? "0", name, conflict: request.conflict ?? "fail" });
@@ -111,13 +118,9 @@ export async function startHttpGateway(options: HttpGatewayOptions = {}): Promis
         machine.disk.corrupt(path, 0);
       }
     },
-    async serveSecond() {
-      const second = simulated.addGateway();
-      while (!(await second.gateway.readiness.check()).isReady) await second.process.timers.sleep(5);
-      const secondServer = await serve(second);
-      running.push(second.gateway, secondServer);
-      return `http://${secondServer.address}`;
-    },
+    serveSecond: async () => serveMore(await addGateway(simulated, running), "drive"),
+    serveS3: async ({ isSecond = false } = {}) =>
+      serveMore(isSecond ? await addGateway(simulated, running) : simulated, "s3"),
     async stop() {
       for (const one of running) await one.stop();
       await realTime.stop();
@@ -125,18 +128,31 @@ export async function startHttpGateway(options: HttpGatewayOptions = {}): Promis
   };
 }
 
+type Port = keyof ReturnType<typeof createHttpHandlers>;
+
+async function addGateway(
+  simulated: SimulatedGateway,
+  running: { stop(): Promise<void> }[],
+): Promise<ConnectedGateway> {
+  const added = simulated.addGateway();
+  running.push(added.gateway);
+  while (!(await added.gateway.readiness.check()).isReady) await added.process.timers.sleep(5);
+  return added;
+}
+
 async function serveGateway(
   { gateway, process }: ConnectedGateway,
   options: {
+    readonly port: Port;
     readonly config: HttpConfig;
     readonly metrics: Metrics;
     readonly logger: Logger;
     readonly requests: Set<IncomingMessage>;
   },
 ): Promise<HttpServer> {
-  const { config, requests, ...parts } = options;
+  const { port, config, requests, ...parts } = options;
   const { clock, random } = process;
-  const handle = createHttpHandler(gateway, config, { ...parts, clock, random });
+  const handle = createHttpHandlers(gateway, config, { ...parts, clock, random })[port];
   return startHttpServer(config, (request, response) => {
     requests.add(request);
     response.once("close", () => requests.delete(request));

@@ -1,0 +1,101 @@
+/** What the address of a request names. Paths are never normalised: `a//b` and `a/../b` are keys of their own. */
+import { S3Error } from "./errors.ts";
+
+export interface Address {
+  /** With its port, as the client wrote it. */
+  readonly host: string;
+  /** As it was sent, without the query. */
+  readonly sentPath: string;
+  /** The host names the bucket, and the whole path is the key. */
+  readonly isHostStyle: boolean;
+  /** Empty = the service. */
+  readonly bucket: string;
+  /** Empty = the bucket. */
+  readonly key: string;
+  /** Decoded. A word without a value has the empty one. */
+  readonly query: ReadonlyMap<string, string>;
+}
+
+const noQuery: ReadonlyMap<string, string> = new Map();
+
+/**
+ * The names below which a host names a bucket, longest first. `s3.NAME` is the usual name for a proxy, and too short for a
+ * bucket.
+ */
+export function serviceNamesOf(ownNames: readonly string[]): readonly string[] {
+  return [...ownNames, "localhost"].flatMap((name) => [`s3.${name}`, name]).sort((a, b) => b.length - a.length);
+}
+
+/** Parses a request's target in path style or host style. Errors: InvalidURI, InvalidArgument. */
+export function parseAddress(host: string, target: string, serviceNames: readonly string[]): Address {
+  const mark = target.indexOf("?");
+  const sentPath = mark < 0 ? target : target.slice(0, mark);
+  if (!sentPath.startsWith("/")) throw unreadable();
+  const query = mark < 0 ? noQuery : parseQuery(target.slice(mark + 1));
+  const path = percentDecoded(sentPath.slice(1));
+  const hostBucket = bucketOfHost(host, serviceNames);
+  if (hostBucket !== "") return { host, sentPath, isHostStyle: true, bucket: hostBucket, key: path, query };
+  if (path.startsWith("/")) throw unreadable();
+  return { host, sentPath, isHostStyle: false, ...splitPath(path), query };
+}
+
+/** Splits "bucket/key" at its first slash. */
+export function splitPath(path: string): Pick<Address, "bucket" | "key"> {
+  const slash = path.indexOf("/");
+  return slash < 0 ? { bucket: path, key: "" } : { bucket: path.slice(0, slash), key: path.slice(slash + 1) };
+}
+
+/** A host without its port. */
+export function hostNameOf(host: string): string {
+  return host.replace(/:\d*$/, "");
+}
+
+function bucketOfHost(host: string, serviceNames: readonly string[]): string {
+  const name = hostNameOf(host).toLowerCase();
+  for (const service of serviceNames) {
+    if (name === service) return "";
+    if (name.endsWith(service) && name.at(-service.length - 1) === ".") return name.slice(0, -service.length - 1);
+  }
+  return "";
+}
+
+/** Parses `a=1&b`. Errors: InvalidURI; InvalidArgument for a name that comes twice. */
+export function parseQuery(text: string): ReadonlyMap<string, string> {
+  const query = new Map<string, string>();
+  for (const pair of text.replaceAll("+", " ").split("&")) {
+    if (pair === "") continue;
+    const equals = pair.indexOf("=");
+    const name = percentDecoded(equals < 0 ? pair : pair.slice(0, equals));
+    if (query.has(name)) throw new S3Error("InvalidArgument", `"${name}" is given twice. Nothing was changed.`);
+    query.set(name, equals < 0 ? "" : percentDecoded(pair.slice(equals + 1)));
+  }
+  return query;
+}
+
+/** Decodes text of a request, in which each character is a byte. Errors: InvalidURI unless it is UTF-8. */
+export function percentDecoded(text: string): string {
+  if (!/[%\u0080-\u00ff]/.test(text)) return text;
+  try {
+    return decodeURIComponent(text.replace(/[\u0080-\u00ff]/g, escaped));
+  } catch {
+    throw unreadable();
+  }
+}
+
+/** Encodes everything but letters, digits and `-._~`, as Signature V4 does. */
+export function percentEncoded(text: string): string {
+  return /^[\w.~-]*$/.test(text) ? text : encodeURIComponent(text).replace(/[!'()*]/g, escaped);
+}
+
+/** The same, but slashes stay. */
+export function percentEncodedPath(path: string): string {
+  return /^[\w.~/-]*$/.test(path) ? path : percentEncoded(path).replaceAll("%2F", "/");
+}
+
+function escaped(character: string): string {
+  return `%${character.charCodeAt(0).toString(16).toUpperCase()}`;
+}
+
+function unreadable(): S3Error {
+  return new S3Error("InvalidURI", "The address is not /bucket/key in percent-encoded UTF-8. Nothing was changed.");
+}

@@ -1,0 +1,58 @@
+/** Who sends a request. Only a signature counts: no cookie, session or app password, and nothing is public. */
+import { hash } from "node:crypto";
+import type { S3Key } from "../auth/s3-keys.ts";
+import { S3Error } from "./errors.ts";
+import type { S3Exchange, S3Request } from "./request.ts";
+import { isReading } from "./routing.ts";
+import { headerClaimV2, queryClaimV2 } from "./signature-v2.ts";
+import { algorithmV4, headerClaimV4, queryClaimV4 } from "./signature-v4.ts";
+import type { Claim, Payload } from "./signature.ts";
+
+/** Reads the signature in a request's head. Errors: AccessDenied (there is none), and those of its version. */
+export function claimOf(exchange: S3Exchange): Claim {
+  const { query } = exchange.address;
+  const { authorization = "" } = exchange.headers;
+  const nowMs = exchange.gateway.clock.wallMs();
+  const isV4InQuery = query.has("X-Amz-Algorithm") || query.has("X-Amz-Signature");
+  const isV2InQuery = query.has("AWSAccessKeyId");
+  if (Number(authorization.startsWith("AWS")) + Number(isV4InQuery) + Number(isV2InQuery) > 1)
+    throw new S3Error("InvalidArgument", "A request has one signature, in its header or in its address.");
+  if (authorization.startsWith(`${algorithmV4} `)) return headerClaimV4(exchange, authorization, nowMs);
+  if (authorization.startsWith("AWS ")) return headerClaimV2(exchange, authorization, nowMs);
+  if (isV4InQuery) return queryClaimV4(exchange, nowMs);
+  if (isV2InQuery) return queryClaimV2(exchange, nowMs);
+  throw new S3Error("AccessDenied", "This is Holdfast's S3 address. Sign requests with an S3 key (Signature V4).");
+}
+
+/** Errors: InvalidAccessKeyId, tooBusy, unavailable. */
+export async function findKey({ gateway, ip, scope }: S3Exchange, accessKeyId: string): Promise<S3Key> {
+  const key = await gateway.s3Keys.find(accessKeyId, ip, scope);
+  if (key !== undefined) return key;
+  throw new S3Error("InvalidAccessKeyId", "There is no such S3 key, or it has ended. Make one on the security page.");
+}
+
+/** Verifies a signature, and binds the request to the key's files. Errors: SignatureDoesNotMatch, AccessDenied. */
+export function authenticate(exchange: S3Exchange, claim: Claim, key: S3Key): S3Request {
+  const { gateway, request, scope, ip } = exchange;
+  const payload = claim.verify(key);
+  gateway.s3Keys.noteUse(key, ip);
+  const { caller, accessKeyId } = key;
+  const isWrite = !isReading(request.method ?? "");
+  if (isWrite && caller.access.isReadOnly)
+    throw new S3Error("AccessDenied", "This S3 key can only read. Nothing was changed.");
+  const requestId = isWrite ? repeatableIdOf(exchange, accessKeyId, payload) : undefined;
+  const files = gateway.files(caller, requestId === undefined ? scope : { ...scope, requestId });
+  return { ...exchange, caller, files, payload, checkCallerAgain: () => findKey(exchange, accessKeyId) };
+}
+
+/**
+ * AWS's SDKs send the same invocation id with each attempt, so a repeat gets the first outcome from any gateway. Without one
+ * a request is always new: two equal PUTs with a DELETE between them are two writes.
+ */
+function repeatableIdOf(exchange: S3Exchange, accessKeyId: string, payload: Payload): string | undefined {
+  const { request, address, headers } = exchange;
+  const invocationId = headers["amz-sdk-invocation-id"];
+  if (invocationId === undefined || invocationId === "") return undefined;
+  const what = [request.method, address.bucket, request.url, headers["x-amz-copy-source"], payload.contentSha256];
+  return hash("sha256", JSON.stringify([invocationId, accessKeyId, ...what])).slice(0, 32);
+}

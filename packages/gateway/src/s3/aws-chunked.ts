@@ -1,0 +1,96 @@
+import { createHash, hash, type Hash } from "node:crypto";
+import { S3Error } from "./errors.ts";
+import type { SignatureChain } from "./signature.ts";
+
+const lineBytesMax = 256;
+const trailerBytesMax = 1024;
+const lineFeed = 0x0a;
+
+/**
+ * Takes the frames off a body in `aws-chunked` encoding. Data is handed on before its chunk's signature is verified, so that
+ * a chunk may have any length: nothing may be stored until `end` has returned.
+ * Source: Amazon S3 API Reference, "Transferring Payload in Multiple Chunks" and "Including Trailing Headers".
+ */
+export class AwsChunkedDecoder {
+  readonly #chain: SignatureChain | undefined;
+  #state: "size" | "data" | "endOfData" | "trailer" = "size";
+  /** The line, or the trailer, so far. */
+  #text = "";
+  #leftBytes = 0;
+  #signature = "";
+  #hash: Hash | undefined;
+
+  /** `chain`: undefined if the chunks are not signed. */
+  constructor(chain: SignatureChain | undefined) {
+    this.#chain = chain;
+  }
+
+  /** Returns the data within the next piece of the body, as views. Errors: IncompleteBody, SignatureDoesNotMatch. */
+  push(piece: Uint8Array): Uint8Array[] {
+    const data: Uint8Array[] = [];
+    for (let at = 0; at < piece.length;) {
+      if (this.#state === "data") {
+        const taken = piece.subarray(at, at + this.#leftBytes);
+        data.push(taken);
+        this.#hash?.update(taken);
+        at += taken.length;
+        this.#leftBytes -= taken.length;
+        if (this.#leftBytes === 0) this.#state = "endOfData";
+        continue;
+      }
+      const isTrailer = this.#state === "trailer";
+      const found = isTrailer ? -1 : piece.indexOf(lineFeed, at);
+      const end = found < 0 ? piece.length : found + 1;
+      if (this.#text.length + end - at > (isTrailer ? trailerBytesMax : lineBytesMax)) throw badFrames();
+      this.#text += Buffer.from(piece.buffer, piece.byteOffset + at, end - at).toString("latin1");
+      at = end;
+      if (found >= 0) this.#takeLine();
+    }
+    return data;
+  }
+
+  /** Returns the trailing headers. Errors: IncompleteBody, MalformedTrailerError, SignatureDoesNotMatch. */
+  end(): ReadonlyMap<string, string> {
+    if (this.#state !== "trailer") throw badFrames();
+    const trailers = new Map<string, string>();
+    // Clients differ in their line ends and empty lines.
+    for (const line of this.#text.match(/[^\r\n]+/g) ?? []) {
+      const colon = line.indexOf(":");
+      if (colon < 1) throw new S3Error("MalformedTrailerError", "The trailer is not name:value. Nothing was stored.");
+      trailers.set(line.slice(0, colon).toLowerCase(), line.slice(colon + 1).trim());
+    }
+    const signature = trailers.get("x-amz-trailer-signature") ?? "";
+    trailers.delete("x-amz-trailer-signature");
+    if (trailers.size > 0) {
+      const signed = [...trailers].map(([name, value]) => `${name}:${value}\n`).join("");
+      this.#chain?.("trailer", hash("sha256", signed), signature);
+    }
+    return trailers;
+  }
+
+  #takeLine(): void {
+    const line = this.#text;
+    this.#text = "";
+    if (this.#state === "endOfData") {
+      if (line !== "\r\n") throw badFrames();
+      this.#verifyChunk();
+      this.#state = "size";
+      return;
+    }
+    const [, size, signature = ""] = /^([\da-f]{1,12})(?:;chunk-signature=(\w+))?\r\n$/i.exec(line) ?? [];
+    if (size === undefined) throw badFrames();
+    this.#leftBytes = Number.parseInt(size, 16);
+    this.#signature = signature;
+    this.#hash = this.#chain === undefined ? undefined : createHash("sha256");
+    this.#state = this.#leftBytes === 0 ? "trailer" : "data";
+    if (this.#leftBytes === 0) this.#verifyChunk();
+  }
+
+  #verifyChunk(): void {
+    if (this.#hash !== undefined) this.#chain?.("chunk", this.#hash.digest("hex"), this.#signature);
+  }
+}
+
+function badFrames(): S3Error {
+  return new S3Error("IncompleteBody", "The body is not complete aws-chunked encoding. Nothing was stored.");
+}

@@ -1,0 +1,192 @@
+/** The body of a request: without its frames, and held to its signature, its length and its checksums. */
+import { createHash } from "node:crypto";
+import { concatBytes, must, plainBytes } from "@holdfast/base";
+import { requireSha256, sha256Of } from "../fs/incoming-bytes.ts";
+import { bodyOf, readBody } from "../http/exchange.ts";
+import { AwsChunkedDecoder } from "./aws-chunked.ts";
+import {
+  algorithmByHeader,
+  checksumHeaderOf,
+  checksumOf,
+  createHasher,
+  parseAlgorithm,
+  type Checksum,
+  type ChecksumAlgorithm,
+} from "./checksums.ts";
+import { notImplemented, S3Error } from "./errors.ts";
+import type { S3Headers } from "./headers.ts";
+import type { S3Request } from "./request.ts";
+import { unsignedPayload, type Payload } from "./signature.ts";
+
+export interface Digests {
+  /** In hex. */
+  readonly md5: string;
+  /** Undefined if the client named no algorithm. */
+  readonly checksum: Checksum | undefined;
+}
+
+/** Fits `FileBody`. */
+export interface VerifiedBody {
+  /** Throws instead of ending if anything is wrong, so whoever reads it to its end may store it. */
+  readonly source: AsyncIterable<Uint8Array>;
+  readonly lengthBytes: number | undefined;
+  /** The signed hash. It is NOT verified by `source`: pass it to the `FileSystem`, which hashes the bytes anyway. */
+  readonly sha256: Uint8Array | undefined;
+  /** Only after `source` has ended. */
+  readonly digests: () => Digests;
+}
+
+export interface BodyOptions {
+  /** The checksum to compute if the request names none. */
+  readonly algorithm?: ChecksumAlgorithm | undefined;
+  /** The headers `x-amz-checksum-*` describe something else than the body, as in CompleteMultipartUpload. */
+  readonly ignoresChecksums?: boolean;
+}
+
+/** Read in one piece, which costs less than a stream. */
+const shortBodyBytesMax = 64 * 1024;
+
+/**
+ * Opens the body; "100 Continue" is sent with the first read. Errors: InvalidArgument, InvalidDigest, InvalidRequest; while
+ * reading also BadDigest, IncompleteBody, MalformedTrailerError, SignatureDoesNotMatch.
+ */
+export function openBody(request: S3Request, options: BodyOptions = {}): VerifiedBody {
+  const { headers, payload } = request;
+  const decoder = decoderOf(payload);
+  const lengthBytes = lengthOf(headers, decoder === undefined ? "content-length" : "x-amz-decoded-content-length");
+  const isShort = Number(headers["content-length"]) <= shortBodyBytesMax;
+  const open = async () => (isShort ? [must(await readBody(request, Infinity), "no limit")] : bodyOf(request));
+  const isPresigned = request.address.query.has("X-Amz-Signature");
+  const verified = verify(open, { headers, decoder, lengthBytes, isPresigned, ...options });
+  const isHashed = decoder === undefined && payload.contentSha256 !== unsignedPayload;
+  return { ...verified, sha256: isHashed ? plainBytes(Buffer.from(payload.contentSha256, "hex")) : undefined };
+}
+
+/** The same for the file of a form, whose fields are the headers. */
+export function verifiedFile(file: AsyncIterable<Uint8Array>, headers: S3Headers): VerifiedBody {
+  return { ...verify(async () => file, { headers }), sha256: undefined };
+}
+
+/** Reads a whole body and verifies all of it. Errors: MaxMessageLengthExceeded, checksumMismatch, those of `openBody`. */
+export async function readWholeBody(request: S3Request, bytesMax: number, options?: BodyOptions): Promise<Uint8Array> {
+  const { source, lengthBytes = 0, sha256 } = openBody(request, options);
+  const requireShort = (sizeBytes: number): void => {
+    if (sizeBytes > bytesMax)
+      throw new S3Error("MaxMessageLengthExceeded", `The body has more than ${bytesMax} bytes. Nothing was changed.`);
+  };
+  requireShort(lengthBytes);
+  const pieces: Uint8Array[] = [];
+  let sizeBytes = 0;
+  for await (const piece of source) {
+    requireShort((sizeBytes += piece.length));
+    pieces.push(piece);
+  }
+  const whole = concatBytes(pieces);
+  if (sha256 !== undefined) requireSha256(sha256, sha256Of(whole));
+  return whole;
+}
+
+/** `Content-Encoding` does not tell: restic and mc send frames without it. */
+function decoderOf({ contentSha256, chain }: Payload): AwsChunkedDecoder | undefined {
+  if (contentSha256 === unsignedPayload || /^[\da-f]{64}$/i.test(contentSha256)) return undefined;
+  if (contentSha256 === "STREAMING-UNSIGNED-PAYLOAD-TRAILER") return new AwsChunkedDecoder(undefined);
+  if (chain !== undefined && /^STREAMING-AWS4-HMAC-SHA256-PAYLOAD(-TRAILER)?$/.test(contentSha256))
+    return new AwsChunkedDecoder(chain);
+  if (contentSha256.startsWith("STREAMING-")) throw notImplemented(contentSha256);
+  const message = `x-amz-content-sha256 must be a SHA-256 in hex, ${unsignedPayload} or STREAMING-.... Nothing was stored.`;
+  throw new S3Error("InvalidArgument", message);
+}
+
+function lengthOf(headers: S3Headers, name: string): number | undefined {
+  const text = headers[name];
+  if (text === undefined) return undefined;
+  if (/^\d{1,15}$/.test(text)) return Number(text);
+  throw new S3Error("InvalidArgument", `${name} is not a length. Nothing was stored.`);
+}
+
+interface Expectations extends BodyOptions {
+  readonly headers: S3Headers;
+  readonly decoder?: AwsChunkedDecoder | undefined;
+  readonly lengthBytes?: number | undefined;
+  readonly isPresigned?: boolean;
+}
+
+function verify(
+  open: () => Promise<AsyncIterable<Uint8Array> | Iterable<Uint8Array>>,
+  expected: Expectations,
+): Omit<VerifiedBody, "sha256"> {
+  const { headers, decoder, lengthBytes } = expected;
+  const statedMd5 = statedMd5Of(headers);
+  const stated = expected.ignoresChecksums === true ? undefined : statedChecksumOf(headers);
+  const algorithm = stated?.algorithm ?? expected.algorithm;
+  let digests: Digests | undefined;
+  async function* read(): AsyncGenerator<Uint8Array> {
+    const md5Hash = createHash("md5");
+    const hasher = algorithm === undefined ? undefined : await createHasher(algorithm);
+    let sizeBytes = 0;
+    for await (const piece of await open()) {
+      for (const data of decoder?.push(piece) ?? [piece]) {
+        sizeBytes += data.length;
+        if (sizeBytes > (lengthBytes ?? Infinity)) throw wrongLength();
+        md5Hash.update(data);
+        hasher?.update(data);
+        yield data;
+      }
+    }
+    const trailers = decoder?.end();
+    if (sizeBytes !== (lengthBytes ?? sizeBytes)) throw wrongLength();
+    const md5 = md5Hash.digest("hex");
+    if (md5 !== (statedMd5 ?? md5)) throw badDigest("Content-MD5");
+    const checksum = algorithm && hasher && { algorithm, value: hasher.digest() };
+    const value = stated?.isInTrailer === true ? trailerOf(trailers, stated.algorithm) : stated?.value;
+    if (checksum !== undefined && value !== undefined && value !== checksum.value) {
+      // The JavaScript SDK presigns an upload with the checksum of nothing.
+      const isOfNothing = value === (await checksumOf(checksum.algorithm, new Uint8Array()));
+      if (expected.isPresigned !== true || !isOfNothing) throw badDigest(checksum.algorithm);
+    }
+    digests = { md5, checksum };
+  }
+  return { source: read(), lengthBytes, digests: () => must(digests, "the body was read to its end") };
+}
+
+function statedMd5Of(headers: S3Headers): string | undefined {
+  const text = headers["content-md5"];
+  if (text === undefined) return undefined;
+  if (/^[A-Za-z\d+/]{22}==$/.test(text)) return Buffer.from(text, "base64").toString("hex");
+  throw new S3Error("InvalidDigest", "Content-MD5 is not 16 bytes in base64. Nothing was stored.");
+}
+
+/** The checksum that a request names. */
+export interface StatedChecksum {
+  readonly algorithm: ChecksumAlgorithm;
+  /** Undefined if it comes in the trailer, or not at all. */
+  readonly value?: string | undefined;
+  readonly isInTrailer?: boolean;
+}
+
+/** Undefined if the headers name no checksum. Errors: InvalidRequest (an unknown algorithm, or several). */
+export function statedChecksumOf(headers: S3Headers): StatedChecksum | undefined {
+  const found: StatedChecksum[] = [];
+  for (const [name, algorithm] of algorithmByHeader)
+    if (headers[name] !== undefined) found.push({ algorithm, value: headers[name] });
+  const trailer = headers["x-amz-trailer"];
+  if (trailer !== undefined)
+    found.push({ algorithm: parseAlgorithm(trailer.replace(/^x-amz-checksum-/i, "")), isInTrailer: true });
+  if (found.length > 1) throw new S3Error("InvalidRequest", "A request has one checksum at most. Nothing was stored.");
+  const named = headers["x-amz-sdk-checksum-algorithm"] ?? headers["x-amz-checksum-algorithm"];
+  return found[0] ?? (named === undefined ? undefined : { algorithm: parseAlgorithm(named) });
+}
+
+function trailerOf(trailers: ReadonlyMap<string, string> | undefined, algorithm: ChecksumAlgorithm): string {
+  const value = trailers?.get(checksumHeaderOf(algorithm));
+  if (value !== undefined) return value;
+  throw new S3Error("MalformedTrailerError", "The trailer that x-amz-trailer names is missing. Nothing was stored.");
+}
+
+function wrongLength(): S3Error {
+  return new S3Error("IncompleteBody", "The body does not have the length that its headers state. Nothing was stored.");
+}
+
+function badDigest(what: string): S3Error {
+  return new S3Error("BadDigest", `The bytes that arrived do not match their ${what}. Nothing was stored.`);
+}

@@ -1,0 +1,138 @@
+/** S3's ten checksums. Source: Amazon S3 User Guide, "Checking object integrity". */
+import { createHash } from "node:crypto";
+import { crc32, crc32c } from "@node-rs/crc32";
+import type { IHasher } from "hash-wasm";
+import { S3Error } from "./errors.ts";
+
+/** Computes one checksum. */
+export interface Hasher {
+  update(bytes: Uint8Array): unknown;
+  /** In base64, most significant byte first. Call it once. */
+  digest(): string;
+}
+
+/** With their bits reflected. */
+const polynomials = { CRC32: 0xedb88320n, CRC32C: 0x82f63b78n, CRC64NVME: 0x9a6c9329ac4bc9b5n };
+
+const hashers = {
+  CRC32: () => crcHasher(crc32),
+  CRC32C: () => crcHasher(crc32c),
+  CRC64NVME: wasmHashers((library) => library.createCRC64(polynomials.CRC64NVME.toString(16))),
+  SHA1: () => nodeHasher("sha1"),
+  SHA256: () => nodeHasher("sha256"),
+  SHA512: () => nodeHasher("sha512"),
+  MD5: () => nodeHasher("md5"),
+  XXHASH64: wasmHashers((library) => library.createXXHash64()),
+  XXHASH3: wasmHashers((library) => library.createXXHash3()),
+  XXHASH128: wasmHashers((library) => library.createXXHash128()),
+} as const satisfies Record<string, () => Hasher | Promise<Hasher>>;
+
+/** As S3 writes it in `x-amz-checksum-algorithm`, and after "Checksum" in the names of elements. */
+export type ChecksumAlgorithm = keyof typeof hashers;
+
+export interface Checksum {
+  readonly algorithm: ChecksumAlgorithm;
+  /** In base64. */
+  readonly value: string;
+}
+
+/** The algorithms by the names of their headers. */
+export const algorithmByHeader: ReadonlyMap<string, ChecksumAlgorithm> = new Map(
+  (Object.keys(hashers) as ChecksumAlgorithm[]).map((algorithm) => [checksumHeaderOf(algorithm), algorithm]),
+);
+
+/** Such as "x-amz-checksum-crc32". */
+export function checksumHeaderOf(algorithm: string): string {
+  return `x-amz-checksum-${algorithm.toLowerCase()}`;
+}
+
+/** Parses the name of an algorithm, in any case. Errors: InvalidRequest. */
+export function parseAlgorithm(name: string): ChecksumAlgorithm {
+  const algorithm = algorithmByHeader.get(checksumHeaderOf(name));
+  if (algorithm !== undefined) return algorithm;
+  throw new S3Error("InvalidRequest", `"${name}" is no checksum algorithm of S3. Nothing was stored.`);
+}
+
+/** Begins a checksum. */
+export function createHasher(algorithm: ChecksumAlgorithm): Hasher | Promise<Hasher> {
+  return hashers[algorithm]();
+}
+
+/** The checksum of bytes in one piece, in base64. */
+export async function checksumOf(algorithm: ChecksumAlgorithm, bytes: Uint8Array): Promise<string> {
+  const hasher = await createHasher(algorithm);
+  hasher.update(bytes);
+  return hasher.digest();
+}
+
+function nodeHasher(name: string): Hasher {
+  const hash = createHash(name);
+  return { update: (bytes) => hash.update(bytes), digest: () => hash.digest("base64") };
+}
+
+function crcHasher(next: (bytes: Uint8Array, before: number) => number): Hasher {
+  let crc = 0;
+  return { update: (bytes) => (crc = next(bytes, crc)), digest: () => base64Of(BigInt(crc), 32) };
+}
+
+const idleInstancesMax = 16;
+
+/** The library is loaded with the first use. Instances are used again, because making one costs more than a small body. */
+function wasmHashers(create: (library: typeof import("hash-wasm")) => Promise<IHasher>): () => Promise<Hasher> {
+  const idle: IHasher[] = [];
+  return async () => {
+    const instance = (idle.pop() ?? (await create(await import("hash-wasm")))).init();
+    return {
+      update: (bytes) => instance.update(bytes),
+      digest() {
+        const value = Buffer.from(instance.digest("binary")).toString("base64");
+        if (idle.length < idleInstancesMax) idle.push(instance);
+        return value;
+      },
+    };
+  };
+}
+
+/** The checksum of type COMPOSITE: that of the parts' checksums, then "-" and their number. */
+export async function compositeChecksum(algorithm: ChecksumAlgorithm, values: readonly string[]): Promise<string> {
+  const joined = Buffer.concat(values.map((value) => Buffer.from(value, "base64")));
+  return `${await checksumOf(algorithm, joined)}-${values.length}`;
+}
+
+/** Whether `combineCrcs` works for it. */
+export function isCrc(algorithm: string): algorithm is keyof typeof polynomials {
+  return Object.hasOwn(polynomials, algorithm);
+}
+
+/** The checksum of type FULL_OBJECT: the CRC of joined parts, without their bytes. Source: crc32_combine of zlib. */
+export function combineCrcs(
+  algorithm: keyof typeof polynomials,
+  parts: Iterable<{ readonly value: string; readonly lengthBytes: number }>,
+): string {
+  const bitCount = algorithm === "CRC64NVME" ? 64 : 32;
+  const one = 1n << BigInt(bitCount - 1);
+  const multiply = (factor: bigint, other: bigint): bigint => {
+    let product = 0n;
+    for (let bit = one, shifted = other; bit !== 0n; bit >>= 1n) {
+      if ((factor & bit) !== 0n) product ^= shifted;
+      shifted = (shifted & 1n) === 0n ? shifted >> 1n : (shifted >> 1n) ^ polynomials[algorithm];
+    }
+    return product;
+  };
+  // Appending n bytes multiplies a CRC by x^(8n). These are the factors for 1, 2, 4 ... bytes.
+  const squares: bigint[] = [];
+  for (let square = one >> 8n; squares.length < 53; square = multiply(square, square)) squares.push(square);
+  const factorOf = (lengthBytes: number): bigint =>
+    squares.filter((_, power) => Math.floor(lengthBytes / 2 ** power) % 2 === 1).reduce(multiply, one);
+  let combined = 0n;
+  let last = { lengthBytes: 0, factor: one };
+  for (const { value, lengthBytes } of parts) {
+    if (lengthBytes !== last.lengthBytes) last = { lengthBytes, factor: factorOf(lengthBytes) };
+    combined = multiply(last.factor, combined) ^ BigInt(`0x${Buffer.from(value, "base64").toString("hex")}`);
+  }
+  return base64Of(combined, bitCount);
+}
+
+function base64Of(crc: bigint, bitCount: number): string {
+  return Buffer.from(crc.toString(16).padStart(bitCount / 4, "0"), "hex").toString("base64");
+}

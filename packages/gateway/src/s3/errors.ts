@@ -1,0 +1,112 @@
+import { HoldfastError, type ErrorKind } from "@holdfast/base";
+import { outsideError } from "../http/error-response.ts";
+
+/** Every error code that is sent, with its status. Source: Amazon S3 API Reference, "Error responses". */
+const statusByCode = {
+  AccessDenied: 403,
+  AccessForbidden: 403,
+  AuthorizationHeaderMalformed: 400,
+  AuthorizationQueryParametersError: 400,
+  BadDigest: 400,
+  BadRequest: 400,
+  BucketAlreadyExists: 409,
+  BucketNotEmpty: 409,
+  EntityTooLarge: 400,
+  EntityTooSmall: 400,
+  ExistingObjectIsDirectory: 409,
+  IncompleteBody: 400,
+  InsufficientStorage: 507,
+  InternalError: 500,
+  InvalidAccessKeyId: 403,
+  InvalidArgument: 400,
+  InvalidBucketName: 400,
+  InvalidDigest: 400,
+  InvalidPartNumber: 416,
+  InvalidPolicyDocument: 400,
+  InvalidRange: 416,
+  InvalidRequest: 400,
+  InvalidTag: 400,
+  InvalidURI: 400,
+  KeyTooLongError: 400,
+  MalformedPOSTRequest: 400,
+  MalformedTrailerError: 400,
+  MalformedXML: 400,
+  MaxMessageLengthExceeded: 400,
+  MaxPostPreDataLengthExceededError: 400,
+  MetadataTooLarge: 400,
+  NoSuchBucket: 404,
+  NoSuchCORSConfiguration: 404,
+  NoSuchKey: 404,
+  NoSuchTagSet: 404,
+  NoSuchVersion: 404,
+  NotImplemented: 501,
+  ObjectParentIsFile: 409,
+  OperationAborted: 409,
+  PreconditionFailed: 412,
+  QuotaExceeded: 403,
+  RequestTimeTooSkewed: 403,
+  SignatureDoesNotMatch: 403,
+  SlowDown: 503,
+  XAmzContentSHA256Mismatch: 400,
+} as const;
+
+export type S3ErrorCode = keyof typeof statusByCode;
+
+/** A refusal with one of S3's error codes. */
+export class S3Error extends HoldfastError {
+  readonly code: S3ErrorCode;
+  readonly status: number;
+  /** Belong to the answer, such as `Content-Range`. */
+  readonly headers: Readonly<Record<string, string>>;
+
+  constructor(code: S3ErrorCode, message: string, headers: Readonly<Record<string, string>> = {}) {
+    super("invalidArgument", message);
+    this.code = code;
+    this.status = statusByCode[code];
+    this.headers = headers;
+  }
+}
+
+/** Trouble that passes is always SlowDown, which every SDK retries. */
+const codeByKind = {
+  invalidArgument: "InvalidArgument",
+  notFound: "NoSuchKey",
+  nameTaken: "OperationAborted",
+  wouldCycle: "InvalidRequest",
+  versionConflict: "PreconditionFailed",
+  notEmpty: "BucketNotEmpty",
+  unauthenticated: "InvalidAccessKeyId",
+  denied: "AccessDenied",
+  quotaExceeded: "QuotaExceeded",
+  noSpace: "InsufficientStorage",
+  tooBusy: "SlowDown",
+  notLeader: "SlowDown",
+  unavailable: "SlowDown",
+  deadline: "SlowDown",
+  cancelled: "IncompleteBody",
+  checksumMismatch: "XAmzContentSHA256Mismatch",
+  dataLoss: "InternalError",
+  wrongCluster: "InternalError",
+  precondition: "InvalidRequest",
+  tooLarge: "EntityTooLarge",
+  diskFailed: "SlowDown",
+  internal: "InternalError",
+  passwordNeeded: "AccessDenied",
+  locked: "OperationAborted",
+} as const satisfies Record<ErrorKind, S3ErrorCode>;
+
+/** Without the first, in ms, AWS's SDKs use up their attempts within 0.1 s. */
+const retryHeaders = { "x-amz-retry-after": "1000", "Retry-After": "1" };
+
+/** Converts anything that was thrown. Unexpected errors become InternalError without details. */
+export function s3ErrorOf(thrown: unknown): S3Error {
+  if (thrown instanceof S3Error) return thrown;
+  const { kind, message } = outsideError(thrown);
+  const code = codeByKind[kind];
+  return new S3Error(code, message, code === "SlowDown" ? retryHeaders : {});
+}
+
+/** The error for a part of S3 that Holdfast lacks. `what` is the subject of a sentence. */
+export function notImplemented(what: string): S3Error {
+  return new S3Error("NotImplemented", `${what} is not implemented. Nothing was changed.`);
+}

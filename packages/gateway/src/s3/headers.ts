@@ -1,0 +1,73 @@
+/** The headers of a request, and which of them a write may have. */
+import type { IncomingMessage } from "../http/exchange.ts";
+import { notImplemented, S3Error } from "./errors.ts";
+
+/** By names in small letters. Each character of a value is a byte. */
+export type S3Headers = Readonly<Record<string, string | undefined>>;
+
+/** Whether a presigned address may carry this header in its query. `name` is in small letters. */
+export function isHeaderInQuery(name: string): boolean {
+  return name.startsWith("x-amz-") || name === "content-type" || name === "content-md5";
+}
+
+/** The request's headers with those in its query, which win because they are signed. Errors: InvalidArgument. */
+export function headersOf(request: IncomingMessage, query: ReadonlyMap<string, string>): S3Headers {
+  // Only Set-Cookie is a list.
+  const sent = request.headers as S3Headers;
+  let merged: Record<string, string | undefined> | undefined;
+  for (const [word, value] of query) {
+    const name = word.toLowerCase();
+    if (isHeaderInQuery(name)) (merged ??= { ...sent })[name] = headerValueOf(name, value);
+  }
+  return merged ?? sent;
+}
+
+/** Turns text of a query or a form into the value of a header. Errors: InvalidArgument if HTTP can't carry it. */
+export function headerValueOf(name: string, text: string): string {
+  const value = Buffer.from(text).toString("latin1");
+  if (/^[\w!#$%&'*+.^`|~-]+$/.test(name) && /^[\t -~\u0080-\u00ff]*$/.test(value)) return value;
+  throw new S3Error("InvalidArgument", `"${name}" has characters that a header can't have. Nothing was changed.`);
+}
+
+/** Every operation for which they mean something obeys them, or they only describe the client. */
+const alwaysAllowed = new RegExp(
+  `^x-amz-(?:${[
+    "date|content-sha256|algorithm|credential|expires|signedheaders|signature|security-token",
+    "decoded-content-length|trailer|sdk-checksum-algorithm|checksum-.+|mp-object-size",
+    "meta-.+|tagging|metadata-directive|tagging-directive|bypass-governance-retention",
+    "user-agent|api-version|te|cf-id|request-payer|object-annotation-directive",
+  ].join("|")})$`,
+);
+
+/** With these values a header asks for what Holdfast does anyway. */
+const allowedValues = new Map([
+  ["x-amz-acl", ["", "private", "bucket-owner-read", "bucket-owner-full-control"]],
+  ["x-amz-storage-class", ["", "STANDARD"]],
+  ["x-amz-object-ownership", ["BucketOwnerEnforced", "BucketOwnerPreferred"]],
+  ["x-amz-bucket-object-lock-enabled", ["false", "False"]],
+  ["x-amz-bucket-namespace", ["global"]],
+  ["x-amz-object-lock-legal-hold", ["OFF"]],
+  ["x-amz-server-side-encryption-bucket-key-enabled", ["false"]],
+]);
+
+const meaningfulInHttp = new Set(["if-match", "if-none-match", "if-unmodified-since", "content-range"]);
+
+/**
+ * Refuses a write with a header that could change its meaning, unless the operation obeys it. The list is closed, because
+ * S3 gets new headers: a server that passes over the one for appending keeps only the last piece. Errors: NotImplemented.
+ */
+export function requireObeyed(headers: S3Headers, obeyed: readonly string[] = []): void {
+  for (const name in headers) {
+    if (name.startsWith("x-amz-") ? alwaysAllowed.test(name) : !meaningfulInHttp.has(name)) continue;
+    if (obeyed.includes(name)) continue;
+    const values = allowedValues.get(name);
+    if (values === undefined) throw notImplemented(`The header ${name}`);
+    if (!values.includes(headers[name] ?? "")) throw notImplemented(`${name}: ${headers[name]}`);
+  }
+}
+
+/** Refuses a read whose sender believes that the object is encrypted with their key. Errors: NotImplemented. */
+export function requireNoCustomerKey(headers: S3Headers): void {
+  if (headers["x-amz-server-side-encryption-customer-algorithm"] !== undefined)
+    throw notImplemented("Encryption with a customer's key");
+}

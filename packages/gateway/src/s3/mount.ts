@@ -1,0 +1,69 @@
+import type { Gateway } from "../build-gateway.ts";
+import { header, type BareExchange, type IncomingMessage } from "../http/exchange.ts";
+import type { PortMount } from "../http/http-handler.ts";
+import { parseAddress, serviceNamesOf } from "./address.ts";
+import { authenticate, claimOf, findKey } from "./authenticate.ts";
+import { notImplemented } from "./errors.ts";
+import { headersOf, requireNoCustomerKey, requireObeyed } from "./headers.ts";
+import { operations } from "./operations.ts";
+import type { Operation, S3Exchange } from "./request.ts";
+import { createRouter, isReading } from "./routing.ts";
+import { sendS3Error } from "./xml.ts";
+
+/**
+ * Browsers send the Drive's cookies to every port of its host, and let pages here set them. So nothing that is served here
+ * may run a script or send a form.
+ */
+const sandboxPolicy = "sandbox; default-src 'none'; style-src 'unsafe-inline'; img-src 'self' data:";
+
+/** Serves S3 (ADR 64). `hostNames`: the gateway's own, below which a host names a bucket. */
+export function createS3Mount(gateway: Gateway, hostNames: readonly string[]): PortMount {
+  const serviceNames = serviceNamesOf(hostNames);
+  const findOperation = createRouter(operations);
+  return {
+    route(request) {
+      try {
+        const address = parseAddress(hostOf(request), request.url ?? "", serviceNames);
+        const headers = headersOf(request, address.query);
+        const operation = findOperation(request.method ?? "", address, headers);
+        return {
+          name: `S3 ${operation?.name ?? "unknown"}`,
+          serve: (exchange, ip) => serve({ ...withOwnHeaders(exchange), gateway, address, headers, ip }, operation),
+        };
+      } catch (thrown) {
+        return {
+          name: "S3 bad",
+          serve(exchange) {
+            withOwnHeaders(exchange);
+            throw thrown;
+          },
+        };
+      }
+    },
+    sendError: sendS3Error,
+  };
+}
+
+/** The host that the client wrote. It is signed, so a proxy need not be trusted for it. */
+function hostOf(request: IncomingMessage): string {
+  return header(request, "x-forwarded-host")?.split(",", 1)[0] ?? header(request, "host") ?? "";
+}
+
+function withOwnHeaders(exchange: BareExchange): BareExchange {
+  const { response, scope } = exchange;
+  response.setHeader("x-amz-request-id", scope.requestId);
+  response.setHeader("X-Content-Type-Options", "nosniff");
+  response.setHeader("Content-Security-Policy", sandboxPolicy);
+  return exchange;
+}
+
+async function serve(exchange: S3Exchange, operation: Operation | undefined): Promise<void> {
+  if (operation !== undefined && "serveUnsigned" in operation) return operation.serveUnsigned(exchange);
+  const claim = claimOf(exchange);
+  const key = exchange.gateway.s3Keys.cached(claim.accessKeyId) ?? (await findKey(exchange, claim.accessKeyId));
+  const request = authenticate(exchange, claim, key);
+  if (operation === undefined) throw notImplemented("This operation");
+  if (isReading(operation.method)) requireNoCustomerKey(request.headers);
+  else requireObeyed(request.headers, operation.obeys);
+  return operation.serve(request);
+}

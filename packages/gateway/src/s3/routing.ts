@@ -1,0 +1,56 @@
+/** Finds the operation that a request asks for. What is not exactly in the table is never taken for something that is. */
+import type { Address } from "./address.ts";
+import { isHeaderInQuery, type S3Headers } from "./headers.ts";
+
+/** How a request for an operation looks. */
+export interface Route {
+  readonly method: string;
+  readonly on: "service" | "bucket" | "object";
+  /** The word of the query that selects it; without one it is the plain operation. */
+  readonly word?: string;
+  /** It has the header `x-amz-copy-source`. */
+  readonly isCopy?: boolean;
+  /** Other words that its query may have. */
+  readonly parameters?: readonly string[];
+}
+
+/** The words with which S3 selects an operation or a part of an object. Source: the S3 model of botocore 1.45. */
+export const subresources: ReadonlySet<string> = new Set(
+  `abac accelerate acl analytics annotation attributes cors default-storage-class delete encryption intelligent-tiering
+  inventory legal-hold lifecycle location logging metadataAnnotationTable metadataConfiguration metadataInventoryTable
+  metadataJournalTable metadataTable metrics notification object-lock ownershipControls part partNumber policy
+  policyStatus publicAccessBlock renameObject replication requestPayment restore retention select select-type session
+  tagging torrent uploadId uploads versionId versioning versions website`.split(/\s+/),
+);
+
+const ofEveryOperation = new Set(["x-id", "AWSAccessKeyId", "Expires", "Signature"]);
+
+/** Whether a method only reads. */
+export function isReading(method: string): boolean {
+  return method === "GET" || method === "HEAD";
+}
+
+/** Returns a function that finds a request's route; undefined if there is none. */
+export function createRouter<R extends Route>(
+  routes: readonly R[],
+): (method: string, address: Address, headers: S3Headers) => R | undefined {
+  const plainLast = routes.toSorted((a, b) => Number(a.word === undefined) - Number(b.word === undefined));
+  const groups = Map.groupBy(plainLast, ({ method, on }) => `${method} ${on}`);
+  return (method, { bucket, key, query }, headers) => {
+    const below = key === "" ? "bucket" : "object";
+    const isCopy = headers["x-amz-copy-source"] !== undefined;
+    const route = groups
+      .get(`${method} ${bucket === "" ? "service" : below}`)
+      ?.find((one) => (one.word === undefined || query.has(one.word)) && (one.isCopy === true) === isCopy);
+    if (route === undefined) return undefined;
+    for (const word of query.keys()) if (!allows(route, word)) return undefined;
+    return route;
+  };
+}
+
+function allows(route: Route, word: string): boolean {
+  if (word === route.word || route.parameters?.includes(word) === true) return true;
+  // Browsers and caches add words of their own to what they read.
+  if (isReading(route.method)) return !subresources.has(word);
+  return ofEveryOperation.has(word) || word.startsWith("response-") || isHeaderInQuery(word.toLowerCase());
+}

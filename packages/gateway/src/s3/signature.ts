@@ -1,0 +1,68 @@
+/** What both versions of S3's signatures have in common. */
+import { timingSafeEqual } from "node:crypto";
+import type { S3Key } from "../auth/s3-keys.ts";
+import type { IncomingMessage } from "../http/exchange.ts";
+import type { Address } from "./address.ts";
+import { S3Error } from "./errors.ts";
+import type { S3Headers } from "./headers.ts";
+
+/** The parts of a request that are signed. */
+export interface SignedParts {
+  readonly request: Pick<IncomingMessage, "method" | "headers" | "headersDistinct">;
+  readonly address: Address;
+  readonly headers: S3Headers;
+}
+
+/** A signature that is well-formed and has not expired. */
+export interface Claim {
+  readonly accessKeyId: string;
+  /** Errors: SignatureDoesNotMatch. */
+  verify(key: S3Key): Payload;
+}
+
+/** What a valid signature says about the body. */
+export interface Payload {
+  /** The SHA-256 in hex, or a word such as `UNSIGNED-PAYLOAD`. */
+  readonly contentSha256: string;
+  /** Only Signature V4 has it. */
+  readonly chain?: SignatureChain;
+}
+
+/** Verifies the next signature within a body, each of which covers the one before. Errors: SignatureDoesNotMatch. */
+export type SignatureChain = (of: "chunk" | "trailer", sha256Hex: string, signature: string) => void;
+
+export const unsignedPayload = "UNSIGNED-PAYLOAD";
+
+export const skewMsMax = 15 * 60_000;
+
+/** Compares in constant time. */
+export function isSameSignature(expected: string, stated: string): boolean {
+  const [a, b] = [Buffer.from(expected), Buffer.from(stated)];
+  return a.length === b.length && timingSafeEqual(a, b);
+}
+
+/** The error for a wrong signature. */
+export function wrongSignature(): S3Error {
+  const message =
+    "The signature does not match. Nothing was changed. Check the secret access key; a proxy must pass on Host and the path unchanged.";
+  return new S3Error("SignatureDoesNotMatch", message);
+}
+
+/** Checks the time of a request with a signature in its header. Errors: AccessDenied (NaN), RequestTimeTooSkewed. */
+export function requireRecent(signedAtMs: number, nowMs: number): void {
+  if (Number.isNaN(signedAtMs)) throw new S3Error("AccessDenied", "A signed request needs a valid x-amz-date or Date.");
+  if (Math.abs(nowMs - signedAtMs) <= skewMsMax) return;
+  const message = `The request's time is more than 15 minutes from the server's, ${new Date(nowMs).toISOString()}. Set the clock.`;
+  throw new S3Error("RequestTimeTooSkewed", message);
+}
+
+/** Errors: AccessDenied, also for NaN. */
+export function requireUnexpired(expiresAtMs: number, nowMs: number): void {
+  if (!(nowMs < expiresAtMs)) throw new S3Error("AccessDenied", "Request has expired.");
+}
+
+/** A header as it is signed: Node joins repeated ones with ", ", and signatures with ",". */
+export function joinedValueOf({ request }: SignedParts, name: string): string | undefined {
+  const value = Object.hasOwn(request.headers, name) ? String(request.headers[name]) : undefined;
+  return value?.includes(", ") === true ? request.headersDistinct[name]?.join(",") : value;
+}
