@@ -31,7 +31,30 @@ export const errorKinds = [
 
 export type ErrorKind = (typeof errorKinds)[number];
 
+/** Tells errors of one kind apart for S3. The names are its error codes, except `KeySpellingConflict`. */
+const errorReasons = [
+  "NoSuchBucket",
+  "NoSuchKey",
+  "InvalidBucketName",
+  "BucketAlreadyOwnedByYou",
+  "BucketAlreadyExists",
+  "BucketNotEmpty",
+  "KeyTooLongError",
+  "ExistingObjectIsDirectory",
+  "ObjectParentIsFile",
+  "KeySpellingConflict",
+  "PreconditionFailed",
+] as const;
+
+export type ErrorReason = (typeof errorReasons)[number];
+
+/** The reason that another process has sent; undefined if it is empty or unknown. */
+export function errorReasonOf(sent: string | undefined): ErrorReason | undefined {
+  return errorReasons.find((reason) => reason === sent);
+}
+
 export interface HoldfastErrorDetail {
+  readonly reason?: ErrorReason | undefined;
   /** Only with `notLeader`: host:port of the current leader, if known. */
   readonly leaderAddress?: string;
   /** Id of the failed request. */
@@ -48,12 +71,14 @@ export interface HoldfastErrorDetail {
 export class HoldfastError extends Error {
   override readonly name = "HoldfastError";
   readonly kind: ErrorKind;
+  readonly reason: ErrorReason | undefined;
   readonly leaderAddress: string | undefined;
   readonly requestId: string | undefined;
 
   constructor(kind: ErrorKind, message: string, detail: HoldfastErrorDetail = {}) {
     super(message, detail.cause === undefined ? undefined : { cause: detail.cause });
     this.kind = kind;
+    this.reason = detail.reason;
     this.leaderAddress = detail.leaderAddress;
     this.requestId = detail.requestId;
   }

@@ -35,13 +35,14 @@ export { spanText } from "./span-text.ts";
 export { fitsInReserve, masterReserveBytes, masterReserveBytesDefault } from "./disk-reserve.ts";
 export {
   errorKinds,
+  errorReasonOf,
   HoldfastError,
   howToMakeRoom,
   ignoringKinds,
   isHoldfastError,
   makingRoomMessage,
 } from "./errors.ts";
-export type { ErrorKind, HoldfastErrorDetail } from "./errors.ts";
+export type { ErrorKind, ErrorReason, HoldfastErrorDetail } from "./errors.ts";
 export { extensionOf, fileKinds, kindOf, type FileKind } from "./file-kind.ts";
 export { distinctBytesFormat, formatBytes } from "./format-bytes.ts";
 export { closestWords, didYouMean, formatTerms, helpColumns, wrapPieces, wrapText } from "./help-text.ts";
@@ -77,3 +78,4 @@ export { unreadableReason, unreadableWords, type UnreadableReason } from "./unre
 export { isPagePath, type PagePath } from "./page-paths.ts";
 export { inlineContentBytesMax, stagedContentBytesMax } from "./inline-content.ts";
 export { shareNumberOf } from "./share-number.ts";
+export { checkKey, isDeepKey, keyNames } from "./object-key.ts";

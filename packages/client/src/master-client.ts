@@ -1,6 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import type { DescMethodUnary, DescService, Message } from "@bufbuild/protobuf";
-import { HoldfastError, must } from "@holdfast/base";
+import { errorReasonOf, HoldfastError, must } from "@holdfast/base";
 import { FleetControlService, FleetQueryService } from "@holdfast/proto/fleet/v1/fleet";
 import { FsckService } from "@holdfast/proto/fsck/v1/fsck";
 import { HistoryService } from "@holdfast/proto/history/v1/history";
@@ -151,8 +151,8 @@ function requestOf(command: CommandCase, options: CommandOptions): ExecuteReques
 
 function resultOf({ answer }: GroupedAnswer): ExecuteResponse | HoldfastError {
   if (answer.case === "done") return answer.value;
-  const { kind, message } = must(answer.value, "a command is done or refused");
-  return new HoldfastError(errorKindFromWire(kind), message);
+  const { kind, message, reason } = must(answer.value, "a command is done or refused");
+  return new HoldfastError(errorKindFromWire(kind), message, { reason: errorReasonOf(reason) });
 }
 
 type UnaryCall = (request: Message, options?: CallOptions & Pick<RequestScope, "patienceMs">) => Promise<Message>;

@@ -16,6 +16,8 @@ export interface FileBody {
   readonly birthAtMs?: bigint | undefined;
   /** See `CommitFile`. */
   readonly clientChecksums?: string | undefined;
+  /** Called when `source` has ended, before the commit is sent. It may add to the commit, or throw to prevent it. */
+  readonly complete?: (commit: CommitFile) => void;
 }
 
 export interface StoredFile {

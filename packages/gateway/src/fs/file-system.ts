@@ -10,6 +10,7 @@ import type {
   ListFolderResponse,
 } from "@holdfast/proto/master/v1/master";
 import type { Entry, FileReplicas } from "@holdfast/proto/model/v1/model";
+import { Bucket, listBuckets, type BucketInfo } from "./bucket.ts";
 import type { FileSystemDeps } from "./deps.ts";
 import { entryAfter } from "./entry-after.ts";
 import { EntryLists } from "./entry-lists.ts";
@@ -270,6 +271,16 @@ export class FileSystem {
    */
   watch(fromIndex: bigint): AsyncIterable<WatchResponse> {
     return watchChanges(this.#deps, this.#requester, fromIndex);
+  }
+
+  /** The folders in the caller's top folder as S3 buckets, by name. */
+  listBuckets(): Promise<readonly BucketInfo[]> {
+    return listBuckets(this.#requester);
+  }
+
+  /** The S3 bucket of this name, which need not exist. */
+  bucket(name: string): Bucket {
+    return new Bucket(this.#deps, this.#requester, name);
   }
 
   get locks(): Locks {

@@ -37,8 +37,18 @@ export async function openFile(
   requester: Requester,
   which: { readonly entryId: bigint; readonly path?: string; readonly versionId: bigint },
 ): Promise<OpenFile> {
-  const { query, caller } = requester;
-  const layout = await query("getFileLayout", { readsExtents: true, ...which });
+  const layout = await requester.query("getFileLayout", { readsExtents: true, ...which });
+  return openLayout(deps, requester, layout, which.versionId);
+}
+
+/** The file of a layout that the masters have just given. `versionId`: 0 = the current one. Errors: dataLoss. */
+export function openLayout(
+  deps: FileSystemDeps,
+  requester: Requester,
+  layout: GetFileLayoutResponse,
+  versionId = 0n,
+): OpenFile {
+  const { caller } = requester;
   const entry = must(layout.entry, "a layout names its file");
   if (entry.kind !== EntryKind.FILE)
     throw new HoldfastError("invalidArgument", "A folder has no content of its own. Open one of its files.");
@@ -55,7 +65,7 @@ export async function openFile(
   return {
     entry,
     isOwn,
-    versionId: which.versionId === 0n ? entry.versionId : which.versionId,
+    versionId: versionId === 0n ? entry.versionId : versionId,
     sizeBytes,
     modifiedAtMs: Number(layout.modifiedAtMs),
     contentKey: () => contentKeyOf(entry.ownerId, layout),

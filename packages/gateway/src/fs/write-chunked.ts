@@ -42,6 +42,7 @@ export async function writeChunked(
     commit.sizeBytes = BigInt(source.sizeBytes);
     commit.sha256 = source.sha256() ?? commit.sha256;
     requireSha256(body.sha256, commit.sha256);
+    body.complete?.(commit);
     requireCaller(requester.scope.signal);
     if (long.isBegun) return await long.commit();
     return storedFileOf(commit, await placing(saveContent(deps, requester, "commitFile", commit)));
@@ -62,7 +63,8 @@ async function requireAcceptable({ query, caller, scope }: Requester, plannedFil
     const left = formatBytes(Number(caller.visitor.uploadBytesLeft));
     throw new HoldfastError("quotaExceeded", `This was not stored, because the link accepts only ${left} more.`);
   }
-  if (parentPath === undefined) await query("getEntry", { entryId: parentId });
+  if (plannedFile.object !== undefined) await query("getBucket", { bucket: plannedFile.object.bucket });
+  else if (parentPath === undefined) await query("getEntry", { entryId: parentId });
   else if (createParents !== true) await query("resolvePath", { path: parentPath });
   await query("getUsage", { plannedFile, plannedRequestId: ownRequestId(caller, scope.requestId) });
 }

@@ -1,3 +1,4 @@
+import { isDeepKey } from "@holdfast/base";
 import type { FileSystemDeps } from "./deps.ts";
 import { placing, storedFileOf, type FileBody, type StoredFile } from "./file-commit.ts";
 import { peekBytes, requireSha256, sha256Of } from "./incoming-bytes.ts";
@@ -18,13 +19,14 @@ export async function writeFile(
   const commit = command.value;
   const { groups } = deps.bytes;
   // A command that makes parents can't share a log entry or a pack with others.
-  const isAlone = commit.createParents === true;
+  const isAlone = commit.createParents === true || isDeepKey(commit.object?.key);
   const store = async (whole: Uint8Array): Promise<StoredFile> => {
     const isInline = whole.length <= deps.inlineBytesMax;
     if (isInline) commit.inlineContent = whole;
     commit.sizeBytes = BigInt(whole.length);
     commit.sha256 = sha256Of(whole);
     requireSha256(body.sha256, commit.sha256);
+    body.complete?.(commit);
     const send = (options: CommandOptions) =>
       isAlone ? deps.masters.execute(command, options) : groups.execute(command, options, isInline ? undefined : whole);
     return storedFileOf(commit, await placing(answerComparisons(deps, requester, send)));

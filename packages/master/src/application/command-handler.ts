@@ -237,7 +237,7 @@ export class CommandHandler implements Submitter {
     const index = tail === undefined ? await this.options.raft.readIndex() : await tail.done;
     if (decided.ok) return { index, outcome: decided.value.outcome, events: [] };
     this.counts.refused.add();
-    throw new HoldfastError(decided.error.kind, decided.error.message);
+    throw new HoldfastError(decided.error.kind, decided.error.message, { reason: decided.error.reason });
   }
 
   private propose(batch: EventBatch): Promise<number> {

@@ -25,6 +25,7 @@ import { judgeLocks } from "./files/locks/judge.ts";
 import { hasLocks } from "./files/locks/state.ts";
 import { notificationsFeature } from "./files/notifications/feature.ts";
 import { notifyOfEvent } from "./files/notifications/notify.ts";
+import { objectsFeature } from "./files/objects/feature.ts";
 import { recentFeature } from "./files/recent/feature.ts";
 import { savingFeature } from "./files/saving/feature.ts";
 import { sharesFeature } from "./files/shares/feature.ts";
@@ -73,6 +74,7 @@ const declarations = complete([
   ...sharesFeature,
   ...linksFeature,
   ...locksFeature,
+  ...objectsFeature,
   ...starsFeature,
   ...recentFeature,
   ...activityFeature,

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { HoldfastError, isHoldfastError } from "@holdfast/base";
+import { HoldfastError, isDeepKey, isHoldfastError } from "@holdfast/base";
 import type { ErrorKind as WireErrorKind } from "@holdfast/proto/errors/v1/errors";
 import {
   ExecuteGroupResponseSchema,
@@ -37,6 +37,7 @@ function isSmall(request: ExecuteRequest, chunksMax = 0): boolean {
   const command = request.command?.command;
   const isFolderOrFile =
     command?.case === "createFolder" || (command?.case === "commitFile" && command.value.chunks.length <= chunksMax);
+  if (command?.case === "commitFile" && isDeepKey(command.value.object?.key)) return false;
   return isFolderOrFile && command.value.createParents !== true;
 }
 
@@ -46,7 +47,11 @@ export function answerOfGroup(results: readonly PromiseSettledResult<ExecuteResp
     if (result.status === "fulfilled") return { answer: { case: "done", value: result.value } } as const;
     const error: unknown = result.reason;
     if (!isHoldfastError(error) || error.kind === "internal" || retryClassOf(error.kind) !== "never") throw error;
-    const value = { kind: errorKindToWire(error.kind) as WireErrorKind, message: error.message };
+    const value = {
+      kind: errorKindToWire(error.kind) as WireErrorKind,
+      message: error.message,
+      reason: error.reason ?? "",
+    };
     return { answer: { case: "refusal", value } } as const;
   });
   return create(ExecuteGroupResponseSchema, { answers });

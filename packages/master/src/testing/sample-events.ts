@@ -4,6 +4,7 @@ import { activitySampleEvents } from "./sample-activity-events.ts";
 import { fleetSampleEvents } from "./sample-fleet-events.ts";
 import { lockSampleEvents } from "./sample-lock-events.ts";
 import { namedUploadSampleEvents } from "./sample-named-upload-events.ts";
+import { objectSampleEvents } from "./sample-object-events.ts";
 import { linkSampleEvents } from "./sample-link-events.ts";
 import { packSampleEvents } from "./sample-pack-events.ts";
 import { peopleSampleEvents } from "./sample-people-events.ts";
@@ -325,6 +326,7 @@ export const sampleEvents: readonly DomainEvent[] = [
   ...attributeSampleEvents,
   ...namedUploadSampleEvents,
   ...s3KeySampleEvents,
+  ...objectSampleEvents,
 ];
 
 /** Name of the file with the encoded event. */

@@ -1,5 +1,5 @@
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
-import { HoldfastError, toHex } from "@holdfast/base";
+import { errorReasonOf, HoldfastError, toHex } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { ErrorDetailSchema, type ErrorKind as WireErrorKind } from "@holdfast/proto/errors/v1/errors";
 import type { Random } from "@holdfast/runtime";
@@ -28,13 +28,17 @@ export function toWireError(error: HoldfastError, requestId: string): WireError 
     message,
     requestId,
     leaderAddress: error.leaderAddress ?? "",
+    reason: error.reason ?? "",
   });
   return { status: codeByKind[error.kind].status, message, detail: toBinary(ErrorDetailSchema, detail) };
 }
 
 /** What `toWireError` and `fromWireError` make of an error, for calls within a process. */
-export function asReceived({ kind, message, leaderAddress = "" }: HoldfastError, requestId: string): HoldfastError {
-  const detail = leaderAddress === "" ? { requestId } : { requestId, leaderAddress };
+export function asReceived(
+  { kind, message, reason, leaderAddress = "" }: HoldfastError,
+  requestId: string,
+): HoldfastError {
+  const detail = leaderAddress === "" ? { requestId, reason } : { requestId, reason, leaderAddress };
   return new HoldfastError(kind, message.slice(0, messageLengthMax).toWellFormed(), detail);
 }
 
@@ -42,9 +46,10 @@ export function asReceived({ kind, message, leaderAddress = "" }: HoldfastError,
 export function fromWireError(status: number, message: string, detail: Uint8Array | undefined): HoldfastError {
   if (detail !== undefined) {
     try {
-      const { kind, message: sentence, requestId, leaderAddress } = fromBinary(ErrorDetailSchema, detail);
+      const { kind, message: sentence, requestId, leaderAddress, reason } = fromBinary(ErrorDetailSchema, detail);
       return new HoldfastError(errorKindFromWire(kind), sentence, {
         requestId,
+        reason: errorReasonOf(reason),
         ...(leaderAddress === "" ? {} : { leaderAddress }),
       });
     } catch (cause) {

@@ -1,4 +1,4 @@
-import type { ErrorKind, Result } from "@holdfast/base";
+import type { ErrorKind, ErrorReason, Result } from "@holdfast/base";
 import type { CommandOutcome } from "./commands.ts";
 import type { DomainEvent } from "./events.ts";
 
@@ -6,6 +6,7 @@ import type { DomainEvent } from "./events.ts";
 export interface Refusal {
   readonly kind: ErrorKind;
   readonly message: string;
+  readonly reason?: ErrorReason | undefined;
   /** Set if the message states this account's quota or limits, which nobody else is told. */
   readonly accountId?: number;
 }

@@ -21,8 +21,8 @@ export function invalid(message: string): Refused {
 }
 
 /** A refusal as the error of a query, which need not say that it changed nothing. */
-export function queryError({ kind, message }: Refusal): HoldfastError {
-  return new HoldfastError(kind, message.replace(" Nothing was changed.", ""));
+export function queryError({ kind, message, reason }: Refusal): HoldfastError {
+  return new HoldfastError(kind, message.replace(" Nothing was changed.", ""), { reason });
 }
 
 /** `notFound` as the error of a query. */

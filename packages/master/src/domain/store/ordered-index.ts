@@ -77,6 +77,7 @@ export const orderedFamily = {
   staged: 31,
   furtherHolders: 0x20,
   sparsePacks: 0x21,
+  childrenByKey: 34,
   runningCopies: 0x28,
   evictable: 44,
   evictableByApp: 45,

@@ -58,6 +58,16 @@ export const blob: Field<Uint8Array> = {
   absent: noBytes,
 };
 
+/** Bytes that are undefined instead of empty. */
+export const optionalBlob: Field<Uint8Array | undefined> = {
+  write: (value, writer) => blob.write(value ?? noBytes, writer),
+  read: (reader) => {
+    const length = reader.varint();
+    return length === 0 ? undefined : reader.copy(length);
+  },
+  absent: undefined,
+};
+
 /** A boolean. */
 export const flag: Field<boolean> = {
   write: (value, writer) => writer.byte(value ? 1 : 0),
@@ -76,7 +86,9 @@ export const optionalFlag: Field<boolean | undefined> = {
  * A field that was added in a later version. Trailing fields without a value are not written, so old and new versions
  * write the same bytes for the same events. Masters compare these bytes.
  */
-export function later<T extends number | string | boolean | readonly number[] | undefined>(field: Field<T>): Field<T> {
+export function later<T extends number | string | boolean | readonly number[] | Uint8Array | undefined>(
+  field: Field<T>,
+): Field<T> {
   return { ...field, isLater: true };
 }
 

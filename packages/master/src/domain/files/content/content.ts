@@ -6,13 +6,32 @@ import type { VersionRecord } from "../entries/entry-record.ts";
 /** The bytes of a version, without whose they are. */
 export type VersionContent = Pick<
   VersionRecord,
-  "sizeBytes" | "sha256" | "crc32" | "chunkIds" | "offsetBytes" | "inlineContent" | "clientChecksums"
+  | "sizeBytes"
+  | "sha256"
+  | "crc32"
+  | "chunkIds"
+  | "offsetBytes"
+  | "inlineContent"
+  | "clientChecksums"
+  | "objectEtag"
+  | "objectMetadata"
 >;
 
 /** The fields with which a `versionCommitted` event shares the bytes of another version. */
 export function contentOf(version: VersionContent): VersionContent {
   const { sizeBytes, sha256, crc32, chunkIds, offsetBytes, inlineContent, clientChecksums } = version;
-  return { sizeBytes, sha256, crc32, chunkIds, offsetBytes, inlineContent, clientChecksums };
+  const { objectEtag, objectMetadata } = version;
+  return {
+    sizeBytes,
+    sha256,
+    crc32,
+    chunkIds,
+    offsetBytes,
+    inlineContent,
+    clientChecksums,
+    objectEtag,
+    objectMetadata,
+  };
 }
 
 /** A run of bytes in a chunk, with the checksums of just these bytes. */

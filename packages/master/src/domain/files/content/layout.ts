@@ -15,7 +15,7 @@ import { extentsOf, type Extent } from "./content.ts";
 /** Where a version's bytes are. */
 export function getFileLayout(
   tables: TableReader,
-  request: GetFileLayoutRequest,
+  request: Pick<GetFileLayoutRequest, "versionId" | "readsExtents">,
   options: QueryContext & SeenEntry,
 ): GetFileLayoutResponse {
   const { entryId, entry } = options.found;

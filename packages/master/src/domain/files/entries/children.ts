@@ -3,6 +3,7 @@ import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { orderedFirstWithPrefix, orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
+import { childKey, childrenByKeySet } from "../objects/state.ts";
 import { childSortKey, childSortPrefixes } from "./collation.ts";
 import type { EntryRecord } from "./entry-record.ts";
 import { childrenSet, childTable, entryTable } from "./state.ts";
@@ -27,15 +28,28 @@ export function attach(tables: Tables, entryId: number, entry: EntryRecord): voi
   if (alike !== undefined) tables.set(childTable, [parentId, alike.entry.name], { entryId: alike.entryId });
   if (alike !== undefined || !isCompact) tables.set(childTable, [parentId, name], { entryId });
   orderedInsert(tables, childrenSet(parentId), childSortKey({ kind: entry.kind, name, entryId }));
-  countChildren(tables, parentId, 1);
+  const folder = folderOf(tables, entry);
+  if (folder.hasKeyIndex === true) orderedInsert(tables, childrenByKeySet(parentId), childKey(entryId, entry));
+  tables.set(entryTable, [parentId], { ...folder, childCount: folder.childCount + 1 });
 }
 
-/** Takes an entry out of the children of its parent. */
-export function detach(tables: Tables, entryId: number, entry: EntryRecord): void {
+/** Takes an entry out of the children of its parent. An implied folder that is emptied becomes kept. */
+export function detach(tables: Tables, entryId: number, entry: EntryRecord, { isRenamed = false } = {}): void {
   tables.delete(childTable, [entry.parentId, entry.name]);
   const wasThere = orderedRemove(tables, childrenSet(entry.parentId), childSortKey({ ...entry, entryId }));
   assert(wasThere, "a child is in the order of its folder");
-  countChildren(tables, entry.parentId, -1);
+  const folder = folderOf(tables, entry);
+  if (folder.hasKeyIndex === true) orderedRemove(tables, childrenByKeySet(entry.parentId), childKey(entryId, entry));
+  const isImplied = folder.childCount > 1 || isRenamed ? folder.isImplied : undefined;
+  tables.set(entryTable, [entry.parentId], { ...folder, childCount: folder.childCount - 1, isImplied });
+}
+
+/** Notes that an entry from this folder has come into the trash (1), or has left it (-1). */
+export function countTrashedChild(tables: Tables, folderId: number, change: 1 | -1): void {
+  const folder = tables.get(entryTable, [folderId]);
+  if (folder?.isFromS3 !== true) return;
+  const count = (folder.trashedChildCount ?? 0) + change;
+  tables.set(entryTable, [folderId], { ...folder, trashedChildCount: count > 0 ? count : undefined });
 }
 
 /** The first folder and the first file whose names sort like this one, as "a1" does like "A01". */
@@ -61,7 +75,6 @@ function childWithId(tables: TableReader, entryId: number): Child {
   return { entryId, entry: must(tables.get(entryTable, [entryId]), "what lies in a folder is there") };
 }
 
-function countChildren(tables: Tables, folderId: number, change: number): void {
-  const folder = must(tables.get(entryTable, [folderId]), "a child's folder is there");
-  tables.set(entryTable, [folderId], { ...folder, childCount: folder.childCount + change });
+function folderOf(tables: TableReader, child: EntryRecord): EntryRecord {
+  return must(tables.get(entryTable, [child.parentId]), "a child's folder is there");
 }

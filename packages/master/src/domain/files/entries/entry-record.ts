@@ -3,6 +3,7 @@ import {
   blob,
   flag,
   later,
+  optionalBlob,
   optionalFlag,
   optionalText,
   optionalUint,
@@ -12,8 +13,32 @@ import {
   type ValueCodec,
 } from "../../store/value-codec.ts";
 
+/** What a version or a folder has as an S3 object (ADR 63). */
+export interface ObjectFields {
+  readonly objectEtag?: string | undefined;
+  /** An encoded `ObjectMetadata`; never empty. */
+  readonly objectMetadata?: Uint8Array | undefined;
+  /** When S3 last stored it. */
+  readonly storedAtMs?: number | undefined;
+  /** It came through S3, and in no other way. */
+  readonly isFromS3?: boolean | undefined;
+}
+
+/** How `ObjectFields` are stored. */
+export const objectFields = {
+  objectEtag: later(optionalText),
+  objectMetadata: later(optionalBlob),
+  storedAtMs: later(optionalUint),
+  isFromS3: later(optionalFlag),
+};
+
+/** Only these fields of a record. */
+export function objectFieldsOf({ objectEtag, objectMetadata, storedAtMs, isFromS3 }: ObjectFields): ObjectFields {
+  return { objectEtag, objectMetadata, storedAtMs, isFromS3 };
+}
+
 /** One version of a file's content. */
-export interface VersionRecord {
+export interface VersionRecord extends ObjectFields {
   readonly entryId: number;
   readonly sizeBytes: number;
   readonly sha256: Uint8Array;
@@ -41,8 +66,11 @@ export interface VersionRecord {
   readonly contentId?: number | undefined;
 }
 
-/** A file or folder, also in the trash. See `holdfast.model.v1.Entry`. */
-export interface EntryRecord {
+/**
+ * A file or folder, also in the trash. See `holdfast.model.v1.Entry`. A file has the `ObjectFields` of its current version,
+ * but the metadata only with `onlyVersion`.
+ */
+export interface EntryRecord extends ObjectFields {
   /** 0 for a root folder, for trashed entries, and during deletion. */
   readonly parentId: number;
   readonly name: string;
@@ -87,6 +115,16 @@ export interface EntryRecord {
   readonly hasProperties?: boolean | undefined;
   /** A program made it for itself; see `saving/transient.ts`. */
   readonly isTransient?: boolean | undefined;
+  /** The name as an S3 key spells it, if that is not NFC. */
+  readonly spelling?: string | undefined;
+  /** Of a folder: it is only there for the keys below it, and so is never empty. */
+  readonly isImplied?: boolean | undefined;
+  /** Of a folder: its children are also in `childrenByKeySet`; all of them unless it has a row in `keyIndexingTable`. */
+  readonly hasKeyIndex?: boolean | undefined;
+  /** Of a folder with `isFromS3`: the entries in the trash that came from it; undefined = none. */
+  readonly trashedChildCount?: number | undefined;
+  /** It has a row in `bucketSettingsTable`. */
+  readonly hasBucketSettings?: boolean | undefined;
   /** Set while the file's only version has no row of its own. `readVersion` reads both kinds. */
   readonly onlyVersion?: OnlyVersion | undefined;
 }
@@ -110,6 +148,8 @@ const attributeFields = {
   birthAtMs: later(optionalUint),
   hasProperties: later(optionalFlag),
   isTransient: later(optionalFlag),
+  ...objectFields,
+  spelling: later(optionalText),
 };
 
 /** Both have these. */
@@ -137,11 +177,16 @@ const plainCodec = record<Omit<EntryRecord, "onlyVersion">>({
   sentName: later(optionalText),
   hasLocks: later(optionalFlag),
   ...attributeFields,
+  isImplied: later(optionalFlag),
+  hasKeyIndex: later(optionalFlag),
+  trashedChildCount: later(optionalUint),
+  hasBucketSettings: later(optionalFlag),
 });
 
 type Implied = "childCount" | "versionCount" | "oldestVersionId" | "isPurged" | "treeRevision";
+type OfFolders = "isImplied" | "hasKeyIndex" | "trashedChildCount" | "hasBucketSettings";
 
-interface FileWithVersion extends Omit<EntryRecord, Implied | "changedAtMs" | "onlyVersion">, OnlyVersion {
+interface FileWithVersion extends Omit<EntryRecord, Implied | OfFolders | "changedAtMs" | "onlyVersion">, OnlyVersion {
   /** Undefined = `createdAtMs`. */
   readonly changedAtMs: number | undefined;
 }
@@ -218,6 +263,11 @@ function entryOfFile(file: FileWithVersion): EntryRecord {
     hasProperties: file.hasProperties,
     isTransient: file.isTransient,
     hasLocks: file.hasLocks,
+    objectEtag: file.objectEtag,
+    objectMetadata: file.objectMetadata,
+    storedAtMs: file.storedAtMs,
+    isFromS3: file.isFromS3,
+    spelling: file.spelling,
     onlyVersion: {
       chunkId: file.chunkId,
       crc32: file.crc32,

@@ -6,11 +6,12 @@ import { orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
 import type { Tables } from "../../store/tables.ts";
 import { idKey, newestFirstKey } from "../../store/time-key.ts";
 import { propertiesTable } from "../attributes/properties.ts";
+import { bucketSettingsTable, keyIndexingTable } from "../objects/state.ts";
 import { reindexName, reindexOwner, unindexTrashed } from "../shares/indexes.ts";
 import { trashedByGuestSet } from "../shares/state.ts";
 import { addToFolders, addToTrash, noSums, noteFileSize, sumsOf } from "../usage/sums.ts";
 import { indexVersion, olderVersionsOf, unindexVersion } from "../versions/eviction-index.ts";
-import { attach, detach } from "./children.ts";
+import { attach, countTrashedChild, detach } from "./children.ts";
 import type { EntryRecord } from "./entry-record.ts";
 import { touchFolders } from "./etags.ts";
 import { isPending, markPending, ownerOf } from "./new-owners.ts";
@@ -47,9 +48,12 @@ export function entryOf(tables: Tables, entryId: number): EntryRecord {
   return must(tables.get(entryTable, [entryId]), "an event changes an entry that is there");
 }
 
-/** Deletes the row of an entry, and its dead properties. */
+/** Deletes the row of an entry, and those that belong to it. */
 export function deleteEntryRows(tables: Tables, entryId: number): void {
-  if (entryOf(tables, entryId).hasProperties === true) tables.delete(propertiesTable, [entryId]);
+  const { hasProperties, hasBucketSettings, hasKeyIndex } = entryOf(tables, entryId);
+  if (hasProperties === true) tables.delete(propertiesTable, [entryId]);
+  if (hasBucketSettings === true) tables.delete(bucketSettingsTable, [entryId]);
+  if (hasKeyIndex === true) tables.delete(keyIndexingTable, [entryId]);
   tables.delete(entryTable, [entryId]);
 }
 
@@ -80,6 +84,10 @@ function create(tables: Tables, created: Created, context: EvolveContext): void 
     ...newRecord({ parentId, name, kind: created.entryKind, ownerId }, context),
     modifiedAtMs,
     isTransient,
+    spelling: created.spelling,
+    isFromS3: created.isFromS3,
+    isImplied: created.isImplied,
+    hasKeyIndex: created.isFromS3,
   };
   tables.set(entryTable, [entryId], entry);
   attach(tables, entryId, entry);
@@ -95,15 +103,26 @@ export function evolveEntryMoved(
   assert(entry.parentId === event.sourceParentId, "a moved entry was where the event says");
   const sums = event.targetParentId === entry.parentId ? noSums : sumsOf(tables, event.entryId, entry);
   addToFolders(tables, entry.parentId, sums, -1);
-  detach(tables, event.entryId, entry);
+  detach(tables, event.entryId, entry, { isRenamed: event.targetParentId === entry.parentId });
   const isTransient = event.isQuiet === true ? entry.isTransient : undefined;
-  const moved = { ...entry, parentId: event.targetParentId, name: event.targetName, isTransient, ...stamp(context) };
+  const moved = {
+    ...entry,
+    parentId: event.targetParentId,
+    ...naming(entry, event.targetName),
+    isTransient,
+    ...stamp(context),
+  };
   tables.set(entryTable, [event.entryId], moved);
   attach(tables, event.entryId, moved);
   reindexName(tables, event.entryId, { before: entry, after: moved }, context);
   touchFolders(tables, event.sourceParentId, context);
   touchFolders(tables, event.targetParentId, context);
   addToFolders(tables, event.targetParentId, sums);
+}
+
+/** A spelling ends with its name. */
+function naming(entry: EntryRecord, name: string): Pick<EntryRecord, "name" | "spelling"> {
+  return { name, spelling: name === entry.name ? entry.spelling : undefined };
 }
 
 /** Into the owner's trash. */
@@ -116,6 +135,7 @@ export function evolveEntryTrashed(tables: Tables, event: EventOf<"entryTrashed"
   addToTrash(tables, entry.ownerId, sums);
   detach(tables, event.entryId, entry);
   touchFolders(tables, event.sourceParentId, context);
+  countTrashedChild(tables, event.sourceParentId, 1);
   // Behind what was emptied, also within the same millisecond.
   const emptiedThroughMs = tables.get(emptiedTable, [entry.ownerId])?.throughMs ?? 0;
   const trashed = {
@@ -140,7 +160,7 @@ export function evolveEntryRestored(tables: Tables, event: EventOf<"entryRestore
   const restored = {
     ...entry,
     parentId: event.targetParentId,
-    name: event.targetName,
+    ...naming(entry, event.targetName),
     trashedAtMs: 0,
     originParentId: 0,
     revision: context.index,
@@ -148,6 +168,7 @@ export function evolveEntryRestored(tables: Tables, event: EventOf<"entryRestore
   };
   tables.set(entryTable, [event.entryId], restored);
   unindexTrashed(tables, event.entryId, entry);
+  countTrashedChild(tables, entry.originParentId, -1);
   reindexName(tables, event.entryId, { before: entry, after: restored }, context);
   attach(tables, event.entryId, restored);
   touchFolders(tables, event.targetParentId, context);

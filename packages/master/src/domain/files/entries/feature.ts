@@ -14,6 +14,8 @@ import { userName } from "../../kernel/users.ts";
 import { propertiesOf } from "../attributes/properties.ts";
 import { releaseForVersions } from "../content/holders.ts";
 import { decideMoveToOwner } from "../copy/decide.ts";
+import { accessToPut } from "../objects/access.ts";
+import { decideStoreObject } from "../objects/decide-store.ts";
 import { evolveEntryPurged, evolveTrashEmptied } from "../versions/evolve.ts";
 import {
   accessToStore,
@@ -61,9 +63,15 @@ export const entriesFeature = [
     since: "first",
     onFullDisk: "refuse",
     identify: (file) => ({ aspects: [identifyPlace(file), identifyContent(file)] }),
-    access: accessToStore,
+    access: (file) => (file.object === undefined ? accessToStore(file) : accessToPut(file.object)),
     decide: (tables, file, context) =>
-      decideIn(tables, context, (now, parent) => decideCommitFile(now, named(file, context.target), parent, context)),
+      file.object === undefined
+        ? decideIn(tables, context, (now, parent) =>
+            decideCommitFile(now, named(file, context.target), parent, context),
+          )
+        : decideStoreObject(tables, { ...file.object, sizeBytes: file.sizeBytes }, context, (now, place) =>
+            decideCommitFile(now, { ...file, ...place }, place.parent, context),
+          ),
   }),
   defineCommand("moveEntry", {
     since: "first",

@@ -1,8 +1,10 @@
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { CommandOf } from "../../kernel/commands.ts";
+import { identifyObject } from "../objects/conditions.ts";
 
 /** Where a file is to be stored, as an aspect of a `RequestIdentity`. */
 export function identifyPlace(file: Omit<CommandOf<"commitFile" | "startUpload">, "kind">): readonly unknown[] {
+  if (file.object !== undefined) return identifyObject(file.object);
   // As a text, because 0 ("any version") is not the same as no condition.
   return [
     file.parentId,

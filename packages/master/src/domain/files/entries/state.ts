@@ -2,7 +2,7 @@ import { idPart, textPart } from "../../store/key-codec.ts";
 import { orderedFamily, type OrderedSet } from "../../store/ordered-index.ts";
 import { defineTable } from "../../store/tables.ts";
 import { blob, flag, later, listOf, optionalText, optionalUint, record, text, uint } from "../../store/value-codec.ts";
-import { entryCodec, entryKind, type VersionRecord } from "./entry-record.ts";
+import { entryCodec, entryKind, objectFields, type VersionRecord } from "./entry-record.ts";
 
 export { entryKind };
 
@@ -42,6 +42,7 @@ export const versionTable = defineTable({
     clientChecksums: later(optionalText),
     appPasswordId: later(optionalUint),
     contentId: later(optionalUint),
+    ...objectFields,
   }),
 });
 

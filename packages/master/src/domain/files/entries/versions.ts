@@ -2,7 +2,13 @@ import { must } from "@holdfast/base";
 import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { nextIds } from "../../kernel/state.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
-import type { EntryRecord, OnlyVersion, VersionRecord } from "./entry-record.ts";
+import {
+  objectFieldsOf,
+  type EntryRecord,
+  type ObjectFields,
+  type OnlyVersion,
+  type VersionRecord,
+} from "./entry-record.ts";
 import { entryTable, versionTable } from "./state.ts";
 
 /** A version with its id. */
@@ -11,6 +17,8 @@ export interface Version extends VersionRecord {
 }
 
 const noBytes = new Uint8Array(0);
+/** With more object metadata a version has a row of its own. */
+const metadataInEntryBytesMax = 512;
 
 /** The ids for a new file. From feature level 2 they are equal, so that the version can be found in the file's row. */
 export function nextFileIds(tables: TableReader): { readonly entryId: number; readonly versionId: number } {
@@ -32,7 +40,7 @@ export function writeVersion(tables: Tables, versionId: number, version: Version
   const entry = tables.get(entryTable, [versionId]);
   if (entry?.onlyVersion === undefined) return tables.set(versionTable, [versionId], version);
   const onlyVersion = onlyVersionOf(version);
-  tables.set(entryTable, [versionId], { ...entry, onlyVersion });
+  tables.set(entryTable, [versionId], { ...entry, ...objectFieldsInEntry(version, onlyVersion), onlyVersion });
   if (onlyVersion === undefined) tables.set(versionTable, [versionId], version);
 }
 
@@ -48,7 +56,7 @@ export function writeVersionCompactly(tables: Tables, versionId: number, version
     entry.clientChecksums === version.clientChecksums;
   if (!isSameAsFile || onlyVersion === undefined || version.contentId !== undefined)
     return writeVersion(tables, versionId, version);
-  tables.set(entryTable, [versionId], { ...entry, onlyVersion });
+  tables.set(entryTable, [versionId], { ...entry, ...objectFieldsInEntry(version, onlyVersion), onlyVersion });
   tables.delete(versionTable, [versionId]);
 }
 
@@ -56,9 +64,17 @@ export function writeVersionCompactly(tables: Tables, versionId: number, version
 export function onlyVersionOf(version: VersionRecord): OnlyVersion | undefined {
   const { chunkIds, crc32, offsetBytes, authorId, appPasswordId } = version;
   // Listing a folder reads entries, so they stay small.
-  const isSmall = chunkIds.length <= 1 && version.inlineContent.length === 0;
+  const isSmall =
+    chunkIds.length <= 1 &&
+    version.inlineContent.length === 0 &&
+    (version.objectMetadata?.length ?? 0) <= metadataInEntryBytesMax;
   const isPlain = version.newerVersionId === 0 && !version.isKept && version.name === "";
   return isSmall && isPlain ? { chunkId: chunkIds[0] ?? 0, crc32, offsetBytes, authorId, appPasswordId } : undefined;
+}
+
+/** What an entry keeps of its current version as an object: enough for a listing, or all if the version is within it. */
+export function objectFieldsInEntry(version: VersionRecord, onlyVersion: OnlyVersion | undefined): ObjectFields {
+  return { ...objectFieldsOf(version), objectMetadata: onlyVersion && version.objectMetadata };
 }
 
 /** The version that an entry keeps, if any. */
@@ -81,6 +97,10 @@ export function versionWithin(entry: EntryRecord): VersionRecord | undefined {
     isKept: false,
     name: "",
     clientChecksums: entry.clientChecksums,
+    objectEtag: entry.objectEtag,
+    objectMetadata: entry.objectMetadata,
+    storedAtMs: entry.storedAtMs,
+    isFromS3: entry.isFromS3,
   };
 }
 

@@ -29,6 +29,7 @@ import { nameTaken } from "../entries/lookup.ts";
 import { checkUploadLimit } from "../usage/limits.ts";
 import { checkUnfinishedUploads } from "../usage/quota.ts";
 import { uploadExpirySet, uploadPartTable, uploadTable, type UploadPartRecord, type UploadRecord } from "./state.ts";
+import { decideStoreObject } from "../objects/decide-store.ts";
 
 /** Parts of one upload. */
 export const uploadPartsMax = 10_000;
@@ -216,26 +217,29 @@ export function decideCommitUpload(
   const chunkIds = parts.value.flatMap((part) => part.chunkIds);
   if (chunkIds.length > fileChunksMax) return tooLarge();
   const { name, conflict, modifiedAtMs } = upload;
-  const committed = decideContent(
-    tables,
-    {
-      parent: target.folder,
-      name,
-      conflict,
-      sizeBytes,
-      sha256: command.isSha256Verified === true ? sha256 : noBytes,
-      chunkIds,
-      inlineContent: noBytes,
-      modifiedAtMs,
-      crc32: checksumOf(parts.value),
-      ifVersionId: upload.ifVersionId,
-      clientChecksums: command.clientChecksums,
-      birthAtMs: command.birthAtMs,
-      clientId: command.clientId,
-      startedAtMs: upload.expiresAtMs - uploadLifetimeMs,
-    },
-    context,
-  );
+  const content = {
+    parent: target.folder,
+    name,
+    conflict,
+    sizeBytes,
+    sha256: command.isSha256Verified === true ? sha256 : noBytes,
+    chunkIds,
+    inlineContent: noBytes,
+    modifiedAtMs,
+    crc32: checksumOf(parts.value),
+    ifVersionId: upload.ifVersionId,
+    clientChecksums: command.clientChecksums,
+    birthAtMs: command.birthAtMs,
+    clientId: command.clientId,
+    startedAtMs: upload.expiresAtMs - uploadLifetimeMs,
+  };
+  const object = command.wholeFile?.object;
+  const committed =
+    object === undefined
+      ? decideContent(tables, content, context)
+      : decideStoreObject(tables, { ...object, sizeBytes }, { ...context, target }, (now, place) =>
+          decideContent(now, { ...content, ...place }, context),
+        );
   if (!committed.ok) return committed;
   const { events, outcome } = committed.value;
   if (outcome.comparison !== undefined) return committed;

@@ -1,3 +1,4 @@
+import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { formatBytes } from "@holdfast/base";
 import type { CommandOf } from "../../kernel/commands.ts";
 import {
@@ -39,6 +40,7 @@ import {
 } from "./evolve.ts";
 import { getUpload, listUploads } from "./queries.ts";
 import { uploadExpirySet } from "./state.ts";
+import { accessToPut, accessToUpload } from "../objects/access.ts";
 
 /** Uploads in parts, which go on after any interruption. */
 export const uploadsFeature = [
@@ -46,9 +48,14 @@ export const uploadsFeature = [
     since: "first",
     onFullDisk: "refuse",
     identify: (start) => [start.uploadId, start.sizeBytes, ...identifyPlace(start)],
-    access: accessToStore,
-    decide: (tables, start, context) =>
-      decideIn(tables, context, (now, parent) => decideStartUpload(now, named(start, context.target), parent, context)),
+    access: (start) => (start.object === undefined ? accessToStore(start) : accessToUpload(start.object)),
+    decide: (tables, start, context) => {
+      // An object waits in its bucket, where nothing is in its way.
+      const file = start.object === undefined ? start : { ...start, conflict: ConflictPolicy.KEEP_BOTH };
+      return decideIn(tables, context, (now, parent) =>
+        decideStartUpload(now, named(file, context.target), parent, context),
+      );
+    },
   }),
   defineCommand("storeUploadPart", {
     since: "first",
@@ -62,7 +69,10 @@ export const uploadsFeature = [
     since: "first",
     onFullDisk: "allow",
     identify: identifyCommit,
-    access: ({ uploadId }) => accessToContinue(uploadId),
+    access: ({ uploadId, wholeFile }) => {
+      const access = accessToContinue(uploadId);
+      return wholeFile?.object === undefined ? access : { ...access, target: accessToPut(wholeFile.object).target };
+    },
     decide: decideCommitUpload,
   }),
   defineCommand("abortUpload", {

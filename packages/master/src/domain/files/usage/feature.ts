@@ -37,6 +37,7 @@ import { usageByExtension } from "./by-extension.ts";
 import { limitsOf } from "./limits.ts";
 import { largeFilesSet, trashSumsTable } from "./state.ts";
 import { noSums, sumsOf } from "./sums.ts";
+import { accessToPut } from "../objects/access.ts";
 
 const largestLimits = { whenZero: 50, max: 200 } as const;
 /** Files or folders read for one answer; those in the trash are read and skipped. */
@@ -171,7 +172,12 @@ export const usageFeature = [
   defineQuery("getUsage", {
     access: ({ plannedFile: file }) => ({
       account: ownAccount,
-      target: optional(file && fileDestination(plainOf(CommitFileSchema, file))),
+      target: optional(
+        file &&
+          (file.object === undefined
+            ? fileDestination(plainOf(CommitFileSchema, file))
+            : accessToPut(file.object).target),
+      ),
     }),
     answer: getUsage,
     files: "none",

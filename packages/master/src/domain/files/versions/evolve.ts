@@ -10,7 +10,7 @@ import type { Holding } from "../content/holders.ts";
 import { isStaged } from "../content/staging.ts";
 import { stagedSet } from "../content/state.ts";
 import { forgetCopy } from "../copy/state.ts";
-import { detach } from "../entries/children.ts";
+import { countTrashedChild, detach } from "../entries/children.ts";
 import type { EntryRecord, VersionRecord } from "../entries/entry-record.ts";
 import { touchFolders } from "../entries/etags.ts";
 import { deleteEntryRows, entryOf, stamp } from "../entries/evolve.ts";
@@ -25,7 +25,14 @@ import {
   trashSet,
   versionTable,
 } from "../entries/state.ts";
-import { olderBytesOf, onlyVersionOf, readVersion, versionsOf, writeVersion } from "../entries/versions.ts";
+import {
+  objectFieldsInEntry,
+  olderBytesOf,
+  onlyVersionOf,
+  readVersion,
+  versionsOf,
+  writeVersion,
+} from "../entries/versions.ts";
 import { unindexPurged } from "../shares/indexes.ts";
 import { folderSumsTable, trashSumsTable } from "../usage/state.ts";
 import { addAboveFile, addToTrash, noteFileSize, sumsOf } from "../usage/sums.ts";
@@ -58,6 +65,10 @@ export function evolveVersionCommitted(
     name: "",
     appPasswordId: event.appPasswordId,
     contentId: event.restoredVersionId === undefined ? undefined : shareContent(tables, event.restoredVersionId),
+    objectEtag: event.objectEtag,
+    objectMetadata: event.objectMetadata,
+    storedAtMs: event.isFromS3 === true ? dateOf(context) : undefined,
+    isFromS3: event.isFromS3,
   };
   const isWithFile = entry.versionCount === 0 && versionId === entryId && version.createdAtMs === entry.createdAtMs;
   const onlyVersion = isWithFile && hasLevel(tables, featureLevels.compactRows) ? onlyVersionOf(version) : undefined;
@@ -79,6 +90,7 @@ export function evolveVersionCommitted(
     revision: context.index,
     versionCount: entry.versionCount + 1,
     oldestVersionId: entry.versionCount === 0 ? versionId : entry.oldestVersionId,
+    ...objectFieldsInEntry(version, onlyVersion),
     onlyVersion,
   });
   addToUsage(tables, entry.ownerId, { files: 0, bytes: sizeBytes });
@@ -107,8 +119,19 @@ export function evolveVersionResaved(tables: Tables, event: EventOf<"versionResa
     modifiedAtMs: event.modifiedAtMs === 0 ? dateOf(context) : event.modifiedAtMs,
     clientChecksums: event.clientChecksums ?? version.clientChecksums,
   };
-  writeVersion(tables, versionId, { ...version, ...change });
-  tables.set(entryTable, [event.entryId], { ...entryOf(tables, event.entryId), ...change, ...stamp(context) });
+  const { objectEtag, objectMetadata } = event;
+  // What was also stored in another way is not S3's to delete permanently, whichever came first.
+  const asObject =
+    event.isFromS3 === true ? { objectEtag, objectMetadata, storedAtMs: dateOf(context) } : { isFromS3: undefined };
+  version = { ...version, ...change, ...asObject };
+  writeVersion(tables, versionId, version);
+  const now = entryOf(tables, event.entryId);
+  tables.set(entryTable, [event.entryId], {
+    ...now,
+    ...change,
+    ...objectFieldsInEntry(version, now.onlyVersion),
+    ...stamp(context),
+  });
   touchFolders(tables, parentId, context);
 }
 
@@ -193,6 +216,7 @@ export function evolveEntryPurged(tables: Tables, event: EventOf<"entryPurged">)
     if (!isGone(tables, entry)) addToTrash(tables, entry.ownerId, sumsOf(tables, entryId, entry), -1);
     orderedRemove(tables, trashSet(entry.ownerId), newestFirstKey(entry.trashedAtMs, entryId));
     forgetEmptied(tables, entry.ownerId);
+    countTrashedChild(tables, entry.originParentId, -1);
   } else {
     assert(entryOf(tables, entry.parentId).isPurged, "an entry is purged from the trash or from a purged folder");
     detach(tables, entryId, entry);

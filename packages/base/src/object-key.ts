@@ -1,0 +1,29 @@
+import type { ErrorReason } from "./errors.ts";
+import { checkName, nameBytesMax, normaliseName } from "./name.ts";
+import { utf8Length } from "./utf8.ts";
+
+const keyBytesMax = 1024;
+const shallowNamesMax = 8;
+
+/** The names in an S3 key, as it spells them. The "/" at the end of a folder's key begins no name. */
+export function keyNames(key: string): string[] {
+  return (key.endsWith("/") ? key.slice(0, -1) : key).split("/");
+}
+
+/** Why nothing can be stored at a key; undefined if it can. Blanks and backslashes are as good as any character. */
+export function checkKey(key: string): { readonly message: string; readonly reason?: ErrorReason } | undefined {
+  if (utf8Length(key) > keyBytesMax)
+    return { message: `A key can have at most ${keyBytesMax} bytes of UTF-8`, reason: "KeyTooLongError" };
+  for (const name of keyNames(key).map(normaliseName)) {
+    const problem = checkName(name);
+    if (problem === undefined) continue;
+    const message = `A key is a path of names, and ${problem}`;
+    return utf8Length(name) > nameBytesMax ? { message, reason: "KeyTooLongError" } : { message };
+  }
+  return undefined;
+}
+
+/** Whether a key may need so many new folders that its write can't share a log entry with others. */
+export function isDeepKey(key: string | undefined): boolean {
+  return key !== undefined && keyNames(key).length > shallowNamesMax;
+}

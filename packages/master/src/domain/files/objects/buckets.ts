@@ -1,0 +1,92 @@
+/** Folders as buckets. */
+import { fromBinary, toBinary } from "@bufbuild/protobuf";
+import { must } from "@holdfast/base";
+import { BucketSettingsSchema, type Bucket, type BucketSettings } from "@holdfast/proto/model/v1/objects";
+import { messageOf, plainOf, type PlainOf } from "@holdfast/proto/plain";
+import type { CommandOf } from "../../kernel/commands.ts";
+import type { DecideResult } from "../../kernel/decision.ts";
+import { decided, refuse } from "../../kernel/refusals.ts";
+import { orderedPage, orderedRank } from "../../store/ordered-index.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { idAtEnd } from "../../store/time-key.ts";
+import type { Slices } from "../../kernel/feature.ts";
+import type { Destination, View } from "../entries/access.ts";
+import { childNamed } from "../entries/children.ts";
+import type { LocatedEntry } from "../entries/locate.ts";
+import { childrenSet, entryKind, entryTable } from "../entries/state.ts";
+import { refuseFor, type TopFolder } from "./access.ts";
+import { decideNewFolder } from "./decide-store.ts";
+import { bucketSettingsTable } from "./state.ts";
+
+const listedBucketsMax = 10_000;
+const sliceBuckets = 1000;
+const settingsBytesMax = 128 * 1024;
+/** In `childrenSet` the folders come before this key, and the files after it. */
+const firstFileKey = Uint8Array.of(1);
+
+/** A new bucket needs a name that S3 allows. Folders that exist are buckets whatever their names are. */
+export function decideCreateBucket(
+  tables: TableReader,
+  { bucket }: CommandOf<"createBucket">,
+  { top, target }: { readonly top: TopFolder; readonly target: Destination },
+): DecideResult {
+  if (!isBucketName(bucket)) {
+    const rule =
+      "3 to 63 small letters, digits, dots and hyphens, with a letter or digit at each end and beside each dot";
+    return refuseFor("invalidArgument", "InvalidBucketName", `The name of a bucket has ${rule}, and is no IP address.`);
+  }
+  const present = childNamed(tables, top.entryId, bucket)?.entry;
+  if (bucket === top.ownName || present?.kind === entryKind.folder)
+    return refuseFor("nameTaken", "BucketAlreadyOwnedByYou", "You have this bucket already.");
+  if (present !== undefined)
+    return refuseFor("nameTaken", "BucketAlreadyExists", "A file has the name of this bucket.");
+  return decideNewFolder(tables, target.folder, bucket, {});
+}
+
+function isBucketName(name: string): boolean {
+  return /^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$/.test(name) && !/\.\.|\.-|-\.|^\d+\.\d+\.\d+\.\d+$/.test(name);
+}
+
+/** The settings that the command does not replace stay. */
+export function decideSetBucketSettings(
+  tables: TableReader,
+  command: CommandOf<"setBucketSettings">,
+  { bucket }: { readonly bucket: LocatedEntry },
+): DecideResult {
+  const present = settingsOf(tables, bucket);
+  const { tags = [], corsRules = [] } = command.settings ?? {};
+  const wanted = { ...present, ...(command.replacesTags && { tags }), ...(command.replacesCorsRules && { corsRules }) };
+  const settings = toBinary(BucketSettingsSchema, messageOf(BucketSettingsSchema, wanted));
+  if (settings.length > settingsBytesMax) return refuse("tooLarge", "The settings of the bucket are too large.");
+  return decided({ kind: "bucketSettingsSet", entryId: bucket.entryId, settings });
+}
+
+/** The settings of a folder; empty ones if it has none. */
+export function settingsOf(tables: TableReader, { entryId, entry }: LocatedEntry): PlainOf<BucketSettings> {
+  const row = entry.hasBucketSettings === true ? tables.get(bucketSettingsTable, [entryId]) : undefined;
+  return plainOf(BucketSettingsSchema, fromBinary(BucketSettingsSchema, row?.settings ?? new Uint8Array(0)));
+}
+
+/** A folder as a bucket. */
+export function bucketOf({
+  entryId,
+  entry,
+  ownerId,
+}: Pick<LocatedEntry, "entryId" | "entry" | "ownerId">): PlainOf<Bucket> {
+  return { name: entry.name, entryId, ownerId, createdAtMs: entry.createdAtMs };
+}
+
+/** By name. None if the top folder is in the trash, or no longer shared. */
+export function* listBuckets(tables: TableReader, top: TopFolder, view: View): Slices<readonly PlainOf<Bucket>[]> {
+  const folder = view.find(top.entryId);
+  if (folder === undefined) return [];
+  const children = childrenSet(top.entryId);
+  const limit = Math.min(listedBucketsMax, orderedRank(tables, children, firstFileKey));
+  const buckets = top.ownName === undefined ? [] : [bucketOf(folder)];
+  for (const entryId of orderedPage(tables, children, { offset: 0, limit }).map(idAtEnd)) {
+    const entry = must(tables.get(entryTable, [entryId]), "what lies in a folder is there");
+    if (entry.name === top.ownName) continue;
+    if (buckets.push(bucketOf({ entryId, entry, ownerId: folder.ownerId })) % sliceBuckets === 0) yield;
+  }
+  return buckets.sort((one, other) => (one.name < other.name ? -1 : 1));
+}

@@ -1,0 +1,151 @@
+/** Decisions that give a key content or tags. */
+import { keyNames, must, normaliseName, ok } from "@holdfast/base";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import type { ObjectWrite } from "@holdfast/proto/model/v1/objects";
+import type { PlainOf } from "@holdfast/proto/plain";
+import type { CommandOf } from "../../kernel/commands.ts";
+import type { DecideResult } from "../../kernel/decision.ts";
+import { createDraft } from "../../kernel/draft.ts";
+import type { DomainEvent } from "../../kernel/events.ts";
+import type { MayDraft } from "../../kernel/feature.ts";
+import { decided, invalid } from "../../kernel/refusals.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { contentOf, type VersionContent } from "../content/content.ts";
+import { checkNotLost } from "../content/lost.ts";
+import type { Destination } from "../entries/access.ts";
+import { childNamed } from "../entries/children.ts";
+import { decideContent, type ContentContext } from "../entries/decide-commit.ts";
+import { decideCreateFolder } from "../entries/decide.ts";
+import { entryKind } from "../entries/entry-record.ts";
+import { locateFolder, type LocatedEntry } from "../entries/locate.ts";
+import { readVersion } from "../entries/versions.ts";
+import { checkConditions } from "./conditions.ts";
+import { checkMetadata, decodeMetadata, encodeMetadata, metadataOf, storedMetadata, summaryOf } from "./metadata.ts";
+
+/** The fields of a `Content` that say where it goes. */
+interface ObjectPlace {
+  readonly parent: LocatedEntry;
+  readonly name: string;
+  readonly conflict: number;
+}
+
+type Write = PlainOf<ObjectWrite> & { readonly sizeBytes: number };
+type DecideFile = (tables: TableReader, place: ObjectPlace) => DecideResult;
+
+const noBytes = new Uint8Array(0);
+const noContent: VersionContent = { sizeBytes: 0, sha256: noBytes, crc32: 0, chunkIds: [], inlineContent: noBytes };
+
+/**
+ * Stores content at a key, however it has come: judges the conditions, makes the missing folders, lets `decideFile` store
+ * an ordinary file, and gives its version the metadata. `target` is that of `accessToPut`. A refusal makes no folder.
+ */
+export function decideStoreObject(
+  tables: TableReader,
+  write: Write,
+  context: MayDraft & { readonly target: Destination },
+  decideFile: DecideFile,
+): DecideResult {
+  const { missingNames, fileName = "" } = context.target;
+  let parent = context.target.folder;
+  const isLookedUp = write.conditions !== undefined && missingNames.length === 0;
+  const present = isLookedUp ? childNamed(tables, parent.entryId, fileName)?.entry : undefined;
+  const unmet =
+    checkMetadata(write.metadata) ??
+    checkConditions(present?.isImplied === true ? undefined : present, write.conditions);
+  if (unmet !== undefined) return unmet;
+  if (missingNames.length === 0) return decideLastName(tables, write, parent, decideFile);
+  const draft = createDraft(tables, context);
+  for (const spelled of missingNames) {
+    const created = decideNewFolder(draft.tables, parent, spelled, { isImplied: true });
+    if (!created.ok) return created;
+    draft.add(created.value.events);
+    parent = locateFolder(draft.tables, created.value.outcome.entryId);
+  }
+  const rest = decideLastName(draft.tables, write, parent, decideFile);
+  return rest.ok ? ok({ ...rest.value, events: [...draft.events, ...rest.value.events] }) : rest;
+}
+
+function decideLastName(tables: TableReader, write: Write, parent: LocatedEntry, decideFile: DecideFile): DecideResult {
+  const spelled = keyNames(write.key).at(-1) ?? "";
+  if (write.key.endsWith("/")) return decideKeptFolder(tables, write, parent, spelled);
+  const name = normaliseName(spelled);
+  const fields = {
+    objectEtag: write.etag || undefined,
+    objectMetadata: storedMetadata(write.metadata),
+    isFromS3: true,
+  };
+  return withEvents(decideFile(tables, { parent, name, conflict: ConflictPolicy.REPLACE }), (event) => {
+    if (event.kind === "fileCreated" && name !== spelled) return { ...event, spelling: spelled };
+    if (event.kind === "versionCommitted") return { ...event, ...fields, skipsRecent: true };
+    return event.kind === "versionResaved" ? { ...event, ...fields } : event;
+  });
+}
+
+function decideKeptFolder(tables: TableReader, write: Write, parent: LocatedEntry, spelled: string): DecideResult {
+  if (write.sizeBytes > 0) return invalid('A key that ends with "/" is a folder, and can\'t have content');
+  const folder = decideNewFolder(tables, parent, spelled, { keepExisting: true });
+  if (!folder.ok) return folder;
+  const { events, outcome } = folder.value;
+  const entryId = must(outcome.entryId, "a folder has an id");
+  const marked = { kind: "folderMarked", entryId, isImplied: false, objectMetadata: write.metadata } as const;
+  return ok({ events: [...events, marked], outcome });
+}
+
+/** A folder that is made through S3. */
+export function decideNewFolder(
+  tables: TableReader,
+  parent: LocatedEntry,
+  spelled: string,
+  { isImplied, keepExisting = false }: { readonly isImplied?: true; readonly keepExisting?: boolean },
+): DecideResult {
+  const name = normaliseName(spelled);
+  const fields = { isFromS3: true, isImplied, spelling: name === spelled ? undefined : spelled };
+  return withEvents(decideCreateFolder(tables, parent, { name, keepExisting, modifiedAtMs: 0 }), (event) =>
+    event.kind === "folderCreated" ? { ...event, ...fields } : event,
+  );
+}
+
+function withEvents(result: DecideResult, change: (event: DomainEvent) => DomainEvent): DecideResult {
+  return result.ok ? ok({ events: result.value.events.map(change), outcome: result.value.outcome }) : result;
+}
+
+/** The copy shares the bytes of its source. Onto itself it is a save of equal content, with new metadata. */
+export function decideCopyObject(
+  tables: TableReader,
+  command: CommandOf<"copyObject">,
+  context: ContentContext & { readonly source: LocatedEntry; readonly target: Destination },
+): DecideResult {
+  const { entry } = context.source;
+  const unmet = checkConditions(entry, command.sourceConditions) ?? checkNotLost(tables, entry);
+  if (unmet !== undefined) return unmet;
+  const target = must(command.target, "a copy without a target has no bucket");
+  const stated = decodeMetadata(target.metadata);
+  const own = decodeMetadata(metadataOf(tables, entry));
+  const { headers } = command.replacesHeaders ? stated : own;
+  const { tags } = command.replacesTags ? stated : own;
+  const { etag, sizeBytes } = summaryOf(entry);
+  const write = { ...target, etag, sizeBytes, metadata: encodeMetadata({ ...own, headers, tags }) };
+  const content =
+    entry.kind === entryKind.file
+      ? contentOf(must(readVersion(tables, entry.versionId), "a file has a version"))
+      : noContent;
+  const stored = decideStoreObject(tables, write, context, (now, place) =>
+    decideContent(now, { ...content, ...place, modifiedAtMs: 0 }, context),
+  );
+  if (!stored.ok) return stored;
+  const objectResults = [{ etag, storedAtMs: context.atMs, checksum: own.checksum }];
+  return ok({ ...stored.value, outcome: { ...stored.value.outcome, objectResults } });
+}
+
+/** Makes no version. */
+export function decideSetObjectTags(
+  tables: TableReader,
+  { tags }: CommandOf<"setObjectTags">,
+  { found: { entryId, entry } }: { readonly found: LocatedEntry },
+): DecideResult {
+  const objectMetadata = encodeMetadata({ ...decodeMetadata(metadataOf(tables, entry)), tags });
+  return (
+    checkMetadata(objectMetadata) ??
+    decided({ kind: "objectMetadataSet", entryId, versionId: entry.versionId, objectMetadata })
+  );
+}

@@ -1,0 +1,30 @@
+/** The objects of a listing as one byte array, which is written and read several times as fast as messages. */
+import { assert, ByteReader, type ByteWriter } from "@holdfast/base";
+
+/** An object as a listing shows it. */
+export interface ListedObject {
+  readonly key: string;
+  /** Without quotes. */
+  readonly etag: string;
+  readonly sizeBytes: number;
+  /** S3's LastModified, in ms since 1970. */
+  readonly storedAtMs: number;
+}
+
+/** Appends an object. */
+export function packObject(writer: ByteWriter, key: string, object: Omit<ListedObject, "key">): void {
+  writer.text(key);
+  writer.text(object.etag);
+  writer.varint(object.sizeBytes);
+  writer.varint(object.storedAtMs);
+}
+
+/** The inverse of `packObject`, for all objects in the bytes. */
+export function unpackObjects(bytes: Uint8Array): ListedObject[] {
+  const reader = new ByteReader(bytes);
+  const objects: ListedObject[] = [];
+  while (reader.remaining > 0)
+    objects.push({ key: reader.text(), etag: reader.text(), sizeBytes: reader.varint(), storedAtMs: reader.varint() });
+  assert(reader.isComplete, "packed objects are whole");
+  return objects;
+}
