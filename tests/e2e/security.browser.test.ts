@@ -107,6 +107,20 @@ describe.skipIf(mustSkipBrowser("security"))("the security page", () => {
     expect((await put()).status).toBe(401);
   });
 
+  test("an S3 key is made and ended in a list of its own, with a word while S3 is off", async () => {
+    await page.getByRole("button", { name: "New S3 key" }).press("Enter");
+    await untilFocused(page.getByRole("dialog").getByLabel("Name"));
+    await page.keyboard.type("restic");
+    await page.keyboard.press("Enter");
+    await page.getByRole("dialog").getByText("S3 is off at this address").waitFor();
+    const [accessKeyId = "none"] = /HF\w{18}/.exec(await page.getByTestId("secret").innerText()) ?? [];
+    await page.getByRole("button", { name: "Done" }).press("Enter");
+    await page.getByRole("region", { name: "S3 keys" }).getByText(accessKeyId).waitFor();
+    await page.getByRole("button", { name: "End restic" }).press("Enter");
+    await page.getByText("S3 key “restic” ended").waitFor();
+    Object.assign(cluster.gateway, { s3Listener: () => ({ port: 9000, isSecure: false, publicUrl: "" }) });
+  });
+
   test("a phone is connected by keyboard with a QR code, and is seen to arrive", async () => {
     await page.getByRole("link", { name: "Connect a device" }).press("Enter");
     await page.getByText("A phone can’t reach 127.0.0.1").waitFor();
@@ -124,6 +138,22 @@ describe.skipIf(mustSkipBrowser("security"))("the security page", () => {
     expect((await fetch(`${server}/remote.php/dav/files/${user}`, { method: "HEAD", headers })).status).toBe(200);
     await page.getByRole("status").getByText("Phone is connected").waitFor();
     expect(await axeFindingsInBothThemes(page)).toEqual([]);
+  });
+
+  test("an S3 program gets a key with its commands, and is seen to arrive", async () => {
+    await page.getByRole("radio", { name: /^S3/ }).press("Space");
+    await page.getByRole("button", { name: "Make a key" }).press("Enter");
+    await untilFocused(page.getByRole("group", { name: "What to enter" }));
+    const { s3Keys } = cluster.gateway;
+    const key = await s3Keys.find(await page.getByTestId("Access key").innerText(), undefined, cluster.scope());
+    await page.getByRole("radio", { name: "aws", exact: true }).press("ArrowRight");
+    const commands = page.getByTestId("Commands");
+    await expect.poll(() => commands.innerText()).toContain(`secret_access_key=${key?.secretAccessKey}`);
+    await expect.poll(() => commands.innerText()).toContain("endpoint=http://127.0.0.1:9000");
+    await page.getByText("Waiting for the device").waitFor();
+    if (key !== undefined) s3Keys.noteUse(key, "192.0.2.7");
+    await page.getByRole("status").getByText("S3 program is connected").waitFor();
+    expect(await axeFindings(page)).toEqual([]);
   });
 
   test("an app's request is approved on a phone after signing in", async () => {

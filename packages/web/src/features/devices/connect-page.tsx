@@ -3,6 +3,7 @@ import { Link } from "@tanstack/react-router";
 import {
   AppWindow,
   CircleCheck,
+  Database,
   FolderOpen,
   FolderSync,
   Laptop,
@@ -18,6 +19,7 @@ import { devices } from "./device-client.ts";
 import { DeviceSteps, type MadePassword } from "./device-steps.tsx";
 import styles from "./devices.module.css";
 import { deviceKinds, isWaitingFor, type DeviceKindId } from "./model/device-kinds.ts";
+import { S3Steps, type MadeS3Key } from "./s3-steps.tsx";
 
 const icons: Readonly<Record<DeviceKindId, LucideIcon>> = {
   phone: Smartphone,
@@ -26,6 +28,7 @@ const icons: Readonly<Record<DeviceKindId, LucideIcon>> = {
   explorer: AppWindow,
   linux: FolderOpen,
   other: Terminal,
+  s3: Database,
 };
 
 /** `/connect`: choose a device, get what it needs, and see it arrive. */
@@ -37,7 +40,23 @@ export function ConnectPage(): ReactNode {
   const [kindId, setKindId] = useState<DeviceKindId>("phone");
   // A password can't be shown again, so it stays while another kind is looked at.
   const [made, setMade] = useState<Partial<Record<DeviceKindId, MadePassword>>>({});
+  const [s3Key, setS3Key] = useState<MadeS3Key | undefined>(undefined);
   const arrived = useArrivals();
+  const arrivals = (
+    <div role="status" className={styles["arrivals"]}>
+      {isWaitingFor(kindId, { ...made, ...(s3Key && { s3: s3Key }) }, arrived) && (
+        <p className={styles["waiting"]}>Waiting for the device…</p>
+      )}
+      {arrived.map(({ appPasswordId, name, lastAddress }) => (
+        <p key={appPasswordId} className={styles["arrived"]}>
+          <CircleCheck size={18} aria-hidden />
+          <span>
+            <b>{name}</b> is connected{lastAddress === "" ? "" : `, from ${lastAddress}`}
+          </span>
+        </p>
+      ))}
+    </div>
+  );
   return (
     <Sheet title="Connect a device · Holdfast" lead={<SheetTitle>Connect a device</SheetTitle>}>
       <div className={styles["page"]}>
@@ -56,7 +75,12 @@ export function ConnectPage(): ReactNode {
           })}
         </fieldset>
         {error !== null && <p role="alert">{problemOf(error)}</p>}
-        {settings !== undefined && (
+        {settings !== undefined && kindId === "s3" && (
+          <S3Steps endpoint={settings.s3Endpoint} made={s3Key} onMade={setS3Key}>
+            {arrivals}
+          </S3Steps>
+        )}
+        {settings !== undefined && kindId !== "s3" && (
           <DeviceSteps
             key={kindId}
             kindId={kindId}
@@ -64,21 +88,11 @@ export function ConnectPage(): ReactNode {
             made={made[kindId]}
             onMade={(password) => setMade((known) => ({ ...known, [kindId]: password }))}
           >
-            <div role="status" className={styles["arrivals"]}>
-              {isWaitingFor(kindId, made, arrived) && <p className={styles["waiting"]}>Waiting for the device…</p>}
-              {arrived.map(({ appPasswordId, name, lastAddress }) => (
-                <p key={appPasswordId} className={styles["arrived"]}>
-                  <CircleCheck size={18} aria-hidden />
-                  <span>
-                    <b>{name}</b> is connected{lastAddress === "" ? "" : `, from ${lastAddress}`}
-                  </span>
-                </p>
-              ))}
-            </div>
+            {arrivals}
           </DeviceSteps>
         )}
         <p className={styles["note"]}>
-          Each device has an app password of its own. To disconnect one, end its password under{" "}
+          Each device has an app password or a key of its own. To disconnect one, end that under{" "}
           <Link to="/security">Security</Link>.
         </p>
       </div>

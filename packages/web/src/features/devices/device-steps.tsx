@@ -40,12 +40,7 @@ export function DeviceSteps({ kindId, settings, made, onMade, children }: Device
   const link = isPhone && made !== undefined ? loginLinkOf({ ...settings, ...made }) : undefined;
   return (
     <section className={styles["setup"]} aria-label={label}>
-      {obstaclesOf(kindId, settings.address).map((obstacle) => (
-        <p key={obstacle} className={styles["warning"]}>
-          <TriangleAlert size={18} aria-hidden />
-          {obstacle}
-        </p>
-      ))}
+      <Warnings texts={obstaclesOf(kindId, settings.address)} />
       <div className={styles["columns"]}>
         <ol className={styles["steps"]}>
           {steps.map((step) => (
@@ -85,7 +80,18 @@ export function DeviceSteps({ kindId, settings, made, onMade, children }: Device
   );
 }
 
-function CopyLine({ label, text }: { readonly label: string; readonly text: string }): ReactNode {
+/** What will not work. */
+export function Warnings({ texts }: { readonly texts: readonly string[] }): ReactNode {
+  return texts.map((text) => (
+    <p key={text} className={styles["warning"]}>
+      <TriangleAlert size={18} aria-hidden />
+      {text}
+    </p>
+  ));
+}
+
+/** A value with its name, and a button that copies it. */
+export function CopyLine({ label, text }: { readonly label: string; readonly text: string }): ReactNode {
   const [isCopied, setCopied] = useState<boolean | undefined>(undefined);
   return (
     <div className={styles["line"]}>

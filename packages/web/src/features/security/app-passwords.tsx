@@ -7,42 +7,55 @@ import { problemOf } from "../../lib/query.ts";
 import { security } from "../../lib/security-client.ts";
 import { nowMs } from "../../lib/time.ts";
 import { Button } from "../../ui/button.tsx";
-import { NewAppPasswordDialog } from "./new-app-password-dialog.tsx";
+import { NewAppPasswordDialog, type AppPasswordKind } from "./new-app-password-dialog.tsx";
 import { SecurityItem, SecuritySection } from "./security-list.tsx";
 import styles from "./security-page.module.css";
 import { followChange, useAppPasswords } from "./security-queries.ts";
 
-/** Passwords for programs. */
-export function AppPasswords(): ReactNode {
+const words = {
+  password: {
+    title: "App passwords",
+    create: "New app password",
+    intro: "Give each program its own password, and end it without changing yours. For a phone or a file manager,",
+  },
+  s3Key: {
+    title: "S3 keys",
+    create: "New S3 key",
+    intro: "Backup tools and scripts reach your folders as buckets. For restic, rclone or aws,",
+  },
+} as const;
+
+/** Passwords for programs, or their S3 keys. */
+export function AppPasswords({ kind }: { readonly kind: AppPasswordKind }): ReactNode {
   const { data, error } = useAppPasswords();
+  const listed = data?.appPasswords.filter(({ accessKeyId }) => (accessKeyId === "") === (kind === "password"));
   const [isOpen, setOpen] = useState(false);
   const end = ({ appPasswordId, name }: AppPasswordInfo) =>
     followChange(security.endAppPassword({ appPasswordId }), `“${name}” gives no access any more`);
   return (
     <SecuritySection
-      title="App passwords"
+      title={words[kind].title}
       action={
-        <Button onClick={() => setOpen(true)} aria-label="New app password">
+        <Button onClick={() => setOpen(true)} aria-label={words[kind].create}>
           <Plus size={16} aria-hidden />
           New
         </Button>
       }
     >
       {error !== null && <p role="alert">{problemOf(error)}</p>}
-      {data?.appPasswords.length === 0 && (
+      {listed?.length === 0 && (
         <p className={styles["quiet"]}>
-          Give each program its own password, and end it without changing yours. For a phone or a file manager,{" "}
-          <Link to="/connect">see the steps</Link>.
+          {words[kind].intro} <Link to="/connect">see the steps</Link>.
         </p>
       )}
       <ul>
-        {data?.appPasswords.map((appPassword) => (
+        {listed?.map((appPassword) => (
           <SecurityItem
             key={appPassword.appPasswordId}
             icon={appPassword.folderId === 0n ? KeyRound : Folder}
             title={appPassword.name}
             tags={tagsOf(appPassword)}
-            detail={useOf(appPassword)}
+            detail={[appPassword.accessKeyId, useOf(appPassword)].filter(Boolean).join(" · ")}
             action={
               <Button onClick={() => end(appPassword)} aria-label={`End ${appPassword.name}`}>
                 End
@@ -51,7 +64,7 @@ export function AppPasswords(): ReactNode {
           />
         ))}
       </ul>
-      {isOpen && <NewAppPasswordDialog onClose={() => setOpen(false)} />}
+      {isOpen && <NewAppPasswordDialog kind={kind} onClose={() => setOpen(false)} />}
     </SecuritySection>
   );
 }

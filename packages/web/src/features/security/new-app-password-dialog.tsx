@@ -5,6 +5,8 @@ import { security } from "../../lib/security-client.ts";
 import { Button } from "../../ui/button.tsx";
 import { Modal } from "../../ui/modal.tsx";
 import { useSession } from "../auth/session.ts";
+import { devices } from "../devices/device-client.ts";
+import { s3OffWords, s3Variables } from "../devices/model/s3-snippets.ts";
 import { folderName } from "../files/drag.ts";
 import { FolderTree } from "../files/folder-tree.tsx";
 import { Field } from "./field.tsx";
@@ -20,12 +22,30 @@ const lifetimes = [
   [365 * dayMs, "1 year"],
 ] as const;
 
+const words = {
+  password: {
+    title: "New app password",
+    text: "For one program, such as a backup or a photo frame. It gives access to files only.",
+    submit: "Make the password",
+    mayDelete: "Can delete files and versions permanently",
+  },
+  s3Key: {
+    title: "New S3 key",
+    text: "For one program, such as restic. Its buckets are the folders that it reaches.",
+    submit: "Make the key",
+    mayDelete: "Can also delete permanently what didn’t come through S3",
+  },
+} as const;
+
+export type AppPasswordKind = keyof typeof words;
+
 interface NewAppPasswordDialogProps {
+  readonly kind: AppPasswordKind;
   readonly onClose: () => void;
 }
 
-/** Asks what the program may do, then shows the password, once. */
-export function NewAppPasswordDialog({ onClose }: NewAppPasswordDialogProps): ReactNode {
+/** Asks what the program may do, then shows the password or the S3 key, once. */
+export function NewAppPasswordDialog({ kind, onClose }: NewAppPasswordDialogProps): ReactNode {
   const rootId = useSession((state) => state.signedIn?.rootId ?? 0);
   const email = useSession((state) => state.signedIn?.email ?? "");
   const [name, setName] = useState("");
@@ -36,20 +56,23 @@ export function NewAppPasswordDialog({ onClose }: NewAppPasswordDialogProps): Re
   const [lifetimeMs, setLifetimeMs] = useState(0);
   const first = useRef<HTMLInputElement>(null);
   const { mutate, data, error, isPending } = useMutation({
-    mutationFn: () =>
-      security.createAppPassword({
-        name: name.trim(),
-        isReadOnly,
-        mayDeletePermanently,
-        folderId: BigInt(folderId),
-        lifetimeMs: BigInt(lifetimeMs),
-      }),
+    mutationFn: async () => {
+      const limits = { isReadOnly, mayDeletePermanently, folderId: BigInt(folderId), lifetimeMs: BigInt(lifetimeMs) };
+      const request = { name: name.trim(), ...limits };
+      return kind === "s3Key" ? devices.createS3Key(request) : security.createAppPassword(request);
+    },
     onSuccess: reloadSecurity,
   });
   const submit = (event: FormEvent) => {
     event.preventDefault();
     mutate();
   };
+  if (data !== undefined && "accessKeyId" in data) {
+    const text = `The secret is shown only now. ${data.s3Endpoint === "" ? s3OffWords : "Most S3 programs read these variables."}`;
+    return (
+      <SecretDialog title={`The key for ${name}`} text={text} lines={s3Variables(data)} done="Done" onClose={onClose} />
+    );
+  }
   if (data !== undefined) {
     return (
       <SecretDialog
@@ -70,15 +93,15 @@ export function NewAppPasswordDialog({ onClose }: NewAppPasswordDialogProps): Re
   }
   return (
     <Modal
-      title="New app password"
-      text="For one program, such as a backup or a photo frame. It gives access to files only."
+      title={words[kind].title}
+      text={words[kind].text}
       onClose={onClose}
       initialFocus={first}
       footer={
         <>
           <Button onClick={onClose}>Cancel</Button>
           <Button look="primary" type="submit" form="new-app-password" disabled={isPending}>
-            Make the password
+            {words[kind].submit}
           </Button>
         </>
       }
@@ -101,7 +124,7 @@ export function NewAppPasswordDialog({ onClose }: NewAppPasswordDialogProps): Re
           </div>
           <Choice label="Can only read" isChecked={isReadOnly} onChange={setReadOnly} />
           <Choice
-            label="Can delete files and versions permanently"
+            label={words[kind].mayDelete}
             isChecked={mayDeletePermanently}
             isDisabled={isReadOnly}
             onChange={setDeleteChosen}

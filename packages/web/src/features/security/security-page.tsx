@@ -7,7 +7,7 @@ import { RecentActivity } from "./recent-activity.tsx";
 import { SignInMethods } from "./sign-in-methods.tsx";
 import styles from "./security-page.module.css";
 
-/** `/security`: where the account is signed in, the passwords of programs, sign-in methods, and its recent activity. */
+/** `/security`: where the account is signed in, the passwords and keys of programs, sign-in methods, and its recent activity. */
 export function SecurityPage(): ReactNode {
   return (
     <Sheet title="Security · Holdfast" lead={<SheetTitle>Security</SheetTitle>}>
@@ -16,7 +16,8 @@ export function SecurityPage(): ReactNode {
         <div className={styles["columns"]}>
           <div>
             <Devices />
-            <AppPasswords />
+            <AppPasswords kind="password" />
+            <AppPasswords kind="s3Key" />
             <SignInMethods />
           </div>
           <RecentActivity />

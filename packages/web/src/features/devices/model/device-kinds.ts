@@ -87,6 +87,17 @@ export const deviceKinds = {
     ],
     note: "",
   },
+  s3: {
+    label: "S3",
+    detail: "restic, aws, scripts",
+    passwordName: "S3 program",
+    addressAt: (endpoint) => endpoint,
+    steps: [
+      "Make a key, and give it to the program with the endpoint.",
+      "Name one of your folders as the bucket, or let the program make one.",
+    ],
+    note: "",
+  },
 } as const satisfies Record<string, DeviceKind>;
 
 export type DeviceKindId = keyof typeof deviceKinds;
@@ -110,7 +121,7 @@ export function obstaclesOf(kindId: DeviceKindId, drive: string): readonly strin
     !isExplorer &&
       isPlain &&
       !isLocal &&
-      "This address has no HTTPS, so others in the network can read the password and your files. Use it only in a network that you trust.",
+      `This address has no HTTPS, so others in the network can read ${kindId === "s3" ? "" : "the password and "}your files. Use it only in a network that you trust.`,
   ];
   return obstacles.filter((obstacle) => obstacle !== false);
 }

@@ -1,0 +1,41 @@
+/** What an S3 program must be told. See `holdfast.devices.v1.CreateS3KeyResponse`. */
+export interface S3Login {
+  readonly accessKeyId: string;
+  readonly secretAccessKey: string;
+  /** Empty while S3 is off. */
+  readonly s3Endpoint: string;
+}
+
+/** S3 programs insist on a region. Holdfast takes any. */
+export const s3Region = "us-east-1";
+
+export const s3OffWords =
+  "S3 is off at this address. An administrator turns it on by starting Holdfast with --s3-port.";
+
+/** The variables that most S3 programs read, as NAME=value. */
+export function s3Variables({ accessKeyId, secretAccessKey, s3Endpoint }: S3Login): readonly string[] {
+  return [
+    `AWS_ACCESS_KEY_ID=${accessKeyId}`,
+    `AWS_SECRET_ACCESS_KEY=${secretAccessKey}`,
+    `AWS_DEFAULT_REGION=${s3Region}`,
+    ...(s3Endpoint === "" ? [] : [`AWS_ENDPOINT_URL=${s3Endpoint}`]),
+  ];
+}
+
+/** For each program, the lines for a shell that end in its first request. */
+export const s3Snippets = {
+  aws: (login) => [...exportsOf(login), `aws --endpoint-url ${login.s3Endpoint} s3 ls`],
+  rclone: ({ accessKeyId, secretAccessKey, s3Endpoint }) => [
+    "rclone config create holdfast s3 provider=Other \\",
+    `  endpoint=${s3Endpoint} \\`,
+    `  access_key_id=${accessKeyId} \\`,
+    `  secret_access_key=${secretAccessKey}`,
+    "rclone lsd holdfast:",
+  ],
+  restic: (login) => [...exportsOf(login), `restic -r s3:${login.s3Endpoint}/backups init`],
+} as const satisfies Record<string, (login: S3Login) => readonly string[]>;
+
+/** Without the endpoint, whose variable older programs pass over: they would send the request to Amazon. */
+function exportsOf(login: S3Login): readonly string[] {
+  return s3Variables({ ...login, s3Endpoint: "" }).map((variable) => `export ${variable}`);
+}
